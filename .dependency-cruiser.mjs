@@ -116,8 +116,8 @@ export default {
     ]),
     ...ordered("src/core/operations", [
       ["pipeline"],
-      ["ipam", "gateway", "zone", "snapshot", "rbac", "repair"],
-      ["attach"],
+      ["ipam", "gateway", "zone", "rbac", "repair"],
+      ["attach", "snapshot"],
       ["manifest"],
     ]),
     {

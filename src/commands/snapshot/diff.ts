@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import type { FleetComparison } from "#core/analysis/events/index";
-import { compareFleets } from "#core/analysis/events/index";
+import { compareFleets, compareOtherColumns } from "#core/analysis/events/index";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
 import { selectPalette } from "../shared/colours.ts";
@@ -30,9 +30,11 @@ export function snapshotDiffCommand(): Command {
 async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOptions): Promise<number> {
   const [before, now] = await Promise.all([
     readDatabases({ ...options, from: a }, process.env),
-    readDatabases(b === undefined ? options : { ...options, from: b }, process.env),
+    readDatabases(b === undefined ? { ...options, complete: true } : { ...options, from: b }, process.env),
   ]);
-  const comparison = compareFleets(buildFleetState(before), buildFleetState(now));
+  const { differences, unknown } = compareFleets(buildFleetState(before), buildFleetState(now));
+  const other = compareOtherColumns(before, now);
+  const comparison = { differences, columns: other.changed, unknown: [...unknown, ...other.unknown] };
   if (options.json === true) printJson("snapshot diff", comparison);
   else
     print(
@@ -43,12 +45,12 @@ async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOp
       ),
     );
   const unchanged = comparison.unknown.length > 0 ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
-  const status = comparison.differences.length > 0 ? EXIT_STATUS.findings : unchanged;
+  const status = differences.length + other.changed.length > 0 ? EXIT_STATUS.findings : unchanged;
   return reportUnreadableZones("snapshot diff", { zones: [...before.zones, ...now.zones] }, status);
 }
 
 function formatSnapshotDiff(
-  { differences, unknown }: FleetComparison,
+  { differences, columns, unknown }: FleetComparison & { readonly columns: readonly string[] },
   verbose: boolean,
   palette: TerminalPalette,
 ): string {
@@ -58,6 +60,7 @@ function formatSnapshotDiff(
       ? difference.resources.map((resource) => `  ${formatChangedResource(resource)}`)
       : []),
   ]);
+  for (const column of columns) lines.push(`column changed: ${toPrintable(column)}`);
   if (lines.length === 0)
     lines.push(`No differences${unknown.length === 0 ? "" : " in the databases that could be compared"}.`);
   for (const what of unknown)

@@ -1,9 +1,5 @@
-import { Command, InvalidArgumentError, Option } from "commander";
-import {
-  prepareRestore,
-  RESTORABLE_TABLES,
-  restoreSnapshot,
-} from "#core/operations/snapshot/restore-snapshot";
+import { Command } from "commander";
+import { prepareRestore, restoreSnapshot } from "#core/operations/snapshot/restore-snapshot";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addWriteOptions } from "../shared/change/options.ts";
 import { runInSession } from "../shared/change/run-change.ts";
@@ -20,14 +16,7 @@ export function restoreCommand(): Command {
   const command = new Command("restore")
     .description("Restore the IC databases from a snapshot")
     .argument("<FILE>", "Snapshot, or FILE@TIME for a point in a recording")
-    .addOption(
-      new Option("--only <TABLES>", "Restore only these comma-separated tables").argParser((text: string) => {
-        const unknown = text.split(",").find((name) => !RESTORABLE_TABLES.includes(name));
-        if (unknown !== undefined)
-          throw new InvalidArgumentError(`Valid tables are ${RESTORABLE_TABLES.join(", ")}.`);
-        return text.split(",");
-      }),
-    )
+    .option("--only <TABLES>", "Restore only these tables; repeatable, comma-separated", collectNames)
     .option("--except <ZONES>", "Do not restore these zones; repeatable, comma-separated", collectNames);
   return addWriteOptions(command).action((file: string, options: RestoreCommandOptions) =>
     runSubcommand("snapshot restore", () => runRestore(file, options)),

@@ -134,7 +134,7 @@ function suggestCommands(status: FleetStatus, live: boolean, palette: TerminalPa
       heading(
         "Next: set OVN_IC_NB_DB and OVN_IC_SB_DB (or --ic-nb-db and --ic-sb-db), or start the IC databases on this host:",
       ),
-      "  /usr/share/ovn/scripts/ovn-ctl start_ic_ovsdb",
+      "  /usr/share/ovn/scripts/ovn-ctl start_ic_ovsdb  # with RBAC, add --db-ic-nb-schema and --db-ic-sb-schema",
     ];
   }
   if (zones.length === 0)

@@ -3,7 +3,7 @@
  * user, and then committed. Both steps run the same function, each on the rows that are current at that time.
  */
 
-import type { Transaction } from "ovsdb-client-ts";
+import type { DatabaseSchema, OvsSchema, Replica, Transaction } from "ovsdb-client-ts";
 import { ProblemError } from "../util/problem.ts";
 import type { DatabaseName, Schemas } from "./databases.ts";
 
@@ -12,6 +12,17 @@ export class PreconditionError extends ProblemError {}
 
 /** Thrown when a concurrent write invalidates an edit. The caller can plan the edit again. */
 export class ConflictError extends PreconditionError {}
+
+/** An edit that can access all tables and columns of a server, including those that this package does not declare. */
+export interface CompleteEdit {
+  /** The client schema of `replica`. */
+  readonly description: OvsSchema;
+  /** The schema of the server. */
+  readonly server: DatabaseSchema;
+  /** A replica of the whole database, through which the edit is committed. */
+  readonly replica: Replica<OvsSchema>;
+  fill(transaction: Transaction<OvsSchema>): void;
+}
 
 export interface DatabaseEdit<D extends DatabaseName = DatabaseName> {
   readonly database: D;
@@ -31,6 +42,11 @@ export interface DatabaseEdit<D extends DatabaseName = DatabaseName> {
    * @throws PreconditionError if the edit cannot be applied.
    */
   fill(transaction: Transaction<Schemas[D]>): void;
+  /**
+   * @internal The edit that is shown and committed instead. `fill` then only predicts the effects on the zones. A
+   * change can have one such edit per database.
+   */
+  readonly complete?: CompleteEdit;
   /**
    * Reverts this edit if a later edit in the same change fails. Only edits that write provisional data define
    * this method.

@@ -11,6 +11,7 @@ import {
   startStandalone,
 } from "#client/test/fixtures/index";
 import { dumpDatabase } from "#core/deployment/state/database-dump";
+import { extendSchema } from "#core/model/rbac/index";
 import { icNb } from "#core/schema/ic-nb";
 import { icSb } from "#core/schema/ic-sb";
 import { parseJsonOutput } from "#test/harness/json-output";
@@ -108,4 +109,11 @@ test("doctor reports a server that needs a restart after an online schema conver
   ]);
   await server.restart();
   expect(await ask()).toEqual([]);
+
+  writeFileSync(schema, JSON.stringify(extendSchema({ ...icNb, version: "1.5.0" })));
+  await ovsdbClient("convert", server.remote, schema);
+  const doctor = ["doctor", "--check=IC0910", `--ic-nb-db=${server.remote}`, `--ic-sb-db=${server.remote}`];
+  expect((await runProgram([...OVN_IC_COMMAND, ...doctor], { PATH: process.env["PATH"] })).stdout).toContain(
+    "ovn-ctl --db-ic-nb-schema=RBAC_SCHEMA_FILE restart_ic_nb_ovsdb",
+  );
 });

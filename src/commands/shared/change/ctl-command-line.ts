@@ -23,17 +23,29 @@ const CTL_PROGRAMS: Readonly<Record<DatabaseName, string>> = {
   icSb: "ovn-ic-sbctl",
 };
 
+const RBAC_SUBCOMMANDS: Readonly<Partial<Record<DatabaseName, string>>> = { icNb: "nbctl", icSb: "sbctl" };
+
 /** Builds the ctl command line that makes the simulated changes. Returns [] if nothing changes. */
-export function buildCtlCommandLine(database: DatabaseName, { changes, rows }: SimulatedEdit): string[] {
-  const commands = new CtlCommandBuilder(parseConstantSchema(SCHEMAS[database]), changes, rows).commands();
+export function buildCtlCommandLine(
+  database: DatabaseName,
+  { changes, rows, description }: SimulatedEdit,
+): string[] {
+  const commands = new CtlCommandBuilder(
+    parseConstantSchema(description ?? SCHEMAS[database]),
+    changes,
+    rows,
+  ).commands();
   const [first] = commands;
   if (first === undefined) return [];
   // Without "--", an option of the first command would be parsed as a global option.
   const beginning = first[0]?.startsWith("--") === true ? ["--"] : [];
-  // The ovn-ic-sbctl on the PATH can be OVN's program, which rejects the owner column.
-  const setsOwner = commands.flat().some((word) => word.startsWith(`${OWNER_COLUMN}=`));
+  // The program on the PATH can be OVN's, which rejects the tables and columns that RBAC adds to the IC databases.
+  const usesRbac = commands
+    .flat()
+    .some((word) => word.startsWith(`${OWNER_COLUMN}=`) || /^(RBAC_|role=)/.test(word));
+  const subcommand = usesRbac ? RBAC_SUBCOMMANDS[database] : undefined;
   return [
-    ...(setsOwner ? ["ovn-icctl", "sbctl"] : [CTL_PROGRAMS[database]]),
+    ...(subcommand === undefined ? [CTL_PROGRAMS[database]] : ["ovn-icctl", subcommand]),
     ...beginning,
     ...commands.flatMap((command, i) => (i === 0 ? command : ["--", ...command])),
   ];
@@ -111,7 +123,9 @@ class CtlCommandBuilder {
       removed[i] = symbol;
       return [[`--id=${symbol}`, "get", gone.table, gone.name]];
     });
-    const settings = added.map(([key, value = ""]) => `${column.name}:${key}=${formatAtom(value)}`);
+    const settings = added.map(
+      ([key, value = ""]) => `${column.name}:${key}=${this.#formatMapValue(column, value)}`,
+    );
     return [
       ...lookups,
       ...(removed.length === 0 ? [] : [["remove", ...record, column.name, ...removed]]),
@@ -136,14 +150,20 @@ class CtlCommandBuilder {
 
   #formatValue(value: Datum, column: ColumnSchema): string {
     const { key } = column;
-    if (key.type !== "uuid") return formatDatum(value, column);
+    if (key.type !== "uuid" && column.value?.type !== "uuid") return formatDatum(value, column);
+    if (value instanceof Map)
+      return `{${[...value].map(([k, v]) => `${this.#formatElement(column, k)}=${this.#formatMapValue(column, v)}`).join(",")}}`;
     const atoms = datumToElements(value)
       .map(([atom]) => this.#formatElement(column, atom))
       .sort();
     return column.kind === "set" ? `[${atoms.join(",")}]` : atoms.join();
   }
 
-  #formatElement({ key: { type } }: ColumnSchema, atom: Atom): string {
+  #formatMapValue({ key, value }: ColumnSchema, atom: Atom): string {
+    return this.#formatElement({ key: value ?? key }, atom);
+  }
+
+  #formatElement({ key: { type } }: Pick<ColumnSchema, "key">, atom: Atom): string {
     return type === "uuid" ? (this.#symbols.get(String(atom)) ?? String(atom)) : formatAtom(atom);
   }
 }

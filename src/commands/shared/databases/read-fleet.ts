@@ -17,6 +17,8 @@ import { addEndpointOptions, resolveFleetEndpoints } from "./endpoints.ts";
 export interface FleetOptions extends EndpointOptions {
   readonly from?: string;
   readonly timeout: number;
+  /** Reads every table and column of the live IC databases. Set by commands, not by an option. */
+  readonly complete?: boolean;
   /** Set by the command, not by an option. The default is that of `dumpFleet`. */
   readonly liveness?: LivenessMode;
   /** Set by a command that reports a split IC database as a finding. The database is then unreadable. */
@@ -54,12 +56,13 @@ export async function readDatabases(
 ): Promise<FleetDumps> {
   if (options.from !== undefined) return readStoredDumps(options.from, tables);
   setUpV8();
-  const { maxMessageSize, liveness } = options;
+  const { maxMessageSize, liveness, complete } = options;
   const timeout = toTimeoutMs(options.timeout);
   const dumps = await dumpFleet(resolveFleetEndpoints(options, environment), {
     timeout,
     maxMessageSize,
     tables,
+    complete,
     before,
     liveness,
   });

@@ -37,7 +37,7 @@ export async function saveSnapshot(
   prepare?: (dumps: FleetDumps) => Promise<SnapshotContents>,
 ): Promise<number> {
   checkOverwrite(file, options.overwrite === true);
-  const dumps = await readDatabases(options, process.env);
+  const dumps = await readDatabases({ ...options, complete: true }, process.env);
   const unreachable = flattenDumps(dumps).filter(([, dump]) => !isDatabaseDump(dump));
   for (const [zone, dump] of unreachable) {
     if (!isDatabaseDump(dump))

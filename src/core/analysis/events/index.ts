@@ -3,6 +3,7 @@ export type { ChangeCause } from "./causes.ts";
 export { ChangeTracker } from "./change-tracker.ts";
 export type { FleetComparison, ResourceDiff } from "./compare.ts";
 export { compareFleets } from "./compare.ts";
+export { compareOtherColumns } from "./compare-columns.ts";
 export type { ChangeEvent, ExplainedChange } from "./events.ts";
 export { buildChangeEvents } from "./events.ts";
 export { FlapDampener } from "./flap-dampener.ts";

@@ -35,8 +35,8 @@ export interface DatabaseDump {
   /** The result of `isZoneRoleInstalled`. Set only in a full dump of an IC database with RBAC tables. */
   readonly hasZoneRole?: boolean;
   /**
-   * The rows in `select` format, keyed by table name. A table is included only if it is supported by both
-   * this package and the server.
+   * The rows in `select` format, keyed by table name. Unless the dump is `complete`, a table or column is
+   * included only if it is supported by both this package and the server.
    */
   readonly tables: Readonly<Record<string, readonly JsonValue[]>>;
 }
@@ -83,6 +83,11 @@ export interface DumpOptions {
    * includes probing the status of each server.
    */
   readonly selection?: DatabaseSelection;
+  /**
+   * Reads every table and column of the server's schema, including listeners and TLS settings. Cannot be combined
+   * with `selection`. Default false.
+   */
+  readonly complete?: boolean;
   /** Maximum size of a reply, in bytes. Default 128 MiB. */
   readonly maxMessageSize?: number;
 }
@@ -159,14 +164,15 @@ async function fetchTables(
     const schema = await session.request("get_schema", [description.name], { timeout });
     if (!isJsonObject(schema)) throw new ProtocolError("get_schema: the reply is not a schema");
     const served = parseConstantSchema(schema).tables;
-    const names = Object.keys(description.tables).filter(
+    const source = options.complete === true ? (schema as JsonObject & OvsSchema) : description;
+    const names = Object.keys(source.tables).filter(
       (name) =>
         served.has(name) &&
-        !SERVER_CONFIG_TABLES.has(name) &&
+        (options.complete === true || !SERVER_CONFIG_TABLES.has(name)) &&
         (selection === undefined || Object.hasOwn(selection, name)),
     );
     const selects = names.flatMap((name) =>
-      buildSelects(name, description, served.get(name)?.columns, selection?.[name]),
+      buildSelects(name, source, served.get(name)?.columns, selection?.[name]),
     );
     const readsRole = selection === undefined && description.name in RBAC_POLICIES && served.has("RBAC_Role");
     const operations = readsRole ? [...selects, ...ZONE_ROLE_QUERY] : selects;

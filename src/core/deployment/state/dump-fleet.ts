@@ -18,6 +18,8 @@ export interface DumpFleetOptions {
   readonly maxMessageSize?: number | undefined;
   /** The tables to read. Default: all. */
   readonly tables?: TableSelection | undefined;
+  /** Reads every table and column of the IC databases, as a backup requires. Default false. */
+  readonly complete?: boolean | undefined;
   /** The result of an earlier call. Databases that were unreadable in that call are not retried. */
   readonly before?: FleetDumps | undefined;
   /**
@@ -43,7 +45,7 @@ export async function dumpFleet(endpoints: FleetEndpoints, options: DumpFleetOpt
 
 async function dumpDatabases(
   endpoints: FleetEndpoints,
-  { timeout, maxMessageSize, tables, before }: DumpFleetOptions,
+  { timeout, maxMessageSize, tables, complete, before }: DumpFleetOptions,
 ): Promise<FleetDumps> {
   const read = async (
     database: DatabaseName,
@@ -55,6 +57,7 @@ async function dumpDatabases(
     return dumpDatabase(database, endpoint.remotes, {
       tls: endpoint.tls,
       timeout,
+      complete: complete === true && (database === "icNb" || database === "icSb"),
       ...(tables === undefined ? {} : { selection: tables[database] }),
       ...(maxMessageSize === undefined ? {} : { maxMessageSize }),
     });

@@ -1,6 +1,8 @@
 /** Removes secrets from database dumps, for support bundles. ovn-icctl-gather(8) documents the rules. */
-import type { JsonValue } from "ovsdb-client-ts";
+import type { JsonValue, OvsSchema } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts";
+import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
+import { extendSchema } from "#core/model/rbac/index";
 import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
 import type { FleetDumps } from "./fleet-state.ts";
@@ -23,8 +25,8 @@ function isSecretKey(key: string): boolean {
 }
 
 /**
- * Returns a redacted copy of the dumps. A map value is replaced if its key suggests that the value is a
- * secret.
+ * Returns a redacted copy of the dumps. The listeners and TLS settings are removed. A map value is replaced if its
+ * key suggests a secret, and an undeclared column is replaced if its name or the name of its table does.
  */
 export function redactDumps(dumps: FleetDumps): FleetDumps {
   const { icNb, icSb, zones } = dumps;
@@ -41,18 +43,30 @@ export function hasRedactedValues(dump: DumpResult): boolean {
   const rows = isDatabaseDump(dump) ? Object.values(dump.tables).flat() : [];
   return rows
     .flatMap((row) => (isJsonObject(row) ? Object.values(row) : []))
-    .some((datum) => getMapPairs(datum)?.some((pair) => Array.isArray(pair) && pair[1] === REDACTED));
+    .some(
+      (datum) =>
+        datum === REDACTED || getMapPairs(datum)?.some((pair) => Array.isArray(pair) && pair[1] === REDACTED),
+    );
 }
 
 function redactDump(dump: DumpResult): DumpResult {
   if (!isDatabaseDump(dump)) return dump;
-  const tables = Object.entries(dump.tables).map(([name, rows]) => [name, rows.map(redactRow)] as const);
+  const declared: OvsSchema["tables"] = extendSchema(SCHEMAS[dump.database]).tables;
+  const tables = Object.entries(dump.tables).flatMap(([table, rows]) => {
+    if (SERVER_CONFIG_TABLES.has(table)) return [];
+    const isSecretColumn = (column: string) =>
+      column !== "_uuid" &&
+      declared[table]?.columns[column] === undefined &&
+      (isSecretKey(table) || isSecretKey(column));
+    return [[table, rows.map((row) => redactRow(row, isSecretColumn))] as const];
+  });
   return { ...dump, tables: Object.fromEntries(tables) };
 }
 
-function redactRow(row: JsonValue): JsonValue {
+function redactRow(row: JsonValue, isSecretColumn: (column: string) => boolean): JsonValue {
   if (!isJsonObject(row)) return row;
   const columns = Object.entries(row).map(([column, datum]) => {
+    if (isSecretColumn(column)) return [column, REDACTED];
     const pairs = getMapPairs(datum);
     return [column, pairs === null ? datum : ["map", pairs.map(redactPair)]];
   });

@@ -1,9 +1,8 @@
-import type { Replica } from "ovsdb-client-ts";
+import type { OvsSchema, Replica } from "ovsdb-client-ts";
 import { TimeoutError } from "ovsdb-client-ts";
-import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
-import type { DatabaseName, Schemas } from "#core/model/index";
 import { PERMISSION_ERROR } from "#core/model/rbac/index";
+import type { EditWrites } from "./simulate-edit.ts";
 
 /** The maximum number of attempts to commit an edit that keeps conflicting with concurrent writes. */
 const MAX_ATTEMPTS = 100;
@@ -20,9 +19,9 @@ const PERMISSION_HINT =
  * @throws PreconditionError if the edit cannot be applied.
  * @throws OvsdbError if the server is unavailable for longer than `timeout`.
  */
-export async function commitEdit<D extends DatabaseName>(
-  { prerequisite, fill }: DatabaseEdit<D>,
-  replica: Replica<Schemas[D]>,
+export async function commitEdit<S extends OvsSchema>(
+  { prerequisite, fill }: EditWrites<S>,
+  replica: Replica<S>,
   timeout: number,
   isStillNeeded: () => Promise<boolean> = async () => true,
 ): Promise<void> {

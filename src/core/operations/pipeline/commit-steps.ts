@@ -47,7 +47,8 @@ export async function commitStep(
   };
   await waitForPrerequisite(edit, target, timeoutMs);
   try {
-    await commitEdit(edit, target.replica, timeoutMs, isStillNeeded);
+    if (edit.complete === undefined) await commitEdit(edit, target.replica, timeoutMs, isStillNeeded);
+    else await commitEdit(edit.complete, edit.complete.replica, timeoutMs, isStillNeeded);
   } catch (error) {
     throw isSent && error instanceof OvsdbError
       ? new UnknownOutcomeError(error.message, { cause: error })

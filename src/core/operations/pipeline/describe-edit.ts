@@ -1,5 +1,5 @@
 /** Converts the row changes of a simulated edit to descriptions that do not depend on generated UUIDs. */
-import type { AnyRow, Change, ColumnSchema, Datum } from "ovsdb-client-ts";
+import type { AnyRow, Atom, BaseType, Change, ColumnSchema, Datum } from "ovsdb-client-ts";
 import { datumEquals, parseConstantSchema } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
@@ -11,17 +11,31 @@ import type { SimulatedEdit } from "./simulate-edit.ts";
  * Describes an edit in canonical order, so the same edit of the same rows always has the same description.
  * References are shown as row names. Call this function before the simulated database changes again.
  */
-export function describeEdit(database: DatabaseName, { changes, rows }: SimulatedEdit): RowDescription[] {
-  const schema = parseConstantSchema(SCHEMAS[database]);
+export function describeEdit(
+  database: DatabaseName,
+  { changes, rows, description }: SimulatedEdit,
+): RowDescription[] {
+  const schema = parseConstantSchema(description ?? SCHEMAS[database]);
   const deleted = new Map(changes.flatMap(({ uuid, old, new: row }) => (row === null ? [[uuid, old]] : [])));
 
+  const inserted = new Set(changes.flatMap(({ uuid, old }) => (old === null ? uuid : [])));
+
+  const toJsonAtom = (atom: Atom | undefined, type: BaseType | null) => {
+    if (typeof atom !== "string" || !type?.refTable || !schema.tables.has(type.refTable))
+      return typeof atom === "bigint" ? String(atom) : (atom ?? null);
+    const name = getRowName(rows.table(type.refTable).get(atom) ?? deleted.get(atom) ?? {});
+    return name || (inserted.has(atom) ? `new ${type.refTable} row` : atom);
+  };
+
   const toJson = (value: Datum, column: ColumnSchema): JsonColumn => {
-    if (value instanceof Map) return Object.fromEntries([...value].sort(([a], [b]) => (a < b ? -1 : 1)));
+    if (value instanceof Map)
+      return Object.fromEntries(
+        [...value]
+          .sort(([a], [b]) => (a < b ? -1 : 1))
+          .map(([key, atom]) => [key, toJsonAtom(atom, column.value)]),
+      );
     if (Array.isArray(value)) return value.map((element) => toJson(element, column)).sort();
-    const { refTable } = column.key;
-    if (typeof value === "string" && refTable && schema.tables.has(refTable))
-      return getRowName(rows.table(refTable).get(value) ?? deleted.get(value) ?? {}) || value;
-    return typeof value === "object" || typeof value === "bigint" ? (value?.toString() ?? null) : value;
+    return typeof value === "object" ? null : toJsonAtom(value, column.key);
   };
 
   const describeUpdate = (column: ColumnSchema, old: Datum, now: Datum): [string, ColumnChange][] => {
@@ -30,7 +44,10 @@ export function describeEdit(database: DatabaseName, { changes, rows }: Simulate
       return [...new Set([...old.keys(), ...now.keys()])]
         .filter((key) => old.get(key) !== now.get(key))
         .sort()
-        .map((key) => [`${column.name}:${key}`, { old: old.get(key) ?? null, new: now.get(key) ?? null }]);
+        .map((key) => [
+          `${column.name}:${key}`,
+          { old: toJsonAtom(old.get(key), column.value), new: toJsonAtom(now.get(key), column.value) },
+        ]);
     if (!(Array.isArray(old) && Array.isArray(now) && column.key.type === "uuid"))
       return [[column.name, { old: toJson(old, column), new: toJson(now, column) }]];
     // A set of references can have thousands of elements, and other clients may change elements that this

@@ -1,6 +1,7 @@
 /** Applies a `DatabaseEdit` to an in-memory database. */
-import type { Change, MemoryDatabase, OvsSchema } from "ovsdb-client-ts";
-import type { DatabaseEdit } from "#core/model/database-edit";
+import type { Change, OvsSchema, Transaction } from "ovsdb-client-ts";
+import { MemoryDatabase } from "ovsdb-client-ts";
+import type { CompleteEdit, DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { copyDatabase } from "#core/sync/simulation/index";
@@ -9,6 +10,8 @@ export interface SimulatedEdit {
   readonly changes: readonly Change[];
   /** The contents of the database after the edit. */
   readonly rows: MemoryDatabase<OvsSchema>;
+  /** The client schema of `rows`, if it is not the declared schema. */
+  readonly description?: OvsSchema;
 }
 
 /**
@@ -20,13 +23,34 @@ export function simulateEdit<D extends DatabaseName>(
   edit: DatabaseEdit<D>,
   source: RowSource<Schemas[D]>,
 ): Promise<SimulatedEdit> {
+  if (edit.complete !== undefined) return simulateCompleteEdit(edit.complete);
   return applyEdit(edit, copyDatabase(edit.database, source));
 }
 
+/** Like `simulateEdit`, but for all tables and columns of the server. */
+export async function simulateCompleteEdit(edit: CompleteEdit): Promise<SimulatedEdit> {
+  const { description, server, replica } = edit;
+  const copy = new MemoryDatabase(description, server, replica);
+  return { ...(await applyWrites(edit, copy)), description };
+}
+
+/** The functions of an edit that add writes to a transaction. */
+export interface EditWrites<S extends OvsSchema> {
+  prerequisite?(transaction: Transaction<S>): void;
+  fill(transaction: Transaction<S>): void;
+}
+
 /** Like `simulateEdit`, but modifies the caller's in-memory database. */
-export async function applyEdit<D extends DatabaseName>(
-  { prerequisite, fill }: DatabaseEdit<D>,
+export function applyEdit<D extends DatabaseName>(
+  edit: DatabaseEdit<D>,
   copy: MemoryDatabase<Schemas[D]>,
+): Promise<SimulatedEdit> {
+  return applyWrites(edit, copy);
+}
+
+async function applyWrites<S extends OvsSchema>(
+  { prerequisite, fill }: EditWrites<S>,
+  copy: MemoryDatabase<S>,
 ): Promise<SimulatedEdit> {
   if (prerequisite !== undefined) {
     const before = copy.transaction();

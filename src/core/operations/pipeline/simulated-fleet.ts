@@ -13,7 +13,7 @@ import {
   simulateInPlace,
 } from "#core/sync/simulation/index";
 import type { SimulatedEdit } from "./simulate-edit.ts";
-import { applyEdit } from "./simulate-edit.ts";
+import { applyEdit, simulateCompleteEdit } from "./simulate-edit.ts";
 
 /**
  * The maximum number of rounds in which all zones are reconciled. A route propagates across one transit
@@ -59,12 +59,13 @@ export class SimulatedFleet {
   }
 
   /** Applies an edit to the copy of its database. @throws PreconditionError if the edit cannot be applied */
-  apply<D extends DatabaseName>(edit: DatabaseEdit<D>): Promise<SimulatedEdit> {
+  async apply<D extends DatabaseName>(edit: DatabaseEdit<D>): Promise<SimulatedEdit> {
     const zone = this.#zoneDatabases[this.#original.getConfigIndex(edit.zone ?? "")];
     const databases: Partial<MemoryDatabases> = { ...this.#ic, ...zone };
     const database: MemoryDatabases[D] | undefined = databases[edit.database];
     if (database === undefined) throw new PreconditionError(`zone ${edit.zone} is not configured`);
-    return applyEdit(edit, database);
+    const simulated = await applyEdit(edit, database);
+    return edit.complete === undefined ? simulated : simulateCompleteEdit(edit.complete);
   }
 
   /**

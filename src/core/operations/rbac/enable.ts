@@ -10,7 +10,6 @@ import {
   ZONE_ROLE,
 } from "#core/model/rbac/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import type { ChangeOptions, ChangeResult, ChangeSession } from "../pipeline/index.ts";
 import type { RbacPlan, RbacStep, RbacSteps } from "./change.ts";
@@ -19,7 +18,14 @@ import type { IcDatabase, Listener, RbacConnection, RbacState, UnownedRow } from
 import { decodeMap } from "./database.ts";
 import { buildListenerRemoval } from "./disable.ts";
 import { hasCorrectRole, hasLostRole, isExtended } from "./drift.ts";
-import { isOpenPort, listAddresses, parseListener, probeAddress, waitForAddress } from "./probe-listener.ts";
+import {
+  isOpenPort,
+  listAddresses,
+  parseListener,
+  probeAddress,
+  verifyListener,
+  waitForAddress,
+} from "./probe-listener.ts";
 import { formatSchemaFile } from "./schema-file.ts";
 import { readOwnerSupport } from "./zones.ts";
 
@@ -290,33 +296,4 @@ function buildListenerInsertion(
     { op: "insert", table: "Connection", "uuid-name": "listener", row },
     { op: "mutate", table: globalTable, where: [], mutations },
   ];
-}
-
-async function verifyListener(database: IcDatabase, target: string): Promise<Problem[]> {
-  const { label, name, globalTable } = database;
-  const addresses = listAddresses(database, target);
-  const unreachable = [
-    "cannot be reached from this machine",
-    "run the command again on the database server",
-  ] as const;
-  const failures = {
-    closed: [
-      "is not open",
-      `start ovsdb-server with --remote=db:${name},${globalTable},connections, and check its log`,
-    ],
-    noTls: [
-      "does not complete a TLS handshake",
-      "give ovsdb-server a private key, a certificate and a CA certificate",
-    ],
-    unreachable,
-  } as const;
-  if (addresses.length === 0)
-    return [{ zone: null, text: `${label}: ${target} ${unreachable[0]}`, hints: [unreachable[1]] }];
-  const problems = addresses.map(async (address): Promise<Problem[]> => {
-    const result = await waitForAddress(address, (probed) => probed === "tls");
-    if (result === "tls") return [];
-    const [text, hint] = failures[result];
-    return [{ zone: null, text: `${label}: port ${address.port} on ${address.host} ${text}`, hints: [hint] }];
-  });
-  return (await Promise.all(problems)).flat();
 }

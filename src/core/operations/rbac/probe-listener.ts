@@ -5,6 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { connect } from "node:tls";
 import type { PassiveRemote } from "ovsdb-client-ts";
 import { ConnectionError, parseRemotes } from "ovsdb-client-ts";
+import type { Problem } from "#core/util/problem";
 import type { IcDatabase } from "./database.ts";
 
 const PROBE_TIMEOUT_MS = 3000;
@@ -87,4 +88,34 @@ export async function waitForAddress(
     if (accept(result) || performance.now() > deadline) return result;
     await delay(RETRY_INTERVAL_MS);
   }
+}
+
+/** Returns a problem for each server on which a `pssl:` listener does not complete a TLS handshake. */
+export async function verifyListener(database: IcDatabase, target: string): Promise<Problem[]> {
+  const { label, name, globalTable } = database;
+  const addresses = listAddresses(database, target);
+  const unreachable = [
+    "cannot be reached from this machine",
+    "run the command again on the database server",
+  ] as const;
+  const failures = {
+    closed: [
+      "is not open",
+      `start ovsdb-server with --remote=db:${name},${globalTable},connections, and check its log`,
+    ],
+    noTls: [
+      "does not complete a TLS handshake",
+      "give ovsdb-server a private key, a certificate and a CA certificate",
+    ],
+    unreachable,
+  } as const;
+  if (addresses.length === 0)
+    return [{ zone: null, text: `${label}: ${target} ${unreachable[0]}`, hints: [unreachable[1]] }];
+  const problems = addresses.map(async (address): Promise<Problem[]> => {
+    const result = await waitForAddress(address, (probed) => probed === "tls");
+    if (result === "tls") return [];
+    const [text, hint] = failures[result];
+    return [{ zone: null, text: `${label}: port ${address.port} on ${address.host} ${text}`, hints: [hint] }];
+  });
+  return (await Promise.all(problems)).flat();
 }

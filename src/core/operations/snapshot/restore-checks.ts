@@ -1,10 +1,16 @@
 // Compares a snapshot with the live deployment before the snapshot is restored.
 
+import type { DatabaseSchema } from "ovsdb-client-ts";
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
 import { IC_NB_UUID_KEY } from "#core/model/index";
+import { OWNER_COLUMN } from "#core/model/rbac/index";
 import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
+import { isDefaultValue } from "../pipeline/index.ts";
+import type { SavedDatabase } from "./saved-database.ts";
+import { IC_LABELS } from "./saved-database.ts";
+import { ACCESS_TABLES, RBAC_TABLES } from "./server-access.ts";
 
 /** Returns an error unless the snapshot was taken from the live deployment. */
 export function checkSameDeployment(snapshot: FleetState, live: FleetState): Problem[] {
@@ -120,4 +126,48 @@ function describePortRecovery(
   const addresses = [`--address=${networks.join(",")}`, `--mac=${mac}`];
   const argv = ["ovn-icctl", "attach", `${saved.name}/${router.name}`, transitSwitch, ...names, ...addresses];
   return `after the restore, run: ${shellQuote(argv)}`;
+}
+
+/** Reports the tables and columns that have data in the snapshot, but that the server's schema lacks. */
+export function listUnsupportedData(
+  { database, schema, rows }: SavedDatabase,
+  server: DatabaseSchema,
+  isWanted: (table: string) => boolean,
+): Problem[] {
+  // RBAC has its own manual step, which also sets the owners.
+  const tables = [...schema.tables.values()].filter(
+    ({ name }) => isWanted(name) && !RBAC_TABLES.includes(name),
+  );
+  const names = tables.flatMap(({ name: table, columns }) => {
+    const served = server.tables.get(table)?.columns;
+    if (served === undefined) return rows.table(table).size > 0 ? `table ${table}` : [];
+    const isRbacColumn = (column: string) =>
+      column === OWNER_COLUMN || (table === "Connection" && column === "role");
+    const hasData = (column: string) =>
+      [...rows.table(table)].some((row) => !isDefaultValue(row[column] ?? null));
+    return (
+      [...columns.keys()]
+        // A sequence number has no meaning for a release that lacks it.
+        .filter((column) => !served.has(column) && !isRbacColumn(column) && !column.endsWith("_ic_cfg"))
+        .filter(hasData)
+        .map((column) => `column ${table}.${column}`)
+    );
+  });
+  if (names.length === 0) return [];
+  const text = `${IC_LABELS[database]}: cannot restore data that schema ${server.version} does not support: ${names.sort().join(", ")}`;
+  const hint = `upgrade the database to schema ${schema.version} or later, and restore the snapshot again`;
+  return [{ zone: null, text, hints: [hint] }];
+}
+
+/** Warns about the tables and columns that the saved server had, but that the file does not contain. */
+export function listOmittedData(
+  { database, omitted }: SavedDatabase,
+  isWanted: (table: string) => boolean,
+): Problem[] {
+  // Every older file omits the access tables. `planAccess` reports the cases in which zones are affected.
+  const names = omitted.filter((name) => !ACCESS_TABLES.has(name) && isWanted(name.split(".")[0] ?? name));
+  if (names.length === 0) return [];
+  return [
+    { zone: null, text: `${IC_LABELS[database]}: the file does not contain ${names.sort().join(", ")}` },
+  ];
 }

@@ -1,14 +1,14 @@
 // Validates a snapshot, and restores the IC databases from it through the change pipeline.
 
 import { randomUUID } from "node:crypto";
-import type { MemoryDatabase, OvsSchema } from "ovsdb-client-ts";
-import { loadDump } from "#core/deployment/state/database-dump";
+import type { AnyRow, OvsSchema, Transaction } from "ovsdb-client-ts";
+import { MemoryDatabase, OvsdbClient, parseConstantSchema } from "ovsdb-client-ts";
+import { describeUnreachable, dumpDatabase, isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { FleetDumps } from "#core/deployment/state/fleet-state";
-import { FleetState, iterateDumps } from "#core/deployment/state/fleet-state";
+import { FleetState } from "#core/deployment/state/fleet-state";
 import { hasRedactedValues } from "#core/deployment/state/redact";
-import type { DatabaseEdit } from "#core/model/database-edit";
-import type { DatabaseName } from "#core/model/index";
-import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
+import type { CompleteEdit, DatabaseEdit } from "#core/model/database-edit";
+import { SCHEMAS } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { requireKnownNames } from "#core/util/known-names";
 import { shellQuote } from "#core/util/printable";
@@ -16,23 +16,30 @@ import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import type { ChangeOptions, ChangeRequest, ChangeResult, ChangeSession } from "../pipeline/index.ts";
 import { applyChange } from "../pipeline/index.ts";
-import { simulateEdit } from "../pipeline/simulate-edit.ts";
+import { IcDatabase } from "../rbac/database.ts";
+import { verifyListener } from "../rbac/probe-listener.ts";
 import type { RestoreSource } from "./restore.ts";
-import { isZoneOwnedTable, planSharedRestore, planZoneRestores } from "./restore.ts";
-import { checkSameDeployment, listUnrestorablePorts } from "./restore-checks.ts";
+import { isZoneOwnedTable, restoreDatabase } from "./restore.ts";
+import {
+  checkSameDeployment,
+  listOmittedData,
+  listUnrestorablePorts,
+  listUnsupportedData,
+} from "./restore-checks.ts";
+import type { IcDatabaseName, SavedDatabase } from "./saved-database.ts";
+import { IC_LABELS, loadSavedDatabase, mergeSchemas } from "./saved-database.ts";
+import { ACCESS_TABLES, listRbacSteps, NO_ACCESS_CHANGES, planAccess } from "./server-access.ts";
 
-const IC_DATABASES = ["icNb", "icSb"] as const satisfies readonly DatabaseName[];
-
-/** The tables that `RestoreSpec.only` accepts. The other tables are restored together with their zone. */
-export const RESTORABLE_TABLES: readonly string[] = IC_DATABASES.flatMap((name) =>
-  Object.keys(SCHEMAS[name].tables),
-).filter((name) => !SERVER_CONFIG_TABLES.has(name) && !isZoneOwnedTable(name));
+const IC_DATABASES: readonly IcDatabaseName[] = ["icNb", "icSb"];
 
 /** Selects the parts of a snapshot to restore. */
 export interface RestoreSpec {
   /** The name of the snapshot in messages, such as its file name. Default: "the snapshot". */
   readonly name?: string | undefined;
-  /** Restores only these tables, such as `Transit_Switch`. Default: all. */
+  /**
+   * Restores only these tables, such as `Transit_Switch`. `Availability_Zone` includes the zones' rows, and
+   * `Connection` includes the TLS settings and the RBAC tables. Default: all.
+   */
   readonly only?: readonly string[] | undefined;
   /** The zones that are not restored. Default: none. */
   readonly except?: readonly string[] | undefined;
@@ -42,8 +49,8 @@ export interface RestoreSpec {
 export interface PreparedRestore {
   readonly snapshot: FleetState;
   readonly spec: RestoreSpec;
-  /** @internal The rows of the IC databases, accessible by table and column name. */
-  readonly rows: Readonly<Record<"icNb" | "icSb", MemoryDatabase<OvsSchema>>>;
+  /** @internal All tables and columns of the IC databases. */
+  readonly saved: Readonly<Record<IcDatabaseName, SavedDatabase>>;
 }
 
 /**
@@ -57,63 +64,174 @@ export function prepareRestore(dumps: FleetDumps, spec: RestoreSpec = {}): Prepa
     throw new ProblemError(`${spec.name ?? "the snapshot"} is a support bundle with redacted values`, {
       hints: ["restore a file from `ovn-icctl snapshot save`"],
     });
-  const rows = { icNb: loadSnapshotRows(dumps, "icNb"), icSb: loadSnapshotRows(dumps, "icSb") };
+  const saved = { icNb: requireSavedDatabase(dumps, "icNb"), icSb: requireSavedDatabase(dumps, "icSb") };
   const snapshot = new FleetState(dumps);
-  requireKnownNames("table", spec.only, RESTORABLE_TABLES);
+  const tables = IC_DATABASES.flatMap((database) => [...saved[database].schema.tables.keys()]);
+  requireKnownNames("table", spec.only, new Set(tables.map(getSelectingTable)));
   requireKnownNames("zone", spec.except, snapshot.zones.keys());
-  return { snapshot, spec, rows };
+  return { snapshot, spec, saved };
+}
+
+/** Returns the name with which `RestoreSpec.only` selects a table. */
+function getSelectingTable(table: string): string {
+  if (isZoneOwnedTable(table)) return "Availability_Zone";
+  return ACCESS_TABLES.has(table) ? "Connection" : table;
 }
 
 /**
- * Restores the IC databases from a snapshot, like `ovn-icctl snapshot restore`. The IC-SB rows of
- * registered zones are left unchanged. The plan has an error if the snapshot belongs to another deployment.
+ * Restores all tables and columns of the IC databases from a snapshot, like `ovn-icctl snapshot restore`. Existing
+ * listeners, TLS settings and roles, and the IC-SB rows of registered zones, are kept. The plan has an error if the
+ * snapshot belongs to another deployment. The verification is `incomplete` if saved data cannot be restored, or if
+ * a listener that zones need does not work.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
  * @example const { status } = await restoreSnapshot(session, prepareRestore(dumps));
  */
-export function restoreSnapshot(
+export async function restoreSnapshot(
   session: ChangeSession,
   restore: PreparedRestore,
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
-  const { snapshot, rows } = restore;
-  const { only, except = [] } = restore.spec;
-  const isWanted = (table: string) => only === undefined || only.includes(table);
-  const buildRequest = async (): Promise<ChangeRequest> => {
-    const edits: DatabaseEdit[] = [];
-    const warnings: Problem[] = [];
-    for (const database of IC_DATABASES) {
-      const source: RestoreSource = {
-        database,
-        rows: rows[database],
-        server: session[database].serverSchema,
-        isWanted,
-        keepUuids: await supportsClientUuids(session, database),
+  const clients: OvsdbClient<OvsSchema>[] = [];
+  try {
+    const targets = {
+      icNb: await openTarget(session, "icNb", clients),
+      icSb: await openTarget(session, "icSb", clients),
+    };
+    let tlsListeners: Record<IcDatabaseName, readonly string[]> = { icNb: [], icSb: [] };
+    const buildRequest = async (): Promise<ChangeRequest> => {
+      const icNb = await planDatabase(restore.saved.icNb, restore.spec, targets.icNb, session.timeout);
+      const icSb = await planDatabase(restore.saved.icSb, restore.spec, targets.icSb, session.timeout);
+      tlsListeners = { icNb: icNb.access.tlsListeners, icSb: icSb.access.tlsListeners };
+      const live = session.fleet();
+      const errors = checkSameDeployment(restore.snapshot, live);
+      const manualSteps = [
+        ...(errors.length === 0 ? listLostPorts(restore, live) : []),
+        ...icNb.manualSteps,
+        ...icSb.manualSteps,
+        ...listRbacSteps({ icNb: icNb.access, icSb: icSb.access }),
+      ];
+      return {
+        edits: [icNb.edit, icSb.edit],
+        errors,
+        warnings: [...icNb.warnings, ...icSb.warnings],
+        manualSteps,
       };
-      edits.push(planSharedRestore(source));
-      for (const [name, edit] of planZoneRestores(source)) {
-        if (except.includes(name)) continue;
-        if ((await simulateEdit(edit, session.openTarget(edit))).changes.length > 0)
-          warnings.push(describeRestoredZone(name, source.rows));
-        edits.push(edit);
-      }
-    }
-    const live = session.fleet();
-    const errors = checkSameDeployment(snapshot, live);
-    const lostPorts =
-      errors.length === 0 && isWanted("Transit_Switch") ? listUnrestorablePorts(snapshot, live) : [];
-    const manualSteps = lostPorts.filter(({ zone }) => !except.includes(zone ?? ""));
-    return { edits, errors, warnings, manualSteps };
+    };
+    const result = await applyChange(session, buildRequest, options);
+    if (result.status === "planned") return result;
+    const probes = IC_DATABASES.flatMap((database) =>
+      tlsListeners[database].map((target) => verifyListener(new IcDatabase(database, session), target)),
+    );
+    return addManualSteps(result, (await Promise.all(probes)).flat());
+  } finally {
+    await Promise.all(clients.map((client) => client.close()));
+  }
+}
+
+/** An IC database with all tables and columns of its server's schema. */
+type RestoreTarget = Omit<CompleteEdit, "fill">;
+
+/**
+ * Replicates a database completely. The session's replicas have only the declared tables and columns.
+ *
+ * @param clients receives the new client, which the caller must close
+ */
+async function openTarget(
+  session: ChangeSession,
+  database: IcDatabaseName,
+  clients: OvsdbClient<OvsSchema>[],
+): Promise<RestoreTarget> {
+  const { timeout, maxMessageSize } = session;
+  const [{ tls }, { remote }] = [session.endpoints[database], session[database]];
+  const dump = await dumpDatabase(database, remote, { tls, timeout, selection: {} });
+  if (!isDatabaseDump(dump)) throw new ProblemError(`cannot read ${describeUnreachable(dump)}`);
+  const description = mergeSchemas(database, dump);
+  const limits = maxMessageSize === undefined ? {} : { maxMessageSize };
+  const client = new OvsdbClient({ remotes: remote, tls, schema: description, leaderOnly: false, ...limits });
+  clients.push(client);
+  client.start();
+  const replica = client.replica(
+    Object.fromEntries(Object.keys(description.tables).map((name) => [name, {}])),
+  );
+  await replica.synced({ timeout });
+  return { description, replica, server: parseConstantSchema(dump.schema) };
+}
+
+/**
+ * Uses a dry run to check whether the server accepts client-chosen UUIDs (Open vSwitch 3.1 and later). The reply
+ * follows all earlier updates, so the replica is then as current as the session's replica of the same server.
+ */
+async function supportsClientUuids({ replica }: RestoreTarget, timeout: number): Promise<boolean> {
+  const trial = replica.transaction();
+  trial.insert("Connection", {}, { uuid: randomUUID() });
+  const result = await trial.commit({ dryRun: true, timeout });
+  // The server parses the UUID before it checks the row, so other errors do not matter.
+  return result.status !== "error" || result.error.error !== "syntax error";
+}
+
+async function planDatabase(
+  saved: SavedDatabase,
+  { only, except = [] }: RestoreSpec,
+  target: RestoreTarget,
+  timeout: number,
+) {
+  const { database } = saved;
+  const { description, replica, server } = target;
+  const keepUuids = await supportsClientUuids(target, timeout);
+  const isWanted = (table: string) => only === undefined || only.includes(getSelectingTable(table));
+  const access = isWanted("Connection") ? planAccess(saved, replica, server) : NO_ACCESS_CHANGES;
+  const source: RestoreSource = { saved, isWanted, except, accessRows: access.rows, server, keepUuids };
+  const fill = (transaction: Transaction<OvsSchema>) => restoreDatabase(transaction, description, source);
+  const edit: DatabaseEdit = {
+    database,
+    zone: null,
+    // Cast away the schema-specific types, because the restore accesses tables by name.
+    fill: (transaction) =>
+      void restoreDatabase(transaction as unknown as Transaction<OvsSchema>, SCHEMAS[database], {
+        ...source,
+        accessRows: NO_ACCESS_CHANGES.rows,
+      }),
+    complete: { description, server, replica, fill },
   };
-  return applyChange(session, buildRequest, options);
+  const { zones, skipped } = fill(new MemoryDatabase(description, server, replica).transaction());
+  const warnings: Problem[] = [
+    ...zones.map((zone) => describeRestoredZone(zone, saved)),
+    ...[...skipped].map(([table, count]) => ({
+      zone: null,
+      text: `${IC_LABELS[database]}: skipping ${formatCountedNoun(count, "row")} of ${table}, because a referenced row is not restored`,
+    })),
+    ...listOmittedData(saved, isWanted),
+  ];
+  const manualSteps = [...listUnsupportedData(saved, server, isWanted), ...access.manualSteps];
+  return { edit, access, warnings, manualSteps };
+}
+
+function listLostPorts(
+  { snapshot, spec: { only, except = [] } }: PreparedRestore,
+  live: FleetState,
+): Problem[] {
+  if (only?.includes("Transit_Switch") === false) return [];
+  return listUnrestorablePorts(snapshot, live).filter(({ zone }) => !except.includes(zone ?? ""));
+}
+
+/**
+ * Makes the result `incomplete` if manual steps remain. They take precedence over a timeout, because a zone that
+ * is locked out cannot apply the change.
+ */
+function addManualSteps(result: ChangeResult, listenerProblems: readonly Problem[]): ChangeResult {
+  const { plan, verification } = result;
+  const steps = [...plan.manualSteps, ...listenerProblems];
+  if (steps.length === 0) return result;
+  const problems = [...new Set([...steps, ...(verification?.problems ?? [])])];
+  const verdict = verification?.result === "failed" ? "failed" : "incomplete";
+  return { ...result, verification: { impact: [], ...verification, result: verdict, problems } };
 }
 
 /** Warns that a deleted zone will be recreated. The zone may have been decommissioned on purpose. */
-function describeRestoredZone(name: string, rows: MemoryDatabase<OvsSchema>): Problem {
-  const zone = rows.table("Availability_Zone").index(["name"]).get(name);
-  const routes = [...rows.table("Route")].filter(
-    (route) => route["availability_zone"] === zone?._uuid,
-  ).length;
+function describeRestoredZone(zone: AnyRow, { rows }: SavedDatabase): Problem {
+  const name = String(zone["name"]);
+  const routes = rows.table("Route").index(["availability_zone"]).count(zone._uuid);
   return {
     zone: name,
     text: `the zone was deleted and will be recreated with ${formatCountedNoun(routes, "route")}`,
@@ -122,23 +240,10 @@ function describeRestoredZone(name: string, rows: MemoryDatabase<OvsSchema>): Pr
 }
 
 /** @throws ProblemError if the snapshot lacks the database */
-function loadSnapshotRows(dumps: FleetDumps, database: "icNb" | "icSb") {
-  for (const [, capture] of iterateDumps(dumps))
-    if (capture.database === database) return loadDump<OvsSchema>(SCHEMAS[database], capture);
+function requireSavedDatabase(dumps: FleetDumps, database: IcDatabaseName): SavedDatabase {
+  const dump = dumps[database];
+  if (isDatabaseDump(dump)) return loadSavedDatabase(database, dump);
   throw new ProblemError(
     `the snapshot does not contain ${SCHEMAS[database].name}, which was unavailable when it was saved`,
   );
-}
-
-/** Uses a dry run to check whether the server accepts client-chosen UUIDs (Open vSwitch 3.1 and later). */
-async function supportsClientUuids(session: ChangeSession, database: "icNb" | "icSb"): Promise<boolean> {
-  const [row, options] = [{ name: randomUUID() }, { uuid: randomUUID() }];
-  if (database === "icNb") {
-    const transaction = session.icNb.replica.transaction();
-    transaction.insert("Transit_Switch", row, options);
-    return (await transaction.commit({ dryRun: true })).status !== "error";
-  }
-  const transaction = session.icSb.replica.transaction();
-  transaction.insert("Availability_Zone", row, options);
-  return (await transaction.commit({ dryRun: true })).status !== "error";
 }

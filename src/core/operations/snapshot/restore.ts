@@ -1,216 +1,355 @@
 /**
- * Restores an IC database from a snapshot. Existing rows keep their UUIDs. Missing rows are recreated with
- * their original UUIDs, because the tunnel keys of transit routers depend on those UUIDs.
+ * Restores an IC database from a snapshot, in one transaction. The schemas determine the tables, columns and
+ * references. Existing rows keep their UUIDs. Missing rows are recreated with their original UUIDs, because the
+ * tunnel keys of transit routers depend on those UUIDs.
  *
- * IC-NB holds configuration and is restored exactly. In IC-SB, the rows of registered zones are not touched,
- * because their controllers maintain them. Each unregistered zone is restored in a single transaction, so
- * that it never appears incomplete.
+ * IC-NB holds configuration and is restored exactly. In IC-SB, only missing rows are restored, and the gateways,
+ * ports and routes of registered zones are left to their controllers.
  */
 import type {
   AnyRow,
+  Atom,
+  ColumnSchema,
   DatabaseSchema,
   Datum,
-  MemoryDatabase,
   OvsSchema,
+  TableSchema,
   Transaction,
   Uuid,
 } from "ovsdb-client-ts";
-import { isUuid, makeMap, parseConstantSchema } from "ovsdb-client-ts";
-import type { DatabaseEdit } from "#core/model/database-edit";
-import { isOwnedByZone, SCHEMAS, SERVER_CONFIG_TABLES, ZONE_OWNED_TABLES } from "#core/model/index";
+import { makeMap, parseConstantSchema, stringifyJson } from "ovsdb-client-ts";
+import { isOwnedByZone, SCHEMAS, ZONE_OWNED_TABLES } from "#core/model/index";
 import { OWNER_COLUMN, RBAC_ENABLED_OPTION } from "#core/model/rbac/index";
+import { isDefaultValue } from "../pipeline/index.ts";
+import type { SavedDatabase } from "./saved-database.ts";
+import { GLOBAL_TABLES } from "./saved-database.ts";
+import { ACCESS_TABLES } from "./server-access.ts";
 
+/** The rows to restore, and the properties of the server that receives them. */
 export interface RestoreSource {
-  readonly database: "icNb" | "icSb";
-  /** The rows of the snapshot. */
-  readonly rows: MemoryDatabase<OvsSchema>;
+  readonly saved: SavedDatabase;
   /** Whether to restore a table. */
   readonly isWanted: (table: string) => boolean;
+  /** The zones that are not restored. */
+  readonly except: readonly string[];
+  /** The rows of `ACCESS_TABLES` to insert. Existing rows of those tables are never changed. */
+  readonly accessRows: ReadonlySet<Uuid>;
   /** The server's schema. */
-  readonly server: DatabaseSchema | null;
+  readonly server: DatabaseSchema;
   /** Whether inserts can specify their UUID, which requires Open vSwitch 3.1 or later. */
   readonly keepUuids: boolean;
 }
 
+/** The outcome of `restoreDatabase`. */
+export interface RestoreSummary {
+  /** The saved rows of the zones that are recreated. */
+  readonly zones: readonly AnyRow[];
+  /** The number of rows per table that are skipped because they require a row that is not restored. */
+  readonly skipped: ReadonlyMap<string, number>;
+}
+
 const ZONE_TABLE = "Availability_Zone";
-const ENCAP_TABLE = "Encap";
+const RESTORED_WITH_ZONE: ReadonlySet<string> = new Set(["Encap", ...ZONE_OWNED_TABLES]);
 
 /** Whether a table's rows are restored together with their zone. */
 export function isZoneOwnedTable(table: string): boolean {
   return RESTORED_WITH_ZONE.has(table);
 }
 
-const RESTORED_WITH_ZONE: ReadonlySet<string> = new Set([ENCAP_TABLE, ...ZONE_OWNED_TABLES]);
-
-/** Plans the restore of the tables that do not belong to a zone. */
-export function planSharedRestore(source: RestoreSource): DatabaseEdit {
-  const { database, isWanted } = source;
-  const shared = Object.keys(SCHEMAS[database].tables).filter(
-    (name) =>
-      !SERVER_CONFIG_TABLES.has(name) && name !== ZONE_TABLE && !isZoneOwnedTable(name) && isWanted(name),
-  );
-  return createRestoreEdit(source, (one) => one.restore(shared));
-}
-
 /**
- * Plans one edit for each zone in the snapshot. The edit restores the zone if the zone is missing from the
- * database.
+ * Adds the writes that restore a database to a transaction.
+ *
+ * @param description the tables and columns that the transaction can access
  */
-export function planZoneRestores(source: RestoreSource): Map<string, DatabaseEdit> {
-  const { database, rows, isWanted } = source;
-  const zones = database === "icSb" && isWanted(ZONE_TABLE) ? [...rows.table(ZONE_TABLE)] : [];
-  return new Map(
-    zones.map((zone) => [String(zone["name"]), createRestoreEdit(source, (one) => one.restoreZone(zone))]),
-  );
+export function restoreDatabase(
+  txn: Transaction<OvsSchema>,
+  description: OvsSchema,
+  source: RestoreSource,
+): RestoreSummary {
+  return new Restorer(txn, description, source).restore();
 }
 
-function createRestoreEdit(source: RestoreSource, work: (restoration: Restorer) => void): DatabaseEdit {
-  return {
-    database: source.database,
-    zone: null,
-    // Cast away the schema-specific types, because `Restorer` accesses tables by name.
-    fill: (transaction) => work(new Restorer(transaction as unknown as Transaction<OvsSchema>, source)),
-  };
+/** A table, reduced to the columns that the snapshot, the server and the transaction have in common. */
+interface CommonTable extends Omit<TableSchema, "columns"> {
+  readonly columns: readonly ColumnSchema[];
 }
 
 class Restorer {
   readonly #txn: Transaction<OvsSchema>;
   readonly #source: RestoreSource;
-  readonly #schema: DatabaseSchema;
+  readonly #tables: readonly CommonTable[];
   /** Maps UUIDs in the snapshot to the UUIDs of the same rows in the database. */
   readonly #uuidMap = new Map<Uuid, Uuid>();
   readonly #usedTunnelKeys = new Set<string>();
-  /** The RBAC owner of restored rows that have no owner in the snapshot. */
-  #defaultOwner = "";
 
-  constructor(txn: Transaction<OvsSchema>, source: RestoreSource) {
+  constructor(txn: Transaction<OvsSchema>, description: OvsSchema, source: RestoreSource) {
     this.#txn = txn;
     this.#source = source;
-    this.#schema = parseConstantSchema(SCHEMAS[source.database]);
+    this.#tables = listCommonTables(parseConstantSchema(description), source);
   }
 
-  restore(tables: readonly string[]): void {
-    const { database, rows } = this.#source;
-    for (const { name } of this.#schema.tables.values())
-      if (!isZoneOwnedTable(name)) this.#matchExisting(name);
-    for (const name of tables) this.#insertMissing(name, [...rows.table(name)]);
-    for (const table of database === "icNb" ? tables : []) {
-      const kept = new Set(this.#uuidMap.values());
-      for (const row of rows.table(table)) this.#write(table, row);
-      // Never delete the row of a single-row table such as IC_NB_Global, because its sequence number must not
-      // decrease.
-      if (this.#schema.tables.get(table)?.maxRows === 1) continue;
-      for (const { _uuid } of [...this.#txn.rows(table)])
-        if (!kept.has(_uuid)) this.#txn.delete(table, _uuid);
+  restore(): RestoreSummary {
+    const { saved, isWanted, keepUuids } = this.#source;
+    // A key that contains a reference can be compared only after the referenced row has been matched.
+    const countReferences = (table: CommonTable) => listIdentityColumns(table).filter(isReference).length;
+    for (const table of this.#tables.toSorted((a, b) => countReferences(a) - countReferences(b)))
+      this.#matchExisting(table);
+    const zones = this.#listMissingZones();
+    const missing = new Map(this.#tables.map((table) => [table, this.#listMissingRows(table, zones)]));
+    const skipped = this.#skipUnresolvableRows(missing);
+    for (const [{ name }, rows] of missing)
+      for (const { _uuid } of rows)
+        this.#uuidMap.set(_uuid, this.#txn.insert(name, {}, keepUuids ? { uuid: _uuid } : {}));
+    for (const table of this.#tables) {
+      const isReverted = isWanted(table.name) && !ACCESS_TABLES.has(table.name);
+      for (const row of saved.rows.table(table.name)) this.#write(table, row, isReverted);
+      if (isReverted && saved.database === "icNb") this.#deleteNewerRows(table);
     }
+    if (zones.length > 0) this.#setMissingOwners(zones);
+    this.#linkAccessRows();
+    return { zones, skipped };
   }
 
-  /** Restores a zone and its rows, unless the zone is already registered, possibly under a different name. */
-  restoreZone(zone: AnyRow): void {
-    const { rows } = this.#source;
-    const { _uuid: uuid, name } = zone;
-    if ([...this.#txn.rows(ZONE_TABLE)].some((one) => one._uuid === uuid || one["name"] === name)) return;
-    // The snapshot may be older than RBAC, and a restricted zone cannot change rows that have no owner.
-    this.#defaultOwner = String(name);
-    const ownIn = (table: string): AnyRow[] =>
-      [...rows.table(table)].filter((row) => isOwnedByZone(row, { _uuid: uuid, name: String(name) }));
-    const gateways = ownIn("Gateway");
-    const taken = new Set([...this.#txn.rows("Gateway")].map((gateway) => gateway["name"]));
-    if (gateways.some((gateway) => taken.has(gateway["name"]))) return;
-    for (const table of [ENCAP_TABLE, "Port_Binding"]) this.#matchExisting(table);
-    const encaps = new Set(gateways.flatMap(({ encaps: all }) => (Array.isArray(all) ? all : [])));
-    this.#insertMissing(ZONE_TABLE, [zone]);
-    this.#insertMissing(
-      ENCAP_TABLE,
-      [...rows.table(ENCAP_TABLE)].filter((encap) => encaps.has(encap._uuid)),
-    );
-    for (const table of RESTORED_WITH_ZONE)
-      if (table !== ENCAP_TABLE) this.#insertMissing(table, ownIn(table));
-  }
-
-  #insertMissing(table: string, rows: readonly AnyRow[]): void {
-    // Skip the table if the server has an older schema that lacks it.
-    if (this.#source.server?.tables.has(table) !== true) return;
-    const missing = rows.filter((row) => !this.#uuidMap.has(row._uuid) && !this.#isKeyTaken(table, row));
-    for (const { _uuid } of missing)
-      this.#uuidMap.set(_uuid, this.#txn.insert(table, {}, this.#source.keepUuids ? { uuid: _uuid } : {}));
-    for (const row of missing) this.#write(table, row);
-  }
-
-  /** Matches snapshot rows to existing rows, by UUID or else by `#identityKey`. */
-  #matchExisting(table: string): void {
-    const live = [...this.#txn.rows(table)];
-    for (const { transit_switch: transitSwitch, tunnel_key: key } of live)
-      this.#usedTunnelKeys.add(tunnelKeyId(table, transitSwitch, key));
-    const uuids = new Set(live.map(({ _uuid }) => _uuid));
-    const byKey = new Map(live.map((row) => [this.#identityKey(table, row), row._uuid]));
-    for (const row of this.#source.rows.table(table)) {
-      const uuid = uuids.has(row._uuid) ? row._uuid : byKey.get(this.#identityKey(table, row));
+  /** Matches snapshot rows to existing rows, by UUID or else by `listIdentityColumns`. */
+  #matchExisting(table: CommonTable): void {
+    const saved = this.#source.saved.rows.table(table.name);
+    const columns = listIdentityColumns(table);
+    const getKey = (row: AnyRow, mapUuid: (uuid: Uuid) => Uuid) =>
+      stringifyJson(columns.map((column) => listElements(mapUuids(row[column.name], column, mapUuid))));
+    const byKey = new Map<string, Uuid>();
+    for (const row of this.#txn.rows(table.name)) {
+      if (row["tunnel_key"] !== undefined) this.#usedTunnelKeys.add(getTunnelKeyId(table.name, row));
+      if (saved.get(row._uuid) === undefined)
+        byKey.set(
+          getKey(row, (uuid) => uuid),
+          row._uuid,
+        );
+      else this.#uuidMap.set(row._uuid, row._uuid);
+    }
+    for (const row of byKey.size === 0 ? [] : saved) {
+      if (this.#uuidMap.has(row._uuid)) continue;
+      const key = getKey(row, (uuid) => this.#uuidMap.get(uuid) ?? uuid);
+      const uuid = byKey.get(key);
       if (uuid !== undefined) this.#uuidMap.set(row._uuid, uuid);
+      byKey.delete(key);
     }
   }
 
-  /** Returns a key that identifies a row independently of its UUID. */
-  #identityKey(table: string, row: AnyRow): string {
-    const { indexes = [], maxRows = 0 } = this.#schema.tables.get(table) ?? {};
-    // Identify a datapath by its transit switch, not by its tunnel key.
-    const columns =
-      maxRows === 1 ? [] : table === "Datapath_Binding" ? ["transit_switch", "nb_ic_uuid"] : indexes.at(-1);
-    return JSON.stringify(
-      (columns ?? ["_uuid"]).map((column) => String(this.#remapUuids(row[column] ?? null))),
+  /** Lists the zones to restore. A zone is skipped if it is registered, possibly under a different name. */
+  #listMissingZones(): AnyRow[] {
+    const { saved, isWanted, except } = this.#source;
+    if (saved.database !== "icSb" || !isWanted(ZONE_TABLE)) return [];
+    const listNames = (table: string) => new Set([...this.#txn.rows(table)].map((row) => row["name"]));
+    const [zoneNames, gatewayNames] = [listNames(ZONE_TABLE), listNames("Gateway")];
+    const takenGateways = [...saved.rows.table("Gateway")].filter((row) => gatewayNames.has(row["name"]));
+    return [...saved.rows.table(ZONE_TABLE)].filter(
+      (zone) =>
+        !this.#uuidMap.has(zone._uuid) &&
+        !zoneNames.has(zone["name"]) &&
+        !except.includes(String(zone["name"])) &&
+        !takenGateways.some((gateway) => belongsTo(gateway, zone)),
     );
   }
 
-  /**
-   * Returns whether the tunnel key of a snapshot row is already in use in the database. Such a row is not
-   * restored, and a controller later recreates it with a new key.
-   */
-  #isKeyTaken(table: string, { transit_switch: transitSwitch, tunnel_key: key }: AnyRow): boolean {
-    return key !== undefined && this.#usedTunnelKeys.has(tunnelKeyId(table, transitSwitch, key));
+  #listMissingRows({ name, isRoot }: CommonTable, zones: readonly AnyRow[]): AnyRow[] {
+    const { saved, isWanted, accessRows } = this.#source;
+    const isSelected = (row: AnyRow) => {
+      if (ACCESS_TABLES.has(name)) return accessRows.has(row._uuid);
+      // The server discards the rows of a non-root table unless another row refers to them.
+      if (!isRoot) return true;
+      if (name === ZONE_TABLE) return zones.includes(row);
+      return isZoneOwnedTable(name) ? zones.some((zone) => belongsTo(row, zone)) : isWanted(name);
+    };
+    // A controller recreates a port or datapath whose tunnel key is taken, with a new key.
+    const isKeyTaken = (row: AnyRow) =>
+      TUNNEL_KEY_TABLES.has(name) && this.#usedTunnelKeys.has(getTunnelKeyId(name, row));
+    return [...saved.rows.table(name)].filter(
+      (row) => !this.#uuidMap.has(row._uuid) && isSelected(row) && !isKeyTaken(row),
+    );
   }
 
-  #write(table: string, row: AnyRow): void {
+  /** Removes the rows that have a mandatory reference to a row that will not exist, and counts them by table. */
+  #skipUnresolvableRows(missing: Map<CommonTable, AnyRow[]>): Map<string, number> {
+    const skipped = new Map<string, number>();
+    const available = new Set([
+      ...this.#uuidMap.keys(),
+      ...[...missing.values()].flat().map((row) => row._uuid),
+    ]);
+    const resolve = (uuid: Uuid) => (available.has(uuid) ? uuid : undefined);
+    for (let before = -1; before !== available.size; ) {
+      before = available.size;
+      for (const [table, rows] of missing) {
+        const mandatory = table.columns.filter((column) => column.min > 0 && isReference(column));
+        for (const row of rows)
+          if (mandatory.some((column) => isDefaultValue(mapUuids(row[column.name], column, resolve))))
+            available.delete(row._uuid);
+        const kept = rows.filter(({ _uuid }) => available.has(_uuid));
+        missing.set(table, kept);
+        if (kept.length < rows.length && table.isRoot)
+          skipped.set(table.name, (skipped.get(table.name) ?? 0) + rows.length - kept.length);
+      }
+    }
+    return skipped;
+  }
+
+  #deleteNewerRows({ name }: CommonTable): void {
+    // The sequence number in the global row must not decrease.
+    if (name === GLOBAL_TABLES.icNb) return;
+    const saved = [...this.#source.saved.rows.table(name)];
+    const kept = new Set(saved.map(({ _uuid }) => this.#uuidMap.get(_uuid)));
+    for (const { _uuid } of [...this.#txn.rows(name)]) if (!kept.has(_uuid)) this.#txn.delete(name, _uuid);
+  }
+
+  /** @param isReverted whether an existing row may be changed */
+  #write(table: CommonTable, row: AnyRow, isReverted: boolean): void {
     const uuid = this.#uuidMap.get(row._uuid);
-    const now = uuid === undefined ? undefined : this.#txn.get(table, uuid);
+    const now = uuid === undefined ? undefined : this.#txn.get(table.name, uuid);
     if (uuid === undefined || now === undefined) return;
-    const served = this.#source.server?.tables.get(table)?.columns;
-    const columns = [...(this.#schema.tables.get(table)?.columns.values() ?? [])].flatMap(
-      ({ name, key }): (readonly [string, Datum])[] => {
-        if (SERVER_CONFIG_TABLES.has(key.refTable ?? "") || served?.has(name) !== true) return [];
-        if (name === OWNER_COLUMN) return [[name, row[name] || this.#defaultOwner] as const];
-        if (name === "options" && table.endsWith("_Global"))
-          return [[name, keepRbacOption(row[name], now[name])]];
-        const value = this.#remapUuids(row[name] ?? null);
-        // Never decrease a sequence number, because clients wait for it to reach a given value. When nb_ic_cfg
-        // is restored, it is also incremented, so that the controllers treat it as a new request.
-        const isSequence = typeof value === "number" && name.endsWith("_ic_cfg");
-        if (isSequence && Number(now[name]) >= value) return [];
-        const isAsked = isSequence && table === "IC_NB_Global" && name === "nb_ic_cfg";
-        return [[name, isAsked ? value + 1 : value] as const];
-      },
-    );
-    this.#txn.update(table, uuid, Object.fromEntries(columns));
+    const isInserted = this.#txn.isInserted(uuid);
+    if (!isInserted && !isReverted) return;
+    const columns = isInserted ? table.columns : this.#listRevertedColumns(table, row, now);
+    const isGlobal = table.name === GLOBAL_TABLES[this.#source.saved.database];
+    const values = columns.flatMap((column): (readonly [string, Datum])[] => {
+      const { name, key, min } = column;
+      if (isGlobal && ACCESS_TABLES.has(key.refTable ?? "")) return [];
+      if (isGlobal && name === "options") return [[name, keepRbacOption(row[name], now[name])]];
+      const value = mapUuids(row[name], column, (saved) => this.#uuidMap.get(saved));
+      if (min > 0 && isReference(column) && isDefaultValue(value)) return [];
+      // Never decrease a sequence number, because clients wait for it to reach a given value. When nb_ic_cfg
+      // is restored, it is also incremented, so that the controllers treat it as a new request.
+      const isSequence = typeof value === "number" && name.endsWith("_ic_cfg");
+      if (isSequence && Number(now[name]) >= value) return [];
+      const isRequest = isSequence && table.name === GLOBAL_TABLES.icNb && name === "nb_ic_cfg";
+      return [[name, isRequest ? value + 1 : value]];
+    });
+    if (values.length > 0) this.#txn.update(table.name, uuid, Object.fromEntries(values));
   }
 
-  /** Replaces snapshot UUIDs in a value with the UUIDs of the corresponding database rows. */
-  #remapUuids(value: Datum): Datum {
-    const one = (atom: Datum): Datum =>
-      typeof atom === "string" && isUuid(atom) ? (this.#uuidMap.get(atom) ?? atom) : atom;
-    return Array.isArray(value) ? value.map((atom) => one(atom) as string) : one(value);
+  /** Lists the columns of an existing row that get their saved values. */
+  #listRevertedColumns({ name, columns }: CommonTable, row: AnyRow, now: AnyRow): readonly ColumnSchema[] {
+    if (this.#source.saved.database === "icNb") return columns;
+    if (name === GLOBAL_TABLES.icSb) return columns.filter((column) => column.name !== "nb_ic_cfg");
+    if (row._uuid === now._uuid) return [];
+    // A controller has recreated the row, and has set only the columns that it supports.
+    const declared = parseConstantSchema(SCHEMAS.icSb).tables.get(name)?.columns;
+    return columns.filter(
+      (column) => declared?.has(column.name) !== true && isDefaultValue(now[column.name] ?? null),
+    );
+  }
+
+  /** The snapshot may be older than RBAC, and a restricted zone cannot change rows that have no owner. */
+  #setMissingOwners(zones: readonly AnyRow[]): void {
+    const setOwner = (table: string, savedUuid: Uuid, owner: string) => {
+      const uuid = this.#uuidMap.get(savedUuid);
+      if (uuid === undefined || !this.#txn.isInserted(uuid)) return;
+      if (this.#txn.get(table, uuid)?.[OWNER_COLUMN] === "")
+        this.#txn.update(table, uuid, { [OWNER_COLUMN]: owner });
+    };
+    for (const table of ZONE_OWNED_TABLES) {
+      if (this.#source.server.tables.get(table)?.columns.has(OWNER_COLUMN) !== true) continue;
+      for (const row of this.#source.saved.rows.table(table)) {
+        const owner = String(zones.find((zone) => belongsTo(row, zone))?.["name"] ?? "");
+        setOwner(table, row._uuid, owner);
+        for (const encap of listElements(row["encaps"] ?? null)) setOwner("Encap", String(encap), owner);
+      }
+    }
+  }
+
+  /** Adds the restored listeners and TLS settings to the global row, and records there that RBAC is enabled. */
+  #linkAccessRows(): void {
+    const { saved, accessRows } = this.#source;
+    const table = this.#tables.find(({ name }) => name === GLOBAL_TABLES[saved.database]);
+    if (table === undefined || accessRows.size === 0) return;
+    const [[row], [now]] = [saved.rows.table(table.name), this.#txn.rows(table.name)];
+    if (row === undefined || now === undefined) return;
+    const resolve = (uuid: Uuid) => (accessRows.has(uuid) ? this.#uuidMap.get(uuid) : undefined);
+    for (const column of table.columns.filter(({ key }) => ACCESS_TABLES.has(key.refTable ?? ""))) {
+      const added = listElements(mapUuids(row[column.name], column, resolve));
+      if (added.length > 0) this.#txn.mutate(table.name, now._uuid, column.name, "insert", added);
+    }
+    const roles = this.#tables.some(({ name }) => name === "RBAC_Role") ? saved.rows.table("RBAC_Role") : [];
+    const marker = row["options"] instanceof Map ? row["options"].get(RBAC_ENABLED_OPTION) : undefined;
+    if (marker !== undefined && [...roles].some(({ _uuid }) => accessRows.has(_uuid)))
+      this.#txn.setKey(table.name, now._uuid, "options", RBAC_ENABLED_OPTION, marker);
   }
 }
 
-/** Returns the snapshot's global options with the live RBAC marker, because a restore does not change RBAC. */
+function listCommonTables(description: DatabaseSchema, { saved, server }: RestoreSource): CommonTable[] {
+  const isCommon = (table: string) =>
+    [description, saved.schema, server].every(({ tables }) => tables.has(table));
+  return [...description.tables.values()].flatMap((table) => {
+    const served = server.tables.get(table.name);
+    if (served === undefined || !isCommon(table.name)) return [];
+    const columns = [...table.columns.values()].filter(
+      ({ name, key, value }) =>
+        served.columns.has(name) &&
+        saved.schema.tables.get(table.name)?.columns.has(name) === true &&
+        [key.refTable, value?.refTable].every((target) => target == null || isCommon(target)),
+    );
+    return { ...served, columns };
+  });
+}
+
+/** Lists the columns that identify a row independently of its UUID. Without an index, all columns do. */
+function listIdentityColumns({ name, columns, indexes, maxRows }: CommonTable): readonly ColumnSchema[] {
+  if (maxRows === 1) return [];
+  // Identify a datapath by its transit switch, not by its tunnel key.
+  const isUsable = (index: readonly string[]) =>
+    index.every((key) => columns.some((column) => column.name === key));
+  const names = name === "Datapath_Binding" ? ["transit_switch", "nb_ic_uuid"] : indexes.findLast(isUsable);
+  return columns.filter((column) => names?.includes(column.name) ?? true);
+}
+
+const isReference = ({ key, value }: ColumnSchema): boolean =>
+  (key.refTable ?? value?.refTable ?? null) !== null;
+
+const belongsTo = (row: AnyRow, { _uuid, name }: AnyRow): boolean =>
+  isOwnedByZone(row, { _uuid, name: String(name) });
+
+/** Returns the atoms of a value. A map yields its keys and values alternately. */
+function listElements(value: Datum): readonly Atom[] {
+  if (value === null) return [];
+  return typeof value === "object" ? [...value].flat() : [value];
+}
+
+/**
+ * Replaces the UUIDs in a value. If `mapUuid` returns undefined, a reference is removed, and any other UUID is kept.
+ */
+function mapUuids(
+  datum: Datum | undefined,
+  { key, value }: ColumnSchema,
+  mapUuid: (uuid: Uuid) => Uuid | undefined,
+): Datum {
+  if (datum === undefined || datum === null) return null;
+  if (key.type !== "uuid" && value?.type !== "uuid") return datum;
+  const mapAtom = (atom: Atom, type: ColumnSchema["value"]): Atom | null =>
+    type?.type === "uuid" ? (mapUuid(String(atom)) ?? (type.refTable === null ? atom : null)) : atom;
+  if (typeof datum !== "object") return mapAtom(datum, key);
+  if (!(datum instanceof Map))
+    return listElements(datum)
+      .flatMap((atom) => mapAtom(atom, key) ?? [])
+      .sort();
+  return makeMap(
+    [...datum].flatMap(([savedKey, savedValue]): [Atom, Atom][] => {
+      const [newKey, newValue] = [mapAtom(savedKey, key), mapAtom(savedValue, value)];
+      return newKey === null || newValue === null ? [] : [[newKey, newValue]];
+    }),
+  );
+}
+
+/** Returns the snapshot's global options with the live RBAC marker, which changes only together with the role. */
 function keepRbacOption(saved: Datum | undefined, live: Datum | undefined): Datum {
   const listEntries = (options: Datum | undefined, isMarker: boolean) =>
     options instanceof Map ? [...options].filter(([key]) => (key === RBAC_ENABLED_OPTION) === isMarker) : [];
   return makeMap([...listEntries(saved, false), ...listEntries(live, true)]);
 }
 
+const TUNNEL_KEY_TABLES: ReadonlySet<string> = new Set(["Datapath_Binding", "Port_Binding"]);
+
 /**
  * Returns an ID for detecting tunnel key conflicts. Datapath keys must be globally unique, and port keys must
  * be unique per transit switch.
  */
-function tunnelKeyId(table: string, transitSwitch: Datum | undefined, key: Datum | undefined): string {
+function getTunnelKeyId(table: string, { transit_switch: transitSwitch, tunnel_key: key }: AnyRow): string {
   return JSON.stringify([table, table === "Port_Binding" ? transitSwitch : null, String(key)]);
 }

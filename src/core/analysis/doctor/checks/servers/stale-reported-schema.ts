@@ -1,3 +1,4 @@
+import { parseConstantSchema } from "ovsdb-client-ts";
 import type { FleetCheck } from "#core/analysis/doctor/framework/check";
 import { createServerFinding, listDatabases, listServerStates } from "#core/analysis/doctor/shared/databases";
 import { isDatabaseDump } from "#core/deployment/state/database-dump";
@@ -8,6 +9,11 @@ const RESTART_COMMANDS: Readonly<Record<DatabaseName, string>> = {
   sb: "restart_sb_ovsdb",
   icNb: "restart_ic_nb_ovsdb",
   icSb: "restart_ic_sb_ovsdb",
+};
+
+const SCHEMA_OPTIONS: Readonly<Partial<Record<DatabaseName, string>>> = {
+  icNb: "--db-ic-nb-schema",
+  icSb: "--db-ic-sb-schema",
 };
 
 /**
@@ -28,12 +34,16 @@ export const staleReportedSchema: FleetCheck = {
       const reported =
         listServerStates(reading).find((one) => one.remote === remote)?.state.schemaVersion ?? null;
       if (reported === null || reported === schema["version"]) continue;
-      const argv = ["/usr/share/ovn/scripts/ovn-ctl", RESTART_COMMANDS[reading.database]];
+      const option = SCHEMA_OPTIONS[reading.database];
+      // Without the option, ovn-ctl converts the database to the stock schema, which removes RBAC.
+      const hasRbac = option !== undefined && parseConstantSchema(schema).tables.has("RBAC_Role");
+      const options = hasRbac ? [`${option}=RBAC_SCHEMA_FILE`] : [];
+      const argv = ["/usr/share/ovn/scripts/ovn-ctl", ...options, RESTART_COMMANDS[reading.database]];
       yield createServerFinding(
         database,
         [remote],
         `has schema ${String(schema["version"])} but reports ${reported} to OVN's programs: they ignore new tables and columns until the server restarts`,
-        [{ zone, argv, host: "the database host" }],
+        [{ zone, argv, host: "the database host", ...(hasRbac && { placeholders: ["RBAC_SCHEMA_FILE"] }) }],
       );
     }
   },
