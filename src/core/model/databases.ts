@@ -85,6 +85,3 @@ export const DATA_PLANE_COLUMNS: Readonly<Record<TableKey, readonly string[] | "
 
 /** The name of the SB lock that is held by a zone's active controller. */
 export const ZONE_LOCK = "ovn_ic";
-
-/** The short names of the databases in messages. */
-export const DATABASE_LABELS = { nb: "NB", sb: "SB", icNb: "IC-NB", icSb: "IC-SB" } as const;
