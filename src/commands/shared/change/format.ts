@@ -137,6 +137,7 @@ const VERDICTS = {
   failed: "Applied, but new errors have appeared",
   incomplete: "Applied, but manual steps remain",
   reverted: "Applied, but another client reverted it",
+  "rolled-back": "Rolled back, because the change did not take effect in time",
 } as const;
 
 /**
@@ -149,7 +150,8 @@ export function formatVerification(
   palette: TerminalPalette,
 ): string {
   if (plan.steps.length === 0 && problems.length === 0) return "";
-  const verdict = plan.steps.length === 0 ? "An earlier change is not fully in effect" : VERDICTS[result];
+  const earlier = `An earlier change is not fully ${result === "unverified" ? "verified" : "in effect"}`;
+  const verdict = plan.steps.length === 0 ? earlier : VERDICTS[result];
   const style =
     result === "verified" ? palette.healthy : result === "unverified" ? palette.warning : palette.failed;
   const planned = new Set(plan.impact.map((effect) => JSON.stringify(effect)));
@@ -161,6 +163,8 @@ export function formatVerification(
     `${style(`${verdict}${problems.length === 0 ? "." : ":"}`)}\n`,
     ...problems.map((problem) => formatProblem("  ", problem, palette)),
     ...observed.map((line) => `${line}\n`),
-    ...(result === "pending" || result === "failed" ? ["Next: ovn-icctl doctor\n"] : []),
+    ...(result === "pending" || result === "failed" || result === "rolled-back"
+      ? ["Next: ovn-icctl doctor\n"]
+      : []),
   ].join("");
 }

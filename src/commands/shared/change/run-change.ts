@@ -33,6 +33,7 @@ const VERIFICATION_EXIT_STATUS: Readonly<Record<Verification["result"], number>>
   pending: EXIT_STATUS.timeout,
   failed: EXIT_STATUS.findings,
   reverted: EXIT_STATUS.findings,
+  "rolled-back": EXIT_STATUS.timeout,
   incomplete: EXIT_STATUS.findings,
 };
 

@@ -25,12 +25,17 @@ export function observeStoppedProcess(sb: SbLeader, lock: string): Promise<Liven
   });
 }
 
+interface DataPlaneOptions extends SettleOptions {
+  /** The names of the gateways to probe. Default: all. */
+  readonly gateways?: readonly string[] | undefined;
+}
+
 /** Probes ovn-northd and the gateways of a zone. */
 export async function probeDataPlane(
   nb: NbLeader,
   sb: SbLeader,
   increment: boolean,
-  options: SettleOptions,
+  options: DataPlaneOptions,
 ): Promise<Pick<ZoneLiveness, "northd" | "gateways">> {
   const { observe } = await requestSbCfg(nb, increment, options);
   const northd = settle([nb, sb], options, async () => {
@@ -71,7 +76,7 @@ const UNREGISTERED: ComponentLiveness = {
 async function probeGateways(
   sb: SbLeader,
   isNew: boolean,
-  options: SettleOptions,
+  options: DataPlaneOptions,
 ): Promise<ZoneLiveness["gateways"]> {
   const { timeout } = sb;
   const rows = await readFromLeader(options, () =>
@@ -86,7 +91,8 @@ async function probeGateways(
     .filter(
       ({ other_config: config }) => isTrue(config.get("is-interconn")) && !isTrue(config.get("is-remote")),
     )
-    .map(({ name }) => name);
+    .map(({ name }) => name)
+    .filter((name) => options.gateways?.includes(name) !== false);
   const probes = names.sort().map(async (name) => {
     const liveness = await settle([sb], options, async () => {
       const where = [["name", "==", name]] as const;

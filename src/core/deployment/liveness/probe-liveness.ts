@@ -36,6 +36,10 @@ export interface LivenessOptions {
   readonly increment?: boolean | undefined;
   /** The names of the zones to probe. Default: all configured and all registered zones. */
   readonly zones?: readonly string[] | undefined;
+  /** The zones whose controllers are probed; the other controllers are `unknown`. Default: all. */
+  readonly controllers?: readonly string[] | undefined;
+  /** The names of the gateways to probe; the others are omitted. Default: all. */
+  readonly gateways?: readonly string[] | undefined;
   /** Ends the probe early. The remaining components are then `unknown`. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -44,6 +48,11 @@ export interface LivenessOptions {
 const MIN_RESPONSE_TIMEOUT_MS = 5000;
 /** The longest time for a response, which applies if the command has no timeout. */
 const MAX_RESPONSE_TIMEOUT_MS = 600_000;
+
+const SKIPPED_CONTROLLER: Pick<ZoneLiveness, "activeController" | "controller"> = {
+  activeController: null,
+  controller: { state: "unknown", text: "was not checked", hint: "run ovn-icctl status --probe" },
+};
 
 /** Returns how long a component may take to respond, given the command's timeout. Both are in milliseconds. */
 export function getResponseTimeout(timeout: number): number {
@@ -61,7 +70,7 @@ export function getResponseTimeout(timeout: number): number {
  * @example const { zones } = await probeLiveness(endpoints, { timeout: 30_000, increment: true });
  */
 export async function probeLiveness(targets: ProbeTargets, options: LivenessOptions): Promise<FleetLiveness> {
-  const { increment = false, zones: selected, signal } = options;
+  const { increment = false, zones: selected, controllers, gateways, signal } = options;
   const timeout = getResponseTimeout(options.timeout);
   const limits = { timeout, signal };
   const isSelected = (name: string | null) => selected === undefined || selected.some((one) => one === name);
@@ -88,7 +97,10 @@ export async function probeLiveness(targets: ProbeTargets, options: LivenessOpti
   const [icSb, icSbResult] = openIc("icSb", IC_SB_PROBE_SCHEMA);
   const request = readFromLeader(limits, () =>
     icNb.run((client) =>
-      requestSequenceNumber(client, ["IC_NB_Global", "nb_ic_cfg"], { increment, timeout }),
+      requestSequenceNumber(client, ["IC_NB_Global", "nb_ic_cfg"], {
+        increment: increment && controllers?.length !== 0,
+        timeout,
+      }),
     ),
   );
 
@@ -104,8 +116,10 @@ export async function probeLiveness(targets: ProbeTargets, options: LivenessOpti
     const { zone, configIndex, nb, sb } = await identity;
     if (!isSelected(zone)) return [];
     const [controller, dataPlane] = await Promise.all([
-      probeController({ zone, nb, sb, icSb, request, increment }, limits),
-      probeDataPlane(nb, sb, increment, limits),
+      controllers?.includes(zone ?? "") === false
+        ? SKIPPED_CONTROLLER
+        : probeController({ zone, nb, sb, icSb, request, increment }, limits),
+      probeDataPlane(nb, sb, increment, { ...limits, gateways }),
     ]);
     return [{ zone, configIndex, ...controller, ...dataPlane }];
   };

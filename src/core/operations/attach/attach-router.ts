@@ -25,7 +25,12 @@ export async function attachRouter(
   requireValidSettings(spec);
   const context = resolveAttachmentContext(session, spec);
   const plan = isTransitRouter(context, spec.transit) ? planTransitRouterAttach : planSwitchAttach;
-  const result = await applyChange(session, () => plan(context, spec.transit, spec), options);
+  const scopes = [{ zone: context.zone, router: context.router, transit: spec.transit }];
+  const result = await applyChange(
+    session,
+    () => ({ ...plan(context, spec.transit, spec), scopes }),
+    options,
+  );
   return { ...result, zone: context.zone, router: context.router };
 }
 

@@ -32,7 +32,12 @@ export async function detachRouter(
 ): Promise<RouterChangeResult> {
   const context = resolveAttachmentContext(session, link);
   const plan = isTransitRouter(context, link.transit) ? planTransitRouterDetach : planSwitchDetach;
-  const result = await applyChange(session, () => ({ edits: plan(context, link.transit, link) }), options);
+  const scopes = [{ zone: context.zone, transit: link.transit }];
+  const result = await applyChange(
+    session,
+    () => ({ edits: plan(context, link.transit, link), scopes }),
+    options,
+  );
   return { ...result, zone: context.zone, router: context.router };
 }
 

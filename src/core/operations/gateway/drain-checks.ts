@@ -1,7 +1,7 @@
 // The checks that `gateway drain` and `gateway undrain` run before and after their transaction.
 
 import { addGatewayFix, translatesAddresses } from "#core/analysis/fixes/gateway-fixes";
-import { findBoundChassis, getPinnedChassis } from "#core/deployment/chassis";
+import { findBoundChassis, findRedirectChassis, getPinnedChassis } from "#core/deployment/chassis";
 import { findGatewayUse } from "#core/deployment/gateway-drains";
 import type { GatewayCandidate, PortGateways } from "#core/deployment/gateways";
 import {
@@ -14,6 +14,7 @@ import {
 } from "#core/deployment/gateways";
 import type { FleetState, LoadedZone, ZoneState } from "#core/deployment/state/fleet-state";
 import {
+  findConnectedRouterPort,
   findTransitSwitchOfRouterPort,
   listAttachedZones,
   listDeclaredPorts,
@@ -110,14 +111,32 @@ function withConfiguredPriority({ chassis, row }: GatewayCandidate): GatewayPrio
   return { chassis, priority: getConfiguredPriority(row) };
 }
 
-/** Returns the gateways to which a drain or undrain moves a transit port. */
-export function listReceivingGateways({ view }: LoadedZone, chassis: string, isDrain: boolean): string[] {
-  const ports = listAssignedTransitPorts(view, chassis);
-  if (isDrain) {
-    const moving = ports.filter(({ gateways }) => gateways.active === chassis);
-    return [...new Set(moving.flatMap(({ gateways }) => predictFailover(gateways).standby?.chassis ?? []))];
-  }
-  return hasGatewayDrainRecord(view, chassis) && ports.some(outranksActive) ? [chassis] : [];
+/** Returns the transit switch ports that a drain moves off a gateway, or that an undrain moves back to it. */
+export function listMovingPorts({ view }: LoadedZone, chassis: string, isDrain: boolean): string[] {
+  const isMoving = (port: AssignedPort) =>
+    isDrain
+      ? port.gateways.active === chassis && listUsableStandbys(port.gateways, chassis).length > 0
+      : outranksActive(port);
+  return listAssignedTransitPorts(view, chassis)
+    .filter(isMoving)
+    .flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.get(name)?.name ?? []);
+}
+
+/** Returns the gateway that each readable zone on a port's transit switch uses for the port, if it has one. */
+export function listPortBindings(
+  fleet: FleetState,
+  ports: readonly string[],
+): { readonly zone: string; readonly chassis: string | undefined }[] {
+  return ports.flatMap((port) => {
+    const binding = fleet.ic.icSbIndexes.portByName.get(port);
+    if (binding === undefined) return [];
+    return listAttachedZones(fleet, binding.transit_switch).flatMap(({ name: zone, view }) => {
+      if (view === null) return [];
+      const routerPort = findConnectedRouterPort(view, port);
+      const bound = routerPort ? findRedirectChassis(view, routerPort.name) : findBoundChassis(view, port);
+      return { zone, chassis: bound?.name };
+    });
+  });
 }
 
 /**

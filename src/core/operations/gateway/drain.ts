@@ -1,17 +1,22 @@
 // Drains and undrains a gateway. Each change is a single transaction in the NB of the gateway's zone.
 
 import { OvsdbError } from "ovsdb-client-ts";
-import { findUnresponsiveChassis } from "#core/analysis/status/ping-chassis";
 import { listGatewayChassis } from "#core/deployment/chassis";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { listDrainedGateways } from "#core/model/index";
 import { findClosestMatch } from "#core/util/nearest";
 import { shellQuote } from "#core/util/printable";
-import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
-import type { ChangeOptions, ChangeRequest, ChangeResult, ChangeSession } from "../pipeline/index.ts";
-import { applyChange } from "../pipeline/index.ts";
+import { summarizeNames } from "#core/util/summarize-names";
+import type {
+  ChangeOptions,
+  ChangeRequest,
+  ChangeResult,
+  ChangeSession,
+  Verification,
+} from "../pipeline/index.ts";
+import { applyChange, probeComponents } from "../pipeline/index.ts";
 import {
   describePendingDrain,
   describePendingUndrain,
@@ -19,16 +24,17 @@ import {
   findDrainRevert,
   findMoveWarnings,
   findResetWarnings,
-  listReceivingGateways,
+  listMovingPorts,
+  listPortBindings,
 } from "./drain-checks.ts";
 import { setGatewayDrained } from "./gateway-drain.ts";
-
-/** The maximum time to wait for ovn-controller on a gateway that is about to receive a port. */
-const MAX_GATEWAY_RESPONSE_MS = 10_000;
 
 /**
  * Moves all transit ports off a gateway, and waits until every other zone has the new bindings, like
  * `ovn-icctl gateway drain`. `name` is the chassis name or the hostname.
+ *
+ * If a zone still uses the gateway when the wait ends, and the gateway has not failed, the previous priorities
+ * are restored, and the result of the verification is `rolled-back`.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
  * @throws ProblemError if the name is unknown or ambiguous, or the gateway's zone cannot be read
@@ -39,21 +45,85 @@ export async function drainGateway(
   name: string,
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
-  const buildRequest = async (): Promise<ChangeRequest> => {
-    const unresponsive = await checkReceivingGateways(session, name, true, options);
+  let drain: PlannedDrain | undefined;
+  const buildRequest = (): ChangeRequest => {
     const { zone, chassis } = resolveGateway(session, name, true);
+    drain = { zone: zone.name, chassis, ports: listMovingPorts(zone, chassis, true) };
     return {
       edits: [buildEdit(zone, chassis, true)],
-      errors: [...findDrainErrors(session.fleet(), zone, chassis), ...unresponsive],
+      errors: findDrainErrors(session.fleet(), zone, chassis),
       warnings: [
         ...findResetWarnings(zone, chassis, "draining the gateway again"),
         ...findMoveWarnings(zone, chassis, true),
       ],
       findPendingReason: (fleet) => describePendingDrain(fleet, zone.name, chassis),
       findRevert: (fleet) => findDrainRevert(fleet, zone.name, chassis),
+      // Giving up means a rollback, so the operator gets the whole timeout to run sync.
+      waitsForCron: true,
     };
   };
-  return applyChange(session, buildRequest, options);
+  const result = await applyChange(session, buildRequest, options);
+  const { status, verification } = result;
+  if (drain === undefined || status !== "applied" || verification?.result !== "pending") return result;
+  return { ...result, verification: await rollBackDrain(session, drain, verification, options) };
+}
+
+interface PlannedDrain {
+  readonly zone: string;
+  readonly chassis: string;
+  /** The transit switch ports that the drain moves. */
+  readonly ports: readonly string[];
+}
+
+/**
+ * Restores the priorities if a zone still sends traffic to the drained gateway, which drops that traffic once a
+ * port has moved. Returns `verification` unchanged if there is no such zone, or if the gateway has failed.
+ */
+async function rollBackDrain(
+  session: ChangeSession,
+  { zone, chassis, ports }: PlannedDrain,
+  verification: Verification,
+  { timeout = session.timeout, signal, reporter }: ChangeOptions,
+): Promise<Verification> {
+  const listUsers = () => {
+    const bindings = listPortBindings(session.fleet(), ports).filter((bound) => bound.chassis === chassis);
+    return summarizeNames("zone", [...new Set(bindings.map((bound) => bound.zone))]);
+  };
+  if (signal?.aborted || listUsers().length === 0) return verification;
+  const gateway = {
+    zone,
+    kind: "gateway",
+    chassis,
+    configIndex: session.fleet().getConfigIndex(zone),
+  } as const;
+  const [probed] = await probeComponents(session, [gateway], { timeout, increment: true, signal });
+  const [users] = listUsers();
+  if (users === undefined || probed === undefined || probed.liveness.state === "not-working")
+    return verification;
+
+  const onVerifying = (awaited: string | null) => reporter?.onVerifying?.(awaited);
+  try {
+    const restored = await applyChange(session, () => buildUndrainRequest(session, chassis), {
+      timeout,
+      force: true,
+      signal,
+      reporter: { onVerifying },
+    });
+    const text = `restored the previous priorities, because ${users} still used ${chassis}; ${chassis} is not drained`;
+    const remaining = restored.verification?.result === "unverified" ? [] : restored.verification?.problems;
+    const afterwards = (remaining ?? []).map((problem) => ({
+      ...problem,
+      text: `after the rollback, ${problem.text}`,
+    }));
+    const problems = [{ zone, text }, ...verification.problems, ...afterwards];
+    return { result: "rolled-back", impact: [], problems };
+  } catch (error) {
+    if (signal?.aborted && error === signal.reason) return verification;
+    if (!(error instanceof ProblemError || error instanceof OvsdbError)) throw error;
+    const text = `cannot restore the previous priorities: ${error.message}`;
+    const hints = [{ argv: ["ovn-icctl", "gateway", "undrain", chassis] }];
+    return { ...verification, problems: [...verification.problems, { zone, text, hints }] };
+  }
 }
 
 /**
@@ -69,50 +139,23 @@ export async function undrainGateway(
   name: string,
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
-  const buildRequest = async (): Promise<ChangeRequest> => {
-    const errors = await checkReceivingGateways(session, name, false, options);
-    const { zone, chassis } = resolveGateway(session, name, false);
-    return {
-      edits: [buildEdit(zone, chassis, false)],
-      errors,
-      warnings: [
-        ...findResetWarnings(zone, chassis, "keeping the values that the other client set"),
-        ...findMoveWarnings(zone, chassis, false),
-      ],
-      findPendingReason: (fleet) => describePendingUndrain(fleet, zone.name, chassis),
-    };
-  };
-  return applyChange(session, buildRequest, options);
+  return applyChange(session, () => buildUndrainRequest(session, name), options);
 }
 
-/**
- * Reports the gateways that would receive a port but whose ovn-controller does not respond. If Open vSwitch
- * is still running on such a gateway, BFD stays up, so the active gateway stops forwarding the port's
- * traffic. Dry runs skip this check because it writes to NB.
- */
-async function checkReceivingGateways(
-  session: ChangeSession,
-  name: string,
-  isDrain: boolean,
-  { dryRun, force, timeout = session.timeout }: ChangeOptions,
-): Promise<Problem[]> {
-  const { zone, chassis } = resolveGateway(session, name, isDrain);
-  const receiving = listReceivingGateways(zone, chassis, isDrain);
-  const { nb, sb } = session.getZoneEndpoints(zone.name) ?? {};
-  if (dryRun || force || receiving.length === 0 || !nb || !sb) return [];
-  const waitMs = Math.min(timeout, MAX_GATEWAY_RESPONSE_MS);
-  try {
-    return (await findUnresponsiveChassis({ nb, sb }, receiving, waitMs)).map((gateway) => ({
-      zone: zone.name,
-      text: `gateway ${gateway} cannot take over: its ovn-controller did not acknowledge nb_cfg within ${waitMs / 1000} s`,
-      hints: [`check that ovn-controller is running on ${gateway}, and that ovn-northd is running`],
-    }));
-  } catch (error) {
-    if (!(error instanceof OvsdbError)) throw error;
-    return [
-      { zone: zone.name, text: `cannot check ovn-controller on ${receiving.join(", ")}: ${error.message}` },
-    ];
-  }
+function buildUndrainRequest(session: ChangeSession, name: string): ChangeRequest {
+  const { zone, chassis } = resolveGateway(session, name, false);
+  const bindings = listPortBindings(session.fleet(), listMovingPorts(zone, chassis, false));
+  const following = new Set(bindings.flatMap((bound) => (bound.chassis === chassis ? [] : bound.zone)));
+  return {
+    edits: [buildEdit(zone, chassis, false)],
+    warnings: [
+      ...findResetWarnings(zone, chassis, "keeping the values that the other client set"),
+      ...findMoveWarnings(zone, chassis, false),
+    ],
+    // A zone that never followed the drain already uses the gateway.
+    isOptional: (component) => component.kind !== "gateway" && !following.has(component.zone),
+    findPendingReason: (fleet) => describePendingUndrain(fleet, zone.name, chassis),
+  };
 }
 
 function buildEdit({ name }: LoadedZone, chassis: string, isDrained: boolean): DatabaseEdit<"nb"> {

@@ -5,7 +5,13 @@ import { listRouterPorts } from "#core/model/index";
 import { createUnknownNameError } from "#core/util/known-names";
 import { findClosestMatch } from "#core/util/nearest";
 import type { Problem } from "#core/util/problem";
-import type { ChangeOptions, ChangeRequest, ChangeResult, ChangeSession } from "../pipeline/index.ts";
+import type {
+  ChangeOptions,
+  ChangeRequest,
+  ChangeResult,
+  ChangeScope,
+  ChangeSession,
+} from "../pipeline/index.ts";
 import { applyChange } from "../pipeline/index.ts";
 import { planIcApply, planIcPrune } from "./apply-ic.ts";
 import type { ZoneRequest } from "./apply-zone.ts";
@@ -98,8 +104,23 @@ function buildRequest(
     edits: [planIcApply(manifest), ...zones.map(planZoneApply), ...deletions],
     errors: errors.flat(),
     warnings: [...warnings.flat(), ...obsolete],
+    scopes: listScopes(manifest),
     hasObsoleteObjects: obsolete.length > 0,
   };
+}
+
+function listScopes({ transit_switches, transit_routers, zones = {} }: Manifest): ChangeScope[] {
+  return [
+    ...Object.keys({ ...transit_switches, ...transit_routers }).map((transit) => ({ transit })),
+    ...Object.entries(zones).flatMap(([zone, spec]) => [
+      { zone },
+      ...listDesiredAttachments(spec ?? {}).map(({ router, transitSwitch: transit }) => ({
+        zone,
+        router,
+        transit,
+      })),
+    ]),
+  ];
 }
 
 /** @throws ProblemError if the zone is unknown, or if its NB or SB cannot be read */

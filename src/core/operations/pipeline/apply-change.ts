@@ -6,10 +6,12 @@ import type { ChangePlan, ChangeRequest } from "./change.ts";
 import { commitStep, rollBackStep } from "./commit-steps.ts";
 import { getRowSignature } from "./describe-edit.ts";
 import { executeChange } from "./execute-change.ts";
-import { findGatewayMoveErrors } from "./gateway-moves.ts";
 import { planChange } from "./plan-change.ts";
+import { ComponentProbe, describeFault, isBlockingFault } from "./probe-components.ts";
+import { predictRemainingWork } from "./remaining-work.ts";
 import type { ChangeOptions, ChangeResult, EditPlan } from "./run-types.ts";
 import type { ChangeSession } from "./session.ts";
+import type { ExpectedChange } from "./wait-for-outcome.ts";
 import { waitForOutcome } from "./wait-for-outcome.ts";
 import { acquireWriterLock } from "./writer-lock.ts";
 
@@ -28,30 +30,29 @@ export function applyChange(
   buildRequest: BuildRequest,
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
-  const { timeout = session.timeout, signal, reporter } = options;
+  const { timeout = session.timeout, dryRun = false, signal, reporter } = options;
+  const probe = new ComponentProbe(session, { timeout, increment: !dryRun, signal });
   // The predictions describe all zones, so they are kept out of the plans that the caller receives.
-  const predictions = new WeakMap<EditPlan, { request: ChangeRequest; simulated: ChangePlan }>();
+  const predictions = new WeakMap<EditPlan, ExpectedChange>();
   return executeChange<EditPlan>(
     {
       canReplan: true,
       acquireLock: (lockOptions) => acquireWriterLock(session.endpoints.icNb, { ...lockOptions, timeout }),
       async prepare() {
         await session.catchUp(timeout);
-        const request = await buildRequest();
-        const { plan, simulated } = await preparePlan(session, request);
-        predictions.set(plan, { request, simulated });
+        const { plan, expected } = await preparePlan(session, await buildRequest(), probe);
+        predictions.set(plan, expected);
         return plan;
       },
       commit: (step, confirmLock) => commitStep(session, step, timeout, confirmLock),
       rollBack: (step) => rollBackStep(session, step, timeout),
-      verify(plan) {
+      async verify(plan) {
         const prediction = predictions.get(plan);
         if (prediction === undefined) throw new Error("cannot verify a plan of another change");
-        return waitForOutcome(session, prediction.simulated, prediction.request, {
-          timeout,
-          signal,
-          reporter,
-        });
+        const expected = prediction.isWritten
+          ? prediction
+          : await prepareRecheck(session, prediction.request, { timeout, signal });
+        return waitForOutcome(session, expected, { timeout, signal, reporter });
       },
     },
     options,
@@ -61,22 +62,44 @@ export function applyChange(
 async function preparePlan(
   session: ChangeSession,
   request: ChangeRequest,
-): Promise<{ plan: EditPlan; simulated: ChangePlan }> {
+  probe: ComponentProbe,
+): Promise<{ plan: EditPlan; expected: ExpectedChange }> {
   // Fail if a zone cannot be read. Otherwise the edit would be simulated on an empty database.
   for (const { database, zone } of request.edits)
     if (zone !== null) session.openZone(database === "sb" ? "sb" : "nb", zone);
   const fleet = session.fleet();
   const simulated = await planChange(fleet, request);
-  // Compute the digest first, because the replicas can change while the controllers are probed.
+  // The digest omits the results of the probe, which differ between a dry run and a real run. It is computed
+  // first, because the replicas can change during the probe.
   const digest = computePlanDigest(simulated, fleet);
   const steps = simulated.steps.map((step) => {
     const { database, zone } = step.edit;
     return { database, zone, remote: session.openTarget(step.edit).remote, ...step };
   });
-  const errors = [...simulated.errors, ...(await findGatewayMoveErrors(session, fleet, simulated))];
-  const { impact, unknownZones, warnings } = simulated;
+  const faults = await probe.findFaults(simulated.components);
+  const errors = [...simulated.errors, ...faults.filter(isBlockingFault).map(describeFault)];
+  const warnings = [
+    ...simulated.warnings,
+    ...faults.filter((fault) => !isBlockingFault(fault)).map(describeFault),
+  ];
+  const { impact, unknownZones } = simulated;
   const { manualSteps = [] } = request;
-  return { plan: { steps, impact, unknownZones, errors, warnings, manualSteps, digest }, simulated };
+  return {
+    plan: { steps, impact, unknownZones, errors, warnings, manualSteps, digest },
+    expected: { ...simulated, request, faults, isWritten: steps.length > 0 },
+  };
+}
+
+/** Predicts the outcome of an empty plan. */
+async function prepareRecheck(
+  session: ChangeSession,
+  request: ChangeRequest,
+  options: { readonly timeout: number; readonly signal: AbortSignal | undefined },
+): Promise<ExpectedChange> {
+  const remaining = await predictRemainingWork(session.fleet(), request);
+  // The wait for the flows increments nb_cfg. This probe only avoids a long wait for a stopped ovn-northd.
+  const faults = await new ComponentProbe(session, options).findFaults(remaining.components);
+  return { ...remaining, request, faults, isWritten: false };
 }
 
 /**

@@ -8,6 +8,38 @@ import type { Impact } from "./impact.ts";
 import type { SimulatedEdit } from "./simulate-edit.ts";
 import type { PredictedOutcome } from "./verify.ts";
 
+/** A process that passes on changes: a zone's controller, its ovn-northd, or ovn-controller on a gateway. */
+export interface Component {
+  readonly zone: string;
+  readonly kind: "controller" | "northd" | "gateway";
+  /** The name of the gateway. */
+  readonly chassis?: string;
+}
+
+/** A component of a configured zone. */
+export interface LocatedComponent extends Component {
+  /** The position of the zone in `FleetEndpoints.zones`, which a rename does not change. */
+  readonly configIndex: number;
+}
+
+/** A component that has work to do because of a change. */
+export interface InvolvedComponent extends LocatedComponent {
+  /** Whether the change is refused if the component is not working. */
+  readonly isRequired: boolean;
+  /** Whether the change alters how the component's zone forwards traffic. */
+  readonly changesFlows: boolean;
+}
+
+/**
+ * A part of the deployment that a request configures: a zone with all its transit switches, a transit switch or
+ * transit router, or the attachment of a zone's router to one.
+ */
+export interface ChangeScope {
+  readonly zone?: string;
+  readonly transit?: string;
+  readonly router?: string;
+}
+
 /** The change that a command requests. */
 export interface ChangeRequest {
   /** The transactions, in the order in which they are committed. */
@@ -22,6 +54,15 @@ export interface ChangeRequest {
    * do not have to be readable.
    */
   readonly retiredZones?: readonly string[];
+  /**
+   * Selects the components whose failure is only a warning, because the change is a repair or causes no loss
+   * without them. Default: none.
+   */
+  readonly isOptional?: (component: Component) => boolean;
+  /** Whether verification waits until the timeout for a zone that runs from cron. Default: false. */
+  readonly waitsForCron?: boolean;
+  /** The parts that are verified if the plan is empty. Default: the zones of the edits. */
+  readonly scopes?: readonly ChangeScope[];
   /**
    * Returns the reason why the command's goal has not been reached yet, or null if the goal has been reached.
    * This function is called even if nothing is written, because an earlier run may have been interrupted
@@ -55,6 +96,8 @@ export interface ChangePlan {
   /** Reasons to refuse the change unless it is forced. */
   readonly errors: readonly Problem[];
   readonly warnings: readonly Problem[];
+  /** The processes that must pass on the change. They have not been probed. */
+  readonly components: readonly InvolvedComponent[];
   /** Null if there are no steps. */
   readonly outcome: PredictedOutcome | null;
 }

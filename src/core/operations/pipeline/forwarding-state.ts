@@ -87,6 +87,11 @@ export interface ForwardingDiff {
 
 type AddEntry = (entry: ForwardingEntry, ...identity: readonly string[]) => void;
 
+/** Returns the key of an entry. `identity` distinguishes entries of the same name, such as a port's gateway. */
+export function getEntryKey(entry: ForwardingEntry, ...identity: readonly string[]): string {
+  return joinKey(entry.kind, entry.name, entry.transitSwitch ?? "", ...identity, entry.nexthop ?? "");
+}
+
 /** Lists the entries of the IC databases and of all zones that were read. */
 export function summarizeForwarding(fleet: FleetState): ForwardingState {
   const zones = [...fleet.zones.values()].flatMap(({ name, view }) =>
@@ -107,11 +112,7 @@ function summarizeViews(
 ): ForwardingState {
   const { icSb } = ic;
   const entries = new Map<string, ForwardingEntry>();
-  const add: AddEntry = (entry, ...identity) =>
-    entries.set(
-      joinKey(entry.kind, entry.name, entry.transitSwitch ?? "", ...identity, entry.nexthop ?? ""),
-      entry,
-    );
+  const add: AddEntry = (entry, ...identity) => entries.set(getEntryKey(entry, ...identity), entry);
   const getZoneName = (uuid: string) => icSb.Availability_Zone.get(uuid)?.name ?? "";
   const findContents = createContentsFinder(zones.map(({ view }) => view));
 

@@ -1,7 +1,7 @@
 /** Plans, validates, commits and verifies the changes of all operations. */
 
 export { applyChange } from "./apply-change.ts";
-export type { ChangeRequest } from "./change.ts";
+export type { ChangeRequest, ChangeScope } from "./change.ts";
 export { isDefaultValue } from "./describe-edit.ts";
 export type { ChangeDriver } from "./execute-change.ts";
 export { executeChange, UnknownOutcomeError } from "./execute-change.ts";
@@ -9,6 +9,8 @@ export { summarizeForwarding } from "./forwarding-state.ts";
 export type { Impact } from "./impact.ts";
 export { computeZoneImpact } from "./impact.ts";
 export { planChange } from "./plan-change.ts";
+export { probeComponents } from "./probe-components.ts";
+export { listZoneScopes } from "./remaining-work.ts";
 export type {
   ChangeOptions,
   ChangeReporter,

@@ -4,6 +4,7 @@ import { FleetState } from "#core/deployment/state/fleet-state";
 import type { Problem } from "#core/util/problem";
 import { findAttachmentProblems } from "./attachment-problems.ts";
 import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
+import { classifyComponents, listBusyComponents } from "./components.ts";
 import { describeEdit } from "./describe-edit.ts";
 import { diffForwarding, summarizeForwarding } from "./forwarding-state.ts";
 import { listEntriesAtRisk, summarizeImpact } from "./impact.ts";
@@ -44,7 +45,8 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
     const rows = describeEdit(edit.database, simulated);
     if (rows.length > 0) steps.push({ edit, rows, simulated });
   }
-  if (steps.length === 0) return { steps, impact: [], unknownZones: [], errors: [], warnings, outcome: null };
+  if (steps.length === 0)
+    return { steps, impact: [], unknownZones: [], errors: [], warnings, components: [], outcome: null };
 
   const edited = simulation.getState();
   const editErrors = [
@@ -60,11 +62,11 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   const attachments = findAttachmentProblems(fleet, edited);
   const directDiff = diffForwarding(current.forwarding, summarizeForwarding(edited));
 
-  const { converged } = await simulation.converge();
+  const { converged, writes } = await simulation.converge();
   const after = simulation.getState();
   const forwarding = summarizeForwarding(after);
   const problems = findProblems(after);
-  const baseline = (await simulateBaseline(fleet, retiredZones)) ?? current;
+  const baseline = (await simulateBaseline(fleet, retiredZones)) ?? { ...current, writes: new Map() };
 
   const { added, removed } = diffForwarding(baseline.forwarding, forwarding);
   // The baseline does not include stale entries, but those entries may carry traffic until the change deletes
@@ -83,9 +85,9 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   const isFault = (problem: DoctorProblem) => !isWarning(problem) && problem.name !== "aggregate-not-used";
   const faults = [...attachments.errors, ...blocking.filter(isFault)];
   const faultyZones = new Set(faults.map(({ zone }) => zone));
-  const unknown = listAffectedZones(fleet, steps, diff).filter(
-    ({ name, view }) => view === null && !retiredZones.includes(name),
-  );
+  const affected = listAffectedZones(fleet, steps, diff);
+  const unknown = affected.filter(({ name, view }) => view === null && !retiredZones.includes(name));
+  const busy = listBusyComponents({ steps, diff, writes, baselineWrites: baseline.writes });
   // A drained gateway must not prevent the recovery of the IC databases either.
   const drainedUses = findDrainedGatewayUses(fleet, after, diff);
   return {
@@ -112,10 +114,15 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
       ...(isIcOnly ? drainedUses : []),
       ...newProblems.filter((problem) => !isError(problem)).map(toChangeProblem),
     ],
+    components: classifyComponents(fleet, busy, request, {
+      affected: affected.map(({ name }) => name),
+      diff,
+    }),
     outcome: {
       before: current.forwarding,
       after: forwarding,
       diff,
+      gatewayPorts: [...diff.removed.values()].flatMap(({ kind, name }) => (kind === "gateway" ? name : [])),
       knownProblems: [...current.problems, ...problems],
       retiredZones,
     },
@@ -138,7 +145,8 @@ function listDisconnectedZones(fleet: FleetState): string[] {
  */
 async function simulateBaseline(fleet: FleetState, retiredZones: readonly string[]) {
   const simulation = new SimulatedFleet(fleet, retiredZones);
-  if (!(await simulation.converge()).changed && retiredZones.length === 0) return null;
+  const { changed, writes } = await simulation.converge();
+  if (!changed && retiredZones.length === 0) return null;
   const state = simulation.getState();
-  return { forwarding: summarizeForwarding(state), problems: findProblems(state) };
+  return { forwarding: summarizeForwarding(state), problems: findProblems(state), writes };
 }

@@ -46,14 +46,22 @@ export interface EditPlan extends PreparedPlan<EditStep> {
 /** The state of the live databases after a change. */
 export interface Verification {
   /**
-   * - `verified`: every predicted change is visible, and there is no new error
+   * - `verified`: every predicted change is visible in the databases and the logical flows, and there is no new error
    * - `unverified`: part of the result cannot be observed, but no traffic is known to be affected
    * - `pending`: a predicted change is still missing
    * - `failed`: an error has appeared that was not predicted
    * - `reverted`: another client has overwritten the change
+   * - `rolled-back`: a gateway drain did not take effect in time, and the previous priorities were restored
    * - `incomplete`: the change is in effect, but the plan lists manual steps
    */
-  readonly result: "verified" | "unverified" | "pending" | "failed" | "reverted" | "incomplete";
+  readonly result:
+    | "verified"
+    | "unverified"
+    | "pending"
+    | "failed"
+    | "reverted"
+    | "rolled-back"
+    | "incomplete";
   /** The observed effects of the change. */
   readonly impact: readonly Impact[];
   /** Why the result is not `verified`. */

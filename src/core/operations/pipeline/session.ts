@@ -7,11 +7,9 @@ import type { FleetLiveness } from "#core/deployment/liveness/liveness";
 import type { LivenessOptions } from "#core/deployment/liveness/probe-liveness";
 import { probeLiveness } from "#core/deployment/liveness/probe-liveness";
 import { ClientPool } from "#core/deployment/state/client-pool";
-import { isControllerRunning } from "#core/deployment/state/controller-lock";
 import { dumpFleet } from "#core/deployment/state/dump-fleet";
 import type { FleetEndpoints, ZoneEndpoints } from "#core/deployment/state/endpoints";
 import { createUnconfiguredZoneError } from "#core/deployment/state/endpoints";
-import type { IcClients } from "#core/deployment/state/fleet-monitor";
 import { FleetState } from "#core/deployment/state/fleet-state";
 import { FleetWatcher } from "#core/deployment/state/fleet-watcher";
 import type { TableSelection } from "#core/deployment/state/table-selection";
@@ -186,22 +184,11 @@ export class ChangeSession {
     return this.endpoints.zones[this.fleet().getConfigIndex(zone)];
   }
 
-  /** @internal Opens separate connections to the IC databases. They are closed with the session. */
-  openIcClients(): IcClients {
-    return this.#clients.openIc(this.endpoints, false);
-  }
-
   /** @internal Runs the liveness analysis. `fleet` includes the result until the next call. */
   async probeLiveness(options: Partial<LivenessOptions> = {}): Promise<FleetLiveness> {
     const liveness = await probeLiveness(this.endpoints, { timeout: this.timeout, ...options });
     this.watcher.follower.liveness = liveness;
     return liveness;
-  }
-
-  /** @internal Checks whether a controller is active in a zone. Returns null if the zone's SB cannot be reached. */
-  async isControllerRunning(zone: string): Promise<boolean | null> {
-    const sb = this.getZoneEndpoints(zone)?.sb ?? null;
-    return sb && isControllerRunning({ ...sb, timeout: this.timeout });
   }
 
   /**

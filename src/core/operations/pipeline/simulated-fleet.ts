@@ -4,6 +4,7 @@ import { FleetState } from "#core/deployment/state/fleet-state";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
 import type { DatabaseName, ZoneView } from "#core/model/index";
+import { SCHEMAS } from "#core/model/index";
 import { RECONCILERS } from "#core/sync/reconcilers/index";
 import type { MemoryDatabases } from "#core/sync/simulation/index";
 import {
@@ -12,6 +13,7 @@ import {
   SimulatedZone,
   simulateInPlace,
 } from "#core/sync/simulation/index";
+import { getRowSignature } from "./describe-edit.ts";
 import type { SimulatedEdit } from "./simulate-edit.ts";
 import { applyEdit, simulateCompleteEdit } from "./simulate-edit.ts";
 
@@ -20,6 +22,12 @@ import { applyEdit, simulateCompleteEdit } from "./simulate-edit.ts";
  * switch per round.
  */
 const MAX_ROUNDS = 20;
+
+/**
+ * The row changes of each zone's controller, by zone name and row signature. The value is true for a row of the
+ * zone's own NB or SB.
+ */
+export type ControllerWrites = ReadonlyMap<string, ReadonlyMap<string, boolean>>;
 
 /**
  * In-memory copies of all databases, used to simulate edits and every zone's controller. The copies share
@@ -31,7 +39,7 @@ export class SimulatedFleet {
   /** In the order of `FleetState.rows.zones`. */
   readonly #zoneDatabases: readonly Pick<MemoryDatabases, "nb" | "sb">[];
   /** The zones whose controllers are simulated. */
-  readonly #controllers: readonly { index: number; zone: SimulatedZone; original: ZoneView }[];
+  readonly #controllers: readonly { name: string; index: number; zone: SimulatedZone; original: ZoneView }[];
   readonly #retiredZones: ReadonlySet<string>;
 
   /** @param retiredZones the zones whose controllers are not simulated */
@@ -48,7 +56,7 @@ export class SimulatedFleet {
       const index = original.getConfigIndex(name);
       const databases = this.#zoneDatabases[index];
       if (view === null || databases === undefined || this.#retiredZones.has(name)) return [];
-      return [{ index, zone: new SimulatedZone({ ...this.#ic, ...databases }), original: view }];
+      return [{ name, index, zone: new SimulatedZone({ ...this.#ic, ...databases }), original: view }];
     });
   }
 
@@ -73,24 +81,33 @@ export class SimulatedFleet {
    * inconsistent with each other, the zone's controller is skipped, because its real behavior cannot be
    * predicted.
    *
-   * @returns whether any controller wrote to a database, and whether the controllers converged
+   * @returns whether any controller wrote to a database, whether the controllers converged, and their writes
    */
-  async converge(): Promise<{ readonly changed: boolean; readonly converged: boolean }> {
+  async converge(): Promise<{
+    readonly changed: boolean;
+    readonly converged: boolean;
+    readonly writes: ControllerWrites;
+  }> {
     const state = this.getState();
     const skipped = new Set(
       [...findInconsistentZones(state).keys()].map((name) => state.getConfigIndex(name)),
     );
     const controllers = this.#controllers.filter(({ index }) => !skipped.has(index));
     for (const { zone, original } of controllers) await bindChangedTransitPorts(zone, original);
+    const writes = new Map<string, Map<string, boolean>>();
     for (let round = 0; round < MAX_ROUNDS; round++) {
       let written = 0;
-      for (const { zone } of controllers) {
-        const { transactions, unfinished } = await simulateInPlace(zone, RECONCILERS);
-        if (unfinished !== null) return { changed: true, converged: false };
+      for (const { name, zone } of controllers) {
+        const { transactions, rows, unfinished } = await simulateInPlace(zone, RECONCILERS);
+        const own = writes.get(name) ?? new Map<string, boolean>();
+        writes.set(name, own);
+        for (const row of rows)
+          own.set(getRowSignature(row), row.database === SCHEMAS.nb.name || row.database === SCHEMAS.sb.name);
+        if (unfinished !== null) return { changed: true, converged: false, writes };
         written += transactions.length;
       }
-      if (written === 0) return { changed: round > 0, converged: true };
+      if (written === 0) return { changed: round > 0, converged: true, writes };
     }
-    return { changed: true, converged: false };
+    return { changed: true, converged: false, writes };
   }
 }

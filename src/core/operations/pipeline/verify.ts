@@ -20,8 +20,13 @@ export interface PredictedOutcome {
   readonly before: ForwardingState;
   readonly after: ForwardingState;
   readonly diff: ForwardingDiff;
-  /** The problems that existed before the change or that the plan reported. */
-  readonly knownProblems: readonly KeyedProblem[];
+  /** The transit ports whose current gateway must be visible in every zone. */
+  readonly gatewayPorts: readonly string[];
+  /**
+   * The problems that existed before the change or that the plan reported. Null if nothing is written, so that
+   * no problem can result from the change.
+   */
+  readonly knownProblems: readonly KeyedProblem[] | null;
   readonly retiredZones: readonly string[];
 }
 
@@ -56,7 +61,7 @@ export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Obs
     missing.filter((e) => !isGateway(e)),
     remaining.filter((e) => !isGateway(e)),
   ];
-  const outdatedGateways = findOutdatedGateways(fleet, diff);
+  const outdatedGateways = findOutdatedGateways(fleet, new Set(outcome.gatewayPorts));
   const pending = [
     ...describePending(notAdded, "added"),
     ...describePending(notRemoved, "removed"),
@@ -65,7 +70,8 @@ export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Obs
   ];
 
   const unclaimed = missing.filter(isGateway);
-  const newErrors = pending.length > 0 ? [] : subtractProblems(findProblems(fleet), knownProblems);
+  const newErrors =
+    pending.length > 0 || knownProblems === null ? [] : subtractProblems(findProblems(fleet), knownProblems);
   const harmlessPorts = new Set(
     unclaimed.filter((port) => !carriesExistingTraffic(port, outcome)).map(({ name }) => name),
   );
@@ -82,7 +88,7 @@ export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Obs
       ...newErrors
         .filter((problem) => problem.severity === "error" && !isHarmless(problem))
         .map(toChangeProblem),
-      ...findUnplannedLosses(state, outcome),
+      ...(knownProblems === null ? [] : findUnplannedLosses(state, outcome)),
     ],
     unclaimed: unclaimed.map(({ zone, name, location }) => ({
       zone,
@@ -123,8 +129,7 @@ function findUnplannedLosses(state: ForwardingState, { before, after }: Predicte
  * Reports the zones whose controllers have not yet propagated a port's new gateway. The zone that owns the
  * port copies the gateway from its SB to IC-SB. Every other zone copies the gateway from IC-SB to its own SB.
  */
-function findOutdatedGateways(fleet: FleetState, { removed }: ForwardingDiff): Problem[] {
-  const moved = new Set([...removed.values()].flatMap(({ kind, name }) => (kind === "gateway" ? name : [])));
+function findOutdatedGateways(fleet: FleetState, moved: ReadonlySet<string>): Problem[] {
   const bindings = [...fleet.ic.icSb.Port_Binding].filter(({ logical_port }) => moved.has(logical_port));
   return bindings.flatMap(({ logical_port: port, gateway }) =>
     [...fleet.zones.values()].flatMap(({ name: zone, view }) => {

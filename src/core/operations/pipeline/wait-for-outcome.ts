@@ -1,16 +1,21 @@
-// Waits until the live databases show the predicted result of a change.
+// Waits until the live databases and the logical flows show the predicted result of a change.
 
 import type { Problem } from "#core/util/problem";
-import type { ChangePlan, ChangeRequest } from "./change.ts";
+import type { ChangePlan, ChangeRequest, LocatedComponent } from "./change.ts";
+import type { Probed } from "./probe-components.ts";
+import { describeComponent, probeComponents } from "./probe-components.ts";
 import type { ChangeOptions, Verification } from "./run-types.ts";
 import type { ChangeSession } from "./session.ts";
 import type { Observation } from "./verify.ts";
 import { observeOutcome } from "./verify.ts";
+import { waitForFlows } from "./wait-for-flows.ts";
 
 /** How long to wait for a gateway to claim a port. A running ovn-controller needs less than a second. */
 const GATEWAY_CLAIM_WAIT_MS = 2000;
 /** How long to keep waiting while a zone has no active controller, for example during a failover. */
 const CONTROLLER_START_WAIT_MS = 2000;
+/** The time limit for a probe of the controllers that have pending changes. */
+const STALL_PROBE_TIMEOUT_MS = 1000;
 /** How long to watch for a client that reverts a change. kube-ovn rewrites its options every second. */
 const REVERT_WAIT_MS = 2000;
 /** The interval between timeout checks while the databases are unchanged. */
@@ -26,17 +31,59 @@ const NOTHING_OBSERVED: Observation = {
   unclaimed: [],
 };
 
-/**
- * Waits for the controllers, and then checks for new errors until the errors clear or the timeout expires.
- */
+/** The prediction that a verification compares with the live databases. */
+export interface ExpectedChange extends Pick<ChangePlan, "outcome" | "unknownZones" | "components"> {
+  readonly request: ChangeRequest;
+  /** The components that were not working or unknown before the change. */
+  readonly faults: readonly Probed[];
+  /** False if the plan was empty, so that no reaction to a recent write is expected. */
+  readonly isWritten: boolean;
+}
+
+interface WaitOptions extends Pick<ChangeOptions, "reporter"> {
+  readonly timeout: number;
+  readonly signal: AbortSignal;
+}
+
+/** Waits for the controllers, then for new errors to clear, and then for ovn-northd in each affected zone. */
 export async function waitForOutcome(
   session: ChangeSession,
-  { outcome, unknownZones }: ChangePlan,
-  { findPendingReason, findRevert, manualSteps = [] }: ChangeRequest,
+  expected: ExpectedChange,
   { timeout, signal = new AbortController().signal, reporter }: ChangeOptions & { readonly timeout: number },
 ): Promise<Verification> {
+  const { components, faults, unknownZones, request } = expected;
+  const { manualSteps = [] } = request;
+  const deadline = Date.now() + timeout;
+  const rows = await waitForRows(session, expected, { timeout, signal, reporter });
+  if (rows.result === "reverted") return rows;
+  const known = faults.map((fault) => describeComponent(fault, fault.liveness));
+  const finish = (result: Verification["result"], problems: readonly Problem[]) => {
+    const unique = new Map(problems.map((problem) => [JSON.stringify(problem), problem]));
+    return { result, impact: rows.impact, problems: [...unique.values()] };
+  };
+  if (rows.result !== "verified" && rows.result !== "unverified")
+    return finish(rows.result, [...known, ...rows.problems]);
+
+  if (components.length > 0) reporter?.onVerifying?.("ovn-northd has not updated the logical flows");
+  const flows = await waitForFlows(session, components, faults, { timeout: deadline - Date.now(), signal });
+  const unknown = unknownZones.map((zone) => ({ zone, text: "the zone's databases were not read" }));
+  const problems = [...known, ...flows.pending, ...rows.problems, ...flows.unverified, ...unknown];
+  if (manualSteps.length > 0) return finish("incomplete", [...manualSteps, ...problems]);
+  if (flows.pending.length > 0) return finish("pending", problems);
+  return finish(problems.length > 0 ? "unverified" : "verified", problems);
+}
+
+/** Compares the rows with the prediction until they match, the timeout expires or waiting is pointless. */
+async function waitForRows(
+  session: ChangeSession,
+  expected: ExpectedChange,
+  { timeout, signal, reporter }: WaitOptions,
+): Promise<Verification> {
+  const { outcome, isWritten } = expected;
+  const { findPendingReason, findRevert, manualSteps = [] } = expected.request;
   const start = Date.now();
   let lastProgress = start;
+  let lastProbe = start;
   let lastState = "";
   let seenVersion = -1;
   let observed = NOTHING_OBSERVED;
@@ -56,43 +103,57 @@ export async function waitForOutcome(
     const pending = reason === null ? observed.pending : [{ zone: null, text: reason }, ...observed.pending];
     const state = JSON.stringify([pending, errors, unclaimed]);
     if (state !== lastState) [lastState, lastProgress] = [state, Date.now()];
-    const idleMs = Date.now() - lastProgress;
     const isOver = Date.now() - start >= timeout || signal.aborted;
     const finish = (result: Verification["result"], problems: readonly Problem[]) => ({
       result,
       impact,
       problems,
     });
-    const mayBeReverted = findRevert !== undefined && outcome !== null && Date.now() - start < REVERT_WAIT_MS;
+    const mayBeReverted = findRevert !== undefined && Date.now() - start < REVERT_WAIT_MS;
+    const mayBeClaimed = unclaimed.length > 0 && Date.now() - lastProgress < GATEWAY_CLAIM_WAIT_MS;
 
     if (revert !== null) return finish("reverted", [revert]);
     if (pending.length > 0) {
-      const stopped =
-        isOver || idleMs >= CONTROLLER_START_WAIT_MS ? await findStoppedControllers(session, pending) : [];
-      if (stopped.length > 0 && manualSteps.length > 0)
-        return finish("incomplete", [...manualSteps, ...stopped, ...pending]);
-      if (stopped.length > 0 && reason === null && !observed.isTrafficPending)
-        return finish("unverified", [...stopped, ...pending]);
-      if (stopped.length > 0 || isOver) return finish("pending", [...stopped, ...pending]);
+      const isStalled = Date.now() - Math.max(lastProgress, lastProbe) >= CONTROLLER_START_WAIT_MS;
+      if (isOver || isStalled) {
+        const { causes, isFinal } = await explainStall(session, expected, pending, signal);
+        lastProbe = Date.now();
+        const problems = [...causes, ...pending];
+        if (isFinal && manualSteps.length > 0) return finish("incomplete", [...manualSteps, ...problems]);
+        if (isFinal && reason === null && !observed.isTrafficPending) return finish("unverified", problems);
+        if (isFinal || isOver) return finish("pending", problems);
+      }
     } else if (errors.length > 0) {
       if (isOver) return finish("failed", errors);
-    } else if (isOver || (!mayBeReverted && (unclaimed.length === 0 || idleMs >= GATEWAY_CLAIM_WAIT_MS))) {
-      const unknown = unknownZones.map((zone) => ({ zone, text: "the zone's databases were not read" }));
-      const problems = [...unclaimed, ...unknown];
-      if (manualSteps.length > 0) return finish("incomplete", [...manualSteps, ...problems]);
-      return finish(problems.length > 0 ? "unverified" : "verified", problems);
+    } else if (isOver || !isWritten || !(mayBeReverted || mayBeClaimed)) {
+      return finish(unclaimed.length > 0 ? "unverified" : "verified", unclaimed);
     }
     await session.watcher.next(Date.now() + POLL_INTERVAL_MS, signal, BATCH_WINDOW_MS);
   }
 }
 
-/** Reports the zones that have pending changes but no active controller. */
-async function findStoppedControllers(
+/**
+ * Probes the controllers of the zones that have pending changes. `isFinal` is true if one of them is not
+ * expected to continue. A controller that merely responds slowly may be busy with the change.
+ */
+async function explainStall(
   session: ChangeSession,
+  { faults, request }: ExpectedChange,
   pending: readonly Problem[],
-): Promise<Problem[]> {
-  const zones = [...new Set(pending.flatMap(({ zone }) => zone ?? []))];
-  const running = await Promise.all(zones.map((zone) => session.isControllerRunning(zone)));
-  const [text, hint] = ["no controller is running", "start ovn-ic in the zone, or run ovn-icctl sync there"];
-  return zones.flatMap((zone, i) => (running[i] === false ? { zone, text, hints: [hint] } : []));
+  signal: AbortSignal,
+): Promise<{ causes: Problem[]; isFinal: boolean }> {
+  const fleet = session.fleet();
+  const controllers = [...new Set(pending.flatMap(({ zone }) => zone ?? []))]
+    .map((zone): LocatedComponent => ({ zone, kind: "controller", configIndex: fleet.getConfigIndex(zone) }))
+    .filter(({ configIndex }) => configIndex >= 0);
+  const probed = await probeComponents(session, controllers, { timeout: STALL_PROBE_TIMEOUT_MS, signal });
+  const stalled = probed.filter(
+    ({ liveness, runsFromCron }) => runsFromCron || liveness.state === "not-working",
+  );
+  const isFinal = stalled.some(({ liveness, configIndex }) => {
+    if (liveness.state !== "not-working") return request.waitsForCron !== true;
+    const earlier = faults.find((fault) => fault.kind === "controller" && fault.configIndex === configIndex);
+    return liveness.cause === "stopped" || earlier?.liveness.state === "not-working";
+  });
+  return { causes: stalled.map((controller) => describeComponent(controller, controller.liveness)), isFinal };
 }

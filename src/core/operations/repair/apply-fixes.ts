@@ -54,7 +54,11 @@ export async function applyFixes(
     const accepted = fixable.filter((problem) => !refusals.has(problem));
     skipped = [...refusals.keys()];
     options.onFindings?.(accepted);
-    return { edits: listEdits(accepted), warnings: [...refusals].flatMap(describeRefusal) };
+    return {
+      edits: listEdits(accepted),
+      warnings: [...refusals].flatMap(describeRefusal),
+      isOptional: () => true,
+    };
   };
   const result = await applyChange(session, buildRequest, options);
   return { ...result, skipped };

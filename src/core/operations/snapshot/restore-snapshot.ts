@@ -15,7 +15,7 @@ import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import type { ChangeOptions, ChangeRequest, ChangeResult, ChangeSession } from "../pipeline/index.ts";
-import { applyChange } from "../pipeline/index.ts";
+import { applyChange, listZoneScopes } from "../pipeline/index.ts";
 import { IcDatabase } from "../rbac/database.ts";
 import { verifyListener } from "../rbac/probe-listener.ts";
 import type { RestoreSource } from "./restore.ts";
@@ -116,6 +116,8 @@ export async function restoreSnapshot(
         errors,
         warnings: [...icNb.warnings, ...icSb.warnings],
         manualSteps,
+        scopes: listZoneScopes(live).filter(({ zone }) => restore.spec.except?.includes(zone) !== true),
+        isOptional: () => true,
       };
     };
     const result = await applyChange(session, buildRequest, options);

@@ -1,13 +1,8 @@
-import { OvsdbError } from "ovsdb-client-ts";
-import { pingControllers } from "#core/analysis/status/ping-controllers";
+import type { ZoneLiveness } from "#core/deployment/liveness/liveness";
+import { probeLiveness } from "#core/deployment/liveness/probe-liveness";
+import { isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { Problem } from "#core/util/problem";
 import type { ChangeOptions, ChangeSession } from "../pipeline/index.ts";
-
-/**
- * The maximum time to wait for a controller to acknowledge nb_ic_cfg. If the controller is stopped, the wait
- * always lasts this long.
- */
-const MAX_PING_WAIT_MS = 10_000;
 
 interface ControllerProblems {
   readonly errors: readonly Problem[];
@@ -18,58 +13,65 @@ const NO_PROBLEMS: ControllerProblems = { errors: [], warnings: [] };
 
 /**
  * Creates a function that reports an error if a registered zone's controller may be running. A running
- * controller would recreate any rows that an operation deletes or renames.
- * The function probes the zone lock in the zone's SB. If the SB cannot be read, the function increments
- * nb_ic_cfg in IC-NB and waits for the controller's acknowledgement. The value is incremented only once per
- * operation.
+ * controller would recreate any rows that an operation deletes or renames. A controller that is frozen or cut
+ * off from the IC databases counts as running, because it can recover.
+ *
+ * If the zone's SB cannot be read, OVN's controller can be detected only by incrementing `nb_ic_cfg`. That is
+ * done once per operation, and not in a dry run or a forced run.
  */
 export function createControllerCheck(
   session: ChangeSession,
   zone: string,
-  options: ChangeOptions,
+  { dryRun, force, signal, timeout = session.timeout }: ChangeOptions,
 ): () => Promise<ControllerProblems> {
-  const running = {
-    errors: [{ zone, text: "its controller is running", hints: ["stop the controller first"] }],
-    warnings: [],
-  };
   const warn = (text: string) => ({ errors: [], warnings: [{ zone, text }] });
-  const unknown = (reason: string) => {
-    const text = `cannot check whether its controller is running: its SB cannot be read, and ${reason}`;
-    return {
-      errors: [{ zone, text, hints: ["configure the zone's SB, or make it reachable"] }],
-      warnings: [],
-    };
+  const fail = (text: string, hint: string) => ({ errors: [{ zone, text, hints: [hint] }], warnings: [] });
+  const failUnknown = (reason: string) =>
+    fail(
+      `cannot check whether its controller is running: ${reason}`,
+      "configure the zone's SB, or make it reachable",
+    );
+
+  const judge = ({ activeController, controller }: ZoneLiveness): ControllerProblems => {
+    if (activeController === "cron") return warn("it runs ovn-icctl sync from cron; remove that job first");
+    if (activeController !== null || controller.state === "working")
+      return fail("its controller is running", "stop the controller first");
+    if (controller.state === "not-working")
+      return controller.cause === "stopped"
+        ? NO_PROBLEMS
+        : warn(`its controller is assumed to be stopped: its SB cannot be read, and it ${controller.text}`);
+    if (!hasSequenceNumbers(session))
+      return failUnknown("its SB cannot be read, and the IC database schemas are older than OVN 24.03");
+    return dryRun || force
+      ? warn("its controller was not checked, because its SB cannot be read")
+      : failUnknown(`it ${controller.text}`);
   };
 
-  const ping = async (): Promise<ControllerProblems> => {
-    const hasSequenceNumbers = [
-      session.icNb.serverSchema?.tables.get("IC_NB_Global"),
-      session.icSb.serverSchema?.tables.get("Availability_Zone"),
-    ].every((table) => table?.columns.has("nb_ic_cfg"));
-    if (!hasSequenceNumbers) return unknown("the IC database schemas are older than OVN 24.03");
-    if (options.dryRun || options.force)
-      return warn("its controller was not checked, because its SB cannot be read");
-    const waitMs = Math.min(options.timeout ?? session.timeout, MAX_PING_WAIT_MS);
-    try {
-      const results = await pingControllers(session.openIcClients(), waitMs);
-      const responseMs = results.get(zone);
-      if (responseMs === undefined) return unknown("IC-NB has no IC_NB_Global row");
-      if (responseMs !== null) return running;
-      return warn(
-        `its controller is assumed to be stopped: its SB cannot be read, and it did not acknowledge nb_ic_cfg within ${waitMs / 1000} s`,
-      );
-    } catch (error) {
-      if (error instanceof OvsdbError) return unknown(`the nb_ic_cfg request failed: ${error.message}`);
-      throw error;
-    }
+  const probe = async (increment: boolean) => {
+    const { zones } = await probeLiveness(session.endpoints, {
+      timeout,
+      signal,
+      increment,
+      zones: [zone],
+      gateways: [],
+    });
+    const liveness = zones.find((candidate) => candidate.zone === zone);
+    return liveness === undefined ? failUnknown("the zone was not found") : judge(liveness);
   };
 
-  let pingResult: Promise<ControllerProblems> | undefined;
+  let resultWithoutSb: Promise<ControllerProblems> | undefined;
   return async () => {
-    if (!session.fleet().ic.icSbIndexes.zoneByName.has(zone)) return NO_PROBLEMS;
-    const isRunning = await session.isControllerRunning(zone);
-    if (isRunning !== null) return isRunning ? running : NO_PROBLEMS;
-    pingResult ??= ping();
-    return pingResult;
+    const { row, dumps } = session.fleet().zones.get(zone) ?? {};
+    if (row === undefined) return NO_PROBLEMS;
+    if (dumps && isDatabaseDump(dumps.sb)) return probe(false);
+    resultWithoutSb ??= probe(!dryRun && !force);
+    return resultWithoutSb;
   };
+}
+
+function hasSequenceNumbers({ icNb, icSb }: ChangeSession): boolean {
+  return [
+    icNb.serverSchema?.tables.get("IC_NB_Global"),
+    icSb.serverSchema?.tables.get("Availability_Zone"),
+  ].every((table) => table?.columns.has("nb_ic_cfg"));
 }

@@ -13,7 +13,7 @@ import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { ChangeOptions, ChangeRequest, ChangeResult, ChangeSession } from "../pipeline/index.ts";
-import { applyChange } from "../pipeline/index.ts";
+import { applyChange, listZoneScopes } from "../pipeline/index.ts";
 import { createControllerCheck } from "./controller-check.ts";
 import {
   describeDependents,
@@ -72,6 +72,8 @@ export async function drainZone(
     return {
       edits: [edit],
       warnings,
+      // Only the flows of the other zones change, so traffic can be moved away from a zone without ovn-northd.
+      isOptional: (component) => component.zone === zone && component.kind === "northd",
       findPendingReason: (fleet) => describeRemainingRoutes(fleet, zone),
       findRevert: (fleet) =>
         isReverted(fleet)
@@ -101,7 +103,12 @@ export async function undrainZone(
     const text =
       "the zone will not advertise routes: undrain enables ic-route-adv only if a drain disabled it";
     const hint = { argv: ["ovn-nbctl", "set", "NB_Global", ".", "options:ic-route-adv=true"] };
-    return { edits: [edit], warnings: willAdvertise ? [] : [{ zone, text, hints: [hint] }] };
+    return {
+      edits: [edit],
+      warnings: willAdvertise ? [] : [{ zone, text, hints: [hint] }],
+      // A zone that does not learn the routes again loses nothing, and must not keep them from the others.
+      isOptional: (component) => component.zone !== zone,
+    };
   };
   return applyChange(session, buildRequest, options);
 }
@@ -172,6 +179,8 @@ export async function decommissionZone(
         ? [...warnings, ...reminders]
         : [{ zone: null, text: `unknown zone "${zone}"`, hints: [hint] }],
       retiredZones: [zone],
+      // After the removal, IC-SB no longer shows which zones shared a transit switch with this one.
+      scopes: listZoneScopes(fleet),
       findPendingReason: (live) =>
         live.ic.icSbIndexes.zoneByName.has(zone)
           ? `${zone} has registered again: its controller is still running`
@@ -285,6 +294,8 @@ export async function adoptZone(
       errors: [...controller.errors, ...conflicts],
       warnings: controller.warnings,
       retiredZones: [former],
+      scopes: [{ zone: name }],
+      isOptional: () => true,
     };
   };
   return applyChange(session, buildRequest, options);

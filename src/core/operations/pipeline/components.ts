@@ -1,0 +1,70 @@
+/** Determines the processes that must pass on a change. */
+
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import type { ChangeRequest, Component, InvolvedComponent, PlanStep } from "./change.ts";
+import type { ForwardingDiff } from "./forwarding-state.ts";
+import { affectsTraffic } from "./impact.ts";
+import type { ControllerWrites } from "./simulated-fleet.ts";
+
+/** The results of a simulation, from which the components are derived. */
+export interface SimulatedWork {
+  readonly steps: readonly PlanStep[];
+  readonly diff: ForwardingDiff;
+  /** The writes of the controllers with the change. */
+  readonly writes: ControllerWrites;
+  /** The writes of the controllers without the change. */
+  readonly baselineWrites: ControllerWrites;
+}
+
+/**
+ * Lists each controller that has additional work because of a change, the ovn-northd of each zone whose
+ * databases change, and each gateway that receives a port.
+ */
+export function listBusyComponents({ steps, diff, writes, baselineWrites }: SimulatedWork): Component[] {
+  const controllers = new Set<string>();
+  const northds = new Set(steps.flatMap(({ edit }) => (edit.database === "nb" ? (edit.zone ?? []) : [])));
+  for (const [zone, rows] of writes)
+    for (const [signature, isLocal] of rows) {
+      if (baselineWrites.get(zone)?.has(signature)) continue;
+      controllers.add(zone);
+      if (isLocal) northds.add(zone);
+    }
+  const gateways = new Map(
+    [...diff.added.values()].flatMap(({ kind, zone, location }) =>
+      kind === "gateway" && location !== undefined ? [[location, zone] as const] : [],
+    ),
+  );
+  return [
+    ...[...controllers].map((zone): Component => ({ zone, kind: "controller" })),
+    ...[...northds].map((zone): Component => ({ zone, kind: "northd" })),
+    ...[...gateways].map(([chassis, zone]): Component => ({ zone, kind: "gateway", chassis })),
+  ];
+}
+
+/**
+ * Decides which components a change requires, and sorts them by zone. Omits the zones that are retired or not
+ * configured.
+ *
+ * @param affected the zones whose traffic the change can affect. Other zones only keep copies of rows.
+ */
+export function classifyComponents(
+  fleet: FleetState,
+  components: readonly Component[],
+  { isOptional, retiredZones = [] }: ChangeRequest,
+  { affected, diff }: { readonly affected: readonly string[]; readonly diff: ForwardingDiff },
+): InvolvedComponent[] {
+  const rerouted = new Set<string>();
+  for (const entry of [...diff.added.values(), ...diff.removed.values()])
+    if (affectsTraffic(entry) && entry.kind !== "advertisement") rerouted.add(entry.zone);
+  return components
+    .flatMap((component) => {
+      const { zone } = component;
+      const configIndex = fleet.getConfigIndex(zone);
+      if (configIndex < 0 || retiredZones.includes(zone)) return [];
+      // A zone is configured before its processes start for the first time.
+      const isRegistered = fleet.zones.get(zone)?.row !== undefined;
+      const isRequired = isRegistered && affected.includes(zone) && isOptional?.(component) !== true;
+      return { ...component, configIndex, isRequired, changesFlows: rerouted.has(zone) };
+    })
+    .sort((a, b) => a.configIndex - b.configIndex);
+}
