@@ -47,7 +47,9 @@ it(
     await gw1a.killController();
     const env = { ...process.env, ...sandbox.env };
     const undrain = [...programCommand("ovn-icctl"), "gateway", "undrain", "gw1a", "--yes", "--timeout=2"];
-    await expect(runOrThrow(undrain, env)).rejects.toThrow("gateway gw1a cannot take over");
+    await expect(runOrThrow(undrain, env)).rejects.toThrow(
+      "ovn-controller on gateway gw1a is not responding",
+    );
     await gw1a.kill();
     await expectPingOnlyThrough(gw1b, [gw1b]);
   },

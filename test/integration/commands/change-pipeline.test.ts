@@ -138,13 +138,69 @@ test("an error that existed before the change does not refuse it, even if the zo
   });
 });
 
-test("a stopped controller gives exit status 4 instead of success", async () => {
+test("a stopped controller refuses a change, and gives exit status 4 if the change is forced or repeated", async () => {
   const { run, az2 } = await startDeployment();
   await az2.close();
-  const { stderr, status } = await run("attach az1/lr1 ts1 --advertise=192.168.0.0/16 --yes");
-  expect(stderr).toContain("Applied, but not in effect yet:\n  az2: no controller is running\n");
-  expect(stderr).toContain("az2: the learned route 10.0.1.0/24 has not been removed");
-  expect(status).toBe(4);
+  const command = "attach az1/lr1 ts1 --advertise=192.168.0.0/16 --yes";
+  expect(await run(command)).toMatchObject({
+    stderr: expect.stringMatching(/^error: az2: the controller is not running.*Nothing was written/ms),
+    status: 1,
+  });
+  for (const [line, verdict] of [
+    [`${command} --force`, "Applied, but not in effect yet"],
+    [command, "An earlier change is not fully in effect"],
+  ] as const) {
+    const { stderr, status } = await run(line);
+    expect(stderr).toContain(`${verdict}:\n  az2: the controller is not running\n`);
+    expect(stderr).toContain("az2: the learned route 10.0.1.0/24 has not been removed");
+    expect(status).toBe(4);
+  }
+});
+
+test("a drain of a zone needs ovn-northd only in the other zones, and is pending until their flows change", async () => {
+  const { sandbox, run, nbctl } = await startDeployment();
+  const readVerification = async (line: string) => {
+    const { stdout, status } = await run(`${line} --yes --json`);
+    return { status, output: parseJsonOutput(stdout) };
+  };
+  const northd = sandbox.processes.get("az1/northd");
+  await northd?.stop();
+  expect(await run("az drain az2 --yes")).toMatchObject({
+    stderr: expect.stringContaining("error: az1: ovn-northd is not running"),
+    status: 1,
+  });
+  expect(await nbctl("az2", "get", "NB_Global", ".", "options:ic-route-adv")).toBe('"true"\n');
+
+  const outdated = { zone: "az1", text: expect.stringContaining("the logical flows have not been updated") };
+  for (const line of ["az drain az2 --force", "az drain az2"])
+    expect(await readVerification(line)).toMatchObject({
+      status: 4,
+      output: {
+        verification: {
+          result: "pending",
+          problems: expect.arrayContaining([expect.objectContaining(outdated)]),
+        },
+      },
+    });
+  expect(await listLearnedRoutes(sandbox, "az1")).toEqual([]);
+
+  expect(await readVerification("az drain az1")).toMatchObject({
+    status: 0,
+    output: { errors: [], verification: { result: "unverified" } },
+  });
+  expect(await listLearnedRoutes(sandbox, "az2")).toEqual([]);
+});
+
+test("a zone that runs from cron gives a warning, and a dry run increments no sequence number", async () => {
+  const { run, nbctl, az2 } = await startDeployment();
+  await az2.close();
+  await nbctl("az2", "set", "NB_Global", ".", "external_ids:interconn-mode=cron");
+  const readSequenceNumber = () => nbctl("az2", "get", "NB_Global", ".", "nb_cfg");
+  const before = await readSequenceNumber();
+  const stderr = expect.stringContaining("warning: az2: the controller runs only from cron");
+  expect(await run("az drain az1 --dry-run")).toMatchObject({ stderr, status: 2 });
+  expect(await readSequenceNumber()).toBe(before);
+  expect(await run("az drain az1 --yes")).toMatchObject({ stderr, status: 4 });
 });
 
 test("a multicast MAC address is refused", async () => {
@@ -159,8 +215,8 @@ test("a multicast MAC address is refused", async () => {
 test("a new MAC address that a stopped controller has not copied gives exit status 4", async () => {
   const { run, az2 } = await startDeployment();
   await az2.close();
-  const { stderr, status } = await run("attach az1/lr1 ts1 --mac=02:00:00:aa:aa:aa --yes");
-  expect(stderr).toContain("Applied, but not in effect yet:\n  az2: no controller is running\n");
+  const { stderr, status } = await run("attach az1/lr1 ts1 --mac=02:00:00:aa:aa:aa --yes --force");
+  expect(stderr).toContain("Applied, but not in effect yet:\n  az2: the controller is not running\n");
   expect(status).toBe(4);
 });
 
@@ -184,7 +240,7 @@ test.each([
     ]);
     await sbctl("az1", "lsp-unbind", "cr-lr1-ts1", "--", "lsp-bind", "cr-lr1-ts1", "gw3");
     const { stderr, status } = await result;
-    expect(stderr).toContain(`Applied, but not in effect yet:\n  ${zone}: no controller is running\n`);
+    expect(stderr).toContain(`Applied, but not in effect yet:\n  ${zone}: the controller is not running\n`);
     expect(stderr).toContain(text);
     expect(status).toBe(4);
   },
@@ -212,7 +268,7 @@ test("a route that is lost although the plan kept it gives exit status 2", async
   const manifest = join(createTempDirectory(), "ic.yaml");
   writeFileSync(manifest, "{version: 1, zones: {az1: {options: {ic-route-adv-default: true}}}}");
   az1.pause();
-  const applying = run(`apply ${manifest} --yes --timeout=6`);
+  const applying = run(`apply ${manifest} --yes --force --timeout=6`);
   await nbctl("az1", "wait-until", "NB_Global", ".", "options:ic-route-adv-default=true");
   await nbctl("az1", "set", "NB_Global", ".", "options:ic-route-learn=false");
   az1.resume();
@@ -229,6 +285,12 @@ test("an unclaimed port is an error only if existing traffic is routed to it", a
   const first = await run("attach az1/lr1 ts2 --yes");
   expect(first.stderr).toContain("Applied, but not fully verified:\n  az1: gateway gw1 has not claimed port");
   expect(first.status).toBe(0);
+  expect(parseJsonOutput((await run("attach az1/lr1 ts2 --yes --json")).stdout)).toMatchObject({
+    status: "unchanged",
+    verification: { result: "unverified", problems: [{ text: expect.stringContaining("has not claimed") }] },
+  });
+  // The unclaimed port does not belong to this attachment.
+  expect(await run("attach az1/lr1 ts1 --yes")).toEqual({ stdout: "No changes.\n", stderr: "", status: 0 });
 
   // Both zones now send half of their traffic through ts2.
   await claimGatewayPorts(sandbox, "az1", "gw1");

@@ -131,17 +131,18 @@ test("a drain of an HA chassis group names the other port that moves, and surviv
   expect(await readPriorities("HA_Chassis")).toEqual({ gw1: 40, gwb: 20 });
 });
 
-test("a drain fails, also when it is repeated, until the port has moved in every zone", async () => {
+test("a drain of a dead gateway is not rolled back, and fails, also when it is repeated, until the port has moved in every zone", async () => {
   const { sandbox, run, stopClaiming, sbctl, az2 } = await startDeployment(
     ...assignGateways({ gw1: 20, gwb: 10 }),
   );
   const expectPending = async (reason: string) => {
-    const { stdout, status } = await run("gateway drain gw1 --yes --timeout 1 --json");
+    const { stdout, status } = await run("gateway drain gw1 --yes --force --timeout 1 --json");
     expect(parseJsonOutput(stdout)).toMatchObject({ verification: { result: "pending" } });
     expect(stdout).toContain(reason);
     expect(status).not.toBe(0);
   };
   await stopClaiming();
+  await sbctl("az1", "create", "Chassis_Private", "name=gw1");
   await expectPending("port lr1-ts1 is still active on drained gateway gw1");
   expect((await run("doctor")).stdout.replace(/\s+/g, " ")).toContain("do not shut down gw1");
   await az2.close();
@@ -152,17 +153,31 @@ test("a drain fails, also when it is repeated, until the port has moved in every
 });
 
 test("a port does not move away from the gateway that a zone without a controller uses", async () => {
-  const { run, az1, az2, readPriorities } = await startDeployment(...assignGateways({ gw1: 20, gwb: 10 }));
+  const { run, sbctl, az1, az2, readPriorities } = await startDeployment(
+    ...assignGateways({ gw1: 20, gwb: 10 }),
+  );
   const list = async () => (await run("gateway list --zone az1")).stdout.replace(/\s+/g, " ");
   const expectRefusal = async (line: string, reason: string) =>
     expect(await run(line)).toMatchObject({ stderr: expect.stringContaining(reason), status: 1 });
   await az2.close();
   expect(await list()).toContain("no failover (zone az2 has no running controller)");
   for (const line of ["gateway drain gw1 --yes", "attach az1/lr1 ts1 --gateway gwb --dry-run"])
-    await expectRefusal(line, "zone az2 has no running controller and would keep sending traffic to gw1");
+    await expectRefusal(line, "error: az2: the controller is not running");
   expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 20, gwb: 10 });
 
+  const forced = await run("gateway drain gw1 --yes --force");
+  expect(forced.stderr).toContain(
+    "Rolled back, because the change did not take effect in time:\n" +
+      "  az1: restored the previous priorities, because zone az2 still used gw1; gw1 is not drained\n",
+  );
+  expect(forced.stderr).not.toContain("after the rollback");
+  expect(forced.status).toBe(4);
+  expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 20, gwb: 10 });
+
+  // The port stays on gwb if gw1 does not respond during the drain.
+  await sbctl("az1", "create", "Chassis_Private", "name=gw1");
   await run("gateway drain gw1 --yes --force --timeout 1");
+  await sbctl("az1", "set", "Chassis_Private", "gw1", "nb_cfg=1000000");
   await expect
     .poll(list, { timeout: WAIT_TIMEOUT_MS })
     .toContain("DOWN (zone az2 still sends traffic to gw1)");
@@ -170,7 +185,7 @@ test("a port does not move away from the gateway that a zone without a controlle
   expect(await run("gateway undrain gw1 --yes")).toMatchObject({ status: 0 });
 
   await az1.close();
-  await expectRefusal("gateway drain gw1 --dry-run", "zone az1 has no running controller, so other zones");
+  await expectRefusal("gateway drain gw1 --dry-run", "error: az1: the controller is not running");
 });
 
 test("a killed drain is completed by a second run, and a priority that a platform resets is kept", async () => {
@@ -224,14 +239,16 @@ test("a port moves only to a gateway that responds, and undrain fails until the 
   const expectUnresponsive = async (verb: string, gateway: string) => {
     const before = await readPriorities("Gateway_Chassis");
     await sbctl("az1", "create", "Chassis_Private", `name=${gateway}`);
-    expect(await run(`gateway ${verb} gw1 --yes --timeout 1`)).toMatchObject({
-      stderr: expect.stringContaining(`gateway ${gateway} cannot take over: its ovn-controller did not`),
+    expect(await run(`gateway ${verb} gw1 --yes --timeout 3`)).toMatchObject({
+      stderr: expect.stringContaining(`error: az1: ovn-controller on gateway ${gateway} is not responding`),
       status: 1,
     });
     expect(await readPriorities("Gateway_Chassis")).toEqual(before);
     await sbctl("az1", "set", "Chassis_Private", gateway, "nb_cfg=1000000");
   };
   await expectUnresponsive("drain", "gwc");
+  // A drain does not need the gateway that it drains.
+  const dead = (await sbctl("az1", "create", "Chassis_Private", "name=gw1")).trim();
   expect(await run("gateway drain gw1 --yes")).toMatchObject({
     stdout: expect.stringContaining("Applied and verified."),
     stderr: expect.stringContaining("port uplink will stay active on gw1"),
@@ -239,9 +256,10 @@ test("a port moves only to a gateway that responds, and undrain fails until the 
   });
   expect(await readRemoteGateway()).toBe("gwc");
 
+  await sbctl("az1", "destroy", "Chassis_Private", dead);
   await expectUnresponsive("undrain", "gw1");
   await stopClaiming();
-  const undrained = await run("gateway undrain gw1 --yes --timeout 1");
+  const undrained = await run("gateway undrain gw1 --yes --force --timeout 1");
   expect(undrained.stderr).toContain("gw1 has not taken back port lr1-ts1, which is still active on gwc");
   expect(undrained.status).not.toBe(0);
 });

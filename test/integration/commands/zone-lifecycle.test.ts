@@ -234,23 +234,26 @@ test("a renamed zone keeps its rows, and rename names the line of the config fil
   );
 });
 
-test("adopt and decommission use nb_ic_cfg to detect the controller of an unconfigured zone", async () => {
+test("adopt and decommission use IC-SB to detect the controller of an unconfigured zone", async () => {
   const { sandbox, az2, nbctl, settled } = await startTwoZones({}, { schemas: writeNewestSchemas() });
   const config = writeConfig(sandbox, { az1: "az1" });
   const az = (...args: string[]) => runOvnIc(sandbox, "az", ...args, config);
   await nbctl("az2", "set", "NB_Global", ".", "options:ic-route-adv=false");
   await settled();
-  expect(await az("decommission", "az2", "--dry-run")).toMatchObject({
-    status: 2,
-    stderr: expect.stringContaining("its controller was not checked"),
-  });
-  expect(await selectRows(sandbox, "ic.nb", "IC_NB_Global", "nb_ic_cfg")).toEqual([[0]]);
   for (const args of [
     ["decommission", "az2"],
     ["adopt", "az2", "az3"],
   ])
     expect(await az(...args, "--yes")).toMatchObject(refusedWith("az2: its controller is running"));
+  await settled();
   await az2.close();
+  const readSequenceNumber = () => selectRows(sandbox, "ic.nb", "IC_NB_Global", "nb_ic_cfg");
+  const before = await readSequenceNumber();
+  expect(await az("decommission", "az2", "--dry-run")).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining("its controller was not checked"),
+  });
+  expect(await readSequenceNumber()).toEqual(before);
   expect(await az("decommission", "az2", "--yes", "--timeout=3")).toMatchObject({
     status: 0,
     stderr: expect.stringContaining("its controller is assumed to be stopped"),

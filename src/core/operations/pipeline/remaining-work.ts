@@ -23,7 +23,9 @@ export async function predictRemainingWork(
   if (scopes.length === 0) return { outcome: null, unknownZones: [], components: [] };
   const { transits, zones, attachments } = resolveScopes(fleet, scopes);
   // Another zone that is configured but not registered has been removed, or has not been started yet.
-  const absent = [...fleet.zones.values()].filter(({ name, row }) => row === undefined && !zones.includes(name));
+  const absent = [...fleet.zones.values()].filter(
+    ({ name, row }) => row === undefined && !zones.includes(name),
+  );
   const retiredZones = [...(request.retiredZones ?? []), ...absent.map(({ name }) => name)];
   const wholeZones = new Set(scopes.flatMap(({ zone, transit }) => (transit === undefined ? zone : [])));
   const isInScope = ({ kind, zone, name, transitSwitch }: ForwardingEntry) =>
