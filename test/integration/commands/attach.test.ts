@@ -24,6 +24,12 @@ const getPlanCommands = (plan: string): string => plan.slice(0, plan.indexOf("\n
 /** The result of a successful attach. The sandbox has no ovn-controller that could claim the new port. */
 const UNCLAIMED = { status: 0, stderr: expect.stringMatching(/^Applied, but not fully verified:\n.*claim/) };
 
+/** The result of repeating such an attach. */
+const STILL_UNCLAIMED = {
+  ...NO_CHANGES,
+  stderr: expect.stringMatching(/^An earlier change is not fully verified:\n.*claim/),
+};
+
 /** Claims a gateway port as soon as it exists, as ovn-controller would. */
 async function claimPort(sandbox: Sandbox, zone: string, port: string, chassis: string): Promise<void> {
   await sandbox.run("ovn-sbctl", ["wait-until", "Port_Binding", `cr-${port}`], zone);
@@ -60,7 +66,7 @@ test("two attached routers learn each other's routes, and attach is idempotent",
     stderr: expect.stringContaining("use --yes"),
   });
   expect(await runOvnIc(sandbox, "attach", ...args, "--yes")).toMatchObject(UNCLAIMED);
-  expect(await runOvnIc(sandbox, "attach", ...args, "--yes")).toEqual(NO_CHANGES);
+  expect(await runOvnIc(sandbox, "attach", ...args, "--yes")).toEqual(STILL_UNCLAIMED);
   const alone = await runOvnIc(sandbox, "attach", ...args, "--yes", "--wait");
   expect(alone.stdout).toMatch(
     /\n10\.0\.1\.0\/24 is advertised by az1\/lr1, but there is no other router to learn it\.\n$/,
@@ -103,7 +109,7 @@ test("attach accepts explicit defaults, and a new address replaces the reserved 
   expect(await attach(...auto)).toMatchObject(UNCLAIMED);
   const made = ["lrp-lr1-ts2", "169.254.101.1/24", "0a:00:a9:fe:65:01", {}];
   expect(await port()).toEqual(made);
-  expect(await attach(...auto)).toEqual(NO_CHANGES);
+  expect(await attach(...auto)).toEqual(STILL_UNCLAIMED);
   const address = "--address=169.254.101.9/24";
   expect(await attach(address, "--advertise=10.0.0.0/8")).toMatchObject({ status: 0 });
   expect(await attach(address, "--advertise=all")).toMatchObject({ status: 0 });
@@ -133,7 +139,7 @@ test("the printed commands have the same effect as attach", async () => {
   const type = (script: string) =>
     execFileSync("in_az1", ["bash", "-ec", script], { env: { ...process.env, ...sandbox.env } });
   type(getPlanCommands(stdout));
-  expect(await runOvnIc(sandbox, "attach", ...args, "--yes")).toEqual(NO_CHANGES);
+  expect(await runOvnIc(sandbox, "attach", ...args, "--yes")).toEqual(STILL_UNCLAIMED);
   const away = await runOvnIc(sandbox, "detach", "az1/lr1", "ts2", "--dry-run", "--commands");
   expect(away.stdout).toContain("--id=@old1 get Logical_Router_Port lrp-lr1-ts2 \\\n");
   type(getPlanCommands(away.stdout));
