@@ -191,9 +191,13 @@ describe.each(selectDatabases(2))("%s on a small disk", (database) => {
   });
 });
 
-it.each(["standalone", "clustered"])(
+// A cluster member leaves its cluster after a failed write.
+it.each([
+  ["standalone", "IC0914", "cannot write: "],
+  ["clustered", "IC0903", "has no quorum: "],
+])(
   "the write test finds a %s IC-SB on a full disk",
-  async (model) => {
+  async (model, code, text) => {
     const disk = makeTempDirectory();
     await runProgram("mount", ["-t", "tmpfs", "-o", "size=1m", "tmpfs", disk]);
     onTestFinished(async () => {
@@ -215,14 +219,14 @@ it.each(["standalone", "clustered"])(
       zones: [],
     };
     const probe = async (liveness: LivenessMode) =>
-      computeStatus(new FleetState(await dumpFleet(endpoints, { timeout: 30_000, liveness }))).ic;
+      computeStatus(new FleetState(await dumpFleet(endpoints, { timeout: 3000, liveness }))).ic;
     expect(await probe("increment")).toMatchObject({ databases: { icSb: { model, writeTest: "passed" } } });
     fillDisk(join(disk, "filler"));
     expect(await probe("passive")).toMatchObject({ databases: { icSb: { writeTest: "not-tested" } } });
     expect(await probe("increment")).toMatchObject({
       state: "failed",
-      code: "IC0914",
-      text: expect.stringMatching(/^OVN_IC_Southbound cannot write: /),
+      code,
+      databases: { icSb: { liveness: { state: "not-working", text: expect.stringContaining(text) } } },
     });
   },
   HOUR_MS,

@@ -43,6 +43,7 @@ export async function probeDatabase(
  */
 export async function testDatabaseWrite<S extends OvsSchema>(
   database: IcDatabaseName,
+  target: ProbeTarget,
   leader: LeaderClient<S>,
   probed: DatabaseLiveness,
   limits: SettleOptions,
@@ -53,6 +54,9 @@ export async function testDatabaseWrite<S extends OvsSchema>(
   );
   const { text } = probed.liveness;
   if (result instanceof LeaderError) {
+    // A cluster member that cannot write to its log leaves the cluster instead of reporting an error.
+    const after = await probeDatabase(database, target, limits);
+    if (after.liveness.state === "not-working") return after;
     const hint = "run the command again";
     return { ...probed, liveness: { state: "unknown", text: `was not checked: ${result.message}`, hint } };
   }
@@ -99,7 +103,7 @@ async function writeAndRevert(session: Session, table: string, timeout: number):
     if (ACCESS_ERRORS.includes(error)) return { outcome: "not-tested", reason: "this client may not write" };
     const reason = `${remote}: ${[error, details].flat().join(": ")}`;
     // A leader that steps down reports "cluster error" for its pending transactions.
-    if (error === "cluster error" && !reason.includes("I/O error")) throw new LeaderError(reason, true);
+    if (error === "cluster error") throw new LeaderError(reason, true);
     return { outcome: "failed", reason };
   } catch (error) {
     if (!(error instanceof TimeoutError)) throw error;

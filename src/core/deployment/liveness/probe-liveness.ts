@@ -90,7 +90,9 @@ export async function probeLiveness(targets: ProbeTargets, options: LivenessOpti
     const probed = probeDatabase(database, targets[database], limits);
     // A split database has several leaders, and one without quorum would be awaited a second time.
     const leader = open(DATABASE_LABELS[database], schema, targets[database], probed.then(getUnusableReason));
-    const result = probed.then((one) => (increment ? testDatabaseWrite(database, leader, one, limits) : one));
+    const result = probed.then((one) =>
+      increment ? testDatabaseWrite(database, targets[database], leader, one, limits) : one,
+    );
     return [leader, result] as const;
   };
   const [icNb, icNbResult] = openIc("icNb", IC_NB_PROBE_SCHEMA);

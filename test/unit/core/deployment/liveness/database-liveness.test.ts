@@ -47,7 +47,7 @@ test.each<[string, (Partial<ServerState> | null)[], string, number | null]>([
 
 test.each<[(Partial<ServerState> | null)[], string]>([
   [[CUT_OFF, null], "has no quorum: b is unreachable"],
-  [[CUT_OFF, CUT_OFF], "has no quorum: a, b cannot reach a majority of the members"],
+  [[CUT_OFF, CUT_OFF], "has no quorum: a, b are disconnected from the cluster"],
   [[{ ...RELAY, ...CUT_OFF }], "is unavailable: a cannot reach the upstream server"],
   [[{ ...LEADER, cid: "c2" }, LEADER, {}], "different clusters: b, c (cluster c1); a (cluster c2)"],
   [[CUT_OFF, null, { ...LEADER, cid: "c2" }], "different clusters: a (cluster c1); c (cluster c2)"],
