@@ -16,6 +16,7 @@ import { writeEscaped } from "../shared/index.ts";
 import { validateRemotes } from "../shared/remotes.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
 import type { SyncReport } from "./format.ts";
+import { printSyncWarning } from "./format.ts";
 import type { SyncCommandOptions } from "./options.ts";
 import { buildConnectOptions, defineSyncCommand, requireSelectedZone } from "./options.ts";
 import { buildFailureOutcome, checkZoneParticipation } from "./outcomes.ts";
@@ -33,7 +34,11 @@ async function runSync(options: SyncCommandOptions): Promise<void> {
     const { remotes, readFrom, tls } = buildConnectOptions(options);
     validateRemotes([...Object.values(remotes), ...Object.values(readFrom ?? {})], tls);
     await requireSelectedZone(options, signals.abortSignal);
-    if (!options.watch) await requireOneCluster(remotes, tls);
+    for (const split of await findSplits(remotes, tls)) {
+      // The zone's controller must keep running, and selects the cluster that it has used before.
+      if (!options.watch && !options.cron) throw split;
+      printSyncWarning(split.message);
+    }
     if (options.watch) await runSyncWatch(options, signals);
     else
       await printSyncResult(
@@ -51,21 +56,17 @@ async function runSync(options: SyncCommandOptions): Promise<void> {
   }
 }
 
-/**
- * Rejects a single run during a split. A controller that keeps running selects its cluster and warns instead.
- *
- * @throws ProblemError
- */
-async function requireOneCluster(
+/** Returns an error for each IC database whose remotes belong to different clusters. */
+async function findSplits(
   remotes: Readonly<Record<"icNb" | "icSb", string>>,
   tls: TlsOptions = {},
-): Promise<void> {
+): Promise<ProblemError[]> {
   const errors = await Promise.all(
     (["icSb", "icNb"] as const).map((database) =>
       checkForSplit(database, { remotes: remotes[database], tls }),
     ),
   );
-  for (const error of errors) if (error !== null) throw error;
+  return errors.filter((error) => error !== null);
 }
 
 /** The report for a run that failed to start. */

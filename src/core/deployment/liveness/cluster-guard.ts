@@ -1,7 +1,7 @@
 /** Keeps commands away from an IC database whose remotes belong to different clusters, and from silent servers. */
 import type { Session, SessionOptions } from "ovsdb-client-ts";
-import type { DatabaseName, IcDatabaseName } from "#core/model/index";
-import { DATABASE_LABELS } from "#core/model/index";
+import type { IcDatabaseName } from "#core/model/index";
+import { DATABASE_LABELS, DATABASE_NAMES, SCHEMAS } from "#core/model/index";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
 import { describeSplit, groupServers, SPLIT_HINTS } from "./cluster-split.ts";
@@ -64,12 +64,9 @@ const SILENT_SERVER_DELAY_MS = 1000;
  * Moves a session that has just been started to its next remote if the current server is silent and another one
  * responds. A frozen server accepts connections, so the session would otherwise wait for up to 30 seconds.
  */
-export function skipSilentServer(
-  session: Session,
-  database: DatabaseName,
-  { remotes, tls }: ProbeTarget,
-): void {
-  if (listRemotes(remotes).length === 1) return;
+export function skipSilentServer(session: Session, { remotes, tls }: ProbeTarget): void {
+  const database = DATABASE_NAMES.find((name) => SCHEMAS[name].name === session.database);
+  if (database === undefined || listRemotes(remotes).length === 1) return;
   const isWaiting = () => session.state === "connecting" || session.state === "checking";
   const check = async () => {
     const { remote } = session;

@@ -2,6 +2,7 @@
 import type { Session } from "ovsdb-client-ts";
 import { ZONE_LOCK } from "#core/model/index";
 import { SB_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
+import { assessDatabase } from "./database-liveness.ts";
 import type { ProbeTarget } from "./leader-client.ts";
 import { LeaderClient, LeaderError } from "./leader-client.ts";
 import type { ActiveController, FleetLiveness } from "./liveness.ts";
@@ -39,7 +40,8 @@ export async function identifyControllers(
       await client.close();
     }
   });
-  return { incremented: false, zones: await Promise.all(results) };
+  const notProbed = assessDatabase([]);
+  return { incremented: false, icNb: notProbed, icSb: notProbed, zones: await Promise.all(results) };
 }
 
 async function identify(sb: Session, timeout: number): Promise<ActiveController> {

@@ -2,6 +2,7 @@
 
 import type { OvsdbClient, Replica } from "ovsdb-client-ts";
 import { isJsonObject, OvsdbError, Session, TimeoutError } from "ovsdb-client-ts";
+import { skipSilentServer } from "../liveness/cluster-guard.ts";
 import type { DatabaseEndpoint } from "./endpoints.ts";
 
 const POLL_INTERVAL_MS = 20;
@@ -60,6 +61,7 @@ async function readLeaderIndex(
   const session = new Session({ ...endpoint, database, retry: false });
   try {
     session.start();
+    skipSilentServer(session, endpoint);
     await session.whenUp({ timeout });
     return (await readLogPosition(session, { timeout })).index;
   } catch (error) {

@@ -44,7 +44,7 @@ export class ClientPool {
     });
     this.#clients.push(client);
     client.start();
-    skipSilentServer(client.session, database, { remotes, tls });
+    skipSilentServer(client.session, { remotes, tls });
     return client;
   }
 

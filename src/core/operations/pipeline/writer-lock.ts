@@ -9,6 +9,7 @@
 
 import type { Lock } from "ovsdb-client-ts";
 import { OvsdbError, Session } from "ovsdb-client-ts";
+import { skipSilentServer } from "#core/deployment/liveness/cluster-guard";
 import type { DatabaseEndpoint } from "#core/deployment/state/endpoints";
 import { ConflictError } from "#core/model/database-edit";
 import { SCHEMAS } from "#core/model/index";
@@ -59,6 +60,7 @@ export async function acquireWriterLock(
   const cancel = signal && { signal };
   lock.request();
   session.start();
+  skipSilentServer(session, icNb);
   try {
     await session.whenUp({ ...cancel, timeout: Math.min(timeout, LEADER_WAIT_MS) });
     // The server replies in order, so the reply to the lock request precedes this one.

@@ -149,7 +149,7 @@ export class IcDatabase {
       probeInterval: 0,
     });
     client.start();
-    skipSilentServer(client.session, this.#database, this.endpoint);
+    skipSilentServer(client.session, this.endpoint);
     try {
       await client.ready({ timeout });
       return await work((method, params) => client.session.request(method, params, { timeout }), client);
