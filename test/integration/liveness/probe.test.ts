@@ -76,7 +76,7 @@ test("challengers do not take each other for a responder, and a suspended one bl
 
   const suspended = await openSb(sb);
   suspended.lock(SB_CHALLENGE_LOCKS.responses[0] ?? "").request();
-  new ChallengeResponder(await openSb(sb)).setLocks(SB_CHALLENGE_LOCKS);
+  new ChallengeResponder(await openSb(sb), () => {}).setLocks(SB_CHALLENGE_LOCKS);
   await waitUntil(async () => (await pollAll()).every((state) => state === "answered"), "all are answered");
   const [late, session] = [new Challenge(SB_CHALLENGE_LOCKS), await openSb(sb)];
   await waitUntil(async () => (await late.poll(session, timeout)) === "answered", "a later one is answered");
