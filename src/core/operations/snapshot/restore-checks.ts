@@ -2,14 +2,13 @@
 
 import type { DatabaseSchema } from "ovsdb-client-ts";
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
-import { IC_NB_UUID_KEY } from "#core/model/index";
+import { DATABASE_LABELS, IC_NB_UUID_KEY } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
 import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
 import { isDefaultValue } from "../pipeline/index.ts";
 import type { SavedDatabase } from "./saved-database.ts";
-import { IC_LABELS } from "./saved-database.ts";
 import { ACCESS_TABLES, RBAC_TABLES } from "./server-access.ts";
 
 /** Returns an error unless the snapshot was taken from the live deployment. */
@@ -154,7 +153,7 @@ export function listUnsupportedData(
     );
   });
   if (names.length === 0) return [];
-  const text = `${IC_LABELS[database]}: cannot restore data that schema ${server.version} does not support: ${names.sort().join(", ")}`;
+  const text = `${DATABASE_LABELS[database]}: cannot restore data that schema ${server.version} does not support: ${names.sort().join(", ")}`;
   const hint = `upgrade the database to schema ${schema.version} or later, and restore the snapshot again`;
   return [{ zone: null, text, hints: [hint] }];
 }
@@ -168,6 +167,9 @@ export function listOmittedData(
   const names = omitted.filter((name) => !ACCESS_TABLES.has(name) && isWanted(name.split(".")[0] ?? name));
   if (names.length === 0) return [];
   return [
-    { zone: null, text: `${IC_LABELS[database]}: the file does not contain ${names.sort().join(", ")}` },
+    {
+      zone: null,
+      text: `${DATABASE_LABELS[database]}: the file does not contain ${names.sort().join(", ")}`,
+    },
   ];
 }

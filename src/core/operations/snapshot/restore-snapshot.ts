@@ -8,7 +8,7 @@ import type { FleetDumps } from "#core/deployment/state/fleet-state";
 import { FleetState } from "#core/deployment/state/fleet-state";
 import { hasRedactedValues } from "#core/deployment/state/redact";
 import type { CompleteEdit, DatabaseEdit } from "#core/model/database-edit";
-import { SCHEMAS } from "#core/model/index";
+import { DATABASE_LABELS, SCHEMAS } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { requireKnownNames } from "#core/util/known-names";
 import { shellQuote } from "#core/util/printable";
@@ -27,7 +27,7 @@ import {
   listUnsupportedData,
 } from "./restore-checks.ts";
 import type { IcDatabaseName, SavedDatabase } from "./saved-database.ts";
-import { IC_LABELS, loadSavedDatabase, mergeSchemas } from "./saved-database.ts";
+import { loadSavedDatabase, mergeSchemas } from "./saved-database.ts";
 import { ACCESS_TABLES, listRbacSteps, NO_ACCESS_CHANGES, planAccess } from "./server-access.ts";
 
 const IC_DATABASES: readonly IcDatabaseName[] = ["icNb", "icSb"];
@@ -201,7 +201,7 @@ async function planDatabase(
     ...zones.map((zone) => describeRestoredZone(zone, saved)),
     ...[...skipped].map(([table, count]) => ({
       zone: null,
-      text: `${IC_LABELS[database]}: skipping ${formatCountedNoun(count, "row")} of ${table}, because a referenced row is not restored`,
+      text: `${DATABASE_LABELS[database]}: skipping ${formatCountedNoun(count, "row")} of ${table}, because a referenced row is not restored`,
     })),
     ...listOmittedData(saved, isWanted),
   ];

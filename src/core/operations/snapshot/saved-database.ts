@@ -10,9 +10,6 @@ import { requireSchema } from "../rbac/schema-file.ts";
 /** The name of IC-NB or IC-SB. */
 export type IcDatabaseName = "icNb" | "icSb";
 
-/** The labels of the IC databases in messages. */
-export const IC_LABELS = { icNb: "IC-NB", icSb: "IC-SB" } as const;
-
 /** The table that has the single global row of each IC database. */
 export const GLOBAL_TABLES = { icNb: "IC_NB_Global", icSb: "IC_SB_Global" } as const;
 

@@ -2,13 +2,13 @@
 // the restore may be connected through them, and they may have been adapted to another host.
 
 import type { AnyRow, Atom, CopySource, DatabaseSchema, Datum, OvsSchema, Uuid } from "ovsdb-client-ts";
-import { SERVER_CONFIG_TABLES } from "#core/model/index";
+import { DATABASE_LABELS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { RBAC_ENABLED_OPTION, ZONE_ROLE } from "#core/model/rbac/index";
 import type { Problem } from "#core/util/problem";
 import { isDefaultValue } from "../pipeline/index.ts";
 import { parseListener } from "../rbac/probe-listener.ts";
 import type { IcDatabaseName, SavedDatabase } from "./saved-database.ts";
-import { GLOBAL_TABLES, IC_LABELS } from "./saved-database.ts";
+import { GLOBAL_TABLES } from "./saved-database.ts";
 
 /** The tables that `rbac enable` adds. */
 export const RBAC_TABLES: readonly string[] = ["RBAC_Role", "RBAC_Permission"];
@@ -117,7 +117,7 @@ export function planAccess(
 export function listRbacSteps(plans: Readonly<Record<IcDatabaseName, AccessPlan>>): Problem[] {
   const faults = (["icNb", "icSb"] as const).flatMap((database) => {
     const { rbacFault } = plans[database];
-    return rbacFault === null ? [] : `${IC_LABELS[database]}: ${rbacFault}`;
+    return rbacFault === null ? [] : `${DATABASE_LABELS[database]}: ${rbacFault}`;
   });
   if (faults.length === 0) return [];
   const argv = [
@@ -162,7 +162,7 @@ function describeSkippedListener(database: IcDatabaseName, listener: AnyRow): Pr
   const reason = isTls(listener) ? "it may have been closed on purpose" : "it is not a TLS listener";
   return {
     zone: null,
-    text: `${IC_LABELS[database]}: listener ${getTarget(listener)} is not restored, because ${reason}`,
+    text: `${DATABASE_LABELS[database]}: listener ${getTarget(listener)} is not restored, because ${reason}`,
     hints: [{ text: "if clients need it, run after the restore", argv }],
   };
 }
