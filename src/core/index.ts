@@ -72,12 +72,22 @@ export type { TraceQuery } from "./analysis/trace/trace-traffic.ts";
 export { traceTraffic } from "./analysis/trace/trace-traffic.ts";
 export type { DrainedGateway, GatewayDrainState } from "./deployment/gateway-drains.ts";
 export type { ServerGroup } from "./deployment/liveness/cluster-split.ts";
+export type { ProbeTarget } from "./deployment/liveness/leader-client.ts";
 export type {
+  ActiveController,
   ComponentLiveness,
   DatabaseLiveness,
+  FleetLiveness,
   LivenessCause,
   MemberState,
+  ZoneLiveness,
 } from "./deployment/liveness/liveness.ts";
+export type {
+  LivenessOptions,
+  ProbeTargets,
+  ZoneProbeTargets,
+} from "./deployment/liveness/probe-liveness.ts";
+export { probeLiveness } from "./deployment/liveness/probe-liveness.ts";
 export type {
   CertificateFile,
   CertificateInfo,

@@ -1,13 +1,13 @@
 import { Command } from "commander";
 import type { DoctorCheck, DoctorReport } from "#core/analysis/doctor/index";
-import { applyMutes, DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
-import type { FleetState } from "#core/deployment/state/fleet-state";
+import { DOCTOR_CHECKS } from "#core/analysis/doctor/index";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addPlanOptions } from "../shared/change/options.ts";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
-import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
+import { addFleetOptions } from "../shared/databases/read-fleet.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
+import { readAndDiagnose } from "../shared/diagnose.ts";
 import { CommandError } from "../shared/index.ts";
 import { getMuteFilePath, readMutes } from "../shared/mute-file.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
@@ -63,8 +63,7 @@ async function doctor(options: Options): Promise<number> {
     return EXIT_STATUS.ok;
   }
   const fixed = options.fix === true ? await fix(options) : undefined;
-  const fleet = await readFleet({ ...options, diagnosesSplit: true }, process.env);
-  const { diagnosis, mutes } = diagnose(fleet, options);
+  const { fleet, diagnosis, mutes } = await readAndDiagnose(options, selectChecks(options));
   if (options.json === true)
     printJson("doctor", { ...diagnosis, mutes, ...(fixed && { change: fixed.change }) });
   else {
@@ -88,12 +87,6 @@ function selectChecks({ check = DOCTOR_CHECKS, skip = [], config, verbose = fals
   const checks = check.filter((one) => !skip.includes(one));
   const mutes = readMutes(getMuteFilePath(config, process.env));
   return { checks, mutes: mutes.filter(({ code }) => checks.some((one) => one.code === code)), verbose };
-}
-
-/** Runs the selected checks, and hides the muted findings. */
-function diagnose(fleet: FleetState, options: Options) {
-  const { checks, mutes, verbose } = selectChecks(options);
-  return applyMutes(runChecks(fleet, checks, { verbose }), mutes, new Date());
 }
 
 async function fix(options: Options): Promise<FixResult> {

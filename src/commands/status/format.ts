@@ -7,6 +7,7 @@ import type { TerminalPalette, TextStyle } from "../shared/colours.ts";
 import { DRAIN_STATE_TEXTS } from "../shared/format/gateways.ts";
 import { listFixLocations } from "../shared/format/shell-command.ts";
 import { formatTextTable } from "../shared/format/table.ts";
+import { describeUntested, formatComponentTable } from "./components.ts";
 import { describeIcServers, listIcHints } from "./ic-databases.ts";
 
 interface FormatOptions {
@@ -32,7 +33,9 @@ export function formatStatus(
   const { zones, ic, unreachable } = status;
   const parts = [`${palette.wrap(formatHeadline(status, palette))}\n`];
   if (zones.length > 0) parts.push((verbose ? formatDetailTable : formatOverviewTable)(zones, palette));
-  if (zones.length > 0 && verbose) parts.push(formatVersionTable(zones, palette));
+  if (zones.length > 0 && verbose)
+    parts.push(formatComponentTable(zones, palette), formatVersionTable(zones, palette));
+  const untested = unreachable.length === 0 ? describeUntested(status, live) : null;
   const notes = [
     ...zones.flatMap(({ zone, drainedGateways }) =>
       (drainedGateways ?? []).map(({ name, state }) =>
@@ -41,6 +44,7 @@ export function formatStatus(
     ),
     ...(unreachable.length === 0 ? [`IC databases: ${toPrintable(ic.text)}.`] : []),
     ...describeIcServers(ic),
+    ...(untested === null ? [] : [untested]),
     ...(muted === 0 ? [] : [`${formatCountedNoun(muted, "finding")} muted; see ovn-icctl doctor.`]),
   ];
   if (notes.length > 0) parts.push(notes.map((note) => `${palette.wrap(note)}\n`).join(""));

@@ -1,7 +1,10 @@
-// Tests that the zone lock in SB is used to detect a stopped controller.
+// Tests how the commands report a zone without a running controller.
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
+import { runSyncCommand } from "#test/harness/programs/sync-command";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { waitUntil } from "#test/harness/wait";
 import { startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
 
@@ -37,7 +40,7 @@ test("a stopped controller of this project is reported until it is muted, and is
   const { sandbox, az2 } = await startTwoZones();
   await az2.close();
   const readStages = async () =>
-    (await runOvnIc(sandbox, "status", "-v")).stdout.match(/(?<= controller +)\S.*/g);
+    (await runOvnIc(sandbox, "status", "-v")).stdout.match(/(?<= controller +)(healthy|FAILED).*/g);
   expect(await readStages()).toEqual([
     expect.stringMatching(/^healthy +running$/),
     expect.stringMatching(/^FAILED +no controller \(ovn-ic\) is running in zone az2$/),
@@ -51,4 +54,27 @@ test("a stopped controller of this project is reported until it is muted, and is
     status: 1,
     stderr: expect.stringContaining("cannot check the controller of zone az1: its SB is not configured"),
   });
+}, 60_000);
+
+test("a cron zone is healthy after a probe, and fails if a change stays pending", async () => {
+  const { sandbox, az1, nbctl } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+  await az1.close();
+  expect(await runSyncCommand(sandbox, "--once", "--cron")).toMatchObject({ status: 0 });
+  const readZone = async (...args: string[]) =>
+    parseJsonOutput((await runOvnIc(sandbox, "status", "az1", "--json", ...args)).stdout);
+  const northd = { state: "working", evidence: "response" };
+  expect(await readZone("--probe")).toMatchObject({
+    zones: [{ liveness: { activeController: "cron", northd } }],
+  });
+  const withStep = (step: object) => ({
+    zones: [{ steps: expect.arrayContaining([expect.objectContaining(step)]) }],
+  });
+  expect(await readZone()).toMatchObject(withStep({ state: "healthy", text: "runs from cron" }));
+  await nbctl("az1", "lr-route-add", "lr1", "172.16.0.0/16", "10.0.1.9");
+  expect(await readZone("--timeout=2")).toMatchObject(withStep({ state: "failed", code: "IC0206" }));
+  for (const option of ["--watch", "--from=file"])
+    expect(await runOvnIc(sandbox, "status", "--probe", option)).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("--probe cannot be used with"),
+    });
 }, 60_000);

@@ -1,3 +1,4 @@
+export { confirmProblems } from "./confirm-problems.ts";
 export type { DoctorCheck } from "./framework/check.ts";
 export { CHECK_GROUPS, getCheckGroup } from "./framework/check.ts";
 export { findInconsistentZones } from "./inconsistent-zones.ts";

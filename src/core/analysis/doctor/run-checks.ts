@@ -10,6 +10,7 @@ import { omitIgnoredOptions } from "../explain/index.ts";
 import type { Finding } from "../fixes/finding.ts";
 import type { CheckCode, CheckGroup, DoctorCheck } from "./framework/check.ts";
 import { getCheckGroup, isFleetCheck } from "./framework/check.ts";
+import { canMakeProgress, omitNewChanges } from "./framework/pending-changes.ts";
 import { selectSupportedFixes } from "./framework/supported-fixes.ts";
 import type { ZoneDryRun } from "./framework/zone-dry-run.ts";
 import { dryRunZone } from "./framework/zone-dry-run.ts";
@@ -68,16 +69,51 @@ function findUnreachableIcDatabase(
 
 /** Runs `checks` on a fleet. If the data for a check is unavailable, the check is reported as skipped. */
 export function runChecks(
-  rawFleet: FleetState,
+  fleet: FleetState,
   checks: readonly DoctorCheck[],
   { verbose = false } = {},
 ): DoctorReport {
+  return inspectFleet(fleet, checks, { verbose }).report;
+}
+
+/** A report, and the pending changes that cause some of its problems. */
+export interface Inspection {
+  readonly report: DoctorReport;
+  /** The keys of the changes, by problem ID. Changes that wait for a failed component are omitted. */
+  readonly pending: ReadonlyMap<string, readonly string[]>;
+}
+
+interface InspectOptions {
+  readonly verbose: boolean;
+  /** The pending changes of an earlier inspection. If given, other pending changes are not reported. */
+  readonly earlierChanges?: ReadonlySet<string>;
+}
+
+/** Like `runChecks`, but also returns the pending changes. */
+export function inspectFleet(
+  rawFleet: FleetState,
+  checks: readonly DoctorCheck[],
+  { verbose, earlierChanges }: InspectOptions,
+): Inspection {
   const inconsistent = findInconsistentZones(rawFleet);
   const names = new Set(inconsistent.keys());
   const fleet = omitIgnoredOptions(
     names.size === 0 ? rawFleet : new FleetState(rawFleet.dumps, rawFleet.rows, names),
   );
   const problems = new Map<string, DoctorProblem>();
+  const pending = new Map<string, readonly string[]>();
+  const collect = (check: DoctorCheck, findings: Iterable<Finding>, canClear = false) => {
+    for (const finding of findings) {
+      const problem = toProblem(check, finding);
+      if (problems.has(problem.id) || (finding.verboseOnly === true && !verbose)) continue;
+      const changes = canClear ? (finding.pending ?? [problem.id]) : [];
+      if (changes.length > 0) {
+        if (earlierChanges !== undefined && !changes.some((key) => earlierChanges.has(key))) continue;
+        pending.set(problem.id, changes);
+      }
+      problems.set(problem.id, problem);
+    }
+  };
   const skipped = new Map<string, SkippedChecks & { readonly checks: CheckCode[] }>();
   const skip = ({ code }: DoctorCheck, zone: string | null, reason: string, failed: boolean) => {
     const key = `${zone ?? ""}\n${reason}`;
@@ -87,7 +123,7 @@ export function runChecks(
   };
   const planned = new Map<ZoneState, ZoneDryRun>();
   const getZonePlan = (zone: LoadedZone) => {
-    const known = planned.get(zone) ?? dryRunZone(zone.view);
+    const known = planned.get(zone) ?? planZone(fleet, zone, earlierChanges);
     planned.set(zone, known);
     return known;
   };
@@ -100,7 +136,7 @@ export function runChecks(
     if (away !== undefined) skip(check, null, describeUnreachable(away), true);
     else if (isFleetCheck(check)) {
       const reason = check.skipReason?.(fleet) ?? null;
-      if (reason === null) collectFindings(problems, check, check.find(fleet, rawFleet), verbose);
+      if (reason === null) collect(check, check.find(fleet, rawFleet));
       else skip(check, null, reason, false);
     } else
       for (const zone of fleet.zones.values()) {
@@ -110,18 +146,35 @@ export function runChecks(
         else if (isLoaded(zone)) {
           const reason = check.skipReason?.(zone) ?? null;
           if (reason !== null) skip(check, zone.name, reason, false);
-          else collectFindings(problems, check, check.findIn(zone, getZonePlan(zone), fleet), verbose);
+          else
+            collect(
+              check,
+              check.findIn(zone, getZonePlan(zone), fleet),
+              canMakeProgress(fleet, zone, check.awaits),
+            );
         } else skip(check, zone.name, ...describeNotLoaded(zone));
       }
   };
   withMemoization(fleet, () => checks.forEach(runCheck));
-  return {
-    problems: [...problems.values()]
-      .map((problem) => ({ ...problem, fix: selectSupportedFixes(fleet, problem.fix) }))
-      .sort(createProblemComparator(checks)),
+  const fixable = [...problems.values()].map((one) => ({
+    ...one,
+    fix: selectSupportedFixes(fleet, one.fix),
+  }));
+  const report = {
+    problems: sortProblems(fixable, checks),
     checks: checks.map(({ code }) => code),
     skipped: [...skipped.values()],
   };
+  return { report, pending };
+}
+
+function planZone(
+  fleet: FleetState,
+  zone: LoadedZone,
+  earlierChanges: ReadonlySet<string> | undefined,
+): ZoneDryRun {
+  const dryRun = dryRunZone(zone.view);
+  return earlierChanges === undefined ? dryRun : omitNewChanges(fleet, zone, dryRun, earlierChanges);
 }
 
 const DUPLICATE_NAME_REASON =
@@ -137,29 +190,17 @@ function describeNotLoaded({ dumps }: ZoneState): [reason: string, failed: boole
   return [away === undefined ? "" : describeUnreachable(away), true];
 }
 
-function collectFindings(
-  problems: Map<string, DoctorProblem>,
-  check: DoctorCheck,
-  found: Iterable<Finding>,
-  verbose: boolean,
-): void {
-  const { code, name, severity } = check;
-  const group = getCheckGroup(code);
-  for (const { key, verboseOnly = false, ...finding } of found) {
-    if (verboseOnly && !verbose) continue;
-    const { zone, rows } = finding;
-    const id = `${code} ${key ?? [zone ?? "", ...rows.map(({ uuid }) => uuid)].join(" ")}`;
-    if (!problems.has(id)) problems.set(id, { id, code, name, group, severity, ...finding });
-  }
+function toProblem({ code, name, severity }: DoctorCheck, found: Finding): DoctorProblem {
+  const { key, verboseOnly: _verboseOnly, pending: _pending, ...finding } = found;
+  const id = `${code} ${key ?? [finding.zone ?? "", ...finding.rows.map(({ uuid }) => uuid)].join(" ")}`;
+  return { id, code, name, group: getCheckGroup(code), severity, ...finding };
 }
 
-/**
- * Creates a comparator that orders problems by severity. Within one severity, a cause comes before its
- * effects.
- */
-function createProblemComparator(
+/** Orders problems by severity. Within one severity, a cause comes before its effects. */
+export function sortProblems(
+  problems: readonly DoctorProblem[],
   checks: readonly DoctorCheck[],
-): (a: DoctorProblem, b: DoctorProblem) => number {
+): DoctorProblem[] {
   const effects = new Map(checks.map(({ code, leadsTo }) => [code, leadsTo]));
   const getSortPosition = (
     code: CheckCode,
@@ -168,7 +209,7 @@ function createProblemComparator(
     const effect = effects.get(code);
     return effect === undefined ? { at: code, steps } : getSortPosition(effect, steps + 1);
   };
-  return (a, b) => {
+  return [...problems].sort((a, b) => {
     const bySeverity = SEVERITIES.indexOf(b.severity) - SEVERITIES.indexOf(a.severity);
     if (bySeverity !== 0) return bySeverity;
     const [first, second] = [getSortPosition(a.code), getSortPosition(b.code)];
@@ -176,5 +217,5 @@ function createProblemComparator(
     if (first.steps !== second.steps) return second.steps - first.steps;
     const [one, other] = [a, b].map(({ code, zone, text }) => `${code} ${zone ?? ""} ${text}`);
     return (one ?? "") < (other ?? "") ? -1 : 1;
-  };
+  });
 }

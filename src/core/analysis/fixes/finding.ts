@@ -16,6 +16,11 @@ export interface Finding extends Omit<Problem, "code" | "hints"> {
    */
   readonly key?: string;
   /**
+   * The keys of the pending changes that cause the finding, if its check sets `awaits`. By default, the finding
+   * counts as one change. An empty list means that waiting does not help.
+   */
+  readonly pending?: readonly string[];
+  /**
    * Whether the problem is reported only in verbose mode. This is true for problems that have no effect yet.
    */
   readonly verboseOnly?: boolean;

@@ -5,7 +5,7 @@
 
 import type { DrainedGateway } from "#core/deployment/gateway-drains";
 import { listGatewayDrains } from "#core/deployment/gateway-drains";
-import type { DatabaseLiveness } from "#core/deployment/liveness/liveness";
+import type { DatabaseLiveness, ZoneLiveness } from "#core/deployment/liveness/liveness";
 import type { UnreachableDatabase } from "#core/deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
@@ -51,6 +51,8 @@ export interface ZoneStatus extends Health {
   readonly drainedGateways: readonly DrainedGateway[] | null;
   readonly steps: readonly StageResult[];
   readonly versions: ZoneVersions;
+  /** Whether the controller, ovn-northd and the gateways are working, regardless of muted findings. */
+  readonly liveness: Omit<ZoneLiveness, "zone" | "configIndex">;
 }
 
 /** The problems that belong to no zone, and a summary of the IC databases. */
@@ -165,7 +167,17 @@ function deriveZoneStatus(
     ),
   ]) ?? { state: "healthy", text: MODE_TEXTS[mode] ?? summary.map(({ text }) => text).join(", ") };
   const drainedGateways = zone.view === null ? null : listGatewayDrains(fleet, zone.view);
-  return { zone: zone.name, ...health, mode, drainedGateways, steps, versions: detectVersions(zone) };
+  const { activeController, controller, northd, gateways } = zone.liveness;
+  const liveness = { activeController, controller, northd, gateways };
+  return {
+    zone: zone.name,
+    ...health,
+    mode,
+    drainedGateways,
+    steps,
+    versions: detectVersions(zone),
+    liveness,
+  };
 }
 
 /**

@@ -14,11 +14,12 @@ import { requestSequenceNumber } from "./sequence-numbers.ts";
 import { readFromLeader } from "./settle.ts";
 
 /** The databases to probe. `FleetEndpoints` has this shape. */
-interface ProbeTargets extends Readonly<Record<"icNb" | "icSb", ProbeTarget>> {
-  readonly zones: readonly ZoneTargets[];
+export interface ProbeTargets extends Readonly<Record<"icNb" | "icSb", ProbeTarget>> {
+  readonly zones: readonly ZoneProbeTargets[];
 }
 
-interface ZoneTargets extends Readonly<Record<"nb" | "sb", ProbeTarget | null>> {
+/** The databases of a zone; null if not configured. `name` is used if `NB_Global.name` is unavailable. */
+export interface ZoneProbeTargets extends Readonly<Record<"nb" | "sb", ProbeTarget | null>> {
   readonly name: string | null;
 }
 
@@ -106,7 +107,7 @@ export async function probeLiveness(targets: ProbeTargets, options: LivenessOpti
     ),
   );
 
-  const identify = async ({ name: label, ...own }: ZoneTargets, configIndex: number | null) => {
+  const identify = async ({ name: label, ...own }: ZoneProbeTargets, configIndex: number | null) => {
     const nb = open("NB", NB_PROBE_SCHEMA, own.nb);
     const rows = await readFromLeader(limits, () =>
       nb.run((client) => client.select("NB_Global", { columns: ["name"], timeout })),

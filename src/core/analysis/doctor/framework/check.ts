@@ -46,6 +46,11 @@ export interface CheckMetadata {
    * use the lowest code. The report uses this field to list a cause before its symptom.
    */
   readonly leadsTo?: CheckCode;
+  /**
+   * The component of a zone that clears the findings when it applies a pending change. `confirmProblems` waits for
+   * it, and raises a finding to an error if it remains. Only a `ZoneCheck` may set this field.
+   */
+  readonly awaits?: "controller" | "northd";
 }
 
 /** A check that runs once, on the IC databases and all loaded zones. */

@@ -22,6 +22,8 @@ interface DiagnosticCheckSpec extends CheckMetadata {
   readonly formatMessage?: (fact: string, diagnostic: Diagnostic, zone: LoadedZone) => string;
   /** See `Finding.severity`. */
   readonly getSeverity?: (diagnostic: Diagnostic, zone: LoadedZone) => Severity;
+  /** Returns false if waiting does not help; see `Finding.pending`. Default: true. */
+  readonly isPending?: (diagnostic: Diagnostic, zone: LoadedZone) => boolean;
   /** See `Finding.key`. */
   readonly getKey?: (diagnostic: Diagnostic) => string;
 }
@@ -32,6 +34,7 @@ export function defineDiagnosticCheck({
   shouldIgnore,
   formatMessage,
   getSeverity,
+  isPending,
   getKey: keyOf,
   ...about
 }: DiagnosticCheckSpec): ZoneCheck {
@@ -47,6 +50,7 @@ export function defineDiagnosticCheck({
           severity: getSeverity?.(diagnostic, zone) ?? about.severity,
           rows: decidedBy === undefined ? [subject] : [subject, toRowRef(decidedBy)],
           fix: fix(diagnostic, zone, fleet),
+          ...(isPending?.(diagnostic, zone) === false ? { pending: [] } : {}),
           ...(keyOf === undefined ? {} : { key: keyOf(diagnostic) }),
         };
       }

@@ -4,6 +4,7 @@ import type { DatabaseName, RowRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Fix } from "#core/util/problem";
 import type { CheckMetadata, ZoneCheck } from "./check.ts";
+import { getChangeKey } from "./pending-changes.ts";
 import type { PlannedRowChange } from "./zone-dry-run.ts";
 
 /** The tables that are checked for stale rows, and the database that contains each table. */
@@ -56,14 +57,15 @@ export function defineStaleRowCheck(spec: StaleRowCheckSpec): ZoneCheck {
   const database = STALE_ROW_TABLES[table];
   return {
     ...about,
+    awaits: "controller",
     *findIn(zone, { changes }, fleet) {
-      const all = changes.flatMap((change): RowRef[] =>
-        change.action === "delete" && change.database === database && change.table === table
-          ? [{ database, table, uuid: change.uuid ?? "", name: change.name }]
-          : [],
+      const deletions = changes.filter(
+        (change) => change.action === "delete" && change.database === database && change.table === table,
       );
+      const all = deletions.map(({ uuid, name }): RowRef => ({ database, table, uuid: uuid ?? "", name }));
       const rows = all.length > 0 && filterRows !== undefined ? filterRows(all, zone, fleet) : all;
       if (rows.length === 0) return;
+      const stale = new Set(rows.map(({ uuid }) => uuid));
       const names = rows.slice(0, 3).map(({ name }) => name);
       const more = rows.length > names.length ? ` and ${rows.length - names.length} more` : "";
       const several = what.endsWith("switch") ? `${what}es` : what === "chassis" ? what : `${what}s`;
@@ -72,6 +74,9 @@ export function defineStaleRowCheck(spec: StaleRowCheckSpec): ZoneCheck {
         text: `${isShared ? "IC-SB" : `zone ${zone.name}`} has ${formatCountedNoun(rows.length, what, several)} ${why}: ${names.join(", ")}${more}`,
         rows: rows.slice(0, MAX_LISTED_ROWS),
         key: isShared ? "" : zone.name,
+        pending: deletions
+          .filter(({ uuid }) => stale.has(uuid ?? ""))
+          .map((one) => getChangeKey(zone.name, one)),
         fix:
           rows.length > MAX_LISTED_ROWS
             ? [syncOnceFix(zone.name)]

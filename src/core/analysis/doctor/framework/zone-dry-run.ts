@@ -1,5 +1,6 @@
+import { listPendingNorthdRows } from "#core/analysis/doctor/shared/northd-progress";
 import { isRejectionEnforced, UNUSABLE_ROUTE_REASONS } from "#core/analysis/explain/index";
-import type { DatabaseName, Diagnostic, ReasonCode, ZoneView } from "#core/model/index";
+import type { DatabaseName, Diagnostic, ReasonCode, RowRef, ZoneView } from "#core/model/index";
 import { joinKey, normalizeRouteName } from "#core/model/index";
 import type { RowDescription } from "#core/sync/plan/index";
 import { describeRows, omitHeldDeletions, planFullPass } from "#core/sync/plan/index";
@@ -30,6 +31,8 @@ export interface ZoneDryRun {
   readonly diagnostics: readonly Diagnostic[];
   readonly rejections: readonly RejectionGroup[];
   readonly changes: readonly PlannedRowChange[];
+  /** The NB rows that ovn-northd has not yet processed. */
+  readonly northdRows: readonly RowRef[];
 }
 
 /**
@@ -70,6 +73,7 @@ export function dryRunZone(view: ZoneView): ZoneDryRun {
     diagnostics: [...diagnostics.values()],
     rejections: [...rejections.values()],
     changes: view.passCache.run(() => omitOvnDifferences(view, changes)),
+    northdRows: listPendingNorthdRows(view),
   };
 }
 

@@ -1,6 +1,7 @@
 /** Helpers for the checks that report the results of the liveness analysis. */
 import type { ComponentLiveness } from "#core/deployment/liveness/liveness";
-import type { ZoneState } from "#core/deployment/state/fleet-state";
+import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
+import { getDatabaseLiveness } from "#core/deployment/state/fleet-state";
 import type { RowRef } from "#core/model/index";
 
 /** Returns the reason to skip a check of `component` if its state is unknown, and otherwise null. */
@@ -11,6 +12,13 @@ export function skipIfUnknown(component: string, liveness: ComponentLiveness): s
 /** Returns whether a process holds the zone lock. `ovn-icctl sync --once` cannot run while it does. */
 export function holdsZoneLock({ liveness: { activeController } }: ZoneState): boolean {
   return activeController !== null && activeController !== "cron";
+}
+
+/** Returns whether an IC database is not working, so that no controller can apply changes. */
+export function hasFailedIcDatabase(fleet: FleetState): boolean {
+  return (["icNb", "icSb"] as const).some(
+    (name) => getDatabaseLiveness(fleet, name).liveness.state === "not-working",
+  );
 }
 
 /** Returns the zone's Availability_Zone row, or no row if the zone is not registered. */

@@ -13,6 +13,7 @@ export const gatewayNotRegistered: ZoneCheck = {
   code: "IC0107",
   name: "gateway-not-registered",
   severity: "error",
+  awaits: "controller",
   title: "a zone's gateways are not registered in IC-SB",
   *findIn(zone) {
     const { name, view } = zone;

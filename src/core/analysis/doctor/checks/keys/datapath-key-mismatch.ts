@@ -7,6 +7,7 @@ export const datapathKeyMismatch: ZoneCheck = {
   code: "IC0804",
   name: "datapath-key-mismatch",
   severity: "error",
+  awaits: "northd",
   title: "a transit switch has different tunnel keys in a zone and in IC-SB",
   *findIn({ name: zone, view }) {
     const keys = new Map<string, number>();
@@ -28,6 +29,7 @@ export const datapathKeyMismatch: ZoneCheck = {
           `transit switch ${name} has tunnel key ${key} in zone ${zone} but ${wanted} in IC-SB: traffic from other zones is lost` +
           (holder === null ? "" : ` (${holder.subject.table} ${holder.subject.name} requests the same key)`),
         rows: [switchRef(row), ...(holder === null ? [] : [holder.subject])],
+        ...(holder === null ? {} : { pending: [] }),
         fix: [
           holder === null
             ? recomputeNorthdFix(zone)

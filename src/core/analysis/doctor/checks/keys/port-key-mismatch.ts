@@ -6,6 +6,7 @@ export const portKeyMismatch: ZoneCheck = {
   code: "IC0805",
   name: "port-key-mismatch",
   severity: "error",
+  awaits: "northd",
   title: "a transit switch port has different tunnel keys in a zone and in IC-SB",
   *findIn({ name: zone, view }) {
     for (const { logical_port: name, transit_switch: on, tunnel_key: wanted } of view.icSb.Port_Binding) {

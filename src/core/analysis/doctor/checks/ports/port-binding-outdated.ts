@@ -23,6 +23,7 @@ export const portBindingOutdated: ZoneCheck = {
   code: "IC0416",
   name: "port-binding-outdated",
   severity: "error",
+  awaits: "controller",
   title: "a controller has not propagated the new gateway or address of a transit port",
   *findIn(zone, { changes }) {
     const { name, view } = zone;

@@ -7,8 +7,15 @@ export const portNotBound = defineDiagnosticCheck({
   code: "IC0404",
   name: "port-not-bound",
   severity: "error",
+  awaits: "northd",
   title: "a transit switch port is not claimed by any gateway chassis",
   reasons: ["gateway-not-bound"],
+  // A working gateway is about to claim the port.
+  isPending: ({ decidedBy }, { view, liveness }) => {
+    const port = view.nb.Logical_Router_Port.get(decidedBy?.uuid ?? "");
+    const preferred = port && findPreferredGateway(resolvePortGateways(view, port));
+    return liveness.gateways.find(({ name }) => name === preferred?.chassis)?.liveness.state === "working";
+  },
   fix: ({ decidedBy }, zone): Fix[] => {
     const { view, name } = zone;
     const port = view.nb.Logical_Router_Port.get(decidedBy?.uuid ?? "");

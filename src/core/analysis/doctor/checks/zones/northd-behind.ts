@@ -1,4 +1,5 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
+import { getNorthdRowKey } from "#core/analysis/doctor/framework/pending-changes";
 import { listPendingNorthdRows } from "#core/analysis/doctor/shared/northd-progress";
 import { skipIfUnknown } from "#core/analysis/doctor/shared/zone-liveness";
 import { restartNorthdFix } from "#core/analysis/fixes/fixes";
@@ -9,18 +10,22 @@ export const northdBehind: ZoneCheck = {
   leadsTo: "IC0101",
   name: "northd-behind",
   severity: "error",
+  awaits: "northd",
   title: "ovn-northd is not working, or has not processed changes in the NB",
   skipReason: ({ liveness, view }) =>
     listPendingNorthdRows(view).length > 0 ? null : skipIfUnknown("ovn-northd", liveness.northd),
-  *findIn({ name: zone, view, liveness: { northd } }) {
-    const missing = listPendingNorthdRows(view);
+  *findIn({ name: zone, liveness: { northd } }, { northdRows: missing }) {
     const rows = describeRows(missing);
     const finding = { zone, rows: missing.slice(0, 1), fix: [restartNorthdFix(zone)], key: zone };
     if (northd.state === "not-working") {
       const effect = rows === null ? "" : `, and has not processed ${rows}`;
       yield { ...finding, text: `ovn-northd of zone ${zone} ${northd.text}${effect}` };
     } else if (rows !== null)
-      yield { ...finding, text: `ovn-northd has not processed ${rows}: it is stopped, hung or lagging` };
+      yield {
+        ...finding,
+        pending: missing.map(getNorthdRowKey),
+        text: `ovn-northd has not processed ${rows}: it is stopped, hung or lagging`,
+      };
   },
 };
 

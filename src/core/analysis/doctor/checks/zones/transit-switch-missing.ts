@@ -11,6 +11,7 @@ export const transitSwitchMissing: ZoneCheck = {
   code: "IC0212",
   name: "transit-switch-missing",
   severity: "error",
+  awaits: "controller",
   title: "a transit switch is missing from the NB of a zone that has a port on it",
   *findIn({ name: zone, view }) {
     if (view.zone === null) return;

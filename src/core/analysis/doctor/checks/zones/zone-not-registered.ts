@@ -6,6 +6,7 @@ export const zoneNotRegistered: ZoneCheck = {
   code: "IC0204",
   name: "zone-not-registered",
   severity: "error",
+  awaits: "controller",
   title: "a zone is not registered in IC-SB",
   *findIn({ name, row, view }) {
     if (row !== undefined || view.identity.name === "") return;

@@ -1,9 +1,10 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
+import { getChangeKey } from "#core/analysis/doctor/framework/pending-changes";
 import { isStaleRowDeletion } from "#core/analysis/doctor/framework/stale-row-check";
 import type { PlannedRowChange } from "#core/analysis/doctor/framework/zone-dry-run";
 import { listUnregisteredGateways } from "#core/analysis/doctor/shared/gateways";
 import { isControllerRestricted } from "#core/analysis/doctor/shared/rbac";
-import { listZoneRows } from "#core/analysis/doctor/shared/zone-liveness";
+import { hasFailedIcDatabase, listZoneRows } from "#core/analysis/doctor/shared/zone-liveness";
 import { syncOnceFix } from "#core/analysis/fixes/fixes";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
@@ -13,12 +14,13 @@ const OPTIONAL_COLUMNS = /^(external_ids:|type$|nb_ic_uuid$|encap$)/;
 export const zoneOutOfDate: ZoneCheck = {
   code: "IC0206",
   name: "zone-out-of-date",
-  severity: "warning",
+  severity: "error",
+  awaits: "controller",
   title: "a zone has pending changes that its controller has not applied",
-  *findIn(zone, { changes, diagnostics }) {
+  *findIn(zone, { changes, diagnostics }, fleet) {
     const { name, row } = zone;
     const { controller } = zone.liveness;
-    // Skip problems that are reported by other checks: stale rows, unresponsive controllers, and changes that
+    // Skip problems that are reported by other checks: stale rows, failed components, and changes that
     // the server rejects because of a duplicate encap IP (IC0103).
     const isTaken = diagnostics.some(({ reason }) => reason === "encap-ip-taken");
     const isRefused = ({ table }: PlannedRowChange) => isTaken && (table === "Encap" || table === "Gateway");
@@ -32,6 +34,7 @@ export const zoneOutOfDate: ZoneCheck = {
     const [first] = pending;
     if (row === undefined || first === undefined) return;
     if (controller.state === "not-working" && controller.cause !== "stopped") return;
+    if (hasFailedIcDatabase(fleet)) return;
     // Skip a zone whose gateways are not registered, because check IC0107 already reports an error for such a
     // zone.
     if (listUnregisteredGateways(zone).length > 0) return;
@@ -39,6 +42,9 @@ export const zoneOutOfDate: ZoneCheck = {
     const more = pending.length === 1 ? "" : `, and ${pending.length - 1} more`;
     yield {
       zone: name,
+      // One observation does not show for how long a change has been pending.
+      severity: "warning",
+      pending: pending.map((change) => getChangeKey(name, change)),
       text: `the controller of zone ${name} has ${formatCountedNoun(pending.length, "pending change")}: ${what}${more}`,
       rows: listZoneRows(zone),
       fix: [syncOnceFix(name)],

@@ -1,0 +1,89 @@
+// One run of `status`, without its output.
+
+import type { DoctorReport } from "#core/analysis/doctor/index";
+import { DOCTOR_CHECKS } from "#core/analysis/doctor/index";
+import type { FleetStatus, HealthState } from "#core/analysis/status/status";
+import { deriveStatus } from "#core/analysis/status/status";
+import type { FleetDumps } from "#core/deployment/state/fleet-state";
+import { requireKnownNames } from "#core/util/known-names";
+import type { Severity } from "#core/util/severity";
+import { selectPalette } from "../shared/colours.ts";
+import type { FleetOptions } from "../shared/databases/read-fleet.ts";
+import { readAndDiagnose } from "../shared/diagnose.ts";
+import { getMuteFilePath, readMutes } from "../shared/mute-file.ts";
+import type { FailOnSeverity } from "../shared/output.ts";
+import { EXIT_STATUS, meetsFailThreshold } from "../shared/output.ts";
+import { formatStatus } from "./format.ts";
+
+export interface StatusCommandOptions extends FleetOptions {
+  readonly json?: boolean;
+  readonly verbose?: boolean;
+  readonly probe?: boolean;
+  readonly watch?: boolean;
+  readonly failOn: FailOnSeverity;
+}
+
+interface StatusOutput {
+  readonly shown: FleetStatus;
+  readonly dumps: FleetDumps;
+  readonly report: DoctorReport;
+  readonly text: string;
+  readonly exitStatus: number;
+}
+
+/**
+ * Reads the databases and computes the status of the named zones, or of all zones if `names` is empty.
+ *
+ * @throws CommandError if an option or a file is invalid
+ */
+export async function collectStatus(
+  names: readonly string[],
+  options: StatusCommandOptions,
+): Promise<StatusOutput> {
+  const isDetailed = options.verbose === true || names.length > 0;
+  const selection = { checks: DOCTOR_CHECKS, mutes: readMutes(getMuteFilePath(options.config, process.env)) };
+  const liveness = options.probe === true ? "increment" : "passive";
+  const { fleet, diagnosis: report, mutes } = await readAndDiagnose({ ...options, liveness }, selection);
+  if (fleet.isAvailable("icSb")) requireKnownNames("zone", names, fleet.zones.keys());
+  const muted = mutes.reduce((sum, { state, problems }) => sum + (state === "active" ? problems : 0), 0);
+  const all = deriveStatus(fleet, report);
+  const zones = names.length === 0 ? all.zones : all.zones.filter(({ zone }) => names.includes(zone));
+  const shown: FleetStatus = { ...all, zones };
+  const palette = await selectPalette(process.stdout, process.env);
+  return {
+    shown,
+    dumps: fleet.dumps,
+    report,
+    exitStatus: computeExitStatus(shown, report, options.failOn),
+    text: formatStatus(shown, { verbose: isDetailed, live: options.from === undefined, muted }, palette),
+  };
+}
+
+const SEVERITY_BY_STATE: Readonly<Record<HealthState, Severity | null>> = {
+  failed: "error",
+  unknown: "warning",
+  degraded: "warning",
+  healthy: null,
+};
+
+/**
+ * Returns the exit status. The status is at least as severe as the status that `doctor` would return for the
+ * displayed zones.
+ */
+function computeExitStatus(
+  { zones, ic }: FleetStatus,
+  { problems, skipped }: DoctorReport,
+  failOn: FailOnSeverity,
+): number {
+  const names = new Set([null, ...zones.map(({ zone }) => zone)]);
+  const states = [ic, ...zones].map(({ state }) => state);
+  const meetsThreshold = (severity: Severity | null) =>
+    severity !== null && meetsFailThreshold(severity, failOn);
+  if (problems.some(({ zone, severity }) => names.has(zone) && meetsThreshold(severity)))
+    return EXIT_STATUS.findings;
+  if (states.includes("failed") && meetsThreshold("error")) return EXIT_STATUS.findings;
+  if (skipped.some(({ zone, failed }) => failed && names.has(zone))) return EXIT_STATUS.unknown;
+  return states.some((state) => meetsThreshold(SEVERITY_BY_STATE[state]))
+    ? EXIT_STATUS.findings
+    : EXIT_STATUS.ok;
+}

@@ -1,0 +1,86 @@
+// Tests that findings are confirmed by further observations. Each test scripts the states that are read.
+import { expect, test } from "vitest";
+import { confirmProblems, DOCTOR_CHECKS } from "#core/analysis/doctor/index";
+import type { FleetDumps } from "#core/deployment/state/fleet-state";
+import { FleetState } from "#core/deployment/state/fleet-state";
+import { HOUR_MS } from "#test/harness/wait";
+import { buildUnreachable } from "#test/unit/core/deployment/state/dump-fixtures";
+import { FleetFixture, STOPPED } from "./fleet-fixture.ts";
+
+/** Returns a fixture in which az1 has not yet advertised the networks 10.0.N.0/24. */
+function withPendingRoutes(...numbers: number[]): FleetFixture {
+  const networks = [1, ...numbers].map((n) => `10.0.${n}.1/24`);
+  return new FleetFixture().set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks });
+}
+
+const addTypo = (fixture: FleetFixture) =>
+  fixture.set("az2.nb", "NB_Global", "az2", { options: { "ic-route-denylist": "nonsense" } });
+
+/** Confirms the problems of the first state. Fails if more than the given states are read. */
+async function confirm(timeout: number, ...states: { readonly dumps: FleetDumps }[]) {
+  const read = async () => {
+    const next = states.shift();
+    if (next === undefined) throw new Error("the databases were read too often");
+    return new FleetState(next.dumps);
+  };
+  const { report } = await confirmProblems(await read(), {
+    checks: DOCTOR_CHECKS,
+    timeout,
+    readAgain: read,
+    selectShown: ({ problems }) => problems,
+  });
+  expect(states).toEqual([]);
+  return report.problems.map(({ severity, name, text }) => `${severity} ${name}: ${text}`);
+}
+
+const TYPO = expect.stringMatching(/^warning filter-entry-invalid/);
+
+test("a misconfiguration is reported after one observation", async () => {
+  expect(await confirm(HOUR_MS, addTypo(new FleetFixture()))).toEqual([TYPO]);
+});
+
+test("a series of different pending changes is not reported", async () => {
+  expect(
+    await confirm(HOUR_MS, withPendingRoutes(7, 8), withPendingRoutes(8, 9), withPendingRoutes(9)),
+  ).toEqual([]);
+});
+
+test("a misconfiguration is reported although new changes are always pending", async () => {
+  const states = [5, 6, 7, 8, 9].map((n) => addTypo(withPendingRoutes(n)));
+  expect(await confirm(HOUR_MS, ...states)).toEqual([TYPO]);
+});
+
+test("a finding that lasts while a change passes through several components is not reported", async () => {
+  const states = [addTypo(withPendingRoutes(7)), addTypo(withPendingRoutes(8)), new FleetFixture()];
+  expect(await confirm(HOUR_MS, ...states)).toEqual([]);
+});
+
+test("a change that is pending at the timeout is an error that names only that change", async () => {
+  expect(await confirm(0, withPendingRoutes(6, 8), withPendingRoutes(7, 8))).toEqual([
+    expect.stringMatching(
+      /^error zone-out-of-date: .* 1 pending change: insert Route 10\.0\.8\..* after 0 s\)$/,
+    ),
+  ]);
+});
+
+test("a switch that a working ovn-northd processes meanwhile is not reported", async () => {
+  const addSwitch = (name: string) => new FleetFixture().add("az1.nb", "Logical_Switch", { name });
+  expect(await confirm(HOUR_MS, addSwitch("ls8"), addSwitch("ls9"))).toEqual([]);
+});
+
+test("a change that waits for a stopped component is reported after one observation", async () => {
+  const fixture = withPendingRoutes(7)
+    .add("az1.nb", "Logical_Switch", { name: "ls8" })
+    .setLiveness("az1", { controller: STOPPED, northd: STOPPED });
+  expect((await confirm(HOUR_MS, fixture)).map((line) => line.split(":")[0])).toEqual([
+    "error northd-behind",
+    "error controller-not-running",
+    "warning zone-out-of-date",
+  ]);
+});
+
+test("an observation in which a database is unreadable clears no finding", async () => {
+  const incomplete = { dumps: { ...new FleetFixture().dumps, icSb: buildUnreachable("icSb") } };
+  const states = [addTypo(withPendingRoutes(7)), incomplete, addTypo(new FleetFixture())];
+  expect(await confirm(HOUR_MS, ...states)).toEqual([TYPO]);
+});

@@ -1,0 +1,81 @@
+// Tests how the results of the liveness analysis appear in `doctor` and `status`.
+import { expect, test } from "vitest";
+import { describeUntested } from "#commands/status/components";
+import { DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
+import { computeStatus } from "#core/analysis/status/status";
+import { FleetState } from "#core/deployment/state/fleet-state";
+import { CONTROLLER_STATUS_KEYS } from "#core/model/liveness-protocol";
+import { FleetFixture, UNRESPONSIVE, WORKING } from "./fleet-fixture.ts";
+
+const UNKNOWN = { state: "unknown", text: "was not checked", hint: "retry" } as const;
+const PASSIVE = { ...WORKING, evidence: "passive" } as const;
+
+const diagnose = ({ dumps }: FleetFixture) => runChecks(new FleetState(dumps), DOCTOR_CHECKS).problems;
+const getStatus = ({ dumps }: FleetFixture) => computeStatus(new FleetState(dumps));
+
+const withPendingRoute = () =>
+  new FleetFixture().set("az1.nb", "Logical_Router_Port", "lr1-ls1", {
+    networks: ["10.0.1.1/24", "10.0.7.1/24"],
+  });
+
+test("an impaired controller is reported once, with its reason", () => {
+  const controller = { state: "not-working", cause: "impaired", text: "is not working: no route" } as const;
+  expect(
+    diagnose(withPendingRoute().setLiveness("az1", { activeController: "ovn-ic-tools", controller })),
+  ).toMatchObject([{ code: "IC0205", text: "the controller of zone az1 is not working: no route" }]);
+});
+
+test.each([
+  ["ovn", "ovn-appctl -t ovn-ic status"],
+  ["ovn-ic-tools", "ovn-appctl -t ovn-ic status"],
+  ["cron", "ovn-icctl sync --once"],
+] as const)("the fix for a pending change with the controller %s is %s", (activeController, command) => {
+  const [problem] = diagnose(withPendingRoute().setLiveness("az1", { activeController }));
+  expect(problem?.fix.map(({ argv }) => argv.join(" "))).toEqual([command]);
+});
+
+test("an unresponsive gateway is an error if it is active, and otherwise a warning", () => {
+  const gateways = ["gw1", "gw1b"].map((name) => ({ name, liveness: UNRESPONSIVE }));
+  const fixture = new FleetFixture()
+    .add("az1.sb", "Encap", { _uuid: "gw1b", type: "geneve", ip: "10.255.0.9", chassis_name: "gw1b" })
+    .add("az1.sb", "Chassis", { name: "gw1b", encaps: ["gw1b"] })
+    .setLiveness("az1", { gateways });
+  expect(diagnose(fixture)).toMatchObject([
+    { code: "IC0108", severity: "error", text: expect.stringMatching(/gw1 .* port lr1-ts1$/) },
+    { code: "IC0108", severity: "warning", text: expect.stringContaining("gw1b") },
+  ]);
+});
+
+test.each([
+  ["2026-12-17", "ovn-ic-tools", ["IC0904"]],
+  ["2027-01-10", "ovn-ic-tools", ["IC0905"]],
+  ["2027-06-01", "ovn-ic-tools", []],
+  ["2026-12-17", "ovn", []],
+] as const)(
+  "a published expiry date of %s with the controller %s gives %j",
+  (date, activeController, codes) => {
+    const external_ids = { [CONTROLLER_STATUS_KEYS.certificateExpiry]: `${date}T00:00:00Z` };
+    const fixture = new FleetFixture().set("az1.nb", "NB_Global", "az1", { external_ids });
+    expect(diagnose(fixture.setLiveness("az1", { activeController })).map(({ code }) => code)).toEqual(codes);
+  },
+);
+
+test.each([
+  ["controller", { controller: UNKNOWN }, "unknown"],
+  ["ovn-northd", { northd: UNKNOWN }, "unknown"],
+  ["gateway", { gateways: [{ name: "gw1", liveness: UNKNOWN }] }, "healthy"],
+  ["cron job", { activeController: "cron", controller: UNKNOWN }, "healthy"],
+] as const)("the state of a zone with an unknown %s", (_, components, state) => {
+  expect(getStatus(new FleetFixture().setLiveness("az1", components)).zones[0]?.state).toBe(state);
+});
+
+test.each([
+  [{}, null],
+  [
+    { controller: PASSIVE, northd: PASSIVE },
+    "Not tested: OVN's ovn-ic, ovn-northd; run ovn-icctl status --probe.",
+  ],
+  [{ gateways: [{ name: "gw1", liveness: UNKNOWN }] }, "Not tested: gateways; see ovn-icctl status -v."],
+] as const)("status lists the components without a response in %j", (components, line) => {
+  expect(describeUntested(getStatus(new FleetFixture().setLiveness("az1", components)), true)).toBe(line);
+});
