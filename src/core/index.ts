@@ -95,6 +95,7 @@ export type {
   ProbeReport,
   ServerState,
 } from "./deployment/liveness/server-status.ts";
+export type { ZoneComponent } from "./deployment/liveness/zone-components.ts";
 export type { NorthdRelease } from "./deployment/releases.ts";
 export type { DomainDatapath, RoutingDomain, RoutingDomainMember } from "./deployment/routing-domains.ts";
 export { findRoutingDomain, listRoutingDomains } from "./deployment/routing-domains.ts";

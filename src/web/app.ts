@@ -6,6 +6,7 @@
 import type { ActivityEntry, Topology } from "#core/analysis/topology/model";
 import { EventLog } from "./components/event-log.ts";
 import { renderLink } from "./components/link.ts";
+import { withdrawZoneStates } from "./components/liveness.ts";
 import { SearchBox } from "./components/search-box.ts";
 import { initTheme, toggleTheme } from "./components/theme.ts";
 import { HEALTH_ICONS } from "./components/zone-checks.ts";
@@ -156,8 +157,11 @@ export class WebApp {
 
   #setTopology(topology: Topology): void {
     this.#topology = topology;
-    const verdict = this.#isDisconnected ? DISCONNECTED_VERDICT : topology.verdict;
-    this.#topologyIndex = new TopologyIndex({ ...topology, verdict });
+    this.#topologyIndex = new TopologyIndex(
+      this.#isDisconnected
+        ? { ...topology, verdict: DISCONNECTED_VERDICT, zones: withdrawZoneStates(topology.zones) }
+        : topology,
+    );
     this.#search.search = new TopologySearch(this.#topologyIndex);
     const { timestamp, changes } = topology;
     this.#footer.replaceChildren(

@@ -67,27 +67,32 @@ function formatVerdict(
   for (const { name, drain } of gateways)
     if (drain !== "none" && drain !== "unknown" && drain !== "drained")
       add(palette.warning, `Gateway ${name} is ${DRAIN_STATE_TEXTS[drain]}.`);
+  for (const { name, drain, liveness } of gateways)
+    if (drain !== "drained" && liveness?.state === "not-working")
+      add(palette.warning, `ovn-controller on gateway ${name} ${liveness.text}.`);
   if (lines.length > 0) return lines.join("\n");
   if (ports.length === 0) return `${formatCountedNoun(gateways.length, "gateway")}, no transit ports.`;
   return palette.healthy(`${ports.length > 1 ? "All " : ""}${total} can fail over.`);
 }
 
 function formatGateway(
-  { zone, name, hostname, encaps, problem, drain }: ListedGateway,
+  { zone, name, hostname, encaps, problem, drain, liveness }: ListedGateway,
   ports: readonly ListedTransitPort[],
   palette: TerminalPalette,
 ): string {
   const states = [
     ...(drain === "none" || drain === "unknown" ? [] : [DRAIN_STATE_TEXTS[drain]]),
     ...(problem === null ? [] : [`${name} ${problem}`]),
+    ...(liveness?.state === "not-working" ? [`ovn-controller ${liveness.text}`] : []),
     ...(drain === "unknown" ? ["drain state and standby ports unknown"] : []),
   ];
+  const inService = liveness?.state === "unknown" ? "in service (ovn-controller not tested)" : "in service";
   const field = (label: string, text: string) => formatField(label, text, palette);
   return [
     palette.heading(toPrintable(`${name} in zone ${zone}`)),
     field("host", hostname ?? "unknown"),
     ...encaps.map(({ type, ip }) => field("encap", `${type} ${ip}`)),
-    field("state", states.join("; ") || "in service"),
+    field("state", states.join("; ") || inService),
     ...ports
       .filter(({ active }) => active === name)
       .map((port) => field("active", `${formatPortName(port)}: ${describePort(port)}`)),

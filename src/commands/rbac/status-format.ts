@@ -21,12 +21,15 @@ export function formatRbacStatus({ state, problems, listeners, zones }: RbacStat
     return summarizeNames("zone", names).map((subject) => toPrintable(describe(subject)));
   });
   const verdicts = {
-    enabled: ["RBAC is enabled. IC-SB access, as last reported by the controllers:", ...access].join("\n"),
+    enabled:
+      problems.length > 0
+        ? "RBAC is enabled, but not all zones synchronize."
+        : ["RBAC is enabled. IC-SB access, as last reported by the controllers:", ...access].join("\n"),
     lost: "RBAC is lost: it was enabled, but the server no longer enforces it.",
     drifted: "RBAC has drifted: the configuration is incomplete or was changed.",
   };
   const hints = {
-    enabled: [],
+    enabled: problems.length > 0 ? ["run ovn-icctl doctor"] : [],
     lost: ["run ovn-icctl rbac enable again, and give ovn-ctl the schema options that it prints"],
     drifted: ["run ovn-icctl rbac enable again, or finish an interrupted ovn-icctl rbac disable"],
   };

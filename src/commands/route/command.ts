@@ -61,7 +61,7 @@ function parseZoneRouter(text: string): RouterSelector {
 }
 
 async function runRouteExplain(text: string, options: ExplainOptions): Promise<number> {
-  const { fleet, knownPrefixes } = await readFleetForPrefix(text, options);
+  const { fleet, knownPrefixes } = await readFleetForPrefix(text, { ...options, liveness: "passive" });
   const source = options.source ? requireRouterSelector(fleet, options.source) : null;
   const to = options.to ? requireRouterSelector(fleet, options.to) : null;
   const found: RouteExplanation = explainRoute(fleet, { text, from: source, to }, knownPrefixes);
@@ -75,8 +75,10 @@ async function runRouteExplain(text: string, options: ExplainOptions): Promise<n
     print(formatRouteExplanation(found, options.verbose === true, palette, createNameAnnotator(fleet)));
   }
   const isWrong = found.verdict === "rejected" || found.verdict === "not-found";
-  const status =
-    isWrong && meetsFailThreshold("error", options.failOn) ? EXIT_STATUS.findings : EXIT_STATUS.ok;
+  const hasFindings =
+    (isWrong && meetsFailThreshold("error", options.failOn)) ||
+    (found.failedComponents.length > 0 && meetsFailThreshold("warning", options.failOn));
+  const status = hasFindings ? EXIT_STATUS.findings : EXIT_STATUS.ok;
   return reportUnreadableZones(
     "route explain",
     fleet.dumps,

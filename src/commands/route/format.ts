@@ -11,6 +11,7 @@ import type { NameAnnotator } from "#core/deployment/neutron-names";
 import { networkKey, normalizeRouteName } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { TerminalPalette } from "../shared/colours.ts";
+import { formatFailedComponents, suggestStatusCommands } from "../shared/format/failed-components.ts";
 import {
   formatCause,
   formatRouterName,
@@ -39,7 +40,8 @@ export function formatRouteExplanation(
     "not-found": palette.failed,
     unknown: palette.warning,
   }[found.verdict];
-  const parts = [`${palette.wrap(style(annotate(formatRouteVerdict(found))))}\n`];
+  const warnings = formatFailedComponents(found.failedComponents, palette);
+  const parts = [`${palette.wrap(style(annotate(formatRouteVerdict(found))))}\n${warnings}`];
   // Rejected routes are not a problem if static routes are used instead of route exchange.
   const paths = found.verdict === "static" && !verbose ? [] : found.paths;
   const shown = verbose ? paths : selectRelevantPaths(paths);
@@ -66,7 +68,9 @@ export function formatRouteExplanation(
   if (near.length > 0) parts.push(formatTextTable(["RELATED PREFIX", "RELATION"], near, palette));
   if (listed.length < contributors.length)
     parts.push(`${formatCountedNoun(contributors.length - listed.length, "more contributor")} (use -v).\n`);
-  const next = suggestRouteCommands(found);
+  const next = [
+    ...new Set([...suggestRouteCommands(found), ...suggestStatusCommands(found.failedComponents)]),
+  ];
   if (next.length > 0) parts.push(`${next.map((line) => palette.heading(line)).join("\n")}\n`);
   return parts.join("\n");
 }

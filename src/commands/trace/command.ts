@@ -60,7 +60,9 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
   const service = parseServiceOptions(options);
   if (options.ovnTrace === true && options.from !== undefined)
     throw new CommandError("--ovn-trace cannot be used with --from: snapshots contain no logical flows");
-  const fleet = (await readFleet(options, process.env, TRACE_TABLES)).withOptionalIc();
+  const fleet = (
+    await readFleet({ ...options, liveness: "passive" }, process.env, TRACE_TABLES)
+  ).withOptionalIc();
   const found = traceTraffic(fleet, { source, target, service });
   const compared = options.ovnTrace === true ? await runOvnTraceComparison(fleet, found, options) : null;
   if (options.json === true) printJson("trace", { ...found, ovnTrace: compared });
@@ -72,12 +74,10 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
   }
   const isPartial = reportUnreadableIcDatabases(fleet);
   const isUnknown = found.verdict === "unknown" || compared?.some(({ agrees }) => !agrees);
-  const status =
-    found.verdict !== "reachable" && meetsFailThreshold("error", options.failOn)
-      ? EXIT_STATUS.findings
-      : isPartial
-        ? EXIT_STATUS.unknown
-        : EXIT_STATUS.ok;
+  const hasFindings =
+    (found.verdict !== "reachable" && meetsFailThreshold("error", options.failOn)) ||
+    (found.failedComponents.length > 0 && meetsFailThreshold("warning", options.failOn));
+  const status = hasFindings ? EXIT_STATUS.findings : isPartial ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
   return reportUnreadableZones("trace", fleet.dumps, isUnknown ? EXIT_STATUS.unknown : status);
 }
 

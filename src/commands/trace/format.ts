@@ -9,6 +9,7 @@ import type { NameAnnotator } from "#core/deployment/neutron-names";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
+import { formatFailedComponents, suggestStatusCommands } from "../shared/format/failed-components.ts";
 import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
 import { formatRouteVerdict, suggestRouteCommands } from "../shared/format/route-explanation.ts";
 import { formatTextTable } from "../shared/format/table.ts";
@@ -29,7 +30,10 @@ export function formatTrace(
 ): string {
   const { forward, return: back } = found;
   const next = [
-    ...new Set([forward, back].flatMap((direction) => suggestCommands(direction, palette, names.annotate))),
+    ...new Set([
+      ...[forward, back].flatMap((direction) => suggestCommands(direction, palette, names.annotate)),
+      ...suggestStatusCommands(found.failedComponents),
+    ]),
   ];
   const rows = [
     ...formatDirectionRows("forward", forward, verbose),
@@ -53,7 +57,7 @@ export function formatTrace(
       steps.some(({ kind }) => kind === "transit" || kind === "tunnel"),
     );
   return [
-    `${palette.wrap(style(formatHeadline(found, names)))}\n`,
+    `${palette.wrap(style(formatHeadline(found, names)))}\n${formatFailedComponents(found.failedComponents, palette)}`,
     formatTextTable(["ZONE", "HOP", "DETAILS"], rows, palette, styles),
     ...(dependsOnUnderlay ? [`${palette.wrap(UNDERLAY_NOTE)}\n`] : []),
     ...(next.length === 0 ? [] : [`${next.map((line) => palette.heading(line)).join("\n")}\n`]),
@@ -102,7 +106,8 @@ function formatHeadline(
   ];
   const broken = forward.verdict === "reachable" ? back : forward;
   const [reason] = broken.paths.flatMap(({ obstacles }) => findDecisiveObstacle(obstacles) ?? []);
-  const where = reason === undefined || reason.zone === null ? "" : `in ${reason.zone}, `;
+  // The text about a failed component already names the zone.
+  const where = reason?.zone == null || reason.cause.endsWith("-not-working") ? "" : `in ${reason.zone}, `;
   const because = reason === undefined ? "" : `: ${toPrintable(where + annotate(reason.text))}`;
   const subject = forward.verdict === "reachable" ? `${from} reaches ${to}` : `${from} to ${to}`;
   switch (verdict) {

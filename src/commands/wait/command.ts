@@ -32,10 +32,15 @@ export function waitCommand(): Command {
   const repeatable = (flags: string, description: string, parse = collect) =>
     new Option(flags, description).argParser(parse).default([], "none");
   const command = new Command("wait")
-    .argument("[ZONE...]", "Wait until these zones' controllers are running and up to date")
+    .argument("[ZONE...]", "Wait until these zones' controller, ovn-northd and gateways respond")
     .option("--all", "Wait for all registered zones")
     .addOption(repeatable("--except <ZONES>", "With --all, skip these zones", collectNames))
-    .addOption(repeatable("--route <PREFIX@ZONE[/ROUTER]>", "Wait until the zone or router has the route"))
+    .addOption(
+      repeatable(
+        "--route <PREFIX@ZONE[/ROUTER]>",
+        "Wait until the zone or router has the route in its flows",
+      ),
+    )
     .addOption(repeatable("--port <SWITCH-PORT>", "Wait until the transit port is bound to a gateway"))
     .addOption(repeatable("--gone <ZONES>", "Wait until these zones are removed", collectNames))
     .option("--any", "Succeed as soon as one condition is met")
@@ -81,9 +86,11 @@ async function runWait(zones: readonly string[], options: WaitCommandOptions): P
     const met = end === "met";
     const seconds = (performance.now() - began) / 1000;
     const results = goals.map((goal) => {
-      const { state, text } = goal.evaluate();
-      return { name: goal.name, state, text };
+      const { state, text, warning } = goal.evaluate();
+      return { name: goal.name, state, text, ...(warning === undefined ? {} : { warning }) };
     });
+    for (const { warning } of results)
+      if (warning !== undefined) writeEscaped(2, `ovn-icctl wait: warning: ${toPrintable(warning)}\n`);
     if (options.json === true) printJson("wait", { met, seconds, goals: results });
     else printResults(results, met, seconds);
     if (met) return EXIT_STATUS.ok;

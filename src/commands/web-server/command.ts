@@ -27,6 +27,7 @@ import { WEB_SERVER_SUBCOMMAND } from "./child-process.ts";
 import { EventHistory } from "./event-history.ts";
 import type { ForwardedRequest, IdleMessage, WebServerMessage } from "./ipc-messages.ts";
 import { isWebServerMessage } from "./ipc-messages.ts";
+import { LivenessRefresher } from "./liveness-refresher.ts";
 import { SseClients } from "./sse-clients.ts";
 
 /** The process reports that it is idle if it receives no requests for this long. */
@@ -39,6 +40,8 @@ const INITIAL_LOAD_TIMEOUT_MS = 10_000;
 /** The interval between server probes, and the timeout for probing each server. */
 const PROBE_INTERVAL_MS = 60_000;
 const PROBE_TIMEOUT_MS = 5000;
+/** The pause between two runs of the liveness analysis while a browser is connected. */
+const LIVENESS_INTERVAL_MS = 5000;
 /** Time limit for sending a response. */
 const RESPONSE_TIMEOUT_MS = 60_000;
 const MAX_CONCURRENT_REQUESTS = 256;
@@ -112,6 +115,7 @@ class WebServer {
   readonly #history = new EventHistory();
   readonly #watcher: FleetWatcher;
   readonly #api: WebApi;
+  readonly #liveness: LivenessRefresher;
   readonly #ready: Promise<void>;
   readonly #neverAborted = new AbortController().signal;
   #requests = 0;
@@ -126,10 +130,18 @@ class WebServer {
     const endpoints = resolveServerEndpoints(init);
     this.#watcher = new FleetWatcher(clients.openAll(endpoints));
     this.#api = new WebApi(this.#watcher);
+    this.#liveness = new LivenessRefresher(
+      () => probeLiveness(endpoints, { timeout: PROBE_TIMEOUT_MS }),
+      (liveness) => {
+        this.#watcher.follower.liveness = liveness;
+        this.#watcher.invalidate();
+      },
+    );
     this.#ready = this.#watcher
       .ready(this.#neverAborted, INITIAL_LOAD_TIMEOUT_MS)
       .then(() => this.#readSchemas());
     void this.#watchLoop();
+    void this.#livenessLoop();
     void this.#probeServersLoop(endpoints);
   }
 
@@ -158,7 +170,7 @@ class WebServer {
     };
     socket.once("close", onFinished);
     try {
-      await this.#ready;
+      await Promise.all([this.#ready, this.#liveness.ensureCurrent()]);
       if (path === "/api/v1/events" && !this.#sseClients.isFull) {
         this.#subscribe(socket, lastEventId ?? new URLSearchParams(query).get("since") ?? "");
         socket.off("close", onFinished);
@@ -231,9 +243,12 @@ class WebServer {
             await one.refreshProbe(endpoint.remotes, { tls: endpoint.tls, timeout: PROBE_TIMEOUT_MS });
         }),
       );
-      this.#watcher.follower.liveness = await probeLiveness(endpoints, { timeout: PROBE_TIMEOUT_MS });
       this.#watcher.invalidate();
     }
+  }
+
+  async #livenessLoop(): Promise<never> {
+    for (; ; await delay(LIVENESS_INTERVAL_MS)) if (this.#sseClients.size > 0) await this.#liveness.refresh();
   }
 
   async #watchLoop(): Promise<never> {

@@ -1,5 +1,6 @@
 import { renderFindings } from "../components/findings.ts";
 import { renderLink } from "../components/link.ts";
+import { renderComponentOverview } from "../components/liveness.ts";
 import { renderMatrixLegend } from "../components/matrix-legend.ts";
 import { renderTransitTable, renderZoneTable } from "../components/overview-tables.ts";
 import { TableMatrix } from "../components/table-matrix.ts";
@@ -62,6 +63,7 @@ export function buildOverview(index: TopologyIndex): WebView {
       more > 0
         ? h("p", {}, renderLink({ view: "findings", code: null }, `All ${errorsAndWarnings.length} findings`))
         : null,
+      zones.length === 0 ? null : renderComponentOverview(zones),
       // Screen readers cannot read a canvas, so also provide the data as tables. A matrix that is rendered as
       // an HTML table is already accessible.
       ...(diagram instanceof CanvasMatrix ? [renderZoneTable(index), renderTransitTable(index)] : []),

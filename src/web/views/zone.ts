@@ -1,6 +1,7 @@
 import { renderFindings } from "../components/findings.ts";
 import { renderGatewayTable } from "../components/gateways.ts";
 import { renderChangeBadge } from "../components/link.ts";
+import { renderComponentTable } from "../components/liveness.ts";
 import { renderPortTable } from "../components/port-table.ts";
 import { renderIncomingRoutes, renderOutgoingRoutes } from "../components/route-table.ts";
 import { renderZoneChecks } from "../components/zone-checks.ts";
@@ -34,6 +35,7 @@ export function buildZoneView(index: TopologyIndex, name: string): WebView {
     sections: [
       renderZoneChecks(zone),
       renderFindings(index.getFindings(zone), "Findings"),
+      renderComponentTable(zone),
       ports.length === 0 ? null : renderPortTable(index, "Ports", ports, "zone"),
       renderGatewayTable(index, zone),
       renderOutgoingRoutes(

@@ -16,7 +16,12 @@ test("status, doctor and wait report a killed ovn-ic, and a snapshot records it"
     status: 0,
     stdout: "No problems found.\n\nThe underlay was not tested; run ovn-icctl gateway ping on a gateway.\n",
   });
-  expect(await runOvnIc(sandbox, "wait", "--all")).toMatchObject({ status: 0 });
+  expect(await runOvnIc(sandbox, "wait", "--all")).toMatchObject({
+    status: 0,
+    stderr: expect.stringMatching(
+      /^ovn-icctl wait: warning: the controller of zone az1 holds the zone lock, but /,
+    ),
+  });
   const { stdout } = await runOvnIc(sandbox, "status", "-v");
   expect(stdout).toMatch(/^ +controller +healthy +running$/m);
   expect(stdout).toMatch(/^az1 +OVN's ovn-ic [\d.]+( +\d+\.\d+\.\d+){3}$/m);
@@ -29,7 +34,7 @@ test("status, doctor and wait report a killed ovn-ic, and a snapshot records it"
   expect(await runOvnIc(sandbox, "status", "-v")).toMatchObject(reported);
   expect(await runOvnIc(sandbox, "wait", "--all", "--timeout=2")).toMatchObject({
     status: 4,
-    stderr: "ovn-icctl wait: no controller is running in zone az1\n",
+    stderr: "ovn-icctl wait: the controller of zone az1 is not running\n",
   });
   const file = join(createTempDirectory(), "a.snap");
   await runOvnIc(sandbox, "snapshot", "save", file);
@@ -52,7 +57,7 @@ test("a stopped controller of this project is reported until it is muted, and is
   const env = { OVN_IC_NB_DB, OVN_IC_SB_DB, OVN_RUNDIR: createTempDirectory(), HOME: "/nonexistent" };
   expect(await runProgram([...OVN_IC_COMMAND, "wait", "az1", "--timeout=0"], env)).toMatchObject({
     status: 1,
-    stderr: expect.stringContaining("cannot check the controller of zone az1: its SB is not configured"),
+    stderr: expect.stringContaining("cannot check zone az1: its SB is not configured"),
   });
 }, 60_000);
 

@@ -41,7 +41,7 @@ test("gateway list and status follow a port from unclaimed to redundant to drain
 gwb in zone az1
   host     host-gwb
   encap    geneve 192.0.2.2
-  state    in service
+  state    in service (ovn-controller not tested)
   active   lr1-ts1 on ts1: can fail over to gwa
 `);
 

@@ -6,7 +6,7 @@ import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test
 import { startTwoZones } from "#test/harness/zones/zones";
 
 test("the suggested fix unblocks the path, and a snapshot gives the same result", async () => {
-  const { sandbox, nbctl, settled } = await startTwoZones();
+  const { sandbox, az1, nbctl, settled } = await startTwoZones();
   const asked = ["trace", "az1/lr1", "az2/lr1"];
   const stopped = await runOvnIc(sandbox, ...asked);
   expect(stopped).toMatchObject({ status: 2, stderr: "" });
@@ -41,10 +41,19 @@ test("the suggested fix unblocks the path, and a snapshot gives the same result"
     /^Route: 10\.0\.2\.1 \(10\.0\.2\.0\/24\) .* is not learned by az1\/lr1: deny-list /m,
   );
   expect(stdout).toMatch(/^Next, in az1: ovn-nbctl remove NB_Global \. options ic-route-denylist$/m);
+
+  // A stopped controller is named as the reason why the route does not return.
+  await az1.close();
+  await nbctl("az1", "remove", "NB_Global", ".", "options", "ic-route-denylist");
+  for (const command of [asked, ["route", "explain", "10.0.2.0/24"]])
+    expect(await runOvnIc(sandbox, ...command)).toMatchObject({
+      status: 2,
+      stdout: expect.stringMatching(/^.*\nWarning: the controller of zone az1 is not running\. /),
+    });
 });
 
 test("trace gives no verdict for missing data or ambiguous arguments", async () => {
-  const { sandbox } = await startTwoZones();
+  const { sandbox, az2 } = await startTwoZones();
   const refused = async (...args: string[]) => {
     const { status, stderr, stdout } = await runOvnIc(sandbox, "trace", ...args);
     expect([status, stdout]).toEqual([1, ""]);
@@ -58,6 +67,8 @@ test("trace gives no verdict for missing data or ambiguous arguments", async () 
   expect(await refused("az1/lr1", "az2/lr1", "--ovn-trace", "--from=a.snap")).toMatch(
     /cannot be used with --from/,
   );
+  // The probe would wait for a controller that has lost its NB.
+  await az2.close();
   await sandbox.processes.get("az2/nb")?.stop();
   const { status, stdout } = await runOvnIc(sandbox, "trace", "az1/lr1", "10.0.2.1", "--json");
   expect(status).toBe(2);

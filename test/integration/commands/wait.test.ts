@@ -1,31 +1,29 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { Session } from "ovsdb-client-ts";
 import { expect, onTestFinished, test } from "vitest";
-import { SCHEMAS, ZONE_LOCK } from "#core/model/index";
+import { CONTROLLER_STATUS_KEYS } from "#core/model/liveness-protocol";
+import { callUnixctl } from "#daemon/unixctl-client";
+import type { Sandbox } from "#sandbox/index";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { OVN_IC_COMMAND, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
+import { waitUntil } from "#test/harness/wait";
+import { claimGatewayPorts } from "#test/harness/zones/gateway-claims";
 import { shareSandbox } from "#test/harness/zones/shared-sandbox";
-import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones";
+import { selectRows, startTestSandbox, startTwoSyncedZones, startTwoZones } from "#test/harness/zones/zones";
 
 test("wait returns immediately for a met condition and exits 4 naming an unmet one", async () => {
-  const sandbox = await startTwoSyncedZones();
-  await sandbox.run("ovn-ic-sbctl", ["set", "Port_Binding", "ts1-az1", "gateway=gw1"]);
-  // The test holds each zone's lock itself, because a real controller would reset the port's gateway.
-  for (const { sb } of sandbox.azs.values()) {
-    const session = new Session({ remotes: sb, database: SCHEMAS.sb.name });
-    onTestFinished(() => session.close());
-    session.start();
-    await session.lock(ZONE_LOCK).acquire();
-  }
+  const { sandbox, nbctl, settled } = await startTwoZones();
+  await nbctl("az1", "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", "gw1");
+  await claimGatewayPorts(sandbox, "az1", "gw1");
+  await settled();
   const there = await runOvnIc(
     sandbox,
     ...["wait", "--all", "az1", "--route", "10.0.2.0/24@az1/lr1", "--port", "ts1-az1", "--gone=az9"],
   );
   expect(there).toMatchObject({ status: 0, stderr: "" });
   expect(there.stdout).toMatch(
-    /^Ready after \d\.\d s:\n {2}zone az1 is registered; its controller is running\n {2}zone az2 /,
+    /^Ready after \d\.\d s:\n {2}zone az1: the controller and ovn-northd responded; 1 gateway not tested\n {2}zone az2: /,
   );
   const [json, late] = await Promise.all([
     runOvnIc(sandbox, "wait", "az1", "--gone=az2", "--timeout=2", "--json"),
@@ -44,6 +42,84 @@ test("wait returns immediately for a met condition and exits 4 naming an unmet o
     "ovn-icctl wait: zone az9 is not registered",
   ]);
   expect(await runOvnIc(sandbox, "wait", "--any", "az9", "az1")).toMatchObject({ status: 0 });
+});
+
+/** Starts `wait` without a time limit. */
+function startWait(sandbox: Sandbox, ...words: string[]) {
+  const [file = "", ...args] = [...OVN_IC_COMMAND, "wait", "--timeout=0", ...words];
+  const child = spawn(file, args, {
+    env: { ...process.env, ...sandbox.env },
+    stdio: ["ignore", "ignore", "pipe"],
+  });
+  onTestFinished(() => void child.kill("SIGKILL"));
+  let stderr = "";
+  child.stderr.on("data", (chunk) => {
+    stderr += chunk;
+  });
+  return {
+    ended: once(child, "exit"),
+    waitForReport: (text: string) => waitUntil(() => stderr.includes(text), `wait reports "${text}"`),
+  };
+}
+
+test("wait names a frozen ovn-northd and a silent gateway, and succeeds with one increment each", async () => {
+  const { sandbox, sbctl } = await startTwoZones();
+  const readSequenceNumbers = () =>
+    Promise.all(
+      (["az1.nb", "az2.nb"] as const).map(async (id) =>
+        Number(await selectRows(sandbox, id, "NB_Global", "nb_cfg")),
+      ),
+    );
+  const [first = 0, second = 0] = await readSequenceNumbers();
+  await sbctl("az2", "create", "Chassis_Private", "name=gw2", `nb_cfg=${second}`);
+  const northd = sandbox.processes.get("az1/northd");
+  northd?.kill("SIGSTOP");
+  onTestFinished(() => void northd?.kill("SIGCONT"));
+  const zones = startWait(sandbox, "--all");
+  await zones.waitForReport("ovn-northd of zone az1 is not responding");
+  await zones.waitForReport("ovn-controller on gateway gw2 of zone az2 is not responding");
+  northd?.kill("SIGCONT");
+  await sbctl("az2", "set", "Chassis_Private", "gw2", `nb_cfg=${second + 1}`);
+  expect(await zones.ended).toEqual([0, null]);
+  expect(await readSequenceNumbers()).toEqual([first + 1, second + 1]);
+});
+
+test("wait exits 4 for a zone and for a route in NB while ovn-northd is stopped", async () => {
+  const { sandbox } = await startTwoZones();
+  await sandbox.processes.get("az1/northd")?.stop();
+  const { status, stderr } = await runOvnIc(
+    sandbox,
+    "wait",
+    "--any",
+    "az1",
+    "--route=10.0.2.0/24@az1",
+    "--timeout=2",
+  );
+  expect(stderr).toContain("ovn-northd of zone az1 is not running\n");
+  expect(stderr).toContain("has a route to 10.0.2.0/24, but ovn-northd has not confirmed");
+  expect(status).toBe(4);
+});
+
+test("wait reports a connection that may not increment nb_cfg, and does not succeed", async () => {
+  const { sandbox } = await startTwoZones();
+  // A backup server rejects all writes. Its source does not exist, so it keeps its rows.
+  const control = (sandbox.azs.get("az1")?.nb ?? "").replace(/^unix:(.*)\.sock$/, "$1.ctl");
+  await callUnixctl(control, "ovsdb-server/set-active-ovsdb-server", [`unix:${sandbox.dir}/absent.sock`]);
+  await callUnixctl(control, "ovsdb-server/connect-active-ovsdb-server", []);
+  const { status, stderr } = await runOvnIc(sandbox, "wait", "--route=10.0.2.0/24@az1", "--timeout=2");
+  expect(stderr).toMatch(/ovn-northd of zone az1 was not checked: NB: cannot increment nb_cfg: not allowed/);
+  expect(status).toBe(1);
+});
+
+test("a zone that runs from cron is ready when no changes are pending", async () => {
+  const { sandbox, az1, nbctl } = await startTwoZones();
+  await az1.close();
+  await nbctl("az1", "set", "NB_Global", ".", `external_ids:${CONTROLLER_STATUS_KEYS.mode}=cron`);
+  await nbctl("az1", "lr-route-add", "lr1", "172.16.0.0/16", "10.0.1.9");
+  const waiting = startWait(sandbox, "az1");
+  await waiting.waitForReport("zone az1 runs sync from cron, and has 1 pending change\n");
+  await runOvnIc(sandbox, "sync", "--zone=az1");
+  expect(await waiting.ended).toEqual([0, null]);
 });
 
 test("a transit router port is ready once its zone creates it, without a gateway in IC-SB", async () => {
@@ -146,7 +222,7 @@ test.each<[what: string, args: string[], said: RegExp]>([
 
 test("wait exits on success while its diagnosis is blocked on a hung server", async () => {
   const sandbox = await startTwoSyncedZones();
-  const [nb, sb] = [sandbox.processes.get("az2/nb"), sandbox.processes.get("az2/sb")];
+  const [nb, sb] = [sandbox.processes.get("az2/nb"), sandbox.processes.get("az1/sb")];
   for (const server of [nb, sb]) server?.kill("SIGSTOP");
   const [file = "", ...args] = [...OVN_IC_COMMAND, "wait", "--route=10.0.1.0/24@az2", "--timeout=600"];
   const env = { ...process.env, ...sandbox.env };

@@ -1,7 +1,9 @@
 /** Commands on IC databases with RBAC. Zone az1 is unrestricted, and zone az2 uses its TLS certificate. */
+
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { CONTROLLER_STATUS_KEYS } from "#core/model/liveness-protocol";
 import { getRestrictedAccess } from "#sandbox/index";
 import { formatTlsArgs } from "#sandbox/rbac";
 import { runOvnIc } from "#test/harness/programs/ic-daemon";
@@ -11,7 +13,14 @@ import { createTestController, selectRows, startTestSandbox, startTwoZones } fro
 test("sync, --commands and rbac status account for the limits of RBAC and of OVN's programs", async () => {
   const { sandbox, az1, az2 } = await startTwoZones({}, { rbac: true });
   const run = (...args: string[]) => runOvnIc(sandbox, ...args);
+  expect((await run("rbac", "status")).stdout).toMatch(/^az2 +restricted/m);
   await Promise.all([az1.close(), az2.close()]);
+  expect(await run("rbac", "status")).toMatchObject({
+    status: 2,
+    stdout: expect.stringMatching(
+      /^ {2}the controller of zone az1 is not running$.*^az1 +unknown \(it does not/ms,
+    ),
+  });
 
   const { icNb, icSb, tls } = getRestrictedAccess(sandbox.layout, "az2");
   const sync = ["sync", "--zone=az2", `--ic-nb-db=${icNb}`, `--ic-sb-db=${icSb}`, ...formatTlsArgs(tls)];
@@ -30,6 +39,12 @@ test("sync, --commands and rbac status account for the limits of RBAC and of OVN
   expect(await selectRows(sandbox, "ic.sb", "Gateway", "rbac_owner")).toEqual([["az1"], ["rome"]]);
   await run(...words.map((word) => word.replace("=rome", "=az2")));
 
+  // The last report of a zone that runs from cron stays valid.
+  await sandbox.run(
+    "ovn-nbctl",
+    ["set", "NB_Global", ".", `external_ids:${CONTROLLER_STATUS_KEYS.mode}=cron`],
+    "az2",
+  );
   // Older releases of OVN's controller advertise routes without the router's UUID.
   expect((await run("rbac", "status")).stdout).toMatch(/^az2 +restricted/m);
   for (const [uuid] of await selectRows(sandbox, "ic.sb", "Route", "_uuid"))

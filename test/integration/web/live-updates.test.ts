@@ -94,7 +94,7 @@ test("shows changes and commits in the browser without re-rendering unaffected v
   expect(complaints.filter((text) => !text.includes("ERR_INCOMPLETE_CHUNKED"))).toEqual([]);
 });
 
-test("shows a gateway failover, and an unknown status after the controller stops", async () => {
+test("shows a gateway failover, a stopped ovn-northd, and an unknown status after the controller stops", async () => {
   const sandbox = await startTwoSyncedZones();
   const run = (program: "ovn-nbctl" | "ovn-sbctl", ...commands: string[]) =>
     sandbox.run(program, joinCtlCommands(...commands), "az1");
@@ -126,7 +126,17 @@ test("shows a gateway failover, and an unknown status after the controller stops
   await waitForLabel("active gw3");
   await waitForLabel("standby gw1");
 
+  // The exit of ovn-northd changes no row, so only the next probe can find it.
+  const components = page.getByRole("table", { name: "Components" });
+  await components.getByRole("row", { name: /^az1 working no fault found gw1: unknown/ }).waitFor();
+  await sandbox.processes.get("az1/northd")?.stop();
+  await components.getByRole("row", { name: /^az1 working not working/ }).waitFor();
+  await components.getByRole("link", { name: "az1" }).click();
+  await components.getByRole("row", { name: "ovn-northd not working is not running" }).waitFor();
+
   await program.stop();
+  await components.getByRole("row", { name: /^Controller unknown .* not connected/ }).waitFor();
+  await page.goBack();
   await page.locator("h1", { hasText: "Status unknown: not connected to the controller" }).waitFor();
 });
 

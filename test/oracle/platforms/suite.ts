@@ -39,9 +39,11 @@ async function runWithoutAlarm(...args: string[]): Promise<string> {
   const { status, stdout, stderr } = await (args[0] === "wait"
     ? runProgram([...OVN_ICCTL_COMMAND, ...args])
     : runIcctl(args));
+  // OVN's controller gives no evidence before 24.03, and `wait` reports that.
+  const errors = stderr.replace(/^ovn-icctl wait: warning: .* gives no other evidence .*\n/gm, "");
   const alarm = ALARM.exec(stdout)?.[0];
   expect
-    .soft({ status, stderr, alarm }, `${args.join(" ")}\n${stdout}`)
+    .soft({ status, stderr: errors, alarm }, `${args.join(" ")}\n${stdout}`)
     .toEqual({ status: 0, stderr: "", alarm: undefined });
   return stdout;
 }

@@ -37,10 +37,13 @@ export async function readFleetForPrefix(text: string, options: FleetOptions): P
   const isStored = options.from !== undefined;
   const first = await readDatabases(options, process.env, isStored ? undefined : PREFIX_TABLES);
   const stored = collectStoredPrefixes(first);
+  // Only the first read runs the liveness analysis.
+  const reread = async (tables: TableSelection) => ({
+    ...(await readDatabases({ ...options, liveness: "none" }, process.env, tables, first)),
+    liveness: first.liveness,
+  });
   const read = async (tables: TableSelection) =>
-    buildFleetState(
-      isStored ? filterFleetDumps(first, tables) : await readDatabases(options, process.env, tables, first),
-    );
+    buildFleetState(isStored ? filterFleetDumps(first, tables) : await reread(tables));
   const fleet = await read(selectTablesForNetwork(stored, text));
   return {
     fleet:

@@ -3,6 +3,8 @@
  * advertising rules, followed by the learning rules of each router that could learn the route.
  */
 
+import type { ZoneComponent } from "#core/deployment/liveness/zone-components";
+import { listFailedComponents } from "#core/deployment/liveness/zone-components";
 import { findOutputPort } from "#core/deployment/next-hops";
 import { detectController } from "#core/deployment/releases";
 import type { FleetState, UnavailableDatabase } from "#core/deployment/state/fleet-state";
@@ -96,6 +98,8 @@ export interface RouteExplanation {
    * itself.
    */
   readonly nearby: readonly NearbyPrefix[];
+  /** The controllers and ovn-northd that are not working, in the zones that advertise or could learn the route. */
+  readonly failedComponents: readonly ZoneComponent[];
   /** The databases that are unavailable. If there are any, the explanation may be incomplete. */
   readonly unavailable: readonly UnavailableDatabase[];
 }
@@ -174,6 +178,7 @@ export function explainRoute(
     const isExcluded = ownPaths.length === 0 && offers.length > 0;
     const aggregate = isExcluded ? null : findRelatedAggregate(fleet, text, ownPaths, hasSubnets);
     const isDiscarded = aggregate?.relation === "unused" && verdict !== "unknown";
+    const involved = new Set([...paths, ...routers, ...staticPaths].map(({ zone }) => zone));
     return {
       query: text,
       prefix: network,
@@ -185,6 +190,10 @@ export function explainRoute(
       staticPaths,
       held: network === null || !hasIc ? [] : findHeldRoutes(fleet, network, query),
       nearby,
+      failedComponents: [...fleet.zones.values()]
+        .filter(({ name }) => involved.has(name))
+        .flatMap(listFailedComponents)
+        .filter(({ kind }) => kind !== "gateway"),
       unavailable,
     };
   });

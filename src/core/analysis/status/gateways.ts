@@ -11,8 +11,9 @@ import type { GatewayDrainState } from "#core/deployment/gateway-drains";
 import { listGatewayDrains } from "#core/deployment/gateway-drains";
 import type { PortGateways } from "#core/deployment/gateways";
 import { listOtherGateways, predictFailover, resolvePortGateways } from "#core/deployment/gateways";
+import type { ComponentLiveness } from "#core/deployment/liveness/liveness";
+import { describeZoneComponent, listZoneComponents } from "#core/deployment/liveness/zone-components";
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
-import { getControllerRunning } from "#core/deployment/state/fleet-state";
 import type { TableSelection } from "#core/deployment/state/table-selection";
 import type { ResolvedTransitPort } from "#core/deployment/transit-ports";
 import {
@@ -60,6 +61,8 @@ export interface ListedGateway {
   /** Why the chassis cannot carry traffic between zones, such as "is not registered in IC-SB". */
   readonly problem: string | null;
   readonly drain: GatewayDrainState | "none" | "unknown";
+  /** The state of the gateway's `ovn-controller`; null if the probe did not find the gateway in the zone's SB. */
+  readonly liveness: ComponentLiveness | null;
 }
 
 /** A port through which a zone is connected to a transit switch or a transit router. */
@@ -79,7 +82,8 @@ export interface ListedTransitPort {
   readonly standby: readonly string[] | null;
   /**
    * `redundant` means that the port survives the loss of any one gateway, and `no-failover` means that it does
-   * not survive the loss of its active gateway. `down` means that other zones cannot reach the port now.
+   * not survive the loss of its active gateway. `down` means that other zones cannot reach the port now,
+   * or that the `ovn-controller` of its active gateway is not working.
    */
   readonly state: "redundant" | "no-failover" | "down" | "unknown";
   /** The reason for the state. For a redundant port, the text names the gateway that would take over. */
@@ -110,12 +114,14 @@ export function listGateways(fleet: FleetState): GatewayList {
   };
 }
 
-/** Returns the severity of the worst state in a list, or null if all ports are redundant and all drains hold. */
+/** Returns the severity of the worst state in a list, or null if there is no problem. */
 export function findGatewaySeverity({ gateways, ports }: GatewayList): Severity | null {
   if (ports.some(({ state }) => state === "down")) return "error";
   const hasWarning =
     ports.some(({ state }) => state !== "redundant") ||
-    gateways.some(({ drain }) => drain !== "none" && drain !== "drained");
+    gateways.some(
+      ({ drain, liveness }) => drain !== "drained" && (drain !== "none" || liveness?.state === "not-working"),
+    );
   return hasWarning ? "warning" : null;
 }
 
@@ -125,9 +131,21 @@ function listZonePorts(fleet: FleetState, zone: ZoneState): ListedTransitPort[] 
   for (const port of listZoneTransitPorts(fleet, zone))
     for (const row of [describeRouterPort(zone, port), describeRegisteredPort(fleet, zone, port)]) {
       if (row === null || listed.has(row.name)) continue;
-      listed.set(row.name, { ...row, ...judgeAttachedZones(fleet, port, row) });
+      const own = { ...row, ...judgeActiveGateway(zone, row) };
+      listed.set(row.name, { ...own, ...judgeAttachedZones(fleet, port, own) });
     }
   return [...listed.values()];
+}
+
+function findGatewayLiveness({ liveness }: ZoneState, chassis: string | null): ComponentLiveness | null {
+  return liveness.gateways.find(({ name }) => name === chassis)?.liveness ?? null;
+}
+
+/** Returns null unless the `ovn-controller` of a port's active gateway has failed. */
+function judgeActiveGateway(zone: ZoneState, { active, state }: ListedTransitPort): PortVerdict | null {
+  const liveness = findGatewayLiveness(zone, active);
+  if (state === "down" || liveness?.state !== "not-working") return null;
+  return { state: "down", text: `ovn-controller on ${active} ${liveness.text}` };
 }
 
 /**
@@ -149,21 +167,31 @@ function judgeAttachedZones(
     if (bound !== undefined && bound !== active)
       return { state: "down", text: `zone ${zone.name} still sends traffic to ${bound}` };
   }
-  if (state !== "redundant") return null;
-  const stopped = zones.find((zone) => getControllerRunning(zone) === false);
-  if (stopped !== undefined)
-    return { state: "no-failover", text: `zone ${stopped.name} has no running controller` };
-  const unknown = zones.find((zone) => getControllerRunning(zone) === null);
-  return unknown === undefined
-    ? null
-    : { state: "unknown", text: `the controller of zone ${unknown.name} was not checked` };
+  return state === "redundant" ? judgeFailoverComponents(zones) : null;
+}
+
+/** Checks the processes that pass a failover on to the given zones. Returns null if all of them are working. */
+function judgeFailoverComponents(zones: readonly ZoneState[]): PortVerdict | null {
+  const components = zones.flatMap(listZoneComponents);
+  const controllers = components.filter(({ kind }) => kind === "controller");
+  const cron = zones.find(({ liveness }) => liveness.activeController === "cron");
+  const absent = controllers.find(
+    ({ zone, liveness }) => liveness.state === "not-working" || zone === cron?.name,
+  );
+  if (absent !== undefined) return { state: "no-failover", text: describeZoneComponent(absent) };
+  // Whether a failover needs ovn-northd depends on the controller and its release.
+  const doubtful =
+    controllers.find(({ liveness }) => liveness.state === "unknown") ??
+    components.find(({ kind, liveness }) => kind === "northd" && liveness.state === "not-working");
+  return doubtful === undefined ? null : { state: "unknown", text: describeZoneComponent(doubtful) };
 }
 
 function listZoneGateways(
   fleet: FleetState,
-  { name: zone, row, view }: ZoneState,
+  state: ZoneState,
   ports: readonly ListedTransitPort[],
 ): ListedGateway[] {
+  const { name: zone, row, view } = state;
   const { ic } = fleet;
   const registered = ic.icSbIndexes.gatewayByZone.find(row?._uuid ?? "");
   const drained = view === null ? [] : listGatewayDrains(fleet, view);
@@ -189,15 +217,17 @@ function listZoneGateways(
         .sort((a, b) => (`${a.type} ${a.ip}` < `${b.type} ${b.ip}` ? -1 : 1)),
       problem: view === null ? (gateway ? null : NOT_REGISTERED) : describeUnusableGateway(view, name),
       drain: view === null ? "unknown" : (drained.find((one) => one.name === name)?.state ?? "none"),
+      liveness: findGatewayLiveness(state, name),
     };
   });
 }
 
 /** Describes the router port behind a transit port. Returns null if there is none, or if it needs no gateway. */
 function describeRouterPort(
-  { name: zone, view }: ZoneState,
+  state: ZoneState,
   { kind, transit, router, routerPort }: ResolvedTransitPort,
 ): ListedTransitPort | null {
+  const { name: zone, view } = state;
   if (view === null || router === undefined || routerPort === undefined) return null;
   const gateways = resolvePortGateways(view, routerPort);
   // The peer of a transit router port does not need a gateway of its own.
@@ -210,7 +240,7 @@ function describeRouterPort(
     transit,
     active: gateways.active,
     standby: listOtherGateways(gateways).map(({ chassis }) => chassis),
-    ...(outage === null ? judgeFailover(gateways) : { state: "down", text: outage }),
+    ...(outage === null ? judgeFailover(state, gateways) : { state: "down", text: outage }),
   };
 }
 
@@ -239,15 +269,18 @@ function describeOutage(
     : `IC-SB has ${binding.gateway || "no gateway"} instead of ${active}`;
 }
 
-function judgeFailover(gateways: PortGateways): PortVerdict {
+function judgeFailover(zone: ZoneState, gateways: PortGateways): PortVerdict {
   if (gateways.pinnedTo !== null)
     return { state: "no-failover", text: "the router is pinned with options:chassis" };
   const { standby, obstacle } = predictFailover(gateways);
   if (obstacle !== undefined)
     return { state: "no-failover", text: `${obstacle.chassis} ${obstacle.problem ?? "is drained"}` };
-  return standby === undefined
-    ? { state: "no-failover", text: "no standby gateway" }
-    : { state: "redundant", text: `can fail over to ${standby.chassis}` };
+  if (standby === undefined) return { state: "no-failover", text: "no standby gateway" };
+  const liveness = findGatewayLiveness(zone, standby.chassis);
+  const text = `ovn-controller on ${standby.chassis} ${liveness?.text}`;
+  if (liveness?.state === "not-working") return { state: "no-failover", text };
+  if (liveness?.state === "unknown" && liveness.isUntestable !== true) return { state: "unknown", text };
+  return { state: "redundant", text: `can fail over to ${standby.chassis}` };
 }
 
 /**

@@ -1,24 +1,21 @@
 /** The conditions for `ovn-icctl wait`. Each condition monitors only the rows that it needs. */
 
-import { setTimeout as delay } from "node:timers/promises";
 import type { OvsdbClient } from "ovsdb-client-ts";
 import type { IcClients } from "#core/deployment/state/fleet-monitor";
 import type { Schemas } from "#core/model/index";
-import {
-  configLag,
-  findRoutersByName,
-  getNeutronRouterName,
-  isAggregateRoute,
-  networkKey,
-} from "#core/model/index";
+import { findRoutersByName, getNeutronRouterName, isAggregateRoute, networkKey } from "#core/model/index";
 
 export interface WaitResult {
-  /** Whether the condition is met. The state is `unknown` if a required database is unavailable. */
+  /** Whether the condition is met. The state is `unknown` if a required database or probe is unavailable. */
   readonly state: "reached" | "missing" | "unknown";
   /** Describes the current state. */
   readonly text: string;
   /** True if waiting longer cannot change the result. */
   readonly isFinal?: boolean;
+  /** True while the first probe is running. Such a result is not a problem yet, and has a time limit of its own. */
+  readonly isInProgress?: boolean;
+  /** What could not be tested, although the condition counts as met. */
+  readonly warning?: string;
 }
 
 export interface WaitCondition {
@@ -67,78 +64,32 @@ function createWaitCondition(
 
 type Client<D extends keyof Schemas> = OvsdbClient<Schemas[D]>;
 
-/** Waits until a zone is registered and its controller has acknowledged the current nb_ic_cfg. */
-function zoneAcknowledgedCondition({ icNb, icSb }: IcClients, zone: string): WaitCondition {
-  const north = icNb.replica({ IC_NB_Global: {} });
-  const south = icSb.replica({ Availability_Zone: { where: [["name", "==", zone]] }, IC_SB_Global: {} });
-  return createWaitCondition(
-    `zone ${zone}`,
-    [
-      [icNb, north],
-      [icSb, south],
-    ],
-    () => {
-      const [row] = south.table("Availability_Zone");
-      if (row === undefined) return missingResult(`zone ${zone} is not registered`);
-      // Old schemas have no nb_ic_cfg column. With such a schema, the condition only checks that the zone is
-      // registered.
-      const asked = Number([...north.table("IC_NB_Global")][0]?.nb_ic_cfg ?? 0);
-      const answered = Number([...south.table("IC_SB_Global")][0]?.nb_ic_cfg ?? 0);
-      const seen = Number(row.nb_ic_cfg);
-      if (configLag({ requested: asked, ackedByAll: answered, ackedByZone: seen }) > 0)
-        return missingResult(`zone ${zone} is not responding (nb_ic_cfg ${seen}, expected ${asked})`);
-      const acknowledged = asked === 0 || seen < asked ? "" : ` and acknowledged nb_ic_cfg ${asked}`;
-      return reachedResult(`zone ${zone} is registered${acknowledged}`);
-    },
-  );
-}
-
-/** The state of a zone's controller. `unreachable` and `unconfigured` refer to the zone's SB. */
-export type ControllerLiveness = "running" | "stopped" | "unreachable" | "unconfigured";
-
-/** The interval between probes. OVSDB does not report when another client acquires a lock. */
-const PROBE_INTERVAL_MS = 500;
-
-/** Waits until a zone is registered and has a running controller that has acknowledged nb_ic_cfg. */
-export function zoneReadyCondition(
-  clients: IcClients,
-  zone: string,
-  probe: () => Promise<ControllerLiveness>,
-): WaitCondition {
-  const acknowledged = zoneAcknowledgedCondition(clients, zone);
-  let liveness: ControllerLiveness | null = null;
+/** Waits until a zone is registered, and its controller, ovn-northd and gateways have responded. */
+export function zoneReadyCondition({ icSb }: IcClients, zone: string, readiness: ZoneResults): WaitCondition {
+  const south = icSb.replica({ Availability_Zone: { columns: ["name"], where: [["name", "==", zone]] } });
+  const condition = createWaitCondition(`zone ${zone}`, [[icSb, south]], () => {
+    const result = readiness.getResult(zone);
+    if (south.table("Availability_Zone").size === 0 && result?.state !== "missing")
+      return missingResult(`zone ${zone} is not registered`);
+    return result ?? { state: "unknown", text: `zone ${zone} has not been probed yet`, isInProgress: true };
+  });
   return {
-    name: acknowledged.name,
+    ...condition,
     subscribe(listener) {
-      const unsubscribe = acknowledged.subscribe(listener);
-      let isSubscribed = true;
-      const poll = async () => {
-        for (; isSubscribed; await delay(PROBE_INTERVAL_MS, undefined, { ref: false })) {
-          const result = await probe();
-          if (!isSubscribed) return;
-          liveness = result;
-          listener();
-        }
-      };
-      void poll();
+      const unsubscribers = [condition.subscribe(listener), readiness.subscribe(listener)];
       return () => {
-        isSubscribed = false;
-        unsubscribe();
+        for (const unsubscribe of unsubscribers) unsubscribe();
       };
-    },
-    evaluate() {
-      const result = acknowledged.evaluate();
-      if (result.state !== "unknown" && liveness === "stopped")
-        return missingResult(`no controller is running in zone ${zone}`);
-      if (result.state !== "reached") return result;
-      if (liveness === "running") return reachedResult(`${result.text}; its controller is running`);
-      const isFinal = liveness === "unconfigured";
-      const reason = isFinal
-        ? "its SB is not configured (use --az or the config file)"
-        : "no response from its SB";
-      return { state: "unknown", text: `cannot check the controller of zone ${zone}: ${reason}`, isFinal };
     },
   };
+}
+
+/** The results of the probes of the awaited zones. */
+export interface ZoneResults {
+  /** Returns the latest result for a zone, or null before the first one. */
+  getResult(zone: string): WaitResult | null;
+  /** Calls `listener` after each result. Returns a function that unsubscribes. */
+  subscribe(listener: () => void): () => void;
 }
 
 /** Waits until a zone's Availability_Zone row is deleted. */

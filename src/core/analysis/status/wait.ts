@@ -1,20 +1,22 @@
 /** Waits until zones, routes and ports are ready. `wait-conditions.ts` evaluates each condition. */
 import { OvsdbError } from "ovsdb-client-ts";
 import type { ClientPool } from "#core/deployment/state/client-pool";
-import { isControllerRunning } from "#core/deployment/state/controller-lock";
 import type { DatabaseEndpoint, FleetEndpoints } from "#core/deployment/state/endpoints";
 import { createUnconfiguredZoneError } from "#core/deployment/state/endpoints";
 import { readRegisteredZones } from "#core/deployment/state/read-names";
 import { readZoneName } from "#core/deployment/state/zone-name";
 import { requireKnownNames } from "#core/util/known-names";
 import { ProblemError } from "#core/util/problem";
-import type { ControllerLiveness, WaitCondition } from "./wait-conditions.ts";
+import type { FlowBarrier } from "./route-in-flows.ts";
+import { createFlowBarrier, requireLogicalFlows } from "./route-in-flows.ts";
+import type { WaitCondition } from "./wait-conditions.ts";
 import {
   portBoundCondition,
   routePresentCondition,
   zoneReadyCondition,
   zoneRemovedCondition,
 } from "./wait-conditions.ts";
+import { ZoneReadiness } from "./zone-readiness.ts";
 
 /** A route that a zone must have. If `router` is null, any router of the zone counts. */
 export interface AwaitedRoute {
@@ -25,7 +27,7 @@ export interface AwaitedRoute {
 
 /** The objects to wait for. */
 export interface WaitTargets {
-  /** The zones whose controllers must be running and up to date. */
+  /** The zones whose controller, ovn-northd and gateways must respond. */
   readonly zones: readonly string[];
   /** Adds all registered zones to `zones`, except for those in this list. Null adds none. */
   readonly allZonesExcept: readonly string[] | null;
@@ -72,12 +74,17 @@ export async function buildWaitConditions(
     for (const name of registered) if (!except.includes(name)) names.add(name);
   }
   const routeConditions: WaitCondition[] = [];
+  const barriers = new Map<string, FlowBarrier>();
   for (const { prefix, zone, router } of routes) {
     const nb = await requireNbEndpoint(endpoints, zone, { timeout, signal });
-    routeConditions.push(routePresentCondition(clients.open("nb", nb), prefix, zone, router));
+    const barrier = barriers.get(zone) ?? createFlowBarrier(nb, { timeout, signal });
+    barriers.set(zone, barrier);
+    const inNb = routePresentCondition(clients.open("nb", nb), prefix, zone, router);
+    routeConditions.push(requireLogicalFlows(inNb, zone, barrier));
   }
+  const readiness = new ZoneReadiness(endpoints, [...names], { timeout, signal });
   return [
-    ...[...names].map((zone) => zoneReadyCondition(ic, zone, () => probeController(endpoints, zone, signal))),
+    ...[...names].map((zone) => zoneReadyCondition(ic, zone, readiness)),
     ...routeConditions,
     ...ports.map((port) => portBoundCondition(ic, port)),
     ...removedZones.map((zone) => zoneRemovedCondition(ic, zone)),
@@ -105,28 +112,6 @@ async function requireNbEndpoint(
   throw createUnconfiguredZoneError(zone, zones);
 }
 
-/** The timeout for each request that is sent while probing a controller. A failed probe is retried. */
-const PROBE_TIMEOUT_MS = 10_000;
-
-/** Checks whether a zone's controller is running. The zone is found by its label, or else by its name in NB. */
-async function probeController(
-  { zones }: FleetEndpoints,
-  zone: string,
-  signal: AbortSignal,
-): Promise<ControllerLiveness> {
-  const timeout = PROBE_TIMEOUT_MS;
-  let found = zones.find(({ name }) => name === zone);
-  if (found === undefined) {
-    const names = await Promise.all(zones.map(({ nb }) => nb && readZoneName(nb, { timeout, signal })));
-    found = zones[names.indexOf(zone)];
-    if (found === undefined && names.some((name) => name instanceof Error)) return "unreachable";
-  }
-  if (found?.sb == null) return "unconfigured";
-  const isRunning = await isControllerRunning({ ...found.sb, timeout });
-  if (isRunning === null) return "unreachable";
-  return isRunning ? "running" : "stopped";
-}
-
 /** How long a database may take to respond before it is reported as unreachable. */
 const CONNECT_GRACE_MS = 1000;
 
@@ -137,7 +122,8 @@ const MAX_RECHECK_INTERVAL_MS = 60_000;
 
 /**
  * Waits until the conditions are met or the timeout expires. Stops early if the conditions become impossible
- * to meet. If `signal` is aborted, the result is `timeout`.
+ * to meet. If `signal` is aborted, the result is `timeout`. A first probe that is running at the timeout may
+ * finish, because only its result names the component at fault.
  */
 export function waitForConditions(
   goals: readonly WaitCondition[],
@@ -146,6 +132,7 @@ export function waitForConditions(
   return new Promise((resolve, reject) => {
     const lastMessages = new Map<WaitCondition, string>();
     let inGracePeriod = true;
+    let isTimeUp = false;
     let finished = false;
     const cleanups: (() => void)[] = [];
     const finish = (end: WaitOutcome) => {
@@ -160,20 +147,22 @@ export function waitForConditions(
       const isHopeless = evaluations.every(
         ([, { state, isFinal }]) => state === "reached" || isFinal === true,
       );
-      for (const [goal, { state, text }] of evaluations) {
+      for (const [goal, { state, text, isInProgress }] of evaluations) {
+        if (isInProgress === true) continue;
         if (lastMessages.get(goal) === text || (state === "unknown" && inGracePeriod && !isHopeless))
           continue;
         lastMessages.set(goal, text);
         if (state !== "reached") onUnmet(text);
       }
-      if (isHopeless) finish("timeout");
+      const isProbing = evaluations.some(([, { isInProgress }]) => isInProgress === true);
+      if (isHopeless || (isTimeUp && !isProbing)) finish("timeout");
     };
     const giveUp = () => finish("timeout");
     const timeUp = () => {
       // Report unresponsive databases even if the grace period has not ended.
       inGracePeriod = false;
+      isTimeUp = true;
       evaluateGoals();
-      giveUp();
     };
     const after = (milliseconds: number, work: () => void) => {
       const timer = setTimeout(work, milliseconds);

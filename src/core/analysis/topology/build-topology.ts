@@ -1,3 +1,4 @@
+import { listZoneComponents } from "#core/deployment/liveness/zone-components";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { iterateDumps, listUnavailableDatabases } from "#core/deployment/state/fleet-state";
 import { hasGatewayDrainRecord } from "#core/model/index";
@@ -38,7 +39,8 @@ function buildZone(
   problemIndex: ProblemIndex,
 ): TopologyZone {
   const { icSb, icSbIndexes } = fleet.ic;
-  const { row, view } = fleet.zones.get(name) ?? {};
+  const zone = fleet.zones.get(name);
+  const { row, view } = zone ?? {};
   const rows = row === undefined ? [] : [...icSbIndexes.gatewayByZone.find(row._uuid)];
   const gateways = rows.map(({ name, hostname, encaps }): TopologyGateway => {
     const tunnels = encaps.flatMap((uuid) => icSb.Encap.get(uuid) ?? []);
@@ -54,6 +56,7 @@ function buildZone(
     loaded: view != null,
     state,
     steps,
+    components: zone === undefined ? [] : listZoneComponents(zone),
     gateways: gateways.sort((a, b) => byName(a, b)),
     problems: problemIndex.forZone(name, row?._uuid, ...rows.map(({ _uuid }) => _uuid)),
   };

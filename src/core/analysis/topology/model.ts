@@ -1,5 +1,6 @@
 /** The interconnection topology as self-contained JSON data, which can be rendered without a database. */
 
+import type { ZoneComponent } from "#core/deployment/liveness/zone-components";
 import type { DoctorProblem } from "../doctor/index.ts";
 import type { ResourceDiff } from "../events/index.ts";
 import type { RouteState, RuleResult } from "../explain/index.ts";
@@ -43,6 +44,8 @@ export interface TopologyZone extends TopologyElement {
   readonly state: HealthState;
   /** The zone's stages; see `computeStatus`. */
   readonly steps: readonly StageResult[];
+  /** The states of the controller, ovn-northd and the gateways. */
+  readonly components: readonly ZoneComponent[];
   readonly gateways: readonly TopologyGateway[];
 }
 

@@ -100,6 +100,8 @@ export const OBSTACLE_CAUSES = [
   "mac-mismatch",
   "duplicate-mac",
   "remote-port-missing",
+  "northd-not-working",
+  "gateway-not-working",
   "zone-unavailable",
   "leaves-ovn",
   "duplicate-address",

@@ -1,5 +1,6 @@
 /** Simulates a request and its reply, using the database contents of all zones. No packets are sent. */
 
+import type { ZoneComponent } from "#core/deployment/liveness/zone-components";
 import type { FleetState, UnavailableDatabase } from "#core/deployment/state/fleet-state";
 import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
 import type { DatabaseSelection } from "#core/deployment/state/table-selection";
@@ -10,6 +11,7 @@ import { ROUTE_TABLES } from "../explain/index.ts";
 import type { TracePacket, TraceService } from "../routing/packet.ts";
 import { reversePacket } from "../routing/packet.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
+import { listComponentObstacles, listFailedComponentsOnPath } from "./failed-components.ts";
 import { addMissedRoute } from "./missed-routes.ts";
 import { checkReplyAddresses } from "./replies.ts";
 import type { TraceObstacle, TraceStep } from "./steps.ts";
@@ -55,6 +57,8 @@ export interface TraceResult {
   readonly forward: TraceDirection;
   /** The trace of the reply. The reply is traced even if the request is not delivered. */
   readonly return: TraceDirection;
+  /** The components on the paths that are not working. */
+  readonly failedComponents: readonly ZoneComponent[];
   readonly unavailable: readonly UnavailableDatabase[];
 }
 
@@ -87,6 +91,11 @@ export function tracePacket(
     to: to.at?.row ?? null,
     forward,
     return: backward,
+    failedComponents: listFailedComponentsOnPath(
+      fleet,
+      [...there, ...back].flatMap(({ steps }) => steps),
+      [from, to].flatMap(({ at }) => at?.zone ?? []),
+    ),
     unavailable: listUnavailableDatabases(fleet),
   };
 }
@@ -195,11 +204,18 @@ function buildPacketPaths(
       ]),
     ];
   }
+  const finish = (trail: TraceState, found: readonly TraceObstacle[]) => {
+    const failed = listComponentObstacles(fleet, trail.steps);
+    return toPacketPath(
+      trail,
+      failed.length === 0 ? found : [...found, ...failed].sort((a, b) => a.after - b.after),
+    );
+  };
   return trails.map((trail) => {
     const { steps, obstacles, deliveredTo } = trail;
     const isMismatch = obstacles.some(({ cause }) => cause === "reply-mismatch");
     if (deliveredTo === null || isMismatch || isDeliveredTo(trail, to))
-      return toPacketPath(trail, addMissedRoute(fleet, trail, to));
+      return finish(trail, addMissedRoute(fleet, trail, to));
     const text = `delivered to ${deliveredTo.name} in zone ${trail.zone.name}, which has the same address as the destination`;
     const other = {
       cause: "duplicate-address",
@@ -209,7 +225,7 @@ function buildPacketPaths(
       text,
       row: deliveredTo,
     } as const;
-    return toPacketPath(trail, [...obstacles, other]);
+    return finish(trail, [...obstacles, other]);
   });
 }
 

@@ -7,14 +7,15 @@ import type { ServerGroup } from "./cluster-split.ts";
  * - `working`: with `response` evidence, it responded during the probe. With `passive` evidence, it holds its
  *   lock and has acknowledged all earlier sequence numbers, but could be frozen.
  * - `not-working`: `text` is the cause.
- * - `unknown`: `text` is the reason, and `hint` states what is needed to find out.
+ * - `unknown`: `text` is the reason, and `hint` states what is needed to find out. With `isUntestable`, the
+ *   probe itself succeeded, but the component offers no evidence, so another probe would have the same result.
  *
  * `text` is a phrase that follows the name of the component, as in "ovn-northd is not running".
  */
 export type ComponentLiveness =
   | { readonly state: "working"; readonly evidence: "response" | "passive"; readonly text: string }
   | { readonly state: "not-working"; readonly cause: LivenessCause; readonly text: string }
-  | { readonly state: "unknown"; readonly text: string; readonly hint: string };
+  | { readonly state: "unknown"; readonly text: string; readonly hint: string; readonly isUntestable?: true };
 
 /**
  * Why a component is not working.

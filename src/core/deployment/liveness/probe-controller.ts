@@ -70,7 +70,7 @@ class ControllerProbe {
     if (!(await this.#readStatus()).runsFromCron) return stopped;
     this.activeController = "cron";
     const hint = "run ovn-icctl sync --once in the zone, or wait for its next run";
-    return { liveness: { state: "unknown", text: "runs only from cron", hint } };
+    return { liveness: { state: "unknown", text: "runs only from cron", hint, isUntestable: true } };
   }
 
   /** Uses the evidence in IC-SB alone, for a zone whose SB is unreachable or not configured. */
@@ -133,7 +133,7 @@ class ControllerProbe {
     const release = FIRST_RELEASE_WITH_NB_IC_CFG;
     const text = `holds the zone lock, but OVN's ovn-ic gives no other evidence before ${release}`;
     const hint = `run the controller of ovn-ic-tools, or upgrade the zone and the IC databases to OVN ${release}`;
-    return { liveness: { state: "unknown", text, hint } };
+    return { liveness: { state: "unknown", text, hint, isUntestable: true } };
   }
 
   /** Returns null if the zone is not registered, or if its controller cannot acknowledge `nb_ic_cfg`. */

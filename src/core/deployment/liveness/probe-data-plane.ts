@@ -49,8 +49,9 @@ export async function probeDataPlane(
     });
     return stopped ?? acknowledgement;
   });
-  // A new sequence number reaches the gateways only through ovn-northd.
-  const isForwarded = increment && (await northd).state === "working";
+  // A new sequence number reaches the gateways only through ovn-northd. This includes an earlier number that
+  // ovn-northd acknowledges during the probe, so the gateways are always probed afterwards.
+  const isForwarded = (await northd).state === "working" && increment;
   const gateways = await probeGateways(sb, isForwarded, options);
   return {
     northd: await northd,
@@ -71,6 +72,7 @@ const UNREGISTERED: ComponentLiveness = {
   state: "unknown",
   text: "was not checked: the chassis has no Chassis_Private row",
   hint: "start ovn-controller on the chassis",
+  isUntestable: true,
 };
 
 async function probeGateways(

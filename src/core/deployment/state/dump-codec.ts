@@ -178,7 +178,8 @@ function decodeComponentLiveness(json: JsonValue | undefined): ComponentLiveness
   if (state === "working" && evidence !== null) return { state, evidence, text };
   const cause = getChoice(json, "cause", ["stopped", "unresponsive", "impaired"]);
   if (state === "not-working" && cause !== null) return { state, cause, text };
-  return { state: "unknown", text, hint: getString(json, "hint") ?? "save a new snapshot" };
+  const unknown = { state: "unknown", text, hint: getString(json, "hint") ?? "save a new snapshot" } as const;
+  return getJsonMember(json, "isUntestable") === true ? { ...unknown, isUntestable: true } : unknown;
 }
 
 function getChoice<const T extends string>(

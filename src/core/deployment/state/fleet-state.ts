@@ -290,11 +290,3 @@ export function listUnavailableDatabases({ dumps, zones }: FleetState): Unavaila
     ),
   ];
 }
-
-/** Returns whether a controller was active in a zone, or null if that is unknown. */
-export function getControllerRunning({ liveness }: ZoneState): boolean | null {
-  const { activeController, controller } = liveness;
-  if (activeController === null)
-    return controller.state === "unknown" ? null : controller.state === "working";
-  return activeController !== "cron";
-}

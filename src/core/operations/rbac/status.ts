@@ -1,3 +1,6 @@
+import type { FleetLiveness } from "#core/deployment/liveness/liveness";
+import { probeLiveness } from "#core/deployment/liveness/probe-liveness";
+import { describeZoneComponent } from "#core/deployment/liveness/zone-components";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { ChangeSession } from "../pipeline/index.ts";
 import type { RbacConnection, RbacState } from "./database.ts";
@@ -10,6 +13,7 @@ import { readZoneAccess } from "./zones.ts";
 /** The state of RBAC. `json-schema/rbac-status.json` describes the fields. */
 export interface RbacStatus {
   readonly state: RbacVerdict;
+  /** The reasons for the states `lost` and `drifted`, followed by the controllers that are not working. */
   readonly problems: readonly string[];
   readonly listeners: readonly { database: string; target: string; role: string; restricted: boolean }[];
   readonly zones: readonly (ZoneAccess & { readonly rowsWithoutOwner: number })[];
@@ -29,11 +33,38 @@ export async function readRbacStatus(connection: RbacConnection): Promise<RbacSt
   const [nb, sb] = await readRbacStates(connection);
   const sbVerdict = assessDatabase(sb).verdict;
   // Without the RBAC tables no zone is restricted, whatever its controller last reported.
-  const zones =
-    sbVerdict === "disabled" || sbVerdict === "lost"
-      ? sb.zones.map((name): ZoneAccess => ({ name, connection: "unrestricted" }))
-      : await readZoneAccess(sb.zones, connection);
-  return buildStatus([nb, sb], zones);
+  if (sbVerdict === "disabled" || sbVerdict === "lost")
+    return buildStatus(
+      [nb, sb],
+      sb.zones.map((name) => ({ name, connection: "unrestricted" })),
+    );
+  const [reports, liveness] = await Promise.all([
+    readZoneAccess(sb.zones, connection),
+    probeLiveness(connection.endpoints, { timeout: connection.timeout }),
+  ]);
+  return applyLiveness(buildStatus([nb, sb], reports), liveness);
+}
+
+/**
+ * Discards the reports of the controllers that are not known to work, and adds a problem for each failed one. A
+ * controller that RBAC has locked out cannot update its report.
+ */
+function applyLiveness(status: RbacStatus, fleet: FleetLiveness): RbacStatus {
+  const problems = [...status.problems];
+  const zones = status.zones.map((zone): RbacStatus["zones"][number] => {
+    const found = fleet.zones.find((one) => one.zone === zone.name);
+    if (found === undefined || found.activeController === "cron") return zone;
+    const { controller: liveness, activeController } = found;
+    const discard = (reason: string) => ({ ...zone, connection: "unknown", reason }) as const;
+    if (liveness.state === "not-working") {
+      problems.push(describeZoneComponent({ zone: zone.name, kind: "controller", chassis: null, liveness }));
+      return discard("it does not synchronize");
+    }
+    if (activeController === "ovn") return discard("it runs OVN's controller");
+    const isUnconfirmed = liveness.state === "unknown" && zone.connection !== "unknown";
+    return isUnconfirmed ? discard(`its controller ${liveness.text}`) : zone;
+  });
+  return { ...status, problems, zones };
 }
 
 function buildStatus(states: readonly RbacState[], access: readonly ZoneAccess[]): RbacStatus {

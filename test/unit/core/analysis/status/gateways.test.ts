@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { formatGatewayList } from "#commands/gateway/list-format";
 import { PLAIN_PALETTE } from "#commands/shared/colours";
 import { GATEWAY_TABLES, listGateways } from "#core/analysis/status/gateways";
+import type { ZoneLiveness } from "#core/deployment/liveness/liveness";
 import { FleetState, filterFleetDumps, listUnavailableDatabases } from "#core/deployment/state/fleet-state";
 import type { Mutation } from "#test/unit/core/deployment/gateway-mutations";
 import {
@@ -14,6 +15,7 @@ import {
   publish,
   unbindInAz2,
 } from "#test/unit/core/deployment/gateway-mutations";
+import { overrideLiveness } from "#test/unit/core/deployment/override-liveness";
 import { FleetFixture } from "../doctor/fleet-fixture.ts";
 
 const tieStandbys: Mutation[] = [
@@ -76,6 +78,54 @@ test.each<[string, string, Mutation[]]>([
   expect(listGateways(buildFleet(drain("gw1"), ...mutations)).gateways[0]).toMatchObject({ drain: state });
 });
 
+const SILENT = { state: "not-working", cause: "unresponsive", text: "is not responding" } as const;
+const UNCHECKED = { state: "unknown", text: "was not checked", hint: "" } as const;
+
+test.each<[string, string, Partial<ZoneLiveness>, string]>([
+  [
+    "a silent active gateway",
+    "az1",
+    { gateways: [{ name: "gw1", liveness: SILENT }] },
+    "down: ovn-controller on gw1 is not responding",
+  ],
+  [
+    "a silent standby",
+    "az1",
+    { gateways: [{ name: "gw3", liveness: SILENT }] },
+    "no-failover: ovn-controller on gw3 is not responding",
+  ],
+  [
+    "an unchecked standby",
+    "az1",
+    { gateways: [{ name: "gw3", liveness: UNCHECKED }] },
+    "unknown: ovn-controller on gw3 was not checked",
+  ],
+  [
+    "a standby without evidence",
+    "az1",
+    { gateways: [{ name: "gw3", liveness: { ...UNCHECKED, isUntestable: true } }] },
+    "redundant: can fail over to gw3",
+  ],
+  [
+    "a frozen controller",
+    "az2",
+    { controller: SILENT },
+    "no-failover: the controller of zone az2 is not responding",
+  ],
+  [
+    "cron",
+    "az2",
+    { activeController: "cron", controller: UNCHECKED },
+    "no-failover: the controller of zone az2 was not checked",
+  ],
+  ["a frozen ovn-northd", "az2", { northd: SILENT }, "unknown: ovn-northd of zone az2 is not responding"],
+])("reports the state of a redundant port with %s in %s", (_, zone, liveness, expected) => {
+  const fixture = new FleetFixture();
+  for (const mutate of [addChassis("gw3", "registered"), assign("gw1", "gw3")]) mutate(fixture);
+  const [port] = listGateways(new FleetState(overrideLiveness(fixture.dumps, zone, liveness))).ports;
+  expect(`${port?.state}: ${port?.text}`).toBe(expected);
+});
+
 test("lists a drained gateway that has left SB and IC-SB", () => {
   expect(listGateways(buildFleet(drain("gw9"))).gateways).toContainEqual(
     expect.objectContaining({ name: "gw9", drain: "drained", problem: "does not exist in the zone's SB" }),
@@ -135,7 +185,7 @@ gw1 in zone az1
   encap    geneve 10.255.0.1
   state    in service
   active   lr1-ts1 on ts1: failover unknown (the controller of zone az2 was not
-           checked)
+           checked: no probe result is available)
 
 gw3 in zone az1
   host     unknown

@@ -1,0 +1,50 @@
+/** Applies the liveness analysis to the paths of a trace. */
+import type { ZoneComponent } from "#core/deployment/liveness/zone-components";
+import { describeZoneComponent, listFailedComponents } from "#core/deployment/liveness/zone-components";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import type { TraceObstacle, TraceStep } from "./steps.ts";
+
+/**
+ * Lists the failed controllers and ovn-northd of the zones on a path, and the failed gateways that it crosses.
+ *
+ * @param ends the zones of the endpoints, which count even if the packet is dropped before its first step there
+ */
+export function listFailedComponentsOnPath(
+  fleet: FleetState,
+  steps: readonly TraceStep[],
+  ends: readonly string[] = [],
+): ZoneComponent[] {
+  const zones = new Set([
+    ...ends,
+    ...steps.flatMap((step) => (step.kind === "transit" ? [step.zone, step.to] : step.zone)),
+  ]);
+  return [...fleet.zones.values()]
+    .filter(({ name }) => zones.has(name))
+    .flatMap(listFailedComponents)
+    .filter((component) => component.chassis === null || findDependentStep(steps, component) >= 0);
+}
+
+/**
+ * Returns an obstacle for each failed ovn-northd and gateway on a path. None is certain, because the flows that
+ * were installed before the failure may still forward the packet. A failed controller is not an obstacle: the
+ * trace reads the rows that the controller has left.
+ */
+export function listComponentObstacles(fleet: FleetState, steps: readonly TraceStep[]): TraceObstacle[] {
+  return listFailedComponentsOnPath(fleet, steps).flatMap((component): TraceObstacle[] => {
+    const { kind, zone } = component;
+    const after = findDependentStep(steps, component);
+    if (kind === "controller" || after < 0) return [];
+    return [
+      { cause: `${kind}-not-working`, certain: false, zone, after, text: describeZoneComponent(component) },
+    ];
+  });
+}
+
+/** Returns the index of the first step in a component's zone, or on its chassis if it is a gateway; -1 if none. */
+function findDependentStep(steps: readonly TraceStep[], { zone, chassis }: ZoneComponent): number {
+  return steps.findIndex((step) => {
+    if (chassis === null) return step.zone === zone;
+    if (step.kind === "tunnel") return step.from.chassis === chassis || step.to.chassis === chassis;
+    return (step.kind === "port" || step.kind === "delivery") && step.chassis === chassis;
+  });
+}

@@ -1,0 +1,68 @@
+/** Shows whether the controller, ovn-northd and the gateways of zones are working. */
+import type { Topology, TopologyZone } from "#core/analysis/topology/model";
+import { h, icon } from "../util/dom.ts";
+import { renderLink } from "./link.ts";
+import { renderHtmlTable } from "./table.ts";
+
+type Component = TopologyZone["components"][number];
+
+const STATE_ICONS = { working: "ok", "not-working": "failed", unknown: "unknown" } as const;
+
+function describeState({ liveness }: Component): string {
+  if (liveness.state === "working") return liveness.evidence === "response" ? "working" : "no fault found";
+  return liveness.state === "unknown" ? "unknown" : "not working";
+}
+
+function renderState(component: Component, label = ""): HTMLElement {
+  const { state } = component.liveness;
+  return h(
+    "div",
+    { class: `liveness ${state}` },
+    icon(STATE_ICONS[state]),
+    ` ${label}${describeState(component)}`,
+  );
+}
+
+/** Renders a table with one row for each component of a zone. */
+export function renderComponentTable({ components }: TopologyZone): HTMLElement {
+  const getName = ({ kind, chassis }: Component) =>
+    ({ controller: "Controller", northd: "ovn-northd", gateway: `ovn-controller on ${chassis}` })[kind];
+  return renderHtmlTable("Components", components, [
+    { title: "Component", cell: getName },
+    { title: "State", cell: (component) => renderState(component) },
+    {
+      title: "Details",
+      cell: ({ liveness }) =>
+        liveness.state === "unknown" ? `${liveness.text}; ${liveness.hint}` : liveness.text,
+    },
+  ]);
+}
+
+/** Renders a table with one row for each zone. Zones with a failed component come first. */
+export function renderComponentOverview(zones: readonly TopologyZone[]): HTMLElement {
+  const hasFault = ({ components }: TopologyZone) =>
+    components.some((one) => one.liveness.state === "not-working");
+  const renderKind = (kind: Component["kind"]) => (zone: TopologyZone) =>
+    zone.components
+      .filter((one) => one.kind === kind)
+      .map((one) => renderState(one, one.chassis === null ? "" : `${one.chassis}: `));
+  const sorted = zones.toSorted((a, b) => Number(hasFault(b)) - Number(hasFault(a)));
+  return renderHtmlTable("Components", sorted, [
+    { title: "Zone", cell: ({ name }) => renderLink({ view: "zone", zone: name }, name) },
+    { title: "Controller", cell: renderKind("controller") },
+    { title: "ovn-northd", cell: renderKind("northd") },
+    { title: "Gateways", cell: renderKind("gateway") },
+  ]);
+}
+
+/** Marks the state of all zones and components as unknown, for a live page that receives no updates. */
+export function withdrawZoneStates(zones: Topology["zones"]): Topology["zones"] {
+  const text = "was not checked: the page is not connected";
+  const liveness = { state: "unknown", text, hint: "check the controller that serves it" } as const;
+  return zones.map((zone) => ({
+    ...zone,
+    state: "unknown",
+    steps: zone.steps.map(({ stage }) => ({ stage, state: "unknown", text: "not connected" })),
+    components: zone.components.map((component) => ({ ...component, liveness })),
+  }));
+}

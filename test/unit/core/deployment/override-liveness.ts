@@ -1,0 +1,10 @@
+import type { ZoneLiveness } from "#core/deployment/liveness/liveness";
+import type { FleetDumps } from "#core/deployment/state/fleet-state";
+
+/** Returns `dumps` with other states for some components of a zone. */
+export function overrideLiveness(dumps: FleetDumps, zone: string, states: Partial<ZoneLiveness>): FleetDumps {
+  const { liveness } = dumps;
+  if (liveness === undefined) throw new Error("the dumps have no liveness result");
+  const zones = liveness.zones.map((one) => (one.zone === zone ? { ...one, ...states } : one));
+  return { ...dumps, liveness: { ...liveness, zones } };
+}
