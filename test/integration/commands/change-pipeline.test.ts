@@ -261,23 +261,6 @@ test("an unclaimed port is an error if its route is more specific than a route i
   expect(status).toBe(2);
 });
 
-test("a route that is lost although the plan kept it gives exit status 2", async () => {
-  const { sandbox, run, nbctl, az1 } = await startDeployment();
-  // While az1 has no controller, the new route is not advertised and the command keeps waiting.
-  await nbctl("az1", "lr-route-add", "lr1", "0.0.0.0/0", "10.0.1.9");
-  const manifest = join(createTempDirectory(), "ic.yaml");
-  writeFileSync(manifest, "{version: 1, zones: {az1: {options: {ic-route-adv-default: true}}}}");
-  az1.pause();
-  const applying = run(`apply ${manifest} --yes --force --timeout=6`);
-  await nbctl("az1", "wait-until", "NB_Global", ".", "options:ic-route-adv-default=true");
-  await nbctl("az1", "set", "NB_Global", ".", "options:ic-route-learn=false");
-  az1.resume();
-  const { stderr, status } = await applying;
-  expect(stderr).toContain("az1 loses 1 route via ts1, which was not planned");
-  expect(status).toBe(2);
-  expect(await listLearnedRoutes(sandbox, "az1")).toEqual([]);
-});
-
 test("an unclaimed port is an error only if existing traffic is routed to it", async () => {
   const { sandbox, run, settled } = await startDeployment();
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);

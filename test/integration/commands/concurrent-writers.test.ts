@@ -1,5 +1,5 @@
 // Changes that run at the same time: the writer lock, and the verification of one change among several.
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { Session } from "ovsdb-client-ts";
 import { expect, onTestFinished, test } from "vitest";
@@ -138,4 +138,57 @@ test("a change in a cluster waits at the leader, and plans again if it loses the
   };
   await core.reserveAddresses(session, { transitSwitch: "ts1" }, { reporter });
   expect(events).toEqual(["waiting", "done", "replan", "waiting", "done", "committed"]);
+});
+
+/** Attaches a second router of az1, and runs `commands` in a zone between the last commit and the verification. */
+async function attachDuring(commands: readonly string[], zone = "az2") {
+  const { sandbox, session, nbctl, settled } = await openTwoZones();
+  await nbctl("az1", ...joinCtlCommands("lr-add lr2", "lrp-add lr2 lr2-ls2 aa:aa:aa:aa:01:02 10.0.11.1/24"));
+  await settled();
+  const args = [`--db=${sandbox.azs.get(zone)?.nb}`, ...joinCtlCommands(...commands)];
+  const reporter: core.ChangeReporter = {
+    onCommitted({ database }) {
+      if (database === "nb") execFileSync("ovn-nbctl", args);
+    },
+  };
+  return (await core.attachRouter(session, { ...link, router: "lr2" }, { reporter })).verification;
+}
+
+test.each([
+  ["withdraws a route that the change was going to add", ["set NB_Global . options:ic-route-adv=false"]],
+  ["deletes its port, and with it an existing route", ["lrp-del lr1-ts1"]],
+  [
+    "causes an error in another port",
+    [
+      "lrp-add lr1 lr1-ts1b aa:aa:aa:aa:02:09 169.254.100.99/24",
+      "lsp-add ts1 ts1-az2b",
+      "lsp-set-type ts1-az2b router",
+      "lsp-set-addresses ts1-az2b router",
+      "lsp-set-options ts1-az2b router-port=lr1-ts1b",
+    ],
+  ],
+])("a change is verified although another tenant %s", async (_title, commands) => {
+  const verification = await attachDuring(commands);
+  expect(verification).toMatchObject({ result: "verified", problems: [] });
+  expect(verification?.impact.filter(({ effect }) => effect !== "added")).toEqual([]);
+});
+
+test("a change whose own rows another client deletes is reported as reverted", async () => {
+  expect(await attachDuring(["lrp-del lrp-lr2-ts1", "lsp-del lsp-ts1-az1-lr2"], "az1")).toMatchObject({
+    result: "reverted",
+  });
+});
+
+test("a lost route on the changed switch fails the verification if no other change explains it", async () => {
+  const { sandbox, session, az1 } = await openTwoZones();
+  // This imitates a controller that deletes a route although the simulation keeps it.
+  await az1.close();
+  const onCommitted = () =>
+    void execFileSync("ovn-nbctl", [`--db=${sandbox.azs.get("az1")?.nb}`, "lr-route-del", "lr1"]);
+  const spec = { ...link, zone: "az2", learn: ["192.168.0.0/16"] };
+  const { verification } = await core.attachRouter(session, spec, { timeout: 3000, reporter: { onCommitted } });
+  expect(verification).toMatchObject({
+    result: "failed",
+    problems: [{ text: "az1 loses 1 route via ts1, which was not planned" }],
+  });
 });

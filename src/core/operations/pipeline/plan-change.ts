@@ -119,6 +119,7 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
       diff,
     }),
     outcome: {
+      steps,
       before: current.forwarding,
       after: forwarding,
       diff,

@@ -48,7 +48,7 @@ export async function predictRemainingWork(
     unknownZones.includes(zone) ? [] : [{ zone, kind: "northd" }],
   );
   return {
-    outcome: { before, after, diff, gatewayPorts, knownProblems: null, retiredZones },
+    outcome: { steps: [], before, after, diff, gatewayPorts, knownProblems: null, retiredZones },
     unknownZones,
     components: classifyComponents(fleet, northds, request, { affected: remaining, diff }),
   };

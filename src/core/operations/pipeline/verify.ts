@@ -13,13 +13,13 @@ import type { Impact } from "./impact.ts";
 import { affectsTraffic, summarizeImpact } from "./impact.ts";
 import type { KeyedProblem } from "./new-problems.ts";
 import { findProblems, subtractProblems, toChangeProblem } from "./new-problems.ts";
+import type { PredictedEffects } from "./own-effects.ts";
+import { ChangeFootprint } from "./own-effects.ts";
 
 /** The predicted result of a plan. */
-export interface PredictedOutcome {
+export interface PredictedOutcome extends PredictedEffects {
   /** The state before the change. */
   readonly before: ForwardingState;
-  readonly after: ForwardingState;
-  readonly diff: ForwardingDiff;
   /** The transit ports whose current gateway must be visible in every zone. */
   readonly gatewayPorts: readonly string[];
   /**
@@ -27,18 +27,17 @@ export interface PredictedOutcome {
    * no problem can result from the change.
    */
   readonly knownProblems: readonly KeyedProblem[] | null;
-  readonly retiredZones: readonly string[];
 }
 
 /** The state of the live databases, relative to a predicted outcome. */
 export interface Observation {
-  /** The changes that are visible, whether or not they were predicted. */
+  /** The visible effects of the change. */
   readonly impact: readonly Impact[];
   /** The predicted changes that the controllers have not made yet. */
   readonly pending: readonly Problem[];
   /** Whether any of the pending changes alters the path of traffic. */
   readonly isTrafficPending: boolean;
-  /** Errors and losses that were neither present before the change nor predicted. */
+  /** The errors and losses within the change's footprint that were neither present before nor predicted. */
   readonly errors: readonly Problem[];
   /**
    * The ports that have not been claimed by the predicted gateway. A port is listed only if no existing
@@ -49,7 +48,7 @@ export interface Observation {
 
 /** Determines which parts of a predicted outcome are visible in the live databases. */
 export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Observation {
-  const { before, diff, knownProblems, retiredZones } = outcome;
+  const { before, after, diff, knownProblems, retiredZones } = outcome;
   const fleet = new FleetState(live.dumps, live.rows, new Set(retiredZones));
   const state = summarizeForwarding(fleet);
   const missing = [...diff.added].flatMap(([key, entry]) => (state.has(key) ? [] : entry));
@@ -77,8 +76,25 @@ export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Obs
   );
   const isHarmless = ({ name, rows }: DoctorProblem) =>
     name === "port-not-bound" && rows.some((row) => harmlessPorts.has(row.name));
+  const footprint = new ChangeFootprint(outcome);
+  const lost = new Map(
+    [...before].filter(
+      ([key, entry]) =>
+        knownProblems !== null && !state.has(key) && after.has(key) && footprint.includesRule(entry),
+    ),
+  );
+  const selectOwn = (entries: ForwardingState, planned: ForwardingState) =>
+    new Map(
+      [...entries].filter(
+        ([key, entry]) => planned.has(key) || lost.has(key) || footprint.includesGateway(entry),
+      ),
+    );
+  const { added, removed } = diffForwarding(before, state);
   return {
-    impact: summarizeImpact(diffForwarding(before, state), state),
+    impact: summarizeImpact(
+      { added: selectOwn(added, diff.added), removed: selectOwn(removed, diff.removed) },
+      state,
+    ),
     pending,
     isTrafficPending:
       [...notAdded, ...notRemoved].some(affectsTraffic) ||
@@ -86,9 +102,12 @@ export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Obs
       outdatedGateways.length > 0,
     errors: [
       ...newErrors
-        .filter((problem) => problem.severity === "error" && !isHarmless(problem))
+        .filter(
+          (problem) =>
+            problem.severity === "error" && footprint.includesProblem(problem) && !isHarmless(problem),
+        )
         .map(toChangeProblem),
-      ...(knownProblems === null ? [] : findUnplannedLosses(state, outcome)),
+      ...describeUnplannedLosses(lost, state),
     ],
     unclaimed: unclaimed.map(({ zone, name, location }) => ({
       zone,
@@ -114,11 +133,8 @@ function findSwitchesWithoutKey({ ic, zones }: FleetState, { added }: Forwarding
     }));
 }
 
-/** Reports the routes and NAT rules that disappeared unexpectedly. */
-function findUnplannedLosses(state: ForwardingState, { before, after }: PredictedOutcome): Problem[] {
-  const removed = new Map(
-    [...before].filter(([key, { router }]) => router !== undefined && after.has(key) && !state.has(key)),
-  );
+/** Describes the routes and NAT rules that disappeared unexpectedly. */
+function describeUnplannedLosses(removed: ForwardingState, state: ForwardingState): Problem[] {
   const losses = summarizeImpact({ added: new Map(), removed }, state).filter(
     ({ effect }) => effect === "removed",
   );

@@ -2,6 +2,7 @@
 
 import type { Problem } from "#core/util/problem";
 import type { ChangePlan, ChangeRequest, LocatedComponent } from "./change.ts";
+import { revisePrediction } from "./own-effects.ts";
 import type { Probed } from "./probe-components.ts";
 import { describeComponent, probeComponents } from "./probe-components.ts";
 import type { ChangeOptions, Verification } from "./run-types.ts";
@@ -18,10 +19,18 @@ const CONTROLLER_START_WAIT_MS = 2000;
 const STALL_PROBE_TIMEOUT_MS = 1000;
 /** How long to watch for a client that reverts a change. kube-ovn rewrites its options every second. */
 const REVERT_WAIT_MS = 2000;
+/** How long a prediction must be unmet without progress before it is simulated again from the live state. */
+const REVISION_DELAY_MS = 500;
 /** The interval between timeout checks while the databases are unchanged. */
 const POLL_INTERVAL_MS = 250;
 /** How long to collect database updates before the state is evaluated again. */
 const BATCH_WINDOW_MS = 20;
+
+const OVERWRITTEN: Problem = {
+  zone: null,
+  text: "the rows of the change were modified again before it took effect",
+  hints: ["run the command with --dry-run to see the difference"],
+};
 
 const NOTHING_OBSERVED: Observation = {
   impact: [],
@@ -79,13 +88,16 @@ async function waitForRows(
   expected: ExpectedChange,
   { timeout, signal, reporter }: WaitOptions,
 ): Promise<Verification> {
-  const { outcome, isWritten } = expected;
+  const { isWritten } = expected;
+  let { outcome } = expected;
   const { findPendingReason, findRevert, manualSteps = [] } = expected.request;
   const start = Date.now();
   let lastProgress = start;
   let lastProbe = start;
   let lastState = "";
   let seenVersion = -1;
+  let revisedVersion = -1;
+  let nextRevision = start;
   let observed = NOTHING_OBSERVED;
   let reason: string | null = null;
   let revert: Problem | null = null;
@@ -113,6 +125,18 @@ async function waitForRows(
     const mayBeClaimed = unclaimed.length > 0 && Date.now() - lastProgress < GATEWAY_CLAIM_WAIT_MS;
 
     if (revert !== null) return finish("reverted", [revert]);
+    // The prediction may be unmet because another change has been committed since planning.
+    const isUnmet = reason === null && pending.length + errors.length + unclaimed.length > 0;
+    const isRevisionDue = isOver || Date.now() >= Math.max(lastProgress + REVISION_DELAY_MS, nextRevision);
+    if (expected.outcome !== null && isUnmet && isRevisionDue && revisedVersion !== seenVersion) {
+      const revisionStart = Date.now();
+      const revised = await revisePrediction(session.fleet(), expected.outcome);
+      if (revised === "overwritten") return finish("reverted", [OVERWRITTEN]);
+      // In a large deployment, a simulation blocks the replicas for seconds.
+      nextRevision = Date.now() + Math.max(REVISION_DELAY_MS, Date.now() - revisionStart);
+      [outcome, revisedVersion, seenVersion] = [revised, seenVersion, -1];
+      continue;
+    }
     if (pending.length > 0) {
       const isStalled = Date.now() - Math.max(lastProgress, lastProbe) >= CONTROLLER_START_WAIT_MS;
       if (isOver || isStalled) {
