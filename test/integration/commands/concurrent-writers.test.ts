@@ -186,7 +186,10 @@ test("a lost route on the changed switch fails the verification if no other chan
   const onCommitted = () =>
     void execFileSync("ovn-nbctl", [`--db=${sandbox.azs.get("az1")?.nb}`, "lr-route-del", "lr1"]);
   const spec = { ...link, zone: "az2", learn: ["192.168.0.0/16"] };
-  const { verification } = await core.attachRouter(session, spec, { timeout: 3000, reporter: { onCommitted } });
+  const { verification } = await core.attachRouter(session, spec, {
+    timeout: 3000,
+    reporter: { onCommitted },
+  });
   expect(verification).toMatchObject({
     result: "failed",
     problems: [{ text: "az1 loses 1 route via ts1, which was not planned" }],

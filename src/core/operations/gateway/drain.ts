@@ -107,7 +107,7 @@ async function rollBackDrain(
       timeout,
       force: true,
       signal,
-      reporter: { onVerifying },
+      reporter: { onVerifying, onLock: (event) => reporter?.onLock?.(event) },
     });
     const text = `restored the previous priorities, because ${users} still used ${chassis}; ${chassis} is not drained`;
     const remaining = restored.verification?.result === "unverified" ? [] : restored.verification?.problems;
