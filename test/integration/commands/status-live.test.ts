@@ -48,7 +48,7 @@ test("--watch can write to a file and exits promptly while a server hangs", asyn
 }, 20_000);
 
 test("terminal output is coloured, and control characters in names are escaped", async () => {
-  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const sandbox = await startTestSandbox({ azs: ["az1"] });
   await sandbox.run("ovn-ic-sbctl", ["create", "Availability_Zone", 'name="a\\u001b[2Jz"']);
   const { stdout } = await runProgram(
     ["script", "-qec", `${programShellCommand("ovn-ic")} status`, "/dev/null"],
