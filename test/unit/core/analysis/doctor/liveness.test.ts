@@ -34,6 +34,21 @@ test.each([
   expect(problem?.fix.map(({ argv }) => argv.join(" "))).toEqual([command]);
 });
 
+test("a configuration error that suspends the controller is listed before the controller", () => {
+  const fixture = new FleetFixture()
+    .set("az1.nb", "NB_Global", "az1", { name: "" })
+    .setLiveness("az1", { controller: { ...UNRESPONSIVE, cause: "impaired" } });
+  expect(diagnose(fixture).slice(0, 2)).toMatchObject([{ code: "IC0201" }, { code: "IC0205" }]);
+});
+
+test("a sequence number that a cron zone has not acknowledged is not a pending change", () => {
+  const fixture = new FleetFixture()
+    .set("ic.nb", "IC_NB_Global", "", { nb_ic_cfg: 2 })
+    .set("ic.sb", "Availability_Zone", "az2", { nb_ic_cfg: 2 })
+    .setLiveness("az1", { activeController: "cron", controller: UNKNOWN });
+  expect(diagnose(fixture)).toEqual([]);
+});
+
 test("an unresponsive gateway is an error if it is active, and otherwise a warning", () => {
   const gateways = ["gw1", "gw1b"].map((name) => ({ name, liveness: UNRESPONSIVE }));
   const fixture = new FleetFixture()

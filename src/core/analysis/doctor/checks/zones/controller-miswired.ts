@@ -4,7 +4,7 @@ import { restartControllerFix } from "#core/analysis/fixes/fixes";
 
 export const controllerMiswired: FleetCheck = {
   code: "IC0213",
-  leadsTo: "IC0101",
+  leadsTo: "IC0205",
   name: "controller-miswired",
   severity: "error",
   title: "a controller uses the NB of one zone and the SB of another",

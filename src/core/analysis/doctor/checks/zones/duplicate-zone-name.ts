@@ -3,6 +3,7 @@ import { listDuplicateNamePairs, renameZoneFix } from "#core/analysis/doctor/sha
 
 export const duplicateZoneName: FleetCheck = {
   code: "IC0202",
+  leadsTo: "IC0205",
   name: "duplicate-zone-name",
   severity: "error",
   title: "two OVN deployments have the same zone name",

@@ -4,7 +4,7 @@ import { nbGlobalRef } from "#core/model/index";
 
 export const foreignIcDatabase: FleetCheck = {
   code: "IC0211",
-  leadsTo: "IC0101",
+  leadsTo: "IC0205",
   name: "foreign-ic-database",
   severity: "error",
   title: "an IC database was recreated or belongs to a different OVN-IC deployment",

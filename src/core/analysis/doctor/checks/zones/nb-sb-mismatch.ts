@@ -6,7 +6,7 @@ import { nbGlobalRef } from "#core/model/index";
 
 export const nbSbMismatch: FleetCheck = {
   code: "IC0210",
-  leadsTo: "IC0101",
+  leadsTo: "IC0205",
   name: "nb-sb-mismatch",
   severity: "error",
   title: "the NB and SB configured for a zone do not belong together",

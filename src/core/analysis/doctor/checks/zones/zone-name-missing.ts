@@ -4,6 +4,7 @@ import { UNNAMED_ZONE_REASON } from "#core/sync/reconcilers/index";
 
 export const zoneNameMissing = defineDiagnosticCheck({
   code: "IC0201",
+  leadsTo: "IC0205",
   name: "zone-name-missing",
   severity: "error",
   title: "a zone has no name, so it cannot be registered in IC-SB",
