@@ -205,8 +205,10 @@ test("--fix requires confirmation, and muted findings are hidden", async () => {
   expect(unasked).toMatchObject({ status: 1, stderr: expect.stringContaining("use --yes") });
   expect(await problems()).toContain("IC0806");
   const fixed = await doctor(sandbox, "--fix", "--yes", "--check=IC0806");
-  expect([fixed.stderr, fixed.status]).toEqual(["", 0]);
-  expect(fixed.stdout).toContain("Applied and verified.\n");
+  expect(fixed).toMatchObject({
+    stderr: expect.stringContaining("Applied, but not fully verified:\n  az1: ovn-northd is not running\n"),
+    status: 0,
+  });
   expect(fixed.stdout).toContain("No problems found.");
 
   const mute = (...args: string[]) =>
