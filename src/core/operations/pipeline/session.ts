@@ -3,9 +3,6 @@
 
 import type { Replica } from "ovsdb-client-ts";
 import { identifyControllers } from "#core/deployment/liveness/identify-controllers";
-import type { FleetLiveness } from "#core/deployment/liveness/liveness";
-import type { LivenessOptions } from "#core/deployment/liveness/probe-liveness";
-import { probeLiveness } from "#core/deployment/liveness/probe-liveness";
 import { ClientPool } from "#core/deployment/state/client-pool";
 import { dumpFleet } from "#core/deployment/state/dump-fleet";
 import type { FleetEndpoints, ZoneEndpoints } from "#core/deployment/state/endpoints";
@@ -182,13 +179,6 @@ export class ChangeSession {
   /** @internal Returns the configured endpoints of the zone whose `NB_Global.name` is `zone`. */
   getZoneEndpoints(zone: string): ZoneEndpoints | undefined {
     return this.endpoints.zones[this.fleet().getConfigIndex(zone)];
-  }
-
-  /** @internal Runs the liveness analysis. `fleet` includes the result until the next call. */
-  async probeLiveness(options: Partial<LivenessOptions> = {}): Promise<FleetLiveness> {
-    const liveness = await probeLiveness(this.endpoints, { timeout: this.timeout, ...options });
-    this.watcher.follower.liveness = liveness;
-    return liveness;
   }
 
   /**
