@@ -147,7 +147,7 @@ describe("search", () => {
 
 test("navigates to a zone, a transit switch and a router, and back up with Escape", async () => {
   const page = await openView();
-  await page.getByRole("link", { name: "lon1", exact: true }).click();
+  await page.locator(".matrix").getByRole("link", { name: "lon1", exact: true }).click();
   await waitForTitle(page, "lon1");
   const picture = page.locator(".canvas");
   const { width = 0, height = 0 } = (await picture.boundingBox()) ?? {};
