@@ -59,3 +59,8 @@ export function icRouteRef(route: IcRoute): RowRef {
     name: `${route.ip_prefix} via ${route.nexthop}`,
   };
 }
+
+/** Returns only the `RowRef` fields of a larger object. */
+export function toRowRef({ database, table, uuid, name }: RowRef): RowRef {
+  return { database, table, uuid, name };
+}

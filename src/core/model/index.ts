@@ -30,7 +30,15 @@ export {
   listDynamicRoutes,
 } from "./datapaths.ts";
 export type { DecidingRow, Diagnostic, RowRef } from "./diagnostic.ts";
-export { icPortRef, icRouteRef, routerPortRef, routerRef, switchPortRef, switchRef } from "./diagnostic.ts";
+export {
+  icPortRef,
+  icRouteRef,
+  routerPortRef,
+  routerRef,
+  switchPortRef,
+  switchRef,
+  toRowRef,
+} from "./diagnostic.ts";
 export { formatGatewayDrainOption, hasGatewayDrainRecord, listDrainedGateways } from "./gateway-drain.ts";
 export type { GatewayPriority } from "./gateway-ports.ts";
 export {

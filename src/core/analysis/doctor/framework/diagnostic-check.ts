@@ -1,7 +1,8 @@
 /** Builds doctor checks from reconciler diagnostics. Each check adds a severity and a suggested fix. */
 
 import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
-import type { Diagnostic, ReasonCode, RowRef } from "#core/model/index";
+import type { Diagnostic, ReasonCode } from "#core/model/index";
+import { toRowRef } from "#core/model/index";
 import type { Fix } from "#core/util/problem";
 import type { Severity } from "#core/util/severity";
 import type { CheckMetadata, ZoneCheck } from "./check.ts";
@@ -56,9 +57,4 @@ export function defineDiagnosticCheck({
       }
     },
   };
-}
-
-/** Returns only the `RowRef` fields of a larger object. */
-export function toRowRef({ database, table, uuid, name }: RowRef): RowRef {
-  return { database, table, uuid, name };
 }

@@ -5,10 +5,10 @@
 
 import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
 import type { ReasonCode } from "#core/model/index";
+import { toRowRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Fix } from "#core/util/problem";
 import type { CheckMetadata, ZoneCheck } from "./check.ts";
-import { toRowRef } from "./diagnostic-check.ts";
 import type { RejectionGroup } from "./zone-dry-run.ts";
 
 interface RejectedRouteCheckSpec extends CheckMetadata {

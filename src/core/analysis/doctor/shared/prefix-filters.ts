@@ -2,10 +2,9 @@ import type { Finding } from "#core/analysis/fixes/finding";
 import { setOptionFix } from "#core/analysis/fixes/fixes";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
 import type { PrefixFilter, ZoneView } from "#core/model/index";
-import { createPrefixFilter, getZoneFilter, routerPortRef, routerRef } from "#core/model/index";
+import { createPrefixFilter, getZoneFilter, routerPortRef, routerRef, toRowRef } from "#core/model/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
-import { toRowRef } from "../framework/diagnostic-check.ts";
 
 export const ALLOW_LIST_OPTIONS = ["ic-route-filter-adv", "ic-route-filter-learn"];
 

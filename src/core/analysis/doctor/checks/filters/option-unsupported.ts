@@ -1,5 +1,4 @@
 import type { FleetCheck } from "#core/analysis/doctor/framework/check";
-import { toRowRef } from "#core/analysis/doctor/framework/diagnostic-check";
 import { listIgnoredOptions } from "#core/analysis/explain/index";
 import { removeOptionFix, setOptionFix } from "#core/analysis/fixes/fixes";
 import {
@@ -10,6 +9,7 @@ import {
 } from "#core/deployment/releases";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
 import type { OptionRef } from "#core/model/index";
+import { toRowRef } from "#core/model/index";
 import type { Fix } from "#core/util/problem";
 
 export const optionUnsupported: FleetCheck = {

@@ -1,5 +1,4 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
-import { toRowRef } from "#core/analysis/doctor/framework/diagnostic-check";
 import { removeAggregateFix } from "#core/analysis/doctor/shared/aggregates";
 import {
   findIcRoutesOnSwitch,
@@ -8,6 +7,7 @@ import {
   isTrue,
   listAttachedTransitSwitches,
   listTransitPorts,
+  toRowRef,
 } from "#core/model/index";
 import { listContributors } from "#core/sync/reconcilers/index";
 

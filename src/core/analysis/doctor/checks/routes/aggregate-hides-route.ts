@@ -1,5 +1,4 @@
 import type { FleetCheck } from "#core/analysis/doctor/framework/check";
-import { toRowRef } from "#core/analysis/doctor/framework/diagnostic-check";
 import { getAdvertisedNetworks, getZoneName } from "#core/analysis/doctor/shared/advertised-networks";
 import type { ActiveAggregate, AggregatePeer } from "#core/analysis/doctor/shared/aggregates";
 import { createSubnetLookup, listActiveAggregates, listPeers } from "#core/analysis/doctor/shared/aggregates";
@@ -14,7 +13,7 @@ import { isGatewayRouter } from "#core/deployment/chassis";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { withMemoization } from "#core/deployment/state/fleet-state";
 import { isOnTransitSwitch } from "#core/deployment/transit-ports";
-import { isAggregateRoute, listLoadBalancers, memoizeByRow } from "#core/model/index";
+import { isAggregateRoute, listLoadBalancers, memoizeByRow, toRowRef } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { formatAddress, formatPrefix, parsePrefix, prefixContains, prefixesOverlap } from "#core/net/prefix";
 import { selectWithin, sortByNetwork } from "#core/net/prefix-ranges";

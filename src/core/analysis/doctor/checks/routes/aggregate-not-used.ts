@@ -1,5 +1,4 @@
 import type { FleetCheck } from "#core/analysis/doctor/framework/check";
-import { toRowRef } from "#core/analysis/doctor/framework/diagnostic-check";
 import type { ActiveAggregate, AggregatePeer } from "#core/analysis/doctor/shared/aggregates";
 import { createSubnetLookup, listActiveAggregates, listPeers } from "#core/analysis/doctor/shared/aggregates";
 import { getRedistributionByOrigin, leadsToAggregator, listFailedRules } from "#core/analysis/explain/index";
@@ -10,7 +9,14 @@ import { getRouteTable } from "#core/analysis/routing/router-decision";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { withMemoization } from "#core/deployment/state/fleet-state";
 import { isOnTransitSwitch } from "#core/deployment/transit-ports";
-import { isTrue, listRouterPorts, networkKey, normalizeRouteName, routerRef } from "#core/model/index";
+import {
+  isTrue,
+  listRouterPorts,
+  networkKey,
+  normalizeRouteName,
+  routerRef,
+  toRowRef,
+} from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { compareAddresses, parsePrefix } from "#core/net/prefix";
 import { findContainingPrefix, findOutermostPrefixes } from "#core/net/prefix-list";
