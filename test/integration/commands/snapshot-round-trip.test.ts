@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { dumpDatabase } from "#core/deployment/state/database-dump";
 import { readSnapshot, writeSnapshot } from "#core/deployment/state/snapshot";
 import { SCHEMAS } from "#core/model/index";
-import { extendSchema } from "#core/model/rbac/index";
+import { extendSchema, reduceSchema } from "#core/model/rbac/index";
 import type { Sandbox } from "#sandbox/index";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { runOrThrow } from "#test/harness/programs/process";
@@ -38,6 +38,14 @@ async function recreateDatabases(sandbox: Sandbox, schemas: IcSchemas): Promise<
     rmSync(file);
     await runOrThrow(["ovsdb-tool", "create", file, join(directory, `ovn-ic-${suffix}.ovsschema`)]);
     await server?.start();
+  }
+}
+
+async function convertDatabases(sandbox: Sandbox, schemas: IcSchemas): Promise<void> {
+  const directory = writeSchemas(schemas);
+  for (const [database, suffix] of DATABASES) {
+    const schemaFile = join(directory, `ovn-ic-${suffix}.ovsschema`);
+    await runOrThrow(["ovsdb-client", "convert", sandbox[database], schemaFile]);
   }
 }
 
@@ -201,6 +209,13 @@ test("undeclared tables and columns are saved, compared, redacted and restored, 
     "policy",
   ]);
   expect(zones).toMatch(/kept-value +[0-9a-f-]{36}/);
+
+  // The hint is to upgrade the database and to restore the snapshot again.
+  await recreateDatabases(sandbox, { icNb: schemas.icNb, icSb: SCHEMAS.icSb });
+  expect(await restore()).toMatchObject({ status: 2 });
+  await convertDatabases(sandbox, schemas);
+  expect(await restore()).toMatchObject({ status: 0 });
+  expect(await dumpDatabases(sandbox)).toEqual(saved);
 });
 
 test("a restricted zone reconnects after a restore, and restore exits 2 while the zone is locked out", async () => {
@@ -208,7 +223,7 @@ test("a restricted zone reconnects after a restore, and restore exits 2 while th
   const { file, restore, saved } = await save(sandbox);
   const oldFile = await reduceSnapshot(sandbox, file);
 
-  await recreateDatabases(sandbox, SCHEMAS);
+  await recreateDatabases(sandbox, { icNb: reduceSchema(SCHEMAS.icNb), icSb: reduceSchema(SCHEMAS.icSb) });
   const stock = await restore();
   expect(stock.stderr).toContain("IC-SB: its schema lacks the RBAC tables");
   expect(stock.stderr).toMatch(
@@ -217,6 +232,12 @@ test("a restricted zone reconnects after a restore, and restore exits 2 while th
   expect(stock.status).toBe(2);
   // Without its role, the listener would accept every write.
   expect(await sandbox.run("ovn-ic-sbctl", ["get-connection"])).toBe("");
+
+  // `rbac enable` converts the schemas, but sets no owners for a zone whose NB it cannot read.
+  expect(stock.stderr).toContain("restore the snapshot again");
+  await convertDatabases(sandbox, { icNb: extendSchema(SCHEMAS.icNb), icSb: extendSchema(SCHEMAS.icSb) });
+  expect(await restore()).toMatchObject({ status: 0 });
+  expect(await dumpDatabases(sandbox)).toEqual(saved);
 
   await recreateDatabases(sandbox, { icNb: extendSchema(SCHEMAS.icNb), icSb: extendSchema(SCHEMAS.icSb) });
   expect(await runOvnIc(sandbox, "snapshot", "restore", oldFile, "--yes")).toMatchObject({

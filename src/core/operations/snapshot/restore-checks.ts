@@ -133,7 +133,7 @@ export function listUnsupportedData(
   server: DatabaseSchema,
   isWanted: (table: string) => boolean,
 ): Problem[] {
-  // RBAC has its own manual step, which also sets the owners.
+  // RBAC has its own manual step, which also covers the owners.
   const tables = [...schema.tables.values()].filter(
     ({ name }) => isWanted(name) && !RBAC_TABLES.includes(name),
   );

@@ -229,11 +229,18 @@ class Restorer {
   #listRevertedColumns({ name, columns }: CommonTable, row: AnyRow, now: AnyRow): readonly ColumnSchema[] {
     if (this.#source.saved.database === "icNb") return columns;
     if (name === GLOBAL_TABLES.icSb) return columns.filter((column) => column.name !== "nb_ic_cfg");
-    if (row._uuid === now._uuid) return [];
-    // A controller has recreated the row, and has set only the columns that it supports.
+    // A controller that recreates a row sets only the columns that it supports, and an earlier restore has set only
+    // the columns that the server had at that time.
     const declared = parseConstantSchema(SCHEMAS.icSb).tables.get(name)?.columns;
+    // Other zones would ignore the row if its owner were the former name of a renamed zone.
+    const isOwnerValid = () =>
+      row._uuid === now._uuid &&
+      [...this.#txn.rows(ZONE_TABLE)].some((zone) => zone["name"] === row[OWNER_COLUMN]);
     return columns.filter(
-      (column) => declared?.has(column.name) !== true && isDefaultValue(now[column.name] ?? null),
+      ({ name: column }) =>
+        isDefaultValue(now[column] ?? null) &&
+        !isDefaultValue(row[column] ?? null) &&
+        (column === OWNER_COLUMN ? isOwnerValid() : declared?.has(column) !== true),
     );
   }
 

@@ -130,6 +130,7 @@ export function listRbacSteps(plans: Readonly<Record<IcDatabaseName, AccessPlan>
   const hints = [
     { text: "after the restore, run", argv },
     "start every server with the options --db-ic-nb-schema and --db-ic-sb-schema that the command prints",
+    "then restore the snapshot again, so that the restricted zones own their rows",
   ];
   return [{ zone: null, text, hints }];
 }
