@@ -108,6 +108,19 @@ test("a round trip on the oldest release restores all rows, and prints the comma
   expect(await withListener.restore()).toMatchObject({ status: 0, stdout: "No changes.\n" });
 });
 
+test("a zone that is not configured and has no gateway is restored without --force", async () => {
+  const sandbox = await startTwoSyncedZones({ schemas: writeNewestSchemas() });
+  const route = ["transit_switch=ts1", "ip_prefix=10.0.9.0/24", "nexthop=169.254.100.9", "origin=static"];
+  await sandbox.run("ovn-ic-sbctl", [
+    ...["--", "--id=@zone", "create", "Availability_Zone", "name=az9"],
+    ...["--", "create", "Route", "availability_zone=@zone", ...route],
+  ]);
+  const { restore } = await save(sandbox);
+  await recreateDatabases(sandbox, SCHEMAS);
+  expect(await restore()).toMatchObject({ status: 0, stderr: expect.stringContaining("IC0101") });
+  expect(await sandbox.run("ovn-ic-sbctl", ["list", "Route"])).toContain("10.0.9.0/24");
+});
+
 /** Adds a root table and a non-root table that refer to `table`, and columns of `table` that refer to them. */
 function addFutureTables(schema: OvsSchema, table: string): OvsSchema {
   const reference = (refTable: string, refType: "strong" | "weak") =>

@@ -77,7 +77,7 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   // Most checks cannot see a zone that is disconnected from the IC databases. Restoring the IC databases
   // reveals the zone's existing problems, which must not prevent the recovery.
   const isIcOnly = steps.every(({ edit }) => edit.zone === null);
-  const recovering = isIcOnly ? listDisconnectedZones(fleet) : [];
+  const recovering = isIcOnly ? [...listDisconnectedZones(fleet), ...listRecreatedZones(fleet, edited)] : [];
   const isError = (problem: DoctorProblem) => isBlocking(problem) && !recovering.includes(problem.zone ?? "");
   const blocking = newProblems.filter(isError);
   const isWarning = ({ severity }: DoctorProblem) => severity === "warning";
@@ -137,6 +137,13 @@ function listDisconnectedZones(fleet: FleetState): string[] {
     row === undefined || !fleet.ic.icSbIndexes.portByZone.has(row._uuid) || inconsistent.has(name)
       ? name
       : [],
+  );
+}
+
+/** Returns the zones that a change adds to IC-SB. Unless such a zone is configured, `before` does not list it. */
+function listRecreatedZones(before: FleetState, after: FleetState): string[] {
+  return [...after.ic.icSb.Availability_Zone].flatMap(({ _uuid, name }) =>
+    before.ic.icSb.Availability_Zone.get(_uuid) === undefined ? name : [],
   );
 }
 
