@@ -73,6 +73,8 @@ export const CONTROLLER_BEHAVIORS = {
   "load-balancer-routes": { first: "25.09" },
   /** A router does not learn a route whose next hop is outside the networks of its transit port. */
   "checks-nexthop-network": { first: "25.09" },
+  /** The advertised routes of a zone's last port on a transit switch are deleted with the port. */
+  "withdraws-routes-of-deleted-ports": { first: "25.09" },
   /** The learned routes of a disabled router are not reinserted in an endless loop. */
   "stable-routes-on-disabled-router": { first: "26.03", backports: ["24.03.8"] },
   /** The controller creates transit routers and their ports (ovn-ic-nb(5), Transit_Router). */
@@ -91,6 +93,12 @@ export const CONTROLLER_BEHAVIORS = {
   "disabled-router-learns-nothing": { first: null },
   /** Duplicates of a learned route are deleted. */
   "deletes-duplicate-learned-routes": { first: null },
+  /** The learned routes of a router are deleted when its last transit port is deleted or loses its address. */
+  "deletes-routes-of-detached-router": { first: null },
+  /** The discard route of a former aggregate is deleted. */
+  "deletes-aggregate-discard-routes": { first: null },
+  /** The IC-SB binding of a deleted transit router port is deleted while the transit router exists. */
+  "deletes-transit-router-port-bindings": { first: null },
   /** A route with an invalid prefix or a link-local next hop is not advertised. */
   "withdraws-unusable-routes": { first: null },
   /** The discard route of an aggregate is not advertised (`ic-route-aggregate` is an extension). */

@@ -60,10 +60,47 @@ const DIFFERENCES: readonly Difference[] = [
   { behavior: "registers-port-without-router-port", matches: isPortWithoutRouterPort },
 ];
 
+/** The stale rows that OVN's controller leaves behind. They are reported, but waiting does not remove them. */
+const LEFTOVERS: readonly Difference[] = [
+  { behavior: "withdraws-routes-of-deleted-ports", matches: isRouteOfDeletedPort },
+  { behavior: "deletes-routes-of-detached-router", matches: isRouteOfDetachedRouter },
+  {
+    behavior: "deletes-aggregate-discard-routes",
+    matches: ({ uuid }, view) => isAggregateDiscardRow(view, { uuid: uuid ?? "" }),
+  },
+  { behavior: "deletes-transit-router-port-bindings", matches: isPortOfExistingTransitRouter },
+];
+
 /** Returns the changes that the zone's own controller would also make. */
 export function omitOvnDifferences<C extends Change>(view: ZoneView, changes: readonly C[]): readonly C[] {
   const differences = DIFFERENCES.filter(({ behavior }) => !hasBehavior(view, behavior));
   return changes.filter((change) => !differences.some(({ matches }) => matches(change, view)));
+}
+
+/** Returns whether a change deletes a stale row that the zone's own controller leaves behind. */
+export function isOvnLeftover(view: ZoneView, change: Change): boolean {
+  if (change.action !== "delete") return false;
+  return LEFTOVERS.some(({ behavior, matches }) => !hasBehavior(view, behavior) && matches(change, view));
+}
+
+/** Matches an advertised route on a transit switch on which its zone has no port. */
+function isRouteOfDeletedPort({ uuid }: Change, view: ZoneView): boolean {
+  const route = view.icSb.Route.get(uuid ?? "");
+  if (route === undefined) return false;
+  return !view.icSbIndexes.portBySwitch.find(route.transit_switch).some((port) => view.isOwnRow(port));
+}
+
+/** Matches a learned route of a router that has no transit port with an address. */
+function isRouteOfDetachedRouter({ uuid }: Change, view: ZoneView): boolean {
+  const route = view.nb.Logical_Router_Static_Route.get(uuid ?? "");
+  if (route === undefined) return false;
+  return findRoutersByStaticRoute(view, route)
+    .flatMap((router) => view.icSbIndexes.portByRouter.find(router._uuid))
+    .every(({ address }) => address === "");
+}
+
+function isPortOfExistingTransitRouter({ uuid }: Change, { icNb, icSb }: ZoneView): boolean {
+  return icNb.Transit_Router.get(icSb.Port_Binding.get(uuid ?? "")?.nb_ic_uuid ?? "") !== undefined;
 }
 
 /**

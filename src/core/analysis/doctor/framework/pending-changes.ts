@@ -1,9 +1,10 @@
 /** Identifies pending changes across observations, so that a change that is stuck differs from a series of new ones. */
 import { hasFailedIcDatabase } from "#core/analysis/doctor/shared/zone-liveness";
-import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
+import type { FleetState, LoadedZone, ZoneState } from "#core/deployment/state/fleet-state";
 import type { RowRef } from "#core/model/index";
 import { joinKey } from "#core/model/index";
 import type { CheckMetadata } from "./check.ts";
+import { isOvnLeftover } from "./ovn-differences.ts";
 import type { PlannedRowChange, ZoneDryRun } from "./zone-dry-run.ts";
 
 /** Returns the key of a change that a zone's controller must make. */
@@ -29,10 +30,10 @@ export function canMakeProgress(
   return awaits !== undefined && liveness[awaits].state !== "not-working";
 }
 
-/** Omits the changes that are on their way: those that are not in `keys` and whose component may be working. */
+/** Omits the changes that are on their way: those that are not in `keys` and that their component may still make. */
 export function omitNewChanges(
   fleet: FleetState,
-  zone: ZoneState,
+  zone: LoadedZone,
   dryRun: ZoneDryRun,
   keys: ReadonlySet<string>,
 ): ZoneDryRun {
@@ -40,7 +41,9 @@ export function omitNewChanges(
   return {
     ...dryRun,
     changes: canMakeProgress(fleet, zone, "controller")
-      ? changes.filter((change) => keys.has(getChangeKey(zone.name, change)))
+      ? changes.filter(
+          (change) => keys.has(getChangeKey(zone.name, change)) || isOvnLeftover(zone.view, change),
+        )
       : changes,
     northdRows: canMakeProgress(fleet, zone, "northd")
       ? northdRows.filter((row) => keys.has(getNorthdRowKey(row)))

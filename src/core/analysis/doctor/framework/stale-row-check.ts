@@ -4,6 +4,7 @@ import type { DatabaseName, RowRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Fix } from "#core/util/problem";
 import type { CheckMetadata, ZoneCheck } from "./check.ts";
+import { isOvnLeftover } from "./ovn-differences.ts";
 import { getChangeKey } from "./pending-changes.ts";
 import type { PlannedRowChange } from "./zone-dry-run.ts";
 
@@ -75,7 +76,7 @@ export function defineStaleRowCheck(spec: StaleRowCheckSpec): ZoneCheck {
         rows: rows.slice(0, MAX_LISTED_ROWS),
         key: isShared ? "" : zone.name,
         pending: deletions
-          .filter(({ uuid }) => stale.has(uuid ?? ""))
+          .filter((one) => stale.has(one.uuid ?? "") && !isOvnLeftover(zone.view, one))
           .map((one) => getChangeKey(zone.name, one)),
         fix:
           rows.length > MAX_LISTED_ROWS

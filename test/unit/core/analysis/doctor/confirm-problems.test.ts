@@ -3,8 +3,10 @@ import { expect, test } from "vitest";
 import { confirmProblems, DOCTOR_CHECKS } from "#core/analysis/doctor/index";
 import type { FleetDumps } from "#core/deployment/state/fleet-state";
 import { FleetState } from "#core/deployment/state/fleet-state";
+import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { HOUR_MS } from "#test/harness/wait";
 import { buildUnreachable } from "#test/unit/core/deployment/state/dump-fixtures";
+import { aggregateInAz2 } from "./cases/aggregates.ts";
 import { FleetFixture, STOPPED } from "./fleet-fixture.ts";
 
 /** Returns a fixture in which az1 has not yet advertised the networks 10.0.N.0/24. */
@@ -77,6 +79,51 @@ test("a change that waits for a stopped component is reported after one observat
     "error controller-not-running",
     "warning zone-out-of-date",
   ]);
+});
+
+/** Returns a fixture in which az1's transit port was deleted, but its advertised and learned routes remain. */
+function withDeletedPort(): FleetFixture {
+  return new FleetFixture()
+    .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] })
+    .drop("az1.nb", "Logical_Switch_Port", "ts1-az1")
+    .drop("ic.sb", "Port_Binding", "ts1-az1")
+    .set("az2.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] })
+    .drop("az2.nb", "Logical_Switch_Port", "ts1-az1");
+}
+
+const ADVERTISED = /^error advertised-route-stale: .*169\.254\.100\.1$/;
+const LEARNED = /^error learned-route-stale: zone az1 .*169\.254\.100\.2$/;
+
+test("the routes that OVN 23.03 leaves after a port is deleted are reported after one observation", async () => {
+  expect(await confirm(HOUR_MS, withDeletedPort().runOvnController("az1", "23.03.1"))).toEqual(
+    expect.arrayContaining([expect.stringMatching(ADVERTISED), expect.stringMatching(LEARNED)]),
+  );
+});
+
+test("the advertised routes of a deleted port are awaited with OVN 26.03, which withdraws them", async () => {
+  const fixture = withDeletedPort().runOvnController("az1", "26.03.1");
+  expect(await confirm(0, fixture, fixture)).toEqual(
+    expect.arrayContaining([
+      expect.stringMatching(/^error advertised-route-stale: .* after 0 s\)$/),
+      expect.stringMatching(LEARNED),
+    ]),
+  );
+});
+
+test("the discard route of an aggregate remains a warning after a rollback to OVN's controller", async () => {
+  const fixture = aggregateInAz2(new FleetFixture())
+    .runOvnController("az2", "26.03.1")
+    .set("ic.sb", "Route", "az2", {
+      external_ids: { "nb-id": labelToUuid("nb", "Logical_Router_Static_Route", "discard") },
+    });
+  const checks = DOCTOR_CHECKS.filter(({ name }) => name === "aggregate-discard-stale");
+  const { report } = await confirmProblems(new FleetState(fixture.dumps), {
+    checks,
+    timeout: 0,
+    readAgain: () => Promise.reject(new Error("the databases were read again")),
+    selectShown: ({ problems }) => problems,
+  });
+  expect(report.problems).toMatchObject([{ severity: "warning" }]);
 });
 
 test("an observation in which a database is unreadable clears no finding", async () => {
