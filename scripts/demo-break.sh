@@ -21,9 +21,6 @@ found() {
   ((status == 2)) || fail "$*: exit status $status, not 2"
 }
 
-title "These zones use sync instead of a daemon, so mute the check for a running controller"
-run ovn-icctl doctor mute controller-not-running
-
 title "Fault 1: az2 stops advertising routes. Find the zone and the fix"
 run in_az2 ovn-nbctl remove NB_Global . options ic-route-adv
 settle

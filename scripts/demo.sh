@@ -71,11 +71,13 @@ for n in 1 2; do
 done
 run in_az2 ovn-nbctl lr-route-add lr2 10.99.0.0/16 10.0.2.254
 
-title "Create a transit switch, which appears as a logical switch in each zone"
+title "Create a transit switch, which will appear as a logical switch in each zone"
 run ovn-ic-nbctl ts-add ts1
 run ovn-ic-nbctl ts-list
-run in_az1 ovn-icctl sync
-run in_az2 ovn-icctl sync
+
+title "Synchronize each zone once; --cron records that the zone runs no daemon"
+run in_az1 ovn-icctl sync --cron
+run in_az2 ovn-icctl sync --cron
 
 title "Attach each router to the transit switch, and bind the ports to the gateways"
 for n in 1 2; do
