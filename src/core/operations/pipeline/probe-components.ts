@@ -16,6 +16,8 @@ export type Probed<C extends Component = InvolvedComponent> = C & {
   readonly liveness: ComponentLiveness;
   /** Whether the component is a controller that runs only from cron. */
   readonly runsFromCron: boolean;
+  /** Whether `liveness` is that of IC-SB, whose fault keeps the controller from passing on any change. */
+  readonly isIcSbFault: boolean;
 };
 
 /** Probes components. Omits a chassis that is not an interconnection gateway in its zone's SB. */
@@ -31,7 +33,7 @@ export async function probeComponents<C extends LocatedComponent>(
     ...[...fleet.zones.keys()].filter((name) => fleet.getConfigIndex(name) === configIndex),
     session.endpoints.zones[configIndex]?.name ?? "",
   ];
-  const { zones } = await probeLiveness(session.endpoints, {
+  const { zones, icSb } = await probeLiveness(session.endpoints, {
     ...options,
     zones: components.flatMap(listNames),
     controllers: components.filter(({ kind }) => kind === "controller").flatMap(listNames),
@@ -43,7 +45,10 @@ export async function probeComponents<C extends LocatedComponent>(
     const gateway = zone?.gateways.find(({ name }) => name === chassis);
     const liveness = kind === "gateway" ? gateway?.liveness : (zone?.[kind] ?? UNNAMED);
     const runsFromCron = kind === "controller" && zone?.activeController === "cron";
-    return liveness === undefined ? [] : { ...component, liveness, runsFromCron };
+    if (liveness === undefined) return [];
+    const isIcSbFault =
+      kind === "controller" && liveness.state !== "not-working" && icSb.liveness.state === "not-working";
+    return { ...component, liveness: isIcSbFault ? icSb.liveness : liveness, runsFromCron, isIcSbFault };
   });
 }
 
@@ -57,7 +62,7 @@ const UNNAMED: ComponentLiveness = {
 export class ComponentProbe {
   readonly #session: ChangeSession;
   readonly #options: Pick<LivenessOptions, "timeout" | "increment" | "signal">;
-  readonly #results = new Map<string, Pick<Probed, "liveness" | "runsFromCron">>();
+  readonly #results = new Map<string, Pick<Probed, "liveness" | "runsFromCron" | "isIcSbFault">>();
   #probedAt = 0;
 
   constructor(session: ChangeSession, options: Pick<LivenessOptions, "timeout" | "increment" | "signal">) {
@@ -83,8 +88,10 @@ export class ComponentProbe {
     ]);
     if (isOutdated) this.#probedAt = performance.now();
     // Without an increment, a probe can reveal a new fault, but cannot confirm an unknown component.
-    for (const probed of [...first, ...repeated.filter(({ liveness }) => liveness.state !== "working")])
-      this.#results.set(getKey(probed), { liveness: probed.liveness, runsFromCron: probed.runsFromCron });
+    for (const probed of [...first, ...repeated.filter(({ liveness }) => liveness.state !== "working")]) {
+      const { liveness, runsFromCron, isIcSbFault } = probed;
+      this.#results.set(getKey(probed), { liveness, runsFromCron, isIcSbFault });
+    }
     return components.flatMap((component) => {
       const result = this.#results.get(getKey(component));
       if (result === undefined || result.liveness.state === "working") return [];
@@ -100,10 +107,13 @@ export function isBlockingFault({ isRequired, liveness }: Probed): boolean {
 }
 
 /** Describes the state of a component, as in "az2: ovn-northd is not running". */
-export function describeComponent(component: Component, liveness: ComponentLiveness): Problem {
-  const { zone, kind, chassis } = component;
+export function describeComponent(
+  component: Component & Partial<Pick<Probed, "isIcSbFault">>,
+  liveness: ComponentLiveness,
+): Problem {
+  const { zone, kind, chassis, isIcSbFault } = component;
   const subject = {
-    controller: "the controller",
+    controller: isIcSbFault ? "IC-SB" : "the controller",
     northd: "ovn-northd",
     gateway: `ovn-controller on gateway ${chassis}`,
   }[kind];
