@@ -1,5 +1,6 @@
 /** Waits until zones, routes and ports are ready. `wait-conditions.ts` evaluates each condition. */
 import { OvsdbError } from "ovsdb-client-ts";
+import { findDatabaseError } from "#core/deployment/liveness/cluster-guard";
 import type { ClientPool } from "#core/deployment/state/client-pool";
 import type { DatabaseEndpoint, FleetEndpoints } from "#core/deployment/state/endpoints";
 import { createUnconfiguredZoneError } from "#core/deployment/state/endpoints";
@@ -67,9 +68,14 @@ export async function buildWaitConditions(
   const ic = clients.openIc(endpoints);
   const names = new Set(zones);
   if (except !== null) {
-    const registered = await readRegisteredZones(ic.icSb, { signal, timeout }).catch((error: unknown) => {
-      throw error instanceof OvsdbError ? new ProblemError(`--all: ${error.message}`) : error;
-    });
+    const registered = await readRegisteredZones(ic.icSb, { signal, timeout }).catch(
+      async (error: unknown) => {
+        if (signal.aborted || !(error instanceof OvsdbError)) throw error;
+        throw (
+          (await findDatabaseError("icSb", endpoints.icSb)) ?? new ProblemError(`--all: ${error.message}`)
+        );
+      },
+    );
     requireKnownNames("zone", except, registered);
     for (const name of registered) if (!except.includes(name)) names.add(name);
   }

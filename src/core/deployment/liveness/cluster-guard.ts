@@ -5,6 +5,7 @@ import { DATABASE_LABELS, DATABASE_NAMES, SCHEMAS } from "#core/model/index";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
 import { describeSplit, groupServers, SPLIT_HINTS } from "./cluster-split.ts";
+import { assessDatabase } from "./database-liveness.ts";
 import type { ProbeTarget } from "./leader-client.ts";
 import { identifyServers, PROBE_TIMEOUT_MS } from "./probe-servers.ts";
 import { listRemotes } from "./server-identity.ts";
@@ -35,6 +36,23 @@ export async function checkForSplit(
   if (listRemotes(remotes).length === 1) return null;
   const { servers } = await identifyServers(database, remotes, { tls, timeout: PROBE_TIMEOUT_MS, required });
   return findSplitError(database, servers);
+}
+
+/**
+ * Explains why a client could not connect to an IC database. The client's own error is only about the last remote
+ * that it tried, so it does not show a lost quorum. A single remote is not contacted.
+ *
+ * @returns null if the servers show no fault of the database
+ */
+export async function findDatabaseError(
+  database: IcDatabaseName,
+  { remotes, tls }: ProbeTarget,
+): Promise<ProblemError | null> {
+  if (listRemotes(remotes).length === 1) return null;
+  const { servers } = await identifyServers(database, remotes, { tls, timeout: PROBE_TIMEOUT_MS });
+  const { liveness, hints } = assessDatabase(servers);
+  if (liveness.state !== "not-working") return null;
+  return new ProblemError(toPrintable(`${DATABASE_LABELS[database]} ${liveness.text}`), { hints });
 }
 
 /**

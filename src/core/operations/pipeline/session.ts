@@ -2,6 +2,7 @@
 // connection.
 
 import type { Replica } from "ovsdb-client-ts";
+import { findDatabaseError } from "#core/deployment/liveness/cluster-guard";
 import { identifyControllers } from "#core/deployment/liveness/identify-controllers";
 import { ClientPool } from "#core/deployment/state/client-pool";
 import { dumpFleet } from "#core/deployment/state/dump-fleet";
@@ -81,6 +82,11 @@ export class ChangeSession {
       await Promise.all(session.watcher.follower.databases.map((database) => database.load(session.timeout)));
       session.#clients.splitSignal.throwIfAborted();
       // No change can be validated without both IC databases.
+      for (const database of ["icNb", "icSb"] as const) {
+        if (session.watcher.follower.find(database, null).getReplica(database) !== null) continue;
+        const error = await findDatabaseError(database, endpoints[database]);
+        if (error !== null) throw error;
+      }
       void [session.icNb, session.icSb];
       return session;
     } catch (error) {
