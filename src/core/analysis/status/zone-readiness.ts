@@ -23,6 +23,8 @@ const MAX_PROBE_TIMEOUT_MS = 5000;
 /** The limits of the backoff between two increments in one zone. Each increment makes every chassis write. */
 const MIN_INCREMENT_BACKOFF_MS = 1000;
 const MAX_INCREMENT_BACKOFF_MS = 30_000;
+/** The pause before a failed write test is repeated. */
+const WRITE_TEST_INTERVAL_MS = 5000;
 /** The time limit for each response while a zone that runs from cron is dumped. */
 const DUMP_TIMEOUT_MS = 30_000;
 
@@ -48,6 +50,8 @@ export class ZoneReadiness implements ZoneResults {
   readonly #limits: { readonly timeout: number; readonly signal: AbortSignal };
   readonly #listeners = new Set<() => void>();
   #running: Promise<void> | null = null;
+  /** The latest write test since a running controller failed. `at` is on the clock of `performance.now`. */
+  #writeTest: { readonly fault: WaitResult | null; readonly at: number } | null = null;
 
   /** @param limits the timeout of the whole wait in milliseconds, and a signal that stops the probes */
   constructor(
@@ -148,7 +152,7 @@ export class ZoneReadiness implements ZoneResults {
       { ...this.#endpoints, zones: zones.map(([, endpoints]) => endpoints) },
       { ...this.#limits, increment, zones: zones.map(([{ name }]) => name) },
     );
-    const fault = judgeDatabases(fleet);
+    const fault = judgeDatabases(fleet) ?? (increment ? null : await this.#findWriteFault(fleet));
     if (fault !== null) {
       for (const [zone] of zones) {
         zone.increment = null;
@@ -164,6 +168,27 @@ export class ZoneReadiness implements ZoneResults {
       this.#publish(zone, { state: "unknown", text });
       return [];
     });
+  }
+
+  /**
+   * Tests a write to the IC databases if a running controller has failed, because a probe without writes cannot
+   * distinguish that from a database that cannot write. The test is repeated only while it fails.
+   */
+  async #findWriteFault({ zones }: FleetLiveness): Promise<WaitResult | null> {
+    if (
+      !zones.some(({ controller }) => controller.state === "not-working" && controller.cause !== "stopped")
+    ) {
+      this.#writeTest = null;
+      return null;
+    }
+    const last = this.#writeTest;
+    if (last !== null && (last.fault === null || performance.now() < last.at + WRITE_TEST_INTERVAL_MS))
+      return last.fault;
+    // Without zones and controllers, no sequence number is incremented.
+    const options = { ...this.#limits, increment: true, zones: [], controllers: [] };
+    const fault = judgeDatabases(await probeLiveness({ ...this.#endpoints, zones: [] }, options));
+    this.#writeTest = { fault, at: performance.now() };
+    return fault;
   }
 
   /** Returns null unless the zone runs `sync` from cron and may have pending changes. */
