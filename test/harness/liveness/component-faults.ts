@@ -32,7 +32,7 @@ export interface ComponentFault {
   readonly component: Component;
   /** The kind of IC-SB that the testbed must have. */
   readonly icSb: LivenessSetup["icSb"];
-  /** The cause that a report must state if the zones run this project's controller. */
+  /** The cause that a report must state. OVN's controller does not publish the cause of its own faults. */
   readonly cause?: RegExp;
   getEvidence(setup: LivenessSetup): Evidence;
   /** Resolves when the fault is in effect. */
@@ -42,13 +42,15 @@ export interface ComponentFault {
 /** The zone of the faulty controller or northd. It must follow the changes of az1. */
 const ZONE = "az2";
 
-/**
- * Returns the evidence for a faulty controller that keeps its lock. OVN's controller responds only to
- * `nb_ic_cfg`, which 23.03 does not have.
- */
-function getLockHolderEvidence({ controller, release }: LivenessSetup): Evidence {
-  if (controller === "ovn-ic-tools") return "read";
-  return release === "23.03.1" ? "none" : "write";
+/** Checks whether a lock is the only evidence of a controller. OVN's responds only to `nb_ic_cfg`, which 23.03 lacks. */
+export function hasSilentControllers({ controller, release }: LivenessSetup): boolean {
+  return controller === "upstream" && release === "23.03.1";
+}
+
+/** Returns the evidence for a faulty controller that keeps its lock. */
+function getLockHolderEvidence(setup: LivenessSetup): Evidence {
+  if (setup.controller === "ovn-ic-tools") return "read";
+  return hasSilentControllers(setup) ? "none" : "write";
 }
 
 /** Defines a fault of the controller that a restart ends. */
@@ -234,3 +236,10 @@ export const COMPONENT_FAULTS: readonly ComponentFault[] = [
     inject: splitCluster,
   },
 ];
+
+/** @throws Error if `COMPONENT_FAULTS` has no fault of this name. */
+export function getComponentFault(name: string): ComponentFault {
+  const fault = COMPONENT_FAULTS.find((one) => one.name === name);
+  if (fault === undefined) throw new Error(`unknown fault "${name}"`);
+  return fault;
+}
