@@ -41,6 +41,7 @@ export type LoggingCallbacks = Required<
     | "onHandover"
     | "onFeaturesDisabled"
     | "onRbacError"
+    | "onStatusError"
     | "log"
   >
 >;
@@ -87,6 +88,7 @@ export function createLoggingCallbacks(
       for (const feature of features) log.info("ovn_ic", feature);
     },
     onRbacError: (text) => log.write("ERR", "ovn_ic", toPrintable(text)),
+    onStatusError: (text) => log.warn("ovn_ic", toPrintable(text)),
     log: clientLog,
   };
 }

@@ -93,6 +93,7 @@ async function syncOnce(options: SyncCommandOptions, signals: TerminationSignals
     onCommitted: (transaction) => record.transactions.push(transaction),
     warn: (note) => record.warn(note),
     onHandover: (message) => record.printWarning(message),
+    onStatusError: (text) => record.printWarning(text),
     onProblem: (problem) => record.printWarning(describeProblem(problem)),
   });
   return runControllerUntil(

@@ -30,6 +30,20 @@ function nameChallengeLocks(prefix: string): ChallengeLocks {
 /** The challenge locks in a zone's SB. OVN's controller never holds the request lock. */
 export const SB_CHALLENGE_LOCKS = nameChallengeLocks("ovn_ic");
 
+/**
+ * The challenge locks in a zone's SB for the instances that wait for the zone lock. They wait for the request lock
+ * in the same order, and release it only after they have requested the one of `SB_CHALLENGE_LOCKS`. An instance
+ * that is granted the zone lock while it is frozen therefore keeps this lock, and is not mistaken for OVN's
+ * controller.
+ */
+export const STANDBY_CHALLENGE_LOCKS = nameChallengeLocks("ovn_ic_waiting");
+
+/**
+ * The SB lock that the active controller holds while the problem in NB is its current one. Without the lock, the
+ * problem may be that of an earlier instance, or may have ended.
+ */
+export const CURRENT_PROBLEM_LOCK = "ovn_ic_problem";
+
 /** Returns a zone's challenge locks in IC-SB. The name is hashed, because a lock name must be an identifier. */
 export function getIcSbChallengeLocks(zone: string): ChallengeLocks {
   return nameChallengeLocks(`ovn_ic_${createHash("sha256").update(zone).digest("hex").slice(0, 16)}`);

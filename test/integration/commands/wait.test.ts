@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
 import { CONTROLLER_STATUS_KEYS } from "#core/model/liveness-protocol";
-import { callUnixctl } from "#daemon/unixctl-client";
+import { switchToBackupMode } from "#test/harness/databases/backup-mode";
 import type { Sandbox } from "#sandbox/index";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { OVN_IC_COMMAND, runOvnIc } from "#test/harness/programs/ic-daemon";
@@ -102,10 +102,7 @@ test("wait exits 4 for a zone and for a route in NB while ovn-northd is stopped"
 
 test("wait reports a connection that may not increment nb_cfg, and does not succeed", async () => {
   const { sandbox } = await startTwoZones();
-  // A backup server rejects all writes. Its source does not exist, so it keeps its rows.
-  const control = (sandbox.azs.get("az1")?.nb ?? "").replace(/^unix:(.*)\.sock$/, "$1.ctl");
-  await callUnixctl(control, "ovsdb-server/set-active-ovsdb-server", [`unix:${sandbox.dir}/absent.sock`]);
-  await callUnixctl(control, "ovsdb-server/connect-active-ovsdb-server", []);
+  await switchToBackupMode(sandbox.azs.get("az1")?.nb ?? "");
   const { status, stderr } = await runOvnIc(sandbox, "wait", "--route=10.0.2.0/24@az1", "--timeout=2");
   expect(stderr).toMatch(/ovn-northd of zone az1 was not checked: NB: cannot increment nb_cfg: not allowed/);
   expect(status).toBe(1);

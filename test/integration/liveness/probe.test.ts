@@ -4,7 +4,7 @@ import { statSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { Session } from "ovsdb-client-ts";
-import { startCluster } from "ovsdb-client-ts/testing";
+import { startCluster, startRelay, startStandalone } from "ovsdb-client-ts/testing";
 import { expect, onTestFinished, test } from "vitest";
 import { Challenge } from "#core/deployment/liveness/lock-probes";
 import { probeLiveness } from "#core/deployment/liveness/probe-liveness";
@@ -12,10 +12,12 @@ import { SCHEMAS, ZONE_LOCK } from "#core/model/index";
 import { SB_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
 import { ChallengeResponder } from "#core/sync/controller/challenge-responder";
 import type { Sandbox } from "#sandbox/index";
+import { switchToBackupMode } from "#test/harness/databases/backup-mode";
 import { isSbLockHeld } from "#test/harness/databases/locks";
 import { createTempDirectory } from "#test/harness/programs/ic-daemon";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
-import { startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
+import { startTestSandbox, startTwoZones, writeDatabase } from "#test/harness/zones/zones";
 
 const timeout = WAIT_TIMEOUT_MS;
 const RESPONDED = { state: "working", evidence: "response" };
@@ -129,4 +131,41 @@ test("the zone lock is found on the leader of a clustered SB, and is unknown wit
   await (await openSb(remotes)).lock(ZONE_LOCK).acquire();
   expect(await probe(remotes, timeout)).toMatchObject({ state: "working", evidence: "passive" });
   expect(await probe(followers[0] ?? "", timeout)).toMatchObject({ state: "unknown" });
+}, 60_000);
+
+test("a read-only server and relays make a controller unknown, and the hint names the cause", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const probe = async (sb: string) => {
+    const zones = [{ name: "az1", nb: null, sb: toTarget(sb) }];
+    return (await probeLiveness({ ...getTargets(sandbox), zones }, { timeout })).zones[0]?.controller;
+  };
+  const unknown = (hint: string) => ({ state: "unknown", hint: expect.stringContaining(hint) });
+  const backup = sandbox.azs.get("az1")?.sb ?? "";
+  await switchToBackupMode(backup);
+  expect(await probe(backup)).toMatchObject(unknown("not read-only"));
+  const source = await startStandalone({ schema: SCHEMAS.sb });
+  onTestFinished(() => source.stop());
+  const relay = await startRelay({ of: source });
+  onTestFinished(() => relay.stop());
+  for (const remotes of [relay.remote, `${relay.remote},unix:/nonexistent`])
+    expect(await probe(remotes)).toMatchObject(unknown("instead of a relay"));
+}, 60_000);
+
+test("an unconfigured zone whose controller ignores nb_ic_cfg does not stay failed after an increment", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false, schemas: writeNewestSchemas() });
+  await sandbox.startController("az1", "c");
+  await writeDatabase(SCHEMAS.icNb, sandbox.icNb, (transaction) => {
+    for (const { _uuid } of transaction.rows("IC_NB_Global")) transaction.delete("IC_NB_Global", _uuid);
+    transaction.insert("IC_NB_Global", { nb_ic_cfg: 1 });
+  });
+  const { zones } = await probeLiveness({ ...getTargets(sandbox), zones: [] }, { timeout });
+  expect(zones).toMatchObject([{ zone: "az1", controller: { state: "unknown" } }]);
+}, 60_000);
+
+test("a cancelled probe opens no further connection", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const cancellation = new AbortController();
+  const probe = probeLiveness(getTargets(sandbox), { timeout, signal: cancellation.signal });
+  cancellation.abort();
+  expect((await probe).zones).toMatchObject([{ controller: { text: expect.stringContaining("cancelled") } }]);
 }, 60_000);

@@ -8,6 +8,8 @@ import { join } from "node:path";
 import { Session } from "ovsdb-client-ts";
 import { makeCertificates } from "ovsdb-client-ts/testing";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
+import type { LivenessCause, ZoneLiveness } from "#core/deployment/liveness/liveness";
+import { probeLiveness } from "#core/deployment/liveness/probe-liveness";
 import type { DatabaseName } from "#core/model/databases";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/databases";
 import type { ChallengeLocks } from "#core/model/liveness-protocol";
@@ -20,6 +22,7 @@ import type { ControllerConfig } from "#core/sync/controller/options";
 import type { Sandbox, SandboxOptions } from "#sandbox/index";
 import { getDatabaseFile } from "#test/harness/databases/database-clients";
 import { getSandboxRemotes, getZoneRemotes } from "#test/harness/databases/names";
+import { switchToBackupMode } from "#test/harness/databases/backup-mode";
 import { startZoneProxies } from "#test/harness/faults/zone-proxies";
 import { IcSbServer } from "#test/harness/liveness/ic-sb-server";
 import { expectEventually, WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
@@ -263,4 +266,57 @@ it("records cron mode only in that mode, and a single run leaves the record", as
     await zone.controller.close();
   }
   expect(recorded).toEqual([false, true, true, false]);
+});
+
+/** Probes the controller of az1. A probe with a short timeout is repeated until its result has the given cause. */
+async function probeUntil(sandbox: Sandbox, cause: LivenessCause | "working") {
+  const remotes = getRemotes(sandbox);
+  const target = (name: DatabaseName) => ({ remotes: remotes[name], tls: {} });
+  const zones = [{ name: "az1", nb: target("nb"), sb: target("sb") }];
+  const targets = { icNb: target("icNb"), icSb: target("icSb"), zones };
+  let result: ZoneLiveness | undefined;
+  await waitUntil(async () => {
+    [result] = (await probeLiveness(targets, { timeout: 300 })).zones;
+    const { controller } = result ?? {};
+    return (controller?.state === "not-working" ? controller.cause : controller?.state) === cause;
+  }, `the controller is ${cause}`);
+  return result;
+}
+
+it("a standby that is granted the zone lock while it is frozen is not taken for OVN's controller", async () => {
+  const sandbox = await startZone();
+  const ovn = await sandbox.startController("az1", "c");
+  const zoneProxies = await startZoneProxies("az1", (id) => getSandboxRemotes(sandbox).get(id) ?? "");
+  onTestFinished(() => zoneProxies.stop());
+  await startInstance(sandbox, { remotes: zoneProxies.remotes });
+  await startInstance(sandbox);
+  expect(await probeUntil(sandbox, "working")).toMatchObject({ activeController: "ovn" });
+
+  zoneProxies.proxies.sb.stall();
+  await ovn.stop();
+  expect(await probeUntil(sandbox, "unresponsive")).toMatchObject({ activeController: "ovn-ic-tools" });
+  zoneProxies.proxies.sb.resume();
+  expect(await probeUntil(sandbox, "working")).toMatchObject({ activeController: "ovn-ic-tools" });
+});
+
+it("the probe reports a published reason only if it is that of the active instance", async () => {
+  const sandbox = await startZone();
+  const first = await startInstance(sandbox);
+  await first.waitUntilSettled();
+  first.controller.pause();
+  await expectEventually(async () => first.history, ["paused"]);
+  const second = await startInstance(sandbox, { remotes: { ...getRemotes(sandbox), icNb: "unix:/nonexistent" } });
+  const readText = async () => (await probeUntil(sandbox, "impaired"))?.controller.text;
+  expect(await readText()).toMatch(/^is running, but does not respond through IC-SB/);
+  await second.runChecks(6);
+  expect(await readText()).toMatch(/^is not working: cannot connect to IC-NB/);
+});
+
+it("reports an error if NB rejects the status", async () => {
+  const sandbox = await startZone();
+  await switchToBackupMode(getRemotes(sandbox).nb);
+  const errors: string[] = [];
+  await startInstance(sandbox, { mode: "cron", onStatusError: (text) => errors.push(text) });
+  await waitUntil(() => errors.length > 0, "an error is reported");
+  expect(errors).toEqual([expect.stringMatching(/^cannot publish the controller's status in NB: .*not allowed/)]);
 });

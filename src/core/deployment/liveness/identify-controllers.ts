@@ -31,7 +31,7 @@ export async function identifyControllers(
     try {
       return {
         ...unknown,
-        activeController: await client.run(({ session }) => identify(session, client.timeout)),
+        activeController: await client.run(({ session }) => identifyController(session, client.timeout)),
       };
     } catch (error) {
       if (error instanceof LeaderError) return unknown;
@@ -44,7 +44,8 @@ export async function identifyControllers(
   return { incremented: false, icNb: notProbed, icSb: notProbed, zones: await Promise.all(results) };
 }
 
-async function identify(sb: Session, timeout: number): Promise<ActiveController> {
+/** Returns the program that holds the zone lock, or null. */
+export async function identifyController(sb: Session, timeout: number): Promise<ActiveController> {
   if (!(await isLockHeld(sb, ZONE_LOCK, timeout))) return null;
   if (await isLockHeld(sb, SB_CHALLENGE_LOCKS.request, timeout)) return "ovn-ic-tools";
   // This project's controller also lacks the request lock if it has just exited, as `sync --once` does.

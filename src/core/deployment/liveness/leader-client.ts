@@ -1,6 +1,6 @@
 /** The connections of a liveness probe. Locks and current rows are available only from a cluster's leader. */
 import type { OvsSchema, TlsOptions } from "ovsdb-client-ts";
-import { ConnectionError, OvsdbClient, OvsdbError } from "ovsdb-client-ts";
+import { ConnectionError, OvsdbClient, OvsdbError, UnsuitableServerError } from "ovsdb-client-ts";
 import { listRemotes } from "./server-identity.ts";
 
 /** The remotes and TLS settings of a database to probe. */
@@ -9,13 +9,18 @@ export interface ProbeTarget {
   readonly tls: TlsOptions;
 }
 
+const NO_LEADER_HINT = "configure all servers of the database, and make its leader reachable from this host";
+
 /** Thrown if a database has no usable leader, or if a request to the leader fails. */
 export class LeaderError extends Error {
   /** Whether another attempt may succeed, as it does after an election. */
   readonly isTransient: boolean;
+  /** What the operator can do about the error. */
+  readonly hint: string;
 
-  constructor(message: string, isTransient: boolean) {
+  constructor(message: string, isTransient: boolean, hint = NO_LEADER_HINT) {
     super(message);
+    this.hint = hint;
     this.isTransient = isTransient;
   }
 }
@@ -120,6 +125,10 @@ export class LeaderClient<S extends OvsSchema> {
     const result = await Promise.any(attempts).catch((error: AggregateError) => error);
     await Promise.all(clients.map((client) => client !== result && client.close()));
     if (result instanceof AggregateError) {
+      if (errors.length > 0 && errors.every(isRelayError)) {
+        const hint = "connect to the database's servers instead of a relay";
+        throw new LeaderError(`${this.label} is reached through a relay, which has its own locks`, false, hint);
+      }
       const isElection = clients.length > 1 && errors.length > 0;
       if (isElection) throw new LeaderError(`${this.label} has no leader among ${remotes}`, true);
       throw result.errors[0] ?? new ConnectionError("no remote is configured");
@@ -127,4 +136,8 @@ export class LeaderClient<S extends OvsSchema> {
     if (isReconnect) this.reconnectedAt = performance.now();
     return result;
   }
+}
+
+function isRelayError(error: OvsdbError): boolean {
+  return error instanceof UnsuitableServerError && error.reason.startsWith("relay ");
 }

@@ -1,10 +1,13 @@
 /** Probes the interconnection controller of one zone. */
 import { configLag, ZONE_LOCK } from "#core/model/index";
 import {
+  CURRENT_PROBLEM_LOCK,
   getIcSbChallengeLocks,
   readControllerStatus,
   SB_CHALLENGE_LOCKS,
+  STANDBY_CHALLENGE_LOCKS,
 } from "#core/model/liveness-protocol";
+import { identifyController } from "./identify-controllers.ts";
 import type { LeaderClient } from "./leader-client.ts";
 import { LeaderError } from "./leader-client.ts";
 import type { ActiveController, ComponentLiveness, LivenessCause, ZoneLiveness } from "./liveness.ts";
@@ -48,6 +51,7 @@ class ControllerProbe {
   activeController: ActiveController = null;
   readonly #context: ControllerProbeContext;
   readonly #sbChallenge = new Challenge(SB_CHALLENGE_LOCKS);
+  readonly #standbyChallenge = new Challenge(STANDBY_CHALLENGE_LOCKS);
   readonly #icSbChallenge: Challenge;
 
   constructor(context: ControllerProbeContext) {
@@ -61,9 +65,34 @@ class ControllerProbe {
     const stopped = await observeStoppedProcess(sb, ZONE_LOCK).catch(returnLeaderError);
     if (stopped instanceof LeaderError) return this.#observeWithoutSb(stopped);
     if (stopped !== null) return this.#observeStopped(stopped);
-    const isOurs = await sb.run(({ session }) => isLockHeld(session, SB_CHALLENGE_LOCKS.request, sb.timeout));
-    this.activeController = isOurs ? "ovn-ic-tools" : "ovn";
-    return isOurs ? this.#observeResponder() : this.#observeOvnController();
+    if (await this.#isSbLockHeld(SB_CHALLENGE_LOCKS.request)) return this.#observeResponder();
+    const standby = await this.#observeStandby();
+    if (standby !== null) return standby;
+    // An instance may have taken over or exited in the meantime.
+    const holder = await sb.run(({ session }) => identifyController(session, sb.timeout));
+    if (holder === null) return this.#observeStopped(pendingFault("stopped", "is not running"));
+    return holder === "ovn" ? this.#observeOvnController() : this.#observeResponder();
+  }
+
+  /** Returns null unless a frozen standby of this project may have been granted the zone lock. */
+  async #observeStandby(): Promise<LivenessObservation | null> {
+    const { sb } = this.#context;
+    if (!(await this.#isSbLockHeld(STANDBY_CHALLENGE_LOCKS.request))) return null;
+    const state = await sb.run(({ session }) => this.#standbyChallenge.poll(session, sb.timeout));
+    if (state !== "waiting") return state === "blocked" ? BLOCKED : null;
+    // Only an acknowledgement shows that the frozen instance still waits behind OVN's controller.
+    const { liveness } = (await this.#observeAcknowledgement()) ?? {};
+    if (liveness?.state === "working" && liveness.evidence === "response") return null;
+    this.activeController = "ovn-ic-tools";
+    return pendingFault(
+      "unresponsive",
+      "is not responding: an instance that holds or waits for the zone lock is frozen or overloaded",
+    );
+  }
+
+  #isSbLockHeld(name: string): Promise<boolean> {
+    const { sb } = this.#context;
+    return sb.run(({ session }) => isLockHeld(session, name, sb.timeout));
   }
 
   async #observeStopped(stopped: LivenessObservation): Promise<LivenessObservation> {
@@ -85,16 +114,15 @@ class ControllerProbe {
       return (await this.#observeIcSbResponse()) ?? pendingFault("unresponsive", "is not responding");
     }
     if (hasResponder instanceof LeaderError || error.isTransient) return observeLeaderError(error);
-    const acknowledgement = await this.#observeAcknowledgement();
-    const { liveness } = acknowledgement ?? {};
-    const isConclusive =
-      liveness?.state === "working" ? liveness.evidence === "response" : liveness !== undefined;
-    return acknowledgement !== null && isConclusive ? acknowledgement : observeLeaderError(error);
+    // An earlier number proves nothing: the zone may run from cron, or run a release that ignores the number.
+    const acknowledgement = this.#context.increment ? await this.#observeAcknowledgement() : null;
+    return acknowledgement ?? observeLeaderError(error);
   }
 
   /** Observes this project's controller. */
   async #observeResponder(): Promise<LivenessObservation> {
     const { sb } = this.#context;
+    this.activeController = "ovn-ic-tools";
     const viaIcSb = await this.#observeIcSbResponse().catch(returnLeaderError);
     if (viaIcSb !== null && !(viaIcSb instanceof LeaderError)) return viaIcSb;
     const viaSb = await sb.run(({ session }) => this.#sbChallenge.poll(session, sb.timeout));
@@ -104,7 +132,8 @@ class ControllerProbe {
         "unresponsive",
         "is not responding: it holds the zone lock, but is frozen or overloaded",
       );
-    const { problem } = await this.#readStatus();
+    const isCurrent = await this.#isSbLockHeld(CURRENT_PROBLEM_LOCK);
+    const problem = isCurrent ? (await this.#readStatus()).problem : null;
     if (problem !== null)
       return { liveness: { state: "not-working", cause: "impaired", text: `is not working: ${problem}` } };
     if (viaIcSb instanceof LeaderError) return observeLeaderError(viaIcSb);
@@ -124,6 +153,7 @@ class ControllerProbe {
 
   async #observeOvnController(): Promise<LivenessObservation> {
     const { increment, request } = this.#context;
+    this.activeController = "ovn";
     const acknowledgement = await this.#observeAcknowledgement();
     if (acknowledgement !== null && (increment || acknowledgement.isPending)) return acknowledgement;
     if (!increment)

@@ -84,6 +84,7 @@ export async function probeLiveness(targets: ProbeTargets, options: LivenessOpti
   ) => {
     const client = new LeaderClient(label, schema, target, timeout, fault);
     clients.push(client);
+    if (signal?.aborted) void client.close();
     return client;
   };
   const closeAll = () => Promise.all(clients.map((client) => client.close()));

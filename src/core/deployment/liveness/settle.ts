@@ -56,8 +56,7 @@ export async function settle(
 /** Converts a `LeaderError` to an `unknown` result, and throws any other error. */
 export function observeLeaderError(error: unknown): LivenessObservation {
   if (!(error instanceof LeaderError)) throw error;
-  const hint = "configure all servers of the database, and make its leader reachable from this host";
-  return { liveness: unknown(`was not checked: ${error.message}`, hint), isPending: error.isTransient };
+  return { liveness: unknown(`was not checked: ${error.message}`, error.hint), isPending: error.isTransient };
 }
 
 /**

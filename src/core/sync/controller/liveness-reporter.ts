@@ -1,8 +1,9 @@
 /** Gives evidence of whether the active instance can work: it responds to challenges and publishes its status. */
+import type { Lock } from "ovsdb-client-ts";
 import { parseRemotes } from "ovsdb-client-ts";
 import { DATABASE_NAMES } from "#core/model/index";
 import type { ChallengeLocks } from "#core/model/liveness-protocol";
-import { getIcSbChallengeLocks, SB_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
+import { CURRENT_PROBLEM_LOCK, getIcSbChallengeLocks, SB_CHALLENGE_LOCKS, STANDBY_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
 import { CertificateFile } from "./certificate-file.ts";
 import { ChallengeResponder } from "./challenge-responder.ts";
 import { EchoProbe } from "./echo-probe.ts";
@@ -45,7 +46,10 @@ export class LivenessReporter {
   readonly #echoProbes: InstanceState["echoProbes"];
   readonly #certificate: CertificateFile | null;
   readonly #certificates: InstanceState["certificates"];
+  readonly #sbResponder: ChallengeResponder;
+  readonly #standbyResponder: ChallengeResponder;
   readonly #icSbResponder: ChallengeResponder;
+  readonly #problemLock: Lock;
   readonly #publisher: StatusPublisher;
   readonly #tracked = new Map<string, TrackedProblem>();
   #challenge: { readonly zone: string; readonly locks: ChallengeLocks } | null = null;
@@ -53,7 +57,7 @@ export class LivenessReporter {
   #isLoadingSlowly = false;
   #timer: NodeJS.Timeout | null = null;
 
-  constructor(host: LivenessHost, { mode = "daemon", remotes, tls }: ControllerOptions) {
+  constructor(host: LivenessHost, { mode = "daemon", remotes, tls, onStatusError }: ControllerOptions) {
     this.#host = host;
     this.#mode = mode;
     const { nb, sb, icNb, icSb } = host.connections;
@@ -68,10 +72,12 @@ export class LivenessReporter {
       secured.length > 0 && tls?.certificate !== undefined ? new CertificateFile(tls.certificate) : null;
     this.#certificate = certificate;
     this.#certificates = new Map(certificate === null ? [] : secured.map((name) => [name, certificate]));
-    this.#publisher = new StatusPublisher(nb, () => host.wake());
+    this.#publisher = new StatusPublisher(nb, () => host.wake(), onStatusError);
+    this.#problemLock = sb.client.lock(CURRENT_PROBLEM_LOCK);
     // A frozen IC-SB delivers no challenge, so the challenge in SB must also test the connections.
-    const sbResponder = new ChallengeResponder(sb.client.session, () => void this.pingDatabases());
-    host.locks.zoneLock.onChange((held) => sbResponder.setLocks(held ? SB_CHALLENGE_LOCKS : null));
+    this.#sbResponder = new ChallengeResponder(sb.client.session, () => void this.pingDatabases());
+    this.#standbyResponder = new ChallengeResponder(sb.client.session, () => {});
+    host.locks.zoneLock.onChange(() => this.#updateSbResponders());
     this.#icSbResponder = new ChallengeResponder(icSb.client.session, () => this.pingDatabases());
   }
 
@@ -89,6 +95,7 @@ export class LivenessReporter {
   start(): void {
     this.#certificate?.reload();
     this.#timer ??= setInterval(() => this.#check(), CHECK_INTERVAL_MS).unref();
+    this.#updateSbResponders();
   }
 
   /** Stops the checks and all further writes. */
@@ -112,6 +119,7 @@ export class LivenessReporter {
   /** Applies the current state of the instance. Call it after each change. */
   update(): void {
     if (this.#timer === null) return;
+    this.#updateSbResponders();
     const isActive = this.#host.locks.holdsZoneLock;
     const problems = isActive ? this.#findProblems() : [];
     for (const key of this.#tracked.keys())
@@ -120,7 +128,17 @@ export class LivenessReporter {
     // A large dump is a backlog like any other. A small one ends at once, and may reveal a problem.
     const canWork = isActive && (problems.length === 0 || this.#isLoadingSlowly);
     this.#icSbResponder.setLocks(canWork ? this.#getChallengeLocks() : null);
-    if (isActive && this.#mode !== "once") this.#publish(problems);
+    const reason = isActive && this.#mode !== "once" ? this.#publish(problems) : null;
+    const isCurrent = reason !== null && reason === this.#publisher.problem && !isOnlyLoading(problems);
+    if (isCurrent) this.#problemLock.request();
+    else void this.#problemLock.release();
+  }
+
+  #updateSbResponders(): void {
+    const { held } = this.#host.locks.zoneLock;
+    this.#sbResponder.setLocks(held ? SB_CHALLENGE_LOCKS : null);
+    const isWaiting = !held && this.#host.getState() !== "paused";
+    this.#standbyResponder.setLocks(isWaiting ? STANDBY_CHALLENGE_LOCKS : null);
   }
 
   #findProblems(): InstanceProblem[] {
@@ -145,9 +163,10 @@ export class LivenessReporter {
     return tracked;
   }
 
-  #publish(problems: readonly InstanceProblem[]): void {
+  /** Returns the text of the problems that have lasted long enough to be published, or null. */
+  #publish(problems: readonly InstanceProblem[]): string | null {
     // The write would wait for the frozen server, and would be outdated when it is committed.
-    if (this.#echoProbes.nb.isSilent || this.#echoProbes.sb.isSilent) return;
+    if (this.#echoProbes.nb.isSilent || this.#echoProbes.sb.isSilent) return null;
     // A run from cron exits as soon as it is blocked.
     const blocked = this.#mode === "cron" ? 0 : BLOCKED_CHECKS_UNTIL_PUBLISHED;
     const requiredChecks = {
@@ -160,15 +179,17 @@ export class LivenessReporter {
       if (tracked.checks >= requiredChecks[kind]) tracked.publishedText ??= text.slice(0, MAX_REASON_LENGTH);
       return tracked.publishedText ?? [];
     });
+    const reason = joinReasons(reasons);
     this.#publisher.publish(
       {
         // The previous reason stays until the instance can work, or until a new problem has lasted.
-        problem: problems.length === 0 ? null : (joinReasons(reasons) ?? undefined),
+        problem: problems.length === 0 ? null : (reason ?? undefined),
         certificateExpiry: this.#certificate === null ? null : this.#certificate.expiry,
         mode: this.#mode === "cron" ? "cron" : null,
       },
       this.#host.locks.lease,
     );
+    return reason;
   }
 
   /** Returns the zone's challenge locks in IC-SB, or null while the zone's name is unknown. */

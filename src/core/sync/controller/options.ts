@@ -102,6 +102,8 @@ export interface ControllerOptions extends ControllerConnectOptions {
    * writes under the zone's name.
    */
   readonly onRbacError?: (text: string) => void;
+  /** Called once when NB starts to reject the controller's status. The write is retried. */
+  readonly onStatusError?: (text: string) => void;
 }
 
 /** The controller's options, together with the rules to apply. */

@@ -2,7 +2,7 @@
  * Writes the controller's status to `NB_Global.external_ids`. This is not a reconciler, because it must also
  * work while the scheduler is suspended.
  */
-import { CONTROLLER_STATUS_KEYS } from "#core/model/liveness-protocol";
+import { CONTROLLER_STATUS_KEYS, readControllerStatus } from "#core/model/liveness-protocol";
 import type { DatabaseConnections } from "./connections.ts";
 import type { ZoneLockLease } from "./zone-lock-lease.ts";
 
@@ -18,13 +18,26 @@ export type DesiredStatus = { readonly [F in StatusField]?: string | null };
 export class StatusPublisher {
   readonly #nb: DatabaseConnections["nb"];
   readonly #onWritten: () => void;
+  readonly #onError: ((text: string) => void) | undefined;
+  /** The error that was last passed to `#onError`; null after a successful write. */
+  #lastError: string | null = null;
   #writesInFlight = 0;
   #retryAt = Number.NEGATIVE_INFINITY;
 
-  /** @param onWritten called after each write, even if it failed */
-  constructor(nb: DatabaseConnections["nb"], onWritten: () => void) {
+  /**
+   * @param onWritten called after each write, even if it failed
+   * @param onError called if the server rejects a write, unless it repeats the previous error
+   */
+  constructor(nb: DatabaseConnections["nb"], onWritten: () => void, onError?: (text: string) => void) {
+    this.#onError = onError;
     this.#nb = nb;
     this.#onWritten = onWritten;
+  }
+
+  /** The problem that is published in NB, or null. */
+  get problem(): string | null {
+    const [row] = this.#nb.replica.table("NB_Global");
+    return readControllerStatus(row?.external_ids).problem;
   }
 
   /** Whether a write is in flight. */
@@ -59,13 +72,22 @@ export class StatusPublisher {
       for (const { key, value } of changes)
         if (value === null) transaction.removeKey("NB_Global", row._uuid, "external_ids", key);
         else transaction.setKey("NB_Global", row._uuid, "external_ids", key, value);
-      if (lease === null || (await lease.isHeld()))
-        succeeded = (await transaction.commit()).status === "committed";
+      if (lease === null || (await lease.isHeld())) {
+        const result = await transaction.commit();
+        succeeded = result.status === "committed";
+        if (succeeded) this.#lastError = null;
+        else if (result.status === "error") this.#reportError(result.error.message);
+      }
     } catch {
       // The connection was closed. The keys are compared again after the delay.
     }
     if (!succeeded) this.#retryAt = performance.now() + RETRY_DELAY_MS;
     this.#writesInFlight--;
     this.#onWritten();
+  }
+
+  #reportError(error: string): void {
+    if (error !== this.#lastError) this.#onError?.(`cannot publish the controller's status in NB: ${error}`);
+    this.#lastError = error;
   }
 }
