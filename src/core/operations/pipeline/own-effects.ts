@@ -6,6 +6,7 @@
 import type { DoctorProblem } from "#core/analysis/doctor/index";
 import { findInconsistentZones } from "#core/analysis/doctor/index";
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import { listZoneTransitPorts } from "#core/deployment/transit-ports";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { ConflictError, PreconditionError } from "#core/model/database-edit";
 import { joinKey } from "#core/model/index";
@@ -34,7 +35,7 @@ export class ChangeFootprint {
   readonly #ports = new Set<string>();
   readonly #transits = new Set<string>();
 
-  constructor({ steps, diff }: PredictedEffects) {
+  constructor(fleet: FleetState, { steps, diff }: PredictedEffects) {
     for (const { edit, rows } of steps)
       for (const { table, name, action } of rows)
         if (action !== "update" || !SHARED_TABLES.has(table))
@@ -43,6 +44,9 @@ export class ChangeFootprint {
       if (kind === "port" || kind === "gateway") this.#ports.add(name);
       if (transitSwitch !== undefined) this.#transits.add(transitSwitch);
     }
+    // The prediction alone is not sufficient: a loss matters most where the simulation has expected no effect.
+    for (const { edit, rows } of steps)
+      for (const transit of listConfiguredTransits(fleet, edit.zone, rows)) this.#transits.add(transit);
   }
 
   /** Checks whether a problem is about a row that the change has written, or a port that it has changed. */
@@ -66,10 +70,28 @@ export class ChangeFootprint {
   }
 }
 
+/** Lists the transit switches and transit routers to which the written rows of a zone's database apply. */
+function listConfiguredTransits(
+  fleet: FleetState,
+  zoneName: string | null,
+  rows: readonly RowDescription[],
+): string[] {
+  const zone = fleet.zones.get(zoneName ?? "");
+  if (zone === undefined) return [];
+  const uuids = new Set(rows.map(({ uuid }) => uuid));
+  const isZoneWide = rows.some(({ table }) => table === "NB_Global");
+  const isWritten = (row: { readonly _uuid: string } | undefined) =>
+    row !== undefined && uuids.has(row._uuid);
+  return listZoneTransitPorts(fleet, zone).flatMap(({ transit, router, routerPort, switchPort }) =>
+    isZoneWide || [router, routerPort, switchPort].some(isWritten) ? transit : [],
+  );
+}
+
 /**
  * Simulates the controllers again from the live state, and removes the expectations that no longer hold because
  * other changes have been committed since planning.
  *
+ * @param live a snapshot of the databases
  * @returns `overwritten` if the change's own rows have been changed again. If the live state cannot be simulated,
  * the prediction is returned unchanged.
  */

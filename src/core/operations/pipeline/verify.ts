@@ -76,7 +76,7 @@ export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Obs
   );
   const isHarmless = ({ name, rows }: DoctorProblem) =>
     name === "port-not-bound" && rows.some((row) => harmlessPorts.has(row.name));
-  const footprint = new ChangeFootprint(outcome);
+  const footprint = new ChangeFootprint(fleet, outcome);
   const lost = new Map(
     [...before].filter(
       ([key, entry]) =>
