@@ -117,8 +117,8 @@ export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
    */
   readonly expectedDigest?: string | undefined;
   /**
-   * The time limit for the writer lock, for each transaction and for verification, in milliseconds. Default: that of
-   * the session.
+   * The time limit for each earlier holder of the writer lock, for each transaction and for verification, in
+   * milliseconds. Default: that of the session.
    */
   readonly timeout?: number | undefined;
   /**

@@ -5,10 +5,14 @@
  * Each change opens its own connection, so two changes in one process also exclude each other, and the server
  * releases the lock when the process dies. Each member of a cluster has its own locks, so the connection goes to
  * the leader. A schema conversion keeps the connection open (ovsdb-server(7) §4.1.16).
+ *
+ * The timeout is meant for a holder that is stuck, not for a long queue, but the server does not report that the
+ * queue has advanced. Therefore, each waiting client holds one of the progress locks, and each client that reaches
+ * the front of the queue steals and returns all of them. The `stolen` notification restarts the timeout.
  */
 
 import type { Lock } from "ovsdb-client-ts";
-import { OvsdbError, Session } from "ovsdb-client-ts";
+import { OvsdbError, Session, TimeoutError } from "ovsdb-client-ts";
 import { skipSilentServer } from "#core/deployment/liveness/cluster-guard";
 import type { DatabaseEndpoint } from "#core/deployment/state/endpoints";
 import { ConflictError } from "#core/model/database-edit";
@@ -17,6 +21,9 @@ import { ProblemError } from "#core/util/problem";
 
 /** The name of the lock in IC-NB. */
 export const WRITER_LOCK = "ovn_ic_writer";
+
+/** One lock for each waiting client. Further clients wait without noticing any progress. */
+const PROGRESS_LOCKS = Array.from({ length: 64 }, (_, i) => `${WRITER_LOCK}_progress_${i}`);
 
 /** How long to look for the leader. This covers an election, and limits the delay if only followers are listed. */
 const LEADER_WAIT_MS = 10_000;
@@ -38,7 +45,7 @@ export interface WriterLock {
 
 /** The options of `acquireWriterLock`. */
 export interface WriterLockOptions {
-  /** The time limit for acquiring the lock and for each confirmation, in milliseconds. */
+  /** The time limit for waiting behind one holder, and for each confirmation, in milliseconds. */
   readonly timeout: number;
   readonly signal?: AbortSignal | undefined;
   /** Called once if another client holds the lock. */
@@ -48,13 +55,14 @@ export interface WriterLockOptions {
 /**
  * Acquires the writer lock. The server grants it in the order of the requests.
  *
- * @throws LockUnavailableError if IC-NB has no reachable leader, or if the lock is still held at the timeout
+ * @throws LockUnavailableError if IC-NB has no reachable leader, or if one client holds the lock for the whole timeout
  * @throws `signal.reason`
  */
 export async function acquireWriterLock(
   icNb: DatabaseEndpoint,
-  { timeout, signal, onWaiting }: WriterLockOptions,
+  options: WriterLockOptions,
 ): Promise<WriterLock> {
+  const { timeout, signal } = options;
   const session = new Session({ ...icNb, database: SCHEMAS.icNb.name, backoff: RECONNECT_BACKOFF_MS });
   const lock = session.lock(WRITER_LOCK);
   const cancel = signal && { signal };
@@ -64,14 +72,58 @@ export async function acquireWriterLock(
   try {
     await session.whenUp({ ...cancel, timeout: Math.min(timeout, LEADER_WAIT_MS) });
     // The server replies in order, so the reply to the lock request precedes this one.
-    if ((await ping(session, timeout, signal)) && !lock.held) onWaiting();
-    await lock.acquire({ ...cancel, timeout });
+    if ((await ping(session, timeout, signal)) && !lock.held) await waitInQueue(session, lock, options);
+    else await lock.acquire({ ...cancel, timeout });
     return watchLock(session, lock, timeout);
   } catch (error) {
     const failure = error instanceof OvsdbError ? describeFailure(session, error, timeout) : error;
     await session.close();
     throw failure;
   }
+}
+
+/** Waits for a lock that another client holds, and then notifies the clients that are still waiting. */
+async function waitInQueue(session: Session, lock: Lock, options: WriterLockOptions): Promise<void> {
+  const { timeout, signal, onWaiting } = options;
+  const progress = await acquireProgressLock(session, options);
+  let turns = 0;
+  let turnStart = performance.now();
+  progress?.onChange((held) => {
+    // A disconnect also counts, because it resets the queue. The limit keeps the total wait finite.
+    if (!held && turns++ < PROGRESS_LOCKS.length) turnStart = performance.now();
+  });
+  onWaiting();
+  const getRemainingTime = () => turnStart + timeout - performance.now();
+  while (!lock.held) {
+    try {
+      await lock.acquire({ ...(signal && { signal }), timeout: Math.max(1, getRemainingTime()) });
+    } catch (error) {
+      if (!(error instanceof TimeoutError) || getRemainingTime() <= 0) throw error;
+    }
+  }
+  void progress?.release();
+  const { connection } = session;
+  // A failure of these requests is a failure of the connection, which `confirm` reports.
+  connection?.sendBatch(() => {
+    for (const name of PROGRESS_LOCKS)
+      for (const method of ["steal", "unlock"]) connection.request(method, [name]).catch(() => {});
+  });
+}
+
+/** Returns null if other clients hold all progress locks, or if the connection fails. */
+async function acquireProgressLock(
+  session: Session,
+  { timeout, signal }: WriterLockOptions,
+): Promise<Lock | null> {
+  for (const name of PROGRESS_LOCKS) {
+    const lock = session.lock(name);
+    lock.request();
+    const isConnected = await ping(session, timeout, signal);
+    if (lock.held) return lock;
+    void lock.release();
+    if (!isConnected) break;
+  }
+  return null;
 }
 
 function watchLock(session: Session, lock: Lock, timeout: number): WriterLock {
@@ -86,7 +138,7 @@ function watchLock(session: Session, lock: Lock, timeout: number): WriterLock {
       if ((await ping(session, timeout)) && !wasLost) return;
       throw new LockLostError("lost the writer lock in IC-NB", {
         hints: [
-          "check that IC-NB has a stable leader, and that planning is faster than its inactivity probe",
+          "check that IC-NB has a stable leader; in a very large deployment, increase its inactivity probe interval",
         ],
       });
     },
@@ -114,7 +166,7 @@ function describeFailure(session: Session, error: OvsdbError, timeout: number): 
     `cannot acquire the writer lock in IC-NB: another command still holds it after ${timeout / 1000} s`,
     {
       hints: [
-        "if many commands are running, increase --timeout; if a command is suspended, resume or kill it",
+        "if that command plans a large change, increase --timeout; if it is suspended, resume or kill it",
         {
           text: `to disconnect an unknown holder, run on the server of ${session.remote}`,
           argv: ["ovn-appctl", "-t", "/var/run/ovn/ovn_ic_nb_db.ctl", "ovsdb-server/reconnect"],
