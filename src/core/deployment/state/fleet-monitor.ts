@@ -111,6 +111,17 @@ export class FleetMonitor {
 
   /** Returns the current state, which is valid until the next batch of changes. */
   fleet(): FleetState {
+    return this.#buildState((monitored, database) => monitored.rows(database));
+  }
+
+  /** Like `fleet`, but the result does not change afterwards. */
+  snapshot(): FleetState {
+    return this.#buildState((monitored, database) => monitored.snapshot(database));
+  }
+
+  #buildState(
+    read: <D extends DatabaseName>(monitored: MonitoredDatabase, database: D) => RowSource<Schemas[D]>,
+  ): FleetState {
     const find = (database: DatabaseName, zone: number | null = null) => this.find(database, zone);
     const dumps: FleetDumps = {
       icNb: find("icNb").dumpResult,
@@ -123,9 +134,9 @@ export class FleetMonitor {
       liveness: this.liveness,
     };
     const rows: FleetRows = {
-      icNb: find("icNb").rows("icNb"),
-      icSb: find("icSb").rows("icSb"),
-      zones: this.zones.map((_, i) => ({ nb: find("nb", i).rows("nb"), sb: find("sb", i).rows("sb") })),
+      icNb: read(find("icNb"), "icNb"),
+      icSb: read(find("icSb"), "icSb"),
+      zones: this.zones.map((_, i) => ({ nb: read(find("nb", i), "nb"), sb: read(find("sb", i), "sb") })),
     };
     return new FleetState(dumps, rows);
   }
@@ -245,6 +256,13 @@ export class MonitoredDatabase implements DatabaseId {
         return client.serverSchema;
       },
     };
+  }
+
+  /** Like `rows`, but the result does not change afterwards. */
+  snapshot<D extends DatabaseName>(database: D): RowSource<Schemas[D]> {
+    const snapshot = this.getReplica(database)?.snapshot();
+    if (snapshot === undefined) return createEmptyRowSource(database);
+    return { table: (name) => snapshot.table(name), serverSchema: this.#client?.serverSchema ?? null };
   }
 
   /**

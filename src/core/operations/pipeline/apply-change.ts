@@ -67,10 +67,9 @@ async function preparePlan(
   // Fail if a zone cannot be read. Otherwise the edit would be simulated on an empty database.
   for (const { database, zone } of request.edits)
     if (zone !== null) session.openZone(database === "sb" ? "sb" : "nb", zone);
-  const fleet = session.fleet();
+  const fleet = session.snapshot();
   const simulated = await planChange(fleet, request);
-  // The digest omits the results of the probe, which differ between a dry run and a real run. It is computed
-  // first, because the replicas can change during the probe.
+  // The digest omits the results of the probe, which differ between a dry run and a real run.
   const digest = computePlanDigest(simulated, fleet);
   const steps = simulated.steps.map((step) => {
     const { database, zone } = step.edit;
@@ -96,7 +95,7 @@ async function prepareRecheck(
   request: ChangeRequest,
   options: { readonly timeout: number; readonly signal: AbortSignal | undefined },
 ): Promise<ExpectedChange> {
-  const remaining = await predictRemainingWork(session.fleet(), request);
+  const remaining = await predictRemainingWork(session.snapshot(), request);
   // The wait for the flows increments nb_cfg. This probe only avoids a long wait for a stopped ovn-northd.
   const faults = await new ComponentProbe(session, options).findFaults(remaining.components);
   return { ...remaining, request, faults, isWritten: false };

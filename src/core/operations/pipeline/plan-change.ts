@@ -1,6 +1,7 @@
 import type { DoctorProblem } from "#core/analysis/doctor/index";
 import { findInconsistentZones } from "#core/analysis/doctor/index";
 import { FleetState } from "#core/deployment/state/fleet-state";
+import { yieldToIo } from "#core/util/event-loop";
 import type { Problem } from "#core/util/problem";
 import { findAttachmentProblems } from "./attachment-problems.ts";
 import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
@@ -32,8 +33,10 @@ const NOT_CONVERGING: Problem = {
  * The result is compared with a baseline: the state that the controllers would reach without the change. Work
  * that a stopped controller has not done yet is therefore not attributed to the change.
  *
- * The function performs no I/O, so live replicas cannot change while it runs.
+ * Planning can take longer than a server's inactivity probe, so the function yields to the event loop between its
+ * phases. The writer lock would otherwise be lost in every attempt.
  *
+ * @param fleet must not change until the result is available
  * @throws PreconditionError if an edit cannot be applied
  */
 export async function planChange(fleet: FleetState, request: ChangeRequest): Promise<ChangePlan> {
@@ -48,6 +51,7 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   if (steps.length === 0)
     return { steps, impact: [], unknownZones: [], errors: [], warnings, components: [], outcome: null };
 
+  await yieldToIo();
   const edited = simulation.getState();
   const editErrors = [
     ...findOtherIcNbErrors(fleet, retiredZones),
@@ -58,14 +62,13 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   // as removed.
   const remaining =
     retiredZones.length === 0 ? fleet : new FleetState(fleet.dumps, fleet.rows, new Set(retiredZones));
-  const current = { forwarding: summarizeForwarding(remaining), problems: findProblems(fleet) };
+  const current = await inspectState(fleet, remaining);
   const attachments = findAttachmentProblems(fleet, edited);
   const directDiff = diffForwarding(current.forwarding, summarizeForwarding(edited));
 
   const { converged, writes } = await simulation.converge();
   const after = simulation.getState();
-  const forwarding = summarizeForwarding(after);
-  const problems = findProblems(after);
+  const { forwarding, problems } = await inspectState(after);
   const baseline = (await simulateBaseline(fleet, retiredZones)) ?? { ...current, writes: new Map() };
 
   const { added, removed } = diffForwarding(baseline.forwarding, forwarding);
@@ -155,6 +158,15 @@ async function simulateBaseline(fleet: FleetState, retiredZones: readonly string
   const simulation = new SimulatedFleet(fleet, retiredZones);
   const { changed, writes } = await simulation.converge();
   if (!changed && retiredZones.length === 0) return null;
-  const state = simulation.getState();
-  return { forwarding: summarizeForwarding(state), problems: findProblems(state), writes };
+  return { ...(await inspectState(simulation.getState())), writes };
+}
+
+/** Returns the problems of `fleet` and the forwarding entries of `forwarded`. */
+async function inspectState(fleet: FleetState, forwarded = fleet) {
+  await yieldToIo();
+  const forwarding = summarizeForwarding(forwarded);
+  await yieldToIo();
+  const problems = findProblems(fleet);
+  await yieldToIo();
+  return { forwarding, problems };
 }

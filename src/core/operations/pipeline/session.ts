@@ -142,6 +142,12 @@ export class ChangeSession {
     return this.watcher.follower.fleet();
   }
 
+  /** @internal Returns a copy of the replicas' contents, for computations that yield to the event loop. */
+  snapshot(): FleetState {
+    this.#requireOpen();
+    return this.watcher.follower.snapshot();
+  }
+
   /** @internal @throws ProblemError if the database cannot be read */
   get icNb(): OpenDatabase<"icNb"> {
     return this.#open("icNb", null);

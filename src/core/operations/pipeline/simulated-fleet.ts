@@ -13,6 +13,7 @@ import {
   SimulatedZone,
   simulateInPlace,
 } from "#core/sync/simulation/index";
+import { yieldToIo } from "#core/util/event-loop";
 import { getRowSignature } from "./describe-edit.ts";
 import type { SimulatedEdit } from "./simulate-edit.ts";
 import { applyEdit, simulateCompleteEdit } from "./simulate-edit.ts";
@@ -32,6 +33,7 @@ export type ControllerWrites = ReadonlyMap<string, ReadonlyMap<string, boolean>>
 /**
  * In-memory copies of all databases, used to simulate edits and every zone's controller. The copies share
  * unchanged rows with the original databases, so the originals must not change while the copies are in use.
+ * `converge` yields to the event loop, so use `ChangeSession.snapshot` for live databases.
  */
 export class SimulatedFleet {
   readonly #original: FleetState;
@@ -98,6 +100,7 @@ export class SimulatedFleet {
     for (let round = 0; round < MAX_ROUNDS; round++) {
       let written = 0;
       for (const { name, zone } of controllers) {
+        await yieldToIo();
         const { transactions, rows, unfinished } = await simulateInPlace(zone, RECONCILERS);
         const own = writes.get(name) ?? new Map<string, boolean>();
         writes.set(name, own);

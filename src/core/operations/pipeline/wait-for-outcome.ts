@@ -98,6 +98,7 @@ async function waitForRows(
   let seenVersion = -1;
   let revisedVersion = -1;
   let nextRevision = start;
+  let wasRevisedAtEnd = false;
   let observed = NOTHING_OBSERVED;
   let reason: string | null = null;
   let revert: Problem | null = null;
@@ -127,12 +128,15 @@ async function waitForRows(
     if (revert !== null) return finish("reverted", [revert]);
     // The prediction may be unmet because another change has been committed since planning.
     const isUnmet = reason === null && pending.length + errors.length + unclaimed.length > 0;
-    const isRevisionDue = isOver || Date.now() >= Math.max(lastProgress + REVISION_DELAY_MS, nextRevision);
+    const isRevisionDue = isOver
+      ? !wasRevisedAtEnd
+      : Date.now() >= Math.max(lastProgress + REVISION_DELAY_MS, nextRevision);
     if (expected.outcome !== null && isUnmet && isRevisionDue && revisedVersion !== seenVersion) {
       const revisionStart = Date.now();
-      const revised = await revisePrediction(session.fleet(), expected.outcome);
+      const revised = await revisePrediction(session.snapshot(), expected.outcome);
       if (revised === "overwritten") return finish("reverted", [OVERWRITTEN]);
-      // In a large deployment, a simulation blocks the replicas for seconds.
+      wasRevisedAtEnd = isOver;
+      // In a large deployment, a simulation takes seconds.
       nextRevision = Date.now() + Math.max(REVISION_DELAY_MS, Date.now() - revisionStart);
       [outcome, revisedVersion, seenVersion] = [revised, seenVersion, -1];
       continue;

@@ -76,7 +76,7 @@ async function findRefusals(session: ChangeSession, problems: readonly DoctorPro
   const validate = async (edits: DatabaseEdit[]): Promise<readonly Problem[]> => {
     try {
       for (const edit of edits) session.openTarget(edit);
-      const { errors } = await planChange(session.fleet(), { edits });
+      const { errors } = await planChange(session.snapshot(), { edits });
       return force ? [] : errors;
     } catch (error) {
       if (!(error instanceof ProblemError)) throw error;
