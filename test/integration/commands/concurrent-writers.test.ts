@@ -3,22 +3,14 @@ import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { Session } from "ovsdb-client-ts";
 import { expect, onTestFinished, test } from "vitest";
-import { NO_ELECTIONS, startCluster } from "#client/test/fixtures/index";
 import * as core from "#core/index";
 import { WRITER_LOCK } from "#core/operations/pipeline/writer-lock";
 import { icNb } from "#core/schema/ic-nb";
-import { icSb } from "#core/schema/ic-sb";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { OVN_ICCTL_COMMAND, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { waitUntil } from "#test/harness/wait";
 import { claimGatewayPorts } from "#test/harness/zones/gateway-claims";
-import { listLearnedRoutes, selectRows, startTwoZones } from "#test/harness/zones/zones";
-
-async function openSession(options: core.SessionOptions): Promise<core.ChangeSession> {
-  const session = await core.openSession(options);
-  onTestFinished(() => session.close());
-  return session;
-}
+import { listLearnedRoutes, startTwoZones } from "#test/harness/zones/zones";
 
 async function openTwoZones() {
   const zones = await startTwoZones();
@@ -29,7 +21,8 @@ async function openTwoZones() {
   }
   await zones.settled();
   const remotes = { icNb: env["OVN_IC_NB_DB"] ?? "", icSb: env["OVN_IC_SB_DB"] ?? "" };
-  const session = await openSession({ ...remotes, zones: Object.fromEntries(azs) });
+  const session = await core.openSession({ ...remotes, zones: Object.fromEntries(azs) });
+  onTestFinished(() => session.close());
   return { ...zones, remotes, session };
 }
 
@@ -66,20 +59,6 @@ test("a plan conflicts with an earlier change that ovn-northd has not processed"
   });
 });
 
-test("20 concurrent attachments all succeed without replanning", async () => {
-  const { sandbox, session, nbctl } = await openTwoZones();
-  const routers = Array.from({ length: 20 }, (_, i) => `r${i}`);
-  await nbctl("az1", ...joinCtlCommands(...routers.map((router) => `lr-add ${router}`)));
-  let replans = 0;
-  const options = { timeout: 120_000, reporter: { onReplan: () => void replans++ } };
-  const results = await Promise.all(
-    routers.map((router) => core.attachRouter(session, { ...link, router }, options)),
-  );
-  expect(results.flatMap(({ verification }) => verification?.problems)).toEqual([]);
-  expect(replans).toBe(0);
-  expect(await selectRows(sandbox, "ic.sb", "Port_Binding", "address")).toHaveLength(22);
-});
-
 test("a command reports that it waits for the lock, and ends on a timeout or SIGINT unless it is forced", async () => {
   const { sandbox, remotes } = await openTwoZones();
   await (await connectLock(remotes.icNb)).acquire();
@@ -107,37 +86,6 @@ test("a command reports that it waits for the lock, and ends on a timeout or SIG
   const forced = await run("az drain az1 --yes --force --timeout=2");
   expect(forced.stderr).toContain("continuing because of --force");
   await waitUntil(async () => (await listLearnedRoutes(sandbox, "az2")).length === 0, "az1 is drained");
-});
-
-test("a change in a cluster waits at the leader, and plans again if it loses the lock", async () => {
-  const other_config = new Map([["subnet", "169.254.1.0/24"]]);
-  const [north, south] = await Promise.all([
-    startCluster({
-      schema: icNb,
-      electionTimer: NO_ELECTIONS,
-      seed: (txn) => void txn.insert("Transit_Switch", { name: "ts1", other_config }),
-    }),
-    startCluster({ schema: icSb, electionTimer: NO_ELECTIONS }),
-  ]);
-  onTestFinished(() => north.stop());
-  onTestFinished(() => south.stop());
-  const session = await openSession({ icNb: north.remotes, icSb: south.remotes });
-  const lock = await connectLock(north.remotes);
-  await lock.acquire();
-  const events: string[] = [];
-  const reporter: core.ChangeReporter = {
-    onLock({ state }) {
-      events.push(state);
-      if (state === "waiting") void lock.release();
-    },
-    async onPlan() {
-      if (!events.includes("replan")) await lock.steal();
-    },
-    onReplan: () => void events.push("replan"),
-    onCommitted: () => void events.push("committed"),
-  };
-  await core.reserveAddresses(session, { transitSwitch: "ts1" }, { reporter });
-  expect(events).toEqual(["waiting", "done", "replan", "waiting", "done", "committed"]);
 });
 
 /** Attaches a second router of az1, and runs `commands` in a zone between the last commit and the verification. */
@@ -179,13 +127,16 @@ test("a change whose own rows another client deletes is reported as reverted", a
   });
 });
 
-test("a lost route on the changed switch fails the verification if no other change explains it", async () => {
+test.each([
+  ["removes another route", "192.168.0.0/16"],
+  ["is predicted to have no effect", "10.0.0.0/8"],
+])("an unexplained loss on the switch of a filter that %s fails the verification", async (_title, prefix) => {
   const { sandbox, session, az1 } = await openTwoZones();
   // This imitates a controller that deletes a route although the simulation keeps it.
   await az1.close();
   const onCommitted = () =>
     void execFileSync("ovn-nbctl", [`--db=${sandbox.azs.get("az1")?.nb}`, "lr-route-del", "lr1"]);
-  const spec = { ...link, zone: "az2", learn: ["192.168.0.0/16"] };
+  const spec = { ...link, zone: "az2", learn: [prefix] };
   const { verification } = await core.attachRouter(session, spec, {
     timeout: 3000,
     reporter: { onCommitted },

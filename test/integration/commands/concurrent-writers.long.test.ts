@@ -1,0 +1,26 @@
+// Many commands that wait for the writer lock at once.
+import { expect, test } from "vitest";
+import { joinCtlCommands } from "#test/harness/command-line";
+import { runOvnIc } from "#test/harness/programs/ic-daemon";
+import { claimGatewayPorts } from "#test/harness/zones/gateway-claims";
+import { selectRows, startTwoZones } from "#test/harness/zones/zones";
+
+test("20 concurrent attach commands are all verified without replanning", async () => {
+  const { sandbox, nbctl, settled } = await startTwoZones();
+  for (const n of [1, 2]) {
+    await claimGatewayPorts(sandbox, `az${n}`, `gw${n}`);
+    await nbctl(`az${n}`, "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", `gw${n}`);
+  }
+  const routers = Array.from({ length: 20 }, (_, i) => `r${i}`);
+  await nbctl("az1", ...joinCtlCommands(...routers.map((router) => `lr-add ${router}`)));
+  await settled();
+  const results = await Promise.all(
+    routers.map((router) => runOvnIc(sandbox, "attach", `az1/${router}`, "ts1", "--yes")),
+  );
+  for (const { status, stdout, stderr } of results) {
+    expect(stderr).toMatch(/^(ovn-icctl attach: waiting for another command .*\n)?$/);
+    expect(stdout).toContain("Applied and verified");
+    expect(status).toBe(0);
+  }
+  expect(await selectRows(sandbox, "ic.sb", "Port_Binding", "address")).toHaveLength(22);
+});
