@@ -75,11 +75,21 @@ export async function waitForOutcome(
 
   if (components.length > 0) reporter?.onVerifying?.("ovn-northd has not updated the logical flows");
   const flows = await waitForFlows(session, components, faults, { timeout: deadline - Date.now(), signal });
+  if (expected.isWritten && flows.pending.length === 0 && hasNoPredictedEffect(expected)) {
+    // The first comparison had nothing to wait for, so it preceded the reaction of the controllers.
+    const options = { timeout: deadline - Date.now(), signal };
+    const later = await waitForRows(session, { ...expected, isWritten: false }, options);
+    if (later.result === "failed") return { ...later, problems: [...known, ...later.problems] };
+  }
   const unknown = unknownZones.map((zone) => ({ zone, text: "the zone's databases were not read" }));
   const problems = [...known, ...flows.pending, ...rows.problems, ...flows.unverified, ...unknown];
   if (manualSteps.length > 0) return finish("incomplete", [...manualSteps, ...problems]);
   if (flows.pending.length > 0) return finish("pending", problems);
   return finish(problems.length > 0 ? "unverified" : "verified", problems);
+}
+
+function hasNoPredictedEffect({ outcome }: ExpectedChange): boolean {
+  return outcome !== null && outcome.diff.added.size + outcome.diff.removed.size === 0;
 }
 
 /** Compares the rows with the prediction until they match, the timeout expires or waiting is pointless. */
