@@ -47,8 +47,8 @@ function describeDrain(routes: number, drained: boolean | null, reverted: boolea
 export async function checkSafeToRemove(name: string, options: QueryOptions): Promise<number> {
   const fleet = await readZones(options);
   requireKnownNames("zone", [name], fleet.zones.keys());
-  const { safe, reasons, unknown, isRegistered, advertisesRoutes } = checkZoneRemoval(fleet, name);
-  if (options.json === true) printJson("az safe-to-remove", { zone: name, safe, reasons, unknown });
+  const { safe, reasons, unknown, faults, isRegistered, advertisesRoutes } = checkZoneRemoval(fleet, name);
+  if (options.json === true) printJson("az safe-to-remove", { zone: name, safe, reasons, unknown, faults });
   else {
     const nothing = isRegistered
       ? `Nothing depends on ${name}`
@@ -59,10 +59,10 @@ export async function checkSafeToRemove(name: string, options: QueryOptions): Pr
     const style =
       reasons.length > 0 ? palette.failed : unknown.length > 0 ? palette.warning : palette.healthy;
     print(`${palette.wrap(style(toPrintable(verdict)))}\n`);
-    for (const reason of reasons) print(`  ${palette.wrap(toPrintable(reason), 2)}\n`);
+    for (const reason of [...reasons, ...faults]) print(`  ${palette.wrap(toPrintable(reason), 2)}\n`);
     if (advertisesRoutes) print(`\nNext: ${toPrintable(shellQuote(["ovn-icctl", "az", "drain", name]))}\n`);
   }
-  // Exit with a nonzero status if some zones could not be read, so that a script does not remove the zone
+  // Exit with a nonzero status if some zones could not be checked, so that a script does not remove the zone
   // based on incomplete data.
   const status = unknown.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown;
   return reportUnreadableZones(

@@ -3,7 +3,7 @@ import type { ZoneView } from "../model/index.ts";
 import { listDrainedGateways } from "../model/index.ts";
 import { rankDrainedGateway, resolvePortGateways } from "./gateways.ts";
 import type { FleetState } from "./state/fleet-state.ts";
-import { listInterconnectionPorts } from "./transit-ports.ts";
+import { isUnusedTransitSwitch, listInterconnectionPorts } from "./transit-ports.ts";
 
 /**
  * - `drained`: the gateway is not active for any transit port.
@@ -47,7 +47,7 @@ export function listGatewayDrains(fleet: FleetState, view: ZoneView): DrainedGat
 
 /**
  * Finds a port that IC-SB or the SB of another zone binds to a gateway of the given zone. In the result, `zone`
- * is the other zone, or null for IC-SB.
+ * is the other zone, or null for IC-SB. A zone without a port on the transit switch does not use the binding.
  */
 export function findGatewayUse(
   fleet: FleetState,
@@ -60,7 +60,10 @@ export function findGatewayUse(
   for (const { name, view } of zones.values()) {
     if (view === null || view.zone === own.zone) continue;
     const chassis = view.sbIndexes.chassisByName.get(gateway);
-    const binding = chassis && view.sbIndexes.portByChassis.get(chassis._uuid);
+    const binding = view.sbIndexes.portByChassis.find(chassis?._uuid ?? "").find(({ logical_port: port }) => {
+      const transit = ic.icSbIndexes.portByName.get(port)?.transit_switch;
+      return transit === undefined || !isUnusedTransitSwitch(fleet, name, transit);
+    });
     if (binding !== undefined) return { zone: name, port: binding.logical_port };
   }
   return undefined;

@@ -115,6 +115,13 @@ export function listAttachedZones({ ic, zones }: FleetState, transitSwitch: stri
   return [...zones.values()].filter(({ row }) => row !== undefined && attached.has(row._uuid));
 }
 
+/** Checks whether a registered zone has a copy of a transit switch, but no port on it. */
+export function isUnusedTransitSwitch({ ic, zones }: FleetState, zone: string, name: string): boolean {
+  const row = zones.get(zone)?.row;
+  if (row === undefined || !ic.icNbIndexes.transitSwitchByName.has(name)) return false;
+  return !ic.icSbIndexes.portBySwitch.find(name).some((port) => port.availability_zone === row._uuid);
+}
+
 /** Finds the zone that owns the named transit port. If IC-SB was not read, searches the NB of each zone. */
 export function findPortOwner(fleet: FleetState, name: string): ZoneState | undefined {
   if (fleet.isAvailable("icSb")) {

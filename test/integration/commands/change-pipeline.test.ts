@@ -6,8 +6,10 @@ import { expect, test } from "vitest";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, ROOT, runOvnIc } from "#test/harness/programs/ic-daemon";
-import { claimGatewayPorts } from "#test/harness/zones/gateway-claims";
-import { listLearnedRoutes, selectRows, startTwoZones } from "#test/harness/zones/zones";
+import { claimGatewayPorts, followGatewayPriorities } from "#test/harness/zones/gateway-claims";
+import { attachToSwitch, listLearnedRoutes, selectRows, startTwoZones } from "#test/harness/zones/zones";
+
+const NO_CHANGES = { stdout: "No changes.\n", stderr: "", status: 0 };
 
 /** Starts two connected zones whose transit ports are bound to gateways. */
 async function startDeployment() {
@@ -189,6 +191,7 @@ test("a drain of a zone needs ovn-northd only in the other zones, and is pending
     output: { errors: [], verification: { result: "unverified" } },
   });
   expect(await listLearnedRoutes(sandbox, "az2")).toEqual([]);
+  expect(await readVerification("az undrain az1")).toMatchObject({ status: 0, output: { errors: [] } });
 });
 
 test("a zone that runs from cron gives a warning, and a dry run increments no sequence number", async () => {
@@ -201,6 +204,50 @@ test("a zone that runs from cron gives a warning, and a dry run increments no se
   expect(await run("az drain az1 --dry-run")).toMatchObject({ stderr, status: 2 });
   expect(await readSequenceNumber()).toBe(before);
   expect(await run("az drain az1 --yes")).toMatchObject({ stderr, status: 4 });
+});
+
+test("an empty plan reports the errors of its own port, but not those of another port", async () => {
+  const { run, nbctl, settled } = await startDeployment();
+  await nbctl("az2", "lrp-set-enabled", "lr1-ts1", "disabled");
+  await settled();
+  expect(await run("attach az2/lr1 ts1 --yes --timeout=1")).toMatchObject({
+    stderr: expect.stringContaining("(IC0412)"),
+    status: 2,
+  });
+  expect(await run("attach az1/lr1 ts1 --yes")).toEqual(NO_CHANGES);
+});
+
+test("a command waits for its own route tag, also if it is repeated, but not for the routes of another router", async () => {
+  const { run, nbctl, az2 } = await startDeployment();
+  await az2.close();
+  await nbctl("az2", "lr-route-add", "lr1", "172.16.0.0/16", "10.0.2.9");
+  expect(await run("attach az1/lr1 ts1 --yes")).toEqual(NO_CHANGES);
+  await nbctl("az2", "lr-route-del", "lr1", "172.16.0.0/16");
+  for (const line of ["attach az2/lr1 ts1 --tag=red --force", "attach az2/lr1 ts1 --tag=red"])
+    expect((await run(`${line} --yes`)).stderr, line).toContain(
+      "az2: Route 10.0.2.0/24 via 169.254.100.2 has not been updated",
+    );
+});
+
+test("a stopped controller does not affect a transit switch on which its zone has no port", async () => {
+  const { sandbox, run, nbctl, sbctl, settled, az2 } = await startDeployment();
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+  await sbctl(
+    "az1",
+    ...joinCtlCommands("chassis-add gwb geneve 10.255.1.1", "set Chassis gwb other_config:is-interconn=true"),
+  );
+  await settled();
+  await attachToSwitch(sandbox, "az1", 1, "ts2");
+  await nbctl("az1", "lrp-set-gateway-chassis", "lr1-ts2", "gwb", "20");
+  await nbctl("az1", "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts2", "gw1", "10");
+  await followGatewayPriorities(sandbox, "az1");
+  await settled();
+  await az2.close();
+  for (const line of ["gateway drain gwb", "detach az1/lr1 ts2"])
+    expect(await run(`${line} --yes`), line).toMatchObject({
+      stdout: expect.stringContaining("Applied and verified."),
+      stderr: "",
+    });
 });
 
 test("a multicast MAC address is refused", async () => {
@@ -273,7 +320,7 @@ test("an unclaimed port is an error only if existing traffic is routed to it", a
     verification: { result: "unverified", problems: [{ text: expect.stringContaining("has not claimed") }] },
   });
   // The unclaimed port does not belong to this attachment.
-  expect(await run("attach az1/lr1 ts1 --yes")).toEqual({ stdout: "No changes.\n", stderr: "", status: 0 });
+  expect(await run("attach az1/lr1 ts1 --yes")).toEqual(NO_CHANGES);
 
   // Both zones now send half of their traffic through ts2.
   await claimGatewayPorts(sandbox, "az1", "gw1");
@@ -281,6 +328,10 @@ test("an unclaimed port is an error only if existing traffic is routed to it", a
   const second = await run("attach az2/lr1 ts2 --yes --timeout=5");
   expect(second.stderr).toMatch(/Applied, but new errors have appeared:\n {2}az2: .*\(IC0404\)/);
   expect(second.status).toBe(2);
+  expect(await run("attach az2/lr1 ts2 --yes --timeout=1")).toMatchObject({
+    stderr: expect.stringMatching(/An earlier change is not fully in effect:\n {2}az2: .*\(IC0404\)/),
+    status: 2,
+  });
   const detached = await run("detach az2/lr1 ts2 --yes");
   expect(detached.stdout).toContain("az1 loses a redundant path for 1 route via ts2: 10.0.2.0/24\n");
 });

@@ -174,9 +174,12 @@ test("a port does not move away from the gateway that a zone without a controlle
   expect(forced.status).toBe(4);
   expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 20, gwb: 10 });
 
-  // The port stays on gwb if gw1 does not respond during the drain.
+  // If gw1 does not respond, the drain needs no other zone, and the port stays on gwb.
   await sbctl("az1", "create", "Chassis_Private", "name=gw1");
-  await run("gateway drain gw1 --yes --force --timeout 1");
+  expect(await run("gateway drain gw1 --yes --timeout 3")).toMatchObject({
+    stderr: expect.stringContaining("warning: az2: the controller is not running"),
+    status: 4,
+  });
   await sbctl("az1", "set", "Chassis_Private", "gw1", "nb_cfg=1000000");
   await expect
     .poll(list, { timeout: WAIT_TIMEOUT_MS })

@@ -87,6 +87,38 @@ test("draining, restoring and decommissioning a zone leaves no trace in other zo
   });
 });
 
+test("safe-to-remove gives no verdict while ovn-northd is stopped in a zone that learned the routes", async () => {
+  const { sandbox, nbctl, settled } = await startTwoZones();
+  await sandbox.processes.get("az1/northd")?.stop();
+  await nbctl("az2", "set", "NB_Global", ".", "options:ic-route-adv=false");
+  await settled();
+  expect(await runOvnIc(sandbox, "az", "safe-to-remove", "az2")).toMatchObject({
+    status: 1,
+    stdout:
+      "Cannot confirm that az2 is unused (not checked: az1).\n  ovn-northd of zone az1 is not running\n",
+  });
+});
+
+test("a zone whose processes are all down is decommissioned without --force", async () => {
+  const { sandbox, az2 } = await startTwoZones();
+  await az2.close();
+  for (const name of ["northd", "nb", "sb"]) await sandbox.processes.get(`az2/${name}`)?.stop();
+  expect(await runOvnIc(sandbox, "az", "decommission", "az2", "--yes")).toMatchObject({
+    status: 0,
+    stderr: expect.stringContaining("warning: az2: the zone was not drained"),
+  });
+  expect(await listLearnedRoutes(sandbox, "az1")).toEqual([]);
+});
+
+test("a zone is renamed without --force while its controller is stopped, and the result suggests adopt", async () => {
+  const { sandbox, az2 } = await startTwoZones();
+  await az2.close();
+  expect(await runOvnIc(sandbox, "az", "rename", "az2", "rome", "--yes")).toMatchObject({
+    status: 4,
+    stderr: expect.stringContaining("ovn-icctl az adopt az2 rome"),
+  });
+});
+
 test("a zone is in use while another zone has a static route or policy with a next hop in it", async () => {
   const { sandbox, az2, nbctl, settled } = await startTwoZones();
   const az = (...args: string[]) => runOvnIc(sandbox, "az", ...args);

@@ -13,7 +13,7 @@ import { getCheckGroup, isFleetCheck } from "./framework/check.ts";
 import { canMakeProgress, omitNewChanges } from "./framework/pending-changes.ts";
 import { selectSupportedFixes } from "./framework/supported-fixes.ts";
 import type { ZoneDryRun } from "./framework/zone-dry-run.ts";
-import { dryRunZone } from "./framework/zone-dry-run.ts";
+import { ZoneDryRuns } from "./framework/zone-dry-run.ts";
 import { findInconsistentZones } from "./inconsistent-zones.ts";
 import * as registry from "./registry.ts";
 import { listDuplicateNamePairs } from "./shared/zones.ts";
@@ -71,9 +71,9 @@ function findUnreachableIcDatabase(
 export function runChecks(
   fleet: FleetState,
   checks: readonly DoctorCheck[],
-  { verbose = false } = {},
+  { verbose = false, dryRuns }: Partial<Pick<InspectOptions, "verbose" | "dryRuns">> = {},
 ): DoctorReport {
-  return inspectFleet(fleet, checks, { verbose }).report;
+  return inspectFleet(fleet, checks, { verbose, dryRuns }).report;
 }
 
 /** A report, and the pending changes that cause some of its problems. */
@@ -87,13 +87,15 @@ interface InspectOptions {
   readonly verbose: boolean;
   /** The pending changes of an earlier inspection. If given, other pending changes are not reported. */
   readonly earlierChanges?: ReadonlySet<string>;
+  /** The dry runs that the caller has already made on this state. */
+  readonly dryRuns?: ZoneDryRuns | undefined;
 }
 
 /** Like `runChecks`, but also returns the pending changes. */
 export function inspectFleet(
   rawFleet: FleetState,
   checks: readonly DoctorCheck[],
-  { verbose, earlierChanges }: InspectOptions,
+  { verbose, earlierChanges, dryRuns = new ZoneDryRuns() }: InspectOptions,
 ): Inspection {
   const inconsistent = findInconsistentZones(rawFleet);
   const names = new Set(inconsistent.keys());
@@ -123,7 +125,7 @@ export function inspectFleet(
   };
   const planned = new Map<ZoneState, ZoneDryRun>();
   const getZonePlan = (zone: LoadedZone) => {
-    const known = planned.get(zone) ?? planZone(fleet, zone, earlierChanges);
+    const known = planned.get(zone) ?? planZone(fleet, zone, dryRuns.get(zone.view), earlierChanges);
     planned.set(zone, known);
     return known;
   };
@@ -171,9 +173,9 @@ export function inspectFleet(
 function planZone(
   fleet: FleetState,
   zone: LoadedZone,
+  dryRun: ZoneDryRun,
   earlierChanges: ReadonlySet<string> | undefined,
 ): ZoneDryRun {
-  const dryRun = dryRunZone(zone.view);
   return earlierChanges === undefined ? dryRun : omitNewChanges(fleet, zone, dryRun, earlierChanges);
 }
 

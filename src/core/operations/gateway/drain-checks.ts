@@ -58,6 +58,12 @@ function listAssignedTransitPorts(view: ZoneView, chassis: string): AssignedPort
   return listAssignedPorts(view, chassis).filter(({ isTransit }) => isTransit);
 }
 
+/** Returns the transit switches on which a gateway can host a port. */
+export function listGatewayTransits(view: ZoneView, chassis: string): string[] {
+  const ports = listAssignedTransitPorts(view, chassis);
+  return [...new Set(ports.flatMap(({ row }) => findTransitSwitchOfRouterPort(view, row) ?? []))];
+}
+
 /** Describes the transit ports that are bound to a gateway by a setting other than priorities. */
 function findPinnedPorts(fleet: FleetState, zone: ZoneState, chassis: string): Problem[] {
   const routers = listZoneTransitPorts(fleet, zone).flatMap(({ kind, router }) =>
@@ -259,13 +265,14 @@ export function describePendingUndrain(fleet: FleetState, name: string, chassis:
 
 /**
  * Traces the binding of each transit port of a gateway from the zone's SB through IC-SB to the SB of every
- * other zone. Describes the first database that does not show the port's current chassis, or returns null if
+ * attached zone. Describes the first database that does not show the port's current chassis, or returns null if
  * all databases agree.
  */
 function describePendingMove(fleet: FleetState, name: string, chassis: string): string | null {
   const { zones, ic } = fleet;
   const view = zones.get(name)?.view;
   if (view == null) return describeUnreadableZone(name);
+  let unreadable: string | undefined;
   for (const { name: routerPort, router, gateways } of listAssignedTransitPorts(view, chassis)) {
     if (router.enabled === false) continue;
     const { active } = gateways;
@@ -274,17 +281,14 @@ function describePendingMove(fleet: FleetState, name: string, chassis: string): 
     const binding = ic.icSbIndexes.portByName.get(port);
     if (binding?.gateway !== active)
       return `${name} has not published gateway ${active} of port ${port} in IC-SB`;
-    const attached = listAttachedZones(fleet, binding.transit_switch);
-    for (const other of zones.values()) {
-      if (other.name === name || other.view === null) continue;
-      const bound = findBoundChassis(other.view, port)?.name;
-      // A zone without a port on the transit switch does not need the binding.
-      if (bound === undefined && !attached.includes(other)) continue;
-      if (bound !== active) return `${other.name} has not bound port ${port} to ${active}`;
+    for (const other of listAttachedZones(fleet, binding.transit_switch)) {
+      if (other.name === name) continue;
+      if (other.view === null) unreadable ??= other.name;
+      else if (findBoundChassis(other.view, port)?.name !== active)
+        return `${other.name} has not bound port ${port} to ${active}`;
     }
   }
-  const unreadable = [...zones.values()].find((zone) => zone.view === null);
-  return unreadable === undefined ? null : describeUnreadableZone(unreadable.name);
+  return unreadable === undefined ? null : describeUnreadableZone(unreadable);
 }
 
 function describeUnreadableZone(zone: string): string {

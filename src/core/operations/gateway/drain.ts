@@ -13,6 +13,7 @@ import type {
   ChangeOptions,
   ChangeRequest,
   ChangeResult,
+  ChangeScope,
   ChangeSession,
   Verification,
 } from "../pipeline/index.ts";
@@ -24,6 +25,7 @@ import {
   findDrainRevert,
   findMoveWarnings,
   findResetWarnings,
+  listGatewayTransits,
   listMovingPorts,
   listPortBindings,
 } from "./drain-checks.ts";
@@ -56,6 +58,8 @@ export async function drainGateway(
         ...findResetWarnings(zone, chassis, "draining the gateway again"),
         ...findMoveWarnings(zone, chassis, true),
       ],
+      replacedGateway: toComponent(session, zone.name, chassis),
+      scopes: listScopes(zone, chassis),
       findPendingReason: (fleet) => describePendingDrain(fleet, zone.name, chassis),
       findRevert: (fleet) => findDrainRevert(fleet, zone.name, chassis),
       // Giving up means a rollback, so the operator gets the whole timeout to run sync.
@@ -90,12 +94,7 @@ async function rollBackDrain(
     return summarizeNames("zone", [...new Set(bindings.map((bound) => bound.zone))]);
   };
   if (signal?.aborted || listUsers().length === 0) return verification;
-  const gateway = {
-    zone,
-    kind: "gateway",
-    chassis,
-    configIndex: session.fleet().getConfigIndex(zone),
-  } as const;
+  const gateway = toComponent(session, zone, chassis);
   const [probed] = await probeComponents(session, [gateway], { timeout, increment: true, signal });
   const [users] = listUsers();
   if (users === undefined || probed === undefined || probed.liveness.state === "not-working")
@@ -154,8 +153,17 @@ function buildUndrainRequest(session: ChangeSession, name: string): ChangeReques
     ],
     // A zone that never followed the drain already uses the gateway.
     isOptional: (component) => component.kind !== "gateway" && !following.has(component.zone),
+    scopes: listScopes(zone, chassis),
     findPendingReason: (fleet) => describePendingUndrain(fleet, zone.name, chassis),
   };
+}
+
+function toComponent(session: ChangeSession, zone: string, chassis: string) {
+  return { zone, kind: "gateway", chassis, configIndex: session.fleet().getConfigIndex(zone) } as const;
+}
+
+function listScopes({ name: zone, view }: LoadedZone, chassis: string): ChangeScope[] {
+  return listGatewayTransits(view, chassis).map((transit) => ({ zone, transit }));
 }
 
 function buildEdit({ name }: LoadedZone, chassis: string, isDrained: boolean): DatabaseEdit<"nb"> {

@@ -104,16 +104,19 @@ function buildRequest(
     edits: [planIcApply(manifest), ...zones.map(planZoneApply), ...deletions],
     errors: errors.flat(),
     warnings: [...warnings.flat(), ...obsolete],
-    scopes: listScopes(manifest),
+    scopes: listScopes(manifest, prune),
     hasObsoleteObjects: obsolete.length > 0,
   };
 }
 
-function listScopes({ transit_switches, transit_routers, zones = {} }: Manifest): ChangeScope[] {
+function listScopes(
+  { transit_switches, transit_routers, zones = {} }: Manifest,
+  prune: boolean,
+): ChangeScope[] {
   return [
     ...Object.keys({ ...transit_switches, ...transit_routers }).map((transit) => ({ transit })),
     ...Object.entries(zones).flatMap(([zone, spec]) => [
-      { zone },
+      ...(prune || spec?.options !== undefined ? [{ zone }] : []),
       ...listDesiredAttachments(spec ?? {}).map(({ router, transitSwitch: transit }) => ({
         zone,
         router,

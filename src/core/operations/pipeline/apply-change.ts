@@ -7,6 +7,7 @@ import { commitStep, rollBackStep } from "./commit-steps.ts";
 import { getRowSignature } from "./describe-edit.ts";
 import { executeChange } from "./execute-change.ts";
 import { planChange } from "./plan-change.ts";
+import type { Probed } from "./probe-components.ts";
 import { ComponentProbe, describeFault, isBlockingFault } from "./probe-components.ts";
 import { predictRemainingWork } from "./remaining-work.ts";
 import type { ChangeOptions, ChangeResult, EditPlan } from "./run-types.ts";
@@ -75,7 +76,7 @@ async function preparePlan(
     const { database, zone } = step.edit;
     return { database, zone, remote: session.openTarget(step.edit).remote, ...step };
   });
-  const faults = await probe.findFaults(simulated.components);
+  const faults = await findRequestFaults(probe, simulated, request);
   const errors = [...simulated.errors, ...faults.filter(isBlockingFault).map(describeFault)];
   const warnings = [
     ...simulated.warnings,
@@ -87,6 +88,23 @@ async function preparePlan(
     plan: { steps, impact, unknownZones, errors, warnings, manualSteps, digest },
     expected: { ...simulated, request, faults, isWritten: steps.length > 0 },
   };
+}
+
+/** Probes the components of a plan. The replaced gateway is probed only if the plan would otherwise be refused. */
+async function findRequestFaults(
+  probe: ComponentProbe,
+  { components }: ChangePlan,
+  { replacedGateway }: ChangeRequest,
+): Promise<Probed[]> {
+  const faults = await probe.findFaults(components);
+  const isWaivable = (fault: Probed) => fault.kind !== "gateway" && isBlockingFault(fault);
+  if (replacedGateway === undefined || !faults.some(isWaivable)) return faults;
+  // A gateway receives the probe through its zone's ovn-northd.
+  if (faults.some(({ kind, zone }) => kind === "northd" && zone === replacedGateway.zone)) return faults;
+  const failed = await probe.findFaults([{ ...replacedGateway, isRequired: true, changesFlows: false }]);
+  return faults.map((fault) =>
+    failed.length > 0 && isWaivable(fault) ? { ...fault, isRequired: false } : fault,
+  );
 }
 
 /** Predicts the outcome of an empty plan. */

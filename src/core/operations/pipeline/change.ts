@@ -31,8 +31,11 @@ export interface InvolvedComponent extends LocatedComponent {
 }
 
 /**
- * A part of the deployment that a request configures: a zone with all its transit switches, a transit switch or
- * transit router, or the attachment of a zone's router to one.
+ * A part of the deployment that a request configures:
+ * - `zone`: the zone's own rows, and its ports and routes in all other zones
+ * - `transit`: the copies of a transit switch or transit router
+ * - `zone` and `transit`: the removal of ports, and the logical flows of the attached zones
+ * - all three: the attachment of a router, with its errors
  */
 export interface ChangeScope {
   readonly zone?: string;
@@ -59,6 +62,11 @@ export interface ChangeRequest {
    * without them. Default: none.
    */
   readonly isOptional?: (component: Component) => boolean;
+  /**
+   * The gateway that the change takes out of service. If it is not working, a zone that does not follow the change
+   * loses no additional traffic, so no controller or ovn-northd is required.
+   */
+  readonly replacedGateway?: LocatedComponent;
   /** Whether verification waits until the timeout for a zone that runs from cron. Default: false. */
   readonly waitsForCron?: boolean;
   /** The parts that are verified if the plan is empty. Default: the zones of the edits. */

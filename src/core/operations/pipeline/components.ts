@@ -2,33 +2,25 @@
 
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { ChangeRequest, Component, InvolvedComponent, PlanStep } from "./change.ts";
+import type { ControllerWork } from "./controller-writes.ts";
+import { isZoneRow } from "./controller-writes.ts";
 import type { ForwardingDiff } from "./forwarding-state.ts";
 import { affectsTraffic } from "./impact.ts";
-import type { ControllerWrites } from "./simulated-fleet.ts";
-
-/** The results of a simulation, from which the components are derived. */
-export interface SimulatedWork {
-  readonly steps: readonly PlanStep[];
-  readonly diff: ForwardingDiff;
-  /** The writes of the controllers with the change. */
-  readonly writes: ControllerWrites;
-  /** The writes of the controllers without the change. */
-  readonly baselineWrites: ControllerWrites;
-}
 
 /**
  * Lists each controller that has additional work because of a change, the ovn-northd of each zone whose
  * databases change, and each gateway that receives a port.
  */
-export function listBusyComponents({ steps, diff, writes, baselineWrites }: SimulatedWork): Component[] {
+export function listBusyComponents(
+  steps: readonly PlanStep[],
+  { diff, writes }: ControllerWork,
+): Component[] {
   const controllers = new Set<string>();
   const northds = new Set(steps.flatMap(({ edit }) => (edit.database === "nb" ? (edit.zone ?? []) : [])));
-  for (const [zone, rows] of writes)
-    for (const [signature, isLocal] of rows) {
-      if (baselineWrites.get(zone)?.has(signature)) continue;
-      controllers.add(zone);
-      if (isLocal) northds.add(zone);
-    }
+  for (const { zone, row } of writes) {
+    controllers.add(zone);
+    if (isZoneRow(row)) northds.add(zone);
+  }
   const gateways = new Map(
     [...diff.added.values()].flatMap(({ kind, zone, location }) =>
       kind === "gateway" && location !== undefined ? [[location, zone] as const] : [],

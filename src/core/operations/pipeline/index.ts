@@ -10,7 +10,7 @@ export type { Impact } from "./impact.ts";
 export { computeZoneImpact } from "./impact.ts";
 export { planChange } from "./plan-change.ts";
 export { probeComponents } from "./probe-components.ts";
-export { listZoneScopes } from "./remaining-work.ts";
+export { listTransitScopes, listZoneScopes } from "./remaining-work.ts";
 export type {
   ChangeOptions,
   ChangeReporter,

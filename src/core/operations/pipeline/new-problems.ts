@@ -1,6 +1,6 @@
 /** Runs doctor's checks on the states before and after a change, and compares the results. */
 
-import type { DoctorProblem } from "#core/analysis/doctor/index";
+import type { DoctorProblem, ZoneDryRuns } from "#core/analysis/doctor/index";
 import { DOCTOR_CHECKS, getCheckGroup, runChecks } from "#core/analysis/doctor/index";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { Problem } from "#core/util/problem";
@@ -63,8 +63,8 @@ export interface KeyedProblem extends DoctorProblem {
  * inserts rows with random UUIDs. A problem about an invalid value is identified only by its message, so
  * replacing one invalid value with another counts as a new problem.
  */
-export function findProblems(fleet: FleetState): KeyedProblem[] {
-  const { problems } = runChecks(fleet, CHECKS);
+export function findProblems(fleet: FleetState, dryRuns?: ZoneDryRuns): KeyedProblem[] {
+  const { problems } = runChecks(fleet, CHECKS, { dryRuns });
   return problems
     .filter(({ severity }) => severity !== "info")
     .map((problem) => {

@@ -6,6 +6,7 @@ import type { Problem } from "#core/util/problem";
 import { findAttachmentProblems } from "./attachment-problems.ts";
 import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
 import { classifyComponents, listBusyComponents } from "./components.ts";
+import { omitUnusedCopies, subtractWrites } from "./controller-writes.ts";
 import { describeEdit } from "./describe-edit.ts";
 import { diffForwarding, summarizeForwarding } from "./forwarding-state.ts";
 import { listEntriesAtRisk, summarizeImpact } from "./impact.ts";
@@ -75,7 +76,11 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   // The baseline does not include stale entries, but those entries may carry traffic until the change deletes
   // them.
   const deletedDirectly = [...directDiff.removed].filter(([key]) => !forwarding.has(key));
-  const diff = { added, removed: new Map([...removed, ...deletedDirectly]) };
+  const work = omitUnusedCopies(after, {
+    diff: { added, removed: new Map([...removed, ...deletedDirectly]) },
+    writes: subtractWrites(writes, baseline.writes),
+  });
+  const { diff } = work;
   const newProblems = subtractProblems(problems, [...baseline.problems, ...current.problems]);
   // Most checks cannot see a zone that is disconnected from the IC databases. Restoring the IC databases
   // reveals the zone's existing problems, which must not prevent the recovery.
@@ -90,7 +95,7 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   const faultyZones = new Set(faults.map(({ zone }) => zone));
   const affected = listAffectedZones(fleet, steps, diff);
   const unknown = affected.filter(({ name, view }) => view === null && !retiredZones.includes(name));
-  const busy = listBusyComponents({ steps, diff, writes, baselineWrites: baseline.writes });
+  const busy = listBusyComponents(steps, work);
   // A drained gateway must not prevent the recovery of the IC databases either.
   const drainedUses = findDrainedGatewayUses(fleet, after, diff);
   return {
@@ -125,9 +130,10 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
       steps,
       before: current.forwarding,
       after: forwarding,
-      diff,
+      ...work,
       gatewayPorts: [...diff.removed.values()].flatMap(({ kind, name }) => (kind === "gateway" ? name : [])),
       knownProblems: [...current.problems, ...problems],
+      configuredRows: new Set(),
       retiredZones,
     },
   };

@@ -4,11 +4,15 @@
  */
 
 import { findPreferredGateway, resolvePortGateways } from "#core/deployment/gateways";
+import { findAdvertisingPort } from "#core/deployment/next-hops";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { ResolvedTransitPort } from "#core/deployment/transit-ports";
 import { listAttachedZones, listZoneTransitPorts } from "#core/deployment/transit-ports";
+import { joinKey } from "#core/model/index";
 import type { ChangePlan, ChangeRequest, ChangeScope, Component } from "./change.ts";
 import { classifyComponents } from "./components.ts";
+import type { ControllerWork, ControllerWrite } from "./controller-writes.ts";
+import { omitUnusedCopies, subtractWrites } from "./controller-writes.ts";
 import type { ForwardingEntry, ForwardingState } from "./forwarding-state.ts";
 import { diffForwarding, getEntryKey, summarizeForwarding } from "./forwarding-state.ts";
 import { SimulatedFleet } from "./simulated-fleet.ts";
@@ -21,34 +25,47 @@ export async function predictRemainingWork(
   const scopes: readonly ChangeScope[] =
     request.scopes ?? request.edits.flatMap(({ zone }) => (zone === null ? [] : { zone }));
   if (scopes.length === 0) return { outcome: null, unknownZones: [], components: [] };
-  const { transits, zones, attachments } = resolveScopes(fleet, scopes);
+  const resolved = resolveScopes(fleet, scopes);
+  const { zones, attachments } = resolved;
   // Another zone that is configured but not registered has been removed, or has not been started yet.
   const absent = [...fleet.zones.values()].filter(
     ({ name, row }) => row === undefined && !zones.includes(name),
   );
   const retiredZones = [...(request.retiredZones ?? []), ...absent.map(({ name }) => name)];
-  const wholeZones = new Set(scopes.flatMap(({ zone, transit }) => (transit === undefined ? zone : [])));
-  const isInScope = ({ kind, zone, name, transitSwitch }: ForwardingEntry) =>
-    wholeZones.has(zone) || transits.has(kind === "switch" ? name : (transitSwitch ?? ""));
-  const select = (state: ForwardingState) => [...state].filter(([, entry]) => isInScope(entry));
 
   const simulation = new SimulatedFleet(fleet, retiredZones);
   const before = summarizeForwarding(simulation.getState());
-  const { changed } = await simulation.converge();
+  const { changed, writes } = await simulation.converge();
   const after = changed ? summarizeForwarding(simulation.getState()) : before;
-  const { added, removed } = diffForwarding(before, after);
-  const diff = {
-    added: new Map([...select(added), ...attachments.flatMap(predictClaim)]),
-    removed: new Map(select(removed)),
-  };
+  const backlog = omitUnusedCopies(simulation.getState(), {
+    diff: diffForwarding(before, after),
+    writes: subtractWrites(writes, new Map()),
+  });
+  const work = selectWork(fleet, resolved, backlog, after);
+  const diff = { ...work.diff, added: new Map([...work.diff.added, ...attachments.flatMap(predictClaim)]) };
   const gatewayPorts = attachments.map(({ name }) => name);
+  const configuredRows = new Set<string>(
+    attachments.flatMap(({ binding, switchPort, routerPort }) =>
+      [binding, switchPort, routerPort].flatMap((row) => row?._uuid ?? []),
+    ),
+  );
   const remaining = zones.filter((zone) => !retiredZones.includes(zone));
   const unknownZones = remaining.filter((zone) => fleet.zones.get(zone)?.view === null);
   const northds = remaining.flatMap((zone): Component[] =>
     unknownZones.includes(zone) ? [] : [{ zone, kind: "northd" }],
   );
   return {
-    outcome: { steps: [], before, after, diff, gatewayPorts, knownProblems: null, retiredZones },
+    outcome: {
+      steps: [],
+      before,
+      after,
+      diff,
+      writes: work.writes,
+      gatewayPorts,
+      knownProblems: null,
+      configuredRows,
+      retiredZones,
+    },
     unknownZones,
     components: classifyComponents(fleet, northds, request, { affected: remaining, diff }),
   };
@@ -59,10 +76,27 @@ export function listZoneScopes({ zones }: FleetState): { readonly zone: string }
   return [...zones.values()].flatMap(({ name, row, view }) => (row && view ? { zone: name } : []));
 }
 
-/** Lists the transit switches and routers of the scopes, the zones that use them, and the ports of the routers. */
-function resolveScopes(fleet: FleetState, scopes: readonly ChangeScope[]) {
+/** Returns a scope for each transit switch and transit router of a zone. */
+export function listTransitScopes(fleet: FleetState, name: string): ChangeScope[] {
+  const zone = fleet.zones.get(name);
+  const ports = zone === undefined ? [] : listZoneTransitPorts(fleet, zone);
+  return [...new Set(ports.map(({ transit }) => transit))].map((transit) => ({ zone: name, transit }));
+}
+
+interface ResolvedScopes {
+  readonly scopes: readonly ChangeScope[];
+  /** The zones of the scopes, and those that are attached to their transit switches and routers. */
+  readonly zones: readonly string[];
+  /** The ports of the routers that the scopes name. */
+  readonly attachments: readonly ResolvedTransitPort[];
+  /** The attachments, and all ports of the zones that are in scope as a whole. */
+  readonly ports: readonly ResolvedTransitPort[];
+}
+
+function resolveScopes(fleet: FleetState, scopes: readonly ChangeScope[]): ResolvedScopes {
   const [transits, zones] = [new Set<string>(), new Set<string>()];
   const attachments: ResolvedTransitPort[] = [];
+  const zonePorts: ResolvedTransitPort[] = [];
   const portsByZone = new Map<string, readonly ResolvedTransitPort[]>();
   for (const { zone: name, transit, router } of scopes) {
     if (transit !== undefined) transits.add(transit);
@@ -72,21 +106,81 @@ function resolveScopes(fleet: FleetState, scopes: readonly ChangeScope[]) {
     const ports = portsByZone.get(zone.name) ?? listZoneTransitPorts(fleet, zone);
     portsByZone.set(zone.name, ports);
     for (const port of ports) {
-      if (transit === undefined) transits.add(port.transit);
+      if (transit === undefined) zonePorts.push(port);
       else if (port.transit === transit && router !== undefined && port.router?.name === router)
         attachments.push(port);
     }
   }
+  for (const { transit } of zonePorts) transits.add(transit);
   for (const transit of transits) for (const { name } of listAttachedZones(fleet, transit)) zones.add(name);
-  return { transits, zones: [...zones].sort(), attachments };
+  return { scopes, zones: [...zones].sort(), attachments, ports: [...attachments, ...zonePorts] };
 }
 
-/** Returns the entry that appears when the preferred gateway claims an unbound port. */
+/** Selects the part of the controllers' backlog that belongs to the scopes. Other tenants share the switches. */
+function selectWork(
+  { ic }: FleetState,
+  { scopes, ports }: ResolvedScopes,
+  { diff, writes }: ControllerWork,
+  after: ForwardingState,
+): ControllerWork {
+  const keys = new Set(
+    scopes.map(({ zone = "", transit = "", router = "" }) => joinKey(zone, transit, router)),
+  );
+  const hasScope = (zone: string, transit = "", router = "") => keys.has(joinKey(zone, transit, router));
+  const isPort = ({ kind }: ForwardingEntry) =>
+    kind === "port" || kind === "remote-port" || kind === "gateway";
+  const names = new Set(ports.map(({ name }) => name));
+  // A deleted port no longer shows which router it belonged to.
+  const kept = new Set([...after.values()].flatMap(({ kind, name }) => (kind === "port" ? name : [])));
+  for (const entry of diff.removed.values()) {
+    if (!isPort(entry) || kept.has(entry.name)) continue;
+    if (
+      scopes.some(
+        ({ transit = entry.transitSwitch, router }) =>
+          router === undefined && transit === entry.transitSwitch,
+      )
+    )
+      names.add(entry.name);
+  }
+  const getRouteKey = ({ name, nexthopPort = "" }: ForwardingEntry) => joinKey(name, nexthopPort);
+  const unpublished = new Set(
+    [...diff.added.values(), ...diff.removed.values()].flatMap((entry) =>
+      entry.kind === "advertisement" ? getRouteKey(entry) : [],
+    ),
+  );
+  const includesEntry = (entry: ForwardingEntry) => {
+    const { kind, zone, name, router, transitSwitch = "", nexthopPort = "" } = entry;
+    if (names.has(isPort(entry) ? name : nexthopPort)) return true;
+    if (kind === "learned-route" && unpublished.has(getRouteKey(entry))) return false;
+    if (kind === "switch" || kind === "connected-route")
+      return hasScope(zone) || hasScope("", kind === "switch" ? name : transitSwitch);
+    return hasScope(zone) || (router !== undefined && hasScope(zone, transitSwitch, router));
+  };
+  const includesWrite = ({ row: { table, action, name, uuid } }: ControllerWrite) => {
+    if (table !== "Route") return names.has(name) || (name !== "" && hasScope("", name));
+    const route = action === "update" ? ic.icSb.Route.get(uuid ?? "") : undefined;
+    return route !== undefined && names.has(findAdvertisingPort(ic, route)?.logical_port ?? "");
+  };
+  const select = (state: ForwardingState) => new Map([...state].filter(([, entry]) => includesEntry(entry)));
+  return {
+    diff: { added: select(diff.added), removed: select(diff.removed) },
+    writes: writes.filter(includesWrite),
+  };
+}
+
+/** Returns the entry that appears when the preferred gateway claims a port. */
 function predictClaim(port: ResolvedTransitPort): [string, ForwardingEntry][] {
-  const { name, kind, zone, transit, routerPort, active, isEnabled } = port;
-  if (kind !== "router" || active !== null || !isEnabled || zone?.view == null || !routerPort) return [];
+  const { name, kind, zone, transit, router, routerPort, active, isEnabled } = port;
+  if (kind !== "router" || !isEnabled || zone?.view == null || !router || !routerPort) return [];
   const location = findPreferredGateway(resolvePortGateways(zone.view, routerPort))?.chassis;
-  if (location === undefined) return [];
-  const entry = { kind: "gateway", zone: zone.name, name, transitSwitch: transit, location } as const;
+  if (location === undefined || location === active) return [];
+  const entry = {
+    kind: "gateway",
+    zone: zone.name,
+    name,
+    router: router.name,
+    transitSwitch: transit,
+    location,
+  } as const;
   return [[getEntryKey(entry, location), entry]];
 }

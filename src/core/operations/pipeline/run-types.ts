@@ -49,7 +49,7 @@ export interface Verification {
    * - `verified`: every predicted change is visible in the databases and the logical flows, and there is no new error
    * - `unverified`: part of the result cannot be observed, but no traffic is known to be affected
    * - `pending`: a predicted change is still missing
-   * - `failed`: an error has appeared that was not predicted
+   * - `failed`: an error has appeared that was not predicted, or an empty plan configures a port that has an error
    * - `reverted`: another client has overwritten the change
    * - `rolled-back`: a gateway drain did not take effect in time, and the previous priorities were restored
    * - `incomplete`: the change is in effect, but the plan lists manual steps

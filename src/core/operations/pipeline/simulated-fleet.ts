@@ -4,7 +4,7 @@ import { FleetState } from "#core/deployment/state/fleet-state";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
 import type { DatabaseName, ZoneView } from "#core/model/index";
-import { SCHEMAS } from "#core/model/index";
+import type { RowDescription } from "#core/sync/plan/index";
 import { RECONCILERS } from "#core/sync/reconcilers/index";
 import type { MemoryDatabases } from "#core/sync/simulation/index";
 import {
@@ -24,11 +24,8 @@ import { applyEdit, simulateCompleteEdit } from "./simulate-edit.ts";
  */
 const MAX_ROUNDS = 20;
 
-/**
- * The row changes of each zone's controller, by zone name and row signature. The value is true for a row of the
- * zone's own NB or SB.
- */
-export type ControllerWrites = ReadonlyMap<string, ReadonlyMap<string, boolean>>;
+/** The row changes of each zone's controller, by zone name and row signature. */
+export type ControllerWrites = ReadonlyMap<string, ReadonlyMap<string, RowDescription>>;
 
 /**
  * In-memory copies of all databases, used to simulate edits and every zone's controller. The copies share
@@ -96,16 +93,15 @@ export class SimulatedFleet {
     );
     const controllers = this.#controllers.filter(({ index }) => !skipped.has(index));
     for (const { zone, original } of controllers) await bindChangedTransitPorts(zone, original);
-    const writes = new Map<string, Map<string, boolean>>();
+    const writes = new Map<string, Map<string, RowDescription>>();
     for (let round = 0; round < MAX_ROUNDS; round++) {
       let written = 0;
       for (const { name, zone } of controllers) {
         await yieldToIo();
         const { transactions, rows, unfinished } = await simulateInPlace(zone, RECONCILERS);
-        const own = writes.get(name) ?? new Map<string, boolean>();
+        const own = writes.get(name) ?? new Map<string, RowDescription>();
         writes.set(name, own);
-        for (const row of rows)
-          own.set(getRowSignature(row), row.database === SCHEMAS.nb.name || row.database === SCHEMAS.sb.name);
+        for (const row of rows) own.set(getRowSignature(row), row);
         if (unfinished !== null) return { changed: true, converged: false, writes };
         written += transactions.length;
       }

@@ -1,12 +1,15 @@
 /** Compares the live databases with the predicted result of a change. */
 
 import type { DoctorProblem } from "#core/analysis/doctor/index";
+import { ZoneDryRuns } from "#core/analysis/doctor/index";
 import { findBoundChassis, findRedirectChassis } from "#core/deployment/chassis";
 import { FleetState } from "#core/deployment/state/fleet-state";
-import { findConnectedRouterPort } from "#core/deployment/transit-ports";
+import { findConnectedRouterPort, isUnusedTransitSwitch } from "#core/deployment/transit-ports";
 import { groupByKeys, joinKey } from "#core/model/index";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
 import type { Problem } from "#core/util/problem";
+import type { ControllerWrite } from "./controller-writes.ts";
+import { findPendingWrites } from "./controller-writes.ts";
 import type { ForwardingDiff, ForwardingEntry, ForwardingState } from "./forwarding-state.ts";
 import { diffForwarding, summarizeForwarding } from "./forwarding-state.ts";
 import type { Impact } from "./impact.ts";
@@ -20,6 +23,8 @@ import { ChangeFootprint } from "./own-effects.ts";
 export interface PredictedOutcome extends PredictedEffects {
   /** The state before the change. */
   readonly before: ForwardingState;
+  /** The rows that the controllers must write. */
+  readonly writes: readonly ControllerWrite[];
   /** The transit ports whose current gateway must be visible in every zone. */
   readonly gatewayPorts: readonly string[];
   /**
@@ -27,6 +32,11 @@ export interface PredictedOutcome extends PredictedEffects {
    * no problem can result from the change.
    */
   readonly knownProblems: readonly KeyedProblem[] | null;
+  /**
+   * The UUIDs of the ports that an empty plan configures. An earlier run may have caused their errors, so each of
+   * them is reported.
+   */
+  readonly configuredRows: ReadonlySet<string>;
 }
 
 /** The state of the live databases, relative to a predicted outcome. */
@@ -67,16 +77,17 @@ export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Obs
     ...outdatedGateways,
     ...findSwitchesWithoutKey(fleet, diff),
   ];
+  const dryRuns = new ZoneDryRuns();
+  if (pending.length === 0) pending.push(...findPendingWrites(fleet, outcome.writes, dryRuns));
 
   const unclaimed = missing.filter(isGateway);
-  const newErrors =
-    pending.length > 0 || knownProblems === null ? [] : subtractProblems(findProblems(fleet), knownProblems);
+  const footprint = new ChangeFootprint(fleet, outcome);
+  const ownErrors = pending.length > 0 ? [] : findOwnErrors(fleet, outcome, footprint, dryRuns);
   const harmlessPorts = new Set(
     unclaimed.filter((port) => !carriesExistingTraffic(port, outcome)).map(({ name }) => name),
   );
   const isHarmless = ({ name, rows }: DoctorProblem) =>
     name === "port-not-bound" && rows.some((row) => harmlessPorts.has(row.name));
-  const footprint = new ChangeFootprint(fleet, outcome);
   const lost = new Map(
     [...before].filter(
       ([key, entry]) =>
@@ -101,12 +112,7 @@ export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Obs
       hasOutdatedPort(notAdded, diff) ||
       outdatedGateways.length > 0,
     errors: [
-      ...newErrors
-        .filter(
-          (problem) =>
-            problem.severity === "error" && footprint.includesProblem(problem) && !isHarmless(problem),
-        )
-        .map(toChangeProblem),
+      ...ownErrors.filter((problem) => !isHarmless(problem)).map(toChangeProblem),
       ...describeUnplannedLosses(lost, state),
     ],
     unclaimed: unclaimed.map(({ zone, name, location }) => ({
@@ -115,6 +121,20 @@ export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Obs
       hints: [`check that ovn-controller is running on ${location}`],
     })),
   };
+}
+
+/** Returns the new errors within the footprint or, for an empty plan, all errors of the configured ports. */
+function findOwnErrors(
+  fleet: FleetState,
+  { knownProblems, configuredRows }: PredictedOutcome,
+  footprint: ChangeFootprint,
+  dryRuns: ZoneDryRuns,
+): DoctorProblem[] {
+  if (knownProblems === null && configuredRows.size === 0) return [];
+  const errors = findProblems(fleet, dryRuns).filter(({ severity }) => severity === "error");
+  return knownProblems === null
+    ? errors.filter(({ rows }) => rows.some(({ uuid }) => configuredRows.has(uuid)))
+    : subtractProblems(errors, knownProblems).filter((problem) => footprint.includesProblem(problem));
 }
 
 /**
@@ -147,9 +167,9 @@ function describeUnplannedLosses(removed: ForwardingState, state: ForwardingStat
  */
 function findOutdatedGateways(fleet: FleetState, moved: ReadonlySet<string>): Problem[] {
   const bindings = [...fleet.ic.icSb.Port_Binding].filter(({ logical_port }) => moved.has(logical_port));
-  return bindings.flatMap(({ logical_port: port, gateway }) =>
+  return bindings.flatMap(({ logical_port: port, transit_switch: transit, gateway }) =>
     [...fleet.zones.values()].flatMap(({ name: zone, view }) => {
-      if (view === null) return [];
+      if (view === null || isUnusedTransitSwitch(fleet, zone, transit)) return [];
       const routerPort = findConnectedRouterPort(view, port);
       const chassis = (routerPort ? findRedirectChassis(view, routerPort.name) : findBoundChassis(view, port))
         ?.name;
@@ -177,16 +197,31 @@ function hasOutdatedPort(notAdded: readonly ForwardingEntry[], { removed }: Forw
  * Checks whether any existing traffic depends on a port. This is true in two cases:
  * - The port was bound before the change.
  * - The port's transit switch has a new route, and the route's prefix is equal to or more specific than the
- * prefix of an existing route between zones.
+ * prefix of an existing route between zones. If the plan is empty, the routes through unclaimed ports count as new.
  */
-function carriesExistingTraffic(port: ForwardingEntry, { before, diff }: PredictedOutcome): boolean {
+function carriesExistingTraffic(port: ForwardingEntry, { before, diff, steps }: PredictedOutcome): boolean {
   const entries = [...before.values()];
   if (entries.some(({ kind, name }) => kind === "gateway" && name === port.name)) return true;
-  const added = listRoutes([...diff.added.values()].filter((e) => e.transitSwitch === port.transitSwitch));
-  const existing = groupByKeys(listRoutes(entries), ({ router }) => [router]);
+  const planned = [...diff.added.values()];
+  const unclaimed = steps.length === 0 ? planned.filter(({ kind }) => kind === "gateway") : [];
+  const isNew = (entry: ForwardingEntry) => unclaimed.some((one) => usesPort(entry, one));
+  const added = listRoutes(
+    steps.length === 0
+      ? entries.filter((entry) => usesPort(entry, port))
+      : planned.filter(({ transitSwitch }) => transitSwitch === port.transitSwitch),
+  );
+  const existing = groupByKeys(listRoutes(entries.filter((entry) => !isNew(entry))), ({ router }) => [
+    router,
+  ]);
   return added.some(({ router, prefix }) =>
     existing.get(router)?.some((route) => prefixContains(route.prefix, prefix)),
   );
+}
+
+/** Checks whether a route leads to a transit port, or leaves the port's router through it. */
+function usesPort(route: ForwardingEntry, { zone, router, transitSwitch, name }: ForwardingEntry): boolean {
+  const isLocal = route.zone === zone && route.router === router && route.transitSwitch === transitSwitch;
+  return isLocal || route.nexthopPort === name;
 }
 
 /** Returns the prefix of each learned or static route, with a key that identifies the route's router. */

@@ -162,7 +162,8 @@ async function waitForRows(
         if (isFinal || isOver) return finish("pending", problems);
       }
     } else if (errors.length > 0) {
-      if (isOver) return finish("failed", errors);
+      const isSettled = !isWritten && Date.now() - lastProgress >= GATEWAY_CLAIM_WAIT_MS;
+      if (isOver || isSettled) return finish("failed", errors);
     } else if (isOver || !isWritten || !(mayBeReverted || mayBeClaimed)) {
       return finish(unclaimed.length > 0 ? "unverified" : "verified", unclaimed);
     }

@@ -1,6 +1,7 @@
 import type { ZoneLiveness } from "#core/deployment/liveness/liveness";
 import { probeLiveness } from "#core/deployment/liveness/probe-liveness";
 import { isDatabaseDump } from "#core/deployment/state/database-dump";
+import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { Problem } from "#core/util/problem";
 import type { ChangeOptions, ChangeSession } from "../pipeline/index.ts";
 
@@ -40,6 +41,8 @@ export function createControllerCheck(
       return controller.cause === "stopped"
         ? NO_PROBLEMS
         : warn(`its controller is assumed to be stopped: its SB cannot be read, and it ${controller.text}`);
+    if (isZoneDown(session.fleet(), zone))
+      return warn("its controller is assumed to be stopped: its NB and SB cannot be read");
     if (!hasSequenceNumbers(session))
       return failUnknown("its SB cannot be read, and the IC database schemas are older than OVN 24.03");
     return dryRun || force
@@ -67,6 +70,12 @@ export function createControllerCheck(
     resultWithoutSb ??= probe(!dryRun && !force);
     return resultWithoutSb;
   };
+}
+
+/** Checks whether a zone's NB and SB are configured, and neither can be read. */
+export function isZoneDown({ zones }: FleetState, zone: string): boolean {
+  const dumps = zones.get(zone)?.dumps;
+  return dumps != null && [dumps.nb, dumps.sb].every((dump) => !isDatabaseDump(dump) && dump.remote !== null);
 }
 
 function hasSequenceNumbers({ icNb, icSb }: ChangeSession): boolean {

@@ -13,8 +13,8 @@ import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { ChangeOptions, ChangeRequest, ChangeResult, ChangeSession } from "../pipeline/index.ts";
-import { applyChange, listZoneScopes } from "../pipeline/index.ts";
-import { createControllerCheck } from "./controller-check.ts";
+import { applyChange, listTransitScopes, listZoneScopes } from "../pipeline/index.ts";
+import { createControllerCheck, isZoneDown } from "./controller-check.ts";
 import {
   describeDependents,
   describeNexthopDependents,
@@ -74,6 +74,7 @@ export async function drainZone(
       warnings,
       // Only the flows of the other zones change, so traffic can be moved away from a zone without ovn-northd.
       isOptional: (component) => component.zone === zone && component.kind === "northd",
+      scopes: listTransitScopes(session.fleet(), zone),
       findPendingReason: (fleet) => describeRemainingRoutes(fleet, zone),
       findRevert: (fleet) =>
         isReverted(fleet)
@@ -107,7 +108,7 @@ export async function undrainZone(
       edits: [edit],
       warnings: willAdvertise ? [] : [{ zone, text, hints: [hint] }],
       // A zone that does not learn the routes again loses nothing, and must not keep them from the others.
-      isOptional: (component) => component.zone !== zone,
+      isOptional: (component) => component.zone !== zone || component.kind === "northd",
     };
   };
   return applyChange(session, buildRequest, options);
@@ -123,7 +124,11 @@ function describeRemainingRoutes(fleet: FleetState, name: string): string | null
   const { advertised, learned, hasStaleRoutes } = findZoneDependents(fleet, name);
   if (advertised > 0) return `${name} still advertises ${formatCountedNoun(advertised, "route")}`;
   const [zone] = learned.keys();
-  return zone !== undefined || hasStaleRoutes ? `${zone ?? "a zone"} still has learned routes` : null;
+  if (zone !== undefined) return `${zone} still has learned routes`;
+  // While the zone is registered, its ports identify its routes, so a stale route belongs to another zone.
+  return hasStaleRoutes && !fleet.ic.icSbIndexes.zoneByName.has(name)
+    ? "a zone still has learned routes"
+    : null;
 }
 
 function buildReservationMove(zone: string, next: string | null): DatabaseEdit<"icNb"> {
@@ -133,7 +138,8 @@ function buildReservationMove(zone: string, next: string | null): DatabaseEdit<"
 /**
  * Deletes a zone's rows from IC-SB and releases the zone's addresses, like `ovn-icctl az decommission`.
  * Then waits until the zone's routes have been removed from all other zones. The plan has errors if the
- * zone is in use or its controller may be running.
+ * zone is in use or its controller may be running. The routes of a zone whose databases are both down cause only a
+ * warning, because such a zone cannot be drained.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
  * @example const { plan } = await decommissionZone(session, "az2", { dryRun: true });
@@ -154,13 +160,19 @@ export async function decommissionZone(
     const fleet = session.fleet();
     // The pipeline reports the static routes and policies that would lose their next hop.
     const dependents = findZoneDependents(fleet, zone);
-    const reasons = describeDependents(dependents, zone);
+    const isDown = isZoneDown(fleet, zone);
+    const reasons = describeDependents(
+      isDown ? { ...dependents, advertised: 0, learned: new Map() } : dependents,
+      zone,
+    );
     const drain = `run ${shellQuote(["ovn-icctl", "az", "drain", zone])} while the zone's controller is running`;
     const inUse = {
       zone,
       text: `still in use: ${reasons.join("; ")}`,
-      ...(dependents.advertised > 0 && { hints: [drain] }),
+      ...(dependents.advertised > 0 && !isDown && { hints: [drain] }),
     };
+    const text = "the zone was not drained; if its gateways still forward traffic, that traffic will be lost";
+    const undrained = isDown && dependents.advertised > 0 ? [{ zone, text }] : [];
     // An unknown name is not an error, because an interrupted run may have removed the zone already.
     const closest = findClosestMatch(zone, fleet.zones.keys());
     const hint = closest === undefined ? { argv: ["ovn-icctl", "az", "list"] } : `did you mean "${closest}"?`;
@@ -176,11 +188,13 @@ export async function decommissionZone(
       edits: [edit, buildReservationMove(zone, null)],
       errors: reasons.length === 0 ? errors : [...errors, inUse],
       warnings: fleet.zones.has(zone)
-        ? [...warnings, ...reminders]
+        ? [...warnings, ...undrained, ...reminders]
         : [{ zone: null, text: `unknown zone "${zone}"`, hints: [hint] }],
       retiredZones: [zone],
       // After the removal, IC-SB no longer shows which zones shared a transit switch with this one.
-      scopes: listZoneScopes(fleet),
+      scopes: listZoneScopes(fleet).flatMap((other) => listTransitScopes(fleet, other.zone)),
+      // A zone that keeps its copies of the rows loses nothing, and must not keep them in the others.
+      isOptional: () => true,
       findPendingReason: (live) =>
         live.ic.icSbIndexes.zoneByName.has(zone)
           ? `${zone} has registered again: its controller is still running`
@@ -254,6 +268,9 @@ export async function renameZone(
     return {
       edits: [edit, ...(renamesRows ? [renameRows] : []), buildReservationMove(name, next)],
       warnings,
+      // A name does not affect traffic, and `az adopt` completes the rename without a controller.
+      isOptional: () => true,
+      scopes: [],
       findPendingReason: ({ ic: { icSbIndexes } }) =>
         icSbIndexes.zoneByName.has(next) && !icSbIndexes.zoneByName.has(name)
           ? null

@@ -1,6 +1,8 @@
 // The read-only questions that precede the removal of a zone.
 
+import { describeZoneComponent, listFailedComponents } from "#core/deployment/liveness/zone-components";
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import { listAttachedZones } from "#core/deployment/transit-ports";
 import { isDrained, isDrainReverted } from "#core/model/index";
 import { describeDependents, describeNexthopDependents, findZoneDependents } from "./dependents.ts";
 
@@ -40,12 +42,14 @@ export function listZones({ ic, zones }: FleetState): ZoneSummary[] {
 
 /** Whether other zones depend on a zone. */
 export interface ZoneRemovalCheck {
-  /** True if all other zones were read, and none of them depends on the zone. */
+  /** True if no zone is `unknown`, and no zone depends on the zone. */
   readonly safe: boolean;
   /** The dependencies, one sentence each. */
   readonly reasons: readonly string[];
-  /** The other zones whose databases were not read. */
+  /** The other zones whose databases were not read, or may not show their flows because of `faults`. */
   readonly unknown: readonly string[];
+  /** The controllers and ovn-northd instances that are not working in zones on the same transit switches. */
+  readonly faults: readonly string[];
   readonly isRegistered: boolean;
   /** Whether the zone advertises routes, which a drain would withdraw. */
   readonly advertisesRoutes: boolean;
@@ -59,12 +63,24 @@ export interface ZoneRemovalCheck {
 export function checkZoneRemoval(fleet: FleetState, name: string): ZoneRemovalCheck {
   const dependents = findZoneDependents(fleet, name);
   const reasons = [...describeDependents(dependents, name), ...describeNexthopDependents(fleet, name)];
-  const { unknown, advertised } = dependents;
+  const { icSbIndexes } = fleet.ic;
+  const row = icSbIndexes.zoneByName.get(name);
+  const transits = new Set(icSbIndexes.portByZone.find(row?._uuid ?? "").map((port) => port.transit_switch));
+  // Without ports, IC-SB does not show which zones used to share a transit switch with this one.
+  const peers =
+    transits.size === 0
+      ? [...fleet.zones.values()].filter((zone) => zone.row !== undefined)
+      : [...new Set([...transits].flatMap((transit) => listAttachedZones(fleet, transit)))];
+  const failed = peers
+    .flatMap(listFailedComponents)
+    .filter(({ zone, kind }) => zone !== name && kind !== "gateway");
+  const unknown = [...new Set([...dependents.unknown, ...failed.map(({ zone }) => zone)])].sort();
   return {
     safe: reasons.length === 0 && unknown.length === 0,
     reasons,
     unknown,
+    faults: failed.map(describeZoneComponent),
     isRegistered: fleet.ic.icSbIndexes.zoneByName.has(name),
-    advertisesRoutes: advertised > 0,
+    advertisesRoutes: dependents.advertised > 0,
   };
 }

@@ -77,6 +77,18 @@ export function dryRunZone(view: ZoneView): ZoneDryRun {
   };
 }
 
+/** A cache of the dry runs of one state, which must not change while the cache is in use. */
+export class ZoneDryRuns {
+  readonly #results = new Map<ZoneView, ZoneDryRun>();
+
+  /** Returns the result of `dryRunZone`. */
+  get(view: ZoneView): ZoneDryRun {
+    const result = this.#results.get(view) ?? dryRunZone(view);
+    this.#results.set(view, result);
+    return result;
+  }
+}
+
 /**
  * Checks whether a rejection would wrongly suggest that the zone lacks a route. A zone does not need to learn
  * its own routes, and an old OVN release learns some routes that newer releases reject.
