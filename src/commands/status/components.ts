@@ -32,17 +32,15 @@ export function formatComponentTable(zones: readonly ZoneStatus[], palette: Term
 /**
  * Returns a sentence that lists the components that could have failed without affecting the verdict, or null if
  * there are none.
- *
- * @param live whether `--probe` is available
  */
-export function describeUntested({ zones }: FleetStatus, live: boolean): string | null {
+export function describeUntested({ zones }: FleetStatus): string | null {
   const all = zones.map(({ liveness }) => liveness);
   const gateways = all.flatMap((zone) => zone.gateways.map(({ liveness }) => liveness));
   const names = [
     ...(all.some(({ controller }) => isPassive(controller)) ? [nameController("ovn")] : []),
     ...(all.some(({ northd }) => isPassive(northd)) ? ["ovn-northd"] : []),
   ];
-  const canProbe = live && (names.length > 0 || gateways.some(isPassive));
+  const canProbe = names.length > 0 || gateways.some(isPassive);
   if (gateways.some((gateway) => isPassive(gateway) || gateway.state === "unknown")) names.push("gateways");
   if (names.length === 0) return null;
   return `Not tested: ${names.join(", ")}; ${canProbe ? "run ovn-icctl status --probe" : "see ovn-icctl status -v"}.`;

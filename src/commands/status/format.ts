@@ -35,7 +35,7 @@ export function formatStatus(
   if (zones.length > 0) parts.push((verbose ? formatDetailTable : formatOverviewTable)(zones, palette));
   if (zones.length > 0 && verbose)
     parts.push(formatComponentTable(zones, palette), formatVersionTable(zones, palette));
-  const untested = unreachable.length === 0 ? describeUntested(status, live) : null;
+  const untested = unreachable.length === 0 ? describeUntested(status) : null;
   const notes = [
     ...zones.flatMap(({ zone, drainedGateways }) =>
       (drainedGateways ?? []).map(({ name, state }) =>

@@ -92,5 +92,5 @@ test.each([
   ],
   [{ gateways: [{ name: "gw1", liveness: UNKNOWN }] }, "Not tested: gateways; see ovn-icctl status -v."],
 ] as const)("status lists the components without a response in %j", (components, line) => {
-  expect(describeUntested(getStatus(new FleetFixture().setLiveness("az1", components)), true)).toBe(line);
+  expect(describeUntested(getStatus(new FleetFixture().setLiveness("az1", components)))).toBe(line);
 });
