@@ -156,9 +156,9 @@ const CHANGE_KINDS: readonly ChangeKind[] = [
           `lsp-set-options ts2-${router} router-port=${router}-ts2`,
         ),
       );
-      await bindPort(deployment, round);
     },
   },
+  { name: "the binding of that port", change: bindPort },
   {
     name: "a port that is on no transit switch",
     change: ({ nbctl }, round) => nbctl("az1", "lsp-add", "ls1", `vm${round}`),
