@@ -9,7 +9,7 @@ test("--timeout accepts no limit, fractional milliseconds and several months", a
   for (const line of [
     "az list --timeout=0",
     "az list --timeout=9999999",
-    "az drain az1 --dry-run --timeout=9999999",
+    "az drain az1 --dry-run --force --timeout=9999999",
     "wait --route=10.0.2.0/24@az1 --timeout=9999999",
     "sync --timeout=64.1",
     "sync --timeout=9999999",

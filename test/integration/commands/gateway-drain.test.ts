@@ -160,7 +160,7 @@ test("a port does not move away from the gateway that a zone without a controlle
   const expectRefusal = async (line: string, reason: string) =>
     expect(await run(line)).toMatchObject({ stderr: expect.stringContaining(reason), status: 1 });
   await az2.close();
-  expect(await list()).toContain("no failover (zone az2 has no running controller)");
+  expect(await list()).toContain("no failover (the controller of zone az2 is not running)");
   for (const line of ["gateway drain gw1 --yes", "attach az1/lr1 ts1 --gateway gwb --dry-run"])
     await expectRefusal(line, "error: az2: the controller is not running");
   expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 20, gwb: 10 });
