@@ -71,14 +71,15 @@ export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Obs
     remaining.filter((e) => !isGateway(e)),
   ];
   const outdatedGateways = findOutdatedGateways(fleet, new Set(outcome.gatewayPorts));
-  const pending = [
+  const pendingEntries = [
     ...describePending(notAdded, "added"),
     ...describePending(notRemoved, "removed"),
     ...outdatedGateways,
     ...findSwitchesWithoutKey(fleet, diff),
   ];
   const dryRuns = new ZoneDryRuns();
-  if (pending.length === 0) pending.push(...findPendingWrites(fleet, outcome.writes, dryRuns));
+  const pending =
+    pendingEntries.length > 0 ? pendingEntries : findPendingWrites(fleet, outcome.writes, dryRuns);
 
   const unclaimed = missing.filter(isGateway);
   const footprint = new ChangeFootprint(fleet, outcome);
