@@ -67,7 +67,9 @@ export interface PublishedControllerStatus {
 }
 
 /** Reads the published status from `NB_Global.external_ids`. An invalid date is treated as absent. */
-export function readControllerStatus(ids: ReadonlyMap<string, string> | undefined): PublishedControllerStatus {
+export function readControllerStatus(
+  ids: ReadonlyMap<string, string> | undefined,
+): PublishedControllerStatus {
   const expiry = ids?.get(CONTROLLER_STATUS_KEYS.certificateExpiry) ?? "";
   return {
     problem: ids?.get(CONTROLLER_STATUS_KEYS.problem) || null,

@@ -20,9 +20,9 @@ import {
 } from "#core/model/liveness-protocol";
 import type { ControllerConfig } from "#core/sync/controller/options";
 import type { Sandbox, SandboxOptions } from "#sandbox/index";
+import { switchToBackupMode } from "#test/harness/databases/backup-mode";
 import { getDatabaseFile } from "#test/harness/databases/database-clients";
 import { getSandboxRemotes, getZoneRemotes } from "#test/harness/databases/names";
-import { switchToBackupMode } from "#test/harness/databases/backup-mode";
 import { startZoneProxies } from "#test/harness/faults/zone-proxies";
 import { IcSbServer } from "#test/harness/liveness/ic-sb-server";
 import { expectEventually, WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
@@ -305,7 +305,9 @@ it("the probe reports a published reason only if it is that of the active instan
   await first.waitUntilSettled();
   first.controller.pause();
   await expectEventually(async () => first.history, ["paused"]);
-  const second = await startInstance(sandbox, { remotes: { ...getRemotes(sandbox), icNb: "unix:/nonexistent" } });
+  const second = await startInstance(sandbox, {
+    remotes: { ...getRemotes(sandbox), icNb: "unix:/nonexistent" },
+  });
   const readText = async () => (await probeUntil(sandbox, "impaired"))?.controller.text;
   expect(await readText()).toMatch(/^is running, but does not respond through IC-SB/);
   await second.runChecks(6);
@@ -318,5 +320,7 @@ it("reports an error if NB rejects the status", async () => {
   const errors: string[] = [];
   await startInstance(sandbox, { mode: "cron", onStatusError: (text) => errors.push(text) });
   await waitUntil(() => errors.length > 0, "an error is reported");
-  expect(errors).toEqual([expect.stringMatching(/^cannot publish the controller's status in NB: .*not allowed/)]);
+  expect(errors).toEqual([
+    expect.stringMatching(/^cannot publish the controller's status in NB: .*not allowed/),
+  ]);
 });

@@ -127,7 +127,11 @@ export class LeaderClient<S extends OvsSchema> {
     if (result instanceof AggregateError) {
       if (errors.length > 0 && errors.every(isRelayError)) {
         const hint = "connect to the database's servers instead of a relay";
-        throw new LeaderError(`${this.label} is reached through a relay, which has its own locks`, false, hint);
+        throw new LeaderError(
+          `${this.label} is reached through a relay, which has its own locks`,
+          false,
+          hint,
+        );
       }
       const isElection = clients.length > 1 && errors.length > 0;
       if (isElection) throw new LeaderError(`${this.label} has no leader among ${remotes}`, true);

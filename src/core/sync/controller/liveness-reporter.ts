@@ -3,7 +3,12 @@ import type { Lock } from "ovsdb-client-ts";
 import { parseRemotes } from "ovsdb-client-ts";
 import { DATABASE_NAMES } from "#core/model/index";
 import type { ChallengeLocks } from "#core/model/liveness-protocol";
-import { CURRENT_PROBLEM_LOCK, getIcSbChallengeLocks, SB_CHALLENGE_LOCKS, STANDBY_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
+import {
+  CURRENT_PROBLEM_LOCK,
+  getIcSbChallengeLocks,
+  SB_CHALLENGE_LOCKS,
+  STANDBY_CHALLENGE_LOCKS,
+} from "#core/model/liveness-protocol";
 import { CertificateFile } from "./certificate-file.ts";
 import { ChallengeResponder } from "./challenge-responder.ts";
 import { EchoProbe } from "./echo-probe.ts";
