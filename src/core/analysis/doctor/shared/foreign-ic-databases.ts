@@ -11,6 +11,14 @@ import {
 } from "#core/model/index";
 import type { Fix } from "#core/util/problem";
 
+/** A restore also recovers the subnets and address reservations, which the zones do not have. */
+const RESTORE_FIX: Fix = {
+  zone: null,
+  argv: ["ovn-icctl", "snapshot", "restore", "FILE"],
+  placeholders: ["FILE"],
+  condition: "the IC database was lost and a snapshot exists",
+};
+
 /**
  * An IC database that no longer contains rows that a zone copied earlier. Either the wrong database is
  * configured, or the database was recreated.
@@ -50,6 +58,7 @@ function detectForeignIcNb(zone: LoadedZone): ForeignIcDatabase | null {
     database: "icNb",
     text: `missing ${formatOrphans(lacks)} of zone ${name}`,
     fix: [
+      RESTORE_FIX,
       ...switches.map((one) => ({ ...icNbctlFix("ts-add", one), condition })),
       ...routers.map((one) => ({ ...icNbctlFix("tr-add", one), condition })),
       ...ports.flatMap((one) => addRouterPortFixes(view, one)).map((fix) => ({ ...fix, condition })),

@@ -241,7 +241,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
   [
     "IC0211",
     (fixture) => fixture.runOvnController("az1", "26.03.1").drop("ic.nb", "Transit_Switch"),
-    ["ic: ovn-ic-nbctl ts-add ts1 ?"],
+    ["ic: ovn-icctl snapshot restore FILE ?", "ic: ovn-ic-nbctl ts-add ts1 ?"],
     // Only one of several transit switches was deleted.
     (fixture) =>
       fixture.add("az1.nb", "Logical_Switch", { name: "ts9", other_config: { "interconn-ts": "ts9" } }),
@@ -253,7 +253,11 @@ export const ZONE_CASES: readonly CheckCase[] = [
         name: "ts9",
         other_config: { "interconn-ts": "ts9" },
       }),
-    ["ic: ovn-ic-nbctl ts-add ts9 ?", "az1: ovn-nbctl remove NB_Global . external_ids interconn-nb ?"],
+    [
+      "ic: ovn-icctl snapshot restore FILE ?",
+      "ic: ovn-ic-nbctl ts-add ts9 ?",
+      "az1: ovn-nbctl remove NB_Global . external_ids interconn-nb ?",
+    ],
     // All transit switches were deleted, but IC-NB still has the UUID that the zones recorded.
     (fixture) => recordIcIdentity("IC_NB_Global")(fixture).drop("ic.nb", "Transit_Switch"),
   ],
@@ -274,6 +278,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
           ports: ["trp1"],
         }),
     [
+      "ic: ovn-icctl snapshot restore FILE ?",
       "ic: ovn-ic-nbctl trp-add tr1 trp1 aa:aa:aa:00:00:01 10.99.0.1/24 chassis=gw1 ?",
       "az1: ovn-nbctl remove NB_Global . external_ids interconn-nb ?",
     ],
