@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { programShellCommand } from "#test/harness/programs/built-programs";
 import { createTempDirectory, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
+import { claimGatewayPorts } from "#test/harness/zones/gateway-claims";
 import { listLearnedRoutes, selectRows, startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
 
 const MANIFEST = `version: 1
@@ -181,7 +182,13 @@ test("removing a filter from the manifest restores the routes without --prune", 
 });
 
 test("apply keeps a zone drained, and export omits the drain and address allocations", async () => {
-  const { sandbox, nbctl, apply } = await startWithApply();
+  const { sandbox, nbctl, settled, apply } = await startWithApply();
+  // An empty plan reports the errors of its ports, such as a missing gateway.
+  for (const n of [1, 2]) {
+    await nbctl(`az${n}`, "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", `gw${n}`);
+    await claimGatewayPorts(sandbox, `az${n}`, `gw${n}`);
+  }
+  await settled();
   const getAdvertise = () => nbctl("az1", "get", "NB_Global", ".", "options:ic-route-adv");
   const before = (await runOvnIc(sandbox, "export")).stdout;
   const allocations = ["incus-allocation-az9=169.254.100.9", '"ovn-ic-address:169.254.100.8/24"=az9/lr1'];
