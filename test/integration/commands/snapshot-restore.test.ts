@@ -2,9 +2,11 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { SCHEMAS } from "#core/model/index";
+import { CONTROLLER_STATUS_KEYS } from "#core/model/liveness-protocol";
 import type { Sandbox } from "#sandbox/index";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import {
   attachToSwitch,
   listAdvertisedRoutes,
@@ -100,7 +102,8 @@ test("restore warns about a decommissioned zone and can exclude it", async () =>
   expect((await restore("--except=az9", "--yes")).stderr).toContain('unknown zone "az9"\nhint: did you mean');
   const planned = await restore("--dry-run");
   expect(planned.stderr).toBe(
-    "warning: az2: the zone was deleted and will be recreated with 1 route\n    hint: use --except az2 to skip it\n",
+    "warning: az2: the zone is not in IC-SB and will be recreated with 1 route\n    hint: if the zone was decommissioned, skip it with --except az2\n" +
+      "warning: az2: the controller is not running; the change cannot be fully verified\n    hint: ovn-icctl status --probe\n",
   );
   expect(planned.status).toBe(2);
   expect(await restore("--yes")).toMatchObject({ status: 0 });
@@ -129,6 +132,22 @@ test("restore recovers lost IC databases without --force, although a zone has an
   await destroyAll(sandbox, "ovn-ic-nbctl", IC_NB_TABLES);
   await destroyAll(sandbox, "ovn-ic-sbctl", IC_SB_TABLES);
   await restore();
+});
+
+test("restore is verified when the controllers that a lost IC-NB had suspended resume", async () => {
+  const { sandbox, nbctl } = await startTwoZones();
+  const file = join(createTempDirectory(), "a.snap");
+  await runOvnIc(sandbox, "snapshot", "save", file);
+  await destroyAll(sandbox, "ovn-ic-nbctl", IC_NB_TABLES);
+  for (const zone of ["az1", "az2"])
+    await expect
+      .poll(() => nbctl(zone, "get", "NB_Global", ".", "external_ids"), { timeout: WAIT_TIMEOUT_MS })
+      .toContain(CONTROLLER_STATUS_KEYS.problem);
+  await destroyAll(sandbox, "ovn-ic-sbctl", IC_SB_TABLES);
+  expect(await runOvnIc(sandbox, "snapshot", "restore", file, "--yes")).toMatchObject({
+    stdout: expect.stringContaining("Applied and verified."),
+    stderr: expect.stringContaining("warning: az1: the controller is not working"),
+  });
 });
 
 test("write commands refuse a snapshot or an IC-NB of another deployment with the same names", async () => {

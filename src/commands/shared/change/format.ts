@@ -146,12 +146,14 @@ const VERDICTS = {
  */
 export function formatVerification(
   { result, impact, problems }: Verification,
-  plan: EditPlan,
+  { status, plan }: ChangeResult,
   palette: TerminalPalette,
 ): string {
-  if (plan.steps.length === 0 && problems.length === 0) return "";
+  // The last plan is also empty if an earlier attempt has written everything.
+  const isUnchanged = status === "unchanged";
+  if (isUnchanged && problems.length === 0) return "";
   const earlier = `An earlier change is not fully ${result === "unverified" ? "verified" : "in effect"}`;
-  const verdict = plan.steps.length === 0 ? earlier : VERDICTS[result];
+  const verdict = isUnchanged ? earlier : VERDICTS[result];
   const style =
     result === "verified" ? palette.healthy : result === "unverified" ? palette.warning : palette.failed;
   const planned = new Set(plan.impact.map((effect) => JSON.stringify(effect)));

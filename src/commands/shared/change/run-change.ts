@@ -102,7 +102,7 @@ function savePlan(file: string, command: string, result: ChangeResult): void {
 
 async function printResult(result: ChangeResult, options: RunChangeOptions): Promise<void> {
   const { dryRun = false, json = false, omit } = options;
-  const { verification, plan } = result;
+  const { verification } = result;
   if (verification === null) {
     if (!dryRun) printError(`${formatWrittenDatabases(result)}\n`);
     return;
@@ -110,7 +110,7 @@ async function printResult(result: ChangeResult, options: RunChangeOptions): Pro
   const isVerified = verification.result === "verified";
   if (isVerified && (json || omit === "all")) return;
   const palette = await selectPalette(isVerified ? process.stdout : process.stderr, process.env);
-  (isVerified ? print : printError)(formatVerification(verification, plan, palette));
+  (isVerified ? print : printError)(formatVerification(verification, result, palette));
 }
 
 function reportJson(command: string, result: ChangeResult, { json, omit, onResult }: RunChangeOptions): void {

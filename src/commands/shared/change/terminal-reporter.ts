@@ -37,6 +37,7 @@ export class TerminalReporter implements ChangeReporter {
   #signals: TerminationSignals | null = null;
   #progress: ProgressLine | null = null;
   #status = "";
+  #hasWritten = false;
 
   constructor(command: string, options: ReportOptions) {
     this.#command = command;
@@ -69,11 +70,16 @@ export class TerminalReporter implements ChangeReporter {
       selectPalette(process.stderr, process.env),
     ]);
     if (!json && omit !== "all" && plan.steps.length > 0) print(formatPlan(plan, stdout, commands));
-    if (!json && omit === undefined && plan.steps.length === 0) print("No changes.\n");
+    if (!json && omit === undefined && plan.steps.length === 0)
+      print(this.#hasWritten ? "No further changes.\n" : "No changes.\n");
     printError(
       formatProblems("warning", [...plan.warnings, ...manualSteps], stderr) +
         formatProblems("error", plan.errors, stderr),
     );
+  }
+
+  onCommitted(): void {
+    this.#hasWritten = true;
   }
 
   onReplan(): void {

@@ -67,6 +67,8 @@ export interface ChangeRequest {
    * loses no additional traffic, so no controller or ovn-northd is required.
    */
   readonly replacedGateway?: LocatedComponent;
+  /** The zones whose controllers must work after the change, even if they have no rows to write. */
+  readonly awaitedControllers?: readonly string[];
   /** Whether verification waits until the timeout for a zone that runs from cron. Default: false. */
   readonly waitsForCron?: boolean;
   /** The parts that are verified if the plan is empty. Default: the zones of the edits. */

@@ -10,12 +10,15 @@ import { affectsTraffic } from "./impact.ts";
 /**
  * Lists each controller that has additional work because of a change, the ovn-northd of each zone whose
  * databases change, and each gateway that receives a port.
+ *
+ * @param awaitedControllers the zones whose controllers are listed in any case
  */
 export function listBusyComponents(
   steps: readonly PlanStep[],
   { diff, writes }: ControllerWork,
+  awaitedControllers: readonly string[] = [],
 ): Component[] {
-  const controllers = new Set<string>();
+  const controllers = new Set(awaitedControllers);
   const northds = new Set(steps.flatMap(({ edit }) => (edit.database === "nb" ? (edit.zone ?? []) : [])));
   for (const { zone, row } of writes) {
     controllers.add(zone);

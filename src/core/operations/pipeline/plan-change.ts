@@ -95,7 +95,7 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   const faultyZones = new Set(faults.map(({ zone }) => zone));
   const affected = listAffectedZones(fleet, steps, diff);
   const unknown = affected.filter(({ name, view }) => view === null && !retiredZones.includes(name));
-  const busy = listBusyComponents(steps, work);
+  const busy = listBusyComponents(steps, work, request.awaitedControllers);
   // A drained gateway must not prevent the recovery of the IC databases either.
   const drainedUses = findDrainedGatewayUses(fleet, after, diff);
   return {

@@ -38,7 +38,7 @@ export async function waitForFlows(
     const waitMs = hasFailed ? MIN_FLOW_WAIT_MS : Math.max(timeout, MIN_FLOW_WAIT_MS);
     const liveness = await waitForLogicalFlows(nb, { timeout: waitMs, signal });
     if (liveness.state === "working") return [];
-    const problem = describeComponent(component, liveness);
+    const problem = describeComponent(component, hasFailed ? fault.liveness : liveness);
     if (liveness.state === "unknown") return { isPending: false, problem };
     const text = `the logical flows have not been updated: ${problem.text}`;
     return { isPending: isRequired || changesFlows, problem: { ...problem, text } };

@@ -60,11 +60,12 @@ export async function waitForOutcome(
   expected: ExpectedChange,
   { timeout, signal = new AbortController().signal, reporter }: ChangeOptions & { readonly timeout: number },
 ): Promise<Verification> {
-  const { components, faults, unknownZones, request } = expected;
+  const { components, unknownZones, request } = expected;
   const { manualSteps = [] } = request;
   const deadline = Date.now() + timeout;
   const rows = await waitForRows(session, expected, { timeout, signal, reporter });
   if (rows.result === "reverted") return rows;
+  const faults = await omitRecoveredControllers(session, expected.faults, signal);
   const known = faults.map((fault) => describeComponent(fault, fault.liveness));
   const finish = (result: Verification["result"], problems: readonly Problem[]) => {
     const unique = new Map(problems.map((problem) => [JSON.stringify(problem), problem]));
@@ -86,6 +87,26 @@ export async function waitForOutcome(
   if (manualSteps.length > 0) return finish("incomplete", [...manualSteps, ...problems]);
   if (flows.pending.length > 0) return finish("pending", problems);
   return finish(problems.length > 0 ? "unverified" : "verified", problems);
+}
+
+/** Omits the controllers that have resumed because the change has repaired the cause, as a restore does. */
+async function omitRecoveredControllers(
+  session: ChangeSession,
+  faults: readonly Probed[],
+  signal: AbortSignal,
+): Promise<readonly Probed[]> {
+  const isImpaired = ({ kind, liveness }: Probed) =>
+    kind === "controller" && liveness.state === "not-working" && liveness.cause === "impaired";
+  const deadline = Date.now() + CONTROLLER_START_WAIT_MS;
+  let impaired = faults.filter(isImpaired);
+  while (impaired.length > 0 && Date.now() < deadline && !signal.aborted) {
+    await session.watcher.next(Date.now() + POLL_INTERVAL_MS, signal, BATCH_WINDOW_MS);
+    const probed = await probeComponents(session, impaired, { timeout: STALL_PROBE_TIMEOUT_MS, signal });
+    impaired = probed.filter(
+      ({ liveness }) => liveness.state !== "working" || liveness.evidence !== "response",
+    );
+  }
+  return [...faults.filter((fault) => !isImpaired(fault)), ...impaired];
 }
 
 function hasNoPredictedEffect({ outcome }: ExpectedChange): boolean {

@@ -111,12 +111,14 @@ export async function restoreSnapshot(
         ...icSb.manualSteps,
         ...listRbacSteps({ icNb: icNb.access, icSb: icSb.access }),
       ];
+      const isRestored = (zone = "") => restore.spec.except?.includes(zone) !== true;
       return {
         edits: [icNb.edit, icSb.edit],
         errors,
         warnings: [...icNb.warnings, ...icSb.warnings],
         manualSteps,
-        scopes: listZoneScopes(live).filter(({ zone }) => restore.spec.except?.includes(zone) !== true),
+        scopes: listZoneScopes(live).filter(({ zone }) => isRestored(zone)),
+        awaitedControllers: [...restore.snapshot.zones.keys()].filter(isRestored),
         isOptional: () => true,
       };
     };
@@ -230,14 +232,14 @@ function addManualSteps(result: ChangeResult, listenerProblems: readonly Problem
   return { ...result, verification: { impact: [], ...verification, result: verdict, problems } };
 }
 
-/** Warns that a deleted zone will be recreated. The zone may have been decommissioned on purpose. */
+/** Warns that a missing zone will be recreated. The zone may have been decommissioned on purpose. */
 function describeRestoredZone(zone: AnyRow, { rows }: SavedDatabase): Problem {
   const name = String(zone["name"]);
   const routes = rows.table("Route").index(["availability_zone"]).count(zone._uuid);
   return {
     zone: name,
-    text: `the zone was deleted and will be recreated with ${formatCountedNoun(routes, "route")}`,
-    hints: [`use ${shellQuote(["--except", name])} to skip it`],
+    text: `the zone is not in IC-SB and will be recreated with ${formatCountedNoun(routes, "route")}`,
+    hints: [`if the zone was decommissioned, skip it with ${shellQuote(["--except", name])}`],
   };
 }
 
