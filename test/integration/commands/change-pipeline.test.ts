@@ -329,7 +329,7 @@ test("an unclaimed port is an error only if existing traffic is routed to it", a
   expect(second.stderr).toMatch(/Applied, but new errors have appeared:\n {2}az2: .*\(IC0404\)/);
   expect(second.status).toBe(2);
   expect(await run("attach az2/lr1 ts2 --yes --timeout=1")).toMatchObject({
-    stderr: expect.stringMatching(/An earlier change is not fully in effect:\n {2}az2: .*\(IC0404\)/),
+    stderr: expect.stringMatching(/The configured ports have errors:\n {2}az2: .*\(IC0404\)/),
     status: 2,
   });
   const detached = await run("detach az2/lr1 ts2 --yes");

@@ -135,8 +135,10 @@ export class Sequence {
     // If the chassis is not an IC gateway, other zones can never bind a port to it. In that case, `pending`
     // is correct.
     const staysPending = stderr.includes("(IC0405)");
-    if ((verification?.result === "pending" && !staysPending) || verification?.result === "failed")
-      this.#failOn([`the outcome differs from the plan: verification ${verification.result}`]);
+    // An empty plan reports the existing errors of the ports that it configures.
+    const hasNewErrors = verification?.result === "failed" && output.status !== "unchanged";
+    if ((verification?.result === "pending" && !staysPending) || hasNewErrors)
+      this.#failOn([`the outcome differs from the plan: verification ${verification?.result}`]);
     if (step.isControllerStopped) {
       log(`start the controller of ${zone.name}`);
       await deployment.restartControllers();

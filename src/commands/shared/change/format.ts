@@ -153,7 +153,8 @@ export function formatVerification(
   const isUnchanged = status === "unchanged";
   if (isUnchanged && problems.length === 0) return "";
   const earlier = `An earlier change is not fully ${result === "unverified" ? "verified" : "in effect"}`;
-  const verdict = isUnchanged ? earlier : VERDICTS[result];
+  const unchanged = result === "failed" ? "The configured ports have errors" : earlier;
+  const verdict = isUnchanged ? unchanged : VERDICTS[result];
   const style =
     result === "verified" ? palette.healthy : result === "unverified" ? palette.warning : palette.failed;
   const planned = new Set(plan.impact.map((effect) => JSON.stringify(effect)));
