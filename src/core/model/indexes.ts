@@ -119,6 +119,7 @@ export function createIcSbIndexes(
       return router === undefined ? undefined : joinKey(router, row.transit_switch);
     }),
     routeByZone: tables.Route.index("availability_zone"),
+    routeBySwitch: tables.Route.index("transit_switch"),
     routeBySwitchAndNetwork: tables.Route.indexBy("switch and network", (row) =>
       joinKey(row.transit_switch, networkKey(row.ip_prefix)),
     ),

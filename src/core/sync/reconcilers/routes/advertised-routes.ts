@@ -74,7 +74,7 @@ import { keysForChangedOptions } from "./option-changes.ts";
 import { buildAdvertisement, getIcRouteKey, listRouteCandidates } from "./route-candidates.ts";
 import { ADVERTISED_ROUTE_REPLACEMENTS } from "./route-replacements.ts";
 import { findChangedStaticRoutes } from "./static-route-changes.ts";
-import { getRouteIndexes, ROUTE_CONDITIONS, usesAggregation, usesUsableOnly } from "./tables.ts";
+import { ROUTE_CONDITIONS, usesAggregation, usesUsableOnly } from "./tables.ts";
 import {
   createGatewayGracePeriod,
   findPortsToggledByPeer,
@@ -345,7 +345,7 @@ const keysForRouter = memoizePerPass((view: ZoneView, uuid: Uuid) =>
 /** Returns the work keys of this zone's IC-SB routes on a transit switch. */
 const keysForExistingRoutes = memoizePerPass((view: ZoneView, transitSwitch: string) =>
   lazyKeys(function* () {
-    for (const route of getRouteIndexes(view).icSbRouteBySwitch.find(transitSwitch))
+    for (const route of view.icSbIndexes.routeBySwitch.find(transitSwitch))
       if (route.availability_zone === view.zone) yield keyForIcRoute(route);
   }),
 );

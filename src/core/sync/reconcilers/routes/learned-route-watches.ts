@@ -42,7 +42,6 @@ import { isLearningEnabled } from "./learning-rules.ts";
 import { keysForChangedOptions } from "./option-changes.ts";
 import { freesRouteQuota, hasRouteGuard, ROUTE_QUOTA } from "./route-guards.ts";
 import { findChangedStaticRoutes } from "./static-route-changes.ts";
-import { getRouteIndexes } from "./tables.ts";
 import {
   createGatewayGracePeriod,
   findPortsToggledByPeer,
@@ -258,7 +257,7 @@ function findRoutersCheckingNexthops(view: ZoneView, binding: PortBinding): stri
 
 const keysForSwitch = memoizePerPass((view: ZoneView, uuid: Uuid, transitSwitch: string) =>
   lazyKeys(function* () {
-    for (const route of getRouteIndexes(view).icSbRouteBySwitch.find(transitSwitch))
+    for (const route of view.icSbIndexes.routeBySwitch.find(transitSwitch))
       yield makeWorkKey(uuid, route.ip_prefix);
   }),
 );

@@ -22,7 +22,7 @@ import {
 } from "../shared/monitor-conditions.ts";
 
 /** Returns the indexes that are used only by the code in this directory. */
-export const getRouteIndexes = defineIndexes(({ nb, icSb }) => ({
+export const getRouteIndexes = defineIndexes(({ nb }) => ({
   /**
    * Indexes router ports by their enabled route safety checks. Few ports have a check enabled, but each check
    * affects all routes of the port's router.
@@ -35,7 +35,6 @@ export const getRouteIndexes = defineIndexes(({ nb, icSb }) => ({
   nbRouterPortByAggregation: nb.Logical_Router_Port.indexBy(AGGREGATE_OPTION, getAggregationKey),
   nbRouterByUsableOnly: nb.Logical_Router.indexBy(USABLE_ONLY_OPTION, getUsableOnlyKey),
   nbRouterPortByUsableOnly: nb.Logical_Router_Port.indexBy(USABLE_ONLY_OPTION, getUsableOnlyKey),
-  icSbRouteBySwitch: icSb.Route.index("transit_switch"),
 }));
 
 function getAggregationKey(row: { readonly options: ReadonlyMap<string, string> }): string | undefined {
