@@ -36,7 +36,7 @@ interface TraceCommandOptions extends FleetOptions {
 
 export function traceCommand(): Command {
   const command = new Command("trace")
-    .argument("<SOURCE>", "Source port, router or IP address, optionally prefixed with ZONE/")
+    .argument("<SOURCE>", "Source port, router, IP address or ADDRESS%ROUTER, optionally prefixed with ZONE/")
     .argument("<TARGET>", "Destination, in the same form as SOURCE")
     .option("--tcp <PORT>", "Trace TCP to this port instead of ICMP echo", parsePort)
     .option("--udp <PORT>", "Trace UDP to this port instead of ICMP echo", parsePort)

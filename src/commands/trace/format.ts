@@ -196,6 +196,8 @@ function formatHop(step: TraceStep): [hop: string, details: string] {
   const { name } = step.row;
   switch (step.kind) {
     case "port":
+      if (step.row.table === "Logical_Switch")
+        return [`switch ${name}`, `from a host${formatChassisSuffix(step.chassis)}`];
       return [`port ${name}`, `on ${step.switch}${formatChassisSuffix(step.chassis)}`];
     case "router": {
       const { route, nexthop, port, mtu } = step;
@@ -222,11 +224,16 @@ function formatHop(step: TraceStep): [hop: string, details: string] {
       return ["policy", `${step.action}: ${name}`];
     case "delivery":
       return [
-        step.row.table === "Logical_Router" ? `router ${name}` : `port ${name}`,
+        `${DELIVERY_NOUNS[step.row.table] ?? "port"} ${name}`,
         `delivered${formatChassisSuffix(step.chassis)}`,
       ];
   }
 }
+
+const DELIVERY_NOUNS: Readonly<Record<string, string>> = {
+  Logical_Router: "router",
+  Logical_Switch: "switch",
+};
 
 function formatChassisSuffix(chassis: string | null): string {
   return chassis === null ? "" : ` at ${chassis}`;

@@ -273,7 +273,8 @@ export function hasAdjacentPort(view: ZoneView, port: LogicalRouterPort, address
   return found !== undefined && findPeerRouterPort(view, found)?._uuid !== port._uuid;
 }
 
-function findAttachedSwitch(view: ZoneView, { name }: LogicalRouterPort): LogicalSwitch | undefined {
+/** Finds the switch that a router port is connected to. */
+export function findAttachedSwitch(view: ZoneView, { name }: LogicalRouterPort): LogicalSwitch | undefined {
   const switchPort = view.nbIndexes.switchPortByRouterPort.find(name).find(({ type }) => type === "router");
   return switchPort && findPortSwitch(view, switchPort);
 }

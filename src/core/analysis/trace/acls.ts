@@ -114,7 +114,7 @@ export function isStateless(
  * Lists the ACLs that apply to a switch. These include the ACLs of every port group that contains one of the
  * switch's ports.
  */
-const listSwitchAcls = memoizePerPass(({ nb }: ZoneView, ls: LogicalSwitch): readonly ACL[] => {
+export const listSwitchAcls = memoizePerPass(({ nb }: ZoneView, ls: LogicalSwitch): readonly ACL[] => {
   const ports = new Set<string>(ls.ports);
   const groups = [...nb.Port_Group].filter(
     (group) => group.acls.length > 0 && group.ports.some((uuid) => ports.has(uuid)),

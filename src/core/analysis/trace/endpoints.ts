@@ -16,6 +16,8 @@ import { hostKeys } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, parseAddress } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
+import { createNetworkEndpoint } from "./network-endpoints.ts";
+import type { NetworkTarget } from "./trace-state.ts";
 
 /** The source or destination of a trace. */
 export interface TraceEndpoint {
@@ -23,11 +25,14 @@ export interface TraceEndpoint {
   readonly at: { readonly zone: string; readonly row: RowRef } | null;
   /** The endpoint's addresses, in order of preference. */
   readonly addresses: readonly Address[];
+  /** Set if the endpoint stands for any host on a network. */
+  readonly target?: NetworkTarget;
 }
 
 /**
  * Finds all endpoints that match `[ZONE/]NAME` or `[ZONE/]ADDRESS`. If no port has the address, the result is
  * an endpoint without a location. NAME can also be the Neutron name of a router or port.
+ * `[ZONE/]ADDRESS%ROUTER` is any host with that address behind the router, in the notation of RFC 4007 §11.
  */
 export function findTraceEndpoints(fleet: FleetState, text: string): TraceEndpoint[] {
   const zones = [...fleet.zones.values()];
@@ -53,6 +58,13 @@ function findEndpointsInZone({ name: zone, view }: ZoneState, text: string): Tra
       ...findVmPorts(view, key).map((port) => endpoint(switchPortRef(port), [address])),
       ...view.nbIndexes.routerPortByAddress.find(key).map((port) => endpoint(routerPortRef(port), [address])),
     ];
+  }
+  const [, host = "", scope = ""] = /^([^%]*)%(.*)$/s.exec(text) ?? [];
+  const scoped = parseAddress(host);
+  if (scoped !== null) {
+    const byUuid = view.nb.Logical_Router.get(scope);
+    const routers = byUuid === undefined ? findRoutersByName(view.nb.Logical_Router, scope) : [byUuid];
+    return routers.map((router) => createNetworkEndpoint(zone, view, router, scoped));
   }
   const routerPort = view.nbIndexes.routerPortByName.get(text);
   const switchPorts = findSwitchPortsByName(view, text).filter(({ type }) => type !== "remote");

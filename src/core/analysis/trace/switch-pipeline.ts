@@ -23,6 +23,7 @@ import { evaluateAcls, isStateless, tracksConnections } from "./acls.ts";
 import { applyConnection, commitConnection, getConnectionTable, isTrackedReply } from "./connections.ts";
 import type { VipMatch } from "./load-balancers.ts";
 import { checkTemplates, findMatchingVip, selectBackends } from "./load-balancers.ts";
+import { ANY_HOST_PORT, hasReachedTarget, listHostChassis } from "./network-endpoints.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
 import { addObstacle, addSteps, endTrace, moveToChassis } from "./trace-state.ts";
 import { checkSettings } from "./unsupported-settings.ts";
@@ -80,6 +81,9 @@ function forwardOnSwitch(
   nexthop: Address,
 ): NextStage[] {
   const { view } = entered.zone;
+  const gateway = findPeerRouterPort(view, port);
+  if (gateway !== undefined && hasReachedTarget(entered, gateway, nexthop))
+    return deliverToNetwork(entered, ls, port, gateway);
   const neighbor = resolveNeighbor(fleet, view, ls, nexthop);
   if (neighbor.state !== "found") return endTrace(reportUnknownNeighbor(entered, ls, nexthop, neighbor));
   const out = neighbor.port;
@@ -97,6 +101,26 @@ function forwardOnSwitch(
   return there === null || other === undefined
     ? endTrace(crossed)
     : leaveSwitchPort(crossed, other, there, nexthop);
+}
+
+/** Delivers the packet to a host on the switch, once for each class of chassis. */
+function deliverToNetwork(
+  trail: TraceState,
+  ls: LogicalSwitch,
+  from: LogicalSwitchPort,
+  gateway: LogicalRouterPort,
+): NextStage[] {
+  const { view, name: zone } = trail.zone;
+  const row = switchRef(ls);
+  // ovn-trace(8) cannot deliver a packet to a host that has no port.
+  const left = applyPortFilters({ ...trail, openSegment: null }, ls, "to-lport", ANY_HOST_PORT, from);
+  const known = trail.target?.zone === zone ? trail.target.chassis : undefined;
+  return (known === undefined ? listHostChassis(view, ls) : [known]).flatMap((chassis) => {
+    const moved = chassis === null ? { ...left, chassis } : moveToChassis(left, chassis, undefined);
+    const there = applyConnection(moved, getConnectionTable(moved, ANY_HOST_PORT._uuid, "dnat"));
+    const arrived = addSteps(there, { kind: "delivery", zone, row, chassis: chassis?.name ?? null });
+    return endTrace({ ...arrived, deliveredTo: row, requestPort: gateway });
+  });
 }
 
 function leaveSwitchPort(
@@ -228,7 +252,8 @@ export function applyPortFilters(
   const { matched, blocker } = evaluateAcls(zone.view, ls, side, port, packet, from);
   if (blocker !== null) {
     const { rule, certain } = blocker;
-    const subject = packet.isArp === true ? `ARP of port ${port.name} ` : "";
+    const subject =
+      packet.isArp === true ? `ARP of ${port === ANY_HOST_PORT ? "hosts" : `port ${port.name}`} ` : "";
     const verb = certain ? "dropped" : "may be dropped";
     const text =
       rule.row.table === "ACL"

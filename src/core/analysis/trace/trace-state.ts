@@ -13,7 +13,7 @@ import {
 } from "#core/deployment/tunnels";
 import type { RowRef } from "#core/model/index";
 import { routerPortRef } from "#core/model/index";
-import type { Address } from "#core/net/prefix";
+import type { Address, Prefix } from "#core/net/prefix";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Chassis, PortBinding } from "#core/schema/sb";
 import { findGatewayMisconfiguration } from "#core/sync/reconcilers/index";
@@ -32,6 +32,25 @@ export interface TrackedConnection {
   readonly translated: TracePacket;
   /** The NAT rule or load balancer; null if the connection is not translated. */
   readonly row: RowRef | null;
+}
+
+/** A network at which packets leave OVN's routers. */
+export interface EdgeNetwork {
+  /** A `routed` network is behind a next hop that is not a logical router, such as a VM or a physical router. */
+  readonly kind: "connected" | "routed";
+  /** The network, without host bits. */
+  readonly prefix: Prefix;
+  readonly port: LogicalRouterPort;
+}
+
+/** An address that stands for any host on a network. */
+export interface NetworkTarget {
+  readonly zone: string;
+  readonly address: Address;
+  /** null if the address is on no edge network of the router. */
+  readonly network: EdgeNetwork | null;
+  /** The chassis of the host, if it is known from the request. */
+  readonly chassis?: Chassis | null;
 }
 
 export interface TraceState {
@@ -58,14 +77,16 @@ export interface TraceState {
   readonly openSegment: OpenZoneSegment | null;
   /** The routers visited so far, for loop detection. */
   readonly visited: readonly string[];
-  /** The port or router that received the packet. */
+  /** The port or router that received the packet, or the switch if the trace ends at a network. */
   readonly deliveredTo: RowRef | null;
   /**
    * The ingress port of a request packet whose destination is the router itself. The router converts the
    * request into the reply, so policies and route tables also treat this port as the ingress port of the
-   * reply.
+   * reply. For a packet that starts or ends at a network, this is the router port of that network.
    */
   readonly requestPort: LogicalRouterPort | null;
+  /** The network at which the trace ends; null if it continues to a port. */
+  readonly target: NetworkTarget | null;
 }
 
 /** Where a packet goes next. */

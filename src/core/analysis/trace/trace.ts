@@ -15,7 +15,7 @@ import { listComponentObstacles, listFailedComponentsOnPath } from "./failed-com
 import { addMissedRoute } from "./missed-routes.ts";
 import { checkReplyAddresses } from "./replies.ts";
 import type { TraceObstacle, TraceStep } from "./steps.ts";
-import type { TraceState } from "./trace-state.ts";
+import type { NetworkTarget, TraceState } from "./trace-state.ts";
 import { walkPaths } from "./walk.ts";
 import type { ZoneSegment } from "./zone-segments.ts";
 
@@ -73,13 +73,19 @@ export function tracePacket(
   if (pair === null) return null;
   const [source, destination] = pair;
   const packet: TracePacket = { source, destination, service, isReply: false };
-  const there = traceFrom(fleet, from, { packet, canCreateConnection: true });
+  const there = traceFrom(fleet, from, { packet, canCreateConnection: true, target: to.target ?? null });
   const deliveries = listDistinctDeliveries(there);
   const replies = deliveries.map((trail) => reversePacket(trail.packet));
   const back =
     deliveries.length === 0
-      ? traceFrom(fleet, to, { packet: reversePacket(packet), isGuess: there.some(({ isGuess }) => isGuess) })
-      : deliveries.flatMap((request) => traceReplies(fleet, request, reversePacket(packet)));
+      ? traceFrom(fleet, to, {
+          packet: reversePacket(packet),
+          isGuess: there.some(({ isGuess }) => isGuess),
+          target: from.target ?? null,
+        })
+      : deliveries.flatMap((request) =>
+          traceReplies(fleet, request, reversePacket(packet), locateClient(fleet, from, request)),
+        );
   const forward = summarizeDirection(packet, buildPacketPaths(fleet, there, from, to));
   const backward = summarizeDirection(
     replies[0] ?? reversePacket(packet),
@@ -114,7 +120,12 @@ function pickAddressPair(from: readonly Address[], to: readonly Address[]): [Add
  * separately, because stateful NAT can translate the data packets even when the SYN-ACK is not translated.
  * @param expected the reply that the client accepts
  */
-function traceReplies(fleet: FleetState, request: TraceState, expected: TracePacket): TraceState[] {
+function traceReplies(
+  fleet: FleetState,
+  request: TraceState,
+  expected: TracePacket,
+  target: NetworkTarget | null,
+): TraceState[] {
   const { zone, deliveredTo: row, chassis, connections, isGuess, requestPort } = request;
   const packet = reversePacket(request.packet);
   const send = (canCreateConnection: boolean) =>
@@ -124,6 +135,7 @@ function traceReplies(fleet: FleetState, request: TraceState, expected: TracePac
       connections,
       isGuess,
       requestPort,
+      target,
       canCreateConnection,
     }).map((reply) => checkReplyAddresses(reply, expected, request));
   const first = send(packet.service?.protocol === "udp");
@@ -138,9 +150,23 @@ function traceReplies(fleet: FleetState, request: TraceState, expected: TracePac
   return isDataWorse ? data : first;
 }
 
+/** Returns the network to which a reply must return, with the chassis that sent the request. */
+function locateClient(
+  { zones }: FleetState,
+  { target }: TraceEndpoint,
+  { steps }: TraceState,
+): NetworkTarget | null {
+  const [first] = steps;
+  if (target === undefined || first?.kind !== "port") return target ?? null;
+  return {
+    ...target,
+    chassis: zones.get(target.zone)?.view?.sbIndexes.chassisByName.get(first.chassis ?? "") ?? null,
+  };
+}
+
 function traceFrom(
   fleet: FleetState,
-  from: Pick<TraceEndpoint, "at"> | null,
+  from: Pick<TraceEndpoint, "at" | "target"> | null,
   start: Pick<TraceState, "packet"> & Partial<TraceState>,
 ): TraceState[] {
   const zone = fleet.zones.get(from?.at?.zone ?? "");
@@ -157,7 +183,8 @@ function traceFrom(
     openSegment: null,
     visited: [],
     deliveredTo: null,
-    requestPort: null,
+    requestPort: from.target?.network?.port ?? null,
+    target: null,
     ...start,
   };
   return walkPaths(fleet, trail, from.at.row);
@@ -179,6 +206,7 @@ function listDistinctDeliveries(trails: readonly TraceState[]): TraceState[] {
       formatAddress(packet.destination),
       packet.service?.port,
       isGuess,
+      trail.target === null ? "" : trail.chassis?.name,
       ...connections.map(({ table }) => table),
     ].join();
     if (!found.has(key)) found.set(key, trail);
@@ -230,8 +258,9 @@ function buildPacketPaths(
 }
 
 /** Whether the packet reached the endpoint. Delivery to a router counts as delivery to any of its ports. */
-function isDeliveredTo({ zone, deliveredTo }: TraceState, { at }: TraceEndpoint): boolean {
+function isDeliveredTo({ zone, deliveredTo }: TraceState, { at, target }: TraceEndpoint): boolean {
   if (at === null || deliveredTo === null) return true;
+  if (target !== undefined) return deliveredTo.table === "Logical_Switch" || at.zone === zone.name;
   const ports: readonly string[] = zone.view.nb.Logical_Router.get(deliveredTo.uuid)?.ports ?? [];
   return at.zone === zone.name && [deliveredTo.uuid, ...ports].includes(at.row.uuid);
 }

@@ -5,10 +5,12 @@ import { findPortAddressFor, isOnPortNetwork, resolveNeighbor } from "#core/depl
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/deployment/switch-ports";
 import type { RowRef } from "#core/model/index";
-import { switchPortRef } from "#core/model/index";
+import { switchPortRef, switchRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
-import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import { parseNexthop } from "#core/net/prefix";
+import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { reversePacket } from "../routing/packet.ts";
+import { ANY_HOST_PORT, listHostChassis } from "./network-endpoints.ts";
 import { routePacket, traverseRouter } from "./router-pipeline.ts";
 import { applyPortFilters, reportUnboundPort, traverseSwitch } from "./switch-pipeline.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
@@ -23,7 +25,7 @@ const MAX_PATHS = 500;
 
 /**
  * Follows a packet along every possible path, and returns the final state of each path.
- * @param row the source port or router, which must be in `trail.zone`
+ * @param row the source port, router or switch, which must be in `trail.zone`
  */
 export function walkPaths(fleet: FleetState, trail: TraceState, row: RowRef): TraceState[] {
   const ended: TraceState[] = [];
@@ -54,10 +56,32 @@ function startWalk(fleet: FleetState, trail: TraceState, { table, uuid }: RowRef
   const { nb, nbIndexes, sbIndexes } = trail.zone.view;
   const port = table === "Logical_Switch_Port" ? nb.Logical_Switch_Port.get(uuid) : undefined;
   if (port !== undefined) return startFromVm(fleet, trail, port);
+  const ls = table === "Logical_Switch" ? nb.Logical_Switch.get(uuid) : undefined;
+  if (ls !== undefined && trail.requestPort !== null) return startFromNetwork(trail, ls, trail.requestPort);
   const router = nb.Logical_Router.get(uuid) ?? nbIndexes.routerByPort.get(uuid);
   if (router === undefined) return [];
   const home = sbIndexes.chassisByName.get(getPinnedChassis(router) ?? "");
   return routePacket(fleet, { ...trail, chassis: home ?? trail.chassis }, router, trail.requestPort);
+}
+
+/** Sends the packet from a host on a switch to its router, once from each class of chassis. */
+function startFromNetwork(trail: TraceState, ls: LogicalSwitch, gateway: LogicalRouterPort): NextStage[] {
+  const { view, name: zone } = trail.zone;
+  const [first] = gateway.networks.flatMap((text) => parseNexthop(text) ?? []);
+  const nexthop = findPortAddressFor(gateway, trail.packet.source) ?? first;
+  return (trail.chassis === null ? listHostChassis(view, ls) : [trail.chassis]).map((chassis) => {
+    const step = {
+      kind: "port",
+      zone,
+      row: switchRef(ls),
+      switch: ls.name,
+      chassis: chassis?.name ?? null,
+    } as const;
+    const begun = checkArp(addSteps({ ...trail, chassis }, step), ls, ANY_HOST_PORT);
+    return nexthop === undefined
+      ? { to: "router", trail: begun, port: gateway }
+      : { to: "switch", trail: begun, ls, port: ANY_HOST_PORT, nexthop };
+  });
 }
 
 function startFromVm(fleet: FleetState, trail: TraceState, port: LogicalSwitchPort): NextStage[] {

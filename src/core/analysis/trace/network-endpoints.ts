@@ -1,0 +1,155 @@
+/**
+ * Endpoints that stand for any host on a router's network. A trace between such endpoints starts and ends at the
+ * switch, so the state and the filters of a single VM port do not affect it.
+ */
+import { findBoundChassis, isIcGateway } from "#core/deployment/chassis";
+import {
+  findAdjacentRouterPort,
+  findAttachedSwitch,
+  findTransitRouterOfLink,
+  selectOutputPort,
+} from "#core/deployment/next-hops";
+import { listSwitchPorts } from "#core/deployment/switch-ports";
+import { isOnTransitSwitch } from "#core/deployment/transit-ports";
+import type { ZoneView } from "#core/model/index";
+import {
+  listDynamicRoutes,
+  listOwnStaticRoutes,
+  listRouterPorts,
+  memoizePerPass,
+  routerRef,
+  switchRef,
+} from "#core/model/index";
+import type { Address } from "#core/net/prefix";
+import {
+  clearHostBits,
+  formatPrefix,
+  isSameAddress,
+  parseNetwork,
+  parseNexthop,
+  parseRoutePrefix,
+} from "#core/net/prefix";
+import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { Chassis } from "#core/schema/sb";
+import type { EdgeNetwork, NetworkTarget, TraceState } from "./trace-state.ts";
+
+/** The port of a host that no ACL names, and that has no port security. */
+export const ANY_HOST_PORT: LogicalSwitchPort = {
+  _uuid: "",
+  name: "",
+  type: "",
+  options: new Map(),
+  addresses: [],
+  dynamic_addresses: null,
+  port_security: [],
+  peer: null,
+  up: null,
+  enabled: null,
+  external_ids: new Map(),
+};
+
+/** Returns a router's edge networks by prefix. A connected network takes precedence over a route to it. */
+export const getEdgeNetworks = memoizePerPass(
+  (view: ZoneView, router: LogicalRouter): ReadonlyMap<string, EdgeNetwork> => {
+    const ports = listRouterPorts(view, router);
+    const routes = [
+      ...listDynamicRoutes(view, router).map(({ ip_prefix, nexthop, logical_port: binding }) => ({
+        ip_prefix,
+        nexthop,
+        output_port: view.sb.Port_Binding.get(binding)?.logical_port ?? null,
+      })),
+      ...listOwnStaticRoutes(view, router).filter(({ policy }) => policy !== "src-ip"),
+    ];
+    const routed = routes.flatMap((route): EdgeNetwork[] => {
+      const [prefix, port] = [parseRoutePrefix(route.ip_prefix), selectOutputPort(ports, route)];
+      if (prefix === null || port === undefined || !isEdge(view, port, parseNexthop(route.nexthop)))
+        return [];
+      return [{ kind: "routed", prefix: clearHostBits(prefix), port }];
+    });
+    const connected = ports
+      .filter((port) => isEdge(view, port, null))
+      .flatMap((port) =>
+        port.networks.flatMap((text): EdgeNetwork[] => {
+          const prefix = parseNetwork(text);
+          return prefix === null ? [] : [{ kind: "connected", prefix, port }];
+        }),
+      );
+    return new Map([...routed, ...connected].map((network) => [formatPrefix(network.prefix), network]));
+  },
+);
+
+/** Checks whether a packet that a router sends through a port reaches neither another zone nor another router. */
+function isEdge(view: ZoneView, port: LogicalRouterPort, nexthop: Address | null): boolean {
+  if (port.peer !== null || isOnTransitSwitch(view, port)) return false;
+  const isRemote =
+    findTransitRouterOfLink(view, port) !== undefined && findAttachedSwitch(view, port) === undefined;
+  return !isRemote && (nexthop === null || findAdjacentRouterPort(view, port, nexthop) === undefined);
+}
+
+/**
+ * Locates an address behind a router. If no edge network contains the address, the endpoint is at the router, as
+ * for a VIP or a NAT address.
+ */
+export function createNetworkEndpoint(zone: string, view: ZoneView, router: LogicalRouter, address: Address) {
+  const network = findEdgeNetwork(view, router, address);
+  const ls = network && findAttachedSwitch(view, network.port);
+  const target: NetworkTarget = { zone, address, network: network ?? null };
+  return { at: { zone, row: ls ? switchRef(ls) : routerRef(router) }, addresses: [address], target };
+}
+
+function findEdgeNetwork(view: ZoneView, router: LogicalRouter, address: Address): EdgeNetwork | undefined {
+  const networks = getEdgeNetworks(view, router);
+  for (let length = address.words.length * 32; length >= 0; length--) {
+    const network = networks.get(formatPrefix(clearHostBits({ ...address, length })));
+    if (network !== undefined) return network;
+  }
+  return undefined;
+}
+
+/** Checks whether a packet that a router has sent through a port has reached the network of the trace's target. */
+export function hasReachedTarget(
+  { target, zone, packet, steps }: TraceState,
+  port: LogicalRouterPort,
+  nexthop: Address,
+): boolean {
+  if (target === null || !isEdge(zone.view, port, nexthop)) return false;
+  const isOnLink = isSameAddress(nexthop, packet.destination);
+  // A load balancer or a NAT rule has selected another host.
+  if (!isSameAddress(packet.destination, target.address)) return isOnLink;
+  const { network } = target;
+  if (network === null) return false;
+  if (network.kind === "connected") return isOnLink && port._uuid === network.port._uuid;
+  // Several routers, also in different zones, can lead to the same external network.
+  return steps.findLast((step) => step.kind === "router")?.route?.network === formatPrefix(network.prefix);
+}
+
+/**
+ * Lists one chassis of each class among the chassis of a switch's VMs. Each gateway is a class of its own, and other
+ * chassis differ by their tunnel settings. The list is `[null]` if no VM is bound.
+ */
+export const listHostChassis = memoizePerPass(
+  (view: ZoneView, ls: LogicalSwitch): readonly (Chassis | null)[] => {
+    const bound = new Set(
+      listSwitchPorts(view, ls).flatMap(
+        ({ type, name }) => (type === "" && findBoundChassis(view, name)) || [],
+      ),
+    );
+    const sorted = [...bound].sort((a, b) => (a.name < b.name ? 1 : -1));
+    const classes = new Map(sorted.map((chassis) => [getChassisClass(view, chassis), chassis]));
+    return classes.size === 0 ? [null] : [...classes.values()].reverse();
+  },
+);
+
+/** Returns a key that is equal for the chassis that a trace treats alike. */
+export function getChassisClass(view: ZoneView, chassis: Chassis): string {
+  if (isIcGateway(chassis) || view.sbIndexes.portByChassis.find(chassis._uuid).some(isRouterBinding))
+    return chassis.name;
+  const encaps = chassis.encaps
+    .flatMap((uuid) => view.sb.Encap.get(uuid) ?? [])
+    .map(({ type, ip, options }) => JSON.stringify([type, ip.includes(":"), [...options]]));
+  return JSON.stringify([encaps.sort(), chassis.transport_zones, chassis.other_config.get("datapath-type")]);
+}
+
+function isRouterBinding({ type }: { readonly type: string }): boolean {
+  return type === "chassisredirect" || type === "l3gateway";
+}
