@@ -110,6 +110,7 @@ export default {
       ["routing", "fixes", "ping"],
       ["explain"],
       ["trace", "events"],
+      ["reachability"],
       ["doctor"],
       ["status"],
       ["topology"],

@@ -51,6 +51,11 @@ export function listAddressComparisons(
     }));
 }
 
+/** Returns a match expression without the addresses that it compares. */
+export function omitAddressOperands(match: string): string {
+  return match.replace(ADDRESS_COMPARISON, "ip.$1 $2");
+}
+
 /**
  * Returns a function that maps an address to a key. Addresses that belong to the same groups get the same
  * key.

@@ -1,0 +1,148 @@
+/**
+ * Partitions addresses into classes that all rules treat alike. This is the equivalence class method of network
+ * verification (Yang and Lam, "Real-time Verification of Network Properties using Atomic Predicates", 2013).
+ */
+import type { Address, Prefix } from "#core/net/prefix";
+import {
+  clearHostBits,
+  compareAddresses,
+  formatPrefix,
+  parseRoutePrefix,
+  prefixContains,
+} from "#core/net/prefix";
+
+/** The addresses of a prefix that are in no more specific prefix. */
+export interface AddressRange {
+  /** The canonical prefix of the most specific network that contains the range. */
+  readonly network: string;
+  /** Equal for the ranges that match the same rules. */
+  readonly signature: number;
+  /** Returns an address of the range, or null if the more specific prefixes leave none. */
+  readonly findAddress: () => Address | null;
+}
+
+/** All values of `PrefixRole`, in ascending precedence. */
+const ROLES = ["rule", "local", "reserved", "network"] as const;
+
+/**
+ * - `rule`: the prefix is part of the network that contains it.
+ * - `local`: a zone routes the prefix for itself, so it is not part of a default route.
+ * - `reserved`: the prefix has no hosts, so it is not part of any network.
+ * - `network`: the prefix is an end of paths.
+ */
+type PrefixRole = (typeof ROLES)[number];
+
+interface PrefixNode {
+  readonly prefix: Prefix;
+  /** The rules that name this prefix, as numbers from `AddressSpace.intern`. */
+  readonly rules: number[];
+  role: PrefixRole;
+}
+
+/** The first addresses to try in a default route. They are reserved for tests (RFC 2544, RFC 3849). */
+const TEST_ADDRESSES = { 4: 0xc6120002n, 6: (0x20010db8ffffn << 80n) + 2n } as const;
+
+/** The prefixes that the rules of one routing domain name. */
+export class AddressSpace {
+  readonly #nodes = new Map<string, PrefixNode>();
+  /** The nodes by the text in the database, which many routers repeat. */
+  readonly #nodesByText = new Map<string, PrefixNode | null>();
+  readonly #numbers = new Map<string, number>();
+  /** Whether any rule depends on the length of a route's prefix. */
+  #isLengthRelevant = false;
+
+  /** Returns a number that is equal for equal texts. */
+  intern(text: string): number {
+    const number = this.#numbers.get(text) ?? this.#numbers.size;
+    this.#numbers.set(text, number);
+    return number;
+  }
+
+  /**
+   * Records that a rule applies to a prefix. An invalid prefix is ignored.
+   * @param rule the number of a description of the rule's effect, without the prefix
+   */
+  addRule(prefix: string | Prefix, rule: number): void {
+    this.#getNode(prefix)?.rules.push(rule);
+  }
+
+  /** Makes prefixes of different lengths distinct, as they are for route filters and next to src-ip routes. */
+  distinguishLengths(): void {
+    this.#isLengthRelevant = true;
+  }
+
+  /** Sets the role of a prefix, unless it has a role of higher precedence. */
+  setRole(prefix: string | Prefix, role: PrefixRole): void {
+    const node = this.#getNode(prefix);
+    if (node !== null && ROLES.indexOf(role) > ROLES.indexOf(node.role)) node.role = role;
+  }
+
+  /** Lists the ranges that belong to a network, in address order. */
+  listRanges(): AddressRange[] {
+    const sorted = [...this.#nodes].sort(
+      ([, a], [, b]) => compareAddresses(a.prefix, b.prefix) || a.prefix.length - b.prefix.length,
+    );
+    const ranges: AddressRange[] = [];
+    const ancestors: { prefix: Prefix; children: Prefix[]; network: string | null; signature: number }[] = [];
+    for (const [key, { prefix, rules, role }] of sorted) {
+      let parent = ancestors.at(-1);
+      for (; parent !== undefined && !prefixContains(parent.prefix, prefix); parent = ancestors.at(-1))
+        ancestors.pop();
+      parent?.children.push(prefix);
+      const length = this.#isLengthRelevant ? prefix.length : "";
+      const inherited = parent?.signature ?? this.intern(`IPv${prefix.family}`);
+      const own = rules.sort((a, b) => a - b).join();
+      const signature = own === "" ? inherited : this.intern(`${inherited}/${length}/${own}`);
+      const outer = parent?.network ?? null;
+      const isExcluded = role === "reserved" || (role === "local" && outer?.endsWith("/0") === true);
+      const network = role === "network" ? key : isExcluded ? null : outer;
+      const children: Prefix[] = [];
+      ancestors.push({ prefix, children, network, signature });
+      if (network !== null)
+        ranges.push({ network, signature, findAddress: () => findFreeAddress(prefix, children, role) });
+    }
+    return ranges;
+  }
+
+  #getNode(value: string | Prefix): PrefixNode | null {
+    if (typeof value === "string") {
+      const known = this.#nodesByText.get(value);
+      if (known !== undefined) return known;
+      const parsed = parseRoutePrefix(value);
+      const node = parsed && this.#getNode(parsed);
+      this.#nodesByText.set(value, node);
+      return node;
+    }
+    const prefix = clearHostBits(value);
+    const key = formatPrefix(prefix);
+    const node = this.#nodes.get(key) ?? { prefix, rules: [], role: "rule" };
+    this.#nodes.set(key, node);
+    return node;
+  }
+}
+
+/**
+ * Finds an address of a prefix that is in none of its subnets.
+ * @param subnets disjoint prefixes in address order
+ */
+function findFreeAddress(prefix: Prefix, subnets: readonly Prefix[], role: PrefixRole): Address | null {
+  const [first, last] = getBounds(prefix);
+  // The first and the last address of a network do not belong to hosts.
+  const margin = role === "network" && last - first > 1n ? 1n : 0n;
+  const starts = [...(prefix.length === 0 ? [TEST_ADDRESSES[prefix.family]] : []), first + margin];
+  for (let candidate of starts) {
+    for (const [from, to] of subnets.map(getBounds))
+      if (from <= candidate && candidate <= to) candidate = to + 1n;
+    if (candidate > last - margin) continue;
+    const words = prefix.words.map((_, i, all) =>
+      Number(BigInt.asUintN(32, candidate >> BigInt(32 * (all.length - 1 - i)))),
+    );
+    return { family: prefix.family, words };
+  }
+  return null;
+}
+
+function getBounds({ words, length }: Prefix): [bigint, bigint] {
+  const first = words.reduce((value, word) => (value << 32n) | BigInt(word), 0n);
+  return [first, first + (1n << BigInt(words.length * 32 - length)) - 1n];
+}

@@ -1,0 +1,112 @@
+/** Decides whether an obstacle stops traffic by intent or because of a fault. */
+import type { ReasonCode } from "#core/model/index";
+import { STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
+import { formatPrefix } from "#core/net/prefix";
+import type { RouteExplanation } from "../explain/index.ts";
+import { listFailedRules } from "../explain/index.ts";
+import { isAggregateDiscardRow } from "../routing/aggregate-discards.ts";
+import type { TraceObstacle } from "../trace/index.ts";
+import { explainMissingRoute } from "../trace/missed-routes.ts";
+import type { LocatedNetwork } from "./networks.ts";
+import type { PathCause } from "./paths.ts";
+
+type CauseVerdict = PathCause["verdict"];
+
+/** The reasons for which a route is missing by intent. Any other reason is a fault. */
+const ROUTE_VERDICTS: Partial<Record<ReasonCode, CauseVerdict>> = {
+  "deny-list": "blocked",
+  "allow-list": "blocked",
+  tag: "blocked",
+  "prefix-too-short": "blocked",
+  "overlaps-connected-network": "blocked",
+  "too-many-routes": "blocked",
+  "zone-drained": "blocked",
+  "advertising-off": "not-connected",
+  "learning-off": "not-connected",
+  "default-route-not-allowed": "not-connected",
+  "load-balancer-not-allowed": "not-connected",
+  "route-table-mismatch": "not-connected",
+  "no-transit-port": "not-connected",
+  "no-ipv4-address-on-port": "not-connected",
+  "no-ipv6-address-on-port": "not-connected",
+};
+
+/**
+ * Returns the verdict for an obstacle.
+ * @param target the network to which the packet was sent
+ */
+export function classifyObstacle(obstacle: TraceObstacle, target: LocatedNetwork): CauseVerdict {
+  const { cause, certain, row, explanation } = obstacle;
+  if (!certain) return "unknown";
+  switch (cause) {
+    case "acl":
+    case "arp-dropped":
+      return "blocked";
+    case "policy":
+      // A policy that overrides a route has an explanation, and a policy that drops the packet has none.
+      return explanation === undefined ? "blocked" : "broken";
+    case "discard-route":
+      return classifyDiscard(obstacle, target);
+    case "no-route":
+      if (explanation !== undefined)
+        return classifyMissingRoute(obstacle.zone, row?.uuid, explanation, target);
+      // The router either ignores a route, or has it only in another route table.
+      return row?.table === "Logical_Router" ? "not-connected" : "broken";
+    case "no-switch-port":
+      return isHostless(obstacle, target) ? "not-connected" : "broken";
+    default:
+      return "broken";
+  }
+}
+
+/** The discard route of an aggregate matches only because a more specific route is missing. */
+function classifyDiscard({ zone, row }: TraceObstacle, target: LocatedNetwork): CauseVerdict {
+  const { fleet, routers } = target.domain;
+  const holder = routers.find(
+    (one) => one.zone === zone && one.router.static_routes.some((uuid) => uuid === row?.uuid),
+  );
+  if (holder === undefined || !isAggregateDiscardRow(holder.view, row)) return "blocked";
+  const explanation = explainMissingRoute(
+    fleet,
+    holder.zone,
+    holder.router.name,
+    formatPrefix(target.prefix),
+  );
+  return classifyMissingRoute(zone, holder.router._uuid, explanation, target);
+}
+
+function classifyMissingRoute(
+  zone: string | null,
+  routerUuid: string | undefined,
+  { prefix, paths }: RouteExplanation,
+  { domain }: LocatedNetwork,
+): CauseVerdict {
+  const holder = domain.routers.find((one) => one.zone === zone && one.router._uuid === routerUuid);
+  if (holder === undefined || prefix === null) return "not-connected";
+  const configured = STATIC_ROUTES_BY_NETWORK.find(holder.view, holder.router, prefix);
+  // The router has a row for the network, but ovn-northd ignores it.
+  if (configured.some(({ policy, route_table: table }) => policy !== "src-ip" && table === ""))
+    return "broken";
+  const verdicts = paths
+    // Other tenants can use the same prefix.
+    .filter(({ zone, router }) =>
+      router === null
+        ? domain.domain.unreadZones.includes(zone)
+        : domain.routers.some((one) => one.zone === zone && one.router.name === router),
+    )
+    .flatMap(({ checks, learnResults }) =>
+      learnResults.length === 0 ? [checks] : learnResults.map((result) => [...checks, ...result.checks]),
+    )
+    .map((checks) => listFailedRules(checks).map(({ reason }) => reason))
+    .filter((reasons) => !reasons.includes("aggregated"))
+    .map(
+      (reasons) =>
+        reasons.map((reason) => ROUTE_VERDICTS[reason]).find((one) => one !== undefined) ?? "broken",
+    );
+  return verdicts.includes("broken") ? "broken" : verdicts.includes("blocked") ? "blocked" : "not-connected";
+}
+
+/** Checks whether a packet has reached the port of its network, which has no switch and therefore no hosts. */
+function isHostless({ zone, row }: TraceObstacle, { owner }: LocatedNetwork): boolean {
+  return owner?.zone === zone && owner.router.ports.some((uuid) => uuid === row?.uuid);
+}

@@ -1,0 +1,60 @@
+/** Selects the routing domains that span zones, and matches them across several states of a deployment. */
+import type { RoutingDomain } from "#core/deployment/routing-domains";
+import { listRoutingDomains } from "#core/deployment/routing-domains";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import type { ZoneView } from "#core/model/index";
+import { joinKey } from "#core/model/index";
+import type { LogicalRouter } from "#core/schema/nb";
+
+/** A router of a zone that was read, or that zone's copy of a transit router. */
+export interface DomainRouter {
+  readonly zone: string;
+  readonly view: ZoneView;
+  readonly router: LogicalRouter;
+}
+
+/** A routing domain in one state of the deployment. */
+export interface DomainState {
+  /** The position of `fleet` among the analyzed states. */
+  readonly index: number;
+  readonly fleet: FleetState;
+  readonly domain: RoutingDomain;
+  readonly routers: readonly DomainRouter[];
+}
+
+/** Groups the domains that share a router in different states. A change can join or split domains. */
+export function groupDomains(fleets: readonly FleetState[]): DomainState[][] {
+  const groups = new Map<string, DomainState[]>();
+  const getKeys = ({ domain }: DomainState) => [
+    ...domain.routers.map(({ zone, uuid }) => joinKey(zone, uuid)),
+    ...domain.transitRouters,
+  ];
+  for (const state of fleets.flatMap(listDomainStates)) {
+    const related = new Set(getKeys(state).map((key) => groups.get(key) ?? []));
+    const group = [...[...related].flat(), state];
+    for (const key of group.flatMap(getKeys)) groups.set(key, group);
+  }
+  return [...new Set(groups.values())];
+}
+
+function listDomainStates(fleet: FleetState, index: number): DomainState[] {
+  return listRoutingDomains(fleet)
+    .filter(({ transitSwitches, transitRouters }) => transitSwitches.length + transitRouters.length > 0)
+    .map((domain) => ({ index, fleet, domain, routers: listRouters(fleet, domain) }));
+}
+
+function listRouters({ zones }: FleetState, { routers, transitRouters }: RoutingDomain): DomainRouter[] {
+  const own = routers.flatMap(({ zone, uuid }) => {
+    const view = zones.get(zone)?.view ?? null;
+    const router = view?.nb.Logical_Router.get(uuid);
+    return view === null || router === undefined ? [] : { zone, view, router };
+  });
+  const copies = transitRouters.flatMap((name) =>
+    [...zones.values()].flatMap(({ name: zone, view }) =>
+      view === null
+        ? []
+        : view.nbIndexes.routerByTransitRouter.find(name).map((router) => ({ zone, view, router })),
+    ),
+  );
+  return [...own, ...copies];
+}

@@ -1,0 +1,227 @@
+/** Finds the ends of the paths in a group of routing domains, and sorts them into classes. */
+import { findZoneByUuid } from "#core/deployment/transit-ports";
+import { groupByKeys, joinKey, listLoadBalancers, listRouterPorts, networkKey } from "#core/model/index";
+import type { Address, Prefix } from "#core/net/prefix";
+import {
+  clearHostBits,
+  formatPrefix,
+  isLinkLocal,
+  isLoopback,
+  isMulticast,
+  parseNetwork,
+  prefixContains,
+} from "#core/net/prefix";
+import { parseVip, parseVipPort } from "#core/net/vips";
+import type { TraceService } from "../routing/packet.ts";
+import { listTransitRoutes } from "../routing/transit-routes.ts";
+import { getEdgeNetworks } from "../trace/network-endpoints.ts";
+import type { AddressRange, AddressSpace } from "./address-space.ts";
+import type { DomainRouter, DomainState } from "./domains.ts";
+import type { PathNetwork } from "./paths.ts";
+import { isExternalPort } from "./rules.ts";
+
+/** A network in one state of the deployment. */
+export interface NetworkState {
+  readonly domain: DomainState;
+  readonly zone: string;
+  /** null if the zone was not read. */
+  readonly owner: DomainRouter | null;
+  readonly prefix: Prefix;
+  /**
+   * - `connected`: a network of VMs. Only such a network is the source of paths.
+   * - `external`: a connected physical network.
+   * - `routed`: the destination of a route that leaves OVN's routers, or of a route of a zone that was not read.
+   * - `service`: a VIP or a DNAT address.
+   */
+  readonly kind: "connected" | "external" | "routed" | "service";
+  /** The protocols and ports that a VIP accepts; empty if it accepts all. */
+  readonly services: readonly TraceService[];
+}
+
+/** A network with the zones that use the same prefix locally, so that they cannot route to this network. */
+export interface LocatedNetwork extends NetworkState {
+  readonly localZones: ReadonlySet<string>;
+}
+
+/** Networks of one router that are treated alike in every state. */
+export interface NetworkClass {
+  readonly members: readonly PathNetwork[];
+  /** The first member in each state; undefined if it does not exist in that state. */
+  readonly states: readonly (LocatedNetwork | undefined)[];
+  /** One address of the first member for each class of addresses. */
+  readonly addresses: readonly Address[];
+}
+
+/** Checks whether a group of domains can have any path. */
+export function hasSource(domains: readonly DomainState[]): boolean {
+  return domains.some((domain) =>
+    domain.routers.some((owner) => listOwnNetworks(domain, owner).some(({ kind }) => kind === "connected")),
+  );
+}
+
+/** Adds the networks of a group of domains to its address space, and returns their classes. */
+export function classifyNetworks(domains: readonly DomainState[], space: AddressSpace): NetworkClass[] {
+  const networks = new Map<string, (LocatedNetwork | undefined)[]>();
+  for (const network of domains.flatMap((domain) => listNetworks(domain, space))) {
+    const key = joinKey(network.zone, network.owner?.router._uuid ?? "", formatPrefix(network.prefix));
+    const states = networks.get(key) ?? [];
+    states[network.domain.index] = network;
+    networks.set(key, states);
+    space.setRole(network.prefix, "network");
+  }
+  const rangesByNetwork = groupByKeys(space.listRanges(), ({ network }) => [network]);
+  const classes = new Map<string, NetworkClass & { readonly members: PathNetwork[] }>();
+  for (const states of networks.values()) {
+    const latest = states.findLast((state) => state !== undefined);
+    if (latest === undefined) continue;
+    const prefix = formatPrefix(latest.prefix);
+    const addresses = selectAddresses(rangesByNetwork.get(prefix) ?? []);
+    if (addresses.size === 0) continue;
+    const key = joinKey(
+      latest.zone,
+      latest.owner?.router._uuid ?? "",
+      [...addresses.keys()].sort().join(),
+      // The backends and translations of two services differ.
+      latest.kind === "service" ? prefix : "",
+      ...Array.from(states, (state) => `${state?.kind} ${[...(state?.localZones ?? [])]}`),
+    );
+    const found = classes.get(key) ?? { members: [], states, addresses: [...addresses.values()] };
+    found.members.push({ zone: latest.zone, router: latest.owner?.router.name ?? null, prefix });
+    classes.set(key, found);
+  }
+  return [...classes.values()];
+}
+
+/** Selects one address for each signature. */
+function selectAddresses(ranges: readonly AddressRange[]): Map<number, Address> {
+  const addresses = new Map<number, Address>();
+  for (const { signature, findAddress } of ranges) {
+    const address = addresses.has(signature) ? null : findAddress();
+    if (address !== null) addresses.set(signature, address);
+  }
+  return addresses;
+}
+
+/** Lists the connected networks, and the other networks that are advertised or that another zone routes to. */
+function listNetworks(domain: DomainState, space: AddressSpace): LocatedNetwork[] {
+  const own = domain.routers.flatMap((owner) => listOwnNetworks(domain, owner));
+  const external = own.filter(({ kind }) => kind === "external");
+  const services = domain.routers.flatMap((owner) => listServices(domain, owner));
+  for (const { prefix } of services) space.setRole(prefix, "reserved");
+  for (const { prefix } of own) space.setRole(prefix, "local");
+  // A floating IP or a VIP on an uplink is reached through the uplink.
+  const internal = services.filter(
+    ({ prefix }) => !external.some((one) => prefixContains(one.prefix, prefix)),
+  );
+  const isOffered = createOfferTest(domain);
+  const byPrefix = groupByKeys([...own, ...internal], ({ prefix }) => [formatPrefix(prefix)]);
+  return [...own, ...internal, ...listUnreadNetworks(domain)]
+    .filter(({ prefix }) => !isLinkLocal(prefix) && !isLoopback(prefix) && !isMulticast(prefix))
+    .filter((network) => isConnected(network) || network.owner === null || isOffered(network))
+    .map((network) => {
+      const same = byPrefix.get(formatPrefix(network.prefix)) ?? [];
+      // A route to another zone's connected network is a diversion, not a network of its own.
+      const local = same.filter((other) => isConnected(other) || !isConnected(network));
+      const localZones = new Set(local.map(({ zone }) => zone).sort());
+      localZones.delete(network.zone);
+      return { ...network, localZones };
+    });
+}
+
+/** Checks whether a network is on a port of its router. */
+export function isConnected({ kind }: NetworkState): boolean {
+  return kind === "connected" || kind === "external";
+}
+
+function listOwnNetworks(domain: DomainState, owner: DomainRouter): NetworkState[] {
+  const { zone, view, router } = owner;
+  return [...getEdgeNetworks(view, router).values()].map(({ kind, prefix, port }) => ({
+    domain,
+    zone,
+    owner,
+    prefix,
+    kind: kind === "connected" && isExternalPort(view, port) ? "external" : kind,
+    services: [],
+  }));
+}
+
+function listServices(domain: DomainState, owner: DomainRouter): NetworkState[] {
+  const { zone, view, router } = owner;
+  const vips = listLoadBalancers(view, router).flatMap(({ vips, protocol }) =>
+    [...vips.keys()].map((vip) => ({ text: vip, port: parseVipPort(vip), protocol: protocol ?? "tcp" })),
+  );
+  const translated = router.nat
+    .flatMap((uuid) => view.nb.NAT.get(uuid) ?? [])
+    .map(({ type, external_ip: text }) => ({ text, port: null, protocol: type === "snat" ? null : "tcp" }));
+  const byAddress = groupByKeys([...vips, ...translated], ({ text }) => {
+    const prefix = parseVip(text);
+    return prefix === null ? [] : [formatPrefix(prefix)];
+  });
+  // A router answers for its own addresses, whether or not it also translates them.
+  for (const { networks } of listRouterPorts(view, router))
+    for (const network of networks) byAddress.delete(networkKey(network.replace(/\/.*/, "")));
+  return [...byAddress].flatMap(([key, entries]): NetworkState[] => {
+    const prefix = parseNetwork(key);
+    const usable = entries.filter(({ protocol }) => protocol === "tcp" || protocol === "udp");
+    if (prefix === null || usable.length === 0) return [];
+    const services = usable.flatMap(({ port, protocol }): TraceService[] =>
+      port === null ? [] : [{ protocol: protocol === "udp" ? "udp" : "tcp", port }],
+    );
+    return [
+      {
+        domain,
+        zone,
+        owner,
+        prefix,
+        kind: "service",
+        services: services.length < usable.length ? [] : services,
+      },
+    ];
+  });
+}
+
+/** Lists the advertised routes of the zones that were not read. */
+function listUnreadNetworks(domain: DomainState): NetworkState[] {
+  if (domain.domain.unreadZones.length === 0) return [];
+  return listAdvertisedRoutes(domain).flatMap(({ zone, isRead, key }): NetworkState[] => {
+    const prefix = isRead ? null : parseNetwork(key);
+    return prefix === null ? [] : [{ domain, zone, owner: null, prefix, kind: "routed", services: [] }];
+  });
+}
+
+function listAdvertisedRoutes({ fleet, domain }: DomainState) {
+  const routes = domain.transitSwitches.flatMap((name) => fleet.ic.icSbIndexes.routeBySwitch.find(name));
+  return [...groupByKeys(routes, (route) => [route.availability_zone])].flatMap(([uuid, own]) => {
+    const zone = findZoneByUuid(fleet, uuid);
+    if (zone === undefined) return [];
+    return own.map((route) => ({
+      zone: zone.name,
+      isRead: zone.view !== null,
+      key: networkKey(route.ip_prefix),
+    }));
+  });
+}
+
+/**
+ * Returns a function that checks whether a network is within a route that its zone advertises, or within a static
+ * route from another zone. A default route counts only for a default route.
+ */
+function createOfferTest(domain: DomainState): (network: NetworkState) => boolean {
+  const advertised = new Set(
+    listAdvertisedRoutes(domain).flatMap(({ zone, isRead, key }) => (isRead ? joinKey(zone, key) : [])),
+  );
+  const routed = groupByKeys(
+    domain.routers.flatMap(({ zone, view, router }) =>
+      [...listTransitRoutes(view, router, "static")].map(({ prefix }) => ({ zone, prefix })),
+    ),
+    ({ prefix }) => [formatPrefix(prefix)],
+  );
+  return ({ zone, prefix }) => {
+    for (let { length } = prefix; length >= Math.min(prefix.length, 1); length--) {
+      const key = formatPrefix(clearHostBits({ ...prefix, length }));
+      if (advertised.has(joinKey(zone, key)) || routed.get(key)?.some((route) => route.zone !== zone))
+        return true;
+    }
+    return false;
+  };
+}

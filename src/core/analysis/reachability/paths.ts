@@ -1,0 +1,116 @@
+/** The results of the reachability analysis. */
+import type { Fix } from "#core/util/problem";
+import type { ObstacleCause, TraceObstacle } from "../trace/steps.ts";
+
+/** All values of `PathVerdict`, from the most to the least severe. */
+export const PATH_VERDICTS = [
+  "broken",
+  "partly-broken",
+  "unknown",
+  "blocked",
+  "not-connected",
+  "reachable",
+] as const;
+
+/**
+ * The result for the traffic from one network to another, including the replies.
+ *
+ * - `reachable`: every branch works.
+ * - `blocked`: all or some traffic is stopped by something whose purpose is to block: a route filter, a drop
+ *   policy, an ACL, a discard route or a drain.
+ * - `not-connected`: one side is not configured to route to the other, or several zones use the network locally.
+ * - `broken`, `partly-broken`: the traffic is stopped by anything else, on all or on some branches.
+ * - `unknown`: the result depends on a setting that is not simulated, or on a database that was not read.
+ */
+export type PathVerdict = (typeof PATH_VERDICTS)[number];
+
+/** One end of a path. */
+export interface PathNetwork {
+  readonly zone: string;
+  /** null if the zone was not read, so that only its advertised route is known. */
+  readonly router: string | null;
+  /** The network without host bits, such as `10.0.1.0/24`. */
+  readonly prefix: string;
+}
+
+/** The reason why some traffic of a path is not known to arrive. */
+export interface PathCause extends Pick<TraceObstacle, "zone" | "text" | "row"> {
+  readonly verdict: Exclude<PathVerdict, "reachable" | "partly-broken">;
+  /** The obstacle that `trace` reports, or a reason why no packet was traced. */
+  readonly cause: ObstacleCause | "shared-network" | "no-path";
+  readonly fix?: Fix;
+  /** The arguments of the `ovn-icctl trace` command that reproduces the obstacle; null if nothing was traced. */
+  readonly trace: readonly string[] | null;
+}
+
+/** Networks that the routers treat alike. Each source and each destination form one path. */
+export interface PathSet {
+  readonly sources: readonly PathNetwork[];
+  readonly destinations: readonly PathNetwork[];
+}
+
+/** The verdict of a set of paths. */
+export interface PathGroup extends PathSet {
+  readonly verdict: PathVerdict;
+  /** The causes of the verdict, followed by the less severe causes. Empty if the paths are reachable. */
+  readonly causes: readonly PathCause[];
+  /** The gateways and transit switches that the working traffic uses. */
+  readonly crossings: readonly PathCrossing[];
+}
+
+/** The passage of a request or a reply from one zone to another. */
+export interface PathCrossing {
+  /** The name of the transit switch or transit router. */
+  readonly transit: string;
+  readonly from: CrossingEnd;
+  readonly to: CrossingEnd;
+}
+
+/** One end of a `PathCrossing`. */
+export interface CrossingEnd {
+  readonly zone: string;
+  /** The port on the transit switch or transit router. */
+  readonly port: string;
+  /** null if the chassis is not known. */
+  readonly gateway: string | null;
+}
+
+/** The result of `analyzeReachability`. */
+export interface Reachability {
+  readonly groups: readonly PathGroup[];
+  /** The zones that are connected but were not read. The paths that start in them are not known. */
+  readonly unreadZones: readonly string[];
+}
+
+/**
+ * The effect of a change on a set of paths.
+ *
+ * - `lost`, `gained`: some traffic has stopped or started working.
+ * - `redundancy-lost`: all traffic still works, but over fewer gateways or transit switches.
+ * - `moved`: all traffic still works, and uses another gateway or transit switch.
+ * - `unknown`: the verdict is unknown before or after the change, so traffic may have been lost.
+ */
+export type ReachabilityEffect = "lost" | "unknown" | "redundancy-lost" | "moved" | "gained";
+
+/** A difference between two states. */
+export interface ReachabilityChange extends PathSet {
+  readonly effect: ReachabilityEffect;
+  /** null if a network does not exist in that state, or if the networks are in different routing domains. */
+  readonly before: PathVerdict | null;
+  readonly after: PathVerdict | null;
+  /** For `lost` and `unknown`, the causes that stop the affected traffic, or that may stop it. */
+  readonly causes: readonly PathCause[];
+  /** The crossings that the working traffic no longer uses, and those that it has started to use. */
+  readonly removedCrossings: readonly PathCrossing[];
+  readonly addedCrossings: readonly PathCrossing[];
+}
+
+/** Returns the number of paths in a set. */
+export function countPaths({ sources, destinations }: PathSet): number {
+  return sources.length * destinations.length;
+}
+
+/** Checks whether a verdict means that traffic is lost because of a fault. */
+export function isBroken(verdict: PathVerdict | null): boolean {
+  return verdict === "broken" || verdict === "partly-broken";
+}

@@ -1,0 +1,222 @@
+/** Traces one representative for each class of traffic. */
+
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import { withMemoization } from "#core/deployment/state/fleet-state";
+import { joinKey } from "#core/model/index";
+import type { Address } from "#core/net/prefix";
+import { formatAddress, formatPrefix } from "#core/net/prefix";
+import { uniqueNameOrUuid } from "../fixes/fixes.ts";
+import type { PacketPath, TraceDirection, TraceEndpoint, TraceService } from "../trace/index.ts";
+import { tracePacket } from "../trace/index.ts";
+import { createNetworkEndpoint } from "../trace/network-endpoints.ts";
+import { classifyObstacle } from "./causes.ts";
+import { groupDomains } from "./domains.ts";
+import type { LocatedNetwork, NetworkClass } from "./networks.ts";
+import { classifyNetworks, hasSource, isConnected } from "./networks.ts";
+import type { PathCause, PathCrossing, PathSet } from "./paths.ts";
+import { DomainRules } from "./rules.ts";
+
+/** The result of one request and its replies. */
+export interface ProbeResult {
+  /** Whether any branch delivers the request and its reply. */
+  readonly works: boolean;
+  /** The causes of the branches that fail or may fail. */
+  readonly causes: readonly PathCause[];
+  /** The crossings of the branches that work, by a key that identifies the crossing. */
+  readonly crossings: ReadonlyMap<string, PathCrossing>;
+}
+
+/** A set of paths with its probes. Each state has a result for each probe, or null if it lacks the paths. */
+export interface ProbedPaths extends PathSet {
+  readonly results: readonly (readonly ProbeResult[] | null)[];
+}
+
+interface Probe {
+  readonly source: Address;
+  readonly destination: Address;
+  readonly service: TraceService | null;
+}
+
+/** The maximum number of probes in one routing domain. It limits the time to tens of seconds. */
+const MAX_PROBES = 100_000;
+
+/** Traces the same probes in each state of a deployment. */
+export function probePaths(fleets: readonly FleetState[]): ProbedPaths[] {
+  const probeAll = () =>
+    groupDomains(fleets)
+      .filter(hasSource)
+      .flatMap((domains) => {
+        const rules = new DomainRules(domains);
+        return probeClasses(fleets, classifyNetworks(domains, rules.addresses), rules.services);
+      });
+  return fleets.reduce((inner, fleet) => () => withMemoization(fleet, inner), probeAll)();
+}
+
+function probeClasses(
+  fleets: readonly FleetState[],
+  classes: readonly NetworkClass[],
+  services: readonly (TraceService | null)[],
+): ProbedPaths[] {
+  let count = 0;
+  const sources = classes.filter(({ states }) => states.some((state) => state?.kind === "connected"));
+  return sources.flatMap((from) =>
+    classes.flatMap((to): ProbedPaths[] => {
+      const probes = listProbes(from, to, services);
+      if (probes.length === 0) return [];
+      count += probes.length;
+      const results = fleets.map((_, i) => {
+        const [source, destination] = [from.states[i], to.states[i]];
+        if (source === undefined || source.domain !== destination?.domain) return null;
+        const skipped =
+          findSharedNetwork(source, destination) ?? (count > MAX_PROBES ? TOO_MANY_PROBES : null);
+        return probes.map((probe) =>
+          skipped === null ? runProbe(source, destination, probe) : fail(skipped),
+        );
+      });
+      return results.every((one) => one === null)
+        ? []
+        : [{ sources: from.members, destinations: to.members, results }];
+    }),
+  );
+}
+
+function listProbes(
+  from: NetworkClass,
+  to: NetworkClass,
+  services: readonly (TraceService | null)[],
+): Probe[] {
+  if (from.members[0]?.zone === to.members[0]?.zone || from.addresses[0]?.family !== to.addresses[0]?.family)
+    return [];
+  const accepted = to.states.findLast((state) => state !== undefined)?.services ?? [];
+  return from.addresses.flatMap((source) =>
+    to.addresses.flatMap((destination) =>
+      (accepted.length > 0 ? accepted : services).map((service) => ({ source, destination, service })),
+    ),
+  );
+}
+
+const TOO_MANY_PROBES: PathCause = {
+  verdict: "unknown",
+  cause: "too-many-paths",
+  zone: null,
+  text: `a routing domain has more than ${MAX_PROBES} classes of traffic: the rest were not traced`,
+  trace: null,
+};
+
+function fail(...causes: readonly PathCause[]): ProbeResult {
+  return { works: false, causes, crossings: new Map() };
+}
+
+/**
+ * Returns a cause if the source's zone cannot route to a network because that zone uses the prefix itself, or
+ * because the prefix is connected in several zones, as uplink and join networks are.
+ */
+function findSharedNetwork({ zone }: LocatedNetwork, network: LocatedNetwork): PathCause | null {
+  const { localZones, prefix } = network;
+  if (isConnected(network) ? localZones.size === 0 : !localZones.has(zone)) return null;
+  const text = `zones ${[network.zone, ...localZones].sort().join(", ")} use ${formatPrefix(prefix)} locally`;
+  return { verdict: "not-connected", cause: "shared-network", zone: null, text, trace: null };
+}
+
+function runProbe(source: LocatedNetwork, destination: LocatedNetwork, probe: Probe): ProbeResult {
+  const [from, to] = [locate(source, probe.source), locate(destination, probe.destination)];
+  const traced = tracePacket(source.domain.fleet, from, to, probe.service);
+  if (traced === null) return fail();
+  const listCauses = ({ paths }: TraceDirection, target: LocatedNetwork) =>
+    paths.map((path) => findCause(path, target, () => formatTraceArguments(source, destination, probe)));
+  const [requests, replies] = [listCauses(traced.forward, destination), listCauses(traced.return, source)];
+  const causes = selectCauses(requests, replies);
+  const works = requests.includes(null) && replies.includes(null);
+  // The replies to a shared network return only if the request is translated.
+  const shared = causes.length === 0 ? null : findSharedNetwork(destination, source);
+  if (shared !== null) return fail(shared);
+  const working = works
+    ? [...traced.forward.paths, ...traced.return.paths].filter(({ verdict }) => verdict === "reachable")
+    : [];
+  return {
+    works,
+    causes,
+    crossings: new Map(working.flatMap(listCrossings).map((one) => [getCrossingKey(one), one])),
+  };
+}
+
+/** Selects the causes that affect traffic. Each list has an entry for each branch, which is null if it works. */
+function selectCauses(
+  requests: readonly (PathCause | null)[],
+  replies: readonly (PathCause | null)[],
+): PathCause[] {
+  const [forward, back] = [requests.filter((one) => one !== null), replies.filter((one) => one !== null)];
+  // A fault loses no traffic if the configuration stops the traffic anyway.
+  if (
+    back.length === replies.length &&
+    back.length > 0 &&
+    back.every(isIntended) &&
+    !forward.some(isIntended)
+  )
+    return back;
+  const mayArrive = requests.some((cause) => cause === null || cause.verdict === "unknown");
+  return mayArrive ? [...forward, ...back] : forward;
+}
+
+function isIntended({ verdict }: Pick<PathCause, "verdict">): boolean {
+  return verdict === "blocked" || verdict === "not-connected";
+}
+
+/** Returns the obstacle that decides the verdict of a branch, or null if the branch works. */
+function findCause(
+  { obstacles }: PacketPath,
+  target: LocatedNetwork,
+  getArguments: () => string[],
+): PathCause | null {
+  const all = obstacles.map((obstacle) => ({ obstacle, verdict: classifyObstacle(obstacle, target) }));
+  const found = all.find(isIntended) ?? all.find(({ verdict }) => verdict === "broken") ?? all[0];
+  if (found === undefined) return null;
+  const { cause, zone, text, row, fix } = found.obstacle;
+  return {
+    verdict: found.verdict,
+    cause,
+    zone,
+    text,
+    ...(row && { row }),
+    ...(fix && { fix }),
+    trace: getArguments(),
+  };
+}
+
+function locate({ owner }: LocatedNetwork, address: Address): TraceEndpoint {
+  if (owner === null) return { at: null, addresses: [address] };
+  return createNetworkEndpoint(owner.zone, owner.view, owner.router, address);
+}
+
+function formatTraceArguments(
+  from: LocatedNetwork,
+  to: LocatedNetwork,
+  { source, destination, service }: Probe,
+): string[] {
+  const format = ({ owner }: LocatedNetwork, address: Address) =>
+    owner === null
+      ? formatAddress(address)
+      : `${owner.zone}/${formatAddress(address)}%${uniqueNameOrUuid(owner.router, owner.view.nb.Logical_Router)}`;
+  return [
+    format(from, source),
+    format(to, destination),
+    ...(service === null ? [] : [`--${service.protocol}=${service.port}`]),
+  ];
+}
+
+function listCrossings({ steps }: PacketPath): PathCrossing[] {
+  return steps.flatMap((step, i) => {
+    if (step.kind !== "transit") return [];
+    const next = steps[i + 1];
+    const tunnel = next?.kind === "tunnel" ? next : undefined;
+    return {
+      transit: step.row.name,
+      from: { zone: step.zone, port: step.from, gateway: tunnel?.from.chassis ?? null },
+      to: { zone: step.to, port: step.port, gateway: tunnel?.to.chassis ?? null },
+    };
+  });
+}
+
+function getCrossingKey({ transit, from, to }: PathCrossing): string {
+  return joinKey(transit, ...[from, to].flatMap(({ zone, port, gateway }) => [zone, port, gateway ?? ""]));
+}

@@ -1,0 +1,154 @@
+/** Computes which networks can reach each other across zones, and how two states differ. */
+import { listRoutingDomains } from "#core/deployment/routing-domains";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import { joinKey } from "#core/model/index";
+import type {
+  PathCause,
+  PathCrossing,
+  PathVerdict,
+  Reachability,
+  ReachabilityChange,
+  ReachabilityEffect,
+} from "./paths.ts";
+import { PATH_VERDICTS } from "./paths.ts";
+import type { ProbedPaths, ProbeResult } from "./probes.ts";
+import { probePaths } from "./probes.ts";
+
+/**
+ * Evaluates every path between two zones of a routing domain with the pipeline of `ovn-icctl trace`. No packets are
+ * sent. The cost follows the number of address classes that the routers distinguish, not the number of paths.
+ *
+ * @example
+ * const broken = analyzeReachability(fleet).groups.filter(({ verdict }) => verdict === "broken");
+ */
+export function analyzeReachability(state: FleetState): Reachability {
+  const fleet = state.withOptionalIc();
+  const groups = probePaths([fleet]).map(({ sources, destinations, results: [results] }) => ({
+    sources,
+    destinations,
+    verdict: getVerdict(results ?? []),
+    causes: listCauses(results ?? []),
+    crossings: [...collectCrossings(results ?? []).values()],
+  }));
+  const unread = new Set(listRoutingDomains(fleet).flatMap(({ unreadZones }) => unreadZones));
+  return { groups, unreadZones: [...unread].sort() };
+}
+
+/**
+ * Lists the paths whose traffic differs between two states of a deployment. Both states are evaluated with the same
+ * packets, so a loss is found even if it affects only a part of a network, or one protocol.
+ *
+ * @example
+ * const lost = compareReachability(yesterday, today).filter(({ effect }) => effect === "lost");
+ */
+export function compareReachability(before: FleetState, after: FleetState): ReachabilityChange[] {
+  return probePaths([before.withOptionalIc(), after.withOptionalIc()]).flatMap(comparePaths);
+}
+
+const NO_PATH: ProbeResult = {
+  works: false,
+  crossings: new Map(),
+  causes: [
+    {
+      verdict: "not-connected",
+      cause: "no-path",
+      zone: null,
+      text: "a network was removed or withdrawn, or its router was detached",
+      trace: null,
+    },
+  ],
+};
+
+const EFFECTS_BY_SEVERITY: readonly ReachabilityEffect[] = [
+  "lost",
+  "unknown",
+  "redundancy-lost",
+  "moved",
+  "gained",
+];
+
+function comparePaths({
+  sources,
+  destinations,
+  results: [before = null, after = null],
+}: ProbedPaths): ReachabilityChange[] {
+  const probes = (before ?? after ?? []).map((_, i) => {
+    const [old, now] = [before?.[i] ?? NO_PATH, after?.[i] ?? NO_PATH];
+    return { old, now, effect: compareProbe(old, now) };
+  });
+  const effect = EFFECTS_BY_SEVERITY.find((one) => probes.some((probe) => probe.effect === one));
+  if (effect === undefined) return [];
+  const affected = probes.filter((probe) => probe.effect === effect);
+  const [old, now] = [affected.map((probe) => probe.old), affected.map((probe) => probe.now)];
+  const [oldCrossings, newCrossings] = [collectCrossings(old), collectCrossings(now)];
+  const causes =
+    effect === "unknown"
+      ? listCauses([...now, ...old].filter(isUnknown))
+      : effect === "lost"
+        ? listCauses(now)
+        : [];
+  return [
+    {
+      sources,
+      destinations,
+      effect,
+      before: before && getVerdict(before),
+      after: after && getVerdict(after),
+      causes,
+      removedCrossings: subtractCrossings(oldCrossings, newCrossings),
+      addedCrossings: subtractCrossings(newCrossings, oldCrossings),
+    },
+  ];
+}
+
+function compareProbe(old: ProbeResult, now: ProbeResult): ReachabilityEffect | null {
+  const removed = subtractCrossings(old.crossings, now.crossings).length > 0;
+  const added = subtractCrossings(now.crossings, old.crossings).length > 0;
+  if (old.works && hasCertainFailure(now) && (!hasCertainFailure(old) || (removed && !isUnknown(now))))
+    return "lost";
+  if (isUnknown(old) || isUnknown(now)) return "unknown";
+  if (now.works && (!old.works || (hasCertainFailure(old) && (added || !hasCertainFailure(now)))))
+    return "gained";
+  return added ? "moved" : removed ? "redundancy-lost" : null;
+}
+
+function isUnknown({ causes }: ProbeResult): boolean {
+  return causes.some(({ verdict }) => verdict === "unknown");
+}
+
+function hasCertainFailure({ causes }: ProbeResult): boolean {
+  return causes.some(({ verdict }) => verdict !== "unknown");
+}
+
+function getVerdict(results: readonly ProbeResult[]): PathVerdict {
+  const [worst] = listCauses(results);
+  if (worst === undefined) return "reachable";
+  return worst.verdict === "broken" && results.some(({ works }) => works) ? "partly-broken" : worst.verdict;
+}
+
+/** Lists the distinct causes, the most severe first. */
+function listCauses(results: readonly ProbeResult[]): PathCause[] {
+  const distinct = new Map<string, PathCause>();
+  for (const cause of results.flatMap(({ causes }) => causes)) {
+    const key = getCauseKey(cause);
+    if (!distinct.has(key)) distinct.set(key, cause);
+  }
+  return [...distinct.values()].sort(
+    (a, b) => PATH_VERDICTS.indexOf(a.verdict) - PATH_VERDICTS.indexOf(b.verdict),
+  );
+}
+
+/** Returns a key that is equal for the causes that one row produces, even if their texts name different addresses. */
+export function getCauseKey({ verdict, cause, zone, row, text }: PathCause): string {
+  return joinKey(verdict, cause, zone ?? "", row?.uuid ?? text);
+}
+
+type Crossings = ReadonlyMap<string, PathCrossing>;
+
+function collectCrossings(results: readonly ProbeResult[]): Crossings {
+  return new Map(results.flatMap(({ crossings }) => [...crossings]));
+}
+
+function subtractCrossings(from: Crossings, other: Crossings): PathCrossing[] {
+  return [...from].flatMap(([key, crossing]) => (other.has(key) ? [] : crossing));
+}

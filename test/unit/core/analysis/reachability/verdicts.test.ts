@@ -1,0 +1,176 @@
+/** Tests the verdict of each path. Real packets judge the analysis in test/oracle. */
+import { expect, test } from "vitest";
+import { analyzeReachability, countPaths, isBroken } from "#core/analysis/reachability/index";
+import { traceTraffic } from "#core/analysis/trace/index";
+import type { FleetDumps } from "#core/deployment/state/fleet-state";
+import { FleetState } from "#core/deployment/state/fleet-state";
+import { buildUnreachable } from "#test/unit/core/deployment/state/dump-fixtures";
+import { FleetFixture } from "../doctor/fleet-fixture.ts";
+import { PlatformFixture } from "../doctor/platform-fixtures.ts";
+import { createFleetWithVms } from "../trace/fixtures.ts";
+import { addAcl, addPolicy, addRoutedNetworks, formatPaths, LEARNED_ROUTE, setRoutes } from "./fixtures.ts";
+
+const FORWARD = "10.0.1.0/24 > 10.0.2.0/24";
+const BACK = "10.0.2.0/24 > 10.0.1.0/24";
+
+function summarize({ dumps }: { dumps: FleetDumps }): Record<string, string> {
+  const { groups } = analyzeReachability(new FleetState(dumps));
+  return Object.fromEntries(
+    groups.map((group) => [
+      formatPaths(group),
+      [group.verdict, ...group.causes.map(({ cause }) => cause)].join(" "),
+    ]),
+  );
+}
+
+function withOptions(options: Record<string, string>) {
+  return (fixture: FleetFixture) => setRoutes(fixture, "drop").set("az1.nb", "NB_Global", "az1", { options });
+}
+
+const CASES: readonly [string, (fixture: FleetFixture) => FleetFixture, string, string?][] = [
+  ["no change", (f) => f, "reachable"],
+  [
+    "a disabled VM port",
+    (f) => f.set("az2.nb", "Logical_Switch_Port", "vm2", { enabled: false }),
+    "reachable",
+  ],
+  ["a route that is missing without a reason", (f) => setRoutes(f, "drop"), "broken no-route"],
+  ["a deny list", withOptions({ "ic-route-denylist": "10.0.2.0/24" }), "blocked no-route"],
+  ["learning turned off", withOptions({ "ic-route-learn": "false" }), "not-connected no-route"],
+  [
+    "a manual route whose next hop is on no network",
+    (f) =>
+      setRoutes(f, "drop", { ip_prefix: "10.0.2.0/24", nexthop: "192.0.2.1" }).set(
+        "az1.nb",
+        "NB_Global",
+        "az1",
+        {
+          options: { "ic-route-learn": "false" },
+        },
+      ),
+    "broken no-route",
+  ],
+  [
+    "a BFD session that is down",
+    (f) =>
+      f
+        .add("az1.nb", "BFD", {
+          _uuid: "bfd",
+          logical_port: "lr1-ts1",
+          dst_ip: "169.254.100.2",
+          status: "down",
+        })
+        .set("az1.nb", "Logical_Router_Static_Route", LEARNED_ROUTE, { bfd: "bfd" }),
+    "broken no-route",
+  ],
+  [
+    "a wrong route to a quarter of the network",
+    (f) => setRoutes(f, "keep", { ip_prefix: "10.0.2.192/26", nexthop: "169.254.100.9" }),
+    "partly-broken no-neighbour",
+  ],
+  [
+    "a discard route",
+    (f) => setRoutes(f, "keep", { ip_prefix: "10.0.2.64/26", nexthop: "discard" }),
+    "blocked discard-route",
+  ],
+  [
+    "a drop policy for one host",
+    (f) => addPolicy(f, { match: "ip4.dst == 10.0.2.77", action: "drop" }),
+    "blocked policy",
+  ],
+  ["an ACL for one TCP port", (f) => addAcl(f, "tcp.dst == 22"), "blocked acl", "reachable"],
+  [
+    "a disabled transit port",
+    (f) => f.set("az2.nb", "Logical_Router_Port", "lr2-ts1", { enabled: false }),
+    "broken router-port-disabled",
+  ],
+  [
+    "a disabled transit port and a deny list",
+    (f) =>
+      withOptions({ "ic-route-denylist": "10.0.2.0/24" })(f).set("az2.nb", "Logical_Router_Port", "lr2-ts1", {
+        enabled: false,
+      }),
+    "blocked no-route",
+  ],
+  ["a policy that jumps to a chain", (f) => addPolicy(f, { match: "ip4", action: "jump" }), "unknown policy"],
+];
+
+test.each(CASES)("gives the verdict for %s", (_, change, forward, back = forward) => {
+  expect(summarize(change(createFleetWithVms()))).toEqual({ [FORWARD]: forward, [BACK]: back });
+});
+
+test.each(CASES)("gives a trace command that reproduces each cause for %s", (_, change) => {
+  const fleet = new FleetState(change(createFleetWithVms()).dumps);
+  for (const { trace, text } of analyzeReachability(fleet).groups.flatMap(({ causes }) => causes)) {
+    const [source = "", target = "", option = ""] = trace ?? [];
+    const service = option === "" ? null : ({ protocol: "tcp", port: Number(option.slice(6)) } as const);
+    const traced = traceTraffic(fleet, { source, target, service });
+    const obstacles = [...traced.forward.paths, ...traced.return.paths].flatMap((path) => path.obstacles);
+    expect(obstacles.map((obstacle) => obstacle.text)).toContain(text);
+  }
+});
+
+test("a router port without a switch is not connected", () => {
+  const verdict = "not-connected no-switch-port";
+  expect(summarize(new FleetFixture())).toEqual({ [FORWARD]: verdict, [BACK]: verdict });
+});
+
+test("a network that both zones use is not connected", () => {
+  const fixture = createFleetWithVms();
+  for (const n of [1, 2] as const)
+    fixture.set(`az${n}.nb`, "Logical_Router_Port", `lr${n}-ls1`, {
+      networks: [`10.0.${n}.1/24`, "100.64.0.1/16"],
+    });
+  const verdicts = Object.entries(summarize(fixture)).filter(([paths]) => paths.includes("100.64"));
+  expect(new Set(verdicts.map(([, verdict]) => verdict))).toEqual(new Set(["not-connected shared-network"]));
+});
+
+test.each(["kube-ovn", "incus", "neutron"] as const)("a healthy %s layout has no broken path", (platform) => {
+  const { groups } = analyzeReachability(new FleetState(new PlatformFixture(platform).dumps));
+  expect(groups.filter(({ verdict }) => isBroken(verdict))).toEqual([]);
+  expect(groups.map(({ verdict }) => verdict)).toContain("reachable");
+});
+
+test("200 routed networks form one group of paths", () => {
+  const prefixes = Array.from({ length: 200 }, (_, i) => `172.16.${i}.0/24`);
+  const { groups } = analyzeReachability(
+    new FleetState(addRoutedNetworks(createFleetWithVms(), prefixes).dumps),
+  );
+  expect(groups.map((group) => `${countPaths(group)} ${group.verdict}`).sort()).toEqual([
+    "1 reachable",
+    "1 reachable",
+    "200 reachable",
+  ]);
+});
+
+test("an advertised default route excludes the transit link and the source zone's own routes", () => {
+  const fixture = addRoutedNetworks(createFleetWithVms(), ["0.0.0.0/0"])
+    .add("az1.nb", "Logical_Router_Static_Route", {
+      _uuid: "own",
+      ip_prefix: "192.168.0.0/16",
+      nexthop: "10.0.1.10",
+    })
+    .set("az1.nb", "Logical_Router", "lr1", { static_routes: [LEARNED_ROUTE, "0.0.0.0/0", "own"] });
+  expect(summarize(fixture)).toEqual({
+    [FORWARD]: "reachable",
+    [BACK]: "reachable",
+    "10.0.1.0/24 > 0.0.0.0/0": "reachable",
+  });
+});
+
+test("a path to a zone that was not read is unknown, unless the sending zone breaks it", () => {
+  const withoutAz2 = ({ dumps }: FleetFixture) => ({
+    dumps: {
+      ...dumps,
+      zones: dumps.zones.map((zone) =>
+        zone.name === "az2" ? { ...zone, nb: buildUnreachable("nb") } : zone,
+      ),
+    },
+  });
+  const healthy = withoutAz2(createFleetWithVms());
+  expect(summarize(healthy)).toEqual({ [FORWARD]: expect.stringMatching(/^unknown zone-unavailable/) });
+  expect(analyzeReachability(new FleetState(healthy.dumps)).unreadZones).toEqual(["az2"]);
+  expect(summarize(withoutAz2(setRoutes(createFleetWithVms(), "drop")))).toEqual({
+    [FORWARD]: "broken no-route",
+  });
+});
