@@ -59,7 +59,8 @@ const NO_PATH: ProbeResult = {
   ],
 };
 
-const EFFECTS_BY_SEVERITY: readonly ReachabilityEffect[] = [
+/** All values of `ReachabilityEffect`, from the most to the least severe. */
+export const EFFECTS_BY_SEVERITY: readonly ReachabilityEffect[] = [
   "lost",
   "unknown",
   "redundancy-lost",

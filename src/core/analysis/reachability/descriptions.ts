@@ -1,0 +1,138 @@
+/** Describes paths, their causes and their changes for the operator. The texts are not escaped. */
+import { joinKey } from "#core/model/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { groupByKeys } from "#core/util/group-by";
+import { compareNatural } from "#core/util/natural-order";
+import type {
+  CrossingEnd,
+  PathCause,
+  PathCrossing,
+  PathNetwork,
+  PathSet,
+  ReachabilityChange,
+  ReachabilityEffect,
+} from "./paths.ts";
+import { EFFECTS_BY_SEVERITY, getCauseKey } from "./reachability.ts";
+import { countAllPaths, sortPathSets } from "./summary.ts";
+
+const MAX_LISTED_ITEMS = 3;
+
+/** The changes that have the same effect for the same reason. */
+export interface ReachabilityChangeSummary {
+  readonly effect: ReachabilityEffect;
+  /** The number of paths, the effect and its reason: `2 paths lost: in az1, port lrp1 is disabled`. */
+  readonly text: string;
+  /** The most severe cause of the first change; null unless the effect is `lost` or `unknown`. */
+  readonly cause: PathCause | null;
+  readonly pathCount: number;
+  readonly changes: readonly ReachabilityChange[];
+}
+
+/**
+ * Groups the result of `compareReachability` by effect and reason, and describes each group. Losses come first.
+ * Each change is in one group.
+ *
+ * @example
+ * for (const { text } of summarizeReachabilityChanges(compareReachability(before, after))) console.log(text);
+ */
+export function summarizeReachabilityChanges(
+  all: readonly ReachabilityChange[],
+): ReachabilityChangeSummary[] {
+  const groups = groupByKeys(sortPathSets(all), (change) => [joinKey(change.effect, getReasonKey(change))]);
+  return [...groups.values()]
+    .flatMap((changes) => {
+      const [first] = changes;
+      if (first === undefined) return [];
+      const pathCount = countAllPaths(changes);
+      const text = `${formatCountedNoun(pathCount, "path")} ${describeEffect(first, changes)}`;
+      return { effect: first.effect, text, cause: first.causes[0] ?? null, pathCount, changes };
+    })
+    .sort(
+      (a, b) =>
+        EFFECTS_BY_SEVERITY.indexOf(a.effect) - EFFECTS_BY_SEVERITY.indexOf(b.effect) ||
+        b.pathCount - a.pathCount,
+    );
+}
+
+/** Describes a cause with its zone: `in az1, port lrp1 is disabled`. */
+export function describeCause({ cause, zone, text }: PathCause): string {
+  // The text about a failed component already names the zone.
+  return zone === null || cause.endsWith("-not-working") ? text : `in ${zone}, ${text}`;
+}
+
+/**
+ * Describes a set of paths, with up to three networks at each end.
+ * @example describePathSet(set); // "az1/lr1 10.0.1.0/24 to az2/lr2 10.0.2.0/24, 10.0.3.0/24"
+ */
+export function describePathSet({ sources, destinations }: PathSet): string {
+  return `${describeNetworks(sources)} to ${describeNetworks(destinations)}`;
+}
+
+function describeNetworks(networks: readonly PathNetwork[]): string {
+  const { zone = "", router = null } = networks[0] ?? {};
+  const owner = router === null ? zone : `${zone}/${router}`;
+  return `${owner} ${formatList(networks.map(({ prefix }) => prefix))}`;
+}
+
+function getReasonKey(change: ReachabilityChange): string {
+  const { effect, causes, removedCrossings } = change;
+  if (causes[0] !== undefined) return getCauseKey(causes[0]);
+  if (effect === "moved") return describeMove(change);
+  return effect === "redundancy-lost"
+    ? listDistinct(removedCrossings.map(({ transit }) => transit)).join()
+    : "";
+}
+
+function describeEffect(first: ReachabilityChange, changes: readonly ReachabilityChange[]): string {
+  const reason = first.causes[0] === undefined ? "" : `: ${describeCause(first.causes[0])}`;
+  switch (first.effect) {
+    case "lost":
+      return `lost${reason}`;
+    case "unknown":
+      return `with an unknown result${reason}`;
+    case "gained":
+      return "gained";
+    case "moved":
+      return describeMove(first);
+    case "redundancy-lost": {
+      const links = listDistinct(
+        changes.flatMap(({ removedCrossings }) => removedCrossings.map(describeLink)),
+      );
+      return `lost redundancy: traffic no longer uses ${formatList(links)}`;
+    }
+  }
+}
+
+/** Names only the ends that differ, so that one failover is one move for all other zones. */
+function describeMove({ removedCrossings, addedCrossings }: ReachabilityChange): string {
+  const listEnds = (crossings: readonly PathCrossing[]) =>
+    listDistinct(
+      crossings.flatMap(({ transit, from, to }) =>
+        [from, to].map((end) => `${describeEnd(end)} on ${transit}`),
+      ),
+    );
+  const [old, now] = [listEnds(removedCrossings), listEnds(addedCrossings)];
+  const [removed, added] = [old.filter((end) => !now.includes(end)), now.filter((end) => !old.includes(end))];
+  if (old.length === 0)
+    return `moved: traffic also uses ${formatList(listDistinct(addedCrossings.map(describeLink)))}`;
+  if (removed.length === 0 && added.length === 0) return "moved to other ports of the same gateways";
+  return `moved from ${formatList(removed.length > 0 ? removed : old)} to ${formatList(added.length > 0 ? added : now)}`;
+}
+
+/** Returns the same text for both directions. */
+function describeLink({ transit, from, to }: PathCrossing): string {
+  return `${transit} between ${listDistinct([from, to].map(describeEnd)).join(" and ")}`;
+}
+
+function describeEnd({ zone, port, gateway }: CrossingEnd): string {
+  return `${zone}/${gateway ?? port}`;
+}
+
+function listDistinct(texts: readonly string[]): string[] {
+  return [...new Set(texts)].sort(compareNatural);
+}
+
+function formatList(items: readonly string[]): string {
+  const more = items.length - MAX_LISTED_ITEMS;
+  return `${items.slice(0, MAX_LISTED_ITEMS).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
+}

@@ -1,0 +1,109 @@
+/** Counts paths by verdict, by pair of zones and by cause. */
+import { joinKey } from "#core/model/index";
+import { groupByKeys } from "#core/util/group-by";
+import { compareNatural } from "#core/util/natural-order";
+import type { PathCause, PathGroup, PathNetwork, PathSet, PathVerdict, Reachability } from "./paths.ts";
+import { countPaths, PATH_VERDICTS } from "./paths.ts";
+import { getCauseKey } from "./reachability.ts";
+
+/** The number of paths that have each verdict. */
+export type PathCounts = Readonly<Record<PathVerdict, number>>;
+
+/** The paths from the networks of one zone to the networks of another. */
+export interface ZonePairPaths {
+  readonly from: string;
+  readonly to: string;
+  readonly counts: PathCounts;
+}
+
+/** A cause with the paths that it affects. The text and the `trace` arguments are those of the first path. */
+export interface CausePaths extends PathCause {
+  readonly pathCount: number;
+  readonly paths: readonly PathSet[];
+}
+
+/** The result of `summarizeReachability`. */
+export interface ReachabilitySummary {
+  readonly counts: PathCounts;
+  /** The pairs of zones that have a path, sorted by name. */
+  readonly zonePairs: readonly ZonePairPaths[];
+  /**
+   * The causes that decide the verdict of a path, sorted by severity and then by the number of paths. A path can
+   * have several causes.
+   */
+  readonly causes: readonly CausePaths[];
+}
+
+/**
+ * Counts the paths, and groups them by pair of zones and by cause. The order of the result does not depend on the
+ * order of the rows.
+ *
+ * @example
+ * const { counts, causes } = summarizeReachability(analyzeReachability(fleet));
+ * if (counts.broken > 0) console.log(causes[0]?.text);
+ */
+export function summarizeReachability({ groups }: Pick<Reachability, "groups">): ReachabilitySummary {
+  const sorted = sortPathSets(groups);
+  const pairs = groupByKeys(sorted, (group) => [joinKey(...getZones(group))]);
+  const zonePairs = [...pairs.values()].map((own) => {
+    const [from, to] = getZones(own[0]);
+    return { from, to, counts: countByVerdict(own) };
+  });
+  return { counts: countByVerdict(groups), zonePairs, causes: groupByCause(sorted) };
+}
+
+/** Returns the number of paths in several sets. */
+export function countAllPaths(sets: readonly PathSet[]): number {
+  return sets.reduce((sum, set) => sum + countPaths(set), 0);
+}
+
+/** Sorts the networks of each set, and the sets by their zones and their first networks. */
+export function sortPathSets<T extends PathSet>(sets: readonly T[]): T[] {
+  // Many sets share a list of networks.
+  const lists = new Map<readonly PathNetwork[], readonly PathNetwork[]>();
+  const sortList = (list: readonly PathNetwork[]) => {
+    const sorted = lists.get(list) ?? list.toSorted((a, b) => compareNatural(a.prefix, b.prefix));
+    lists.set(list, sorted);
+    return sorted;
+  };
+  return sets
+    .map((set) => ({ ...set, sources: sortList(set.sources), destinations: sortList(set.destinations) }))
+    .sort(comparePathSets);
+}
+
+function comparePathSets(a: PathSet, b: PathSet): number {
+  for (const field of ["zone", "router", "prefix"] as const)
+    for (const end of ["sources", "destinations"] as const) {
+      const order = compareNatural(a[end][0]?.[field] ?? "", b[end][0]?.[field] ?? "");
+      if (order !== 0) return order;
+    }
+  return 0;
+}
+
+/** Returns the zones of a set. All sources of a set belong to one router, as do all destinations. */
+function getZones(set: PathSet | undefined): [from: string, to: string] {
+  return [set?.sources[0]?.zone ?? "", set?.destinations[0]?.zone ?? ""];
+}
+
+function countByVerdict(groups: readonly PathGroup[]): PathCounts {
+  const counts = { broken: 0, "partly-broken": 0, unknown: 0, blocked: 0, "not-connected": 0, reachable: 0 };
+  for (const group of groups) counts[group.verdict] += countPaths(group);
+  return counts;
+}
+
+function groupByCause(groups: readonly PathGroup[]): CausePaths[] {
+  const found = new Map<string, { cause: PathCause; paths: PathSet[] }>();
+  for (const { sources, destinations, causes } of groups)
+    for (const cause of causes.filter(({ verdict }) => verdict === causes[0]?.verdict)) {
+      const key = getCauseKey(cause);
+      const entry = found.get(key) ?? { cause, paths: [] };
+      entry.paths.push({ sources, destinations });
+      found.set(key, entry);
+    }
+  return [...found.values()]
+    .map(({ cause, paths }) => ({ ...cause, pathCount: countAllPaths(paths), paths }))
+    .sort(
+      (a, b) =>
+        PATH_VERDICTS.indexOf(a.verdict) - PATH_VERDICTS.indexOf(b.verdict) || b.pathCount - a.pathCount,
+    );
+}
