@@ -209,10 +209,8 @@ function formatHop(step: TraceStep): [hop: string, details: string] {
     case "tunnel": {
       const { type, from, to, datapathKey, portKey, overhead } = step;
       const keys = datapathKey === null ? "" : `, keys: datapath ${datapathKey}, port ${portKey}`;
-      return [
-        "tunnel",
-        `${type} ${from.chassis} ${from.address} to ${to.chassis} ${to.address}, +${overhead} bytes${keys}`,
-      ];
+      const ends = [from, to].map(({ chassis, addresses }) => `${chassis} ${addresses.join(" or ")}`);
+      return ["tunnel", `${type} ${ends.join(" to ")}, +${overhead} bytes${keys}`];
     }
     case "nat":
       return ["NAT", `${step.side} ${step.from} translated to ${step.to} (${name})`];

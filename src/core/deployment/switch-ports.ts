@@ -18,6 +18,15 @@ export function findPeerRouterPort(
   return type === "router" ? nbIndexes.routerPortByName.get(options.get("router-port") ?? "") : undefined;
 }
 
+/** Finds the port that a port of type `switch` is connected to. Each port must name the other in `peer`. */
+export function findPeerSwitchPort(
+  { nbIndexes }: ZoneView,
+  { name, type, peer }: LogicalSwitchPort,
+): LogicalSwitchPort | undefined {
+  const other = type === "switch" && peer !== null ? nbIndexes.switchPortByName.get(peer) : undefined;
+  return other?.type === "switch" && other.peer === name ? other : undefined;
+}
+
 /** Lists the static and dynamic addresses of a non-router port. */
 export function listPortAddresses({ addresses, dynamic_addresses: dynamic }: LogicalSwitchPort): string[] {
   return hostKeys(dynamic === null ? addresses : [...addresses, dynamic]);

@@ -1,8 +1,8 @@
 /**
  * Determines whether one chassis can send to another, within a zone or across zones.
  *
- * Each ovn-controller creates its end of a tunnel from its own zone's SB. `findTunnel` resolves one end, and
- * `resolveTunnel` also compares it with the other end. Neither tests the underlay network.
+ * Each ovn-controller creates its end of a tunnel from its own zone's SB, so both ends are resolved separately
+ * and then compared. The underlay network is not tested.
  */
 
 import type { ZoneView } from "#core/model/index";
@@ -113,35 +113,50 @@ export interface TunnelQuery {
  * @example resolveTunnel(fleet, { zone: "az1", from: "gw1", to: "gw2" }).state; // "usable"
  */
 export function resolveTunnel(fleet: FleetState, query: TunnelQuery): TunnelResult | UnknownTunnel {
-  const { zone, from, to, datapathKey } = query;
+  const { zone, to } = query;
   const view = fleet.zones.get(zone)?.view ?? null;
   if (view === null) return { state: "unknown", zone };
+  const receiver = isLocalChassis(view, to) ? { name: zone, view } : findChassisZone(fleet, to);
+  const result = resolveTunnelBetween(view, receiver, query);
+  return result.state === "usable" && receiver?.view == null
+    ? { state: "unknown", zone: receiver?.name ?? null }
+    : result;
+}
+
+/**
+ * Like `resolveTunnel`, for a caller that has already identified both zones.
+ *
+ * @param view the sender's zone
+ * @param receiver the receiver's zone. If it is unknown or was not read, only the sender's end is checked.
+ */
+export function resolveTunnelBetween(
+  view: ZoneView,
+  receiver: Pick<ZoneState, "name" | "view"> | undefined,
+  { zone, from, to, datapathKey }: TunnelQuery,
+): TunnelResult {
   const near = findTunnelByNames(zone, view, from, to);
   if (near.state === "unusable") return near;
   const ends = { chassis: from, peer: to };
   if (datapathKey !== undefined && !canCarryDatapathKey(near.tunnel.type, datapathKey))
     return unusable({ reason: "key-too-large", ...ends, datapathKey });
-  if (isLocalChassis(view, to)) return near;
+  if (receiver?.view == null || receiver.name === zone) return near;
 
-  const owner = findChassisZone(fleet, to);
-  if (owner?.view == null) return { state: "unknown", zone: owner?.name ?? null };
-  const far = findTunnelByNames(owner.name, owner.view, to, from);
+  const far = findTunnelByNames(receiver.name, receiver.view, to, from);
   if (far.state === "unusable") return far;
   const [first, ...others] = listAgreedEndpoints(near.tunnel, far.tunnel);
   if (first === undefined) return unusable({ reason: "ends-differ", ...ends });
   // The IC databases carry no IPsec setting, so each zone configures only its own end.
-  if (usesIpsec(view) !== usesIpsec(owner.view))
+  if (usesIpsec(view) !== usesIpsec(receiver.view))
     return unusable({ reason: "ipsec-mismatch", ...(usesIpsec(view) ? ends : { chassis: to, peer: from }) });
   return { state: "usable", tunnel: { type: near.tunnel.type, endpoints: [first, ...others] } };
 }
 
 /**
- * Resolves the sender's end of a tunnel from the sender's SB, which must contain both chassis. The result
- * does not cover the datapath key (see `canCarryDatapathKey`) or the other zone's end (see `resolveTunnel`).
+ * Resolves the sender's end of a tunnel from the sender's SB, which must contain both chassis.
  *
  * Source: ovn-controller(8), `ovn-encap-type`, `ovn-encap-ip`, `ovn-transport-zones` and `ovn-is-interconn`.
  */
-export function findTunnel(view: ZoneView, from: Chassis, to: Chassis): TunnelResult {
+function findTunnel(view: ZoneView, from: Chassis, to: Chassis): TunnelResult {
   const ends = { chassis: from.name, peer: to.name };
   if (!isLocalChassis(view, to.name) && !isIcGateway(from))
     return unusable({ reason: "not-gateway", ...ends });

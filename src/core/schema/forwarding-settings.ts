@@ -16,9 +16,9 @@ export interface SettingClasses {
 /** The classes of the columns, by `DATABASE.TABLE`. */
 export const COLUMN_CLASSES: Readonly<Record<string, SettingClasses>> = {
   "nb.NB_Global": {
-    modelled: "name options",
+    modelled: "name options ipsec",
     irrelevant: `nb_cfg nb_cfg_timestamp sb_cfg sb_cfg_timestamp hv_cfg hv_cfg_timestamp external_ids
-      connections ssl ipsec`,
+      connections ssl`,
   },
   "nb.Logical_Switch": {
     modelled: "name ports acls load_balancer load_balancer_group other_config",

@@ -135,6 +135,11 @@ export class DummyChassis {
     this.#vmPorts = vmPorts;
   }
 
+  /** Sets a key of `external_ids` that configures ovn-controller, such as `ovn-is-interconn`. */
+  async setExternalId(key: string, value: string): Promise<void> {
+    await this.#vsctl(`set Open_vSwitch . external_ids:${key}='"${value}"'`);
+  }
+
   /** Waits until ovs-vswitchd has applied the contents of its database. */
   async waitForSwitch(): Promise<void> {
     const table = { table: "Open_vSwitch", where: [] };

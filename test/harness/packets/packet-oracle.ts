@@ -35,8 +35,8 @@ export interface PacketHost {
   /** The addresses, in canonical form and without prefix lengths. */
   readonly addresses: readonly string[];
   /**
-   * The MAC of the default gateway. Hosts reach each other directly if they are in the same zone and have the
-   * same gateway.
+   * The MAC of the default gateway. Hosts reach each other directly if they have the same gateway, even in
+   * different zones.
    */
   readonly gatewayMac: string;
 }
@@ -222,8 +222,7 @@ export class PacketOracle {
    */
   async #transmit(sender: PacketHost, header: PacketHeader, segment: Segment): Promise<Delivery[]> {
     const neighbour = this.#hosts.find(
-      ({ zone, gatewayMac, addresses }) =>
-        zone === sender.zone && gatewayMac === sender.gatewayMac && addresses.includes(header.destination),
+      ({ gatewayMac, addresses }) => gatewayMac === sender.gatewayMac && addresses.includes(header.destination),
     );
     const first = encodeFrame(sender.mac, neighbour?.mac ?? sender.gatewayMac, header, segment);
     const deliveries: Delivery[] = [];

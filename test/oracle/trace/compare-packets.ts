@@ -28,6 +28,14 @@ export async function compareFlows(
   flows: readonly PacketFlow[],
 ): Promise<FlowComparison[]> {
   await oracle.deploy(deployment);
+  return compareDeployedFlows(oracle, flows);
+}
+
+/** Sends and traces each flow in the oracle's current deployment. */
+export async function compareDeployedFlows(
+  oracle: PacketOracle,
+  flows: readonly PacketFlow[],
+): Promise<FlowComparison[]> {
   const fleet = await oracle.lab.readFleetState(TRACE_TABLES);
   const comparisons: FlowComparison[] = [];
   for (const flow of flows) {

@@ -8,7 +8,8 @@ import type { ChosenRoute } from "../routing/route-lookup.ts";
 /** One end of a tunnel. */
 export interface TunnelEnd {
   readonly chassis: string;
-  readonly address: string;
+  /** The encapsulation IPs that can be in use. The databases do not show which of them carries the packet. */
+  readonly addresses: readonly string[];
 }
 
 /** The members that each kind of `TraceStep` adds. */
@@ -35,7 +36,7 @@ export type TraceStepDetails = {
     /** The tunnel keys of the logical datapath and egress port. */
     readonly datapathKey: number | null;
     readonly portKey: number | null;
-    /** Encapsulation overhead, in bytes. */
+    /** Encapsulation overhead, in bytes. If both address families can be in use, this is the larger value. */
     readonly overhead: number;
   };
   /** NAT rewrites an address. */
@@ -96,6 +97,7 @@ export const OBSTACLE_CAUSES = [
   "gateway-mismatch",
   "no-tunnel",
   "vxlan-key-range",
+  "datapath-not-local",
   "tunnel-key-mismatch",
   "mac-mismatch",
   "duplicate-mac",

@@ -3,14 +3,10 @@
  * same state.
  */
 
-import { findRedirectChassis } from "#core/deployment/chassis";
-import type { LoadedZone } from "#core/deployment/state/fleet-state";
-import {
-  canCarryDatapathKey,
-  describeTunnelProblem,
-  findTunnel,
-  getTunnelKeys,
-} from "#core/deployment/tunnels";
+import { findRedirectChassis, listGatewayChassis } from "#core/deployment/chassis";
+import type { LoadedZone, ZoneState } from "#core/deployment/state/fleet-state";
+import type { TunnelProblem, TunnelResult } from "#core/deployment/tunnels";
+import { describeTunnelProblem, getTunnelKeys, resolveTunnelBetween } from "#core/deployment/tunnels";
 import type { RowRef } from "#core/model/index";
 import { routerPortRef } from "#core/model/index";
 import type { Address, Prefix } from "#core/net/prefix";
@@ -171,48 +167,83 @@ export function leaveZone(trail: TraceState, port: string | null): TraceState {
   return { ...trail, openSegment: null, segments: [...segments, ended] };
 }
 
-/** Moves the packet to a chassis. Adds a tunnel step if the packet is currently on a different chassis. */
+/**
+ * Moves the packet to a chassis. If the packet is on a different chassis, adds a tunnel step, or the reason why
+ * there is no tunnel.
+ *
+ * @param chassis a row in the SB of the current zone
+ * @param binding the port to which the packet is sent, for the tunnel keys
+ * @param receiver the zone of `chassis`; default: the current zone
+ */
 export function moveToChassis(
   trail: TraceState,
   chassis: Chassis,
   binding: PortBinding | undefined,
+  receiver: ZoneState = trail.zone,
 ): TraceState {
   const { zone, chassis: from } = trail;
   const there = { ...trail, chassis };
-  if (from === null || from._uuid === chassis._uuid) return there;
+  if (from === null ? receiver.name === zone.name : from._uuid === chassis._uuid) return there;
   const row: RowRef = { database: "sb", table: "Chassis", uuid: chassis._uuid, name: chassis.name };
-  const result = findTunnel(zone.view, from, chassis);
-  if (result.state === "unusable") {
-    const { problem } = result;
-    const isExplained = problem.reason === "not-gateway" && hasGatewayObstacle(trail);
-    const text = describeTunnelProblem(problem);
-    return isExplained ? there : addObstacle(there, { cause: "no-tunnel", text, row });
-  }
-  const { type, endpoints } = result.tunnel;
   const keys = getTunnelKeys(zone.view, binding);
-  const sent = addSteps(there, {
+  const resolveFrom = ({ name }: Chassis) =>
+    resolveTunnelBetween(zone.view, receiver, {
+      zone: zone.name,
+      from: name,
+      to: chassis.name,
+      ...(keys.datapathKey !== null && { datapathKey: keys.datapathKey }),
+    });
+  if (from === null) return checkGatewayTunnels(there, row, listGatewayChassis(zone.view).map(resolveFrom));
+  const result = resolveFrom(from);
+  if (result.state === "unusable") return reportTunnelProblem(there, row, result.problem);
+  const { type, endpoints } = result.tunnel;
+  const listAddresses = (end: "from" | "to") => [...new Set(endpoints.map((pair) => pair[end]))];
+  return addSteps(there, {
     kind: "tunnel",
     zone: zone.name,
     row,
     type,
-    from: { chassis: from.name, address: endpoints[0].from },
-    to: { chassis: chassis.name, address: endpoints[0].to },
-    overhead: endpoints[0].overhead,
+    from: { chassis: from.name, addresses: listAddresses("from") },
+    to: { chassis: chassis.name, addresses: listAddresses("to") },
+    overhead: endpoints.reduce((largest, { overhead }) => Math.max(largest, overhead), 0),
     ...keys,
   });
-  const { datapathKey } = keys;
-  if (datapathKey === null || canCarryDatapathKey(type, datapathKey)) return sent;
-  return addObstacle(sent, {
-    cause: "vxlan-key-range",
-    text: describeTunnelProblem({
-      reason: "key-too-large",
-      chassis: from.name,
-      peer: chassis.name,
-      datapathKey,
-    }),
-    row,
-    fix: { zone: null, argv: ["ovn-icctl", "doctor"] },
-  });
+}
+
+/**
+ * Checks a packet that leaves its zone from an unknown chassis. The packet is certainly lost only if no gateway
+ * of the zone has a tunnel to the receiver.
+ *
+ * @param tunnels the result for each gateway
+ */
+function checkGatewayTunnels(trail: TraceState, row: RowRef, tunnels: readonly TunnelResult[]): TraceState {
+  if (hasGatewayObstacle(trail)) return trail;
+  if (tunnels.length === 0) {
+    const text = `zone ${trail.zone.name} has no interconnection gateway with a tunnel to ${row.name}`;
+    return addObstacle(trail, { cause: "no-tunnel", text, row });
+  }
+  const problems = tunnels.flatMap((result) => (result.state === "unusable" ? result.problem : []));
+  const [first] = problems;
+  return first === undefined
+    ? trail
+    : reportTunnelProblem(trail, row, first, problems.length === tunnels.length);
+}
+
+function reportTunnelProblem(
+  trail: TraceState,
+  row: RowRef,
+  problem: TunnelProblem,
+  certain = true,
+): TraceState {
+  if (problem.reason === "not-gateway" && hasGatewayObstacle(trail)) return trail;
+  const obstacle = { text: describeTunnelProblem(problem), row, certain };
+  if (problem.reason === "key-too-large")
+    return addObstacle(trail, {
+      ...obstacle,
+      cause: "vxlan-key-range",
+      fix: { zone: null, argv: ["ovn-icctl", "doctor"] },
+    });
+  return addObstacle(trail, { ...obstacle, cause: "no-tunnel" });
 }
 
 /** The causes that explain why a packet tries to leave its zone from a chassis that is not a gateway. */

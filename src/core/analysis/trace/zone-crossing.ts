@@ -1,15 +1,17 @@
 /** Forwards a packet to another zone over a transit switch or transit router. */
 
 import { findBoundChassis, findRedirectChassis, isIcGateway } from "#core/deployment/chassis";
+import { describeMissingDatapath, findDatapathLocality } from "#core/deployment/local-datapaths";
 import type { FleetState, LoadedZone, ZoneState } from "#core/deployment/state/fleet-state";
 import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
 import { findPeerRouterPort } from "#core/deployment/switch-ports";
 import { findPortOwner } from "#core/deployment/transit-ports";
 import { getTunnelKeys } from "#core/deployment/tunnels";
 import type { RowRef } from "#core/model/index";
-import { icPortRef, routerRef, switchPortRef, switchRef } from "#core/model/index";
+import { icPortRef, routerPortRef, routerRef, switchPortRef, switchRef } from "#core/model/index";
 import { hostKey, hostKeys, isMacKey } from "#core/net/port-addresses";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { Chassis } from "#core/schema/sb";
 import type { Fix } from "#core/util/problem";
 import type { TraceState } from "./trace-state.ts";
 import {
@@ -74,7 +76,7 @@ export function crossTransitSwitch(
       : checkPortGateway(entered, trail.zone, routerPort);
   const binding = view.sbIndexes.portByName.get(name);
   const gateway = findBoundChassis(view, name);
-  const sent = gateway === undefined ? ready : moveToChassis(ready, gateway, binding);
+  const sent = gateway === undefined ? ready : moveToChassis(ready, gateway, binding, owner);
   if (!isLoaded(owner)) {
     const known = gateway === undefined ? reportUnboundRemotePort(fleet, sent, owner, port) : sent;
     const reason = listUnavailableDatabases(fleet).find((one) => one.zone === owner.name)?.reason ?? "";
@@ -110,9 +112,10 @@ export function crossTransitRouter(
   fleet: FleetState,
   trail: TraceState,
   router: LogicalRouter,
-  { name, options }: LogicalRouterPort,
+  own: LogicalRouterPort,
 ): { readonly trail: TraceState; readonly port: LogicalRouterPort } | null {
   const { name: zone, view } = trail.zone;
+  const { name, options } = own;
   const owner = options.has("interconn-tr") ? findPortOwner(fleet, name) : undefined;
   if (owner === undefined || !isLoaded(owner) || owner.name === zone) return null;
   const port = owner.view.nbIndexes.routerPortByName.get(name);
@@ -125,11 +128,13 @@ export function crossTransitRouter(
   const sent =
     gateway === undefined
       ? addObstacle(entered, { cause: "port-not-bound", text, row, certain: false })
-      : moveToChassis(entered, gateway, binding);
+      : checkTunnelKeys(moveToChassis(entered, gateway, binding, owner), owner, routerPortRef(own));
   const chassis = gateway && owner.view.sbIndexes.chassisByName.get(gateway.name);
+  const copy = owner.view.nbIndexes.routerByPort.get(port._uuid);
+  const arrived = checkReceiverFlows(sent, owner, copy, chassis, routerPortRef(port));
   // Do not record the path within the new zone for comparison with ovn-trace(8), because ovn-trace cannot
   // start a trace inside a router.
-  return { trail: { ...sent, zone: owner, chassis: chassis ?? null, openSegment: null }, port };
+  return { trail: { ...arrived, zone: owner, chassis: chassis ?? null, openSegment: null }, port };
 }
 
 /** Whether a port may belong to a zone whose databases were not read. */
@@ -179,6 +184,38 @@ function reportUnboundRemotePort(
   return addObstacle(trail, { cause: "port-not-bound", text, row });
 }
 
+/**
+ * Checks that the chassis to which a port is pinned has flows for the port's transit switch or transit router.
+ * The result is uncertain if no chassis has them, because it then depends on where the first VM starts.
+ */
+function checkReceiverFlows(
+  trail: TraceState,
+  owner: LoadedZone,
+  datapath: LogicalSwitch | LogicalRouter | undefined,
+  chassis: Chassis | undefined,
+  row: RowRef,
+): TraceState {
+  if (datapath === undefined || chassis === undefined) return trail;
+  const locality = findDatapathLocality(owner.view, datapath, chassis.name);
+  if (locality === "local") return trail;
+  const text = describeMissingDatapath(chassis.name, datapath.name);
+  const certain = locality === "elsewhere";
+  return addObstacle(trail, { cause: "datapath-not-local", text, row, certain }, owner.name);
+}
+
+/** Checks that both zones have the same tunnel keys for a port of a transit switch or transit router. */
+function checkTunnelKeys(trail: TraceState, owner: LoadedZone, row: RowRef): TraceState {
+  const { name, view } = trail.zone;
+  const [local, remote] = [view, owner.view].map((one) =>
+    getTunnelKeys(one, one.sbIndexes.portByName.get(row.name)),
+  );
+  if (local?.datapathKey === remote?.datapathKey && local?.portKey === remote?.portKey) return trail;
+  const text =
+    `tunnel key mismatch for port ${row.name}: zone ${name} uses datapath ${local?.datapathKey}, port ${local?.portKey}; ` +
+    `zone ${owner.name} uses datapath ${remote?.datapathKey}, port ${remote?.portKey}`;
+  return addObstacle(trail, { cause: "tunnel-key-mismatch", text, row, fix: showStatusFix(name) });
+}
+
 /** Checks that both zones agree on the tunnel keys and the gateway of a port. */
 function checkRemoteBinding(
   trail: TraceState,
@@ -187,18 +224,9 @@ function checkRemoteBinding(
   there: LogicalSwitchPort,
   gateway: string,
 ): TraceState {
-  const { name, view } = trail.zone;
+  const { name } = trail.zone;
   const row = switchPortRef(port);
-  let agreed = trail;
-  const [localKeys, remoteKeys] = [view, owner.view].map((one) =>
-    getTunnelKeys(one, one.sbIndexes.portByName.get(port.name)),
-  );
-  if (localKeys?.datapathKey !== remoteKeys?.datapathKey || localKeys?.portKey !== remoteKeys?.portKey) {
-    const text =
-      `tunnel key mismatch for port ${port.name}: zone ${name} uses datapath ${localKeys?.datapathKey}, port ${localKeys?.portKey}; ` +
-      `zone ${owner.name} uses datapath ${remoteKeys?.datapathKey}, port ${remoteKeys?.portKey}`;
-    agreed = addObstacle(agreed, { cause: "tunnel-key-mismatch", text, row, fix: showStatusFix(name) });
-  }
+  const agreed = checkTunnelKeys(trail, owner, row);
   const routerPort = findPeerRouterPort(owner.view, there);
   if (routerPort === undefined) return agreed;
   const actual = findRedirectChassis(owner.view, routerPort.name);

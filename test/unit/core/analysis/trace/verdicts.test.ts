@@ -136,22 +136,34 @@ const CASES: readonly Case[] = [
     "unknown duplicate-mac?",
   ],
   [
-    "gateways without a common encapsulation block the request",
+    "gateways without a common encapsulation block both directions",
     (fixture) => fixture.set("az1.sb", "Encap", "gw2", { type: "vxlan" }),
     "unreachable no-tunnel",
-    REACHABLE,
+    "unreachable no-tunnel",
   ],
   [
-    "gateways without a common address family block the request",
+    "gateways without a common address family block both directions",
     (fixture) => fixture.set("az1.sb", "Encap", "gw2", { ip: "2001:db8::2" }),
     "unreachable no-tunnel",
-    REACHABLE,
+    "unreachable no-tunnel",
   ],
   [
-    "gateways with different destination ports block the request",
+    "gateways with different destination ports block both directions",
     (fixture) => fixture.set("az1.sb", "Encap", "gw2", { options: { dst_port: "6082" } }),
     "unreachable no-tunnel",
-    REACHABLE,
+    "unreachable no-tunnel",
+  ],
+  [
+    "an outdated tunnel address in one zone blocks both directions",
+    (fixture) => fixture.set("az2.sb", "Encap", "gw1", { ip: "10.255.0.9" }),
+    "unreachable no-tunnel",
+    "unreachable no-tunnel",
+  ],
+  [
+    "IPsec in only one zone blocks both directions",
+    (fixture) => fixture.set("az2.nb", "NB_Global", "az2", { ipsec: true }),
+    "unreachable no-tunnel",
+    "unreachable no-tunnel",
   ],
   [
     "a drop ACL with a missing address set makes the request unknown",
@@ -340,8 +352,8 @@ test("reports each step, including the tunnel's keys and overhead", () => {
   ]);
   expect(way?.steps.find(({ kind }) => kind === "tunnel")).toMatchObject({
     type: "geneve",
-    from: { chassis: "gw1", address: "10.255.0.1" },
-    to: { chassis: "gw2", address: "10.255.0.2" },
+    from: { chassis: "gw1", addresses: ["10.255.0.1"] },
+    to: { chassis: "gw2", addresses: ["10.255.0.2"] },
     datapathKey: 16711682,
     portKey: 2,
     overhead: 58,
@@ -378,6 +390,9 @@ test("crosses a transit router to a switch in the other zone", () => {
     tunnel_key: 5,
     chassis: "gw2",
   });
+  fixture.add("az2.sb", "Port_Binding", { logical_port: "trp2", datapath: "ls2", tunnel_key: 6 });
+  expect(summarizeVerdict(runTrace(fixture.dumps).forward)).toBe("unreachable tunnel-key-mismatch");
+  fixture.set("az2.sb", "Port_Binding", "trp2", { tunnel_key: 5 });
   const { forward } = runTrace(fixture.dumps);
   expect(summarizeVerdict(forward)).toBe(REACHABLE);
   expect(forward.paths[0]?.steps.map(({ kind, zone }) => `${zone} ${kind}`)).toEqual([
@@ -389,6 +404,13 @@ test("crosses a transit router to a switch in the other zone", () => {
   ]);
   fixture.set("az1.sb", "Chassis", "gw1", { other_config: { "is-interconn": "false" } });
   expect(summarizeVerdict(runTrace(fixture.dumps).forward)).toBe("unreachable no-tunnel");
+  // A distributed router sends from an unknown chassis.
+  const traceFromRouter = () => summarizeVerdict(runTrace(fixture.dumps, "az1/trp1").forward);
+  expect(traceFromRouter()).toBe("unreachable no-tunnel");
+  fixture.set("az1.sb", "Chassis", "gw1", { other_config: { "is-interconn": "true" } });
+  expect(traceFromRouter()).toBe(REACHABLE);
+  fixture.set("az2.sb", "Encap", "gw1", { type: "vxlan" });
+  expect(traceFromRouter()).toBe("unreachable no-tunnel");
 });
 
 test("traces one path per backend, only for the VIP's protocol and port", () => {
@@ -491,15 +513,17 @@ test("gateways without a common transport zone block the request", () => {
   expect(summarizeVerdict(runTrace(fixture.dumps).forward)).toBe("unreachable no-tunnel");
 });
 
-test("the tunnel from a dual-stack gateway to an IPv6 gateway has IPv6 addresses", () => {
-  const fixture = createFleetWithVms()
-    .add("az1.sb", "Encap", { _uuid: "v6", type: "geneve", ip: "2001:db8::1" })
-    .set("az1.sb", "Chassis", "gw1", { encaps: ["gw1", "v6"] })
-    .set("az1.sb", "Encap", "gw2", { ip: "2001:db8::2" });
+test.each([
+  ["2001:db8::2", ["2001:db8::1"], 78],
+  ["10.255.0.2", ["10.255.0.1", "10.255.0.11"], 58],
+])("a tunnel to %s lists the sender's addresses of that family", (ip, addresses, overhead) => {
+  const fixture = createFleetWithVms();
+  for (const sb of ["az1.sb", "az2.sb"] as const)
+    fixture
+      .add(sb, "Encap", { _uuid: "v6", type: "geneve", ip: "2001:db8::1" })
+      .add(sb, "Encap", { _uuid: "second", type: "geneve", ip: "10.255.0.11" })
+      .set(sb, "Chassis", "gw1", { encaps: ["gw1", "v6", "second"] })
+      .set(sb, "Encap", "gw2", { ip });
   const step = runTrace(fixture.dumps).forward.paths[0]?.steps.find(({ kind }) => kind === "tunnel");
-  expect(step).toMatchObject({
-    from: { address: "2001:db8::1" },
-    to: { address: "2001:db8::2" },
-    overhead: 78,
-  });
+  expect(step).toMatchObject({ from: { addresses }, to: { addresses: [ip] }, overhead });
 });

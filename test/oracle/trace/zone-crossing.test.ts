@@ -1,0 +1,97 @@
+/** Compares `trace` with real packets for tunnels, transit routers and layer 2 across zones. */
+import { beforeAll, expect, it } from "vitest";
+import type { PacketHost } from "#test/harness/packets/packet-oracle";
+import { PacketOracle } from "#test/harness/packets/packet-oracle";
+import { createHost, twoZoneDeployment } from "#test/harness/packets/topology";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { compareDeployedFlows, formatComparison } from "./compare-packets.ts";
+
+let oracle: PacketOracle;
+beforeAll(async () => {
+  oracle = await PacketOracle.start("26.03.1");
+  return () => oracle.stop();
+}, INSTALL_TIMEOUT_MS);
+
+/**
+ * Asserts the outcome of a UDP exchange, both for real packets and for `trace`.
+ * @param lost the packet that is lost, and the cause that `trace` must report for it
+ */
+async function expectFlow(from: string, to: string, lost?: readonly ["request" | "reply", string]) {
+  for (const comparison of await compareDeployedFlows(oracle, [{ from, to, protocol: "udp", port: 80 }])) {
+    const { packets, trace, result } = comparison;
+    const direction = lost?.[0] === "request" ? trace.forward : trace.return;
+    const cause = direction.paths[0]?.obstacles[0]?.cause;
+    expect
+      .soft([result, packets.failedAt, cause], formatComparison(comparison))
+      .toEqual(["agreement", lost?.[0] ?? null, lost?.[1]]);
+  }
+}
+
+/** Runs `check` while a chassis is not an interconnection gateway. */
+async function withoutInterconnection(chassis: string, check: () => Promise<void>): Promise<void> {
+  await oracle.getChassis(chassis).setExternalId("ovn-is-interconn", "false");
+  try {
+    await oracle.change([]);
+    await check();
+  } finally {
+    await oracle.getChassis(chassis).setExternalId("ovn-is-interconn", "true");
+  }
+}
+
+function hostCommands(ls: string, { zone, name, mac, addresses }: PacketHost): string[] {
+  return [
+    `${zone} lsp-add ${ls} ${name}`,
+    `${zone} lsp-set-addresses ${name} '${mac} ${addresses.join(" ")}'`,
+  ];
+}
+
+it("loses a request if the receiver's SB has another address for the sender", async () => {
+  await oracle.deploy(twoZoneDeployment());
+  await oracle.lab.stopControllers();
+  const encap = (await oracle.lab.query("az2.sb --bare --columns=encaps list Chassis az1-gw1")).trim();
+  await oracle.lab.run([`az2.sb set Encap ${encap} ip=10.255.0.99`]);
+  await oracle.waitForFlows(["az2"]);
+  await expectFlow("vm1-1", "10.2.1.10", ["request", "no-tunnel"]);
+});
+
+/** Returns the VM `vmN-K` on gateway K of zone N, with the address 10.SUBNET.1.NK. */
+function createVm(n: number, k: 1 | 2, subnet: number): PacketHost {
+  return {
+    ...createHost(n, k, k),
+    addresses: [`10.${subnet}.1.${n}${k}`],
+    gatewayMac: `02:00:00:0${subnet}:01:01`,
+  };
+}
+
+it("crosses a transit router only from an interconnection gateway to a chassis that has flows", async () => {
+  const hosts = [createVm(1, 1, 1), createVm(1, 2, 1), createVm(2, 1, 2), createVm(2, 2, 2)];
+  const ports = [1, 2].map((n) => `ic trp-add tr1 tr1-az${n} 02:00:00:0${n}:01:01 10.${n}.1.1/24 chassis=az${n}-gw1`);
+  const commands = ["az1", "az2"].flatMap((zone) => [
+    `${zone} ls-add ls`,
+    `${zone} lsp-add-router-port ls ls-tr1 tr1-${zone}`,
+    // The sending zone resolves the destination's MAC.
+    ...hosts.flatMap((host) =>
+      host.zone === zone
+        ? hostCommands("ls", host)
+        : `${zone} static-mac-binding-add tr1-${host.zone} ${host.addresses[0]} ${host.mac}`,
+    ),
+  ]);
+  await oracle.deploy({ zones: ["az1", "az2"], steps: [["ic tr-add tr1", ...ports], commands], hosts });
+  await expectFlow("vm1-2", "10.2.1.22");
+  await withoutInterconnection("az1-gw2", async () => {
+    await expectFlow("vm1-2", "10.2.1.22", ["request", "no-tunnel"]);
+    await expectFlow("vm2-2", "10.1.1.12", ["reply", "no-tunnel"]);
+  });
+  await oracle.change(["az2 lsp-del vm2-1"]);
+  await expectFlow("vm1-1", "10.2.1.22", ["request", "datapath-not-local"]);
+  await oracle.change([
+    "az2 lr-add edge",
+    "az2 lrp-add edge edge-ls 02:00:00:02:01:02 10.9.0.1/24",
+    "az2 lsp-add-router-port ls ls-edge edge-ls",
+    "az2 lrp-add edge edge-uplink 02:00:00:02:09:01 10.9.1.1/24",
+    "az2 ls-add uplink",
+    "az2 lsp-add-router-port uplink uplink-edge edge-uplink",
+    "az2 lrp-set-gateway-chassis edge-uplink az2-gw1",
+  ]);
+  await expectFlow("vm1-1", "10.2.1.22");
+});
