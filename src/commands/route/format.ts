@@ -19,6 +19,7 @@ import {
   formatTruncatedNames,
   MAX_LISTED_NAMES,
   suggestRouteCommands,
+  UNSPECIFIED_ROUTE_NOTE,
 } from "../shared/format/route-explanation.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 
@@ -131,12 +132,13 @@ function formatRouterRows(router: RouterOutcome): string[][] {
   const candidates = bestRoute?.candidates ?? [];
   const { release, certain } = bestRoute?.northd ?? { release: "", certain: true };
   const northd = release === "" ? "" : ` (northd ${release}${certain ? "" : ", inferred from the schema"})`;
-  const rows = candidates.map(({ kind, row, nexthop, best }) => [
-    best ? "selected" : "not selected",
+  const rows = candidates.map(({ kind, row, nexthop, best, tie }) => [
+    tie === "unspecified" ? "tied" : best ? "selected" : "not selected",
     `${kind} ${normalizeRouteName(row.name)}${nexthop === null ? "" : ` via ${nexthop}`}`,
   ]);
   const allRows = [
     ...(candidates.length > 1 ? rows : []),
+    ...(candidates.some(({ tie }) => tie === "unspecified") ? [["", UNSPECIFIED_ROUTE_NOTE]] : []),
     ...overrides.slice(0, MAX_LISTED_NAMES).map(({ text }) => ["override", text]),
     ...(overrides.length > MAX_LISTED_NAMES
       ? [["override", `${overrides.length - MAX_LISTED_NAMES} more (see --json)`]]

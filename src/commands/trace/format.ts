@@ -11,7 +11,11 @@ import { shellQuote, toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
 import { formatFailedComponents, suggestStatusCommands } from "../shared/format/failed-components.ts";
 import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
-import { formatRouteVerdict, suggestRouteCommands } from "../shared/format/route-explanation.ts";
+import {
+  formatRouteVerdict,
+  suggestRouteCommands,
+  UNSPECIFIED_ROUTE_NOTE,
+} from "../shared/format/route-explanation.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 import type { OvnTraceComparison } from "./ovn-trace.ts";
 
@@ -118,10 +122,23 @@ function formatHeadline(
         ? `${subject}, but the reply does not return${because}.`
         : `${from} cannot reach ${to}${because}.`;
     case "ambiguous":
-      return `${subject}: packets are dropped on some paths${because}.`;
+      return isDecidedByUnspecifiedRoute(broken)
+        ? `${subject}: one unspecified route takes all traffic, and may drop it${because}.`
+        : `${subject}: packets are dropped on some paths${because}.`;
     case "unknown":
       return `${subject}: result unknown${because}.`;
   }
+}
+
+/** Whether the paths differ only because of equal flows, so that either all connections work or none does. */
+function isDecidedByUnspecifiedRoute({ paths }: TraceDirection): boolean {
+  const steps = paths.flatMap((path) => path.steps);
+  const ties = new Set(steps.map(getRouteTie));
+  return ties.has("unspecified") && !ties.has("ecmp") && !steps.some(({ kind }) => kind === "load-balancer");
+}
+
+function getRouteTie(step: TraceStep) {
+  return step.kind === "router" ? (step.route?.tie ?? null) : null;
 }
 
 function formatEndpointName(text: string, address: string): string {
@@ -181,7 +198,13 @@ function formatPathRows({ steps, obstacles }: PacketPath, verbose: boolean): str
         candidate === first || !candidate.certain ? formatObstacleLabel(candidate) : "then",
         candidate.text,
       ]);
-  const passed = steps.slice(0, end).flatMap((step, i) => [...met(i), [step.zone, ...formatHop(step)]]);
+  const passed = steps
+    .slice(0, end)
+    .flatMap((step, i) => [
+      ...met(i),
+      [step.zone, ...formatHop(step)],
+      ...(getRouteTie(step) === "unspecified" ? [["", "", UNSPECIFIED_ROUTE_NOTE]] : []),
+    ]);
   return [...passed, ...met(end)];
 }
 

@@ -222,7 +222,8 @@ export class PacketOracle {
    */
   async #transmit(sender: PacketHost, header: PacketHeader, segment: Segment): Promise<Delivery[]> {
     const neighbour = this.#hosts.find(
-      ({ gatewayMac, addresses }) => gatewayMac === sender.gatewayMac && addresses.includes(header.destination),
+      ({ gatewayMac, addresses }) =>
+        gatewayMac === sender.gatewayMac && addresses.includes(header.destination),
     );
     const first = encodeFrame(sender.mac, neighbour?.mac ?? sender.gatewayMac, header, segment);
     const deliveries: Delivery[] = [];

@@ -2,7 +2,7 @@
 import { beforeAll, expect, it } from "vitest";
 import type { PacketHost } from "#test/harness/packets/packet-oracle";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
-import { createHost, twoZoneDeployment } from "#test/harness/packets/topology";
+import { createHost, transitCommands, twoZoneDeployment } from "#test/harness/packets/topology";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
 import { compareDeployedFlows, formatComparison } from "./compare-packets.ts";
 
@@ -65,7 +65,9 @@ function createVm(n: number, k: 1 | 2, subnet: number): PacketHost {
 
 it("crosses a transit router only from an interconnection gateway to a chassis that has flows", async () => {
   const hosts = [createVm(1, 1, 1), createVm(1, 2, 1), createVm(2, 1, 2), createVm(2, 2, 2)];
-  const ports = [1, 2].map((n) => `ic trp-add tr1 tr1-az${n} 02:00:00:0${n}:01:01 10.${n}.1.1/24 chassis=az${n}-gw1`);
+  const ports = [1, 2].map(
+    (n) => `ic trp-add tr1 tr1-az${n} 02:00:00:0${n}:01:01 10.${n}.1.1/24 chassis=az${n}-gw1`,
+  );
   const commands = ["az1", "az2"].flatMap((zone) => [
     `${zone} ls-add ls`,
     `${zone} lsp-add-router-port ls ls-tr1 tr1-${zone}`,
@@ -94,4 +96,23 @@ it("crosses a transit router only from an interconnection gateway to a chassis t
     "az2 lrp-set-gateway-chassis edge-uplink az2-gw1",
   ]);
   await expectFlow("vm1-1", "10.2.1.22");
+});
+
+it("sends all connections over one of two equal routes to a connected network", async () => {
+  const second = [1, 2].flatMap((n) => [
+    ...transitCommands(n, 2),
+    `az${n} lrp-set-gateway-chassis lr${n}-ts2 az${n}-gw1`,
+  ]);
+  const base = twoZoneDeployment([...second, `az2 lr-policy-add lr2 10 'inport == "lr2-ts2"' drop`]);
+  await oracle.deploy({ ...base, steps: [["ic ts-add ts2"], ...base.steps] });
+  const flow = { from: "vm1-1", to: "10.2.1.10", protocol: "udp", port: 80 } as const;
+  const comparisons = await compareDeployedFlows(
+    oracle,
+    Array.from({ length: 12 }, () => flow),
+  );
+  expect(new Set(comparisons.map(({ packets }) => packets.works)).size).toBe(1);
+  const routers = comparisons[0]?.trace.forward.paths.map(({ steps }) =>
+    steps.find(({ kind }) => kind === "router"),
+  );
+  expect(routers).toMatchObject([{ route: { tie: "unspecified" } }, { route: { tie: "unspecified" } }]);
 });

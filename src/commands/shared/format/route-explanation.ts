@@ -101,6 +101,9 @@ function describeStaleRoute({ paths, held }: RouteExplanation): string {
   return toPrintable(` The controller of ${stale.zone} has not removed the route yet: ${cause}.`);
 }
 
+/** The explanation of routes whose `tie` is `unspecified`. */
+export const UNSPECIFIED_ROUTE_NOTE = "no ECMP: one unspecified route of equal priority takes all traffic";
+
 /** Reports the routers that still have a learned copy of a route that is not being advertised. */
 function describeLeftoverRoutes(routers: readonly RouterOutcome[]): string {
   const names = routers

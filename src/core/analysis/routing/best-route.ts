@@ -29,11 +29,15 @@ export interface CompetingRoute {
   readonly port: string | null;
   /** null if the route applies to all route tables. */
   readonly routeTable: string | null;
-  /**
-   * True if no other route takes precedence over this route. If several routes are best, OVN either picks one
-   * of them or uses ECMP.
-   */
+  /** True if no other route takes precedence over this route. */
   readonly best: boolean;
+  /**
+   * How the traffic is divided if this route and others are best; null otherwise.
+   * - `ecmp`: each route carries a share of the connections.
+   * - `unspecified`: ovn-northd writes flows with the same match and priority. One of them takes all traffic,
+   *   and the databases do not show which.
+   */
+  readonly tie: "ecmp" | "unspecified" | null;
 }
 
 /** A router's routes to a prefix, and which of them ovn-northd selects. */
@@ -42,8 +46,10 @@ export interface BestRouteSelection {
   readonly candidates: readonly CompetingRoute[];
 }
 
-interface RankedRoute extends Omit<CompetingRoute, "best"> {
+interface RankedRoute extends Omit<CompetingRoute, "best" | "tie"> {
   readonly rank: number;
+  /** Whether ovn-northd can put the route into an ECMP group. */
+  readonly supportsEcmp: boolean;
 }
 
 /**
@@ -64,12 +70,16 @@ export function selectBestRoute(
   ].filter(({ routeTable }) => table === undefined || routeTable === null || routeTable === table);
   const sharesRouteTable = (a: RankedRoute, b: RankedRoute) =>
     a.routeTable === null || b.routeTable === null || a.routeTable === b.routeTable;
-  const candidates = all.map(({ rank, ...one }): CompetingRoute => {
-    const isBeaten = all.some(
-      (other) => isInstalled(other) && other.rank > rank && sharesRouteTable(other, { rank, ...one }),
-    );
-    const best = isInstalled(one) && !isBeaten;
-    return { ...one, best };
+  const installed = all.filter(isInstalled);
+  const best = installed.filter(
+    (route) => !installed.some((other) => other.rank > route.rank && sharesRouteTable(other, route)),
+  );
+  const candidates = all.map((route): CompetingRoute => {
+    const { kind, row, nexthop, port, routeTable } = route;
+    const tied = best.includes(route) ? best.filter((other) => sharesRouteTable(other, route)) : [];
+    const tie =
+      tied.length < 2 ? null : tied.every(({ supportsEcmp }) => supportsEcmp) ? "ecmp" : "unspecified";
+    return { kind, row, nexthop, port, routeTable, best: tied.length > 0, tie };
   });
   return { northd, candidates };
 }
@@ -90,6 +100,7 @@ function rankConnectedRoutes(view: ZoneView, router: LogicalRouter, network: str
       port: port.name,
       routeTable: null,
       rank: RANK_CONNECTED,
+      supportsEcmp: false,
     }));
 }
 
@@ -114,6 +125,7 @@ function rankStaticRoutes(view: ZoneView, router: LogicalRouter, network: string
       // A route with origin `connected` applies to all route tables, unless the route specifies a table.
       routeTable: rank === RANK_CONNECTED && route.route_table === "" ? null : route.route_table,
       rank,
+      supportsEcmp: !hasConnectedOrigin(view, route) || !hasBehavior(view, "no-ecmp-for-connected-origin"),
     };
   });
 }
@@ -127,14 +139,19 @@ function findStaticRoutes(
 }
 
 /** Returns the rank that ovn-northd gives to a static route. The route with the highest rank is preferred. */
-function getOriginRank(view: ZoneView, { options }: LogicalRouterStaticRoute): number {
-  const origin = options.get("origin");
-  const overrides = isTrue(options.get("override-connected")) && hasBehavior(view, "override-connected");
-  const isConnected =
-    origin === "connected" ||
-    (origin === "connected-dynamic" && hasBehavior(view, "connected-dynamic-origin"));
-  if (isConnected) return overrides ? RANK_OVERRIDING_CONNECTED : RANK_CONNECTED;
+function getOriginRank(view: ZoneView, route: LogicalRouterStaticRoute): number {
+  const overrides =
+    isTrue(route.options.get("override-connected")) && hasBehavior(view, "override-connected");
+  if (hasConnectedOrigin(view, route)) return overrides ? RANK_OVERRIDING_CONNECTED : RANK_CONNECTED;
   return overrides ? RANK_OVERRIDING_STATIC : RANK_STATIC;
+}
+
+function hasConnectedOrigin(view: ZoneView, { options }: LogicalRouterStaticRoute): boolean {
+  const origin = options.get("origin");
+  return (
+    origin === "connected" ||
+    (origin === "connected-dynamic" && hasBehavior(view, "connected-dynamic-origin"))
+  );
 }
 
 function rankDynamicRoutes(view: ZoneView, router: LogicalRouter, network: string): RankedRoute[] {
@@ -147,5 +164,6 @@ function rankDynamicRoutes(view: ZoneView, router: LogicalRouter, network: strin
       port: view.sb.Port_Binding.get(route.logical_port)?.logical_port ?? null,
       routeTable: null,
       rank: RANK_DYNAMIC,
+      supportsEcmp: true,
     }));
 }

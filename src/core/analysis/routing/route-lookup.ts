@@ -12,7 +12,7 @@ import { selectBestRoute } from "./best-route.ts";
 import type { TracePacket } from "./packet.ts";
 
 /** The route with which a router forwards a packet. */
-export interface ChosenRoute extends Pick<CompetingRoute, "kind" | "row"> {
+export interface ChosenRoute extends Pick<CompetingRoute, "kind" | "row" | "tie"> {
   readonly network: string;
 }
 
@@ -25,7 +25,7 @@ export interface ForwardingChoice {
   readonly route: ChosenRoute | null;
 }
 
-/** Looks up the best routes for a packet. Returns several for ECMP, and none if no route matches. */
+/** Looks up the best routes for a packet. Returns several for a tie (see `ChosenRoute`), and none if no route matches. */
 export function lookupRoutes(
   view: ZoneView,
   router: LogicalRouter,
@@ -73,10 +73,10 @@ function lookupExactRoutes(
   const network = formatPrefix(clearHostBits({ ...destination, length }));
   return selectBestRoute(view, router, network, table)
     .candidates.filter(({ best }) => best)
-    .map(({ kind, row, nexthop, port }) => ({
+    .map(({ kind, row, nexthop, port, tie }) => ({
       port: port === null ? null : (view.nbIndexes.routerPortByName.get(port) ?? null),
       nexthop: (nexthop === null ? null : parseNexthop(nexthop)) ?? destination,
-      route: { kind, row, network },
+      route: { kind, row, network, tie },
     }));
 }
 
@@ -89,7 +89,7 @@ function lookupSourceRoutes(
 ): ForwardingChoice[] {
   const isInTable = (name: string) =>
     name === table || (name === "" && hasBehavior(view, "source-route-in-all-tables"));
-  return STATIC_ROUTES_BY_NETWORK.find(view, router, network)
+  const usable = STATIC_ROUTES_BY_NETWORK.find(view, router, network)
     .filter((route) => route.policy === "src-ip" && isInTable(route.route_table))
     .flatMap((route) => {
       const [port, nexthop] =
@@ -99,6 +99,12 @@ function lookupSourceRoutes(
       if (port === undefined || nexthop === null) return [];
       const { _uuid: uuid, ip_prefix: name } = route;
       const row = { database: "nb", table: "Logical_Router_Static_Route", uuid, name } as const;
-      return [{ port, nexthop, route: { kind: "static", row, network: networkKey(name) } }];
+      return [{ port, nexthop, row }];
     });
+  const tie = usable.length > 1 ? "ecmp" : null;
+  return usable.map(({ port, nexthop, row }) => ({
+    port,
+    nexthop,
+    route: { kind: "static", row, network: networkKey(row.name), tie },
+  }));
 }
