@@ -117,7 +117,7 @@ export default {
     ]),
     ...ordered("src/core/operations", [
       ["pipeline"],
-      ["ipam", "gateway", "zone", "rbac", "repair"],
+      ["aggregates", "ipam", "gateway", "zone", "rbac", "repair"],
       ["attach", "snapshot"],
       ["manifest"],
     ]),

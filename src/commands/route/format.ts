@@ -150,8 +150,8 @@ function formatRouterRows(router: RouterOutcome): string[][] {
 
 function describeRedistribution({ token, ports }: NonNullable<RouterOutcome["redistribution"]>): string {
   return ports.length === 0
-    ? `not redistributed: no port has "${token}" in dynamic-routing-redistribute`
-    : `redistributed as "${token}" on ${ports.join(", ")}`;
+    ? `not redistributed: dynamic-routing-redistribute lacks "${token}" at the transit port`
+    : `redistributed as "${token}" from ${ports.join(", ")}`;
 }
 
 const RULE_STATE_LABELS: Readonly<Record<RuleResult["state"], string>> = {

@@ -1,7 +1,7 @@
 import { Command } from "commander";
-import type { AggregateSuggestions } from "#core/analysis/explain/index";
-import { ROUTE_TABLES, suggestAggregates } from "#core/analysis/explain/index";
 import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
+import type { AggregateSuggestions } from "#core/operations/aggregates/suggest-aggregates";
+import { suggestAggregates } from "#core/operations/aggregates/suggest-aggregates";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
@@ -34,14 +34,14 @@ export function routeSummarizeCommand(): Command {
 }
 
 async function runRouteSummarize(options: SummarizeOptions): Promise<number> {
-  const fleet = await readFleet(options, process.env, ROUTE_TABLES);
+  const fleet = await readFleet(options, process.env);
   const unavailable = listUnavailableDatabases(fleet);
   const icDatabase = unavailable.find(({ zone }) => zone === null);
   if (icDatabase !== undefined) throw new CommandError(`cannot read the IC databases: ${icDatabase.reason}`);
   requireKnownNames("zone", options.zone, fleet.zones.keys());
   const selected = unavailable.find(({ zone }) => options.zone?.includes(zone ?? ""));
   if (selected !== undefined) throw new CommandError(`cannot read zone ${selected.zone}: ${selected.reason}`);
-  const suggestions = suggestAggregates(fleet, options.zone);
+  const suggestions = await suggestAggregates(fleet, options.zone);
   if (options.json === true) printJson("route summarize", { ...suggestions, unavailable });
   else {
     const unread = [...new Set(unavailable.flatMap(({ zone }) => zone ?? []))];

@@ -27,6 +27,7 @@ export {
   findOldAndNewRouterIds,
   findRouterIdByDatapath,
   findRoutesAffectedByDatapath,
+  hasDynamicRouting,
   listDynamicRoutes,
 } from "./datapaths.ts";
 export type { DecidingRow, Diagnostic, RowRef } from "./diagnostic.ts";

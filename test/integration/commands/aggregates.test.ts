@@ -7,6 +7,7 @@ import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon"
 import { attachToSwitch, listLearnedRoutes, startTwoZones } from "#test/harness/zones/zones";
 
 const SPECIFICS = [0, 1, 2, 3].map((n) => `10.1.${n}.0/24`);
+const SENT_TO_AZ1 = "sent to 169.254.100.1 on lr1-ts1";
 const LISTED = "10.1.0.0/24, 10.1.1.0/24, 10.1.2.0/24, ...";
 
 /** Starts two connected zones. az1 advertises four static routes that fill 10.1.0.0/22. */
@@ -48,17 +49,17 @@ test("route summarize suggests exact aggregates that do not change forwarding", 
       routers: [{ ports: [{ aggregates, skipped: [{ prefix: "10.1.0.0/22", text }] }] }],
     });
   await change("az2", "set Logical_Router lr1 options:ic-route-learn-min-plen=23");
-  await expectSkipped(
-    "az2/lr1 learns the specific routes, but would reject the aggregate (prefix-too-short)",
-    ["10.1.0.0/23", "10.1.2.0/23"],
-  );
+  await expectSkipped(`on az2/lr1, traffic to 10.1.0.0 would be dropped instead of ${SENT_TO_AZ1}`, [
+    "10.1.0.0/23",
+    "10.1.2.0/23",
+  ]);
   await change("az2", "set Logical_Router lr1 options={ic-route-deny-learn=10.1.3.0/24}");
-  await expectSkipped("az2/lr1 rejects 10.1.3.0/24 (deny-list), but would learn the aggregate", [
+  await expectSkipped(`on az2/lr1, traffic to 10.1.3.0 would be ${SENT_TO_AZ1} instead of dropped`, [
     "10.1.0.0/23",
   ]);
   await change("az2", "clear Logical_Router lr1 options -- lr-route-add lr1 10.1.2.0/23 10.0.2.9");
   await expectSkipped(
-    "az2/lr1 has another route to 10.1.2.0/23, which would take precedence over the aggregate",
+    `on az2/lr1, traffic to 10.1.2.0 would be sent to 10.0.2.9 on lr1-ls1 instead of ${SENT_TO_AZ1}`,
     ["10.1.0.0/23"],
   );
   expect((await run("attach az1/lr1 ts1 --aggregate=10.1.0.0/22 --dry-run")).stdout).toContain(
@@ -103,7 +104,7 @@ test("route summarize handles IPv6, ports with different filters, route tables a
   // A learned connected route applies to every route table, but an aggregate applies only to its own table.
   await change("az2", "set Logical_Router_Port lr1-ls1 options:route_table=blue");
   expect((await run("route summarize")).stdout).toContain(
-    "  10.0.0.0/23 of az1/lr1 on ts1: az2/lr1 uses the connected routes in route table blue,",
+    "  10.0.0.0/23 of az1/lr1 on ts1: on az2/lr1, traffic to 10.0.0.0 in route table blue would be dropped ",
   );
   expect((await run("attach az1/lr1 ts1 --aggregate=10.0.0.0/23 --dry-run")).stdout).toContain(
     "  az2 loses 2 routes via ts1: 10.0.0.0/24, 10.0.1.0/24\n",

@@ -15,13 +15,11 @@ export { evaluateLearning } from "./learn-results.ts";
 export type { ListedRoute, RouteState } from "./list-routes.ts";
 export { getRouteState, listRoutes, ROUTE_STATES } from "./list-routes.ts";
 export { listRoutePropagations } from "./propagation.ts";
-export { getRedistributionByOrigin } from "./redistribution.ts";
+export { isRedistributed, redistributesOrigin } from "./redistribution.ts";
 export { suggestRouteFix } from "./route-fixes.ts";
 export { requireRouterSelector, resolveRouterSelector } from "./router-selector.ts";
 export type { FailedRule, RuleResult } from "./rule-results.ts";
 export { findNextFailedRule, listFailedRules } from "./rule-results.ts";
-export type { AggregateSuggestions } from "./suggest-aggregates.ts";
-export { suggestAggregates } from "./suggest-aggregates.ts";
 export {
   collectStoredPrefixes,
   hasRouteLimit,

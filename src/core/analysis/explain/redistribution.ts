@@ -1,17 +1,18 @@
 /** Determines whether a router redistributes a learned route into a routing protocol such as BGP. */
 
+import { findOutputPort } from "#core/deployment/next-hops";
 import { hasBehavior } from "#core/deployment/releases";
 import type { ZoneView } from "#core/model/index";
-import { isLearnedRoute, isTrue, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
-import type { LogicalRouter } from "#core/schema/nb";
+import { hasDynamicRouting, isLearnedRoute, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
+import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "#core/schema/nb";
 
 /** How a router redistributes a learned route into a dynamic routing protocol. */
 export interface Redistribution {
   /** The `dynamic-routing-redistribute` value that applies to the route. */
   readonly token: "connected" | "static" | "hub-spoke";
   /**
-   * The router ports that announce the route. A port announces the route if its
-   * `dynamic-routing-redistribute` option includes `token`.
+   * The transit ports for which ovn-northd writes an SB `Advertised_Route`. Empty if the route is not
+   * redistributed.
    */
   readonly ports: readonly string[];
 }
@@ -25,28 +26,39 @@ export function findRedistribution(
   router: LogicalRouter,
   network: string,
 ): Redistribution | null {
-  if (!isTrue(router.options.get("dynamic-routing"))) return null;
-  const learned = STATIC_ROUTES_BY_NETWORK.find(view, router, network).find(isLearnedRoute);
-  if (learned === undefined) return null;
-  return getRedistributionByOrigin(view, router, learned.options.get("origin"));
+  if (!hasDynamicRouting(router)) return null;
+  const learned = STATIC_ROUTES_BY_NETWORK.find(view, router, network).filter(isLearnedRoute);
+  const redistributed = learned.filter((route) => isRedistributed(view, router, route));
+  const example = redistributed[0] ?? learned[0];
+  if (example === undefined) return null;
+  const ports = new Set(redistributed.flatMap((route) => findOutputPort(view, router, route)?.name ?? []));
+  return { token: getRedistributeToken(view, example.options.get("origin")), ports: [...ports].sort() };
 }
 
-/** Determines how a router would redistribute a learned route that has the given origin. */
-export function getRedistributionByOrigin(
+/** Checks whether a router redistributes a static or learned route into a routing protocol. */
+export function isRedistributed(
   view: ZoneView,
   router: LogicalRouter,
+  route: LogicalRouterStaticRoute,
+): boolean {
+  const port = hasDynamicRouting(router) ? findOutputPort(view, router, route) : undefined;
+  return port !== undefined && redistributesOrigin(view, router, port, route.options.get("origin"));
+}
+
+/**
+ * Checks whether a router redistributes the routes that have the given origin and output port. ovn-northd reads
+ * the option of the route's output port, not that of the uplink (observed in 26.03.1).
+ */
+export function redistributesOrigin(
+  view: ZoneView,
+  router: LogicalRouter,
+  outputPort: LogicalRouterPort,
   origin: string | undefined,
-): Redistribution {
+): boolean {
   const option = "dynamic-routing-redistribute";
+  const tokens = (outputPort.options.get(option) ?? router.options.get(option) ?? "").split(",");
   const token = getRedistributeToken(view, origin);
-  const ports = router.ports
-    .flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? [])
-    .filter(({ options }) =>
-      (options.get(option) ?? router.options.get(option) ?? "")
-        .split(",")
-        .some((word) => word.trim() === token),
-    );
-  return { token, ports: ports.map(({ name }) => name).sort() };
+  return hasDynamicRouting(router) && tokens.some((word) => word.trim() === token);
 }
 
 /**

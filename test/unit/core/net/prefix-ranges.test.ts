@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Prefix } from "#core/net/prefix";
-import { clearHostBits, formatPrefix, parseNetwork, prefixContains } from "#core/net/prefix";
-import { mergeNetworks, selectWithin, sortByNetwork } from "#core/net/prefix-ranges";
+import { clearHostBits, formatAddress, formatPrefix, parseNetwork, prefixContains } from "#core/net/prefix";
+import { listBoundaryAddresses, mergeNetworks, selectWithin, sortByNetwork } from "#core/net/prefix-ranges";
 import { createRandom, SEED } from "#test/harness/random";
 
 const sortNetworks = (networks: readonly Prefix[]) => sortByNetwork(networks.map((network) => ({ network })));
@@ -57,3 +57,13 @@ test.each(["10.0.0.0/26", "192.0.0.0/2", "fd00::/61", "fd00::/122"])(
     }
   },
 );
+
+test.each([
+  ["10.0.0.0/23 10.0.1.0/24", "10.0.0.0 10.0.1.0 10.0.2.0"],
+  ["10.0.0.255/32", "10.0.0.255 10.0.1.0"],
+  ["0.0.0.0/0 255.255.255.0/24", "0.0.0.0 255.255.255.0"],
+  ["fd00:ffff:ffff:ffff::/64", "fd00:ffff:ffff:ffff:: fd01::"],
+])("the boundaries of %s are %s", (networks, boundaries) => {
+  const parsed = networks.split(" ").flatMap((text) => parseNetwork(text) ?? []);
+  expect(listBoundaryAddresses(parsed).map(formatAddress).join(" ")).toBe(boundaries);
+});

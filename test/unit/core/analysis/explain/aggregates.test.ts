@@ -2,12 +2,7 @@
 import { expect, test } from "vitest";
 import { formatRouteVerdict, suggestRouteCommands } from "#commands/shared/format/route-explanation";
 import { DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
-import {
-  explainRoute,
-  findBlockingOption,
-  listRoutes,
-  suggestAggregates,
-} from "#core/analysis/explain/index";
+import { explainRoute, findBlockingOption, listRoutes } from "#core/analysis/explain/index";
 import { FleetState } from "#core/deployment/state/fleet-state";
 import { addLocalRoute, aggregateInAz2, rejectInAz1 } from "../doctor/cases/aggregates.ts";
 import { nbUuid } from "../doctor/cases/mutations.ts";
@@ -222,42 +217,10 @@ test.each([
   },
 );
 
-const addSourceRoute = (prefix: string) => (fixture: FleetFixture) =>
-  addLocalRoute(fixture, 1, prefix, "10.0.1.9").set("az1.nb", "Logical_Router_Static_Route", "own", {
-    policy: "src-ip",
-  });
 const redistribute = (value: string) => (fixture: FleetFixture) =>
   fixture.set("az1.nb", "Logical_Router", "lr1", {
     options: { "dynamic-routing": "true", "dynamic-routing-redistribute": value },
   });
-const addDynamicRoute = (fixture: FleetFixture) =>
-  fixture.add("az1.sb", "Learned_Route", {
-    _uuid: "bgp",
-    datapath: "lr1",
-    logical_port: "lr1-ts1",
-    ip_prefix: "10.0.3.0/24",
-    nexthop: "169.254.100.9",
-  });
-
-test.each([
-  ["a src-ip route for a /24", 0, addSourceRoute("10.0.1.0/24")],
-  ["a src-ip route for a /23", 1, addSourceRoute("10.0.0.0/23")],
-  ["a dynamic route to one of them", 0, addDynamicRoute],
-  ["redistribution of connected routes", 0, redistribute("connected")],
-  ["redistribution of connected and static routes", 1, redistribute("connected,static")],
-])("for two /24 routes and a learning router with %s, summarize saves %i", (_title, saved, change) => {
-  const fixture = new FleetFixture().add("ic.sb", "Route", {
-    _uuid: "second",
-    transit_switch: "ts1",
-    availability_zone: "az2",
-    ip_prefix: "10.0.3.1/24",
-    nexthop: "169.254.100.2",
-    origin: "connected",
-    external_ids: { "lr-id": nbUuid("Logical_Router", "lr2") },
-  });
-  const { routers } = suggestAggregates(new FleetState(change(fixture).dumps), ["az2"]);
-  expect(routers[0]?.ports).toMatchObject([{ saved, skipped: { length: 1 - saved } }]);
-});
 
 test.each([
   ["connected", [expect.stringMatching(/^warning IC0636 router lr1 does not redistribute 10.0.2.0\/24 /)]],

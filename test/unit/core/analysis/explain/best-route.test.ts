@@ -152,9 +152,9 @@ describe("redistribution of a learned route", () => {
     options: { "dynamic-routing": "true", "dynamic-routing-redistribute": words },
   });
   it.each<[release: string, origin: string, words: string, token: string, ports: readonly string[]]>([
-    ["26.03.1", "connected", "connected,nat", "connected", ["lrp1", "lrp2"]],
+    ["26.03.1", "connected", "connected,nat", "connected", ["lrp1"]],
     ["26.03.1", "connected", "static", "connected", []],
-    ["26.03.1", "connected-dynamic", "static", "static", ["lrp1", "lrp2"]],
+    ["26.03.1", "connected-dynamic", "static", "static", ["lrp1"]],
     ["26.09.0", "connected-dynamic", "static", "hub-spoke", []],
   ])("ovn-northd %s with origin %s and redistribute=%s uses %s", (release, origin, words, token, ports) => {
     const router = loadRouter(buildRouterRows([learnedRoute(origin)], release, speaks(words)));

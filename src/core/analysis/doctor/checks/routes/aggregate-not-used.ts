@@ -1,7 +1,7 @@
 import type { FleetCheck } from "#core/analysis/doctor/framework/check";
 import type { ActiveAggregate, AggregatePeer } from "#core/analysis/doctor/shared/aggregates";
 import { createSubnetLookup, listActiveAggregates, listPeers } from "#core/analysis/doctor/shared/aggregates";
-import { getRedistributionByOrigin, leadsToAggregator, listFailedRules } from "#core/analysis/explain/index";
+import { leadsToAggregator, listFailedRules, redistributesOrigin } from "#core/analysis/explain/index";
 import type { Finding } from "#core/analysis/fixes/finding";
 import type { ForwardingChoice } from "#core/analysis/routing/route-lookup";
 import { lookupCoveringRoutes } from "#core/analysis/routing/route-lookup";
@@ -9,14 +9,7 @@ import { getRouteTable } from "#core/analysis/routing/router-decision";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { withMemoization } from "#core/deployment/state/fleet-state";
 import { isOnTransitSwitch } from "#core/deployment/transit-ports";
-import {
-  isTrue,
-  listRouterPorts,
-  networkKey,
-  normalizeRouteName,
-  routerRef,
-  toRowRef,
-} from "#core/model/index";
+import { listRouterPorts, networkKey, normalizeRouteName, routerRef, toRowRef } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { compareAddresses, parsePrefix } from "#core/net/prefix";
 import { findContainingPrefix, findOutermostPrefixes } from "#core/net/prefix-list";
@@ -114,11 +107,13 @@ function findWrongRoute(
  * Reports a router that would redistribute a suppressed connected route, but does not redistribute the
  * aggregate, which is a static route.
  */
-function reportLostRedistribution(active: ActiveAggregate, { zone, view, router }: AggregatePeer): Finding[] {
-  if (!isTrue(router.options.get("dynamic-routing"))) return [];
-  const listPorts = (origin: string) => getRedistributionByOrigin(view, router, origin).ports;
-  const kept = listPorts(active.route.origin);
-  if (listPorts("connected").every((port) => kept.includes(port))) return [];
+function reportLostRedistribution(active: ActiveAggregate, peer: AggregatePeer): Finding[] {
+  const { zone, view, router, results } = peer;
+  const isRedistributed = (origin: string) =>
+    results
+      .flatMap(({ port }) => view.nbIndexes.routerPortByName.get(port ?? "") ?? [])
+      .some((port) => redistributesOrigin(view, router, port, origin));
+  if (!isRedistributed("connected") || isRedistributed(active.route.origin)) return [];
   const lost = listSuppressedRoutes(active).find(
     ({ route }) => route.origin === "connected" && wouldLearn(view, router, route),
   );

@@ -1,35 +1,27 @@
-/** Finds the aggregates that reduce the number of advertised routes without changing where traffic goes. */
+/** Finds exact aggregates, which cover no address that a router does not advertise. */
 
 import { findAdvertisingPort } from "#core/deployment/next-hops";
-import { describeController, detectController, supportsOption } from "#core/deployment/releases";
-import type { FleetState } from "#core/deployment/state/fleet-state";
-import { withMemoization } from "#core/deployment/state/fleet-state";
-import type { TransitPort, ZoneView } from "#core/model/index";
+import type { LoadedZone } from "#core/deployment/state/fleet-state";
+import type { TransitPort } from "#core/model/index";
 import {
   AGGREGATE_OPTION,
   groupByKeys,
   isAggregateRoute,
+  joinKey,
   listAttachedTransitSwitches,
   listTransitPorts,
   parseAggregates,
-  routerPortRef,
-  routerRef,
 } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, formatPrefix, isDefaultRoute, parseNetwork } from "#core/net/prefix";
 import { parsePrefixList, prefixListMatches } from "#core/net/prefix-list";
 import { mergeNetworks, selectWithin, sortByNetwork } from "#core/net/prefix-ranges";
 import type { Route } from "#core/schema/ic-sb";
-import type { LogicalRouter } from "#core/schema/nb";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { compareNatural } from "#core/util/natural-order";
-import type { Fix } from "#core/util/problem";
-import { setOptionFix } from "../fixes/fixes.ts";
-import type { NetworkRoute } from "./aggregate-conflicts.ts";
-import { createConflictFinder } from "./aggregate-conflicts.ts";
-import { omitIgnoredOptions } from "./ignored-options.ts";
 
 /** The suggested aggregates of one transit router port. */
-interface PortSuggestion {
+export interface PortSuggestion {
   readonly port: string;
   readonly transitSwitch: string;
   /** The number of IC-SB routes that the port advertises now. */
@@ -45,43 +37,46 @@ interface PortSuggestion {
   readonly skipped: readonly { readonly prefix: string; readonly text: string }[];
 }
 
-/** The suggested aggregates of one router, and the commands that configure them. */
-interface RouterSuggestion {
-  readonly zone: string;
-  readonly router: string;
-  readonly ports: readonly PortSuggestion[];
-  readonly commands: readonly Fix[];
+/** An aggregate on one transit port. */
+export interface AggregateCandidate {
+  /** Identifies the port and the network. */
+  readonly key: string;
+  readonly network: Prefix;
+  readonly transitSwitch: string;
 }
 
-/** The result of `suggestAggregates`. */
-export interface AggregateSuggestions {
-  readonly routers: readonly RouterSuggestion[];
-  /** The zones whose controller does not support aggregation. */
-  readonly unsupported: readonly { readonly zone: string; readonly controller: string }[];
+/** A value of `ic-route-aggregate`. */
+interface AggregateSetting {
+  /** The port that receives the value; null for the router. */
+  readonly port: LogicalRouterPort | null;
+  readonly value: string;
+}
+
+/** The exact aggregates of one router. */
+export interface RouterAggregates {
+  readonly zone: LoadedZone;
+  readonly router: LogicalRouter;
+  readonly ports: readonly PortSuggestion[];
+  readonly candidates: readonly AggregateCandidate[];
+  readonly settings: readonly AggregateSetting[];
+}
+
+/** An IC-SB route and its parsed network. */
+interface NetworkRoute {
+  readonly route: Route;
+  readonly network: Prefix;
 }
 
 /**
- * Computes the smallest exact set of aggregates for each router in the readable zones. A set is exact if it
- * covers no address that the router does not advertise now.
+ * Computes the smallest exact set of aggregates for each attached router in a zone.
  *
- * @param zoneNames the advertising zones; defaults to all zones
+ * @param conflicts the aggregates to avoid, as a map from `AggregateCandidate.key` to the reason
  */
-export function suggestAggregates(rawFleet: FleetState, zoneNames?: readonly string[]): AggregateSuggestions {
-  const fleet = omitIgnoredOptions(rawFleet);
-  const zones = [...fleet.zones.values()].flatMap(({ name, view }) =>
-    view !== null && view.zone !== null && (zoneNames?.includes(name) ?? true) ? { name, view } : [],
-  );
-  const isSupported = (view: ZoneView) =>
-    supportsOption(detectController(view), AGGREGATE_OPTION, "Logical_Router") === true;
-  return withMemoization(fleet, () => ({
-    routers: zones.flatMap(({ name, view }) => (isSupported(view) ? suggestForZone(fleet, name, view) : [])),
-    unsupported: zones.flatMap(({ name, view }) =>
-      isSupported(view) ? [] : { zone: name, controller: describeController(detectController(view)) },
-    ),
-  }));
-}
-
-function suggestForZone(fleet: FleetState, zone: string, view: ZoneView): RouterSuggestion[] {
+export function findExactAggregates(
+  zone: LoadedZone,
+  conflicts: ReadonlyMap<string, string>,
+): RouterAggregates[] {
+  const { view } = zone;
   const byPort = groupByKeys(view.icSbIndexes.routeByZone.find(view.zone ?? ""), (route) => [
     findAdvertisingPort(view, route)?.logical_port ?? "",
   ]);
@@ -91,16 +86,25 @@ function suggestForZone(fleet: FleetState, zone: string, view: ZoneView): Router
     const ports = listAttachedTransitSwitches(view, router._uuid)
       .sort(compareNatural)
       .flatMap((transitSwitch) => listTransitPorts(view, router, transitSwitch))
-      .map((port) => ({ port, result: suggestForPort(fleet, port, listAdvertised(port)) }));
+      .map((port) => ({ port, ...suggestForPort(port, listAdvertised(port), conflicts) }));
     if (ports.length === 0) return [];
-    const commands = buildCommands({ name: zone, view }, router, ports);
-    return { zone, router: router.name, ports: ports.map(({ result }) => result), commands };
+    return {
+      zone,
+      router,
+      ports: ports.map(({ result }) => result),
+      candidates: ports.flatMap(({ candidates }) => candidates),
+      settings: buildSettings(router, ports),
+    };
   });
 }
 
-function suggestForPort(fleet: FleetState, port: TransitPort, advertised: readonly Route[]): PortSuggestion {
-  const findConflict = createConflictFinder(fleet, port);
-  const aggregates: string[] = [];
+function suggestForPort(
+  port: TransitPort,
+  advertised: readonly Route[],
+  conflicts: ReadonlyMap<string, string>,
+): { result: PortSuggestion; candidates: AggregateCandidate[] } {
+  const { routerPort, transitSwitch } = port;
+  const candidates: AggregateCandidate[] = [];
   const skipped: { prefix: string; text: string }[] = [];
   let saved = 0;
   const visit = (routes: readonly NetworkRoute[], isOutermost: boolean): void => {
@@ -112,9 +116,10 @@ function suggestForPort(fleet: FleetState, port: TransitPort, advertised: readon
       const reduction =
         within.filter(isSpecific).length - tables.filter((table) => table.every(isSpecific)).length;
       if (reduction === 0) continue;
-      const conflict = findTableConflict(network, tables) ?? findConflict(network, tables);
-      if (conflict === null) {
-        aggregates.push(formatPrefix(network));
+      const key = joinKey(routerPort._uuid, formatPrefix(network));
+      const conflict = findTableConflict(network, tables) ?? conflicts.get(key);
+      if (conflict === undefined) {
+        candidates.push({ key, network, transitSwitch });
         saved += reduction;
         continue;
       }
@@ -126,8 +131,9 @@ function suggestForPort(fleet: FleetState, port: TransitPort, advertised: readon
     }
   };
   visit(sortByNetwork(advertised.flatMap((route) => toContributor(port, route) ?? [])), true);
-  const { routerPort, transitSwitch } = port;
-  return { port: routerPort.name, transitSwitch, routes: advertised.length, saved, aggregates, skipped };
+  const aggregates = candidates.map(({ network }) => formatPrefix(network));
+  const routes = advertised.length;
+  return { result: { port: routerPort.name, transitSwitch, routes, saved, aggregates, skipped }, candidates };
 }
 
 /** Parses a route that an aggregate can replace. Returns null for any other route. */
@@ -149,23 +155,21 @@ function findTableConflict(network: Prefix, tables: readonly (readonly NetworkRo
 }
 
 /** Sets the router's option if all transit ports need the same aggregates, and otherwise each port's option. */
-function buildCommands(
-  zone: { readonly name: string; readonly view: ZoneView },
+function buildSettings(
   router: LogicalRouter,
   ports: readonly { readonly port: TransitPort; readonly result: PortSuggestion }[],
-): Fix[] {
+): AggregateSetting[] {
   const isUniform = new Set(ports.map(({ result }) => result.aggregates.join())).size === 1;
   return (isUniform ? ports.slice(0, 1) : ports).flatMap(
     ({ port: { routerPort }, result: { aggregates } }) => {
       if (aggregates.length === 0) return [];
-      const [ref, { options }] = isUniform
-        ? [routerRef(router), router]
-        : [routerPortRef(routerPort), routerPort];
+      const port = isUniform ? null : routerPort;
+      const { options } = port ?? router;
       const added = parsePrefixList(aggregates.join());
       const kept = parseAggregates(options.get(AGGREGATE_OPTION) ?? "").prefixes.filter(
         (prefix) => !prefixListMatches(added, prefix),
       );
-      return setOptionFix(zone, ref, AGGREGATE_OPTION, [...kept.map(formatPrefix), ...aggregates].join());
+      return { port, value: [...kept.map(formatPrefix), ...aggregates].join() };
     },
   );
 }
