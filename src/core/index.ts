@@ -29,6 +29,28 @@ export type { RouteFix } from "./analysis/explain/route-fixes.ts";
 export type { RouteOverride } from "./analysis/explain/route-overrides.ts";
 export type { RuleResult } from "./analysis/explain/rule-results.ts";
 export type { StaticPath } from "./analysis/explain/static-paths.ts";
+export type { ReachabilityChangeSummary } from "./analysis/reachability/descriptions.ts";
+export { summarizeReachabilityChanges } from "./analysis/reachability/descriptions.ts";
+export type {
+  CrossingEnd,
+  PathCause,
+  PathCrossing,
+  PathGroup,
+  PathNetwork,
+  PathSet,
+  PathVerdict,
+  Reachability,
+  ReachabilityChange,
+  ReachabilityEffect,
+} from "./analysis/reachability/paths.ts";
+export { analyzeReachability, compareReachability } from "./analysis/reachability/reachability.ts";
+export type {
+  CausePaths,
+  PathCounts,
+  ReachabilitySummary,
+  ZonePairPaths,
+} from "./analysis/reachability/summary.ts";
+export { summarizeReachability } from "./analysis/reachability/summary.ts";
 export type { BestRouteSelection, CompetingRoute } from "./analysis/routing/best-route.ts";
 export type { TraceService } from "./analysis/routing/packet.ts";
 export type { ChosenRoute } from "./analysis/routing/route-lookup.ts";

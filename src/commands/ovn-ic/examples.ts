@@ -33,6 +33,7 @@ export const EXAMPLES: Readonly<Record<string, readonly [string, string]>> = {
   ],
   "rbac schema": ["rbac schema ovn-ic-nb.ovsschema", "rbac schema ovn-ic-sb.ovsschema"],
   "rbac status": ["rbac status", "rbac status --json"],
+  reachability: ["reachability", "reachability --from before.snap -v"],
   replay: ["replay ic.rec --since 03:00 --until 03:10", "replay ic.rec --zone az1 --json"],
   route: ["route list --zone az1", "route explain 10.0.2.0/24"],
   "route explain": ["route explain 10.0.2.0/24", "route explain 10.0.2.7 --to az1/lr1 -v"],

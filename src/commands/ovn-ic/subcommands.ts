@@ -48,6 +48,10 @@ export const SUBCOMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, 
       description: "Find configuration problems and suggest fixes",
       load: async () => (await import("../doctor/command.ts")).doctorCommand(),
     },
+    reachability: {
+      description: "Check every path between zones",
+      load: async () => (await import("../reachability/command.ts")).reachabilityCommand(),
+    },
     trace: {
       description: "Trace a request and its reply across zones",
       load: async () => (await import("../trace/command.ts")).traceCommand(),

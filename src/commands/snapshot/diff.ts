@@ -1,6 +1,8 @@
 import { Command } from "commander";
 import type { FleetComparison } from "#core/analysis/events/index";
 import { compareFleets, compareOtherColumns } from "#core/analysis/events/index";
+import type { ReachabilityChange } from "#core/analysis/reachability/index";
+import { compareReachability, summarizeReachabilityChanges } from "#core/analysis/reachability/index";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
 import { selectPalette } from "../shared/colours.ts";
@@ -8,6 +10,8 @@ import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, buildFleetState, readDatabases } from "../shared/databases/read-fleet.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { formatChangedResource, formatDifference, getChangeStyle } from "../shared/format/differences.ts";
+import type { PathListOptions } from "../shared/format/paths.ts";
+import { formatPathLines, truncateCauses } from "../shared/format/paths.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 
 interface DiffOptions extends FleetOptions {
@@ -15,12 +19,18 @@ interface DiffOptions extends FleetOptions {
   readonly json?: boolean;
 }
 
+/** The result of the command. See json-schema/snapshot-diff.json. */
+interface SnapshotComparison extends FleetComparison {
+  readonly columns: readonly string[];
+  readonly paths: readonly ReachabilityChange[];
+}
+
 export function snapshotDiffCommand(): Command {
   const command = new Command("diff")
     .description("Compare a snapshot with another one or with the live databases")
     .argument("<FILE>", "Earlier snapshot")
     .argument("[FILE2]", "Later snapshot (default: the live databases)")
-    .option("-v, --verbose", "Show every changed row")
+    .option("-v, --verbose", "Show every changed row and path")
     .option("--json", "Print JSON");
   return addFleetOptions(command, true).action((a: string, b: string | undefined, options: DiffOptions) =>
     runSubcommand("snapshot diff", () => runSnapshotDiff(a, b, options)),
@@ -32,38 +42,80 @@ async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOp
     readDatabases({ ...options, from: a }, process.env),
     readDatabases(b === undefined ? { ...options, complete: true } : { ...options, from: b }, process.env),
   ]);
-  const { differences, unknown } = compareFleets(buildFleetState(before), buildFleetState(now));
+  const fleets = [buildFleetState(before), buildFleetState(now)] as const;
+  const { differences, unknown } = compareFleets(...fleets);
   const other = compareOtherColumns(before, now);
-  const comparison = { differences, columns: other.changed, unknown: [...unknown, ...other.unknown] };
+  const comparison: SnapshotComparison = {
+    differences,
+    columns: other.changed,
+    unknown: [...unknown, ...other.unknown],
+    paths: compareReachability(...fleets),
+  };
   if (options.json === true) printJson("snapshot diff", comparison);
-  else
-    print(
-      formatSnapshotDiff(
-        comparison,
-        options.verbose === true,
-        await selectPalette(process.stdout, process.env),
-      ),
-    );
-  const unchanged = comparison.unknown.length > 0 ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
-  const status = differences.length + other.changed.length > 0 ? EXIT_STATUS.findings : unchanged;
-  return reportUnreadableZones("snapshot diff", { zones: [...before.zones, ...now.zones] }, status);
+  else {
+    const palette = await selectPalette(process.stdout, process.env);
+    print(formatSnapshotDiff(comparison, { verbose: options.verbose, from: b }, palette));
+  }
+  return reportUnreadableZones(
+    "snapshot diff",
+    { zones: [...before.zones, ...now.zones] },
+    getExitStatus(comparison),
+  );
+}
+
+function hasDifferences({ differences, columns, paths }: SnapshotComparison): boolean {
+  return differences.length + columns.length > 0 || paths.some(({ effect }) => effect !== "unknown");
+}
+
+function getExitStatus(comparison: SnapshotComparison): number {
+  if (hasDifferences(comparison)) return EXIT_STATUS.findings;
+  // A path that is unknown in both states would otherwise make every comparison fail.
+  const isIncomplete =
+    comparison.unknown.length > 0 || comparison.paths.some(({ before, after }) => before !== after);
+  return isIncomplete ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
 }
 
 function formatSnapshotDiff(
-  { differences, columns, unknown }: FleetComparison & { readonly columns: readonly string[] },
-  verbose: boolean,
+  comparison: SnapshotComparison,
+  options: PathListOptions,
   palette: TerminalPalette,
 ): string {
+  const { differences, columns, unknown, paths } = comparison;
   const lines = differences.flatMap((difference) => [
     getChangeStyle(difference, palette)(formatDifference(difference)),
-    ...(verbose && difference.resources.length > 1
+    ...(options.verbose === true && difference.resources.length > 1
       ? difference.resources.map((resource) => `  ${formatChangedResource(resource)}`)
       : []),
   ]);
   for (const column of columns) lines.push(`column changed: ${toPrintable(column)}`);
-  if (lines.length === 0)
-    lines.push(`No differences${unknown.length === 0 ? "" : " in the databases that could be compared"}.`);
+  if (!hasDifferences(comparison)) {
+    const scope = unknown.length > 0 ? "databases" : paths.length > 0 ? "rows and paths" : null;
+    lines.push(`No differences${scope === null ? "" : ` in the ${scope} that could be compared`}.`);
+  }
   for (const what of unknown)
     lines.push(`Not compared (missing from one of the two sources): ${toPrintable(what)}`);
-  return `${lines.join("\n")}\n`;
+  return [lines, formatPathChanges(paths, options, palette)]
+    .flatMap((section) => (section.length === 0 ? [] : `${section.join("\n")}\n`))
+    .join("\n");
+}
+
+/** Formats each effect and its paths. Unknown paths are listed only with `verbose`. */
+function formatPathChanges(
+  paths: readonly ReachabilityChange[],
+  options: PathListOptions,
+  palette: TerminalPalette,
+): string[] {
+  const styles = {
+    lost: palette.delete,
+    unknown: palette.warning,
+    "redundancy-lost": palette.warning,
+    moved: palette.update,
+    gained: palette.insert,
+  };
+  return truncateCauses(summarizeReachabilityChanges(paths), options, ({ effect, text, cause, changes }) => [
+    palette.wrap(styles[effect](toPrintable(text))),
+    ...(effect === "unknown" && options.verbose !== true
+      ? []
+      : formatPathLines(changes, effect === "lost" ? (cause?.trace ?? null) : null, options)),
+  ]).flat();
 }

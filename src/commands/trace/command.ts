@@ -2,15 +2,13 @@ import { Command, InvalidArgumentError } from "commander";
 import type { TraceResult, TraceService } from "#core/analysis/trace/index";
 import { TRACE_TABLES, traceTraffic } from "#core/analysis/trace/index";
 import { createNameAnnotator } from "#core/deployment/neutron-names";
-import { isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { FleetState } from "#core/deployment/state/fleet-state";
-import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
-import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
-import { CommandError, writeEscaped } from "../shared/index.ts";
+import { reportUnreadableIcDatabases, reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
+import { CommandError } from "../shared/index.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
   EXIT_STATUS,
@@ -72,22 +70,13 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
     print(formatTrace(found, { source, target, annotate }, options.verbose === true, palette));
     if (compared !== null) print(`\n${formatOvnTraceComparison(found, compared, annotate)}`);
   }
-  const isPartial = reportUnreadableIcDatabases(fleet);
+  const isPartial = reportUnreadableIcDatabases("trace", fleet.dumps);
   const isUnknown = found.verdict === "unknown" || compared?.some(({ agrees }) => !agrees);
   const hasFindings =
     (found.verdict !== "reachable" && meetsFailThreshold("error", options.failOn)) ||
     (found.failedComponents.length > 0 && meetsFailThreshold("warning", options.failOn));
   const status = hasFindings ? EXIT_STATUS.findings : isPartial ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
   return reportUnreadableZones("trace", fleet.dumps, isUnknown ? EXIT_STATUS.unknown : status);
-}
-
-/** Reports each unreadable IC database on standard error. Returns true if any IC database is unreadable. */
-function reportUnreadableIcDatabases({ dumps }: FleetState): boolean {
-  const problems = Object.entries({ "IC-NB": dumps.icNb, "IC-SB": dumps.icSb }).flatMap(([name, dump]) =>
-    isDatabaseDump(dump) ? [] : `cannot read ${name}: ${dump.reason}`,
-  );
-  for (const problem of problems) writeEscaped(2, `ovn-icctl trace: ${toPrintable(problem)}\n`);
-  return problems.length > 0;
 }
 
 function runOvnTraceComparison(

@@ -63,6 +63,15 @@ async function checkPaths(platform: PlatformName, from: DeployedZone, to: Deploy
   expect.soft(stdout).toMatch(new RegExp(`^.* result unknown: .*through port ${from.uplink.name}`));
 }
 
+/** Checks that each pair of zones has reachable paths, and that no path is broken or unknown. */
+async function checkReachability(): Promise<void> {
+  const { stdout } = await runIcctl(["reachability", "--json"]);
+  const counts = { reachable: expect.toSatisfy((count: number) => count > 0) };
+  expect
+    .soft(parseJsonOutput(stdout), stdout)
+    .toMatchObject({ verdict: "healthy", zonePairs: [{ counts }, { counts }] });
+}
+
 /** Returns an aggregate of four times the size of a subnet, and an address in the aggregate's other half. */
 function widenSubnet(subnet: string): { aggregate: string; unused: string } {
   const prefix = parsePrefix(subnet);
@@ -102,6 +111,7 @@ export function defineLayoutTests(release: OvnRelease): void {
     const setup = { ...ZONE_SETUP, spareLink: true };
     const [zone, peer] = await buildLayout("kube-ovn", "upstream", setup);
     await checkPaths("kube-ovn", zone, peer);
+    await checkReachability();
   });
 
   test.each([
@@ -116,6 +126,7 @@ export function defineLayoutTests(release: OvnRelease): void {
       await deployment.settle();
       await runWithoutAlarm("status");
       await runWithoutAlarm("doctor", "--fail-on=warning");
+      await checkReachability();
       const attach = ["attach", `${zone.name}/${zone.router}`, deployment.layout.transitSwitch, "--dry-run"];
       expect(await runWithoutAlarm(...attach)).toBe("No changes.\n");
     },
@@ -152,6 +163,7 @@ export function defineLayoutTests(release: OvnRelease): void {
           .not.toMatch(/IC0(60[68]|63[3-8])/);
         expect.soft(await runWithoutAlarm("route", "list")).toMatch(/ aggregated /);
         await checkPaths(platform, zone, peer);
+        await checkReachability();
         for (const { aggregate, unused } of widened) {
           const trace = await runIcctl(["trace", `${zone.name}/${zone.vm.name}`, unused, "--ovn-trace"]);
           expect.soft(trace.stdout).toMatch(new RegExp(`^${peer.name} +forward +agrees`, "m"));
@@ -171,6 +183,7 @@ export function defineLayoutTests(release: OvnRelease): void {
         await runWithoutAlarm("doctor", "--fail-on=warning");
         await checkPaths(platform, zone, peer);
         await checkPaths(platform, peer, zone);
+        await checkReachability();
         await runWithoutAlarm("route", "list", "--fail-on=warning");
         await runWithoutAlarm("topology");
         await runWithoutAlarm("az", "list");

@@ -31,3 +31,12 @@ export function reportUnreadableZones(command: string, dumps: ZoneList, status: 
   for (const problem of problems) writeEscaped(2, `ovn-icctl ${command}: ${toPrintable(problem)}\n`);
   return problems.size > 0 && status === EXIT_STATUS.ok ? EXIT_STATUS.unknown : status;
 }
+
+/** Reports each unreadable IC database on standard error. Returns true if any IC database is unreadable. */
+export function reportUnreadableIcDatabases(command: string, { icNb, icSb }: FleetDumps): boolean {
+  const problems = Object.entries({ "IC-NB": icNb, "IC-SB": icSb }).flatMap(([name, dump]) =>
+    isDatabaseDump(dump) ? [] : `cannot read ${name}: ${dump.reason}`,
+  );
+  for (const problem of problems) writeEscaped(2, `ovn-icctl ${command}: ${toPrintable(problem)}\n`);
+  return problems.length > 0;
+}

@@ -7,11 +7,12 @@ export type {
   PathCrossing,
   PathGroup,
   PathNetwork,
+  PathSet,
   PathVerdict,
   Reachability,
   ReachabilityChange,
 } from "./paths.ts";
-export { countPaths, isBroken } from "./paths.ts";
+export { countPaths, isBroken, PATH_VERDICTS } from "./paths.ts";
 export { analyzeReachability, compareReachability } from "./reachability.ts";
-export type { CausePaths, PathCounts, ReachabilitySummary } from "./summary.ts";
+export type { CausePaths, PathCounts, ReachabilitySummary, ZonePairPaths } from "./summary.ts";
 export { countAllPaths, summarizeReachability } from "./summary.ts";

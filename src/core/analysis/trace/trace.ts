@@ -301,6 +301,13 @@ function worstVerdict(...verdicts: readonly TraceVerdict[]): TraceVerdict {
  */
 export const TRACE_TABLES: Readonly<Record<DatabaseName, DatabaseSelection>> = {
   ...ROUTE_TABLES,
+  icNb: {
+    IC_NB_Global: true,
+    Transit_Switch: true,
+    Transit_Switch_Port: true,
+    Transit_Router: true,
+    Transit_Router_Port: true,
+  },
   nb: {
     ...ROUTE_TABLES.nb,
     Logical_Switch_Port: true,

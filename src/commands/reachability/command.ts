@@ -1,0 +1,43 @@
+import { Command } from "commander";
+import { analyzeReachability, summarizeReachability } from "#core/analysis/reachability/index";
+import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
+import { selectPalette } from "../shared/colours.ts";
+import type { FleetOptions } from "../shared/databases/read-fleet.ts";
+import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
+import { reportUnreadableIcDatabases, reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
+import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
+import type { ReachabilityReport } from "./format.ts";
+import { formatReachability } from "./format.ts";
+
+interface ReachabilityOptions extends FleetOptions {
+  readonly verbose?: boolean;
+  readonly json?: boolean;
+}
+
+export function reachabilityCommand(): Command {
+  const command = new Command("reachability")
+    .option("-v, --verbose", "Show all causes, also of paths that are blocked or not connected")
+    .option("--json", "Print JSON");
+  return addFleetOptions(command).action((options: ReachabilityOptions) =>
+    runSubcommand("reachability", () => runReachability(options)),
+  );
+}
+
+async function runReachability(options: ReachabilityOptions): Promise<number> {
+  const fleet = await readFleet(options, process.env);
+  const { groups, unreadZones } = analyzeReachability(fleet);
+  const summary = summarizeReachability({ groups });
+  reportUnreadableIcDatabases("reachability", fleet.dumps);
+  // A zone that is registered but attached to nothing has no paths, so its databases are not needed.
+  const unavailable = listUnavailableDatabases(fleet).filter(
+    ({ zone }) => zone === null || unreadZones.includes(zone) || fleet.zones.get(zone)?.dumps !== null,
+  );
+  const { broken, "partly-broken": partlyBroken, unknown } = summary.counts;
+  const isIncomplete = unknown > 0 || unreadZones.length + unavailable.length > 0;
+  const verdict = broken + partlyBroken > 0 ? "broken" : isIncomplete ? "unknown" : "healthy";
+  const report: ReachabilityReport = { verdict, ...summary, unavailable };
+  if (options.json === true) printJson("reachability", report);
+  else print(formatReachability(report, options, await selectPalette(process.stdout, process.env)));
+  const status = { broken: EXIT_STATUS.findings, unknown: EXIT_STATUS.unknown, healthy: EXIT_STATUS.ok };
+  return reportUnreadableZones("reachability", fleet.dumps, status[verdict]);
+}

@@ -1,0 +1,48 @@
+/** Lists the paths of a cause or of a change, for `reachability` and `snapshot diff`. */
+import type { PathSet } from "#core/analysis/reachability/index";
+import { countAllPaths, describePathSet } from "#core/analysis/reachability/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { shellQuote, toPrintable } from "#core/util/printable";
+
+const MAX_LISTED_SETS = 3;
+const MAX_LISTED_CAUSES = 10;
+
+export interface PathListOptions {
+  /** Lists all causes and all sets of paths. */
+  readonly verbose?: boolean | undefined;
+  /** The snapshot that the `trace` command must read. */
+  readonly from?: string | undefined;
+}
+
+/**
+ * Formats an indented line for each set of paths, followed by the `trace` command.
+ * @param trace the arguments of the command; null if there is none
+ */
+export function formatPathLines(
+  sets: readonly PathSet[],
+  trace: readonly string[] | null,
+  { verbose, from }: PathListOptions,
+): string[] {
+  const shown = verbose === true ? sets : sets.slice(0, MAX_LISTED_SETS);
+  const more = countAllPaths(sets.slice(shown.length));
+  const source = from === undefined ? [] : [`--from=${from}`];
+  return [
+    ...shown.map((set) => toPrintable(describePathSet(set))),
+    ...(more === 0 ? [] : [`and ${formatCountedNoun(more, "more path")}`]),
+    ...(trace === null ? [] : [`Next: ${shellQuote(["ovn-icctl", "trace", ...trace, ...source])}`]),
+  ].map((line) => `  ${line}`);
+}
+
+/** Returns the lines of each of the first causes, followed by the number of omitted causes. */
+export function truncateCauses<T>(
+  causes: readonly T[],
+  { verbose }: PathListOptions,
+  format: (cause: T) => string[],
+): string[][] {
+  const shown = verbose === true ? causes : causes.slice(0, MAX_LISTED_CAUSES);
+  const more = causes.length - shown.length;
+  return [
+    ...shown.map(format),
+    ...(more === 0 ? [] : [[`${formatCountedNoun(more, "more cause")} not shown (use -v).`]]),
+  ];
+}
