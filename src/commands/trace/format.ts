@@ -227,6 +227,8 @@ function formatHop(step: TraceStep): [hop: string, details: string] {
       const by = route === null ? "a policy" : `${route.kind} ${route.network}`;
       return [`router ${name}`, `${by}: to ${nexthop} via ${port}${mtu === null ? "" : `, MTU ${mtu}`}`];
     }
+    case "switch":
+      return [`switch ${name}`, `from ${step.from} to ${step.port}`];
     case "transit":
       return [`transit ${name}`, `from ${step.from} to ${step.port} in zone ${step.to}`];
     case "tunnel": {

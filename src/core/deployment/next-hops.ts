@@ -31,6 +31,7 @@ import type {
 } from "#core/schema/nb";
 import { detectNorthdRelease, hasBehavior } from "./releases.ts";
 import type { FleetState } from "./state/fleet-state.ts";
+import { findOriginalPort, walkLinkedSwitches } from "./switch-links.ts";
 import {
   findPeerRouterPort,
   findPortSwitch,
@@ -227,7 +228,8 @@ export function findAdvertisingPort(view: ZoneView, route: Route): PortBinding |
 
 /**
  * Finds the port of a zone's logical switch that has an address. This includes the NAT addresses and VIPs of
- * the attached routers in any zone that was read, because a router answers ARP requests for them.
+ * the attached routers in any zone that was read, because a router answers ARP requests for them. If the address
+ * is on a linked switch, the result is the port that leads there.
  */
 export function resolveNeighbor(
   fleet: FleetState,
@@ -236,15 +238,23 @@ export function resolveNeighbor(
   address: Address,
 ): Neighbor {
   const key = formatAddress(address);
-  const port =
-    findConfiguredPort(view, ls, key) ??
-    listSwitchPorts(view, ls).find((one) => listNatAndVipAddresses(fleet, view, one).includes(key));
-  if (port !== undefined) return { state: "found", port };
-  const via = listSwitchPorts(view, ls).find(({ name, type, addresses }) => {
-    if (type === "remote") return (findPortOwner(fleet, name)?.view ?? null) === null;
-    return type === "" ? addresses.includes("unknown") : type !== "router";
-  });
-  return via === undefined ? { state: "absent" } : { state: "unknown", via };
+  let opaque: LogicalSwitchPort | undefined;
+  for (const { view: own, ls: linked, via } of walkLinkedSwitches(fleet, view, ls)) {
+    const port =
+      findConfiguredPort(own, linked, key) ??
+      listSwitchPorts(own, linked).find((one) => listNatAndVipAddresses(fleet, own, one).includes(key));
+    if (port !== undefined) return { state: "found", port: via ?? port };
+    const candidate = listSwitchPorts(own, linked).find((one) => mayHaveOtherAddresses(fleet, own, one));
+    opaque ??= candidate && (via ?? candidate);
+  }
+  return opaque === undefined ? { state: "absent" } : { state: "unknown", via: opaque };
+}
+
+/** Checks whether a port can lead to addresses that are not in the readable databases. */
+function mayHaveOtherAddresses(fleet: FleetState, view: ZoneView, port: LogicalSwitchPort): boolean {
+  const own = findOriginalPort(fleet, view, port)?.port;
+  if (own === undefined) return (findPortOwner(fleet, port.name)?.view ?? null) === null;
+  return own.type === "" ? own.addresses.includes("unknown") : own.type !== "router" && own.type !== "switch";
 }
 
 /** Finds the port of a local router that has an address and is on the same link as `port`. */
@@ -309,11 +319,8 @@ function findConfiguredPort(view: ZoneView, ls: LogicalSwitch, key: string): Log
 /** Lists the NAT addresses and VIPs of the router that is connected to a switch port. */
 function listNatAndVipAddresses(fleet: FleetState, view: ZoneView, port: LogicalSwitchPort): string[] {
   if (port.type === "remote") {
-    const owner = findPortOwner(fleet, port.name)?.view ?? null;
-    const own = owner?.nbIndexes.switchPortByName.get(port.name);
-    return owner === null || own === undefined || own.type === "remote"
-      ? []
-      : listNatAndVipAddresses(fleet, owner, own);
+    const own = findOriginalPort(fleet, view, port);
+    return own === undefined ? [] : listNatAndVipAddresses(fleet, own.view, own.port);
   }
   const routerPort = findPeerRouterPort(view, port);
   const router = routerPort && view.nbIndexes.routerByPort.get(routerPort._uuid);

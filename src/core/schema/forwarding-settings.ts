@@ -26,10 +26,9 @@ export const COLUMN_CLASSES: Readonly<Record<string, SettingClasses>> = {
     unsupported: "forwarding_groups",
   },
   "nb.Logical_Switch_Port": {
-    modelled: "name type options addresses dynamic_addresses port_security enabled",
+    modelled: "name type options addresses dynamic_addresses port_security enabled peer",
     irrelevant: `parent_name tag_request tag up dhcpv4_options dhcpv6_options mirror_rules ha_chassis_group
       external_ids health_checks`,
-    unsupported: "peer",
   },
   "nb.Address_Set": { modelled: "name addresses", irrelevant: "external_ids options" },
   "nb.Port_Group": { modelled: "name ports acls", irrelevant: "external_ids" },

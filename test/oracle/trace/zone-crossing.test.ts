@@ -116,3 +116,39 @@ it("sends all connections over one of two equal routes to a connected network", 
   );
   expect(routers).toMatchObject([{ route: { tie: "unspecified" } }, { route: { tie: "unspecified" } }]);
 });
+
+it("crosses a spine switch only from an interconnection gateway to a registered port with flows", async () => {
+  const onLeaves = [createVm(1, 1, 1), createVm(1, 2, 1), createVm(2, 1, 1), createVm(2, 2, 1)];
+  const onSpine = {
+    ...createVm(2, 2, 1),
+    name: "direct",
+    mac: "02:00:00:02:03:10",
+    addresses: ["10.1.1.23"],
+  };
+  const links = [1, 2].flatMap((n) => [
+    `az${n} ls-add leaf${n}`,
+    `az${n} lsp-add spine down${n}`,
+    `az${n} lsp-add leaf${n} up${n}`,
+    `az${n} lsp-set-type down${n} switch peer=up${n}`,
+    `az${n} lsp-set-type up${n} switch peer=down${n}`,
+    `az${n} lsp-set-options down${n} requested-chassis=az${n}-gw1`,
+    ...onLeaves.flatMap((host) => (host.zone === `az${n}` ? hostCommands(`leaf${n}`, host) : [])),
+  ]);
+  await oracle.deploy({
+    zones: ["az1", "az2"],
+    steps: [["ic ts-add spine"], [...links, ...hostCommands("spine", onSpine)]],
+    hosts: [...onLeaves, onSpine],
+  });
+  await expectFlow("vm1-2", "10.1.1.22");
+  await expectFlow("vm2-1", "10.1.1.23");
+  await expectFlow("vm1-2", "10.1.1.23", ["request", "no-neighbour"]);
+  await expectFlow("direct", "10.1.1.12", ["reply", "no-neighbour"]);
+  await withoutInterconnection("az1-gw2", async () => {
+    await expectFlow("vm1-2", "10.1.1.22", ["request", "no-tunnel"]);
+    await expectFlow("vm2-2", "10.1.1.12", ["reply", "no-tunnel"]);
+  });
+  await oracle.change(["az2 lsp-del vm2-1"]);
+  await expectFlow("vm1-1", "10.1.1.22", ["request", "datapath-not-local"]);
+  await oracle.change(["az2 remove Logical_Switch_Port down2 options requested-chassis"]);
+  await expectFlow("vm1-1", "10.1.1.22", ["request", "port-not-bound"]);
+});

@@ -44,6 +44,7 @@ export { portOnRemoteChassis } from "./checks/ports/port-on-remote-chassis.ts";
 export { portOutsideNetwork } from "./checks/ports/port-outside-network.ts";
 export { portWithoutGateway } from "./checks/ports/port-without-gateway.ts";
 export { portWithoutRouter } from "./checks/ports/port-without-router.ts";
+export { switchPortUnusable } from "./checks/ports/switch-port-unusable.ts";
 export { transitRouterPortUnbound } from "./checks/ports/transit-router-port-unbound.ts";
 export { zoneWithoutPort } from "./checks/ports/zone-without-port.ts";
 export { advertisingOff } from "./checks/routes/advertising-off.ts";

@@ -96,3 +96,9 @@ export function removeGatewayFix(
     condition: `${condition}, and no other port in the group needs it`,
   };
 }
+
+/** Suggests pinning a port of type `switch` to a gateway, which the operator must choose. */
+export function requestChassisFix(zone: string, port: string): Fix {
+  const argv = ["set", "Logical_Switch_Port", port, "options:requested-chassis=CHASSIS"];
+  return { ...nbctlFix(zone, argv), placeholders: ["CHASSIS"] };
+}

@@ -15,6 +15,7 @@ import type { ComponentLiveness } from "#core/deployment/liveness/liveness";
 import { describeZoneComponent, listZoneComponents } from "#core/deployment/liveness/zone-components";
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
 import type { TableSelection } from "#core/deployment/state/table-selection";
+import { findSwitchPortOutage } from "#core/deployment/switch-links";
 import type { ResolvedTransitPort } from "#core/deployment/transit-ports";
 import {
   findRouterPortBinding,
@@ -46,7 +47,7 @@ export const GATEWAY_TABLES: TableSelection = {
     HA_Chassis_Group: true,
     HA_Chassis: true,
     Logical_Switch: ["name", "ports", "other_config"],
-    Logical_Switch_Port: ["name", "type", "options", "enabled"],
+    Logical_Switch_Port: ["name", "type", "options", "enabled", "peer"],
   },
   sb: { Chassis: true, Encap: true, Port_Binding: ["logical_port", "chassis"] },
 };
@@ -290,15 +291,19 @@ function judgeFailover(zone: ZoneState, gateways: PortGateways): PortVerdict {
 function describeRegisteredPort(
   fleet: FleetState,
   { name: zone, view }: ZoneState,
-  { name, kind, transit, binding, published: active }: ResolvedTransitPort,
+  port: ResolvedTransitPort,
 ): ListedTransitPort | null {
+  const { name, kind, transit, binding, published: active } = port;
   const isOnSwitch = kind !== "Transit_Router_Port";
   if (binding === undefined) return null;
   // The port is also listed if the zone has registered a name that its NB has as a remote port.
   const type = view?.nbIndexes.switchPortByName.get(name)?.type;
   if (view !== null && isOnSwitch && (type === undefined || type === "router")) return null;
   const standby = view === null && isOnSwitch ? null : [];
-  return { zone, name, transit, active, standby, ...judgeBinding(fleet, view, binding, active) };
+  const outage = findSwitchPortOutage(port);
+  const verdict: PortVerdict =
+    outage === null ? judgeBinding(fleet, view, binding, active) : { state: "down", text: outage.text };
+  return { zone, name, transit, active, standby, ...verdict };
 }
 
 function judgeBinding(

@@ -26,6 +26,8 @@ export type TraceStepDetails = {
     /** The egress port's options:gateway_mtu, if set. */
     readonly mtu: number | null;
   };
+  /** The packet enters a switch from another switch. `from` and `port` are the two ports of type `switch`. */
+  readonly switch: { readonly from: string; readonly port: string };
   /** The packet crosses a transit switch or transit router to another zone. */
   readonly transit: { readonly from: string; readonly port: string; readonly to: string };
   /** The packet is tunneled between two chassis. */

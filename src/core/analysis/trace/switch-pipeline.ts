@@ -5,8 +5,10 @@ import type { Neighbor } from "#core/deployment/next-hops";
 import { resolveNeighbor } from "#core/deployment/next-hops";
 import { hasBehavior } from "#core/deployment/releases";
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import { findUnregisteredVmPort } from "#core/deployment/switch-links";
 import {
   findPeerRouterPort,
+  findPeerSwitchPort,
   findPortSwitch,
   hasLocalnetPort,
   listPortAddresses,
@@ -85,7 +87,8 @@ function forwardOnSwitch(
   if (gateway !== undefined && hasReachedTarget(entered, gateway, nexthop))
     return deliverToNetwork(entered, ls, port, gateway);
   const neighbor = resolveNeighbor(fleet, view, ls, nexthop);
-  if (neighbor.state !== "found") return endTrace(reportUnknownNeighbor(entered, ls, nexthop, neighbor));
+  if (neighbor.state !== "found")
+    return endTrace(reportUnknownNeighbor(fleet, entered, ls, nexthop, neighbor));
   const out = neighbor.port;
   if (out.type === "router" && out._uuid === port._uuid)
     return endTrace(reportOwnNexthop(entered, ls, nexthop));
@@ -134,10 +137,26 @@ function leaveSwitchPort(
   const left = applyPortFilters(checkSwitchPort(trail, ls, port), ls, "to-lport", port, from);
   const routerPort = findPeerRouterPort(view, port);
   if (routerPort !== undefined) {
-    const checked = from?.type === "" ? checkGatewayAccess(left, ls, port, routerPort) : left;
+    const checked =
+      from?.type === "" || from?.type === "switch" ? checkGatewayAccess(left, ls, port, routerPort) : left;
     return [{ to: "router", trail: checked, port: routerPort }];
   }
   const row = switchPortRef(port);
+  const peer = findPeerSwitchPort(view, port);
+  const linked = peer && findPortSwitch(view, peer);
+  if (peer !== undefined && linked !== undefined) {
+    const step = { kind: "switch", zone, row: switchRef(linked), from: port.name, port: peer.name } as const;
+    // ovn-trace(8) does not simulate the ARP request and the MAC learning that select this port.
+    return [
+      {
+        to: "switch",
+        trail: addSteps({ ...left, openSegment: null }, step),
+        ls: linked,
+        port: peer,
+        nexthop,
+      },
+    ];
+  }
   if (port.type === "router")
     return endTrace(
       addObstacle(left, { cause: "no-router", text: `port ${port.name} is not connected to a router`, row }),
@@ -277,6 +296,7 @@ function reportPortSecurityDrop(trail: TraceState, port: LogicalSwitchPort, addr
 
 /** Records in the trace that the next hop address does not belong to any known port on the switch. */
 function reportUnknownNeighbor(
+  fleet: FleetState,
   trail: TraceState,
   ls: LogicalSwitch,
   nexthop: Address,
@@ -285,6 +305,11 @@ function reportUnknownNeighbor(
   const fact = `no port on switch ${ls.name} has address ${formatAddress(nexthop)}`;
   const row = switchRef(ls);
   if (neighbor.state !== "unknown") {
+    const hidden = findUnregisteredVmPort(fleet, trail.zone.view, ls, nexthop);
+    if (hidden !== undefined) {
+      const text = `port ${hidden.port.name} of zone ${hidden.zone} is a VM port on transit switch ${hidden.transit}, and such ports are not copied to other zones`;
+      return addObstacle(trail, { cause: "no-neighbour", text, row });
+    }
     const fix = suggestNexthopFix(trail, nexthop);
     return addObstacle(trail, { cause: "no-neighbour", text: fact, row, ...(fix && { fix }) });
   }

@@ -3,8 +3,9 @@
 import { findBoundChassis, getPinnedChassis } from "#core/deployment/chassis";
 import { findPortAddressFor, isOnPortNetwork, resolveNeighbor } from "#core/deployment/next-hops";
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import { findOriginalPort, findUnregisteredVmPort, walkLinkedSwitches } from "#core/deployment/switch-links";
 import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/deployment/switch-ports";
-import type { RowRef } from "#core/model/index";
+import type { RowRef, ZoneView } from "#core/model/index";
 import { switchPortRef, switchRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import { parseNexthop } from "#core/net/prefix";
@@ -101,7 +102,7 @@ function startFromVm(fleet: FleetState, trail: TraceState, port: LogicalSwitchPo
       const entered = enterZone(ready, port.name, getPortMac(view, port), mac);
       return { to: "switch", trail: checkArp(entered, ls, port), ls, port, nexthop };
     });
-  const text = `no router on switch ${ls.name} has a port in the subnet of ${port.name}`;
+  const text = `no router on switch ${ls.name} has a port in the subnet of ${port.name}, and the destination is not on that switch or a linked one`;
   return endTrace(addObstacle(ready, { cause: "no-router", text, row }));
 }
 
@@ -130,10 +131,28 @@ function findFirstHops(
   ls: LogicalSwitch,
 ): Address[] {
   const { source, destination } = packet;
-  const near = listSwitchPorts(view, ls)
-    .flatMap((port) => findPeerRouterPort(view, port) ?? [])
-    .filter((port) => isOnPortNetwork(port, source));
-  const isNear = near.length === 0 && resolveNeighbor(fleet, view, ls, destination).state === "found";
+  const near = findSubnetRouterPorts(fleet, view, ls, source);
+  const isNear =
+    near.length === 0 &&
+    (resolveNeighbor(fleet, view, ls, destination).state === "found" ||
+      findUnregisteredVmPort(fleet, view, ls, destination) !== undefined);
   if (isNear || near.some((port) => isOnPortNetwork(port, destination))) return [destination];
   return near.flatMap((port) => findPortAddressFor(port, source) ?? []);
+}
+
+/** Finds the router ports in a host's subnet, on the nearest linked switch that has any. */
+function findSubnetRouterPorts(
+  fleet: FleetState,
+  view: ZoneView,
+  ls: LogicalSwitch,
+  host: Address,
+): LogicalRouterPort[] {
+  for (const linked of walkLinkedSwitches(fleet, view, ls)) {
+    const ports = listSwitchPorts(linked.view, linked.ls)
+      .flatMap((port) => findOriginalPort(fleet, linked.view, port) ?? [])
+      .flatMap((own) => findPeerRouterPort(own.view, own.port) ?? [])
+      .filter((port) => isOnPortNetwork(port, host));
+    if (ports.length > 0) return ports;
+  }
+  return [];
 }

@@ -4,7 +4,7 @@ import { findBoundChassis, findRedirectChassis, isIcGateway } from "#core/deploy
 import { describeMissingDatapath, findDatapathLocality } from "#core/deployment/local-datapaths";
 import type { FleetState, LoadedZone, ZoneState } from "#core/deployment/state/fleet-state";
 import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
-import { findPeerRouterPort } from "#core/deployment/switch-ports";
+import { findPeerRouterPort, findPortSwitch } from "#core/deployment/switch-ports";
 import { findPortOwner } from "#core/deployment/transit-ports";
 import { getTunnelKeys } from "#core/deployment/tunnels";
 import type { RowRef } from "#core/model/index";
@@ -13,6 +13,7 @@ import { hostKey, hostKeys, isMacKey } from "#core/net/port-addresses";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
 import type { Fix } from "#core/util/problem";
+import { requestChassisFix } from "../fixes/gateway-fixes.ts";
 import type { TraceState } from "./trace-state.ts";
 import {
   addObstacle,
@@ -98,7 +99,11 @@ export function crossTransitSwitch(
       ? reportUnboundRemotePort(fleet, sent, owner, port, there)
       : checkRemoteBinding(sent, owner, port, there, gateway.name);
   const chassis = gateway && owner.view.sbIndexes.chassisByName.get(gateway.name);
-  const moved = { ...arrived, zone: owner, chassis: chassis ?? null };
+  const received =
+    there.type === "switch"
+      ? checkReceiverFlows(arrived, owner, findPortSwitch(owner.view, there), chassis, switchPortRef(there))
+      : arrived;
+  const moved = { ...received, zone: owner, chassis: chassis ?? null };
   const come = enterZone(moved, from.name, getPortMac(view, from), getPortMac(view, port));
   return { trail: checkDestinationMac(come, zone, port, there), port: there };
 }
@@ -172,6 +177,11 @@ function reportUnboundRemotePort(
   port: LogicalSwitchPort,
   there?: LogicalSwitchPort,
 ): TraceState {
+  if (there?.type === "switch" && !there.options.has("requested-chassis")) {
+    const text = `port ${there.name} has no options:requested-chassis, so other zones have no gateway for it`;
+    const fix = requestChassisFix(owner.name, there.name);
+    return addObstacle(trail, { cause: "port-not-bound", text, row: switchPortRef(there), fix }, owner.name);
+  }
   const routerPort = there && owner.view ? findPeerRouterPort(owner.view, there) : undefined;
   const checked =
     routerPort === undefined || !isLoaded(owner)

@@ -1,6 +1,6 @@
 // The checks that `gateway drain` and `gateway undrain` run before and after their transaction.
 
-import { addGatewayFix, translatesAddresses } from "#core/analysis/fixes/gateway-fixes";
+import { addGatewayFix, requestChassisFix, translatesAddresses } from "#core/analysis/fixes/gateway-fixes";
 import { findBoundChassis, findRedirectChassis, getPinnedChassis } from "#core/deployment/chassis";
 import { findGatewayUse } from "#core/deployment/gateway-drains";
 import type { GatewayCandidate, PortGateways } from "#core/deployment/gateways";
@@ -66,7 +66,12 @@ export function listGatewayTransits(view: ZoneView, chassis: string): string[] {
 
 /** Describes the transit ports that are bound to a gateway by a setting other than priorities. */
 function findPinnedPorts(fleet: FleetState, zone: ZoneState, chassis: string): Problem[] {
-  const routers = listZoneTransitPorts(fleet, zone).flatMap(({ kind, router }) =>
+  const ports = listZoneTransitPorts(fleet, zone);
+  const switchPorts = ports.filter(
+    ({ kind, pinnedTo, active }) =>
+      kind === "switch" && pinnedTo !== null && [pinnedTo, active].includes(chassis),
+  );
+  const routers = ports.flatMap(({ kind, router }) =>
     kind !== "Transit_Router_Port" && router !== undefined && getPinnedChassis(router) === chassis
       ? router
       : [],
@@ -77,6 +82,11 @@ function findPinnedPorts(fleet: FleetState, zone: ZoneState, chassis: string): P
       zone: zone.name,
       text: `router ${name} is pinned to ${chassis} by options:chassis and cannot fail over`,
       hints: [{ argv: ["ovn-nbctl", "set", "Logical_Router", name, "options:chassis=CHASSIS"] }],
+    })),
+    ...switchPorts.map(({ name }) => ({
+      zone: zone.name,
+      text: `port ${name} is pinned to ${chassis} by options:requested-chassis and cannot fail over`,
+      hints: [{ argv: requestChassisFix(zone.name, name).argv }],
     })),
     ...declared.map(({ kind: table, name }) => ({
       zone: zone.name,

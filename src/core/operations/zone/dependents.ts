@@ -1,6 +1,8 @@
 import { buildBackendZoneArgs } from "#core/analysis/fixes/fixes";
 import { resolveRouteNextHop } from "#core/deployment/next-hops";
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import type { ResolvedTransitPort } from "#core/deployment/transit-ports";
+import { listAttachedZones, listZoneTransitPorts } from "#core/deployment/transit-ports";
 import { findRoutersByStaticRoute, getLearnedRouteSource } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { summarizeNames } from "#core/util/summarize-names";
@@ -101,6 +103,36 @@ export function describeDependents(
       ([zone, list]) => `load balancers in ${zone} use backends in ${name}: ${list.join(", ")}`,
     ),
   ];
+}
+
+/**
+ * Describes the zone's ports that extend a network to other zones at layer 2. No route shows that such a port is in
+ * use, so it counts as long as it is enabled and another zone has a port on the same transit switch.
+ */
+export function describeLayer2Dependents(fleet: FleetState, name: string): string[] {
+  const zone = fleet.zones.get(name);
+  if (zone === undefined) return [];
+  return listZoneTransitPorts(fleet, zone).flatMap((port) => {
+    if (!isLayer2Port(port) || port.isEnabled === false) return [];
+    const others = listAttachedZones(fleet, port.transit).flatMap((other) =>
+      other === zone ? [] : other.name,
+    );
+    return summarizeNames("zone", others).map(
+      (zones) => `port ${port.name} on ${port.transit} connects ${name} to ${zones} at layer 2`,
+    );
+  });
+}
+
+function isLayer2Port({ kind, zone, switchPort, declaration }: ResolvedTransitPort): boolean {
+  // IC-SB keeps a deleted port until the zone's controller removes it.
+  if (kind === "switch") return zone?.view === null || switchPort?.type === "switch";
+  // A declared port without a chassis exists in every zone, whichever zone has registered it.
+  return (
+    declaration !== undefined &&
+    "type" in declaration &&
+    declaration.type !== "router" &&
+    declaration.chassis !== ""
+  );
 }
 
 /** Describes the static routes and policies in other zones whose next hop is a port in this zone. */

@@ -17,6 +17,7 @@ import { applyChange, listTransitScopes, listZoneScopes } from "../pipeline/inde
 import { createControllerCheck, isZoneDown } from "./controller-check.ts";
 import {
   describeDependents,
+  describeLayer2Dependents,
   describeNexthopDependents,
   findZoneDependents,
   listBackendRenameCommands,
@@ -54,7 +55,11 @@ export async function drainZone(
     const isKubeOvn = routers.some(({ name }) => name === KUBE_OVN_ROUTER);
     const hint = isKubeOvn ? KUBE_OVN_HINT : "stop the client that sets the option, and drain the zone again";
     const isReverted = (fleet: FleetState) => isDrainReverted(getZoneOptions(fleet, zone));
-    const warnings: Problem[] = describeNexthopDependents(session.fleet(), zone).map((reason) => ({
+    const remaining = [
+      ...describeNexthopDependents(session.fleet(), zone),
+      ...describeLayer2Dependents(session.fleet(), zone),
+    ];
+    const warnings: Problem[] = remaining.map((reason) => ({
       zone: null,
       text: `a drain does not move all traffic: ${reason}`,
     }));
@@ -164,7 +169,7 @@ export async function decommissionZone(
     const reasons = describeDependents(
       isDown ? { ...dependents, advertised: 0, learned: new Map() } : dependents,
       zone,
-    );
+    ).concat(isDown ? [] : describeLayer2Dependents(fleet, zone));
     const drain = `run ${shellQuote(["ovn-icctl", "az", "drain", zone])} while the zone's controller is running`;
     const inUse = {
       zone,

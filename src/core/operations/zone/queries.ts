@@ -4,7 +4,12 @@ import { describeZoneComponent, listFailedComponents } from "#core/deployment/li
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { listAttachedZones } from "#core/deployment/transit-ports";
 import { isDrained, isDrainReverted } from "#core/model/index";
-import { describeDependents, describeNexthopDependents, findZoneDependents } from "./dependents.ts";
+import {
+  describeDependents,
+  describeLayer2Dependents,
+  describeNexthopDependents,
+  findZoneDependents,
+} from "./dependents.ts";
 
 /** A zone with the numbers of its rows in IC-SB. */
 export interface ZoneSummary {
@@ -56,13 +61,17 @@ export interface ZoneRemovalCheck {
 }
 
 /**
- * Checks whether routes, policies or load balancers in other zones depend on a zone.
+ * Checks whether routes, policies, load balancers or layer 2 networks in other zones depend on a zone.
  *
  * @example const { safe, reasons } = checkZoneRemoval(fleet, "az2");
  */
 export function checkZoneRemoval(fleet: FleetState, name: string): ZoneRemovalCheck {
   const dependents = findZoneDependents(fleet, name);
-  const reasons = [...describeDependents(dependents, name), ...describeNexthopDependents(fleet, name)];
+  const reasons = [
+    ...describeDependents(dependents, name),
+    ...describeNexthopDependents(fleet, name),
+    ...describeLayer2Dependents(fleet, name),
+  ];
   const { icSbIndexes } = fleet.ic;
   const row = icSbIndexes.zoneByName.get(name);
   const transits = new Set(icSbIndexes.portByZone.find(row?._uuid ?? "").map((port) => port.transit_switch));

@@ -17,7 +17,7 @@ export const portDisabled: ZoneCheck = {
   *findIn(state, _planned, fleet) {
     const { name: zone, view } = state;
     for (const { isEnabled, switchPort: port, routerPort, router } of listZoneTransitPorts(fleet, state)) {
-      if (isEnabled !== false || port?.type !== "router") continue;
+      if (isEnabled !== false || (port?.type !== "router" && port?.type !== "switch")) continue;
       const transitSwitch = findTransitSwitchOfPort(view, port);
       if (transitSwitch === undefined) continue;
       const off = (what: string, row: RowRef, argv: readonly string[]): Finding => ({

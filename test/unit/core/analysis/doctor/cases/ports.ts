@@ -1,6 +1,7 @@
 /** Cases for the transit switch and port checks. */
 
 import type { FleetFixture } from "../fleet-fixture.ts";
+import { addLeafSwitch } from "../leaf-switch.ts";
 import type { CheckCase } from "./mutations.ts";
 import { nbUuid, noChange } from "./mutations.ts";
 
@@ -232,6 +233,12 @@ export const PORT_CASES: readonly CheckCase[] = [
         tunnel_key: 1,
         type: "transit-router-port",
       }),
+  ],
+  [
+    "IC0419",
+    (fixture) => addLeafSwitch(fixture, 1, null),
+    ["az1: ovn-nbctl set Logical_Switch_Port down1 options:requested-chassis=CHASSIS ?"],
+    (fixture) => addLeafSwitch(fixture, 1),
   ],
   [
     "IC0414",
