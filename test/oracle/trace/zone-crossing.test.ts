@@ -1,5 +1,7 @@
 /** Compares `trace` with real packets for tunnels, transit routers and layer 2 across zones. */
 import { beforeAll, expect, it } from "vitest";
+import { analyzeReachability } from "#core/analysis/reachability/index";
+import { TRACE_TABLES } from "#core/analysis/trace/index";
 import type { PacketHost } from "#test/harness/packets/packet-oracle";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import { createHost, transitCommands, twoZoneDeployment } from "#test/harness/packets/topology";
@@ -80,6 +82,8 @@ it("crosses a transit router only from an interconnection gateway to a chassis t
   ]);
   await oracle.deploy({ zones: ["az1", "az2"], steps: [["ic tr-add tr1", ...ports], commands], hosts });
   await expectFlow("vm1-2", "10.2.1.22");
+  const { groups } = analyzeReachability(await oracle.lab.readFleetState(TRACE_TABLES));
+  expect.soft(groups).toMatchObject([{ verdict: "reachable" }, { verdict: "reachable" }]);
   await withoutInterconnection("az1-gw2", async () => {
     await expectFlow("vm1-2", "10.2.1.22", ["request", "no-tunnel"]);
     await expectFlow("vm2-2", "10.1.1.12", ["reply", "no-tunnel"]);

@@ -16,7 +16,7 @@ export interface PathListOptions {
 
 /**
  * Formats an indented line for each set of paths, followed by the `trace` command.
- * @param trace the arguments of the command; null if there is none
+ * @param trace the arguments of the command, or null to omit the command
  */
 export function formatPathLines(
   sets: readonly PathSet[],

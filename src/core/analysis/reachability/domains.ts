@@ -5,12 +5,15 @@ import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { ZoneView } from "#core/model/index";
 import { joinKey } from "#core/model/index";
 import type { LogicalRouter } from "#core/schema/nb";
+import { uniqueNameOrUuid } from "../fixes/fixes.ts";
 
 /** A router of a zone that was read, or that zone's copy of a transit router. */
 export interface DomainRouter {
   readonly zone: string;
   readonly view: ZoneView;
   readonly router: LogicalRouter;
+  /** Identifies the router within its zone in all states, even if it was renamed or recreated. */
+  readonly key: string;
 }
 
 /** A routing domain in one state of the deployment. */
@@ -25,8 +28,9 @@ export interface DomainState {
 /** Groups the domains that share a router in different states. A change can join or split domains. */
 export function groupDomains(fleets: readonly FleetState[]): DomainState[][] {
   const groups = new Map<string, DomainState[]>();
-  const getKeys = ({ domain }: DomainState) => [
+  const getKeys = ({ domain, routers }: DomainState) => [
     ...domain.routers.map(({ zone, uuid }) => joinKey(zone, uuid)),
+    ...routers.map(({ zone, key }) => joinKey(zone, key)),
     ...domain.transitRouters,
   ];
   for (const state of fleets.flatMap(listDomainStates)) {
@@ -37,13 +41,27 @@ export function groupDomains(fleets: readonly FleetState[]): DomainState[][] {
   return [...new Set(groups.values())];
 }
 
-function listDomainStates(fleet: FleetState, index: number): DomainState[] {
+function listDomainStates(fleet: FleetState, index: number, fleets: readonly FleetState[]): DomainState[] {
+  const addKey = (one: Omit<DomainRouter, "key">) => ({ ...one, key: getRouterKey(fleets, one) });
   return listRoutingDomains(fleet)
     .filter(({ transitSwitches, transitRouters }) => transitSwitches.length + transitRouters.length > 0)
-    .map((domain) => ({ index, fleet, domain, routers: listRouters(fleet, domain) }));
+    .map((domain) => ({ index, fleet, domain, routers: listRouters(fleet, domain).map(addKey) }));
 }
 
-function listRouters({ zones }: FleetState, { routers, transitRouters }: RoutingDomain): DomainRouter[] {
+function getRouterKey(
+  fleets: readonly FleetState[],
+  { zone, view, router }: Omit<DomainRouter, "key">,
+): string {
+  const isKept = fleets.every(
+    ({ zones }) => zones.get(zone)?.view?.nb.Logical_Router.get(router._uuid) !== undefined,
+  );
+  return isKept ? router._uuid : uniqueNameOrUuid(router, view.nb.Logical_Router);
+}
+
+function listRouters(
+  { zones }: FleetState,
+  { routers, transitRouters }: RoutingDomain,
+): Omit<DomainRouter, "key">[] {
   const own = routers.flatMap(({ zone, uuid }) => {
     const view = zones.get(zone)?.view ?? null;
     const router = view?.nb.Logical_Router.get(uuid);

@@ -63,7 +63,7 @@ export function hasSource(domains: readonly DomainState[]): boolean {
 export function classifyNetworks(domains: readonly DomainState[], space: AddressSpace): NetworkClass[] {
   const networks = new Map<string, (LocatedNetwork | undefined)[]>();
   for (const network of domains.flatMap((domain) => listNetworks(domain, space))) {
-    const key = joinKey(network.zone, network.owner?.router._uuid ?? "", formatPrefix(network.prefix));
+    const key = joinKey(network.zone, network.owner?.key ?? "", formatPrefix(network.prefix));
     const states = networks.get(key) ?? [];
     states[network.domain.index] = network;
     networks.set(key, states);
@@ -79,7 +79,7 @@ export function classifyNetworks(domains: readonly DomainState[], space: Address
     if (addresses.size === 0) continue;
     const key = joinKey(
       latest.zone,
-      latest.owner?.router._uuid ?? "",
+      latest.owner?.key ?? "",
       [...addresses.keys()].sort().join(),
       // The backends and translations of two services differ.
       latest.kind === "service" ? prefix : "",

@@ -73,9 +73,12 @@ function probeClasses(
           skipped === null ? runProbe(source, destination, probe) : fail(skipped),
         );
       });
-      return results.every((one) => one === null)
-        ? []
-        : [{ sources: from.members, destinations: to.members, results }];
+      if (results.every((one) => one === null)) return [];
+      const known = fleets.map((fleet, i) => {
+        const unread = results[i] === null ? findUnreadDatabase(fleet, [from, to]) : null;
+        return unread === null ? (results[i] ?? null) : probes.map(() => fail(unread));
+      });
+      return [{ sources: from.members, destinations: to.members, results: known }];
     }),
   );
 }
@@ -102,6 +105,16 @@ const TOO_MANY_PROBES: PathCause = {
   text: `a routing domain has more than ${MAX_PROBES} classes of traffic: the rest were not traced`,
   trace: null,
 };
+
+/** Returns a cause if a path may be missing from a state only because a database was not read. */
+function findUnreadDatabase(fleet: FleetState, ends: readonly NetworkClass[]): PathCause | null {
+  const zone = ends
+    .flatMap(({ members }) => members[0]?.zone ?? [])
+    .find((name) => fleet.zones.get(name)?.view === null);
+  if (zone === undefined && fleet.isAvailable("icSb")) return null;
+  const text = zone === undefined ? "IC-SB was not read" : `the databases of zone ${zone} were not read`;
+  return { verdict: "unknown", cause: "zone-unavailable", zone: null, text, trace: null };
+}
 
 function fail(...causes: readonly PathCause[]): ProbeResult {
   return { works: false, causes, crossings: new Map() };

@@ -81,10 +81,10 @@ export class DomainRules {
     if (listLoadBalancerUuids(view, router).length > 0) this.#addService("tcp", OTHER_PORT);
     const policies = router.policies.flatMap((uuid) => view.nb.Logical_Router_Policy.get(uuid) ?? []);
     for (const policy of policies) this.#addMatch(scope, view, policy);
-    return [...policies.map(({ match }) => match), ...this.#addNat(scope, { zone, view, router })];
+    return [...policies.map(({ match }) => match), ...this.#addNat(scope, { view, router })];
   }
 
-  #addNat(scope: string, { view, router }: DomainRouter): string[] {
+  #addNat(scope: string, { view, router }: Pick<DomainRouter, "view" | "router">): string[] {
     const ports = listRouterPorts(view, router);
     const rules = router.nat.flatMap((uuid) => view.nb.NAT.get(uuid) ?? []);
     for (const nat of rules) {

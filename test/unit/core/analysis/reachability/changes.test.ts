@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { compareReachability } from "#core/analysis/reachability/index";
 import { FleetState } from "#core/deployment/state/fleet-state";
+import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { FleetFixture } from "../doctor/fleet-fixture.ts";
 import { createFleetWithVms } from "../trace/fixtures.ts";
 import { addAcl, addPolicy, addRoutedNetworks, formatPaths, setRoutes } from "./fixtures.ts";
@@ -51,4 +52,23 @@ test("a detached router loses its paths", () => {
 test("a setting that is not simulated makes the effect unknown", () => {
   const jump = addPolicy(createFleetWithVms(), { match: "ip4", action: "jump" });
   expect(compare(createFleetWithVms(), jump)).toEqual(both("unknown: reachable to unknown"));
+});
+
+test.each([
+  ["recreated", labelToUuid("nb", "Logical_Router", "lr2"), labelToUuid("nb", "Logical_Router", "new")],
+  ["renamed", '"name":"lr2"', '"name":"new"'],
+])("a router that was %s has the same paths", (_, old, now) => {
+  const { dumps } = createFleetWithVms();
+  const text = JSON.stringify(dumps);
+  expect(text).toContain(old);
+  const changed = new FleetState(JSON.parse(text.replaceAll(old, now)));
+  expect(compareReachability(new FleetState(dumps), changed)).toEqual([]);
+});
+
+test("the paths of a zone that becomes unreadable are unknown, not lost", () => {
+  const { dumps } = createFleetWithVms();
+  const nb = { database: "nb", remote: "unix:nb.sock", reason: "connection refused" } as const;
+  const zones = dumps.zones.map((zone, i) => (i === 1 ? { ...zone, nb } : zone));
+  const changes = compareReachability(new FleetState(dumps), new FleetState({ ...dumps, zones }));
+  expect(new Set(changes.map(({ effect }) => effect))).toEqual(new Set(["unknown"]));
 });
