@@ -12,6 +12,7 @@ import { initTheme, toggleTheme } from "./components/theme.ts";
 import { HEALTH_ICONS } from "./components/zone-checks.ts";
 import type { Diagram } from "./draw/diagram.ts";
 import { NARROW_SCREEN } from "./draw/diagram.ts";
+import { withdrawVerdicts } from "./model/paths.ts";
 import { TopologySearch } from "./model/search.ts";
 import { TopologyIndex } from "./model/topology-index.ts";
 import type { ViewLocation } from "./model/view-location.ts";
@@ -159,7 +160,12 @@ export class WebApp {
     this.#topology = topology;
     this.#topologyIndex = new TopologyIndex(
       this.#isDisconnected
-        ? { ...topology, verdict: DISCONNECTED_VERDICT, zones: withdrawZoneStates(topology.zones) }
+        ? {
+            ...topology,
+            verdict: DISCONNECTED_VERDICT,
+            zones: withdrawZoneStates(topology.zones),
+            destinations: withdrawVerdicts(topology.destinations),
+          }
         : topology,
     );
     this.#search.search = new TopologySearch(this.#topologyIndex);

@@ -1,6 +1,6 @@
 /** A view's diagram. The diagram can be displayed on the page, saved and printed. */
 import type { Core } from "cytoscape";
-import type { LinkStatus } from "../model/reachability.ts";
+import type { LinkStatus } from "../model/link-status.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { h, icon, s } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
@@ -130,7 +130,8 @@ export class GraphDiagram implements Diagram {
 /** The legend text for each link state. The `default` state has no legend entry. */
 const LEGEND_LABELS: Readonly<Partial<Record<LinkStatus["state"], string>>> = {
   reachable: "traffic is routed in the direction of the arrow",
-  noRoute: "no route",
+  broken: "broken",
+  blocked: "blocked or not connected",
   unknown: "unknown",
   unbound: "not bound to a gateway",
   added: "added",

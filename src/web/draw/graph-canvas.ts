@@ -2,7 +2,7 @@
 
 import type { Core, ElementDefinition, NodeSingular, StylesheetJson } from "cytoscape";
 import cytoscape from "cytoscape";
-import { LINK_STATES } from "../model/reachability.ts";
+import { LINK_STATES } from "../model/link-status.ts";
 import { formatLocationHash } from "../model/view-location.ts";
 import type { Scene, SceneBox, SceneEdge } from "./graph-layout.ts";
 import { BOX_KINDS } from "./graph-layout.ts";

@@ -3,7 +3,7 @@ import {
   describeStandbyGateways,
   isPortBound,
 } from "#core/analysis/topology/port-gateways";
-import type { LinkStatus } from "../model/reachability.ts";
+import type { LinkStatus } from "../model/link-status.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName, getPortLocation, getTransitLocation } from "../model/topology-index.ts";
 import type { ViewLocation } from "../model/view-location.ts";

@@ -3,6 +3,7 @@ import { renderLink } from "../components/link.ts";
 import { renderComponentOverview } from "../components/liveness.ts";
 import { renderMatrixLegend } from "../components/matrix-legend.ts";
 import { renderTransitTable, renderZoneTable } from "../components/overview-tables.ts";
+import { renderReachabilityMatrix } from "../components/reachability.ts";
 import { TableMatrix } from "../components/table-matrix.ts";
 import { CanvasMatrix } from "../draw/canvas-matrix.ts";
 import type { Diagram } from "../draw/diagram.ts";
@@ -63,6 +64,7 @@ export function buildOverview(index: TopologyIndex): WebView {
       more > 0
         ? h("p", {}, renderLink({ view: "findings", code: null }, `All ${errorsAndWarnings.length} findings`))
         : null,
+      renderReachabilityMatrix(index.topology),
       zones.length === 0 ? null : renderComponentOverview(zones),
       // Screen readers cannot read a canvas, so also provide the data as tables. A matrix that is rendered as
       // an HTML table is already accessible.

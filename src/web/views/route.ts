@@ -1,16 +1,14 @@
 import type { TransitRoute } from "#core/analysis/topology/model";
-import { NO_ACTIVE_GATEWAY } from "#core/analysis/topology/port-gateways";
-import { renderChangeBadge, renderLink } from "../components/link.ts";
+import { renderChangeBadge } from "../components/link.ts";
+import { describeVerdicts, renderPathTable } from "../components/reachability.ts";
 import { renderOutgoingRoutes, renderRouteState } from "../components/route-table.ts";
 import { renderRuleEvaluation } from "../components/rule-evaluation.ts";
-import { renderHtmlTable } from "../components/table.ts";
 import { GraphDiagram } from "../draw/diagram.ts";
-import type { NetworkReachability, PeerReachability } from "../model/reachability.ts";
-import { computeReachability, createLinkStatusLookup } from "../model/reachability.ts";
-import type { TopologyIndex } from "../model/topology-index.ts";
-import { formatRouterName, getPortLocation, normalizePrefix } from "../model/topology-index.ts";
-import { h, icon } from "../util/dom.ts";
-import { formatQuantity } from "../util/format.ts";
+import { createLinkStatusLookup } from "../model/link-status.ts";
+import { countVerdicts, findDestinations } from "../model/paths.ts";
+import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
+import { formatRouterName, isPresent, normalizePrefix } from "../model/topology-index.ts";
+import { h } from "../util/dom.ts";
 import type { WebView } from "./view.ts";
 import { buildNotFoundView } from "./view.ts";
 
@@ -19,18 +17,24 @@ export function buildRouteView(index: TopologyIndex, prefix: string): WebView {
   const routes = index.getRoutesToNetwork(network);
   if (routes.length === 0) return buildNotFoundView(`route to ${prefix}`);
   const aggregates = routes.flatMap((route) => findAggregates(index, route));
-  // If no route is advertised, the aggregate determines where the network is reachable.
   const aggregate = routes.some(({ state }) => state === "advertised")
     ? undefined
     : routes.find(({ suppressedBy }) => suppressedBy)?.suppressedBy;
-  const reachability = computeReachability(index, [...aggregates, ...routes]);
+  const current = [...aggregates, ...routes].filter(isPresent);
+  const nexthops = [...index.ports.values()].filter(({ port }) =>
+    current.some((route) => route.port === port.name),
+  );
+  const destinations = findDestinations(index.topology, network, current);
   const contributors = routes.some(({ isAggregate }) => isAggregate)
     ? index.topology.routes.filter(({ suppressedBy }) => suppressedBy === network)
     : [];
   const sides = {
-    left: reachability.sources,
-    right: reachability.peers.map(({ attached }) => attached),
-    getLinkStatus: createLinkStatusLookup(reachability),
+    left: nexthops,
+    right: index.getPeerPorts(nexthops),
+    getLinkStatus: createLinkStatusLookup(
+      index,
+      destinations.flatMap(({ sources }) => sources),
+    ),
   };
   const label = `Forward and return paths to ${network}`;
   return {
@@ -39,16 +43,12 @@ export function buildRouteView(index: TopologyIndex, prefix: string): WebView {
     facts: [
       ...(routes.some(({ isAggregate }) => isAggregate) ? ["aggregate"] : []),
       ...(aggregate === undefined ? [] : [`suppressed by aggregate ${aggregate}`]),
-      ...summarizeReachability(reachability),
+      describeNexthops(nexthops),
+      ...describeVerdicts(countVerdicts(destinations)),
     ],
-    diagram: reachability.sources.length === 0 ? null : new GraphDiagram(index, sides, label),
+    diagram: nexthops.length === 0 ? null : new GraphDiagram(index, sides, label),
     sections: [
-      reachability.peers.length === 0
-        ? null
-        : renderReachabilityTable(
-            aggregate === undefined ? network : `aggregate ${aggregate}`,
-            reachability.peers,
-          ),
+      renderPathTable(network, destinations),
       renderOutgoingRoutes(index, contributors, "transit", "Contributors"),
       h(
         "section",
@@ -67,61 +67,11 @@ function findAggregates(index: TopologyIndex, { suppressedBy, port }: TransitRou
     .filter((one) => one.port === port && one.state !== "filtered");
 }
 
-function summarizeReachability({ sources, peers }: NetworkReachability): string[] {
-  const zones = [
-    ...new Set(sources.map((attached) => `${attached.port.zone} / ${formatRouterName(attached)}`)),
-  ];
-  const has = (forwardRoute: PeerReachability["forwardRoute"]) =>
-    peers.filter((peer) => peer.forwardRoute === forwardRoute).length;
-  return [
-    `via ${zones.slice(0, 3).join(", ") || "a router without a transit switch port"}`,
-    `reachable from ${formatQuantity(has("yes"), "port")}`,
-    ...(has("no") === 0 ? [] : [`${has("no")} without a route`]),
-    ...(has("noGateway") === 0 ? [] : [`${has("noGateway")} with no active gateway on the path`]),
-    ...(has("unknown") === 0 ? [] : [`${has("unknown")} unknown`]),
-  ];
-}
-
-const ROUTE_STATUS_CELLS = {
-  yes: () => [icon("ok"), "has a route"],
-  no: () => [icon("failed"), "no route"],
-  noGateway: () => [icon("failed"), NO_ACTIVE_GATEWAY],
-  unknown: () => [icon("unknown"), "unknown"],
-} as const;
-
-function renderReachabilityTable(network: string, peers: readonly PeerReachability[]): HTMLElement {
-  const state = (name: string, parts: readonly (Node | string)[]) =>
-    h("span", { class: `state ${name}` }, ...parts);
-  return renderHtmlTable(`Reachability of ${network}`, peers, [
-    {
-      title: "Router",
-      cell: ({ attached }) =>
-        renderLink(getPortLocation(attached), `${attached.port.zone} / ${formatRouterName(attached)}`),
-    },
-    {
-      title: "Transit switch",
-      cell: ({ attached: { transit } }) => renderLink({ view: "switch", name: transit.name }, transit.name),
-    },
-    {
-      title: "Forward path",
-      cell: ({ forwardRoute }) =>
-        state(
-          forwardRoute === "no" || forwardRoute === "noGateway" ? "filtered" : forwardRoute,
-          ROUTE_STATUS_CELLS[forwardRoute](),
-        ),
-    },
-    {
-      title: "Return path",
-      cell: ({ forwardRoute, returnRoutes }) =>
-        forwardRoute === "noGateway"
-          ? state("filtered", ROUTE_STATUS_CELLS.noGateway())
-          : returnRoutes === null
-            ? state("unknown", ROUTE_STATUS_CELLS.unknown())
-            : returnRoutes === 0
-              ? state("filtered", ROUTE_STATUS_CELLS.no())
-              : state("yes", [icon("ok"), formatQuantity(returnRoutes, "route")]),
-    },
-  ]);
+function describeNexthops(nexthops: readonly AttachedPort[]): string {
+  const routers = new Set(
+    nexthops.map((attached) => `${attached.port.zone} / ${formatRouterName(attached)}`),
+  );
+  return `via ${[...routers].slice(0, 3).join(", ") || "a router without a transit switch port"}`;
 }
 
 /**

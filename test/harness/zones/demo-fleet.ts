@@ -81,6 +81,11 @@ async function addRouter(sandbox: Sandbox, zone: DemoZone): Promise<void> {
       "lr-add edge",
       `lrp-add edge edge-web 0a:00:00:0${n}:01:01 10.${n}.0.1/22`,
       `lrp-add edge edge-data 0a:00:00:0${n}:02:01 10.${n}.16.1/24 2001:db8:${n}::1/64`,
+      ...["web", "data"].flatMap((name) => [
+        `ls-add ${name}`,
+        `lsp-add ${name} ${name}-edge`,
+        `set Logical_Switch_Port ${name}-edge type=router addresses=router options:router-port=edge-${name}`,
+      ]),
       `lr-route-add edge 172.16.${n}.0/24 10.${n}.0.254`,
     ),
     zone,

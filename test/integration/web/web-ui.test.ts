@@ -165,8 +165,8 @@ test("navigates to a zone, a transit switch and a router, and back up with Escap
 test("shows which routers can reach a prefix and which rule rejects the route", async () => {
   const page = await openView("#/route/10.6.16.0%2F24");
   const rowOf = (name: string) => page.getByRole("row", { name }).first().textContent();
-  expect(await rowOf("mad1 / edge")).toContain("no route");
-  expect(await rowOf("fra1 / edge")).toContain("has a route");
+  expect(await rowOf("mad1 / edge")).toMatch(/blocked.*no route/);
+  expect(await rowOf("fra1 / edge")).toContain("reachable");
   const stop = page.locator(".rule-evaluation .rejected").first();
   expect(await stop.locator(".command").textContent()).toMatch(/^Run in zone mad1:ovn-nbctl /);
   expect(await page.locator(".rule-evaluation .passed").first().textContent()).toMatch(
@@ -175,7 +175,17 @@ test("shows which routers can reach a prefix and which rule rejects the route", 
   expect(await stop.textContent()).toContain("ic-route-denylist=10.6.0.0/16");
   expect(await stop.locator("code").last().textContent()).toMatch(/^ovn-nbctl remove NB_Global /);
   // The diagram also marks the missing route.
-  expect(await page.locator(".legend").textContent()).toContain("no route");
+  expect(await page.locator(".legend").textContent()).toContain("blocked or not connected");
+});
+
+test("the overview counts the verdicts for each pair of zones", async () => {
+  const matrix = (await openView()).getByRole("table", { name: "Paths between zones" });
+  const getCell = (from: string, to: string) =>
+    matrix.getByRole("row", { name: from }).last().locator(`[data-title="To ${to}"]`).textContent();
+  expect(await getCell("ams1", "fra1")).toBe("7 reachable");
+  expect(await getCell("mad1", "sto1")).toBe("3 reachable4 blocked");
+  // One of the two transit switches between these zones has no gateway in mad1.
+  expect(await getCell("lon1", "mad1")).toBe("7 partly broken");
 });
 
 test.each(["", "#/switch/backbone", "#/route/10.6.16.0%2F24"])(

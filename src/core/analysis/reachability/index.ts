@@ -15,4 +15,4 @@ export type {
 export { countPaths, isBroken, PATH_VERDICTS } from "./paths.ts";
 export { analyzeReachability, compareReachability } from "./reachability.ts";
 export type { CausePaths, PathCounts, ReachabilitySummary, ZonePairPaths } from "./summary.ts";
-export { countAllPaths, summarizeReachability } from "./summary.ts";
+export { countAllPaths, sortPathSets, summarizeReachability } from "./summary.ts";

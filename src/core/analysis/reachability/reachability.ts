@@ -1,7 +1,7 @@
 /** Computes which networks can reach each other across zones, and how two states differ. */
 import { listRoutingDomains } from "#core/deployment/routing-domains";
 import type { FleetState } from "#core/deployment/state/fleet-state";
-import { joinKey } from "#core/model/index";
+import { joinKey, memoizeByRow } from "#core/model/index";
 import type {
   PathCause,
   PathCrossing,
@@ -21,7 +21,12 @@ import { probePaths } from "./probes.ts";
  * @example
  * const broken = analyzeReachability(fleet).groups.filter(({ verdict }) => verdict === "broken");
  */
-export function analyzeReachability(state: FleetState): Reachability {
+export function analyzeReachability(fleet: FleetState): Reachability {
+  return getReachability(fleet);
+}
+
+/** The checks and the topology of one state share the result. */
+const getReachability = memoizeByRow((state: FleetState): Reachability => {
   const fleet = state.withOptionalIc();
   const groups = probePaths([fleet]).map(({ sources, destinations, results: [results] }) => ({
     sources,
@@ -32,7 +37,7 @@ export function analyzeReachability(state: FleetState): Reachability {
   }));
   const unread = new Set(listRoutingDomains(fleet).flatMap(({ unreadZones }) => unreadZones));
   return { groups, unreadZones: [...unread].sort() };
-}
+});
 
 /**
  * Lists the paths whose traffic differs between two states of a deployment. Both states are evaluated with the same

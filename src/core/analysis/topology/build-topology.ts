@@ -7,6 +7,7 @@ import type { DoctorReport } from "../doctor/index.ts";
 import type { ZoneStatus } from "../status/status.ts";
 import { deriveStatus } from "../status/status.ts";
 import { summarizeStatus } from "../status/verdict.ts";
+import { buildDestinations } from "./destinations.ts";
 import { orderMatrix } from "./matrix-order.ts";
 import type { Topology, TopologyGateway, TopologyZone, TransitDatapath, TransitRoute } from "./model.ts";
 import { ProblemIndex } from "./problem-index.ts";
@@ -28,6 +29,7 @@ export function buildTopology(fleet: FleetState, report: DoctorReport): Topology
     ...arrangeTopology(zones, transits),
     ruleChains,
     routes: routes.toSorted(byPrefix),
+    destinations: buildDestinations(fleet),
     problems,
     unavailable: listUnavailableDatabases(fleet),
   };

@@ -17,10 +17,15 @@ export function filterTopology(topology: Topology, { zones, transits }: Topology
   );
   const switches = new Set(kept.flatMap(({ kind, name }) => (kind === "switch" ? [name] : [])));
   const seen = new Set([...(zones ?? []), ...kept.flatMap(({ ports }) => ports.map(({ zone }) => zone))]);
+  const isKept = ({ zone }: { readonly zone: string }) => seen.has(zone);
   return {
     ...topology,
     zones: topology.zones.filter(({ name }) => seen.has(name)),
     transits: kept,
     routes: topology.routes.filter(({ transitSwitch }) => switches.has(transitSwitch)),
+    destinations: topology.destinations.flatMap((destination) => {
+      const sources = destination.sources.filter(isKept);
+      return isKept(destination) && sources.length > 0 ? { ...destination, sources } : [];
+    }),
   };
 }

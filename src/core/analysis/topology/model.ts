@@ -4,6 +4,7 @@ import type { ZoneComponent } from "#core/deployment/liveness/zone-components";
 import type { DoctorProblem } from "../doctor/index.ts";
 import type { ResourceDiff } from "../events/index.ts";
 import type { RouteState, RuleResult } from "../explain/index.ts";
+import type { PathNetwork, PathVerdict } from "../reachability/paths.ts";
 import type { HealthState, StageResult } from "../status/status.ts";
 import type { FleetVerdict } from "../status/verdict.ts";
 
@@ -120,6 +121,24 @@ export interface RuleChain {
   readonly next?: string;
 }
 
+/** Networks of one router that the routers treat alike, with the paths that end there. */
+export interface TopologyDestination extends Omit<PathNetwork, "prefix"> {
+  readonly prefixes: readonly string[];
+  readonly sources: readonly TopologySource[];
+}
+
+/** Networks of one router whose paths to a destination have the same verdict. `prefix` is the first of them. */
+export interface TopologySource extends PathNetwork {
+  readonly networkCount: number;
+  readonly verdict: PathVerdict;
+  /** A description of the most severe cause; null if the paths are reachable. */
+  readonly cause: string | null;
+  /** The transit ports through which working requests and replies leave their zones. */
+  readonly sendingPorts: readonly string[];
+  /** The transit ports through which they enter other zones. */
+  readonly receivingPorts: readonly string[];
+}
+
 /** The differences from an earlier topology. */
 export interface TopologyChanges {
   /** The timestamp of the earlier topology. */
@@ -139,6 +158,8 @@ export interface Topology {
   readonly transits: readonly TransitDatapath[];
   readonly routes: readonly TransitRoute[];
   readonly ruleChains: readonly RuleChain[];
+  /** The result of `analyzeReachability`. */
+  readonly destinations: readonly TopologyDestination[];
   readonly problems: readonly DoctorProblem[];
   /** The databases that are missing from the topology. */
   readonly unavailable: readonly { readonly zone: string | null; readonly reason: string }[];
@@ -146,7 +167,7 @@ export interface Topology {
   readonly changes?: TopologyChanges;
 }
 
-export type { DoctorProblem, HealthState, ResourceDiff, RouteState, RuleResult, StageResult };
+export type { DoctorProblem, HealthState, PathVerdict, ResourceDiff, RouteState, RuleResult, StageResult };
 
 /** An entry of the event log. */
 export interface ActivityEntry {

@@ -1,0 +1,108 @@
+/** Shows the verdicts of the paths between zones. */
+
+import type { PathVerdict, Topology, TopologyDestination } from "#core/analysis/topology/model";
+import { groupByKeys } from "#core/util/group-by";
+import type { VerdictCounts } from "../model/paths.ts";
+import { countVerdicts } from "../model/paths.ts";
+import type { IconName } from "../util/dom.ts";
+import { h, icon } from "../util/dom.ts";
+import { formatQuantity } from "../util/format.ts";
+import { renderLink } from "./link.ts";
+import { renderHtmlTable } from "./table.ts";
+
+/** The verdicts, in the order in which they represent a pair of zones. */
+const VERDICTS: readonly PathVerdict[] = [
+  "broken",
+  "partly-broken",
+  "unknown",
+  "reachable",
+  "blocked",
+  "not-connected",
+];
+
+const VERDICT_STYLES: Readonly<Record<PathVerdict, readonly [icon: IconName, className: string]>> = {
+  broken: ["failed", "broken"],
+  "partly-broken": ["warning", "broken"],
+  unknown: ["unknown", "unknown"],
+  reachable: ["ok", "reachable"],
+  blocked: ["off", "blocked"],
+  "not-connected": ["off", "blocked"],
+};
+
+/** With more zones, a cell of the matrix has only an icon. */
+const MAX_LABELLED_ZONES = 8;
+
+/** Returns a phrase for each verdict, such as `2 paths partly broken`. */
+export function describeVerdicts(counts: VerdictCounts): string[] {
+  return VERDICTS.filter((verdict) => counts.has(verdict)).map(
+    (verdict) => `${formatQuantity(counts.get(verdict) ?? 0, "path")} ${formatVerdict(verdict)}`,
+  );
+}
+
+/** Renders a row for each source zone and a column for each destination zone. Returns null if there is no path. */
+export function renderReachabilityMatrix({ zones, destinations }: Topology): HTMLElement | null {
+  const byZone = groupByKeys(destinations, ({ zone }) => [zone]);
+  const sourceZones = new Set(destinations.flatMap(({ sources }) => sources.map(({ zone }) => zone)));
+  const names = zones.map(({ name }) => name);
+  const [rows, columns] = [
+    names.filter((name) => sourceZones.has(name)),
+    names.filter((name) => byZone.has(name)),
+  ];
+  if (rows.length === 0) return null;
+  const renderCell = (from: string, to: string) => {
+    const counts = countVerdicts(byZone.get(to) ?? [], from);
+    const verdicts = VERDICTS.filter((verdict) => counts.has(verdict));
+    if (columns.length <= MAX_LABELLED_ZONES)
+      return verdicts.map((verdict) =>
+        h("div", {}, renderVerdict(verdict, `${counts.get(verdict)} ${formatVerdict(verdict)}`)),
+      );
+    const title = `${from} to ${to}: ${describeVerdicts(counts).join(", ")}`;
+    return verdicts.slice(0, 1).map((verdict) => {
+      const [name, className] = VERDICT_STYLES[verdict];
+      return h("span", { class: `state ${className}`, title }, icon(name, title));
+    });
+  };
+  return renderHtmlTable("Paths between zones", rows, [
+    { title: "From", cell: (zone) => renderLink({ view: "zone", zone }, zone) },
+    ...columns.map((to) => ({ title: `To ${to}`, cell: (from: string) => renderCell(from, to) })),
+  ]);
+}
+
+/** Renders the verdict and the cause for each source of the destinations. Returns null if there is no path. */
+export function renderPathTable(
+  network: string,
+  destinations: readonly TopologyDestination[],
+): HTMLElement | null {
+  const rows = destinations
+    .flatMap((destination) => destination.sources.map((source) => ({ source, destination })))
+    .sort((a, b) => VERDICTS.indexOf(a.source.verdict) - VERDICTS.indexOf(b.source.verdict));
+  if (rows.length === 0) return null;
+  return renderHtmlTable(`Reachability of ${network}`, rows, [
+    {
+      title: "Router",
+      cell: ({ source: { zone, router } }) =>
+        router === null ? zone : renderLink({ view: "router", zone, router }, `${zone} / ${router}`),
+    },
+    { title: "From", cell: ({ source }) => formatNetworks(source.prefix, source.networkCount) },
+    {
+      title: "To",
+      cell: ({ destination: { zone, prefixes } }) =>
+        `${formatNetworks(prefixes[0] ?? "", prefixes.length)} in ${zone}`,
+    },
+    { title: "Verdict", cell: ({ source }) => renderVerdict(source.verdict, formatVerdict(source.verdict)) },
+    { title: "Cause", cell: ({ source }) => source.cause },
+  ]);
+}
+
+function renderVerdict(verdict: PathVerdict, label: string): HTMLElement {
+  const [name, className] = VERDICT_STYLES[verdict];
+  return h("span", { class: `state ${className}` }, icon(name), label);
+}
+
+function formatVerdict(verdict: PathVerdict): string {
+  return verdict.replace("-", " ");
+}
+
+function formatNetworks(first: string, count: number): string {
+  return count === 1 ? first : `${first} and ${count - 1} more`;
+}

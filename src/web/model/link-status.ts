@@ -1,0 +1,52 @@
+/** The states of the links in a diagram. */
+
+import type { TopologySource } from "#core/analysis/topology/model";
+import { isPortBound } from "#core/analysis/topology/port-gateways";
+import type { AttachedPort, TopologyIndex } from "./topology-index.ts";
+
+/**
+ * The states of a link between a router and a transit switch. `unbound` means that the port has no gateway.
+ * `reachable`, `broken`, `blocked` and `unknown` show the verdicts of the paths to the selected network. `added`
+ * and `removed` show differences from an earlier snapshot.
+ */
+export const LINK_STATES = [
+  "default",
+  "unbound",
+  "reachable",
+  "broken",
+  "blocked",
+  "unknown",
+  "added",
+  "removed",
+] as const;
+
+export interface LinkStatus {
+  readonly state: (typeof LINK_STATES)[number];
+  /**
+   * Whether working traffic passes this link toward the router. Similarly, `toTransit` indicates traffic toward
+   * the transit switch.
+   */
+  readonly toRouter: boolean;
+  readonly toTransit: boolean;
+}
+
+/** Creates a function that returns the status of a link for the paths from the given sources. */
+export function createLinkStatusLookup(
+  index: TopologyIndex,
+  sources: readonly TopologySource[],
+): (attached: AttachedPort) => LinkStatus {
+  const sending = new Set(sources.flatMap(({ sendingPorts }) => sendingPorts));
+  const receiving = new Set(sources.flatMap(({ receivingPorts }) => receivingPorts));
+  const getIdleState = ({ port }: AttachedPort): LinkStatus["state"] => {
+    if (!isPortBound(port)) return "unbound";
+    const own = sources.filter(({ zone, router }) => zone === port.zone && router === port.router);
+    const verdicts = new Set(own.map(({ verdict }) => verdict));
+    if (verdicts.has("broken") || verdicts.has("partly-broken")) return "broken";
+    if (verdicts.has("unknown") || index.zones.get(port.zone)?.loaded !== true) return "unknown";
+    return verdicts.size === 0 || verdicts.has("reachable") ? "default" : "blocked";
+  };
+  return (attached) => {
+    const [toRouter, toTransit] = [receiving.has(attached.port.name), sending.has(attached.port.name)];
+    return { state: toRouter || toTransit ? "reachable" : getIdleState(attached), toRouter, toTransit };
+  };
+}

@@ -1,0 +1,56 @@
+/** Selects and counts the paths of a topology. The verdicts come from the reachability analysis. */
+
+import type { PathVerdict, Topology, TopologyDestination, TransitRoute } from "#core/analysis/topology/model";
+import { parsePrefix, prefixContains } from "#core/net/prefix";
+
+/** The number of paths that have each verdict. */
+export type VerdictCounts = ReadonlyMap<PathVerdict, number>;
+
+/**
+ * Finds the destinations that have a prefix. For an aggregate or another summary route, these are the networks
+ * that it covers in the zones of `routes`.
+ */
+export function findDestinations(
+  { destinations }: Topology,
+  network: string,
+  routes: readonly TransitRoute[],
+): TopologyDestination[] {
+  const select = (all: readonly TopologyDestination[], isSelected: (prefix: string) => boolean) =>
+    all
+      .map((destination) => ({ ...destination, prefixes: destination.prefixes.filter(isSelected) }))
+      .filter(({ prefixes }) => prefixes.length > 0);
+  const exact = select(destinations, (prefix) => prefix === network);
+  const outer = parsePrefix(network);
+  if (exact.length > 0 || outer === null) return exact;
+  return select(
+    destinations.filter(({ zone }) => routes.some((route) => route.zone === zone)),
+    (prefix) => {
+      const inner = parsePrefix(prefix);
+      return inner !== null && prefixContains(outer, inner);
+    },
+  );
+}
+
+/** Counts the paths to the destinations from one zone, or from all zones. */
+export function countVerdicts(destinations: readonly TopologyDestination[], from?: string): VerdictCounts {
+  const counts = new Map<PathVerdict, number>();
+  for (const { prefixes, sources } of destinations)
+    for (const { zone, verdict, networkCount } of sources)
+      if (from === undefined || zone === from)
+        counts.set(verdict, (counts.get(verdict) ?? 0) + networkCount * prefixes.length);
+  return counts;
+}
+
+/** Marks all paths as unknown, for a live page that receives no updates. */
+export function withdrawVerdicts(destinations: readonly TopologyDestination[]): TopologyDestination[] {
+  const unknown = {
+    verdict: "unknown",
+    cause: "the page is not connected",
+    sendingPorts: [],
+    receivingPorts: [],
+  } as const;
+  return destinations.map((destination) => ({
+    ...destination,
+    sources: destination.sources.map((source) => ({ ...source, ...unknown })),
+  }));
+}
