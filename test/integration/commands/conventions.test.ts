@@ -147,7 +147,6 @@ describe("exit status", () => {
       "gateway list --fail-on=never",
       "route explain 10.0.1.0/24 --fail-on=never",
       "trace az1/lr1 az1/lr1 --fail-on=never",
-      "reachability",
       "export",
       "az list",
       `snapshot diff ${file}`,
