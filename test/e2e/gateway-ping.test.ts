@@ -201,6 +201,26 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
     expect(await runPingJson("--mtu")).toMatchObject({ status: 0, paths: [healthy, healthy] });
   });
 
+  for (const [title, acls, verdict, answeredSize] of [
+    ["answers larger packets with ICMP errors", [], "healthy", 1442],
+    [
+      "sends ICMP errors that an ACL drops",
+      ["acl-add ts1 to-lport 100 'icmp4.type == 3 || icmp6.type == 2' drop"],
+      "degraded",
+      1300,
+    ],
+  ] as const)
+    scenario(`is ${verdict} if a remote port with gateway_mtu 1300 ${title}`, null, async () => {
+      await changeNb(
+        "az2",
+        ["set Logical_Router_Port lr2-ts1 options:gateway_mtu=1300"],
+        ["remove Logical_Router_Port lr2-ts1 options gateway_mtu"],
+      );
+      if (acls.length > 0) await changeNb("az1", acls, ["acl-del ts1"]);
+      const path = { verdict, pathMtu: 1300, answeredSize };
+      expect(await runPingJson("--mtu")).toMatchObject({ verdict, paths: [path, path] });
+    });
+
   scenario("fails if the remote ovs-vswitchd is stopped", null, async () => {
     gw2.signal("SIGSTOP");
     onTestFinished(async () => {

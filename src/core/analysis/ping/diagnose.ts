@@ -4,7 +4,7 @@ import { canCarryDatapathKey, getTunnelOverhead } from "#core/deployment/tunnels
 import { formatAddress, parseAddress } from "#core/net/prefix";
 import { shellQuote } from "#core/util/printable";
 import type { LocalGateway, TunnelPort } from "./local-gateway.ts";
-import type { PingMeasurement } from "./measure.ts";
+import type { MtuMeasurement, PingMeasurement } from "./measure.ts";
 import { MAX_TESTED_MTU } from "./path-mtu.ts";
 
 const STANDARD_UNDERLAY_MTU = 1500;
@@ -135,33 +135,36 @@ function listNoReplyHints(
 
 function diagnoseMtu(
   { target }: PingMeasurement,
-  { path, gateway }: NonNullable<PingMeasurement["mtu"]>,
+  { path, answered, gateway }: MtuMeasurement,
   tunnel: TunnelPort,
   { measurements }: PingContext,
 ): PingDiagnosis {
-  if (path === null)
+  // Without gateway_mtu, VMs are assumed to have the usual MTU: that of a standard underlay minus the headers.
+  const required = gateway ?? STANDARD_UNDERLAY_MTU - getTunnelOverhead(tunnel.type, tunnel.remoteIp);
+  if (path === null || (answered === null && path < required))
     return diagnosis(
       "unknown",
       "cannot measure the MTU: the replies were inconsistent",
       "run the command again",
     );
-  if (gateway === null ? path === MAX_TESTED_MTU : gateway <= path) return diagnosis("healthy", null);
+  // A sender adapts to an ICMP error, so only packets that get no response are a problem.
+  const limit = answered ?? path;
+  if (limit >= (gateway ?? MAX_TESTED_MTU)) return diagnosis("healthy", null);
   const port = target.local.routerPort.logical_port;
-  // Suggest the smallest path MTU, because a single value applies to all remote ports.
+  // Suggest the smallest limit, because a single value applies to all remote ports.
   const smallest = measurements
     .filter((other) => other.target.local === target.local)
-    .reduce((least, other) => Math.min(least, other.mtu?.path ?? least), path);
+    .reduce((least, { mtu }) => Math.min(least, mtu?.answered ?? mtu?.path ?? least), limit);
   const fix = `in this zone, run: ovn-nbctl set Logical_Router_Port ${shellQuote([port])} options:gateway_mtu=${smallest}`;
-  const reason = `packets larger than ${path} bytes are dropped, and gateway_mtu of ${port} is ${gateway ?? "not set"}`;
-  // Without gateway_mtu, VMs are assumed to have the usual MTU: that of a standard underlay minus the headers.
-  const overhead = getTunnelOverhead(tunnel.type, tunnel.remoteIp);
-  if (gateway === null && path >= STANDARD_UNDERLAY_MTU - overhead)
-    return diagnosis("healthy", reason, `if a VM has a larger MTU, then ${fix}`);
+  const discovery = limit > path ? `path MTU discovery finds ${path} bytes, but ` : "";
+  const reason = `${discovery}packets larger than ${limit} bytes are dropped, and gateway_mtu of ${port} is ${gateway ?? "not set"}`;
+  if (limit >= required) return diagnosis("healthy", reason, `if a VM has a larger MTU, then ${fix}`);
   return diagnosis(
     "degraded",
     reason,
     fix,
-    `or increase the underlay MTU between ${tunnel.localIp} and ${tunnel.remoteIp}, or gateway_mtu of the remote port`,
+    `or increase the underlay MTU between ${tunnel.localIp} and ${tunnel.remoteIp}`,
+    `if the remote port has gateway_mtu, check that no ACL on ${target.local.transitSwitch} drops its ICMP errors`,
   );
 }
 

@@ -2,7 +2,7 @@
 //
 // OpenFlow cannot match the ICMP identifier. The transit addresses do not identify a reply either, because
 // SNAT can give a tenant's ping the same addresses. Each session therefore marks its requests with a DSCP
-// value, which the remote router copies to the reply.
+// value, which the remote router copies to the reply. OVN does not copy it to an ICMP error.
 
 import { randomInt } from "node:crypto";
 import type { EchoEndpoint } from "#core/net/echo-request";
@@ -33,6 +33,18 @@ const LOCAL_USE_DSCPS = Array.from({ length: 16 }, (_, i) => 4 * i + 3);
  */
 const COUNTING_ACTIONS = "actions=set_field:0xffffffff->reg0,resubmit(,0)";
 
+/**
+ * The OpenFlow fields of each kind of response, by address family. `too-big` is the ICMP error of path MTU
+ * discovery (RFC 1191, RFC 8201).
+ */
+const RESPONSE_FIELDS = {
+  reply: { 4: "icmp,icmp_type=0", 6: "icmp6,icmpv6_type=129" },
+  "too-big": { 4: "icmp,icmp_type=3,icmp_code=4", 6: "icmp6,icmpv6_type=2" },
+} as const;
+
+/** The kind of response to an echo request that a session counts. */
+export type EchoResponseKind = keyof typeof RESPONSE_FIELDS;
+
 /** The path of the echo requests for one pair of transit addresses. */
 export interface EchoPath {
   readonly port: ActiveTransitPort;
@@ -45,7 +57,7 @@ export interface EchoPath {
 }
 
 /**
- * Sends one request for each listed packet size on each path, and returns the number of replies per path. A
+ * Sends one request for each listed packet size on each path, and returns the number of responses per path. A
  * path is omitted from the result if its counter is unreliable because the flow was removed or matched other
  * packets.
  */
@@ -54,23 +66,29 @@ export type EchoExchange = (
 ) => Promise<Map<EchoPath, number>>;
 
 /**
- * Returns the OpenFlow fields of a reply that arrives through `tunnel`. The fields include the tunnel keys and
+ * Returns the OpenFlow fields of a response that arrives through `tunnel`. The fields include the tunnel keys and
  * the MAC address, because a reply with an outdated value crosses the tunnel but never reaches the router.
  * ovn-architecture(7) describes the encoding of the keys.
  */
-export function formatReplyMatch(path: EchoPath, { type, ofport }: TunnelPort): string {
+export function formatResponseMatch(
+  path: EchoPath,
+  { type, ofport }: TunnelPort,
+  kind: EchoResponseKind,
+): string {
   const { port, remoteKey, source, destination } = path;
   const localKey = Number(port.switchPort.tunnel_key);
   const keys =
     type === "vxlan"
       ? `tun_id=${(localKey << 12) | (port.switchKey & 0xfff)}`
       : `tun_id=${port.switchKey},tun_metadata0=0x${((remoteKey << 16) | localKey).toString(16)}`;
-  const [from, to] = [formatAddress(destination.address), formatAddress(source.address)];
-  const echoReply =
-    source.address.family === 4
-      ? `icmp,icmp_type=0,nw_src=${from},nw_dst=${to}`
-      : `icmp6,icmpv6_type=129,ipv6_src=${from},ipv6_dst=${to}`;
-  return `in_port=${ofport},${keys},dl_src=${destination.mac},dl_dst=${source.mac},${echoReply}`;
+  const { family } = source.address;
+  const prefix = family === 4 ? "nw" : "ipv6";
+  return [
+    `in_port=${ofport},${keys},dl_src=${destination.mac},dl_dst=${source.mac}`,
+    RESPONSE_FIELDS[kind][family],
+    `${prefix}_src=${formatAddress(destination.address)}`,
+    `${prefix}_dst=${formatAddress(source.address)}`,
+  ].join(",");
 }
 
 /**
@@ -81,10 +99,11 @@ export function formatReplyMatch(path: EchoPath, { type, ofport }: TunnelPort): 
 export async function withEchoSession<T>(
   bridge: IntegrationBridge,
   paths: readonly EchoPath[],
+  kind: EchoResponseKind,
   signal: AbortSignal,
   work: (exchange: EchoExchange) => Promise<T>,
 ): Promise<T> {
-  const session = new EchoSession(bridge, paths, signal);
+  const session = new EchoSession(bridge, paths, kind, signal);
   try {
     await session.start();
     return await work((sizes) => session.exchange(sizes));
@@ -96,6 +115,7 @@ export async function withEchoSession<T>(
 class EchoSession {
   readonly #bridge: IntegrationBridge;
   readonly #paths: readonly EchoPath[];
+  readonly #kind: EchoResponseKind;
   readonly #signal: AbortSignal;
   /** The upper 32 bits of each cookie. OVN uses only the lower 32 bits, which here hold the index of the path. */
   readonly #id = `0x${randomInt(1, 2 ** 32).toString(16)}`;
@@ -104,9 +124,15 @@ class EchoSession {
   #counters = new Map<EchoPath, number>();
   #dscp = 0;
 
-  constructor(bridge: IntegrationBridge, paths: readonly EchoPath[], signal: AbortSignal) {
+  constructor(
+    bridge: IntegrationBridge,
+    paths: readonly EchoPath[],
+    kind: EchoResponseKind,
+    signal: AbortSignal,
+  ) {
     this.#bridge = bridge;
     this.#paths = paths;
+    this.#kind = kind;
     this.#signal = signal;
   }
 
@@ -186,7 +212,8 @@ class EchoSession {
         // make the flows of two sessions differ. Any mask matches, because reg0 is zero when a packet
         // arrives.
         `check_overlap,reg0=0/${this.#id}`,
-        `${formatReplyMatch(path, tunnel)},ip_dscp=${this.#dscp}`,
+        formatResponseMatch(path, tunnel, this.#kind),
+        ...(this.#kind === "reply" ? [`ip_dscp=${this.#dscp}`] : []),
         COUNTING_ACTIONS,
       ].join(","),
     );

@@ -1,11 +1,11 @@
 // Tests each target, and records the measurements without interpreting them.
 
 import { encodeEchoRequest } from "#core/net/echo-request";
-import type { EchoPath } from "./echo-session.ts";
-import { ECHO_REQUEST_BYTES, formatReplyMatch, withEchoSession } from "./echo-session.ts";
+import type { EchoPath, EchoResponseKind } from "./echo-session.ts";
+import { ECHO_REQUEST_BYTES, formatResponseMatch, withEchoSession } from "./echo-session.ts";
 import type { IntegrationBridge } from "./integration-bridge.ts";
 import type { LocalGateway, TunnelPort } from "./local-gateway.ts";
-import { measurePathMtus } from "./path-mtu.ts";
+import { measureAnsweredSizes, measurePathMtus } from "./path-mtu.ts";
 import type { PingTarget } from "./targets.ts";
 
 const REQUESTS_PER_TARGET = 5;
@@ -23,8 +23,18 @@ export interface PingMeasurement {
   readonly received: number | null;
   /** True if `ofproto/trace` shows that this gateway drops the replies after they have left the tunnel. */
   readonly dropsReplies?: boolean;
-  /** Present if the MTU was tested. `path` is null if the test was inconclusive. */
-  readonly mtu?: { readonly path: number | null; readonly gateway: number | null };
+  /** Present if the MTU was tested. */
+  readonly mtu?: MtuMeasurement;
+}
+
+/** The size limits of a path, in bytes of an IP packet. */
+export interface MtuMeasurement {
+  /** The largest packet that gets a reply; null if the test was inconclusive. */
+  readonly path: number | null;
+  /** The largest packet that gets a reply or an ICMP error; null if the test was inconclusive. */
+  readonly answered: number | null;
+  /** `options:gateway_mtu` of the local port; null if it is not set. */
+  readonly gateway: number | null;
 }
 
 /**
@@ -56,23 +66,40 @@ export async function pingTargets(
     const batch = traced.slice(start, start + MAX_PATHS_PER_SESSION);
     const paths = batch.map(({ path }) => path);
     const sizes = new Array<number>(REQUESTS_PER_TARGET).fill(ECHO_REQUEST_BYTES);
-    const { replies, mtuPaths, mtus } = await withEchoSession(bridge, paths, signal, async (exchange) => {
-      const replies = await exchange(new Map(paths.map((path) => [path, sizes])));
-      const mtuPaths = testsMtu ? paths.filter((path) => replies.get(path) === sizes.length) : [];
-      return { replies, mtuPaths, mtus: await measurePathMtus(mtuPaths, exchange) };
-    });
+    const { replies, mtuPaths, mtus } = await withEchoSession(
+      bridge,
+      paths,
+      "reply",
+      signal,
+      async (exchange) => {
+        const replies = await exchange(new Map(paths.map((path) => [path, sizes])));
+        const mtuPaths = testsMtu ? paths.filter((path) => replies.get(path) === sizes.length) : [];
+        return { replies, mtuPaths, mtus: await measurePathMtus(mtuPaths, exchange) };
+      },
+    );
+    const answered =
+      mtus.size === 0
+        ? mtus
+        : await withEchoSession(bridge, [...mtus.keys()], "too-big", signal, (exchange) =>
+            measureAnsweredSizes(mtus, exchange),
+          );
     for (const { target, tunnel, path } of batch) {
       signal.throwIfAborted();
-      const mtu = mtuPaths.includes(path)
-        ? { mtu: { path: mtus.get(path) ?? null, gateway: await bridge.readGatewayMtu(target.local) } }
-        : {};
+      const accepts = (kind: EchoResponseKind) =>
+        bridge.traceToRouter(target.local, formatResponseMatch(path, tunnel, kind));
+      const mtu = mtuPaths.includes(path) && {
+        path: mtus.get(path) ?? null,
+        // An ICMP error that this gateway drops never reaches the sender.
+        answered: ((await accepts("too-big")) ? answered : mtus).get(path) ?? null,
+        gateway: await bridge.readGatewayMtu(target.local),
+      };
       measurements.set(target, {
         target,
         tunnel,
         sent: sizes.length,
         received: replies.get(path) ?? null,
-        dropsReplies: !(await bridge.traceToRouter(target.local, formatReplyMatch(path, tunnel))),
-        ...mtu,
+        dropsReplies: !(await accepts("reply")),
+        ...(mtu && { mtu }),
       });
     }
   }

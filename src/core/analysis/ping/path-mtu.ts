@@ -13,13 +13,39 @@ const CONFIRMATION_REQUESTS = 3;
  * requests of ordinary size. A path is omitted from the result if its replies were inconsistent, for example
  * because of random packet loss.
  */
-export async function measurePathMtus(
+export function measurePathMtus(
   paths: readonly EchoPath[],
   exchange: EchoExchange,
 ): Promise<Map<EchoPath, number>> {
-  const ranges = new Map(
-    paths.map((path) => [path, { passes: ECHO_REQUEST_BYTES, fails: MAX_TESTED_MTU + 1 }]),
-  );
+  return findSizeLimits(new Map(paths.map((path) => [path, ECHO_REQUEST_BYTES])), exchange);
+}
+
+/**
+ * Finds the largest IP packet that gets a reply or an ICMP error on each path. The underlay can drop a large
+ * packet before it reaches the router that would send the error, so one error does not prove that path MTU
+ * discovery works. A path is omitted from the result if its responses were inconsistent.
+ * @param mtus the MTU of each path
+ * @param exchange an exchange that counts the ICMP errors
+ */
+export async function measureAnsweredSizes(
+  mtus: ReadonlyMap<EchoPath, number>,
+  exchange: EchoExchange,
+): Promise<Map<EchoPath, number>> {
+  const errors = await exchange(new Map([...mtus].map(([path, mtu]) => [path, repeatSize(mtu + 1)])));
+  const select = (count: number) => [...mtus].filter(([path]) => errors.get(path) === count);
+  const answered = new Map(select(CONFIRMATION_REQUESTS).map(([path, mtu]) => [path, mtu + 1]));
+  return new Map([...select(0), ...(await findSizeLimits(answered, exchange))]);
+}
+
+/**
+ * Finds the largest packet that gets a response on each path, and omits the paths with inconsistent results.
+ * @param known for each path, a size that gets a response
+ */
+async function findSizeLimits(
+  known: ReadonlyMap<EchoPath, number>,
+  exchange: EchoExchange,
+): Promise<Map<EchoPath, number>> {
+  const ranges = new Map([...known].map(([path, passes]) => [path, { passes, fails: MAX_TESTED_MTU + 1 }]));
   for (;;) {
     const open = [...ranges].filter(([, { passes, fails }]) => fails - passes > 1);
     if (open.length === 0) break;
@@ -35,13 +61,17 @@ export async function measurePathMtus(
   if (ranges.size === 0) return new Map();
   // Random packet loss makes the result too small. In that case, the next size above the result also gets
   // replies.
-  const repeat = (size: number) =>
-    new Array<number>(size > MAX_TESTED_MTU ? 0 : CONFIRMATION_REQUESTS).fill(size);
   const replies = await exchange(
-    new Map([...ranges].map(([path, { passes, fails }]) => [path, [...repeat(passes), ...repeat(fails)]])),
+    new Map(
+      [...ranges].map(([path, { passes, fails }]) => [path, [...repeatSize(passes), ...repeatSize(fails)]]),
+    ),
   );
   const confirmed = [...ranges].filter(([path]) => replies.get(path) === CONFIRMATION_REQUESTS);
   return new Map(confirmed.map(([path, { passes }]) => [path, passes]));
+}
+
+function repeatSize(size: number): number[] {
+  return new Array<number>(size > MAX_TESTED_MTU ? 0 : CONFIRMATION_REQUESTS).fill(size);
 }
 
 /** Returns evenly spaced sizes in ascending order, excluding both bounds. */

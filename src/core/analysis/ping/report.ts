@@ -15,6 +15,7 @@ export interface PingResult extends PingDiagnosis {
   readonly sent: number;
   readonly received: number | null;
   readonly pathMtu?: number | null;
+  readonly answeredSize?: number | null;
   readonly gatewayMtu?: number | null;
 }
 
@@ -42,7 +43,7 @@ export function buildPingReport(context: PingContext): PingReport {
       tunnel: tunnel && { type: tunnel.type, localIp: tunnel.localIp, remoteIp: tunnel.remoteIp },
       sent,
       received,
-      ...(mtu && { pathMtu: mtu.path, gatewayMtu: mtu.gateway }),
+      ...(mtu && { pathMtu: mtu.path, answeredSize: mtu.answered, gatewayMtu: mtu.gateway }),
       ...diagnosePing(measurement, context),
     };
   });

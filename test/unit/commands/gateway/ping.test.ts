@@ -4,7 +4,7 @@ import { PLAIN_PALETTE } from "#commands/shared/colours";
 import type { EchoExchange, EchoPath } from "#core/analysis/ping/echo-session";
 import type { TunnelPort } from "#core/analysis/ping/local-gateway";
 import type { PingMeasurement } from "#core/analysis/ping/measure";
-import { measurePathMtus } from "#core/analysis/ping/path-mtu";
+import { measureAnsweredSizes, measurePathMtus } from "#core/analysis/ping/path-mtu";
 import { buildPingReport } from "#core/analysis/ping/report";
 import type { ActiveTransitPort, PingTarget } from "#core/analysis/ping/targets";
 import { listUntestedZones } from "#core/analysis/ping/targets";
@@ -74,6 +74,25 @@ describe("measurePathMtus", () => {
   });
 });
 
+describe("measureAnsweredSizes", () => {
+  it.each([
+    [1300, 1300],
+    [1300, 1301],
+    [1300, 1442],
+    [1300, 9216],
+    [9216, 9216],
+  ])("with an MTU of %i and ICMP errors up to %i bytes, finds the latter", async (mtu, limit) => {
+    expect((await measureAnsweredSizes(new Map([[PATH, mtu]]), simulatePath(limit))).get(PATH)).toBe(limit);
+  });
+
+  it("never returns a wrong size if one packet is lost", async () => {
+    for (let lost = 0; lost < 70; lost++)
+      expect([1442, undefined]).toContain(
+        (await measureAnsweredSizes(new Map([[PATH, 1300]]), simulatePath(1442, lost))).get(PATH),
+      );
+  });
+});
+
 describe("listUntestedZones", () => {
   it("lists a zone that is attached only to a transit router, but not the local zone", () => {
     const ports = new Map([
@@ -116,20 +135,48 @@ describe("buildPingReport", () => {
       "failed",
       "too large for VXLAN",
     ],
-    ["an inconclusive MTU", { mtu: { path: null, gateway: 1442 } }, "unknown", "cannot measure"],
+    [
+      "an inconclusive MTU",
+      { mtu: { path: null, answered: null, gateway: 1442 } },
+      "unknown",
+      "cannot measure",
+    ],
     [
       "a small MTU without gateway_mtu",
-      { mtu: { path: 1441, gateway: null } },
+      { mtu: { path: 1441, answered: 1441, gateway: null } },
       "degraded",
       "gateway_mtu=1441",
     ],
     [
       "the usual MTU without gateway_mtu",
-      { mtu: { path: 1442, gateway: null } },
+      { mtu: { path: 1442, answered: 1442, gateway: null } },
       "healthy",
       "gateway_mtu=1442",
     ],
-    ["an MTU equal to gateway_mtu", { mtu: { path: 1342, gateway: 1342 } }, "healthy", "1342"],
+    [
+      "a small MTU with ICMP errors up to the usual MTU",
+      { mtu: { path: 1300, answered: 1442, gateway: null } },
+      "healthy",
+      "path MTU discovery finds 1300 bytes",
+    ],
+    [
+      "ICMP errors that stop below the usual MTU",
+      { mtu: { path: 1300, answered: 1342, gateway: null } },
+      "degraded",
+      "packets larger than 1342 bytes are dropped",
+    ],
+    [
+      "a small MTU with inconsistent ICMP errors",
+      { mtu: { path: 1300, answered: null, gateway: null } },
+      "unknown",
+      "cannot measure",
+    ],
+    [
+      "an MTU equal to gateway_mtu",
+      { mtu: { path: 1342, answered: 1342, gateway: 1342 } },
+      "healthy",
+      "1342",
+    ],
   ])("diagnoses %s", (_, change, verdict, text) => {
     const report = buildReport(change);
     expect(report.verdict).toBe(verdict);
@@ -138,8 +185,8 @@ describe("buildPingReport", () => {
 
   it("suggests the smallest MTU of all paths from a port", () => {
     const { paths } = buildReport(
-      { mtu: { path: 1400, gateway: 1442 } },
-      { mtu: { path: 1300, gateway: 1442 } },
+      { mtu: { path: 1400, answered: 1400, gateway: 1442 } },
+      { mtu: { path: 1300, answered: 1300, gateway: 1442 } },
     );
     for (const { hints } of paths) expect(hints[0]).toContain("gateway_mtu=1300");
   });
