@@ -73,7 +73,9 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
   const isPartial = reportUnreadableIcDatabases("trace", fleet.dumps);
   const isUnknown = found.verdict === "unknown" || compared?.some(({ agrees }) => !agrees);
   const hasFindings =
-    (found.verdict !== "reachable" && meetsFailThreshold("error", options.failOn)) ||
+    (found.verdict !== "reachable" &&
+      found.verdict !== "external" &&
+      meetsFailThreshold("error", options.failOn)) ||
     (found.failedComponents.length > 0 && meetsFailThreshold("warning", options.failOn));
   const status = hasFindings ? EXIT_STATUS.findings : isPartial ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
   return reportUnreadableZones("trace", fleet.dumps, isUnknown ? EXIT_STATUS.unknown : status);

@@ -41,14 +41,14 @@ export function formatTrace(
   ];
   const rows = [
     ...formatDirectionRows("forward", forward, verbose),
-    [],
-    ...formatDirectionRows("return", back, verbose),
+    ...(found.verdict === "external" ? [] : [[], ...formatDirectionRows("return", back, verbose)]),
   ].map((row) => row.map(names.annotate));
   const style = {
     reachable: palette.healthy,
     unreachable: palette.failed,
     ambiguous: palette.warning,
     unknown: palette.warning,
+    external: palette.heading,
   }[found.verdict];
   const styles = new Map([
     [DROPPED, palette.failed],
@@ -109,10 +109,13 @@ function formatHeadline(
     formatEndpointName(target, forward.destination),
   ];
   const broken = forward.verdict === "reachable" ? back : forward;
-  const [reason] = broken.paths.flatMap(({ obstacles }) => findDecisiveObstacle(obstacles) ?? []);
+  const [reason] = broken.paths
+    .filter((path) => path.verdict !== "external" || broken.verdict === "external")
+    .flatMap(({ obstacles }) => findDecisiveObstacle(obstacles) ?? []);
   // The text about a failed component already names the zone.
   const where = reason?.zone == null || reason.cause.endsWith("-not-working") ? "" : `in ${reason.zone}, `;
-  const because = reason === undefined ? "" : `: ${toPrintable(where + annotate(reason.text))}`;
+  const actor = reason?.cause === "leaves-ovn" ? "the packet " : "";
+  const because = reason === undefined ? "" : `: ${toPrintable(where + actor + annotate(reason.text))}`;
   const subject = forward.verdict === "reachable" ? `${from} reaches ${to}` : `${from} to ${to}`;
   switch (verdict) {
     case "reachable":
@@ -127,6 +130,8 @@ function formatHeadline(
         : `${subject}: packets are dropped on some paths${because}.`;
     case "unknown":
       return `${subject}: result unknown${because}.`;
+    case "external":
+      return `${subject}: external destination${because}. The reply is not traced.`;
   }
 }
 
@@ -211,7 +216,8 @@ function formatPathRows({ steps, obstacles }: PacketPath, verbose: boolean): str
 const DROPPED = "DROPPED";
 const MAY_BE_DROPPED = "MAY BE DROPPED";
 
-function formatObstacleLabel({ certain }: TraceObstacle): string {
+function formatObstacleLabel({ cause, certain }: TraceObstacle): string {
+  if (cause === "leaves-ovn") return "exit";
   return certain ? DROPPED : MAY_BE_DROPPED;
 }
 

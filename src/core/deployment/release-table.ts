@@ -41,6 +41,10 @@ export const NORTHD_BEHAVIORS = {
   "nat-on-ingress-port-unreliable": { first: "23.06" },
   /** A router serves its load balancers on all of its gateway ports instead of one (observed since 25.03). */
   "load-balancer-on-all-gateway-ports": { first: "25.03" },
+  /** `options:enable_router_port_acl` has no effect (observed; the releases before `router-port-acl` are not tested). */
+  "ignores-router-port-acl": { last: "23.03" },
+  /** `options:enable_router_port_acl` makes ACLs stateful at a gateway port (observed; earlier releases may do so too). */
+  "router-port-acl": { first: "26.03" },
   /** A `src-ip` route without a route table applies to all route tables (`lr_in_ip_routing`). */
   "source-route-in-all-tables": { last: "24.09" },
   /** Learned routes of origin `connected` do not form an ECMP group (observed in `lr_in_ip_routing`). */

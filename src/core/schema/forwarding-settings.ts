@@ -33,10 +33,10 @@ export const COLUMN_CLASSES: Readonly<Record<string, SettingClasses>> = {
   "nb.Address_Set": { modelled: "name addresses", irrelevant: "external_ids options" },
   "nb.Port_Group": { modelled: "name ports acls", irrelevant: "external_ids" },
   "nb.Load_Balancer": {
-    modelled: "name vips protocol options",
-    irrelevant: "ip_port_mappings selection_fields external_ids",
-    unsupported: "health_check",
+    modelled: "name vips protocol options health_check ip_port_mappings",
+    irrelevant: "selection_fields external_ids",
   },
+  "nb.Load_Balancer_Health_Check": { modelled: "vip", irrelevant: "options external_ids" },
   "nb.Load_Balancer_Group": { modelled: "name load_balancer" },
   "nb.ACL": {
     modelled: "name priority direction match action tier options",
@@ -85,6 +85,11 @@ export const COLUMN_CLASSES: Readonly<Record<string, SettingClasses>> = {
       mirror_port nat_addresses up external_ids requested_chassis requested_additional_chassis`,
   },
   "sb.Learned_Route": { modelled: "datapath logical_port ip_prefix nexthop", irrelevant: "external_ids" },
+  "sb.Service_Monitor": {
+    modelled: "logical_port ip port protocol status",
+    irrelevant:
+      "type mac logical_input_port src_mac src_ip chassis_name remote ic_learned options external_ids",
+  },
   "sb.Address_Set": { modelled: "name addresses", irrelevant: "options" },
 };
 
@@ -106,12 +111,12 @@ const OPTION_CLASSES: Readonly<Record<string, SettingClasses>> = {
     unsupported: "enable-stateless-acl-with-lb",
   },
   Logical_Switch_Port: {
-    modelled: "router-port requested-chassis requested-tnl-key",
-    irrelevant: `nat-addresses exclude-lb-vips-from-garp exclude-router-ips-from-garp ct-zone-limit network_name
+    modelled: "router-port requested-chassis requested-tnl-key enable_router_port_acl network_name",
+    irrelevant: `nat-addresses exclude-lb-vips-from-garp exclude-router-ips-from-garp ct-zone-limit
       ethtype localnet_learn_fdb l2gateway-chassis vtep-* activation-strategy iface-id-ver qos_* hostname
       force_fdb_lookup disable_garp_rarp pkt_clone_type disable_arp_nd_rsp lsp_learn_mac receive_multicast
       vif-plug-* virtual-ip virtual-parents mcast_* interconn-*`,
-    unsupported: "arp_proxy enable_router_port_acl is-nf",
+    unsupported: "arp_proxy is-nf",
   },
   Load_Balancer: {
     irrelevant: "reject event add_route address-family affinity_timeout ct_flush ic-*",

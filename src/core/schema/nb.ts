@@ -28,6 +28,9 @@ export const nb = {
         acls: {
           type: { key: { type: "uuid", refTable: "ACL", refType: "strong" }, min: 0, max: "unlimited" },
         },
+        qos_rules: {
+          type: { key: { type: "uuid", refTable: "QoS", refType: "strong" }, min: 0, max: "unlimited" },
+        },
         load_balancer: {
           type: {
             key: { type: "uuid", refTable: "Load_Balancer", refType: "weak" },
@@ -61,6 +64,9 @@ export const nb = {
         peer: { type: { key: "string", min: 0, max: 1 } },
         up: { type: { key: "boolean", min: 0, max: 1 } },
         enabled: { type: { key: "boolean", min: 0, max: 1 } },
+        mirror_rules: {
+          type: { key: { type: "uuid", refTable: "Mirror", refType: "weak" }, min: 0, max: "unlimited" },
+        },
         external_ids: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
       },
       indexes: [["name"]],
@@ -118,6 +124,7 @@ export const nb = {
             max: "unlimited",
           },
         },
+        ip_port_mappings: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
         options: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
       },
       isRoot: true,
@@ -165,6 +172,19 @@ export const nb = {
         tier: { type: { key: { type: "integer", minInteger: 0, maxInteger: 3 } } },
         options: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
       },
+    },
+    QoS: {
+      columns: {
+        direction: { type: { key: { type: "string", enum: ["set", ["from-lport", "to-lport"]] } } },
+        match: { type: "string" },
+      },
+    },
+    Mirror: {
+      columns: {
+        name: { type: "string" },
+      },
+      isRoot: true,
+      indexes: [["name"]],
     },
     Logical_Router: {
       columns: {
@@ -341,6 +361,8 @@ export type LoadBalancer = Row<typeof nb, "Load_Balancer">;
 export type LoadBalancerGroup = Row<typeof nb, "Load_Balancer_Group">;
 export type LoadBalancerHealthCheck = Row<typeof nb, "Load_Balancer_Health_Check">;
 export type ACL = Row<typeof nb, "ACL">;
+export type QoS = Row<typeof nb, "QoS">;
+export type Mirror = Row<typeof nb, "Mirror">;
 export type LogicalRouter = Row<typeof nb, "Logical_Router">;
 export type LogicalRouterPort = Row<typeof nb, "Logical_Router_Port">;
 export type LogicalRouterStaticRoute = Row<typeof nb, "Logical_Router_Static_Route">;

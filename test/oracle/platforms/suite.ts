@@ -58,9 +58,8 @@ async function checkPaths(platform: PlatformName, from: DeployedZone, to: Deploy
     // Neutron's security group allows only ICMP from other zones.
     if (platform !== "neutron") await trace(source, address, "--tcp=80");
   }
-  // The databases do not show what happens beyond the uplink, so the verdict can only be unknown.
-  const { stdout } = await runIcctl(["trace", source, EXTERNAL_ADDRESS]);
-  expect.soft(stdout).toMatch(new RegExp(`^.* result unknown: .*through port ${from.uplink.name}`));
+  const stdout = await trace(source, EXTERNAL_ADDRESS);
+  expect.soft(stdout).toMatch(new RegExp(`^.* external destination: .*through port ${from.uplink.name}`));
 }
 
 /** Checks that each pair of zones has reachable paths, and that no path is broken or unknown. */

@@ -74,7 +74,7 @@ function traceFlow(fleet: FleetState, { from, to, protocol, port = 0 }: PacketFl
 }
 
 function classify({ works, request, reply }: FlowOutcome, trace: TraceResult): FlowComparison["result"] {
-  if (trace.verdict === "unknown") return "unknown";
+  if (trace.verdict === "unknown" || trace.verdict === "external") return "unknown";
   if (trace.verdict === (works ? "unreachable" : "reachable")) return "wrong verdict";
   if (!isPredicted(request, trace, "forward") || !isPredicted(reply, trace, "return")) return "wrong address";
   return trace.verdict === "ambiguous" ? "ambiguous" : "agreement";

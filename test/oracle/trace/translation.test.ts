@@ -1,15 +1,16 @@
-/** Compares `trace` with real packets for NAT, load balancers, routes and tunnel keys. */
+/** Compares `trace` with real packets for NAT, load balancers, ACLs, routes and tunnel keys. */
 import { beforeAll, describe, expect, it } from "vitest";
 import type { PacketDeployment, PacketFlow } from "#test/harness/packets/packet-oracle";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import {
   createHost,
+  localnetCommands,
   networkCommands,
   transitCommands,
   twoZoneDeployment,
 } from "#test/harness/packets/topology";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
-import { compareFlows, formatComparison } from "./compare-packets.ts";
+import { compareDeployedFlows, compareFlows, formatComparison, listCauses } from "./compare-packets.ts";
 
 interface Case {
   readonly title: string;
@@ -62,6 +63,14 @@ function withSecondTransitSwitch(commands: readonly string[]): PacketDeployment 
   ];
   return { ...deployment, steps: [...deployment.steps, [...[1, 2].flatMap(attach), ...commands]] };
 }
+
+/** Allows connections from az1 into az2 at az2's transit port, and drops all other packets that leave az2. */
+const INBOUND_ONLY_ACLS = [
+  `az2 acl-add ts1 to-lport 200 'inport == "ts1-lr1" && ip' allow-related`,
+  "az2 acl-add ts1 to-lport 100 ip drop",
+  "az2 acl-add ts1 from-lport 100 ip drop",
+];
+const TRACK_AT_ROUTER_PORT = "az2 set Logical_Switch_Port ts1-lr2 options:enable_router_port_acl=true";
 
 const CASES: readonly Case[] = [
   {
@@ -212,6 +221,32 @@ const CASES: readonly Case[] = [
     oldVerdicts: null,
   },
   {
+    title:
+      "a reply that passes stateful ACLs at another router port than its request is invalid, except for UDP",
+    deployment: withSecondTransitSwitch([
+      "az1 lr-policy-add lr1 10 'ip4.dst == 10.2.1.10' reroute 169.254.2.2",
+      "az2 lr-policy-add lr2 10 'ip4.dst == 10.1.1.10' reroute 169.254.1.1",
+      "az2 acl-add ts1 from-lport 100 ip allow-related",
+      TRACK_AT_ROUTER_PORT,
+    ]),
+    ...OUTBOUND,
+    verdicts: ["unreachable", "reachable", "unreachable"],
+    oldVerdicts: ALL,
+  },
+  {
+    title: "enable_router_port_acl allows the replies to a remote inport, except in 23.03",
+    deployment: twoZoneDeployment([
+      ...INBOUND_ONLY_ACLS,
+      TRACK_AT_ROUTER_PORT,
+      // These two rules never match (IC0305).
+      "az1 lsp-set-port-security ts1-lr2 02:00:00:00:00:99",
+      `az1 acl-add ts1 from-lport 100 'outport == "ts1-lr2"' drop`,
+    ]),
+    ...OUTBOUND,
+    verdicts: ALL,
+    oldVerdicts: NONE,
+  },
+  {
     title: "a router answers only ICMP for its own address",
     deployment: twoZoneDeployment(),
     from: "vm1-1",
@@ -254,4 +289,57 @@ describe.each(["23.03.1", "26.03.1"] as const)("OVN %s", (release) => {
         details,
       ).toEqual(expected.map((verdict) => [verdict, verdict === "unknown" ? verdict : "agreement"]));
     });
+
+  it("a VIP with a health check uses a backend only if it is mapped and not offline", async () => {
+    const vip = "10.1.8.1:80";
+    await oracle.deploy(
+      twoZoneDeployment([
+        `az1 lb-add web ${vip} 10.1.1.10:80,10.1.1.99:80`,
+        ...LOCAL_BACKEND.slice(1),
+        // The hosts do not answer health checks, so ovn-controller must never time out.
+        `az1 --id=@check create Load_Balancer_Health_Check 'vip="${vip}"' options:timeout=3600`,
+        "az1 set Load_Balancer web health_check=@check 'ip_port_mappings:10.1.1.10=\"vm1-1:10.1.1.2\"'",
+      ]),
+    );
+    const flow: PacketFlow = { from: "vm2-1", to: "10.1.8.1", protocol: "tcp", port: 80 };
+    const setStatus = (status: string) =>
+      `az1.sb set Service_Monitor {az1.sb Service_Monitor port=80} status=${status}`;
+    for (const [commands, verdict] of [
+      [[], "reachable"],
+      [[setStatus("offline")], "unreachable"],
+      [[setStatus("online")], "reachable"],
+      [["az1 clear Load_Balancer web ip_port_mappings"], "unreachable"],
+    ] as const) {
+      if (commands.length > 0) await oracle.change(commands);
+      for (const comparison of await compareDeployedFlows(oracle, [flow]))
+        expect([comparison.trace.verdict, comparison.result], formatComparison(comparison)).toEqual([
+          verdict,
+          "agreement",
+        ]);
+    }
+  });
+
+  it("a request for a host without a port is external, unless an ACL or a bridge mapping stops it", async () => {
+    const host = createHost(1, 9, null);
+    await oracle.deploy(
+      twoZoneDeployment(
+        [
+          ...UPLINK,
+          ...localnetCommands(1),
+          "az1 lsp-del vm1-9",
+          `az1 static-mac-binding-add lr1-ls1-9 10.1.9.10 ${host.mac}`,
+          `az1 acl-add ls1-9 to-lport 100 'outport == "localnet1" && udp' drop`,
+        ],
+        [host],
+      ),
+    );
+    const send = async (protocol: PacketFlow["protocol"]) =>
+      (await compareDeployedFlows(oracle, [{ from: "vm2-1", to: "10.1.9.10", protocol, port: 80 }])).flatMap(
+        ({ packets, trace }) => [packets.request?.host, trace.verdict, ...listCauses(trace, true)],
+      );
+    expect(await send("tcp")).toEqual(["vm1-9", "external"]);
+    expect(await send("udp")).toEqual([undefined, "unreachable", "acl"]);
+    await oracle.change(["az1 lsp-set-options localnet1 network_name=other"]);
+    expect(await send("tcp")).toEqual([undefined, "unreachable", "no-bridge-mapping"]);
+  });
 });

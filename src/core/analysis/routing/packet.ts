@@ -90,7 +90,7 @@ function buildIpFields(packet: TracePacket): readonly (readonly [string, FieldVa
 }
 
 /** Resolves an address set (`$NAME`) or port group (`@NAME`). Returns undefined if it does not exist. */
-function resolveNamedSet(
+export function resolveNamedSet(
   { nb, nbIndexes, sbIndexes }: ZoneView,
   name: string,
 ): readonly string[] | undefined {

@@ -8,7 +8,7 @@ import { evaluateMatch } from "../routing/match-expression.ts";
 import type { MatchRule, MatchRuleOutcome } from "../routing/match-rules.ts";
 import { evaluateMatchRules } from "../routing/match-rules.ts";
 import type { TracePacket } from "../routing/packet.ts";
-import { buildMatchContext, reversePacket } from "../routing/packet.ts";
+import { buildMatchContext } from "../routing/packet.ts";
 
 /** An ACL pipeline stage. `after-lb` is the ingress stage that follows load balancing. */
 export type AclStage = "from-lport" | "after-lb" | "to-lport";
@@ -23,7 +23,7 @@ interface AclRule extends MatchRule {
 }
 
 /**
- * Evaluates the ACLs of one pipeline stage.
+ * Evaluates the ACLs of one pipeline stage for a packet that is not part of an established connection.
  * @param port the ingress port or, in the `to-lport` stage, the egress port
  * @param from the ingress port; used only in the `to-lport` stage
  */
@@ -37,9 +37,9 @@ export function evaluateAcls(
 ): MatchRuleOutcome<AclRule> {
   const all = listSwitchAcls(view, ls);
   const last = buildDefaultDropRules(view, ls, stage, all.length > 0);
-  if ((all.length === 0 && last.length === 0) || isEstablishedReply(view, ls, stage, port, packet, from))
-    return { matched: null, blocker: null };
-  const names = stage === "to-lport" ? { outport: port.name } : { inport: port.name };
+  if (all.length === 0 && last.length === 0) return { matched: null, blocker: null };
+  // The switch selects the egress port after the ingress ACLs.
+  const names = stage === "to-lport" ? { outport: port.name } : { inport: port.name, outport: "" };
   const context = buildMatchContext(view, packet, {
     ...(from === undefined ? {} : { inport: from.name }),
     ...names,
@@ -54,32 +54,6 @@ export function evaluateAcls(
   }
 }
 
-/**
- * Returns whether a packet is allowed because connection tracking recognizes it as a reply. Connections are
- * tracked at VM ports. If the packet leaves the switch through a router port, the connection state from its
- * ingress port still applies.
- */
-function isEstablishedReply(
-  view: ZoneView,
-  ls: LogicalSwitch,
-  stage: AclStage,
-  port: LogicalSwitchPort,
-  packet: TracePacket,
-  from?: LogicalSwitchPort,
-): boolean {
-  if (!packet.isReply) return false;
-  if (port.type !== "")
-    return (
-      stage === "to-lport" && from?.type === "" && isEstablishedReply(view, ls, "from-lport", from, packet)
-    );
-  if (!tracksConnections(view, ls)) return false;
-  const [own, other] =
-    stage === "to-lport" ? (["to-lport", "from-lport"] as const) : (["from-lport", "to-lport"] as const);
-  return (
-    !isStateless(view, ls, other, port, reversePacket(packet)) && !isStateless(view, ls, own, port, packet)
-  );
-}
-
 /** Whether a switch tracks connections at its VM ports. */
 export function tracksConnections(view: ZoneView, ls: LogicalSwitch): boolean {
   return (
@@ -89,7 +63,7 @@ export function tracksConnections(view: ZoneView, ls: LogicalSwitch): boolean {
 }
 
 /**
- * Whether an `allow-stateless` ACL makes the packet bypass connection tracking at a VM port. Such a packet
+ * Whether an `allow-stateless` ACL makes the packet bypass connection tracking at a port. Such a packet
  * also bypasses load balancers (ovn-nb(5)).
  */
 export function isStateless(
@@ -115,11 +89,11 @@ export function isStateless(
  * switch's ports.
  */
 export const listSwitchAcls = memoizePerPass(({ nb }: ZoneView, ls: LogicalSwitch): readonly ACL[] => {
-  const ports = new Set<string>(ls.ports);
-  const groups = [...nb.Port_Group].filter(
-    (group) => group.acls.length > 0 && group.ports.some((uuid) => ports.has(uuid)),
+  const index = nb.Port_Group.indexBy("port with ACLs", ({ acls, ports }) =>
+    acls.length > 0 ? ports : undefined,
   );
-  const uuids = new Set([...ls.acls, ...groups.flatMap(({ acls }) => acls)]);
+  const groups = new Set(ls.ports.flatMap((uuid) => index.find(uuid)));
+  const uuids = new Set([...ls.acls, ...[...groups].flatMap(({ acls }) => acls)]);
   return [...uuids].flatMap((uuid) => nb.ACL.get(uuid) ?? []);
 });
 

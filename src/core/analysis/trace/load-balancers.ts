@@ -1,7 +1,7 @@
 /** Matches packets against load balancer VIPs and sends them to the backends. */
 
-import type { RowRef } from "#core/model/index";
-import { isSameAddress } from "#core/net/prefix";
+import type { RowRef, ZoneView } from "#core/model/index";
+import { isSameAddress, parseAddress } from "#core/net/prefix";
 import { parseVip, parseVipPort } from "#core/net/vips";
 import type { LoadBalancer } from "#core/schema/nb";
 import type { TracePacket } from "../routing/packet.ts";
@@ -14,6 +14,8 @@ import { checkSettings } from "./unsupported-settings.ts";
 export interface VipMatch {
   readonly loadBalancer: LoadBalancer;
   readonly row: RowRef;
+  /** The key in `Load_Balancer.vips`. */
+  readonly vip: string;
   /** Each backend is `ADDRESS` or `ADDRESS:PORT`. */
   readonly backends: readonly string[];
 }
@@ -31,7 +33,7 @@ export function findMatchingVip(
   for (const loadBalancer of loadBalancers)
     for (const [vip, backends] of loadBalancer.vips) {
       if (!matchesEndpoint(loadBalancer, vip, destination, service)) continue;
-      found = { loadBalancer, row: loadBalancerRef(loadBalancer), backends: splitBackends(backends) };
+      found = { loadBalancer, row: loadBalancerRef(loadBalancer), vip, backends: splitBackends(backends) };
       if (parseVipPort(vip) !== null) return found;
     }
   return found;
@@ -56,17 +58,22 @@ export function checkTemplates(trail: TraceState, loadBalancers: readonly LoadBa
 }
 
 /**
- * Returns one trace state for each backend of a VIP.
+ * Returns one trace state for each backend of a VIP, except those that fail its health check.
  * @param table the connection tracking table that stores the selected backend
  */
 export function selectBackends(
   before: TraceState,
   table: string,
-  { loadBalancer, row, backends }: VipMatch,
+  { loadBalancer, row, vip, backends }: VipMatch,
 ): TraceState[] {
   const trail = checkSettings(before, row, loadBalancer);
   const { packet } = trail;
-  const states = backends.flatMap((backend) => {
+  const { view } = trail.zone;
+  const isChecked = hasHealthCheck(view, loadBalancer, vip);
+  const usable = isChecked
+    ? backends.filter((backend) => isBackendOnline(view, loadBalancer, backend))
+    : backends;
+  const states = usable.flatMap((backend) => {
     const destination = parseVip(backend);
     if (destination?.family !== packet.destination.family) return [];
     const service = packet.service && {
@@ -76,9 +83,44 @@ export function selectBackends(
     return [commitConnection(trail, table, { row, packet: { ...packet, destination, service } })];
   });
   if (states.length > 0) return states;
-  return [
-    addObstacle(trail, { cause: "no-backend", text: `load balancer ${row.name} has no backends`, row }),
-  ];
+  const text = isChecked
+    ? `no backend of load balancer ${row.name} passes the health check for ${vip}`
+    : `load balancer ${row.name} has no backends`;
+  return [addObstacle(trail, { cause: "no-backend", text, row })];
+}
+
+/** Whether a VIP has a health check. OVN does not support health checks for SCTP (ovn-nb(5)). */
+function hasHealthCheck(
+  { nb }: ZoneView,
+  { health_check: checks, protocol }: LoadBalancer,
+  vip: string,
+): boolean {
+  return protocol !== "sctp" && checks.some((uuid) => nb.Load_Balancer_Health_Check.get(uuid)?.vip === vip);
+}
+
+/**
+ * Whether a VIP with a health check uses a backend. The status of its service monitor must be `online` or
+ * empty (ovn-northd(8)). A backend without a valid entry in `ip_port_mappings` has no monitor, and is not used
+ * (observed in 23.03.1 and 26.03.1).
+ */
+function isBackendOnline({ sb }: ZoneView, loadBalancer: LoadBalancer, backend: string): boolean {
+  const address = parseVip(backend);
+  if (address === null) return false;
+  const isBackendAddress = (text: string) => {
+    const parsed = parseAddress(text.replace(/^\[(.*)\]$/, "$1"));
+    return parsed !== null && isSameAddress(parsed, address);
+  };
+  const [, mapping = ""] = [...loadBalancer.ip_port_mappings].find(([ip]) => isBackendAddress(ip)) ?? [];
+  const [logicalPort = ""] = mapping.split(":");
+  return sb.Service_Monitor.indexBy("logical port", (monitor) => monitor.logical_port)
+    .find(logicalPort)
+    .some(
+      ({ ip, port, protocol, status }) =>
+        isBackendAddress(ip) &&
+        Number(port) === (parseVipPort(backend) ?? 0) &&
+        (protocol ?? "tcp") === (loadBalancer.protocol ?? "tcp") &&
+        (status ?? "online") === "online",
+    );
 }
 
 function loadBalancerRef({ _uuid: uuid, name }: LoadBalancer): RowRef {

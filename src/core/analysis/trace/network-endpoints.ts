@@ -42,6 +42,7 @@ export const ANY_HOST_PORT: LogicalSwitchPort = {
   addresses: [],
   dynamic_addresses: null,
   port_security: [],
+  mirror_rules: [],
   peer: null,
   up: null,
   enabled: null,

@@ -20,6 +20,7 @@ import { clearHostBits, formatAddress, formatPrefix, isSameAddress, prefixContai
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
 import { changeNexthopFix, nbctlFix, restartNorthdFix } from "../fixes/fixes.ts";
+import { isEstablishedReply, trackAtRouterPort } from "./acl-connections.ts";
 import type { AclStage } from "./acls.ts";
 import { evaluateAcls, isStateless, tracksConnections } from "./acls.ts";
 import { applyConnection, commitConnection, getConnectionTable, isTrackedReply } from "./connections.ts";
@@ -29,6 +30,7 @@ import { ANY_HOST_PORT, hasReachedTarget, listHostChassis } from "./network-endp
 import type { NextStage, TraceState } from "./trace-state.ts";
 import { addObstacle, addSteps, endTrace, moveToChassis } from "./trace-state.ts";
 import { checkSettings } from "./unsupported-settings.ts";
+import { checkBridgeMapping, findUplinkPort } from "./uplinks.ts";
 import { crossTransitSwitch } from "./zone-crossing.ts";
 
 /** Processes a packet that enters a switch through `port` and is addressed to `nexthop`. */
@@ -87,6 +89,9 @@ function forwardOnSwitch(
   if (gateway !== undefined && hasReachedTarget(entered, gateway, nexthop))
     return deliverToNetwork(entered, ls, port, gateway);
   const neighbor = resolveNeighbor(fleet, view, ls, nexthop);
+  const uplink = neighbor.state === "unknown" ? findUplinkPort(view, ls) : undefined;
+  if (uplink !== undefined)
+    return leaveSwitchPort(checkBridgeMapping(entered, uplink), ls, uplink, nexthop, port);
   if (neighbor.state !== "found")
     return endTrace(reportUnknownNeighbor(fleet, entered, ls, nexthop, neighbor));
   const out = neighbor.port;
@@ -103,7 +108,20 @@ function forwardOnSwitch(
   // The egress pipeline runs in the zone that owns the port.
   return there === null || other === undefined
     ? endTrace(crossed)
-    : leaveSwitchPort(crossed, other, there, nexthop);
+    : leaveSwitchPort(crossed, other, there, nexthop, findRemoteIngressPort(crossed, port));
+}
+
+/**
+ * Finds the receiving zone's copy of the port through which a packet entered a transit switch. A VXLAN header
+ * does not carry the ingress port (ovn-architecture(7)).
+ */
+function findRemoteIngressPort(
+  { steps, zone }: TraceState,
+  { name }: LogicalSwitchPort,
+): LogicalSwitchPort | undefined {
+  const last = steps.at(-1);
+  const port = zone.view.nbIndexes.switchPortByName.get(name);
+  return port?.type === "remote" && !(last?.kind === "tunnel" && last.type === "vxlan") ? port : undefined;
 }
 
 /** Delivers the packet to a host on the switch, once for each class of chassis. */
@@ -267,7 +285,9 @@ export function applyPortFilters(
 ): TraceState {
   const { packet, zone } = trail;
   const own = side === "to-lport" ? packet.destination : packet.source;
-  const secured = isAllowedByPortSecurity(port, own) ? trail : reportPortSecurityDrop(trail, port, own);
+  const admitted = isAllowedByPortSecurity(port, own) ? trail : reportPortSecurityDrop(trail, port, own);
+  const secured = trackAtRouterPort(admitted, ls, side, port);
+  if (isEstablishedReply(secured, ls, side, port, from)) return secured;
   const { matched, blocker } = evaluateAcls(zone.view, ls, side, port, packet, from);
   if (blocker !== null) {
     const { rule, certain } = blocker;

@@ -68,6 +68,8 @@ export interface TraceState {
   readonly canCreateConnection: boolean;
   /** Whether the path so far depends on a setting that the simulation does not cover. */
   readonly isGuess: boolean;
+  /** Whether this is the reply to a request that was not delivered, so that `connections` is incomplete. */
+  readonly isHypothetical?: boolean;
   /** The completed per-zone segments of the path. */
   readonly segments: readonly ZoneSegment[];
   readonly openSegment: OpenZoneSegment | null;

@@ -21,10 +21,11 @@ import type { ZoneSegment } from "./zone-segments.ts";
 
 /**
  * The possible results of a trace. `ambiguous` means that only some paths reach the destination. `unknown`
- * means that the required information is unavailable or is not stored in the databases.
+ * means that the required information is unavailable or is not stored in the databases. `external` means that
+ * the request leaves OVN for an address that no known port has; its delivery and the reply are not traced.
  */
-export const TRACE_VERDICTS = ["reachable", "unreachable", "ambiguous", "unknown"] as const;
-/** The result of a trace: `ambiguous` if only some paths arrive, and `unknown` if the databases cannot decide. */
+export const TRACE_VERDICTS = ["reachable", "unreachable", "ambiguous", "unknown", "external"] as const;
+/** The result of a trace. `TRACE_VERDICTS` describes the values. */
 export type TraceVerdict = (typeof TRACE_VERDICTS)[number];
 
 /** One path that a packet can take. With ECMP or load balancers, a packet can have several paths. */
@@ -80,6 +81,7 @@ export function tracePacket(
     deliveries.length === 0
       ? traceFrom(fleet, to, {
           packet: reversePacket(packet),
+          isHypothetical: true,
           isGuess: there.some(({ isGuess }) => isGuess),
           target: from.target ?? null,
         })
@@ -92,7 +94,10 @@ export function tracePacket(
     buildPacketPaths(fleet, back, deliveries.length > 0 ? null : to, from),
   );
   return {
-    verdict: worstVerdict(forward.verdict, backward.verdict),
+    verdict:
+      forward.verdict === "external" && deliveries.length === 0
+        ? "external"
+        : worstVerdict(forward.verdict, backward.verdict),
     from: from.at?.row ?? null,
     to: to.at?.row ?? null,
     forward,
@@ -234,10 +239,16 @@ function buildPacketPaths(
   }
   const finish = (trail: TraceState, found: readonly TraceObstacle[]) => {
     const failed = listComponentObstacles(fleet, trail.steps);
-    return toPacketPath(
+    const path = toPacketPath(
       trail,
       failed.length === 0 ? found : [...found, ...failed].sort((a, b) => a.after - b.after),
     );
+    const isExternal =
+      to.at === null &&
+      !trail.packet.isReply &&
+      path.obstacles.length === 1 &&
+      found[0]?.cause === "leaves-ovn";
+    return isExternal ? { ...path, verdict: "external" as const } : path;
   };
   return trails.map((trail) => {
     const { steps, obstacles, deliveredTo } = trail;
@@ -279,17 +290,23 @@ function summarizeDirection(
   paths: readonly PacketPath[],
 ): TraceDirection {
   const verdicts = new Set(paths.map(({ verdict }) => verdict));
-  const [only = "unknown"] = verdicts;
+  const isForwarded = verdicts.has("reachable") || verdicts.has("external");
   const verdict =
-    verdicts.size <= 1
-      ? only
-      : verdicts.has("reachable") && verdicts.has("unreachable")
+    verdicts.has("unreachable") && verdicts.size > 1
+      ? isForwarded
         ? "ambiguous"
-        : "unknown";
+        : "unknown"
+      : worstVerdict(...verdicts);
   return { verdict, source: formatAddress(source), destination: formatAddress(destination), paths };
 }
 
-const VERDICTS_WORST_FIRST: readonly TraceVerdict[] = ["unreachable", "ambiguous", "unknown", "reachable"];
+const VERDICTS_WORST_FIRST: readonly TraceVerdict[] = [
+  "unreachable",
+  "ambiguous",
+  "unknown",
+  "external",
+  "reachable",
+];
 
 function worstVerdict(...verdicts: readonly TraceVerdict[]): TraceVerdict {
   return VERDICTS_WORST_FIRST.find((verdict) => verdicts.includes(verdict)) ?? "unknown";
@@ -318,7 +335,8 @@ export const TRACE_TABLES: Readonly<Record<DatabaseName, DatabaseSelection>> = {
     NAT: true,
     Address_Set: ["name"],
     ACL: true,
+    Load_Balancer_Health_Check: true,
     Port_Group: true,
   },
-  sb: { ...ROUTE_TABLES.sb, Port_Binding: true },
+  sb: { ...ROUTE_TABLES.sb, Port_Binding: true, Service_Monitor: true },
 };

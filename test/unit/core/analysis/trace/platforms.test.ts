@@ -54,7 +54,7 @@ test.each([
 
 test("reports no missing route for an external address", () => {
   const { forward } = runTrace(createFleetWithUplink().dumps, "vm1", "198.51.100.1");
-  expect(summarizeVerdict(forward)).toBe("unknown leaves-ovn?");
+  expect(summarizeVerdict(forward)).toBe("external leaves-ovn?");
 });
 
 test("a missing route to a VM on a physical network makes the verdict unknown", () => {

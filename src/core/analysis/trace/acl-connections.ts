@@ -1,0 +1,105 @@
+/** Simulates the connection tracking of stateful ACLs, which runs at VM ports and at selected router ports. */
+
+import { hasBehavior } from "#core/deployment/releases";
+import { findPeerRouterPort } from "#core/deployment/switch-ports";
+import type { ZoneView } from "#core/model/index";
+import { hasGatewayChassis, isTrue, listLoadBalancers, switchPortRef } from "#core/model/index";
+import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import { reversePacket } from "../routing/packet.ts";
+import type { AclStage } from "./acls.ts";
+import { isStateless, tracksConnections } from "./acls.ts";
+import { commitConnection, isTrackedReply } from "./connections.ts";
+import type { TraceState } from "./trace-state.ts";
+import { addObstacle } from "./trace-state.ts";
+import { reportUnsupported } from "./unsupported-settings.ts";
+
+const ROUTER_PORT_ACL_OPTION = "enable_router_port_acl";
+
+/**
+ * Returns whether a packet is allowed because connection tracking recognizes it as a reply. If the packet
+ * leaves the switch through a port that does not track connections, the state from its ingress port applies.
+ * @param from the ingress port; used only in the `to-lport` stage
+ */
+export function isEstablishedReply(
+  trail: TraceState,
+  ls: LogicalSwitch,
+  stage: AclStage,
+  port: LogicalSwitchPort,
+  from?: LogicalSwitchPort,
+): boolean {
+  const { packet, zone } = trail;
+  const { view } = zone;
+  if (!packet.isReply || !tracksConnections(view, ls)) return false;
+  if (port.type !== "" && !hasRouterPortAcls(view, port))
+    return stage === "to-lport" && from !== undefined && isEstablishedReply(trail, ls, "from-lport", from);
+  if (isStateless(view, ls, getDirection(stage), port, packet)) return false;
+  // A reply always passes the VM port of its request, but it can take a different router port.
+  if (port.type !== "" && trail.isHypothetical !== true)
+    return isTrackedReply(trail, getAclTable(trail, port));
+  return !isStateless(
+    view,
+    ls,
+    stage === "to-lport" ? "from-lport" : "to-lport",
+    port,
+    reversePacket(packet),
+  );
+}
+
+/**
+ * Tracks a packet at a router port with `options:enable_router_port_acl`. A SYN-ACK or an ICMP echo reply
+ * without a connection is invalid, and the switch drops it before it evaluates any ACL (ls_in_acl_eval).
+ */
+export function trackAtRouterPort(
+  trail: TraceState,
+  ls: LogicalSwitch,
+  stage: AclStage,
+  port: LogicalSwitchPort,
+): TraceState {
+  const { packet, zone } = trail;
+  const { view } = zone;
+  if (!hasRouterPortAcls(view, port) || !tracksConnections(view, ls)) return trail;
+  const row = { ...switchPortRef(port), option: ROUTER_PORT_ACL_OPTION, value: "true" };
+  const condition = findUnsupportedCondition(view, ls, port);
+  if (condition !== undefined) {
+    const text = `trace does not simulate options:${ROUTER_PORT_ACL_OPTION} of port ${port.name} ${condition}`;
+    return reportUnsupported(trail, row, text);
+  }
+  if (isStateless(view, ls, getDirection(stage), port, packet)) return trail;
+  if (!packet.isReply) return commitConnection(trail, getAclTable(trail, port));
+  if (isEstablishedReply(trail, ls, stage, port)) return trail;
+  // ovn-trace(8) treats every reply as established.
+  const untracked = { ...trail, openSegment: null };
+  if (trail.canCreateConnection) return untracked;
+  const text = `stateful ACLs on ${ls.name} drop the reply, because port ${port.name} did not track the request`;
+  return addObstacle(untracked, { cause: "untracked-reply", text, row });
+}
+
+function hasRouterPortAcls(view: ZoneView, { type, options }: LogicalSwitchPort): boolean {
+  return (
+    type === "router" &&
+    isTrue(options.get(ROUTER_PORT_ACL_OPTION)) &&
+    !hasBehavior(view, "ignores-router-port-acl")
+  );
+}
+
+/** Describes why connection tracking at a router port cannot be simulated. */
+function findUnsupportedCondition(
+  view: ZoneView,
+  ls: LogicalSwitch,
+  port: LogicalSwitchPort,
+): string | undefined {
+  if (!hasBehavior(view, "router-port-acl")) return "with this ovn-northd";
+  const routerPort = findPeerRouterPort(view, port);
+  if (routerPort === undefined || !hasGatewayChassis(routerPort)) return "without a distributed gateway port";
+  if (listLoadBalancers(view, ls).length > 0) return "on a switch with a load balancer";
+  return view.options.get("use_ct_inv_match") === "false" ? "with use_ct_inv_match=false" : undefined;
+}
+
+/** Returns the name of a router port's connection table, which exists only on the active gateway. */
+function getAclTable({ zone }: TraceState, port: LogicalSwitchPort): string {
+  return `${zone.name} ${port._uuid} acl`;
+}
+
+function getDirection(stage: AclStage): ACL["direction"] {
+  return stage === "to-lport" ? stage : "from-lport";
+}
