@@ -103,7 +103,7 @@ export { portStale } from "./checks/stale/port-stale.ts";
 export { remoteChassisStale } from "./checks/stale/remote-chassis-stale.ts";
 export { routerStale } from "./checks/stale/router-stale.ts";
 export { switchStale } from "./checks/stale/switch-stale.ts";
-export { aclNeverMatches } from "./checks/switches/acl-never-matches.ts";
+export { ruleNeverMatches } from "./checks/switches/rule-never-matches.ts";
 export { switchClaimedTwice } from "./checks/switches/switch-claimed-twice.ts";
 export { switchNameConflict } from "./checks/switches/switch-name-conflict.ts";
 export { switchUnused } from "./checks/switches/switch-unused.ts";

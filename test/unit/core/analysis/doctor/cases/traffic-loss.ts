@@ -62,6 +62,24 @@ const addAcl = (direction: string, match: string) => (fixture: FleetFixture) =>
     .add("az1.nb", "ACL", { _uuid: "acl", direction, match, action: "drop", priority: 1000 })
     .set("az1.nb", "Logical_Switch", "ts1", { acls: ["acl"] });
 
+const addQos = (direction: string, match: string) => (fixture: FleetFixture) =>
+  fixture
+    .add("az1.nb", "QoS", { _uuid: "qos", direction, match })
+    .set("az1.nb", "Logical_Switch", "ts1", { qos_rules: ["qos"] });
+
+const addGroupAcl = (port: string) => (fixture: FleetFixture) =>
+  fixture
+    .add("az1.nb", "ACL", { _uuid: "acl", direction: "to-lport", match: "outport == @peers", action: "drop" })
+    .add("az1.nb", "Port_Group", { name: "peers", ports: [port], acls: ["acl"] });
+
+const addMirror = (port: string) => (fixture: FleetFixture) =>
+  fixture
+    .add("az1.nb", "Mirror", { name: "tap" })
+    .set("az1.nb", "Logical_Switch_Port", port, { mirror_rules: ["tap"] });
+
+const setPortSecurity = (port: string) => (fixture: FleetFixture) =>
+  fixture.set("az1.nb", "Logical_Switch_Port", port, { port_security: ["aa:aa:aa:aa:aa:01"] });
+
 const useVxlan = (fixture: FleetFixture) =>
   fixture.set("ic.sb", "Encap", "gw1", { type: "vxlan" }).set("ic.sb", "Encap", "gw2", { type: "vxlan" });
 
@@ -91,6 +109,11 @@ export const TRAFFIC_LOSS_CASES: readonly CheckCase[] = [
     [],
     addAcl("from-lport", 'inport == "ts1-az2" || tcp'),
   ],
+  ["IC0305", addQos("to-lport", 'outport == "ts1-az2"'), [], addQos("to-lport", 'inport == "ts1-az2"')],
+  ["IC0305", addQos("from-lport", 'outport == "ts1-az2"'), [], addQos("from-lport", 'inport == "ts1-az1"')],
+  ...[addGroupAcl, addMirror, setPortSecurity].map(
+    (addRule): CheckCase => ["IC0305", addRule("ts1-az2"), [], addRule("ts1-az1")],
+  ),
   [
     "IC0405",
     (fixture) =>
