@@ -9,7 +9,8 @@
  */
 
 export type { CheckCode, CheckGroup } from "./analysis/doctor/framework/check.ts";
-export type { DoctorProblem, DoctorReport, SkippedChecks } from "./analysis/doctor/run-checks.ts";
+export type { DoctorProblem } from "./analysis/doctor/framework/problem.ts";
+export type { DoctorReport, SkippedChecks } from "./analysis/doctor/run-checks.ts";
 export type { AdvertiseResult } from "./analysis/explain/advertise-results.ts";
 export type { RelatedAggregate } from "./analysis/explain/aggregates.ts";
 export type {

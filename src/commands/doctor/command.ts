@@ -8,6 +8,7 @@ import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions } from "../shared/databases/read-fleet.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { readAndDiagnose } from "../shared/diagnose.ts";
+import { describeUntested } from "../shared/format/coverage.ts";
 import { CommandError } from "../shared/index.ts";
 import { getMuteFilePath, readMutes } from "../shared/mute-file.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
@@ -68,7 +69,8 @@ async function doctor(options: Options): Promise<number> {
     printJson("doctor", { ...diagnosis, mutes, ...(fixed && { change: fixed.change }) });
   else {
     const palette = await selectPalette(process.stdout, process.env);
-    print(formatDiagnosis(diagnosis, mutes, palette, options.verbose === true));
+    const untested = describeUntested([...fleet.zones.values()]);
+    print(formatDiagnosis(diagnosis, mutes, palette, options.verbose === true, untested));
     if (fixed !== undefined) print(formatManualCount(diagnosis));
   }
   const status = reportUnreadableZones("doctor", fleet.dumps, exitStatus(diagnosis, options.failOn));

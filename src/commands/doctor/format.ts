@@ -6,6 +6,7 @@ import { shellQuote, toPrintable } from "#core/util/printable";
 import type { Severity } from "#core/util/severity";
 import { SEVERITIES } from "#core/util/severity";
 import type { TerminalPalette, TextStyle } from "../shared/colours.ts";
+import { describePathCounts } from "../shared/format/coverage.ts";
 import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
 import { formatFixLines } from "../shared/format/shell-command.ts";
 
@@ -15,12 +16,15 @@ const MAX_PROBLEMS_PER_CHECK = 10;
 /**
  * Formats the `doctor` report: the verdict, the problems (grouped by severity and check), the skipped checks and the
  * suggested next step.
+ *
+ * @param untested the result of `describeUntested`
  */
 export function formatDiagnosis(
   diagnosis: DoctorReport,
   mutes: readonly MuteState[],
   palette: TerminalPalette,
   verbose: boolean,
+  untested: string | null,
 ): string {
   const groups = groupByKeys(diagnosis.problems, ({ severity, code }) => [`${severity} ${code}`]);
   const paragraphs = [
@@ -28,7 +32,7 @@ export function formatDiagnosis(
     ...[...groups.values()].map((problems) => formatProblems(problems, palette, verbose)),
     formatCheckSummary(diagnosis, palette, verbose),
     mutes.map((mute) => palette.wrap(formatMute(mute))).join("\n"),
-    formatNextStep(diagnosis, palette),
+    formatNextStep(diagnosis, untested, palette),
   ];
   return `${paragraphs.filter((paragraph) => paragraph !== "").join("\n\n")}\n`;
 }
@@ -121,11 +125,14 @@ function formatMute({ mute: { code, row, until, problems: before }, state, probl
   return `${name}: ${formatCountedNoun(problems, "problem")} muted${until === null ? "" : ` until ${until}`}.`;
 }
 
-function formatNextStep(diagnosis: DoctorReport, palette: TerminalPalette): string {
+function formatNextStep(diagnosis: DoctorReport, untested: string | null, palette: TerminalPalette): string {
   const [worst] = diagnosis.problems;
   if (worst !== undefined && worst.severity !== "info")
     return palette.heading(`Next: ovn-icctl doctor --explain ${worst.code}`);
-  return hasUnreachableDatabase(diagnosis)
-    ? palette.heading("Next: check that the database servers are running, then retry")
-    : palette.wrap(UNDERLAY_NOTE);
+  if (hasUnreachableDatabase(diagnosis))
+    return palette.heading("Next: check that the database servers are running, then retry");
+  const { paths } = diagnosis;
+  return [paths && describePathCounts(paths), untested, UNDERLAY_NOTE]
+    .flatMap((note) => (note === null ? [] : palette.wrap(note)))
+    .join("\n");
 }

@@ -4,10 +4,11 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
 import type { TerminalPalette, TextStyle } from "../shared/colours.ts";
+import { describePathCounts, describeUntested } from "../shared/format/coverage.ts";
 import { DRAIN_STATE_TEXTS } from "../shared/format/gateways.ts";
 import { listFixLocations } from "../shared/format/shell-command.ts";
 import { formatTextTable } from "../shared/format/table.ts";
-import { describeUntested, formatComponentTable } from "./components.ts";
+import { formatComponentTable } from "./components.ts";
 import { describeIcServers, listIcHints } from "./ic-databases.ts";
 
 interface FormatOptions {
@@ -30,12 +31,12 @@ export function formatStatus(
   { verbose, live, muted }: FormatOptions,
   palette: TerminalPalette,
 ): string {
-  const { zones, ic, unreachable } = status;
+  const { zones, ic, paths, unreachable } = status;
   const parts = [`${palette.wrap(formatHeadline(status, palette))}\n`];
   if (zones.length > 0) parts.push((verbose ? formatDetailTable : formatOverviewTable)(zones, palette));
   if (zones.length > 0 && verbose)
     parts.push(formatComponentTable(zones, palette), formatVersionTable(zones, palette));
-  const untested = unreachable.length === 0 ? describeUntested(status) : null;
+  const untested = unreachable.length === 0 ? describeUntested(zones) : null;
   const notes = [
     ...zones.flatMap(({ zone, drainedGateways }) =>
       (drainedGateways ?? []).map(({ name, state }) =>
@@ -44,6 +45,7 @@ export function formatStatus(
     ),
     ...(unreachable.length === 0 ? [`IC databases: ${toPrintable(ic.text)}.`] : []),
     ...describeIcServers(ic),
+    ...(paths === null ? [] : [describePathCounts(paths)]),
     ...(untested === null ? [] : [untested]),
     ...(muted === 0 ? [] : [`${formatCountedNoun(muted, "finding")} muted; see ovn-icctl doctor.`]),
   ];

@@ -14,11 +14,11 @@ const doctor = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
   runProgram([...OVN_IC_COMMAND, "doctor", ...args], { ...process.env, ...sandbox.env });
 
 /**
- * Runs each printed command. The comment at the end of a command specifies the zone in which to run it.
- * Returns the number of commands.
+ * Runs each printed command except `trace`, which fixes nothing. The comment at the end of a command specifies
+ * the zone in which to run it. Returns the number of commands.
  */
 async function runSuggestedCommands(sandbox: Sandbox, text: string): Promise<number> {
-  const lines = text.split("\n").filter((line) => /^ {4,}ov[ns]/.test(line));
+  const lines = text.split("\n").filter((line) => /^ {4,}(?!ovn-icctl trace )ov[ns]/.test(line));
   const zoneOf = (line: string) => / {2}# (?:.*, )?in (\w+)/.exec(line)?.[1] ?? "";
   for (let done = 0; done < lines.length; ) {
     const zone = zoneOf(lines[done] ?? "");

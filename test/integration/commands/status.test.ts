@@ -55,7 +55,9 @@ test("a fresh deployment gets no note and no next step", async () => {
     script,
   ]);
   expect(stdout).toMatch(/^All 2 zones are healthy\.$/m);
-  expect(stdout).toMatch(/\nNo problems found\.\n\nThe underlay was not tested; .*\n$/);
+  expect(stdout).toMatch(
+    /\nNo problems found\.\n\nPaths between zones: 2 reachable\.\nNot tested: ovn-northd, gateways; .*\nThe underlay was not tested; .*\n$/,
+  );
   expect(stdout).not.toContain("Next");
   expect(status).toBe(0);
 });

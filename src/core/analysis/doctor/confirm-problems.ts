@@ -7,7 +7,9 @@ import { isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { FleetDumps, FleetState } from "#core/deployment/state/fleet-state";
 import { joinKey } from "#core/model/index";
 import type { DoctorCheck } from "./framework/check.ts";
-import type { DoctorProblem, DoctorReport, Inspection } from "./run-checks.ts";
+import { isPathCheck } from "./framework/check.ts";
+import type { DoctorProblem } from "./framework/problem.ts";
+import type { DoctorReport, Inspection } from "./run-checks.ts";
 import { inspectFleet, sortProblems } from "./run-checks.ts";
 
 /** The options of `confirmProblems`. */
@@ -37,8 +39,8 @@ const MAX_PROPAGATION_STEPS = 4;
  * Runs the checks. If they find pending changes, reads the databases again until these changes have been applied or
  * the timeout has expired. Without pending changes, the databases are not read again.
  *
- * A problem is reported only if its check found a problem in the same zone in every observation. A change that
- * remains pending for the whole timeout is an error.
+ * A problem is reported only if its check found a problem in the same zone in every observation, and a path
+ * only if it was broken in every observation. A change that remains pending for the whole timeout is an error.
  */
 export async function confirmProblems(first: FleetState, options: ConfirmOptions): Promise<Diagnosis> {
   const { checks, verbose = false, timeout } = options;
@@ -58,7 +60,8 @@ export async function confirmProblems(first: FleetState, options: ConfirmOptions
     }
     if (step === MAX_PROPAGATION_STEPS || observer.listShown().length === 0) break;
     // The remaining problems may be effects of the same change, which is now pending at the next component.
-    observer.inspection = inspectFleet(observer.fleet, checks, { verbose });
+    const earlierPaths = observer.inspection.brokenPaths;
+    observer.inspection = inspectFleet(observer.fleet, checks, { verbose, earlierPaths });
   }
   return { fleet: observer.fleet, report: observer.report };
 }
@@ -108,13 +111,17 @@ class ProblemObserver {
   #observe(fleet: FleetState): void {
     const { checks, verbose = false } = this.#options;
     const earlierChanges = new Set([...this.inspection.pending.values()].flat());
+    const earlierPaths = this.inspection.brokenPaths;
     // The rows of a finding can change with the routes, so a problem is recognized by its check and zone.
     const getKey = ({ code, zone }: DoctorProblem) => joinKey(code, zone ?? "");
     const earlier = new Set(this.report.problems.map(getKey));
     this.fleet = fleet;
-    this.inspection = inspectFleet(fleet, checks, { verbose, earlierChanges });
+    this.inspection = inspectFleet(fleet, checks, { verbose, earlierChanges, earlierPaths });
     const { report } = this.inspection;
-    this.report = { ...report, problems: report.problems.filter((one) => earlier.has(getKey(one))) };
+    // The inspection has already confirmed the broken paths, whose cause can move to another zone.
+    const pathCode = checks.find(isPathCheck)?.code;
+    const problems = report.problems.filter((one) => one.code === pathCode || earlier.has(getKey(one)));
+    this.report = { ...report, problems };
   }
 }
 

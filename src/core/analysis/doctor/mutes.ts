@@ -1,6 +1,7 @@
 /** Suppression of known problems. */
 
-import type { DoctorProblem, DoctorReport } from "./run-checks.ts";
+import type { DoctorProblem } from "./framework/problem.ts";
+import type { DoctorReport } from "./run-checks.ts";
 
 /** A rule that hides the problems reported by one check. */
 export interface Mute {

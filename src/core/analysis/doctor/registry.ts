@@ -54,6 +54,7 @@ export { aggregateHidesRoute } from "./checks/routes/aggregate-hides-route.ts";
 export { aggregateInvalid } from "./checks/routes/aggregate-invalid.ts";
 export { aggregateNotUsed } from "./checks/routes/aggregate-not-used.ts";
 export { aggregateOverlaps } from "./checks/routes/aggregate-overlaps.ts";
+export { brokenPath } from "./checks/routes/broken-path.ts";
 export { defaultRouteNotAdvertised } from "./checks/routes/default-route-not-advertised.ts";
 export { defaultRouteNotLearned } from "./checks/routes/default-route-not-learned.ts";
 export { duplicateExternalAddress } from "./checks/routes/duplicate-external-address.ts";

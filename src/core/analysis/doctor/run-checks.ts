@@ -2,15 +2,16 @@ import type { UnreachableDatabase } from "#core/deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { LoadedZone, ZoneState } from "#core/deployment/state/fleet-state";
 import { FleetState, withMemoization } from "#core/deployment/state/fleet-state";
-import type { RowRef } from "#core/model/index";
-import type { Fix, Problem } from "#core/util/problem";
-import type { Severity } from "#core/util/severity";
 import { SEVERITIES } from "#core/util/severity";
 import { omitIgnoredOptions } from "../explain/index.ts";
 import type { Finding } from "../fixes/finding.ts";
-import type { CheckCode, CheckGroup, DoctorCheck } from "./framework/check.ts";
-import { getCheckGroup, isFleetCheck } from "./framework/check.ts";
+import type { PathCounts, PathSet } from "../reachability/index.ts";
+import type { CheckCode, DoctorCheck } from "./framework/check.ts";
+import { isFleetCheck, isPathCheck } from "./framework/check.ts";
+import { assessPaths } from "./framework/path-assessment.ts";
 import { canMakeProgress, omitNewChanges } from "./framework/pending-changes.ts";
+import type { DoctorProblem } from "./framework/problem.ts";
+import { toProblem } from "./framework/problem.ts";
 import { selectSupportedFixes } from "./framework/supported-fixes.ts";
 import type { ZoneDryRun } from "./framework/zone-dry-run.ts";
 import { ZoneDryRuns } from "./framework/zone-dry-run.ts";
@@ -22,19 +23,6 @@ import { listDuplicateNamePairs } from "./shared/zones.ts";
 export const DOCTOR_CHECKS: readonly DoctorCheck[] = Object.values(registry).sort((a, b) =>
   a.code < b.code ? -1 : 1,
 );
-
-/** A problem with the check that reported it, and with the rows involved. */
-export interface DoctorProblem extends Problem {
-  /** Identifier that is stable across runs and independent of the message text. */
-  readonly id: string;
-  readonly code: CheckCode;
-  readonly name: string;
-  readonly group: CheckGroup;
-  readonly severity: Severity;
-  /** Rows involved, starting with the cause. */
-  readonly rows: readonly RowRef[];
-  readonly fix: readonly Fix[];
-}
 
 /** A group of checks that were skipped for the same reason. */
 export interface SkippedChecks {
@@ -55,6 +43,8 @@ export interface DoctorReport {
   readonly problems: readonly DoctorProblem[];
   readonly checks: readonly CheckCode[];
   readonly skipped: readonly SkippedChecks[];
+  /** The number of paths between zones with each verdict; null if the check `broken-path` did not run. */
+  readonly paths: PathCounts | null;
 }
 
 const IC_DATABASES = ["icNb", "icSb"] as const;
@@ -81,12 +71,16 @@ export interface Inspection {
   readonly report: DoctorReport;
   /** The keys of the changes, by problem ID. Changes that wait for a failed component are omitted. */
   readonly pending: ReadonlyMap<string, readonly string[]>;
+  /** The paths that are broken in this inspection and in all earlier ones. */
+  readonly brokenPaths: readonly PathSet[];
 }
 
 interface InspectOptions {
   readonly verbose: boolean;
   /** The pending changes of an earlier inspection. If given, other pending changes are not reported. */
   readonly earlierChanges?: ReadonlySet<string>;
+  /** The broken paths of an earlier inspection. If given, other broken paths count as unknown. */
+  readonly earlierPaths?: readonly PathSet[];
   /** The dry runs that the caller has already made on this state. */
   readonly dryRuns?: ZoneDryRuns | undefined;
 }
@@ -95,7 +89,7 @@ interface InspectOptions {
 export function inspectFleet(
   rawFleet: FleetState,
   checks: readonly DoctorCheck[],
-  { verbose, earlierChanges, dryRuns = new ZoneDryRuns() }: InspectOptions,
+  { verbose, earlierChanges, earlierPaths, dryRuns = new ZoneDryRuns() }: InspectOptions,
 ): Inspection {
   const inconsistent = findInconsistentZones(rawFleet);
   const names = new Set(inconsistent.keys());
@@ -117,7 +111,9 @@ export function inspectFleet(
     }
   };
   const skipped = new Map<string, SkippedChecks & { readonly checks: CheckCode[] }>();
+  const selected = new Set(checks.map(({ code }) => code));
   const skip = ({ code }: DoctorCheck, zone: string | null, reason: string, failed: boolean) => {
+    if (!selected.has(code)) return;
     const key = `${zone ?? ""}\n${reason}`;
     const known = skipped.get(key) ?? { zone, reason, failed, checks: [] };
     skipped.set(key, known);
@@ -133,14 +129,14 @@ export function inspectFleet(
   // stale.
   const shared = new Set([...listDuplicateNamePairs(fleet)].flatMap((pair) => pair.map(({ name }) => name)));
   const runCheck = (check: DoctorCheck) => {
-    // Both IC databases are required for per-zone checks.
+    // Both IC databases are required for per-zone checks and for paths.
     const away = findUnreachableIcDatabase(fleet, isFleetCheck(check) ? check.requires : IC_DATABASES);
     if (away !== undefined) skip(check, null, describeUnreachable(away), true);
     else if (isFleetCheck(check)) {
       const reason = check.skipReason?.(fleet) ?? null;
       if (reason === null) collect(check, check.find(fleet, rawFleet));
       else skip(check, null, reason, false);
-    } else
+    } else if (!isPathCheck(check))
       for (const zone of fleet.zones.values()) {
         const inconsistency = inconsistent.get(zone.name);
         if (inconsistency !== undefined) skip(check, zone.name, inconsistency, true);
@@ -157,17 +153,25 @@ export function inspectFleet(
         } else skip(check, zone.name, ...describeNotLoaded(zone));
       }
   };
-  withMemoization(fleet, () => checks.forEach(runCheck));
-  const fixable = [...problems.values()].map((one) => ({
-    ...one,
-    fix: selectSupportedFixes(fleet, one.fix),
-  }));
+  const pathCheck = checks.find(isPathCheck);
+  // Any check can explain a broken path, or show that a change is on its way.
+  const needed = pathCheck === undefined ? checks : DOCTOR_CHECKS;
+  const assessment = withMemoization(fleet, () => {
+    needed.forEach(runCheck);
+    if (pathCheck === undefined || findUnreachableIcDatabase(fleet, IC_DATABASES) !== undefined) return null;
+    const sorted = sortProblems([...problems.values()], needed);
+    return assessPaths(fleet, pathCheck, { checks: needed, problems: sorted, pending, earlierPaths });
+  });
+  const fixable = (assessment?.problems ?? [...problems.values()])
+    .filter(({ code }) => selected.has(code))
+    .map((one) => ({ ...one, fix: selectSupportedFixes(fleet, one.fix) }));
   const report = {
     problems: sortProblems(fixable, checks),
     checks: checks.map(({ code }) => code),
     skipped: [...skipped.values()],
+    paths: assessment?.counts ?? null,
   };
-  return { report, pending };
+  return { report, pending: assessment?.pending ?? pending, brokenPaths: assessment?.brokenPaths ?? [] };
 }
 
 function planZone(
@@ -192,18 +196,13 @@ function describeNotLoaded({ dumps }: ZoneState): [reason: string, failed: boole
   return [away === undefined ? "" : describeUnreachable(away), true];
 }
 
-function toProblem({ code, name, severity }: DoctorCheck, found: Finding): DoctorProblem {
-  const { key, verboseOnly: _verboseOnly, pending: _pending, ...finding } = found;
-  const id = `${code} ${key ?? [finding.zone ?? "", ...finding.rows.map(({ uuid }) => uuid)].join(" ")}`;
-  return { id, code, name, group: getCheckGroup(code), severity, ...finding };
-}
-
-/** Orders problems by severity. Within one severity, a cause comes before its effects. */
+/** Orders problems by severity. Within one severity, a cause comes before its effects, and broken paths come last. */
 export function sortProblems(
   problems: readonly DoctorProblem[],
   checks: readonly DoctorCheck[],
 ): DoctorProblem[] {
   const effects = new Map(checks.map(({ code, leadsTo }) => [code, leadsTo]));
+  const last = checks.find(isPathCheck)?.code;
   const getSortPosition = (
     code: CheckCode,
     steps = 0,
@@ -214,6 +213,7 @@ export function sortProblems(
   return [...problems].sort((a, b) => {
     const bySeverity = SEVERITIES.indexOf(b.severity) - SEVERITIES.indexOf(a.severity);
     if (bySeverity !== 0) return bySeverity;
+    if ((a.code === last) !== (b.code === last)) return a.code === last ? 1 : -1;
     const [first, second] = [getSortPosition(a.code), getSortPosition(b.code)];
     if (first.at !== second.at) return first.at < second.at ? -1 : 1;
     if (first.steps !== second.steps) return second.steps - first.steps;

@@ -13,6 +13,6 @@ export type {
   ReachabilityChange,
 } from "./paths.ts";
 export { countPaths, isBroken, PATH_VERDICTS } from "./paths.ts";
-export { analyzeReachability, compareReachability } from "./reachability.ts";
+export { analyzeReachability, compareReachability, getCauseKey } from "./reachability.ts";
 export type { CausePaths, PathCounts, ReachabilitySummary, ZonePairPaths } from "./summary.ts";
 export { countAllPaths, sortPathSets, summarizeReachability } from "./summary.ts";

@@ -15,6 +15,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Fix } from "#core/util/problem";
 import type { DoctorProblem, DoctorReport } from "../doctor/index.ts";
 import { DOCTOR_CHECKS, runChecks } from "../doctor/index.ts";
+import type { PathCounts } from "../reachability/index.ts";
 import { isMissingRouteExchange } from "./route-exchange.ts";
 import type { StatusStage, ZoneMode } from "./stages.ts";
 import { describeStage, findUnboundPort, getStageOfCheck, getZoneMode, STATUS_STAGES } from "./stages.ts";
@@ -70,6 +71,8 @@ export interface IcStatus extends Health {
 export interface FleetStatus {
   readonly zones: readonly ZoneStatus[];
   readonly ic: IcStatus;
+  /** The number of paths between all zones with each verdict; null if the paths could not be evaluated. */
+  readonly paths: PathCounts | null;
   /** The IC databases that could not be read. */
   readonly unreachable: readonly UnreachableDatabase[];
 }
@@ -84,7 +87,7 @@ export function computeStatus(fleet: FleetState): FleetStatus {
 }
 
 /** @internal Summarizes a report, which must come from running all checks on `fleet`. */
-export function deriveStatus(fleet: FleetState, { problems, skipped }: DoctorReport): FleetStatus {
+export function deriveStatus(fleet: FleetState, { problems, skipped, paths }: DoctorReport): FleetStatus {
   const { icNb, icSb } = fleet.ic;
   const findings = new Map<string | null, Health[]>();
   for (const problem of problems) {
@@ -120,6 +123,7 @@ export function deriveStatus(fleet: FleetState, { problems, skipped }: DoctorRep
         : null,
       databases: { icNb: getDatabaseLiveness(fleet, "icNb"), icSb: getDatabaseLiveness(fleet, "icSb") },
     },
+    paths,
     unreachable,
   };
 }

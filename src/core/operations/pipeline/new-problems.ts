@@ -14,8 +14,10 @@ import { SEVERITIES } from "#core/util/severity";
  * - `zone-label-mismatch`: `az rename` reports this problem itself and includes the config file line.
  * - `kube-ovn-policy-missing`: this finding is expected for a few seconds after any change that adds a
  * learned route.
+ * - `broken-path`: the pipeline compares the paths before and after the change instead.
  */
 const SKIPPED_CHECKS = new Set([
+  "broken-path",
   "controller-not-responding",
   "controller-not-running",
   "gateway-not-responding",

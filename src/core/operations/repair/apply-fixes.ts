@@ -1,7 +1,13 @@
 // Applies the automatic fixes of the doctor checks through the change pipeline.
 
 import type { DoctorCheck, DoctorProblem, Mute } from "#core/analysis/doctor/index";
-import { applyMutes, DOCTOR_CHECKS, getCheckGroup, runChecks } from "#core/analysis/doctor/index";
+import {
+  applyMutes,
+  DOCTOR_CHECKS,
+  getCheckGroup,
+  isPathCheck,
+  runChecks,
+} from "#core/analysis/doctor/index";
 import { listFixEdits } from "#core/analysis/fixes/automatic-fixes";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import type { Problem } from "#core/util/problem";
@@ -44,8 +50,8 @@ export async function applyFixes(
   options: RepairOptions = {},
 ): Promise<RepairResult> {
   // The server checks need database schemas and probe results, which a session does not read. None of them has
-  // an automatic fix.
-  const rowChecks = checks.filter(({ code }) => getCheckGroup(code) !== "servers");
+  // an automatic fix, and neither has a broken path.
+  const rowChecks = checks.filter((check) => getCheckGroup(check.code) !== "servers" && !isPathCheck(check));
   let skipped: readonly DoctorProblem[] = [];
   const buildRequest = async (): Promise<ChangeRequest> => {
     const { diagnosis } = applyMutes(runChecks(session.fleet(), rowChecks, { verbose }), mutes, new Date());

@@ -16,12 +16,23 @@ const PROBLEM: DoctorProblem = {
 };
 
 const format = (problems: DoctorProblem[], palette = PLAIN_PALETTE) =>
-  formatDiagnosis({ problems, checks: ["IC0403"], skipped: [] }, [], palette, false);
+  formatDiagnosis({ problems, checks: ["IC0403"], skipped: [], paths: null }, [], palette, false, null);
 
 const NOTE = "The underlay was not tested; run ovn-icctl gateway ping on a gateway.\n";
 
 test("a healthy deployment gets the verdict and the note about the underlay", () => {
   expect(format([])).toBe(`No problems found.\n\n${NOTE}`);
+});
+
+test("a report without problems states which paths and components were not verified", () => {
+  const paths = { broken: 0, "partly-broken": 0, unknown: 2, blocked: 0, "not-connected": 1, reachable: 4 };
+  const report = { problems: [], checks: [], skipped: [], paths };
+  expect(formatDiagnosis(report, [], PLAIN_PALETTE, false, "Not tested: ovn-northd.")).toBe(`\
+No problems found.
+
+Paths between zones: 2 unknown, 1 not connected, 4 reachable; see ovn-icctl reachability.
+Not tested: ovn-northd.
+${NOTE}`);
 });
 
 test("notes get no next step", () => {

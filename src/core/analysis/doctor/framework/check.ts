@@ -1,4 +1,5 @@
 import type { Finding } from "#core/analysis/fixes/finding";
+import type { CausePaths } from "#core/analysis/reachability/index";
 import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
 import type { Severity } from "#core/util/severity";
 import type { ZoneDryRun } from "./zone-dry-run.ts";
@@ -51,6 +52,11 @@ export interface CheckMetadata {
    * it, and raises a finding to an error if it remains. Only a `ZoneCheck` may set this field.
    */
   readonly awaits?: "controller" | "northd";
+  /**
+   * Whether a finding is an error only because it predicts lost traffic between zones. It is lowered to a warning if
+   * the paths of its router or zone were evaluated, and none is broken, blocked or unknown.
+   */
+  readonly predictsLoss?: true;
 }
 
 /** A check that runs once, on the IC databases and all loaded zones. */
@@ -77,7 +83,26 @@ export interface ZoneCheck extends CheckMetadata {
   readonly findIn: (zone: LoadedZone, planned: ZoneDryRun, fleet: FleetState) => Iterable<Finding>;
 }
 
-export type DoctorCheck = FleetCheck | ZoneCheck;
+/** The check that reports the result of the reachability analysis. It runs after all other checks. */
+export interface PathCheck extends CheckMetadata {
+  /**
+   * Returns the finding for the paths that one fault breaks.
+   *
+   * @param causes the obstacles that the fault produces
+   * @param explainedBy the check that reports the fault, if any
+   */
+  readonly describePaths: (
+    causes: readonly [CausePaths, ...CausePaths[]],
+    explainedBy: Pick<CheckMetadata, "code" | "name"> | undefined,
+  ) => Finding;
+}
+
+export type DoctorCheck = FleetCheck | ZoneCheck | PathCheck;
+
+/** Checks whether a check needs the reachability analysis. */
+export function isPathCheck(check: DoctorCheck): check is PathCheck {
+  return "describePaths" in check;
+}
 
 export function isFleetCheck(check: DoctorCheck): check is FleetCheck {
   return "find" in check;

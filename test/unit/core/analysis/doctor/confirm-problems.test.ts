@@ -6,6 +6,8 @@ import { FleetState } from "#core/deployment/state/fleet-state";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { HOUR_MS } from "#test/harness/wait";
 import { buildUnreachable } from "#test/unit/core/deployment/state/dump-fixtures";
+import { addRoutedNetworks, setRoutes } from "../reachability/fixtures.ts";
+import { createFleetWithVms } from "../trace/fixtures.ts";
 import { aggregateInAz2 } from "./cases/aggregates.ts";
 import { FleetFixture, STOPPED } from "./fleet-fixture.ts";
 
@@ -130,4 +132,38 @@ test("an observation in which a database is unreadable clears no finding", async
   const incomplete = { dumps: { ...new FleetFixture().dumps, icSb: buildUnreachable("icSb") } };
   const states = [addTypo(withPendingRoutes(7)), incomplete, addTypo(new FleetFixture())];
   expect(await confirm(HOUR_MS, ...states)).toEqual([TYPO]);
+});
+
+/** Returns a fixture in which az2 has advertised the networks 10.9.N.0/24, but az1 has not yet learned them. */
+function withUnlearnedRoutes(...numbers: number[]): FleetFixture {
+  const prefixes = numbers.map((n) => `10.9.${n}.0/24`);
+  const fixture = addRoutedNetworks(createFleetWithVms(), prefixes);
+  for (const prefix of prefixes) {
+    const ids = {
+      "lr-id": labelToUuid("nb", "Logical_Router", "lr2"),
+      "nb-id": labelToUuid("nb", "Logical_Router_Static_Route", prefix),
+    };
+    fixture
+      .drop("az1.nb", "Logical_Router_Static_Route", prefix)
+      .set("ic.sb", "Route", prefix, { external_ids: ids });
+  }
+  return setRoutes(fixture, "keep");
+}
+
+test("paths whose routes are on their way are not reported, although every observation has some", async () => {
+  expect(await confirm(HOUR_MS, withUnlearnedRoutes(1), withUnlearnedRoutes(2))).toEqual([]);
+});
+
+test("a path whose route is pending at the timeout is an error after the pending change", async () => {
+  expect(await confirm(0, withUnlearnedRoutes(1), withUnlearnedRoutes(1))).toEqual([
+    expect.stringMatching(/^error zone-out-of-date/),
+    expect.stringMatching(/^error broken-path: .* to 10\.9\.1\.0\/24 in az2 is broken: see IC0206/),
+  ]);
+});
+
+test("a broken path is reported although other routes are always on their way", async () => {
+  const states = [1, 2, 3, 4, 5].map((n) =>
+    withUnlearnedRoutes(n).set("az2.nb", "Logical_Switch_Port", "ls2-lr2", { enabled: false }),
+  );
+  expect(await confirm(HOUR_MS, ...states)).toEqual([expect.stringMatching(/^error broken-path: .*ls2-lr2/)]);
 });

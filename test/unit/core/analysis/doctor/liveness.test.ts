@@ -1,6 +1,8 @@
 // Tests how the results of the liveness analysis appear in `doctor` and `status`.
 import { expect, test } from "vitest";
-import { describeUntested } from "#commands/status/components";
+import { PLAIN_PALETTE } from "#commands/shared/colours";
+import { describeUntested } from "#commands/shared/format/coverage";
+import { formatComponentTable } from "#commands/status/components";
 import { DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
 import { computeStatus } from "#core/analysis/status/status";
 import { FleetState } from "#core/deployment/state/fleet-state";
@@ -92,5 +94,11 @@ test.each([
   ],
   [{ gateways: [{ name: "gw1", liveness: UNKNOWN }] }, "Not tested: gateways; see ovn-icctl status -v."],
 ] as const)("status lists the components without a response in %j", (components, line) => {
-  expect(describeUntested(getStatus(new FleetFixture().setLiveness("az1", components)))).toBe(line);
+  expect(describeUntested(getStatus(new FleetFixture().setLiveness("az1", components)).zones)).toBe(line);
+});
+
+test("the component table does not show a component as working if it did not have to respond", () => {
+  const { zones } = getStatus(new FleetFixture().setLiveness("az1", { northd: PASSIVE }));
+  const table = formatComponentTable(zones, PLAIN_PALETTE);
+  expect(table.match(/(?<=ovn-northd +)(working|not tested)/g)).toEqual(["not tested", "working"]);
 });

@@ -6,6 +6,7 @@ import { DRAINED_OPTION } from "#core/model/index";
 import { findProblems, subtractProblems } from "#core/operations/pipeline/new-problems";
 import type { FixtureMutation } from "./cases/mutations.ts";
 import { setZoneOptions } from "./cases/mutations.ts";
+import { addBgpRoute } from "./cases/route-conflicts.ts";
 import { addTransitSnat, failOver, setGateways } from "./cases/traffic-loss.ts";
 import { FleetFixture } from "./fleet-fixture.ts";
 
@@ -108,6 +109,8 @@ test.each<[string, string, string[], FixtureMutation[]]>([
     [setGateways("lr1-ls1", "gw1", "gw2"), claimUplink],
   ],
   ["an external port on a remote chassis", "IC0417", ["error"], [setGateways("lr1-ls1", "gw2")]],
+  ["a learned route next to a BGP route", "IC0614", ["warning"], [addBgpRoute("10.0.2.0/24")]],
+  ["a backup for a BGP route", "IC0614", ["info"], [addBgpRoute("10.0.2.1/24")]],
   ["SNAT of an advertised network", "IC0627", ["error"], [addTransitSnat({})]],
   ["SNAT of all addresses", "IC0627", ["error"], [addTransitSnat({ logical_ip: "0.0.0.0/0" })]],
   [

@@ -46,6 +46,7 @@ test("two connected zones are healthy", async () => {
       "az2   healthy  1 gateway, 1 port, 1 route advertised, 1 learned",
       "",
       "IC databases: 1 transit switch, 0 transit routers, 2 routes.",
+      "Paths between zones: 2 not connected.",
       "",
     ].join("\n"),
   );

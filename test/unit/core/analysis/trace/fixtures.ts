@@ -8,8 +8,7 @@ import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { FleetFixture } from "../doctor/fleet-fixture.ts";
 
 /** Creates `vm1` (10.0.1.10) on `ls1` behind `lr1` in az1, and likewise `vm2` in az2. */
-export function createFleetWithVms(): FleetFixture {
-  const fixture = new FleetFixture();
+export function createFleetWithVms(fixture = new FleetFixture()): FleetFixture {
   for (const n of [1, 2] as const) {
     const [nb, sb, ls, lr] = [`az${n}.nb`, `az${n}.sb`, `ls${n}`, `lr${n}`] as const;
     fixture

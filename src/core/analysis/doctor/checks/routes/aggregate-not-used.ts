@@ -36,6 +36,7 @@ export const aggregateNotUsed: FleetCheck = {
   code: "IC0636",
   name: "aggregate-not-used",
   severity: "error",
+  predictsLoss: true,
   title: "a router cannot reach the networks that an aggregate suppresses",
   requires: ["icNb", "icSb"],
   find: (fleet) =>

@@ -19,6 +19,7 @@ export const aggregateOverlaps: FleetCheck = {
   leadsTo: "IC0636",
   name: "aggregate-overlaps",
   severity: "error",
+  predictsLoss: true,
   title: "an aggregate overlaps another zone's aggregate or network",
   requires: ["icSb"],
   *find(fleet) {

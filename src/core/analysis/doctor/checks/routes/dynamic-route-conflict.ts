@@ -20,14 +20,15 @@ const SUPPRESSED_DUPLICATES = defineRejectedRouteCheck({
   severity: "warning",
   title: "a prefix is learned from another zone and also from a routing protocol such as BGP",
   reasons: ["dynamic-route-wins"],
-  because: () => "the router already learned this prefix from a routing protocol",
-  fix: ({ example, decidedBy }, zone) => preferDynamicRouteFixes(zone, example.subject.uuid, decidedBy?.uuid),
+  because: () => "the router already learned this prefix from a routing protocol, so this route is a backup",
+  fix: () => [],
 });
 
 export const dynamicRouteConflict: ZoneCheck = {
   ...SUPPRESSED_DUPLICATES,
   *findIn(zone, planned, fleet) {
-    yield* SUPPRESSED_DUPLICATES.findIn(zone, planned, fleet);
+    for (const finding of SUPPRESSED_DUPLICATES.findIn(zone, planned, fleet))
+      yield { ...finding, severity: "info" };
     yield* findLearnedDuplicates(zone);
   },
 };
@@ -64,7 +65,7 @@ function* findLearnedDuplicates(zone: LoadedZone): Generator<Finding> {
 function preferDynamicRouteFixes(
   { name, view }: LoadedZone,
   icRoute: string | undefined,
-  dynamicRoute = "",
+  dynamicRoute: string,
 ): Fix[] {
   const dynamic = view.sb.Learned_Route.get(dynamicRoute);
   const router = view.nb.Logical_Router.get(findRouterIdByDatapath(view, dynamic?.datapath ?? "") ?? "");

@@ -15,6 +15,7 @@ export const nexthopUnreachable: ZoneCheck = {
   leadsTo: "IC0610",
   name: "nexthop-unreachable",
   severity: "error",
+  predictsLoss: true,
   title: "a static route's next hop does not exist on the transit switch",
   *findIn({ name: zone, view }, _planned, fleet) {
     for (const router of view.nb.Logical_Router) {

@@ -33,6 +33,7 @@ export const routeLoop: ZoneCheck = {
   leadsTo: "IC0610",
   name: "route-loop",
   severity: "error",
+  predictsLoss: true,
   title: "two zones form a routing loop",
   *findIn({ name: zone, view }, _planned, fleet) {
     for (const router of view.nb.Logical_Router)

@@ -4,6 +4,7 @@ export const sourceRouteOverridesRoute = defineDiversionCheck({
   code: "IC0630",
   name: "source-route-overrides-route",
   severity: "error",
+  predictsLoss: true,
   title: "a src-ip route overrides a route to another zone",
   reports: "source-route",
 });

@@ -1,5 +1,6 @@
 /** Cases for the transit switch and port checks. */
 
+import { createFleetWithVms } from "../../trace/fixtures.ts";
 import type { FleetFixture } from "../fleet-fixture.ts";
 import { addLeafSwitch } from "../leaf-switch.ts";
 import type { CheckCase } from "./mutations.ts";
@@ -202,6 +203,13 @@ export const PORT_CASES: readonly CheckCase[] = [
     (fixture) => addSecondPort(fixture, "ts1"),
     ["az1: ovn-nbctl lsp-del ts1-az1b -- lrp-del lr1-ts1b ?"],
     (fixture) => addSecondPort(fixture, "ts2"),
+  ],
+  [
+    "IC0650",
+    (fixture) =>
+      createFleetWithVms(fixture).set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false }),
+    ["ic: ovn-icctl trace az1/10.0.1.2%lr1 az2/10.0.2.2%lr2"],
+    createFleetWithVms,
   ],
   [
     "IC0412",

@@ -36,7 +36,7 @@ const addLoadBalancer = (fixture: FleetFixture) =>
     .set("az1.nb", "Logical_Router", "lr1", { load_balancer: ["web"] });
 
 /** Adds a route that az1's router learned through BGP. */
-const addBgpRoute = (prefix: string) => (fixture: FleetFixture) =>
+export const addBgpRoute = (prefix: string) => (fixture: FleetFixture) =>
   fixture.add("az1.sb", "Learned_Route", {
     datapath: "lr1",
     logical_port: "lr1-ts1",
@@ -159,7 +159,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   [
     "IC0614",
     combine(setZoneOptions({ "ic-strict": "true" }), addBgpRoute("10.0.2.0/24")),
-    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.2.0/24 ?"],
+    [],
     combine(setZoneOptions({ "ic-strict": "true" }), addBgpRoute("10.0.2.0/25")),
   ],
   [

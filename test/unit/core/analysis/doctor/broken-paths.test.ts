@@ -1,0 +1,121 @@
+// Tests how the verdicts of the reachability analysis become findings, and how they change other findings.
+import { expect, test } from "vitest";
+import { OBSTACLE_EXPLANATIONS } from "#core/analysis/doctor/framework/path-explanations";
+import { applyMutes, DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
+import { computeStatus } from "#core/analysis/status/status";
+import { FleetState } from "#core/deployment/state/fleet-state";
+import { findProblems } from "#core/operations/pipeline/new-problems";
+import { buildUnreachable } from "#test/unit/core/deployment/state/dump-fixtures";
+import { addAcl, addPolicy, LEARNED_ROUTE, setRoutes } from "../reachability/fixtures.ts";
+import { createFleetWithVms } from "../trace/fixtures.ts";
+import type { FleetFixture } from "./fleet-fixture.ts";
+import { STOPPED, UNRESPONSIVE } from "./fleet-fixture.ts";
+
+type Mutation = (fixture: FleetFixture) => FleetFixture;
+
+const buildFleet = (mutate: Mutation) => new FleetState(mutate(createFleetWithVms()).dumps);
+const diagnose = (mutate: Mutation) => runChecks(buildFleet(mutate), DOCTOR_CHECKS);
+
+const takeBfdDown: Mutation = (fixture) =>
+  fixture
+    .add("az1.nb", "BFD", { _uuid: "bfd", logical_port: "lr1-ts1", dst_ip: "169.254.100.2", status: "down" })
+    .set("az1.nb", "Logical_Router_Static_Route", LEARNED_ROUTE, { bfd: "bfd" });
+
+const disableTransitPort: Mutation = (fixture) =>
+  fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false });
+
+const useIpv6Tunnel: Mutation = (fixture) => {
+  for (const database of ["az1.sb", "az2.sb", "ic.sb"] as const)
+    fixture.set(database, "Encap", "gw2", { ip: "2001:db8::2" });
+  return fixture;
+};
+
+const addDeadRoute: Mutation = (fixture) =>
+  setRoutes(fixture, "keep", { ip_prefix: "10.9.0.0/24", nexthop: "169.254.100.9" }).set(
+    "az1.nb",
+    "Logical_Router_Port",
+    "lr1-ts1",
+    { options: { "ic-route-deny-adv": "10.9.0.0/24" } },
+  );
+
+const stopGateway: Mutation = (fixture) =>
+  fixture.setLiveness("az1", { gateways: [{ name: "gw1", liveness: UNRESPONSIVE }] });
+
+test.each<[string, string[], Mutation]>([
+  ["no fault", [], (fixture) => fixture],
+  ["an ACL that blocks a path", [], (fixture) => addAcl(fixture, "ip4")],
+  ["a learned route whose BFD session is down", ["error broken-path"], takeBfdDown],
+  // Each gateway lacks a tunnel to the other.
+  ["tunnel addresses of different families", ["error broken-path", "error broken-path"], useIpv6Tunnel],
+  ["a disabled transit port", ["error port-disabled", "error broken-path"], disableTransitPort],
+  [
+    "a route that is on its way",
+    ["warning zone-out-of-date", "warning broken-path"],
+    (fixture) => setRoutes(fixture, "drop"),
+  ],
+  [
+    "a route that waits for a stopped controller",
+    ["error controller-not-running", "error broken-path", "warning zone-out-of-date"],
+    (fixture) => setRoutes(fixture, "drop").setLiveness("az1", { controller: STOPPED }),
+  ],
+  [
+    "a policy that reroutes a remote network to a missing host",
+    ["error route-restricted", "error broken-path"],
+    (fixture) =>
+      addPolicy(fixture, { match: "ip4.dst == 10.0.2.0/24", action: "reroute", nexthops: ["10.0.1.99"] }),
+  ],
+  ["a missing next hop that no path uses", ["warning nexthop-unreachable"], addDeadRoute],
+  [
+    "a missing next hop while the paths are unknown",
+    ["error gateway-not-responding", "error nexthop-unreachable"],
+    (fixture) => stopGateway(addDeadRoute(fixture)),
+  ],
+])("%s is reported as %j", (_, expected, mutate) => {
+  expect(diagnose(mutate).problems.map(({ severity, name }) => `${severity} ${name}`)).toEqual(expected);
+});
+
+test("a broken path that no check explains fails the zone, with the obstacle and the trace command", () => {
+  const { zones, paths } = computeStatus(buildFleet(takeBfdDown));
+  expect(paths).toMatchObject({ broken: 2, reachable: 0 });
+  expect(zones.map(({ state }) => state)).toEqual(["failed", "healthy"]);
+  expect(zones[0]?.text).toMatch(
+    /^the path from 10\.0\.1\.0\/24 in az1 .* \(and 1 more path\) is broken: .*BFD/,
+  );
+  expect(zones[0]?.fix?.[0]?.argv.join(" ")).toMatch(/^ovn-icctl trace az1\/10\.0\.1\.\d+%lr1 az2\//);
+});
+
+test("a broken path refers to the check that explains it, even if that check is not selected", () => {
+  const checks = DOCTOR_CHECKS.filter(({ name }) => name === "broken-path");
+  expect(runChecks(buildFleet(disableTransitPort), checks).problems).toMatchObject([
+    { text: expect.stringMatching(/ is broken: see IC0412 port-disabled$/), fix: [{ zone: null }] },
+  ]);
+});
+
+test("a mute for the row of a broken path hides the finding, but not the count", () => {
+  const mute = { code: "IC0650", row: LEARNED_ROUTE, until: null, problems: 1 };
+  const { diagnosis } = applyMutes(diagnose(takeBfdDown), [mute], new Date());
+  expect(diagnosis).toMatchObject({ problems: [], paths: { broken: 2 } });
+});
+
+test("unknown paths are counted, but are not a finding", () => {
+  const { problems, paths } = diagnose(stopGateway);
+  expect(problems.map(({ name }) => name)).toEqual(["gateway-not-responding"]);
+  expect(paths).toMatchObject({ unknown: 2, reachable: 0 });
+});
+
+test("paths are not evaluated without IC-SB", () => {
+  const fleet = new FleetState({ ...createFleetWithVms().dumps, icSb: buildUnreachable("icSb") });
+  const { paths, skipped } = runChecks(fleet, DOCTOR_CHECKS);
+  expect(paths).toBeNull();
+  expect(skipped.flatMap(({ failed, checks }) => (failed ? checks : []))).toContain("IC0650");
+});
+
+test("the checks that validate a change do not report paths", () => {
+  expect(findProblems(buildFleet(takeBfdDown))).toEqual([]);
+});
+
+test("every check that can explain an obstacle exists", () => {
+  expect(DOCTOR_CHECKS.map(({ name }) => name)).toEqual(
+    expect.arrayContaining(OBSTACLE_EXPLANATIONS.flatMap(([, names]) => names)),
+  );
+});
