@@ -42,7 +42,7 @@ export function formatGatewayList(
 
 /** Formats one sentence per line, with the most serious problem first. */
 function formatVerdict(
-  { gateways, ports }: GatewayList,
+  { gateways, ports, faults }: GatewayList,
   unavailable: readonly UnavailableDatabase[],
   palette: TerminalPalette,
 ): string {
@@ -70,6 +70,7 @@ function formatVerdict(
   for (const { name, drain, liveness } of gateways)
     if (drain !== "drained" && liveness?.state === "not-working")
       add(palette.warning, `ovn-controller on gateway ${name} ${liveness.text}.`);
+  for (const { text } of faults) add(palette.warning, `${text.replace(/^the /, "The ")}.`);
   if (lines.length > 0) return lines.join("\n");
   if (ports.length === 0) return `${formatCountedNoun(gateways.length, "gateway")}, no transit ports.`;
   return palette.healthy(`${ports.length > 1 ? "All " : ""}${total} can fail over.`);

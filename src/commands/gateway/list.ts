@@ -1,6 +1,7 @@
 import { Command } from "commander";
 import type { GatewayList } from "#core/analysis/status/gateways";
-import { findGatewaySeverity, GATEWAY_TABLES, listGateways } from "#core/analysis/status/gateways";
+import { findGatewaySeverity, listGateways } from "#core/analysis/status/gateways";
+import { TRACE_TABLES } from "#core/analysis/trace/index";
 import { describeUnreachable, isDatabaseDump } from "#core/deployment/state/database-dump";
 import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
 import { requireKnownNames } from "#core/util/known-names";
@@ -41,13 +42,14 @@ export function gatewayListCommand(): Command {
 }
 
 async function runGatewayList(options: GatewayListOptions): Promise<number> {
-  const fleet = await readFleet({ ...options, liveness: "passive" }, process.env, GATEWAY_TABLES);
+  const fleet = await readFleet({ ...options, liveness: "passive" }, process.env, TRACE_TABLES);
   if (fleet.isAvailable("icSb")) requireKnownNames("zone", options.zone, fleet.zones.keys());
   const isSelected = (zone: string | null) => options.zone?.some((name) => name === zone) ?? true;
   const all = listGateways(fleet);
   const list: GatewayList = {
     gateways: all.gateways.filter(({ zone }) => isSelected(zone)),
     ports: all.ports.filter(({ zone }) => isSelected(zone)),
+    faults: all.faults.filter(({ zone }) => isSelected(zone)),
   };
   const unavailable = listUnavailableDatabases(fleet).filter(({ zone }) => zone === null || isSelected(zone));
   if (options.json === true) printJson("gateway list", { ...list, unavailable });

@@ -101,6 +101,23 @@ test("draining two of three gateways moves the port in the other zone, and undra
   await expectRefusal("router lr1 is pinned to gw1 by options:chassis");
 });
 
+test("a standby with another encapsulation provides no failover, and a drain onto it needs --force", async () => {
+  const { run, sbctl, settled, readRemoteGateway } = await startDeployment(
+    ...assignGateways({ gw1: 2, gwb: 1 }),
+  );
+  const encap = await sbctl("az1", "--bare", "--columns=_uuid", "find", "Encap", "chassis_name=gwb");
+  await sbctl("az1", "set", "Encap", encap.trim(), "type=vxlan");
+  await settled();
+  expect((await run("gateway list")).stdout).toContain("no failover (2 paths would be broken on gwb");
+  expect(await run("gateway drain gw1 --yes")).toMatchObject({
+    stderr: expect.stringMatching(/error: .* would be broken: .* no encapsulation type in common/),
+    status: 1,
+  });
+  expect(await readRemoteGateway()).toBe("gw1");
+  expect((await run("gateway drain gw1 --yes --force")).status).toBe(0);
+  expect(await readRemoteGateway()).toBe("gwb");
+});
+
 test("a drain of an HA chassis group names the other port that moves, and survives export and apply", async () => {
   const { run, readPriorities, readRemoteGateway } = await startDeployment(
     "--id=@a create HA_Chassis chassis_name=gw1 priority=30",

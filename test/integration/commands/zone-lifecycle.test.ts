@@ -46,10 +46,10 @@ test("draining, restoring and decommissioning a zone leaves no trace in other zo
   const az = (...args: string[]) => runOvnIc(sandbox, "az", ...args);
   expect(await az("safe-to-remove", "az2")).toMatchObject({
     status: 2,
-    stdout: expect.stringContaining("az2 advertises 1 route"),
+    stdout: expect.stringContaining("az1 has learned 1 route from az2"),
   });
   expect(await az("decommission", "az2", "--yes")).toMatchObject(
-    refusedWith("az2: still in use: az2 advertises 1 route"),
+    refusedWith("az2: still in use: az1 has learned 1 route from az2"),
   );
   expect(await az("drain", "az2", "--yes")).toMatchObject({
     status: 0,

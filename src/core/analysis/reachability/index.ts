@@ -2,6 +2,8 @@
 
 export type { ReachabilityChangeSummary } from "./descriptions.ts";
 export { describeCause, describePathSet, summarizeReachabilityChanges } from "./descriptions.ts";
+export type { FailoverLoss, PortFailover } from "./failover.ts";
+export { findFailoverLosses } from "./failover.ts";
 export type {
   PathCause,
   PathCrossing,
@@ -13,6 +15,11 @@ export type {
   ReachabilityChange,
 } from "./paths.ts";
 export { countPaths, isBroken, PATH_VERDICTS } from "./paths.ts";
-export { analyzeReachability, compareReachability, getCauseKey } from "./reachability.ts";
+export {
+  analyzeReachability,
+  compareReachability,
+  getCauseKey,
+  listNewlyBrokenPaths,
+} from "./reachability.ts";
 export type { CausePaths, PathCounts, ReachabilitySummary, ZonePairPaths } from "./summary.ts";
 export { countAllPaths, sortPathSets, summarizeReachability } from "./summary.ts";

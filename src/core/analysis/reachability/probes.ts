@@ -29,6 +29,8 @@ export interface ProbeResult {
 /** A set of paths with its probes. Each state has a result for each probe, or null if it lacks the paths. */
 export interface ProbedPaths extends PathSet {
   readonly results: readonly (readonly ProbeResult[] | null)[];
+  /** Traces the probes again in a copy of the first state that differs only in its port bindings. */
+  readonly retrace: (fleet: FleetState) => ProbeResult[];
 }
 
 interface Probe {
@@ -64,21 +66,23 @@ function probeClasses(
       const probes = listProbes(from, to, services);
       if (probes.length === 0) return [];
       count += probes.length;
-      const results = fleets.map((_, i) => {
+      const limit = count > MAX_PROBES ? TOO_MANY_PROBES : null;
+      const trace = (fleet: FleetState, i: number) => {
         const [source, destination] = [from.states[i], to.states[i]];
         if (source === undefined || source.domain !== destination?.domain) return null;
-        const skipped =
-          findSharedNetwork(source, destination) ?? (count > MAX_PROBES ? TOO_MANY_PROBES : null);
+        const skipped = findSharedNetwork(source, destination) ?? limit;
         return probes.map((probe) =>
-          skipped === null ? runProbe(source, destination, probe) : fail(skipped),
+          skipped === null ? runProbe(fleet, source, destination, probe) : fail(skipped),
         );
-      });
+      };
+      const results = fleets.map(trace);
+      const retrace = (fleet: FleetState) => trace(fleet, 0) ?? [];
       if (results.every((one) => one === null)) return [];
       const known = fleets.map((fleet, i) => {
         const unread = results[i] === null ? findUnreadDatabase(fleet, [from, to]) : null;
         return unread === null ? (results[i] ?? null) : probes.map(() => fail(unread));
       });
-      return [{ sources: from.members, destinations: to.members, results: known }];
+      return [{ sources: from.members, destinations: to.members, results: known, retrace }];
     }),
   );
 }
@@ -131,9 +135,14 @@ function findSharedNetwork({ zone }: LocatedNetwork, network: LocatedNetwork): P
   return { verdict: "not-connected", cause: "shared-network", zone: null, text, trace: null };
 }
 
-function runProbe(source: LocatedNetwork, destination: LocatedNetwork, probe: Probe): ProbeResult {
+function runProbe(
+  fleet: FleetState,
+  source: LocatedNetwork,
+  destination: LocatedNetwork,
+  probe: Probe,
+): ProbeResult {
   const [from, to] = [locate(source, probe.source), locate(destination, probe.destination)];
-  const traced = tracePacket(source.domain.fleet, from, to, probe.service);
+  const traced = tracePacket(fleet, from, to, probe.service);
   if (traced === null) return fail();
   const listCauses = ({ paths }: TraceDirection, target: LocatedNetwork) =>
     paths.map((path) => findCause(path, target, () => formatTraceArguments(source, destination, probe)));

@@ -5,6 +5,7 @@ import { joinKey, memoizeByRow } from "#core/model/index";
 import type {
   PathCause,
   PathCrossing,
+  PathGroup,
   PathVerdict,
   Reachability,
   ReachabilityChange,
@@ -48,6 +49,51 @@ const getReachability = memoizeByRow((state: FleetState): Reachability => {
  */
 export function compareReachability(before: FleetState, after: FleetState): ReachabilityChange[] {
   return probePaths([before.withOptionalIc(), after.withOptionalIc()]).flatMap(comparePaths);
+}
+
+/** Paths that are broken in a later state, with only the causes that the earlier state does not have. */
+export interface NewlyBrokenPaths extends PathGroup {
+  /** Whether the affected traffic worked, or may have worked, in the earlier state. */
+  readonly wasUsed: boolean;
+}
+
+/**
+ * Lists the paths that become broken or partly broken, with the same probes as `compareReachability`. These include
+ * the paths that are new, and therefore lose no traffic.
+ */
+export function listNewlyBrokenPaths(before: FleetState, after: FleetState): NewlyBrokenPaths[] {
+  return probePaths([before.withOptionalIc(), after.withOptionalIc()]).flatMap(findNewlyBrokenPaths);
+}
+
+function findNewlyBrokenPaths({
+  sources,
+  destinations,
+  results: [before, after],
+}: ProbedPaths): NewlyBrokenPaths[] {
+  const affected = (after ?? []).flatMap((now, i) => {
+    const old = before?.[i] ?? NO_PATH;
+    const causes = listNewFaults(old, now);
+    return causes.length === 0 ? [] : { ...now, causes, wasUsed: old.works || isUnknown(old) };
+  });
+  if (affected.length === 0) return [];
+  return [
+    {
+      sources,
+      destinations,
+      verdict: getVerdict(after ?? []),
+      causes: listCauses(affected),
+      crossings: [...collectCrossings(after ?? []).values()],
+      wasUsed: affected.some(({ wasUsed }) => wasUsed),
+    },
+  ];
+}
+
+/** Lists the faults of a probe, unless it was already broken and loses no further traffic to a new fault. */
+export function listNewFaults(old: ProbeResult, now: ProbeResult): PathCause[] {
+  const listFaults = ({ causes }: ProbeResult) => causes.filter(({ verdict }) => verdict === "broken");
+  const known = new Set(listFaults(old).map(getCauseKey));
+  if (known.size > 0 && compareProbe(old, now) !== "lost") return [];
+  return listFaults(now).filter((cause) => !known.has(getCauseKey(cause)));
 }
 
 const NO_PATH: ProbeResult = {
@@ -118,7 +164,8 @@ function compareProbe(old: ProbeResult, now: ProbeResult): ReachabilityEffect | 
   return added ? "moved" : removed ? "redundancy-lost" : null;
 }
 
-function isUnknown({ causes }: ProbeResult): boolean {
+/** Checks whether any branch of a probe has an unknown result. */
+export function isUnknown({ causes }: ProbeResult): boolean {
   return causes.some(({ verdict }) => verdict === "unknown");
 }
 

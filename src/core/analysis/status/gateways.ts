@@ -12,9 +12,12 @@ import { listGatewayDrains } from "#core/deployment/gateway-drains";
 import type { PortGateways } from "#core/deployment/gateways";
 import { listOtherGateways, predictFailover, resolvePortGateways } from "#core/deployment/gateways";
 import type { ComponentLiveness } from "#core/deployment/liveness/liveness";
-import { describeZoneComponent, listZoneComponents } from "#core/deployment/liveness/zone-components";
+import {
+  describeZoneComponent,
+  listFailedComponents,
+  listZoneComponents,
+} from "#core/deployment/liveness/zone-components";
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
-import type { TableSelection } from "#core/deployment/state/table-selection";
 import { findSwitchPortOutage } from "#core/deployment/switch-links";
 import type { ResolvedTransitPort } from "#core/deployment/transit-ports";
 import {
@@ -28,29 +31,10 @@ import { hasGatewayChassis } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { findGatewayMisconfiguration } from "#core/sync/reconcilers/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Severity } from "#core/util/severity";
-
-/** The tables that `listGateways` needs. */
-export const GATEWAY_TABLES: TableSelection = {
-  icNb: {
-    Transit_Switch: ["name", "ports"],
-    Transit_Switch_Port: true,
-    Transit_Router: true,
-    Transit_Router_Port: true,
-  },
-  icSb: { Availability_Zone: true, Gateway: true, Encap: true, Port_Binding: true },
-  nb: {
-    NB_Global: true,
-    Logical_Router: ["name", "ports", "options", "enabled"],
-    Logical_Router_Port: true,
-    Gateway_Chassis: true,
-    HA_Chassis_Group: true,
-    HA_Chassis: true,
-    Logical_Switch: ["name", "ports", "other_config"],
-    Logical_Switch_Port: ["name", "type", "options", "enabled", "peer"],
-  },
-  sb: { Chassis: true, Encap: true, Port_Binding: ["logical_port", "chassis"] },
-};
+import type { FailoverLoss, PortFailover } from "../reachability/index.ts";
+import { describeCause, findFailoverLosses } from "../reachability/index.ts";
 
 /** A chassis that is an interconnection gateway, is assigned to a transit port, or is drained. */
 export interface ListedGateway {
@@ -82,8 +66,8 @@ export interface ListedTransitPort {
   /** The port's other chassis, highest priority first. The value is null if the zone's NB was not read. */
   readonly standby: readonly string[] | null;
   /**
-   * `redundant` means that the port survives the loss of any one gateway, and `no-failover` means that it does
-   * not survive the loss of its active gateway. `down` means that other zones cannot reach the port now,
+   * `redundant` means that the port and its paths survive the loss of any one gateway, and `no-failover` means
+   * that they do not survive the loss of the active gateway. `down` means that other zones cannot reach the port now,
    * or that the `ovn-controller` of its active gateway is not working.
    */
   readonly state: "redundant" | "no-failover" | "down" | "unknown";
@@ -91,34 +75,55 @@ export interface ListedTransitPort {
   readonly text: string;
 }
 
-/** The result of `listGateways`. Both lists are sorted by zone and name. */
+/** The result of `listGateways`. The lists are sorted by zone and name. */
 export interface GatewayList {
   readonly gateways: readonly ListedGateway[];
   readonly ports: readonly ListedTransitPort[];
+  /** The controllers and ovn-northd instances that are not working. Each text names its zone. */
+  readonly faults: readonly { readonly zone: string; readonly text: string }[];
+}
+
+/** A listed port, with the move to its standby if the gateways and processes allow a failover. */
+interface AssessedPort {
+  readonly row: ListedTransitPort;
+  readonly failover: PortFailover | null;
 }
 
 type PortVerdict = Pick<ListedTransitPort, "state" | "text">;
 
 /**
  * Lists the gateways and transit ports of all zones. Uses IC-SB for zones whose databases were not read.
+ * The paths are traced, so `fleet` needs the same tables as `tracePacket`.
  *
  * @example for (const { name, active, state } of listGateways(fleet).ports) console.log(name, active, state);
  */
 export function listGateways(fleet: FleetState): GatewayList {
-  const zones = [...fleet.zones.values()].map((zone) => {
-    const ports = listZonePorts(fleet, zone).sort((a, b) => (a.name < b.name ? -1 : 1));
+  const assessed = [...fleet.zones.values()].map((zone) => ({ zone, all: listZonePorts(fleet, zone) }));
+  const losses = findFailoverLosses(
+    fleet,
+    assessed.flatMap(({ all }) => all.flatMap(({ failover }) => failover ?? [])),
+  );
+  const zones = assessed.map(({ zone, all }) => {
+    const ports = all
+      .map(({ row, failover }) => ({ ...row, ...(failover && judgePaths(failover, losses.get(failover))) }))
+      .sort((a, b) => (a.name < b.name ? -1 : 1));
     return { gateways: listZoneGateways(fleet, zone, ports), ports };
   });
   return {
     gateways: zones.flatMap(({ gateways }) => gateways),
     ports: [...zones.flatMap(({ ports }) => ports), ...listUnboundTransitRouterPorts(fleet)],
+    faults: [...fleet.zones.values()]
+      .flatMap(listFailedComponents)
+      .filter(({ kind }) => kind !== "gateway")
+      .map((component) => ({ zone: component.zone, text: describeZoneComponent(component) })),
   };
 }
 
 /** Returns the severity of the worst state in a list, or null if there is no problem. */
-export function findGatewaySeverity({ gateways, ports }: GatewayList): Severity | null {
+export function findGatewaySeverity({ gateways, ports, faults }: GatewayList): Severity | null {
   if (ports.some(({ state }) => state === "down")) return "error";
   const hasWarning =
+    faults.length > 0 ||
     ports.some(({ state }) => state !== "redundant") ||
     gateways.some(
       ({ drain, liveness }) => drain !== "drained" && (drain !== "none" || liveness?.state === "not-working"),
@@ -126,16 +131,39 @@ export function findGatewaySeverity({ gateways, ports }: GatewayList): Severity 
   return hasWarning ? "warning" : null;
 }
 
-function listZonePorts(fleet: FleetState, zone: ZoneState): ListedTransitPort[] {
+function listZonePorts(fleet: FleetState, zone: ZoneState): AssessedPort[] {
   // Several switch ports can be connected to one router port, which is listed once.
-  const listed = new Map<string, ListedTransitPort>();
+  const listed = new Map<string, AssessedPort>();
   for (const port of listZoneTransitPorts(fleet, zone))
     for (const row of [describeRouterPort(zone, port), describeRegisteredPort(fleet, zone, port)]) {
       if (row === null || listed.has(row.name)) continue;
       const own = { ...row, ...judgeActiveGateway(zone, row) };
-      listed.set(row.name, { ...own, ...judgeAttachedZones(fleet, port, own) });
+      const judged = { ...own, ...judgeAttachedZones(fleet, port, own) };
+      listed.set(row.name, {
+        row: judged,
+        failover: judged.state === "redundant" ? findFailover(port) : null,
+      });
     }
   return [...listed.values()];
+}
+
+function findFailover(port: ResolvedTransitPort): PortFailover | null {
+  if (port.zone?.view == null || port.routerPort === undefined) return null;
+  const gateways = resolvePortGateways(port.zone.view, port.routerPort);
+  const { active } = gateways;
+  const { standby } = predictFailover(gateways);
+  return active === null || standby === undefined ? null : { port, active, standby: standby.chassis };
+}
+
+/** Returns null if all paths survive a failover. */
+function judgePaths({ standby }: PortFailover, loss: FailoverLoss | undefined): PortVerdict | null {
+  if (loss === undefined) return null;
+  const isCertain = loss.cause.verdict === "broken";
+  const paths = `${formatCountedNoun(loss.pathCount, "path")} ${isCertain ? "would" : "may"} be broken`;
+  return {
+    state: isCertain ? "no-failover" : "unknown",
+    text: `${paths} on ${standby}: ${describeCause(loss.cause)}`,
+  };
 }
 
 function findGatewayLiveness({ liveness }: ZoneState, chassis: string | null): ComponentLiveness | null {

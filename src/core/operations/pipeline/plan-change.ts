@@ -11,6 +11,7 @@ import { describeEdit } from "./describe-edit.ts";
 import { diffForwarding, summarizeForwarding } from "./forwarding-state.ts";
 import { listEntriesAtRisk, summarizeImpact } from "./impact.ts";
 import { findProblems, isBlocking, subtractProblems, toChangeProblem } from "./new-problems.ts";
+import { assessPaths } from "./path-effects.ts";
 import { SimulatedFleet } from "./simulated-fleet.ts";
 import {
   createUnreadableZoneError,
@@ -70,7 +71,7 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   const { converged, writes } = await simulation.converge();
   const after = simulation.getState();
   const { forwarding, problems } = await inspectState(after);
-  const baseline = (await simulateBaseline(fleet, retiredZones)) ?? { ...current, writes: new Map() };
+  const baseline = await simulateBaseline(fleet, retiredZones, current);
 
   const { added, removed } = diffForwarding(baseline.forwarding, forwarding);
   // The baseline does not include stale entries, but those entries may carry traffic until the change deletes
@@ -81,6 +82,8 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
     writes: subtractWrites(writes, baseline.writes),
   });
   const { diff } = work;
+  const pathErrors = converged ? assessPaths(baseline.state, after, diff) : [];
+  await yieldToIo();
   const newProblems = subtractProblems(problems, [...baseline.problems, ...current.problems]);
   // Most checks cannot see a zone that is disconnected from the IC databases. Restoring the IC databases
   // reveals the zone's existing problems, which must not prevent the recovery.
@@ -114,6 +117,7 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
       ...[...blocking.filter(isWarning), ...blocking.filter((problem) => !isWarning(problem))].map(
         toChangeProblem,
       ),
+      ...pathErrors,
       ...unknown.map(createUnreadableZoneError),
     ],
     warnings: [
@@ -157,14 +161,19 @@ function listRecreatedZones(before: FleetState, after: FleetState): string[] {
 }
 
 /**
- * Predicts the state that the controllers would reach without the change. Returns null if the predicted state
- * is the same as the current state.
+ * Predicts the state that the controllers would reach without the change.
+ *
+ * @param current the inspection of `fleet`, which is reused if the controllers have no work
  */
-async function simulateBaseline(fleet: FleetState, retiredZones: readonly string[]) {
+async function simulateBaseline(
+  fleet: FleetState,
+  retiredZones: readonly string[],
+  current: Awaited<ReturnType<typeof inspectState>>,
+) {
   const simulation = new SimulatedFleet(fleet, retiredZones);
   const { changed, writes } = await simulation.converge();
-  if (!changed && retiredZones.length === 0) return null;
-  return { ...(await inspectState(simulation.getState())), writes };
+  const state = simulation.getState();
+  return { ...(changed || retiredZones.length > 0 ? await inspectState(state) : current), state, writes };
 }
 
 /** Returns the problems of `fleet` and the forwarding entries of `forwarded`. */

@@ -8,7 +8,9 @@ import type { RowDescription } from "#core/sync/plan/index";
 import { RECONCILERS } from "#core/sync/reconcilers/index";
 import type { MemoryDatabases } from "#core/sync/simulation/index";
 import {
+  applyRequestedKeys,
   bindChangedTransitPorts,
+  bindRemainingPorts,
   copyDatabase,
   SimulatedZone,
   simulateInPlace,
@@ -78,7 +80,7 @@ export class SimulatedFleet {
   /**
    * Runs the controllers until none of them has anything left to write. If a zone's databases are
    * inconsistent with each other, the zone's controller is skipped, because its real behavior cannot be
-   * predicted.
+   * predicted. Afterwards, SB has the bindings and tunnel keys that `trace` needs.
    *
    * @returns whether any controller wrote to a database, whether the controllers converged, and their writes
    */
@@ -105,7 +107,12 @@ export class SimulatedFleet {
         if (unfinished !== null) return { changed: true, converged: false, writes };
         written += transactions.length;
       }
-      if (written === 0) return { changed: round > 0, converged: true, writes };
+      if (written > 0) continue;
+      for (const { zone, original } of controllers) {
+        await bindRemainingPorts(zone, original);
+        await applyRequestedKeys(zone, original);
+      }
+      return { changed: round > 0, converged: true, writes };
     }
     return { changed: true, converged: false, writes };
   }

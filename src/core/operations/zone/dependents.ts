@@ -7,6 +7,7 @@ import { findRoutersByStaticRoute, getLearnedRouteSource } from "#core/model/ind
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { summarizeNames } from "#core/util/summarize-names";
 import { summarizeForwarding } from "../pipeline/index.ts";
+import type { ZonePaths } from "./zone-paths.ts";
 
 /** The resources that removing a zone would affect. */
 export interface ZoneDependents {
@@ -89,16 +90,23 @@ export function listBackendRenameCommands(
   );
 }
 
-/** Describes the advertised routes, learned routes and load balancers that depend on the zone. */
+/**
+ * Describes the working paths and the load balancers that depend on the zone. Learned routes are listed only for a
+ * zone without such a path, because they can carry traffic from outside OVN, or again after a repair.
+ */
 export function describeDependents(
-  { advertised, learned, backends }: ZoneDependents,
+  { learned, backends }: ZoneDependents,
+  { working }: ZonePaths,
   name: string,
 ): string[] {
   return [
-    ...(advertised > 0 ? [`${name} advertises ${formatCountedNoun(advertised, "route")}`] : []),
-    ...[...learned].map(
-      ([zone, many]) => `${zone} has learned ${formatCountedNoun(many, "route")} from ${name}`,
+    ...[...working].map(
+      ([zone, count]) =>
+        `${zone} has ${formatCountedNoun(count, "working path")} to, from or through ${name}`,
     ),
+    ...[...learned]
+      .filter(([zone]) => !working.has(zone))
+      .map(([zone, many]) => `${zone} has learned ${formatCountedNoun(many, "route")} from ${name}`),
     ...[...backends].map(
       ([zone, list]) => `load balancers in ${zone} use backends in ${name}: ${list.join(", ")}`,
     ),

@@ -30,6 +30,7 @@ import {
   setZoneDrained,
   setZoneName,
 } from "./zone-edits.ts";
+import { findZonePaths } from "./zone-paths.ts";
 
 /** The default name of the router that kube-ovn creates in every zone. */
 const KUBE_OVN_ROUTER = "ovn-cluster";
@@ -167,7 +168,8 @@ export async function decommissionZone(
     const dependents = findZoneDependents(fleet, zone);
     const isDown = isZoneDown(fleet, zone);
     const reasons = describeDependents(
-      isDown ? { ...dependents, advertised: 0, learned: new Map() } : dependents,
+      isDown ? { ...dependents, learned: new Map() } : dependents,
+      findZonePaths(fleet, zone),
       zone,
     ).concat(isDown ? [] : describeLayer2Dependents(fleet, zone));
     const drain = `run ${shellQuote(["ovn-icctl", "az", "drain", zone])} while the zone's controller is running`;

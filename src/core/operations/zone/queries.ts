@@ -10,6 +10,7 @@ import {
   describeNexthopDependents,
   findZoneDependents,
 } from "./dependents.ts";
+import { findZonePaths } from "./zone-paths.ts";
 
 /** A zone with the numbers of its rows in IC-SB. */
 export interface ZoneSummary {
@@ -51,9 +52,12 @@ export interface ZoneRemovalCheck {
   readonly safe: boolean;
   /** The dependencies, one sentence each. */
   readonly reasons: readonly string[];
-  /** The other zones whose databases were not read, or may not show their flows because of `faults`. */
+  /** The other zones whose databases were not read, or whose traffic is unknown because of `faults`. */
   readonly unknown: readonly string[];
-  /** The controllers and ovn-northd instances that are not working in zones on the same transit switches. */
+  /**
+   * The controllers and ovn-northd instances that are not working in zones on the same transit switches, and
+   * the causes of unknown paths.
+   */
   readonly faults: readonly string[];
   readonly isRegistered: boolean;
   /** Whether the zone advertises routes, which a drain would withdraw. */
@@ -61,14 +65,15 @@ export interface ZoneRemovalCheck {
 }
 
 /**
- * Checks whether routes, policies, load balancers or layer 2 networks in other zones depend on a zone.
+ * Checks whether paths, routes, policies, load balancers or layer 2 networks in other zones depend on a zone.
  *
  * @example const { safe, reasons } = checkZoneRemoval(fleet, "az2");
  */
 export function checkZoneRemoval(fleet: FleetState, name: string): ZoneRemovalCheck {
   const dependents = findZoneDependents(fleet, name);
+  const paths = findZonePaths(fleet, name);
   const reasons = [
-    ...describeDependents(dependents, name),
+    ...describeDependents(dependents, paths, name),
     ...describeNexthopDependents(fleet, name),
     ...describeLayer2Dependents(fleet, name),
   ];
@@ -83,12 +88,19 @@ export function checkZoneRemoval(fleet: FleetState, name: string): ZoneRemovalCh
   const failed = peers
     .flatMap(listFailedComponents)
     .filter(({ zone, kind }) => zone !== name && kind !== "gateway");
-  const unknown = [...new Set([...dependents.unknown, ...failed.map(({ zone }) => zone)])].sort();
+  const unchecked = new Set([...dependents.unknown, ...failed.map(({ zone }) => zone)]);
+  const doubtful = [...paths.unknown].filter(([zone]) => !unchecked.has(zone));
+  const unknown = [...unchecked, ...doubtful.map(([zone]) => zone)].sort();
   return {
     safe: reasons.length === 0 && unknown.length === 0,
     reasons,
     unknown,
-    faults: failed.map(describeZoneComponent),
+    faults: [
+      ...failed.map(describeZoneComponent),
+      ...doubtful.map(
+        ([zone, cause]) => `a path between ${zone} and ${name} has an unknown result: ${cause}`,
+      ),
+    ],
     isRegistered: fleet.ic.icSbIndexes.zoneByName.has(name),
     advertisesRoutes: dependents.advertised > 0,
   };

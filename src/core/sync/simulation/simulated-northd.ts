@@ -1,14 +1,14 @@
 /**
- * Simulates the SB port bindings that the reconcilers need. In a real zone, ovn-northd creates the bindings
- * and ovn-controller claims them. The simulated tunnel keys are arbitrary.
+ * Simulates the SB port bindings that the reconcilers and `trace` need. In a real zone, ovn-northd creates the
+ * bindings and ovn-controller claims them. The tunnel keys are arbitrary until `applyRequestedKeys` has run.
  */
 
-import type { Transaction, Uuid } from "ovsdb-client-ts";
 import { findRedirectBinding, isGatewayRouter } from "#core/deployment/chassis";
 import { findPreferredGateway, listAssignedGateways, resolvePortGateways } from "#core/deployment/gateways";
-import type { RowOf, Schemas, ZoneView } from "#core/model/index";
-import { formatRedirectPortName, hasGatewayChassis } from "#core/model/index";
-import type { LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
+import type { ZoneView } from "#core/model/index";
+import { formatRedirectPortName, hasGatewayChassis, isLocalChassis } from "#core/model/index";
+import type { LogicalRouter, LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
+import { BindingWriter } from "./binding-writer.ts";
 import type { SimulatedZone } from "./simulated-zone.ts";
 
 /**
@@ -50,15 +50,58 @@ export async function bindChangedTransitPorts(zone: SimulatedZone, original: Zon
     const datapath = [router._uuid, "logical-router"] as const;
     writer.write(port.name, parent._uuid, "logical-switch", { type: "patch", options: { peer: peer.name } });
     writer.write(peer.name, ...datapath, { type: "patch", options: { peer: port.name }, mac });
-    if (hasGatewayChassis(peer) && !isGatewayRouter(router))
-      writer.write(formatRedirectPortName(peer.name), ...datapath, {
-        type: "chassisredirect",
-        mac,
-        chassis: selectActiveChassis(view, original, peer),
-      });
-    else writer.remove(formatRedirectPortName(peer.name));
+    writeRedirectBinding(writer, view, original, router, peer);
   }
   await writer.commit();
+}
+
+/**
+ * Updates the SB bindings that only `trace` needs, for the ports whose NB rows differ from `original`. It runs after
+ * the reconcilers, which create and delete some of these ports.
+ */
+export async function bindRemainingPorts(zone: SimulatedZone, original: ZoneView): Promise<void> {
+  const { view } = zone;
+  const { nb, nbIndexes, sbIndexes } = view;
+  const writer = new BindingWriter(zone);
+  const findChassis = (name: string | undefined) => sbIndexes.chassisByName.get(name ?? "")?._uuid ?? null;
+  for (const { name } of original.nbIndexes.switchPortByType.find("remote"))
+    if (!nbIndexes.switchPortByName.has(name)) writer.remove(name);
+  for (const { _uuid, name, type, options } of nb.Logical_Switch_Port) {
+    const [parent, chassis] = [nbIndexes.switchByPort.get(_uuid), options.get("requested-chassis")];
+    if (parent === undefined || chassis === undefined || type === "router") continue;
+    if (chassis !== original.nbIndexes.switchPortByName.get(name)?.options.get("requested-chassis"))
+      writer.write(name, parent._uuid, "logical-switch", { type, chassis: findChassis(chassis) });
+  }
+  for (const port of nb.Logical_Router_Port) {
+    const router = nbIndexes.routerByPort.get(port._uuid);
+    if (router === undefined || router.enabled === false) continue;
+    if (serializeRouterPort(view, port.name) === serializeRouterPort(original, port.name)) continue;
+    writeRedirectBinding(writer, view, original, router, port);
+    const chassis = port.options.get("requested-chassis");
+    if (chassis === undefined) continue;
+    const columns = isLocalChassis(view, chassis)
+      ? { type: "patch", chassis: null }
+      : { type: "remote", chassis: findChassis(chassis) };
+    writer.write(port.name, router._uuid, "logical-router", columns);
+  }
+  await writer.commit();
+}
+
+function writeRedirectBinding(
+  writer: BindingWriter,
+  view: ZoneView,
+  original: ZoneView,
+  router: LogicalRouter,
+  port: LogicalRouterPort,
+): void {
+  const name = formatRedirectPortName(port.name);
+  if (hasGatewayChassis(port) && !isGatewayRouter(router))
+    writer.write(name, router._uuid, "logical-router", {
+      type: "chassisredirect",
+      mac: [[port.mac, ...port.networks].join(" ")],
+      chassis: selectActiveChassis(view, original, port),
+    });
+  else writer.remove(name);
 }
 
 /** Checks whether SB has a router port with its current addresses. ovn-northd copies them verbatim. */
@@ -73,13 +116,20 @@ function listLocalTransitPorts({ nbIndexes }: ZoneView): LogicalSwitchPort[] {
 
 /** Serializes the NB values that determine the bindings of a switch port and its router port. */
 function serializeLink(view: ZoneView, switchPort: string): string {
-  const { switchPortByName, routerPortByName, routerByPort } = view.nbIndexes;
-  const port = routerPortByName.get(switchPortByName.get(switchPort)?.options.get("router-port") ?? "");
+  const { options } = view.nbIndexes.switchPortByName.get(switchPort) ?? {};
+  return serializeRouterPort(view, options?.get("router-port") ?? "");
+}
+
+/** Serializes the NB values that determine the bindings of a router port. */
+function serializeRouterPort(view: ZoneView, name: string): string {
+  const { routerPortByName, routerByPort } = view.nbIndexes;
+  const port = routerPortByName.get(name);
   if (port === undefined) return "";
   const router = routerByPort.get(port._uuid);
-  const { name, mac, networks } = port;
+  const { mac, networks, options } = port;
   const gateways = listAssignedGateways(view, port).map(({ chassis, priority }) => [chassis, priority]);
-  return JSON.stringify([name, mac, networks, gateways, router?.enabled, router?.options.get("chassis")]);
+  const pins = [router?.options.get("chassis"), options.get("requested-chassis")];
+  return JSON.stringify([name, mac, networks, gateways, router?.enabled, pins]);
 }
 
 /**
@@ -98,89 +148,4 @@ function selectActiveChassis(view: ZoneView, original: ZoneView, port: LogicalRo
   if (isUnchanged && current !== null) return current;
   const best = findPreferredGateway(resolvePortGateways(view, port));
   return view.sbIndexes.chassisByName.get(best?.chassis ?? "")?._uuid ?? null;
-}
-
-interface BindingColumns {
-  readonly type: string;
-  readonly options?: Readonly<Record<string, string>>;
-  readonly mac?: readonly string[];
-  readonly chassis?: Uuid<"Chassis"> | null;
-}
-
-/** Writes SB port bindings in one transaction, and creates the datapaths that they need. */
-class BindingWriter {
-  readonly #view: ZoneView;
-  readonly #transaction: Transaction<Schemas["sb"]>;
-  /** The datapaths, keyed by the NB UUID of their switch or router. */
-  readonly #datapaths: Map<string, Uuid<"Datapath_Binding">>;
-  readonly #datapathKeys: SequentialKeyAllocator;
-  readonly #portKeys = new Map<Uuid, SequentialKeyAllocator>();
-  readonly #inserted = new Map<string, Uuid<"Port_Binding">>();
-
-  constructor({ view, databases }: SimulatedZone) {
-    this.#view = view;
-    this.#transaction = databases.sb.transaction();
-    const getNbUuid = ({ nb_uuid, external_ids }: RowOf<"sb", "Datapath_Binding">) =>
-      nb_uuid ?? external_ids.get("logical-switch") ?? external_ids.get("logical-router") ?? "";
-    this.#datapaths = new Map([...view.sb.Datapath_Binding].map((row) => [getNbUuid(row), row._uuid]));
-    this.#datapathKeys = new SequentialKeyAllocator(view.sb.Datapath_Binding);
-  }
-
-  /** Creates or updates a binding. `parent` is the NB UUID of the port's switch or router. */
-  write(name: string, parent: Uuid, kind: DatapathKind, columns: BindingColumns): Uuid<"Port_Binding"> {
-    const existing = this.#view.sbIndexes.portByName.get(name)?._uuid ?? this.#inserted.get(name);
-    if (existing !== undefined) {
-      this.#transaction.update("Port_Binding", existing, columns);
-      return existing;
-    }
-    const datapath = this.#ensureDatapath(parent, kind);
-    const keys =
-      this.#portKeys.get(datapath) ??
-      new SequentialKeyAllocator(this.#view.sbIndexes.portByDatapath.find(datapath));
-    this.#portKeys.set(datapath, keys);
-    const row = { ...columns, logical_port: name, datapath, tunnel_key: keys.take() };
-    const uuid = this.#transaction.insert("Port_Binding", row);
-    this.#inserted.set(name, uuid);
-    return uuid;
-  }
-
-  remove(...names: readonly string[]): void {
-    for (const name of names)
-      for (const { _uuid } of this.#view.sbIndexes.portByName.find(name))
-        this.#transaction.delete("Port_Binding", _uuid);
-  }
-
-  /** Returns whether any row changed. */
-  async commit(): Promise<boolean> {
-    return (await this.#transaction.commit()).status === "committed";
-  }
-
-  #ensureDatapath(parent: Uuid, kind: DatapathKind): Uuid<"Datapath_Binding"> {
-    const datapath =
-      this.#datapaths.get(parent) ??
-      this.#transaction.insert("Datapath_Binding", {
-        tunnel_key: this.#datapathKeys.take(),
-        ...(this.#view.has("sb", "Datapath_Binding", "nb_uuid")
-          ? { nb_uuid: parent }
-          : { external_ids: { [kind]: parent } }),
-      });
-    this.#datapaths.set(parent, datapath);
-    return datapath;
-  }
-}
-
-type DatapathKind = "logical-switch" | "logical-router";
-
-class SequentialKeyAllocator {
-  readonly #taken: ReadonlySet<number>;
-  #next = 1;
-
-  constructor(rows: Iterable<{ readonly tunnel_key: number | bigint }>) {
-    this.#taken = new Set([...rows].map((row) => Number(row.tunnel_key)));
-  }
-
-  take(): number {
-    while (this.#taken.has(this.#next)) this.#next++;
-    return this.#next++;
-  }
 }

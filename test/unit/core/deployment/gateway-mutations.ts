@@ -4,7 +4,7 @@ import type { FleetFixture } from "../analysis/doctor/fleet-fixture.ts";
 
 export type Mutation = (fixture: FleetFixture) => unknown;
 
-/** Adds a chassis to az1. A `registered` chassis is an interconnection gateway that is also in IC-SB. */
+/** Adds a chassis to az1. A `registered` chassis is an interconnection gateway that is also in IC-SB and az2. */
 export const addChassis =
   (name: string, kind: "registered" | "unregistered" | "hypervisor"): Mutation =>
   (fixture) => {
@@ -15,8 +15,18 @@ export const addChassis =
       .add("az1.sb", "Chassis", { name, encaps: [name], other_config: config });
     if (kind !== "registered") return;
     fixture
+      .add("az2.sb", "Encap", { ...encap, chassis_name: name })
+      .add("az2.sb", "Chassis", { name, encaps: [name], other_config: { "is-remote": "true" } })
       .add("ic.sb", "Encap", { ...encap, gateway_name: name })
       .add("ic.sb", "Gateway", { name, availability_zone: "az1", encaps: [name] });
+  };
+
+/** Sets the encapsulation type of a registered chassis in all databases. */
+export const setEncapType =
+  (name: string, type: string): Mutation =>
+  (fixture) => {
+    for (const database of ["az1.sb", "ic.sb", "az2.sb"] as const)
+      fixture.set(database, "Encap", name, { type });
   };
 
 /** Assigns chassis to az1's transit port, highest priority first. */

@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import { formatGatewayList } from "#commands/gateway/list-format";
 import { PLAIN_PALETTE } from "#commands/shared/colours";
-import { GATEWAY_TABLES, listGateways } from "#core/analysis/status/gateways";
+import { findGatewaySeverity, listGateways } from "#core/analysis/status/gateways";
+import { TRACE_TABLES } from "#core/analysis/trace/index";
 import type { ZoneLiveness } from "#core/deployment/liveness/liveness";
 import { FleetState, filterFleetDumps, listUnavailableDatabases } from "#core/deployment/state/fleet-state";
 import type { Mutation } from "#test/unit/core/deployment/gateway-mutations";
@@ -13,10 +14,12 @@ import {
   drain,
   pinRouter,
   publish,
+  setEncapType,
   unbindInAz2,
 } from "#test/unit/core/deployment/gateway-mutations";
 import { overrideLiveness } from "#test/unit/core/deployment/override-liveness";
 import { FleetFixture } from "../doctor/fleet-fixture.ts";
+import { createFleetWithVms } from "../trace/fixtures.ts";
 
 const tieStandbys: Mutation[] = [
   addChassis("gw4", "registered"),
@@ -27,7 +30,7 @@ const tieStandbys: Mutation[] = [
 function buildFleet(...mutations: Mutation[]): FleetState {
   const fixture = new FleetFixture();
   for (const mutate of [addChassis("gw3", "registered"), ...mutations]) mutate(fixture);
-  return new FleetState(filterFleetDumps(fixture.dumps, GATEWAY_TABLES));
+  return new FleetState(filterFleetDumps(fixture.dumps, TRACE_TABLES));
 }
 
 test.each<[string, Mutation[], string]>([
@@ -124,6 +127,34 @@ test.each<[string, string, Partial<ZoneLiveness>, string]>([
   for (const mutate of [addChassis("gw3", "registered"), assign("gw1", "gw3")]) mutate(fixture);
   const [port] = listGateways(new FleetState(overrideLiveness(fixture.dumps, zone, liveness))).ports;
   expect(`${port?.state}: ${port?.text}`).toBe(expected);
+});
+
+test.each<[string, Mutation[], string]>([
+  ["an equivalent standby", [], "redundant: can fail over to gw3"],
+  [
+    "a standby with another encapsulation",
+    [setEncapType("gw3", "vxlan")],
+    "no-failover: 2 paths would be broken on gw3",
+  ],
+  [
+    "a standby that the other zone has not imported",
+    [(fixture) => fixture.drop("az2.sb", "Chassis", "gw3").drop("az2.sb", "Encap", "gw3")],
+    "no-failover: 2 paths would be broken on gw3",
+  ],
+])("traces the paths of a port with %s", (_, mutations, expected) => {
+  const fixture = createFleetWithVms().drop("az1.nb", "Gateway_Chassis");
+  for (const mutate of [addChassis("gw3", "registered"), assign("gw1", "gw3"), ...mutations]) mutate(fixture);
+  const [port] = listGateways(new FleetState(filterFleetDumps(fixture.dumps, TRACE_TABLES))).ports;
+  expect(`${port?.state}: ${port?.text}`).toContain(expected);
+});
+
+test("reports a failed controller and ovn-northd although no port has a standby", () => {
+  const fixture = createFleetWithVms().setLiveness("az2", { controller: SILENT, northd: SILENT });
+  const list = listGateways(new FleetState(fixture.dumps));
+  expect(formatGatewayList(list, [], PLAIN_PALETTE)).toContain(
+    "The controller of zone az2 is not responding.\novn-northd of zone az2 is not responding.\n",
+  );
+  expect(findGatewaySeverity({ ...list, ports: [] })).toBe("warning");
 });
 
 test("lists a drained gateway that has left SB and IC-SB", () => {

@@ -5,10 +5,13 @@ import {
   findZoneDependents,
   listBackendRenameCommands,
 } from "#core/operations/zone/dependents";
+import { checkZoneRemoval } from "#core/operations/zone/queries";
 import { toFleetState } from "#test/harness/memory/dumps";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 import { addOtherTenantPort } from "#test/unit/core/analysis/doctor/cases/mutations";
 import { FleetFixture } from "#test/unit/core/analysis/doctor/fleet-fixture";
+import { addPolicy } from "#test/unit/core/analysis/reachability/fixtures";
+import { createFleetWithVms } from "#test/unit/core/analysis/trace/fixtures";
 
 test("lists load balancers that reference a renamed zone, each with a command to update it", () => {
   const monitor = { ip: "10.0.2.5", port: 80, logical_port: "vm2", src_ip: "10.0.2.9", remote: true };
@@ -65,4 +68,27 @@ test("a static route whose next hop has a prefix length depends on the zone", ()
   expect(describeNexthopDependents(new FleetState(fixture.dumps), "az2")).toEqual([
     "az1 has static route 10.9.0.0/16 with a next hop in az2",
   ]);
+});
+
+test.each<[string, (fixture: FleetFixture) => FleetFixture, string[], string[]]>([
+  ["working paths", (fixture) => fixture, ["az1 has 2 working paths to, from or through az2"], []],
+  [
+    "a route that no zone learns",
+    (fixture) =>
+      fixture
+        .drop("az1.nb", "Logical_Router_Static_Route")
+        .set("az1.nb", "Logical_Router", "lr1", { static_routes: [] })
+        .set("az1.nb", "NB_Global", "az1", { options: { "ic-route-learn": "false" } }),
+    [],
+    [],
+  ],
+  [
+    "unknown paths",
+    (fixture) => addPolicy(fixture, { match: "ip4", action: "jump" }),
+    ["az1 has learned 1 route from az2"],
+    ["az1"],
+  ],
+])("checks the removal of a zone with %s", (_, mutate, reasons, unknown) => {
+  const fleet = new FleetState(mutate(createFleetWithVms()).dumps);
+  expect(checkZoneRemoval(fleet, "az2")).toMatchObject({ reasons, unknown });
 });

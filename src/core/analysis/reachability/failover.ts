@@ -1,0 +1,116 @@
+/** Determines whether paths survive when transit ports move to their standby gateways. */
+import { findRedirectBinding } from "#core/deployment/chassis";
+import { FleetState, withMemoization } from "#core/deployment/state/fleet-state";
+import type { ResolvedTransitPort } from "#core/deployment/transit-ports";
+import { joinKey } from "#core/model/index";
+import { copyDatabase } from "#core/sync/simulation/index";
+import { groupByKeys } from "#core/util/group-by";
+import type { PathCause } from "./paths.ts";
+import { countPaths } from "./paths.ts";
+import type { ProbedPaths } from "./probes.ts";
+import { probePaths } from "./probes.ts";
+import { isUnknown, listNewFaults } from "./reachability.ts";
+
+/** The move of a transit port's router port from its active gateway to a standby. */
+export interface PortFailover {
+  readonly port: ResolvedTransitPort;
+  readonly active: string;
+  readonly standby: string;
+}
+
+/** The paths that become broken in a failover. If no path breaks, the paths that become unknown. */
+export interface FailoverLoss {
+  readonly pathCount: number;
+  /** The cause for the first of the paths. */
+  readonly cause: PathCause;
+}
+
+/**
+ * Simulates the loss of each active gateway, which moves all of its ports at once. Only the paths that use these
+ * ports are traced again. The result omits the failovers that all paths survive.
+ */
+export function findFailoverLosses(
+  fleet: FleetState,
+  failovers: readonly PortFailover[],
+): Map<PortFailover, FailoverLoss> {
+  const losses = new Map<PortFailover, FailoverLoss>();
+  if (failovers.length === 0) return losses;
+  const pathsByKey = groupByKeys(probePaths([fleet]), listUsageKeys);
+  const byGateway = groupByKeys(failovers, ({ port, active }) => [joinKey(port.zone?.name ?? "", active)]);
+  for (const moves of byGateway.values()) {
+    const listPaths = ({ port: { name, zone, router } }: PortFailover) =>
+      new Set(
+        [name, joinKey(zone?.name ?? "", router?.name ?? "")].flatMap((key) => pathsByKey.get(key) ?? []),
+      );
+    const used = new Set(moves.flatMap((move) => [...listPaths(move)]));
+    if (used.size === 0) continue;
+    const moved = bindToStandbys(fleet, moves);
+    const causes = withMemoization(
+      moved,
+      () => new Map([...used].map((paths) => [paths, findNewCause(paths, moved)])),
+    );
+    for (const move of moves) {
+      const affected = [...listPaths(move)].flatMap((paths) => {
+        const cause = causes.get(paths);
+        return cause === undefined ? [] : { cause, count: countPaths(paths) };
+      });
+      const broken = affected.filter(({ cause }) => cause.verdict === "broken");
+      const worst = broken.length > 0 ? broken : affected;
+      const pathCount = worst.reduce((sum, { count }) => sum + count, 0);
+      if (worst[0] !== undefined) losses.set(move, { pathCount, cause: worst[0].cause });
+    }
+  }
+  return losses;
+}
+
+/** Lists the transit ports that a set of paths uses. The ports of an unknown path are represented by its routers. */
+function listUsageKeys({ sources, destinations, results: [results] }: ProbedPaths): string[] {
+  const routers = [sources[0], destinations[0]].map((end) => joinKey(end?.zone ?? "", end?.router ?? ""));
+  const keys = (results ?? []).flatMap((result) => [
+    ...[...result.crossings.values()].flatMap(({ from, to }) => [from.port, to.port]),
+    ...(isUnknown(result) ? routers : []),
+  ]);
+  return [...new Set(keys)];
+}
+
+function findNewCause({ results: [before], retrace }: ProbedPaths, moved: FleetState): PathCause | undefined {
+  const causes = retrace(moved).flatMap((now, i) => {
+    const old = before?.[i];
+    if (old === undefined) return [];
+    const unknown = isUnknown(old) ? [] : now.causes.filter(({ verdict }) => verdict === "unknown");
+    return [...listNewFaults(old, now), ...unknown];
+  });
+  return causes.find(({ verdict }) => verdict === "broken") ?? causes[0];
+}
+
+/** Returns a copy of a state in which all databases bind the ports to their standbys. */
+function bindToStandbys(fleet: FleetState, moves: readonly PortFailover[]): FleetState {
+  const icSb = copyDatabase("icSb", fleet.rows.icSb);
+  // Other zones bind a transit router port to its own chassis, whichever gateway its peer uses.
+  const published = moves.filter(({ port }) => port.kind !== "Transit_Router_Port");
+  icSb.change(
+    published.flatMap(({ port: { binding }, standby }) =>
+      binding === undefined
+        ? []
+        : { table: "Port_Binding", uuid: binding._uuid, row: { ...binding, gateway: standby } },
+    ),
+  );
+  const zones = [...fleet.rows.zones];
+  for (const zone of fleet.zones.values()) {
+    const { view, rows } = zone;
+    if (view === null || rows === null) continue;
+    const edits = moves.flatMap((move) => {
+      const { port, standby } = move;
+      const remote = published.includes(move) ? view.sbIndexes.portByName.get(port.name) : undefined;
+      const binding = port.zone === zone ? findRedirectBinding(view, port.routerPort?.name ?? "") : remote;
+      if (binding === undefined) return [];
+      const chassis = view.sbIndexes.chassisByName.get(standby)?._uuid ?? null;
+      return { table: "Port_Binding", uuid: binding._uuid, row: { ...binding, chassis, encap: null } };
+    });
+    if (edits.length === 0) continue;
+    const sb = copyDatabase("sb", rows.sb);
+    sb.change(edits);
+    zones[fleet.getConfigIndex(zone.name)] = { nb: rows.nb, sb };
+  }
+  return new FleetState(fleet.dumps, { icNb: fleet.rows.icNb, icSb, zones });
+}
