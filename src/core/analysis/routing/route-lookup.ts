@@ -3,7 +3,7 @@
 import { DISCARD_NEXTHOP, findOutputPort } from "#core/deployment/next-hops";
 import { hasBehavior } from "#core/deployment/releases";
 import type { ZoneView } from "#core/model/index";
-import { networkKey, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
+import { memoizePerPass, networkKey, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
 import type { Address, Prefix } from "#core/net/prefix";
 import { clearHostBits, formatPrefix, parseNexthop } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
@@ -32,20 +32,45 @@ export function lookupRoutes(
   { source, destination }: TracePacket,
   table: string,
 ): ForwardingChoice[] {
-  for (let length = destination.family === 4 ? 32 : 128; length >= 0; length--) {
-    const chosen = lookupExactRoutes(view, router, destination, length, table);
-    if (chosen.length > 0) return chosen;
-    // At the same prefix length, src-ip routes have lower priority than dst-ip routes.
-    const bySource = lookupSourceRoutes(
-      view,
-      router,
-      formatPrefix(clearHostBits({ ...source, length })),
-      destination,
-      table,
-    );
-    if (bySource.length > 0) return bySource;
+  const cache = getLookupCache(view, router, table);
+  const byDestination = findLongestMatch(cache.byDestination, destination, (length) =>
+    lookupExactRoutes(view, router, destination, length, table),
+  );
+  const lookupSource = (length: number) =>
+    lookupSourceRoutes(view, router, formatPrefix(clearHostBits({ ...source, length })), destination, table);
+  const { length } = findLongestMatch(cache.bySource, source, lookupSource);
+  // At the same prefix length, src-ip routes have lower priority than dst-ip routes. They are looked up again,
+  // because the cached choices can be for another destination.
+  return length > byDestination.length ? lookupSource(length) : [...byDestination.choices];
+}
+
+/** The routes with the longest prefix that contains an address. The length is -1 if no route matches. */
+interface LongestMatch {
+  readonly length: number;
+  readonly choices: readonly ForwardingChoice[];
+}
+
+/** The matches in one route table, by address. The reachability analysis looks up each address many times. */
+const getLookupCache = memoizePerPass((_view: ZoneView, _router: LogicalRouter, _table: string) => ({
+  byDestination: new Map<string, LongestMatch>(),
+  bySource: new Map<string, LongestMatch>(),
+}));
+
+function findLongestMatch(
+  cache: Map<string, LongestMatch>,
+  { words }: Address,
+  lookup: (length: number) => ForwardingChoice[],
+): LongestMatch {
+  const key = words.join();
+  const cached = cache.get(key);
+  if (cached !== undefined) return cached;
+  let match: LongestMatch = { length: -1, choices: [] };
+  for (let length = words.length * 32; length >= 0 && match.length < 0; length--) {
+    const choices = lookup(length);
+    if (choices.length > 0) match = { length, choices };
   }
-  return [];
+  cache.set(key, match);
+  return match;
 }
 
 /** Looks up the best of the routes that contain all of `prefix`. Ignores src-ip routes. */

@@ -1,7 +1,7 @@
 /** Selects the NAT rule for a packet, with the priorities of the logical flows that ovn-northd generates. */
 
 import type { RowRef, ZoneView } from "#core/model/index";
-import { isTrue, listNatPorts, listRouterPorts } from "#core/model/index";
+import { isTrue, listNatPorts, listRouterPorts, memoizePerPass } from "#core/model/index";
 import type { Address, Prefix } from "#core/net/prefix";
 import { parseAddress, parsePrefix } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort, NAT } from "#core/schema/nb";
@@ -33,10 +33,13 @@ export function listNatRules(
   view: ZoneView,
   router: LogicalRouter,
   port: LogicalRouterPort | null,
-): NatRule[] {
-  if (port === null || router.nat.length === 0) return [];
+): readonly NatRule[] {
+  return port === null || router.nat.length === 0 ? [] : getPortRules(view, router, port);
+}
+
+const getPortRules = memoizePerPass((view: ZoneView, router: LogicalRouter, port: LogicalRouterPort) => {
   const ports = listRouterPorts(view, router);
-  return router.nat.flatMap((uuid) => {
+  return router.nat.flatMap((uuid): NatRule[] => {
     const nat = view.nb.NAT.get(uuid);
     if (nat === undefined || !listNatPorts(router, ports, nat).some(({ _uuid }) => _uuid === port._uuid))
       return [];
@@ -47,7 +50,7 @@ export function listNatRules(
     const isStateless = nat.type === "dnat_and_snat" && isTrue(nat.options.get("stateless"));
     return [{ nat, row: { database: "nb", table: "NAT", uuid, name }, external, logical, isStateless }];
   });
-}
+});
 
 /**
  * Selects the rule that translates one of the packet's addresses. The result contains no rule if no rule

@@ -6,7 +6,13 @@ import { hasBehavior } from "#core/deployment/releases";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { findPortSwitch } from "#core/deployment/switch-ports";
 import type { ZoneView } from "#core/model/index";
-import { listLoadBalancers, listRouterPorts, routerPortRef, routerRef } from "#core/model/index";
+import {
+  listLoadBalancers,
+  listRouterPorts,
+  memoizePerPass,
+  routerPortRef,
+  routerRef,
+} from "#core/model/index";
 import { hostKeys } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, isSameAddress, parsePrefix, prefixContains } from "#core/net/prefix";
@@ -249,9 +255,13 @@ function redirectToGateway(trail: TraceState, port: LogicalRouterPort): TraceSta
 }
 
 function isRouterAddress(view: ZoneView, router: LogicalRouter, address: Address): boolean {
-  const networks = listRouterPorts(view, router).flatMap(({ networks }) => networks);
-  return hostKeys(networks).includes(formatAddress(address));
+  return getRouterAddresses(view, router).has(formatAddress(address));
 }
+
+const getRouterAddresses = memoizePerPass(
+  (view: ZoneView, router: LogicalRouter) =>
+    new Set(hostKeys(listRouterPorts(view, router).flatMap(({ networks }) => networks))),
+);
 
 function isEchoRequest({ packet }: TraceState): boolean {
   return packet.service === null && !packet.isReply;

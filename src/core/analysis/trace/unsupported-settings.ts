@@ -1,5 +1,6 @@
 /** Makes a trace's verdict unknown when the path depends on a setting that the simulation does not cover. */
-import type { DecidingRow, RowRef } from "#core/model/index";
+import type { DecidingRow, RowRef, ZoneView } from "#core/model/index";
+import { memoizePerPass } from "#core/model/index";
 import { findUnsupportedSetting } from "#core/schema/forwarding-settings";
 import type { TraceState } from "./trace-state.ts";
 import { addObstacle } from "./trace-state.ts";
@@ -12,12 +13,16 @@ export function reportUnsupported(trail: TraceState, row: DecidingRow, text: str
   return { ...addObstacle(trail, { cause: "unsupported", text, row, certain: false }), isGuess: true };
 }
 
+const findSetting = memoizePerPass((_view: ZoneView, contents: object, table: string) =>
+  findUnsupportedSetting(table, contents),
+);
+
 /**
  * Checks the columns and options of an NB row on the packet's path.
  * @param contents the row that `row` refers to
  */
 export function checkSettings(trail: TraceState, row: RowRef, contents: object | undefined): TraceState {
-  const option = contents && findUnsupportedSetting(row.table, contents);
+  const option = contents && findSetting(trail.zone.view, contents, row.table);
   if (option === undefined) return trail;
   return reportUnsupported(trail, row, `trace does not simulate ${option} of ${row.table} ${row.name}`);
 }
