@@ -2,7 +2,7 @@
 
 import { setHas } from "ovsdb-client-ts";
 import type { ZoneView } from "../model/index.ts";
-import { hostKeys } from "../net/port-addresses.ts";
+import { hostKey, hostKeys } from "../net/port-addresses.ts";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 
 /** Finds the logical switch that has a port. */
@@ -16,6 +16,15 @@ export function findPeerRouterPort(
   { type, options }: LogicalSwitchPort,
 ): LogicalRouterPort | undefined {
   return type === "router" ? nbIndexes.routerPortByName.get(options.get("router-port") ?? "") : undefined;
+}
+
+/** Checks whether a switch delivers the frames for a router port's MAC to the switch port that leads to it. */
+export function receivesRouterMac({ addresses }: LogicalSwitchPort, { mac }: LogicalRouterPort): boolean {
+  return (
+    addresses.includes("router") ||
+    addresses.includes("unknown") ||
+    hostKeys(addresses).includes(hostKey(mac) ?? mac)
+  );
 }
 
 /** Finds the port that a port of type `switch` is connected to. Each port must name the other in `peer`. */

@@ -68,6 +68,9 @@ export const COLUMN_CLASSES: Readonly<Record<string, SettingClasses>> = {
     irrelevant: "external_port_range logical_port external_ids",
     unsupported: "external_mac",
   },
+  "nb.Gateway_Chassis": { modelled: "chassis_name priority", irrelevant: "name external_ids options" },
+  "nb.HA_Chassis_Group": { modelled: "ha_chassis", irrelevant: "name external_ids" },
+  "nb.HA_Chassis": { modelled: "chassis_name priority", irrelevant: "external_ids" },
   "nb.BFD": {
     modelled: "dst_ip status",
     irrelevant: "logical_port min_tx min_rx detect_mult external_ids options",
@@ -98,7 +101,7 @@ export const COLUMN_CLASSES: Readonly<Record<string, SettingClasses>> = {
  * unsupported. NB_Global is an exception, because platforms and ovn-northd store many of their own keys
  * there.
  */
-const OPTION_CLASSES: Readonly<Record<string, SettingClasses>> = {
+export const OPTION_CLASSES: Readonly<Record<string, SettingClasses>> = {
   NB_Global: {
     modelled: "default_acl_drop northd_internal_version",
     irrelevant: "*",
@@ -173,6 +176,7 @@ export function findUnsupportedSetting(table: string, row: object): string | und
   return undefined;
 }
 
-function splitNames(names: string | undefined): string[] {
+/** Splits a value of `SettingClasses` into names. */
+export function splitNames(names: string | undefined): string[] {
   return names?.split(/\s+/) ?? [];
 }

@@ -1,7 +1,7 @@
 /** Decides whether an obstacle stops traffic by intent or because of a fault. */
 import type { ReasonCode } from "#core/model/index";
 import { STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
-import { formatPrefix } from "#core/net/prefix";
+import { formatPrefix, parsePrefix } from "#core/net/prefix";
 import type { RouteExplanation } from "../explain/index.ts";
 import { listFailedRules } from "../explain/index.ts";
 import { isAggregateDiscardRow } from "../routing/aggregate-discards.ts";
@@ -9,6 +9,7 @@ import type { TraceObstacle } from "../trace/index.ts";
 import { explainMissingRoute } from "../trace/missed-routes.ts";
 import type { LocatedNetwork } from "./networks.ts";
 import type { PathCause } from "./paths.ts";
+import { hasStrandedHosts } from "./stranded-hosts.ts";
 
 type CauseVerdict = PathCause["verdict"];
 
@@ -34,8 +35,13 @@ const ROUTE_VERDICTS: Partial<Record<ReasonCode, CauseVerdict>> = {
 /**
  * Returns the verdict for an obstacle.
  * @param target the network to which the packet was sent
+ * @param isTranslated whether NAT or a load balancer has replaced the address in `target` with another one
  */
-export function classifyObstacle(obstacle: TraceObstacle, target: LocatedNetwork): CauseVerdict {
+export function classifyObstacle(
+  obstacle: TraceObstacle,
+  target: LocatedNetwork,
+  isTranslated: boolean,
+): CauseVerdict {
   const { cause, certain, row, explanation } = obstacle;
   if (!certain) return "unknown";
   switch (cause) {
@@ -48,6 +54,8 @@ export function classifyObstacle(obstacle: TraceObstacle, target: LocatedNetwork
     case "discard-route":
       return classifyDiscard(obstacle, target);
     case "no-route":
+      // A rule translates to an address that no zone has a network for.
+      if (isTranslated && explanation?.prefix === null) return "broken";
       if (explanation !== undefined)
         return classifyMissingRoute(obstacle.zone, row?.uuid, explanation, target);
       // The router either ignores a route, or has it only in another route table.
@@ -66,6 +74,8 @@ function classifyDiscard({ zone, row }: TraceObstacle, target: LocatedNetwork): 
     (one) => one.zone === zone && one.router.static_routes.some((uuid) => uuid === row?.uuid),
   );
   if (holder === undefined || !isAggregateDiscardRow(holder.view, row)) return "blocked";
+  // The unused part of an aggregate does not belong to a less specific network, such as a default route.
+  if ((parsePrefix(row?.name ?? "")?.length ?? 0) > target.prefix.length) return "blocked";
   const explanation = explainMissingRoute(
     fleet,
     holder.zone,
@@ -106,7 +116,10 @@ function classifyMissingRoute(
   return verdicts.includes("broken") ? "broken" : verdicts.includes("blocked") ? "blocked" : "not-connected";
 }
 
-/** Checks whether a packet has reached the port of its network, which has no switch and therefore no hosts. */
+/** Checks whether a packet has reached the port of its network, which has neither a switch nor hosts. */
 function isHostless({ zone, row }: TraceObstacle, { owner }: LocatedNetwork): boolean {
-  return owner?.zone === zone && owner.router.ports.some((uuid) => uuid === row?.uuid);
+  if (owner?.zone !== zone) return false;
+  const port = owner.view.nb.Logical_Router_Port.get(row?.uuid ?? "");
+  if (port === undefined || port.peer !== null) return false;
+  return owner.router.ports.includes(port._uuid) && !hasStrandedHosts(owner.view, port);
 }

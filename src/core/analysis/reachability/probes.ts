@@ -6,7 +6,7 @@ import { joinKey } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, formatPrefix } from "#core/net/prefix";
 import { uniqueNameOrUuid } from "../fixes/fixes.ts";
-import type { PacketPath, TraceDirection, TraceEndpoint, TraceService } from "../trace/index.ts";
+import type { PacketPath, TraceEndpoint, TraceService, TraceStep } from "../trace/index.ts";
 import { tracePacket } from "../trace/index.ts";
 import { createNetworkEndpoint } from "../trace/network-endpoints.ts";
 import { classifyObstacle } from "./causes.ts";
@@ -94,12 +94,26 @@ function listProbes(
 ): Probe[] {
   if (from.members[0]?.zone === to.members[0]?.zone || from.addresses[0]?.family !== to.addresses[0]?.family)
     return [];
-  const accepted = to.states.findLast((state) => state !== undefined)?.services ?? [];
-  return from.addresses.flatMap((source) =>
-    to.addresses.flatMap((destination) =>
-      (accepted.length > 0 ? accepted : services).map((service) => ({ source, destination, service })),
-    ),
+  // A change can replace the ports of a VIP, so the ports of every state are traced.
+  const accepted = to.states.flatMap((state) =>
+    state === undefined ? [] : state.services.length > 0 ? state.services : services,
   );
+  const distinct = [...new Map(accepted.map((service) => [getServiceKey(service), service])).values()];
+  return from.addresses.flatMap((source) =>
+    to.addresses.flatMap((destination) => distinct.map((service) => ({ source, destination, service }))),
+  );
+}
+
+function getServiceKey(service: TraceService | null): string {
+  return service === null ? "ICMP" : `${service.protocol.toUpperCase()} port ${service.port}`;
+}
+
+/** Returns a cause if a VIP accepts a probe's protocol and port only in another state. */
+function findClosedPort({ zone, prefix, services }: LocatedNetwork, { service }: Probe): PathCause | null {
+  const key = getServiceKey(service);
+  if (services.length === 0 || services.some((one) => getServiceKey(one) === key)) return null;
+  const text = `VIP ${formatAddress(prefix)} does not accept ${key}`;
+  return { verdict: "not-connected", cause: "no-service", zone, text, trace: null };
 }
 
 const TOO_MANY_PROBES: PathCause = {
@@ -141,12 +155,17 @@ function runProbe(
   destination: LocatedNetwork,
   probe: Probe,
 ): ProbeResult {
+  const closed = findClosedPort(destination, probe);
+  if (closed !== null) return fail(closed);
   const [from, to] = [locate(source, probe.source), locate(destination, probe.destination)];
   const traced = tracePacket(fleet, from, to, probe.service);
   if (traced === null) return fail();
-  const listCauses = ({ paths }: TraceDirection, target: LocatedNetwork) =>
-    paths.map((path) => findCause(path, target, () => formatTraceArguments(source, destination, probe)));
-  const [requests, replies] = [listCauses(traced.forward, destination), listCauses(traced.return, source)];
+  const getArguments = () => formatTraceArguments(source, destination, probe);
+  const requests = traced.forward.paths.map((path) =>
+    findCause(path, destination, path.steps.some(isDestinationTranslation), getArguments),
+  );
+  const isSnatReply = traced.return.destination !== traced.forward.source;
+  const replies = traced.return.paths.map((path) => findCause(path, source, isSnatReply, getArguments));
   const causes = selectCauses(requests, replies);
   const works = requests.includes(null) && replies.includes(null);
   // The replies to a shared network return only if the request is translated.
@@ -160,6 +179,10 @@ function runProbe(
     causes,
     crossings: new Map(working.flatMap(listCrossings).map((one) => [getCrossingKey(one), one])),
   };
+}
+
+function isDestinationTranslation(step: TraceStep): boolean {
+  return step.kind === "load-balancer" || (step.kind === "nat" && step.side === "destination");
 }
 
 /** Selects the causes that affect traffic. Each list has an entry for each branch, which is null if it works. */
@@ -188,9 +211,13 @@ function isIntended({ verdict }: Pick<PathCause, "verdict">): boolean {
 function findCause(
   { obstacles }: PacketPath,
   target: LocatedNetwork,
+  isTranslated: boolean,
   getArguments: () => string[],
 ): PathCause | null {
-  const all = obstacles.map((obstacle) => ({ obstacle, verdict: classifyObstacle(obstacle, target) }));
+  const all = obstacles.map((obstacle) => ({
+    obstacle,
+    verdict: classifyObstacle(obstacle, target, isTranslated),
+  }));
   const found = all.find(isIntended) ?? all.find(({ verdict }) => verdict === "broken") ?? all[0];
   if (found === undefined) return null;
   const { cause, zone, text, row, fix } = found.obstacle;

@@ -4,7 +4,7 @@
  * affect a path between zones, because each distinction multiplies the number of traces.
  */
 import { findAttachedSwitch } from "#core/deployment/next-hops";
-import { hasLocalnetPort, listSwitchPorts } from "#core/deployment/switch-ports";
+import { hasLocalnetPort, listSwitchPorts, receivesRouterMac } from "#core/deployment/switch-ports";
 import type { ZoneView } from "#core/model/index";
 import {
   isAggregateRoute,
@@ -24,6 +24,7 @@ import { listSwitchAcls, tracksConnections } from "../trace/acls.ts";
 import { getChassisClass, listHostChassis } from "../trace/network-endpoints.ts";
 import { AddressSpace } from "./address-space.ts";
 import type { DomainRouter, DomainState } from "./domains.ts";
+import { hasStrandedHosts } from "./stranded-hosts.ts";
 
 /** A port that stands for all ports that no rule names. */
 const OTHER_PORT = 9;
@@ -213,13 +214,14 @@ function describePort(view: ZoneView, port: LogicalRouterPort, matches: string):
   const hasGateway = port.gateway_chassis.length > 0 || port.ha_chassis_group !== null;
   if (isNamed || hasGateway || port.peer !== null || links.length > 1) return port._uuid;
   const own = [port.enabled, port.options, port.networks.length];
-  if (ls === undefined) return own;
+  if (ls === undefined) return [own, hasStrandedHosts(view, port)];
   return [
     own,
-    links.map(({ enabled, options, port_security: security }) => [
-      enabled,
-      [...options].filter(([key]) => key !== "router-port"),
-      security,
+    links.map((link) => [
+      link.enabled,
+      [...link.options].filter(([key]) => key !== "router-port"),
+      link.port_security,
+      receivesRouterMac(link, port),
     ]),
     [...ls.other_config].filter(([key]) => !ADDRESS_ASSIGNMENT_KEYS.has(key)),
     listGeneralAcls(view, ls).map((acl) => describeRule(acl, acl.match)),

@@ -18,6 +18,8 @@ export interface MatchContext {
   readonly fields: ReadonlyMap<string, FieldValue>;
   /** Returns the elements of `$SET` or `@GROUP`. */
   readonly resolveSet: (name: string) => readonly string[] | undefined;
+  /** Checks whether `$SET` or `@GROUP` certainly does not exist. No chassis installs a rule that names such a set. */
+  readonly isMissingSet?: (name: string) => boolean;
 }
 
 type Tristate = boolean | null;
@@ -121,6 +123,7 @@ class MatchEvaluator {
     this.#position++;
     const right = this.#parseOperand();
     if (!this.#isValidRelation(left, relation, right)) this.#isInvalid = true;
+    if (right.some((one) => /^[$@]/.test(one) && this.#context.isMissingSet?.(one))) this.#isInvalid = true;
     // Rare forms such as `0 < ip.ttl < 9` and `{1, 2} == ip.ttl` evaluate to unknown.
     if (!RELATION_PATTERN.test(this.#tokens[this.#position] ?? "") && others.length === 0)
       return this.#compare(left, relation, right);

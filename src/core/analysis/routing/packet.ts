@@ -1,5 +1,6 @@
 /** The packet that is being traced, and the packet fields that match expressions can test. */
 import type { ZoneView } from "#core/model/index";
+import { memoizePerPass } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import type { FieldValue, MatchContext } from "./match-expression.ts";
 
@@ -44,8 +45,18 @@ export function buildMatchContext(view: ZoneView, packet: TracePacket, ports: Lo
   return {
     fields: new Map([...fields, ...Object.entries(ports)]),
     resolveSet: (name) => resolveNamedSet(view, name),
+    isMissingSet: (name) => resolveNamedSet(view, name) === undefined && !listNbSetNames(view).has(name),
   };
 }
+
+/** Lists the address sets that NB defines. ovn-northd may not have copied them to SB yet. */
+const listNbSetNames = memoizePerPass(
+  ({ nb }: ZoneView) =>
+    new Set([
+      ...[...nb.Address_Set].map(({ name }) => `$${name}`),
+      ...[...nb.Port_Group].flatMap(({ name }) => [`$${name}_ip4`, `$${name}_ip6`]),
+    ]),
+);
 
 const ARP_FIELDS: readonly (readonly [string, FieldValue])[] = [
   ["arp", true],

@@ -81,7 +81,10 @@ export const getEdgeNetworks = memoizePerPass(
 
 /** Checks whether a packet that a router sends through a port reaches neither another zone nor another router. */
 function isEdge(view: ZoneView, port: LogicalRouterPort, nexthop: Address | null): boolean {
-  if (port.peer !== null || isOnTransitSwitch(view, port)) return false;
+  // A route to a peer that does not exist can still be advertised, so its network remains the end of paths.
+  if (port.peer !== null)
+    return nexthop !== null && view.nbIndexes.routerPortByName.get(port.peer) === undefined;
+  if (isOnTransitSwitch(view, port)) return false;
   const isRemote =
     findTransitRouterOfLink(view, port) !== undefined && findAttachedSwitch(view, port) === undefined;
   return !isRemote && (nexthop === null || findAdjacentRouterPort(view, port, nexthop) === undefined);

@@ -2,7 +2,7 @@
 
 import { findBoundChassis, findRedirectBinding, findRedirectChassis } from "#core/deployment/chassis";
 import type { Neighbor } from "#core/deployment/next-hops";
-import { resolveNeighbor } from "#core/deployment/next-hops";
+import { isOnPortNetwork, resolveNeighbor } from "#core/deployment/next-hops";
 import { hasBehavior } from "#core/deployment/releases";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { findUnregisteredVmPort } from "#core/deployment/switch-links";
@@ -12,11 +12,21 @@ import {
   findPortSwitch,
   hasLocalnetPort,
   listPortAddresses,
+  listSwitchPorts,
+  receivesRouterMac,
 } from "#core/deployment/switch-ports";
-import { listLoadBalancers, nbGlobalRef, switchPortRef, switchRef } from "#core/model/index";
+import type { ZoneView } from "#core/model/index";
+import { listLoadBalancers, memoizePerPass, nbGlobalRef, switchPortRef, switchRef } from "#core/model/index";
 import { hostKey, parsePortAddresses } from "#core/net/port-addresses";
 import type { Address, Prefix } from "#core/net/prefix";
-import { clearHostBits, formatAddress, formatPrefix, isSameAddress, prefixContains } from "#core/net/prefix";
+import {
+  clearHostBits,
+  formatAddress,
+  formatPrefix,
+  isLinkLocalNexthop,
+  isSameAddress,
+  prefixContains,
+} from "#core/net/prefix";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
 import { changeNexthopFix, nbctlFix, restartNorthdFix } from "../fixes/fixes.ts";
@@ -87,7 +97,7 @@ function forwardOnSwitch(
   const { view } = entered.zone;
   const gateway = findPeerRouterPort(view, port);
   if (gateway !== undefined && hasReachedTarget(entered, gateway, nexthop))
-    return deliverToNetwork(entered, ls, port, gateway);
+    return deliverToNetwork(fleet, entered, { ls, port, nexthop }, gateway);
   const neighbor = resolveNeighbor(fleet, view, ls, nexthop);
   const uplink = neighbor.state === "unknown" ? findUplinkPort(view, ls) : undefined;
   if (uplink !== undefined)
@@ -124,23 +134,65 @@ function findRemoteIngressPort(
   return port?.type === "remote" && !(last?.kind === "tunnel" && last.type === "vxlan") ? port : undefined;
 }
 
-/** Delivers the packet to a host on the switch, once for each class of chassis. */
+/**
+ * Delivers the packet to a host on the switch, once for each class of chassis. If a route, a NAT rule or a load
+ * balancer has selected a specific host, that host must exist.
+ */
 function deliverToNetwork(
-  trail: TraceState,
-  ls: LogicalSwitch,
-  from: LogicalSwitchPort,
+  fleet: FleetState,
+  before: TraceState,
+  { ls, port: from, nexthop }: Pick<Extract<NextStage, { to: "switch" }>, "ls" | "port" | "nexthop">,
   gateway: LogicalRouterPort,
 ): NextStage[] {
-  const { view, name: zone } = trail.zone;
+  const { view, name: zone } = before.zone;
+  const { target, packet } = before;
   const row = switchRef(ls);
+  // On a switch that has no VM yet, a missing host is not an outage.
+  const isAnyHost = (target !== null && isSameAddress(nexthop, target.address)) || !hasVmPort(view, ls);
+  const neighbor = isAnyHost ? undefined : resolveNeighbor(fleet, view, ls, nexthop);
+  // A device on a physical network is assumed to exist, unless its address is outside the port's networks.
+  const isPlausible = isOnPortNetwork(gateway, nexthop) || isLinkLocalNexthop(nexthop);
+  if (neighbor?.state === "absent" || (neighbor?.state === "unknown" && !isPlausible))
+    return endTrace(reportUnknownNeighbor(fleet, before, ls, nexthop, neighbor));
+  const host = neighbor?.state === "found" && neighbor.port.type === "" ? neighbor.port : undefined;
+  const isForwarder = host !== undefined && !isSameAddress(nexthop, packet.destination);
+  const trail = isForwarder ? checkForwardingHost(before, ls, host) : before;
   // ovn-trace(8) cannot deliver a packet to a host that has no port.
   const left = applyPortFilters({ ...trail, openSegment: null }, ls, "to-lport", ANY_HOST_PORT, from);
-  const known = trail.target?.zone === zone ? trail.target.chassis : undefined;
+  const known =
+    (host && findBoundChassis(view, host.name)) ?? (target?.zone === zone ? target.chassis : undefined);
   return (known === undefined ? listHostChassis(view, ls) : [known]).flatMap((chassis) => {
     const moved = chassis === null ? { ...left, chassis } : moveToChassis(left, chassis, undefined);
     const there = applyConnection(moved, getConnectionTable(moved, ANY_HOST_PORT._uuid, "dnat"));
     const arrived = addSteps(there, { kind: "delivery", zone, row, chassis: chassis?.name ?? null });
     return endTrace({ ...arrived, deliveredTo: row, requestPort: gateway });
+  });
+}
+
+const hasVmPort = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
+  listSwitchPorts(view, ls).some(({ type }) => type === ""),
+);
+
+/** Checks the port of a VM that is a next hop. A whole network depends on it, unlike on other VM ports. */
+function checkForwardingHost(trail: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
+  const checked = applyPortSecurity(checkSwitchPort(trail, ls, port), port, trail.packet.destination);
+  return findBoundChassis(trail.zone.view, port.name) === undefined
+    ? reportUnboundPort(checked, port)
+    : checked;
+}
+
+/** Checks that the switch has a flow for the MAC of a router port. In another zone, the sender does this lookup. */
+function checkRouterMac(
+  trail: TraceState,
+  port: LogicalSwitchPort,
+  routerPort: LogicalRouterPort,
+): TraceState {
+  if (receivesRouterMac(port, routerPort)) return trail;
+  return addObstacle(trail, {
+    cause: "mac-mismatch",
+    text: `the addresses of port ${port.name} do not include MAC ${routerPort.mac} of router port ${routerPort.name}`,
+    row: switchPortRef(port),
+    fix: nbctlFix(trail.zone.name, ["lsp-set-addresses", port.name, "router"]),
   });
 }
 
@@ -155,8 +207,10 @@ function leaveSwitchPort(
   const left = applyPortFilters(checkSwitchPort(trail, ls, port), ls, "to-lport", port, from);
   const routerPort = findPeerRouterPort(view, port);
   if (routerPort !== undefined) {
+    const found =
+      from === undefined || from.type === "remote" ? left : checkRouterMac(left, port, routerPort);
     const checked =
-      from?.type === "" || from?.type === "switch" ? checkGatewayAccess(left, ls, port, routerPort) : left;
+      from?.type === "" || from?.type === "switch" ? checkGatewayAccess(found, ls, port, routerPort) : found;
     return [{ to: "router", trail: checked, port: routerPort }];
   }
   const row = switchPortRef(port);
@@ -264,7 +318,7 @@ export function reportUnboundPort(trail: TraceState, port: LogicalSwitchPort): T
 function checkSwitchPort(trail: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
   if (port.enabled !== false) {
     const { view } = trail.zone;
-    const inZone = checkSettings(trail, nbGlobalRef(view), { options: view.options });
+    const inZone = checkSettings(trail, nbGlobalRef(view), view.nb.NB_Global.first());
     return checkSettings(checkSettings(inZone, switchRef(ls), ls), switchPortRef(port), port);
   }
   return addObstacle(trail, {
@@ -285,8 +339,7 @@ export function applyPortFilters(
 ): TraceState {
   const { packet, zone } = trail;
   const own = side === "to-lport" ? packet.destination : packet.source;
-  const admitted = isAllowedByPortSecurity(port, own) ? trail : reportPortSecurityDrop(trail, port, own);
-  const secured = trackAtRouterPort(admitted, ls, side, port);
+  const secured = trackAtRouterPort(applyPortSecurity(trail, port, own), ls, side, port);
   if (isEstablishedReply(secured, ls, side, port, from)) return secured;
   const { matched, blocker } = evaluateAcls(zone.view, ls, side, port, packet, from);
   if (blocker !== null) {
@@ -307,7 +360,8 @@ export function applyPortFilters(
   return addSteps(checked, { kind: "acl", zone: zone.name, row: matched.row, action: matched.action });
 }
 
-function reportPortSecurityDrop(trail: TraceState, port: LogicalSwitchPort, address: Address): TraceState {
+function applyPortSecurity(trail: TraceState, port: LogicalSwitchPort, address: Address): TraceState {
+  if (isAllowedByPortSecurity(trail.zone.view, port, address)) return trail;
   const option = { option: "port_security", value: port.port_security.join(", ") };
   const row = { ...switchPortRef(port), ...option };
   const text = `port security on ${port.name} does not allow ${formatAddress(address)} (allowed: ${option.value})`;
@@ -355,9 +409,11 @@ function suggestNexthopFix({ steps, zone }: TraceState, nexthop: Address): Fix |
 }
 
 /** Whether a port's security settings allow an address. See ovn-nb(5), Logical_Switch_Port.port_security. */
-function isAllowedByPortSecurity({ addresses, port_security }: LogicalSwitchPort, address: Address): boolean {
-  const [own, allowed] = [addresses, port_security].map((texts) =>
-    texts.flatMap((text) => parsePortAddresses(text) ?? []),
+function isAllowedByPortSecurity(view: ZoneView, port: LogicalSwitchPort, address: Address): boolean {
+  if (port.port_security.length === 0) return true;
+  const routerMac = findPeerRouterPort(view, port)?.mac;
+  const [own, allowed] = [routerMac === undefined ? port.addresses : [routerMac], port.port_security].map(
+    (texts) => texts.flatMap((text) => parsePortAddresses(text) ?? []),
   );
   if (allowed === undefined || allowed.length === 0) return true;
   const macs = (own ?? []).map(({ mac }) => hostKey(mac));

@@ -166,14 +166,14 @@ const CASES: readonly Case[] = [
     "unreachable no-tunnel",
   ],
   [
-    "a drop ACL with a missing address set makes the request unknown",
+    "a drop ACL with a missing address set is not installed",
     (fixture) =>
       addAcls(fixture, {
         direction: "to-lport",
         match: 'outport == "vm2" && ip4.src == $gone',
         action: "drop",
       }),
-    "unknown acl?",
+    REACHABLE,
     REACHABLE,
   ],
   [
