@@ -390,9 +390,9 @@ export class Lab {
 
   /**
    * Reads the databases of each zone in the current scenario, in the same way that the read-only subcommands
-   * read them.
+   * read them. A database that `tables` omits is read in full.
    */
-  async readFleetState(tables: TableSelection = ROUTE_TABLES): Promise<FleetState> {
+  async readFleetState(tables: Partial<TableSelection> = ROUTE_TABLES): Promise<FleetState> {
     const read = (name: DatabaseName, database: DatabaseId) =>
       dumpDatabase(name, this.#databases.remote(database), { selection: tables[name] });
     const [icNb, icSb, ...zones] = await Promise.all([

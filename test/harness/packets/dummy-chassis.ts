@@ -30,6 +30,9 @@ const REQUESTS_PER_ITERATION = 10;
 const PCAP_FILE_HEADER_BYTES = 24;
 const PCAP_RECORD_HEADER_BYTES = 16;
 
+/** Keys in the `external_ids` of Open_vSwitch, such as `ovn-encap-type`. See ovn-controller(8). */
+export type ChassisSettings = Readonly<Record<string, string>>;
+
 export interface TransmittedFrame {
   readonly port: string;
   readonly frame: Buffer;
@@ -49,6 +52,7 @@ export class DummyChassis {
   /** The capture file of each port, and the position of the first unread frame. */
   readonly #captures = new Map<string, { readonly file: number; position: number }>();
   #vmPorts: readonly string[] = [];
+  #settings: ChassisSettings = {};
 
   /** @param index a number from 1 to 99 that is unique among all chassis */
   constructor(name: string, zone: SandboxZone, index: number) {
@@ -69,16 +73,7 @@ export class DummyChassis {
     await this.#vsctl(
       "--no-wait init",
       "set Open_vSwitch . other_config:n-handler-threads=1 other_config:n-revalidator-threads=1",
-      ...Object.entries({
-        "system-id": this.name,
-        "ovn-remote": this.zone.sb,
-        "ovn-encap-type": "geneve",
-        "ovn-encap-ip": this.address,
-        "ovn-bridge-datapath-type": "dummy",
-        "ovn-bridge-mappings": `${UPLINK_PORT}:br-ex`,
-        "ovn-is-interconn": "true",
-        "ovn-monitor-all": "true",
-      }).map(([key, value]) => `set Open_vSwitch . external_ids:${key}=${value}`),
+      ...this.#replaceSettingsCommands({}),
       ...["br-phys", "br-ex", "br-int"].flatMap((name) => [
         `add-br ${name}`,
         `set Bridge ${name} datapath_type=dummy`,
@@ -120,12 +115,12 @@ export class DummyChassis {
     this.#captures.clear();
   }
 
-  /** Sets the encapsulations, such as `geneve,vxlan`, and replaces the VM ports. */
-  async configure(encapsulations: string, vmPorts: readonly string[]): Promise<void> {
+  /** Replaces the VM ports, and the settings that differ from the defaults. */
+  async configure(settings: ChassisSettings, vmPorts: readonly string[]): Promise<void> {
     const removed = this.#vmPorts.filter((port) => !vmPorts.includes(port));
     const added = vmPorts.filter((port) => !this.#vmPorts.includes(port));
     await this.#vsctl(
-      `set Open_vSwitch . external_ids:ovn-encap-type='"${encapsulations}"'`,
+      ...this.#replaceSettingsCommands(settings),
       ...removed.map((port) => `del-port ${port}`),
       ...added.flatMap((port) => [
         ...this.#addPortCommands("br-int", port),
@@ -242,6 +237,27 @@ export class DummyChassis {
       capture.position += end;
     }
     return frames;
+  }
+
+  #replaceSettingsCommands(overrides: ChassisSettings): string[] {
+    const previous = Object.keys(this.#settings);
+    this.#settings = {
+      "system-id": this.name,
+      "ovn-remote": this.zone.sb,
+      "ovn-encap-type": "geneve",
+      "ovn-encap-ip": this.address,
+      "ovn-bridge-datapath-type": "dummy",
+      "ovn-bridge-mappings": `${UPLINK_PORT}:br-ex`,
+      "ovn-is-interconn": "true",
+      "ovn-monitor-all": "true",
+      ...overrides,
+    };
+    return [
+      ...previous.map((key) => `remove Open_vSwitch . external_ids ${key}`),
+      ...Object.entries(this.#settings).map(
+        ([key, value]) => `set Open_vSwitch . external_ids:${key}='"${value}"'`,
+      ),
+    ];
   }
 
   #addPortCommands(bridge: string, port: string): string[] {

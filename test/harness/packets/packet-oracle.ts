@@ -20,6 +20,7 @@ import { startLab } from "../lab/releases.ts";
 import type { OvnRelease } from "../programs/ovn-sid.ts";
 import { ensureSidOvn } from "../programs/ovn-sid.ts";
 import { waitUntil } from "../wait.ts";
+import type { ChassisSettings } from "./dummy-chassis.ts";
 import { DummyChassis, UNDERLAY_PORT, UPLINK_PORT } from "./dummy-chassis.ts";
 import type { FlowProtocol, PacketHeader, Segment } from "./frames.ts";
 import { decodeFrame, encodeFrame, getDestinationMac, reverseHeader } from "./frames.ts";
@@ -45,6 +46,8 @@ export interface PacketDeployment {
   readonly zones: readonly string[];
   /** The encapsulations of each zone's chassis, such as `geneve,vxlan`. The default is `geneve`. */
   readonly encapsulations?: Readonly<Record<string, string>>;
+  /** The settings of individual chassis, by name. They take precedence over `encapsulations`. */
+  readonly chassisSettings?: Readonly<Record<string, ChassisSettings>>;
   /** Commands for `Lab.run`. The controllers become idle after each step. */
   readonly steps: readonly (readonly string[])[];
   readonly hosts: readonly PacketHost[];
@@ -60,6 +63,8 @@ export interface PacketFlow {
   readonly protocol: FlowProtocol;
   /** The destination port for TCP and UDP. Every host listens on every port. */
   readonly port?: number;
+  /** The client port, or the ICMP identifier. It affects the choice among ECMP routes. The default is a new port. */
+  readonly sourcePort?: number;
 }
 
 export interface FlowOutcome {
@@ -144,17 +149,11 @@ export class PacketOracle {
    * Replaces the current deployment, and waits until the chassis forward packets according to the new
    * deployment.
    */
-  async deploy({ zones, encapsulations, steps, hosts, controller }: PacketDeployment): Promise<void> {
+  async deploy(deployment: PacketDeployment): Promise<void> {
+    const { zones, steps, hosts, controller } = deployment;
     this.#chassis = this.#allChassis.filter(({ zone }) => zones.includes(zone.name));
     this.#hosts = hosts;
-    await Promise.all(
-      this.#chassis.map((one) =>
-        one.configure(
-          encapsulations?.[one.zone.name] ?? "geneve",
-          hosts.filter(({ chassis }) => chassis === one.name).map(({ name }) => name),
-        ),
-      ),
-    );
+    await this.configureChassis(deployment);
     await this.lab.reset(zones);
     await this.#waitForChassis(this.#chassis);
     await this.lab.startControllers(() => controller ?? "ovn-ic-tools");
@@ -163,6 +162,18 @@ export class PacketOracle {
       await this.lab.settle();
     }
     await this.#settle();
+  }
+
+  /** Applies the chassis settings and the VM ports of a deployment. Call `change` to wait for the effect. */
+  async configureChassis({ encapsulations, chassisSettings, hosts }: PacketDeployment): Promise<void> {
+    await Promise.all(
+      this.#chassis.map((one) =>
+        one.configure(
+          { "ovn-encap-type": encapsulations?.[one.zone.name] ?? "geneve", ...chassisSettings?.[one.name] },
+          hosts.filter(({ chassis }) => chassis === one.name).map(({ name }) => name),
+        ),
+      ),
+    );
   }
 
   /**
@@ -174,15 +185,16 @@ export class PacketOracle {
   }
 
   /**
-   * Sends a flow from a new client port. A TCP flow is a handshake and one data segment in each direction. A
+   * Sends a flow. A TCP flow is a handshake and one data segment in each direction. A
    * UDP or ICMP echo flow is a request and its reply. Await each flow before sending the next.
    */
-  async send({ from, to, protocol, port = 0 }: PacketFlow): Promise<FlowOutcome> {
+  async send(flow: PacketFlow): Promise<FlowOutcome> {
+    const { from, to, protocol, port = 0 } = flow;
     const client = this.#hosts.find(({ name }) => name === from);
     const source = client?.addresses.find((address) => isIPv4(address) === isIPv4(to));
     if (client === undefined || source === undefined)
       throw new Error(`no host ${from} that can send to ${to}`);
-    const sourcePort = FIRST_CLIENT_PORT + (this.#flowCount++ % CLIENT_PORT_COUNT);
+    const sourcePort = flow.sourcePort ?? FIRST_CLIENT_PORT + (this.#flowCount++ % CLIENT_PORT_COUNT);
     const sent = {
       source,
       sourcePort,

@@ -16,6 +16,7 @@ import { createRandom, pickRandom } from "#test/harness/random";
 export interface GeneratedCase {
   readonly deployment: PacketDeployment;
   readonly flows: readonly PacketFlow[];
+  readonly zones: readonly ZonePlan[];
 }
 
 /**
@@ -24,7 +25,8 @@ export interface GeneratedCase {
  */
 type Target = Pick<PacketFlow, "to"> & Partial<Pick<PacketFlow, "protocol" | "port">>;
 
-interface ZonePlan {
+/** The topology of zone `azN`. */
+export interface ZonePlan {
   readonly n: number;
   /** The numbers of the transit switches that the router is attached to. */
   readonly switches: readonly number[];
@@ -38,7 +40,7 @@ const VM_NETWORKS = [1, 2];
  * The number of a network that contains only NAT addresses and VIPs. Other zones need a static route to this
  * network.
  */
-const VIRTUAL_NETWORK = 8;
+export const VIRTUAL_NETWORK = 8;
 const PORTS = [80, 443];
 const PROTOCOLS = ["tcp", "tcp", "udp", "icmp"] as const;
 const DEFAULT_PREFIXES = { 4: "0.0.0.0/0", 6: "::/0" } as const;
@@ -47,13 +49,14 @@ const DEFAULT_PREFIXES = { 4: "0.0.0.0/0", 6: "::/0" } as const;
 export function generateCase(seed: number, flowCount: number): GeneratedCase {
   const generator = new DeploymentGenerator(seed);
   const deployment = generator.createDeployment();
-  return { deployment, flows: Array.from({ length: flowCount }, () => generator.createFlow()) };
+  const flows = Array.from({ length: flowCount }, () => generator.createFlow());
+  return { deployment, flows, zones: generator.zones };
 }
 
 class DeploymentGenerator {
   readonly #random: () => number;
   readonly #switches: readonly number[];
-  readonly #zones: readonly ZonePlan[];
+  readonly zones: readonly ZonePlan[];
   /**
    * The address family that most rules and flows use. Rules are more likely to interact if they use the same
    * family.
@@ -69,7 +72,7 @@ class DeploymentGenerator {
     this.#random = createRandom(seed);
     this.#mainFamily = this.#pick([4, 4, 6]);
     this.#switches = this.#chance(0.4) ? [1, 2] : [1];
-    this.#zones = (this.#chance(0.35) ? [1, 2, 3] : [1, 2]).map((n) => ({
+    this.zones = (this.#chance(0.35) ? [1, 2, 3] : [1, 2]).map((n) => ({
       n,
       switches: n === 1 || this.#chance(0.5) ? this.#switches : [this.#pick(this.#switches)],
       hasUplink: this.#chance(0.6),
@@ -78,7 +81,7 @@ class DeploymentGenerator {
   }
 
   createDeployment(): PacketDeployment {
-    const zones = this.#zones.map(({ n }) => `az${n}`);
+    const zones = this.zones.map(({ n }) => `az${n}`);
     const choices = this.#chance(0.2) ? ["geneve", "geneve,vxlan", "geneve,vxlan", "vxlan"] : ["geneve"];
     const encapsulations = Object.fromEntries(zones.map((zone) => [zone, this.#pick(choices)]));
     const usesSmallKeys = choices.length > 1 && this.#chance(0.5);
@@ -87,8 +90,8 @@ class DeploymentGenerator {
         ...(usesSmallKeys ? ["ic set IC_NB_Global . options:vxlan_mode=true"] : []),
         ...this.#switches.map((k) => `ic ts-add ts${k}`),
       ],
-      this.#zones.flatMap((zone) => this.#createTopology(zone)),
-      this.#zones.flatMap((zone) => this.#createRules(zone)),
+      this.zones.flatMap((zone) => this.#createTopology(zone)),
+      this.zones.flatMap((zone) => this.#createRules(zone)),
     ];
     return { zones, encapsulations, steps, hosts: this.#hosts };
   }
@@ -100,7 +103,7 @@ class DeploymentGenerator {
       return { from: client.name, ...service, ...this.#pick(this.#virtualTargets) };
     const family = this.#pickFamily();
     if (this.#chance(0.05)) {
-      const to = hostAddress(family, this.#pick(this.#zones).n, this.#pick(VM_NETWORKS), 1);
+      const to = hostAddress(family, this.#pick(this.zones).n, this.#pick(VM_NETWORKS), 1);
       return { from: client.name, to, protocol: "icmp" };
     }
     const isRemote = this.#chance(0.8);
@@ -154,7 +157,7 @@ class DeploymentGenerator {
 
   #createVirtualNetworkRoutes(zone: ZonePlan): string[] {
     const family = this.#mainFamily;
-    return this.#zones.flatMap((other) => {
+    return this.zones.flatMap((other) => {
       const shared = zone.switches.filter((k) => other.switches.includes(k));
       if (other === zone || shared.length === 0 || this.#chance(0.15)) return [];
       const nexthop = transitAddress(family, other.n, this.#pick(shared));
@@ -194,7 +197,7 @@ class DeploymentGenerator {
   }
 
   #createRouteFilter({ n }: ZonePlan, family: IpFamily): string[] {
-    const prefix = networkPrefix(family, this.#pick(this.#zones).n, this.#pick(VM_NETWORKS));
+    const prefix = networkPrefix(family, this.#pick(this.zones).n, this.#pick(VM_NETWORKS));
     return [`az${n} set NB_Global . options:ic-route-blacklist="${prefix}"`];
   }
 
@@ -221,7 +224,7 @@ class DeploymentGenerator {
     const { n } = zone;
     const name = `lb${this.#nextNumber++}`;
     const to = this.#allocateAddress(zone, family);
-    const backendZone = this.#chance(0.2) ? this.#pick(this.#zones).n : n;
+    const backendZone = this.#chance(0.2) ? this.#pick(this.zones).n : n;
     const networks = this.#chance(0.2) ? VM_NETWORKS : [this.#pick(VM_NETWORKS)];
     const protocol = this.#pick(["tcp", "tcp", "udp", null] as const);
     const withPort = (address: string, port: number) =>
@@ -290,7 +293,7 @@ class DeploymentGenerator {
 
   /** Picks the uplink host or another router on a shared transit switch. */
   #pickNexthop(zone: ZonePlan, family: IpFamily): string {
-    const routers = this.#zones
+    const routers = this.zones
       .filter((other) => other !== zone)
       .flatMap(({ n, switches }) =>
         switches.filter((k) => zone.switches.includes(k)).map((k) => transitAddress(family, n, k)),
@@ -303,7 +306,7 @@ class DeploymentGenerator {
 
   /** Picks the prefix of a VM network, or the address of a VM. */
   #pickPrefix(family: IpFamily): string {
-    const [n, k] = [this.#pick(this.#zones).n, this.#pick(VM_NETWORKS)];
+    const [n, k] = [this.#pick(this.zones).n, this.#pick(VM_NETWORKS)];
     return this.#chance(0.7) ? networkPrefix(family, n, k) : hostAddress(family, n, k, 10);
   }
 

@@ -1,0 +1,115 @@
+/** Compares the reachability analysis and the checks with the flows that a mutation has lost. */
+import { DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
+import type { PathNetwork } from "#core/analysis/reachability/index";
+import { analyzeReachability, compareReachability, isBroken } from "#core/analysis/reachability/index";
+import type { PathSet } from "#core/analysis/reachability/paths";
+import { deriveStatus } from "#core/analysis/status/status";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import { memoizeByRow } from "#core/model/index";
+import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
+import type { FlowEnd, WorkingFlow } from "./mutation-testbed.ts";
+
+/** A path that is broken or partly broken. */
+export interface BrokenPath {
+  readonly source: PathNetwork;
+  readonly destination: PathNetwork;
+  readonly description: string;
+}
+
+/** The state before a mutation. Its broken paths are computed once for each deployment. */
+export interface Baseline {
+  readonly fleet: FleetState;
+  readonly brokenPaths: readonly BrokenPath[];
+}
+
+const analyze = memoizeByRow(analyzeReachability);
+
+/** The lost flows for which `compareReachability` reports an unknown effect, and those that it omits. */
+export function findUnnamedFlows(before: FleetState, after: FleetState, lost: readonly WorkingFlow[]) {
+  const changes = compareReachability(before, after);
+  const isNamed = (flow: WorkingFlow, effect: string) =>
+    changes.some((change) => change.effect === effect && hasFlow(change, flow));
+  const others = lost.filter((flow) => !isNamed(flow, "lost"));
+  return {
+    unknown: others.filter((flow) => isNamed(flow, "unknown")),
+    omitted: others.filter((flow) => !isNamed(flow, "unknown")),
+  };
+}
+
+/**
+ * Checks whether the status has an error because of a mutation. A generated deployment can have errors of its own,
+ * so an error counts only if it is new, or if it is the broken path of a lost flow.
+ */
+export function hasStatusError(before: Baseline, after: FleetState, lost: readonly WorkingFlow[]): boolean {
+  const isLost = ({ source, destination }: BrokenPath) =>
+    lost.some((flow) => hasFlow({ sources: [source], destinations: [destination] }, flow));
+  if (listBrokenPaths(after).some(isLost) || listNewlyBrokenPaths(before, after).length > 0) return true;
+  const old = listErrors(before.fleet);
+  return listErrors(after).some((error) => !old.includes(error));
+}
+
+/** Lists the paths that are broken after a mutation, and were not broken before it. */
+export function listNewlyBrokenPaths(before: Baseline, after: FleetState): BrokenPath[] {
+  const old = new Set(before.brokenPaths.map(formatPath));
+  return listBrokenPaths(after).filter((path) => !old.has(formatPath(path)));
+}
+
+/** Checks whether a network contains one end of a flow. A default route is too vague to count. */
+export function containsEnd({ zone, prefix }: PathNetwork, end: FlowEnd): boolean {
+  const network = parsePrefix(prefix);
+  const addresses = end.addresses.flatMap((text) => parseAddress(text) ?? []);
+  return (
+    getOriginalName(zone) === end.zone &&
+    network !== null &&
+    network.length > 0 &&
+    addresses.some((address) => prefixContains(network, address))
+  );
+}
+
+/** Describes the verdicts of the paths that contain a flow. */
+export function describeVerdicts(fleet: FleetState, flow: WorkingFlow): string {
+  const groups = analyze(fleet).groups.filter((group) => hasFlow(group, flow));
+  return groups.map(({ verdict, causes }) => `${verdict}${formatCauses(causes)}`).join(", ") || "no path";
+}
+
+/** Lists the paths that are broken or partly broken. */
+export function listBrokenPaths(fleet: FleetState): BrokenPath[] {
+  return analyze(fleet)
+    .groups.filter(({ verdict }) => isBroken(verdict))
+    .flatMap(({ sources, destinations, verdict, causes }) =>
+      sources.flatMap((source) =>
+        destinations.map((destination) => ({
+          source,
+          destination,
+          description: `${formatPath({ source, destination })} is ${verdict}${formatCauses(causes)}`,
+        })),
+      ),
+    );
+}
+
+function listErrors(fleet: FleetState): string[] {
+  const report = runChecks(fleet, DOCTOR_CHECKS);
+  const failed = deriveStatus(fleet, report).zones.filter(({ state }) => state === "failed");
+  return [
+    ...report.problems.filter(({ severity }) => severity === "error").map(({ id }) => id),
+    ...failed.map(({ zone }) => zone),
+  ];
+}
+
+function hasFlow({ sources, destinations }: PathSet, { client, server }: WorkingFlow): boolean {
+  return (
+    sources.some((one) => containsEnd(one, client)) && destinations.some((one) => containsEnd(one, server))
+  );
+}
+
+function formatPath({ source, destination }: Omit<BrokenPath, "description">): string {
+  return [source, destination].map(({ zone, prefix }) => `${getOriginalName(zone)} ${prefix}`).join(" > ");
+}
+
+function getOriginalName(zone: string): string {
+  return zone.replace(/-renamed$/, "");
+}
+
+function formatCauses(causes: readonly { readonly text: string }[]): string {
+  return causes.map(({ text }) => ` (${text})`).join("");
+}

@@ -1,0 +1,211 @@
+/** Applies mutations to a running deployment, and finds out with real packets which flows they lose. */
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import { DatabaseClients } from "#test/harness/databases/database-clients";
+import type { DatabaseId } from "#test/harness/databases/names";
+import { getSandboxRemotes } from "#test/harness/databases/names";
+import type { PacketFlow, PacketHost } from "#test/harness/packets/packet-oracle";
+import { PacketOracle } from "#test/harness/packets/packet-oracle";
+import type { OvnRelease } from "#test/harness/programs/ovn-sid";
+import { createRandom, pickRandom } from "#test/harness/random";
+import type { ExtendedDeployment } from "./extend-deployment.ts";
+import { generateExtendedDeployment } from "./extend-deployment.ts";
+import type { MutationInstance } from "./mutation.ts";
+import type { SavedRow } from "./saved-rows.ts";
+import { restoreRows, saveRows } from "./saved-rows.ts";
+
+/** One end of a flow. */
+export interface FlowEnd {
+  readonly zone: string;
+  /** The host's address. For a server, the list also has the NAT address or VIP that the client contacted. */
+  readonly addresses: readonly string[];
+}
+
+/** A flow between two zones that worked when it was sent. */
+export interface WorkingFlow {
+  readonly flow: PacketFlow;
+  readonly client: FlowEnd;
+  readonly server: FlowEnd;
+}
+
+/** The services that the generated ACLs, policies and load balancers distinguish. */
+export const SERVICES = [
+  { protocol: "tcp", port: 80 },
+  { protocol: "udp", port: 443 },
+  { protocol: "udp", port: 80 },
+  { protocol: "icmp" },
+] as const;
+
+/** The share of flows that must work in a deployment. The random rules of the generator can break most flows. */
+const MIN_WORKING_SHARE = 0.5;
+/** Separates the seed of a replacement from the seeds of other deployments. */
+const REPLACEMENT_SEED_STEP = 1_000_003;
+const FIRST_SOURCE_PORT = 10_000;
+
+export class MutationTestbed {
+  readonly release: OvnRelease;
+  readonly #oracle: PacketOracle;
+  readonly #clients: DatabaseClients;
+  #deployment: ExtendedDeployment = { zones: [], steps: [], hosts: [], services: [], standbyZones: [] };
+  #seed = 0;
+  #flows: readonly WorkingFlow[] = [];
+  #rows: readonly SavedRow[] = [];
+
+  private constructor(release: OvnRelease, oracle: PacketOracle) {
+    this.release = release;
+    this.#oracle = oracle;
+    this.#clients = new DatabaseClients(getSandboxRemotes(oracle.lab.sandbox));
+  }
+
+  static async start(release: OvnRelease): Promise<MutationTestbed> {
+    return new MutationTestbed(release, await PacketOracle.start(release, ["az1", "az2", "az3"]));
+  }
+
+  async stop(): Promise<void> {
+    await this.#clients.close();
+    await this.#oracle.stop();
+  }
+
+  get deployment(): ExtendedDeployment {
+    return this.#deployment;
+  }
+
+  /** The flows that work without a mutation. A flow is tried between every two networks of different zones. */
+  get flows(): readonly WorkingFlow[] {
+    return this.#flows;
+  }
+
+  /** The rows without a mutation. */
+  get rows(): readonly SavedRow[] {
+    return this.#rows;
+  }
+
+  /** Changes when the lab restarts a server or northd. */
+  get processIds(): string {
+    return [...this.#oracle.lab.sandbox.processes.values()].map(({ pid }) => pid).join();
+  }
+
+  /** Deploys the seed's deployment, or a replacement if too few of its flows work. */
+  async deploy(seed: number): Promise<void> {
+    this.#seed = seed;
+    this.#deployment = generateExtendedDeployment(seed, this.release);
+    await this.#oracle.deploy(this.#deployment);
+    const flows = createFlows(this.#deployment, createRandom(seed));
+    this.#flows = await this.send(flows);
+    if (this.#flows.length < flows.length * MIN_WORKING_SHARE)
+      await this.deploy(seed + REPLACEMENT_SEED_STEP);
+    else await this.#saveRows();
+  }
+
+  /** Recreates the current deployment. */
+  redeploy(): Promise<void> {
+    return this.deploy(this.#seed);
+  }
+
+  /** Sends flows, and returns those that work and end in another zone. */
+  async send(flows: readonly PacketFlow[]): Promise<WorkingFlow[]> {
+    const findZone = (name: string) => this.#deployment.hosts.find((host) => host.name === name)?.zone ?? "";
+    const working: WorkingFlow[] = [];
+    for (const flow of flows) {
+      const { works, sent, request } = await this.#oracle.send(flow);
+      if (!works || request === null) continue;
+      const client = { zone: findZone(flow.from), addresses: [sent.source] };
+      const server = { zone: findZone(request.host), addresses: [request.destination, flow.to] };
+      if (client.zone !== server.zone) working.push({ flow, client, server });
+    }
+    return working;
+  }
+
+  /** Sends flows again, and returns those that no longer work. */
+  async findLost(flows: readonly WorkingFlow[]): Promise<WorkingFlow[]> {
+    const lost: WorkingFlow[] = [];
+    for (const one of flows) if (!(await this.#oracle.send(one.flow)).works) lost.push(one);
+    return lost;
+  }
+
+  /** Reads all databases in full, as `status` does. */
+  readFleetState(): Promise<FleetState> {
+    return this.#oracle.lab.readFleetState({});
+  }
+
+  /** Applies a mutation, and waits until it has taken effect. */
+  async apply({ commands, chassisSettings }: MutationInstance): Promise<void> {
+    if (chassisSettings !== undefined) {
+      const merged = { ...this.#deployment.chassisSettings, ...chassisSettings };
+      await this.#oracle.configureChassis({ ...this.#deployment, chassisSettings: merged });
+    }
+    await this.#oracle.change(commands);
+  }
+
+  /** Undoes a mutation. The caller must check the result with `restoreFlows`. */
+  async undo({ commands, chassisSettings }: MutationInstance): Promise<void> {
+    const changed = this.#listDatabases().filter((database) => commands[0]?.startsWith(`${database} `));
+    // The controllers delete the ports of every zone together with their transit switch or transit router.
+    if (changed.includes("ic.nb")) return this.redeploy();
+    if (chassisSettings !== undefined) await this.#oracle.configureChassis(this.#deployment);
+    for (const database of changed) await restoreRows(this.#clients, database, this.#rows);
+    // northd resets the BFD session of a changed route.
+    for (const { database } of this.#rows.filter(
+      (row) => row.table === "BFD" && row.database.endsWith(".sb"),
+    )) {
+      await this.#oracle.lab.waitForNorthd();
+      await restoreRows(this.#clients, database, this.#rows);
+    }
+    await this.#oracle.change([]);
+    await this.#saveRows();
+  }
+
+  /**
+   * Checks that lost flows work again after an undo, which proves that the mutation lost them. If they do not, the
+   * deployment is recreated and the check is repeated. New UUIDs can change the ECMP route of a flow.
+   */
+  async restoreFlows(lost: readonly WorkingFlow[]): Promise<boolean> {
+    if ((await this.findLost(lost)).length === 0) return true;
+    await this.redeploy();
+    return (await this.findLost(lost)).length === 0;
+  }
+
+  #listDatabases(): DatabaseId[] {
+    return ["ic.nb", ...this.#deployment.zones.flatMap((zone) => [`${zone}.nb`, `${zone}.sb`] as const)];
+  }
+
+  async #saveRows(): Promise<void> {
+    this.#rows = (await Promise.all(this.#listDatabases().map((one) => saveRows(this.#clients, one)))).flat();
+  }
+}
+
+/** Checks whether a host is on a network of VMs. Paths start only there, and not on an uplink or behind a next hop. */
+function isVm({ name }: PacketHost): boolean {
+  return /^vm\d-(?!9)/.test(name);
+}
+
+/**
+ * Creates a flow for each address family between every two hosts of different zones, and a flow from each zone to
+ * each NAT address and VIP. A flow has a request and a reply, so its direction is random. Its source port is fixed,
+ * so that it takes the same ECMP route each time.
+ */
+function createFlows({ zones, hosts, services }: ExtendedDeployment, random: () => number): PacketFlow[] {
+  // The hosts on the transit router and on the stretched network reach only each other.
+  const getDomain = ({ name }: PacketHost) => name.match(/-(7|leaf)$/)?.[1] ?? "routed";
+  const pairs = hosts.flatMap((a) =>
+    hosts.filter((b) => a.zone < b.zone && getDomain(a) === getDomain(b)).map((b) => [a, b] as const),
+  );
+  const direct = pairs.flatMap(([a, b]) =>
+    [0, 1].flatMap((family) => {
+      const clients = [a, b].filter(isVm);
+      if (clients.length === 0) return [];
+      const client = pickRandom(random, clients);
+      const server = client === a ? b : a;
+      return { from: client.name, to: server.addresses[family] ?? "", ...pickRandom(random, SERVICES) };
+    }),
+  );
+  const translated = services.flatMap((service) =>
+    zones.flatMap((zone, i) => {
+      const clients = hosts.filter(
+        (host) => host.zone === zone && isVm(host) && getDomain(host) === "routed",
+      );
+      const isLocal = service.to.split(/[.:]/)[1] === String(i + 1);
+      return isLocal ? [] : [{ from: pickRandom(random, clients).name, ...service }];
+    }),
+  );
+  return [...direct, ...translated].map((flow, i) => ({ ...flow, sourcePort: FIRST_SOURCE_PORT + i }));
+}

@@ -1,0 +1,26 @@
+/** A fixed sample of the mutations in `mutations.long.test.ts`. */
+import { expect, onTestFinished, test } from "vitest";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { MutationTestbed } from "./mutation-testbed.ts";
+import type { MutationResult } from "./run-mutations.ts";
+import { formatResult, isMiss, runMutations } from "./run-mutations.ts";
+
+/** The seeds of each release share one small deployment. */
+const SAMPLES = [
+  { release: "23.03.1", seeds: [2020, 2021, 2022, 2023, 2024] },
+  { release: "26.03.1", seeds: [2020, 2021, 2022, 2023, 2024] },
+] as const;
+
+test.for(SAMPLES)(
+  "each flow that a mutation loses on OVN $release is reported, and no other path becomes broken",
+  { timeout: INSTALL_TIMEOUT_MS },
+  async ({ release, seeds }) => {
+    const testbed = await MutationTestbed.start(release);
+    onTestFinished(() => testbed.stop());
+    const results: MutationResult[] = [];
+    for await (const result of runMutations(testbed, seeds)) results.push(result);
+    expect(results.filter(isMiss).map(formatResult)).toEqual([]);
+    // A change to the catalog changes the mutations of the seeds. The sample must still lose flows.
+    expect(results.map(({ outcome }) => outcome)).toContain("reported");
+  },
+);

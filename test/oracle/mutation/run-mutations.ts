@@ -1,0 +1,199 @@
+/** Runs the mutations of a range of seeds, and summarizes the outcomes. */
+import type { PathNetwork } from "#core/analysis/reachability/index";
+import type { PacketFlow } from "#test/harness/packets/packet-oracle";
+import { createRandom, pickRandom } from "#test/harness/random";
+import { MUTATIONS } from "./catalog.ts";
+import type { Baseline, BrokenPath } from "./judge.ts";
+import {
+  containsEnd,
+  describeVerdicts,
+  findUnnamedFlows,
+  hasStatusError,
+  listBrokenPaths,
+  listNewlyBrokenPaths,
+} from "./judge.ts";
+import type { MutationContext, MutationInstance } from "./mutation.ts";
+import type { MutationTestbed } from "./mutation-testbed.ts";
+import { SERVICES } from "./mutation-testbed.ts";
+
+/** The outcomes of a mutation, with their descriptions. */
+const OUTCOMES = {
+  harmless: "no flow is lost, and no path becomes broken",
+  reported: "the lost flows are reported",
+  unknown: "some lost flows are reported as unknown",
+  "vm-port": "a VM's own port loses flows, which is outside a path",
+  "never-worked": "a path becomes broken on which no flow worked before",
+  "no-host": "a path becomes broken that has no host to test it with",
+  discarded: "the lost flows do not work without the mutation either",
+  "not-named": "MISS: the comparison omits the path of a lost flow",
+  "no-error": "MISS: flows are lost, but the status has no error",
+  "false-alarm": "MISS: a path becomes broken, but no flow is lost",
+} as const;
+
+export interface MutationResult {
+  readonly seed: number;
+  readonly setting: string;
+  readonly description: string;
+  readonly outcome: keyof typeof OUTCOMES;
+  readonly lostFlows: number;
+  readonly unknownFlows: number;
+  /** The evidence for an outcome other than `harmless` and `reported`. */
+  readonly detail: string;
+}
+
+/** Consecutive seeds share a deployment, because a deployment costs as much as several mutations. */
+const SEEDS_PER_DEPLOYMENT = 20;
+/** The number of source ports that a broken path is tested with. They spread the flows over the ECMP routes. */
+const SOURCE_PORT_COUNT = 4;
+const FIRST_SOURCE_PORT = 15_000;
+/** The maximum number of broken paths on which a mutation gets additional flows. */
+const MAX_TESTED_PATHS = 6;
+
+/** Runs one mutation for each seed. A seed determines the deployment and the mutation. */
+export async function* runMutations(
+  testbed: MutationTestbed,
+  seeds: readonly number[],
+): AsyncGenerator<MutationResult> {
+  let deployed: number | undefined;
+  let brokenPaths: readonly BrokenPath[] = [];
+  for (const seed of seeds) {
+    const wanted = Math.floor(seed / SEEDS_PER_DEPLOYMENT);
+    if (deployed !== wanted) await testbed.deploy(wanted);
+    // An undo can leave other UUIDs behind, so the rows are read again for each mutation.
+    const fleet = await testbed.readFleetState();
+    if (deployed !== wanted) brokenPaths = listBrokenPaths(fleet);
+    const { setting, instance } = drawMutation(testbed, seed);
+    const { description } = instance;
+    const processIds = testbed.processIds;
+    const result = await runMutation(testbed, { fleet, brokenPaths }, instance).catch((cause: unknown) => {
+      throw new Error(`cannot run mutation ${seed} on OVN ${testbed.release}: ${description}`, { cause });
+    });
+    // After a restart of northd or a server, the result does not depend on the mutation alone.
+    const isValid = processIds === testbed.processIds;
+    deployed = isValid ? wanted : undefined;
+    if (isValid) yield { seed, setting, description, ...result };
+  }
+}
+
+function drawMutation({ release, deployment, rows }: MutationTestbed, seed: number) {
+  const random = createRandom(seed);
+  const context: MutationContext = {
+    release,
+    deployment,
+    rows,
+    pick: (values) => pickRandom(random, values),
+  };
+  for (;;) {
+    const { setting, instantiate } = context.pick(MUTATIONS);
+    const instance = instantiate(context);
+    if (instance !== undefined) return { setting, instance };
+  }
+}
+
+async function runMutation(
+  testbed: MutationTestbed,
+  before: Baseline,
+  mutation: MutationInstance,
+): Promise<Omit<MutationResult, "seed" | "setting" | "description">> {
+  await testbed.apply(mutation);
+  const after = await testbed.readFleetState();
+  const failed = await testbed.findLost(testbed.flows);
+  // The regular flows can miss a loss that affects only one direction, protocol or ECMP route.
+  const broken = failed.length > 0 ? [] : listNewlyBrokenPaths(before, after);
+  const tested = broken
+    .map((path) => ({ path, flows: createPathFlows(testbed, path) }))
+    .filter(({ flows }) => flows.length > 0)
+    .slice(0, MAX_TESTED_PATHS);
+  const extraFlows = tested.flatMap(({ flows }) => flows);
+  const unaffected = new Set((await testbed.send(extraFlows)).map(({ flow }) => flow));
+  await testbed.undo(mutation);
+
+  const finish = (outcome: MutationResult["outcome"], detail = "", lostFlows = 0, unknownFlows = 0) => ({
+    outcome,
+    detail,
+    lostFlows,
+    unknownFlows,
+  });
+  if (!(await testbed.restoreFlows(failed))) return finish("discarded");
+  const lost = [...failed, ...(await testbed.send(extraFlows.filter((flow) => !unaffected.has(flow))))];
+  if (lost.length === 0) {
+    if (broken.length === 0) return finish("harmless");
+    const refuted = tested.find(({ flows }) => flows.some((flow) => unaffected.has(flow)));
+    if (refuted !== undefined) return finish("false-alarm", refuted.path.description);
+    return finish(
+      tested.length > 0 ? "never-worked" : "no-host",
+      (tested[0]?.path ?? broken[0])?.description,
+    );
+  }
+  if (mutation.kind === "vm-port") return finish("vm-port");
+
+  const { unknown, omitted } = findUnnamedFlows(before.fleet, after, lost);
+  const report = (outcome: MutationResult["outcome"], [example]: typeof lost) => {
+    const detail =
+      example &&
+      `${JSON.stringify(example.flow)}\n    before: ${describeVerdicts(before.fleet, example)}\n    after: ${describeVerdicts(after, example)}`;
+    return finish(outcome, detail, lost.length, unknown.length);
+  };
+  if (omitted.length > 0) return report("not-named", omitted);
+  // The status cannot have an error for a path whose verdict is unknown.
+  const certain = lost.filter((flow) => !unknown.includes(flow));
+  if (mutation.kind === "fault" && certain.length > 0 && !hasStatusError(before, after, certain))
+    return report("no-error", certain);
+  return report(unknown.length > 0 ? "unknown" : "reported", unknown);
+}
+
+/** Creates flows for each service between a host at each end of a path. Returns none if an end has no host. */
+function createPathFlows(
+  { deployment: { hosts, services } }: MutationTestbed,
+  { source, destination }: BrokenPath,
+): PacketFlow[] {
+  const findAddress = (network: PathNetwork, zone: string, addresses: readonly string[]) =>
+    addresses.find((address) => containsEnd(network, { zone, addresses: [address] }));
+  const client = hosts.find((host) => containsEnd(source, host));
+  const targets = [
+    ...hosts.map(({ zone, addresses }) => findAddress(destination, zone, addresses)),
+    ...services.map(({ to }) => findAddress(destination, destination.zone, [to])),
+  ].filter((address) => address !== undefined);
+  if (client === undefined) return [];
+  return targets.flatMap((to) =>
+    SERVICES.flatMap((service) =>
+      Array.from({ length: SOURCE_PORT_COUNT }, (_, i) => ({
+        from: client.name,
+        to,
+        ...service,
+        sourcePort: FIRST_SOURCE_PORT + i,
+      })),
+    ),
+  );
+}
+
+/** Checks whether a result violates a requirement. */
+export function isMiss({ outcome }: MutationResult): boolean {
+  return OUTCOMES[outcome].startsWith("MISS");
+}
+
+/** Returns the share of lost flows whose path is reported as unknown. */
+export function getUnknownShare(results: readonly MutationResult[]): number {
+  return sum(results, "unknownFlows") / Math.max(1, sum(results, "lostFlows"));
+}
+
+/** Formats a result with its seed and its evidence. */
+export function formatResult({ seed, outcome, setting, description, detail }: MutationResult): string {
+  return `seed ${seed}: ${outcome}: ${setting}\n  ${description}\n  ${detail}`;
+}
+
+/** Formats the number of mutations with each outcome. */
+export function formatSummary(results: readonly MutationResult[]): string {
+  const settings = new Set(results.map(({ setting }) => setting)).size;
+  return [
+    `${results.length} mutations of ${settings} settings lose ${sum(results, "lostFlows")} flows, of which ${sum(results, "unknownFlows")} are unknown`,
+    ...Object.entries(OUTCOMES).map(([name, text]) => {
+      const count = results.filter(({ outcome }) => outcome === name).length;
+      return `${String(count).padStart(6)} ${name.padEnd(13)} ${text}`;
+    }),
+  ].join("\n");
+}
+
+function sum(results: readonly MutationResult[], key: "lostFlows" | "unknownFlows"): number {
+  return results.reduce((total, result) => total + result[key], 0);
+}
