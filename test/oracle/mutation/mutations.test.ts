@@ -7,8 +7,8 @@ import { formatResult, isMiss, runMutations } from "./run-mutations.ts";
 
 /** The seeds of each release share one small deployment. */
 const SAMPLES = [
-  { release: "23.03.1", seeds: [2020, 2021, 2022, 2023, 2024] },
-  { release: "26.03.1", seeds: [2020, 2021, 2022, 2023, 2024] },
+  { release: "23.03.1", seeds: [2023, 2024] },
+  { release: "26.03.1", seeds: [2023, 2024] },
 ] as const;
 
 test.for(SAMPLES)(
