@@ -96,7 +96,7 @@ const GLOBAL_MUTATIONS = [
   runCommands("nb.NB_Global.options:ic-route-adv-default", () => [
     "set ROW options:ic-route-adv-default=true options:ic-route-learn-default=true",
   ]),
-  setValue("icNb.IC_NB_Global.options:vxlan_mode", ["true", null]),
+  setValue("nb.NB_Global.options:ic-route-learn-default", ["true"]),
   deleteRow("icNb.Transit_Switch", DELIBERATE),
   setValue("icNb.Transit_Router_Port.chassis", ["az1-gw1", "az2-gw2", "retired"]),
   deleteRow("icNb.Transit_Router_Port", DELIBERATE),
