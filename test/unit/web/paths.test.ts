@@ -34,7 +34,9 @@ test.each([
   [1, ["unbound", "broken"]],
   [2, ["default", "unbound"]],
 ] as const)("if the port of az%i lacks a gateway, the path to a network of az1 is broken", (n, links) => {
-  const fixture = createFleetWithVms().set("ic.sb", "Port_Binding", `ts1-az${n}`, { gateway: "" }).set(`az${n}.sb`, "Port_Binding", `cr-lr${n}-ts1`, { chassis: null });
+  const fixture = createFleetWithVms()
+    .set("ic.sb", "Port_Binding", `ts1-az${n}`, { gateway: "" })
+    .set(`az${n}.sb`, "Port_Binding", `cr-lr${n}-ts1`, { chassis: null });
   expect(describePaths(fixture)).toEqual({ counts: { broken: 1 }, links });
 });
 
