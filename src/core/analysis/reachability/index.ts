@@ -1,6 +1,5 @@
 /** Computes which networks can reach each other across zones. */
 
-export type { ReachabilityChangeSummary } from "./descriptions.ts";
 export { describeCause, describePathSet, summarizeReachabilityChanges } from "./descriptions.ts";
 export type { FailoverLoss, PortFailover } from "./failover.ts";
 export { findFailoverLosses } from "./failover.ts";
@@ -11,7 +10,6 @@ export type {
   PathNetwork,
   PathSet,
   PathVerdict,
-  Reachability,
   ReachabilityChange,
 } from "./paths.ts";
 export { countPaths, isBroken, PATH_VERDICTS } from "./paths.ts";
