@@ -69,7 +69,7 @@ for n in 1 2; do
     set Logical_Switch_Port sw$n-lr$n type=router addresses=router options:router-port=lr$n-sw$n
   run $zone ovn-nbctl lsp-add sw$n vm$n -- lsp-set-addresses vm$n "0a:00:00:00:0$n:02 10.0.$n.2"
 done
-run in_az2 ovn-nbctl lr-route-add lr2 10.99.0.0/16 10.0.2.254
+run in_az2 ovn-nbctl lr-route-add lr2 10.99.0.0/16 10.0.2.2
 
 title "Create a transit switch, which will appear as a logical switch in each zone"
 run ovn-ic-nbctl ts-add ts1
