@@ -22,6 +22,7 @@ export const UNUSABLE_ROUTE_REASONS: ReadonlySet<string> = new Set<ReasonCode>([
   "router-disabled",
   "transit-port-disabled",
   "no-address-on-port",
+  "learned-route-bfd-down",
 ]);
 
 /** Checks whether the zone's controller is known to reject routes for the given reason. */

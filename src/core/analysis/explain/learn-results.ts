@@ -1,5 +1,6 @@
 /** Evaluates whether the routers of other zones learn an IC-SB route. */
 
+import { findDownBfdSession } from "#core/deployment/next-hops";
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
@@ -11,7 +12,8 @@ import {
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
 import type { Route } from "#core/schema/ic-sb";
-import type { LogicalRouter } from "#core/schema/nb";
+import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
+import type { RuleEvaluation } from "#core/sync/reconcilers/index";
 import { evaluateOffers } from "#core/sync/reconcilers/index";
 import { evaluateRegistration } from "./advertise-results.ts";
 import { omitIneffectiveRejections, UNUSABLE_ROUTE_REASONS } from "./controller-rules.ts";
@@ -123,12 +125,20 @@ function evaluateLearningAtRouter(
     const effective = learned === null ? evaluations : omitIneffectiveRejections(view, evaluations);
     const all = [evaluateRegistration(view), { rule: "transit-port", rejection: null }, ...effective];
     const last = evaluateControllerRule(all, !written || learned !== null, "not-learned-yet", view);
-    const checks = buildRuleResults(view, [...all, last], toRejectedRoute(view, route), written);
+    const checks = buildRuleResults(view, [...all, last, ...evaluateBfd(view, row)], toRejectedRoute(view, route), written);
     const isUsable =
       learned !== null && !listFailedRules(checks).some(({ reason }) => UNUSABLE_ROUTE_REASONS.has(reason));
     const state = !written ? "not-reached" : isUsable ? "learned" : "rejected";
     return { zone, router: router.name, port: port.routerPort.name, state, checks, learned };
   });
+}
+
+/** Returns a failed rule if a learned route is not in the flows because of its BFD session. */
+function evaluateBfd(view: ZoneView, learned: LogicalRouterStaticRoute | undefined): RuleEvaluation[] {
+  const session = learned && findDownBfdSession(view, learned);
+  if (session === undefined) return [];
+  const decidedBy = { database: "nb", table: "BFD", uuid: session._uuid, name: session.dst_ip } as const;
+  return [{ rule: "bfd", rejection: { reason: "learned-route-bfd-down", decidedBy } }];
 }
 
 /** Creates the result for a selected router that is not attached to the route's transit switch. */

@@ -29,3 +29,13 @@ test("suggests doctor for a transit port without a gateway", () => {
   expect(formatRouteVerdict(found)).toContain("transit-port-without-gateway");
   expect(suggestRouteCommands(found)).toEqual(["Next: ovn-icctl doctor"]);
 });
+
+test("a learned route whose BFD session is down is rejected", () => {
+  const { dumps } = new FleetFixture()
+    .add("az1.nb", "BFD", { _uuid: "bfd", logical_port: "lr1-ts1", dst_ip: "169.254.100.2", status: "down" })
+    .set("az1.nb", "Logical_Router_Static_Route", "10.0.2.1/24", { bfd: "bfd" });
+  const found = explainRoute(new FleetState(dumps), { text: "10.0.2.0/24", from: null, to: null });
+  expect(formatRouteVerdict(found)).toBe(
+    "10.0.2.0/24 from az2/lr2 is not usable by az1/lr1: learned-route-bfd-down (BFD 169.254.100.2).",
+  );
+});
