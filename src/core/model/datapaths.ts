@@ -4,7 +4,6 @@ import type { LogicalRouter } from "../schema/nb.ts";
 import type { DatapathBinding, LearnedRoute } from "../schema/sb.ts";
 import type { ChangeBatchContext, RowChange } from "./row-changes.ts";
 import type { ZoneView } from "./zone-view.ts";
-import { isTrue } from "./zone-view.ts";
 
 /** Returns the UUID of the NB router that an SB datapath represents. */
 export function findRouterIdByDatapath(view: ZoneView, uuid: Uuid): Uuid | undefined {
@@ -42,9 +41,4 @@ export function findRoutesAffectedByDatapath(
 export function listDynamicRoutes(view: ZoneView, router: LogicalRouter): LearnedRoute[] {
   const datapaths = [...view.sbIndexes.datapathByRouter.find(router._uuid)];
   return datapaths.flatMap((datapath) => [...view.sbIndexes.learnedRouteByDatapath.find(datapath._uuid)]);
-}
-
-/** Checks whether a router exchanges routes with a routing protocol such as BGP (ovn-nb(5), `dynamic-routing`). */
-export function hasDynamicRouting({ options }: Pick<LogicalRouter, "options">): boolean {
-  return isTrue(options.get("dynamic-routing"));
 }

@@ -27,7 +27,6 @@ export {
   findOldAndNewRouterIds,
   findRouterIdByDatapath,
   findRoutesAffectedByDatapath,
-  hasDynamicRouting,
   listDynamicRoutes,
 } from "./datapaths.ts";
 export type { DecidingRow, Diagnostic, RowRef } from "./diagnostic.ts";
@@ -40,6 +39,7 @@ export {
   switchRef,
   toRowRef,
 } from "./diagnostic.ts";
+export { hasDynamicRouting, isDynamicIcRoute, NO_DYNAMIC_LEARNING_OPTION } from "./dynamic-routing.ts";
 export { formatGatewayDrainOption, hasGatewayDrainRecord, listDrainedGateways } from "./gateway-drain.ts";
 export type { GatewayPriority } from "./gateway-ports.ts";
 export {

@@ -3,7 +3,7 @@
 
 import type { ChangeCause } from "#core/analysis/events/index";
 import type { RouteExplanation, RoutePath, RouterOutcome } from "#core/analysis/explain/index";
-import { listFailedRules, PARTICIPATION_RULES } from "#core/analysis/explain/index";
+import { listFailedRules, PARTICIPATION_RULES, prefersDynamicRoute } from "#core/analysis/explain/index";
 import { networkKey } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
@@ -56,15 +56,18 @@ function describeOutcome(what: string, found: RouteExplanation): string {
   const learners = routers.filter(({ state }) => state === "learned").map(formatRouterName);
   switch (verdict) {
     case "learned":
-      return `${what} is learned by ${formatTruncatedNames(learners)}${formatUnusedRouteSuffix(routers)}.${describeStaleRoute(found)}`;
+      return `${what} is learned by ${formatTruncatedNames(learners)}${formatUnusedRouteSuffix(routers)}.${describeStaleRoute(found)}${describeBackups(found)}`;
     case "static": {
       const names = [...new Set(found.staticPaths.map(formatRouterName))];
       const some = learners.length === 0 ? "" : ` It is learned by ${formatTruncatedNames(learners)}.`;
       const isDiverted = found.staticPaths.some(({ overrides }) => overrides.length > 0);
       return `${what} has a static route on ${formatTruncatedNames(names)}${isDiverted ? ", but some traffic does not follow it" : ""}.${some}`;
     }
-    case "advertised":
-      return `${what} is advertised by ${formatTruncatedNames([...new Set(found.paths.map(formatRouterName))])}, but there is no other router to learn it.`;
+    case "advertised": {
+      const advertisers = formatTruncatedNames([...new Set(found.paths.map(formatRouterName))]);
+      const backups = describeBackups(found);
+      return `${what} is advertised by ${advertisers}${backups === "" ? ", but there is no other router to learn it" : ""}.${backups}`;
+    }
     case "not-found":
       return routers.length === 0
         ? `${what} was not found on any router or in IC-SB.`
@@ -79,6 +82,13 @@ function describeOutcome(what: string, found: RouteExplanation): string {
       return `${what} ${toPrintable(describeRejection(found))}.${some}${describeLeftoverRoutes(routers)}`;
     }
   }
+}
+
+/** Reports the routers that would learn the route if they lost their route from a routing protocol. */
+function describeBackups({ paths }: RouteExplanation): string {
+  const results = paths.flatMap(({ learnResults }) => learnResults).filter(prefersDynamicRoute);
+  const names = [...new Set(results.map(formatRouterName))].sort();
+  return names.length === 0 ? "" : ` It is the backup for a dynamic route on ${formatTruncatedNames(names)}.`;
 }
 
 /** Reports a route that is rejected by a rule but is still advertised or learned. */
@@ -137,7 +147,11 @@ function describeRejection({ paths, routers }: RouteExplanation): string {
   const missing = new Set(routers.filter(({ state }) => state === "rejected").map(formatRouterName));
   for (const path of paths)
     for (const learnResult of path.learnResults)
-      if (learnResult.state === "rejected" && missing.has(formatRouterName(learnResult)))
+      if (
+        learnResult.state === "rejected" &&
+        !prefersDynamicRoute(learnResult) &&
+        missing.has(formatRouterName(learnResult))
+      )
         return `from ${formatRouterName(path)} is not ${learnResult.learned === null ? "learned" : "usable"} by ${formatRouterName(learnResult)}: ${formatCause(listFailedRules(learnResult.checks)[0] ?? {})}`;
   // Report the path on which the route passed the most rules, because the user is most likely asking about
   // that path.

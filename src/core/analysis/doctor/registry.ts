@@ -60,6 +60,8 @@ export { defaultRouteNotLearned } from "./checks/routes/default-route-not-learne
 export { duplicateExternalAddress } from "./checks/routes/duplicate-external-address.ts";
 export { duplicatePrefix } from "./checks/routes/duplicate-prefix.ts";
 export { dynamicRouteConflict } from "./checks/routes/dynamic-route-conflict.ts";
+export { dynamicRouteOnTransitPort } from "./checks/routes/dynamic-route-on-transit-port.ts";
+export { dynamicRouteRedistributed } from "./checks/routes/dynamic-route-redistributed.ts";
 export { ecmpNotUsed } from "./checks/routes/ecmp-not-used.ts";
 export { familyWithoutAddress } from "./checks/routes/family-without-address.ts";
 export { kubeOvnPolicyMissing } from "./checks/routes/kube-ovn-policy-missing.ts";

@@ -29,7 +29,7 @@ import type { RelatedAggregate } from "./aggregates.ts";
 import { checkLongestMatch, evaluateSuppressingAggregates, findRelatedAggregate } from "./aggregates.ts";
 import { omitIgnoredOptions } from "./ignored-options.ts";
 import type { LearnResult, LearnState, RouterSelector } from "./learn-results.ts";
-import { evaluateLearning, matchesSelector } from "./learn-results.ts";
+import { evaluateLearning, matchesSelector, prefersDynamicRoute } from "./learn-results.ts";
 import type { NearbyPrefix } from "./prefix-lookup.ts";
 import {
   createLazyNetworks,
@@ -53,6 +53,8 @@ import { listStaticPaths } from "./static-paths.ts";
  * - `advertised`: the route is advertised, but no other router is eligible to learn it.
  * - `not-found`: no zone has the route, or only the discard route of an aggregate matches.
  * - `unknown`: a required database is unavailable.
+ *
+ * A router that has the prefix from a routing protocol is not eligible.
  */
 export type RouteVerdict = "learned" | "static" | "advertised" | "rejected" | "not-found" | "unknown";
 
@@ -347,7 +349,8 @@ function buildRouterOutcomes(
 
 function computeVerdict(paths: readonly RoutePath[], isPartlyUnavailable: boolean): RouteVerdict {
   if (paths.length === 0) return isPartlyUnavailable ? "unknown" : "not-found";
-  const states = new Set(selectBestLearnResults(paths).map(({ state }) => state));
+  const results = selectBestLearnResults(paths).filter((result) => !prefersDynamicRoute(result));
+  const states = new Set(results.map(({ state }) => state));
   if (states.has("rejected") || states.has("not-reached")) return "rejected";
   if (states.has("learned")) return "learned";
   if (states.has("unknown")) return "unknown";

@@ -11,7 +11,7 @@ export type { RouteExplanation, RoutePath, RouterOutcome, RouteSummary } from ".
 export { explainRoute, summarizeRoutes } from "./explain.ts";
 export { listIgnoredOptions, omitIgnoredOptions } from "./ignored-options.ts";
 export type { LearnResult, RouterSelector } from "./learn-results.ts";
-export { evaluateLearning } from "./learn-results.ts";
+export { evaluateLearning, prefersDynamicRoute } from "./learn-results.ts";
 export type { ListedRoute, RouteState } from "./list-routes.ts";
 export { getRouteState, listRoutes, ROUTE_STATES } from "./list-routes.ts";
 export { listRoutePropagations } from "./propagation.ts";

@@ -42,6 +42,14 @@ export interface LearnResult {
   readonly learned: RowRef | null;
 }
 
+/**
+ * Checks whether a router rejects a route only because it has the prefix from a routing protocol. This is not a
+ * fault: the router learns the route as soon as the dynamic route is withdrawn.
+ */
+export function prefersDynamicRoute({ state, checks }: LearnResult): boolean {
+  return state === "rejected" && listFailedRules(checks)[0]?.reason === "dynamic-route-wins";
+}
+
 /** Selects a zone, or one router in it. */
 export interface RouterSelector {
   readonly zone: string;
@@ -125,7 +133,12 @@ function evaluateLearningAtRouter(
     const effective = learned === null ? evaluations : omitIneffectiveRejections(view, evaluations);
     const all = [evaluateRegistration(view), { rule: "transit-port", rejection: null }, ...effective];
     const last = evaluateControllerRule(all, !written || learned !== null, "not-learned-yet", view);
-    const checks = buildRuleResults(view, [...all, last, ...evaluateBfd(view, row)], toRejectedRoute(view, route), written);
+    const checks = buildRuleResults(
+      view,
+      [...all, last, ...evaluateBfd(view, row)],
+      toRejectedRoute(view, route),
+      written,
+    );
     const isUsable =
       learned !== null && !listFailedRules(checks).some(({ reason }) => UNUSABLE_ROUTE_REASONS.has(reason));
     const state = !written ? "not-reached" : isUsable ? "learned" : "rejected";

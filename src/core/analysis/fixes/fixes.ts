@@ -7,12 +7,13 @@ import type { RowRef, ZoneView } from "#core/model/index";
 import {
   findRoutersByStaticRoute,
   listTransitPorts,
+  NO_DYNAMIC_LEARNING_OPTION,
   nbGlobalRef,
   networkKey,
   routerPortRef,
 } from "#core/model/index";
 import { isDefaultRoute, parseRoutePrefix, prefixContains } from "#core/net/prefix";
-import type { LogicalRouter } from "#core/schema/nb";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Chassis, ServiceMonitor } from "#core/schema/sb";
 import type { Fix } from "#core/util/problem";
 
@@ -105,6 +106,11 @@ export function setOptionFix(zone: FixZone, row: RowRef, option: string, value: 
     ...formatRecordArgs(zone, row),
     `options:${option}=${quoteCtlValue(value)}`,
   ]);
+}
+
+/** Builds the command that stops a router from learning routes from a routing protocol at one port. */
+export function disableDynamicLearningFix(zone: FixZone, port: LogicalRouterPort): Fix {
+  return setOptionFix(zone, routerPortRef(port), NO_DYNAMIC_LEARNING_OPTION, "true");
 }
 
 export function removeOptionFix(zone: FixZone, row: RowRef, option: string): Fix {

@@ -15,6 +15,7 @@ import {
   listSwitchPorts,
   receivesRouterMac,
 } from "#core/deployment/switch-ports";
+import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import { listLoadBalancers, memoizePerPass, nbGlobalRef, switchPortRef, switchRef } from "#core/model/index";
 import { hostKey, parsePortAddresses } from "#core/net/port-addresses";
@@ -29,7 +30,7 @@ import {
 } from "#core/net/prefix";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
-import { changeNexthopFix, nbctlFix, restartNorthdFix } from "../fixes/fixes.ts";
+import { changeNexthopFix, disableDynamicLearningFix, nbctlFix, restartNorthdFix } from "../fixes/fixes.ts";
 import { isEstablishedReply, trackAtRouterPort } from "./acl-connections.ts";
 import type { AclStage } from "./acls.ts";
 import { evaluateAcls, isStateless, tracksConnections } from "./acls.ts";
@@ -401,10 +402,14 @@ function reportOwnNexthop(trail: TraceState, ls: LogicalSwitch, nexthop: Address
   return addObstacle(trail, { cause: "no-neighbour", text, row: switchRef(ls), ...(fix && { fix }) });
 }
 
-/** Suggests changing the next hop, if it came from a static route. */
+/** Suggests a fix for the next hop of a static route, or of a dynamic route at a transit port. */
 function suggestNexthopFix({ steps, zone }: TraceState, nexthop: Address): Fix | undefined {
   const sent = steps.findLast((step) => step.kind === "router");
-  if (sent?.route?.kind !== "static" || sent.nexthop !== formatAddress(nexthop)) return undefined;
+  if (sent === undefined || sent.nexthop !== formatAddress(nexthop)) return undefined;
+  const port = zone.view.nbIndexes.routerPortByName.get(sent.port);
+  if (sent.route?.kind === "dynamic" && port !== undefined && isOnTransitSwitch(zone.view, port))
+    return disableDynamicLearningFix(zone, port);
+  if (sent.route?.kind !== "static") return undefined;
   return changeNexthopFix(zone.name, sent.route.row.uuid);
 }
 

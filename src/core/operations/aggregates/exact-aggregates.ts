@@ -6,7 +6,7 @@ import type { TransitPort } from "#core/model/index";
 import {
   AGGREGATE_OPTION,
   groupByKeys,
-  isAggregateRoute,
+  isDynamicIcRoute,
   joinKey,
   listAttachedTransitSwitches,
   listTransitPorts,
@@ -130,18 +130,16 @@ function suggestForPort(
       for (const half of halves.values()) visit(half, false);
     }
   };
-  visit(sortByNetwork(advertised.flatMap((route) => toContributor(port, route) ?? [])), true);
+  visit(sortByNetwork(advertised.flatMap((route) => toContributor(route) ?? [])), true);
   const aggregates = candidates.map(({ network }) => formatPrefix(network));
   const routes = advertised.length;
   return { result: { port: routerPort.name, transitSwitch, routes, saved, aggregates, skipped }, candidates };
 }
 
 /** Parses a route that an aggregate can replace. Returns null for any other route. */
-function toContributor({ router }: TransitPort, route: Route): NetworkRoute | null {
+function toContributor(route: Route): NetworkRoute | null {
   const network = parseNetwork(route.ip_prefix);
-  // A route from a routing protocol can have the origin `connected`. Its source row is the router.
-  const isDynamic = !isAggregateRoute(route) && route.external_ids.get("nb-id") === router._uuid;
-  if (isDynamic || (route.origin !== "static" && route.origin !== "connected")) return null;
+  if (isDynamicIcRoute(route) || (route.origin !== "static" && route.origin !== "connected")) return null;
   return network === null || isDefaultRoute(network) ? null : { route, network };
 }
 

@@ -149,7 +149,7 @@ async function applyEdits(fleet: FleetState, edits: readonly DatabaseEdit<"nb">[
   return simulation;
 }
 
-/** Returns the state that the controllers reach after the edits. @throws ProblemError if there is none */
+/** Returns the state that the controllers reach after the edits. @throws ProblemError if they do not converge */
 async function simulateControllers(
   fleet: FleetState,
   edits: readonly DatabaseEdit<"nb">[],

@@ -6,7 +6,7 @@ import type { Transaction, Uuid } from "ovsdb-client-ts";
 import { setHas } from "ovsdb-client-ts";
 import { PreconditionError } from "#core/model/database-edit";
 import type { GatewayPriority, Schemas } from "#core/model/index";
-import { groupByKeys, memoizeByRow } from "#core/model/index";
+import { groupByKeys, hasDynamicRouting, memoizeByRow, NO_DYNAMIC_LEARNING_OPTION } from "#core/model/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { setConfiguredPriority } from "../gateway/gateway-drain.ts";
 import { deriveMac } from "../ipam/address-pool.ts";
@@ -201,7 +201,11 @@ function addRouterPort(
     throw new PreconditionError(
       `router port ${name} already exists but is not on ${spec.transitSwitch}; choose another name`,
     );
-  const port = txn.insert("Logical_Router_Port", { name, networks, mac: mac ?? deriveMac(first) });
+  // ovn-controller would learn the uplink's BGP routes at this port too, which loses about half of their flows.
+  const options = new Map<string, string>(
+    hasDynamicRouting(router) ? [[NO_DYNAMIC_LEARNING_OPTION, "true"]] : [],
+  );
+  const port = txn.insert("Logical_Router_Port", { name, networks, mac: mac ?? deriveMac(first), options });
   txn.mutate("Logical_Router", router._uuid, "ports", "insert", [port]);
   return port;
 }

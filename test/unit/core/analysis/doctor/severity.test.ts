@@ -110,7 +110,7 @@ test.each<[string, string, string[], FixtureMutation[]]>([
   ],
   ["an external port on a remote chassis", "IC0417", ["error"], [setGateways("lr1-ls1", "gw2")]],
   ["a learned route next to a BGP route", "IC0614", ["warning"], [addBgpRoute("10.0.2.0/24")]],
-  ["a backup for a BGP route", "IC0614", ["info"], [addBgpRoute("10.0.2.1/24")]],
+  ["a backup for a BGP route", "IC0614", [], [addBgpRoute("10.0.2.1/24")]],
   ["SNAT of an advertised network", "IC0627", ["error"], [addTransitSnat({})]],
   ["SNAT of all addresses", "IC0627", ["error"], [addTransitSnat({ logical_ip: "0.0.0.0/0" })]],
   [

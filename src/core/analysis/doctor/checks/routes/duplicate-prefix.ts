@@ -7,7 +7,7 @@ import {
 } from "#core/analysis/doctor/shared/advertised-networks";
 import { resolveRouteNextHop } from "#core/deployment/next-hops";
 import type { FleetState } from "#core/deployment/state/fleet-state";
-import { findRoutersByStaticRoute, icRouteRef, isAggregateRoute } from "#core/model/index";
+import { findRoutersByStaticRoute, icRouteRef, isAggregateRoute, isDynamicIcRoute } from "#core/model/index";
 import type { Route } from "#core/schema/ic-sb";
 
 export const duplicatePrefix: FleetCheck = {
@@ -21,6 +21,8 @@ export const duplicatePrefix: FleetCheck = {
     for (const [network, { routes }] of getAdvertisedNetworks(fleet)) {
       // The check `aggregate-overlaps` reports identical aggregates.
       if (routes.length < 2 || routes.every(isAggregateRoute)) continue;
+      // Zones that have the same route from their own BGP sessions back each other up.
+      if (routes.every(isDynamicIcRoute)) continue;
       const [first, ...others] = routes
         .filter((route) => !leadsToAdvertiser(fleet, route, routes))
         .sort((a, b) => (getZoneName(fleet, a) < getZoneName(fleet, b) ? -1 : 1));

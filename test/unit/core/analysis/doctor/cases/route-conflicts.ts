@@ -35,14 +35,24 @@ const addLoadBalancer = (fixture: FleetFixture) =>
     .add("az1.nb", "Load_Balancer", { name: "web", vips: { "10.0.1.100:80": "10.0.1.5:80" } })
     .set("az1.nb", "Logical_Router", "lr1", { load_balancer: ["web"] });
 
-/** Adds a route that az1's router learned through BGP. */
-export const addBgpRoute = (prefix: string) => (fixture: FleetFixture) =>
-  fixture.add("az1.sb", "Learned_Route", {
-    datapath: "lr1",
-    logical_port: "lr1-ts1",
-    ip_prefix: prefix,
-    nexthop: "10.0.1.9",
-  });
+/** Adds a route that az1's router learned through BGP at its transit port. */
+export const addBgpRoute =
+  (prefix: string, nexthop = "169.254.100.9") =>
+  (fixture: FleetFixture) =>
+    fixture.add("az1.sb", "Learned_Route", {
+      datapath: "lr1",
+      logical_port: "lr1-ts1",
+      ip_prefix: prefix,
+      nexthop,
+    });
+
+/** Makes az2's route a route from BGP, and lets az1's router redistribute some kinds of routes. */
+const redistributeBgpRouteOfAz2 = (kinds: string) => (fixture: FleetFixture) =>
+  fixture
+    .set("ic.sb", "Route", "az2", { external_ids: { "nb-id": nbUuid("Logical_Router", "lr2") } })
+    .set("az1.nb", "Logical_Router", "lr1", {
+      options: { "dynamic-routing": "true", "dynamic-routing-redistribute": kinds },
+    });
 
 const setLearnedOrigin = (origin: string) => (fixture: FleetFixture) =>
   fixture
@@ -157,11 +167,12 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     addBgpRoute("10.0.2.0/25"),
   ],
   [
-    "IC0614",
-    combine(setZoneOptions({ "ic-strict": "true" }), addBgpRoute("10.0.2.0/24")),
-    [],
-    combine(setZoneOptions({ "ic-strict": "true" }), addBgpRoute("10.0.2.0/25")),
+    "IC0640",
+    addBgpRoute("203.0.113.0/24", "10.0.1.9"),
+    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:dynamic-routing-no-learning=true"],
+    addBgpRoute("203.0.113.0/24"),
   ],
+  ["IC0641", redistributeBgpRouteOfAz2("connected"), [], redistributeBgpRouteOfAz2("static")],
   [
     "IC0615",
     combine(setNorthdRelease("26.03.1"), setLearnedOrigin("connected-dynamic")),
