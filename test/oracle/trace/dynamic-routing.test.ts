@@ -85,6 +85,8 @@ test("trace and doctor report the loss if a BGP route is also learned at the tra
     "az1 lsp-add ls ls-lr1 -- lsp-set-type ls-lr1 router -- lsp-set-options ls-lr1 router-port=lr1-ls",
     "az1 lsp-add ls vm -- lsp-set-addresses vm '02:00:00:00:00:05 10.0.1.5'",
     "az1 lsp-add ls provider -- lsp-set-addresses provider unknown",
+    "az1 lsp-set-type provider localnet -- lsp-set-options provider network_name=physnet",
+    "az1.sb set Chassis gw1 other_config:ovn-bridge-mappings=physnet:br-ex",
     "az1 lsp-set-addresses ls-lr1 router",
   ];
   await change(...uplink);

@@ -3,6 +3,7 @@
 import { createFleetWithVms } from "../../trace/fixtures.ts";
 import type { FleetFixture } from "../fleet-fixture.ts";
 import { addLeafSwitch } from "../leaf-switch.ts";
+import { PlatformFixture } from "../platform-fixtures.ts";
 import type { CheckCase } from "./mutations.ts";
 import { nbUuid, noChange } from "./mutations.ts";
 
@@ -48,6 +49,10 @@ const detachZone = (fixture: FleetFixture) =>
     .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] })
     .drop("az1.nb", "Logical_Switch_Port", "ts1-az1")
     .drop("ic.sb", "Port_Binding", "ts1-az1");
+
+/** A platform's layout already has switches and VMs. */
+const addHosts = (fixture: FleetFixture) =>
+  fixture instanceof PlatformFixture ? fixture : createFleetWithVms(fixture);
 
 export const PORT_CASES: readonly CheckCase[] = [
   [
@@ -206,10 +211,9 @@ export const PORT_CASES: readonly CheckCase[] = [
   ],
   [
     "IC0650",
-    (fixture) =>
-      createFleetWithVms(fixture).set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false }),
+    (fixture) => addHosts(fixture).set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false }),
     ["ic: ovn-icctl trace az1/10.0.1.2%lr1 az2/10.0.2.2%lr2"],
-    createFleetWithVms,
+    addHosts,
   ],
   [
     "IC0412",
