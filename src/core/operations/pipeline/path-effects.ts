@@ -1,11 +1,12 @@
 /** Compares the reachability with and without a change. */
-import type { CausePaths } from "#core/analysis/reachability/index";
+import type { CausePaths, PathCause } from "#core/analysis/reachability/index";
 import {
   describeCause,
   describePathSet,
   listNewlyBrokenPaths,
   summarizeReachability,
 } from "#core/analysis/reachability/index";
+import { isKubeOvnGatewayPolicy } from "#core/analysis/routing/kube-ovn-policies";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Problem } from "#core/util/problem";
@@ -27,10 +28,19 @@ export function assessPaths(baseline: FleetState, after: FleetState, diff: Forwa
   const attached = new Set(
     [...diff.added.values()].flatMap(({ kind, zone }) => (kind === "port" ? zone : [])),
   );
-  const groups = broken.filter(
-    ({ wasUsed, causes }) => wasUsed || causes.some(({ zone }) => attached.has(zone ?? "")),
-  );
+  const isOwnFault = (cause: PathCause) => attached.has(cause.zone ?? "") && !awaitsKubeOvn(after, cause);
+  const groups = broken.filter(({ wasUsed, causes }) => wasUsed || causes.some(isOwnFault));
   return summarizeReachability({ groups }).causes.map(describeBrokenPaths);
+}
+
+/** Checks whether the cause is a policy from which kube-ovn exempts a new route. The simulation omits kube-ovn. */
+function awaitsKubeOvn({ zones }: FleetState, { zone, row }: PathCause): boolean {
+  const nb = zones.get(zone ?? "")?.view?.nb;
+  const policy = nb?.Logical_Router_Policy.get(row?.uuid ?? "");
+  if (nb === undefined || policy === undefined) return false;
+  return [...nb.Logical_Router].some(
+    (router) => router.policies.includes(policy._uuid) && isKubeOvnGatewayPolicy(router, policy),
+  );
 }
 
 function isZoneRenamed(before: FleetState, after: FleetState): boolean {

@@ -6,6 +6,7 @@
 import { nbctlFix, uniqueNameOrUuid } from "#core/analysis/fixes/fixes";
 import type { Diversion } from "#core/analysis/routing/diversions";
 import { describeDiversion, findDiversions } from "#core/analysis/routing/diversions";
+import { isKubeOvnGatewayPolicy } from "#core/analysis/routing/kube-ovn-policies";
 import type { PolicyRule } from "#core/analysis/routing/router-decision";
 import { listPolicies } from "#core/analysis/routing/router-decision";
 import type { TransitRoute } from "#core/analysis/routing/transit-routes";
@@ -68,14 +69,10 @@ const getDiversionsByRouter = memoizeByRow(({ view }: LoadedZone) =>
   ),
 );
 
-/** The priority of the kube-ovn policies that reroute each pod's traffic to a gateway. */
-const KUBE_OVN_GATEWAY_PRIORITY = 29000;
-
 function classifyDiversion(router: LogicalRouter, { policy, effect, routes }: Diversion): DiversionClass {
   if (effect !== "lost") return "restriction";
   if (policy === null) return "source-route";
-  const isKubeOvn =
-    router.external_ids.get("vendor") === "kube-ovn" && Number(policy.priority) === KUBE_OVN_GATEWAY_PRIORITY;
+  const isKubeOvn = isKubeOvnGatewayPolicy(router, policy);
   return isKubeOvn && routes.every(({ route }) => isLearnedRoute(route)) ? "kube-ovn" : "policy";
 }
 

@@ -1,0 +1,17 @@
+/** Recognizes the router policies that kube-ovn maintains. */
+import type { LogicalRouter, LogicalRouterPolicy } from "#core/schema/nb";
+
+const GATEWAY_POLICY_PRIORITY = 29000;
+
+/**
+ * Checks whether a policy reroutes the traffic of pods to a gateway. A few seconds after the router has learned a
+ * route, kube-ovn exempts the route's prefix from these policies.
+ */
+export function isKubeOvnGatewayPolicy(
+  router: LogicalRouter,
+  policy: Pick<LogicalRouterPolicy, "priority">,
+): boolean {
+  return (
+    router.external_ids.get("vendor") === "kube-ovn" && Number(policy.priority) === GATEWAY_POLICY_PRIORITY
+  );
+}
