@@ -29,7 +29,7 @@ test("a snapshot gives the same output as live databases and is readable only by
     zones: [
       {
         zone: "az1",
-        steps: expect.arrayContaining([expect.objectContaining({ stage: "routes", state: "healthy" })]),
+        steps: expect.arrayContaining([expect.objectContaining({ stage: "gateways", state: "healthy" })]),
       },
       { zone: "az2" },
     ],
