@@ -124,7 +124,7 @@ export function resolveTunnel(fleet: FleetState, query: TunnelQuery): TunnelResu
 }
 
 /**
- * Like `resolveTunnel`, for a caller that has already identified both zones.
+ * @internal Like `resolveTunnel`, for a caller that has already identified both zones.
  *
  * @param view the sender's zone
  * @param receiver the receiver's zone. If it is unknown or was not read, only the sender's end is checked.

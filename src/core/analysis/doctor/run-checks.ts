@@ -5,7 +5,8 @@ import { FleetState, withMemoization } from "#core/deployment/state/fleet-state"
 import { SEVERITIES } from "#core/util/severity";
 import { omitIgnoredOptions } from "../explain/index.ts";
 import type { Finding } from "../fixes/finding.ts";
-import type { PathCounts, PathSet } from "../reachability/index.ts";
+import type { PathSet } from "../reachability/paths.ts";
+import type { PathCounts } from "../reachability/summary.ts";
 import type { CheckCode, DoctorCheck } from "./framework/check.ts";
 import { isFleetCheck, isPathCheck } from "./framework/check.ts";
 import { assessPaths } from "./framework/path-assessment.ts";

@@ -15,7 +15,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Fix } from "#core/util/problem";
 import type { DoctorProblem, DoctorReport } from "../doctor/index.ts";
 import { DOCTOR_CHECKS, runChecks } from "../doctor/index.ts";
-import type { PathCounts } from "../reachability/index.ts";
+import type { PathCounts } from "../reachability/summary.ts";
 import { isMissingRouteExchange } from "./route-exchange.ts";
 import type { StatusStage, ZoneMode } from "./stages.ts";
 import { describeStage, findUnboundPort, getStageOfCheck, getZoneMode, STATUS_STAGES } from "./stages.ts";

@@ -1,5 +1,5 @@
 import type { Finding } from "#core/analysis/fixes/finding";
-import type { CausePaths } from "#core/analysis/reachability/index";
+import type { CausePaths } from "#core/analysis/reachability/summary";
 import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
 import type { Severity } from "#core/util/severity";
 import type { ZoneDryRun } from "./zone-dry-run.ts";

@@ -1,12 +1,8 @@
 /** Combines the findings of the checks with the reachability analysis, which decides whether traffic is lost. */
-import type {
-  CausePaths,
-  PathCounts,
-  PathGroup,
-  PathNetwork,
-  PathSet,
-} from "#core/analysis/reachability/index";
+
 import { analyzeReachability, isBroken, summarizeReachability } from "#core/analysis/reachability/index";
+import type { PathGroup, PathNetwork, PathSet } from "#core/analysis/reachability/paths";
+import type { CausePaths, PathCounts } from "#core/analysis/reachability/summary";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { groupByKeys } from "#core/model/index";
 import type { DoctorCheck, PathCheck } from "./check.ts";

@@ -1,5 +1,5 @@
 /** Finds the problem that explains an obstacle on a broken path. */
-import type { PathCause } from "#core/analysis/reachability/index";
+import type { PathCause } from "#core/analysis/reachability/paths";
 import type { DoctorProblem } from "./problem.ts";
 
 /** The checks for a zone whose rows are not exchanged with the other zones, or not yet. */
