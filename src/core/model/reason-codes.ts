@@ -92,7 +92,8 @@ export const REASON_CODES = {
 
   // Route learning
   "not-learned-yet": "No rule rejects the route; the zone's controller is lagging or not running.",
-  "learned-route-bfd-down": "The route is learned, but ovn-northd ignores it because its BFD session is down.",
+  "learned-route-bfd-down":
+    "The route is learned, but ovn-northd ignores it because its BFD session is down.",
   "learning-off": "Route learning is disabled in the zone.",
   withdrawn: "The advertising zone has withdrawn the route.",
   "own-route": "The router itself advertises the route.",
