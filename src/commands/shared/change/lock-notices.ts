@@ -16,7 +16,6 @@ export class LockNotices {
     this.#signals?.release();
     if (event.state === "skipped") this.#print(`warning: ${event.reason}; continuing because of --force`);
     if (event.state !== "waiting") return;
-    this.#print("waiting for another command to release the writer lock in IC-NB");
     const signals = new TerminationSignals();
     signals.onSignal = (signal) => {
       this.#print("interrupted while waiting for the writer lock");
@@ -24,6 +23,8 @@ export class LockNotices {
       process.kill(process.pid, signal);
     };
     this.#signals = signals;
+    // The message comes last, because a signal can follow it at once.
+    this.#print("waiting for another command to release the writer lock in IC-NB");
   }
 
   #print(text: string): void {
