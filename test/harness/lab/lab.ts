@@ -242,7 +242,12 @@ export class Lab {
       );
       this.#ctls.set(database, ctl);
     }
-    return (await ctl).run("run", words);
+    const daemon = await ctl;
+    // The daemon answers from its replica, which can lag. The server sends all pending updates before it replies to
+    // a transaction, even if the transaction is aborted.
+    const global = GLOBAL_TABLES[toDatabaseName(database)];
+    await daemon.run("run", ["--dry-run", "set", global, ".", "external_ids:barrier=true"]);
+    return daemon.run("run", words);
   }
 
   async #expandUuidPlaceholders(command: string): Promise<string> {
