@@ -307,14 +307,18 @@ function listPortsWithAddress(view: ZoneView, transitSwitch: string, address: Ad
 
 /** Finds the port of a switch whose own addresses, or whose router port's addresses, include `key`. */
 function findConfiguredPort(view: ZoneView, ls: LogicalSwitch, key: string): LogicalSwitchPort | undefined {
+  return getAddressOwners(view, key).get(ls._uuid);
+}
+
+/** Returns the first port of each switch that has an address. Every tenant can use the same address. */
+const getAddressOwners = memoizePerPass((view: ZoneView, key: string) => {
   const ofRouters = view.nbIndexes.routerPortByAddress
     .find(key)
     .flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.find(name))
     .filter(({ type }) => type === "router");
-  return [...findPortsByAddressKey(view, key), ...ofRouters].find(
-    (port) => findPortSwitch(view, port)?._uuid === ls._uuid,
-  );
-}
+  const ports = [...findPortsByAddressKey(view, key), ...ofRouters].reverse();
+  return new Map(ports.map((port) => [findPortSwitch(view, port)?._uuid, port]));
+});
 
 /** Lists the NAT addresses and VIPs of the router that is connected to a switch port. */
 function listNatAndVipAddresses(fleet: FleetState, view: ZoneView, port: LogicalSwitchPort): string[] {

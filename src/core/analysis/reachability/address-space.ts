@@ -2,23 +2,21 @@
  * Partitions addresses into classes that all rules treat alike. This is the equivalence class method of network
  * verification (Yang and Lam, "Real-time Verification of Network Properties using Atomic Predicates", 2013).
  */
+
+import { groupByKeys, networkKey } from "#core/model/index";
 import type { Address, Prefix } from "#core/net/prefix";
-import {
-  clearHostBits,
-  compareAddresses,
-  formatPrefix,
-  parseRoutePrefix,
-  prefixContains,
-} from "#core/net/prefix";
+import { compareAddresses, formatPrefix, parseNetwork, prefixContains } from "#core/net/prefix";
 
 /** The addresses of a prefix that are in no more specific prefix. */
 export interface AddressRange {
-  /** The canonical prefix of the most specific network that contains the range. */
-  readonly network: string;
+  /** The canonical prefix of the most specific network that contains the range; null if there is none. */
+  readonly network: string | null;
   /** Equal for the ranges that match the same rules. */
   readonly signature: number;
-  /** Returns an address of the range, or null if the more specific prefixes leave none. */
-  readonly findAddress: () => Address | null;
+  readonly prefix: Prefix;
+  /** The more specific prefixes, which are disjoint and in address order. */
+  readonly subnets: Prefix[];
+  readonly role: PrefixRole;
 }
 
 /** All values of `PrefixRole`, in ascending precedence. */
@@ -33,6 +31,8 @@ const ROLES = ["rule", "local", "reserved", "network"] as const;
 type PrefixRole = (typeof ROLES)[number];
 
 interface PrefixNode {
+  /** The canonical text of `prefix`. */
+  readonly key: string;
   readonly prefix: Prefix;
   /** The rules that name this prefix, as numbers from `AddressSpace.intern`. */
   readonly rules: number[];
@@ -45,17 +45,15 @@ const TEST_ADDRESSES = { 4: 0xc6120002n, 6: (0x20010db8ffffn << 80n) + 2n } as c
 /** The prefixes that the rules of one routing domain name. */
 export class AddressSpace {
   readonly #nodes = new Map<string, PrefixNode>();
-  /** The nodes by the text in the database, which many routers repeat. */
-  readonly #nodesByText = new Map<string, PrefixNode | null>();
   readonly #numbers = new Map<string, number>();
   /** Whether any rule depends on the length of a route's prefix. */
   #isLengthRelevant = false;
 
   /** Returns a number that is equal for equal texts. */
   intern(text: string): number {
-    const number = this.#numbers.get(text) ?? this.#numbers.size;
-    this.#numbers.set(text, number);
-    return number;
+    const known = this.#numbers.get(text);
+    if (known !== undefined) return known;
+    return this.#numbers.set(text, this.#numbers.size).size - 1;
   }
 
   /**
@@ -74,58 +72,54 @@ export class AddressSpace {
   /** Sets the role of a prefix, unless it has a role of higher precedence. */
   setRole(prefix: string | Prefix, role: PrefixRole): void {
     const node = this.#getNode(prefix);
-    if (node !== null && ROLES.indexOf(role) > ROLES.indexOf(node.role)) node.role = role;
+    if (node !== undefined && ROLES.indexOf(role) > ROLES.indexOf(node.role)) node.role = role;
   }
 
-  /** Lists the ranges that belong to a network, in address order. */
-  listRanges(): AddressRange[] {
-    const sorted = [...this.#nodes].sort(
-      ([, a], [, b]) => compareAddresses(a.prefix, b.prefix) || a.prefix.length - b.prefix.length,
+  /** Returns the ranges of each network that have an address, in address order. */
+  groupRanges(): Map<string, AddressRange[]> {
+    const sorted = [...this.#nodes.values()].sort(
+      (a, b) => compareAddresses(a.prefix, b.prefix) || a.prefix.length - b.prefix.length,
     );
-    const ranges: AddressRange[] = [];
-    const ancestors: { prefix: Prefix; children: Prefix[]; network: string | null; signature: number }[] = [];
-    for (const [key, { prefix, rules, role }] of sorted) {
+    const ancestors: AddressRange[] = [];
+    const ranges = sorted.map(({ key, prefix, rules, role }): AddressRange => {
       let parent = ancestors.at(-1);
       for (; parent !== undefined && !prefixContains(parent.prefix, prefix); parent = ancestors.at(-1))
         ancestors.pop();
-      parent?.children.push(prefix);
+      parent?.subnets.push(prefix);
       const length = this.#isLengthRelevant ? prefix.length : "";
-      const inherited = parent?.signature ?? this.intern(`IPv${prefix.family}`);
+      const inherited = parent?.signature ?? -prefix.family;
       const own = rules.sort((a, b) => a - b).join();
       const signature = own === "" ? inherited : this.intern(`${inherited}/${length}/${own}`);
       const outer = parent?.network ?? null;
       const isExcluded = role === "reserved" || (role === "local" && outer?.endsWith("/0") === true);
       const network = role === "network" ? key : isExcluded ? null : outer;
-      const children: Prefix[] = [];
-      ancestors.push({ prefix, children, network, signature });
-      if (network !== null)
-        ranges.push({ network, signature, findAddress: () => findFreeAddress(prefix, children, role) });
-    }
-    return ranges;
+      const range = { network, signature, prefix, subnets: [], role };
+      ancestors.push(range);
+      return range;
+    });
+    return groupByKeys(ranges, (range) =>
+      range.network === null || (range.subnets.length > 0 && findAddress(range) === null)
+        ? []
+        : [range.network],
+    );
   }
 
-  #getNode(value: string | Prefix): PrefixNode | null {
-    if (typeof value === "string") {
-      const known = this.#nodesByText.get(value);
-      if (known !== undefined) return known;
-      const parsed = parseRoutePrefix(value);
-      const node = parsed && this.#getNode(parsed);
-      this.#nodesByText.set(value, node);
-      return node;
-    }
-    const prefix = clearHostBits(value);
-    const key = formatPrefix(prefix);
-    const node = this.#nodes.get(key) ?? { prefix, rules: [], role: "rule" };
+  #getNode(value: string | Prefix): PrefixNode | undefined {
+    const text = typeof value === "string" ? value : formatPrefix(value);
+    // Most rules have the canonical text.
+    const known = this.#nodes.get(text);
+    if (known !== undefined) return known;
+    const prefix = parseNetwork(text);
+    if (prefix === null) return undefined;
+    const key = networkKey(text);
+    const node = this.#nodes.get(key) ?? { key, prefix, rules: [], role: "rule" };
     this.#nodes.set(key, node);
     return node;
   }
 }
 
-/**
- * Finds an address of a prefix that is in none of its subnets.
- * @param subnets disjoint prefixes in address order
- */
-function findFreeAddress(prefix: Prefix, subnets: readonly Prefix[], role: PrefixRole): Address | null {
+/** Returns an address of a range, or null if its subnets leave none. */
+export function findAddress({ prefix, subnets, role }: AddressRange): Address | null {
   const [first, last] = getBounds(prefix);
   // The first and the last address of a network do not belong to hosts.
   const margin = role === "network" && last - first > 1n ? 1n : 0n;

@@ -12,6 +12,8 @@ export interface DomainRouter {
   readonly zone: string;
   readonly view: ZoneView;
   readonly router: LogicalRouter;
+  /** The name with which a command selects the router: its own name if that is unique, or else its UUID. */
+  readonly record: string;
   /** Identifies the router within its zone in all states, even if it was renamed or recreated. */
   readonly key: string;
 }
@@ -42,26 +44,23 @@ export function groupDomains(fleets: readonly FleetState[]): DomainState[][] {
 }
 
 function listDomainStates(fleet: FleetState, index: number, fleets: readonly FleetState[]): DomainState[] {
-  const addKey = (one: Omit<DomainRouter, "key">) => ({ ...one, key: getRouterKey(fleets, one) });
+  const identify = (one: ZoneRouter) => identifyRouter(fleets, one);
   return listRoutingDomains(fleet)
     .filter(({ transitSwitches, transitRouters }) => transitSwitches.length + transitRouters.length > 0)
-    .map((domain) => ({ index, fleet, domain, routers: listRouters(fleet, domain).map(addKey) }));
+    .map((domain) => ({ index, fleet, domain, routers: listRouters(fleet, domain).map(identify) }));
 }
 
-function getRouterKey(
-  fleets: readonly FleetState[],
-  { zone, view, router }: Omit<DomainRouter, "key">,
-): string {
+type ZoneRouter = Pick<DomainRouter, "zone" | "view" | "router">;
+
+function identifyRouter(fleets: readonly FleetState[], { zone, view, router }: ZoneRouter): DomainRouter {
   const isKept = fleets.every(
     ({ zones }) => zones.get(zone)?.view?.nb.Logical_Router.get(router._uuid) !== undefined,
   );
-  return isKept ? router._uuid : uniqueNameOrUuid(router, view.nb.Logical_Router);
+  const record = uniqueNameOrUuid(router, view.nb.Logical_Router.index("name").find(router.name));
+  return { zone, view, router, record, key: isKept ? router._uuid : record };
 }
 
-function listRouters(
-  { zones }: FleetState,
-  { routers, transitRouters }: RoutingDomain,
-): Omit<DomainRouter, "key">[] {
+function listRouters({ zones }: FleetState, { routers, transitRouters }: RoutingDomain): ZoneRouter[] {
   const own = routers.flatMap(({ zone, uuid }) => {
     const view = zones.get(zone)?.view ?? null;
     const router = view?.nb.Logical_Router.get(uuid);

@@ -16,6 +16,7 @@ import type { TraceService } from "../routing/packet.ts";
 import { listTransitRoutes } from "../routing/transit-routes.ts";
 import { getEdgeNetworks } from "../trace/network-endpoints.ts";
 import type { AddressRange, AddressSpace } from "./address-space.ts";
+import { findAddress } from "./address-space.ts";
 import type { DomainRouter, DomainState } from "./domains.ts";
 import type { PathNetwork } from "./paths.ts";
 import { isExternalPort } from "./rules.ts";
@@ -27,6 +28,8 @@ export interface NetworkState {
   /** null if the zone was not read. */
   readonly owner: DomainRouter | null;
   readonly prefix: Prefix;
+  /** The canonical text of `prefix`. */
+  readonly key: string;
   /**
    * - `connected`: a network of VMs. Only such a network is the source of paths.
    * - `external`: a connected physical network.
@@ -40,7 +43,7 @@ export interface NetworkState {
 
 /** A network with the zones that use the same prefix locally, so that they cannot route to this network. */
 export interface LocatedNetwork extends NetworkState {
-  readonly localZones: ReadonlySet<string>;
+  readonly localZones: readonly string[];
 }
 
 /** Networks of one router that are treated alike in every state. */
@@ -62,44 +65,51 @@ export function hasSource(domains: readonly DomainState[]): boolean {
 /** Adds the networks of a group of domains to its address space, and returns their classes. */
 export function classifyNetworks(domains: readonly DomainState[], space: AddressSpace): NetworkClass[] {
   const networks = new Map<string, (LocatedNetwork | undefined)[]>();
-  for (const network of domains.flatMap((domain) => listNetworks(domain, space))) {
-    const key = joinKey(network.zone, network.owner?.key ?? "", formatPrefix(network.prefix));
-    const states = networks.get(key) ?? [];
-    states[network.domain.index] = network;
-    networks.set(key, states);
-    space.setRole(network.prefix, "network");
-  }
-  const rangesByNetwork = groupByKeys(space.listRanges(), ({ network }) => [network]);
+  for (const domain of domains)
+    for (const network of listNetworks(domain, space)) {
+      const key = joinKey(network.zone, network.owner?.key ?? "", network.key);
+      const states = networks.get(key) ?? [];
+      states[domain.index] = network;
+      networks.set(key, states);
+      space.setRole(network.key, "network");
+    }
+  const rangesByNetwork = space.groupRanges();
   const classes = new Map<string, NetworkClass & { readonly members: PathNetwork[] }>();
   for (const states of networks.values()) {
     const latest = states.findLast((state) => state !== undefined);
-    if (latest === undefined) continue;
-    const prefix = formatPrefix(latest.prefix);
-    const addresses = selectAddresses(rangesByNetwork.get(prefix) ?? []);
-    if (addresses.size === 0) continue;
+    const ranges = selectRanges(rangesByNetwork.get(latest?.key ?? "") ?? []);
+    if (latest === undefined || ranges.length === 0) continue;
+    const { zone, owner, kind, key: prefix } = latest;
     const key = joinKey(
-      latest.zone,
-      latest.owner?.key ?? "",
-      [...addresses.keys()].sort().join(),
+      zone,
+      owner?.key ?? "",
+      ranges
+        .map(({ signature }) => signature)
+        .sort()
+        .join(),
       // The backends and translations of two services differ.
-      latest.kind === "service" ? prefix : "",
-      ...Array.from(states, (state) => `${state?.kind} ${[...(state?.localZones ?? [])]}`),
+      kind === "service" ? prefix : "",
+      states.map((state) => `${state?.kind} ${state?.localZones}`).join(";"),
     );
-    const found = classes.get(key) ?? { members: [], states, addresses: [...addresses.values()] };
-    found.members.push({ zone: latest.zone, router: latest.owner?.router.name ?? null, prefix });
-    classes.set(key, found);
+    const member = { zone, router: owner?.router.name ?? null, prefix };
+    const found = classes.get(key);
+    if (found !== undefined) found.members.push(member);
+    else
+      classes.set(key, {
+        members: [member],
+        states,
+        addresses: ranges.flatMap((one) => findAddress(one) ?? []),
+      });
   }
   return [...classes.values()];
 }
 
-/** Selects one address for each signature. */
-function selectAddresses(ranges: readonly AddressRange[]): Map<number, Address> {
-  const addresses = new Map<number, Address>();
-  for (const { signature, findAddress } of ranges) {
-    const address = addresses.has(signature) ? null : findAddress();
-    if (address !== null) addresses.set(signature, address);
-  }
-  return addresses;
+/** Selects the first range of each signature. */
+function selectRanges(ranges: readonly AddressRange[]): readonly AddressRange[] {
+  if (ranges.length === 1) return ranges;
+  return [...groupByKeys(ranges, ({ signature }) => [signature]).values()].flatMap((same) =>
+    same.slice(0, 1),
+  );
 }
 
 /** Lists the connected networks, and the other networks that are advertised or that another zone routes to. */
@@ -107,24 +117,26 @@ function listNetworks(domain: DomainState, space: AddressSpace): LocatedNetwork[
   const own = domain.routers.flatMap((owner) => listOwnNetworks(domain, owner));
   const external = own.filter(({ kind }) => kind === "external");
   const services = domain.routers.flatMap((owner) => listServices(domain, owner));
-  for (const { prefix } of services) space.setRole(prefix, "reserved");
-  for (const { prefix } of own) space.setRole(prefix, "local");
+  for (const { key } of services) space.setRole(key, "reserved");
+  for (const { key } of own) space.setRole(key, "local");
   // A floating IP or a VIP on an uplink is reached through the uplink.
   const internal = services.filter(
     ({ prefix }) => !external.some((one) => prefixContains(one.prefix, prefix)),
   );
-  const isOffered = createOfferTest(domain);
-  const byPrefix = groupByKeys([...own, ...internal], ({ prefix }) => [formatPrefix(prefix)]);
-  return [...own, ...internal, ...listUnreadNetworks(domain)]
+  const advertised = groupAdvertisedPrefixes(domain);
+  const isOffered = createOfferTest(domain, advertised);
+  const byPrefix = groupByKeys([...own, ...internal], ({ key }) => [key]);
+  return [...own, ...internal]
+    .filter((network) => isConnected(network) || isOffered(network))
+    .concat(listUnreadNetworks(domain, advertised))
     .filter(({ prefix }) => !isLinkLocal(prefix) && !isLoopback(prefix) && !isMulticast(prefix))
-    .filter((network) => isConnected(network) || network.owner === null || isOffered(network))
     .map((network) => {
-      const same = byPrefix.get(formatPrefix(network.prefix)) ?? [];
       // A route to another zone's connected network is a diversion, not a network of its own.
-      const local = same.filter((other) => isConnected(other) || !isConnected(network));
-      const localZones = new Set(local.map(({ zone }) => zone).sort());
-      localZones.delete(network.zone);
-      return { ...network, localZones };
+      const local = byPrefix
+        .get(network.key)
+        ?.filter((other) => other.zone !== network.zone && (isConnected(other) || !isConnected(network)));
+      const localZones = local === undefined ? [] : [...new Set(local.map(({ zone }) => zone))].sort();
+      return Object.assign(network, { localZones });
     });
 }
 
@@ -135,11 +147,12 @@ export function isConnected({ kind }: NetworkState): boolean {
 
 function listOwnNetworks(domain: DomainState, owner: DomainRouter): NetworkState[] {
   const { zone, view, router } = owner;
-  return [...getEdgeNetworks(view, router).values()].map(({ kind, prefix, port }) => ({
+  return [...getEdgeNetworks(view, router)].map(([key, { kind, prefix, port }]) => ({
     domain,
     zone,
     owner,
     prefix,
+    key,
     kind: kind === "connected" && isExternalPort(view, port) ? "external" : kind,
     services: [],
   }));
@@ -173,6 +186,7 @@ function listServices(domain: DomainState, owner: DomainRouter): NetworkState[] 
         zone,
         owner,
         prefix,
+        key,
         kind: "service",
         services: services.length < usable.length ? [] : services,
       },
@@ -180,36 +194,41 @@ function listServices(domain: DomainState, owner: DomainRouter): NetworkState[] 
   });
 }
 
-/** Lists the advertised routes of the zones that were not read. */
-function listUnreadNetworks(domain: DomainState): NetworkState[] {
-  if (domain.domain.unreadZones.length === 0) return [];
-  return listAdvertisedRoutes(domain).flatMap(({ zone, isRead, key }): NetworkState[] => {
-    const prefix = isRead ? null : parseNetwork(key);
-    return prefix === null ? [] : [{ domain, zone, owner: null, prefix, kind: "routed", services: [] }];
-  });
+/** The canonical prefixes that each zone advertises in a domain. */
+type AdvertisedPrefixes = ReadonlyMap<string, ReadonlySet<string>>;
+
+function groupAdvertisedPrefixes({ fleet, domain }: DomainState): AdvertisedPrefixes {
+  const routes = domain.transitSwitches.flatMap((name) => fleet.ic.icSbIndexes.routeBySwitch.find(name));
+  return new Map(
+    [...groupByKeys(routes, (route) => [route.availability_zone])].flatMap(([uuid, own]) => {
+      const zone = findZoneByUuid(fleet, uuid);
+      return zone === undefined
+        ? []
+        : [[zone.name, new Set(own.map((route) => networkKey(route.ip_prefix)))]];
+    }),
+  );
 }
 
-function listAdvertisedRoutes({ fleet, domain }: DomainState) {
-  const routes = domain.transitSwitches.flatMap((name) => fleet.ic.icSbIndexes.routeBySwitch.find(name));
-  return [...groupByKeys(routes, (route) => [route.availability_zone])].flatMap(([uuid, own]) => {
-    const zone = findZoneByUuid(fleet, uuid);
-    if (zone === undefined) return [];
-    return own.map((route) => ({
-      zone: zone.name,
-      isRead: zone.view !== null,
-      key: networkKey(route.ip_prefix),
-    }));
-  });
+/** Lists the advertised routes of the zones that were not read. */
+function listUnreadNetworks(domain: DomainState, advertised: AdvertisedPrefixes): NetworkState[] {
+  const networks: NetworkState[] = [];
+  for (const [zone, keys] of advertised)
+    for (const key of domain.fleet.zones.get(zone)?.view === null ? keys : []) {
+      const prefix = parseNetwork(key);
+      if (prefix !== null)
+        networks.push({ domain, zone, owner: null, prefix, key, kind: "routed", services: [] });
+    }
+  return networks;
 }
 
 /**
  * Returns a function that checks whether a network is within a route that its zone advertises, or within a static
  * route from another zone. A default route counts only for a default route.
  */
-function createOfferTest(domain: DomainState): (network: NetworkState) => boolean {
-  const advertised = new Set(
-    listAdvertisedRoutes(domain).flatMap(({ zone, isRead, key }) => (isRead ? joinKey(zone, key) : [])),
-  );
+function createOfferTest(
+  domain: DomainState,
+  advertised: AdvertisedPrefixes,
+): (network: NetworkState) => boolean {
   const routed = groupByKeys(
     domain.routers.flatMap(({ zone, view, router }) =>
       [...listTransitRoutes(view, router, "static")].map(({ prefix }) => ({ zone, prefix })),
@@ -219,7 +238,7 @@ function createOfferTest(domain: DomainState): (network: NetworkState) => boolea
   return ({ zone, prefix }) => {
     for (let { length } = prefix; length >= Math.min(prefix.length, 1); length--) {
       const key = formatPrefix(clearHostBits({ ...prefix, length }));
-      if (advertised.has(joinKey(zone, key)) || routed.get(key)?.some((route) => route.zone !== zone))
+      if (advertised.get(zone)?.has(key) || routed.get(key)?.some((route) => route.zone !== zone))
         return true;
     }
     return false;

@@ -4,8 +4,7 @@ import type { FleetState } from "#core/deployment/state/fleet-state";
 import { withMemoization } from "#core/deployment/state/fleet-state";
 import { joinKey } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
-import { formatAddress, formatPrefix } from "#core/net/prefix";
-import { uniqueNameOrUuid } from "../fixes/fixes.ts";
+import { formatAddress } from "#core/net/prefix";
 import type { PacketPath, TraceEndpoint, TraceService, TraceStep } from "../trace/index.ts";
 import { tracePacket } from "../trace/index.ts";
 import { createNetworkEndpoint } from "../trace/network-endpoints.ts";
@@ -143,9 +142,9 @@ function fail(...causes: readonly PathCause[]): ProbeResult {
  * because the prefix is connected in several zones, as uplink and join networks are.
  */
 function findSharedNetwork({ zone }: LocatedNetwork, network: LocatedNetwork): PathCause | null {
-  const { localZones, prefix } = network;
-  if (isConnected(network) ? localZones.size === 0 : !localZones.has(zone)) return null;
-  const text = `zones ${[network.zone, ...localZones].sort().join(", ")} use ${formatPrefix(prefix)} locally`;
+  const { localZones, key } = network;
+  if (isConnected(network) ? localZones.length === 0 : !localZones.includes(zone)) return null;
+  const text = `zones ${[network.zone, ...localZones].sort().join(", ")} use ${key} locally`;
   return { verdict: "not-connected", cause: "shared-network", zone: null, text, trace: null };
 }
 
@@ -243,9 +242,7 @@ function formatTraceArguments(
   { source, destination, service }: Probe,
 ): string[] {
   const format = ({ owner }: LocatedNetwork, address: Address) =>
-    owner === null
-      ? formatAddress(address)
-      : `${owner.zone}/${formatAddress(address)}%${uniqueNameOrUuid(owner.router, owner.view.nb.Logical_Router)}`;
+    owner === null ? formatAddress(address) : `${owner.zone}/${formatAddress(address)}%${owner.record}`;
   return [
     format(from, source),
     format(to, destination),

@@ -2,6 +2,7 @@
 import type { ZoneComponent } from "#core/deployment/liveness/zone-components";
 import { describeZoneComponent, listFailedComponents } from "#core/deployment/liveness/zone-components";
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import { memoizeByRow } from "#core/model/index";
 import type { TraceObstacle, TraceStep } from "./steps.ts";
 
 /**
@@ -14,15 +15,20 @@ export function listFailedComponentsOnPath(
   steps: readonly TraceStep[],
   ends: readonly string[] = [],
 ): ZoneComponent[] {
+  const failed = getFailedComponents(fleet);
+  if (failed.length === 0) return [];
   const zones = new Set([
     ...ends,
     ...steps.flatMap((step) => (step.kind === "transit" ? [step.zone, step.to] : step.zone)),
   ]);
-  return [...fleet.zones.values()]
-    .filter(({ name }) => zones.has(name))
-    .flatMap(listFailedComponents)
-    .filter((component) => component.chassis === null || findDependentStep(steps, component) >= 0);
+  return failed.filter(
+    (one) => zones.has(one.zone) && (one.chassis === null || findDependentStep(steps, one) >= 0),
+  );
 }
+
+const getFailedComponents = memoizeByRow(({ zones }: FleetState) =>
+  [...zones.values()].flatMap(listFailedComponents),
+);
 
 /**
  * Returns an obstacle for each failed ovn-northd and gateway on a path. None is certain, because the flows that

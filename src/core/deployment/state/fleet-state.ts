@@ -1,7 +1,7 @@
 import type { DatabaseSchema, OvsSchema, ReplicaTable } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
 import type { DatabaseName, RowOf, RowSource, Schemas, ZoneSources } from "#core/model/index";
-import { SCHEMAS, ZoneView } from "#core/model/index";
+import { memoizeByRow, SCHEMAS, ZoneView } from "#core/model/index";
 import { assessDatabase } from "../liveness/database-liveness.ts";
 import type { DatabaseLiveness, FleetLiveness, ZoneLiveness } from "../liveness/liveness.ts";
 import { createUnknownZoneLiveness } from "../liveness/liveness.ts";
@@ -278,7 +278,11 @@ export interface UnavailableDatabase {
 }
 
 /** Lists the databases whose contents are missing from the fleet state. */
-export function listUnavailableDatabases({ dumps, zones }: FleetState): UnavailableDatabase[] {
+export function listUnavailableDatabases(fleet: FleetState): readonly UnavailableDatabase[] {
+  return getUnavailableDatabases(fleet);
+}
+
+const getUnavailableDatabases = memoizeByRow(({ dumps, zones }: FleetState): UnavailableDatabase[] => {
   const reasonsOf = (zone: string | null, all: readonly DumpResult[]): UnavailableDatabase[] =>
     all.flatMap((dumpResult) => (isDatabaseDump(dumpResult) ? [] : [{ zone, reason: dumpResult.reason }]));
   return [
@@ -289,4 +293,4 @@ export function listUnavailableDatabases({ dumps, zones }: FleetState): Unavaila
         : reasonsOf(name, [own.nb, own.sb]),
     ),
   ];
-}
+});

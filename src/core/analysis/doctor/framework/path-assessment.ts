@@ -41,7 +41,9 @@ export function assessPaths(fleet: FleetState, check: PathCheck, results: CheckR
     const ends = cause.paths.flatMap(listEnds);
     const zones = new Set([cause.zone, ...ends.map(({ zone }) => zone)]);
     const fault = findExplanation(cause, zones, results.problems, isPending) ?? cause;
-    faults.set(fault, [...(faults.get(fault) ?? []), cause]);
+    const known = faults.get(fault);
+    if (known === undefined) faults.set(fault, [cause]);
+    else known.push(cause);
   }
   const added = [...faults].map(([fault, own]) => {
     if ("cause" in fault) return toProblem(check, check.describePaths(own, undefined));
