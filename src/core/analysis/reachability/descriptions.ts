@@ -69,8 +69,8 @@ export function describePathSet({ sources, destinations }: PathSet): string {
 }
 
 function describeNetworks(networks: readonly PathNetwork[]): string {
-  const { zone = "", router = null } = networks[0] ?? {};
-  const owner = router === null ? zone : `${zone}/${router}`;
+  const { zone = "", router = null, switch: datapath = router } = networks[0] ?? {};
+  const owner = datapath === null ? zone : `${zone}/${datapath}`;
   return `${owner} ${formatList(networks.map(({ prefix }) => prefix))}`;
 }
 

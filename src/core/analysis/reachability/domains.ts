@@ -27,13 +27,14 @@ export interface DomainState {
   readonly routers: readonly DomainRouter[];
 }
 
-/** Groups the domains that share a router in different states. A change can join or split domains. */
+/** Groups the domains that share a router or a transit switch in different states. A change can join or split domains. */
 export function groupDomains(fleets: readonly FleetState[]): DomainState[][] {
   const groups = new Map<string, DomainState[]>();
   const getKeys = ({ domain, routers }: DomainState) => [
     ...domain.routers.map(({ zone, uuid }) => joinKey(zone, uuid)),
     ...routers.map(({ zone, key }) => joinKey(zone, key)),
     ...domain.transitRouters,
+    ...domain.transitSwitches,
   ];
   for (const state of fleets.flatMap(listDomainStates)) {
     const related = new Set(getKeys(state).map((key) => groups.get(key) ?? []));

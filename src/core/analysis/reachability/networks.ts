@@ -12,6 +12,7 @@ import {
   prefixContains,
 } from "#core/net/prefix";
 import { parseVip, parseVipPort } from "#core/net/vips";
+import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { TraceService } from "../routing/packet.ts";
 import { listTransitRoutes } from "../routing/transit-routes.ts";
 import { getEdgeNetworks } from "../trace/network-endpoints.ts";
@@ -25,20 +26,33 @@ import { isExternalPort } from "./rules.ts";
 export interface NetworkState {
   readonly domain: DomainState;
   readonly zone: string;
-  /** null if the zone was not read. */
+  /** null for a host, or if the zone was not read. */
   readonly owner: DomainRouter | null;
+  /** Set for the kind `host`. */
+  readonly host?: Host;
   readonly prefix: Prefix;
   /** The canonical text of `prefix`. */
   readonly key: string;
   /**
-   * - `connected`: a network of VMs. Only such a network is the source of paths.
+   * - `connected`: a network of VMs. Only such a network is the source of routed paths.
    * - `external`: a connected physical network.
    * - `routed`: the destination of a route that leaves OVN's routers, or of a route of a zone that was not read.
    * - `service`: a VIP or a DNAT address.
+   * - `host`: an address of a VM, which is the source and the destination of layer 2 paths.
    */
-  readonly kind: "connected" | "external" | "routed" | "service";
+  readonly kind: "connected" | "external" | "routed" | "service" | "host";
   /** The protocols and ports that a VIP accepts; empty if it accepts all. */
   readonly services: readonly TraceService[];
+}
+
+/** The VM that is an end of layer 2 paths. */
+export interface Host {
+  readonly ls: LogicalSwitch;
+  readonly port: LogicalSwitchPort;
+  /** Equal for the addresses of one state that are on-link for each other. */
+  readonly link: string;
+  /** Whether this is the port's first address, which `trace` selects for the port's name. */
+  readonly isPrimary: boolean;
 }
 
 /** A network with the zones that use the same prefix locally, so that they cannot route to this network. */
@@ -55,7 +69,7 @@ export interface NetworkClass {
   readonly addresses: readonly Address[];
 }
 
-/** Checks whether a group of domains can have any path. */
+/** Checks whether a group of domains can have a routed path. */
 export function hasSource(domains: readonly DomainState[]): boolean {
   return domains.some((domain) =>
     domain.routers.some((owner) => listOwnNetworks(domain, owner).some(({ kind }) => kind === "connected")),

@@ -27,9 +27,11 @@ export type PathVerdict = (typeof PATH_VERDICTS)[number];
 /** One end of a path. */
 export interface PathNetwork {
   readonly zone: string;
-  /** null if the zone was not read, so that only its advertised route is known. */
+  /** null for a layer 2 path, or if the zone was not read, so that only its advertised route is known. */
   readonly router: string | null;
-  /** The network without host bits, such as `10.0.1.0/24`. */
+  /** The switch of the VM at the end of a layer 2 path; absent for a routed path. */
+  readonly switch?: string;
+  /** The network without host bits, such as `10.0.1.0/24`. For a layer 2 path, one address of a VM. */
   readonly prefix: string;
 }
 

@@ -2,7 +2,7 @@
 
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { withMemoization } from "#core/deployment/state/fleet-state";
-import { joinKey } from "#core/model/index";
+import { joinKey, switchPortRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
 import type { PacketPath, TraceEndpoint, TraceService, TraceStep } from "../trace/index.ts";
@@ -10,6 +10,7 @@ import { tracePacket } from "../trace/index.ts";
 import { createNetworkEndpoint } from "../trace/network-endpoints.ts";
 import { classifyObstacle } from "./causes.ts";
 import { groupDomains } from "./domains.ts";
+import { classifyHosts } from "./hosts.ts";
 import type { LocatedNetwork, NetworkClass } from "./networks.ts";
 import { classifyNetworks, hasSource, isConnected } from "./networks.ts";
 import type { PathCause, PathCrossing, PathSet } from "./paths.ts";
@@ -44,12 +45,13 @@ const MAX_PROBES = 100_000;
 /** Traces the same probes in each state of a deployment. */
 export function probePaths(fleets: readonly FleetState[]): ProbedPaths[] {
   const probeAll = () =>
-    groupDomains(fleets)
-      .filter(hasSource)
-      .flatMap((domains) => {
-        const rules = new DomainRules(domains);
-        return probeClasses(fleets, classifyNetworks(domains, rules.addresses), rules.services);
-      });
+    groupDomains(fleets).flatMap((domains) => {
+      const [isRouted, hosts] = [hasSource(domains), classifyHosts(domains)];
+      if (!isRouted && hosts.length === 0) return [];
+      const { addresses, services } = new DomainRules(domains);
+      const networks = isRouted ? classifyNetworks(domains, addresses) : [];
+      return [networks, hosts].flatMap((classes) => probeClasses(fleets, classes, services));
+    });
   return fleets.reduce((inner, fleet) => () => withMemoization(fleet, inner), probeAll)();
 }
 
@@ -59,7 +61,9 @@ function probeClasses(
   services: readonly (TraceService | null)[],
 ): ProbedPaths[] {
   let count = 0;
-  const sources = classes.filter(({ states }) => states.some((state) => state?.kind === "connected"));
+  const sources = classes.filter(({ states }) =>
+    states.some((state) => state?.kind === "connected" || state?.kind === "host"),
+  );
   return sources.flatMap((from) =>
     classes.flatMap((to): ProbedPaths[] => {
       const probes = listProbes(from, to, services);
@@ -69,6 +73,7 @@ function probeClasses(
       const trace = (fleet: FleetState, i: number) => {
         const [source, destination] = [from.states[i], to.states[i]];
         if (source === undefined || source.domain !== destination?.domain) return null;
+        if (source.host?.link !== destination.host?.link) return null;
         const skipped = findSharedNetwork(source, destination) ?? limit;
         return probes.map((probe) =>
           skipped === null ? runProbe(fleet, source, destination, probe) : fail(skipped),
@@ -231,7 +236,9 @@ function findCause(
   };
 }
 
-function locate({ owner }: LocatedNetwork, address: Address): TraceEndpoint {
+function locate({ zone, owner, host }: LocatedNetwork, address: Address): TraceEndpoint {
+  if (host !== undefined)
+    return { at: { zone, row: switchPortRef(host.port) }, addresses: [address], isAnyHost: true };
   if (owner === null) return { at: null, addresses: [address] };
   return createNetworkEndpoint(owner.zone, owner.view, owner.router, address);
 }
@@ -241,8 +248,10 @@ function formatTraceArguments(
   to: LocatedNetwork,
   { source, destination, service }: Probe,
 ): string[] {
-  const format = ({ owner }: LocatedNetwork, address: Address) =>
-    owner === null ? formatAddress(address) : `${owner.zone}/${formatAddress(address)}%${owner.record}`;
+  const format = ({ zone, owner, host }: LocatedNetwork, address: Address) => {
+    if (host !== undefined) return `${zone}/${host.isPrimary ? host.port.name : formatAddress(address)}`;
+    return owner === null ? formatAddress(address) : `${zone}/${formatAddress(address)}%${owner.record}`;
+  };
   return [
     format(from, source),
     format(to, destination),

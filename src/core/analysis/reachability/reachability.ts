@@ -104,7 +104,7 @@ const NO_PATH: ProbeResult = {
       verdict: "not-connected",
       cause: "no-path",
       zone: null,
-      text: "a network was removed or withdrawn, or its router was detached",
+      text: "a network or a VM was removed, withdrawn or detached",
       trace: null,
     },
   ],

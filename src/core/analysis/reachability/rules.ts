@@ -23,6 +23,8 @@ import { listAddressComparisons, omitAddressOperands } from "../routing/traffic-
 import { listSwitchAcls, tracksConnections } from "../trace/acls.ts";
 import { getChassisClass, listHostChassis } from "../trace/network-endpoints.ts";
 import { AddressSpace } from "./address-space.ts";
+import type { ZoneSwitch } from "./broadcast-domains.ts";
+import { listBroadcastDomains } from "./broadcast-domains.ts";
 import type { DomainRouter, DomainState } from "./domains.ts";
 import { hasStrandedHosts } from "./stranded-hosts.ts";
 
@@ -177,14 +179,15 @@ export function isExternalPort(view: ZoneView, port: LogicalRouterPort): boolean
   return ls !== undefined && hasLocalnetPort(view, ls);
 }
 
-/** Lists the switches that the routers of a domain are connected to, including the transit switches. */
-function listSwitches({ routers }: DomainState) {
-  const found = routers.flatMap(({ zone, view, router }) =>
+/** Lists the switches on the paths of a domain, including the transit switches. */
+function listSwitches(state: DomainState): ZoneSwitch[] {
+  const routed = state.routers.flatMap(({ zone, view, router }) =>
     listRouterPorts(view, router).flatMap((port) => {
       const ls = findAttachedSwitch(view, port);
       return ls === undefined ? [] : { zone, view, ls };
     }),
   );
+  const found = [...routed, ...listBroadcastDomains(state).flat()];
   return [...new Map(found.map((one) => [one.ls, one])).values()];
 }
 

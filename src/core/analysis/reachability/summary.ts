@@ -80,7 +80,7 @@ function comparePathSets(a: PathSet, b: PathSet): number {
   return 0;
 }
 
-/** Returns the zones of a set. All sources of a set belong to one router, as do all destinations. */
+/** Returns the zones of a set. All sources of a set belong to one router or switch, as do all destinations. */
 function getZones(set: PathSet | undefined): [from: string, to: string] {
   return [set?.sources[0]?.zone ?? "", set?.destinations[0]?.zone ?? ""];
 }

@@ -5,9 +5,10 @@ import type { PathGroup } from "../reachability/index.ts";
 import { analyzeReachability, describeCause, sortPathSets } from "../reachability/index.ts";
 import type { TopologyDestination, TopologySource } from "./model.ts";
 
-/** Arranges the paths by destination, so that a large class of networks is listed only once. */
+/** Arranges the routed paths by destination, so that a large class of networks is listed only once. */
 export function buildDestinations(fleet: FleetState): TopologyDestination[] {
-  const groups = sortPathSets(analyzeReachability(fleet).groups);
+  const routed = analyzeReachability(fleet).groups.filter(({ sources }) => sources[0]?.switch === undefined);
+  const groups = sortPathSets(routed);
   return [...groupByKeys(groups, ({ destinations }) => [destinations])].flatMap(([networks, own]) => {
     const [first] = networks;
     if (first === undefined) return [];

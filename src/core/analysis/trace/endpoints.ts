@@ -27,6 +27,8 @@ export interface TraceEndpoint {
   readonly addresses: readonly Address[];
   /** Set if the endpoint stands for any host on a network. */
   readonly target?: NetworkTarget;
+  /** Set if a VM port stands for any VM on its switch and chassis, so that its own filters do not apply. */
+  readonly isAnyHost?: boolean;
 }
 
 /**

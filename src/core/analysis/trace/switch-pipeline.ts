@@ -340,9 +340,10 @@ export function applyPortFilters(
 ): TraceState {
   const { packet, zone } = trail;
   const own = side === "to-lport" ? packet.destination : packet.source;
-  const secured = trackAtRouterPort(applyPortSecurity(trail, port, own), ls, side, port);
+  const filtered = trail.isAnyHost && port.type === "" ? ANY_HOST_PORT : port;
+  const secured = trackAtRouterPort(applyPortSecurity(trail, filtered, own), ls, side, port);
   if (isEstablishedReply(secured, ls, side, port, from)) return secured;
-  const { matched, blocker } = evaluateAcls(zone.view, ls, side, port, packet, from);
+  const { matched, blocker } = evaluateAcls(zone.view, ls, side, filtered, packet, from);
   if (blocker !== null) {
     const { rule, certain } = blocker;
     const subject =

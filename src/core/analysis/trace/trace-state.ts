@@ -70,6 +70,8 @@ export interface TraceState {
   readonly isGuess: boolean;
   /** Whether this is the reply to a request that was not delivered, so that `connections` is incomplete. */
   readonly isHypothetical?: boolean;
+  /** Whether port security and the ACLs for specific ports are ignored at VM ports. */
+  readonly isAnyHost: boolean;
   /** The completed per-zone segments of the path. */
   readonly segments: readonly ZoneSegment[];
   readonly openSegment: OpenZoneSegment | null;

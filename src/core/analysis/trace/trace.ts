@@ -131,7 +131,7 @@ function traceReplies(
   expected: TracePacket,
   target: NetworkTarget | null,
 ): TraceState[] {
-  const { zone, deliveredTo: row, chassis, connections, isGuess, requestPort } = request;
+  const { zone, deliveredTo: row, chassis, connections, isGuess, isAnyHost, requestPort } = request;
   const packet = reversePacket(request.packet);
   const send = (canCreateConnection: boolean) =>
     traceFrom(fleet, row && { at: { zone: zone.name, row } }, {
@@ -139,6 +139,7 @@ function traceReplies(
       chassis,
       connections,
       isGuess,
+      isAnyHost,
       requestPort,
       target,
       canCreateConnection,
@@ -171,7 +172,7 @@ function locateClient(
 
 function traceFrom(
   fleet: FleetState,
-  from: Pick<TraceEndpoint, "at" | "target"> | null,
+  from: Pick<TraceEndpoint, "at" | "target" | "isAnyHost"> | null,
   start: Pick<TraceState, "packet"> & Partial<TraceState>,
 ): TraceState[] {
   const zone = fleet.zones.get(from?.at?.zone ?? "");
@@ -184,6 +185,7 @@ function traceFrom(
     connections: [],
     canCreateConnection: false,
     isGuess: false,
+    isAnyHost: from.isAnyHost ?? false,
     segments: [],
     openSegment: null,
     visited: [],

@@ -33,6 +33,7 @@ const GATEWAY_CHECKS = [
   "port-on-remote-chassis",
   "port-binding-outdated",
   "transit-router-port-unbound",
+  "switch-port-unusable",
 ];
 
 /** The checks for a transit port that other zones cannot use. */
@@ -70,7 +71,11 @@ const ROUTING_CHECKS = [
 /** The obstacles, and the names of the checks that can explain them. */
 export const OBSTACLE_EXPLANATIONS: readonly (readonly [readonly PathCause["cause"][], readonly string[]])[] =
   [
-    [["port-disabled", "router-port-disabled", "router-disabled"], ["port-disabled"]],
+    [
+      ["port-disabled", "router-port-disabled", "router-disabled"],
+      ["port-disabled", "switch-port-unusable"],
+    ],
+    [["datapath-not-local"], ["switch-port-unusable"]],
     [["no-gateway-chassis", "gateway-not-bound", "gateway-not-interconn", "gateway-router"], GATEWAY_CHECKS],
     [
       ["port-not-bound", "gateway-mismatch"],

@@ -1,0 +1,115 @@
+/** Tests the paths between VMs whose switches are linked through a transit switch. */
+import { expect, test } from "vitest";
+import { analyzeReachability, compareReachability, describePathSet } from "#core/analysis/reachability/index";
+import { FleetState } from "#core/deployment/state/fleet-state";
+import type { FleetFixture } from "../doctor/fleet-fixture.ts";
+import { addLeafSwitch } from "../doctor/leaf-switch.ts";
+import { createFleetWithVms } from "../trace/fixtures.ts";
+
+type Change = (fixture: FleetFixture) => FleetFixture;
+
+/** Links leaf1 and leaf2, and gives each zone its copy of the other zone's port on ts1. */
+function createStretchedFleet(): FleetFixture {
+  const fixture = addLeafSwitch(addLeafSwitch(createFleetWithVms(), 1), 2);
+  for (const [n, other] of [
+    [1, 2],
+    [2, 1],
+  ] as const) {
+    const name = `down${other}`;
+    const binding = { logical_port: name, datapath: "ts1", tunnel_key: 10 + other, chassis: `gw${other}` };
+    fixture
+      .add(`az${n}.nb`, "Logical_Switch_Port", { name, type: "remote", addresses: ["unknown"] })
+      .set(`az${n}.nb`, "Logical_Switch", "ts1", { ports: ["ts1-az1", "ts1-az2", "down1", "down2"] })
+      .add(`az${n}.sb`, "Port_Binding", { ...binding, type: "remote" });
+  }
+  return fixture;
+}
+
+function listLayer2Paths({ dumps }: FleetFixture) {
+  return analyzeReachability(new FleetState(dumps)).groups.filter(({ sources }) => sources[0]?.switch);
+}
+
+function addVm(fixture: FleetFixture, addresses: string): FleetFixture {
+  return fixture
+    .add("az2.nb", "Logical_Switch_Port", { name: "host3", addresses: [`aa:aa:aa:aa:02:30 ${addresses}`] })
+    .set("az2.nb", "Logical_Switch", "leaf2", { ports: ["up2", "host2", "host3"] })
+    .add("az2.sb", "Port_Binding", {
+      logical_port: "host3",
+      datapath: "leaf2",
+      tunnel_key: 2,
+      chassis: "gw2",
+    });
+}
+
+function addDropAcl(fixture: FleetFixture, match: string): FleetFixture {
+  return fixture
+    .add("az2.nb", "ACL", { _uuid: "acl", direction: "to-lport", priority: 1, action: "drop", match })
+    .set("az2.nb", "Logical_Switch", "leaf2", { acls: ["acl"] });
+}
+
+const disableLink: Change = (f) => f.set("az2.nb", "Logical_Switch_Port", "down2", { enabled: false });
+
+test("two VMs on one chassis form one class, whose paths are named by switch and address", () => {
+  const groups = listLayer2Paths(addVm(createStretchedFleet(), "172.16.0.3 fe80::3"));
+  expect(groups.map((group) => `${describePathSet(group)}: ${group.verdict}`)).toEqual([
+    "az1/leaf1 172.16.0.1/32 to az2/leaf2 172.16.0.2/32, 172.16.0.3/32: reachable",
+    "az2/leaf2 172.16.0.2/32, 172.16.0.3/32 to az1/leaf1 172.16.0.1/32: reachable",
+  ]);
+});
+
+test.each<[string, string[], Change]>([
+  ["a disabled port on the transit switch", ["broken port-disabled"], disableLink],
+  [
+    "a remote port without a gateway",
+    ["broken port-not-bound"],
+    (f) => f.set("az1.sb", "Port_Binding", "down2", { chassis: [] }),
+  ],
+  ["an ACL for one TCP port", ["blocked acl"], (f) => addDropAcl(f, "tcp.dst == 22")],
+  [
+    "an ACL for one of two VM addresses",
+    ["blocked acl", "reachable"],
+    (f) => addDropAcl(addVm(f, "172.16.0.3"), "ip4.dst == 172.16.0.3"),
+  ],
+  [
+    "port security that excludes the VM's address",
+    ["reachable"],
+    (f) => f.set("az2.nb", "Logical_Switch_Port", "host2", { port_security: ["aa:aa:aa:aa:02:20 10.9.9.9"] }),
+  ],
+  [
+    "a security group that drops everything, and a disabled port on the transit switch",
+    ["broken port-disabled"],
+    (f) =>
+      disableLink(addDropAcl(f, "outport == @group")).add("az2.nb", "Port_Group", {
+        name: "group",
+        ports: ["host2"],
+      }),
+  ],
+  [
+    "a source address that both zones use",
+    ["not-connected shared-network", "not-connected shared-network"],
+    (f) => addVm(f, "172.16.0.1"),
+  ],
+  ["a stopped VM", [], (f) => f.set("az2.sb", "Port_Binding", "host2", { chassis: [] })],
+])("with %s, the layer 2 paths from az1 are %j", (_, expected, change) => {
+  const verdicts = listLayer2Paths(change(createStretchedFleet()))
+    .filter(({ sources }) => sources[0]?.zone === "az1")
+    .map(({ verdict, causes }) => [verdict, ...causes.map(({ cause }) => cause)].join(" "));
+  expect(verdicts.sort()).toEqual(expected);
+});
+
+test("a broken layer 2 path has a trace command that names the VM ports", () => {
+  const [group] = listLayer2Paths(disableLink(createStretchedFleet()));
+  expect(group?.causes[0]?.trace).toEqual(["az1/host1", "az2/host2"]);
+});
+
+test.each<[string, Change]>([
+  ["disabling the port on the transit switch", disableLink],
+  ["removing the peer of a port", (f) => f.set("az2.nb", "Logical_Switch_Port", "up2", { peer: [] })],
+])("%s loses the layer 2 paths in both directions", (_, change) => {
+  const before = new FleetState(createStretchedFleet().dumps);
+  const changes = compareReachability(before, new FleetState(change(createStretchedFleet()).dumps));
+  expect(changes.map((one) => `${describePathSet(one)}: ${one.effect}`)).toEqual([
+    "az1/leaf1 172.16.0.1/32 to az2/leaf2 172.16.0.2/32: lost",
+    "az2/leaf2 172.16.0.2/32 to az1/leaf1 172.16.0.1/32: lost",
+  ]);
+});
