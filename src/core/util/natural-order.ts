@@ -6,11 +6,16 @@ export function compareNatural(a: string, b: string): number {
   let index = 0;
   while (index < a.length && a[index] === b[index]) index++;
   // Go back to the start of the number that contains the first difference.
-  while (/\d/.test(a[index - 1] ?? "")) index--;
+  while (isDigitAt(a, index - 1)) index--;
   return parseNumberAt(a, index) - parseNumberAt(b, index) || (a < b ? -1 : Number(a > b));
 }
 
 /** Returns NaN if there is no digit at `index`. */
 function parseNumberAt(text: string, index: number): number {
-  return Number(/^\d+/.exec(text.slice(index))?.[0]);
+  return isDigitAt(text, index) ? Number.parseInt(text.slice(index), 10) : Number.NaN;
+}
+
+function isDigitAt(text: string, index: number): boolean {
+  const character = text.charAt(index);
+  return character >= "0" && character <= "9";
 }

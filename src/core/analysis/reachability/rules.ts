@@ -69,11 +69,13 @@ export class DomainRules {
   #addRouter(index: number, { zone, view, router }: DomainRouter): string[] {
     const { addresses } = this;
     const scope = `${index} ${zone} ${router._uuid}`;
+    const id = addresses.intern(scope);
     for (const route of listStaticRoutes(view, router)) {
       const { route_table: table, policy, nexthop, output_port: port, bfd, options } = route;
       const origin = isLearnedRoute(route) ? "learned" : isAggregateRoute(route);
       // A router can have 100,000 routes, for which JSON is too slow.
-      const rule = `${scope} ${table} ${policy} ${nexthop} ${port} ${bfd} ${origin} ${[...options]}`;
+      let rule = `${id} ${table} ${policy} ${nexthop} ${port} ${bfd} ${origin}`;
+      for (const [key, value] of options) rule += ` ${key}=${value}`;
       addresses.addRule(route.ip_prefix, addresses.intern(rule));
       if (policy === "src-ip") addresses.distinguishLengths();
     }

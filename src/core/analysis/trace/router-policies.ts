@@ -13,6 +13,7 @@ export function applyPolicies(
   port: LogicalRouterPort | null,
   legs: readonly ForwardingChoice[],
 ): { readonly trail: TraceState; readonly legs: readonly ForwardingChoice[] } {
+  if (router.policies.length === 0) return { trail, legs };
   const { name: zone, view } = trail.zone;
   const input = { inport: port, packet: trail.packet };
   const { matched, blocker, choices } = evaluatePolicies(view, router, input, legs);

@@ -127,14 +127,12 @@ export function listTranslationSteps({ steps }: TraceState): TraceStep[] {
  */
 export function addObstacle(
   trail: TraceState,
-  {
-    certain = true,
-    ...obstacle
-  }: Omit<TraceObstacle, "certain" | "zone" | "after"> & { readonly certain?: boolean },
+  obstacle: Omit<TraceObstacle, "certain" | "zone" | "after"> & { readonly certain?: boolean },
   zone: string | null = trail.zone.name,
 ): TraceState {
   const { openSegment, obstacles, steps } = trail;
-  const met = { ...obstacle, zone, after: steps.length, certain: certain && !trail.isGuess };
+  const certain = obstacle.certain !== false && !trail.isGuess;
+  const met = { ...obstacle, zone, after: steps.length, certain };
   const isKnown = obstacles.some(({ cause, row }) => cause === met.cause && row?.uuid === met.row?.uuid);
   return {
     ...trail,

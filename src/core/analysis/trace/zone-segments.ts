@@ -2,6 +2,7 @@
 
 import { findPeerRouterPort } from "#core/deployment/switch-ports";
 import type { ZoneView } from "#core/model/index";
+import { memoizePerPass } from "#core/model/index";
 import { hostKeys, isMacKey } from "#core/net/port-addresses";
 import { formatAddress } from "#core/net/prefix";
 import type { LogicalSwitchPort } from "#core/schema/nb";
@@ -61,9 +62,9 @@ export function buildMicroflow(
 }
 
 /** Returns the MAC of the host or router that is connected to a switch port. */
-export function getPortMac(view: ZoneView, port: LogicalSwitchPort): string | undefined {
-  return hostKeys([findPeerRouterPort(view, port)?.mac ?? "", ...port.addresses]).find(isMacKey);
-}
+export const getPortMac = memoizePerPass((view: ZoneView, port: LogicalSwitchPort): string | undefined =>
+  hostKeys([findPeerRouterPort(view, port)?.mac ?? "", ...port.addresses]).find(isMacKey),
+);
 
 /**
  * The causes of failure that are not visible in logical flows, because they depend on chassis or on other
