@@ -182,6 +182,7 @@ export type { ForwardingKind } from "./operations/pipeline/forwarding-state.ts";
 export type { Impact } from "./operations/pipeline/impact.ts";
 export type { SessionOptions } from "./operations/pipeline/open-session.ts";
 export { openSession } from "./operations/pipeline/open-session.ts";
+export type { PathImpact } from "./operations/pipeline/path-effects.ts";
 export type {
   ChangeOptions,
   ChangeReporter,

@@ -91,7 +91,7 @@ export function formatSyncPlan(
     };
     return diff.rows.length === 0 ? [] : [...formatDatabaseDiff(diff, palette), ""];
   });
-  return `${[...lines, ...formatPlanSummary(rows, impact, [], palette)].join("\n")}\n`;
+  return `${[...lines, ...formatPlanSummary(rows, { impact }, palette)].join("\n")}\n`;
 }
 
 function sumRowCounts(rows: readonly RowDescription[]): RowCounts {

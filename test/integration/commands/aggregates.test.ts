@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import type { PathImpact } from "#core/operations/pipeline/index";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { attachToSwitch, listLearnedRoutes, startTwoZones } from "#test/harness/zones/zones";
@@ -63,7 +64,7 @@ test("route summarize suggests exact aggregates that do not change forwarding", 
     ["10.1.0.0/23"],
   );
   expect((await run("attach az1/lr1 ts1 --aggregate=10.1.0.0/22 --dry-run")).stdout).toContain(
-    "  az2 loses 2 routes via ts1: 10.1.2.0/24, 10.1.3.0/24\n",
+    "    az2/lr1 10.0.2.0/24 to az1/lr1 10.1.2.0/24, 10.1.3.0/24\n",
   );
   await change("az2", "lr-route-del lr1 10.1.2.0/23");
 
@@ -106,8 +107,8 @@ test("route summarize handles IPv6, ports with different filters, route tables a
   expect((await run("route summarize")).stdout).toContain(
     "  10.0.0.0/23 of az1/lr1 on ts1: on az2/lr1, traffic to 10.0.0.0 in route table blue would be dropped ",
   );
-  expect((await run("attach az1/lr1 ts1 --aggregate=10.0.0.0/23 --dry-run")).stdout).toContain(
-    "  az2 loses 2 routes via ts1: 10.0.0.0/24, 10.0.1.0/24\n",
+  expect((await run("attach az1/lr1 ts1 --aggregate=10.0.0.0/23 --dry-run")).stdout).toMatch(
+    / {4}az2\/lr1 10.0.2.0\/24 to az1\/lr1 (10.0.0.0\/24, )?10.0.1.0\/24\n/,
   );
 
   // OVN's controller does not write the IC-NB UUID to NB_Global.
@@ -117,28 +118,39 @@ test("route summarize handles IPv6, ports with different filters, route tables a
   expect(stdout).toMatch(/zone az1: OVN's ovn-ic .* does not support aggregation\n$/);
 });
 
-test("write commands show an aggregate as a replacement, and a rejected route as a loss", async () => {
+test("write commands show that an aggregate loses no path, unless it is rejected", async () => {
   const { sandbox, run, change, nbctl, settled } = await startDeployment();
   const expectImpact = async (line: string, ...impact: string[]) => {
     const { stdout, stderr, status } = await run(line);
-    const isDryRun = line.endsWith("--dry-run");
     const lines = stdout.split("Impact:\n")[1]?.trimEnd().split("\n");
-    expect(lines, stdout + stderr).toEqual([
-      ...impact.map((text) => `  ${text}`),
-      ...(isDryRun ? [] : ["Applied and verified."]),
-    ]);
-    expect(status, stderr).toBe(isDryRun ? 2 : 0);
+    const expected = [...impact, "no reachable path is lost"].map((text) => `  ${text}`);
+    expect(lines, stdout + stderr).toEqual([...expected, "Applied and verified."]);
+    expect(status, stderr).toBe(0);
+  };
+  /** Returns the networks that az2 would no longer reach. */
+  const listLostNetworks = async (line: string) => {
+    const { paths }: { paths: PathImpact[] } = JSON.parse((await run(`${line} --dry-run --json`)).stdout);
+    return paths
+      .flatMap(({ effect, sets }) => (effect === "lost" ? sets : []))
+      .flatMap(({ destinations }) =>
+        destinations.flatMap(({ zone, prefix }) => (zone === "az1" ? prefix : [])),
+      )
+      .sort();
   };
   const attach = "attach az1/lr1 ts1 --aggregate";
-  const advertised = `az1 replaces 4 routes with aggregate 10.1.0.0/16 on ts1: ${LISTED}`;
-  const learned = `az2 replaces 4 routes with aggregate 10.1.0.0/16 via ts1: ${LISTED}`;
+  const aggregated = [
+    `az1 withdraws 4 routes from ts1: ${LISTED}`,
+    "az1 advertises 1 route on ts1: 10.1.0.0/16",
+    `az2 loses 4 routes via ts1: ${LISTED}`,
+    "az2 learns 1 route via ts1: 10.1.0.0/16",
+  ];
   expect((await run(`${attach}=10.1.1.0/16`)).stderr).toContain(
     "host bits are set; did you mean 10.1.0.0/16?",
   );
 
   await change("az2", "set Logical_Router lr1 options:ic-route-learn-min-plen=24");
   expect(await run(`${attach}=10.1.0.0/16 --yes`)).toMatchObject({
-    stdout: expect.stringContaining(`Impact:\n  ${advertised}\n  az2 loses 4 routes via ts1: ${LISTED}\n`),
+    stdout: expect.stringContaining(`  az2 loses 4 routes via ts1: ${LISTED}\n  4 paths lost: `),
     stderr: expect.stringContaining("it rejects the aggregate (prefix-too-short"),
     status: 1,
   });
@@ -146,27 +158,20 @@ test("write commands show an aggregate as a replacement, and a rejected route as
   await change("az1", "lr-route-add lr1 0.0.0.0/0 10.0.1.9");
   expect((await run(`${attach}=10.1.0.0/16 --dry-run`)).stderr).toMatch(/warning.*by its default route/);
   await change("az1", "lr-route-del lr1 0.0.0.0/0");
-  await expectImpact(`${attach}=10.1.0.0/16 --yes`, advertised, learned);
+  await expectImpact(`${attach}=10.1.0.0/16 --yes`, ...aggregated);
 
   await change("az2", "set Logical_Router lr1 options:ic-route-deny-learn=10.1.3.0/24");
-  await expectImpact(
-    `${attach}=none --dry-run`,
-    `az1 replaces aggregate 10.1.0.0/16 with 4 routes on ts1: ${LISTED}`,
-    "az2 loses 1 route via ts1: 10.1.3.0/24",
-    "az2 replaces aggregate 10.1.0.0/16 with 3 routes via ts1: 10.1.0.0/24, 10.1.1.0/24, 10.1.2.0/24",
-  );
+  expect(await listLostNetworks(`${attach}=none`)).toEqual(["10.1.3.0/24"]);
   await change("az2", "clear Logical_Router lr1 options");
-  await expectImpact(
-    "az drain az1 --dry-run",
-    "az1 withdraws 2 routes from ts1: 10.0.1.0/24, 10.1.0.0/16",
-    "az2 loses 2 routes via ts1: 10.0.1.0/24, 10.1.0.0/16",
-  );
+  expect(await listLostNetworks("az drain az1")).toEqual(["10.0.1.0/24", ...SPECIFICS]);
   const exported = (await run("export")).stdout;
   expect(exported).toContain("ic-route-aggregate: 10.1.0.0/16");
   expect(exported).not.toContain("discard");
   const restored = [
-    `az1 replaces aggregate 10.1.0.0/16 with 4 routes on ts1: ${LISTED}`,
-    `az2 replaces aggregate 10.1.0.0/16 with 4 routes via ts1: ${LISTED}`,
+    "az1 withdraws 1 route from ts1: 10.1.0.0/16",
+    `az1 advertises 4 routes on ts1: ${LISTED}`,
+    "az2 loses 1 route via ts1: 10.1.0.0/16",
+    `az2 learns 4 routes via ts1: ${LISTED}`,
   ];
   await expectImpact(`${attach}=none --yes`, ...restored);
 
@@ -180,13 +185,13 @@ test("write commands show an aggregate as a replacement, and a rejected route as
     status: 1,
   });
   writeManifest({ "ic-route-aggregate": ["10.1.0.0/16"] });
-  await expectImpact(`apply ${file} --yes`, advertised, learned);
+  await expectImpact(`apply ${file} --yes`, ...aggregated);
   writeManifest({});
   await expectImpact(`apply ${file} --yes`, ...restored);
 
   // A route to the same network serves as the aggregate.
   await change("az1", "lr-route-add lr1 10.1.0.0/16 10.0.1.9");
-  await expectImpact(`${attach}=10.1.0.0/16 --yes`, advertised, learned);
+  await expectImpact(`${attach}=10.1.0.0/16 --yes`, ...aggregated.filter((text) => text.endsWith(LISTED)));
   await change("az1", "lr-route-del lr1 10.1.0.0/16");
   expect(await nbctl("az1", "lr-route-list", "lr1")).toContain("discard");
   expect(await run("detach az1/lr1 ts1 --yes")).toMatchObject({ status: 0 });

@@ -32,6 +32,9 @@ test("a plan shows the endpoint, old and new values, totals and impact, and is t
     "Plan: 0 to add, 1 to change, 0 to delete.",
     "Impact:",
     "  az1 loses 1 route via ts1: 10.0.2.0/24",
+    "  2 paths lost: in az1, router lr1 has no route to 10.0.2.2",
+    "    az1/lr1 10.0.1.0/24 to az2/lr1 10.0.2.0/24",
+    "    az2/lr1 10.0.2.0/24 to az1/lr1 10.0.1.0/24",
     "",
   ].join("\n");
   const command = "attach az1/lr1 ts1 --learn=192.168.0.0/16";
@@ -74,10 +77,10 @@ test("a saved plan is applied only while its rows and impact are unchanged", asy
   expect(await run(`az drain az1 --plan ${file}`)).toMatchObject(mismatch);
 });
 
-test("a duplicate MAC address names the routes that are at risk if the change is forced", async () => {
+test("a duplicate MAC address is refused, and the plan lists the paths whose result becomes unknown", async () => {
   const { run } = await startDeployment();
   const { stdout, status } = await run("attach az1/lr1 ts1 --mac=aa:aa:aa:aa:aa:02 --dry-run");
-  expect(stdout).toContain("  az2 may lose traffic for 1 route via ts1: 10.0.1.0/24\n");
+  expect(stdout).toMatch(/ {2}\d paths? with an unknown result: .* have the same MAC/);
   expect(status).toBe(1);
 });
 

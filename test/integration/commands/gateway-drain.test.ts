@@ -114,7 +114,10 @@ test("a standby with another encapsulation provides no failover, and a drain ont
     status: 1,
   });
   expect(await readRemoteGateway()).toBe("gw1");
-  expect((await run("gateway drain gw1 --yes --force")).status).toBe(0);
+  expect(await run("gateway drain gw1 --yes --force")).toMatchObject({
+    stdout: expect.stringMatching(/ paths? lost: .* no encapsulation type in common/),
+    status: 0,
+  });
   expect(await readRemoteGateway()).toBe("gwb");
 });
 

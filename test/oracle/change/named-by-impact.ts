@@ -1,6 +1,6 @@
 /** Decides whether a plan's impact report predicted that a flow would break. */
 import { BlockList, isIP } from "node:net";
-import type { Impact } from "#core/operations/pipeline/index";
+import type { Impact, PathImpact } from "#core/operations/pipeline/index";
 import type { Flow, FlowPath, Leg } from "./flows.ts";
 
 /** A flow that worked before a command, but fails or has a different source address afterwards. */
@@ -33,7 +33,7 @@ export function findNamingImpact(
     );
 
   return impact.find(({ kind, effect, zone, transitSwitch, items }) => {
-    const isLoss = effect === "removed" || effect === "at-risk";
+    const isLoss = effect === "removed";
     const legs = (isLoss ? oldLegs : newLegs).filter((leg) => leg.zone === zone);
     const leavesOverSwitch = ({ exit }: Leg) => exit?.transitSwitch === transitSwitch;
     const covers = (address: string) => items.some((item) => mentionsPrefixOf(item, address));
@@ -69,6 +69,15 @@ export function findNamingImpact(
         return false;
     }
   });
+}
+
+/** Checks whether a plan lists the path of a flow as lost or unknown. */
+export function isNamedByPaths(paths: readonly PathImpact[], { packet }: Flow): boolean {
+  const contains = (networks: readonly { readonly prefix: string }[], address: string) =>
+    networks.some(({ prefix }) => mentionsPrefixOf(prefix, address));
+  return paths
+    .flatMap(({ effect, sets }) => (effect === "lost" || effect === "unknown" ? sets : []))
+    .some((set) => contains(set.sources, packet.source) && contains(set.destinations, packet.destination));
 }
 
 /** Checks whether any prefix in `text` covers an address. `text` is a single prefix or a match expression. */

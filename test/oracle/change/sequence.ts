@@ -1,6 +1,6 @@
 /** Runs one random sequence of write commands, and checks the flows after each command. */
 
-import type { Impact } from "#core/operations/pipeline/index";
+import type { Impact, PathImpact } from "#core/operations/pipeline/index";
 import type { ProblemJson } from "#core/util/problem";
 import type { PlatformName } from "#sandbox/layouts/index";
 import { diffRows } from "#test/harness/databases/normalize";
@@ -9,7 +9,7 @@ import type { Deployment, ZoneSetup } from "./deployment.ts";
 import type { Flow, FlowPath, FlowTracer } from "./flows.ts";
 import { formatPaths, getArrivalSource, listFlows } from "./flows.ts";
 import { runIcctl } from "./in-process.ts";
-import { findNamingImpact } from "./named-by-impact.ts";
+import { findNamingImpact, isNamedByPaths } from "./named-by-impact.ts";
 import type { Step, StepContext, StepKind } from "./steps.ts";
 import { exportManifest, STEP_GENERATORS, WEIGHTED_STEP_KINDS } from "./steps.ts";
 
@@ -27,13 +27,14 @@ export class Coverage {
    */
   judgedFlows = 0;
   /** The number of broken flows that an impact report predicted, by kind of impact entry. */
-  readonly excusedFlows: Partial<Record<Impact["kind"], number>> = {};
+  readonly excusedFlows: Partial<Record<Impact["kind"] | "path", number>> = {};
 }
 
 /** The fields that the test reads from a write command's `--json` output. */
 interface ChangeOutput {
   readonly status?: string;
   readonly impact?: readonly Impact[];
+  readonly paths?: readonly PathImpact[];
   readonly errors?: readonly ProblemJson[];
   readonly verification?: { readonly result: string; readonly problems: readonly ProblemJson[] };
 }
@@ -101,10 +102,11 @@ export class Sequence {
     const { status, stdout, stderr } = await runIcctl(args);
     const json: ChangeOutput & { readonly change?: ChangeOutput } = JSON.parse(stdout || "{}");
     const output = json.change ?? json;
-    const { impact = [], errors = [], verification } = output;
+    const { impact = [], paths = [], errors = [], verification } = output;
     log(`$ ovn-icctl ${args.join(" ")}: ${output.status ?? "no plan"}, exit status ${status}`);
     const details = [
       ...impact.map(({ text, items }) => `impact: ${text}: ${items.join(", ")}`),
+      ...paths.map(({ text }) => `impact: ${text}`),
       ...stderr.split("\n"),
     ];
     for (const line of details) if (line !== "") log(`    ${line}`);
@@ -128,7 +130,8 @@ export class Sequence {
         ...entry,
         zone: zoneIds.get(entry.zone) ?? entry.zone,
       }));
-      this.#failOn(this.#judgeFlows(before, await this.#tracer.traceAll(this.#flows), entries));
+      const after = await this.#tracer.traceAll(this.#flows);
+      this.#failOn(this.#judgeFlows(before, after, entries, kind === "fix" ? [] : paths));
     }
     if (kind === "decommission" && impact.some((entry) => entry.kind === "nat"))
       this.#failOn(["the impact names a NAT rule, but the command changes no router"]);
@@ -147,7 +150,12 @@ export class Sequence {
   }
 
   /** Describes the flows that a command broke but did not list in its impact report. */
-  #judgeFlows(allBefore: FlowPaths, allAfter: FlowPaths, impact: readonly Impact[]): string[] {
+  #judgeFlows(
+    allBefore: FlowPaths,
+    allAfter: FlowPaths,
+    impact: readonly Impact[],
+    paths: readonly PathImpact[],
+  ): string[] {
     const coverage = this.#coverage;
     return [...allBefore].flatMap(([flow, before]) => {
       const source = getArrivalSource(before);
@@ -155,12 +163,14 @@ export class Sequence {
       coverage.judgedFlows++;
       const after = allAfter.get(flow) ?? [];
       if (getArrivalSource(after) === source) return [];
-      const entry = findNamingImpact(impact, { flow, before, after });
-      if (entry === undefined)
+      const kind = isNamedByPaths(paths, flow)
+        ? "path"
+        : findNamingImpact(impact, { flow, before, after })?.kind;
+      if (kind === undefined)
         return [
           `broken flow ${flow.name}\n  before: ${formatPaths(before)}\n  after:  ${formatPaths(after)}`,
         ];
-      coverage.excusedFlows[entry.kind] = (coverage.excusedFlows[entry.kind] ?? 0) + 1;
+      coverage.excusedFlows[kind] = (coverage.excusedFlows[kind] ?? 0) + 1;
       return [];
     });
   }

@@ -35,12 +35,13 @@ function describeStep(step: EditStep): StepReport {
 
 /** Returns the body of the JSON output, which is also the format of a saved plan. */
 export function describeResult({ status, plan, steps, verification }: ChangeResult): object {
-  const { digest, impact, unknownZones, errors, warnings } = plan;
+  const { digest, impact, paths, unknownZones, errors, warnings } = plan;
   return {
     status,
     digest,
     steps: steps.map(({ step, written }) => ({ ...describeStep(step), written })),
     impact,
+    paths,
     unknownZones,
     errors: errors.map(toProblemJson),
     warnings: warnings.map(toProblemJson),
@@ -65,11 +66,8 @@ export function formatWrittenDatabases({ steps }: ChangeResult): string {
 }
 
 /** Formats the changed rows, their totals and the impact. With `asCommands`, shows commands instead of rows. */
-export function formatPlan(
-  { steps, impact, unknownZones }: EditPlan,
-  palette: TerminalPalette,
-  asCommands: boolean,
-): string {
+export function formatPlan(plan: EditPlan, palette: TerminalPalette, asCommands: boolean): string {
+  const { steps } = plan;
   const lines = [
     ...steps.flatMap((step) => [
       ...(asCommands
@@ -83,8 +81,7 @@ export function formatPlan(
     ]),
     ...formatPlanSummary(
       steps.flatMap(({ rows }) => rows),
-      impact,
-      unknownZones,
+      plan,
       palette,
     ),
   ];

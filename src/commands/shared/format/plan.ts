@@ -1,10 +1,14 @@
 // The `+ ~ -` diff that all commands use for planned row changes.
 
-import type { Impact } from "#core/operations/pipeline/index";
+import { countAllPaths } from "#core/analysis/reachability/index";
+import type { Impact, PathImpact } from "#core/operations/pipeline/index";
 import type { ColumnChange, JsonColumn, RowDescription } from "#core/sync/plan/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { toPrintable } from "#core/util/printable";
+import type { Problem } from "#core/util/problem";
 import type { TerminalPalette } from "../colours.ts";
+import { formatPathLines } from "./paths.ts";
 
 /** The changed rows of one database. */
 export interface DatabaseDiff {
@@ -46,20 +50,33 @@ export function formatDatabaseName({ zone, database }: Pick<DatabaseDiff, "zone"
   return zone === null ? database : `${toPrintable(zone)} ${database}`;
 }
 
-/**
- * Formats the totals and the impact of a plan.
- *
- * @param unknownZones the zones whose impact could not be determined
- */
+/** The predicted effects of a plan. */
+interface PlanEffects {
+  readonly impact: readonly Impact[];
+  /** Omitted if only one zone was simulated, so that no paths were traced. */
+  readonly paths?: readonly PathImpact[];
+  /** The zones whose impact could not be determined. */
+  readonly unknownZones?: readonly string[];
+  /** The reasons to refuse the plan, which include a failed simulation. */
+  readonly errors?: readonly Problem[];
+}
+
+/** Formats the totals and the impact of a plan. */
 export function formatPlanSummary(
   rows: readonly RowDescription[],
-  impact: readonly Impact[],
-  unknownZones: readonly string[],
+  { impact, paths, unknownZones = [], errors = [] }: PlanEffects,
   palette: TerminalPalette,
 ): string[] {
   const count = (action: RowDescription["action"]) => rows.filter((row) => row.action === action).length;
+  // Routes that an aggregate replaces would otherwise look like an outage.
+  const isHarmlessLoss =
+    unknownZones.length + errors.length === 0 &&
+    impact.some(({ kind, effect }) => kind === "learned-route" && effect === "removed") &&
+    paths?.every(({ effect }) => effect !== "lost" && effect !== "unknown") === true;
   const effects = [
     ...formatImpact(impact, palette),
+    ...formatPathImpacts(paths ?? [], palette),
+    ...(isHarmlessLoss ? ["  no reachable path is lost"] : []),
     ...unknownZones.map((zone) => `  ${palette.warning(`unknown in ${toPrintable(zone)}`)}`),
   ];
   return [
@@ -71,6 +88,9 @@ export function formatPlanSummary(
 
 const MAX_IMPACT_ITEMS = 3;
 
+/** The maximum number of effects on paths that a plan shows. A drain has a separate cause in every zone. */
+const MAX_PATH_IMPACTS = 10;
+
 /**
  * Formats each effect of a plan as an indented line. The line lists the first few affected prefixes or names.
  */
@@ -79,15 +99,25 @@ export function formatImpact(impact: readonly Impact[], palette: TerminalPalette
     const shown = items.length > MAX_IMPACT_ITEMS ? [...items.slice(0, MAX_IMPACT_ITEMS), "..."] : items;
     const style = {
       removed: palette.delete,
-      "at-risk": palette.delete,
       changed: palette.update,
       reduced: palette.update,
-      aggregated: palette.update,
-      deaggregated: palette.update,
       added: palette.insert,
     }[effect];
     return `  ${palette.wrap(`${style(toPrintable(text))}: ${toPrintable(shown.join(", "))}`, 4)}`;
   });
+}
+
+/** Formats the most severe effects on paths. A loss is followed by its first few paths. */
+function formatPathImpacts(paths: readonly PathImpact[], palette: TerminalPalette): string[] {
+  const lines = paths.slice(0, MAX_PATH_IMPACTS).flatMap(({ effect, text, sets }) => {
+    const style = effect === "lost" ? palette.delete : effect === "gained" ? palette.insert : palette.update;
+    const examples = effect === "lost" ? formatPathLines(sets, null, {}) : [];
+    return [palette.wrap(style(toPrintable(text)), 4), ...examples];
+  });
+  const omitted = countAllPaths(paths.slice(MAX_PATH_IMPACTS).flatMap(({ sets }) => sets));
+  if (omitted > 0)
+    lines.push(`${formatCountedNoun(omitted, "more path")} affected (use --json to list them)`);
+  return lines.map((line) => `  ${line}`);
 }
 
 /** Formats a row change as `+ Logical_Switch ts1`. */

@@ -17,7 +17,7 @@ export {
   analyzeReachability,
   compareReachability,
   getCauseKey,
-  listNewlyBrokenPaths,
+  predictReachability,
 } from "./reachability.ts";
 export type { CausePaths, PathCounts, ReachabilitySummary, ZonePairPaths } from "./summary.ts";
 export { countAllPaths, sortPathSets, summarizeReachability } from "./summary.ts";

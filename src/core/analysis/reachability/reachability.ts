@@ -58,11 +58,23 @@ export interface NewlyBrokenPaths extends PathGroup {
 }
 
 /**
- * Lists the paths that become broken or partly broken, with the same probes as `compareReachability`. These include
- * the paths that are new, and therefore lose no traffic.
+ * Like `compareReachability`, but also lists the paths that become broken or partly broken. These include the paths
+ * that are new, and therefore lose no traffic. An unknown path is omitted if the change does not alter its trace.
  */
-export function listNewlyBrokenPaths(before: FleetState, after: FleetState): NewlyBrokenPaths[] {
-  return probePaths([before.withOptionalIc(), after.withOptionalIc()]).flatMap(findNewlyBrokenPaths);
+export function predictReachability(
+  before: FleetState,
+  after: FleetState,
+): { readonly changes: ReachabilityChange[]; readonly broken: NewlyBrokenPaths[] } {
+  const probed = probePaths([before.withOptionalIc(), after.withOptionalIc()]).filter(mayDiffer);
+  return { changes: probed.flatMap(comparePaths), broken: probed.flatMap(findNewlyBrokenPaths) };
+}
+
+/** Checks whether the probes have different results in two states, or were not traced to their end. */
+function mayDiffer({ results: [before, after] }: ProbedPaths): boolean {
+  if (after?.some(({ causes }) => causes.some(({ cause }) => cause === "too-many-paths"))) return true;
+  const serialize = ({ works, causes, crossings }: ProbeResult) =>
+    JSON.stringify([works, causes.map(getCauseKey).sort(), [...crossings.keys()].sort()]);
+  return before?.map(serialize).join() !== after?.map(serialize).join();
 }
 
 function findNewlyBrokenPaths({

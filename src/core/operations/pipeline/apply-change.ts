@@ -82,10 +82,10 @@ async function preparePlan(
     ...simulated.warnings,
     ...faults.filter((fault) => !isBlockingFault(fault)).map(describeFault),
   ];
-  const { impact, unknownZones } = simulated;
+  const { impact, paths, unknownZones } = simulated;
   const { manualSteps = [] } = request;
   return {
-    plan: { steps, impact, unknownZones, errors, warnings, manualSteps, digest },
+    plan: { steps, impact, paths, unknownZones, errors, warnings, manualSteps, digest },
     expected: { ...simulated, request, faults, isWritten: steps.length > 0 },
   };
 }
@@ -123,11 +123,12 @@ async function prepareRecheck(
  * Returns a digest of everything that a reviewer approves: the rows, the impact and the errors. The digest
  * identifies the deployment by the UUID of the IC_NB_Global row, because the endpoint can vary in a cluster.
  */
-function computePlanDigest({ steps, impact, errors }: ChangePlan, { ic }: FleetState): string {
+function computePlanDigest({ steps, impact, paths, errors }: ChangePlan, { ic }: FleetState): string {
   const content = JSON.stringify([
     ic.icNb.IC_NB_Global.first()?._uuid,
     steps.map(({ edit, rows }) => [edit.database, edit.zone, rows.map(getRowSignature)]),
     impact,
+    paths.map(({ effect, sets }) => [effect, sets]),
     errors.map(({ zone, code, text }) => [zone, code ?? text]),
   ]);
   return createHash("sha256").update(content).digest("hex");

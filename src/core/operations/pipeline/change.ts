@@ -5,6 +5,7 @@ import type { DatabaseEdit } from "#core/model/database-edit";
 import type { RowDescription } from "#core/sync/plan/index";
 import type { Problem } from "#core/util/problem";
 import type { Impact } from "./impact.ts";
+import type { PathImpact } from "./path-effects.ts";
 import type { SimulatedEdit } from "./simulate-edit.ts";
 import type { PredictedOutcome } from "./verify.ts";
 
@@ -98,7 +99,10 @@ export interface PlanStep {
 export interface ChangePlan {
   /** Edits that change nothing are omitted. */
   readonly steps: readonly PlanStep[];
+  /** The routes, gateways and NAT rules that change. */
   readonly impact: readonly Impact[];
+  /** The difference in reachability, with losses first. */
+  readonly paths: readonly PathImpact[];
   /**
    * The zones that the change can affect but that could not be read. The impact on these zones is unknown.
    */

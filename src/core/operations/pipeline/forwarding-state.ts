@@ -1,7 +1,7 @@
 /**
- * Summarizes the databases as a set of entries that determine where traffic goes. The impact of a change is
- * the difference between the summaries before and after the change. Verification waits until this difference
- * appears in the live databases.
+ * Summarizes the databases as the routes, rules and bindings that a change can add or remove. A plan lists the
+ * difference between the summaries before and after the change, and verification waits until this difference
+ * appears in the live databases. `path-effects.ts` determines the effect on traffic.
  */
 
 import type { NextHopColumns } from "#core/deployment/next-hops";
@@ -15,19 +15,10 @@ import {
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { findTransitSwitchOfRouterPort } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
-import {
-  getLearnedRouteSource,
-  isLearnedRoute,
-  joinKey,
-  listNatPorts,
-  listRouterPorts,
-  networkKey,
-} from "#core/model/index";
+import { isLearnedRoute, joinKey, listNatPorts, listRouterPorts, networkKey } from "#core/model/index";
 import { hostKeys } from "#core/net/port-addresses";
 import { parseNexthop } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
-import type { AggregateContents, FindContents } from "./aggregate-contents.ts";
-import { createContentsFinder } from "./aggregate-contents.ts";
 
 /**
  * The kind of an entry:
@@ -70,10 +61,6 @@ export interface ForwardingEntry {
   /** The next hop of a route. It is the last part of the entry's key. */
   readonly nexthop?: string;
   readonly routeTable?: string;
-  /** The other route tables to which a learned connected route applies. */
-  readonly otherTables?: readonly string[];
-  /** Defined only if the advertised or learned route is an aggregate. */
-  readonly contents?: AggregateContents | undefined;
 }
 
 /** A map of forwarding entries. The keys do not depend on zone names or on controller-generated UUIDs. */
@@ -114,7 +101,6 @@ function summarizeViews(
   const entries = new Map<string, ForwardingEntry>();
   const add: AddEntry = (entry, ...identity) => entries.set(getEntryKey(entry, ...identity), entry);
   const getZoneName = (uuid: string) => icSb.Availability_Zone.get(uuid)?.name ?? "";
-  const findContents = createContentsFinder(zones.map(({ view }) => view));
 
   for (const { name } of icSb.Availability_Zone) add({ kind: "zone", zone: name, name });
   for (const binding of [...icSb.Port_Binding].sort((a, b) => (a.logical_port < b.logical_port ? -1 : 1))) {
@@ -134,12 +120,12 @@ function summarizeViews(
       nexthopPort: findAdvertisingPort(ic, route)?.logical_port,
       routeTable,
     };
-    add({ kind: "advertisement", zone, name, ...path, contents: findContents(route) }, routeTable);
+    add({ kind: "advertisement", zone, name, ...path }, routeTable);
   }
   for (const { name: zone, id, view } of zones) {
     const addInZone: AddEntry = (entry, ...identity) => add(entry, String(id), ...identity);
     addTransitSwitches(zone, view, addInZone);
-    for (const router of view.nb.Logical_Router) addRouter(zone, view, router, findContents, addInZone);
+    for (const router of view.nb.Logical_Router) addRouter(zone, view, router, addInZone);
   }
   return entries;
 }
@@ -155,13 +141,7 @@ function addTransitSwitches(zone: string, { nb }: ZoneView, add: AddEntry): void
   }
 }
 
-function addRouter(
-  zone: string,
-  view: ZoneView,
-  router: LogicalRouter,
-  findContents: FindContents,
-  add: AddEntry,
-) {
+function addRouter(zone: string, view: ZoneView, router: LogicalRouter, add: AddEntry) {
   if (router.enabled === false) return;
   const location = { zone, router: router.name };
   const ports = listRouterPorts(view, router).sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -187,7 +167,6 @@ function addRouter(
     view,
     links.map(({ port }) => port),
   );
-  const portTables = [...new Set(ports.flatMap(({ options }) => options.get("route_table") || []))];
   for (const route of router.static_routes.flatMap(
     (uuid) => view.nb.Logical_Router_Static_Route.get(uuid) ?? [],
   )) {
@@ -200,8 +179,6 @@ function addRouter(
       ...location,
       name: networkKey(route.ip_prefix),
       transitSwitch: path.transitSwitch,
-      otherTables: route.route_table === "" && route.options.get("origin") === "connected" ? portTables : [],
-      contents: findContents(view.icSb.Route.get(getLearnedRouteSource(route) ?? ""), router),
     };
     add(
       { kind, ...entry, uuid: route._uuid, nexthopPort: path.peer, nexthop, routeTable: route.route_table },

@@ -1,9 +1,7 @@
-/** Summarizes how a change affects traffic, for example "az2 loses 14 routes via ts-prod". */
+/** Summarizes how a change affects routes, gateways and NAT rules, for example "az2 loses 14 routes via ts-prod". */
 import type { ZoneView } from "#core/model/index";
-import { groupByKeys, joinKey, summarizeNames } from "#core/model/index";
+import { groupByKeys, joinKey } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import type { SpecificRoute } from "./aggregate-effects.ts";
-import { separateAggregateEffects } from "./aggregate-effects.ts";
 import type { ForwardingDiff, ForwardingEntry, ForwardingKind, ForwardingState } from "./forwarding-state.ts";
 import { diffForwarding, summarizeZoneForwarding } from "./forwarding-state.ts";
 
@@ -15,11 +13,9 @@ export interface Impact {
   readonly kind: ForwardingKind;
   /**
    * `changed` means that a route leads to the same port as before, but the port has a new address. `reduced`
-   * means that a router loses a path to a prefix, but keeps another path to the same zone. `at-risk` means that a
-   * route stays in place, but an error in the plan can stop its traffic. `aggregated` means that an
-   * aggregate replaces the routes, and `deaggregated` means that the routes replace an aggregate.
+   * means that a router loses a path to a prefix, but keeps another path to the same zone.
    */
-  readonly effect: "added" | "removed" | "changed" | "reduced" | "at-risk" | "aggregated" | "deaggregated";
+  readonly effect: "added" | "removed" | "changed" | "reduced";
   readonly zone: string;
   readonly transitSwitch: string | null;
   /** The routers that are affected; empty for rows of IC-SB. */
@@ -29,10 +25,8 @@ export interface Impact {
   readonly text: string;
 }
 
-type ImpactEntry = ForwardingEntry & Partial<SpecificRoute>;
-
 /** Describes a group of entries, given its first entry and the number of distinct names. */
-type Describe = (entry: ForwardingEntry, count: number, group: readonly ImpactEntry[]) => string;
+type Describe = (entry: ForwardingEntry, count: number) => string;
 
 /** Builds a description such as "loses 2 routes via ts1". */
 const counted =
@@ -40,44 +34,27 @@ const counted =
   ({ transitSwitch, location }, count) =>
     `${verb} ${formatCountedNoun(count, noun, plural)} ${preposition} ${location ?? transitSwitch}`;
 
-/** Builds descriptions such as "replaces 2 routes with aggregate 10.1.0.0/16 via ts1". */
-function describeReplacements(preposition: string): Record<"aggregated" | "deaggregated", Describe> {
-  const formatAggregates = (group: readonly ImpactEntry[]) =>
-    summarizeNames("aggregate", [...new Set(group.flatMap(({ aggregate }) => aggregate ?? []))].sort());
-  return {
-    aggregated: ({ transitSwitch }, count, group) =>
-      `replaces ${formatCountedNoun(count, "route")} with ${formatAggregates(group)} ${preposition} ${transitSwitch}`,
-    deaggregated: ({ transitSwitch }, count, group) =>
-      `replaces ${formatAggregates(group)} with ${formatCountedNoun(count, "route")} ${preposition} ${transitSwitch}`,
-  };
-}
-
 /** The descriptions of the entry kinds that directly affect traffic, listed in display order. */
 const IMPACT_TEXTS: Partial<Record<ForwardingKind, Partial<Record<Impact["effect"], Describe>>>> = {
   advertisement: {
     added: counted("advertises", "route", "on"),
     removed: counted("withdraws", "route", "from"),
     changed: counted("advertises a new next hop for", "route", "on"),
-    ...describeReplacements("on"),
   },
   "learned-route": {
     added: counted("learns", "route", "via"),
     removed: counted("loses", "route", "via"),
     changed: counted("changes the next hop of", "route", "via"),
-    "at-risk": counted("may lose traffic for", "route", "via"),
     reduced: counted("loses a redundant path for", "route", "via"),
-    ...describeReplacements("via"),
   },
   "connected-route": { added: counted("gains", "network", "on"), removed: counted("loses", "network", "on") },
   "static-route": {
     added: counted("can reach the next hop of", "static route", "via"),
     removed: counted("loses the next hop of", "static route", "via"),
-    "at-risk": counted("may lose traffic for", "static route", "via"),
   },
   policy: {
     added: counted("can reach the next hop of", "policy", "via", "policies"),
     removed: counted("loses the next hop of", "policy", "via", "policies"),
-    "at-risk": counted("may lose traffic for", "policy", "via", "policies"),
   },
   nat: {
     added: counted("starts applying", "NAT rule", "at port"),
@@ -95,22 +72,9 @@ export function affectsTraffic({ kind }: ForwardingEntry): boolean {
 }
 
 /** Groups the entries that affect traffic. The result is sorted by zone, with losses first. */
-export function summarizeImpact(
-  diff: ForwardingDiff,
-  after: ForwardingState,
-  atRisk: readonly ForwardingEntry[] = [],
-): Impact[] {
-  const { remaining, ...replaced } = separateAggregateEffects(diff, after);
-  const entriesByEffect = { ...classifyEffects(remaining, after), ...replaced, "at-risk": atRisk };
-  const effects = [
-    "removed",
-    "at-risk",
-    "reduced",
-    "changed",
-    "aggregated",
-    "deaggregated",
-    "added",
-  ] as const;
+export function summarizeImpact(diff: ForwardingDiff, after: ForwardingState): Impact[] {
+  const entriesByEffect = classifyEffects(diff, after);
+  const effects = ["removed", "reduced", "changed", "added"] as const;
   const impact = effects.flatMap((effect) =>
     Object.entries(IMPACT_TEXTS).flatMap(([kind, { [effect]: describe }]) => {
       const groups = groupByKeys(entriesByEffect[effect], (entry) =>
@@ -124,7 +88,7 @@ export function summarizeImpact(
           const items = [...new Set(entries.map(({ name }) => name))].sort();
           const routers = [...new Set(entries.flatMap(({ router }) => router ?? []))].sort();
           const { zone, transitSwitch = null } = first;
-          const text = `${zone} ${describe(first, items.length, entries)}`;
+          const text = `${zone} ${describe(first, items.length)}`;
           return [{ kind: first.kind, effect, zone, transitSwitch, routers, items, text }];
         });
     }),
@@ -139,7 +103,7 @@ export function summarizeImpact(
 function classifyEffects(
   { added, removed }: ForwardingDiff,
   after: ForwardingState,
-): Record<"removed" | "reduced" | "changed" | "added", ForwardingEntry[]> {
+): Record<Impact["effect"], ForwardingEntry[]> {
   const omitNexthop = ([key, { zone, nexthop = "" }]: [string, ForwardingEntry]) =>
     joinKey(zone, key.slice(0, key.length - nexthop.length));
   const select = (entries: ForwardingState, others: ForwardingState, isPaired: boolean) => {
@@ -179,23 +143,4 @@ function classifyEffects(
 export function computeZoneImpact(before: ZoneView, after: ZoneView): Impact[] {
   const state = summarizeZoneForwarding(after);
   return summarizeImpact(diffForwarding(summarizeZoneForwarding(before), state), state);
-}
-
-/**
- * Returns the forwarding entries that remain on the given zones' transit switches after a change. These
- * entries are at risk, because an error such as a duplicate address can stop any traffic on a switch even
- * though all routes stay in place.
- */
-export function listEntriesAtRisk(
-  before: ForwardingState,
-  after: ForwardingState,
-  zones: ReadonlySet<string | null>,
-): ForwardingEntry[] {
-  const ports = [...after.values()].filter(
-    ({ kind, zone }) => kind === "port" && (zones.has(zone) || zones.has(null)),
-  );
-  const switches = new Set(ports.map(({ transitSwitch }) => transitSwitch));
-  return [...after].flatMap(([key, entry]) =>
-    before.has(key) && switches.has(entry.transitSwitch) ? entry : [],
-  );
 }

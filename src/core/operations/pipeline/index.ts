@@ -8,6 +8,7 @@ export { executeChange, UnknownOutcomeError } from "./execute-change.ts";
 export { summarizeForwarding } from "./forwarding-state.ts";
 export type { Impact } from "./impact.ts";
 export { computeZoneImpact } from "./impact.ts";
+export type { PathImpact } from "./path-effects.ts";
 export { planChange } from "./plan-change.ts";
 export { probeComponents } from "./probe-components.ts";
 export { listTransitScopes, listZoneScopes } from "./remaining-work.ts";

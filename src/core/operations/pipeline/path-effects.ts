@@ -1,19 +1,38 @@
 /** Compares the reachability with and without a change. */
-import type { CausePaths, PathCause } from "#core/analysis/reachability/index";
 import {
   describeCause,
   describePathSet,
-  listNewlyBrokenPaths,
+  predictReachability,
   summarizeReachability,
+  summarizeReachabilityChanges,
 } from "#core/analysis/reachability/index";
+import type { PathCause, PathSet, ReachabilityEffect } from "#core/analysis/reachability/paths";
+import type { CausePaths } from "#core/analysis/reachability/summary";
 import { isKubeOvnGatewayPolicy } from "#core/analysis/routing/kube-ovn-policies";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Problem } from "#core/util/problem";
 import type { ForwardingDiff } from "./forwarding-state.ts";
 
+/** The paths on which a change has the same effect for the same reason. */
+export interface PathImpact {
+  readonly effect: ReachabilityEffect;
+  /** The number of paths, the effect and its reason: `2 paths moved from az1/gw1 on ts1 to az1/gw2 on ts1`. */
+  readonly text: string;
+  readonly sets: readonly PathSet[];
+}
+
+/** The difference in reachability, and one problem for each cause of the paths that a change leaves broken. */
+interface PathEffects {
+  readonly paths: readonly PathImpact[];
+  readonly errors: readonly Problem[];
+}
+
+/** The effects of a change that is not evaluated. */
+export const NO_PATH_EFFECTS: PathEffects = { paths: [], errors: [] };
+
 /**
- * Reports the paths that a change breaks, grouped by cause. A removed or blocked path is not broken.
+ * Lists the paths that a change affects, and reports those that it breaks. A removed or blocked path is not broken.
  * A path that carried no traffic counts only if its fault is in a zone that gets a new transit port. Any other
  * fault of such a path existed before the change.
  *
@@ -21,16 +40,27 @@ import type { ForwardingDiff } from "./forwarding-state.ts";
  * @param after the simulated state with the change
  * @param diff the difference between the forwarding entries of the two states
  */
-export function assessPaths(baseline: FleetState, after: FleetState, diff: ForwardingDiff): Problem[] {
+export function predictPathEffects(
+  baseline: FleetState,
+  after: FleetState,
+  diff: ForwardingDiff,
+): PathEffects {
   // The analysis matches networks by the name of their zone, and a name does not affect traffic.
-  if (isZoneRenamed(baseline, after)) return [];
-  const broken = listNewlyBrokenPaths(baseline, after);
+  if (isZoneRenamed(baseline, after)) return NO_PATH_EFFECTS;
+  const { changes, broken } = predictReachability(baseline, after);
   const attached = new Set(
     [...diff.added.values()].flatMap(({ kind, zone }) => (kind === "port" ? zone : [])),
   );
   const isOwnFault = (cause: PathCause) => attached.has(cause.zone ?? "") && !awaitsKubeOvn(after, cause);
   const groups = broken.filter(({ wasUsed, causes }) => wasUsed || causes.some(isOwnFault));
-  return summarizeReachability({ groups }).causes.map(describeBrokenPaths);
+  return {
+    paths: summarizeReachabilityChanges(changes).map(({ effect, text, changes: own }) => ({
+      effect,
+      text,
+      sets: own.map(({ sources, destinations }) => ({ sources, destinations })),
+    })),
+    errors: summarizeReachability({ groups }).causes.map(describeBrokenPaths),
+  };
 }
 
 /** Checks whether the cause is a policy from which kube-ovn exempts a new route. The simulation omits kube-ovn. */

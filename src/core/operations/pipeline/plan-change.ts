@@ -9,9 +9,9 @@ import { classifyComponents, listBusyComponents } from "./components.ts";
 import { omitUnusedCopies, subtractWrites } from "./controller-writes.ts";
 import { describeEdit } from "./describe-edit.ts";
 import { diffForwarding, summarizeForwarding } from "./forwarding-state.ts";
-import { listEntriesAtRisk, summarizeImpact } from "./impact.ts";
+import { summarizeImpact } from "./impact.ts";
 import { findProblems, isBlocking, subtractProblems, toChangeProblem } from "./new-problems.ts";
-import { assessPaths } from "./path-effects.ts";
+import { NO_PATH_EFFECTS, predictPathEffects } from "./path-effects.ts";
 import { SimulatedFleet } from "./simulated-fleet.ts";
 import {
   createUnreadableZoneError,
@@ -51,7 +51,16 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
     if (rows.length > 0) steps.push({ edit, rows, simulated });
   }
   if (steps.length === 0)
-    return { steps, impact: [], unknownZones: [], errors: [], warnings, components: [], outcome: null };
+    return {
+      steps,
+      impact: [],
+      paths: [],
+      unknownZones: [],
+      errors: [],
+      warnings,
+      components: [],
+      outcome: null,
+    };
 
   await yieldToIo();
   const edited = simulation.getState();
@@ -82,7 +91,7 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
     writes: subtractWrites(writes, baseline.writes),
   });
   const { diff } = work;
-  const pathErrors = converged ? assessPaths(baseline.state, after, diff) : [];
+  const effects = converged ? predictPathEffects(baseline.state, after, diff) : NO_PATH_EFFECTS;
   await yieldToIo();
   const newProblems = subtractProblems(problems, [...baseline.problems, ...current.problems]);
   // Most checks cannot see a zone that is disconnected from the IC databases. Restoring the IC databases
@@ -92,10 +101,6 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   const isError = (problem: DoctorProblem) => isBlocking(problem) && !recovering.includes(problem.zone ?? "");
   const blocking = newProblems.filter(isError);
   const isWarning = ({ severity }: DoctorProblem) => severity === "warning";
-  // A rejected aggregate affects only its own routes, which the impact already lists as lost.
-  const isFault = (problem: DoctorProblem) => !isWarning(problem) && problem.name !== "aggregate-not-used";
-  const faults = [...attachments.errors, ...blocking.filter(isFault)];
-  const faultyZones = new Set(faults.map(({ zone }) => zone));
   const affected = listAffectedZones(fleet, steps, diff);
   const unknown = affected.filter(({ name, view }) => view === null && !retiredZones.includes(name));
   const busy = listBusyComponents(steps, work, request.awaitedControllers);
@@ -103,7 +108,8 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   const drainedUses = findDrainedGatewayUses(fleet, after, diff);
   return {
     steps,
-    impact: summarizeImpact(diff, forwarding, listEntriesAtRisk(current.forwarding, forwarding, faultyZones)),
+    impact: summarizeImpact(diff, forwarding),
+    paths: effects.paths,
     unknownZones: unknown.map(({ name }) => name),
     errors: [
       ...errors,
@@ -117,7 +123,7 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
       ...[...blocking.filter(isWarning), ...blocking.filter((problem) => !isWarning(problem))].map(
         toChangeProblem,
       ),
-      ...pathErrors,
+      ...effects.errors,
       ...unknown.map(createUnreadableZoneError),
     ],
     warnings: [

@@ -6,6 +6,7 @@ import type { RowDescription } from "#core/sync/plan/index";
 import type { Problem } from "#core/util/problem";
 import { getErrorHints, ProblemError } from "#core/util/problem";
 import type { Impact } from "./impact.ts";
+import type { PathImpact } from "./path-effects.ts";
 import type { SimulatedEdit } from "./simulate-edit.ts";
 
 /** A validated list of steps. Steps that have already been applied are omitted. */
@@ -35,7 +36,10 @@ export interface EditStep {
 
 /** A plan that changes rows, with the effects that a simulation of all zones predicts. */
 export interface EditPlan extends PreparedPlan<EditStep> {
+  /** The routes, gateways and NAT rules that change. */
   readonly impact: readonly Impact[];
+  /** The difference in reachability, with losses first. */
+  readonly paths: readonly PathImpact[];
   /** The zones that the change can affect but that could not be read. */
   readonly unknownZones: readonly string[];
   readonly warnings: readonly Problem[];

@@ -7,6 +7,7 @@ import { setGatewayDrained } from "#core/operations/gateway/gateway-drain";
 import { planChange } from "#core/operations/pipeline/index";
 import { SimulatedFleet } from "#core/operations/pipeline/simulated-fleet";
 import { setZoneDrained } from "#core/operations/zone/zone-edits";
+import { addPolicy } from "#test/unit/core/analysis/reachability/fixtures";
 import { createFleetWithVms } from "#test/unit/core/analysis/trace/fixtures";
 import type { Mutation } from "#test/unit/core/deployment/gateway-mutations";
 import { addChassis, assign, setEncapType } from "#test/unit/core/deployment/gateway-mutations";
@@ -68,6 +69,21 @@ test.each<[string, boolean, DatabaseEdit<"nb">, Mutation[]]>([
   const { errors } = await planChange(buildFleet(...mutations), { edits: [edit] });
   const texts = errors.map(({ text }) => text).join("\n");
   expect(texts.includes("would be broken"), texts).toBe(isRefused);
+});
+
+const addUnknownPolicy: Mutation = (fixture) => addPolicy(fixture, { match: "ip4", action: "jump" });
+const ADD_LABEL = editAz1((txn) => {
+  for (const { _uuid } of txn.rows("NB_Global")) txn.setKey("NB_Global", _uuid, "external_ids", "label", "a");
+});
+
+test.each<[string, DatabaseEdit<"nb">, Mutation[], string[]]>([
+  ["the drain of a gateway", DRAIN_GATEWAY, [], ["moved"]],
+  ["the drain of a zone", DRAIN_ZONE, [], ["lost"]],
+  ["an attachment", ATTACH, [detach], ["gained"]],
+  ["an unrelated change next to unknown paths", ADD_LABEL, [addUnknownPolicy], []],
+])("lists the effect of %s on the paths", async (_, edit, mutations, effects) => {
+  const { paths } = await planChange(buildFleet(...mutations), { edits: [edit] });
+  expect(paths.map(({ effect }) => effect)).toEqual(effects);
 });
 
 test("a simulated attachment has the bindings and tunnel keys that make its paths reachable", async () => {
