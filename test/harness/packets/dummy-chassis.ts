@@ -152,14 +152,10 @@ export class DummyChassis {
     await this.#request("ovn-controller", "inc-engine/recompute", []);
   }
 
-  /** Returns the OpenFlow flows of br-int, sorted and without statistics. */
-  async dumpFlows(): Promise<string> {
+  /** Returns the OpenFlow flows of br-int, without statistics. */
+  async dumpFlows(): Promise<ReadonlySet<string>> {
     const flows = await this.#appctl("bridge/dump-flows", "br-int");
-    return flows
-      .replace(/(duration|n_packets|n_bytes)=\w+, /g, "")
-      .split("\n")
-      .sort()
-      .join("\n");
+    return new Set(flows.replace(/duration=\w+, n_packets=\d+, n_bytes=\d+, /g, "").split("\n"));
   }
 
   /** Removes the cached datapath flows, so that the next packet follows the current OpenFlow flows. */
@@ -202,16 +198,22 @@ export class DummyChassis {
    * frame in the next iteration of its main loop, so the result is complete even on a slow machine.
    */
   async receive(port: string, frame: Buffer): Promise<TransmittedFrame[]> {
-    await Promise.all([this.inject(port, frame), this.#runMainLoop()]);
+    await this.#runMainLoop(() => [this.inject(port, frame)]);
     return this.#readCaptures();
   }
 
   /**
    * Waits for the next iteration of the daemon's main loop. To do so, the method sends more requests than the
    * daemon can answer in the current iteration.
+   *
+   * @param sendFirst sends the requests that must precede that iteration
    */
-  async #runMainLoop(): Promise<void> {
-    await Promise.all(Array.from({ length: REQUESTS_PER_ITERATION }, () => this.#appctl("version")));
+  async #runMainLoop(sendFirst: () => Promise<unknown>[] = () => []): Promise<void> {
+    const requests = this.#getConnection("ovs-vswitchd").sendBatch(() => [
+      ...sendFirst(),
+      ...Array.from({ length: REQUESTS_PER_ITERATION }, () => this.#appctl("version")),
+    ]);
+    await Promise.all(requests);
   }
 
   #readCaptures(): TransmittedFrame[] {
@@ -280,9 +282,13 @@ export class DummyChassis {
   }
 
   #request(daemon: string, method: string, params: JsonValue[]): Promise<unknown> {
+    return this.#getConnection(daemon).request(method, params, { timeout: WAIT_TIMEOUT_MS });
+  }
+
+  #getConnection(daemon: string): Connection {
     const connection = this.#connections.get(daemon);
     if (connection === undefined) throw new Error(`${daemon} on ${this.name} is not running`);
-    return connection.request(method, params, { timeout: WAIT_TIMEOUT_MS });
+    return connection;
   }
 
   /** Starts a daemon and connects to `socket`, which defaults to the daemon's control socket. */

@@ -282,7 +282,7 @@ export class PacketOracle {
    * changing.
    */
   async #settle(chassis = this.#chassis, waitForControllers = () => this.lab.settle()): Promise<void> {
-    let before: string[] = [];
+    let before: ReadonlySet<string>[] = [];
     await Promise.all(this.#chassis.map((one) => one.setNeighbours(this.#chassis)));
     await waitUntil(async () => {
       await waitForControllers();

@@ -81,6 +81,7 @@ function restrictNat(column: string, addresses: string): Mutation {
 
 const GLOBAL_MUTATIONS = [
   setValue("nb.NB_Global.name", ({ zone }) => [`${zone}-renamed`]),
+  setValue("nb.NB_Global.ipsec", ["true"]),
   setValue("nb.NB_Global.options:default_acl_drop", ["true"], DELIBERATE),
   setValue("nb.NB_Global.options:use_common_zone", ["true"]),
   setValue("nb.NB_Global.options:acl_ct_translation", ["true"]),
@@ -98,6 +99,7 @@ const GLOBAL_MUTATIONS = [
   ]),
   setValue("nb.NB_Global.options:ic-route-learn-default", ["true"]),
   deleteRow("icNb.Transit_Switch", DELIBERATE),
+  deleteRow("icNb.Transit_Router", DELIBERATE),
   setValue("icNb.Transit_Router_Port.chassis", ["az1-gw1", "az2-gw2", "retired"]),
   deleteRow("icNb.Transit_Router_Port", DELIBERATE),
 ];
@@ -220,6 +222,7 @@ const LOAD_BALANCER_MUTATIONS = [
   ...["skip_snat", "use_stateless_nat", "distributed", "add_route", "reject"].map((key) =>
     setValue(`nb.Load_Balancer.options:${key}`, ["true"]),
   ),
+  setValue("nb.Load_Balancer.options:affinity_timeout", ["60"]),
   setValue("nb.Load_Balancer.options:hairpin_snat_ip", ["10.77.0.1"]),
   setValue("nb.Load_Balancer.options:neighbor_responder", ["none", "all"]),
   deleteRow("nb.Load_Balancer", DELIBERATE),
@@ -277,6 +280,7 @@ const ROUTER_MUTATIONS = [
   ),
   setValue("nb.Logical_Router.options:lb_force_snat_ip", ["router_ip"], MAIN_ROUTERS),
   setValue("nb.Logical_Router.options:ct-commit-all", ["true"], MAIN_ROUTERS),
+  setValue("nb.Logical_Router.options:snat-ct-zone", ["900"], MAIN_ROUTERS),
   setValue("nb.Logical_Router.options:always_learn_from_arp_request", ["false"]),
   setValue(
     "nb.Logical_Router.options:ic-route-aggregate",
@@ -333,6 +337,7 @@ const ROUTER_PORT_MUTATIONS = [
   addChild("nb.Logical_Router_Port.ha_chassis_group", "HA_Chassis_Group", () => "name=empty", {
     where: (row) => isTransitPort(row) && !hasValue("ha_chassis_group")(row),
   }),
+  deleteRow("nb.HA_Chassis_Group"),
   setValue("nb.Logical_Router_Port.options:gateway_mtu", ["1400"]),
   setValue("nb.Logical_Router_Port.options:interconn-tr", [null]),
   setValue("nb.Logical_Router_Port.options:requested-chassis", listChassisNames, { isNewer: true }),
@@ -494,6 +499,8 @@ const CHASSIS_MUTATIONS = [
   setChassisKey("ovn-encap-type", ["geneve", "vxlan", "geneve,vxlan"]),
   setChassisKey("ovn-encap-ip", ["2001:db8::1"], true),
   setChassisKey("ovn-encap-csum", ["false"]),
+  setChassisKey("ovn-enable-flow-based-tunnels", ["true"], true),
+  setChassisKey("ovn-monitor-all", ["false"]),
   setChassisKey("ovn-is-interconn", ["false"]),
   setChassisKey("ovn-transport-zones", ["edge"]),
   setChassisKey("ovn-bridge-mappings", ["other:br-ex"]),
@@ -540,7 +547,6 @@ export const UNMUTATED_SETTINGS: Readonly<Record<string, readonly string[]>> = {
     "sb.Address_Set.*",
   ],
   "the oracle identifies a chassis by its name": ["sb.Chassis.name"],
-  "the oracle's chassis have no IPsec daemon": ["nb.NB_Global.ipsec"],
   "the oracle's hosts do not answer health checks": [
     "nb.Load_Balancer.ip_port_mappings",
     "nb.Load_Balancer_Health_Check.vip",

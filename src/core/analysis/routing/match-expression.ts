@@ -15,7 +15,7 @@ export type FieldValue = boolean | number | string | Address | NumberRange;
 
 export interface MatchContext {
   /** The packet's field values, keyed by field name. A missing field has an unknown value. */
-  readonly fields: ReadonlyMap<string, FieldValue>;
+  readonly fields: { readonly get: (name: string) => FieldValue | undefined };
   /** Returns the elements of `$SET` or `@GROUP`. */
   readonly resolveSet: (name: string) => readonly string[] | undefined;
   /** Checks whether `$SET` or `@GROUP` certainly does not exist. No chassis installs a rule that names such a set. */

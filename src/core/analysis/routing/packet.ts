@@ -1,6 +1,6 @@
 /** The packet that is being traced, and the packet fields that match expressions can test. */
 import type { ZoneView } from "#core/model/index";
-import { memoizePerPass } from "#core/model/index";
+import { memoizeByRow, memoizePerPass } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import type { FieldValue, MatchContext } from "./match-expression.ts";
 
@@ -41,13 +41,18 @@ export function reversePacket(packet: TracePacket): TracePacket {
 }
 
 export function buildMatchContext(view: ZoneView, packet: TracePacket, ports: LogicalPorts): MatchContext {
-  const fields = packet.isArp === true ? ARP_FIELDS : buildIpFields(packet);
+  const get = (name: string) =>
+    name === "inport" || name === "outport" ? ports[name] : getPacketFields(packet).get(name);
   return {
-    fields: new Map([...fields, ...Object.entries(ports)]),
+    fields: { get },
     resolveSet: (name) => resolveNamedSet(view, name),
     isMissingSet: (name) => resolveNamedSet(view, name) === undefined && !listNbSetNames(view).has(name),
   };
 }
+
+const getPacketFields = memoizeByRow(
+  (packet: TracePacket) => new Map(packet.isArp === true ? ARP_FIELDS : buildIpFields(packet)),
+);
 
 /** Lists the address sets that NB defines. ovn-northd may not have copied them to SB yet. */
 const listNbSetNames = memoizePerPass(

@@ -69,7 +69,7 @@ export function evaluatePolicies(
     inport: inport?.name ?? "",
     ...(outport === undefined ? {} : { outport }),
   });
-  const fields = new Map([...context.fields].filter(([name]) => unknownFields?.test(name) !== true));
+  const fields = { get: (name: string) => (unknownFields?.test(name) ? undefined : context.fields.get(name)) };
   const { matched, blocker } = evaluateMatchRules(listPolicies(view, router), { ...context, fields });
   if (blocker === null && matched?.action === "jump")
     return { matched, blocker: { rule: matched, certain: false }, choices: routes };

@@ -101,14 +101,14 @@ export function createNetworkEndpoint(zone: string, view: ZoneView, router: Logi
   return { at: { zone, row: ls ? switchRef(ls) : routerRef(router) }, addresses: [address], target };
 }
 
-function findEdgeNetwork(view: ZoneView, router: LogicalRouter, address: Address): EdgeNetwork | undefined {
+const findEdgeNetwork = memoizePerPass((view: ZoneView, router: LogicalRouter, address: Address) => {
   const networks = getEdgeNetworks(view, router);
   for (let length = address.words.length * 32; length >= 0; length--) {
     const network = networks.get(formatPrefix(clearHostBits({ ...address, length })));
     if (network !== undefined) return network;
   }
   return undefined;
-}
+});
 
 /** Checks whether a packet that a router has sent through a port has reached the network of the trace's target. */
 export function hasReachedTarget(
