@@ -133,17 +133,17 @@ export const OPTION_CLASSES: Readonly<Record<string, SettingClasses>> = {
     unsupported: "dnat_force_snat_ip lb_force_snat_ip ct-commit-all",
   },
   Logical_Router_Port: {
-    modelled: "route_table gateway_mtu interconn-tr requested-chassis requested-tnl-key dynamic-routing*",
+    modelled: `route_table gateway_mtu interconn-tr requested-chassis requested-tnl-key dynamic-routing*
+      redirect-type`,
     irrelevant: "mcast_* prefix_delegation prefix gateway_mtu_bypass ic-*",
-    unsupported: "reside-on-redirect-chassis redirect-type routing-protocol-redirect routing-protocols",
+    unsupported: "reside-on-redirect-chassis routing-protocol-redirect routing-protocols",
   },
   Logical_Router_Static_Route: {
     modelled: "origin override-connected",
     irrelevant: "ic-*",
     unsupported: "ecmp_symmetric_reply",
   },
-  // A match on `pkt.mark` already makes the verdict unknown.
-  Logical_Router_Policy: { irrelevant: "pkt_mark" },
+  Logical_Router_Policy: { modelled: "pkt_mark" },
   NAT: { modelled: "stateless", irrelevant: "add_route" },
 };
 

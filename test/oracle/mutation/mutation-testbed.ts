@@ -3,7 +3,7 @@ import type { FleetState } from "#core/deployment/state/fleet-state";
 import { DatabaseClients } from "#test/harness/databases/database-clients";
 import type { DatabaseId } from "#test/harness/databases/names";
 import { getSandboxRemotes } from "#test/harness/databases/names";
-import type { PacketFlow, PacketHost } from "#test/harness/packets/packet-oracle";
+import type { FlowOutcome, PacketFlow, PacketHost } from "#test/harness/packets/packet-oracle";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import type { OvnRelease } from "#test/harness/programs/ovn-sid";
 import { createRandom, pickRandom } from "#test/harness/random";
@@ -49,6 +49,9 @@ export class MutationTestbed {
   #seed = 0;
   #flows: readonly WorkingFlow[] = [];
   #rows: readonly SavedRow[] = [];
+  #baseline: FleetState | undefined;
+  /** Whether the chassis may still have the flows of a mutation that was undone. */
+  #hasStaleFlows = false;
 
   private constructor(release: OvnRelease, oracle: PacketOracle) {
     this.release = release;
@@ -89,6 +92,8 @@ export class MutationTestbed {
     this.#seed = seed;
     this.#deployment = generateExtendedDeployment(seed, this.release);
     await this.#oracle.deploy(this.#deployment);
+    this.#hasStaleFlows = false;
+    this.#baseline = undefined;
     const flows = createFlows(this.#deployment, createRandom(seed));
     this.#flows = await this.send(flows);
     if (this.#flows.length < flows.length * MIN_WORKING_SHARE)
@@ -106,7 +111,7 @@ export class MutationTestbed {
     const findZone = (name: string) => this.#deployment.hosts.find((host) => host.name === name)?.zone ?? "";
     const working: WorkingFlow[] = [];
     for (const flow of flows) {
-      const { works, sent, request } = await this.#oracle.send(flow);
+      const { works, sent, request } = await this.#sendFlow(flow);
       if (!works || request === null) continue;
       const client = { zone: findZone(flow.from), addresses: [sent.source] };
       const server = { zone: findZone(request.host), addresses: [request.destination, flow.to] };
@@ -118,13 +123,19 @@ export class MutationTestbed {
   /** Sends flows again, and returns those that no longer work. */
   async findLost(flows: readonly WorkingFlow[]): Promise<WorkingFlow[]> {
     const lost: WorkingFlow[] = [];
-    for (const one of flows) if (!(await this.#oracle.send(one.flow)).works) lost.push(one);
+    for (const one of flows) if (!(await this.#sendFlow(one.flow)).works) lost.push(one);
     return lost;
   }
 
   /** Reads all databases in full, as `status` does. */
   readFleetState(): Promise<FleetState> {
     return this.#oracle.lab.readFleetState({});
+  }
+
+  /** Returns the state without a mutation. It is read again if an undo may have left other UUIDs behind. */
+  async readBaseline(): Promise<FleetState> {
+    this.#baseline ??= await this.readFleetState();
+    return this.#baseline;
   }
 
   /** Applies a mutation, and waits until it has taken effect. */
@@ -134,6 +145,7 @@ export class MutationTestbed {
       await this.#oracle.configureChassis({ ...this.#deployment, chassisSettings: merged });
     }
     await this.#oracle.change(commands);
+    this.#hasStaleFlows = false;
   }
 
   /** Undoes a mutation. The caller must check the result with `restoreFlows`. */
@@ -150,7 +162,9 @@ export class MutationTestbed {
       await this.#oracle.lab.waitForNorthd();
       await restoreRows(this.#clients, database, this.#rows);
     }
-    await this.#oracle.change([]);
+    // Waiting for the chassis is expensive. After a change to NB, it is needed only before the next packet.
+    this.#hasStaleFlows = true;
+    await (changed[0]?.endsWith(".nb") ? this.#oracle.lab.settle() : this.#waitForUndo());
     await this.#saveRows();
   }
 
@@ -162,6 +176,17 @@ export class MutationTestbed {
     if ((await this.findLost(lost)).length === 0) return true;
     await this.redeploy();
     return (await this.findLost(lost)).length === 0;
+  }
+
+  async #sendFlow(flow: PacketFlow): Promise<FlowOutcome> {
+    if (this.#hasStaleFlows) await this.#waitForUndo();
+    return this.#oracle.send(flow);
+  }
+
+  async #waitForUndo(): Promise<void> {
+    await this.#oracle.change([]);
+    this.#hasStaleFlows = false;
+    this.#baseline = undefined;
   }
 
   #listDatabases(): DatabaseId[] {

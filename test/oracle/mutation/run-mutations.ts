@@ -59,8 +59,7 @@ export async function* runMutations(
   for (const seed of seeds) {
     const wanted = Math.floor(seed / SEEDS_PER_DEPLOYMENT);
     if (deployed !== wanted) await testbed.deploy(wanted);
-    // An undo can leave other UUIDs behind, so the rows are read again for each mutation.
-    const fleet = await testbed.readFleetState();
+    const fleet = await testbed.readBaseline();
     if (deployed !== wanted) brokenPaths = listBrokenPaths(fleet);
     const { setting, instance } = drawMutation(testbed, seed);
     const { description } = instance;

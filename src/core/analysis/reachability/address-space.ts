@@ -20,12 +20,13 @@ export interface AddressRange {
 }
 
 /** All values of `PrefixRole`, in ascending precedence. */
-const ROLES = ["rule", "local", "reserved", "network"] as const;
+const ROLES = ["rule", "local", "reserved", "shadowed", "network"] as const;
 
 /**
  * - `rule`: the prefix is part of the network that contains it.
  * - `local`: a zone routes the prefix for itself, so it is not part of a default route.
  * - `reserved`: the prefix has no hosts, so it is not part of any network.
+ * - `shadowed`: another zone uses the address as a VIP, but it remains part of the network that contains it.
  * - `network`: the prefix is an end of paths.
  */
 type PrefixRole = (typeof ROLES)[number];

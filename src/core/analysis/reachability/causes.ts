@@ -58,7 +58,7 @@ export function classifyObstacle(
       if (isTranslated && explanation?.prefix === null) return "broken";
       if (explanation !== undefined)
         return classifyMissingRoute(obstacle.zone, row?.uuid, explanation, target);
-      // The router either ignores a route, or has it only in another route table.
+      // The row is the router only if it has the route in another table than the one that the port uses.
       return row?.table === "Logical_Router" ? "not-connected" : "broken";
     case "no-switch-port":
       return isHostless(obstacle, target) ? "not-connected" : "broken";

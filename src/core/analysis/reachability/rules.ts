@@ -26,6 +26,7 @@ import { AddressSpace } from "./address-space.ts";
 import type { ZoneSwitch } from "./broadcast-domains.ts";
 import { listBroadcastDomains } from "./broadcast-domains.ts";
 import type { DomainRouter, DomainState } from "./domains.ts";
+import { listShadowingVips, listStatelessBackends } from "./load-balancer-addresses.ts";
 import { hasStrandedHosts } from "./stranded-hosts.ts";
 
 /** A port that stands for all ports that no rule names. */
@@ -51,6 +52,7 @@ export class DomainRules {
       ].join();
       for (const router of state.routers) this.#addPorts(state.index, router, matches);
       this.#addAdvertisedRoutes(state);
+      this.#addLoadBalancers(state);
     }
   }
 
@@ -110,6 +112,15 @@ export class DomainRules {
       this.#addService("tcp", OTHER_PORT);
     }
     return rules.map(({ match }) => match);
+  }
+
+  #addLoadBalancers({ index, routers }: DomainState): void {
+    const vips = listShadowingVips(routers);
+    for (const { prefix } of vips) this.addresses.setRole(prefix, "shadowed");
+    for (const { loadBalancer, prefix, service } of [...vips, ...routers.flatMap(listStatelessBackends)]) {
+      this.addresses.addRule(prefix, this.#describe(index, loadBalancer._uuid, prefix));
+      if (service !== null) this.#addService(service.protocol, service.port);
+    }
   }
 
   /** A route that is missing because of a filter has another verdict than a route that is missing by mistake. */

@@ -69,7 +69,9 @@ export function evaluatePolicies(
     inport: inport?.name ?? "",
     ...(outport === undefined ? {} : { outport }),
   });
-  const fields = { get: (name: string) => (unknownFields?.test(name) ? undefined : context.fields.get(name)) };
+  const fields = {
+    get: (name: string) => (unknownFields?.test(name) ? undefined : context.fields.get(name)),
+  };
   const { matched, blocker } = evaluateMatchRules(listPolicies(view, router), { ...context, fields });
   if (blocker === null && matched?.action === "jump")
     return { matched, blocker: { rule: matched, certain: false }, choices: routes };

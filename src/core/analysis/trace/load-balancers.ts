@@ -1,6 +1,7 @@
 /** Matches packets against load balancer VIPs and sends them to the backends. */
 
 import type { RowRef, ZoneView } from "#core/model/index";
+import { isTrue } from "#core/model/index";
 import { isSameAddress, parseAddress } from "#core/net/prefix";
 import { parseVip, parseVipPort } from "#core/net/vips";
 import type { LoadBalancer } from "#core/schema/nb";
@@ -44,11 +45,38 @@ export function isFromBackend(loadBalancers: readonly LoadBalancer[], packet: Tr
   return (
     packet.isReply &&
     loadBalancers.some((loadBalancer) =>
-      [...loadBalancer.vips.values()]
-        .flatMap(splitBackends)
-        .some((backend) => matchesEndpoint(loadBalancer, backend, packet.source, packet.service)),
+      listBackends(loadBalancer).some((backend) =>
+        matchesEndpoint(loadBalancer, backend, packet.source, packet.service),
+      ),
     )
   );
+}
+
+/** Lists the backends of all VIPs, each as `ADDRESS` or `ADDRESS:PORT`. */
+export function listBackends({ vips }: LoadBalancer): string[] {
+  return [...vips.values()].flatMap(splitBackends);
+}
+
+/** Checks whether a load balancer translates without connection tracking (ovn-nb(5), `use_stateless_nat`). */
+export function isStatelessLoadBalancer({ options }: LoadBalancer): boolean {
+  return isTrue(options.get("use_stateless_nat"));
+}
+
+/**
+ * Reports a stateless load balancer that has the packet's source as a backend. Its router can replace that source
+ * with the VIP, even if the client contacted the backend directly (lr_out_snat, observed in 26.03.1).
+ */
+export function checkStatelessBackends(
+  trail: TraceState,
+  loadBalancers: readonly LoadBalancer[],
+): TraceState {
+  const { source, service, isReply } = trail.packet;
+  const found = loadBalancers
+    .filter(isStatelessLoadBalancer)
+    .find((one) =>
+      listBackends(one).some((text) => matchesEndpoint(one, text, source, isReply ? service : null)),
+    );
+  return found === undefined ? trail : checkSettings(trail, loadBalancerRef(found), found);
 }
 
 /** Reports a load balancer whose VIPs are templates, because a template can match any destination. */

@@ -19,7 +19,13 @@ import {
   translatePacket,
 } from "./connections.ts";
 import type { VipMatch } from "./load-balancers.ts";
-import { checkTemplates, findMatchingVip, isFromBackend, selectBackends } from "./load-balancers.ts";
+import {
+  checkStatelessBackends,
+  checkTemplates,
+  findMatchingVip,
+  isFromBackend,
+  selectBackends,
+} from "./load-balancers.ts";
 import type { NatRule } from "./nat-rules.ts";
 import { listNatRules, selectNatRule } from "./nat-rules.ts";
 import type { TraceState } from "./trace-state.ts";
@@ -79,7 +85,13 @@ export function translateOnEgress(
   const rules = listNatRules(view, router, port);
   const dnatTable = getConnectionTable(before, router._uuid, "dnat");
   const snatTable = getConnectionTable(before, router._uuid, "snat");
-  const restored = reverseDnat(before, router, from, port, rules);
+  const restored = reverseDnat(
+    checkStatelessBackends(before, listLoadBalancers(view, router)),
+    router,
+    from,
+    port,
+    rules,
+  );
   const candidates = rules.filter(
     ({ nat, logical }) => nat.type !== "dnat" && prefixContains(logical, restored.packet.source),
   );

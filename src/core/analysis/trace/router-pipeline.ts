@@ -1,14 +1,15 @@
 /** Simulates the logical router pipeline. */
 
 import { findRedirectBinding, findRedirectChassis, getPinnedChassis } from "#core/deployment/chassis";
-import { findDownBfdSession, hasAdjacentPort } from "#core/deployment/next-hops";
+import { findAttachedSwitch, findDownBfdSession, hasAdjacentPort } from "#core/deployment/next-hops";
 import { hasBehavior } from "#core/deployment/releases";
 import type { FleetState } from "#core/deployment/state/fleet-state";
-import { findPortSwitch } from "#core/deployment/switch-ports";
+import { findPortSwitch, hasLocalnetPort } from "#core/deployment/switch-ports";
 import type { ZoneView } from "#core/model/index";
 import {
   listLoadBalancers,
   listRouterPorts,
+  listStaticRoutes,
   memoizePerPass,
   routerPortRef,
   routerRef,
@@ -17,7 +18,8 @@ import { hostKeys } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, isSameAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "#core/schema/nb";
-import { nbctlFix, uniqueNameOrUuid } from "../fixes/fixes.ts";
+import type { Chassis } from "#core/schema/sb";
+import { nbctlFix, removeOptionFix, uniqueNameOrUuid } from "../fixes/fixes.ts";
 import { isAggregateDiscard } from "../routing/aggregate-discards.ts";
 import type { ForwardingChoice } from "../routing/route-lookup.ts";
 import { lookupRoutes } from "../routing/route-lookup.ts";
@@ -27,7 +29,7 @@ import { hasNatAddress, listLoadBalancerPorts, translateOnEgress, translateOnIng
 import { applyPolicies } from "./router-policies.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
 import { addObstacle, addSteps, checkPortGateway, endTrace, moveToChassis } from "./trace-state.ts";
-import { checkSettings } from "./unsupported-settings.ts";
+import { checkSettings, reportUnsupported } from "./unsupported-settings.ts";
 import { crossTransitRouter, isPortOwnerUnavailable, reportUnavailableOwner } from "./zone-crossing.ts";
 
 /** The number of routers that a packet can traverse with the usual TTL of 64. */
@@ -106,7 +108,8 @@ export function routePacket(
         addObstacle(now, {
           cause: "no-route",
           text: `router ${router.name} has no route to ${destination} in route table ${table}, which port ${port?.name} uses`,
-          row,
+          // A table without any route is a mistake in the port's option, and not a decision about this destination.
+          row: port === null || hasRouteTable(view, router, table) ? row : routerPortRef(port),
           fix: { zone: null, argv: ["ovn-icctl", "doctor"] },
         }),
       );
@@ -117,6 +120,10 @@ export function routePacket(
   const { trail: afterPolicies, legs: chosen } = applyPolicies(now, router, port, choices);
   return chosen.flatMap((choice) => forwardToNexthop(fleet, afterPolicies, router, port, choice));
 }
+
+const hasRouteTable = memoizePerPass((view: ZoneView, router: LogicalRouter, table: string) =>
+  listStaticRoutes(view, router).some((route) => route.route_table === table),
+);
 
 /** Finds a matching static route that ovn-northd ignores because its BFD session is down. */
 function findBfdDownRoute(
@@ -251,7 +258,30 @@ function redirectToGateway(trail: TraceState, port: LogicalRouterPort): TraceSta
   const chassis = findRedirectChassis(view, port.name);
   return chassis === undefined
     ? { ...checkPortGateway(trail, trail.zone, port), chassis: null }
-    : moveToChassis(trail, chassis, binding);
+    : moveToChassis(checkBridgedRedirect(trail, port, chassis), chassis, binding);
+}
+
+/**
+ * Checks a port with `options:redirect-type=bridged`. Other chassis reach its gateway through the localnet port of
+ * its switch instead of a tunnel, and drop the packet if the switch has none (observed in 23.03.1 and 26.03.1).
+ */
+function checkBridgedRedirect(trail: TraceState, port: LogicalRouterPort, gateway: Chassis): TraceState {
+  const { chassis, zone } = trail;
+  if (port.options.get("redirect-type") !== "bridged" || chassis?._uuid === gateway._uuid) return trail;
+  const row = routerPortRef(port);
+  const ls = findAttachedSwitch(zone.view, port);
+  if (chassis === null || ls === undefined || hasLocalnetPort(zone.view, ls))
+    return reportUnsupported(
+      trail,
+      row,
+      `trace does not simulate options:redirect-type=bridged of ${row.table} ${row.name}`,
+    );
+  const text =
+    `router port ${port.name} has options:redirect-type=bridged, ` +
+    `and switch ${ls.name} has no localnet port to reach chassis ${gateway.name} from ${chassis.name}`;
+  const fix = removeOptionFix(zone, row, "redirect-type");
+  // ovn-trace(8) does not take the packet's chassis into account.
+  return addObstacle({ ...trail, openSegment: null }, { cause: "no-localnet-port", text, row, fix });
 }
 
 function isRouterAddress(view: ZoneView, router: LogicalRouter, address: Address): boolean {

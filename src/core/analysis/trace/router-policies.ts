@@ -24,7 +24,8 @@ export function applyPolicies(
   }
   if (matched === null) return { trail, legs };
   const step = { kind: "policy", zone, row: matched.row, action: matched.action } as const;
-  return { trail: addSteps(trail, step), legs: choices };
+  const marked = Number(matched.options.get("pkt_mark")) > 0 ? { ...trail, markedBy: matched.row } : trail;
+  return { trail: addSteps(marked, step), legs: choices };
 }
 
 function describePolicyVerb({ action }: Pick<LogicalRouterPolicy, "action">): string {

@@ -39,7 +39,7 @@ import type { VipMatch } from "./load-balancers.ts";
 import { checkTemplates, findMatchingVip, selectBackends } from "./load-balancers.ts";
 import { ANY_HOST_PORT, hasReachedTarget, listHostChassis } from "./network-endpoints.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
-import { addObstacle, addSteps, endTrace, moveToChassis } from "./trace-state.ts";
+import { addObstacle, addSteps, endTrace, moveToChassis, usesUserspaceDatapath } from "./trace-state.ts";
 import { checkSettings } from "./unsupported-settings.ts";
 import { checkBridgeMapping, findUplinkPort } from "./uplinks.ts";
 import { crossTransitSwitch } from "./zone-crossing.ts";
@@ -292,7 +292,7 @@ function checkRecirculation(trail: TraceState, ls: LogicalSwitch): TraceState {
   const { chassis, steps, zone } = trail;
   const isAtRisk =
     chassis !== null &&
-    ["netdev", "dummy"].includes(chassis.other_config.get("datapath-type") ?? "") &&
+    usesUserspaceDatapath(chassis) &&
     steps.filter(({ kind }) => kind === "nat").length > 1 &&
     !steps.some(({ kind }) => kind === "tunnel") &&
     tracksConnections(zone.view, ls) &&

@@ -72,6 +72,8 @@ export interface TraceState {
   readonly isHypothetical?: boolean;
   /** Whether port security and the ACLs for specific ports are ignored at VM ports. */
   readonly isAnyHost: boolean;
+  /** The policy that has set `pkt.mark` on the current chassis. A tunnel does not carry the mark. */
+  readonly markedBy?: RowRef | null;
   /** The completed per-zone segments of the path. */
   readonly segments: readonly ZoneSegment[];
   readonly openSegment: OpenZoneSegment | null;
@@ -200,7 +202,7 @@ export function moveToChassis(
   if (result.state === "unusable") return reportTunnelProblem(there, row, result.problem);
   const { type, endpoints } = result.tunnel;
   const listAddresses = (end: "from" | "to") => [...new Set(endpoints.map((pair) => pair[end]))];
-  return addSteps(there, {
+  return addSteps(checkPacketMark(there, from), {
     kind: "tunnel",
     zone: zone.name,
     row,
@@ -210,6 +212,24 @@ export function moveToChassis(
     overhead: endpoints.reduce((largest, { overhead }) => Math.max(largest, overhead), 0),
     ...keys,
   });
+}
+
+/**
+ * Checks a marked packet that enters a tunnel. The userspace datapath uses only the underlay routes that have the
+ * same mark (ovs-vswitchd(8), `ovs/route/add`), and no database lists these routes.
+ */
+function checkPacketMark(trail: TraceState, sender: Chassis): TraceState {
+  const { markedBy: row } = trail;
+  if (row == null) return trail;
+  const cleared = { ...trail, markedBy: null };
+  if (!usesUserspaceDatapath(sender)) return cleared;
+  const text = `a policy sets pkt_mark, and the userspace datapath on chassis ${sender.name} drops the packet unless it has a tunnel route for that mark`;
+  return addObstacle(cleared, { cause: "no-tunnel", text, row, certain: false });
+}
+
+/** Checks whether a chassis forwards packets in ovs-vswitchd, as with DPDK, instead of in the kernel. */
+export function usesUserspaceDatapath({ other_config: config }: Chassis): boolean {
+  return ["netdev", "dummy"].includes(config.get("datapath-type") ?? "");
 }
 
 /**
@@ -238,7 +258,9 @@ function reportTunnelProblem(
   certain = true,
 ): TraceState {
   if (problem.reason === "not-gateway" && hasGatewayObstacle(trail)) return trail;
-  const obstacle = { text: describeTunnelProblem(problem), row, certain };
+  // The option has an effect only on a chassis that runs ovs-monitor-ipsec, which no database shows.
+  const isEnforced = problem.reason !== "ipsec-mismatch";
+  const obstacle = { text: describeTunnelProblem(problem), row, certain: certain && isEnforced };
   if (problem.reason === "key-too-large")
     return addObstacle(trail, {
       ...obstacle,

@@ -4,7 +4,7 @@ import { analyzeReachability, compareReachability } from "#core/analysis/reachab
 import { FleetState } from "#core/deployment/state/fleet-state";
 import type { FleetFixture } from "../doctor/fleet-fixture.ts";
 import { createFleetWithVms } from "../trace/fixtures.ts";
-import { addRoutedNetworks } from "./fixtures.ts";
+import { addPolicy, addRoutedNetworks, setRoutes } from "./fixtures.ts";
 
 type Change = (fixture: FleetFixture) => FleetFixture;
 
@@ -75,4 +75,69 @@ test("changing the protocol of a VIP loses its path", () => {
   expect(compareReachability(createFleet("udp"), createFleet("tcp"))).toMatchObject([
     { effect: "lost", destinations: [{ prefix: "10.0.2.200/32" }], causes: [{ cause: "no-service" }] },
   ]);
+});
+
+const addLoadBalancer = (fixture: FleetFixture, table: string, owner: string, row: Record<string, unknown>) =>
+  fixture
+    .add("az1.nb", "Load_Balancer", { name: "lb", ...row })
+    .set("az1.nb", table, owner, { load_balancer: ["lb"] });
+
+test.each([
+  ["Logical_Switch", "ls1", { "10.0.2.10": "10.0.1.77" }],
+  ["Logical_Router", "lr1", { "10.0.2.10:80": "10.0.1.77:80" }],
+])(
+  "a VIP of %s %s that sends a remote host's traffic to a missing backend breaks the path",
+  (table, owner, vips) => {
+    const fixture = addLoadBalancer(createFleetWithVms(), table, owner, { vips });
+    expect(summarize(fixture, "10.0.2.0/24")).toBe("partly-broken no-neighbour");
+  },
+);
+
+test("the path to the backend of a stateless load balancer is unknown", () => {
+  const fixture = addLoadBalancer(createFleetWithVms(), "Logical_Router", "lr1", {
+    protocol: "udp",
+    vips: { "192.0.2.1:53": "10.0.2.10:5353" },
+    options: { use_stateless_nat: "true" },
+  });
+  expect(summarize(fixture, "10.0.2.0/24")).toBe("unknown unsupported");
+});
+
+test.each([
+  ["has no routes", "broken no-route", []],
+  ["has other routes", "not-connected no-route", [{ ip_prefix: "192.0.2.0/24", route_table: "blue" }]],
+])("a network whose route table %s is %s", (_, expected, others) => {
+  const routes = [{ ip_prefix: "10.0.2.0/24" }, ...others].map((row) => ({
+    ...row,
+    nexthop: "169.254.100.2",
+  }));
+  const fixture = setRoutes(createFleetWithVms(), "drop", ...routes);
+  fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { options: { route_table: "blue" } });
+  expect(summarize(fixture, "10.0.2.0/24")).toBe(expected);
+});
+
+test.each([
+  ["system", "reachable"],
+  ["netdev", "unknown no-tunnel"],
+])("a path whose policy marks packets on a %s datapath is %s", (type, expected) => {
+  const fixture = addPolicy(createFleetWithVms(), {
+    match: "ip",
+    action: "allow",
+    options: { pkt_mark: "7" },
+  });
+  fixture.set("az1.sb", "Chassis", "gw1", {
+    other_config: { "is-interconn": "true", "datapath-type": type },
+  });
+  expect(summarize(fixture, "10.0.2.0/24")).toBe(expected);
+});
+
+test.each([
+  ["gw1", "reachable"],
+  ["hv1", "broken no-localnet-port"],
+])("with redirect-type=bridged on the transit port, the path from a VM on %s is %s", (chassis, expected) => {
+  const fixture = createFleetWithVms()
+    .add("az1.sb", "Encap", { _uuid: "hv1", type: "geneve", ip: "10.255.0.9", chassis_name: "hv1" })
+    .add("az1.sb", "Chassis", { name: "hv1", encaps: ["hv1"] })
+    .set("az1.sb", "Port_Binding", "vm1", { chassis })
+    .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { options: { "redirect-type": "bridged" } });
+  expect(summarize(fixture, "10.0.2.0/24")).toBe(expected);
 });

@@ -160,10 +160,10 @@ const CASES: readonly Case[] = [
     "unreachable no-tunnel",
   ],
   [
-    "IPsec in only one zone blocks both directions",
+    "IPsec in only one zone may block both directions",
     (fixture) => fixture.set("az2.nb", "NB_Global", "az2", { ipsec: true }),
-    "unreachable no-tunnel",
-    "unreachable no-tunnel",
+    "unknown no-tunnel?",
+    "unknown no-tunnel?",
   ],
   [
     "a drop ACL with a missing address set is not installed",
