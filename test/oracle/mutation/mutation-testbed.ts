@@ -40,6 +40,9 @@ const MIN_WORKING_SHARE = 0.5;
 /** Separates the seed of a replacement from the seeds of other deployments. */
 const REPLACEMENT_SEED_STEP = 1_000_003;
 const FIRST_SOURCE_PORT = 10_000;
+/** The number of source ports with which a flow is tested on all of its ECMP routes. */
+const ECMP_TEST_COUNT = 10;
+const FIRST_ECMP_TEST_PORT = 30_000;
 
 export class MutationTestbed {
   readonly release: OvnRelease;
@@ -47,6 +50,7 @@ export class MutationTestbed {
   readonly #clients: DatabaseClients;
   #deployment: ExtendedDeployment = { zones: [], steps: [], hosts: [], services: [], standbyZones: [] };
   #seed = 0;
+  #nextTestPort = FIRST_ECMP_TEST_PORT;
   #flows: readonly WorkingFlow[] = [];
   #rows: readonly SavedRow[] = [];
   #baseline: FleetState | undefined;
@@ -169,13 +173,32 @@ export class MutationTestbed {
   }
 
   /**
-   * Checks that lost flows work again after an undo, which proves that the mutation lost them. If they do not, the
-   * deployment is recreated and the check is repeated. New UUIDs can change the ECMP route of a flow.
+   * Returns the lost flows that work again after an undo, which proves that the mutation lost them. If a flow still
+   * fails on every ECMP route, the deployment is recreated and the check is repeated.
+   *
+   * @returns null if the flows cannot be restored
    */
-  async restoreFlows(lost: readonly WorkingFlow[]): Promise<boolean> {
-    if ((await this.findLost(lost)).length === 0) return true;
+  async restoreFlows(lost: readonly WorkingFlow[]): Promise<WorkingFlow[] | null> {
+    const failing = await this.findLost(lost);
+    // New UUIDs can move a flow to an ECMP route that never worked.
+    const moved = await this.findUnreliable(failing);
+    this.#flows = this.#flows.filter((flow) => !moved.includes(flow));
+    const others = lost.filter((flow) => !moved.includes(flow));
+    if (moved.length === failing.length) return others;
     await this.redeploy();
-    return (await this.findLost(lost)).length === 0;
+    return (await this.findLost(others)).length === 0 ? others : null;
+  }
+
+  /** Returns the flows that work with only some source ports, because only some of their ECMP routes work. */
+  async findUnreliable(flows: readonly WorkingFlow[]): Promise<WorkingFlow[]> {
+    const unreliable: WorkingFlow[] = [];
+    for (const one of flows) {
+      const outcomes = new Set<boolean>();
+      for (let i = 0; i < ECMP_TEST_COUNT && outcomes.size < 2; i++)
+        outcomes.add((await this.#sendFlow({ ...one.flow, sourcePort: this.#nextTestPort++ })).works);
+      if (outcomes.size === 2) unreliable.push(one);
+    }
+    return unreliable;
   }
 
   async #sendFlow(flow: PacketFlow): Promise<FlowOutcome> {

@@ -24,6 +24,7 @@ const OUTCOMES = {
   "vm-port": "a VM's own port loses flows, which is outside a path",
   "never-worked": "a path becomes broken on which no flow worked before",
   "no-host": "a path becomes broken that has no host to test it with",
+  rehashed: "the lost flows have moved to an ECMP route that fails without the mutation too",
   discarded: "the lost flows do not work without the mutation either",
   "not-named": "MISS: the comparison omits the path of a lost flow",
   "no-error": "MISS: flows are lost, but the status has no error",
@@ -113,8 +114,9 @@ async function runMutation(
     lostFlows,
     unknownFlows,
   });
-  if (!(await testbed.restoreFlows(failed))) return finish("discarded");
-  const lost = [...failed, ...(await testbed.send(extraFlows.filter((flow) => !unaffected.has(flow))))];
+  const restored = await testbed.restoreFlows(failed);
+  if (restored === null || (restored.length === 0 && failed.length > 0)) return finish("discarded");
+  const lost = [...restored, ...(await testbed.send(extraFlows.filter((flow) => !unaffected.has(flow))))];
   if (lost.length === 0) {
     if (broken.length === 0) return finish("harmless");
     const refuted = tested.find(({ flows }) => flows.some((flow) => unaffected.has(flow)));
@@ -133,9 +135,13 @@ async function runMutation(
       `${JSON.stringify(example.flow)}\n    before: ${describeVerdicts(before.fleet, example)}\n    after: ${describeVerdicts(after, example)}`;
     return finish(outcome, detail, lost.length, unknown.length);
   };
-  if (omitted.length > 0) return report("not-named", omitted);
+  // Any change can reorder the routes of an ECMP group, and so move a flow to a route that already lost packets.
+  const rehashed = await testbed.findUnreliable(omitted);
+  const missed = omitted.filter((flow) => !rehashed.includes(flow));
+  if (missed.length > 0) return report("not-named", missed);
+  if (rehashed.length === lost.length) return finish("rehashed");
   // The status cannot have an error for a path whose verdict is unknown.
-  const certain = lost.filter((flow) => !unknown.includes(flow));
+  const certain = lost.filter((flow) => !unknown.includes(flow) && !rehashed.includes(flow));
   if (mutation.kind === "fault" && certain.length > 0 && !hasStatusError(before, after, certain))
     return report("no-error", certain);
   return report(unknown.length > 0 ? "unknown" : "reported", unknown);
