@@ -81,7 +81,8 @@ function restrictNat(column: string, addresses: string): Mutation {
 
 const GLOBAL_MUTATIONS = [
   setValue("nb.NB_Global.name", ({ zone }) => [`${zone}-renamed`]),
-  setValue("nb.NB_Global.ipsec", ["true"]),
+  // With the older release, the oracle's tunnels lose all packets once this is set, even if all zones set it.
+  setValue("nb.NB_Global.ipsec", ["true"], { isNewer: true }),
   setValue("nb.NB_Global.options:default_acl_drop", ["true"], DELIBERATE),
   setValue("nb.NB_Global.options:use_common_zone", ["true"]),
   setValue("nb.NB_Global.options:acl_ct_translation", ["true"]),
@@ -291,7 +292,10 @@ const ROUTER_MUTATIONS = [
     ...MAIN_ROUTERS,
     ...DELIBERATE,
   }),
-  deleteRow("nb.Logical_Router", { ...MAIN_ROUTERS, ...DELIBERATE }),
+  deleteRow("nb.Logical_Router", {
+    where: (row, { release }) => release === "23.03.1" && isNamed(/^lr\d$/)(row),
+    ...DELIBERATE,
+  }),
   deleteRow("nb.Logical_Router", { where: isNamed(/^inner/) }),
 ];
 

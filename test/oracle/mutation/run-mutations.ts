@@ -66,10 +66,11 @@ export async function* runMutations(
     const { description } = instance;
     const processIds = testbed.processIds;
     const result = await runMutation(testbed, { fleet, brokenPaths }, instance).catch((cause: unknown) => {
+      if (processIds !== testbed.processIds) return null;
       throw new Error(`cannot run mutation ${seed} on OVN ${testbed.release}: ${description}`, { cause });
     });
     // After a restart of northd or a server, the result does not depend on the mutation alone.
-    const isValid = processIds === testbed.processIds;
+    const isValid = result !== null && processIds === testbed.processIds;
     deployed = isValid ? wanted : undefined;
     if (isValid) yield { seed, setting, description, ...result };
   }
@@ -97,7 +98,8 @@ async function runMutation(
 ): Promise<Omit<MutationResult, "seed" | "setting" | "description">> {
   await testbed.apply(mutation);
   const after = await testbed.readFleetState();
-  const failed = await testbed.findLost(testbed.flows);
+  // The oracle does not wait for ARP, so it loses the first packet to a next hop that has no static entry.
+  const failed = await testbed.findLost(await testbed.findLost(testbed.flows));
   // The regular flows can miss a loss that affects only one direction, protocol or ECMP route.
   const broken = failed.length > 0 ? [] : listNewlyBrokenPaths(before, after);
   const tested = broken

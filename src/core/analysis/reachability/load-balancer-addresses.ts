@@ -7,7 +7,7 @@ import { clearHostBits, formatAddress, formatPrefix, parseNetwork } from "#core/
 import { parseVip, parseVipPort } from "#core/net/vips";
 import type { LoadBalancer } from "#core/schema/nb";
 import type { TraceService } from "../routing/packet.ts";
-import { isStatelessLoadBalancer, listBackends } from "../trace/load-balancers.ts";
+import { affectsBackendTraffic, listBackends } from "../trace/load-balancers.ts";
 import type { DomainRouter } from "./domains.ts";
 
 /** A VIP or a backend. */
@@ -46,10 +46,10 @@ export function listShadowingVips(routers: readonly DomainRouter[]): LoadBalance
   );
 }
 
-/** Lists the backends whose packets a router translates even if they belong to no load-balanced connection. */
-export function listStatelessBackends({ view, router }: DomainRouter): LoadBalancerAddress[] {
+/** Lists the backends whose packets a router treats differently even if they belong to no load-balanced connection. */
+export function listAffectedBackends({ view, router }: DomainRouter): LoadBalancerAddress[] {
   return listLoadBalancers(view, router)
-    .filter(isStatelessLoadBalancer)
+    .filter(affectsBackendTraffic)
     .flatMap((one) => parseAddresses(one, listBackends(one)));
 }
 

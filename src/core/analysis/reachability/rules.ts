@@ -3,7 +3,7 @@
  * with the same descriptions need only one trace. A description omits the address itself, and any detail that cannot
  * affect a path between zones, because each distinction multiplies the number of traces.
  */
-import { findAttachedSwitch } from "#core/deployment/next-hops";
+import { findAttachedSwitch, isOnPortNetwork } from "#core/deployment/next-hops";
 import { hasLocalnetPort, listSwitchPorts, receivesRouterMac } from "#core/deployment/switch-ports";
 import type { ZoneView } from "#core/model/index";
 import {
@@ -16,6 +16,7 @@ import {
   listRouterPorts,
   listStaticRoutes,
 } from "#core/model/index";
+import { parseAddress } from "#core/net/prefix";
 import { parsePrefixList } from "#core/net/prefix-list";
 import type { ACL, LogicalRouterPort, LogicalSwitch } from "#core/schema/nb";
 import type { TraceService } from "../routing/packet.ts";
@@ -26,7 +27,7 @@ import { AddressSpace } from "./address-space.ts";
 import type { ZoneSwitch } from "./broadcast-domains.ts";
 import { listBroadcastDomains } from "./broadcast-domains.ts";
 import type { DomainRouter, DomainState } from "./domains.ts";
-import { listShadowingVips, listStatelessBackends } from "./load-balancer-addresses.ts";
+import { listShadowingVips, listAffectedBackends } from "./load-balancer-addresses.ts";
 import { hasStrandedHosts } from "./stranded-hosts.ts";
 
 /** A port that stands for all ports that no rule names. */
@@ -102,6 +103,10 @@ export class DomainRules {
         : this.#describe(scope, nat._uuid);
       this.addresses.addRule(nat.logical_ip, rule);
       this.addresses.addRule(nat.external_ip, this.#describe(rule, "external"));
+      const external = parseAddress(nat.external_ip);
+      // No host on the router's networks can have an address for which the router answers.
+      if (external !== null && ports.some((port) => isOnPortNetwork(port, external)))
+        this.addresses.setRole(nat.external_ip, "reserved");
       for (const uuid of [nat.allowed_ext_ips, nat.exempted_ext_ips]) {
         const name = view.nb.Address_Set.get(uuid ?? "")?.name;
         for (const prefix of (name && view.sbIndexes.addressSetByName.get(name)?.addresses) || [])
@@ -117,7 +122,7 @@ export class DomainRules {
   #addLoadBalancers({ index, routers }: DomainState): void {
     const vips = listShadowingVips(routers);
     for (const { prefix } of vips) this.addresses.setRole(prefix, "shadowed");
-    for (const { loadBalancer, prefix, service } of [...vips, ...routers.flatMap(listStatelessBackends)]) {
+    for (const { loadBalancer, prefix, service } of [...vips, ...routers.flatMap(listAffectedBackends)]) {
       this.addresses.addRule(prefix, this.#describe(index, loadBalancer._uuid, prefix));
       if (service !== null) this.#addService(service.protocol, service.port);
     }
@@ -236,7 +241,6 @@ function describePort(view: ZoneView, port: LogicalRouterPort, matches: string):
     links.map((link) => [
       link.enabled,
       [...link.options].filter(([key]) => key !== "router-port"),
-      link.port_security,
       receivesRouterMac(link, port),
     ]),
     [...ls.other_config].filter(([key]) => !ADDRESS_ASSIGNMENT_KEYS.has(key)),

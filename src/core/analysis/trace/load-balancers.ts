@@ -57,22 +57,22 @@ export function listBackends({ vips }: LoadBalancer): string[] {
   return [...vips.values()].flatMap(splitBackends);
 }
 
-/** Checks whether a load balancer translates without connection tracking (ovn-nb(5), `use_stateless_nat`). */
-export function isStatelessLoadBalancer({ options }: LoadBalancer): boolean {
-  return isTrue(options.get("use_stateless_nat"));
+/**
+ * Checks whether a load balancer changes how its router handles every packet from a backend, even if the client
+ * contacted the backend directly (lr_in_gw_redirect and lr_out_snat, observed in 26.03.1).
+ */
+export function affectsBackendTraffic({ options }: LoadBalancer): boolean {
+  return ["use_stateless_nat", "distributed"].some((key) => isTrue(options.get(key)));
 }
 
-/**
- * Reports a stateless load balancer that has the packet's source as a backend. Its router can replace that source
- * with the VIP, even if the client contacted the backend directly (lr_out_snat, observed in 26.03.1).
- */
-export function checkStatelessBackends(
+/** Makes the verdict unknown for a packet from a backend for which `affectsBackendTraffic` holds. */
+export function checkBackendTraffic(
   trail: TraceState,
   loadBalancers: readonly LoadBalancer[],
 ): TraceState {
   const { source, service, isReply } = trail.packet;
   const found = loadBalancers
-    .filter(isStatelessLoadBalancer)
+    .filter(affectsBackendTraffic)
     .find((one) =>
       listBackends(one).some((text) => matchesEndpoint(one, text, source, isReply ? service : null)),
     );

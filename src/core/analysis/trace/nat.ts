@@ -20,7 +20,7 @@ import {
 } from "./connections.ts";
 import type { VipMatch } from "./load-balancers.ts";
 import {
-  checkStatelessBackends,
+  checkBackendTraffic,
   checkTemplates,
   findMatchingVip,
   isFromBackend,
@@ -86,7 +86,7 @@ export function translateOnEgress(
   const dnatTable = getConnectionTable(before, router._uuid, "dnat");
   const snatTable = getConnectionTable(before, router._uuid, "snat");
   const restored = reverseDnat(
-    checkStatelessBackends(before, listLoadBalancers(view, router)),
+    checkBackendTraffic(before, listLoadBalancers(view, router)),
     router,
     from,
     port,

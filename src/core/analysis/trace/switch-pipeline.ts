@@ -113,7 +113,8 @@ function forwardOnSwitch(
   // with ARP. ovn-trace(8) does not simulate ARP. Therefore, do not record this zone's part of the path for
   // comparison with ovn-trace.
   const isKnown = listPortAddresses(out).includes(formatAddress(nexthop));
-  const known = isKnown ? entered : { ...entered, openSegment: null };
+  // The sending zone drops the packet if its copy of the port is disabled (ls_in_l2_lkup).
+  const known = checkSwitchPort(isKnown ? entered : { ...entered, openSegment: null }, ls, out);
   const { trail: crossed, port: there } = crossTransitSwitch(fleet, known, ls, port, out);
   const other = there === null ? undefined : findPortSwitch(crossed.zone.view, there);
   // The egress pipeline runs in the zone that owns the port.
@@ -363,7 +364,7 @@ export function applyPortFilters(
 }
 
 function applyPortSecurity(trail: TraceState, port: LogicalSwitchPort, address: Address): TraceState {
-  if (isAllowedByPortSecurity(trail.zone.view, port, address)) return trail;
+  if (isAllowedByPortSecurity(port, address)) return trail;
   const option = { option: "port_security", value: port.port_security.join(", ") };
   const row = { ...switchPortRef(port), ...option };
   const text = `port security on ${port.name} does not allow ${formatAddress(address)} (allowed: ${option.value})`;
@@ -415,10 +416,10 @@ function suggestNexthopFix({ steps, zone }: TraceState, nexthop: Address): Fix |
 }
 
 /** Whether a port's security settings allow an address. See ovn-nb(5), Logical_Switch_Port.port_security. */
-function isAllowedByPortSecurity(view: ZoneView, port: LogicalSwitchPort, address: Address): boolean {
-  if (port.port_security.length === 0) return true;
-  const routerMac = findPeerRouterPort(view, port)?.mac;
-  const [own, allowed] = [routerMac === undefined ? port.addresses : [routerMac], port.port_security].map(
+function isAllowedByPortSecurity(port: LogicalSwitchPort, address: Address): boolean {
+  // ovn-controller does not enforce the settings of a port that links two datapaths (observed in 23.03.1 and 26.03.1).
+  if (port.port_security.length === 0 || port.type === "router" || port.type === "switch") return true;
+  const [own, allowed] = [port.addresses, port.port_security].map(
     (texts) => texts.flatMap((text) => parsePortAddresses(text) ?? []),
   );
   if (allowed === undefined || allowed.length === 0) return true;

@@ -49,7 +49,7 @@ test.each<[string, string, Change]>([
 test.each<[string, string, Record<string, unknown>]>([
   ["names a missing router port", "broken no-switch-port", { options: { "router-port": "missing" } }],
   ["has no addresses", "broken mac-mismatch", { addresses: [] }],
-  ["allows only another MAC", "broken port-security", { port_security: [OTHER_MAC] }],
+  ["allows only another MAC", "reachable", { port_security: [OTHER_MAC] }],
 ])("a network whose port to the router %s is %s", (_, expected, columns) => {
   expect(summarize(setPort("ls2-lr2", columns)(createFleetWithVms()), "10.0.2.0/24")).toBe(expected);
 });
@@ -93,11 +93,11 @@ test.each([
   },
 );
 
-test("the path to the backend of a stateless load balancer is unknown", () => {
+test.each(["use_stateless_nat", "distributed"])("the path to a backend of a load balancer with %s is unknown", (key) => {
   const fixture = addLoadBalancer(createFleetWithVms(), "Logical_Router", "lr1", {
     protocol: "udp",
     vips: { "192.0.2.1:53": "10.0.2.10:5353" },
-    options: { use_stateless_nat: "true" },
+    options: { [key]: "true" },
   });
   expect(summarize(fixture, "10.0.2.0/24")).toBe("unknown unsupported");
 });
@@ -140,4 +140,17 @@ test.each([
     .set("az1.sb", "Port_Binding", "vm1", { chassis })
     .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { options: { "redirect-type": "bridged" } });
   expect(summarize(fixture, "10.0.2.0/24")).toBe(expected);
+});
+
+test("a disabled remote port breaks the paths to its zone", () => {
+  const fixture = createFleetWithVms().set("az1.nb", "Logical_Switch_Port", "ts1-az2", { enabled: false });
+  expect(summarize(fixture, "10.0.2.0/24")).toBe("broken port-disabled");
+});
+
+test("an SNAT address on a connected network is not one of its hosts", () => {
+  const fixture = createFleetWithVms()
+    .add("az2.nb", "NAT", { _uuid: "nat", type: "snat", external_ip: "10.0.2.200", logical_ip: "192.0.2.0/24" })
+    .set("az2.nb", "Logical_Router", "lr2", { nat: ["nat"], options: { chassis: "gw2" } });
+  const { groups } = analyzeReachability(new FleetState(fixture.dumps));
+  expect(groups.flatMap(({ causes }) => causes)).toEqual([]);
 });
