@@ -7,8 +7,8 @@ import { formatResult, isMiss, runMutations } from "./run-mutations.ts";
 
 /** The seeds of each release share one small deployment. */
 const SAMPLES = [
-  { release: "23.03.1", seeds: [2023, 2024] },
-  { release: "26.03.1", seeds: [2023, 2024] },
+  { release: "23.03.1", seeds: [10_041, 10_043, 10_055] },
+  { release: "26.03.1", seeds: [10_043, 10_045, 10_054] },
 ] as const;
 
 test.for(SAMPLES)(

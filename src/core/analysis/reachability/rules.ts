@@ -27,7 +27,7 @@ import { AddressSpace } from "./address-space.ts";
 import type { ZoneSwitch } from "./broadcast-domains.ts";
 import { listBroadcastDomains } from "./broadcast-domains.ts";
 import type { DomainRouter, DomainState } from "./domains.ts";
-import { listShadowingVips, listAffectedBackends } from "./load-balancer-addresses.ts";
+import { listAffectedBackends, listShadowingVips } from "./load-balancer-addresses.ts";
 import { hasStrandedHosts } from "./stranded-hosts.ts";
 
 /** A port that stands for all ports that no rule names. */

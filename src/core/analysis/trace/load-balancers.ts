@@ -66,10 +66,7 @@ export function affectsBackendTraffic({ options }: LoadBalancer): boolean {
 }
 
 /** Makes the verdict unknown for a packet from a backend for which `affectsBackendTraffic` holds. */
-export function checkBackendTraffic(
-  trail: TraceState,
-  loadBalancers: readonly LoadBalancer[],
-): TraceState {
+export function checkBackendTraffic(trail: TraceState, loadBalancers: readonly LoadBalancer[]): TraceState {
   const { source, service, isReply } = trail.packet;
   const found = loadBalancers
     .filter(affectsBackendTraffic)

@@ -419,8 +419,8 @@ function suggestNexthopFix({ steps, zone }: TraceState, nexthop: Address): Fix |
 function isAllowedByPortSecurity(port: LogicalSwitchPort, address: Address): boolean {
   // ovn-controller does not enforce the settings of a port that links two datapaths (observed in 23.03.1 and 26.03.1).
   if (port.port_security.length === 0 || port.type === "router" || port.type === "switch") return true;
-  const [own, allowed] = [port.addresses, port.port_security].map(
-    (texts) => texts.flatMap((text) => parsePortAddresses(text) ?? []),
+  const [own, allowed] = [port.addresses, port.port_security].map((texts) =>
+    texts.flatMap((text) => parsePortAddresses(text) ?? []),
   );
   if (allowed === undefined || allowed.length === 0) return true;
   const macs = (own ?? []).map(({ mac }) => hostKey(mac));

@@ -93,14 +93,17 @@ test.each([
   },
 );
 
-test.each(["use_stateless_nat", "distributed"])("the path to a backend of a load balancer with %s is unknown", (key) => {
-  const fixture = addLoadBalancer(createFleetWithVms(), "Logical_Router", "lr1", {
-    protocol: "udp",
-    vips: { "192.0.2.1:53": "10.0.2.10:5353" },
-    options: { [key]: "true" },
-  });
-  expect(summarize(fixture, "10.0.2.0/24")).toBe("unknown unsupported");
-});
+test.each(["use_stateless_nat", "distributed"])(
+  "the path to a backend of a load balancer with %s is unknown",
+  (key) => {
+    const fixture = addLoadBalancer(createFleetWithVms(), "Logical_Router", "lr1", {
+      protocol: "udp",
+      vips: { "192.0.2.1:53": "10.0.2.10:5353" },
+      options: { [key]: "true" },
+    });
+    expect(summarize(fixture, "10.0.2.0/24")).toBe("unknown unsupported");
+  },
+);
 
 test.each([
   ["has no routes", "broken no-route", []],
@@ -149,7 +152,12 @@ test("a disabled remote port breaks the paths to its zone", () => {
 
 test("an SNAT address on a connected network is not one of its hosts", () => {
   const fixture = createFleetWithVms()
-    .add("az2.nb", "NAT", { _uuid: "nat", type: "snat", external_ip: "10.0.2.200", logical_ip: "192.0.2.0/24" })
+    .add("az2.nb", "NAT", {
+      _uuid: "nat",
+      type: "snat",
+      external_ip: "10.0.2.200",
+      logical_ip: "192.0.2.0/24",
+    })
     .set("az2.nb", "Logical_Router", "lr2", { nat: ["nat"], options: { chassis: "gw2" } });
   const { groups } = analyzeReachability(new FleetState(fixture.dumps));
   expect(groups.flatMap(({ causes }) => causes)).toEqual([]);
