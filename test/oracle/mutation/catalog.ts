@@ -303,7 +303,11 @@ const ROUTER_PORT_MUTATIONS = [
   ...[TRANSIT_PORTS, { where: (row: SavedRow) => !isTransitPort(row) }].flatMap((scope) => [
     setValue("nb.Logical_Router_Port.enabled", ["false"], scope),
     setValue("nb.Logical_Router_Port.name", ["renamed"], scope),
-    setValue("nb.Logical_Router_Port.options:route_table", ["green", null], scope),
+    // At a transit port, the option selects the routes to advertise, so its purpose is to withdraw the others.
+    setValue("nb.Logical_Router_Port.options:route_table", ["green", null], {
+      ...scope,
+      ...(scope === TRANSIT_PORTS && DELIBERATE),
+    }),
   ]),
   // The oracle's hosts do not use ARP, so only routers can follow a new MAC.
   setValue(
