@@ -28,6 +28,7 @@ export const snatAddressUnroutable: ZoneCheck = {
   code: "IC0627",
   name: "snat-address-unroutable",
   severity: "error",
+  predictsLoss: true,
   title: "other zones have no route back to a router's SNAT address",
   *findIn({ name: zone, view }, _planned, fleet) {
     if (isDrained(view.options)) return;
