@@ -33,6 +33,11 @@ export function findFailoverLosses(
   fleet: FleetState,
   failovers: readonly PortFailover[],
 ): Map<PortFailover, FailoverLoss> {
+  // Each probe locates its endpoints in the current state, also when it is traced again.
+  return withMemoization(fleet, () => simulateFailovers(fleet, failovers));
+}
+
+function simulateFailovers(fleet: FleetState, failovers: readonly PortFailover[]) {
   const losses = new Map<PortFailover, FailoverLoss>();
   if (failovers.length === 0) return losses;
   const pathsByKey = groupByKeys(probePaths([fleet]), listUsageKeys);
