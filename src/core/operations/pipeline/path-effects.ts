@@ -39,17 +39,21 @@ export const NO_PATH_EFFECTS: PathEffects = { paths: [], errors: [] };
  * @param baseline the simulated state without the change
  * @param after the simulated state with the change
  * @param diff the difference between the forwarding entries of the two states
+ * @param recovering the zones whose ports the change only restores, so that their faults are not new
  */
 export function predictPathEffects(
   baseline: FleetState,
   after: FleetState,
   diff: ForwardingDiff,
+  recovering: readonly string[],
 ): PathEffects {
   // The analysis matches networks by the name of their zone, and a name does not affect traffic.
   if (isZoneRenamed(baseline, after)) return NO_PATH_EFFECTS;
   const { changes, broken } = predictReachability(baseline, after);
   const attached = new Set(
-    [...diff.added.values()].flatMap(({ kind, zone }) => (kind === "port" ? zone : [])),
+    [...diff.added.values()].flatMap(({ kind, zone }) =>
+      kind === "port" && !recovering.includes(zone) ? zone : [],
+    ),
   );
   const isOwnFault = (cause: PathCause) => attached.has(cause.zone ?? "") && !awaitsKubeOvn(after, cause);
   const groups = broken.filter(({ wasUsed, causes }) => wasUsed || causes.some(isOwnFault));

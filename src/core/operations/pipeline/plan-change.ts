@@ -91,13 +91,13 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
     writes: subtractWrites(writes, baseline.writes),
   });
   const { diff } = work;
-  const effects = converged ? predictPathEffects(baseline.state, after, diff) : NO_PATH_EFFECTS;
-  await yieldToIo();
-  const newProblems = subtractProblems(problems, [...baseline.problems, ...current.problems]);
   // Most checks cannot see a zone that is disconnected from the IC databases. Restoring the IC databases
   // reveals the zone's existing problems, which must not prevent the recovery.
   const isIcOnly = steps.every(({ edit }) => edit.zone === null);
   const recovering = isIcOnly ? [...listDisconnectedZones(fleet), ...listRecreatedZones(fleet, edited)] : [];
+  const effects = converged ? predictPathEffects(baseline.state, after, diff, recovering) : NO_PATH_EFFECTS;
+  await yieldToIo();
+  const newProblems = subtractProblems(problems, [...baseline.problems, ...current.problems]);
   const isError = (problem: DoctorProblem) => isBlocking(problem) && !recovering.includes(problem.zone ?? "");
   const blocking = newProblems.filter(isError);
   const isWarning = ({ severity }: DoctorProblem) => severity === "warning";
