@@ -133,9 +133,11 @@ function listNetworks(domain: DomainState, space: AddressSpace): LocatedNetwork[
   const services = domain.routers.flatMap((owner) => listServices(domain, owner));
   for (const { key } of services) space.setRole(key, "reserved");
   for (const { key } of own) space.setRole(key, "local");
-  // A floating IP or a VIP on an uplink is reached through the uplink.
+  // A floating IP or a VIP on an uplink is reached through the uplink, unless it has a route of its own.
   const internal = services.filter(
-    ({ prefix }) => !external.some((one) => prefixContains(one.prefix, prefix)),
+    ({ owner, prefix, key }) =>
+      !external.some((one) => prefixContains(one.prefix, prefix)) ||
+      (owner !== null && getEdgeNetworks(owner.view, owner.router).get(key)?.kind === "routed"),
   );
   const advertised = groupAdvertisedPrefixes(domain);
   const isOffered = createOfferTest(domain, advertised);

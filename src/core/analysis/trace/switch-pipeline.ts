@@ -156,6 +156,8 @@ function deliverToNetwork(
   const isPlausible = isOnPortNetwork(gateway, nexthop) || isLinkLocalNexthop(nexthop);
   if (neighbor?.state === "absent" || (neighbor?.state === "unknown" && !isPlausible))
     return endTrace(reportUnknownNeighbor(fleet, before, ls, nexthop, neighbor));
+  if (neighbor?.state === "found" && neighbor.port._uuid === from._uuid)
+    return endTrace(reportOwnNexthop(before, ls, nexthop));
   const host = neighbor?.state === "found" && neighbor.port.type === "" ? neighbor.port : undefined;
   const isForwarder = host !== undefined && !isSameAddress(nexthop, packet.destination);
   const trail = isForwarder ? checkForwardingHost(before, ls, host) : before;

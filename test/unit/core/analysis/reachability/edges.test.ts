@@ -46,6 +46,38 @@ test.each<[string, string, Change]>([
   expect(summarize(change(addRoutedNetworks(createFleetWithVms(), [ROUTED])), ROUTED)).toBe(expected);
 });
 
+/** Gives lr2 an advertised route whose next hop is lr2's own address. */
+function addOwnRoute(prefix: string): FleetFixture {
+  const fixture = addRoutedNetworks(createFleetWithVms(), [prefix]);
+  return fixture.set("az2.nb", "Logical_Router_Static_Route", prefix, { nexthop: "10.0.2.1" });
+}
+
+test.each([
+  ["a network", ROUTED, "broken"],
+  ["a summary of its networks", "10.0.2.0/23", "not-connected"],
+  ["one address", "172.16.0.9/32", "not-connected"],
+])("a router's route via its own address for %s, %s, is %s", (_, prefix, expected) => {
+  expect(summarize(addOwnRoute(prefix), prefix)).toBe(`${expected} no-neighbour`);
+});
+
+test.each([
+  ["10.0.2.10", "reachable"],
+  ["10.0.2.77", "broken no-neighbour"],
+])("a VIP on an uplink with a host route and backend %s is %s", (backend, expected) => {
+  const fixture = addOwnRoute("203.0.113.9/32")
+    .add("az2.nb", "Load_Balancer", { name: "lb", vips: { "203.0.113.9:80": `${backend}:80` } })
+    .add("az2.nb", "Logical_Router_Port", { name: "ext", mac: OTHER_MAC, networks: ["203.0.113.2/24"] })
+    .add(
+      "az2.nb",
+      "Logical_Switch_Port",
+      { name: "up-ext", type: "router", addresses: ["router"], options: { "router-port": "ext" } },
+      { name: "provider", type: "localnet", addresses: ["unknown"] },
+    )
+    .add("az2.nb", "Logical_Switch", { name: "up", ports: ["up-ext", "provider"] })
+    .set("az2.nb", "Logical_Router", "lr2", { load_balancer: ["lb"], ports: ["lr2-ls1", "lr2-ts1", "ext"] });
+  expect(summarize(fixture, "203.0.113.9/32")).toBe(expected);
+});
+
 test.each<[string, string, Record<string, unknown>]>([
   ["names a missing router port", "broken no-switch-port", { options: { "router-port": "missing" } }],
   ["has no addresses", "broken mac-mismatch", { addresses: [] }],
