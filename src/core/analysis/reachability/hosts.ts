@@ -79,15 +79,7 @@ function listVmAddresses({ zone, view, ls }: ZoneSwitch) {
     const chassisClass = getChassisClass(view, chassis);
     return listPortAddresses(port)
       .flatMap((text) => parsePrefix(text) ?? [])
-      .map((prefix, i) => ({
-        zone,
-        ls,
-        port,
-        chassisClass,
-        prefix,
-        key: formatPrefix(prefix),
-        isPrimary: i === 0,
-      }))
+      .map((prefix) => ({ zone, ls, port, chassisClass, prefix, key: formatPrefix(prefix) }))
       .filter(({ prefix }) => !isLinkLocal(prefix));
   });
 }

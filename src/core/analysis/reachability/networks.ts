@@ -51,8 +51,6 @@ export interface Host {
   readonly port: LogicalSwitchPort;
   /** Equal for the addresses of one state that are on-link for each other. */
   readonly link: string;
-  /** Whether this is the port's first address, which `trace` selects for the port's name. */
-  readonly isPrimary: boolean;
 }
 
 /** A network with the zones that use the same prefix locally, so that they cannot route to this network. */

@@ -204,7 +204,8 @@ function selectCauses(
   )
     return back;
   const mayArrive = requests.some((cause) => cause === null || cause.verdict === "unknown");
-  return mayArrive ? [...forward, ...back] : forward;
+  // A reply cannot start in a zone that was not read, which the request's cause already reports.
+  return mayArrive ? [...forward, ...back.filter(({ cause }) => cause !== "address-unknown")] : forward;
 }
 
 function isIntended({ verdict }: Pick<PathCause, "verdict">): boolean {
@@ -249,8 +250,9 @@ function formatTraceArguments(
   { source, destination, service }: Probe,
 ): string[] {
   const format = ({ zone, owner, host }: LocatedNetwork, address: Address) => {
-    if (host !== undefined) return `${zone}/${host.isPrimary ? host.port.name : formatAddress(address)}`;
-    return owner === null ? formatAddress(address) : `${zone}/${formatAddress(address)}%${owner.record}`;
+    // Other tenants can use the same address.
+    const scope = host?.port.name ?? owner?.record;
+    return `${zone}/${formatAddress(address)}${scope === undefined ? "" : `%${scope}`}`;
   };
   return [
     format(from, source),

@@ -35,6 +35,7 @@ export interface TraceEndpoint {
  * Finds all endpoints that match `[ZONE/]NAME` or `[ZONE/]ADDRESS`. If no port has the address, the result is
  * an endpoint without a location. NAME can also be the Neutron name of a router or port.
  * `[ZONE/]ADDRESS%ROUTER` is any host with that address behind the router, in the notation of RFC 4007 §11.
+ * `[ZONE/]ADDRESS%PORT` selects one of a VM port's addresses. `ZONE/ADDRESS` has no location if the zone was not read.
  */
 export function findTraceEndpoints(fleet: FleetState, text: string): TraceEndpoint[] {
   const zones = [...fleet.zones.values()];
@@ -43,7 +44,8 @@ export function findTraceEndpoints(fleet: FleetState, text: string): TraceEndpoi
     ...named.flatMap((zone) => findEndpointsInZone(zone, text.slice(zone.name.length + 1))),
     ...zones.flatMap((zone) => findEndpointsInZone(zone, text)),
   ];
-  const address = parseAddress(text);
+  const unread = named.find(({ view }) => view === null);
+  const address = parseAddress(unread === undefined ? text : text.slice(unread.name.length + 1));
   return found.length > 0 || address === null ? found : [{ at: null, addresses: [address] }];
 }
 
@@ -64,6 +66,8 @@ function findEndpointsInZone({ name: zone, view }: ZoneState, text: string): Tra
   const [, host = "", scope = ""] = /^([^%]*)%(.*)$/s.exec(text) ?? [];
   const scoped = parseAddress(host);
   if (scoped !== null) {
+    const vm = findVmPorts(view, formatAddress(scoped)).find(({ name }) => name === scope);
+    if (vm !== undefined) return [endpoint(switchPortRef(vm), [scoped])];
     const byUuid = view.nb.Logical_Router.get(scope);
     const routers = byUuid === undefined ? findRoutersByName(view.nb.Logical_Router, scope) : [byUuid];
     return routers.map((router) => createNetworkEndpoint(zone, view, router, scoped));

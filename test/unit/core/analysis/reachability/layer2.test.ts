@@ -1,6 +1,7 @@
 /** Tests the paths between VMs whose switches are linked through a transit switch. */
 import { expect, test } from "vitest";
 import { analyzeReachability, compareReachability, describePathSet } from "#core/analysis/reachability/index";
+import { traceTraffic } from "#core/analysis/trace/index";
 import { FleetState } from "#core/deployment/state/fleet-state";
 import type { FleetFixture } from "../doctor/fleet-fixture.ts";
 import { addLeafSwitch } from "../doctor/leaf-switch.ts";
@@ -97,9 +98,15 @@ test.each<[string, string[], Change]>([
   expect(verdicts.sort()).toEqual(expected);
 });
 
-test("a broken layer 2 path has a trace command that names the VM ports", () => {
-  const [group] = listLayer2Paths(disableLink(createStretchedFleet()));
-  expect(group?.causes[0]?.trace).toEqual(["az1/host1", "az2/host2"]);
+test("the trace command of a layer 2 path selects the VM's second address, which another tenant also uses", () => {
+  const fixture = addDropAcl(addVm(createStretchedFleet(), "172.16.0.3 172.16.0.4"), "ip4.dst == 172.16.0.4");
+  fixture.set("az2.nb", "Logical_Switch_Port", "vm2", { addresses: ["aa:aa:aa:aa:02:10 172.16.0.4"] });
+  const [source = "", target = ""] = listLayer2Paths(fixture).flatMap(({ causes }) => causes)[0]?.trace ?? [];
+  expect([source, target]).toEqual(["az1/172.16.0.1%host1", "az2/172.16.0.4%host3"]);
+  expect(traceTraffic(new FleetState(fixture.dumps), { source, target, service: null })).toMatchObject({
+    to: { name: "host3" },
+    forward: { destination: "172.16.0.4", paths: [{ obstacles: [{ cause: "acl" }] }] },
+  });
 });
 
 test.each<[string, Change]>([

@@ -168,7 +168,15 @@ test("a path to a zone that was not read is unknown, unless the sending zone bre
     },
   });
   const healthy = withoutAz2(createFleetWithVms());
-  expect(summarize(healthy)).toEqual({ [FORWARD]: expect.stringMatching(/^unknown zone-unavailable/) });
+  expect(summarize(healthy)).toEqual({ [FORWARD]: "unknown zone-unavailable" });
+  const fleet = new FleetState(healthy.dumps);
+  const [source = "", target = ""] = analyzeReachability(fleet).groups[0]?.causes[0]?.trace ?? [];
+  // Without the zone, the address would select the port of another tenant in az1.
+  expect(target).toBe("az2/10.0.2.1");
+  expect(traceTraffic(fleet, { source, target, service: null })).toMatchObject({
+    verdict: "unknown",
+    to: null,
+  });
   expect(analyzeReachability(new FleetState(healthy.dumps)).unreadZones).toEqual(["az2"]);
   expect(summarize(withoutAz2(setRoutes(createFleetWithVms(), "drop")))).toEqual({
     [FORWARD]: "broken no-route",
