@@ -4,7 +4,6 @@ export { describeCause, describePathSet, summarizeReachabilityChanges } from "./
 export type { FailoverLoss, PortFailover } from "./failover.ts";
 export { findFailoverLosses } from "./failover.ts";
 export type {
-  PathCause,
   PathCrossing,
   PathGroup,
   PathNetwork,
