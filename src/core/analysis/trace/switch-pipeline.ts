@@ -41,7 +41,7 @@ import { ANY_HOST_PORT, hasReachedTarget, listHostChassis } from "./network-endp
 import type { NextStage, TraceState } from "./trace-state.ts";
 import { addObstacle, addSteps, endTrace, moveToChassis, usesUserspaceDatapath } from "./trace-state.ts";
 import { checkSettings } from "./unsupported-settings.ts";
-import { checkBridgeMapping, findUplinkPort } from "./uplinks.ts";
+import { checkBridgeMapping, checkPhysicalCrossing, findUplinkPort } from "./uplinks.ts";
 import { crossTransitSwitch } from "./zone-crossing.ts";
 
 /** Processes a packet that enters a switch through `port` and is addressed to `nexthop`. */
@@ -166,7 +166,7 @@ function deliverToNetwork(
   const known =
     (host && findBoundChassis(view, host.name)) ?? (target?.zone === zone ? target.chassis : undefined);
   return (known === undefined ? listHostChassis(view, ls) : [known]).flatMap((chassis) => {
-    const moved = chassis === null ? { ...left, chassis } : moveToChassis(left, chassis, undefined);
+    const moved = chassis === null ? { ...left, chassis } : moveToChassis(checkPhysicalCrossing(left, ls, chassis), chassis, undefined);
     const there = applyConnection(moved, getConnectionTable(moved, ANY_HOST_PORT._uuid, "dnat"));
     const arrived = addSteps(there, { kind: "delivery", zone, row, chassis: chassis?.name ?? null });
     return endTrace({ ...arrived, deliveredTo: row, requestPort: gateway });
@@ -248,7 +248,7 @@ function leaveSwitchPort(
     );
   const binding = view.sbIndexes.portByName.get(port.name);
   const chassis = findBoundChassis(view, port.name);
-  const moved = chassis === undefined ? reportUnboundPort(left, port) : moveToChassis(left, chassis, binding);
+  const moved = chassis === undefined ? reportUnboundPort(left, port) : moveToChassis(checkPhysicalCrossing(left, ls, chassis), chassis, binding);
   const there = isStateless(view, ls, "to-lport", port, moved.packet)
     ? moved
     : applyConnection(moved, getConnectionTable(moved, port._uuid, "dnat"));
@@ -275,7 +275,8 @@ function checkGatewayAccess(
   const { chassis, zone } = trail;
   const gateway = findRedirectChassis(zone.view, routerPort.name);
   if (chassis === null || gateway === undefined || gateway._uuid === chassis._uuid) return trail;
-  if (hasLocalnetPort(zone.view, ls) || findRedirectBinding(zone.view, port.name) !== undefined) return trail;
+  if (findRedirectBinding(zone.view, port.name) !== undefined) return trail;
+  if (hasLocalnetPort(zone.view, ls)) return checkPhysicalCrossing(trail, ls, gateway, true);
   const text =
     `router port ${routerPort.name} accepts packets only on chassis ${gateway.name}, ` +
     `and switch ${ls.name} has no localnet port to reach that chassis from ${chassis.name}`;

@@ -194,3 +194,28 @@ test("an SNAT address on a connected network is not one of its hosts", () => {
   const { groups } = analyzeReachability(new FleetState(fixture.dumps));
   expect(groups.flatMap(({ causes }) => causes)).toEqual([]);
 });
+
+test.each([
+  ["uplink:br-ex", "uplink:br-ex", "reachable"],
+  ["uplink:br-ex", "other:br-ex", "broken no-bridge-mapping"],
+])("a physical network whose gateway maps %s and whose VM's chassis maps %s is %s", (near, far, expected) => {
+  const fixture = createFleetWithVms()
+    .add("az2.nb", "Logical_Switch_Port", { name: "localnet", type: "localnet", options: { network_name: "uplink" } })
+    .set("az2.nb", "Logical_Switch", "ls2", { ports: ["ls2-lr2", "vm2", "localnet"] })
+    .set("az2.sb", "Chassis", "gw2", { other_config: { "is-interconn": "true", "ovn-bridge-mappings": near } })
+    .add("az2.sb", "Encap", { _uuid: "hv2", type: "geneve", ip: "10.255.0.9", chassis_name: "hv2" })
+    .add("az2.sb", "Chassis", { name: "hv2", encaps: ["hv2"], other_config: { "ovn-bridge-mappings": far } })
+    .set("az2.sb", "Port_Binding", "vm2", { chassis: "hv2" });
+  expect(summarize(fixture, "10.0.2.0/24")).toBe(expected);
+});
+
+test.each([
+  ["", "reachable"],
+  ["blue", "broken no-route"],
+])("a network behind a dynamic route, from a port with route table '%s', is %s", (table, expected) => {
+  const route = { datapath: "lr1", logical_port: "lr1-ts1", ip_prefix: "10.0.2.0/24", nexthop: "169.254.100.2" };
+  const fixture = setRoutes(createFleetWithVms(), "drop")
+    .add("az1.sb", "Learned_Route", route)
+    .set("az1.nb", "Logical_Router_Port", "lr1-ls1", { options: { route_table: table } });
+  expect(summarize(fixture, "10.0.2.0/24")).toBe(expected);
+});
