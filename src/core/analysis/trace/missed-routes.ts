@@ -14,10 +14,13 @@ import type { RouteExplanation } from "../explain/index.ts";
 import { explainRoute } from "../explain/index.ts";
 import { lookupRoutes } from "../routing/route-lookup.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
-import type { TraceObstacle, TraceStep } from "./steps.ts";
+import type { ObstacleCause, TraceObstacle, TraceStep } from "./steps.ts";
 import type { TraceState } from "./trace-state.ts";
 
 type RouterStep = Extract<TraceStep, { kind: "router" }>;
+
+/** The causes that leave open where a route was meant to lead. */
+const DEAD_END_CAUSES: readonly ObstacleCause[] = ["no-switch-port", "no-router", "no-neighbour"];
 
 /**
  * Returns the problems found on a completed path. If a less specific route or a policy diverted a packet that
@@ -65,7 +68,7 @@ function findMissedRoute(fleet: FleetState, trail: TraceState, to: TraceEndpoint
 /**
  * Finds the router that should have sent the packet to a transit switch. Only routers in the path's last zone
  * are considered. The result is the last router that has a transit port. If no router has a transit port, the
- * result is the last router on the path. Returns undefined if the packet was sent to a transit switch, or if
+ * result is the last router on the path, unless its route ends nowhere. Returns undefined if the packet was sent to a transit switch, or if
  * a router dropped the packet because it had no route.
  */
 function findDivertingStep({ steps, obstacles, zone: { view } }: TraceState): RouterStep | undefined {
@@ -76,7 +79,9 @@ function findDivertingStep({ steps, obstacles, zone: { view } }: TraceState): Ro
   const port = view.nbIndexes.routerPortByName.get(last?.port ?? "");
   if (port === undefined || isOnTransitSwitch(view, port)) return undefined;
   if (obstacles.some(({ cause }) => cause === "no-route")) return undefined;
-  return routed.findLast(({ row }) => hasTransitPort(view, view.nb.Logical_Router.get(row.uuid))) ?? last;
+  const attached = routed.findLast(({ row }) => hasTransitPort(view, view.nb.Logical_Router.get(row.uuid)));
+  // A router without a transit port learns no routes. Its default route may well lead to one that does.
+  return attached ?? (obstacles.some(({ cause }) => DEAD_END_CAUSES.includes(cause)) ? undefined : last);
 }
 
 function hasTransitPort(view: ZoneView, router: LogicalRouter | undefined): boolean {

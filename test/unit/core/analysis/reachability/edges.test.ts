@@ -219,3 +219,24 @@ test.each([
     .set("az1.nb", "Logical_Router_Port", "lr1-ls1", { options: { route_table: table } });
   expect(summarize(fixture, "10.0.2.0/24")).toBe(expected);
 });
+
+test.each([
+  ["lr2-link", "reachable"],
+  [[], "broken no-switch-port"],
+])("a network behind a second router whose default route uses a port with peer %j is %s", (peer, expected) => {
+  const fixture = addRoutedNetworks(createFleetWithVms(), [ROUTED])
+    .set("az2.nb", "Logical_Router_Static_Route", ROUTED, { nexthop: "100.64.0.2" })
+    .add("az2.nb", "Logical_Router_Static_Route", { _uuid: "default", ip_prefix: "0.0.0.0/0", nexthop: "100.64.0.1" })
+    .add(
+      "az2.nb",
+      "Logical_Router_Port",
+      { name: "lr2-link", mac: "02:00:00:00:00:01", networks: ["100.64.0.1/30"], peer: "inner-link" },
+      { name: "inner-link", mac: "02:00:00:00:00:02", networks: ["100.64.0.2/30"], peer },
+      { name: "inner-ls", mac: "02:00:00:00:00:03", networks: ["172.16.0.1/24"] },
+    )
+    .set("az2.nb", "Logical_Router", "lr2", { ports: ["lr2-ts1", "lr2-ls1", "lr2-link"] })
+    .add("az2.nb", "Logical_Router", { name: "inner", ports: ["inner-link", "inner-ls"], static_routes: ["default"] })
+    .add("az2.nb", "Logical_Switch_Port", { name: "ls-inner", type: "router", addresses: ["router"], options: { "router-port": "inner-ls" } })
+    .add("az2.nb", "Logical_Switch", { name: "ls", ports: ["ls-inner"] });
+  expect(summarize(fixture, ROUTED)).toBe(expected);
+});
