@@ -166,7 +166,10 @@ function deliverToNetwork(
   const known =
     (host && findBoundChassis(view, host.name)) ?? (target?.zone === zone ? target.chassis : undefined);
   return (known === undefined ? listHostChassis(view, ls) : [known]).flatMap((chassis) => {
-    const moved = chassis === null ? { ...left, chassis } : moveToChassis(checkPhysicalCrossing(left, ls, chassis), chassis, undefined);
+    const moved =
+      chassis === null
+        ? { ...left, chassis }
+        : moveToChassis(checkPhysicalCrossing(left, ls, chassis), chassis, undefined);
     const there = applyConnection(moved, getConnectionTable(moved, ANY_HOST_PORT._uuid, "dnat"));
     const arrived = addSteps(there, { kind: "delivery", zone, row, chassis: chassis?.name ?? null });
     return endTrace({ ...arrived, deliveredTo: row, requestPort: gateway });
@@ -248,7 +251,10 @@ function leaveSwitchPort(
     );
   const binding = view.sbIndexes.portByName.get(port.name);
   const chassis = findBoundChassis(view, port.name);
-  const moved = chassis === undefined ? reportUnboundPort(left, port) : moveToChassis(checkPhysicalCrossing(left, ls, chassis), chassis, binding);
+  const moved =
+    chassis === undefined
+      ? reportUnboundPort(left, port)
+      : moveToChassis(checkPhysicalCrossing(left, ls, chassis), chassis, binding);
   const there = isStateless(view, ls, "to-lport", port, moved.packet)
     ? moved
     : applyConnection(moved, getConnectionTable(moved, port._uuid, "dnat"));

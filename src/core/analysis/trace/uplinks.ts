@@ -22,7 +22,11 @@ export const findUplinkPort = memoizePerPass(
 );
 
 /** Checks that a chassis is connected to the physical network of a localnet port. The default is the packet's chassis. */
-export function checkBridgeMapping(trail: TraceState, port: LogicalSwitchPort, chassis = trail.chassis): TraceState {
+export function checkBridgeMapping(
+  trail: TraceState,
+  port: LogicalSwitchPort,
+  chassis = trail.chassis,
+): TraceState {
   if (chassis === null || hasBridgeMapping(chassis, port)) return trail;
   const network = port.options.get("network_name") ?? "";
   const text = `ovn-bridge-mappings of chassis ${chassis.name} lacks network "${network}" of localnet port ${port.name}`;
@@ -62,5 +66,10 @@ const listLocalnetPorts = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
 /** A chassis that does not publish its mappings is assumed to have the mapping. */
 function hasBridgeMapping({ other_config: config }: Chassis, { options }: LogicalSwitchPort): boolean {
   const prefix = `${options.get("network_name") ?? ""}:`;
-  return config.get("ovn-bridge-mappings")?.split(",").some((mapping) => mapping.startsWith(prefix)) ?? true;
+  return (
+    config
+      .get("ovn-bridge-mappings")
+      ?.split(",")
+      .some((mapping) => mapping.startsWith(prefix)) ?? true
+  );
 }

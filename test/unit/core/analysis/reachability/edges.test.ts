@@ -200,9 +200,15 @@ test.each([
   ["uplink:br-ex", "other:br-ex", "broken no-bridge-mapping"],
 ])("a physical network whose gateway maps %s and whose VM's chassis maps %s is %s", (near, far, expected) => {
   const fixture = createFleetWithVms()
-    .add("az2.nb", "Logical_Switch_Port", { name: "localnet", type: "localnet", options: { network_name: "uplink" } })
+    .add("az2.nb", "Logical_Switch_Port", {
+      name: "localnet",
+      type: "localnet",
+      options: { network_name: "uplink" },
+    })
     .set("az2.nb", "Logical_Switch", "ls2", { ports: ["ls2-lr2", "vm2", "localnet"] })
-    .set("az2.sb", "Chassis", "gw2", { other_config: { "is-interconn": "true", "ovn-bridge-mappings": near } })
+    .set("az2.sb", "Chassis", "gw2", {
+      other_config: { "is-interconn": "true", "ovn-bridge-mappings": near },
+    })
     .add("az2.sb", "Encap", { _uuid: "hv2", type: "geneve", ip: "10.255.0.9", chassis_name: "hv2" })
     .add("az2.sb", "Chassis", { name: "hv2", encaps: ["hv2"], other_config: { "ovn-bridge-mappings": far } })
     .set("az2.sb", "Port_Binding", "vm2", { chassis: "hv2" });
@@ -213,7 +219,12 @@ test.each([
   ["", "reachable"],
   ["blue", "broken no-route"],
 ])("a network behind a dynamic route, from a port with route table '%s', is %s", (table, expected) => {
-  const route = { datapath: "lr1", logical_port: "lr1-ts1", ip_prefix: "10.0.2.0/24", nexthop: "169.254.100.2" };
+  const route = {
+    datapath: "lr1",
+    logical_port: "lr1-ts1",
+    ip_prefix: "10.0.2.0/24",
+    nexthop: "169.254.100.2",
+  };
   const fixture = setRoutes(createFleetWithVms(), "drop")
     .add("az1.sb", "Learned_Route", route)
     .set("az1.nb", "Logical_Router_Port", "lr1-ls1", { options: { route_table: table } });
@@ -223,20 +234,36 @@ test.each([
 test.each([
   ["lr2-link", "reachable"],
   [[], "broken no-switch-port"],
-])("a network behind a second router whose default route uses a port with peer %j is %s", (peer, expected) => {
-  const fixture = addRoutedNetworks(createFleetWithVms(), [ROUTED])
-    .set("az2.nb", "Logical_Router_Static_Route", ROUTED, { nexthop: "100.64.0.2" })
-    .add("az2.nb", "Logical_Router_Static_Route", { _uuid: "default", ip_prefix: "0.0.0.0/0", nexthop: "100.64.0.1" })
-    .add(
-      "az2.nb",
-      "Logical_Router_Port",
-      { name: "lr2-link", mac: "02:00:00:00:00:01", networks: ["100.64.0.1/30"], peer: "inner-link" },
-      { name: "inner-link", mac: "02:00:00:00:00:02", networks: ["100.64.0.2/30"], peer },
-      { name: "inner-ls", mac: "02:00:00:00:00:03", networks: ["172.16.0.1/24"] },
-    )
-    .set("az2.nb", "Logical_Router", "lr2", { ports: ["lr2-ts1", "lr2-ls1", "lr2-link"] })
-    .add("az2.nb", "Logical_Router", { name: "inner", ports: ["inner-link", "inner-ls"], static_routes: ["default"] })
-    .add("az2.nb", "Logical_Switch_Port", { name: "ls-inner", type: "router", addresses: ["router"], options: { "router-port": "inner-ls" } })
-    .add("az2.nb", "Logical_Switch", { name: "ls", ports: ["ls-inner"] });
-  expect(summarize(fixture, ROUTED)).toBe(expected);
-});
+])(
+  "a network behind a second router whose default route uses a port with peer %j is %s",
+  (peer, expected) => {
+    const fixture = addRoutedNetworks(createFleetWithVms(), [ROUTED])
+      .set("az2.nb", "Logical_Router_Static_Route", ROUTED, { nexthop: "100.64.0.2" })
+      .add("az2.nb", "Logical_Router_Static_Route", {
+        _uuid: "default",
+        ip_prefix: "0.0.0.0/0",
+        nexthop: "100.64.0.1",
+      })
+      .add(
+        "az2.nb",
+        "Logical_Router_Port",
+        { name: "lr2-link", mac: "02:00:00:00:00:01", networks: ["100.64.0.1/30"], peer: "inner-link" },
+        { name: "inner-link", mac: "02:00:00:00:00:02", networks: ["100.64.0.2/30"], peer },
+        { name: "inner-ls", mac: "02:00:00:00:00:03", networks: ["172.16.0.1/24"] },
+      )
+      .set("az2.nb", "Logical_Router", "lr2", { ports: ["lr2-ts1", "lr2-ls1", "lr2-link"] })
+      .add("az2.nb", "Logical_Router", {
+        name: "inner",
+        ports: ["inner-link", "inner-ls"],
+        static_routes: ["default"],
+      })
+      .add("az2.nb", "Logical_Switch_Port", {
+        name: "ls-inner",
+        type: "router",
+        addresses: ["router"],
+        options: { "router-port": "inner-ls" },
+      })
+      .add("az2.nb", "Logical_Switch", { name: "ls", ports: ["ls-inner"] });
+    expect(summarize(fixture, ROUTED)).toBe(expected);
+  },
+);
