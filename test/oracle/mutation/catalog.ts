@@ -100,7 +100,7 @@ const GLOBAL_MUTATIONS = [
   ]),
   setValue("nb.NB_Global.options:ic-route-learn-default", ["true"]),
   deleteRow("icNb.Transit_Switch", DELIBERATE),
-  deleteRow("icNb.Transit_Router", DELIBERATE),
+  runCommands("icNb.Transit_Router", (row) => [`tr-del ${row.get("name")}`], DELIBERATE),
   setValue("icNb.Transit_Router_Port.chassis", ["az1-gw1", "az2-gw2", "retired"]),
   deleteRow("icNb.Transit_Router_Port", DELIBERATE),
 ];

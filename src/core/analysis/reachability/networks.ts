@@ -78,7 +78,7 @@ export function hasSource(domains: readonly DomainState[]): boolean {
 export function classifyNetworks(domains: readonly DomainState[], space: AddressSpace): NetworkClass[] {
   const networks = new Map<string, (LocatedNetwork | undefined)[]>();
   for (const domain of domains)
-    for (const network of listNetworks(domain, space)) {
+    for (const network of listNetworks(domain, space, createRemovalTest(domains, domain))) {
       const key = joinKey(network.zone, network.owner?.key ?? "", network.key);
       const states = networks.get(key) ?? [];
       states[domain.index] = network;
@@ -124,19 +124,37 @@ function selectRanges(ranges: readonly AddressRange[]): readonly AddressRange[] 
   );
 }
 
+/** Returns a function that checks whether a service's router still exists in a later state, but without the service. */
+function createRemovalTest(domains: readonly DomainState[], { index }: DomainState): NetworkTest {
+  const later = new Map(
+    domains
+      .filter((domain) => domain.index > index)
+      .flatMap((domain) =>
+        domain.routers.map((owner) => {
+          const keys = new Set(listServices(domain, owner).map(({ key }) => key));
+          return [joinKey(owner.zone, owner.key), keys] as const;
+        }),
+      ),
+  );
+  return ({ zone, owner, key }) => later.get(joinKey(zone, owner?.key ?? ""))?.has(key) === false;
+}
+
+type NetworkTest = (network: NetworkState) => boolean;
+
 /** Lists the connected networks, and the other networks that are advertised or that another zone routes to. */
-function listNetworks(domain: DomainState, space: AddressSpace): LocatedNetwork[] {
+function listNetworks(domain: DomainState, space: AddressSpace, isRemoved: NetworkTest): LocatedNetwork[] {
   const own = domain.routers.flatMap((owner) => listOwnNetworks(domain, owner));
   const external = own.filter(({ kind }) => kind === "external");
   const services = domain.routers.flatMap((owner) => listServices(domain, owner));
   for (const { key } of services) space.setRole(key, "reserved");
   for (const { key } of own) space.setRole(key, "local");
   // A floating IP or a VIP on an uplink is reached through the uplink, unless it has a route of its own.
-  const internal = services.filter(
-    ({ owner, prefix, key }) =>
-      !external.some((one) => prefixContains(one.prefix, prefix)) ||
-      (owner !== null && getEdgeNetworks(owner.view, owner.router).get(key)?.kind === "routed"),
-  );
+  // Other zones may use it nevertheless, so a comparison traces it if it is removed.
+  const internal = services.filter((service) => {
+    const { owner, prefix, key } = service;
+    if (!external.some((one) => prefixContains(one.prefix, prefix)) || isRemoved(service)) return true;
+    return owner !== null && getEdgeNetworks(owner.view, owner.router).get(key)?.kind === "routed";
+  });
   const advertised = groupAdvertisedPrefixes(domain);
   const isOffered = createOfferTest(domain, advertised);
   const byPrefix = groupByKeys([...own, ...internal], ({ key }) => [key]);

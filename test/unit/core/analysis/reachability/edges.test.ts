@@ -267,3 +267,17 @@ test.each([
     expect(summarize(fixture, ROUTED)).toBe(expected);
   },
 );
+
+test("removing a VIP on an advertised uplink network loses its path", () => {
+  const createFleet = (vips: Record<string, string>) => {
+    const { dumps } = createFleetWithVms()
+      .add("az2.nb", "Logical_Switch_Port", { name: "localnet", type: "localnet" })
+      .set("az2.nb", "Logical_Switch", "ls2", { ports: ["ls2-lr2", "vm2", "localnet"] })
+      .add("az2.nb", "Load_Balancer", { name: "lb", vips })
+      .set("az2.nb", "Logical_Router", "lr2", { load_balancer: ["lb"] });
+    return new FleetState(dumps);
+  };
+  expect(
+    compareReachability(createFleet({ "10.0.2.200:80": "10.0.2.10:80" }), createFleet({})),
+  ).toMatchObject([{ effect: "lost", destinations: [{ prefix: "10.0.2.200/32" }] }]);
+});
