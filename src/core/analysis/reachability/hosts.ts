@@ -62,7 +62,7 @@ function listHosts(domain: DomainState, switches: readonly ZoneSwitch[]): Locate
   const all = switches.flatMap(listVmAddresses).sort((a, b) => compareAddresses(a.prefix, b.prefix));
   const byAddress = groupByKeys(all, ({ key }) => [key]);
   return all.map(({ zone, prefix, key, chassisClass, ...vm }) => {
-    const host = { ...vm, link: getLink(prefix) };
+    const host = { ...vm, ...getLink(prefix) };
     const others = (byAddress.get(key) ?? []).filter((other) => other.zone !== zone);
     const localZones = [...new Set(others.map((other) => other.zone))].sort();
     const place = joinKey(`${domain.index}`, zone, vm.ls._uuid, chassisClass, host.link);
@@ -85,14 +85,33 @@ function listVmAddresses({ zone, view, ls }: ZoneSwitch) {
 }
 
 /** The routers of a broadcast domain define its subnets. All other addresses of one family are on-link, as in `trace`. */
-function createLinkLookup(switches: readonly ZoneSwitch[]): (address: Address) => string {
+function createLinkLookup(
+  switches: readonly ZoneSwitch[],
+): (address: Address) => Pick<Host, "link" | "gateway"> {
   const subnets = switches
     .flatMap(({ view, ls }) =>
       listSwitchPorts(view, ls).flatMap((port) => findPeerRouterPort(view, port) ?? []),
     )
-    .flatMap(({ networks }) => networks.flatMap((text) => parseNetwork(text) ?? []));
+    .flatMap((port) =>
+      port.networks.flatMap((text) => parseNetwork(text) ?? []).map((prefix) => ({ prefix, port })),
+    );
   return (address) => {
-    const subnet = subnets.find((one) => prefixContains(one, address));
-    return joinKey(switches[0]?.ls._uuid ?? "", subnet ? formatPrefix(subnet) : `IPv${address.family}`);
+    const [subnet, ...others] = subnets.filter(({ prefix }) => prefixContains(prefix, address));
+    return {
+      link: joinKey(
+        switches[0]?.ls._uuid ?? "",
+        subnet ? formatPrefix(subnet.prefix) : `IPv${address.family}`,
+      ),
+      gateway: others.length === 0 ? subnet?.port : undefined,
+    };
   };
+}
+
+/** Checks whether a network is another network of VMs on the router that is a VM's gateway. */
+export function isBehindGateway({ host, prefix }: LocatedNetwork, network: LocatedNetwork): boolean {
+  if (host?.gateway === undefined || network.kind !== "connected") return false;
+  return (
+    network.owner?.router.ports.includes(host.gateway._uuid) === true &&
+    !prefixContains(network.prefix, prefix)
+  );
 }

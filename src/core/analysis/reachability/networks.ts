@@ -12,7 +12,7 @@ import {
   prefixContains,
 } from "#core/net/prefix";
 import { parseVip, parseVipPort } from "#core/net/vips";
-import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { TraceService } from "../routing/packet.ts";
 import { listTransitRoutes } from "../routing/transit-routes.ts";
 import { getEdgeNetworks } from "../trace/network-endpoints.ts";
@@ -51,6 +51,8 @@ export interface Host {
   readonly port: LogicalSwitchPort;
   /** Equal for the addresses of one state that are on-link for each other. */
   readonly link: string;
+  /** The port of the only router on the VM's subnet, which can be in another zone. */
+  readonly gateway: LogicalRouterPort | undefined;
 }
 
 /** A network with the zones that use the same prefix locally, so that they cannot route to this network. */

@@ -10,7 +10,7 @@ import { tracePacket } from "../trace/index.ts";
 import { createNetworkEndpoint } from "../trace/network-endpoints.ts";
 import { classifyObstacle } from "./causes.ts";
 import { groupDomains } from "./domains.ts";
-import { classifyHosts } from "./hosts.ts";
+import { classifyHosts, isBehindGateway } from "./hosts.ts";
 import type { LocatedNetwork, NetworkClass } from "./networks.ts";
 import { classifyNetworks, hasSource, isConnected } from "./networks.ts";
 import type { PathCause, PathCrossing, PathSet } from "./paths.ts";
@@ -50,7 +50,7 @@ export function probePaths(fleets: readonly FleetState[]): ProbedPaths[] {
       if (!isRouted && hosts.length === 0) return [];
       const { addresses, services } = new DomainRules(domains);
       const networks = isRouted ? classifyNetworks(domains, addresses) : [];
-      return [networks, hosts].flatMap((classes) => probeClasses(fleets, classes, services));
+      return probeClasses(fleets, [...networks, ...hosts], services);
     });
   return fleets.reduce((inner, fleet) => () => withMemoization(fleet, inner), probeAll)();
 }
@@ -66,14 +66,14 @@ function probeClasses(
   );
   return sources.flatMap((from) =>
     classes.flatMap((to): ProbedPaths[] => {
-      const probes = listProbes(from, to, services);
+      const ends = fleets.map((_, i) => findPathEnds(from.states[i], to.states[i]));
+      const probes = ends.some((one) => one !== null) ? listProbes(from, to, services) : [];
       if (probes.length === 0) return [];
       count += probes.length;
       const limit = count > MAX_PROBES ? TOO_MANY_PROBES : null;
       const trace = (fleet: FleetState, i: number) => {
-        const [source, destination] = [from.states[i], to.states[i]];
-        if (source === undefined || source.domain !== destination?.domain) return null;
-        if (source.host?.link !== destination.host?.link) return null;
+        const [source, destination] = ends[i] ?? [];
+        if (source === undefined || destination === undefined) return null;
         const skipped = findSharedNetwork(source, destination) ?? limit;
         return probes.map((probe) =>
           skipped === null ? runProbe(fleet, source, destination, probe) : fail(skipped),
@@ -81,7 +81,6 @@ function probeClasses(
       };
       const results = fleets.map(trace);
       const retrace = (fleet: FleetState) => trace(fleet, 0) ?? [];
-      if (results.every((one) => one === null)) return [];
       const known = fleets.map((fleet, i) => {
         const unread = results[i] === null ? findUnreadDatabase(fleet, [from, to]) : null;
         return unread === null ? (results[i] ?? null) : probes.map(() => fail(unread));
@@ -89,6 +88,19 @@ function probeClasses(
       return [{ sources: from.members, destinations: to.members, results: known, retrace }];
     }),
   );
+}
+
+/** Returns two networks if they form a path in their state, and null otherwise. */
+function findPathEnds(
+  source: LocatedNetwork | undefined,
+  destination: LocatedNetwork | undefined,
+): [LocatedNetwork, LocatedNetwork] | null {
+  if (source === undefined || source.domain !== destination?.domain) return null;
+  const isPath =
+    source.host?.link === destination.host?.link ||
+    isBehindGateway(source, destination) ||
+    isBehindGateway(destination, source);
+  return isPath ? [source, destination] : null;
 }
 
 function listProbes(

@@ -7,7 +7,9 @@ import type { TopologyDestination, TopologySource } from "./model.ts";
 
 /** Arranges the routed paths by destination, so that a large class of networks is listed only once. */
 export function buildDestinations(fleet: FleetState): TopologyDestination[] {
-  const routed = analyzeReachability(fleet).groups.filter(({ sources }) => sources[0]?.switch === undefined);
+  const routed = analyzeReachability(fleet).groups.filter(
+    ({ sources, destinations }) => (sources[0]?.switch ?? destinations[0]?.switch) === undefined,
+  );
   const groups = sortPathSets(routed);
   return [...groupByKeys(groups, ({ destinations }) => [destinations])].flatMap(([networks, own]) => {
     const [first] = networks;

@@ -74,13 +74,20 @@ export function tracePacket(
   if (pair === null) return null;
   const [source, destination] = pair;
   const packet: TracePacket = { source, destination, service, isReply: false };
-  const there = traceFrom(fleet, from, { packet, canCreateConnection: true, target: to.target ?? null });
+  const isAnyHost = from.isAnyHost === true || to.isAnyHost === true;
+  const there = traceFrom(fleet, from, {
+    packet,
+    isAnyHost,
+    canCreateConnection: true,
+    target: to.target ?? null,
+  });
   const deliveries = listDistinctDeliveries(there);
   const replies = deliveries.map((trail) => reversePacket(trail.packet));
   const back =
     deliveries.length === 0
       ? traceFrom(fleet, to, {
           packet: reversePacket(packet),
+          isAnyHost,
           isHypothetical: true,
           isGuess: there.some(({ isGuess }) => isGuess),
           target: from.target ?? null,
@@ -172,7 +179,7 @@ function locateClient(
 
 function traceFrom(
   fleet: FleetState,
-  from: Pick<TraceEndpoint, "at" | "target" | "isAnyHost"> | null,
+  from: Pick<TraceEndpoint, "at" | "target"> | null,
   start: Pick<TraceState, "packet"> & Partial<TraceState>,
 ): TraceState[] {
   const zone = fleet.zones.get(from?.at?.zone ?? "");
@@ -185,7 +192,7 @@ function traceFrom(
     connections: [],
     canCreateConnection: false,
     isGuess: false,
-    isAnyHost: from.isAnyHost ?? false,
+    isAnyHost: false,
     segments: [],
     openSegment: null,
     visited: [],

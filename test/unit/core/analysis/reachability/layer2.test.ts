@@ -98,6 +98,37 @@ test.each<[string, string[], Change]>([
   expect(verdicts.sort()).toEqual(expected);
 });
 
+test.each<[string, string, Change]>([
+  ["works", "reachable", (fixture) => fixture],
+  ["is disabled", "broken", disableLink],
+])(
+  "if the link from a VM to its router in another zone %s, its routed paths are %s",
+  (_, verdict, change) => {
+    const { dumps } = change(createStretchedFleet())
+      .add("az1.nb", "Logical_Router_Port", {
+        name: "gw",
+        mac: "aa:aa:aa:aa:01:99",
+        networks: ["172.16.0.254/24"],
+      })
+      .add("az1.nb", "Logical_Switch_Port", {
+        name: "to-gw",
+        type: "router",
+        addresses: ["router"],
+        options: { "router-port": "gw" },
+      })
+      .set("az1.nb", "Logical_Switch", "leaf1", { ports: ["up1", "host1", "to-gw"] })
+      .set("az2.nb", "Logical_Switch_Port", "host2", { port_security: ["aa:aa:aa:aa:02:20 10.9.9.9"] })
+      .set("az1.nb", "Logical_Router", "lr1", { ports: ["lr1-ls1", "lr1-ts1", "gw"] });
+    const paths = analyzeReachability(new FleetState(dumps)).groups.map(
+      (one) => `${describePathSet(one)}: ${one.verdict}`,
+    );
+    expect(paths.filter((text) => text.includes("leaf2") && text.includes("lr1"))).toEqual([
+      `az1/lr1 10.0.1.0/24 to az2/leaf2 172.16.0.2/32: ${verdict}`,
+      `az2/leaf2 172.16.0.2/32 to az1/lr1 10.0.1.0/24: ${verdict}`,
+    ]);
+  },
+);
+
 test("the trace command of a layer 2 path selects the VM's second address, which another tenant also uses", () => {
   const fixture = addDropAcl(addVm(createStretchedFleet(), "172.16.0.3 172.16.0.4"), "ip4.dst == 172.16.0.4");
   fixture.set("az2.nb", "Logical_Switch_Port", "vm2", { addresses: ["aa:aa:aa:aa:02:10 172.16.0.4"] });
