@@ -1,6 +1,7 @@
 // The read-only `az` subcommands.
 
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import { isZoneDown } from "#core/operations/zone/controller-check";
 import { checkZoneRemoval, listZones } from "#core/operations/zone/queries";
 import { requireKnownNames } from "#core/util/known-names";
 import { shellQuote, toPrintable } from "#core/util/printable";
@@ -60,7 +61,9 @@ export async function checkSafeToRemove(name: string, options: QueryOptions): Pr
       reasons.length > 0 ? palette.failed : unknown.length > 0 ? palette.warning : palette.healthy;
     print(`${palette.wrap(style(toPrintable(verdict)))}\n`);
     for (const reason of [...reasons, ...faults]) print(`  ${palette.wrap(toPrintable(reason), 2)}\n`);
-    if (advertisesRoutes) print(`\nNext: ${toPrintable(shellQuote(["ovn-icctl", "az", "drain", name]))}\n`);
+    // A zone that is down cannot be drained.
+    const next = isZoneDown(fleet, name) ? ["decommission", name, "--dry-run"] : ["drain", name];
+    if (advertisesRoutes) print(`\nNext: ${toPrintable(shellQuote(["ovn-icctl", "az", ...next]))}\n`);
   }
   // Exit with a nonzero status if some zones could not be checked, so that a script does not remove the zone
   // based on incomplete data.

@@ -14,9 +14,11 @@ function formatColumns(rows: readonly (readonly [term: string, text: string])[],
 
 /** Formats `ovn-icctl --help`. */
 export function formatMainHelp(): string {
+  const names = Object.values(SUBCOMMAND_GROUPS).flatMap((subcommands) => Object.keys(subcommands));
+  const width = names.reduce((max, name) => Math.max(max, name.length), 0);
   const groups = Object.entries(SUBCOMMAND_GROUPS).map(([group, subcommands]) => {
     const rows = Object.entries(subcommands).map(([name, { description }]) => [name, description] as const);
-    return `${group}:\n${formatColumns(rows, 8)}`;
+    return `${group}:\n${formatColumns(rows, width)}`;
   });
   return [
     "Usage: ovn-icctl COMMAND [options]\n",

@@ -97,7 +97,7 @@ function describeDestinations(pairs: readonly ZonePairPaths[]): string {
     .flatMap((verdict) => {
       const zones = byVerdict.get(verdict)?.map(({ to }) => to);
       if (zones === undefined) return [];
-      return `${formatTruncatedNames(zones)}${verdict === "reachable" ? "" : ` (${formatVerdict(verdict)})`}`;
+      return `${formatVerdict(verdict)}: ${formatTruncatedNames(zones)}`;
     })
     .join("; ");
 }

@@ -30,7 +30,7 @@ export function snapshotDiffCommand(): Command {
     .description("Compare a snapshot with another one or with the live databases")
     .argument("<FILE>", "Earlier snapshot")
     .argument("[FILE2]", "Later snapshot (default: the live databases)")
-    .option("-v, --verbose", "Show every changed row and path")
+    .option("-v, --verbose", "List all items and paths of each difference")
     .option("--json", "Print JSON");
   return addFleetOptions(command, true).action((a: string, b: string | undefined, options: DiffOptions) =>
     runSubcommand("snapshot diff", () => runSnapshotDiff(a, b, options)),

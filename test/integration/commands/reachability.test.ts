@@ -70,8 +70,8 @@ test("a fault and a filter affect only their own tenant, live and in a snapshot"
     "2 of 4 paths are broken.
 
     FROM  REACHABLE  BROKEN  BLOCKED  TO
-    az1   0          1       1        az2 (broken)
-    az2   0          1       1        az1 (broken)
+    az1   0          1       1        broken: az2
+    az2   0          1       1        broken: az1
 
     2 paths broken: in az2, router port lr2-ts2: not claimed by any gateway chassis, so other zones cannot reach it
       az1/lr2 10.0.1.0/24 to az2/lr2 10.0.2.0/24

@@ -103,6 +103,10 @@ test("a zone whose processes are all down is decommissioned without --force", as
   const { sandbox, az2 } = await startTwoZones();
   await az2.close();
   for (const name of ["northd", "nb", "sb"]) await sandbox.processes.get(`az2/${name}`)?.stop();
+  expect(await runOvnIc(sandbox, "az", "safe-to-remove", "az2")).toMatchObject({
+    status: 2,
+    stdout: expect.stringContaining("Next: ovn-icctl az decommission az2 --dry-run\n"),
+  });
   expect(await runOvnIc(sandbox, "az", "decommission", "az2", "--yes")).toMatchObject({
     status: 0,
     stderr: expect.stringContaining("warning: az2: the zone was not drained"),

@@ -32,7 +32,7 @@ test("50 zones take one short line each, and only -v lists all causes", () => {
     "49 of 2450 paths are broken.",
     "",
     "FROM  REACHABLE  BROKEN  TO",
-    "az1   48         1       az7 (broken); az2, az3, az4 and 45 more",
+    "az1   48         1       broken: az7; reachable: az2, az3, az4 and 45 more",
   ]);
   expect(lines.length).toBeLessThan(100);
   expect(lines.at(-2)).toBe("39 more causes not shown (use -v).");
