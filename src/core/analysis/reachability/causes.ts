@@ -3,7 +3,8 @@ import type { ReasonCode } from "#core/model/index";
 import { listRouterPorts, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
 import { hostKey, hostKeys } from "#core/net/port-addresses";
 import { formatPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
-import type { RouteExplanation } from "../explain/index.ts";
+import { describeRejection } from "#core/sync/reconcilers/index";
+import type { FailedRule, RouteExplanation } from "../explain/index.ts";
 import { listFailedRules } from "../explain/index.ts";
 import { isAggregateDiscardRow } from "../routing/aggregate-discards.ts";
 import type { TraceObstacle } from "../trace/index.ts";
@@ -34,16 +35,43 @@ const ROUTE_VERDICTS: Partial<Record<ReasonCode, CauseVerdict>> = {
   "no-ipv6-address-on-port": "not-connected",
 };
 
+/** A verdict, or the rule that rejects the route of the zone `origin` by intent. */
+type Classification = CauseVerdict | (FailedRule & { readonly origin: string });
+
 /**
- * Returns the verdict for an obstacle.
+ * Adds the verdict to an obstacle. If an option rejects a missing route, the text and the row name that option.
  * @param target the network to which the packet was sent
  * @param isTranslated whether NAT or a load balancer has replaced the address in `target` with another one
  */
-export function classifyObstacle(
+export function assessObstacle(
   obstacle: TraceObstacle,
   target: LocatedNetwork,
   isTranslated: boolean,
-): CauseVerdict {
+): Omit<PathCause, "trace"> {
+  const found = classifyObstacle(obstacle, target, isTranslated);
+  const { cause, zone, text, row, fix } = obstacle;
+  const assessed = {
+    verdict: getVerdict(found),
+    cause,
+    zone,
+    text,
+    ...(row && { row }),
+    ...(fix && { fix }),
+  };
+  if (typeof found === "string" || found.decidedBy?.option === undefined) return assessed;
+  const reason = `the route of ${found.origin} is ${describeRejection(found)}`;
+  return { ...assessed, text: `${text}; ${reason}`, row: found.decidedBy };
+}
+
+function getVerdict(found: Classification): CauseVerdict {
+  return typeof found === "string" ? found : (ROUTE_VERDICTS[found.reason] ?? "broken");
+}
+
+function classifyObstacle(
+  obstacle: TraceObstacle,
+  target: LocatedNetwork,
+  isTranslated: boolean,
+): Classification {
   const { cause, certain, row, explanation } = obstacle;
   if (!certain) return "unknown";
   switch (cause) {
@@ -72,7 +100,7 @@ export function classifyObstacle(
 }
 
 /** The discard route of an aggregate matches only because a more specific route is missing. */
-function classifyDiscard({ zone, row }: TraceObstacle, target: LocatedNetwork): CauseVerdict {
+function classifyDiscard({ zone, row }: TraceObstacle, target: LocatedNetwork): Classification {
   const { fleet, routers } = target.domain;
   const holder = routers.find(
     (one) => one.zone === zone && one.router.static_routes.some((uuid) => uuid === row?.uuid),
@@ -94,30 +122,31 @@ function classifyMissingRoute(
   routerUuid: string | undefined,
   { prefix, paths }: RouteExplanation,
   { domain }: LocatedNetwork,
-): CauseVerdict {
+): Classification {
   const holder = domain.routers.find((one) => one.zone === zone && one.router._uuid === routerUuid);
   if (holder === undefined || prefix === null) return "not-connected";
   const configured = STATIC_ROUTES_BY_NETWORK.find(holder.view, holder.router, prefix);
   // The router has a row for the network, but ovn-northd ignores it.
   if (configured.some(({ policy, route_table: table }) => policy !== "src-ip" && table === ""))
     return "broken";
-  const verdicts = paths
+  const candidates = paths
     // Other tenants can use the same prefix.
     .filter(({ zone, router }) =>
       router === null
         ? domain.domain.unreadZones.includes(zone)
         : domain.routers.some((one) => one.zone === zone && one.router.name === router),
     )
-    .flatMap(({ checks, learnResults }) =>
-      learnResults.length === 0 ? [checks] : learnResults.map((result) => [...checks, ...result.checks]),
-    )
-    .map((checks) => listFailedRules(checks).map(({ reason }) => reason))
-    .filter((reasons) => !reasons.includes("aggregated"))
-    .map(
-      (reasons) =>
-        reasons.map((reason) => ROUTE_VERDICTS[reason]).find((one) => one !== undefined) ?? "broken",
+    .flatMap(({ zone: origin, checks, learnResults }) =>
+      (learnResults.length === 0 ? [checks] : learnResults.map((result) => [...checks, ...result.checks]))
+        .map(listFailedRules)
+        .filter((rules) => !rules.some(({ reason }) => reason === "aggregated"))
+        .map((rules): Classification => {
+          const rule = rules.find(({ reason }) => reason in ROUTE_VERDICTS);
+          return rule === undefined ? "broken" : { ...rule, origin };
+        }),
     );
-  return verdicts.includes("broken") ? "broken" : verdicts.includes("blocked") ? "blocked" : "not-connected";
+  const find = (verdict: CauseVerdict) => candidates.find((one) => getVerdict(one) === verdict);
+  return find("broken") ?? find("blocked") ?? candidates[0] ?? "not-connected";
 }
 
 /** Checks whether a packet has reached the port of its network, which has neither a switch nor hosts. */

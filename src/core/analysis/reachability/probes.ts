@@ -8,7 +8,7 @@ import { formatAddress } from "#core/net/prefix";
 import type { PacketPath, TraceEndpoint, TraceService, TraceStep } from "../trace/index.ts";
 import { tracePacket } from "../trace/index.ts";
 import { createNetworkEndpoint } from "../trace/network-endpoints.ts";
-import { classifyObstacle } from "./causes.ts";
+import { assessObstacle } from "./causes.ts";
 import { groupDomains } from "./domains.ts";
 import { classifyHosts, isBehindGateway } from "./hosts.ts";
 import type { LocatedNetwork, NetworkClass } from "./networks.ts";
@@ -231,22 +231,9 @@ function findCause(
   isTranslated: boolean,
   getArguments: () => string[],
 ): PathCause | null {
-  const all = obstacles.map((obstacle) => ({
-    obstacle,
-    verdict: classifyObstacle(obstacle, target, isTranslated),
-  }));
+  const all = obstacles.map((obstacle) => assessObstacle(obstacle, target, isTranslated));
   const found = all.find(isIntended) ?? all.find(({ verdict }) => verdict === "broken") ?? all[0];
-  if (found === undefined) return null;
-  const { cause, zone, text, row, fix } = found.obstacle;
-  return {
-    verdict: found.verdict,
-    cause,
-    zone,
-    text,
-    ...(row && { row }),
-    ...(fix && { fix }),
-    trace: getArguments(),
-  };
+  return found === undefined ? null : { ...found, trace: getArguments() };
 }
 
 function locate({ zone, owner, host }: LocatedNetwork, address: Address): TraceEndpoint {

@@ -23,5 +23,6 @@ export { evaluateCandidates, evaluateOffers } from "./routes/route-evaluation.ts
 export { ROUTE_QUOTA } from "./routes/route-guards.ts";
 export { SERVICE_MONITORS_FEATURE } from "./service-monitors/tables.ts";
 export type { Rejection } from "./shared/rejection.ts";
+export { describeRejection } from "./shared/rejection.ts";
 export type { RuleEvaluation } from "./shared/rules.ts";
 export { VXLAN_MODE_KEY } from "./transit-switches/vxlan-mode.ts";

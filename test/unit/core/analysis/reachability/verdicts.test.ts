@@ -106,7 +106,7 @@ test.each(CASES)("gives a trace command that reproduces each cause for %s", (_, 
     const service = option === "" ? null : ({ protocol: "tcp", port: Number(option.slice(6)) } as const);
     const traced = traceTraffic(fleet, { source, target, service });
     const obstacles = [...traced.forward.paths, ...traced.return.paths].flatMap((path) => path.obstacles);
-    expect(obstacles.map((obstacle) => obstacle.text)).toContain(text);
+    expect(obstacles.map((obstacle) => obstacle.text)).toContain(text.split("; the route of ")[0]);
   }
 });
 
@@ -181,4 +181,17 @@ test("a path to a zone that was not read is unknown, unless the sending zone bre
   expect(summarize(withoutAz2(setRoutes(createFleetWithVms(), "drop")))).toEqual({
     [FORWARD]: "broken no-route",
   });
+});
+
+test("the cause of a path that a filter blocks names the filter", () => {
+  const { dumps } = withOptions({ "ic-route-denylist": "10.0.2.0/24" })(createFleetWithVms());
+  const [group] = analyzeReachability(new FleetState(dumps)).groups;
+  expect(group?.causes).toMatchObject([
+    {
+      text: expect.stringContaining(
+        "; the route of az2 is rejected: deny-list (NB_Global options:ic-route-denylist=10.0.2.0/24)",
+      ),
+      row: { table: "NB_Global", option: "ic-route-denylist" },
+    },
+  ]);
 });
