@@ -45,6 +45,8 @@ export const NORTHD_BEHAVIORS = {
   "ignores-router-port-acl": { last: "23.03" },
   /** `options:enable_router_port_acl` makes ACLs stateful at a gateway port (observed; earlier releases may do so too). */
   "router-port-acl": { first: "26.03" },
+  /** A switch forwards to a router's MAC even if its port lacks that address (observed; earlier releases may do so too). */
+  "router-mac-without-address": { first: "26.03" },
   /** A `src-ip` route without a route table applies to all route tables (`lr_in_ip_routing`). */
   "source-route-in-all-tables": { last: "24.09" },
   /** Learned routes of origin `connected` do not form an ECMP group (observed in `lr_in_ip_routing`). */

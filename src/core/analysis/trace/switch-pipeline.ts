@@ -194,7 +194,8 @@ function checkRouterMac(
   port: LogicalSwitchPort,
   routerPort: LogicalRouterPort,
 ): TraceState {
-  if (receivesRouterMac(port, routerPort)) return trail;
+  if (receivesRouterMac(port, routerPort) || hasBehavior(trail.zone.view, "router-mac-without-address"))
+    return trail;
   return addObstacle(trail, {
     cause: "mac-mismatch",
     text: `the addresses of port ${port.name} do not include MAC ${routerPort.mac} of router port ${routerPort.name}`,

@@ -80,7 +80,6 @@ test.each([
 
 test.each<[string, string, Record<string, unknown>]>([
   ["names a missing router port", "broken no-switch-port", { options: { "router-port": "missing" } }],
-  ["has no addresses", "broken mac-mismatch", { addresses: [] }],
   ["allows only another MAC", "reachable", { port_security: [OTHER_MAC] }],
 ])("a network whose port to the router %s is %s", (_, expected, columns) => {
   expect(summarize(setPort("ls2-lr2", columns)(createFleetWithVms()), "10.0.2.0/24")).toBe(expected);
@@ -280,4 +279,15 @@ test("removing a VIP on an advertised uplink network loses its path", () => {
   expect(
     compareReachability(createFleet({ "10.0.2.200:80": "10.0.2.10:80" }), createFleet({})),
   ).toMatchObject([{ effect: "lost", destinations: [{ prefix: "10.0.2.200/32" }] }]);
+});
+
+test.each([
+  ["23.03.1", "broken mac-mismatch"],
+  ["26.03.1", "reachable"],
+])("with ovn-northd %s, a network whose port to the router has no addresses is %s", (version, expected) => {
+  const fixture = setPort("ls2-lr2", { addresses: [] })(createFleetWithVms());
+  fixture.set("az2.nb", "NB_Global", "az2", {
+    options: { "ic-route-adv": "true", "ic-route-learn": "true", northd_internal_version: version },
+  });
+  expect(summarize(fixture, "10.0.2.0/24")).toBe(expected);
 });
