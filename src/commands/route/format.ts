@@ -187,11 +187,14 @@ function formatRuleRows(
   const passed = results.filter(({ state }) => state === "passed").length;
   const rejected = results.filter(({ state }) => state === "rejected");
   const next = first === undefined ? undefined : findNextFailedRule(results, first);
+  // A suppressed route and the backup for a dynamic route work as intended.
+  const isBackup = first?.reason === "dynamic-route-wins" && next === undefined;
+  const needsFix = first !== undefined && first.reason !== "aggregated" && !isBackup;
   return [
     ...(passed === 0 ? [] : [["", RULE_STATE_LABELS.passed, formatCountedNoun(passed, "rule")]]),
     ...rejected.map((result) => ["", formatRuleState(result), formatRule(result)]),
-    ...(first === undefined || first.reason === "aggregated"
-      ? []
-      : [["", "after fix", next === undefined ? "all other rules pass" : `rejected by ${formatRule(next)}`]]),
+    ...(needsFix
+      ? [["", "after fix", next === undefined ? "all other rules pass" : `rejected by ${formatRule(next)}`]]
+      : []),
   ];
 }

@@ -1,5 +1,7 @@
 /** Tests the analyses on routers that use BGP, with a real ovn-northd. The test writes the SB Learned_Route rows. */
 import { beforeAll, beforeEach, expect, test } from "vitest";
+import { formatRouteExplanation } from "#commands/route/format";
+import { PLAIN_PALETTE } from "#commands/shared/colours";
 import { formatRouteVerdict } from "#commands/shared/format/route-explanation";
 import { DOCTOR_CHECKS, getCheckGroup, runChecks } from "#core/analysis/doctor/index";
 import { explainRoute } from "#core/analysis/explain/index";
@@ -65,6 +67,7 @@ test("two zones with the same BGP route are healthy, and each is the backup of t
   expect(formatRouteVerdict(await explain())).toBe(
     `${PREFIX} is advertised by az1/lr1, az2/lr2. It is the backup for a dynamic route on az1/lr1, az2/lr2.`,
   );
+  expect(formatRouteExplanation(await explain(), false, PLAIN_PALETTE, String)).not.toContain("after fix");
   await change("az1.sb --all destroy Learned_Route");
   expect(await diagnose()).toEqual([]);
   expect(formatRouteVerdict(await explain())).toBe(`${PREFIX} is learned by az1/lr1.`);
