@@ -235,8 +235,11 @@ function formatHop(step: TraceStep): [hop: string, details: string] {
     }
     case "switch":
       return [`switch ${name}`, `from ${step.from} to ${step.port}`];
-    case "transit":
-      return [`transit ${name}`, `from ${step.from} to ${step.port} in zone ${step.to}`];
+    case "transit": {
+      // A port of a transit router has the same name in both zones.
+      const from = step.from === step.port ? "" : `from ${step.from} `;
+      return [`transit ${name}`, `${from}to ${step.port} in zone ${step.to}`];
+    }
     case "tunnel": {
       const { type, from, to, datapathKey, portKey, overhead } = step;
       const keys = datapathKey === null ? "" : `, keys: datapath ${datapathKey}, port ${portKey}`;

@@ -1,5 +1,7 @@
 /** Trace verdicts for a two-zone fixture. test/e2e/trace.test.ts checks verdicts against real packets. */
 import { expect, test } from "vitest";
+import { PLAIN_PALETTE } from "#commands/shared/colours";
+import { formatTrace } from "#commands/trace/format";
 import { buildUnreachable } from "#test/unit/core/deployment/state/dump-fixtures";
 import type { FleetFixture } from "../doctor/fleet-fixture.ts";
 import { createFleetWithVms, runTrace, summarizeVerdict } from "./fixtures.ts";
@@ -402,6 +404,10 @@ test("crosses a transit router to a switch in the other zone", () => {
     "az1 tunnel",
     "az2 delivery",
   ]);
+  const request = { source: "vm1", target: "vm2", annotate: String };
+  expect(formatTrace(runTrace(fixture.dumps), request, false, PLAIN_PALETTE)).toMatch(
+    / {2}to trp2 in zone az2\n/,
+  );
   fixture.set("az1.sb", "Chassis", "gw1", { other_config: { "is-interconn": "false" } });
   expect(summarizeVerdict(runTrace(fixture.dumps).forward)).toBe("unreachable no-tunnel");
   // A distributed router sends from an unknown chassis.
