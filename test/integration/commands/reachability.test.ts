@@ -107,3 +107,12 @@ test("a fault and a filter affect only their own tenant, live and in a snapshot"
   const reverse = await runOffline("snapshot", "diff", faulty, healthy, "--json");
   expect(parseJsonOutput(reverse.stdout)).toMatchObject({ paths: Array(4).fill({ effect: "gained" }) });
 });
+
+test("the plan to decommission a working zone shows all of its paths as lost", async () => {
+  const { sandbox } = await startTwoTenants();
+  const { status, stdout } = await runOvnIc(sandbox, "az", "decommission", "az2", "--dry-run");
+  expect(stdout.match(/^ +\d+ paths? .*/gm)).toEqual([
+    "  4 paths lost: a network or a VM was removed, withdrawn or detached",
+  ]);
+  expect(status).toBe(1);
+});

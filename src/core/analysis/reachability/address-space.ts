@@ -122,9 +122,14 @@ export class AddressSpace {
 /** Returns an address of a range, or null if its subnets leave none. */
 export function findAddress({ prefix, subnets, role }: AddressRange): Address | null {
   const [first, last] = getBounds(prefix);
-  // The first and the last address of a network do not belong to hosts.
+  // The first and the last address of a network do not belong to hosts. The first address of any other prefix may
+  // be that of its network, so it is the last choice.
   const margin = role === "network" && last - first > 1n ? 1n : 0n;
-  const starts = [...(prefix.length === 0 ? [TEST_ADDRESSES[prefix.family]] : []), first + margin];
+  const starts = [
+    ...(prefix.length === 0 ? [TEST_ADDRESSES[prefix.family]] : []),
+    first + 1n,
+    first + margin,
+  ];
   for (let candidate of starts) {
     for (const [from, to] of subnets.map(getBounds))
       if (from <= candidate && candidate <= to) candidate = to + 1n;

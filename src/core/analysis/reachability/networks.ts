@@ -79,8 +79,11 @@ export function hasSource(domains: readonly DomainState[]): boolean {
 /** Adds the networks of a group of domains to its address space, and returns their classes. */
 export function classifyNetworks(domains: readonly DomainState[], space: AddressSpace): NetworkClass[] {
   const networks = new Map<string, (LocatedNetwork | undefined)[]>();
+  const readZones = new Set(domains.flatMap(({ routers }) => routers.map(({ zone }) => zone)));
   for (const domain of domains)
     for (const network of listNetworks(domain, space, createRemovalTest(domains, domain))) {
+      // The state in which the zone was read has the same network, with its router.
+      if (network.owner === null && readZones.has(network.zone)) continue;
       const key = joinKey(network.zone, network.owner?.key ?? "", network.key);
       const states = networks.get(key) ?? [];
       states[domain.index] = network;

@@ -1,7 +1,7 @@
 /** Traces one representative for each class of traffic. */
 
 import type { FleetState } from "#core/deployment/state/fleet-state";
-import { withMemoization } from "#core/deployment/state/fleet-state";
+import { listUnavailableDatabases, withMemoization } from "#core/deployment/state/fleet-state";
 import { joinKey, switchPortRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
@@ -144,7 +144,7 @@ const TOO_MANY_PROBES: PathCause = {
 function findUnreadDatabase(fleet: FleetState, ends: readonly NetworkClass[]): PathCause | null {
   const zone = ends
     .flatMap(({ members }) => members[0]?.zone ?? [])
-    .find((name) => fleet.zones.get(name)?.view === null);
+    .find((name) => listUnavailableDatabases(fleet).some((one) => one.zone === name));
   if (zone === undefined && fleet.isAvailable("icSb")) return null;
   const text = zone === undefined ? "IC-SB was not read" : `the databases of zone ${zone} were not read`;
   return { verdict: "unknown", cause: "zone-unavailable", zone: null, text, trace: null };

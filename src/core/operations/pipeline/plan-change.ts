@@ -95,7 +95,9 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   // reveals the zone's existing problems, which must not prevent the recovery.
   const isIcOnly = steps.every(({ edit }) => edit.zone === null);
   const recovering = isIcOnly ? [...listDisconnectedZones(fleet), ...listRecreatedZones(fleet, edited)] : [];
-  const effects = converged ? predictPathEffects(baseline.state, after, diff, recovering) : NO_PATH_EFFECTS;
+  // The baseline omits the databases of a retired zone, and therefore the paths that it loses.
+  const before = retiredZones.some((name) => fleet.zones.get(name)?.view) ? fleet : baseline.state;
+  const effects = converged ? predictPathEffects(before, after, diff, recovering) : NO_PATH_EFFECTS;
   await yieldToIo();
   const newProblems = subtractProblems(problems, [...baseline.problems, ...current.problems]);
   const isError = (problem: DoctorProblem) => isBlocking(problem) && !recovering.includes(problem.zone ?? "");

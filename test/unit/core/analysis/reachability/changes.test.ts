@@ -65,10 +65,13 @@ test.each([
   expect(compareReachability(new FleetState(dumps), changed)).toEqual([]);
 });
 
-test("the paths of a zone that becomes unreadable are unknown, not lost", () => {
+test("the paths of a zone that becomes unreadable are listed once, as unknown", () => {
   const { dumps } = createFleetWithVms();
   const nb = { database: "nb", remote: "unix:nb.sock", reason: "connection refused" } as const;
   const zones = dumps.zones.map((zone, i) => (i === 1 ? { ...zone, nb } : zone));
   const changes = compareReachability(new FleetState(dumps), new FleetState({ ...dumps, zones }));
-  expect(new Set(changes.map(({ effect }) => effect))).toEqual(new Set(["unknown"]));
+  expect(changes.map((change) => `${formatPaths(change)} ${change.effect}`)).toEqual([
+    "10.0.1.0/24 > 10.0.2.0/24 unknown",
+    "10.0.2.0/24 > 10.0.1.0/24 unknown",
+  ]);
 });

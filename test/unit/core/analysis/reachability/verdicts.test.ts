@@ -195,3 +195,9 @@ test("the cause of a path that a filter blocks names the filter", () => {
     },
   ]);
 });
+
+test("the probe for a rule on the lower half of a network does not use the network's own address", () => {
+  const { dumps } = addPolicy(createFleetWithVms(), { match: "ip4.dst == 10.0.2.0/25", action: "drop" });
+  const [group] = analyzeReachability(new FleetState(dumps)).groups;
+  expect(group?.causes[0]?.trace?.[1]).toBe("az2/10.0.2.2%lr2");
+});
