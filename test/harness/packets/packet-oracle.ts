@@ -98,6 +98,9 @@ const CLIENT_PORT_COUNT = 40_000;
 const MAX_FRAMES = 2000;
 const [SYN, PSH, ACK] = [0x02, 0x08, 0x10];
 
+/** The error for a packet that produces more frames than the oracle forwards. */
+export class EndlessForwardingError extends Error {}
+
 export class PacketOracle {
   readonly lab: Lab;
   readonly #databases: DatabaseClients;
@@ -252,7 +255,8 @@ export class PacketOracle {
     else enqueue(sender.name, first, ({ name }) => name === sender.chassis);
     // The loop also visits the entries that it appends to the queue.
     for (const { chassis, port: inport, frame: input } of queue) {
-      if (queue.length > MAX_FRAMES) throw new Error(`a packet from ${sender.name} is forwarded endlessly`);
+      if (queue.length > MAX_FRAMES)
+        throw new EndlessForwardingError(`a packet from ${sender.name} is forwarded endlessly`);
       for (const { port, frame } of await chassis.receive(inport, input)) {
         if (port === UNDERLAY_PORT) enqueue(port, frame, ({ mac }) => mac === getDestinationMac(frame));
         else if (port === UPLINK_PORT) floodUplink(frame, chassis.zone.name, chassis);

@@ -4,7 +4,7 @@ import { DatabaseClients } from "#test/harness/databases/database-clients";
 import type { DatabaseId } from "#test/harness/databases/names";
 import { getSandboxRemotes } from "#test/harness/databases/names";
 import type { FlowOutcome, PacketFlow, PacketHost } from "#test/harness/packets/packet-oracle";
-import { PacketOracle } from "#test/harness/packets/packet-oracle";
+import { EndlessForwardingError, PacketOracle } from "#test/harness/packets/packet-oracle";
 import type { OvnRelease } from "#test/harness/programs/ovn-sid";
 import { createRandom, pickRandom } from "#test/harness/random";
 import type { ExtendedDeployment } from "./extend-deployment.ts";
@@ -115,8 +115,9 @@ export class MutationTestbed {
     const findZone = (name: string) => this.#deployment.hosts.find((host) => host.name === name)?.zone ?? "";
     const working: WorkingFlow[] = [];
     for (const flow of flows) {
-      const { works, sent, request } = await this.#sendFlow(flow);
-      if (!works || request === null) continue;
+      const outcome = await this.#sendFlow(flow);
+      if (outcome?.request == null) continue;
+      const { sent, request } = outcome;
       const client = { zone: findZone(flow.from), addresses: [sent.source] };
       const server = { zone: findZone(request.host), addresses: [request.destination, flow.to] };
       if (client.zone !== server.zone) working.push({ flow, client, server });
@@ -127,7 +128,7 @@ export class MutationTestbed {
   /** Sends flows again, and returns those that no longer work. */
   async findLost(flows: readonly WorkingFlow[]): Promise<WorkingFlow[]> {
     const lost: WorkingFlow[] = [];
-    for (const one of flows) if (!(await this.#sendFlow(one.flow)).works) lost.push(one);
+    for (const one of flows) if ((await this.#sendFlow(one.flow)) === null) lost.push(one);
     return lost;
   }
 
@@ -195,15 +196,20 @@ export class MutationTestbed {
     for (const one of flows) {
       const outcomes = new Set<boolean>();
       for (let i = 0; i < ECMP_TEST_COUNT && outcomes.size < 2; i++)
-        outcomes.add((await this.#sendFlow({ ...one.flow, sourcePort: this.#nextTestPort++ })).works);
+        outcomes.add((await this.#sendFlow({ ...one.flow, sourcePort: this.#nextTestPort++ })) !== null);
       if (outcomes.size === 2) unreliable.push(one);
     }
     return unreliable;
   }
 
-  async #sendFlow(flow: PacketFlow): Promise<FlowOutcome> {
+  /** Returns null if the flow does not work. Random routes can form a loop, which also counts as that. */
+  async #sendFlow(flow: PacketFlow): Promise<FlowOutcome | null> {
     if (this.#hasStaleFlows) await this.#waitForUndo();
-    return this.#oracle.send(flow);
+    const outcome = await this.#oracle.send(flow).catch((error: unknown) => {
+      if (error instanceof EndlessForwardingError) return null;
+      throw error;
+    });
+    return outcome?.works ? outcome : null;
   }
 
   async #waitForUndo(): Promise<void> {

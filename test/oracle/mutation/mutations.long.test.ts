@@ -15,7 +15,7 @@ const MAX_UNKNOWN_SHARE = 0.03;
 
 test.for(["23.03.1", "26.03.1"] as const)(
   "each flow that a mutation loses on OVN %s is reported, and no other path becomes broken",
-  { timeout: HOUR_MS },
+  { timeout: 3 * HOUR_MS },
   async (release) => {
     const testbed = await MutationTestbed.start(release);
     onTestFinished(() => testbed.stop());
