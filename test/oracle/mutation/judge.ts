@@ -13,6 +13,7 @@ import type { FlowEnd, WorkingFlow } from "./mutation-testbed.ts";
 export interface BrokenPath {
   readonly source: PathNetwork;
   readonly destination: PathNetwork;
+  readonly isPartial: boolean;
   readonly description: string;
 }
 
@@ -81,6 +82,7 @@ export function listBrokenPaths(fleet: FleetState): BrokenPath[] {
         destinations.map((destination) => ({
           source,
           destination,
+          isPartial: verdict === "partly-broken",
           description: `${formatPath({ source, destination })} is ${verdict}${formatCauses(causes)}`,
         })),
       ),
@@ -102,7 +104,7 @@ function hasFlow({ sources, destinations }: PathSet, { client, server }: Working
   );
 }
 
-function formatPath({ source, destination }: Omit<BrokenPath, "description">): string {
+function formatPath({ source, destination }: Pick<BrokenPath, "source" | "destination">): string {
   return [source, destination].map(({ zone, prefix }) => `${getOriginalName(zone)} ${prefix}`).join(" > ");
 }
 

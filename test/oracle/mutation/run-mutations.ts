@@ -22,7 +22,7 @@ const OUTCOMES = {
   reported: "the lost flows are reported",
   unknown: "some lost flows are reported as unknown",
   "vm-port": "a VM's own port loses flows, which is outside a path",
-  "never-worked": "a path becomes broken on which no flow worked before",
+  "never-worked": "a path becomes broken, and its failing flows did not work before either",
   "no-host": "a path becomes broken that has no host to test it with",
   rehashed: "the lost flows have moved to an ECMP route that fails without the mutation too",
   discarded: "the lost flows do not work without the mutation either",
@@ -121,7 +121,11 @@ async function runMutation(
   const lost = [...restored, ...(await testbed.send(extraFlows.filter((flow) => !unaffected.has(flow))))];
   if (lost.length === 0) {
     if (broken.length === 0) return finish("harmless");
-    const refuted = tested.find(({ flows }) => flows.some((flow) => unaffected.has(flow)));
+    // A partly broken path still carries some of its flows.
+    const isWorking = (flow: PacketFlow) => unaffected.has(flow);
+    const refuted = tested.find(({ path, flows }) =>
+      path.isPartial ? flows.every(isWorking) : flows.some(isWorking),
+    );
     if (refuted !== undefined) return finish("false-alarm", refuted.path.description);
     return finish(
       tested.length > 0 ? "never-worked" : "no-host",

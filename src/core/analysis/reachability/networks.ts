@@ -81,7 +81,7 @@ export function classifyNetworks(domains: readonly DomainState[], space: Address
   const networks = new Map<string, (LocatedNetwork | undefined)[]>();
   const readZones = new Set(domains.flatMap(({ routers }) => routers.map(({ zone }) => zone)));
   for (const domain of domains)
-    for (const network of listNetworks(domain, space, createRemovalTest(domains, domain))) {
+    for (const network of listNetworks(domain, space)) {
       // The state in which the zone was read has the same network, with its router.
       if (network.owner === null && readZones.has(network.zone)) continue;
       const key = joinKey(network.zone, network.owner?.key ?? "", network.key);
@@ -129,35 +129,16 @@ function selectRanges(ranges: readonly AddressRange[]): readonly AddressRange[] 
   );
 }
 
-/** Returns a function that checks whether a service's router still exists in a later state, but without the service. */
-function createRemovalTest(domains: readonly DomainState[], { index }: DomainState): NetworkTest {
-  const later = new Map(
-    domains
-      .filter((domain) => domain.index > index)
-      .flatMap((domain) =>
-        domain.routers.map((owner) => {
-          const keys = new Set(listServices(domain, owner).map(({ key }) => key));
-          return [joinKey(owner.zone, owner.key), keys] as const;
-        }),
-      ),
-  );
-  return ({ zone, owner, key }) => later.get(joinKey(zone, owner?.key ?? ""))?.has(key) === false;
-}
-
-type NetworkTest = (network: NetworkState) => boolean;
-
 /** Lists the connected networks, and the other networks that are advertised or that another zone routes to. */
-function listNetworks(domain: DomainState, space: AddressSpace, isRemoved: NetworkTest): LocatedNetwork[] {
+function listNetworks(domain: DomainState, space: AddressSpace): LocatedNetwork[] {
   const own = domain.routers.flatMap((owner) => listOwnNetworks(domain, owner));
   const external = own.filter(({ kind }) => kind === "external");
   const services = domain.routers.flatMap((owner) => listServices(domain, owner));
   for (const { key } of services) space.setRole(key, "reserved");
   for (const { key } of own) space.setRole(key, "local");
-  // A floating IP or a VIP on an uplink is reached through the uplink, unless it has a route of its own.
-  // Other zones may use it nevertheless, so a comparison traces it if it is removed.
-  const internal = services.filter((service) => {
-    const { owner, prefix, key } = service;
-    if (!external.some((one) => prefixContains(one.prefix, prefix)) || isRemoved(service)) return true;
+  // A floating IP or a VIP is reached through an uplink that the zones share, unless it has a route of its own.
+  const internal = services.filter(({ zone, owner, prefix, key }) => {
+    if (!external.some((one) => one.zone !== zone && prefixContains(one.prefix, prefix))) return true;
     return owner !== null && getEdgeNetworks(owner.view, owner.router).get(key)?.kind === "routed";
   });
   const advertised = groupAdvertisedPrefixes(domain);

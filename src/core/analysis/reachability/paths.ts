@@ -90,7 +90,8 @@ export interface Reachability {
  * - `lost`, `gained`: some traffic has stopped or started working.
  * - `redundancy-lost`: all traffic still works, but over fewer gateways or transit switches.
  * - `moved`: all traffic still works, and uses another gateway or transit switch.
- * - `unknown`: the verdict is unknown before or after the change, so traffic may have been lost.
+ * - `unknown`: traffic may have been lost. The verdict is unknown before or after the change, or the routes of a
+ *   path with a failing branch have changed.
  */
 export type ReachabilityEffect = "lost" | "unknown" | "redundancy-lost" | "moved" | "gained";
 

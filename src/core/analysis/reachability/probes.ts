@@ -24,6 +24,8 @@ export interface ProbeResult {
   readonly causes: readonly PathCause[];
   /** The crossings of the branches that work, by a key that identifies the crossing. */
   readonly crossings: ReadonlyMap<string, PathCrossing>;
+  /** If only some branches work, a key for the routes of all branches, which decide the branch of each flow. */
+  readonly routes?: string;
 }
 
 /** A set of paths with its probes. Each state has a result for each probe, or null if it lacks the paths. */
@@ -125,10 +127,15 @@ function getServiceKey(service: TraceService | null): string {
 }
 
 /** Returns a cause if a VIP accepts a probe's protocol and port only in another state. */
-function findClosedPort({ zone, prefix, services }: LocatedNetwork, { service }: Probe): PathCause | null {
-  const key = getServiceKey(service);
-  if (services.length === 0 || services.some((one) => getServiceKey(one) === key)) return null;
-  const text = `VIP ${formatAddress(prefix)} does not accept ${key}`;
+function findClosedPort(network: LocatedNetwork, probe: Probe): PathCause | null {
+  const { services } = network;
+  const key = getServiceKey(probe.service);
+  const isAccepted = services.length === 0 || services.some((one) => getServiceKey(one) === key);
+  return isAccepted ? null : describeClosedPort(network, probe);
+}
+
+function describeClosedPort({ zone, prefix }: LocatedNetwork, { service }: Probe): PathCause {
+  const text = `${formatAddress(prefix)} does not accept ${getServiceKey(service)}`;
   return { verdict: "not-connected", cause: "no-service", zone, text, trace: null };
 }
 
@@ -177,9 +184,15 @@ function runProbe(
   const traced = tracePacket(fleet, from, to, probe.service);
   if (traced === null) return fail();
   const getArguments = () => formatTraceArguments(source, destination, probe);
-  const requests = traced.forward.paths.map((path) =>
-    findCause(path, destination, path.steps.some(isDestinationTranslation), getArguments),
-  );
+  const requests = traced.forward.paths.map((path) => {
+    const isTranslated = path.steps.some(isDestinationTranslation);
+    const cause = findCause(path, destination, isTranslated, getArguments);
+    // A request that no rule translates continues to the service's network, where no host has the address.
+    return (
+      cause ??
+      (destination.kind === "service" && !isTranslated ? describeClosedPort(destination, probe) : null)
+    );
+  });
   const isSnatReply = traced.return.destination !== traced.forward.source;
   const replies = traced.return.paths.map((path) => findCause(path, source, isSnatReply, getArguments));
   const causes = selectCauses(requests, replies);
@@ -187,14 +200,20 @@ function runProbe(
   // The replies to a shared network return only if the request is translated.
   const shared = causes.length === 0 ? null : findSharedNetwork(destination, source);
   if (shared !== null) return fail(shared);
-  const working = works
-    ? [...traced.forward.paths, ...traced.return.paths].filter(({ verdict }) => verdict === "reachable")
-    : [];
+  const paths = works ? [...traced.forward.paths, ...traced.return.paths] : [];
+  const working = paths.filter(({ verdict }) => verdict === "reachable");
   return {
     works,
     causes,
     crossings: new Map(working.flatMap(listCrossings).map((one) => [getCrossingKey(one), one])),
+    ...(works && causes.length > 0 && { routes: paths.map(getRoutesKey).sort().join() }),
   };
+}
+
+function getRoutesKey({ steps }: PacketPath): string {
+  return steps
+    .flatMap((step) => (step.kind === "router" ? `${step.route?.network} ${step.nexthop}` : []))
+    .join(" ");
 }
 
 function isDestinationTranslation(step: TraceStep): boolean {

@@ -145,9 +145,10 @@ function comparePaths({
   const affected = probes.filter((probe) => probe.effect === effect);
   const [old, now] = [affected.map((probe) => probe.old), affected.map((probe) => probe.now)];
   const [oldCrossings, newCrossings] = [collectCrossings(old), collectCrossings(now)];
+  const unknown = [...now, ...old].filter(isUnknown);
   const causes =
     effect === "unknown"
-      ? listCauses([...now, ...old].filter(isUnknown))
+      ? listCauses(unknown.length > 0 ? unknown : now)
       : effect === "lost"
         ? listCauses(now)
         : [];
@@ -173,6 +174,8 @@ function compareProbe(old: ProbeResult, now: ProbeResult): ReachabilityEffect | 
   if (isUnknown(old) || isUnknown(now)) return "unknown";
   if (now.works && (!old.works || (hasCertainFailure(old) && (added || !hasCertainFailure(now)))))
     return "gained";
+  // Other routes can move a flow to a branch that has been failing all along.
+  if (old.routes !== undefined && now.routes !== undefined && old.routes !== now.routes) return "unknown";
   return added ? "moved" : removed ? "redundancy-lost" : null;
 }
 

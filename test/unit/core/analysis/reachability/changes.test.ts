@@ -75,3 +75,17 @@ test("the paths of a zone that becomes unreadable are listed once, as unknown", 
     "10.0.2.0/24 > 10.0.1.0/24 unknown",
   ]);
 });
+
+test("replacing ECMP routes of which one fails may move flows to it, so the effect is unknown", () => {
+  const createFleet = (prefix: string) =>
+    setRoutes(
+      createFleetWithVms(),
+      "drop",
+      { ip_prefix: prefix, nexthop: "169.254.100.2" },
+      { ip_prefix: prefix, nexthop: "169.254.100.77" },
+    );
+  expect(compare(createFleet("10.0.2.0/24"), createFleet("10.0.2.0/24"))).toEqual([]);
+  expect(compare(createFleet("10.0.2.0/24"), createFleet("10.0.0.0/8"))).toContain(
+    "10.0.1.0/24 > 10.0.2.0/24 unknown: partly-broken to partly-broken",
+  );
+});

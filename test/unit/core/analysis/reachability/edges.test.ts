@@ -267,18 +267,39 @@ test.each([
   },
 );
 
-test("removing a VIP on an advertised uplink network loses its path", () => {
-  const createFleet = (vips: Record<string, string>) => {
-    const { dumps } = createFleetWithVms()
-      .add("az2.nb", "Logical_Switch_Port", { name: "localnet", type: "localnet" })
-      .set("az2.nb", "Logical_Switch", "ls2", { ports: ["ls2-lr2", "vm2", "localnet"] })
-      .add("az2.nb", "Load_Balancer", { name: "lb", vips })
+/** Makes the network of az2 an uplink, which az2 advertises. */
+function createFleetWithUplink(): FleetFixture {
+  return createFleetWithVms()
+    .add("az2.nb", "Logical_Switch_Port", { name: "localnet", type: "localnet" })
+    .set("az2.nb", "Logical_Switch", "ls2", { ports: ["ls2-lr2", "vm2", "localnet"] });
+}
+
+test.each<[string, object]>([
+  ["removing", { vips: {} }],
+  ["removing the backends of", { vips: { "10.0.2.200:80": "" } }],
+])("%s a VIP on an advertised uplink network loses its path", (_, change) => {
+  const createFleet = (columns: object) => {
+    const { dumps } = createFleetWithUplink()
+      .add("az2.nb", "Load_Balancer", { name: "lb", vips: { "10.0.2.200:80": "10.0.2.10:80" }, ...columns })
       .set("az2.nb", "Logical_Router", "lr2", { load_balancer: ["lb"] });
     return new FleetState(dumps);
   };
-  expect(
-    compareReachability(createFleet({ "10.0.2.200:80": "10.0.2.10:80" }), createFleet({})),
-  ).toMatchObject([{ effect: "lost", destinations: [{ prefix: "10.0.2.200/32" }] }]);
+  expect(compareReachability(createFleet({}), createFleet(change))).toMatchObject([
+    { effect: "lost", destinations: [{ prefix: "10.0.2.200/32" }] },
+  ]);
+});
+
+test("a DNAT address on an uplink whose rule does not apply to a request is not connected", () => {
+  const fixture = createFleetWithUplink()
+    .add("az2.nb", "NAT", {
+      _uuid: "nat",
+      type: "dnat",
+      external_ip: "10.0.2.200",
+      logical_ip: "10.0.2.10",
+      match: "udp",
+    })
+    .set("az2.nb", "Logical_Router", "lr2", { nat: ["nat"] });
+  expect(summarize(fixture, "10.0.2.200/32")).toMatch(/^not-connected no-service/);
 });
 
 test.each([
