@@ -1,5 +1,5 @@
 /** Finds the switches that are connected to each other at layer 2 across zones. */
-import { findPeerSwitchPort, findPortSwitch, listSwitchPorts } from "#core/deployment/switch-ports";
+import { findPortSwitch, listSwitchPorts } from "#core/deployment/switch-ports";
 import type { ZoneView } from "#core/model/index";
 import { memoizeByRow } from "#core/model/index";
 import type { LogicalSwitch } from "#core/schema/nb";
@@ -41,7 +41,7 @@ export const listBroadcastDomains = memoizeByRow(({ fleet, domain }: DomainState
 
 function listPeerSwitches({ zone, view, ls }: ZoneSwitch): ZoneSwitch[] {
   return listSwitchPorts(view, ls).flatMap((port) => {
-    const peer = findPeerSwitchPort(view, port);
+    const peer = port.peer === null ? undefined : view.nbIndexes.switchPortByName.get(port.peer);
     const other = peer && findPortSwitch(view, peer);
     return other === undefined ? [] : { zone, view, ls: other };
   });

@@ -65,6 +65,11 @@ test.each<[string, string[], Change]>([
     ["broken port-not-bound"],
     (f) => f.set("az1.sb", "Port_Binding", "down2", { chassis: [] }),
   ],
+  [
+    "a link whose port on the transit switch has lost its type",
+    ["broken no-router"],
+    (f) => f.set("az1.nb", "Logical_Switch_Port", "down1", { type: "" }),
+  ],
   ["an ACL for one TCP port", ["blocked acl"], (f) => addDropAcl(f, "tcp.dst == 22")],
   [
     "an ACL for one of two VM addresses",
