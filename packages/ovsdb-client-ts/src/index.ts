@@ -12,7 +12,7 @@ export type {
   TransactMessage,
   UpdateMessage,
 } from "./client-diagnostics.ts";
-export type { Connection, RequestOptions } from "./jsonrpc/connection.ts";
+export { Connection, type RequestOptions } from "./jsonrpc/connection.ts";
 export { Framer, type FramerOptions } from "./jsonrpc/framer.ts";
 export { isJsonObject, type JsonObject, type JsonValue, parseJson, stringifyJson } from "./jsonrpc/json.ts";
 export type { PartialMessage, PartialMessageReader } from "./jsonrpc/partial-json-builder.ts";

@@ -18,6 +18,7 @@ import {
 } from "../support/errors.ts";
 import { onTimeoutOrAbort } from "../support/wait.ts";
 import type { ByteStream } from "../transport/byte-stream.ts";
+import { closeStream } from "../transport/byte-stream.ts";
 import { describeSocketError, END_OF_FILE } from "../transport/socket-errors.ts";
 import { Framer } from "./framer.ts";
 import type { JsonObject, JsonValue } from "./json.ts";
@@ -196,8 +197,7 @@ export class Connection {
   close(error: OvsdbError | null = null): void {
     if (this.#closed) return;
     this.#closed = true;
-    this.#stream.on("error", () => {});
-    this.#stream.destroy();
+    closeStream(this.#stream);
     const named = error === null ? null : this.#withRemote(error);
     const rejection = named ?? this.#connectionError("connection closed locally");
     const pending = [...this.#pending.values()];

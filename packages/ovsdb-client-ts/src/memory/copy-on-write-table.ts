@@ -129,9 +129,9 @@ class CopyOnWriteIndex implements Index<AnyRow> {
   }
 
   find(...values: readonly IndexKey[]): readonly AnyRow[] {
-    const hidden = new Set(this.hidden.find(...values));
+    const hidden = this.hidden.count(...values) === 0 ? null : new Set(this.hidden.find(...values));
     const original = this.#original.find(...values);
-    const left = hidden.size === 0 ? original : original.filter((row) => !hidden.has(row));
+    const left = hidden === null ? original : original.filter((row) => !hidden.has(row));
     const own = this.own.find(...values);
     return own.length === 0 ? left : [...left, ...own];
   }

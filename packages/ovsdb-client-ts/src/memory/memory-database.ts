@@ -17,6 +17,7 @@ import type { CommitResult } from "../txn/commit.ts";
 import type { TransactionPayload } from "../txn/commit-host.ts";
 import type { PendingRow } from "../txn/pending-row.ts";
 import { Transaction } from "../txn/transaction.ts";
+import { newSequentialUuid } from "../txn/uuids.ts";
 import type { RowEdit } from "./apply-edits.ts";
 import { applyRowEdits } from "./apply-edits.ts";
 import type { WritableTable } from "./copy-on-write-table.ts";
@@ -131,7 +132,8 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
 
   /**
    * Creates a transaction whose commit is applied directly to this in-memory database. When one transaction
-   * commits, any other transaction that was created before that commit fails with "tryAgain".
+   * commits, any other transaction that was created before that commit fails with "tryAgain". New rows get
+   * ascending UUIDs, so a set of references has the same order each time that a transaction is simulated.
    *
    * @example
    * const trial = new MemoryDatabase(icNb, client.serverSchema, replica);
@@ -148,6 +150,7 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
       rows: (table) => this.#tables.get(table) ?? [],
       find: (table, column, value) => this.#tables.get(table)?.index([column]).find(value) ?? [],
       isMonitored: (table, column) => this.#tables.get(table)?.has(column) === true,
+      createUuid: newSequentialUuid,
       commit: async (work) => this.#commit(version, work),
     });
   }

@@ -11,5 +11,22 @@ export interface ByteStream {
   /** Buffers writes until `uncork`. */
   cork(): void;
   uncork(): void;
+  /** True for a TLS socket. */
+  readonly encrypted?: boolean;
+  /** Closes the sending side. */
+  end?(): unknown;
   destroy(): unknown;
+}
+
+/** Closes a stream without waiting for the peer. Unsent data may be discarded. */
+export function closeStream(stream: ByteStream): void {
+  stream.on("error", () => {});
+  if (stream.encrypted !== true) {
+    stream.destroy();
+    return;
+  }
+  // Without a close_notify alert (RFC 8446 §6.1), ovsdb-server logs an I/O error. Node.js completes each TLS write
+  // in the next turn of the event loop: first that of the last request, and then that of the alert.
+  stream.end?.();
+  setImmediate(() => setImmediate(() => stream.destroy()));
 }

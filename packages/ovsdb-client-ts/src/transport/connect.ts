@@ -1,4 +1,5 @@
 /** Opens the byte stream to an active remote: a unix socket, TCP, or TLS over TCP. */
+
 import { Buffer } from "node:buffer";
 import type { X509Certificate } from "node:crypto";
 import { closeSync, constants, openSync } from "node:fs";
@@ -13,6 +14,7 @@ import { waitFor } from "../support/wait.ts";
 import { findCaFileToBootstrap, saveBootstrapCa } from "./bootstrap-ca.ts";
 import type { SocketAddress } from "./bun-socket.ts";
 import type { ByteStream } from "./byte-stream.ts";
+import { closeStream } from "./byte-stream.ts";
 import { getPeerCertificateChain } from "./certificate-chain.ts";
 import type { ActiveRemote } from "./remote.ts";
 import { formatRemote, parseRemote } from "./remote.ts";
@@ -106,7 +108,7 @@ export async function fetchPeerCertificates(
   try {
     return getPeerCertificateChain(await waitForSocketEvent(socket, "secureConnect", peer, signal));
   } finally {
-    socket.on("error", () => {}).destroy();
+    closeStream(socket);
   }
 }
 

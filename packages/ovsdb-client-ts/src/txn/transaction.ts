@@ -43,6 +43,8 @@ export interface TransactionHost extends PendingRowHost {
   rows(table: string): Iterable<AnyRow>;
   /** Returns the replicated rows that have `value` in `column`. */
   find(table: string, column: string, value: IndexKey): Iterable<AnyRow>;
+  /** Returns the provisional UUID of a new row. Default: a random UUID. */
+  createUuid?(): Uuid;
 }
 
 export class Transaction<S extends OvsSchema = OvsSchema> {
@@ -83,7 +85,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
     options: { readonly uuid?: Uuid<T> } = {},
   ): Uuid<T> {
     this.#checkOpen();
-    const uuid: Uuid<T> = options.uuid ?? newUuid();
+    const uuid: Uuid<T> = options.uuid ?? this.#host.createUuid?.() ?? newUuid();
     if (!isUuid(uuid)) throw new SchemaError(`table ${table}: "${uuid}" is not a uuid`);
     if (this.#rows.has(uuid))
       throw new OvsdbError("transaction", `table ${table}: row ${uuid} is already in this transaction`);

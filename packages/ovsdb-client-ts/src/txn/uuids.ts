@@ -34,6 +34,15 @@ export function newUuid(): string {
   return String.fromCharCode.apply(null, uuidCharCodes);
 }
 
+let sequencePrefix: string | undefined;
+let sequenceNumber = 0;
+
+/** Generates a UUID that sorts after the earlier results, and after practically all random UUIDs. */
+export function newSequentialUuid(): string {
+  sequencePrefix ??= `ffffffff${newUuid().slice(8, 24)}`;
+  return sequencePrefix + (sequenceNumber++).toString(16).padStart(12, "0");
+}
+
 const UUID_TEMPLATE = "xxxxxxxx-xxxx-4xxx-vxxx-xxxxxxxxxxxx";
 const uuidCharCodes: number[] = [];
 

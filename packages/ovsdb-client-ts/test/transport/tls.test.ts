@@ -74,6 +74,14 @@ test("client and server accept certificates from the same CA", async () => {
   expect(await listDatabases(clientTls)).toEqual(["Test", "_Server"]);
 });
 
+test("the server logs a closed connection as closed, not as dropped", async () => {
+  const own = await startStandalone({ schema, tls: pki, extraArgs: ["-vreconnect:dbg"] });
+  onTestFinished(() => own.stop());
+  await listDatabases(clientTls, parseActiveRemote(own.remotes.ssl));
+  const readLog = () => readFileSync(own.log, "utf8");
+  await expect.poll(readLog, { timeout: 60_000 }).toMatch(/\|DBG\|ssl:.*: connection closed by peer/);
+});
+
 describe("fails with a clear error for", () => {
   test("a server certificate from another CA", async () => {
     const attempt = listDatabases({ ...clientTls, caCert: pki.otherCa });
