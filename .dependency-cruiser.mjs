@@ -79,7 +79,7 @@ export default {
     allow("src/daemon/", "src/(daemon|platform|core/util)/"),
     allow(
       "src/sandbox/",
-      "src/(sandbox|platform|core/(util|model/rbac))/",
+      "src/(sandbox|platform|core/(util|schema|model/rbac))/",
       CLIENT_API,
       `${CLIENT}/testing/index\\.ts`,
     ),
@@ -113,7 +113,7 @@ export default {
       ["reachability"],
       ["doctor"],
       ["status"],
-      ["topology"],
+      ["topology", "monitoring"],
     ]),
     ...ordered("src/core/operations", [
       ["pipeline"],

@@ -64,6 +64,7 @@ export type {
   HealthState,
   IcStatus,
   StageResult,
+  TenantStatus,
   ZoneStatus,
 } from "./analysis/status/status.ts";
 export { computeStatus } from "./analysis/status/status.ts";
@@ -124,6 +125,7 @@ export type { ZoneComponent } from "./deployment/liveness/zone-components.ts";
 export type { NorthdRelease } from "./deployment/releases.ts";
 export type { DomainDatapath, RoutingDomain, RoutingDomainMember } from "./deployment/routing-domains.ts";
 export { findRoutingDomain, listRoutingDomains } from "./deployment/routing-domains.ts";
+export { selectDomains } from "./deployment/scope/select-domains.ts";
 export type {
   DatabaseDump,
   DumpOptions,
@@ -132,6 +134,7 @@ export type {
 } from "./deployment/state/database-dump.ts";
 export { dumpDatabase, isDatabaseDump } from "./deployment/state/database-dump.ts";
 export { SnapshotError } from "./deployment/state/dump-codec.ts";
+export type { DomainSelector, FleetScope } from "./deployment/state/fleet-scope.ts";
 export type {
   FleetDumps,
   UnavailableDatabase,
@@ -178,6 +181,7 @@ export type {
   TransitSwitchManifest,
   ZoneManifest,
 } from "./operations/manifest/manifest.ts";
+export type { DomainJoin, JoinedDomain } from "./operations/pipeline/domain-joins.ts";
 export type { ForwardingKind } from "./operations/pipeline/forwarding-state.ts";
 export type { Impact } from "./operations/pipeline/impact.ts";
 export type { SessionOptions } from "./operations/pipeline/open-session.ts";

@@ -170,6 +170,15 @@ export function rankDrainedGateway(
   return outranked.length === inService.length ? "first" : "middle";
 }
 
+/** The NB tables that `suggestGateways` reads in full. */
+export const GATEWAY_LOAD_TABLES = [
+  "Logical_Router",
+  "Logical_Router_Port",
+  "Gateway_Chassis",
+  "HA_Chassis_Group",
+  "HA_Chassis",
+] as const;
+
 /**
  * Returns the zone's interconnection gateways with priorities for a new port. The gateway that is preferred by
  * the fewest ports comes first, and drained gateways come last.

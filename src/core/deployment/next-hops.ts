@@ -310,13 +310,18 @@ function findConfiguredPort(view: ZoneView, ls: LogicalSwitch, key: string): Log
   return getAddressOwners(view, key).get(ls._uuid);
 }
 
-/** Returns the first port of each switch that has an address. Every tenant can use the same address. */
+/**
+ * Returns the port of each switch that has an address. Every tenant can use the same address. Among duplicates on
+ * one switch, the name that sorts last is used, because the order of rows depends on how they were read.
+ */
 const getAddressOwners = memoizePerPass((view: ZoneView, key: string) => {
   const ofRouters = view.nbIndexes.routerPortByAddress
     .find(key)
     .flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.find(name))
     .filter(({ type }) => type === "router");
-  const ports = [...findPortsByAddressKey(view, key), ...ofRouters].reverse();
+  const ports = [ofRouters, findPortsByAddressKey(view, key)].flatMap((group) =>
+    group.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
+  );
   return new Map(ports.map((port) => [findPortSwitch(view, port)?._uuid, port]));
 });
 

@@ -6,7 +6,7 @@
  */
 
 import type { ZoneView } from "#core/model/index";
-import { addressKey, isLocalChassis, isTrue, joinKey } from "#core/model/index";
+import { addressKey, isLocalChassis, isTrue, joinKey, memoizePerPass } from "#core/model/index";
 import { parseAddress } from "#core/net/prefix";
 import type { Gateway } from "#core/schema/ic-sb";
 import type { Chassis, Encap, PortBinding } from "#core/schema/sb";
@@ -143,7 +143,7 @@ export function resolveTunnelBetween(
 
   const far = findTunnelByNames(receiver.name, receiver.view, to, from);
   if (far.state === "unusable") return far;
-  const [first, ...others] = listAgreedEndpoints(near.tunnel, far.tunnel);
+  const [first, ...others] = listAgreedEndpoints(view, near.tunnel, far.tunnel);
   if (first === undefined) return unusable({ reason: "ends-differ", ...ends });
   // The IC databases carry no IPsec setting, so each zone configures only its own end.
   if (usesIpsec(view) !== usesIpsec(receiver.view))
@@ -156,7 +156,7 @@ export function resolveTunnelBetween(
  *
  * Source: ovn-controller(8), `ovn-encap-type`, `ovn-encap-ip`, `ovn-transport-zones` and `ovn-is-interconn`.
  */
-function findTunnel(view: ZoneView, from: Chassis, to: Chassis): TunnelResult {
+const findTunnel = memoizePerPass((view: ZoneView, from: Chassis, to: Chassis): TunnelResult => {
   const ends = { chassis: from.name, peer: to.name };
   if (!isLocalChassis(view, to.name) && !isIcGateway(from))
     return unusable({ reason: "not-gateway", ...ends });
@@ -181,7 +181,7 @@ function findTunnel(view: ZoneView, from: Chassis, to: Chassis): TunnelResult {
   return pair === undefined
     ? unusable({ reason: "no-common-family", ...ends })
     : unusable({ reason: "port-mismatch", ...ends, port: pair.port, peerPort: pair.peerPort });
-}
+});
 
 /**
  * Describes a problem in a sentence that starts in lower case and has no final period.
@@ -321,15 +321,17 @@ function pairEncaps(type: string, near: readonly Encap[], far: readonly Encap[])
 }
 
 /** Lists the sender's address pairs for which the receiver has a matching tunnel port. */
-function listAgreedEndpoints(near: Tunnel, far: Tunnel): TunnelEndpoints[] {
-  if (near.type !== far.type) return [];
-  const keys = new Set(
-    far.endpoints.map(({ from, to, port }) => joinKey(addressKey(to), addressKey(from), String(port))),
-  );
-  return near.endpoints.filter(({ from, to, port }) =>
-    keys.has(joinKey(addressKey(from), addressKey(to), String(port))),
-  );
-}
+const listAgreedEndpoints = memoizePerPass(
+  (_view: ZoneView, near: Tunnel, far: Tunnel): readonly TunnelEndpoints[] => {
+    if (near.type !== far.type) return [];
+    const keys = new Set(
+      far.endpoints.map(({ from, to, port }) => joinKey(addressKey(to), addressKey(from), String(port))),
+    );
+    return near.endpoints.filter(({ from, to, port }) =>
+      keys.has(joinKey(addressKey(from), addressKey(to), String(port))),
+    );
+  },
+);
 
 function usesIpsec({ nb }: ZoneView): boolean {
   return nb.NB_Global.first()?.ipsec === true;

@@ -15,6 +15,8 @@ export interface EchoRequest {
   readonly size: number;
   /** The Differentiated Services code point, from 0 to 63. */
   readonly dscp: number;
+  /** A 32-bit value for the last four bytes of the data, which the reply repeats. Default: 0. */
+  readonly token?: number;
 }
 
 const TTL = 64;
@@ -38,22 +40,23 @@ export function encodeEchoRequest(request: EchoRequest): string {
   return [...macs, ...rest].map((byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
-function encodeIpv4({ size, dscp }: EchoRequest, addresses: readonly number[]): number[] {
+function encodeIpv4({ size, dscp, token }: EchoRequest, addresses: readonly number[]): number[] {
   const start = [0x45, dscp << 2, ...toBytes(size), 0, 0, ...toBytes(DONT_FRAGMENT), TTL, PROTOCOL_ICMP];
   const header = [...start, ...computeChecksum([...start, ...addresses]), ...addresses];
-  return [...header, ...encodeIcmp(ICMP_ECHO_REQUEST, size - header.length, [])];
+  return [...header, ...encodeIcmp(ICMP_ECHO_REQUEST, size - header.length, [], token)];
 }
 
-function encodeIpv6({ size, dscp }: EchoRequest, addresses: readonly number[]): number[] {
+function encodeIpv6({ size, dscp, token }: EchoRequest, addresses: readonly number[]): number[] {
   const length = size - 8 - addresses.length;
   const start = [...toBytes(0x6000 | (dscp << 6)), 0, 0, ...toBytes(length), PROTOCOL_ICMPV6, TTL];
   const pseudoHeader = [...addresses, ...toBytes(length), 0, PROTOCOL_ICMPV6];
-  return [...start, ...addresses, ...encodeIcmp(ICMPV6_ECHO_REQUEST, length, pseudoHeader)];
+  return [...start, ...addresses, ...encodeIcmp(ICMPV6_ECHO_REQUEST, length, pseudoHeader, token)];
 }
 
-/** Returns an ICMP message whose code, identifier, sequence number and data are all zero. */
-function encodeIcmp(type: number, length: number, pseudoHeader: readonly number[]): number[] {
-  return [type, 0, ...computeChecksum([...pseudoHeader, type, 0]), ...new Array<number>(length - 4).fill(0)];
+/** Returns an ICMP message whose code, identifier, sequence number and data are zero, except for the token. */
+function encodeIcmp(type: number, length: number, pseudoHeader: readonly number[], token = 0): number[] {
+  const rest = [...new Array<number>(length - 8).fill(0), ...toBytes(token >>> 16), ...toBytes(token)];
+  return [type, 0, ...computeChecksum([...pseudoHeader, type, 0, ...rest]), ...rest];
 }
 
 /** Computes the Internet checksum (RFC 1071). */

@@ -6,6 +6,9 @@ import type { Prefix } from "./prefix.ts";
 import { formatAddress, parseAddress, parsePrefix } from "./prefix.ts";
 
 const MAC_PATTERN = /^(?:[0-9a-fA-F]{1,2}:){5}[0-9a-fA-F]{1,2}$/;
+/** A MAC or IPv4 address in canonical form, which is the common case and needs no parsing. */
+const CANONICAL_HOST =
+  /^(?:(?:[0-9a-f]{2}:){5}[0-9a-f]{2}|(?:(?:[1-9]?\d|1\d\d|2[0-4]\d|25[0-5])(?:\.(?!$)|$)){4})$/;
 
 export interface PortAddresses {
   readonly mac: string;
@@ -53,6 +56,7 @@ export function parsePortAddressesStrict(text: string): PortAddresses | null {
  * @example hostKey("FD00:0::1/64"); // "fd00::1"
  */
 export function hostKey(text: string): string | null {
+  if (CANONICAL_HOST.test(text)) return text;
   if (MAC_PATTERN.test(text)) {
     const bytes = text.toLowerCase().split(":");
     return bytes.map((byte) => byte.padStart(2, "0")).join(":");

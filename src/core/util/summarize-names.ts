@@ -1,4 +1,5 @@
-const MAX_LISTED_NAMES = 3;
+/** The maximum number of names shown in a list. The remaining names are summarized as "and N more". */
+export const MAX_LISTED_NAMES = 3;
 
 /**
  * Formats a phrase that consists of a noun, up to three names and the number of omitted names. Returns the
@@ -7,6 +8,15 @@ const MAX_LISTED_NAMES = 3;
  */
 export function summarizeNames(noun: string, names: readonly string[], plural = `${noun}s`): string[] {
   if (names.length === 0) return [];
-  const more = names.length > MAX_LISTED_NAMES ? ` and ${names.length - MAX_LISTED_NAMES} more` : "";
-  return [`${names.length === 1 ? noun : plural} ${names.slice(0, MAX_LISTED_NAMES).join(", ")}${more}`];
+  return [`${names.length === 1 ? noun : plural} ${formatNameList(names)}`];
+}
+
+/**
+ * Formats a list such as "a, b, c and 2 more". The text is not escaped.
+ *
+ * @param total the full count, if `names` is incomplete
+ */
+export function formatNameList(names: readonly string[], total = names.length): string {
+  const more = total > MAX_LISTED_NAMES ? ` and ${total - MAX_LISTED_NAMES} more` : "";
+  return `${names.slice(0, MAX_LISTED_NAMES).join(", ")}${more}`;
 }

@@ -129,7 +129,8 @@ function countReadable({ icNb, icSb, zones }: FleetDumps): number {
   return [icNb, icSb, ...zones.flatMap(({ nb, sb }) => [nb, sb])].filter(isDatabaseDump).length;
 }
 
-function markOverdue(problem: DoctorProblem, timeout: number): DoctorProblem {
+/** Raises a problem whose change has been pending for `timeout` milliseconds to an error. */
+export function markOverdue(problem: DoctorProblem, timeout: number): DoctorProblem {
   const seconds = Number((timeout / 1000).toFixed(1));
   return { ...problem, severity: "error", text: `${problem.text} (unchanged after ${seconds} s)` };
 }

@@ -23,6 +23,7 @@ export { gatewayWithoutTunnel } from "./checks/gateways/gateway-without-tunnel.t
 export { datapathKeyMismatch } from "./checks/keys/datapath-key-mismatch.ts";
 export { datapathKeysExhausted } from "./checks/keys/datapath-keys-exhausted.ts";
 export { datapathKeysLimited } from "./checks/keys/datapath-keys-limited.ts";
+export { duplicateTunnelKey } from "./checks/keys/duplicate-tunnel-key.ts";
 export { keyOutOfRange } from "./checks/keys/key-out-of-range.ts";
 export { portKeyMismatch } from "./checks/keys/port-key-mismatch.ts";
 export { transitKeysExhausted } from "./checks/keys/transit-keys-exhausted.ts";

@@ -4,8 +4,9 @@ import type { LoadedZone, ZoneState } from "#core/deployment/state/fleet-state";
 import { FleetState, withMemoization } from "#core/deployment/state/fleet-state";
 import { SEVERITIES } from "#core/util/severity";
 import { omitIgnoredOptions } from "../explain/index.ts";
+import { requireReviewOfPlaceholders } from "../fixes/automatic-fixes.ts";
 import type { Finding } from "../fixes/finding.ts";
-import type { PathSet } from "../reachability/paths.ts";
+import type { PathGroup, PathSet } from "../reachability/paths.ts";
 import type { PathCounts } from "../reachability/summary.ts";
 import type { CheckCode, DoctorCheck } from "./framework/check.ts";
 import { isFleetCheck, isPathCheck } from "./framework/check.ts";
@@ -74,6 +75,10 @@ export interface Inspection {
   readonly pending: ReadonlyMap<string, readonly string[]>;
   /** The paths that are broken in this inspection and in all earlier ones. */
   readonly brokenPaths: readonly PathSet[];
+  /** The verdicts of all paths. */
+  readonly groups: readonly PathGroup[];
+  /** The paths of each problem of the check `broken-path`, by problem ID. */
+  readonly pathsByProblem: ReadonlyMap<string, readonly PathSet[]>;
 }
 
 interface InspectOptions {
@@ -133,6 +138,7 @@ export function inspectFleet(
     // Both IC databases are required for per-zone checks and for paths.
     const away = findUnreachableIcDatabase(fleet, isFleetCheck(check) ? check.requires : IC_DATABASES);
     if (away !== undefined) skip(check, null, describeUnreachable(away), true);
+    else if (check.needsAllDomains === true && fleet.scope !== null) skip(check, null, SCOPE_REASON, false);
     else if (isFleetCheck(check)) {
       const reason = check.skipReason?.(fleet) ?? null;
       if (reason === null) collect(check, check.find(fleet, rawFleet));
@@ -165,14 +171,15 @@ export function inspectFleet(
   });
   const fixable = (assessment?.problems ?? [...problems.values()])
     .filter(({ code }) => selected.has(code))
-    .map((one) => ({ ...one, fix: selectSupportedFixes(fleet, one.fix) }));
+    .map((one) => ({ ...one, fix: selectSupportedFixes(fleet, one.fix).map(requireReviewOfPlaceholders) }));
   const report = {
     problems: sortProblems(fixable, checks),
     checks: checks.map(({ code }) => code),
     skipped: [...skipped.values()],
     paths: assessment?.counts ?? null,
   };
-  return { report, pending: assessment?.pending ?? pending, brokenPaths: assessment?.brokenPaths ?? [] };
+  const { groups = [], brokenPaths = [], pathsByProblem = new Map() } = assessment ?? {};
+  return { report, pending: assessment?.pending ?? pending, groups, brokenPaths, pathsByProblem };
 }
 
 function planZone(
@@ -183,6 +190,8 @@ function planZone(
 ): ZoneDryRun {
   return earlierChanges === undefined ? dryRun : omitNewChanges(fleet, zone, dryRun, earlierChanges);
 }
+
+const SCOPE_REASON = "only some routing domains are selected";
 
 const DUPLICATE_NAME_REASON =
   "another deployment has the same zone name (IC0202), so the owner of its IC-SB rows cannot be determined";

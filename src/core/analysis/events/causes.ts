@@ -1,8 +1,15 @@
 /** Determines why a route was removed, by evaluating the same rules as `explainRoute`. */
 
+import type { DomainRows } from "#core/deployment/domain-rows";
+import { getDomainRows, listRouterDomains } from "#core/deployment/domain-rows";
+import { isOnPortNetwork } from "#core/deployment/next-hops";
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
 import { withMemoization } from "#core/deployment/state/fleet-state";
-import { networkKey } from "#core/model/index";
+import { isOnTransitSwitch } from "#core/deployment/transit-ports";
+import type { ZoneView } from "#core/model/index";
+import { listRouterPorts, networkKey, routerRef } from "#core/model/index";
+import { isLinkLocalNexthop, parseNexthop } from "#core/net/prefix";
+import type { LogicalRouter } from "#core/schema/nb";
 import type { RuleResult } from "../explain/index.ts";
 import {
   evaluateAdvertising,
@@ -11,6 +18,7 @@ import {
   listFailedRules,
 } from "../explain/index.ts";
 import type { ResourceChange, ResourceDiff } from "./compare.ts";
+import { getLearnedRouteNexthop } from "./resources.ts";
 
 export interface ChangeCause extends Pick<RuleResult, "decidedBy"> {
   /** A `ReasonCode`, or the error that made a database unavailable. */
@@ -51,22 +59,41 @@ function explainLearnedRouteRemoval(
   fleet: FleetState,
   zone: ZoneState,
   network: string,
-  { router }: ResourceChange,
+  resource: ResourceChange,
 ): ChangeCause | null {
-  const offered = fleet.ic.icSbIndexes.routeByNetwork
-    .find(network)
-    .filter((route) => route.availability_zone !== zone.row?._uuid);
-  if (offered.length === 0) return { reason: isSuppressed(fleet, network) ? "aggregated" : "withdrawn" };
-  const to = { zone: zone.name, router: router ?? null };
-  return findFirstRejection(offered.flatMap((route) => evaluateLearning(fleet, zone, route, true, to)));
+  const { router: name = "" } = resource;
+  const domain = getDomainRows(fleet, listRouterDomains(fleet, zone.name, name));
+  const learner = domain.listRouters(zone.name).find(({ router }) => router.name === name);
+  if (learner === undefined) return null;
+  const offered = [...domain.listRoutes(network)].filter(
+    (route) => route.availability_zone !== zone.row?._uuid,
+  );
+  if (offered.length > 0) {
+    const to = { zone: zone.name, router: name };
+    return findFirstRejection(offered.flatMap((route) => evaluateLearning(fleet, zone, route, true, to)));
+  }
+  // A detached router has left the domain in which the route is still advertised.
+  if (!hasTransitPortTo(learner.view, learner.router, getLearnedRouteNexthop(resource)))
+    return { reason: "no-transit-port", decidedBy: routerRef(learner.router) };
+  return { reason: isSuppressed(fleet, domain, network) ? "aggregated" : "withdrawn" };
+}
+
+/** Checks whether a router has a port on a transit switch on which a next hop can be. */
+function hasTransitPortTo(view: ZoneView, router: LogicalRouter, nexthop: string): boolean {
+  const address = parseNexthop(nexthop);
+  return listRouterPorts(view, router).some(
+    (port) =>
+      isOnTransitSwitch(view, port) &&
+      (address === null || isLinkLocalNexthop(address) || isOnPortNetwork(port, address)),
+  );
 }
 
 /** Checks whether a readable zone still has a network, but advertises an aggregate instead. */
-function isSuppressed(fleet: FleetState, network: string): boolean {
+function isSuppressed(fleet: FleetState, domain: DomainRows, network: string): boolean {
   return (
-    isWithinConfiguredAggregate(fleet, network) &&
+    isWithinConfiguredAggregate(domain, network) &&
     [...fleet.zones.values()]
-      .flatMap((zone) => evaluateAdvertising(fleet, zone, network))
+      .flatMap((zone) => evaluateAdvertising(fleet, zone, network, domain))
       .some(({ advertisement }) => advertisement.suppressedBy !== undefined)
   );
 }

@@ -204,6 +204,11 @@ export const RESOURCE_KINDS: readonly ResourceKind[] = [
   }),
 ];
 
+/** Returns the next hop in the name of a `learned route` resource. */
+export function getLearnedRouteNexthop({ name }: { readonly name: string }): string {
+  return name.split(" ")[2] ?? "";
+}
+
 /** All values of `ResourceKindName`. */
 export const RESOURCE_KIND_NAMES: readonly ResourceKindName[] = [
   ...RESOURCE_KINDS.map(({ name }) => name),

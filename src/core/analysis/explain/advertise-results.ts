@@ -1,5 +1,7 @@
 /** Evaluates whether a zone advertises a prefix to IC-SB on each transit switch. */
 
+import type { DomainRows } from "#core/deployment/domain-rows";
+import { getAllDomainRows } from "#core/deployment/domain-rows";
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
@@ -58,23 +60,23 @@ export interface AdvertisedCandidate {
  * exists.
  *
  * @param network null for all networks
+ * @param domain the routers and routes to evaluate; default: all
  */
 export function evaluateAdvertising(
   fleet: FleetState,
   zone: ZoneState,
   network: string | null,
+  domain: DomainRows = getAllDomainRows(fleet),
 ): AdvertisedCandidate[] {
-  const { routeByNetwork, routeByZone } = fleet.ic.icSbIndexes;
   const { view, row } = zone;
   // Look up routes under two Availability_Zone rows. One row owns the zone's routes, and the other row has
   // the zone's name. These rows can differ if the zone was renamed or its name is a duplicate.
   const owners = [...new Set([view?.zone, row?._uuid])].flatMap((owner) => owner ?? []);
-  const rows =
-    network === null
-      ? owners.flatMap((owner) => routeByZone.find(owner))
-      : routeByNetwork.find(network).filter((route) => owners.includes(route.availability_zone));
+  const rows = [...domain.listRoutes(network ?? undefined)].filter((route) =>
+    owners.includes(route.availability_zone),
+  );
   if (view === null) return rows.map((route) => createSourcelessResult(zone, route, []));
-  const found = [...view.nb.Logical_Router].flatMap((router) => {
+  const found = domain.listRouters(zone.name).flatMap(({ router }) => {
     const all = [...new Set(listAdvertisablePrefixes(view, router))];
     const texts = network === null ? all : all.filter((text) => networkKey(text) === network);
     return texts.length === 0 && network !== null

@@ -1,11 +1,14 @@
 /** Relates a prefix to the route aggregates that contain it. See ROUTE AGGREGATION in ovn-ic(8). */
 
+import type { DomainRows } from "#core/deployment/domain-rows";
+import { getSwitchDomainRows } from "#core/deployment/domain-rows";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import {
   AGGREGATE_OPTION,
   getPortAggregates,
   isAggregateRoute,
   joinKey,
+  listRouterPorts,
   listTransitPorts,
   networkKey,
   parseAggregates,
@@ -40,16 +43,16 @@ export interface RelatedAggregate {
 }
 
 /** Checks whether a prefix or address is within an aggregate that is configured in a readable zone. */
-export function isWithinConfiguredAggregate({ zones }: FleetState, text: string): boolean {
+export function isWithinConfiguredAggregate(domain: DomainRows, text: string): boolean {
   const asked = parsePrefix(text);
   const covers = (options: ReadonlyMap<string, string>) =>
     asked !== null &&
     parseAggregates(options.get(AGGREGATE_OPTION) ?? "").prefixes.some((one) => prefixContains(one, asked));
-  return [...zones.values()].some(
-    ({ view }) =>
-      view !== null &&
-      [...view.nb.Logical_Router, ...view.nb.Logical_Router_Port].some(({ options }) => covers(options)),
-  );
+  return domain
+    .listRouters()
+    .some(({ view, router }) =>
+      [router, ...listRouterPorts(view, router)].some(({ options }) => covers(options)),
+    );
 }
 
 /** Evaluates the aggregates that are advertised in place of the suppressed routes in `results`. */
@@ -62,7 +65,8 @@ export function evaluateSuppressingAggregates(
     const zone = fleet.zones.get(name);
     const key = joinKey(name, router ?? "", transitSwitch ?? "", suppressedBy ?? "");
     if (zone === undefined || suppressedBy === undefined || found.has(key)) continue;
-    const candidates = evaluateAdvertising(fleet, zone, suppressedBy).filter(
+    const domain = getSwitchDomainRows(fleet, transitSwitch ?? "");
+    const candidates = evaluateAdvertising(fleet, zone, suppressedBy, domain).filter(
       ({ advertisement: one }) => one.router === router && one.transitSwitch === transitSwitch,
     );
     // If the router has an ordinary route to the aggregate's prefix, that route is advertised instead.
@@ -111,6 +115,7 @@ export function checkLongestMatch(
  */
 export function findRelatedAggregate(
   fleet: FleetState,
+  domain: DomainRows,
   text: string,
   results: readonly AdvertiseResult[],
   hasSubnets: boolean,
@@ -118,7 +123,7 @@ export function findRelatedAggregate(
   for (const { zone, router, suppressedBy: prefix } of results)
     if (prefix !== undefined) return { relation: "suppressed", prefix, zone, router, contributors: [] };
   const own = results.find(({ isAggregate }) => isAggregate === true);
-  const covering = listCoveringAggregates(fleet, text);
+  const covering = listCoveringAggregates(fleet, domain, text);
   const isOnlyAggregate = results.every(({ isAggregate }) => isAggregate === true);
   const dropping = covering.every(({ drops }) => drops) ? covering[0]?.about : undefined;
   if (dropping !== undefined && isOnlyAggregate && !hasSubnets)
@@ -141,11 +146,15 @@ interface CoveringAggregate {
 }
 
 /** Lists the longest aggregates in IC-SB that are less specific than a prefix or address. */
-function listCoveringAggregates({ ic, zones }: FleetState, text: string): CoveringAggregate[] {
+function listCoveringAggregates(
+  { ic, zones }: FleetState,
+  domain: DomainRows,
+  text: string,
+): CoveringAggregate[] {
   const asked = parsePrefix(text);
   for (let length = (asked?.length ?? 0) - 1; asked !== null && length >= 0; length--) {
     const prefix = networkKey(formatPrefix({ ...asked, length }));
-    const routes = ic.icSbIndexes.routeByNetwork.find(prefix).filter(isAggregateRoute);
+    const routes = [...domain.listRoutes(prefix)].filter(isAggregateRoute);
     if (routes.length === 0) continue;
     return routes.map((route) => {
       const zone = ic.icSb.Availability_Zone.get(route.availability_zone)?.name ?? "?";

@@ -3,13 +3,25 @@
  * advertising rules, followed by the learning rules of each router that could learn the route.
  */
 
+import type { DomainRows } from "#core/deployment/domain-rows";
+import {
+  getAllDomainRows,
+  getDomainRows,
+  getSwitchDomainRows,
+  hasTransit,
+  listRouterDomains,
+} from "#core/deployment/domain-rows";
 import type { ZoneComponent } from "#core/deployment/liveness/zone-components";
 import { listFailedComponents } from "#core/deployment/liveness/zone-components";
 import { findOutputPort } from "#core/deployment/next-hops";
 import { detectController } from "#core/deployment/releases";
+import type { RoutingDomain } from "#core/deployment/routing-domains";
+import { findRoutingDomain } from "#core/deployment/routing-domains";
+import { listRowDomains } from "#core/deployment/row-domains";
 import type { FleetState, UnavailableDatabase } from "#core/deployment/state/fleet-state";
 import { listUnavailableDatabases, withMemoization } from "#core/deployment/state/fleet-state";
 import { isOnTransitSwitch } from "#core/deployment/transit-ports";
+import type { RowRef } from "#core/model/index";
 import {
   findRoutersByStaticRoute,
   groupByKeys,
@@ -60,7 +72,7 @@ export type RouteVerdict = "learned" | "static" | "advertised" | "rejected" | "n
 
 /**
  * The prefix to explain. The query can also specify the advertising routers (`from`) and the learning routers
- * (`to`).
+ * (`to`). A query that names routers or a transit switch considers only their routing domains.
  */
 export interface RouteQuery {
   /** A prefix or an address. */
@@ -69,6 +81,8 @@ export interface RouteQuery {
   readonly to: RouterSelector | null;
   /** Restricts the query to one transit switch. */
   readonly over?: string;
+  /** @internal A port that is expected to be in the network. Its routing domain is considered as well. */
+  readonly owner?: RowRef | null;
 }
 
 /** The propagation of a route from one source row over one transit switch. */
@@ -100,6 +114,8 @@ export interface RouteExplanation {
    * itself.
    */
   readonly nearby: readonly NearbyPrefix[];
+  /** The router of `to`, if no path was found because its routing domain has no transit switch or transit router. */
+  readonly unattached: RouterSelector | null;
   /** The controllers and ovn-northd that are not working, in the zones that advertise or could learn the route. */
   readonly failedComponents: readonly ZoneComponent[];
   /** The databases that are unavailable. If there are any, the explanation may be incomplete. */
@@ -123,23 +139,28 @@ export interface RouterOutcome {
  * Explains how a prefix is advertised and learned, and which rules reject the prefix. This is the equivalent
  * of `ovn-icctl route explain`.
  *
- * @param written the prefixes of all routes, if `rawFleet` contains only the rows for this query
+ * @param allPrefixes the prefixes of all routes, if `rawFleet` contains only the rows for this query
  * @example explainRoute(fleet, { text: "10.0.1.0/24", from: null, to: null }).verdict; // "learned"
  */
 export function explainRoute(
   rawFleet: FleetState,
   query: RouteQuery,
-  written?: ReadonlySet<string>,
+  allPrefixes?: ReadonlySet<string>,
 ): RouteExplanation {
   const { text, from } = query;
   const fleet = omitIgnoredOptions(rawFleet);
   return withMemoization(fleet, () => {
-    const networks = createLazyNetworks(fleet, written);
+    const selected = listQueryDomains(fleet, query);
+    const domain = selected.length === 0 ? getAllDomainRows(fleet) : getDomainRows(fleet, selected);
+    // `allPrefixes` includes those of other domains.
+    const written = selected.length === 0 ? allPrefixes : undefined;
+    const networks = createLazyNetworks(domain, written);
     const network = resolveQueryNetwork(networks, text);
     // The rules would reject every route if they were evaluated against an IC database that was not read.
     const hasIc = fleet.isAvailable("icNb") && fleet.isAvailable("icSb");
     const zones = [...fleet.zones.values()].filter(({ view }) => hasIc || view === null);
-    const offers = network === null ? [] : zones.flatMap((zone) => evaluateAdvertising(fleet, zone, network));
+    const offers =
+      network === null ? [] : zones.flatMap((zone) => evaluateAdvertising(fleet, zone, network, domain));
     const ownPaths = buildRoutePaths(fleet, offers, query);
     const paths =
       network === null ? [] : [...ownPaths, ...buildAggregatePaths(fleet, ownPaths, network, query)];
@@ -148,10 +169,10 @@ export function explainRoute(
     const parts =
       network === null || parseAddress(text) !== null
         ? new Set<string>()
-        : findSubnets(written ?? listRoutePrefixes(fleet), network);
+        : findSubnets(written ?? listRoutePrefixes(domain), network);
     const results =
       offers.length === 0 && network !== null
-        ? listLeftoverLearners(fleet, network, query.to)
+        ? listLeftoverLearners(domain, network, query.to)
         : selectBestLearnResults(paths);
     const routers = network === null ? [] : buildRouterOutcomes(fleet, network, results, parts);
     const unavailable = listUnavailableDatabases(fleet);
@@ -163,7 +184,7 @@ export function explainRoute(
     const staticPaths =
       network === null
         ? []
-        : listStaticPaths(fleet, network, new Set(owners.map(({ zone }) => zone)), query.to, parts);
+        : listStaticPaths(fleet, domain, network, new Set(owners.map(({ zone }) => zone)), query.to, parts);
     // If `from` selects only the static route, the user is asking why the static route is not advertised.
     const isStatic =
       verdict === "rejected" &&
@@ -178,20 +199,22 @@ export function explainRoute(
     const hasSubnets = nearby.some(({ relation }) => relation === "more-specific");
     // If `from` excludes every zone that has the network, no aggregate is relevant.
     const isExcluded = ownPaths.length === 0 && offers.length > 0;
-    const aggregate = isExcluded ? null : findRelatedAggregate(fleet, text, ownPaths, hasSubnets);
+    const aggregate = isExcluded ? null : findRelatedAggregate(fleet, domain, text, ownPaths, hasSubnets);
     const isDiscarded = aggregate?.relation === "unused" && verdict !== "unknown";
+    const unattached = verdict === "not-found" && isUnattached(fleet, query.to) ? query.to : null;
     const involved = new Set([...paths, ...routers, ...staticPaths].map(({ zone }) => zone));
     return {
       query: text,
       prefix: network,
-      verdict: isDiscarded ? "not-found" : isStatic ? "static" : verdict,
+      verdict: isDiscarded ? "not-found" : isStatic ? "static" : unattached === null ? verdict : "rejected",
       paths,
       aggregate,
       // The overrides apply to other parts of the aggregate, not to the unused addresses.
       routers: isDiscarded ? routers.map((router) => ({ ...router, overrides: [] })) : routers,
       staticPaths,
-      held: network === null || !hasIc ? [] : findHeldRoutes(fleet, network, query),
+      held: network === null || !hasIc ? [] : findHeldRoutes(fleet, domain, network, query),
       nearby,
+      unattached,
       failedComponents: [...fleet.zones.values()]
         .filter(({ name }) => involved.has(name))
         .flatMap(listFailedComponents)
@@ -201,16 +224,45 @@ export function explainRoute(
   });
 }
 
+/**
+ * Lists the routing domains of the objects that a query names. The list is empty if it names none, or if the router
+ * of `to` is in a zone that was not read and no other object is named.
+ */
+function listQueryDomains(fleet: FleetState, { from, to, over, owner }: RouteQuery): RoutingDomain[] {
+  const transit =
+    over === undefined ? null : findRoutingDomain(fleet, { kind: "transit-switch", name: over });
+  return [
+    ...[from, to].flatMap((selector) => listSelectorDomains(fleet, selector)),
+    ...(transit === null ? [] : [transit]),
+    ...(owner == null ? [] : listRowDomains(fleet, owner)),
+  ];
+}
+
+function listSelectorDomains(fleet: FleetState, selector: RouterSelector | null): RoutingDomain[] {
+  return selector?.router == null ? [] : listRouterDomains(fleet, selector.zone, selector.router);
+}
+
+function isUnattached(fleet: FleetState, selector: RouterSelector | null): boolean {
+  const domains = listSelectorDomains(fleet, selector);
+  return domains.length > 0 && !domains.some(hasTransit);
+}
+
 /** Lists the selected routes that wait for a replacement. OVN's controller never waits. */
 function findHeldRoutes(
   { zones }: FleetState,
+  domain: DomainRows,
   network: string,
   { from, to }: RouteQuery,
 ): RouteExplanation["held"] {
   return [...zones.values()].flatMap(({ name: zone, view }) =>
     view === null || detectController(view).kind === "ovn"
       ? []
-      : listHeldRoutes(view, network)
+      : listHeldRoutes(
+          view,
+          network,
+          [...domain.listRoutes(network)],
+          domain.listRouters(zone).map(({ router }) => router),
+        )
           .filter(({ router }) => matchesSelector(router === null ? from : to, zone, router))
           .map((route) => ({ zone, ...route })),
   );
@@ -238,7 +290,7 @@ export function summarizeRoutes(rawFleet: FleetState, from: RouterSelector, over
   const zone = fleet.zones.get(from.zone);
   if (zone === undefined) return [];
   return withMemoization(fleet, () => {
-    const own = evaluateAdvertising(fleet, zone, null).filter(
+    const own = evaluateAdvertising(fleet, zone, null, getSwitchDomainRows(fleet, over)).filter(
       ({ advertisement }) => advertisement.router === from.router,
     );
     const networks = groupByKeys(buildRoutePaths(fleet, own, { from, to: null, over }), ({ prefix }) => [
@@ -308,19 +360,12 @@ type RouterState = Pick<LearnResult, "zone" | "router" | "state" | "learned">;
 /**
  * Lists the routers that still have a learned route to a network even though no zone advertises the network.
  */
-function listLeftoverLearners(
-  { zones }: FleetState,
-  network: string,
-  to: RouterSelector | null,
-): RouterState[] {
-  return [...zones.values()].flatMap(({ name: zone, view }) =>
-    view === null
-      ? []
-      : [...view.nb.Logical_Router]
-          .filter((router) => matchesSelector(to, zone, router.name))
-          .filter((router) => STATIC_ROUTES_BY_NETWORK.find(view, router, network).some(isLearnedRoute))
-          .map(({ name }): RouterState => ({ zone, router: name, state: "not-reached", learned: null })),
-  );
+function listLeftoverLearners(domain: DomainRows, network: string, to: RouterSelector | null): RouterState[] {
+  return domain
+    .listRouters()
+    .filter(({ zone, router }) => matchesSelector(to, zone, router.name))
+    .filter(({ view, router }) => STATIC_ROUTES_BY_NETWORK.find(view, router, network).some(isLearnedRoute))
+    .map(({ zone, router }) => ({ zone, router: router.name, state: "not-reached", learned: null }));
 }
 
 function buildRouterOutcomes(
@@ -333,7 +378,7 @@ function buildRouterOutcomes(
     // If the router learned an aggregate, the route's prefix is less specific than the network.
     const routed = learned === null ? network : networkKey(learned.name);
     const view = zones.get(zone)?.view ?? null;
-    const router = [...(view?.nb.Logical_Router ?? [])].find((one) => one.name === name);
+    const router = name === null ? undefined : view?.nb.Logical_Router.index("name").find(name)[0];
     const isKnown = view !== null && router !== undefined;
     return {
       zone,

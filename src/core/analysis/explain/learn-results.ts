@@ -1,7 +1,9 @@
 /** Evaluates whether the routers of other zones learn an IC-SB route. */
 
+import { getSwitchDomainRows, hasTransit } from "#core/deployment/domain-rows";
 import { findDownBfdSession } from "#core/deployment/next-hops";
-import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
+import { findRoutingDomain } from "#core/deployment/routing-domains";
+import type { FleetState, LoadedZone, ZoneState } from "#core/deployment/state/fleet-state";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
   findRoutersByStaticRoute,
@@ -98,9 +100,28 @@ export function evaluateLearning(
     .filter(isSelected)
     .flatMap((router) => evaluateLearningAtRouter(view, name, router, route, written));
   if (found.length > 0 || to === null) return found;
-  return [...view.nb.Logical_Router]
+  return listUnattachedCandidates(fleet, { ...zone, view }, route, to.router)
     .filter(isSelected)
     .map((router) => createUnattachedResult(view, name, router, route, written));
+}
+
+/**
+ * Lists the routers that may be meant to learn a route, although none of them is on its transit switch. Without a
+ * name, these are the routers in the route's domain, or else the routers that are in no other tenant's domain.
+ */
+function listUnattachedCandidates(
+  fleet: FleetState,
+  { name: zone, view }: LoadedZone,
+  route: Route,
+  name: string | null,
+): readonly LogicalRouter[] {
+  if (name !== null) return view.nb.Logical_Router.index("name").find(name);
+  const own = getSwitchDomainRows(fleet, route.transit_switch).listRouters(zone);
+  if (own.length > 0) return own.map(({ router }) => router);
+  return [...view.nb.Logical_Router].filter(({ _uuid: uuid }) => {
+    const domain = findRoutingDomain(fleet, { kind: "router", zone, uuid });
+    return domain === null || !hasTransit(domain);
+  });
 }
 
 /** Checks whether a router advertises a route. OVN before 23.09 records only the route's source row. */

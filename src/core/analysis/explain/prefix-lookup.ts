@@ -1,8 +1,8 @@
 /** Resolves a query to a prefix and finds overlapping prefixes. */
 
-import type { FleetState } from "#core/deployment/state/fleet-state";
+import type { DomainRows } from "#core/deployment/domain-rows";
 import type { ZoneView } from "#core/model/index";
-import { networkKey, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
+import { listStaticRoutes, networkKey, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
 import type { Address, Prefix } from "#core/net/prefix";
 import { clearHostBits, formatPrefix, parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
@@ -61,41 +61,34 @@ function findCoveringPrefixes(networks: readonly Prefix[], inner: Address | Pref
 /** A function that computes all networks that are advertised or could be advertised. */
 export type LazyNetworks = () => readonly Prefix[];
 
-const networkCache = new WeakMap<FleetState, readonly Prefix[]>();
+const networkCache = new WeakMap<DomainRows, readonly Prefix[]>();
 
 /**
  * Creates a function that computes, on demand, all networks that are advertised or could be advertised.
- * @param written the prefixes of all routes, if `fleet` contains only some of the routes
+ * @param written the prefixes of all routes, if `domain` contains only some of the routes
  */
-export function createLazyNetworks(fleet: FleetState, written?: ReadonlySet<string>): LazyNetworks {
+export function createLazyNetworks(domain: DomainRows, written?: ReadonlySet<string>): LazyNetworks {
   return () => {
-    const before = networkCache.get(fleet);
+    const before = networkCache.get(domain);
     if (before !== undefined) return before;
-    const found = collectNetworks(fleet, written ?? new Set(listRoutePrefixes(fleet)));
-    networkCache.set(fleet, found);
+    const found = collectNetworks(domain, written ?? listRoutePrefixes(domain));
+    networkCache.set(domain, found);
     return found;
   };
 }
 
-/**
- * Yields the destinations of all routes. Reads the rows in `fleet` rather than the database dumps, because the
- * two can differ.
- */
-export function* listRoutePrefixes(fleet: FleetState): Generator<string, void, void> {
-  const { ic, zones } = fleet;
-  for (const route of ic.icSb.Route) yield route.ip_prefix;
-  for (const { view } of zones.values())
-    for (const route of view?.nb.Logical_Router_Static_Route ?? [])
-      if (route.policy !== "src-ip") yield route.ip_prefix;
+/** Yields the destinations of all routes. */
+export function* listRoutePrefixes(domain: DomainRows): Generator<string, void, void> {
+  for (const route of domain.listRoutes()) yield route.ip_prefix;
+  for (const { view, router } of domain.listRouters())
+    for (const route of listStaticRoutes(view, router)) if (route.policy !== "src-ip") yield route.ip_prefix;
 }
 
-function collectNetworks({ zones }: FleetState, written: ReadonlySet<string>): Prefix[] {
+function collectNetworks(domain: DomainRows, written: Iterable<string>): Prefix[] {
   const texts = new Set(written);
-  for (const { view } of zones.values())
-    for (const router of view?.nb.Logical_Router ?? [])
-      if (view !== null)
-        for (const text of listAdvertisablePrefixes(view, router))
-          if (!isSourcePrefix(view, router, text)) texts.add(text);
+  for (const { view, router } of domain.listRouters())
+    for (const text of listAdvertisablePrefixes(view, router))
+      if (!isSourcePrefix(view, router, text)) texts.add(text);
   const networks = new Set([...texts].map(networkKey));
   return [...networks].flatMap((text) => {
     const prefix = parsePrefix(text);

@@ -1,5 +1,6 @@
 /** Finds the routers that reach a network in another zone through a manually added route. */
 
+import type { DomainRows } from "#core/deployment/domain-rows";
 import { findReceivingPort } from "#core/deployment/next-hops";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { RowRef } from "#core/model/index";
@@ -31,6 +32,7 @@ export interface StaticPath {
  */
 export function listStaticPaths(
   fleet: FleetState,
+  domain: DomainRows,
   network: string,
   owners: ReadonlySet<string>,
   to: RouterSelector | null,
@@ -38,22 +40,19 @@ export function listStaticPaths(
 ): StaticPath[] {
   const asked = parsePrefix(network);
   if (asked === null) return [];
-  return [...fleet.zones.values()].flatMap(({ name: zone, view }) => {
-    if (view === null) return [];
-    const routers = [...view.nb.Logical_Router].filter(({ name }) => matchesSelector(to, zone, name));
-    return routers.flatMap((router) =>
-      [...listTransitRoutes(view, router, "static")].flatMap(({ route, prefix }): StaticPath[] => {
-        if (!prefixContains(prefix, asked)) return [];
-        const choice = listProbeAddresses(asked)
-          .flatMap((address) => lookupRoutes(view, router, buildProbePacket(address), route.route_table))
-          .find((one) => one.route?.row.uuid === route._uuid);
-        const peer = choice && findReceivingPort(fleet, view, choice);
-        if (choice?.route == null || peer === undefined) return [];
-        if (prefix.length < asked.length && !owners.has(peer.zone?.name ?? "")) return [];
-        const overrides = findRouteOverrides(view, router, network, parts, choice.route.network);
-        const nexthop = formatAddress(choice.nexthop);
-        return [{ zone, router: router.name, row: choice.route.row, nexthop, overrides }];
-      }),
-    );
-  });
+  const routers = domain.listRouters().filter(({ zone, router }) => matchesSelector(to, zone, router.name));
+  return routers.flatMap(({ zone, view, router }) =>
+    [...listTransitRoutes(view, router, "static")].flatMap(({ route, prefix }): StaticPath[] => {
+      if (!prefixContains(prefix, asked)) return [];
+      const choice = listProbeAddresses(asked)
+        .flatMap((address) => lookupRoutes(view, router, buildProbePacket(address), route.route_table))
+        .find((one) => one.route?.row.uuid === route._uuid);
+      const peer = choice && findReceivingPort(fleet, view, choice);
+      if (choice?.route == null || peer === undefined) return [];
+      if (prefix.length < asked.length && !owners.has(peer.zone?.name ?? "")) return [];
+      const overrides = findRouteOverrides(view, router, network, parts, choice.route.network);
+      const nexthop = formatAddress(choice.nexthop);
+      return [{ zone, router: router.name, row: choice.route.row, nexthop, overrides }];
+    }),
+  );
 }

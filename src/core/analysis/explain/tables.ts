@@ -26,7 +26,7 @@ export const ROUTE_TABLES: TableSelection = {
     Load_Balancer: true,
     Load_Balancer_Group: true,
     Logical_Switch: true,
-    Logical_Switch_Port: ["name", "type", "options", "addresses", "dynamic_addresses", "enabled"],
+    Logical_Switch_Port: ["name", "type", "options", "peer", "addresses", "dynamic_addresses", "enabled"],
   },
   sb: {
     Chassis: true,
@@ -76,10 +76,16 @@ export function collectStoredPrefixes(dumps: FleetDumps): StoredPrefixes {
  */
 const MAX_PREFIX_SELECTS = 50;
 
-/** Selects the rows needed to explain one network or address. */
+/**
+ * Selects the rows needed to explain one network or address.
+ *
+ * @param namesRouter whether the query names a router. It then needs the rows of all subnets, because only a row
+ * shows to which routing domain a prefix belongs.
+ */
 export function selectTablesForNetwork(
   { destinations, sources }: StoredPrefixes,
   asked: string,
+  namesRouter = false,
 ): TableSelection {
   const address = parseAddress(asked);
   const network = networkKey(asked);
@@ -91,7 +97,11 @@ export function selectTablesForNetwork(
     );
   };
   const parts = address === null ? findSubnets(destinations, network) : new Set<string>();
-  const related = [...destinations].filter((text) => isMeant(text) || parts.has(networkKey(text)));
+  const isPart = (text: string): boolean => {
+    const [outer, inner] = namesRouter && address === null ? [parsePrefix(network), parsePrefix(text)] : [];
+    return outer && inner ? prefixContains(outer, inner) : parts.has(networkKey(text));
+  };
+  const related = [...destinations].filter((text) => isMeant(text) || isPart(text));
   const texts = [...new Set([...related, ...sources])];
   if (texts.length > MAX_PREFIX_SELECTS) return ROUTE_TABLES;
   const selection: RowSelection = { columns: true, where: { column: "ip_prefix", values: texts } };

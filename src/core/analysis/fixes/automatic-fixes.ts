@@ -41,6 +41,16 @@ export function listFixEdits(fix: readonly AutomaticFix[]): DatabaseEdit[] {
   return edits.length === fix.length ? edits : [];
 }
 
+/**
+ * Removes the edit and the option `--yes` from a command that has a placeholder. The operator must choose the
+ * object, and must see the plan for that choice before anything is written. Other commands are returned unchanged.
+ */
+export function requireReviewOfPlaceholders(fix: AutomaticFix): Fix {
+  if (fix.placeholders === undefined) return fix;
+  const { [EDIT]: _edit, ...command } = fix;
+  return { ...command, argv: fix.argv.filter((word) => word !== "--yes") };
+}
+
 function withEdit(command: Fix, edit: DatabaseEdit): AutomaticFix {
   return { ...command, [EDIT]: edit };
 }

@@ -1,4 +1,8 @@
-/** Builders for the commands in suggested fixes. */
+/**
+ * Builders for the commands in suggested fixes. A command names an object only if a row links the object to the
+ * finding, or if no other object can have that role. An equal address is not a link, because tenants reuse
+ * addresses. Otherwise the command has a placeholder.
+ */
 
 import { isUuid } from "ovsdb-client-ts";
 import { detectController, hasBehavior, supportsOption } from "#core/deployment/releases";
@@ -12,6 +16,7 @@ import {
   networkKey,
   routerPortRef,
 } from "#core/model/index";
+import { hostKey } from "#core/net/port-addresses";
 import { isDefaultRoute, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Chassis, ServiceMonitor } from "#core/schema/sb";
@@ -20,6 +25,11 @@ import type { Fix } from "#core/util/problem";
 type FixOptions = Pick<Fix, "placeholders">;
 
 type FixZone = Pick<LoadedZone, "name" | "view">;
+
+/** Adds a condition to a command, and keeps the condition that the command already has. */
+export function addCondition(fix: Fix, condition: string): Fix {
+  return { ...fix, condition: fix.condition === undefined ? condition : `${fix.condition} and ${condition}` };
+}
 
 /** Builds an `ovn-nbctl` command for a zone. */
 export function nbctlFix(zone: string, argv: readonly string[], options: FixOptions = {}): Fix {
@@ -92,6 +102,22 @@ export function syncOnceFix(zone: string): Fix {
 /** Returns whether a fix was built by `syncOnceFix`. */
 export function isSyncOnceFix({ argv }: Fix): boolean {
   return argv.join(" ") === "ovn-icctl sync --once";
+}
+
+/**
+ * Attaches a router to a transit switch.
+ *
+ * @param port the existing router port to reuse, if any
+ */
+export function attachFix(
+  { name: zone, view }: FixZone,
+  router: LogicalRouter,
+  port: LogicalRouterPort | undefined,
+  transitSwitch: string,
+): Fix {
+  const options = port === undefined ? [] : ["--router-port", port.name];
+  const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
+  return { zone, argv: ["ovn-icctl", "attach", "--yes", ...options, record, transitSwitch] };
 }
 
 /** Resumes route advertisement in a drained zone. */
@@ -239,20 +265,24 @@ export function changeNexthopFix(zone: string, route: string): Fix {
 }
 
 /**
- * Builds the `ovn-nbctl` arguments that map a load balancer backend to a zone.
+ * Builds the `ovn-nbctl` arguments that map a monitored backend to a zone, in each load balancer that maps the
+ * backend to the monitor's logical port.
  *
- * @returns null if no load balancer has the backend
+ * @returns null if no load balancer has such a mapping
  */
 export function buildBackendZoneArgs(
   { nb }: ZoneView,
-  monitor: ServiceMonitor,
+  { ip, logical_port: logicalPort }: ServiceMonitor,
   zone: string,
 ): string[] | null {
-  const { ip, port, logical_port: logicalPort, src_ip: source } = monitor;
-  const loadBalancer = [...nb.Load_Balancer].find(({ vips }) =>
-    [...vips.values()].some((backends) => backends.split(",").includes(`${ip}:${port}`)),
+  const commands = [...nb.Load_Balancer].flatMap(({ _uuid, ip_port_mappings: mappings }) =>
+    [...mappings].flatMap(([backend, value]) => {
+      // The value is PORT:SOURCE:ZONE. IPv6 addresses are in brackets (ovn-nb(5), ip_port_mappings).
+      const [, port, source] = /^([^:]+):(\[.*\]|[^:]+)/.exec(value) ?? [];
+      if (port !== logicalPort || hostKey(backend.replace(/[[\]]/g, "")) !== hostKey(ip)) return [];
+      const mapping = `${quoteCtlValue(backend)}=${quoteCtlValue(`${port}:${source}:${zone}`)}`;
+      return ["--", "set", "Load_Balancer", _uuid, `ip_port_mappings:${mapping}`];
+    }),
   );
-  if (loadBalancer === undefined) return null;
-  const mapping = `ip_port_mappings:${quoteCtlValue(ip)}=${quoteCtlValue(`${logicalPort}:${source}:${zone}`)}`;
-  return ["set", "Load_Balancer", loadBalancer._uuid, mapping];
+  return commands.length === 0 ? null : commands.slice(1);
 }

@@ -1,35 +1,65 @@
 /** Builds the commands that assign a gateway chassis to a router port. */
 
-import { listGatewayChassis } from "#core/deployment/chassis";
+import { getPinnedChassis, listGatewayChassis } from "#core/deployment/chassis";
 import { listAssignedGateways } from "#core/deployment/gateways";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
+import { listInterconnectionPorts } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import { hasGatewayChassis, hasGatewayDrainRecord, listNatPorts, listRouterPorts } from "#core/model/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
-import { nbctlFix, uniqueNameOrUuid } from "./fixes.ts";
+import { addCondition, nbctlFix, uniqueNameOrUuid } from "./fixes.ts";
 
 /** Returns whether a router has NAT rules or load balancers, both of which depend on its gateway ports. */
 export function translatesAddresses({ nat, load_balancer, load_balancer_group }: LogicalRouter): boolean {
   return nat.length + load_balancer.length + load_balancer_group.length > 0;
 }
 
-/** Returns the name of the zone's first gateway that is neither drained nor assigned to a port yet. */
-export function findUnassignedGateway(zone: LoadedZone, port: LogicalRouterPort): string | undefined {
-  const assigned = listAssignedGateways(zone.view, port).map(({ chassis }) => chassis);
-  return listGatewayChassis(zone.view).find(
-    ({ name }) => !assigned.includes(name) && !hasGatewayDrainRecord(zone.view, name),
-  )?.name;
+/** Returns the names of the zone's gateways that are neither drained nor assigned to a port yet. */
+export function listUnassignedGateways({ view }: LoadedZone, port: LogicalRouterPort): string[] {
+  const assigned = listAssignedGateways(view, port).map(({ chassis }) => chassis);
+  return listGatewayChassis(view)
+    .map(({ name }) => name)
+    .filter((name) => !assigned.includes(name) && !hasGatewayDrainRecord(view, name));
+}
+
+/**
+ * Returns the gateway to add to a transit port: the gateway on which the router is pinned, or else the only
+ * unassigned one. Returns undefined if the operator must choose. That includes every other kind of port, because an
+ * interconnection gateway need not be connected to the port's network.
+ */
+export function findEvidentGateway(zone: LoadedZone, port: LogicalRouterPort): string | undefined {
+  const router = zone.view.nbIndexes.routerByPort.get(port._uuid);
+  if (router === undefined || !listInterconnectionPorts(zone.view, router).includes(port)) return undefined;
+  const gateways = listUnassignedGateways(zone, port);
+  return gateways.find((name) => gateways.length === 1 || name === getPinnedChassis(router));
+}
+
+/** Checks whether a port has an HA chassis group that a port of another router also uses. */
+function hasSharedGroup({ nb, nbIndexes: { routerByPort } }: ZoneView, port: LogicalRouterPort): boolean {
+  if (port.ha_chassis_group === null) return false;
+  return [...nb.Logical_Router_Port].some(
+    ({ _uuid, ha_chassis_group: group }) =>
+      group === port.ha_chassis_group && routerByPort.get(_uuid) !== routerByPort.get(port._uuid),
+  );
+}
+
+/** Gives a port another HA chassis group. A change to a shared group would move the ports of other routers too. */
+function replaceGroupFix(zone: string, port: LogicalRouterPort): Fix {
+  const getGroup = ["--", "--id=@group", "get", "HA_Chassis_Group", "GROUP"];
+  const argv = [...getGroup, "--", "set", "Logical_Router_Port", port.name, "ha_chassis_group=@group"];
+  return nbctlFix(zone, argv, { placeholders: ["GROUP"] });
 }
 
 /**
  * Adds a gateway to a port, with a lower priority than the port's other gateways. If the port has an HA
  * chassis group, the gateway is added to the group, because ovn-northd ignores Gateway_Chassis rows for such
- * a port. If the zone has no unassigned gateway, the command contains a placeholder.
+ * a port. The command contains a placeholder if `findEvidentGateway` finds no gateway, or if the group is shared.
  */
 export function addGatewayFix(zone: LoadedZone, port: LogicalRouterPort): Fix {
   const { view } = zone;
-  const chassis = findUnassignedGateway(zone, port);
+  if (hasSharedGroup(view, port)) return replaceGroupFix(zone.name, port);
+  const chassis = findEvidentGateway(zone, port);
   const gateways = listAssignedGateways(view, port);
   const lowest = gateways.filter(({ isDrained }) => !isDrained).at(-1)?.priority ?? 0;
   // The new gateway must take precedence over the port's drained gateways.
@@ -79,22 +109,43 @@ function planNatChanges(view: ZoneView, port: LogicalRouterPort): { natArgs?: st
 
 /**
  * Removes a chassis from a port's list of gateway chassis. If the port has an HA chassis group, the chassis
- * is removed from that group instead.
+ * is removed from that group instead. If the group is shared, the command contains a placeholder.
  */
 export function removeGatewayFix(
   { name: zone, view }: LoadedZone,
   port: LogicalRouterPort,
   chassis: string,
-  condition: string,
 ): Fix {
+  if (hasSharedGroup(view, port)) return replaceGroupFix(zone, port);
   const group = view.nb.HA_Chassis_Group.get(port.ha_chassis_group ?? "");
-  if (group === undefined)
-    return { ...nbctlFix(zone, ["lrp-del-gateway-chassis", port.name, chassis]), condition };
-  const record = uniqueNameOrUuid(group, view.nb.HA_Chassis_Group);
-  return {
-    ...nbctlFix(zone, ["ha-chassis-group-remove-chassis", record, chassis]),
-    condition: `${condition}, and no other port in the group needs it`,
-  };
+  if (group !== undefined) {
+    const record = uniqueNameOrUuid(group, view.nb.HA_Chassis_Group);
+    const fix = nbctlFix(zone, ["ha-chassis-group-remove-chassis", record, chassis]);
+    return addCondition(fix, "no other port in the group needs the chassis");
+  }
+  // `lrp-del-gateway-chassis PORT gw10` can remove gw1 instead (findings/gateway-removal-by-prefix.sh).
+  const rows = listAssignedGateways(view, port).flatMap((one) =>
+    one.chassis === chassis ? one.row._uuid : [],
+  );
+  return nbctlFix(zone, ["remove", "Logical_Router_Port", port.name, "gateway_chassis", ...rows]);
+}
+
+/**
+ * Builds the commands that replace some of a port's gateways.
+ *
+ * @param keepsGateway whether a usable gateway remains, so that none has to be added
+ */
+export function replaceGatewaysFixes(
+  zone: LoadedZone,
+  port: LogicalRouterPort,
+  removed: readonly string[],
+  keepsGateway: boolean,
+): Fix[] {
+  if (hasSharedGroup(zone.view, port)) return [replaceGroupFix(zone.name, port)];
+  return [
+    ...(keepsGateway ? [] : [addGatewayFix(zone, port)]),
+    ...removed.map((chassis) => removeGatewayFix(zone, port, chassis)),
+  ];
 }
 
 /** Suggests pinning a port of type `switch` to a gateway, which the operator must choose. */

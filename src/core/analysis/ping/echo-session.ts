@@ -20,12 +20,15 @@ export const ECHO_REQUEST_BYTES = 84;
  * The timeout after which Open vSwitch removes the flows that a killed process left behind. Each exchange of
  * requests and replies restarts the timer.
  */
-const FLOW_HARD_TIMEOUT_SECONDS = 10;
-const FLOW_PRIORITY = 65000;
+export const FLOW_HARD_TIMEOUT_SECONDS = 10;
+/** The priority of the temporary flows, which is above that of OVN's flows in table 0. */
+export const FLOW_PRIORITY = 65000;
 const REPLY_TIMEOUT_MS = 1000;
 
-/** The code points that RFC 2474 reserves for experimental or local use: those that end in binary 11. */
-const LOCAL_USE_DSCPS = Array.from({ length: 16 }, (_, i) => 4 * i + 3);
+/** The code point of `gateway ping --watch`. RFC 2474 reserves those that end in binary 11 for local use. */
+export const WATCH_DSCP = 3;
+/** The other code points for local use. */
+const LOCAL_USE_DSCPS = Array.from({ length: 15 }, (_, i) => WATCH_DSCP + 4 * (i + 1));
 
 /**
  * The actions of a counting flow. The packet continues through OVN's flows, so a counting flow never drops

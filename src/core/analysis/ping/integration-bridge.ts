@@ -5,7 +5,7 @@ import { ProblemError } from "#core/util/problem";
 import type { ActiveTransitPort } from "./targets.ts";
 
 /** The OpenFlow table in which OVN's logical ingress pipeline starts (ovn-architecture(7)). */
-const INGRESS_TABLE = 8;
+export const INGRESS_TABLE = 8;
 const ETHERNET_HEADER_BYTES = 14;
 
 /** The bridge whose flows ovn-controller manages. All methods throw a ProblemError if a program fails. */
@@ -21,9 +21,7 @@ export class IntegrationBridge {
 
   /** Returns the OpenFlow numbers of the tunnel ports that would send a frame. The frame is not sent. */
   async traceToTunnels(port: ActiveTransitPort, frame: string): Promise<number[]> {
-    const args = ["ofproto/trace-packet-out", this.#name, "in_port=controller", frame, formatInjection(port)];
-    const trace = await this.#run("ovs-appctl", args);
-    return [...trace.matchAll(/output:(\d+)\s+-> output to \w+ tunnel/g)].map(([, ofport]) => Number(ofport));
+    return parseTracedTunnels(await this.#run("ovs-appctl", formatTraceCommand(this.#name, port, frame)));
   }
 
   /** Returns whether the local router would accept a packet with the given OpenFlow fields. */
@@ -95,6 +93,20 @@ export class IntegrationBridge {
       child.stdin?.on("error", () => {}).end(input);
     });
   }
+}
+
+/** Returns the ovs-vswitchd command that traces a frame from the local router without sending the frame. */
+export function formatTraceCommand(
+  bridge: string,
+  port: ActiveTransitPort,
+  frame: string,
+): [string, ...string[]] {
+  return ["ofproto/trace-packet-out", bridge, "in_port=controller", frame, formatInjection(port)];
+}
+
+/** Returns the OpenFlow numbers of the tunnel ports to which a trace outputs its packet. */
+export function parseTracedTunnels(trace: string): number[] {
+  return [...trace.matchAll(/output:(\d+)\s+-> output to \w+ tunnel/g)].map(([, ofport]) => Number(ofport));
 }
 
 function formatInjection({ switchKey, switchPort }: ActiveTransitPort): string {

@@ -1,10 +1,12 @@
 // Reads the settings and the tunnels of this host from its Open vSwitch database.
 
+import { networkInterfaces } from "node:os";
 import { join } from "node:path";
-import type { OvsSchema, Row, TlsOptions } from "ovsdb-client-ts";
+import type { OvsSchema, Replica, Row, TlsOptions } from "ovsdb-client-ts";
 import { OvsdbClient, OvsdbError } from "ovsdb-client-ts";
 import type { DatabaseEndpoint } from "#core/deployment/state/endpoints";
 import { getTunnelPort } from "#core/deployment/tunnels";
+import { hostKey } from "#core/net/port-addresses";
 import { ProblemError } from "#core/util/problem";
 
 const STRING = { type: "string" } as const;
@@ -65,39 +67,9 @@ export interface LocalGateway {
  * @throws ProblemError if the database is unreadable or this host is not an interconnection gateway
  */
 export async function readLocalGateway(timeout: number): Promise<LocalGateway> {
-  const socket = join(process.env.OVS_RUNDIR || "/var/run/openvswitch", "db.sock");
-  const client = new OvsdbClient({ remotes: `unix:${socket}`, schema: VSWITCH_SCHEMA, retry: false });
-  client.start();
+  const client = openVswitchDatabase(false);
   try {
-    const [[root], [ssl], bridges, ports, interfaces] = await Promise.all([
-      client.select("Open_vSwitch", { timeout }),
-      client.select("SSL", { timeout }),
-      client.select("Bridge", { timeout }),
-      client.select("Port", { timeout }),
-      client.select("Interface", { timeout }),
-    ]);
-    const name = root?.external_ids.get("system-id") ?? "";
-    // A key that ends with the chassis name overrides the plain key (ovn-controller(8)).
-    const getSetting = (key: string) =>
-      root?.external_ids.get(`${key}-${name}`) ?? root?.external_ids.get(key) ?? "";
-    if (getSetting("ovn-is-interconn").toLowerCase() !== "true")
-      throw createNotGatewayError("ovn-is-interconn is not true");
-    if (name === "") throw createNotGatewayError("system-id is not set");
-    if (getSetting("ovn-remote") === "") throw createNotGatewayError("ovn-remote is not set");
-    const bridge = getSetting("ovn-bridge") || "br-int";
-    const bridgePorts = new Set(bridges.find((row) => row.name === bridge)?.ports);
-    const interfacesByName = new Map(interfaces.map((row) => [row.name, row]));
-    const tunnels = ports.flatMap((port) => {
-      const [id, row] = [port.external_ids.get("ovn-chassis-id"), interfacesByName.get(port.name)];
-      if (id === undefined || row === undefined || !bridgePorts.has(port._uuid)) return [];
-      return toTunnelPort(row, id, getSetting("ovn-encap-ip"));
-    });
-    const tls: TlsOptions =
-      ssl === undefined
-        ? {}
-        : { privateKey: ssl.private_key, certificate: ssl.certificate, caCert: ssl.ca_cert };
-    const hasFlowBasedTunnels = getSetting("ovn-enable-flow-based-tunnels").toLowerCase() === "true";
-    return { name, bridge, sb: { remotes: getSetting("ovn-remote"), tls }, tunnels, hasFlowBasedTunnels };
+    return resolveLocalGateway(await replicateVswitch(client).synced({ timeout }));
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
     const hint = /permission denied/i.test(error.message)
@@ -107,6 +79,66 @@ export async function readLocalGateway(timeout: number): Promise<LocalGateway> {
   } finally {
     await client.close();
   }
+}
+
+/** Returns the path of a file in the run directory of Open vSwitch. */
+export function getOvsRunPath(name: string): string {
+  return join(process.env.OVS_RUNDIR || "/var/run/openvswitch", name);
+}
+
+/** Starts a client of the Open vSwitch database in `$OVS_RUNDIR`. */
+export function openVswitchDatabase(retry: boolean): OvsdbClient<typeof VSWITCH_SCHEMA> {
+  const client = new OvsdbClient({
+    remotes: `unix:${getOvsRunPath("db.sock")}`,
+    schema: VSWITCH_SCHEMA,
+    retry,
+  });
+  client.start();
+  return client;
+}
+
+/** Replicates the tables that `resolveLocalGateway` reads. */
+export function replicateVswitch(client: OvsdbClient<typeof VSWITCH_SCHEMA>): Replica<typeof VSWITCH_SCHEMA> {
+  return client.replica({ Open_vSwitch: {}, SSL: {}, Bridge: {}, Port: {}, Interface: {} });
+}
+
+/**
+ * Returns the current settings and tunnels of this host.
+ *
+ * @throws ProblemError if this host is not an interconnection gateway
+ */
+export function resolveLocalGateway(vswitch: Replica<typeof VSWITCH_SCHEMA>): LocalGateway {
+  const [root] = vswitch.table("Open_vSwitch");
+  const [ssl] = vswitch.table("SSL");
+  const name = root?.external_ids.get("system-id") ?? "";
+  // A key that ends with the chassis name overrides the plain key (ovn-controller(8)).
+  const getSetting = (key: string) =>
+    root?.external_ids.get(`${key}-${name}`) ?? root?.external_ids.get(key) ?? "";
+  if (getSetting("ovn-is-interconn").toLowerCase() !== "true")
+    throw createNotGatewayError("ovn-is-interconn is not true");
+  if (name === "") throw createNotGatewayError("system-id is not set");
+  if (getSetting("ovn-remote") === "") throw createNotGatewayError("ovn-remote is not set");
+  const bridge = getSetting("ovn-bridge") || "br-int";
+  const bridgePorts = new Set([...vswitch.table("Bridge")].find((row) => row.name === bridge)?.ports);
+  const interfacesByName = new Map([...vswitch.table("Interface")].map((row) => [row.name, row]));
+  const tunnels = [...vswitch.table("Port")].flatMap((port) => {
+    const [id, row] = [port.external_ids.get("ovn-chassis-id"), interfacesByName.get(port.name)];
+    if (id === undefined || row === undefined || !bridgePorts.has(port._uuid)) return [];
+    return toTunnelPort(row, id, getSetting("ovn-encap-ip"));
+  });
+  const tls: TlsOptions =
+    ssl === undefined
+      ? {}
+      : { privateKey: ssl.private_key, certificate: ssl.certificate, caCert: ssl.ca_cert };
+  const hasFlowBasedTunnels = getSetting("ovn-enable-flow-based-tunnels").toLowerCase() === "true";
+  return { name, bridge, sb: { remotes: getSetting("ovn-remote"), tls }, tunnels, hasFlowBasedTunnels };
+}
+
+/** Returns the IP addresses of this host, in canonical form. */
+export function listHostAddresses(): string[] {
+  return Object.values(networkInterfaces()).flatMap((addresses = []) =>
+    addresses.flatMap(({ address }) => hostKey(address) ?? []),
+  );
 }
 
 /** @param chassisId the port's `ovn-chassis-id`, which has the form `CHASSIS@ADDRESSES` */
@@ -125,6 +157,15 @@ function toTunnelPort(
     ofport: Number(ofport) > 0 ? Number(ofport) : null,
     error: error ?? null,
   };
+}
+
+/** Creates the error for a failed connection to the SB that ovn-controller uses. */
+export function createSbUnreadableError(reason: string): ProblemError {
+  return new ProblemError(`cannot read the zone's SB: ${reason}`, {
+    hints: [
+      "check external_ids:ovn-remote in Open vSwitch; for TLS, pass ovn-controller's --private-key, --certificate and --ca-cert",
+    ],
+  });
 }
 
 function createNotGatewayError(reason: string): ProblemError {

@@ -37,6 +37,32 @@ export interface MtuMeasurement {
   readonly gateway: number | null;
 }
 
+/** The tunnel to a target's gateway, and the path of the requests. The path is null if no request may be sent. */
+export type TracedTarget =
+  | { readonly tunnel: TunnelPort; readonly path: EchoPath }
+  | { readonly tunnel: TunnelPort | null; readonly path: null };
+
+/**
+ * Checks that a request would leave through exactly one tunnel, and that the tunnel leads to the target's gateway.
+ *
+ * @throws ProblemError if the trace fails
+ */
+export async function traceTarget(
+  gateway: LocalGateway,
+  bridge: Pick<IntegrationBridge, "traceToTunnels">,
+  target: PingTarget,
+): Promise<TracedTarget> {
+  const all = gateway.tunnels.filter(({ chassis }) => chassis === target.gateway);
+  const tunnels = all.filter(({ ofport }) => ofport !== null);
+  const untested = { tunnel: tunnels[0] ?? all[0] ?? null, path: null };
+  if (target.addresses === null || tunnels.length === 0) return untested;
+  const frame = encodeEchoRequest({ ...target.addresses, size: ECHO_REQUEST_BYTES, dscp: 0 });
+  const outputs = await bridge.traceToTunnels(target.local, frame);
+  const tunnel = tunnels.find(({ ofport }) => ofport === outputs[0]);
+  if (tunnel === undefined || outputs.length !== 1) return untested;
+  return { tunnel, path: { port: target.local, ...target.addresses, tunnels } };
+}
+
 /**
  * Sends echo requests to the targets. Returns one measurement per target, in the same order.
  *
@@ -52,15 +78,9 @@ export async function pingTargets(
   const traced: { target: PingTarget; tunnel: TunnelPort; path: EchoPath }[] = [];
   for (const target of targets) {
     signal.throwIfAborted();
-    const all = gateway.tunnels.filter(({ chassis }) => chassis === target.gateway);
-    const tunnels = all.filter(({ ofport }) => ofport !== null);
-    measurements.set(target, { target, tunnel: tunnels[0] ?? all[0] ?? null, sent: 0, received: null });
-    if (target.addresses === null || tunnels.length === 0) continue;
-    const frame = encodeEchoRequest({ ...target.addresses, size: ECHO_REQUEST_BYTES, dscp: 0 });
-    const outputs = await bridge.traceToTunnels(target.local, frame);
-    const tunnel = tunnels.find(({ ofport }) => ofport === outputs[0]);
-    if (tunnel !== undefined && outputs.length === 1)
-      traced.push({ target, tunnel, path: { port: target.local, ...target.addresses, tunnels } });
+    const { tunnel, path } = await traceTarget(gateway, bridge, target);
+    measurements.set(target, { target, tunnel, sent: 0, received: null });
+    if (path !== null) traced.push({ target, tunnel, path });
   }
   for (let start = 0; start < traced.length; start += MAX_PATHS_PER_SESSION) {
     const batch = traced.slice(start, start + MAX_PATHS_PER_SESSION);

@@ -1,20 +1,24 @@
 // Tests the tunnels from the gateway on this host to the gateways of other zones.
 
-import { networkInterfaces } from "node:os";
 import type { TlsOptions } from "ovsdb-client-ts";
 import { OvsdbError } from "ovsdb-client-ts";
 import { ClientPool } from "#core/deployment/state/client-pool";
 import type { DatabaseEndpoint } from "#core/deployment/state/endpoints";
-import { hostKey } from "#core/net/port-addresses";
 import { ProblemError } from "#core/util/problem";
 import { IntegrationBridge } from "./integration-bridge.ts";
 import type { LocalGateway } from "./local-gateway.ts";
-import { readLocalGateway } from "./local-gateway.ts";
+import { createSbUnreadableError, listHostAddresses, readLocalGateway } from "./local-gateway.ts";
 import { pingTargets } from "./measure.ts";
 import type { PingReport } from "./report.ts";
 import { buildPingReport } from "./report.ts";
 import type { PingTarget } from "./targets.ts";
-import { listUntestedZones, readPingTargets, readZoneDirectory } from "./targets.ts";
+import {
+  buildZoneDirectory,
+  findPingTargets,
+  listUntestedZones,
+  replicateTransitPorts,
+  replicateZones,
+} from "./targets.ts";
 
 /** Receives the progress of `pingRemoteGateways`. */
 export interface PingReporter {
@@ -63,10 +67,7 @@ export async function pingRemoteGateways(
   reporter?.onSending?.();
   const bridge = new IntegrationBridge(gateway.bridge, timeout);
   const measurements = await pingTargets(gateway, bridge, targets, { testsMtu, signal });
-  const hostAddresses = Object.values(networkInterfaces()).flatMap((addresses = []) =>
-    addresses.flatMap(({ address }) => hostKey(address) ?? []),
-  );
-  return buildPingReport({ gateway, hostAddresses, measurements, untestedZones });
+  return buildPingReport({ gateway, hostAddresses: listHostAddresses(), measurements, untestedZones });
 }
 
 /**
@@ -82,7 +83,9 @@ async function selectTargets(
 ): Promise<{ targets: PingTarget[]; untestedZones: string[] | null }> {
   let directory = null;
   try {
-    directory = await readZoneDirectory(clients.open("icSb", icSb, false), timeout);
+    directory = buildZoneDirectory(
+      await replicateZones(clients.open("icSb", icSb, false)).synced({ timeout }),
+    );
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
     clients.splitSignal.throwIfAborted();
@@ -92,18 +95,20 @@ async function selectTargets(
       });
     reporter?.onIcSbUnreadable?.(error.message);
   }
-  let targets: PingTarget[];
+  let targets: PingTarget[] | null;
   try {
     const sb = { ...gateway.sb, tls: { ...gateway.sb.tls, ...sbTls } };
-    targets = await readPingTargets(clients.open("sb", sb, false), gateway.name, directory, timeout);
+    const replica = await replicateTransitPorts(clients.open("sb", sb, false)).synced({ timeout });
+    targets = findPingTargets(replica, gateway.name, directory);
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
-    throw new ProblemError(`cannot read the zone's SB: ${error.message}`, {
-      hints: [
-        "check external_ids:ovn-remote in Open vSwitch; for TLS, pass ovn-controller's --private-key, --certificate and --ca-cert",
-      ],
-    });
+    throw createSbUnreadableError(error.message);
   }
+  if (targets === null)
+    throw new ProblemError(
+      `nothing to test: no transit switch port is active on ${gateway.name}, and transit routers are not tested`,
+      { hints: ["run this command on an active gateway; see `ovn-icctl gateway list`"] },
+    );
   for (const zone of zones) {
     if (!directory?.zones.includes(zone))
       throw new ProblemError(`unknown zone "${zone}"`, { hints: ["run `ovn-icctl az list`"] });

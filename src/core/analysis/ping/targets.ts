@@ -1,11 +1,12 @@
 // Finds the pairs of local and remote transit ports that a gateway can test.
 
-import type { OvsdbClient } from "ovsdb-client-ts";
+import type { OvsdbClient, Replica } from "ovsdb-client-ts";
 import type { Schemas } from "#core/model/index";
 import type { EchoEndpoint } from "#core/net/echo-request";
 import { parsePortAddresses } from "#core/net/port-addresses";
 import { isLinkLocalNexthop, prefixContains } from "#core/net/prefix";
 import type { PortBinding } from "#core/schema/sb";
+import { groupByKeys } from "#core/util/group-by";
 import { ProblemError } from "#core/util/problem";
 
 /** A transit port that is active on this gateway. */
@@ -48,15 +49,17 @@ export interface ZoneDirectory {
   >;
 }
 
-/** Reads the zones and their ports from IC-SB. */
-export async function readZoneDirectory(
-  icSb: OvsdbClient<Schemas["icSb"]>,
-  timeout: number,
-): Promise<ZoneDirectory> {
-  const [zones, ports] = await Promise.all([
-    icSb.select("Availability_Zone", { timeout }),
-    icSb.select("Port_Binding", { timeout }),
-  ]);
+/** Replicates the columns that `buildZoneDirectory` reads. */
+export function replicateZones(icSb: OvsdbClient<Schemas["icSb"]>): Replica<Schemas["icSb"]> {
+  return icSb.replica({
+    Availability_Zone: { columns: ["name"] },
+    Port_Binding: { columns: ["logical_port", "transit_switch", "gateway", "availability_zone"] },
+  });
+}
+
+/** Returns the zones and their ports. */
+export function buildZoneDirectory(icSb: Replica<Schemas["icSb"]>): ZoneDirectory {
+  const [zones, ports] = [[...icSb.table("Availability_Zone")], [...icSb.table("Port_Binding")]];
   const names = new Map(zones.map(({ _uuid, name }) => [_uuid, name]));
   return {
     zones: [...names.values()],
@@ -73,30 +76,35 @@ export async function readZoneDirectory(
   };
 }
 
+/** Replicates the rows that `findPingTargets` reads. VM ports are excluded. */
+export function replicateTransitPorts(sb: OvsdbClient<Schemas["sb"]>): Replica<Schemas["sb"]> {
+  const types = ["patch", "l3gateway", "chassisredirect", "remote"];
+  return sb.replica({
+    Chassis: { columns: ["name"] },
+    Datapath_Binding: {},
+    Port_Binding: { where: types.map((type) => ["type", "==", type] as const) },
+  });
+}
+
 /**
- * Reads the targets of a gateway from its zone's SB.
+ * Returns the targets of a gateway, or null if the gateway has no active transit port.
  *
- * @throws ProblemError if the gateway is not registered or has no active transit port
+ * @throws ProblemError if the gateway is not registered
  */
-export async function readPingTargets(
-  sb: OvsdbClient<Schemas["sb"]>,
+export function findPingTargets(
+  sb: Replica<Schemas["sb"]>,
   gateway: string,
   directory: ZoneDirectory | null,
-  timeout: number,
-): Promise<PingTarget[]> {
-  const [chassis, datapaths, ...portsByType] = await Promise.all([
-    sb.select("Chassis", { columns: ["name"], timeout }),
-    sb.select("Datapath_Binding", { timeout }),
-    ...["patch", "l3gateway", "chassisredirect", "remote"].map((type) =>
-      sb.select("Port_Binding", { where: [["type", "==", type]], timeout }),
-    ),
-  ]);
+): PingTarget[] | null {
+  const [chassis, datapaths] = [[...sb.table("Chassis")], [...sb.table("Datapath_Binding")]];
   const self = chassis.find(({ name }) => name === gateway);
   if (self === undefined)
     throw new ProblemError(`chassis ${gateway} is not registered in the zone's SB`, {
       hints: ["check that ovn-controller is running on this host"],
     });
-  const ports = portsByType.flat().sort((a, b) => a.logical_port.localeCompare(b.logical_port, "en"));
+  const ports = [...sb.table("Port_Binding")].sort((a, b) =>
+    a.logical_port.localeCompare(b.logical_port, "en"),
+  );
   const portsByName = new Map(ports.map((port) => [port.logical_port, port]));
   const datapathsByUuid = new Map(datapaths.map((datapath) => [datapath._uuid, datapath]));
   // A patch port can still refer to a chassis to which its router was previously pinned.
@@ -124,31 +132,27 @@ export async function readPingTargets(
       },
     ];
   });
-  if (active.length === 0)
-    throw new ProblemError(
-      `nothing to test: no transit switch port is active on ${gateway}, and transit routers are not tested`,
-      { hints: ["run this command on an active gateway; see `ovn-icctl gateway list`"] },
-    );
+  if (active.length === 0) return null;
   const chassisNames = new Map(chassis.map(({ _uuid, name }) => [_uuid, name]));
-  const remotePorts = ports.filter(({ type }) => type === "remote");
-  const missingPorts = [...(directory?.ports ?? [])].filter(([name]) => !portsByName.has(name));
+  const remotePorts = groupByKeys(ports, ({ type, datapath }) => (type === "remote" ? [datapath] : []));
+  const missingPorts = groupByKeys(directory?.ports ?? [], ([name, { transitSwitch }]) =>
+    portsByName.has(name) ? [] : [transitSwitch],
+  );
   return active.flatMap((local): PingTarget[] => {
     const localZone = directory?.ports.get(local.switchPort.logical_port)?.zone;
-    const present = remotePorts
-      .filter(({ datapath }) => datapath === local.switchPort.datapath)
-      .flatMap((remote) => {
-        const pairs = pairAddresses(local.routerPort, remote);
-        return (pairs.length > 0 ? pairs : [null]).map((addresses) => ({
-          local,
-          remotePort: remote.logical_port,
-          zone: directory?.ports.get(remote.logical_port)?.zone ?? null,
-          isInSb: true,
-          gateway: (remote.chassis && chassisNames.get(remote.chassis)) ?? null,
-          addresses,
-        }));
-      });
-    const missing = missingPorts
-      .filter(([, { transitSwitch, zone }]) => transitSwitch === local.transitSwitch && zone !== localZone)
+    const present = (remotePorts.get(local.switchPort.datapath) ?? []).flatMap((remote) => {
+      const pairs = pairAddresses(local.routerPort, remote);
+      return (pairs.length > 0 ? pairs : [null]).map((addresses) => ({
+        local,
+        remotePort: remote.logical_port,
+        zone: directory?.ports.get(remote.logical_port)?.zone ?? null,
+        isInSb: true,
+        gateway: (remote.chassis && chassisNames.get(remote.chassis)) ?? null,
+        addresses,
+      }));
+    });
+    const missing = (missingPorts.get(local.transitSwitch) ?? [])
+      .filter(([, { zone }]) => zone !== localZone)
       .map(([remotePort, { zone }]) => ({
         local,
         remotePort,

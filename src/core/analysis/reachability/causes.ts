@@ -129,22 +129,15 @@ function classifyMissingRoute(
   // The router has a row for the network, but ovn-northd ignores it.
   if (configured.some(({ policy, route_table: table }) => policy !== "src-ip" && table === ""))
     return "broken";
-  const candidates = paths
-    // Other tenants can use the same prefix.
-    .filter(({ zone, router }) =>
-      router === null
-        ? domain.domain.unreadZones.includes(zone)
-        : domain.routers.some((one) => one.zone === zone && one.router.name === router),
-    )
-    .flatMap(({ zone: origin, checks, learnResults }) =>
-      (learnResults.length === 0 ? [checks] : learnResults.map((result) => [...checks, ...result.checks]))
-        .map(listFailedRules)
-        .filter((rules) => !rules.some(({ reason }) => reason === "aggregated"))
-        .map((rules): Classification => {
-          const rule = rules.find(({ reason }) => reason in ROUTE_VERDICTS);
-          return rule === undefined ? "broken" : { ...rule, origin };
-        }),
-    );
+  const candidates = paths.flatMap(({ zone: origin, checks, learnResults }) =>
+    (learnResults.length === 0 ? [checks] : learnResults.map((result) => [...checks, ...result.checks]))
+      .map(listFailedRules)
+      .filter((rules) => !rules.some(({ reason }) => reason === "aggregated"))
+      .map((rules): Classification => {
+        const rule = rules.find(({ reason }) => reason in ROUTE_VERDICTS);
+        return rule === undefined ? "broken" : { ...rule, origin };
+      }),
+  );
   const find = (verdict: CauseVerdict) => candidates.find((one) => getVerdict(one) === verdict);
   return find("broken") ?? find("blocked") ?? candidates[0] ?? "not-connected";
 }

@@ -1,17 +1,14 @@
 /** Selects the routing domains that span zones, and matches them across several states of a deployment. */
+import type { ZoneRouter } from "#core/deployment/domain-rows";
+import { getDomainRows, hasTransit } from "#core/deployment/domain-rows";
 import type { RoutingDomain } from "#core/deployment/routing-domains";
 import { listRoutingDomains } from "#core/deployment/routing-domains";
 import type { FleetState } from "#core/deployment/state/fleet-state";
-import type { ZoneView } from "#core/model/index";
 import { joinKey } from "#core/model/index";
-import type { LogicalRouter } from "#core/schema/nb";
 import { uniqueNameOrUuid } from "../fixes/fixes.ts";
 
-/** A router of a zone that was read, or that zone's copy of a transit router. */
-export interface DomainRouter {
-  readonly zone: string;
-  readonly view: ZoneView;
-  readonly router: LogicalRouter;
+/** A router of a domain, with the names that identify it. */
+export interface DomainRouter extends ZoneRouter {
   /** The name with which a command selects the router: its own name if that is unique, or else its UUID. */
   readonly record: string;
   /** Identifies the router within its zone in all states, even if it was renamed or recreated. */
@@ -47,11 +44,14 @@ export function groupDomains(fleets: readonly FleetState[]): DomainState[][] {
 function listDomainStates(fleet: FleetState, index: number, fleets: readonly FleetState[]): DomainState[] {
   const identify = (one: ZoneRouter) => identifyRouter(fleets, one);
   return listRoutingDomains(fleet)
-    .filter(({ transitSwitches, transitRouters }) => transitSwitches.length + transitRouters.length > 0)
-    .map((domain) => ({ index, fleet, domain, routers: listRouters(fleet, domain).map(identify) }));
+    .filter(hasTransit)
+    .map((domain) => ({
+      index,
+      fleet,
+      domain,
+      routers: getDomainRows(fleet, [domain]).listRouters().map(identify),
+    }));
 }
-
-type ZoneRouter = Pick<DomainRouter, "zone" | "view" | "router">;
 
 function identifyRouter(fleets: readonly FleetState[], { zone, view, router }: ZoneRouter): DomainRouter {
   const isKept = fleets.every(
@@ -59,20 +59,4 @@ function identifyRouter(fleets: readonly FleetState[], { zone, view, router }: Z
   );
   const record = uniqueNameOrUuid(router, view.nb.Logical_Router.index("name").find(router.name));
   return { zone, view, router, record, key: isKept ? router._uuid : record };
-}
-
-function listRouters({ zones }: FleetState, { routers, transitRouters }: RoutingDomain): ZoneRouter[] {
-  const own = routers.flatMap(({ zone, uuid }) => {
-    const view = zones.get(zone)?.view ?? null;
-    const router = view?.nb.Logical_Router.get(uuid);
-    return view === null || router === undefined ? [] : { zone, view, router };
-  });
-  const copies = transitRouters.flatMap((name) =>
-    [...zones.values()].flatMap(({ name: zone, view }) =>
-      view === null
-        ? []
-        : view.nbIndexes.routerByTransitRouter.find(name).map((router) => ({ zone, view, router })),
-    ),
-  );
-  return [...own, ...copies];
 }

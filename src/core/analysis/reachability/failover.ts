@@ -8,7 +8,7 @@ import { groupByKeys } from "#core/util/group-by";
 import type { PathCause } from "./paths.ts";
 import { countPaths } from "./paths.ts";
 import type { ProbedPaths } from "./probes.ts";
-import { probePaths } from "./probes.ts";
+import { getProbedPaths } from "./probes.ts";
 import { isUnknown, listNewFaults } from "./reachability.ts";
 
 /** The move of a transit port's router port from its active gateway to a standby. */
@@ -40,7 +40,7 @@ export function findFailoverLosses(
 function simulateFailovers(fleet: FleetState, failovers: readonly PortFailover[]) {
   const losses = new Map<PortFailover, FailoverLoss>();
   if (failovers.length === 0) return losses;
-  const pathsByKey = groupByKeys(probePaths([fleet]), listUsageKeys);
+  const pathsByKey = groupByKeys(getProbedPaths(fleet), listUsageKeys);
   const byGateway = groupByKeys(failovers, ({ port, active }) => [joinKey(port.zone?.name ?? "", active)]);
   for (const moves of byGateway.values()) {
     const listPaths = ({ port: { name, zone, router } }: PortFailover) =>

@@ -53,6 +53,8 @@ export interface PathSet {
 
 /** The verdict of a set of paths. */
 export interface PathGroup extends PathSet {
+  /** Names the routing domain of the paths: its first transit switch, or else its first transit router. */
+  readonly transit: string;
   readonly verdict: PathVerdict;
   /** The causes of the verdict, followed by the less severe causes. Empty if the paths are reachable. */
   readonly causes: readonly PathCause[];

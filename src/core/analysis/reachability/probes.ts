@@ -2,7 +2,7 @@
 
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { listUnavailableDatabases, withMemoization } from "#core/deployment/state/fleet-state";
-import { joinKey, switchPortRef } from "#core/model/index";
+import { joinKey, memoizeByRow, switchPortRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
 import type { PacketPath, TraceEndpoint, TraceService, TraceStep } from "../trace/index.ts";
@@ -13,7 +13,7 @@ import { groupDomains } from "./domains.ts";
 import { classifyHosts, isBehindGateway } from "./hosts.ts";
 import type { LocatedNetwork, NetworkClass } from "./networks.ts";
 import { classifyNetworks, hasSource, isConnected } from "./networks.ts";
-import type { PathCause, PathCrossing, PathSet } from "./paths.ts";
+import type { PathCause, PathCrossing, PathGroup } from "./paths.ts";
 import { DomainRules } from "./rules.ts";
 
 /** The result of one request and its replies. */
@@ -29,7 +29,7 @@ export interface ProbeResult {
 }
 
 /** A set of paths with its probes. Each state has a result for each probe, or null if it lacks the paths. */
-export interface ProbedPaths extends PathSet {
+export interface ProbedPaths extends Pick<PathGroup, "sources" | "destinations" | "transit"> {
   readonly results: readonly (readonly ProbeResult[] | null)[];
   /** Traces the probes again in a copy of the first state that differs only in its port bindings. */
   readonly retrace: (fleet: FleetState) => ProbeResult[];
@@ -52,13 +52,23 @@ export function probePaths(fleets: readonly FleetState[]): ProbedPaths[] {
       if (!isRouted && hosts.length === 0) return [];
       const { addresses, services } = new DomainRules(domains);
       const networks = isRouted ? classifyNetworks(domains, addresses) : [];
-      return probeClasses(fleets, [...networks, ...hosts], services);
+      const [transit = ""] = domains.flatMap(({ domain }) => [
+        ...domain.transitSwitches,
+        ...domain.transitRouters,
+      ]);
+      return probeClasses(fleets, transit, [...networks, ...hosts], services);
     });
   return fleets.reduce((inner, fleet) => () => withMemoization(fleet, inner), probeAll)();
 }
 
+/** Like `probePaths` for one state. The verdicts and the simulation of failovers share the result. */
+export const getProbedPaths = memoizeByRow((fleet: FleetState): readonly ProbedPaths[] =>
+  probePaths([fleet]),
+);
+
 function probeClasses(
   fleets: readonly FleetState[],
+  transit: string,
   classes: readonly NetworkClass[],
   services: readonly (TraceService | null)[],
 ): ProbedPaths[] {
@@ -87,7 +97,7 @@ function probeClasses(
         const unread = results[i] === null ? findUnreadDatabase(fleet, [from, to]) : null;
         return unread === null ? (results[i] ?? null) : probes.map(() => fail(unread));
       });
-      return [{ sources: from.members, destinations: to.members, results: known, retrace }];
+      return [{ transit, sources: from.members, destinations: to.members, results: known, retrace }];
     }),
   );
 }

@@ -13,7 +13,7 @@ import type {
 } from "./paths.ts";
 import { PATH_VERDICTS } from "./paths.ts";
 import type { ProbedPaths, ProbeResult } from "./probes.ts";
-import { probePaths } from "./probes.ts";
+import { getProbedPaths, probePaths } from "./probes.ts";
 
 /**
  * Evaluates every path between two zones of a routing domain with the pipeline of `ovn-icctl trace`. No packets are
@@ -29,7 +29,8 @@ export function analyzeReachability(fleet: FleetState): Reachability {
 /** The checks and the topology of one state share the result. */
 const getReachability = memoizeByRow((state: FleetState): Reachability => {
   const fleet = state.withOptionalIc();
-  const groups = probePaths([fleet]).map(({ sources, destinations, results: [results] }) => ({
+  const groups = getProbedPaths(fleet).map(({ transit, sources, destinations, results: [results] }) => ({
+    transit,
     sources,
     destinations,
     verdict: getVerdict(results ?? []),
@@ -78,6 +79,7 @@ function mayDiffer({ results: [before, after] }: ProbedPaths): boolean {
 }
 
 function findNewlyBrokenPaths({
+  transit,
   sources,
   destinations,
   results: [before, after],
@@ -90,6 +92,7 @@ function findNewlyBrokenPaths({
   if (affected.length === 0) return [];
   return [
     {
+      transit,
       sources,
       destinations,
       verdict: getVerdict(after ?? []),

@@ -85,7 +85,8 @@ function getZones(set: PathSet | undefined): [from: string, to: string] {
   return [set?.sources[0]?.zone ?? "", set?.destinations[0]?.zone ?? ""];
 }
 
-function countByVerdict(groups: readonly PathGroup[]): PathCounts {
+/** Returns the number of paths that have each verdict. */
+export function countByVerdict(groups: readonly PathGroup[]): PathCounts {
   const counts = { broken: 0, "partly-broken": 0, unknown: 0, blocked: 0, "not-connected": 0, reachable: 0 };
   for (const group of groups) counts[group.verdict] += countPaths(group);
   return counts;

@@ -3,10 +3,18 @@
 import { DISCARD_NEXTHOP, findOutputPort } from "#core/deployment/next-hops";
 import { hasBehavior } from "#core/deployment/releases";
 import type { ZoneView } from "#core/model/index";
-import { memoizePerPass, networkKey, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
+import {
+  listDynamicRoutes,
+  listRouterPorts,
+  listStaticRoutes,
+  memoizePerPass,
+  networkKey,
+  STATIC_ROUTES_BY_NETWORK,
+} from "#core/model/index";
 import type { Address, Prefix } from "#core/net/prefix";
-import { clearHostBits, formatPrefix, parseNexthop } from "#core/net/prefix";
+import { clearHostBits, formatPrefix, parseNexthop, parseRoutePrefix } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import { compareNatural } from "#core/util/natural-order";
 import type { CompetingRoute } from "./best-route.ts";
 import { selectBestRoute } from "./best-route.ts";
 import type { TracePacket } from "./packet.ts";
@@ -33,15 +41,26 @@ export function lookupRoutes(
   table: string,
 ): ForwardingChoice[] {
   const cache = getLookupCache(view, router, table);
-  const byDestination = findLongestMatch(cache.byDestination, destination, (length) =>
-    lookupExactRoutes(view, router, destination, length, table),
+  const byDestination = findLongestMatch(
+    cache.byDestination,
+    destination,
+    cache.lengths.destination,
+    (length) => lookupExactRoutes(view, router, destination, length, table),
   );
   const lookupSource = (length: number) =>
     lookupSourceRoutes(view, router, formatPrefix(clearHostBits({ ...source, length })), destination, table);
-  const { length } = findLongestMatch(cache.bySource, source, lookupSource);
+  const { length } = findLongestMatch(cache.bySource, source, cache.lengths.source, lookupSource);
   // At the same prefix length, src-ip routes have lower priority than dst-ip routes. They are looked up again,
   // because the cached choices can be for another destination.
-  return length > byDestination.length ? lookupSource(length) : [...byDestination.choices];
+  const choices = length > byDestination.length ? lookupSource(length) : byDestination.choices;
+  return choices.toSorted(compareChoices);
+}
+
+/** Orders tied routes by their values. A simulation gives its rows random UUIDs, which must not affect a plan. */
+function compareChoices(a: ForwardingChoice, b: ForwardingChoice): number {
+  const getKey = ({ port, nexthop, route }: ForwardingChoice) =>
+    `${route?.kind} ${nexthop.words.join()} ${port?.name}`;
+  return compareNatural(getKey(a), getKey(b));
 }
 
 /** The routes with the longest prefix that contains an address. The length is -1 if no route matches. */
@@ -50,22 +69,51 @@ interface LongestMatch {
   readonly choices: readonly ForwardingChoice[];
 }
 
+const NO_MATCH: LongestMatch = { length: -1, choices: [] };
+
 /** The matches in one route table, by address. The reachability analysis looks up each address many times. */
-const getLookupCache = memoizePerPass((_view: ZoneView, _router: LogicalRouter, _table: string) => ({
+const getLookupCache = memoizePerPass((view: ZoneView, router: LogicalRouter, _table: string) => ({
+  lengths: listPrefixLengths(view, router),
   byDestination: new Map<string, LongestMatch>(),
   bySource: new Map<string, LongestMatch>(),
 }));
 
+/** All prefix lengths, the longest first. */
+const ALL_LENGTHS = Array.from({ length: 129 }, (_, i) => 128 - i);
+/** With more routes, trying every prefix length is faster than finding the lengths that are in use. */
+const MAX_SCANNED_ROUTES = 64;
+
+/** Lists the prefix lengths at which a router can have a route, the longest first. */
+function listPrefixLengths(view: ZoneView, router: LogicalRouter) {
+  const dynamic = listDynamicRoutes(view, router);
+  if (router.static_routes.length + router.ports.length + dynamic.length > MAX_SCANNED_ROUTES)
+    return { source: ALL_LENGTHS, destination: ALL_LENGTHS };
+  const toLengths = (prefixes: readonly string[]) =>
+    [...new Set(prefixes.map((text) => parseRoutePrefix(text)?.length ?? 0))].sort((a, b) => b - a);
+  const routes = listStaticRoutes(view, router);
+  return {
+    source: toLengths(routes.filter(({ policy }) => policy === "src-ip").map((route) => route.ip_prefix)),
+    destination: toLengths([
+      ...[...routes, ...dynamic].map((route) => route.ip_prefix),
+      ...listRouterPorts(view, router).flatMap(({ networks }) => networks),
+    ]),
+  };
+}
+
 function findLongestMatch(
   cache: Map<string, LongestMatch>,
   { words }: Address,
+  lengths: readonly number[],
   lookup: (length: number) => ForwardingChoice[],
 ): LongestMatch {
+  if (lengths.length === 0) return NO_MATCH;
   const key = words.join();
   const cached = cache.get(key);
   if (cached !== undefined) return cached;
-  let match: LongestMatch = { length: -1, choices: [] };
-  for (let length = words.length * 32; length >= 0 && match.length < 0; length--) {
+  let match = NO_MATCH;
+  for (const length of lengths) {
+    if (match !== NO_MATCH) break;
+    if (length > words.length * 32) continue;
     const choices = lookup(length);
     if (choices.length > 0) match = { length, choices };
   }

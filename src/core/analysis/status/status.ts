@@ -1,21 +1,27 @@
 /**
- * Derives each zone's status from the `doctor` findings, so that a zone never appears healthier than the
- * findings indicate.
+ * Derives the status of each zone and tenant from the `doctor` findings, so that a deployment never appears
+ * healthier than the findings indicate.
  */
 
+import { hasTransit } from "#core/deployment/domain-rows";
 import type { DrainedGateway } from "#core/deployment/gateway-drains";
 import { listGatewayDrains } from "#core/deployment/gateway-drains";
 import type { DatabaseLiveness, ZoneLiveness } from "#core/deployment/liveness/liveness";
+import type { RoutingDomain } from "#core/deployment/routing-domains";
+import { listRoutingDomains } from "#core/deployment/routing-domains";
 import type { UnreachableDatabase } from "#core/deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
 import { getDatabaseLiveness } from "#core/deployment/state/fleet-state";
 import { SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { groupByKeys } from "#core/util/group-by";
 import type { Fix } from "#core/util/problem";
-import type { DoctorProblem, DoctorReport } from "../doctor/index.ts";
+import type { DoctorReport } from "../doctor/index.ts";
 import { DOCTOR_CHECKS, runChecks } from "../doctor/index.ts";
 import type { PathCounts } from "../reachability/summary.ts";
+import type { AttributedProblem } from "./attribution.ts";
+import { attributeProblems } from "./attribution.ts";
 import { isMissingRouteExchange } from "./route-exchange.ts";
 import type { StatusStage, ZoneMode } from "./stages.ts";
 import { describeStage, findUnboundPort, getStageOfCheck, getZoneMode, STATUS_STAGES } from "./stages.ts";
@@ -56,6 +62,19 @@ export interface ZoneStatus extends Health {
   readonly liveness: Omit<ZoneLiveness, "zone" | "configIndex">;
 }
 
+/** The health of a transit switch, a transit router or a detached router. It is that of the whole routing domain. */
+export interface TenantStatus extends Health {
+  readonly kind: "transit-switch" | "transit-router" | "router";
+  /** The name of a detached router has the form ZONE/ROUTER. */
+  readonly name: string;
+  /**
+   * `tenant` means that the fault is in the domain's own rows, and does not count against a zone. `zone` means that
+   * the state follows from that of a zone or of the IC databases, as it always does in a deployment with one routing
+   * domain. The value is null if the state is `healthy`.
+   */
+  readonly cause: "tenant" | "zone" | null;
+}
+
 /** The problems that belong to no zone, and a summary of the IC databases. */
 export interface IcStatus extends Health {
   readonly transitSwitches: number;
@@ -71,6 +90,10 @@ export interface IcStatus extends Health {
 export interface FleetStatus {
   readonly zones: readonly ZoneStatus[];
   readonly ic: IcStatus;
+  /** All transit switches and transit routers. */
+  readonly transits: readonly TenantStatus[];
+  /** The routers that have a fault of their own, and no connection to a transit switch or transit router. */
+  readonly detachedRouters: readonly TenantStatus[];
   /** The number of paths between all zones with each verdict; null if the paths could not be evaluated. */
   readonly paths: PathCounts | null;
   /** The IC databases that could not be read. */
@@ -86,17 +109,25 @@ export function computeStatus(fleet: FleetState): FleetStatus {
   return deriveStatus(fleet, runChecks(fleet, DOCTOR_CHECKS));
 }
 
-/** @internal Summarizes a report, which must come from running all checks on `fleet`. */
-export function deriveStatus(fleet: FleetState, { problems, skipped, paths }: DoctorReport): FleetStatus {
+/**
+ * @internal Summarizes a report, which must come from running all checks on `fleet`.
+ * @param deployment the state from which `fleet` was selected, if the caller has it
+ */
+export function deriveStatus(
+  fleet: FleetState,
+  { problems, skipped, paths }: DoctorReport,
+  deployment = fleet,
+): FleetStatus {
   const { icNb, icSb } = fleet.ic;
-  const findings = new Map<string | null, Health[]>();
-  for (const problem of problems) {
-    if (problem.severity === "info" && !isMissingRouteExchange(fleet, problem)) continue;
-    const owner = problem.zone !== null && fleet.zones.has(problem.zone) ? problem.zone : null;
-    const list = findings.get(owner) ?? [];
-    findings.set(owner, list);
-    list.push(toHealth(problem));
-  }
+  const attributed = attributeProblems(
+    fleet,
+    problems.filter((problem) => problem.severity !== "info" || isMissingRouteExchange(fleet, problem)),
+    deployment,
+  );
+  const byZone = groupByKeys(attributed, ({ problem: { zone }, isTenantFault }) =>
+    isTenantFault ? [] : [zone !== null && fleet.zones.has(zone) ? zone : null],
+  );
+  const getFindings = (zone: string | null) => (byZone.get(zone) ?? []).map(toHealth);
   const unreachable = [fleet.dumps.icNb, fleet.dumps.icSb].flatMap((dump) =>
     isDatabaseDump(dump) ? [] : [{ database: dump.database, remote: dump.remote, reason: dump.reason }],
   );
@@ -105,16 +136,19 @@ export function deriveStatus(fleet: FleetState, { problems, skipped, paths }: Do
     formatCountedNoun(icNb.Transit_Router.size, "transit router"),
     formatCountedNoun(icSb.Route.size, "route"),
   ];
-  const icResults = [
-    ...(findings.get(null) ?? []),
-    ...unreachable.map((dump) => unknown(describeUnreachable(dump))),
-  ];
+  const icResults = [...getFindings(null), ...unreachable.map((dump) => unknown(describeUnreachable(dump)))];
+  const icHealth = findWorst(icResults) ?? { state: "healthy", text: transits.join(", ") };
+  const zones = [...fleet.zones.values()].map((zone) =>
+    deriveZoneStatus(fleet, zone, getFindings(zone.name), skipped),
+  );
+  const byDomain = groupByKeys(attributed, ({ domains }) => domains);
+  const tenants = listRoutingDomains(fleet).flatMap((domain) =>
+    deriveTenantStatus(domain, byDomain.get(domain) ?? [], zones, icHealth),
+  );
   return {
-    zones: [...fleet.zones.values()].map((zone) =>
-      deriveZoneStatus(fleet, zone, findings.get(zone.name) ?? [], skipped),
-    ),
+    zones,
     ic: {
-      ...(findWorst(icResults) ?? { state: "healthy", text: transits.join(", ") }),
+      ...icHealth,
       transitSwitches: icNb.Transit_Switch.size,
       transitRouters: icNb.Transit_Router.size,
       routes: icSb.Route.size,
@@ -123,6 +157,8 @@ export function deriveStatus(fleet: FleetState, { problems, skipped, paths }: Do
         : null,
       databases: { icNb: getDatabaseLiveness(fleet, "icNb"), icSb: getDatabaseLiveness(fleet, "icSb") },
     },
+    transits: tenants.filter(({ kind }) => kind !== "router"),
+    detachedRouters: tenants.filter(({ kind, cause }) => kind === "router" && cause === "tenant"),
     paths,
     unreachable,
   };
@@ -162,6 +198,11 @@ function deriveZoneStatus(
     };
   });
   const mode = getZoneMode(fleet, zone);
+  // The zone can be attached to transit switches outside of the selected routing domains.
+  const modeText =
+    mode === "unattached" && fleet.scope != null
+      ? "no transit ports in the selected routing domains"
+      : MODE_TEXTS[mode];
   const summary = steps.filter(({ stage }) => stage !== "databases" && stage !== "controller");
   // The findings come first, because `doctor` lists a cause before its effects.
   const health = findWorst([
@@ -169,7 +210,7 @@ function deriveZoneStatus(
     ...steps.flatMap(({ state, text, code }) =>
       state === "healthy" || code !== undefined ? [] : [{ state, text }],
     ),
-  ]) ?? { state: "healthy", text: MODE_TEXTS[mode] ?? summary.map(({ text }) => text).join(", ") };
+  ]) ?? { state: "healthy", text: modeText ?? summary.map(({ text }) => text).join(", ") };
   const drainedGateways = zone.view === null ? null : listGatewayDrains(fleet, zone.view);
   const { activeController, controller, northd, gateways } = zone.liveness;
   const liveness = { activeController, controller, northd, gateways };
@@ -185,6 +226,60 @@ function deriveZoneStatus(
 }
 
 /**
+ * @internal Checks whether the state of a zone or of the IC databases makes that of their tenants `unknown`. The
+ * findings of a failed component do not name every domain that it affects.
+ */
+export function isDoubtful({ state }: Pick<Health, "state">): boolean {
+  return state === "failed" || state === "unknown";
+}
+
+/** @internal Lists the zones on which the state of a domain depends. */
+export function listUsedZones({ routers, switches, unreadZones }: RoutingDomain): string[] {
+  return [...new Set([...[...routers, ...switches].map(({ zone }) => zone), ...unreadZones])];
+}
+
+/** Returns the status of each transit datapath of a domain, or of its first router if it has none. */
+function deriveTenantStatus(
+  domain: RoutingDomain,
+  findings: readonly AttributedProblem[],
+  zones: readonly ZoneStatus[],
+  ic: Health,
+): TenantStatus[] {
+  const { transitSwitches, transitRouters, routers } = domain;
+  const used = listUsedZones(domain);
+  const doubts = [
+    ...zones
+      .filter((one) => isDoubtful(one) && used.includes(one.zone))
+      .map(
+        ({ zone, state }) =>
+          `zone ${zone} ${state === "failed" ? "has failed" : "could not be fully checked"}`,
+      ),
+    ...(isDoubtful(ic) ? ["the IC databases have an error or were not read"] : []),
+  ];
+  const own = findWorst(findings.filter(({ isTenantFault }) => isTenantFault).map(toHealth));
+  const inherited = findWorst([
+    ...findings.filter(({ isTenantFault }) => !isTenantFault).map(toHealth),
+    ...doubts.map(unknown),
+  ]);
+  let health: Omit<TenantStatus, "kind" | "name"> = {
+    state: "healthy",
+    text: "no problems found",
+    cause: null,
+  };
+  if (inherited !== undefined) health = { ...inherited, cause: "zone" };
+  if (own !== undefined && (own.state === "failed" || inherited?.state !== "failed"))
+    health = { ...own, cause: "tenant" };
+  if (!hasTransit(domain))
+    return routers
+      .slice(0, 1)
+      .map(({ zone, name, uuid }) => ({ kind: "router", name: `${zone}/${name || uuid}`, ...health }));
+  return [
+    ...transitSwitches.map((name) => ({ kind: "transit-switch", name, ...health }) as const),
+    ...transitRouters.map((name) => ({ kind: "transit-router", name, ...health }) as const),
+  ];
+}
+
+/**
  * Returns the result with the worst state. If several results have that state, the first one is returned. The
  * number of other findings is appended to the result's text.
  */
@@ -195,7 +290,7 @@ function findWorst(results: readonly Health[]): Health | undefined {
   return { ...worst, text: `${worst.text} (and ${formatCountedNoun(others, "more problem")})` };
 }
 
-function toHealth({ severity, text, code, fix }: DoctorProblem): Health {
+function toHealth({ problem: { severity, text, code, fix } }: AttributedProblem): Health {
   return { state: severity === "error" ? "failed" : "degraded", text, code, fix };
 }
 

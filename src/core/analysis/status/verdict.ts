@@ -1,11 +1,13 @@
 /** Summarizes the status of all zones in one line. */
 
+import { formatCountedNoun } from "#core/util/counted-noun";
 import type { FleetStatus, HealthState } from "./status.ts";
 import { HEALTH_STATES } from "./status.ts";
+import { describeTenantFaults, listTenantFaults } from "./tenant-verdict.ts";
 
 /** The overall health of a deployment. */
 export interface FleetVerdict {
-  /** The worst state of the zones and the IC databases. */
+  /** The worst state of the zones, the tenants and the IC databases. */
   readonly state: HealthState;
   /** @example "2 of 3 zones failed" */
   readonly text: string;
@@ -20,9 +22,16 @@ const PHRASES = {
   unattached: ["is not attached to a transit switch", "are not attached to a transit switch"],
 } as const;
 
+/** Returns the worst state of the zones, the tenants and the IC databases. */
+export function findWorstState(status: FleetStatus): HealthState {
+  const parts = [status.ic, ...status.zones, ...listTenantFaults(status)];
+  return HEALTH_STATES.find((state) => parts.some((part) => part.state === state)) ?? "unknown";
+}
+
 /** Counts the zones by state, worst state first. Healthy zones are mentioned only if all zones are healthy. */
-export function summarizeStatus({ zones, ic, unreachable }: FleetStatus): FleetVerdict {
-  const state = HEALTH_STATES.find((one) => [ic, ...zones].some((part) => part.state === one)) ?? "unknown";
+export function summarizeStatus(status: FleetStatus): FleetVerdict {
+  const { zones, ic, unreachable } = status;
+  const state = findWorstState(status);
   if (unreachable.length > 0 && state !== "failed")
     return { state: "unknown", text: "Status unknown: cannot read the IC databases" };
   const all = zones.length === 1 ? `Zone ${zones[0]?.zone}` : `All ${zones.length} zones`;
@@ -35,6 +44,10 @@ export function summarizeStatus({ zones, ic, unreachable }: FleetStatus): FleetV
     const some = clauses.length === 0 ? `${count} of ${zones.length} zones` : count;
     clauses.push(`${count === zones.length ? all : some} ${count === 1 ? singular : plural}`);
   }
+  const tenants = describeTenantFaults(status);
+  if (clauses.length === 0 && tenants.length > 0)
+    clauses.push(`${formatCountedNoun(zones.length, "zone")} ${zones.length === 1 ? "is" : "are"} healthy`);
+  for (const clause of tenants) clauses.push(clause);
   if (ic.state === "failed")
     return { state, text: ["The IC databases have an error", ...clauses].join("; ") };
   if (ic.state === "degraded")

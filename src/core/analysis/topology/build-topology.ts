@@ -5,7 +5,8 @@ import { hasGatewayDrainRecord } from "#core/model/index";
 import { compareNatural } from "#core/util/natural-order";
 import type { DoctorReport } from "../doctor/index.ts";
 import type { ZoneStatus } from "../status/status.ts";
-import { deriveStatus } from "../status/status.ts";
+import { deriveStatus, HEALTH_STATES } from "../status/status.ts";
+import { listTenantFaults } from "../status/tenant-verdict.ts";
 import { summarizeStatus } from "../status/verdict.ts";
 import { buildDestinations } from "./destinations.ts";
 import { orderMatrix } from "./matrix-order.ts";
@@ -20,7 +21,13 @@ export function buildTopology(fleet: FleetState, report: DoctorReport): Topology
   const problemIndex = new ProblemIndex(problems);
   const status = deriveStatus(fleet, report);
   const zones = status.zones.map((zone) => buildZone(fleet, zone, problemIndex));
-  const transits = buildTransits(fleet, problemIndex);
+  const faults = new Map(
+    listTenantFaults(status).map(({ kind, name, state, text }) => [`${kind} ${name}`, { state, text }]),
+  );
+  const transits = buildTransits(fleet, problemIndex).map((transit) => {
+    const fault = faults.get(`transit-${transit.kind} ${transit.name}`);
+    return fault === undefined ? transit : { ...transit, fault };
+  });
   const { routes, ruleChains } = buildTransitRoutes(fleet, transits);
   const timestamps = [...iterateDumps(fleet.dumps)].map(([, dump]) => dump.timestamp).sort();
   return {
@@ -79,7 +86,7 @@ function byPrefix(a: TransitRoute, b: TransitRoute): number {
 
 /**
  * Sorts zones, transit switches and transit routers by name, and then reorders them so that connected
- * elements are next to each other.
+ * elements are next to each other. Transit datapaths with a fault of their own come first.
  */
 function arrangeTopology(
   zones: readonly TopologyZone[],
@@ -94,14 +101,17 @@ function arrangeTopology(
     ),
   );
   const order = orderMatrix(rows.length, columns.length, marks);
+  const getRank = (position: number) => HEALTH_STATES.indexOf(rows[position]?.fault?.state ?? "healthy");
   return {
     zones: order.columns.flatMap((position) => columns[position] ?? []),
-    transits: order.rows.flatMap((position) => {
-      const transit = rows[position];
-      return transit === undefined
-        ? []
-        : [{ ...transit, ports: sortPortsByZone(transit, order.columns, positions) }];
-    }),
+    transits: order.rows
+      .toSorted((a, b) => getRank(a) - getRank(b))
+      .flatMap((position) => {
+        const transit = rows[position];
+        return transit === undefined
+          ? []
+          : [{ ...transit, ports: sortPortsByZone(transit, order.columns, positions) }];
+      }),
   };
 }
 

@@ -80,6 +80,8 @@ export interface TransitDatapath extends TopologyElement {
   readonly name: string;
   readonly key: number | null;
   readonly ports: readonly TopologyPort[];
+  /** Present if the routing domain has a fault of its own, as opposed to the fault of a zone. */
+  readonly fault?: { readonly state: HealthState; readonly text: string };
 }
 
 /** A group of routers that have the same result for a route. */

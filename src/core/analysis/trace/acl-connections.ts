@@ -10,7 +10,7 @@ import type { AclStage } from "./acls.ts";
 import { isStateless, tracksConnections } from "./acls.ts";
 import { commitConnection, isTrackedReply } from "./connections.ts";
 import type { TraceState } from "./trace-state.ts";
-import { addObstacle } from "./trace-state.ts";
+import { addObstacle, updateTrace } from "./trace-state.ts";
 import { reportUnsupported } from "./unsupported-settings.ts";
 
 const ROUTER_PORT_ACL_OPTION = "enable_router_port_acl";
@@ -68,7 +68,7 @@ export function trackAtRouterPort(
   if (!packet.isReply) return commitConnection(trail, getAclTable(trail, port));
   if (isEstablishedReply(trail, ls, stage, port)) return trail;
   // ovn-trace(8) treats every reply as established.
-  const untracked = { ...trail, openSegment: null };
+  const untracked = updateTrace(trail, { openSegment: null });
   if (trail.canCreateConnection) return untracked;
   const text = `stateful ACLs on ${ls.name} drop the reply, because port ${port.name} did not track the request`;
   return addObstacle(untracked, { cause: "untracked-reply", text, row });

@@ -8,7 +8,7 @@ import { formatAddress, isSameAddress } from "#core/net/prefix";
 import type { TracePacket } from "../routing/packet.ts";
 import { reversePacket } from "../routing/packet.ts";
 import type { TraceState, TrackedConnection } from "./trace-state.ts";
-import { addSteps } from "./trace-state.ts";
+import { addSteps, updateTrace } from "./trace-state.ts";
 
 /** The result of a NAT rule or load balancer. */
 export interface Translation {
@@ -70,7 +70,7 @@ export function commitConnection(trail: TraceState, table: string, translation?:
     translated: translation?.packet ?? original,
     row: translation?.row ?? null,
   };
-  return applyConnection({ ...trail, connections: [...connections, created] }, table);
+  return applyConnection(updateTrace(trail, { connections: [...connections, created] }), table);
 }
 
 /** Rewrites the packet and adds a step for each address that changes. */
@@ -85,7 +85,7 @@ export function translatePacket(trail: TraceState, { row, packet }: Translation)
         ? ({ kind: "load-balancer", ...step } as const)
         : ({ kind: "nat", side, ...step } as const);
     });
-  return { ...addSteps(trail, ...steps), packet };
+  return updateTrace(addSteps(trail, ...steps), { packet });
 }
 
 function isSameFlow(a: TracePacket, b: TracePacket): boolean {

@@ -29,6 +29,8 @@ export interface TraceEndpoint {
   readonly target?: NetworkTarget;
   /** Set if a VM port stands for any VM on its switch and chassis, so that its own filters do not apply. */
   readonly isAnyHost?: boolean;
+  /** Set if only ports in other routing domains have the address: the number of these ports. */
+  readonly foreignMatches?: number;
 }
 
 /**

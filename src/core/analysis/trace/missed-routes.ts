@@ -6,7 +6,7 @@
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { findPortSwitch, hasLocalnetPort } from "#core/deployment/switch-ports";
 import { isOnTransitSwitch } from "#core/deployment/transit-ports";
-import type { ZoneView } from "#core/model/index";
+import type { RowRef, ZoneView } from "#core/model/index";
 import { memoizeByRow } from "#core/model/index";
 import { formatAddress, isSameAddress, parsePrefix } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
@@ -41,7 +41,7 @@ function findMissedRoute(fleet: FleetState, trail: TraceState, to: TraceEndpoint
   const target = to.addresses.some((address) => isSameAddress(address, packet.destination)) ? to.at : null;
   if (target?.zone === zone) return null;
   const destination = formatAddress(packet.destination);
-  const explanation = explainMissingRoute(fleet, zone, router.name, destination);
+  const explanation = explainMissingRoute(fleet, zone, router.name, destination, trail.addressee);
   const { prefix, paths } = explanation;
   const owner = target?.zone ?? paths.find((path) => path.zone !== zone)?.zone;
   if (prefix === null || owner === undefined) return null;
@@ -112,16 +112,22 @@ function getPrefixLength(network: string): number {
 /** Caches route explanations, because many packet paths can fail due to the same missing route. */
 const explanationCache = memoizeByRow((_: FleetState) => new Map<string, RouteExplanation>());
 
-/** Explains why a router has not learned a route to an address. */
+/**
+ * Explains why a router has not learned a route to an address.
+ *
+ * @param owner the port that has the address. It is the only evidence of a route in another routing domain.
+ */
 export function explainMissingRoute(
   fleet: FleetState,
   zone: string,
   router: string,
   text: string,
+  owner: RowRef | null = null,
 ): RouteExplanation {
-  const key = `${zone} ${router} ${text}`;
+  const key = `${zone} ${router} ${text} ${owner?.uuid}`;
   const known =
-    explanationCache(fleet).get(key) ?? explainRoute(fleet, { text, from: null, to: { zone, router } });
+    explanationCache(fleet).get(key) ??
+    explainRoute(fleet, { text, from: null, to: { zone, router }, owner });
   explanationCache(fleet).set(key, known);
   return known;
 }

@@ -29,6 +29,7 @@ import {
 import type { NatRule } from "./nat-rules.ts";
 import { listNatRules, selectNatRule } from "./nat-rules.ts";
 import type { TraceState } from "./trace-state.ts";
+import { updateTrace } from "./trace-state.ts";
 import { reportUnsupported } from "./unsupported-settings.ts";
 
 /**
@@ -62,7 +63,7 @@ export function translateOnIngress(
   );
   // ovn-trace(8) does not take the packet's chassis into account, so it would apply a load balancer that the
   // real packet bypasses.
-  const unbalanced = vip === null ? restored : { ...restored, openSegment: null };
+  const unbalanced = vip === null ? restored : updateTrace(restored, { openSegment: null });
   const { trail, rule } = selectNatRule(unbalanced, candidates, "destination", { inport: port.name });
   if (rule === undefined) return [trail];
   const translation = { row: rule.row, packet: { ...trail.packet, destination: rule.logical } };

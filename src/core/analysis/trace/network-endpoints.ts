@@ -145,14 +145,14 @@ export const listHostChassis = memoizePerPass(
 );
 
 /** Returns a key that is equal for the chassis that a trace treats alike. */
-export function getChassisClass(view: ZoneView, chassis: Chassis): string {
+export const getChassisClass = memoizePerPass((view: ZoneView, chassis: Chassis): string => {
   if (isIcGateway(chassis) || view.sbIndexes.portByChassis.find(chassis._uuid).some(isRouterBinding))
     return chassis.name;
   const encaps = chassis.encaps
     .flatMap((uuid) => view.sb.Encap.get(uuid) ?? [])
     .map(({ type, ip, options }) => JSON.stringify([type, ip.includes(":"), [...options]]));
   return JSON.stringify([encaps.sort(), chassis.transport_zones, chassis.other_config.get("datapath-type")]);
-}
+});
 
 function isRouterBinding({ type }: { readonly type: string }): boolean {
   return type === "chassisredirect" || type === "l3gateway";

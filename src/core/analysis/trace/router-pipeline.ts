@@ -28,7 +28,14 @@ import { explainMissingRoute } from "./missed-routes.ts";
 import { hasNatAddress, listLoadBalancerPorts, translateOnEgress, translateOnIngress } from "./nat.ts";
 import { applyPolicies } from "./router-policies.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
-import { addObstacle, addSteps, checkPortGateway, endTrace, moveToChassis } from "./trace-state.ts";
+import {
+  addObstacle,
+  addSteps,
+  checkPortGateway,
+  endTrace,
+  moveToChassis,
+  updateTrace,
+} from "./trace-state.ts";
 import { checkSettings, reportUnsupported } from "./unsupported-settings.ts";
 import { crossTransitRouter, isPortOwnerUnavailable, reportUnavailableOwner } from "./zone-crossing.ts";
 
@@ -79,7 +86,7 @@ export function routePacket(
       return endTrace(addObstacle(trail, { cause: "no-service", text, row }));
     }
     const step = { kind: "delivery", zone: name, row, chassis: trail.chassis?.name ?? null } as const;
-    return endTrace({ ...addSteps(trail, step), deliveredTo: row, requestPort: port });
+    return endTrace(updateTrace(addSteps(trail, step), { deliveredTo: row, requestPort: port }));
   }
   const visitKey = `${router._uuid} ${port?._uuid} ${destination}`;
   if (trail.visited.includes(visitKey))
@@ -94,7 +101,7 @@ export function routePacket(
     return endTrace(
       addObstacle(trail, { cause: "hop-limit", text: `TTL exceeded after ${MAX_ROUTER_HOPS} routers`, row }),
     );
-  const now: TraceState = { ...trail, visited: [...trail.visited, visitKey] };
+  const now: TraceState = updateTrace(trail, { visited: [...trail.visited, visitKey] });
   const table = port?.options.get("route_table") ?? "";
   const choices = lookupRoutes(view, router, packet, table);
   if (choices.length === 0) {
@@ -113,7 +120,7 @@ export function routePacket(
           fix: { zone: null, argv: ["ovn-icctl", "doctor"] },
         }),
       );
-    const explanation = explainMissingRoute(fleet, name, router.name, destination);
+    const explanation = explainMissingRoute(fleet, name, router.name, destination, now.addressee);
     const text = `router ${router.name} has no route to ${destination}`;
     return endTrace(addObstacle(now, { cause: "no-route", text, row, explanation }));
   }
@@ -190,7 +197,9 @@ function forwardToNexthop(
   const isHairpin = hasNatAddress(there, router, port);
   if (isHairpin && from?._uuid === port._uuid) {
     const text = `router ${router.name} has no NAT rule or connection that translates this packet to ${formatAddress(there.packet.destination)}`;
-    return endTrace(addObstacle({ ...there, openSegment: null }, { cause: "not-translated", text, row }));
+    return endTrace(
+      addObstacle(updateTrace(there, { openSegment: null }), { cause: "not-translated", text, row }),
+    );
   }
   const translated = translateOnEgress(there, router, from, port);
   // If a packet is addressed to one of the egress port's NAT addresses, the packet re-enters the router
@@ -257,7 +266,7 @@ function redirectToGateway(trail: TraceState, port: LogicalRouterPort): TraceSta
   if (binding === undefined) return trail;
   const chassis = findRedirectChassis(view, port.name);
   return chassis === undefined
-    ? { ...checkPortGateway(trail, trail.zone, port), chassis: null }
+    ? updateTrace(checkPortGateway(trail, trail.zone, port), { chassis: null })
     : moveToChassis(checkBridgedRedirect(trail, port, chassis), chassis, binding);
 }
 
@@ -281,7 +290,12 @@ function checkBridgedRedirect(trail: TraceState, port: LogicalRouterPort, gatewa
     `and switch ${ls.name} has no localnet port to reach chassis ${gateway.name} from ${chassis.name}`;
   const fix = removeOptionFix(zone, row, "redirect-type");
   // ovn-trace(8) does not take the packet's chassis into account.
-  return addObstacle({ ...trail, openSegment: null }, { cause: "no-localnet-port", text, row, fix });
+  return addObstacle(updateTrace(trail, { openSegment: null }), {
+    cause: "no-localnet-port",
+    text,
+    row,
+    fix,
+  });
 }
 
 function isRouterAddress(view: ZoneView, router: LogicalRouter, address: Address): boolean {

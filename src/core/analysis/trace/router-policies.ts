@@ -4,7 +4,7 @@ import type { LogicalRouter, LogicalRouterPolicy, LogicalRouterPort } from "#cor
 import type { ForwardingChoice } from "../routing/route-lookup.ts";
 import { evaluatePolicies } from "../routing/router-decision.ts";
 import type { TraceState } from "./trace-state.ts";
-import { addObstacle, addSteps } from "./trace-state.ts";
+import { addObstacle, addSteps, updateTrace } from "./trace-state.ts";
 
 /** Applies a router's policies to the result of the route lookup, and adds the outcome to the trace. */
 export function applyPolicies(
@@ -24,7 +24,8 @@ export function applyPolicies(
   }
   if (matched === null) return { trail, legs };
   const step = { kind: "policy", zone, row: matched.row, action: matched.action } as const;
-  const marked = Number(matched.options.get("pkt_mark")) > 0 ? { ...trail, markedBy: matched.row } : trail;
+  const marked =
+    Number(matched.options.get("pkt_mark")) > 0 ? updateTrace(trail, { markedBy: matched.row }) : trail;
   return { trail: addSteps(marked, step), legs: choices };
 }
 

@@ -39,7 +39,14 @@ import type { VipMatch } from "./load-balancers.ts";
 import { checkTemplates, findMatchingVip, selectBackends } from "./load-balancers.ts";
 import { ANY_HOST_PORT, hasReachedTarget, listHostChassis } from "./network-endpoints.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
-import { addObstacle, addSteps, endTrace, moveToChassis, usesUserspaceDatapath } from "./trace-state.ts";
+import {
+  addObstacle,
+  addSteps,
+  endTrace,
+  moveToChassis,
+  updateTrace,
+  usesUserspaceDatapath,
+} from "./trace-state.ts";
 import { checkSettings } from "./unsupported-settings.ts";
 import { checkBridgeMapping, checkPhysicalCrossing, findUplinkPort } from "./uplinks.ts";
 import { crossTransitSwitch } from "./zone-crossing.ts";
@@ -81,7 +88,7 @@ function translateHairpin(
   const { packet } = before;
   const table = getConnectionTable(before, port._uuid, "snat");
   // ovn-trace(8) does not detect these packets.
-  const trail = { ...before, openSegment: null };
+  const trail = updateTrace(before, { openSegment: null });
   if (isTrackedReply(trail, table)) return applyConnection(trail, table);
   if (vip === null || !isSameAddress(packet.source, packet.destination)) return null;
   return commitConnection(trail, table, { row: vip.row, packet: { ...packet, source: vipAddress } });
@@ -114,7 +121,7 @@ function forwardOnSwitch(
   // comparison with ovn-trace.
   const isKnown = listPortAddresses(out).includes(formatAddress(nexthop));
   // The sending zone drops the packet if its copy of the port is disabled (ls_in_l2_lkup).
-  const known = checkSwitchPort(isKnown ? entered : { ...entered, openSegment: null }, ls, out);
+  const known = checkSwitchPort(isKnown ? entered : updateTrace(entered, { openSegment: null }), ls, out);
   const { trail: crossed, port: there } = crossTransitSwitch(fleet, known, ls, port, out);
   const other = there === null ? undefined : findPortSwitch(crossed.zone.view, there);
   // The egress pipeline runs in the zone that owns the port.
@@ -162,17 +169,23 @@ function deliverToNetwork(
   const isForwarder = host !== undefined && !isSameAddress(nexthop, packet.destination);
   const trail = isForwarder ? checkForwardingHost(before, ls, host) : before;
   // ovn-trace(8) cannot deliver a packet to a host that has no port.
-  const left = applyPortFilters({ ...trail, openSegment: null }, ls, "to-lport", ANY_HOST_PORT, from);
+  const left = applyPortFilters(
+    updateTrace(trail, { openSegment: null }),
+    ls,
+    "to-lport",
+    ANY_HOST_PORT,
+    from,
+  );
   const known =
     (host && findBoundChassis(view, host.name)) ?? (target?.zone === zone ? target.chassis : undefined);
   return (known === undefined ? listHostChassis(view, ls) : [known]).flatMap((chassis) => {
     const moved =
       chassis === null
-        ? { ...left, chassis }
+        ? updateTrace(left, { chassis })
         : moveToChassis(checkPhysicalCrossing(left, ls, chassis), chassis, undefined);
     const there = applyConnection(moved, getConnectionTable(moved, ANY_HOST_PORT._uuid, "dnat"));
     const arrived = addSteps(there, { kind: "delivery", zone, row, chassis: chassis?.name ?? null });
-    return endTrace({ ...arrived, deliveredTo: row, requestPort: gateway });
+    return endTrace(updateTrace(arrived, { deliveredTo: row, requestPort: gateway }));
   });
 }
 
@@ -230,7 +243,7 @@ function leaveSwitchPort(
     return [
       {
         to: "switch",
-        trail: addSteps({ ...left, openSegment: null }, step),
+        trail: addSteps(updateTrace(left, { openSegment: null }), step),
         ls: linked,
         port: peer,
         nexthop,
@@ -265,7 +278,7 @@ function leaveSwitchPort(
     row,
     chassis: chassis?.name ?? null,
   });
-  return endTrace({ ...arrived, deliveredTo: row });
+  return endTrace(updateTrace(arrived, { deliveredTo: row }));
 }
 
 /**
@@ -288,10 +301,11 @@ function checkGatewayAccess(
     `router port ${routerPort.name} accepts packets only on chassis ${gateway.name}, ` +
     `and switch ${ls.name} has no localnet port to reach that chassis from ${chassis.name}`;
   // ovn-trace(8) does not take the packet's chassis into account, so it would report the packet as delivered.
-  return addObstacle(
-    { ...trail, openSegment: null },
-    { cause: "no-localnet-port", text, row: switchRef(ls) },
-  );
+  return addObstacle(updateTrace(trail, { openSegment: null }), {
+    cause: "no-localnet-port",
+    text,
+    row: switchRef(ls),
+  });
 }
 
 /**

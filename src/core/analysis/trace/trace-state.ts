@@ -69,11 +69,11 @@ export interface TraceState {
   /** Whether the path so far depends on a setting that the simulation does not cover. */
   readonly isGuess: boolean;
   /** Whether this is the reply to a request that was not delivered, so that `connections` is incomplete. */
-  readonly isHypothetical?: boolean;
+  readonly isHypothetical: boolean;
   /** Whether port security and the ACLs for specific ports are ignored at VM ports. */
   readonly isAnyHost: boolean;
   /** The policy that has set `pkt.mark` on the current chassis. A tunnel does not carry the mark. */
-  readonly markedBy?: RowRef | null;
+  readonly markedBy: RowRef | null;
   /** The completed per-zone segments of the path. */
   readonly segments: readonly ZoneSegment[];
   readonly openSegment: OpenZoneSegment | null;
@@ -89,6 +89,8 @@ export interface TraceState {
   readonly requestPort: LogicalRouterPort | null;
   /** The network at which the trace ends; null if it continues to a port. */
   readonly target: NetworkTarget | null;
+  /** The port or router to which the packet is addressed; null if it is unknown, and for a network. */
+  readonly addressee: RowRef | null;
 }
 
 /** Where a packet goes next. */
@@ -110,12 +112,40 @@ export type NextStage =
     }
   | { readonly to: "end"; readonly trail: TraceState };
 
+/**
+ * Returns a copy of a state with some properties changed. The properties are listed because V8 copies an object with
+ * spread syntax slowly once it has seen several copies of copies, and a trace consists mostly of such copies.
+ */
+export function updateTrace(trail: TraceState, changes: Partial<TraceState>): TraceState {
+  const copy: TraceState = {
+    zone: trail.zone,
+    packet: trail.packet,
+    chassis: trail.chassis,
+    steps: trail.steps,
+    obstacles: trail.obstacles,
+    connections: trail.connections,
+    canCreateConnection: trail.canCreateConnection,
+    isGuess: trail.isGuess,
+    isHypothetical: trail.isHypothetical,
+    isAnyHost: trail.isAnyHost,
+    markedBy: trail.markedBy,
+    segments: trail.segments,
+    openSegment: trail.openSegment,
+    visited: trail.visited,
+    deliveredTo: trail.deliveredTo,
+    requestPort: trail.requestPort,
+    target: trail.target,
+    addressee: trail.addressee,
+  };
+  return Object.assign(copy, changes);
+}
+
 export function endTrace(trail: TraceState): NextStage[] {
   return [{ to: "end", trail }];
 }
 
 export function addSteps(trail: TraceState, ...steps: readonly TraceStep[]): TraceState {
-  return { ...trail, steps: [...trail.steps, ...steps] };
+  return updateTrace(trail, { steps: [...trail.steps, ...steps] });
 }
 
 /** Lists the steps in which NAT or a load balancer changed an address. */
@@ -157,7 +187,7 @@ export function enterZone(
   const microflow = buildMicroflow(packet, port, from, to);
   if (microflow === null) return trail;
   const begun = { zone: zone.name, microflow, isReply: packet.isReply, obstacles: [] };
-  return { ...trail, openSegment: { ...begun, rewritten: listTranslationSteps(trail).length } };
+  return updateTrace(trail, { openSegment: { ...begun, rewritten: listTranslationSteps(trail).length } });
 }
 
 /**
@@ -168,7 +198,7 @@ export function leaveZone(trail: TraceState, port: string | null): TraceState {
   const { openSegment, segments } = trail;
   if (openSegment === null) return trail;
   const ended = closeSegment(openSegment, listTranslationSteps(trail).length, port);
-  return { ...trail, openSegment: null, segments: [...segments, ended] };
+  return updateTrace(trail, { openSegment: null, segments: [...segments, ended] });
 }
 
 /**
@@ -186,7 +216,7 @@ export function moveToChassis(
   receiver: ZoneState = trail.zone,
 ): TraceState {
   const { zone, chassis: from } = trail;
-  const there = { ...trail, chassis };
+  const there = updateTrace(trail, { chassis });
   if (from === null ? receiver.name === zone.name : from._uuid === chassis._uuid) return there;
   const row: RowRef = { database: "sb", table: "Chassis", uuid: chassis._uuid, name: chassis.name };
   const keys = getTunnelKeys(zone.view, binding);
@@ -220,8 +250,8 @@ export function moveToChassis(
  */
 function checkPacketMark(trail: TraceState, sender: Chassis): TraceState {
   const { markedBy: row } = trail;
-  if (row == null) return trail;
-  const cleared = { ...trail, markedBy: null };
+  if (row === null) return trail;
+  const cleared = updateTrace(trail, { markedBy: null });
   if (!usesUserspaceDatapath(sender)) return cleared;
   const text = `a policy sets pkt_mark, and the userspace datapath on chassis ${sender.name} drops the packet unless it has a tunnel route for that mark`;
   return addObstacle(cleared, { cause: "no-tunnel", text, row, certain: false });

@@ -1,5 +1,7 @@
+import { listRowDomains } from "#core/deployment/row-domains";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
+import { parseAddress } from "#core/net/prefix";
 import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
@@ -13,7 +15,7 @@ import { tracePacket } from "./trace.ts";
 export interface TraceQuery {
   /** A port, a router or an IP address, optionally prefixed with `ZONE/`. */
   readonly source: string;
-  /** The destination, in the same form as `source`. */
+  /** The destination, in the same form as `source`. An address is resolved in the routing domain of the source. */
   readonly target: string;
   /** The TCP or UDP port. Default: an ICMP echo request. */
   readonly service?: TraceService | null;
@@ -27,7 +29,11 @@ export interface TraceQuery {
  */
 export function traceTraffic(state: FleetState, { source, target, service = null }: TraceQuery): TraceResult {
   const fleet = state.withOptionalIc();
-  const [from, to] = [requireTraceEndpoint(fleet, source), requireTraceEndpoint(fleet, target)];
+  const [sources, targets] = [findTraceEndpoints(fleet, source), findTraceEndpoints(fleet, target)];
+  // Several tenants can have the source address, in which case a unique target determines the domain.
+  const near = sources.length > 1 && targets.length === 1 ? selectInDomainOf(fleet, sources, targets[0]) : [];
+  const from = requireTraceEndpoint(fleet, source, near.length > 0 ? near : sources);
+  const to = requireTraceEndpoint(fleet, target, resolveTarget(fleet, target, targets, from));
   const found = tracePacket(fleet, from, to, service);
   if (found === null)
     throw new ProblemError(
@@ -36,9 +42,42 @@ export function traceTraffic(state: FleetState, { source, target, service = null
   return found;
 }
 
-/** @throws ProblemError unless the text identifies exactly one endpoint */
-function requireTraceEndpoint(fleet: FleetState, text: string): TraceEndpoint {
-  const [first, ...others] = findTraceEndpoints(fleet, text);
+/** Restricts the matches of a target address to the source's routing domain. A name can select any domain. */
+function resolveTarget(
+  fleet: FleetState,
+  text: string,
+  matches: readonly TraceEndpoint[],
+  source: TraceEndpoint,
+): readonly TraceEndpoint[] {
+  const address = parseAddress(text.slice(text.lastIndexOf("/") + 1));
+  if (address === null || matches.length === 0) return matches;
+  const own = selectInDomainOf(fleet, matches, source);
+  return own.length > 0 ? own : [{ at: null, addresses: [address], foreignMatches: matches.length }];
+}
+
+/**
+ * Selects the endpoints that share a routing domain with `other`, or else those that are in no domain, such as a VM
+ * whose switch has lost its router. Returns all endpoints if `other` is in no domain.
+ */
+function selectInDomainOf(
+  fleet: FleetState,
+  endpoints: readonly TraceEndpoint[],
+  other: TraceEndpoint | undefined,
+): readonly TraceEndpoint[] {
+  const listDomains = (one: TraceEndpoint | undefined) => (one?.at ? listRowDomains(fleet, one.at.row) : []);
+  const domains = new Set(listDomains(other));
+  if (domains.size === 0) return endpoints;
+  const own = endpoints.filter((one) => listDomains(one).some((domain) => domains.has(domain)));
+  return own.length > 0 ? own : endpoints.filter((one) => listDomains(one).length === 0);
+}
+
+/** @throws ProblemError unless `text` has exactly one match */
+function requireTraceEndpoint(
+  fleet: FleetState,
+  text: string,
+  matches: readonly TraceEndpoint[],
+): TraceEndpoint {
+  const [first, ...others] = matches;
   if (first === undefined) {
     const zone = /^([^/]+)\/\D/.exec(text)?.[1];
     if (zone !== undefined && fleet.isAvailable("icSb"))

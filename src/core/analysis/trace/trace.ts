@@ -16,6 +16,7 @@ import { addMissedRoute } from "./missed-routes.ts";
 import { checkReplyAddresses } from "./replies.ts";
 import type { TraceObstacle, TraceStep } from "./steps.ts";
 import type { NetworkTarget, TraceState } from "./trace-state.ts";
+import { updateTrace } from "./trace-state.ts";
 import { walkPaths } from "./walk.ts";
 import type { ZoneSegment } from "./zone-segments.ts";
 
@@ -55,6 +56,8 @@ export interface TraceResult {
   readonly verdict: TraceVerdict;
   readonly from: RowRef | null;
   readonly to: RowRef | null;
+  /** The number of ports in other routing domains that have the target address. 0 unless `to` is null. */
+  readonly foreignMatches: number;
   readonly forward: TraceDirection;
   /** The trace of the reply. The reply is traced even if the request is not delivered. */
   readonly return: TraceDirection;
@@ -80,6 +83,7 @@ export function tracePacket(
     isAnyHost,
     canCreateConnection: true,
     target: to.target ?? null,
+    addressee: getAddressee(to),
   });
   const deliveries = listDistinctDeliveries(there);
   const replies = deliveries.map((trail) => reversePacket(trail.packet));
@@ -91,6 +95,7 @@ export function tracePacket(
           isHypothetical: true,
           isGuess: there.some(({ isGuess }) => isGuess),
           target: from.target ?? null,
+          addressee: getAddressee(from),
         })
       : deliveries.flatMap((request) =>
           traceReplies(fleet, request, reversePacket(packet), locateClient(fleet, from, request)),
@@ -107,6 +112,7 @@ export function tracePacket(
         : worstVerdict(forward.verdict, backward.verdict),
     from: from.at?.row ?? null,
     to: to.at?.row ?? null,
+    foreignMatches: to.foreignMatches ?? 0,
     forward,
     return: backward,
     failedComponents: listFailedComponentsOnPath(
@@ -116,6 +122,10 @@ export function tracePacket(
     ),
     unavailable: listUnavailableDatabases(fleet),
   };
+}
+
+function getAddressee({ at, target }: TraceEndpoint): RowRef | null {
+  return target === undefined ? (at?.row ?? null) : null;
 }
 
 /** Picks the first source and destination addresses of the same family. */
@@ -192,16 +202,19 @@ function traceFrom(
     connections: [],
     canCreateConnection: false,
     isGuess: false,
+    isHypothetical: false,
     isAnyHost: false,
+    markedBy: null,
     segments: [],
     openSegment: null,
     visited: [],
     deliveredTo: null,
     requestPort: from.target?.network?.port ?? null,
     target: null,
-    ...start,
+    addressee: null,
+    packet: start.packet,
   };
-  return walkPaths(fleet, trail, from.at.row);
+  return walkPaths(fleet, updateTrace(trail, start), from.at.row);
 }
 
 /**

@@ -6,7 +6,7 @@ import { memoizePerPass, switchPortRef } from "#core/model/index";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
 import type { TraceState } from "./trace-state.ts";
-import { addObstacle } from "./trace-state.ts";
+import { addObstacle, updateTrace } from "./trace-state.ts";
 
 /**
  * Finds the localnet port that receives all packets for addresses that no port of the switch has. Returns
@@ -31,10 +31,11 @@ export function checkBridgeMapping(
   const network = port.options.get("network_name") ?? "";
   const text = `ovn-bridge-mappings of chassis ${chassis.name} lacks network "${network}" of localnet port ${port.name}`;
   // ovn-trace(8) does not take the packet's chassis into account.
-  return addObstacle(
-    { ...trail, openSegment: null },
-    { cause: "no-bridge-mapping", text, row: switchPortRef(port) },
-  );
+  return addObstacle(updateTrace(trail, { openSegment: null }), {
+    cause: "no-bridge-mapping",
+    text,
+    row: switchPortRef(port),
+  });
 }
 
 /**

@@ -15,7 +15,7 @@ import { ANY_HOST_PORT, listHostChassis } from "./network-endpoints.ts";
 import { routePacket, traverseRouter } from "./router-pipeline.ts";
 import { applyPortFilters, reportUnboundPort, traverseSwitch } from "./switch-pipeline.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
-import { addObstacle, addSteps, endTrace, enterZone, leaveZone } from "./trace-state.ts";
+import { addObstacle, addSteps, endTrace, enterZone, leaveZone, updateTrace } from "./trace-state.ts";
 import { getPortMac } from "./zone-segments.ts";
 
 /**
@@ -62,7 +62,12 @@ function startWalk(fleet: FleetState, trail: TraceState, { table, uuid }: RowRef
   const router = nb.Logical_Router.get(uuid) ?? nbIndexes.routerByPort.get(uuid);
   if (router === undefined) return [];
   const home = sbIndexes.chassisByName.get(getPinnedChassis(router) ?? "");
-  return routePacket(fleet, { ...trail, chassis: home ?? trail.chassis }, router, trail.requestPort);
+  return routePacket(
+    fleet,
+    updateTrace(trail, { chassis: home ?? trail.chassis }),
+    router,
+    trail.requestPort,
+  );
 }
 
 /** Sends the packet from a host on a switch to its router, once from each class of chassis. */
@@ -78,7 +83,7 @@ function startFromNetwork(trail: TraceState, ls: LogicalSwitch, gateway: Logical
       switch: ls.name,
       chassis: chassis?.name ?? null,
     } as const;
-    const begun = checkArp(addSteps({ ...trail, chassis }, step), ls, ANY_HOST_PORT);
+    const begun = checkArp(addSteps(updateTrace(trail, { chassis }), step), ls, ANY_HOST_PORT);
     return nexthop === undefined
       ? { to: "router", trail: begun, port: gateway }
       : { to: "switch", trail: begun, ls, port: ANY_HOST_PORT, nexthop };
@@ -92,7 +97,7 @@ function startFromVm(fleet: FleetState, trail: TraceState, port: LogicalSwitchPo
   const chassis = findBoundChassis(view, port.name) ?? null;
   const row = switchPortRef(port);
   const step = { kind: "port", zone, row, switch: ls.name, chassis: chassis?.name ?? null } as const;
-  const begun = addSteps({ ...trail, chassis }, step);
+  const begun = addSteps(updateTrace(trail, { chassis }), step);
   const ready = chassis === null ? reportUnboundPort(begun, port) : begun;
   const hops = findFirstHops(fleet, ready, ls);
   if (hops.length > 0)
@@ -111,14 +116,14 @@ function checkArp(trail: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort)
   const { packet } = trail;
   if (packet.source.family === 6) return trail;
   const arpRequest = { ...packet, isArp: true };
-  const afterRequest = applyPortFilters({ ...trail, packet: arpRequest }, ls, "from-lport", port);
+  const afterRequest = applyPortFilters(updateTrace(trail, { packet: arpRequest }), ls, "from-lport", port);
   const afterReply = applyPortFilters(
-    { ...afterRequest, packet: reversePacket(arpRequest) },
+    updateTrace(afterRequest, { packet: reversePacket(arpRequest) }),
     ls,
     "to-lport",
     port,
   );
-  return { ...afterReply, packet };
+  return updateTrace(afterReply, { packet });
 }
 
 /**

@@ -22,6 +22,7 @@ import {
   enterZone,
   leaveZone,
   moveToChassis,
+  updateTrace,
 } from "./trace-state.ts";
 import { getPortMac } from "./zone-segments.ts";
 
@@ -103,7 +104,7 @@ export function crossTransitSwitch(
     there.type === "switch"
       ? checkReceiverFlows(arrived, owner, findPortSwitch(owner.view, there), chassis, switchPortRef(there))
       : arrived;
-  const moved = { ...received, zone: owner, chassis: chassis ?? null };
+  const moved = updateTrace(received, { zone: owner, chassis: chassis ?? null });
   const come = enterZone(moved, from.name, getPortMac(view, from), getPortMac(view, port));
   return { trail: checkDestinationMac(come, zone, port, there), port: there };
 }
@@ -139,7 +140,7 @@ export function crossTransitRouter(
   const arrived = checkReceiverFlows(sent, owner, copy, chassis, routerPortRef(port));
   // Do not record the path within the new zone for comparison with ovn-trace(8), because ovn-trace cannot
   // start a trace inside a router.
-  return { trail: { ...arrived, zone: owner, chassis: chassis ?? null, openSegment: null }, port };
+  return { trail: updateTrace(arrived, { zone: owner, chassis: chassis ?? null, openSegment: null }), port };
 }
 
 /** Whether a port may belong to a zone whose databases were not read. */

@@ -1,3 +1,4 @@
+import type { SessionOptions } from "ovsdb-client-ts";
 import { OvsdbClient, parseRemotes } from "ovsdb-client-ts";
 import type { DatabaseName, Schemas } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
@@ -16,12 +17,16 @@ const ONLY_ATTEMPT_TIMEOUT_MS = 5000;
  * while its remotes belong to different clusters.
  */
 export class ClientPool {
-  readonly #options: { readonly maxMessageSize?: number };
+  readonly #options: Pick<SessionOptions, "maxMessageSize" | "probeInterval">;
   readonly #clients: Pick<OvsdbClient, "close">[] = [];
   readonly #split = new AbortController();
 
-  constructor({ maxMessageSize }: { readonly maxMessageSize?: number | undefined }) {
-    this.#options = maxMessageSize === undefined ? {} : { maxMessageSize };
+  /** @param probeInterval the inactivity probe interval in milliseconds; default: that of a `Session` */
+  constructor({ maxMessageSize }: { readonly maxMessageSize?: number | undefined }, probeInterval?: number) {
+    this.#options = {
+      ...(maxMessageSize !== undefined && { maxMessageSize }),
+      ...(probeInterval !== undefined && { probeInterval }),
+    };
   }
 
   /** Aborted when a client first finds a split. The reason is a `ProblemError` that names the servers. */

@@ -1,4 +1,4 @@
-import type { JsonObject, JsonValue, OvsSchema, TlsOptions } from "ovsdb-client-ts";
+import type { ColumnSchema, JsonObject, JsonValue, OvsSchema, TlsOptions } from "ovsdb-client-ts";
 import {
   ConnectionError,
   isJsonObject,
@@ -16,6 +16,9 @@ import { assessDatabase, isSplit, listMembers } from "../liveness/database-liven
 import { getResponseTimeout } from "../liveness/probe-liveness.ts";
 import { identifyServers, PROBE_TIMEOUT_MS, probeServers } from "../liveness/probe-servers.ts";
 import type { ProbeReport, ServerState } from "../liveness/server-status.ts";
+import type { IncrementalLoader } from "./incremental-loader.ts";
+import type { DatabaseLookups, RowLookup } from "./row-lookups.ts";
+import { encodeLookup } from "./row-lookups.ts";
 import type { DatabaseSelection } from "./table-selection.ts";
 import { applyRowSelection, toRowSelection } from "./table-selection.ts";
 
@@ -83,6 +86,8 @@ export interface DumpOptions {
    * includes probing the status of each server.
    */
   readonly selection?: DatabaseSelection;
+  /** @internal The rows to read. Default: all. */
+  readonly lookups?: DatabaseLookups | undefined;
   /**
    * Reads every table and column of the server's schema, including listeners and TLS settings. Cannot be combined
    * with `selection`. Default false.
@@ -90,6 +95,8 @@ export interface DumpOptions {
   readonly complete?: boolean;
   /** Maximum size of a reply, in bytes. Default 128 MiB. */
   readonly maxMessageSize?: number;
+  /** @internal Takes rows from the reply as they arrive. The dump then lacks these rows. */
+  readonly loader?: IncrementalLoader | undefined;
 }
 
 const REQUEST_TIMEOUT_MS = 30_000;
@@ -159,7 +166,7 @@ async function fetchTables(
   });
   try {
     session.start();
-    await session.whenUp({ timeout });
+    const connection = await session.whenUp({ timeout });
     const timestamp = new Date().toISOString();
     const schema = await session.request("get_schema", [description.name], { timeout });
     if (!isJsonObject(schema)) throw new ProtocolError("get_schema: the reply is not a schema");
@@ -172,15 +179,20 @@ async function fetchTables(
         (selection === undefined || Object.hasOwn(selection, name)),
     );
     const selects = names.flatMap((name) =>
-      buildSelects(name, source, served.get(name)?.columns, selection?.[name]),
+      buildSelects(name, source, served.get(name)?.columns, selection?.[name], options.lookups?.[name]),
     );
     const readsRole = selection === undefined && description.name in RBAC_POLICIES && served.has("RBAC_Role");
     const operations = readsRole ? [...selects, ...ZONE_ROLE_QUERY] : selects;
+    connection.addPartialMessageReader(({ message: { result } }) => {
+      const arrived = selects.map(({ table }, i) => [table, findRows(result, i) ?? []]);
+      options.loader?.takeRows({ database, schema, tables: Object.fromEntries(arrived) });
+      return false;
+    });
     const reply = await session.request("transact", [description.name, ...operations], { timeout });
     const role = readsRole ? { hasZoneRole: isZoneRoleInstalled(reply) } : {};
-    const tables: Record<string, readonly JsonValue[]> = Object.fromEntries(names.map((name) => [name, []]));
-    for (const [i, { table }] of selects.entries())
-      tables[table] = [...(tables[table] ?? []), ...extractRows(reply, i, table)];
+    const readTable = (name: string) =>
+      selects.flatMap(({ table }, i) => (table === name ? extractRows(reply, i, table) : []));
+    const tables = Object.fromEntries(names.map((name) => [name, readTable(name)]));
     const remote = session.remote ?? remotes;
     return { result: { database, remote, timestamp, schema, server: null, ...role, tables } };
   } catch (error) {
@@ -200,20 +212,30 @@ interface SelectOperation extends JsonObject {
 function buildSelects(
   table: string,
   schema: OvsSchema,
-  has: ReadonlyMap<string, unknown> | undefined,
+  has: ReadonlyMap<string, ColumnSchema> | undefined,
   wanted: DatabaseSelection[string] = true,
+  lookups?: readonly RowLookup[],
 ): SelectOperation[] {
   const { columns, where, distinct } = toRowSelection(wanted);
   const described = Object.keys(schema.tables[table]?.columns ?? {});
   const known = described.filter((name) => has?.has(name) && (columns === true || columns.includes(name)));
   const select = { op: "select", table, columns: distinct === true ? known : ["_uuid", ...known] };
-  if (where === undefined) return [{ ...select, where: [] }];
-  return where.values.map((value) => ({ ...select, where: [[where.column, "==", value]] }));
+  const wantedRows = lookups ?? where?.values.map((value) => ({ column: where.column, value }));
+  if (wantedRows === undefined) return [{ ...select, where: [] }];
+  return wantedRows
+    .filter(({ column }) => column === "_uuid" || has?.has(column))
+    .map((lookup) => ({ ...select, where: [encodeLookup(lookup, has?.get(lookup.column))] }));
+}
+
+function findRows(reply: JsonValue | undefined, index: number): readonly JsonValue[] | undefined {
+  const result = Array.isArray(reply) ? reply[index] : undefined;
+  return isJsonObject(result) && Array.isArray(result.rows) ? result.rows : undefined;
 }
 
 function extractRows(reply: JsonValue, index: number, table: string): readonly JsonValue[] {
+  const rows = findRows(reply, index);
+  if (rows !== undefined) return rows;
   const result = Array.isArray(reply) ? reply[index] : undefined;
-  if (isJsonObject(result) && Array.isArray(result.rows)) return result.rows;
   const details = isJsonObject(result) ? `: ${String(result.error)} ${String(result.details ?? "")}` : "";
   throw new ProtocolError(`cannot read table ${table}${details}`);
 }

@@ -5,6 +5,8 @@ import type { DumpResult } from "./database-dump.ts";
 import { dumpDatabase, isDatabaseDump } from "./database-dump.ts";
 import type { DatabaseEndpoint, FleetEndpoints } from "./endpoints.ts";
 import type { FleetDumps, ZoneDumps } from "./fleet-state.ts";
+import type { IncrementalLoader } from "./incremental-loader.ts";
+import type { FleetLookups } from "./row-lookups.ts";
 import type { TableSelection } from "./table-selection.ts";
 
 /** Whether and how a read of the databases runs the liveness analysis. */
@@ -18,6 +20,10 @@ export interface DumpFleetOptions {
   readonly maxMessageSize?: number | undefined;
   /** The tables to read. Default: all. */
   readonly tables?: TableSelection | undefined;
+  /** @internal The rows to read. Default: all. */
+  readonly lookups?: FleetLookups;
+  /** @internal Takes rows from the replies as they arrive. Pass it to `loadFleetRows` with the result. */
+  readonly loader?: IncrementalLoader | undefined;
   /** Reads every table and column of the IC databases, as a backup requires. Default false. */
   readonly complete?: boolean | undefined;
   /** The result of an earlier call. Databases that were unreadable in that call are not retried. */
@@ -45,18 +51,21 @@ export async function dumpFleet(endpoints: FleetEndpoints, options: DumpFleetOpt
 
 async function dumpDatabases(
   endpoints: FleetEndpoints,
-  { timeout, maxMessageSize, tables, complete, before }: DumpFleetOptions,
+  { timeout, maxMessageSize, tables, lookups, loader, complete, before }: DumpFleetOptions,
 ): Promise<FleetDumps> {
   const read = async (
     database: DatabaseName,
     endpoint: DatabaseEndpoint | null,
     known: DumpResult | undefined,
+    zone: number | null = null,
   ): Promise<DumpResult> => {
     if (known !== undefined && !isDatabaseDump(known)) return known;
     if (endpoint === null) return { database, remote: null, reason: "no remote is configured" };
     return dumpDatabase(database, endpoint.remotes, {
       tls: endpoint.tls,
       timeout,
+      loader,
+      lookups: lookups?.(database, zone),
       complete: complete === true && (database === "icNb" || database === "icSb"),
       ...(tables === undefined ? {} : { selection: tables[database] }),
       ...(maxMessageSize === undefined ? {} : { maxMessageSize }),
@@ -64,7 +73,7 @@ async function dumpDatabases(
   };
   const zones = endpoints.zones.map(async ({ name, nb, sb }, i): Promise<ZoneDumps> => {
     const known = before?.zones[i];
-    const [nbDump, sbDump] = await Promise.all([read("nb", nb, known?.nb), read("sb", sb, known?.sb)]);
+    const [nbDump, sbDump] = await Promise.all([read("nb", nb, known?.nb, i), read("sb", sb, known?.sb, i)]);
     return { name, nb: nbDump, sb: sbDump };
   });
   const [icNb, icSb, ...rest] = await Promise.all([

@@ -3,7 +3,9 @@
  * disconnected, the monitor keeps the last known rows. After reconnecting, the monitor reports the
  * differences.
  */
+import { setTimeout as delay } from "node:timers/promises";
 import type {
+  Change,
   JsonObject,
   OvsdbClient,
   OvsSchema,
@@ -11,10 +13,12 @@ import type {
   TableRequest,
   TableRequests,
   Uuid,
+  Where,
 } from "ovsdb-client-ts";
-import { isJsonObject, OvsdbError, ProtocolError } from "ovsdb-client-ts";
+import { isJsonObject, OvsdbError, ProtocolError, TimeoutError } from "ovsdb-client-ts";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
+import { findSplitError } from "../liveness/cluster-guard.ts";
 import type { FleetLiveness } from "../liveness/liveness.ts";
 import type { ProbeOptions } from "../liveness/probe-servers.ts";
 import { probeServers } from "../liveness/probe-servers.ts";
@@ -22,9 +26,11 @@ import type { ProbeReport } from "../liveness/server-status.ts";
 import { catchUp } from "./catch-up.ts";
 import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
-import type { DatabaseEndpoint } from "./endpoints.ts";
+import type { DatabaseEndpoint, FleetEndpoints } from "./endpoints.ts";
 import type { FleetDumps, FleetRows } from "./fleet-state.ts";
 import { createEmptyRowSource, FleetState } from "./fleet-state.ts";
+import type { DatabaseLookups, FleetLookups } from "./row-lookups.ts";
+import { toMonitorCondition } from "./row-lookups.ts";
 import type { DatabaseSelection, TableSelection } from "./table-selection.ts";
 
 /** Identifies a monitored database. */
@@ -57,7 +63,7 @@ export interface FleetClients extends IcClients {
 
 export interface FleetMonitorListener {
   /** Called when a row is inserted, updated or deleted. */
-  rowChanged(database: MonitoredDatabase, table: string, uuid: Uuid): void;
+  rowChanged(database: MonitoredDatabase, change: Change): void;
   /**
    * Called once when the initial contents of a database arrive. `rowChanged` is not called for the initial
    * rows.
@@ -77,11 +83,13 @@ export class FleetMonitor {
   /**
    * Creates a monitor for the databases of the given clients.
    * @param selection the tables to monitor; defaults to all supported tables
+   * @param lookups the rows to monitor at first; default: all
    */
   constructor(
     { icNb, icSb, zones }: FleetClients,
     listener: FleetMonitorListener,
     selection?: TableSelection,
+    lookups?: FleetLookups,
   ) {
     const monitor = <D extends DatabaseName>(
       database: D,
@@ -93,6 +101,7 @@ export class FleetMonitor {
         client as OvsdbClient | null,
         listener,
         selection?.[database],
+        lookups?.(database, zone),
       );
     this.zones = zones.map(({ name }) => name);
     this.databases = [
@@ -119,17 +128,60 @@ export class FleetMonitor {
     return this.#buildState((monitored, database) => monitored.snapshot(database));
   }
 
+  /** Like `fleet`, but a database that is disconnected or split is unreachable, instead of keeping its last rows. */
+  currentFleet(): FleetState {
+    const describe = ({ database, dumpResult, unavailableReason }: MonitoredDatabase): DumpResult => {
+      const { remote, probe } = dumpResult;
+      const split =
+        database === "icNb" || database === "icSb" ? findSplitError(database, probe?.servers ?? []) : null;
+      const reason = split?.message ?? unavailableReason;
+      return reason === null ? dumpResult : { database, remote, reason, ...(probe && { probe }) };
+    };
+    return this.#buildState(
+      (monitored, database) =>
+        isDatabaseDump(describe(monitored)) ? monitored.rows(database) : createEmptyRowSource(database),
+      describe,
+    );
+  }
+
+  /** Fetches the schemas of the available databases, which some checks need. */
+  async readSchemas(): Promise<void> {
+    const available = this.databases.filter(({ unavailableReason }) => unavailableReason === null);
+    await Promise.all(
+      available.map((database) =>
+        database.readSchema().catch((error: unknown) => {
+          if (!(error instanceof OvsdbError)) throw error;
+        }),
+      ),
+    );
+  }
+
+  /** Probes the servers of all databases. `endpoints` must be those of the clients. */
+  async refreshProbes(endpoints: FleetEndpoints, options: ProbeOptions): Promise<void> {
+    await Promise.all(
+      this.databases.map((one) => {
+        const { database, zone } = one;
+        const endpoint =
+          database === "icNb" || database === "icSb"
+            ? endpoints[database]
+            : endpoints.zones[zone ?? 0]?.[database];
+        return endpoint && one.refreshProbe(endpoint.remotes, { ...options, tls: endpoint.tls });
+      }),
+    );
+  }
+
   #buildState(
     read: <D extends DatabaseName>(monitored: MonitoredDatabase, database: D) => RowSource<Schemas[D]>,
+    describe = ({ dumpResult }: MonitoredDatabase) => dumpResult,
   ): FleetState {
     const find = (database: DatabaseName, zone: number | null = null) => this.find(database, zone);
     const dumps: FleetDumps = {
-      icNb: find("icNb").dumpResult,
-      icSb: find("icSb").dumpResult,
+      icNb: describe(find("icNb")),
+      icSb: describe(find("icSb")),
       zones: this.zones.map((name, i) => ({
         name,
-        nb: find("nb", i).dumpResult,
-        sb: find("sb", i).dumpResult,
+        nb: describe(find("nb", i)),
+        sb: describe(find("sb", i)),
       })),
       liveness: this.liveness,
     };
@@ -147,6 +199,8 @@ export class MonitoredDatabase implements DatabaseId {
   readonly zone: number | null;
   readonly #client: OvsdbClient | null;
   readonly #replica: Replica | null;
+  /** The tables that were at first replicated only in part. */
+  readonly #partialTables: readonly string[];
   #wasLoaded = false;
   #schema: JsonObject | null = null;
   #probe: ProbeReport | null = null;
@@ -156,14 +210,24 @@ export class MonitoredDatabase implements DatabaseId {
     client: OvsdbClient | null,
     listener: FleetMonitorListener,
     selection?: DatabaseSelection,
+    lookups: DatabaseLookups = {},
   ) {
     this.database = where.database;
     this.zone = where.zone;
     this.#client = client;
-    this.#replica = client?.replica(buildTableRequests(SCHEMAS[where.database], selection)) ?? null;
+    this.#partialTables = Object.keys(lookups);
+    const requests: TableRequests<OvsSchema> = buildTableRequests<OvsSchema>(
+      SCHEMAS[where.database],
+      selection,
+    );
+    const partial = Object.entries(this.#buildConditions(lookups)).map(([table, condition]) => [
+      table,
+      { ...requests[table], where: condition, conditionColumns: ["_uuid"] },
+    ]);
+    this.#replica = client?.replica({ ...requests, ...Object.fromEntries(partial) }) ?? null;
     this.#replica?.subscribe((changes) => {
       if (changes.initial) listener.loaded(this);
-      else for (const { table, uuid } of changes) listener.rowChanged(this, table, uuid);
+      else for (const change of changes) listener.rowChanged(this, change);
     });
     this.#replica?.onStateChange((complete) => {
       this.#wasLoaded ||= complete;
@@ -189,9 +253,33 @@ export class MonitoredDatabase implements DatabaseId {
    * database counts as unreachable until it is loaded again, because its rows may be out of date.
    */
   async catchUp(endpoint: DatabaseEndpoint, timeoutMs: number): Promise<void> {
+    await this.#waitOrMarkUnreachable((client, replica) => catchUp(client, replica, endpoint, timeoutMs));
+  }
+
+  /** Replaces the lookups of the constructor, and waits for their rows. A failure has the same effect as in `catchUp`. */
+  async setLookups(lookups: DatabaseLookups, timeoutMs: number): Promise<void> {
+    const acknowledged = this.#replica?.setConditions(this.#buildConditions(lookups));
+    // An unreachable database is not waited for. It uses the new conditions when it connects.
+    acknowledged?.catch(() => {});
+    const expire = async () => {
+      await delay(timeoutMs, undefined, { ref: false });
+      throw new TimeoutError("no reply to a change of the monitor conditions");
+    };
+    await this.#waitOrMarkUnreachable(() => Promise.race([acknowledged, expire()]));
+  }
+
+  #buildConditions(lookups: DatabaseLookups): Record<string, Where> {
+    return Object.fromEntries(
+      this.#partialTables.map((table) => [table, toMonitorCondition(this.database, table, lookups[table])]),
+    );
+  }
+
+  async #waitOrMarkUnreachable(
+    wait: (client: OvsdbClient, replica: Replica) => Promise<void>,
+  ): Promise<void> {
     if (this.#client === null || this.#replica === null || !this.#wasLoaded) return;
     try {
-      await catchUp(this.#client, this.#replica, endpoint, timeoutMs);
+      await wait(this.#client, this.#replica);
     } catch (error) {
       if (!(error instanceof OvsdbError)) throw error;
       this.#wasLoaded = false;

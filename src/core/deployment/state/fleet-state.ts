@@ -7,6 +7,7 @@ import type { DatabaseLiveness, FleetLiveness, ZoneLiveness } from "../liveness/
 import { createUnknownZoneLiveness } from "../liveness/liveness.ts";
 import type { DatabaseDump, DumpResult } from "./database-dump.ts";
 import { filterDump, isDatabaseDump, loadDump } from "./database-dump.ts";
+import type { FleetScope } from "./fleet-scope.ts";
 import type { IncrementalLoader } from "./incremental-loader.ts";
 import type { TableSelection } from "./table-selection.ts";
 
@@ -25,6 +26,8 @@ export interface FleetDumps {
   readonly zones: readonly ZoneDumps[];
   /** The result of the liveness analysis, if it ran together with the dumps. */
   readonly liveness?: FleetLiveness | undefined;
+  /** Set if the rows are those of some routing domains only. */
+  readonly scope?: FleetScope;
 }
 
 /** One availability zone of a `FleetState`. */
@@ -122,6 +125,11 @@ export class FleetState {
   withOptionalIc(): FleetState {
     const isComplete = this.isAvailable("icNb") && this.isAvailable("icSb");
     return isComplete ? this : new FleetState(this.dumps, this.rows, new Set(), false);
+  }
+
+  /** The routing domains to which the state is restricted; null if it contains the whole deployment. */
+  get scope(): FleetScope | null {
+    return this.dumps.scope ?? null;
   }
 
   /** Whether an IC database was read. */

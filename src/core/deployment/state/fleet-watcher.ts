@@ -2,6 +2,7 @@ import type { Uuid } from "ovsdb-client-ts";
 import { onAbort } from "ovsdb-client-ts";
 import type { ChangedRowIds, FleetClients, MonitoredDatabase } from "./fleet-monitor.ts";
 import { FleetMonitor } from "./fleet-monitor.ts";
+import type { FleetLookups } from "./row-lookups.ts";
 import type { TableSelection } from "./table-selection.ts";
 
 /** How long to wait after a change. Any further changes during this time are delivered in the same batch. */
@@ -31,12 +32,13 @@ export class FleetWatcher {
   /**
    * @param listsRows whether batches list the changed rows. The list grows until `next` is called, so disable it
    * for a watcher that can be idle for long.
+   * @param lookups the rows to replicate at first; default: all
    */
-  constructor(clients: FleetClients, selection?: TableSelection, listsRows = true) {
+  constructor(clients: FleetClients, selection?: TableSelection, listsRows = true, lookups?: FleetLookups) {
     this.follower = new FleetMonitor(
       clients,
       {
-        rowChanged: (database, table, uuid) =>
+        rowChanged: (database, { table, uuid }) =>
           listsRows ? this.#markChanged(database, table, uuid) : this.#notifyChange(),
         loaded: (database) => {
           this.#loaded.push(database);
@@ -45,6 +47,7 @@ export class FleetWatcher {
         stateChanged: () => this.#notifyChange(),
       },
       selection,
+      lookups,
     );
   }
 
@@ -106,7 +109,7 @@ export class FleetWatcher {
 }
 
 /** Resolves on timeout, on abort, or when the callback passed to `registerWake` is called. */
-function interruptibleSleep(
+export function interruptibleSleep(
   milliseconds: number,
   signal: AbortSignal,
   registerWake: (end: () => void) => void = () => {},

@@ -1,11 +1,10 @@
 import type { JsonObject, JsonValue, OvsSchema } from "ovsdb-client-ts";
 import { isJsonObject, MemoryDatabase, parseConstantSchema } from "ovsdb-client-ts";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
-import { getJsonMember } from "./dump-codec.ts";
 import type { TableSelection } from "./table-selection.ts";
 
 /**
- * Moves the rows of a snapshot into in-memory databases while the file is still being parsed. A row's JSON is
+ * Moves the rows of a snapshot or a server's reply into in-memory databases while it is still being parsed. A row's JSON is
  * larger than the decoded row, and garbage-collecting the JSON is cheap only if it is released immediately.
  */
 export class IncrementalLoader {
@@ -22,7 +21,7 @@ export class IncrementalLoader {
   /** Loads the complete rows of a partly parsed dump, and removes those rows from the dump. */
   readonly takeRows = (dump: JsonObject): void => {
     const name = DATABASE_NAMES.find((one) => one === dump.database);
-    const [schema, tables] = [getJsonMember(dump, "schema"), getJsonMember(dump, "tables")];
+    const { schema, tables } = dump;
     // Only the last member of the dump can be incomplete.
     if (this.#hasFailed || Object.keys(dump).at(-1) !== "tables") return;
     if (name === undefined || !isJsonObject(schema) || !isJsonObject(tables)) return;

@@ -7,7 +7,7 @@ import type { DatabaseName } from "#core/model/index";
 export interface RowSelection {
   readonly columns: readonly string[] | true;
   /** Selects only rows in which `column` has one of `values`. */
-  readonly where?: { readonly column: string; readonly values: readonly (string | boolean)[] };
+  readonly where?: { readonly column: string; readonly values: readonly string[] };
   /** Selects the distinct values of the columns instead of rows. */
   readonly distinct?: true;
 }

@@ -3,6 +3,7 @@
 import { findInconsistentZones } from "#core/analysis/doctor/index";
 import { omitIgnoredOptions } from "#core/analysis/explain/index";
 import { setOptionFix } from "#core/analysis/fixes/fixes";
+import { getSwitchDomainRows } from "#core/deployment/domain-rows";
 import { describeController, detectController, supportsOption } from "#core/deployment/releases";
 import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
 import type { DatabaseEdit } from "#core/model/database-edit";
@@ -119,12 +120,12 @@ async function findConflicts(
 }
 
 /**
- * Creates a function that lists the aggregates that can have caused a change. The list is never empty.
+ * Creates a function that lists the aggregates that can have caused a change.
  *
  * @param networks the outermost networks of the candidates
  */
 function createCauseFinder(
-  { zones }: FleetState,
+  fleet: FleetState,
   candidates: readonly AggregateCandidate[],
   networks: readonly Prefix[],
 ): (change: ForwardingChange) => AggregateCandidate[] {
@@ -136,10 +137,15 @@ function createCauseFinder(
       prefixContains(network, host),
     );
     // Another tenant can have an aggregate with the same addresses.
-    const view = zones.get(zone)?.view ?? null;
+    const own = covering.filter(({ transitSwitch }) =>
+      getSwitchDomainRows(fleet, transitSwitch)
+        .listRouters(zone)
+        .some((one) => one.router._uuid === router._uuid),
+    );
+    const view = fleet.zones.get(zone)?.view ?? null;
     const switches = view === null ? [] : listAttachedTransitSwitches(view, router._uuid);
-    const adjacent = covering.filter(({ transitSwitch }) => switches.includes(transitSwitch));
-    return adjacent.length > 0 ? adjacent : covering;
+    const adjacent = own.filter(({ transitSwitch }) => switches.includes(transitSwitch));
+    return adjacent.length > 0 ? adjacent : own;
   };
 }
 

@@ -23,12 +23,12 @@ export async function attachRouter(
   options: ChangeOptions = {},
 ): Promise<RouterChangeResult> {
   requireValidSettings(spec);
-  const context = resolveAttachmentContext(session, spec);
+  const context = await resolveAttachmentContext(session, spec);
   const plan = isTransitRouter(context, spec.transit) ? planTransitRouterAttach : planSwitchAttach;
   const scopes = [{ zone: context.zone, router: context.router, transit: spec.transit }];
   const result = await applyChange(
     session,
-    () => ({ ...plan(context, spec.transit, spec), scopes }),
+    async () => ({ ...(await plan(context, spec.transit, spec)), scopes }),
     options,
   );
   return { ...result, zone: context.zone, router: context.router };

@@ -25,13 +25,22 @@ export interface AttachmentContext {
 /**
  * Finds a router's zone and its name in NB.
  *
+ * @param selectZone selects the zone if `link` has none, and the router is in none of several configured zones;
+ * by default, that is an error
  * @throws ProblemError if the zone is unknown, ambiguous or unreadable
  */
-export function resolveAttachmentContext(session: ChangeSession, link: RouterLink): AttachmentContext {
+export async function resolveAttachmentContext(
+  session: ChangeSession,
+  link: RouterLink,
+  selectZone?: () => string,
+): Promise<AttachmentContext> {
   requireName("router", link.router);
   requireName("transit switch or transit router", link.transit);
   if (link.routerPort !== undefined) requireName("router port", link.routerPort);
-  const { router, zone = inferZone(session, router) } = link;
+  // The names and networks of transit router ports are chosen among those of all routing domains.
+  if (session.icNb.table("Transit_Router").index(["name"]).count(link.transit) > 0)
+    await session.domains?.addAll();
+  const { router, zone = inferZone(session, router, selectZone) } = link;
   const nb = session.openZone("nb", zone);
   const sb = session.fleet().zones.get(zone)?.view ? session.openZone("sb", zone) : null;
   return {
@@ -55,7 +64,8 @@ function hasSwitch(nb: OpenDatabase<"nb">, name: string): boolean {
   return [...nb.table("Logical_Switch")].some((row) => row.name === name);
 }
 
-function hasRouterOrSwitch(nb: OpenDatabase<"nb">, name: string): boolean {
+/** Checks whether a zone has a logical router or a logical switch with this name. */
+export function hasRouterOrSwitch(nb: OpenDatabase<"nb">, name: string): boolean {
   return hasSwitch(nb, name) || findRoutersByName(nb.table("Logical_Router"), name).length > 0;
 }
 
@@ -65,7 +75,7 @@ function hasRouterOrSwitch(nb: OpenDatabase<"nb">, name: string): boolean {
  *
  * @throws PreconditionError if no zone or several zones match, or if a zone that could match is unreadable
  */
-function inferZone(session: ChangeSession, router: string): string {
+function inferZone(session: ChangeSession, router: string, selectZone?: () => string): string {
   const zones = [...session.fleet().zones.keys()].filter(
     (zone) => session.getZoneEndpoints(zone)?.nb != null,
   );
@@ -76,6 +86,7 @@ function inferZone(session: ChangeSession, router: string): string {
     });
   const [found, ...others] = zones.filter((zone) => hasRouterOrSwitch(session.openZone("nb", zone), router));
   if (found !== undefined && others.length === 0) return found;
+  if (found === undefined && selectZone !== undefined) return selectZone();
   if (found === undefined)
     throw new PreconditionError(`unknown router "${router}"`, {
       hints: [`searched zones ${zones.join(", ")}`],
@@ -86,7 +97,8 @@ function inferZone(session: ChangeSession, router: string): string {
 }
 
 /** Returns the name under which a router reserves addresses. */
-export const getReservationOwner = ({ zone, router }: AttachmentContext) => `${zone}/${router}`;
+export const getReservationOwner = ({ zone, router }: Pick<AttachmentContext, "zone" | "router">) =>
+  `${zone}/${router}`;
 
 /** A change to the addresses that are reserved for a router's port. */
 export interface ReservationChange {

@@ -5,7 +5,13 @@ import type { ChangeOptions, ChangeSession } from "../pipeline/index.ts";
 import { applyChange } from "../pipeline/index.ts";
 import { removeAttachment } from "./attach.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
-import { buildReservationEdit, readAttachment, resolveAttachmentContext } from "./attachment-context.ts";
+import {
+  buildReservationEdit,
+  hasRouterOrSwitch,
+  readAttachment,
+  resolveAttachmentContext,
+} from "./attachment-context.ts";
+import { findFormerZone, planLeftoverRemoval } from "./deleted-router.ts";
 import type { RouterChangeResult, RouterLink } from "./router-spec.ts";
 import { disconnectRouter, disconnectSwitch, removeTransitRouterPort } from "./transit-router.ts";
 import {
@@ -19,10 +25,11 @@ import {
 
 /**
  * Detaches a router from a transit switch or transit router, like `ovn-icctl detach`. Deletes its ports there, or
- * only `link.routerPort`, and releases their addresses.
+ * only `link.routerPort`, and releases their addresses. If the router no longer exists, removes the ports and
+ * reservations that it has left behind, and adds a warning to the plan.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
- * @throws ProblemError if a name is unknown or the zone cannot be read
+ * @throws ProblemError if the zone is unknown or cannot be read, or if the router exists and another name is unknown
  * @example await detachRouter(session, { zone: "az1", router: "lr1", transit: "ts1" });
  */
 export async function detachRouter(
@@ -30,12 +37,16 @@ export async function detachRouter(
   link: RouterLink,
   options: ChangeOptions = {},
 ): Promise<RouterChangeResult> {
-  const context = resolveAttachmentContext(session, link);
+  const context = await resolveAttachmentContext(session, link, () => findFormerZone(session, link));
   const plan = isTransitRouter(context, link.transit) ? planTransitRouterDetach : planSwitchDetach;
   const scopes = [{ zone: context.zone, transit: link.transit }];
   const result = await applyChange(
     session,
-    () => ({ edits: plan(context, link.transit, link), scopes }),
+    () =>
+      // `openZone` throws if the zone has become unreadable, because outdated rows do not prove a deletion.
+      hasRouterOrSwitch(session.openZone("nb", context.zone), context.router)
+        ? { edits: plan(context, link.transit, link), scopes }
+        : { ...planLeftoverRemoval(context, link), scopes },
     options,
   );
   return { ...result, zone: context.zone, router: context.router };

@@ -1,5 +1,5 @@
 import { datumEquals } from "ovsdb-client-ts";
-import { suggestGateways } from "#core/deployment/gateways";
+import { GATEWAY_LOAD_TABLES, suggestGateways } from "#core/deployment/gateways";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
 import { AGGREGATE_OPTION } from "#core/model/index";
@@ -11,7 +11,7 @@ import type { AttachmentPorts, AttachmentSpec } from "./attach.ts";
 import { ensureAttachment, ensureLocalSwitch } from "./attach.ts";
 import { findChassisGroupErrors, findRouterAggregateWarnings } from "./attach-checks.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
-import { buildReservationEdit, readAttachment } from "./attachment-context.ts";
+import { buildReservationEdit, getReservationOwner, readAttachment } from "./attachment-context.ts";
 import { getDefaultPortNames } from "./port-names.ts";
 import type { AttachRouterSpec } from "./router-spec.ts";
 
@@ -20,33 +20,40 @@ import type { AttachRouterSpec } from "./router-spec.ts";
  *
  * @throws PreconditionError if the options are invalid
  */
-export function planSwitchAttach(
+export async function planSwitchAttach(
   context: AttachmentContext,
   ts: string,
   options: AttachRouterSpec,
-): ChangeRequest {
-  const { zone, nb } = context;
+): Promise<ChangeRequest> {
+  const { zone, nb, session } = context;
   const { pool } = requireAddressPool(context, ts);
   const { router, ports: allPorts } = readAttachment(context, ts);
   const ports = selectPorts(context, ts, allPorts, options);
   const defaults = getDefaultPortNames(zone, router, ts);
   const routerPort = ports?.router.name ?? options.routerPort ?? defaults.routerPort;
+  const switchPort = options.switchPort ?? defaults.switchPort;
+  // Port names and the load of the gateways are shared by all routing domains.
+  await session.domains?.addNames([routerPort, switchPort]);
+  await session.domains?.addTables(session.fleet().getConfigIndex(zone), GATEWAY_LOAD_TABLES);
   // The router port can exist without a switch port, for example after the transit switch was recreated.
   const existing = nb.table("Logical_Router_Port").index(["name"]).get(routerPort);
   const { addresses = [], mac = null, gateways = [], routes = true } = options;
   const networks =
-    addresses.length > 0 ? addresses : (existing?.networks ?? chooseAddresses(context, ts, pool));
+    addresses.length > 0
+      ? addresses
+      : (existing?.networks ??
+        chooseAddresses(context, pool, { transitSwitch: ts, owner: getReservationOwner(context) }));
   const isUnchanged = existing !== undefined && datumEquals([...networks].sort(), existing.networks);
   const desired: AttachmentSpec = {
     router: router.name,
     transitSwitch: ts,
     routerPort,
     isNamed: ports !== undefined,
-    switchPort: options.switchPort ?? defaults.switchPort,
+    switchPort,
     networks: addresses.length === 0 && existing !== undefined ? null : networks,
     mac,
     gateways: gateways.length > 0 ? gateways : null,
-    suggested: suggestGateways(context.session.fleet().zones.get(context.zone)?.view ?? null),
+    suggested: suggestGateways(session.watcher.follower.fleet().zones.get(zone)?.view ?? null),
     options: buildRouteOptions(options),
     routes,
   };

@@ -1,5 +1,6 @@
 // The checks that `gateway drain` and `gateway undrain` run before and after their transaction.
 
+import { uniqueNameOrUuid } from "#core/analysis/fixes/fixes";
 import { addGatewayFix, requestChassisFix, translatesAddresses } from "#core/analysis/fixes/gateway-fixes";
 import { findBoundChassis, findRedirectChassis, getPinnedChassis } from "#core/deployment/chassis";
 import { findGatewayUse } from "#core/deployment/gateway-drains";
@@ -78,10 +79,20 @@ function findPinnedPorts(fleet: FleetState, zone: ZoneState, chassis: string): P
   );
   const declared = listDeclaredPorts(fleet).filter(({ declaration }) => declaration?.chassis === chassis);
   return [
-    ...[...new Set(routers)].map(({ name }) => ({
+    ...[...new Set(routers)].map((router) => ({
       zone: zone.name,
-      text: `router ${name} is pinned to ${chassis} by options:chassis and cannot fail over`,
-      hints: [{ argv: ["ovn-nbctl", "set", "Logical_Router", name, "options:chassis=CHASSIS"] }],
+      text: `router ${router.name} is pinned to ${chassis} by options:chassis and cannot fail over`,
+      hints: [
+        {
+          argv: [
+            "ovn-nbctl",
+            "set",
+            "Logical_Router",
+            uniqueNameOrUuid(router, zone.view?.nb.Logical_Router ?? []),
+            "options:chassis=CHASSIS",
+          ],
+        },
+      ],
     })),
     ...switchPorts.map(({ name }) => ({
       zone: zone.name,

@@ -76,8 +76,10 @@ export function setGatewayDrained(txn: NbTransaction, chassis: string, isDrained
 /**
  * Gives the drained gateways of each transit port lower priorities than the port's other gateways, and
  * restores the priorities that are no longer affected by a drain.
+ *
+ * @param only limits the changes to the ports and groups that have one of these gateway rows. Default: no limit.
  */
-export function applyGatewayDrains(txn: NbTransaction): void {
+export function applyGatewayDrains(txn: NbTransaction, only?: ReadonlySet<Uuid>): void {
   const [global] = txn.rows("NB_Global");
   if (global === undefined) return;
   txn.verify("NB_Global", global._uuid, ["options"]);
@@ -86,6 +88,7 @@ export function applyGatewayDrains(txn: NbTransaction): void {
   if (drained.size === 0 && ![...txn.rows("Gateway_Chassis"), ...txn.rows("HA_Chassis")].some(hasRecord))
     return;
   for (const { table, rows, isTransit } of listPriorityLists(txn)) {
+    if (only !== undefined && !rows.some(({ _uuid }) => only.has(_uuid))) continue;
     // A port that was detached during a drain stays off the gateway until the gateway is undrained.
     const isDrained = (row: PriorityRow) => drained.has(row.chassis_name) && (isTransit || hasRecord(row));
     if (!rows.some((row) => isDrained(row) || hasRecord(row))) continue;

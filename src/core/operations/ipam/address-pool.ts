@@ -29,11 +29,11 @@ export interface AddressAllocation {
 export class AddressPool {
   readonly networks: readonly Prefix[];
   readonly allocations: readonly AddressAllocation[];
-  readonly #hosts: ReadonlySet<string>;
+  readonly #hosts: Set<string>;
   readonly #isIncusManaged: boolean;
 
   /** @param ports the ports of all zones on the switch */
-  constructor(ts: TransitSwitch, ports: readonly PortBinding[]) {
+  constructor(ts: TransitSwitch, ports: readonly Pick<PortBinding, "address" | "logical_port">[]) {
     const { external_ids } = ts;
     const reserved: AddressAllocation[] = [
       ...listReservations(external_ids).map((entry) => ({ ...entry, reserved: true })),
@@ -50,6 +50,11 @@ export class AddressPool {
     ]);
     const named = listDeclaredSubnets(ts);
     this.networks = named.length > 0 ? named : findMostUsedNetworks(this.allocations);
+  }
+
+  /** Excludes addresses from later results of `nextFreeAddresses`. */
+  markUsed(addresses: readonly string[]): void {
+    for (const host of hostKeys(addresses)) this.#hosts.add(host);
   }
 
   /** Lists the addresses that `owner` has reserved, in network order. */

@@ -1,15 +1,22 @@
-/** Plans the IC-NB edits for a manifest: global options, transit switches, transit routers and their ports. */
-import type { AnyRow, Transaction, Uuid } from "ovsdb-client-ts";
+/** Plans the IC-NB edits for manifests: global options, transit switches, transit routers and their ports. */
+import type { AnyRow, Transaction } from "ovsdb-client-ts";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
 import type { Schemas } from "#core/model/index";
 import type { KeyValues, Manifest } from "./manifest.ts";
 import { getManifestName } from "./manifest.ts";
 import type { AnyTransaction, DeclaredKeys } from "./ownership.ts";
-import { applyKeys, CREATOR_KEY, getCreator, getRecordColumn } from "./ownership.ts";
+import {
+  applyKeys,
+  CREATOR_KEY,
+  findPlatform,
+  getCreator,
+  getRecordColumn,
+  KeyDeclarations,
+} from "./ownership.ts";
 
 /** Transit switches and transit routers are handled by the same code. */
-const TRANSIT_KINDS = [
+export const TRANSIT_KINDS = [
   {
     table: "Transit_Switch",
     section: "transit_switches",
@@ -27,26 +34,30 @@ const TRANSIT_KINDS = [
 type TransitKind = (typeof TRANSIT_KINDS)[number];
 
 /** The columns that a manifest declares for a port of a transit switch or transit router. */
-type PortColumns = Readonly<Record<string, string | readonly string[] | KeyValues>>;
+export type PortColumns = Readonly<Record<string, string | readonly string[] | KeyValues>>;
 
 function createIcNbEdit(fill: (txn: AnyTransaction) => void): DatabaseEdit<"icNb"> {
   return { database: "icNb", zone: null, fill: (txn) => fill(txn as unknown as AnyTransaction) };
 }
 
 /** Plans everything in IC-NB except the deletion of rows. */
-export function planIcApply(manifest: Manifest): DatabaseEdit<"icNb"> {
-  const owner = getManifestName(manifest);
+export function planIcApply(manifests: readonly Manifest[]): DatabaseEdit<"icNb"> {
+  const owners = new Set(manifests.map(getManifestName));
   return createIcNbEdit((txn) => {
-    const declared = new Map<Uuid, DeclaredKeys>();
-    for (const { _uuid } of txn.rows("IC_NB_Global")) declared.set(_uuid, { options: manifest.options });
-    for (const kind of TRANSIT_KINDS) applyTransits(txn, manifest, kind, declared);
+    const declared = new KeyDeclarations();
+    for (const manifest of manifests) {
+      for (const { _uuid } of txn.rows("IC_NB_Global"))
+        declared.add(_uuid, getManifestName(manifest), { options: manifest.options });
+      for (const kind of TRANSIT_KINDS) applyTransits(txn, manifest, kind, declared);
+    }
     for (const table of ["IC_NB_Global", ...TRANSIT_KINDS.flatMap((kind) => [kind.table, kind.portTable])])
       for (const row of [...txn.rows(table)]) {
-        const keys = declared.get(row._uuid);
-        // If the manifest created a row but no longer lists it, leave the row's keys unchanged until the row
+        const declarations = declared.list(row._uuid);
+        // If a manifest created a row that is no longer listed, leave the row's keys unchanged until the row
         // is pruned.
-        if (keys !== undefined || getCreator(table, row) !== owner)
-          applyKeys(txn, { table, uuid: row._uuid, location: "IC-NB" }, owner, keys ?? {});
+        const retaining = declarations.length === 0 ? getCreator(table, row) : undefined;
+        const isReleasing = (owner: string) => owners.has(owner) && owner !== retaining;
+        applyKeys(txn, { table, uuid: row._uuid, location: "IC-NB" }, declarations, isReleasing);
       }
   });
 }
@@ -59,14 +70,15 @@ function applyTransits(
   txn: AnyTransaction,
   manifest: Manifest,
   { table, section, portTable, deleteCommand }: TransitKind,
-  declared: Map<Uuid, DeclaredKeys>,
+  declared: KeyDeclarations,
 ): void {
-  const creator = { [CREATOR_KEY]: getManifestName(manifest) };
+  const owner = getManifestName(manifest);
+  const creator = { [CREATOR_KEY]: owner };
   for (const [name, spec] of Object.entries(manifest[section] ?? {})) {
     const [existing] = txn.find(table, "name", name);
     const uuid = existing?._uuid ?? txn.insert(table, { name, external_ids: creator });
     const { ports = {}, other_config, external_ids } = spec ?? {};
-    declared.set(uuid, { other_config, external_ids });
+    declared.add(uuid, owner, { other_config, external_ids });
     const portUuids = new Set(listPorts(txn, portTable, existing).map(({ _uuid }) => _uuid));
     for (const [portName, columns] of Object.entries<PortColumns | null>(ports)) {
       const [existingPort] = txn.find(portTable, "name", portName);
@@ -79,17 +91,22 @@ function applyTransits(
         existingPort?._uuid ??
         txn.insert(portTable, { name: portName, [getRecordColumn(portTable)]: creator, ...parent });
       if (existingPort === undefined) txn.mutate(table, uuid, "ports", "insert", [port]);
-      const maps: Record<string, KeyValues> = {};
       for (const [column, value] of Object.entries(columns ?? {}))
-        if (typeof value === "string" || isList(value)) txn.update(portTable, port, { [column]: value });
-        else maps[column] = value;
-      declared.set(port, maps);
+        if (!isMap(value)) txn.update(portTable, port, { [column]: value });
+      declared.add(port, owner, selectMapColumns(columns));
     }
   }
 }
 
-function isList(value: object): value is readonly string[] {
-  return Array.isArray(value);
+/** Selects the map columns of a transit port's declaration. */
+export function selectMapColumns(columns: PortColumns | null): DeclaredKeys {
+  return Object.fromEntries(
+    Object.entries(columns ?? {}).flatMap(([column, value]) => (isMap(value) ? [[column, value]] : [])),
+  );
+}
+
+function isMap(value: PortColumns[string]): value is KeyValues {
+  return typeof value === "object" && !Array.isArray(value);
 }
 
 function listPorts(txn: AnyTransaction, portTable: string, transit: AnyRow | undefined): AnyRow[] {
@@ -98,71 +115,64 @@ function listPorts(txn: AnyTransaction, portTable: string, transit: AnyRow | und
 }
 
 /**
- * Plans the deletion of rows that were created by the manifest but are no longer listed in it. Apply this
- * edit after detaching the routers.
+ * Plans the deletion of rows that belong to the manifests but are no longer listed in them. Apply this edit
+ * after detaching the routers.
  */
-export function planIcPrune(manifest: Manifest): DatabaseEdit<"icNb"> {
-  const owner = getManifestName(manifest);
+export function planIcPrune(manifests: readonly Manifest[]): DatabaseEdit<"icNb"> {
   return createIcNbEdit((txn) => {
-    for (const { table, section, portTable } of TRANSIT_KINDS) {
-      const specs = new Map(Object.entries(manifest[section] ?? {}));
-      for (const row of [...txn.rows(table)]) {
-        const name = String(row["name"]);
-        const ports = listPorts(txn, portTable, row);
-        if (!specs.has(name) && getCreator(table, row) === owner) {
-          const foreign = ports.find((port) => getCreator(portTable, port) !== owner);
-          if (foreign !== undefined)
-            throw new PreconditionError(
-              `cannot prune ${name}: its port ${String(foreign["name"])} was not created from this manifest`,
-            );
-          txn.delete(table, row._uuid);
-          continue;
-        }
-        const obsolete = selectObsolete(portTable, ports, owner, specs.get(name)?.ports).map(
-          ({ _uuid }) => _uuid,
-        );
-        if (obsolete.length > 0) txn.mutate(table, row._uuid, "ports", "delete", obsolete);
+    for (const kind of TRANSIT_KINDS)
+      for (const { row, isObsolete, ports, obsoletePorts } of inspectTransits(txn, manifests, kind)) {
+        const foreign = ports.find((port) => !obsoletePorts.includes(port));
+        if (isObsolete && foreign !== undefined)
+          throw new PreconditionError(
+            `cannot prune ${String(row["name"])}: its port ${String(foreign["name"])} does not belong to this manifest`,
+          );
+        const uuids = obsoletePorts.map(({ _uuid }) => _uuid);
+        if (isObsolete) txn.delete(kind.table, row._uuid);
+        else if (uuids.length > 0) txn.mutate(kind.table, row._uuid, "ports", "delete", uuids);
       }
-    }
   });
 }
 
-/** Returns the names of IC-NB rows that were created by the manifest but are no longer listed in it. */
+/** Returns the names of IC-NB rows that belong to the manifests but are no longer listed in them. */
 export function listObsoleteIcObjects(
   transaction: Transaction<Schemas["icNb"]>,
-  manifest: Manifest,
+  manifests: readonly Manifest[],
 ): Record<TransitKind["section"] | "ports", string[]> {
-  const txn = transaction as unknown as AnyTransaction;
-  const owner = getManifestName(manifest);
   const getName = (row: AnyRow) => String(row["name"]);
   const names: ReturnType<typeof listObsoleteIcObjects> = {
     transit_switches: [],
     transit_routers: [],
     ports: [],
   };
-  for (const { table, section, portTable } of TRANSIT_KINDS) {
-    const rows = [...txn.rows(table)];
-    names[section] = selectObsolete(table, rows, owner, manifest[section]).map(getName).sort();
-    for (const row of rows) {
-      const declared = manifest[section]?.[getName(row)]?.ports;
-      for (const port of selectObsolete(portTable, listPorts(txn, portTable, row), owner, declared))
-        names.ports.push(getName(port));
-    }
+  for (const kind of TRANSIT_KINDS) {
+    const transits = inspectTransits(transaction as unknown as AnyTransaction, manifests, kind);
+    names[kind.section] = transits.flatMap(({ row, isObsolete }) => (isObsolete ? getName(row) : [])).sort();
+    names.ports = [...names.ports, ...transits.flatMap(({ obsoletePorts }) => obsoletePorts.map(getName))];
   }
   return names;
 }
 
 /**
- * Selects the rows that were created by the manifest named `owner`, except for rows whose names are keys of
- * `declared`.
+ * Finds the obsolete rows among the transit switches or transit routers and their ports. A row is obsolete if it
+ * belongs to one of the manifests, none of them lists it, and no platform has taken it over.
  */
-function selectObsolete(
-  table: string,
-  rows: readonly AnyRow[],
-  owner: string,
-  declared: object = {},
-): AnyRow[] {
-  return rows.filter(
-    (row) => getCreator(table, row) === owner && !Object.hasOwn(declared, String(row["name"])),
-  );
+function inspectTransits(
+  txn: AnyTransaction,
+  manifests: readonly Manifest[],
+  { table, section, portTable }: TransitKind,
+) {
+  const owners = new Set<string | undefined>(manifests.map(getManifestName));
+  const specs = manifests.flatMap((manifest) => Object.entries(manifest[section] ?? {}));
+  const listed = new Set(specs.map(([name]) => name));
+  const listedPorts = new Set(specs.flatMap(([, spec]) => Object.keys(spec?.ports ?? {})));
+  const isObsolete = (rowTable: string, row: AnyRow, names: ReadonlySet<string>) =>
+    owners.has(getCreator(rowTable, row)) &&
+    !names.has(String(row["name"])) &&
+    findPlatform(row) === undefined;
+  return [...txn.rows(table)].map((row) => {
+    const ports = listPorts(txn, portTable, row);
+    const obsoletePorts = ports.filter((port) => isObsolete(portTable, port, listedPorts));
+    return { row, isObsolete: isObsolete(table, row, listed), ports, obsoletePorts };
+  });
 }

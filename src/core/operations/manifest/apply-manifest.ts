@@ -1,7 +1,4 @@
 import { suggestGateways } from "#core/deployment/gateways";
-import { findTransitSwitchOfRouterPort } from "#core/deployment/transit-ports";
-import type { ZoneView } from "#core/model/index";
-import { listRouterPorts } from "#core/model/index";
 import { createUnknownNameError } from "#core/util/known-names";
 import { findClosestMatch } from "#core/util/nearest";
 import type { Problem } from "#core/util/problem";
@@ -13,10 +10,14 @@ import type {
   ChangeSession,
 } from "../pipeline/index.ts";
 import { applyChange } from "../pipeline/index.ts";
-import { planIcApply, planIcPrune } from "./apply-ic.ts";
+import { findSharedGroupErrors, findUnownedObjects, planAdoption } from "./adoption.ts";
+import { allocateAddresses } from "./allocate-addresses.ts";
+import { planIcPrune } from "./apply-ic.ts";
 import type { ZoneRequest } from "./apply-zone.ts";
 import { listDesiredAttachments, planChassisGroupPrune, planZoneApply } from "./apply-zone.ts";
-import type { Manifest, ZoneManifest } from "./manifest.ts";
+import { listClaims, requireDistinctNames } from "./claims.ts";
+import { findExistingPort } from "./existing-ports.ts";
+import type { Manifest } from "./manifest.ts";
 import { getManifestName } from "./manifest.ts";
 import {
   findAttachmentErrors,
@@ -29,8 +30,12 @@ import {
 
 /** The options of `applyManifest`. */
 export interface ApplyManifestOptions extends ChangeOptions {
-  /** Deletes the objects that the manifest has created but no longer lists. Default: false. */
+  /** Deletes the objects that the manifest owns but no longer lists. Default: false. */
   readonly prune?: boolean | undefined;
+  /** Makes the manifest the owner of the existing objects that it lists and that have no owner. Default: false. */
+  readonly adopt?: boolean | undefined;
+  /** Warns about the objects that `adopt` would take over. Default: true. */
+  readonly reportUnowned?: boolean | undefined;
   /** Warns about route options that are set in a zone but that no manifest lists. Default: false. */
   readonly reportUnmanaged?: boolean | undefined;
 }
@@ -42,21 +47,24 @@ export interface ApplyManifestResult extends ChangeResult {
 }
 
 /**
- * Makes the databases match a manifest, like `ovn-icctl apply`. The manifest's shape is not checked; validate
- * untrusted input against `json-schema/interconnection.json` first.
+ * Makes the databases match one or more manifests in a single change, like `ovn-icctl apply`. A manifest's shape is
+ * not checked; validate untrusted input against `json-schema/interconnection.json` first.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
  * @throws ProblemError if the manifest names an unknown zone, router or transit switch, or a zone cannot be read
+ * @throws ProblemError if two manifests have the same name or claim the same port
  * @example await applyManifest(session, { version: 1, transit_switches: { ts1: {} } });
  */
 export async function applyManifest(
   session: ChangeSession,
-  manifest: Manifest,
+  manifest: Manifest | readonly Manifest[],
   options: ApplyManifestOptions = {},
 ): Promise<ApplyManifestResult> {
+  const manifests = [manifest].flat();
+  requireDistinctNames(manifests);
   let hasObsoleteObjects = false;
   const build = () => {
-    const request = buildRequest(session, manifest, options);
+    const request = buildRequest(session, manifests, options);
     hasObsoleteObjects = request.hasObsoleteObjects;
     return request;
   };
@@ -66,18 +74,18 @@ export async function applyManifest(
 
 function buildRequest(
   session: ChangeSession,
-  manifest: Manifest,
+  manifests: readonly Manifest[],
   options: ApplyManifestOptions,
 ): ChangeRequest & { readonly hasObsoleteObjects: boolean } {
-  const { prune = false, reportUnmanaged = false } = options;
+  const { prune = false, adopt = false, reportUnmanaged = false, reportUnowned = true } = options;
   const fleet = session.fleet();
-  const specs = new Map(Object.entries(manifest.zones ?? {}));
-  for (const zone of specs.keys()) requireReadableZone(session, zone);
-  const errors = [findIcErrors(manifest, fleet)];
+  for (const zone of new Set(manifests.flatMap(({ zones = {} }) => Object.keys(zones))))
+    requireReadableZone(session, zone);
+  const errors = manifests.map((manifest) => findIcErrors(manifest, fleet));
   const warnings: (Problem | Problem[])[] = [];
   const filterChanges: ZoneRequest[] = [];
   const portAdditions: ZoneRequest[] = [];
-  // A zone that the manifest omits may still have keys and rows from an earlier version of the manifest.
+  // A zone that a manifest omits may still have keys and rows from an earlier version of the manifest.
   for (const { name: zone, view, rows } of fleet.zones.values()) {
     if (rows === null) continue;
     if (view === null) {
@@ -87,41 +95,67 @@ function buildRequest(
       });
       continue;
     }
-    const spec = specs.get(zone) ?? {};
-    requireKnownReferences(manifest, spec, zone, view);
-    errors.push(findAttachmentErrors(spec, zone, view));
-    if (specs.has(zone))
-      warnings.push((reportUnmanaged ? findUnmanagedOptions : findDrainWarnings)(spec, zone, view));
-    const defaultGateways = suggestGateways(view);
-    const request = { zone, owner: getManifestName(manifest), spec, prune, defaultGateways };
-    (addsAttachment(spec, view) ? portAdditions : filterChanges).push(request);
+    const specs = new Map(
+      manifests.map((manifest) => [getManifestName(manifest), manifest.zones?.[zone] ?? {}]),
+    );
+    const attachments = listDesiredAttachments(specs);
+    const request = { zone, specs, attachments, prune, defaultGateways: suggestGateways(view) };
+    requireKnownReferences(manifests, request, view);
+    errors.push(findAttachmentErrors(request, view));
+    warnings.push((reportUnmanaged ? findUnmanagedOptions : findDrainWarnings)(request, view));
+    const addsPort = attachments.some((attachment) => findExistingPort(view, attachment) === undefined);
+    (addsPort ? portAdditions : filterChanges).push(request);
   }
   // Write the filters first, so that they are in effect before routes are learned through the new ports.
-  const zones = [...filterChanges, ...portAdditions];
-  const deletions = prune ? [...zones.map(planChassisGroupPrune), planIcPrune(manifest)] : [];
-  const obsolete = prune ? [] : findObsoleteObjects(session, manifest, zones);
+  const requests = [...filterChanges, ...portAdditions];
+  const claims = listClaims(fleet, manifests, requests);
+  const { zones, icEdit } = allocateAddresses(session, manifests, requests);
+  const deletions = prune ? [...zones.map(planChassisGroupPrune), planIcPrune(manifests)] : [];
+  const obsolete = prune ? [] : findObsoleteObjects(session, manifests, zones);
+  const adoption = adopt ? planAdoption(fleet, claims, zones) : null;
+  warnings.push(adoption?.warnings ?? (reportUnowned ? findUnownedObjects(claims) : []));
+  if (prune && reportUnowned) warnings.push(findUnusedNames(session, manifests, zones));
   return {
-    edits: [planIcApply(manifest), ...zones.map(planZoneApply), ...deletions],
-    errors: errors.flat(),
+    edits: [icEdit, ...zones.map(planZoneApply), ...(adoption?.edits ?? []), ...deletions],
+    errors: [...errors.flat(), ...findSharedGroupErrors(claims)],
     warnings: [...warnings.flat(), ...obsolete],
-    scopes: listScopes(manifest, prune),
+    scopes: manifests.flatMap((manifest) => listScopes(manifest, prune)),
     hasObsoleteObjects: obsolete.length > 0,
   };
 }
 
-function listScopes(
-  { transit_switches, transit_routers, zones = {} }: Manifest,
-  prune: boolean,
-): ChangeScope[] {
+/** Reports manifests that have only a name and own no objects, because a wrong name would silently prune nothing. */
+function findUnusedNames(
+  session: ChangeSession,
+  manifests: readonly Manifest[],
+  requests: readonly ZoneRequest[],
+): Problem[] {
+  return manifests.flatMap((manifest) => {
+    const { version: _version, name, ...sections } = manifest;
+    if (name === undefined || Object.values(sections).some((section) => section !== undefined)) return [];
+    const ownRequests = requests.map((request) => ({ ...request, specs: new Map([[name, {}]]) }));
+    if (findObsoleteObjects(session, [manifest], ownRequests).length > 0) return [];
+    return {
+      zone: null,
+      text: `manifest "${name}" owns no transit switches or ports to prune`,
+      hints: ["check its name; the owner of an object is in external_ids:ovn-ic-apply"],
+    };
+  });
+}
+
+function listScopes(manifest: Manifest, prune: boolean): ChangeScope[] {
+  const { transit_switches, transit_routers, zones = {} } = manifest;
   return [
     ...Object.keys({ ...transit_switches, ...transit_routers }).map((transit) => ({ transit })),
     ...Object.entries(zones).flatMap(([zone, spec]) => [
       ...(prune || spec?.options !== undefined ? [{ zone }] : []),
-      ...listDesiredAttachments(spec ?? {}).map(({ router, transitSwitch: transit }) => ({
-        zone,
-        router,
-        transit,
-      })),
+      ...listDesiredAttachments(new Map([[getManifestName(manifest), spec ?? {}]])).map(
+        ({ router, transitSwitch: transit }) => ({
+          zone,
+          router,
+          transit,
+        }),
+      ),
     ]),
   ];
 }
@@ -133,17 +167,4 @@ function requireReadableZone(session: ChangeSession, zone: string): void {
   if (!isKnown && findClosestMatch(zone, names) !== undefined)
     throw createUnknownNameError("zone", zone, names);
   for (const database of ["nb", "sb"] as const) session.openZone(database, zone);
-}
-
-/** Checks whether the manifest adds a port on a transit switch. */
-function addsAttachment(spec: ZoneManifest, view: ZoneView): boolean {
-  return listDesiredAttachments(spec).some(({ router, transitSwitch, spec: { router_port } }) => {
-    const row = view.nb.Logical_Router.index("name").get(router);
-    const ports = row === undefined ? [] : listRouterPorts(view, row);
-    return !ports.some(
-      (port) =>
-        port.name === (router_port ?? port.name) &&
-        findTransitSwitchOfRouterPort(view, port) === transitSwitch,
-    );
-  });
 }

@@ -1,27 +1,29 @@
-/** Plans the NB edits for a zone of a manifest: options, HA chassis groups and router attachments. */
+/** Plans the NB edits for a zone of the manifests: options, HA chassis groups and router attachments. */
 import type { Transaction, Uuid } from "ovsdb-client-ts";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
 import type { GatewayPriority, Schemas } from "#core/model/index";
+import { groupByKeys, joinKey } from "#core/model/index";
+import type { HAChassisGroup, LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { ensureAttachment, ensureLocalSwitch, findAttachment, removeAttachment } from "../attach/attach.ts";
 import { diffGateways } from "../attach/gateways.ts";
 import { pinNatRules } from "../attach/nat-rules.ts";
 import { getDefaultPortNames } from "../attach/port-names.ts";
 import { applyGatewayDrains, setConfiguredPriority } from "../gateway/gateway-drain.ts";
 import type { AttachmentManifest, ChassisPriorities, ZoneManifest } from "./manifest.ts";
-import type { AnyTransaction, DeclaredKeys } from "./ownership.ts";
-import { applyKeys, CREATOR_KEY } from "./ownership.ts";
+import type { AnyTransaction } from "./ownership.ts";
+import { applyKeys, CREATOR_KEY, KeyDeclarations } from "./ownership.ts";
 
 type NbTransaction = Transaction<Schemas["nb"]>;
 
-/** The part of a manifest that concerns one zone. */
+/** The parts of the manifests that concern one zone. */
 export interface ZoneRequest {
   readonly zone: string;
-  /** The manifest's name. */
-  readonly owner: string;
-  /** Empty if the manifest omits the zone. */
-  readonly spec: ZoneManifest;
-  /** Whether to delete attachments that were created by the manifest but are no longer listed in it. */
+  /** The zone's section in each manifest, by manifest name. A section is empty if its manifest omits the zone. */
+  readonly specs: ReadonlyMap<string, ZoneManifest>;
+  /** The attachments of `specs`. A new port must have addresses. */
+  readonly attachments: readonly DesiredAttachment[];
+  /** Whether to delete attachments that belong to the manifests but are no longer listed in them. */
   readonly prune: boolean;
   /** The zone's interconnection gateways, in order of preference. */
   readonly defaultGateways: readonly GatewayPriority[];
@@ -29,88 +31,99 @@ export interface ZoneRequest {
 
 /** A router's attachment to a transit switch, as declared in the manifest. */
 export interface DesiredAttachment {
+  /** The manifest's name. */
+  readonly owner: string;
   readonly router: string;
   readonly transitSwitch: string;
   readonly spec: AttachmentManifest;
 }
 
 /** Returns the attachments of all routers of a zone. */
-export function listDesiredAttachments(zone: ZoneManifest): DesiredAttachment[] {
-  return Object.entries(zone.routers ?? {}).flatMap(([router, declared]) =>
-    Object.entries(declared?.transit_switches ?? {}).flatMap(([transitSwitch, specs]) =>
-      [specs].flat().map((spec) => ({ router, transitSwitch, spec: spec ?? {} })),
+export function listDesiredAttachments(specs: ZoneRequest["specs"]): DesiredAttachment[] {
+  return [...specs].flatMap(([owner, zone]) =>
+    Object.entries(zone.routers ?? {}).flatMap(([router, declared]) =>
+      Object.entries(declared?.transit_switches ?? {}).flatMap(([transitSwitch, ports]) =>
+        [ports].flat().map((spec) => ({ owner, router, transitSwitch, spec: spec ?? {} })),
+      ),
     ),
   );
 }
 
 /** Plans everything in a zone except the deletion of HA chassis groups. */
 export function planZoneApply(request: ZoneRequest): DatabaseEdit<"nb"> {
-  const attachments = listDesiredAttachments(request.spec);
   return {
     database: "nb",
     zone: request.zone,
     prerequisite: (txn) => {
-      for (const { transitSwitch } of attachments) ensureLocalSwitch(txn, transitSwitch);
+      for (const { transitSwitch } of request.attachments) ensureLocalSwitch(txn, transitSwitch);
     },
-    fill: (txn) => applyZone(txn, request, attachments),
+    fill: (txn) => applyZone(txn, request),
   };
 }
 
-function applyZone(
-  txn: NbTransaction,
-  request: ZoneRequest,
-  attachments: readonly DesiredAttachment[],
-): void {
-  const { zone, owner, spec, prune } = request;
-  const declared = new Map<Uuid, DeclaredKeys>();
-  if (Object.keys(spec).length > 0)
-    for (const { _uuid } of txn.rows("NB_Global")) declared.set(_uuid, { options: spec.options });
-  for (const [name, routerSpec] of Object.entries(spec.routers ?? {})) {
-    const [router, duplicate] = txn.find("Logical_Router", "name", name);
-    if (router === undefined) throw new PreconditionError(`router ${name} not found in zone ${zone}`);
-    if (duplicate !== undefined)
-      throw new PreconditionError(`more than one router in zone ${zone} is named ${name}`);
-    declared.set(router._uuid, { options: routerSpec?.options });
+function applyZone(txn: NbTransaction, request: ZoneRequest): void {
+  const { zone, specs, attachments, prune } = request;
+  const declared = new KeyDeclarations();
+  const gateways: (readonly Uuid[])[] = [];
+  const listMembers = (group: Uuid<"HA_Chassis_Group"> | null | undefined) =>
+    txn.get("HA_Chassis_Group", group ?? "")?.ha_chassis ?? [];
+  for (const [owner, spec] of specs) {
+    if (Object.keys(spec).length > 0)
+      for (const { _uuid } of txn.rows("NB_Global")) declared.add(_uuid, owner, { options: spec.options });
+    for (const [name, routerSpec] of Object.entries(spec.routers ?? {})) {
+      const [router, duplicate] = txn.find("Logical_Router", "name", name);
+      if (router === undefined) throw new PreconditionError(`router ${name} not found in zone ${zone}`);
+      if (duplicate !== undefined)
+        throw new PreconditionError(`more than one router in zone ${zone} is named ${name}`);
+      declared.add(router._uuid, owner, { options: routerSpec?.options });
+    }
+    for (const [name, priorities] of Object.entries(spec.ha_chassis_groups ?? {}))
+      gateways.push(listMembers(applyChassisGroup(txn, owner, name, priorities ?? {})));
   }
-  for (const [name, priorities] of Object.entries(spec.ha_chassis_groups ?? {}))
-    applyChassisGroup(txn, owner, name, priorities ?? {});
 
-  // An attachment that is omitted from the manifest keeps its filters until the attachment is pruned. The
+  // An attachment that is omitted from its manifest keeps its filters until the attachment is pruned. The
   // same applies to the attachment's router and zone if the manifest omits them too. Without these filters,
   // the attachment would start to exchange routes that are currently blocked.
-  const retained = new Set<Uuid>();
-  for (const { router, transitSwitch, port } of listObsoleteAttachments(txn, owner, attachments))
+  const retained = new Set<string>();
+  for (const { owner, router, transitSwitch, port } of listObsoleteAttachments(txn, request))
     if (prune) removeAttachment(txn, router.name, transitSwitch, port.name);
-    else for (const { _uuid } of [port, router, ...txn.rows("NB_Global")]) retained.add(_uuid);
+    else
+      for (const { _uuid } of [port, router, ...txn.rows("NB_Global")]) retained.add(joinKey(_uuid, owner));
 
+  const isDeclared = createPortMatcher(attachments);
   for (const [index, desired] of attachments.entries()) {
-    const port = applyAttachment(txn, request, desired, attachments, index);
-    declared.set(port, { options: desired.spec.options });
+    const port = applyAttachment(txn, request, desired, isDeclared, index);
+    declared.add(port, desired.owner, { options: desired.spec.options });
+    const row = txn.get("Logical_Router_Port", port);
+    gateways.push(row?.gateway_chassis ?? [], listMembers(row?.ha_chassis_group));
   }
-  if (prune) pruneOrphanedSwitchPorts(txn, owner);
-  applyGatewayDrains(txn);
+  if (prune) pruneOrphanedSwitchPorts(txn, request);
+  applyGatewayDrains(txn, new Set(gateways.flat()));
   for (const table of ["NB_Global", "Logical_Router", "Logical_Router_Port"] as const)
-    for (const { _uuid: uuid } of [...txn.rows(table)])
-      if (declared.has(uuid) || !retained.has(uuid)) {
-        const row = { table, uuid, location: `zone ${zone}` };
-        applyKeys(txn as unknown as AnyTransaction, row, owner, declared.get(uuid) ?? {});
-      }
+    for (const { _uuid: uuid } of [...txn.rows(table)]) {
+      const declarations = declared.list(uuid);
+      const isReleasing = (owner: string) =>
+        specs.has(owner) &&
+        (!retained.has(joinKey(uuid, owner)) || declarations.some((other) => other.owner === owner));
+      const row = { table, uuid, location: `zone ${zone}` };
+      applyKeys(txn as unknown as AnyTransaction, row, declarations, isReleasing);
+    }
 }
 
 /**
- * Creates or updates an attachment, but does not set its options. `index` is the attachment's position in
- * `attachments`.
+ * Creates or updates an attachment, but does not set its options. `index` is the attachment's position in the
+ * request.
  */
 function applyAttachment(
   txn: NbTransaction,
-  { zone, owner, defaultGateways }: ZoneRequest,
-  { router, transitSwitch, spec }: DesiredAttachment,
-  attachments: readonly DesiredAttachment[],
+  { zone, defaultGateways }: ZoneRequest,
+  { owner, router, transitSwitch, spec }: DesiredAttachment,
+  isDeclared: PortMatcher,
   index: number,
 ): Uuid<"Logical_Router_Port"> {
   const { router_port: name, gateway_chassis: priorities, ha_chassis_group: groupName } = spec;
   const { router: routerRow, ports } = findAttachment(txn, router, transitSwitch);
-  const unlisted = ports.find((port) => !isDeclared(attachments, router, transitSwitch, port.router.name));
+  const unlisted = ports.find((port) => !isDeclared(router, transitSwitch, port.router.name));
   if (unlisted !== undefined && !ports.some((port) => port.router.name === name))
     throw new PreconditionError(
       `router ${router} is already attached to ${transitSwitch} through port ${unlisted.router.name}, but the manifest expects port ${name}; run ovn-icctl detach first`,
@@ -163,23 +176,36 @@ function toGateways(priorities: ChassisPriorities): GatewayPriority[] {
   return Object.entries(priorities).map(([chassis, priority]) => ({ chassis, priority }));
 }
 
-/** Checks whether the manifest lists a router port. An attachment without `router_port` matches any port. */
-function isDeclared(
-  attachments: readonly DesiredAttachment[],
-  router: string,
-  transitSwitch: string,
-  port: string,
-): boolean {
-  return attachments.some(
-    (desired) =>
-      desired.router === router &&
-      desired.transitSwitch === transitSwitch &&
-      (desired.spec.router_port ?? port) === port,
-  );
+/** Checks whether a manifest lists a router port. An attachment without `router_port` matches any port. */
+type PortMatcher = (router: string, transitSwitch: string, port: string) => boolean;
+
+function createPortMatcher(attachments: readonly DesiredAttachment[]): PortMatcher {
+  const byLink = groupByKeys(attachments, ({ router, transitSwitch }) => [joinKey(router, transitSwitch)]);
+  return (router, transitSwitch, port) =>
+    byLink.get(joinKey(router, transitSwitch))?.some(({ spec }) => (spec.router_port ?? port) === port) ===
+    true;
 }
 
-/** Returns the attachments that were created by the manifest named `owner` but are no longer listed in it. */
-function listObsoleteAttachments(txn: NbTransaction, owner: string, desired: readonly DesiredAttachment[]) {
+/** Returns the name of the manifest that owns a row, or undefined unless that manifest is part of the request. */
+function findRequestOwner(
+  { specs }: ZoneRequest,
+  row: { readonly external_ids: ReadonlyMap<string, string> } | undefined,
+): string | undefined {
+  const owner = row?.external_ids.get(CREATOR_KEY);
+  return owner !== undefined && specs.has(owner) ? owner : undefined;
+}
+
+/** An attachment that belongs to the manifest named `owner`, which no longer lists it. */
+export interface ObsoleteAttachment {
+  readonly owner: string;
+  readonly router: LogicalRouter;
+  readonly transitSwitch: string;
+  readonly port: LogicalRouterPort;
+}
+
+/** Returns the attachments that belong to the manifests but are no longer listed in them. */
+export function listObsoleteAttachments(txn: NbTransaction, request: ZoneRequest): ObsoleteAttachment[] {
+  const isDeclared = createPortMatcher(request.attachments);
   const routerByPort = new Map(
     [...txn.rows("Logical_Router")].flatMap((router) => router.ports.map((uuid) => [uuid, router])),
   );
@@ -188,27 +214,23 @@ function listObsoleteAttachments(txn: NbTransaction, owner: string, desired: rea
     if (transitSwitch === undefined) return [];
     return ports.flatMap((uuid) => {
       const switchPort = txn.get("Logical_Switch_Port", uuid);
-      if (switchPort?.external_ids.get(CREATOR_KEY) !== owner) return [];
+      const owner = findRequestOwner(request, switchPort);
+      if (switchPort === undefined || owner === undefined) return [];
       const [port] = txn.find("Logical_Router_Port", "name", switchPort.options.get("router-port") ?? "");
       const router = port && routerByPort.get(port._uuid);
       if (port === undefined || router === undefined) return [];
-      return isDeclared(desired, router.name, transitSwitch, port.name)
-        ? []
-        : { router, transitSwitch, port };
+      return isDeclared(router.name, transitSwitch, port.name) ? [] : { owner, router, transitSwitch, port };
     });
   });
 }
 
-/**
- * Deletes the switch ports whose router port no longer exists. Only ports that were created by the manifest
- * named `owner` are deleted.
- */
-function pruneOrphanedSwitchPorts(txn: NbTransaction, owner: string): void {
+/** Deletes the manifests' switch ports whose router port no longer exists. */
+function pruneOrphanedSwitchPorts(txn: NbTransaction, request: ZoneRequest): void {
   for (const { _uuid, other_config, ports } of [...txn.rows("Logical_Switch")]) {
     if (!other_config.has("interconn-ts")) continue;
     const orphans = ports.filter((uuid) => {
       const port = txn.get("Logical_Switch_Port", uuid);
-      if (port?.external_ids.get(CREATOR_KEY) !== owner) return false;
+      if (port === undefined || findRequestOwner(request, port) === undefined) return false;
       const [routerPort] = txn.find("Logical_Router_Port", "name", port.options.get("router-port") ?? "");
       return routerPort === undefined;
     });
@@ -221,7 +243,7 @@ function applyChassisGroup(
   owner: string,
   name: string,
   priorities: ChassisPriorities,
-): void {
+): Uuid<"HA_Chassis_Group"> {
   const [existing] = txn.find("HA_Chassis_Group", "name", name);
   const uuid =
     existing?._uuid ?? txn.insert("HA_Chassis_Group", { name, external_ids: { [CREATOR_KEY]: owner } });
@@ -233,11 +255,12 @@ function applyChassisGroup(
     const member = txn.insert("HA_Chassis", { chassis_name, priority });
     txn.mutate("HA_Chassis_Group", uuid, "ha_chassis", "insert", [member]);
   }
+  return uuid;
 }
 
 /**
- * Plans the deletion of unused HA chassis groups that were created by the manifest but are no longer listed
- * in it. The deletion needs a separate transaction, because the server refuses to delete a group together
+ * Plans the deletion of unused HA chassis groups that belong to the manifests but are no longer listed in
+ * them. The deletion needs a separate transaction, because the server refuses to delete a group together
  * with the last port that uses the group.
  */
 export function planChassisGroupPrune(request: ZoneRequest): DatabaseEdit<"nb"> {
@@ -247,27 +270,14 @@ export function planChassisGroupPrune(request: ZoneRequest): DatabaseEdit<"nb"> 
   return { database: "nb", zone: request.zone, fill };
 }
 
-function listObsoleteChassisGroups(txn: NbTransaction, { owner, spec }: ZoneRequest) {
+/** Returns the unused HA chassis groups that belong to the manifests but are no longer listed in them. */
+export function listObsoleteChassisGroups(txn: NbTransaction, request: ZoneRequest): HAChassisGroup[] {
   const used = new Set([...txn.rows("Logical_Router_Port")].map((port) => port.ha_chassis_group));
-  return [...txn.rows("HA_Chassis_Group")].filter(
-    ({ _uuid, name, external_ids }) =>
-      external_ids.get(CREATOR_KEY) === owner &&
-      !used.has(_uuid) &&
-      !Object.hasOwn(spec.ha_chassis_groups ?? {}, name),
+  const listed = new Set(
+    [...request.specs.values()].flatMap((spec) => Object.keys(spec.ha_chassis_groups ?? {})),
   );
-}
-
-/**
- * Returns the names of router ports and unused HA chassis groups that were created by the manifest but are no
- * longer listed in it.
- */
-export function listObsoleteZoneObjects(
-  txn: NbTransaction,
-  request: ZoneRequest,
-): { ports: string[]; chassisGroups: string[] } {
-  const attachments = listObsoleteAttachments(txn, request.owner, listDesiredAttachments(request.spec));
-  return {
-    ports: attachments.map(({ port }) => port.name),
-    chassisGroups: listObsoleteChassisGroups(txn, request).map(({ name }) => name),
-  };
+  return [...txn.rows("HA_Chassis_Group")].filter(
+    (group) =>
+      findRequestOwner(request, group) !== undefined && !used.has(group._uuid) && !listed.has(group.name),
+  );
 }

@@ -1,28 +1,49 @@
+import type { Uuid } from "ovsdb-client-ts";
+import { listSelectedDomains } from "#core/deployment/scope/select-domains";
+import type { DomainSelector } from "#core/deployment/state/fleet-scope";
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
 import { UNNAMED_ZONE } from "#core/deployment/state/fleet-state";
-import { findTransitSwitchOfRouterPort } from "#core/deployment/transit-ports";
-import { hasGatewayChassis, isReservationKey, listRouterPorts } from "#core/model/index";
+import { hasGatewayChassis, isReservationKey } from "#core/model/index";
 import type { TransitSwitch } from "#core/schema/ic-nb";
-import type { GatewayChassis, HAChassis } from "#core/schema/nb";
+import { compareNatural } from "#core/util/natural-order";
 import { ProblemError } from "#core/util/problem";
-import { getConfiguredPriority } from "../gateway/gateway-drain.ts";
-import type { AttachmentManifest, Manifest, ZoneManifest } from "./manifest.ts";
+import { listAttachedPorts, listGroupPriorities, listPriorities } from "./existing-ports.ts";
+import type { AttachmentManifest, ChassisPriorities, Manifest, ZoneManifest } from "./manifest.ts";
 import { getUndrainedOptions, isOwnershipKey } from "./ownership.ts";
+import { chooseManifestName, selectTenantRows } from "./tenant-rows.ts";
+
+/** Selects the rows to export. */
+type RowFilter = (row: { readonly _uuid: Uuid }) => boolean;
 
 /**
  * Exports the current configuration as a manifest, like `ovn-icctl export`. Omits unnamed and unavailable zones.
  *
- * @throws ProblemError if IC-NB is unavailable
+ * With a `selector`, the manifest has a name and describes only the selected routing domains: it omits global and
+ * zone options, and only refers to the HA chassis groups that other ports share.
+ *
+ * @param fleet the whole deployment, because a part of it does not show which rows are shared
+ * @throws ProblemError if IC-NB is unavailable, if a selected name is unknown, or if `fleet` is only a part
  * @example const manifest = exportManifest(await session.read());
  */
-export function exportManifest(fleet: FleetState): Manifest {
+export function exportManifest(fleet: FleetState, selector: DomainSelector | null = null): Manifest {
   // Refuse to export if IC-NB is unavailable. The manifest would be incomplete, and `apply --prune` would
   // later delete everything that is missing from the manifest.
   if (!fleet.isAvailable("icNb"))
     throw new ProblemError("cannot read IC-NB", { hints: ["run `ovn-icctl status` for details"] });
-  const { ic, zones } = fleet;
+  if (fleet.scope !== null)
+    throw new ProblemError("cannot export a state that contains only some routing domains", {
+      hints: ["pass the whole deployment and a selector"],
+    });
+  if (selector === null) return { version: 1, ...exportRows(fleet, () => true) };
+  const domains = listSelectedDomains(fleet, selector);
+  const rows = selectTenantRows(fleet, domains);
+  const name = chooseManifestName(fleet, domains, rows);
+  return { version: 1, name, ...exportRows(fleet, ({ _uuid }) => rows.has(_uuid)) };
+}
+
+function exportRows({ ic, zones }: FleetState, isSelected: RowFilter): Omit<Manifest, "version"> {
   const { Transit_Switch, Transit_Switch_Port, Transit_Router, Transit_Router_Port, IC_NB_Global } = ic.icNb;
-  const switches = [...Transit_Switch].map((row) => {
+  const switches = [...Transit_Switch].filter(isSelected).map((row) => {
     const ports = row.ports.flatMap((uuid) => Transit_Switch_Port.get(uuid) ?? []);
     const described = ports.map(({ name, type, peer, chassis, addresses, other_config, external_ids }) => {
       const maps = { other_config: exportMap(other_config), external_ids: exportMap(external_ids) };
@@ -30,7 +51,7 @@ export function exportManifest(fleet: FleetState): Manifest {
     });
     return [row.name, exportTransit(row, described)] as const;
   });
-  const routers = [...Transit_Router].map((row) => {
+  const routers = [...Transit_Router].filter(isSelected).map((row) => {
     const ports = row.ports.flatMap((uuid) => Transit_Router_Port.get(uuid) ?? []);
     const described = ports.map(
       ({ name, mac, chassis, networks, other_config }) =>
@@ -39,15 +60,15 @@ export function exportManifest(fleet: FleetState): Manifest {
     return [row.name, exportTransit(row, described)] as const;
   });
   const readable = [...zones.values()].filter(({ name, view }) => view !== null && name !== UNNAMED_ZONE);
-  return {
-    version: 1,
-    ...omitEmpty({
-      options: exportMap(IC_NB_Global.first()?.options ?? new Map()),
-      transit_switches: toSortedRecord(switches),
-      transit_routers: toSortedRecord(routers),
-      zones: toSortedRecord(readable.map((zone) => [zone.name, exportZone(zone)] as const)),
-    }),
-  };
+  const sections = readable.map((zone) => [zone.name, exportZone(zone, isSelected)] as const);
+  const [global] = [...IC_NB_Global].filter(isSelected);
+  return omitEmpty({
+    options: exportMap(global?.options ?? new Map()),
+    transit_switches: toSortedRecord(switches),
+    transit_routers: toSortedRecord(routers),
+    // A tenant's manifest does not depend on the zones in which the tenant has nothing.
+    zones: toSortedRecord(sections.filter(([, section]) => section !== null)),
+  });
 }
 
 function exportTransit<T>(
@@ -60,27 +81,24 @@ function exportTransit<T>(
 
 const IC_OPTION_PATTERN = /^ic-/;
 
-function exportZone({ view }: ZoneState): ZoneManifest {
-  if (view === null) return {};
-  const groups = new Map<string, Record<string, number>>();
-  const routers = [...view.nb.Logical_Router].flatMap((router) => {
+/** Returns null if no row of the zone is selected. */
+function exportZone({ view }: ZoneState, isSelected: RowFilter): ZoneManifest | null {
+  if (view === null) return null;
+  const groups = new Map<string, ChassisPriorities>();
+  const routers = [...view.nb.Logical_Router].filter(isSelected).flatMap((router) => {
     const { name, options } = router;
     const attachments = new Map<string, AttachmentManifest[]>();
-    for (const port of listRouterPorts(view, router).sort((a, b) => (a.name < b.name ? -1 : 1))) {
-      const switchPort = view.nbIndexes.switchPortByRouterPort.get(port.name);
-      const transitSwitch = findTransitSwitchOfRouterPort(view, port);
-      if (switchPort === undefined || transitSwitch === undefined) continue;
+    for (const { transitSwitch, routerPort: port, switchPort } of listAttachedPorts(view, router)) {
       const group = view.nb.HA_Chassis_Group.get(port.ha_chassis_group ?? "");
       const gateways = port.gateway_chassis.flatMap((uuid) => view.nb.Gateway_Chassis.get(uuid) ?? []);
-      const members = group?.ha_chassis.flatMap((uuid) => view.nb.HA_Chassis.get(uuid) ?? []) ?? [];
-      if (group !== undefined) groups.set(group.name, exportPriorities(members));
+      if (group !== undefined && isSelected(group)) groups.set(group.name, listGroupPriorities(view, group));
       const attachment = {
         ...omitEmpty({
           router_port: port.name,
           switch_port: switchPort.name,
           networks: port.networks,
           mac: port.mac,
-          gateway_chassis: exportPriorities(gateways),
+          gateway_chassis: listPriorities(gateways),
           ha_chassis_group: group?.name ?? "",
           options: exportMap(port.options),
         }),
@@ -99,12 +117,8 @@ function exportZone({ view }: ZoneState): ZoneManifest {
     return Object.keys(exported).length === 0 ? [] : [[name, exported] as const];
   });
   const zone = { ha_chassis_groups: toSortedRecord([...groups]), routers: toSortedRecord(routers) };
+  if (![...view.nb.NB_Global].some(isSelected)) return routers.length === 0 ? null : omitEmpty(zone);
   return omitEmpty({ options: exportMap(getUndrainedOptions(view.options), IC_OPTION_PATTERN), ...zone });
-}
-
-/** Exports the configured priorities, because a drain is temporary and is not part of a manifest. */
-function exportPriorities(gateways: readonly (GatewayChassis | HAChassis)[]): Record<string, number> {
-  return toSortedRecord(gateways.map((row) => [row.chassis_name, getConfiguredPriority(row)] as const));
 }
 
 /** Checks whether a key stores a tool's internal state rather than configuration. */
@@ -117,8 +131,13 @@ function exportMap(map: ReadonlyMap<string, string>, keys = /^/): Record<string,
   return toSortedRecord([...map].filter(([key]) => keys.test(key) && !isBookkeepingKey(key)));
 }
 
+/** Sorts by name. Router names need not be unique, so the content decides between equal names. */
 function toSortedRecord<T>(entries: readonly (readonly [string, T])[]): Record<string, T> {
-  return Object.fromEntries([...entries].sort(([a], [b]) => (a < b ? -1 : 1)));
+  return Object.fromEntries(
+    [...entries].sort(
+      ([a, x], [b, y]) => compareNatural(a, b) || compareNatural(JSON.stringify(x), JSON.stringify(y)),
+    ),
+  );
 }
 
 /** Omits undefined values and empty strings, arrays and objects. */

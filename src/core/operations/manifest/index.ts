@@ -2,6 +2,6 @@
 
 export { planIcApply, planIcPrune } from "./apply-ic.ts";
 export { applyManifest } from "./apply-manifest.ts";
-export { planZoneApply } from "./apply-zone.ts";
+export { listDesiredAttachments, planZoneApply } from "./apply-zone.ts";
 export { exportManifest } from "./export.ts";
 export type { KeyValues, Manifest, ZoneManifest } from "./manifest.ts";

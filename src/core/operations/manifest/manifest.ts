@@ -75,7 +75,10 @@ export interface Manifest {
   readonly zones?: ManifestSection<ZoneManifest>;
 }
 
+/** The name of a manifest without `name`. */
+export const DEFAULT_MANIFEST_NAME = "default";
+
 /** Returns the name that identifies a manifest as the owner of rows and keys. */
-export function getManifestName({ name = "default" }: Manifest): string {
+export function getManifestName({ name = DEFAULT_MANIFEST_NAME }: Manifest): string {
   return name;
 }

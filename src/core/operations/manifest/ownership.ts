@@ -1,14 +1,14 @@
 /**
- * Tracks which rows were created by a manifest and which map keys were changed by it. This information is
+ * Tracks which rows were created or adopted by a manifest and which map keys were changed by it. This information is
  * stored in the database. When a key is removed from the manifest, the key's earlier value is restored.
  * Applying the previous manifest therefore rolls back a change.
  */
 import type { OvsSchema, Transaction, Uuid } from "ovsdb-client-ts";
-import { PreconditionError } from "#core/model/database-edit";
-import { DRAINED_OPTION, isDrained } from "#core/model/index";
+import { ConflictError, PreconditionError } from "#core/model/database-edit";
+import { DRAINED_OPTION, groupByKeys, isDrained } from "#core/model/index";
 import type { KeyValue, KeyValues } from "./manifest.ts";
 
-/** The key that marks a row as created from a manifest. Its value is the manifest's name. */
+/** The key that marks a row as created or adopted by a manifest. Its value is the manifest's name. */
 export const CREATOR_KEY = "ovn-ic-apply";
 
 /**
@@ -25,6 +25,34 @@ export type AnyTransaction = Transaction<OvsSchema>;
 
 /** The keys that a manifest declares for one row, grouped by column. */
 export type DeclaredKeys = Readonly<Record<string, KeyValues | undefined>>;
+
+/** The keys that the manifest named `owner` declares for one row. */
+export interface KeyDeclaration {
+  readonly owner: string;
+  readonly keys: DeclaredKeys;
+}
+
+/** A row, and its zone or database for error messages. */
+export interface LocatedRow {
+  readonly table: string;
+  readonly uuid: Uuid;
+  readonly location: string;
+}
+
+/** The declarations of all manifests that are applied together, by row. */
+export class KeyDeclarations {
+  readonly #byRow = new Map<Uuid, KeyDeclaration[]>();
+
+  add(row: Uuid, owner: string, keys: DeclaredKeys): void {
+    const declarations = this.#byRow.get(row) ?? [];
+    declarations.push({ owner, keys });
+    this.#byRow.set(row, declarations);
+  }
+
+  list(row: Uuid): readonly KeyDeclaration[] {
+    return this.#byRow.get(row) ?? [];
+  }
+}
 
 /**
  * Checks whether a key is an ownership record. Such a record identifies the manifest that created a row or
@@ -44,9 +72,24 @@ export function getRecordColumn(table: string): string {
   return table === "Transit_Router_Port" ? "other_config" : "external_ids";
 }
 
-/** Returns the name of the manifest that created a row, or undefined if no manifest did. */
+/** Returns the name of the manifest that created or adopted a row, or undefined if no manifest did. */
 export function getCreator(table: string, row: Readonly<Record<string, unknown>>): string | undefined {
   return toMap(row[getRecordColumn(table)]).get(CREATOR_KEY);
+}
+
+/** Returns the names of the manifests that own a row or any of its keys. */
+export function listOwners(table: string, row: Readonly<Record<string, unknown>>): string[] {
+  return [...toMap(row[getRecordColumn(table)])].flatMap(([key, record]) =>
+    isOwnershipKey(key) ? parseRecord(record).owner : [],
+  );
+}
+
+/** Returns the name of the platform that has marked a row as its own, or undefined if none has. */
+export function findPlatform(row: Readonly<Record<string, unknown>>): string | undefined {
+  const ids = toMap(row["external_ids"]);
+  if (ids.get("incus-managed") === "true") return "Incus";
+  if (ids.get("vendor") === "kube-ovn") return "kube-ovn";
+  return [...ids.keys()].some((key) => key.startsWith("neutron:")) ? "Neutron" : undefined;
 }
 
 /** Returns the options that a zone would have after `az undrain`. */
@@ -61,18 +104,17 @@ export function getUndrainedOptions(options: ReadonlyMap<string, string>): Map<s
 }
 
 /**
- * Writes the declared keys of a row, and restores the keys that the manifest owns but no longer declares. A key
+ * Writes the declared keys of a row, and restores the keys that a manifest owns but no longer declares. A key
  * that already has the declared value is not written, so the manifest does not become its owner.
  *
- * @param owner the manifest's name
- * @param location the zone or database, for error messages
- * @throws PreconditionError if a key would change but belongs to another manifest
+ * @param isReleasing checks whether a manifest gives up the keys of this row that it does not declare
+ * @throws PreconditionError if a key would change but belongs to another manifest, or if two declarations differ
  */
 export function applyKeys(
   txn: AnyTransaction,
-  { table, uuid, location }: { readonly table: string; readonly uuid: Uuid; readonly location: string },
-  owner: string,
-  declared: DeclaredKeys,
+  { table, uuid, location }: LocatedRow,
+  declarations: readonly KeyDeclaration[],
+  isReleasing: (owner: string) => boolean,
 ): void {
   const row = txn.get(table, uuid);
   if (row === undefined) return;
@@ -91,41 +133,100 @@ export function applyKeys(
     else txn.setKey(table, uuid, column, key, value);
   };
 
-  for (const [column, keys] of Object.entries(declared)) {
+  for (const [recordKey, entries] of groupByKeys(declarations.flatMap(listEntries), (entry) => [
+    entry.recordKey,
+  ])) {
+    const record = records.get(recordKey);
+    records.delete(recordKey);
+    const holder = record === undefined ? undefined : parseRecord(record);
+    const entry = entries.find(({ owner }) => owner === holder?.owner) ?? entries[0];
+    if (entry === undefined) continue;
+    const { owner, column, key, value } = entry;
+    const subject = `${`${column}:${key} of ${table} ${row["name"] ?? ""}`.trimEnd()} in ${location}`;
+    if (isOwnershipKey(key) || key === DRAINED_OPTION)
+      throw new PreconditionError(`cannot set ${subject}: the key is reserved`);
+    const conflict = entries.find((other) => other.value !== value);
+    if (conflict !== undefined)
+      throw new PreconditionError(
+        `cannot set ${subject}: manifests "${owner}" and "${conflict.owner}" have different values`,
+      );
     const current = isZoneOptions(column) ? getUndrainedOptions(toMap(row[column])) : toMap(row[column]);
-    for (const [key, declaredValue] of Object.entries(keys ?? {})) {
-      const subject = `${column}:${key} of ${table} ${row["name"] ?? ""}`.trimEnd();
-      if (isOwnershipKey(key) || key === DRAINED_OPTION)
-        throw new PreconditionError(`cannot set ${subject} in ${location}: the key is reserved`);
-      const recordKey = `${RECORD_PREFIX}${column}:${key}`;
-      const record = records.get(recordKey);
-      records.delete(recordKey);
-      const [oldValue, value] = [current.get(key), formatKeyValue(declaredValue)];
-      if (value === oldValue) continue;
-      const holder = record === undefined ? owner : parseRecord(record).owner;
-      if (holder !== owner)
+    const oldValue = current.get(key);
+    if (holder !== undefined && holder.owner !== owner) {
+      if (isReleasing(holder.owner)) write(recordColumn, recordKey, formatRecord(owner, holder.earlierValue));
+      else if (value !== oldValue)
         throw new PreconditionError(
-          `cannot change ${subject} in ${location}: the key belongs to manifest "${holder}"`,
+          `cannot change ${subject}: the key belongs to manifest "${holder.owner}"`,
           {
             hints: [
-              `remove the key from manifest "${holder}" and apply that manifest, or remove it from "${owner}"`,
+              `remove the key from manifest "${holder.owner}" and apply that manifest, or remove it from "${owner}"`,
             ],
           },
         );
-      if (record === undefined)
-        write(recordColumn, recordKey, oldValue === undefined ? owner : `${owner}=${oldValue}`);
-      write(column, key, value);
     }
+    if (value === oldValue) continue;
+    if (holder === undefined) write(recordColumn, recordKey, formatRecord(owner, oldValue));
+    write(column, key, value);
   }
 
   for (const [recordKey, record] of records) {
     if (!recordKey.startsWith(RECORD_PREFIX)) continue;
     const [column = "", ...keyParts] = recordKey.slice(RECORD_PREFIX.length).split(":");
     const { owner: holder, earlierValue } = parseRecord(record);
-    if (holder !== owner || !(row[column] instanceof Map)) continue;
+    if (!isReleasing(holder) || !(row[column] instanceof Map)) continue;
     write(column, keyParts.join(":"), earlierValue);
     write(recordColumn, recordKey, undefined);
   }
+}
+
+/**
+ * Makes a manifest the owner of a row.
+ *
+ * @throws ConflictError if another manifest has become the owner
+ */
+export function adoptRow(txn: AnyTransaction, { table, uuid, location }: LocatedRow, owner: string): void {
+  const row = txn.get(table, uuid);
+  if (row === undefined) return;
+  const creator = getCreator(table, row) ?? owner;
+  if (creator !== owner)
+    throw new ConflictError(`manifest "${creator}" has just adopted ${table} ${row["name"]} in ${location}`);
+  txn.verify(table, uuid, [getRecordColumn(table)]);
+  txn.setKey(table, uuid, getRecordColumn(table), CREATOR_KEY, owner);
+}
+
+/**
+ * Makes a manifest the owner of its declared keys that have no owner. Such a key has no earlier value, so it is
+ * deleted when it is removed from the manifest.
+ */
+export function adoptKeys(
+  txn: AnyTransaction,
+  { table, uuid }: Pick<LocatedRow, "table" | "uuid">,
+  declaration: KeyDeclaration,
+): void {
+  const row = txn.get(table, uuid);
+  if (row === undefined) return;
+  const recordColumn = getRecordColumn(table);
+  for (const { owner, recordKey, value } of listEntries(declaration)) {
+    if (value === undefined || toMap(row[recordColumn]).has(recordKey)) continue;
+    txn.verify(table, uuid, [recordColumn]);
+    txn.setKey(table, uuid, recordColumn, recordKey, owner);
+  }
+}
+
+function listEntries({ owner, keys }: KeyDeclaration) {
+  return Object.entries(keys).flatMap(([column, values = {}]) =>
+    Object.entries(values).map(([key, value]) => ({
+      owner,
+      column,
+      key,
+      value: formatKeyValue(value),
+      recordKey: `${RECORD_PREFIX}${column}:${key}`,
+    })),
+  );
+}
+
+function formatRecord(owner: string, earlierValue: string | undefined): string {
+  return earlierValue === undefined ? owner : `${owner}=${earlierValue}`;
 }
 
 function parseRecord(record: string): { owner: string; earlierValue: string | undefined } {

@@ -2,9 +2,8 @@
 // result.
 
 import type { FleetState } from "#core/deployment/state/fleet-state";
-import { findTransitSwitchOfRouterPort } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
-import { isDrained, listRouterPorts } from "#core/model/index";
+import { groupByKeys, isDrained } from "#core/model/index";
 import { parsePrefix } from "#core/net/prefix";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { requireKnownNames } from "#core/util/known-names";
@@ -14,7 +13,8 @@ import { summarizeNames } from "#core/util/summarize-names";
 import type { ChangeSession } from "../pipeline/index.ts";
 import { listObsoleteIcObjects } from "./apply-ic.ts";
 import type { ZoneRequest } from "./apply-zone.ts";
-import { listDesiredAttachments, listObsoleteZoneObjects } from "./apply-zone.ts";
+import { listObsoleteAttachments, listObsoleteChassisGroups } from "./apply-zone.ts";
+import { findExistingPort, findRouter, listAttachedPorts } from "./existing-ports.ts";
 import type { KeyValues, Manifest, ZoneManifest } from "./manifest.ts";
 import { ADVERTISE_OPTION, isOwnedOption } from "./ownership.ts";
 
@@ -24,23 +24,21 @@ const IC_GLOBAL_OPTIONS = ["vxlan_mode", "ic_probe_interval"];
 /** The transit port options that are not route options. `doctor` does not check them. */
 const PORT_OPTIONS = ["route_table", "gateway_mtu"];
 
-/**
- * @throws ProblemError if a zone's section of the manifest refers to a nonexistent router or transit switch
- */
+/** @throws ProblemError if a zone's sections refer to a nonexistent router or transit switch */
 export function requireKnownReferences(
-  manifest: Manifest,
-  spec: ZoneManifest,
-  zone: string,
+  manifests: readonly Manifest[],
+  { zone, specs, attachments }: ZoneRequest,
   view: ZoneView,
 ): void {
   const routers = [...view.nb.Logical_Router].map(({ name }) => name);
-  requireKnownNames("router", Object.keys(spec.routers ?? {}), routers, zone);
+  const listed = [...specs.values()].flatMap((spec) => Object.keys(spec.routers ?? {}));
+  requireKnownNames("router", listed, routers, zone);
   requireKnownNames(
     "transit switch",
-    listDesiredAttachments(spec).map(({ transitSwitch }) => transitSwitch),
+    attachments.map(({ transitSwitch }) => transitSwitch),
     new Set([
       ...[...view.icNb.Transit_Switch].map(({ name }) => name),
-      ...Object.keys(manifest.transit_switches ?? {}),
+      ...manifests.flatMap((manifest) => Object.keys(manifest.transit_switches ?? {})),
     ]),
   );
 }
@@ -65,14 +63,10 @@ export function findIcErrors(manifest: Manifest, { ic }: FleetState): Problem[] 
 }
 
 /** Reports misspelled port options and invalid addresses. */
-export function findAttachmentErrors(spec: ZoneManifest, zone: string, view: ZoneView): Problem[] {
-  return listDesiredAttachments(spec).flatMap(({ router, transitSwitch, spec: port }) => {
-    const row = view.nb.Logical_Router.index("name").get(router);
-    const ports = row === undefined ? [] : listRouterPorts(view, row);
-    const attached = ports.filter(
-      (candidate) => findTransitSwitchOfRouterPort(view, candidate) === transitSwitch,
-    );
-    const current = attached.find(({ name }) => name === (port.router_port ?? name));
+export function findAttachmentErrors({ zone, attachments }: ZoneRequest, view: ZoneView): Problem[] {
+  return attachments.flatMap((attachment) => {
+    const { router, transitSwitch, spec: port } = attachment;
+    const current = findExistingPort(view, attachment)?.routerPort;
     const subject = `the port of ${router} on ${transitSwitch}`;
     const invalid = (port.networks ?? []).filter(
       (network) => parsePrefix(network) === null && !current?.networks.includes(network),
@@ -103,65 +97,97 @@ function listNewKeys(declared: KeyValues = {}, current?: ReadonlyMap<string, str
 }
 
 /**
- * Reports route options that are set in the database but are neither listed in this manifest nor owned by any
- * manifest. The function checks the options of the zone, its routers and its transit ports.
+ * Reports route options that are set in the database but are neither listed in the manifests nor owned by any
+ * manifest. The function checks the routers and ports that the manifests list. It checks the zone's options only if
+ * a manifest has such options and is not limited to some of the attached routers, as a tenant's manifest is.
  */
-export function findUnmanagedOptions(spec: ZoneManifest, zone: string, view: ZoneView): Problem[] {
-  const routers = new Map(Object.entries(spec.routers ?? {}));
+export function findUnmanagedOptions({ zone, specs, attachments }: ZoneRequest, view: ZoneView): Problem[] {
+  const sections = [...specs.values()];
+  const coversZone = ({ options, routers }: ZoneManifest) =>
+    options !== undefined &&
+    (routers === undefined ||
+      [...view.nb.Logical_Router].every(
+        (router) => Object.hasOwn(routers, router.name) || listAttachedPorts(view, router).length === 0,
+      ));
+  const listKeys = (maps: readonly (KeyValues | undefined)[]) =>
+    maps.flatMap((map) => Object.keys(map ?? {}));
+  const routers = groupByKeys(
+    sections.flatMap((spec) => Object.entries(spec.routers ?? {})),
+    ([name]) => [name],
+  );
   const rows = [
-    ...[...view.nb.NB_Global].map((row) => ({ subject: "NB_Global", row, declared: spec.options })),
-    ...[...view.nb.Logical_Router].flatMap((router) => {
-      const routerSpec = routers.get(router.name);
-      const switches = new Map(Object.entries(routerSpec?.transit_switches ?? {}));
-      const ports = listRouterPorts(view, router).flatMap((row) => {
-        const transitSwitch = findTransitSwitchOfRouterPort(view, row);
-        if (transitSwitch === undefined) return [];
-        const specs = [switches.get(transitSwitch)].flat();
-        const declared = specs.find((port) => (port?.router_port ?? row.name) === row.name)?.options;
-        return { subject: `port ${row.name}`, row, declared };
-      });
-      return [{ subject: `router ${router.name}`, row: router, declared: routerSpec?.options }, ...ports];
+    ...(sections.some(coversZone) ? [...view.nb.NB_Global] : []).map((row) => ({
+      subject: "NB_Global",
+      row,
+      declared: listKeys(sections.map(({ options }) => options)),
+    })),
+    ...[...routers].flatMap(([name, entries]) => {
+      const row = findRouter(view, name);
+      const declared = listKeys(entries.map(([, spec]) => spec?.options));
+      return row === undefined ? [] : { subject: `router ${name}`, row, declared };
+    }),
+    ...attachments.flatMap((attachment) => {
+      const row = findExistingPort(view, attachment)?.routerPort;
+      const declared = listKeys([attachment.spec.options]);
+      return row === undefined ? [] : { subject: `port ${row.name}`, row, declared };
     }),
   ];
   const isSetByDrain = (key: string) => key === ADVERTISE_OPTION && isDrained(view.options);
-  return rows.flatMap(({ subject, row, declared = {} }) =>
+  return rows.flatMap(({ subject, row, declared }) =>
     [...row.options]
       .filter(([key]) => key.startsWith("ic-route-") && !isSetByDrain(key))
-      .filter(([key]) => !Object.hasOwn(declared, key) && !isOwnedOption(row.external_ids, key))
+      .filter(([key]) => !declared.includes(key) && !isOwnedOption(row.external_ids, key))
       .map(([key, value]) => ({ zone, text: `${key}=${value} on ${subject} is not in the manifest` })),
   );
 }
 
 /** Reports that a zone's `ic-route-adv` does not take effect yet. */
-export function findDrainWarnings(spec: ZoneManifest, zone: string, view: ZoneView): Problem[] {
-  if (!isDrained(view.options) || spec.options?.[ADVERTISE_OPTION] === undefined) return [];
+export function findDrainWarnings({ zone, specs }: ZoneRequest, view: ZoneView): Problem[] {
+  const isListed = [...specs.values()].some(({ options }) => options?.[ADVERTISE_OPTION] !== undefined);
+  if (!isDrained(view.options) || !isListed) return [];
   const text = `the zone stays drained; the manifest's ${ADVERTISE_OPTION} takes effect after ovn-icctl az undrain`;
   return [{ zone, text }];
 }
 
+/** The names of the objects that a manifest can own, by kind. */
+export type ObjectNames = Readonly<Record<"switches" | "routers" | "groups" | "ports", readonly string[]>>;
+
+/** Counts objects and describes them in a phrase, such as `transit switch ts1 and 2 ports`. */
+export function summarizeObjects({ switches, routers, groups, ports }: ObjectNames): {
+  count: number;
+  subject: string;
+} {
+  const subject = [
+    ...summarizeNames("transit switch", [...switches].sort(), "transit switches"),
+    ...summarizeNames("transit router", [...routers].sort()),
+    ...summarizeNames("HA chassis group", [...groups].sort()),
+    ...(ports.length === 0 ? [] : [formatCountedNoun(ports.length, "port")]),
+  ].join(" and ");
+  return { count: [switches, routers, groups, ports].flat().length, subject };
+}
+
 /**
- * Reports objects that were created by the manifest but are no longer listed in it. These objects are deleted
+ * Reports objects that belong to the manifests but are no longer listed in them. These objects are deleted
  * only with `--prune`.
  */
 export function findObsoleteObjects(
   session: ChangeSession,
-  manifest: Manifest,
+  manifests: readonly Manifest[],
   requests: readonly ZoneRequest[],
 ): Problem[] {
-  const ic = listObsoleteIcObjects(session.icNb.replica.transaction(), manifest);
-  const zones = requests.map((request) =>
-    listObsoleteZoneObjects(session.openZone("nb", request.zone).replica.transaction(), request),
-  );
-  const ports = [ic, ...zones].flatMap((objects) => objects.ports);
-  const groups = zones.flatMap(({ chassisGroups }) => chassisGroups).sort();
-  const count = [ic.transit_switches, ic.transit_routers, groups, ports].flat().length;
+  const ic = listObsoleteIcObjects(session.icNb.replica.transaction(), manifests);
+  const zones = requests.map((request) => {
+    const txn = session.openZone("nb", request.zone).replica.transaction();
+    return { ports: listObsoleteAttachments(txn, request), groups: listObsoleteChassisGroups(txn, request) };
+  });
+  const objects = {
+    switches: ic.transit_switches,
+    routers: ic.transit_routers,
+    groups: zones.flatMap(({ groups }) => groups.map(({ name }) => name)),
+    ports: [...ic.ports, ...zones.flatMap(({ ports }) => ports.map(({ port }) => port.name))],
+  };
+  const { count, subject } = summarizeObjects(objects);
   if (count === 0) return [];
-  const subject = [
-    ...summarizeNames("transit switch", ic.transit_switches, "transit switches"),
-    ...summarizeNames("transit router", ic.transit_routers),
-    ...summarizeNames("HA chassis group", groups),
-    ...(ports.length === 0 ? [] : [formatCountedNoun(ports.length, "port")]),
-  ].join(" and ");
   const [verb, pronoun] = count === 1 ? ["is", "it"] : ["are", "them"];
   return [
     {

@@ -1,7 +1,9 @@
 // The usual kind of change: a list of edits that is simulated in all zones before it is committed.
 
 import { createHash } from "node:crypto";
+import { isDomainTable } from "#core/deployment/scope/scoped-database";
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import { getTable } from "#core/deployment/state/fleet-state";
 import type { ChangePlan, ChangeRequest } from "./change.ts";
 import { commitStep, rollBackStep } from "./commit-steps.ts";
 import { getRowSignature } from "./describe-edit.ts";
@@ -12,6 +14,7 @@ import { ComponentProbe, describeFault, isBlockingFault } from "./probe-componen
 import { predictRemainingWork } from "./remaining-work.ts";
 import type { ChangeOptions, ChangeResult, EditPlan } from "./run-types.ts";
 import type { ChangeSession } from "./session.ts";
+import { simulateEdit } from "./simulate-edit.ts";
 import type { ExpectedChange } from "./wait-for-outcome.ts";
 import { waitForOutcome } from "./wait-for-outcome.ts";
 import { acquireWriterLock } from "./writer-lock.ts";
@@ -41,7 +44,12 @@ export function applyChange(
       acquireLock: (lockOptions) => acquireWriterLock(session.endpoints.icNb, { ...lockOptions, timeout }),
       async prepare() {
         await session.catchUp(timeout);
-        const { plan, expected } = await preparePlan(session, await buildRequest(), probe);
+        let request = await buildRequest();
+        if (await reachesBeyondScope(session, request)) {
+          await session.domains?.addAll();
+          request = await buildRequest();
+        }
+        const { plan, expected } = await preparePlan(session, request, probe);
         predictions.set(plan, expected);
         return plan;
       },
@@ -58,6 +66,25 @@ export function applyChange(
     },
     options,
   );
+}
+
+/** Checks whether an edit changes a row outside the session's routing domains, such as an option of the zone. */
+async function reachesBeyondScope(session: ChangeSession, { edits }: ChangeRequest): Promise<boolean> {
+  const fleet = session.domains?.getState() ?? null;
+  if (fleet === null) return false;
+  for (const edit of edits) {
+    const { database, zone } = edit;
+    const { changes } = await simulateEdit(edit, session.openTarget(edit));
+    const rows =
+      database === "icNb" || database === "icSb"
+        ? fleet.rows[database]
+        : fleet.zones.get(zone ?? "")?.rows?.[database];
+    const isInScope = ({ table, uuid, old }: (typeof changes)[number]) =>
+      isDomainTable(database, table) &&
+      (old === null || (rows && getTable(rows, table).get(uuid)) !== undefined);
+    if (!changes.every(isInScope)) return true;
+  }
+  return false;
 }
 
 async function preparePlan(
@@ -82,10 +109,10 @@ async function preparePlan(
     ...simulated.warnings,
     ...faults.filter((fault) => !isBlockingFault(fault)).map(describeFault),
   ];
-  const { impact, paths, unknownZones } = simulated;
+  const { domainJoins, impact, paths, unknownZones } = simulated;
   const { manualSteps = [] } = request;
   return {
-    plan: { steps, impact, paths, unknownZones, errors, warnings, manualSteps, digest },
+    plan: { steps, domainJoins, impact, paths, unknownZones, errors, warnings, manualSteps, digest },
     expected: { ...simulated, request, faults, isWritten: steps.length > 0 },
   };
 }
@@ -123,10 +150,14 @@ async function prepareRecheck(
  * Returns a digest of everything that a reviewer approves: the rows, the impact and the errors. The digest
  * identifies the deployment by the UUID of the IC_NB_Global row, because the endpoint can vary in a cluster.
  */
-function computePlanDigest({ steps, impact, paths, errors }: ChangePlan, { ic }: FleetState): string {
+function computePlanDigest(
+  { steps, domainJoins, impact, paths, errors }: ChangePlan,
+  { ic }: FleetState,
+): string {
   const content = JSON.stringify([
     ic.icNb.IC_NB_Global.first()?._uuid,
     steps.map(({ edit, rows }) => [edit.database, edit.zone, rows.map(getRowSignature)]),
+    domainJoins,
     impact,
     paths.map(({ effect, sets }) => [effect, sets]),
     errors.map(({ zone, code, text }) => [zone, code ?? text]),

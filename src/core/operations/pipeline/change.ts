@@ -4,6 +4,7 @@ import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import type { RowDescription } from "#core/sync/plan/index";
 import type { Problem } from "#core/util/problem";
+import type { DomainJoin } from "./domain-joins.ts";
 import type { Impact } from "./impact.ts";
 import type { PathImpact } from "./path-effects.ts";
 import type { SimulatedEdit } from "./simulate-edit.ts";
@@ -99,6 +100,8 @@ export interface PlanStep {
 export interface ChangePlan {
   /** Edits that change nothing are omitted. */
   readonly steps: readonly PlanStep[];
+  /** The routing domains that the change connects to each other. */
+  readonly domainJoins: readonly DomainJoin[];
   /** The routes, gateways and NAT rules that change. */
   readonly impact: readonly Impact[];
   /** The difference in reachability, with losses first. */

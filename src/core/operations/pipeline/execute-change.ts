@@ -144,6 +144,11 @@ class ChangeRun<Plan extends PreparedPlan> {
       throw new RefusalError(
         "the approved plan does not match the current plan: the databases or the arguments have changed",
       );
+    const [join] = plan.domainJoins ?? [];
+    if (join !== undefined && this.#options.joinDomains !== true)
+      throw new RefusalError(`refused because the change ${join.text}`, {
+        hints: ["check the names, or use --join-domains if these networks should reach each other"],
+      });
     if (plan.errors.length > 0 && !force)
       throw new RefusalError(`refused because of ${formatCountedNoun(plan.errors.length, "error")}`, {
         hints: ["correct the errors, or use --force to apply the changes anyway"],

@@ -3,6 +3,7 @@
 export { applyChange } from "./apply-change.ts";
 export type { ChangeRequest, ChangeScope } from "./change.ts";
 export { isDefaultValue } from "./describe-edit.ts";
+export type { DomainJoin } from "./domain-joins.ts";
 export type { ChangeDriver } from "./execute-change.ts";
 export { executeChange, UnknownOutcomeError } from "./execute-change.ts";
 export { summarizeForwarding } from "./forwarding-state.ts";

@@ -8,6 +8,7 @@ import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
 import { classifyComponents, listBusyComponents } from "./components.ts";
 import { omitUnusedCopies, subtractWrites } from "./controller-writes.ts";
 import { describeEdit } from "./describe-edit.ts";
+import { findDomainJoins } from "./domain-joins.ts";
 import { diffForwarding, summarizeForwarding } from "./forwarding-state.ts";
 import { summarizeImpact } from "./impact.ts";
 import { findProblems, isBlocking, subtractProblems, toChangeProblem } from "./new-problems.ts";
@@ -53,6 +54,7 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   if (steps.length === 0)
     return {
       steps,
+      domainJoins: [],
       impact: [],
       paths: [],
       unknownZones: [],
@@ -110,6 +112,7 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   const drainedUses = findDrainedGatewayUses(fleet, after, diff);
   return {
     steps,
+    domainJoins: findDomainJoins(baseline.state, after),
     impact: summarizeImpact(diff, forwarding),
     paths: effects.paths,
     unknownZones: unknown.map(({ name }) => name),

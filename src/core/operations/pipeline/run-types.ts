@@ -5,6 +5,7 @@ import type { DatabaseName } from "#core/model/index";
 import type { RowDescription } from "#core/sync/plan/index";
 import type { Problem } from "#core/util/problem";
 import { getErrorHints, ProblemError } from "#core/util/problem";
+import type { DomainJoin } from "./domain-joins.ts";
 import type { Impact } from "./impact.ts";
 import type { PathImpact } from "./path-effects.ts";
 import type { SimulatedEdit } from "./simulate-edit.ts";
@@ -15,6 +16,8 @@ export interface PreparedPlan<Step = unknown> {
   readonly steps: readonly Step[];
   /** Reasons to refuse the change unless it is forced. */
   readonly errors: readonly Problem[];
+  /** Reasons to refuse the change unless `joinDomains` is set. */
+  readonly domainJoins?: readonly DomainJoin[];
   /** Identifies everything that a reviewer approves. Equivalent plans have the same digest. */
   readonly digest: string;
 }
@@ -36,6 +39,8 @@ export interface EditStep {
 
 /** A plan that changes rows, with the effects that a simulation of all zones predicts. */
 export interface EditPlan extends PreparedPlan<EditStep> {
+  /** The routing domains that the change connects to each other. */
+  readonly domainJoins: readonly DomainJoin[];
   /** The routes, gateways and NAT rules that change. */
   readonly impact: readonly Impact[];
   /** The difference in reachability, with losses first. */
@@ -113,6 +118,8 @@ export interface ChangeReporter<Plan extends PreparedPlan = EditPlan> {
 export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
   /** Applies the plan even if it has errors, or if the writer lock cannot be acquired. Default: false. */
   readonly force?: boolean | undefined;
+  /** Allows a plan that joins routing domains that each span zones. `force` does not. Default: false. */
+  readonly joinDomains?: boolean | undefined;
   /** Returns the plan without writing. Default: false. */
   readonly dryRun?: boolean | undefined;
   /**

@@ -4,10 +4,12 @@
 import type { Replica } from "ovsdb-client-ts";
 import { findDatabaseError } from "#core/deployment/liveness/cluster-guard";
 import { identifyControllers } from "#core/deployment/liveness/identify-controllers";
+import { DomainMonitor } from "#core/deployment/scope/domain-monitor";
 import { ClientPool } from "#core/deployment/state/client-pool";
 import { dumpFleet } from "#core/deployment/state/dump-fleet";
 import type { FleetEndpoints, ZoneEndpoints } from "#core/deployment/state/endpoints";
 import { createUnconfiguredZoneError } from "#core/deployment/state/endpoints";
+import type { DomainSelector } from "#core/deployment/state/fleet-scope";
 import { FleetState } from "#core/deployment/state/fleet-state";
 import { FleetWatcher } from "#core/deployment/state/fleet-watcher";
 import type { TableSelection } from "#core/deployment/state/table-selection";
@@ -37,6 +39,8 @@ interface SessionSettings {
   readonly maxMessageSize?: number | undefined;
   /** If set, only these tables of the IC databases are read, and the zone databases are skipped. */
   readonly icTables?: IcTableSelection | undefined;
+  /** If set, only these routing domains are read, until a change needs more. Only for `attach` and `detach`. */
+  readonly domains?: DomainSelector | undefined;
 }
 
 /**
@@ -50,6 +54,8 @@ export class ChangeSession {
   readonly endpoints: FleetEndpoints;
   /** @internal */
   readonly watcher: FleetWatcher;
+  /** @internal Selects the replicated routing domains; null if the session has always replicated everything. */
+  readonly domains: DomainMonitor | null;
   /** @internal The time limit for each server response, in milliseconds. */
   readonly timeout: number;
   /** @internal The size limit for a message from a server, in bytes. */
@@ -58,17 +64,19 @@ export class ChangeSession {
   #isClosed = false;
 
   /** Use `openSession`. */
-  private constructor(endpoints: FleetEndpoints, { timeout, maxMessageSize, icTables }: SessionSettings) {
+  private constructor(
+    endpoints: FleetEndpoints,
+    { timeout, maxMessageSize, icTables, domains }: SessionSettings,
+  ) {
     this.endpoints = icTables === undefined ? endpoints : { ...endpoints, zones: [] };
     this.timeout = timeout;
     this.maxMessageSize = maxMessageSize;
     this.#clients = new ClientPool({ maxMessageSize });
     // Do not retry the first connection: an interactive command should fail at once.
-    this.watcher = new FleetWatcher(
-      this.#clients.openAll(this.endpoints, false),
-      icTables && { ...icTables, nb: {}, sb: {} },
-      false,
-    );
+    const clients = this.#clients.openAll(this.endpoints, false);
+    this.domains = domains === undefined ? null : new DomainMonitor(clients, domains, timeout);
+    this.watcher =
+      this.domains?.watcher ?? new FleetWatcher(clients, icTables && { ...icTables, nb: {}, sb: {} }, false);
   }
 
   /**
@@ -87,6 +95,7 @@ export class ChangeSession {
         const error = await findDatabaseError(database, endpoints[database]);
         if (error !== null) throw error;
       }
+      await session.domains?.update();
       void [session.icNb, session.icSb];
       return session;
     } catch (error) {
@@ -133,19 +142,20 @@ export class ChangeSession {
         return endpoint && monitored.catchUp(endpoint, Math.min(timeout, MAX_CATCH_UP_MS));
       }),
     );
+    await this.domains?.update();
     void [this.icNb, this.icSb];
   }
 
   /** @internal Returns the contents of the replicas. The result is valid until their next change. */
   fleet(): FleetState {
     this.#requireOpen();
-    return this.watcher.follower.fleet();
+    return this.domains?.getState() ?? this.watcher.follower.fleet();
   }
 
   /** @internal Returns a copy of the replicas' contents, for computations that yield to the event loop. */
   snapshot(): FleetState {
     this.#requireOpen();
-    return this.watcher.follower.snapshot();
+    return this.domains?.getState() ?? this.watcher.follower.snapshot();
   }
 
   /** @internal @throws ProblemError if the database cannot be read */
@@ -181,7 +191,10 @@ export class ChangeSession {
    *
    * @throws ProblemError if the database cannot be read, or if its zone is configured under another name
    */
-  openTarget<D extends DatabaseName>({ database, zone }: DatabaseEdit<D>): OpenDatabase<D> {
+  openTarget<D extends DatabaseName>({
+    database,
+    zone,
+  }: Pick<DatabaseEdit<D>, "database" | "zone">): OpenDatabase<D> {
     if (zone === null) return this.#open(database, null);
     this.openZone(database === "sb" ? "sb" : "nb", zone);
     this.#requireMatchingLabel(zone);

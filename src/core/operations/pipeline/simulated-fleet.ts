@@ -96,9 +96,12 @@ export class SimulatedFleet {
     const controllers = this.#controllers.filter(({ index }) => !skipped.has(index));
     for (const { zone, original } of controllers) await bindChangedTransitPorts(zone, original);
     const writes = new Map<string, Map<string, RowDescription>>();
+    // A zone that has converged has more work only after another zone has written to the IC databases.
+    const idle = new Set<SimulatedZone>();
     for (let round = 0; round < MAX_ROUNDS; round++) {
       let written = 0;
       for (const { name, zone } of controllers) {
+        if (idle.has(zone)) continue;
         await yieldToIo();
         const { transactions, rows, unfinished } = await simulateInPlace(zone, RECONCILERS);
         const own = writes.get(name) ?? new Map<string, RowDescription>();
@@ -106,6 +109,8 @@ export class SimulatedFleet {
         for (const row of rows) own.set(getRowSignature(row), row);
         if (unfinished !== null) return { changed: true, converged: false, writes };
         written += transactions.length;
+        if (transactions.some(({ database }) => database === "icNb" || database === "icSb")) idle.clear();
+        idle.add(zone);
       }
       if (written > 0) continue;
       for (const { zone, original } of controllers) {

@@ -9,6 +9,8 @@ import {
   runChecks,
 } from "#core/analysis/doctor/index";
 import { listFixEdits } from "#core/analysis/fixes/automatic-fixes";
+import { selectDomains } from "#core/deployment/scope/select-domains";
+import type { DomainSelector } from "#core/deployment/state/fleet-scope";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
@@ -23,6 +25,8 @@ export interface RepairSpec {
   readonly mutes?: readonly Mute[] | undefined;
   /** Runs the checks without truncating long lists. Default: false. */
   readonly verbose?: boolean | undefined;
+  /** Fixes only the findings of these routing domains, and those that concern all domains. Default: all. */
+  readonly domains?: DomainSelector | null | undefined;
 }
 
 /** The options of `applyFixes`. */
@@ -46,7 +50,7 @@ export interface RepairResult extends ChangeResult {
  */
 export async function applyFixes(
   session: ChangeSession,
-  { checks = DOCTOR_CHECKS, mutes = [], verbose = false }: RepairSpec = {},
+  { checks = DOCTOR_CHECKS, mutes = [], verbose = false, domains = null }: RepairSpec = {},
   options: RepairOptions = {},
 ): Promise<RepairResult> {
   // The server checks need database schemas and probe results, which a session does not read. None of them has
@@ -54,9 +58,10 @@ export async function applyFixes(
   const rowChecks = checks.filter((check) => getCheckGroup(check.code) !== "servers" && !isPathCheck(check));
   let skipped: readonly DoctorProblem[] = [];
   const buildRequest = async (): Promise<ChangeRequest> => {
-    const { diagnosis } = applyMutes(runChecks(session.fleet(), rowChecks, { verbose }), mutes, new Date());
+    const fleet = domains === null ? session.fleet() : selectDomains(session.fleet(), domains);
+    const { diagnosis } = applyMutes(runChecks(fleet, rowChecks, { verbose }), mutes, new Date());
     const fixable = diagnosis.problems.filter(({ fix }) => listFixEdits(fix).length > 0);
-    const refusals = await findRefusals(session, fixable, options.force === true);
+    const refusals = await findRefusals(session, fixable, options);
     const accepted = fixable.filter((problem) => !refusals.has(problem));
     skipped = [...refusals.keys()];
     options.onFindings?.(accepted);
@@ -78,12 +83,21 @@ function listEdits(problems: readonly DoctorProblem[]): DatabaseEdit[] {
  * Returns the problems whose fixes would be refused by the change pipeline. Each entry includes the reason
  * for the refusal.
  */
-async function findRefusals(session: ChangeSession, problems: readonly DoctorProblem[], force: boolean) {
+async function findRefusals(
+  session: ChangeSession,
+  problems: readonly DoctorProblem[],
+  { force, joinDomains }: RepairOptions,
+) {
   const validate = async (edits: DatabaseEdit[]): Promise<readonly Problem[]> => {
     try {
       for (const edit of edits) session.openTarget(edit);
-      const { errors } = await planChange(session.snapshot(), { edits });
-      return force ? [] : errors;
+      const { errors, domainJoins } = await planChange(session.snapshot(), { edits });
+      const joins = domainJoins.map(({ text }) => ({
+        zone: null,
+        text: `the fix ${text}`,
+        hints: ["use --join-domains if these networks should reach each other"],
+      }));
+      return [...(joinDomains ? [] : joins), ...(force ? [] : errors)];
     } catch (error) {
       if (!(error instanceof ProblemError)) throw error;
       return [{ zone: null, text: error.message, hints: error.hints }];

@@ -35,6 +35,7 @@ export {
   getDatapathKeyUsage,
   hasTunnelKeyConflict,
   isKeyPendingRelease,
+  listKeyOwners,
   listSwitchDatapaths,
   selectDatapathKey,
   sortDatapathsByPreference,

@@ -168,9 +168,15 @@ export function sortDatapathsByPreference(
  */
 function losesKeyConflict(view: ZoneView, datapath: DatapathBinding | undefined): boolean {
   if (datapath === undefined) return false;
-  return [...view.icSbIndexes.datapathByKey.find(datapath.tunnel_key)].some(
-    (row) => row._uuid < datapath._uuid && isSoleDatapath(view, row),
-  );
+  return listKeyOwners(view, Number(datapath.tunnel_key)).some((row) => row._uuid < datapath._uuid);
+}
+
+/**
+ * Returns the datapaths that have a tunnel key; normally one. Datapaths that are about to be deleted, because they are
+ * orphaned or share their transit switch or router, are omitted.
+ */
+export function listKeyOwners(view: ZoneView, key: number): DatapathBinding[] {
+  return view.icSbIndexes.datapathByKey.find(key).filter((row) => isSoleDatapath(view, row));
 }
 
 function isSoleDatapath(view: ZoneView, datapath: DatapathBinding): boolean {

@@ -28,6 +28,11 @@ describe("port addresses", () => {
     ["10.0.0.1/24", "10.0.0.1"],
     ["FD00:0::1/64", "fd00::1"],
     ["ten", null],
+    ["10.0.0.255", "10.0.0.255"],
+    ["010.0.0.1", "10.0.0.1"],
+    ["10.0.0.256", null],
+    ["10.0.0.1.", null],
+    ["10.0.1", null],
   ])("the host key of %s is %s", (text, key) => {
     expect(hostKey(text)).toBe(key);
   });

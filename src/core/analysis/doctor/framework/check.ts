@@ -57,6 +57,10 @@ export interface CheckMetadata {
    * the paths of its router or zone were evaluated, and none is broken, blocked or unknown.
    */
   readonly predictsLoss?: true;
+  /** Whether the failure of a gateway causes a finding for each router port that is assigned to it. */
+  readonly dependsOnGateway?: true;
+  /** Whether the check counts the rows of all routing domains. It is skipped if only some domains are selected. */
+  readonly needsAllDomains?: true;
 }
 
 /** A check that runs once, on the IC databases and all loaded zones. */

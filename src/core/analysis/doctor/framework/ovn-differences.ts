@@ -56,6 +56,13 @@ const DIFFERENCES: readonly Difference[] = [
     behavior: "ipv4-mapped-prefixes",
     matches: ({ action, name }) => action === "insert" && name.startsWith("::ffff:"),
   },
+  {
+    behavior: "router-id-in-routes",
+    matches: ({ table, action, columns }) =>
+      table === "Route" &&
+      action === "update" &&
+      Object.keys(columns).every((column) => column === "external_ids:lr-id"),
+  },
   { behavior: "updates-all-columns", matches: isUnmaintainedUpdate },
   { behavior: "registers-port-without-router-port", matches: isPortWithoutRouterPort },
 ];

@@ -3,8 +3,11 @@
 import { analyzeReachability, isBroken, summarizeReachability } from "#core/analysis/reachability/index";
 import type { PathGroup, PathNetwork, PathSet } from "#core/analysis/reachability/paths";
 import type { CausePaths, PathCounts } from "#core/analysis/reachability/summary";
+import { listRouterDomains } from "#core/deployment/domain-rows";
+import type { RoutingDomain } from "#core/deployment/routing-domains";
+import { listRowDomains } from "#core/deployment/row-domains";
 import type { FleetState } from "#core/deployment/state/fleet-state";
-import { groupByKeys } from "#core/model/index";
+import { groupByKeys, memoizeByRow } from "#core/model/index";
 import type { DoctorCheck, PathCheck } from "./check.ts";
 import { findExplanation } from "./path-explanations.ts";
 import type { DoctorProblem } from "./problem.ts";
@@ -22,7 +25,9 @@ interface CheckResults {
 
 interface PathAssessment extends Pick<CheckResults, "problems" | "pending"> {
   readonly counts: PathCounts;
+  readonly groups: readonly PathGroup[];
   readonly brokenPaths: readonly PathSet[];
+  readonly pathsByProblem: ReadonlyMap<string, readonly PathSet[]>;
 }
 
 /**
@@ -36,11 +41,20 @@ export function assessPaths(fleet: FleetState, check: PathCheck, results: CheckR
   const { counts, causes } = summarizeReachability({ groups });
   const pending = new Map(results.pending);
   const isPending = ({ id }: DoctorProblem) => results.pending.has(id);
+  const getDomains = memoizeByRow(({ rows }: DoctorProblem) =>
+    rows.flatMap((row) => listRowDomains(fleet, row)),
+  );
+  const listPathDomains = (set: PathSet) =>
+    listEnds(set).flatMap(({ zone, router }) =>
+      router === null ? [] : listRouterDomains(fleet, zone, router),
+    );
   const faults = new Map<DoctorProblem | CausePaths, [CausePaths, ...CausePaths[]]>();
   for (const cause of causes.filter(({ verdict }) => verdict === "broken")) {
     const ends = cause.paths.flatMap(listEnds);
     const zones = new Set([cause.zone, ...ends.map(({ zone }) => zone)]);
-    const fault = findExplanation(cause, zones, results.problems, isPending) ?? cause;
+    const domains = cause.paths.flatMap(listPathDomains);
+    const related = results.problems.filter((problem) => mayShareDomain(getDomains(problem), domains));
+    const fault = findExplanation(cause, zones, related, isPending) ?? cause;
     const known = faults.get(fault);
     if (known === undefined) faults.set(fault, [cause]);
     else known.push(cause);
@@ -59,16 +73,25 @@ export function assessPaths(fleet: FleetState, check: PathCheck, results: CheckR
     if (changes !== undefined) pending.set(problem.id, changes);
     return problem;
   });
+  const paths = [...faults.values()].map((own) => own.flatMap((cause) => cause.paths));
+  const pathsByProblem = new Map(added.map(({ id }, i) => [id, paths[i] ?? []]));
   const predicting = new Set(results.checks.flatMap(({ code, predictsLoss }) => (predictsLoss ? code : [])));
+  const getGroupDomains = memoizeByRow(listPathDomains);
   const corrected = results.problems.map((problem): DoctorProblem => {
     if (faults.has(problem)) return isPending(problem) ? problem : { ...problem, severity: "error" };
     // The paths that start in a zone that was not read are not evaluated.
     const isPrediction = problem.severity === "error" && predicting.has(problem.code);
-    return isPrediction && unreadZones.length === 0 && isLossRefuted(problem, groups)
+    const isRelated = (group: PathGroup) => mayShareDomain(getDomains(problem), getGroupDomains(group));
+    return isPrediction && unreadZones.length === 0 && isLossRefuted(problem, groups.filter(isRelated))
       ? { ...problem, severity: "warning" }
       : problem;
   });
-  return { problems: [...corrected, ...added], pending, counts, brokenPaths };
+  return { problems: [...corrected, ...added], pending, counts, groups, brokenPaths, pathsByProblem };
+}
+
+/** Checks whether two lists have a common domain. An empty list stands for an object such as a zone or a gateway. */
+function mayShareDomain(a: readonly RoutingDomain[], b: readonly RoutingDomain[]): boolean {
+  return a.length === 0 || b.length === 0 || a.some((domain) => b.includes(domain));
 }
 
 /**
@@ -97,7 +120,7 @@ function listEnds({ sources, destinations }: PathSet): PathNetwork[] {
  * Changes the verdict of a broken group to unknown if none of its paths was broken earlier. While routes keep
  * changing, each observation has other paths whose routes are on their way.
  */
-function confirmPaths(all: readonly PathGroup[], earlier: readonly PathSet[] | undefined) {
+export function confirmPaths(all: readonly PathGroup[], earlier: readonly PathSet[] | undefined) {
   if (earlier === undefined)
     return { groups: all, brokenPaths: all.filter(({ verdict }) => isBroken(verdict)) };
   const getKey = (set: PathSet) => JSON.stringify(listEnds(set).map(({ zone, router }) => [zone, router]));
@@ -121,4 +144,16 @@ function intersectPaths(one: PathSet, other: PathSet): PathSet[] {
   const sources = intersect("sources");
   const destinations = sources.length === 0 ? [] : intersect("destinations");
   return destinations.length === 0 ? [] : [{ sources, destinations }];
+}
+
+/**
+ * Returns the problem that explains a broken path. Returns undefined for any other problem, and if `problemsById`
+ * lacks the explanation.
+ */
+export function findExplainingProblem(
+  { id, code }: DoctorProblem,
+  problemsById: ReadonlyMap<string, DoctorProblem>,
+): DoctorProblem | undefined {
+  // `assessPaths` uses the ID of the explanation as the key.
+  return problemsById.get(id.slice(code.length + 1));
 }

@@ -87,6 +87,7 @@ export const OBSTACLE_EXPLANATIONS: readonly (readonly [readonly PathCause["caus
       ["tunnel-key-mismatch", "no-southbound-port-binding"],
       [
         "datapath-key-mismatch",
+        "duplicate-tunnel-key",
         "port-key-mismatch",
         "key-out-of-range",
         "datapath-keys-exhausted",

@@ -29,6 +29,7 @@ interface RejectedRouteCheckSpec extends CheckMetadata {
     dropped: RejectionGroup,
     zone: LoadedZone,
     all: readonly RejectionGroup[],
+    fleet: FleetState,
   ) => boolean;
   /**
    * Returns text that explains why the routes were rejected. The text is appended to the finding's message.
@@ -53,7 +54,7 @@ export function defineRejectedRouteCheck({
       for (const one of dropped) {
         const { reason, decidedBy, example, count: all } = one;
         if (!reasons.includes(reason) || (option !== undefined && decidedBy?.option !== option)) continue;
-        if (isPersistent?.(one, zone, dropped) === false) continue;
+        if (isPersistent?.(one, zone, dropped, fleet) === false) continue;
         const more = all === 1 ? "" : ` (and ${formatCountedNoun(all - 1, "more route", "more routes")})`;
         const row = toRowRef(decidedBy ?? example.subject);
         yield {

@@ -1,5 +1,5 @@
 import { holdsZoneLock } from "#core/analysis/doctor/shared/zone-liveness";
-import { controllerStatusFix, isSyncOnceFix } from "#core/analysis/fixes/fixes";
+import { addCondition, controllerStatusFix, isSyncOnceFix } from "#core/analysis/fixes/fixes";
 import {
   detectController,
   getNorthdVersion,
@@ -32,6 +32,6 @@ export function selectSupportedFixes({ zones }: FleetState, fixes: readonly Fix[
       supportsOption({ kind: "ovn", release: getNorthdVersion(view) }, option, table) === false;
     if (isSupported && !mayBeIgnored) return fix;
     const required = `the zone's controller is ovn-ic-tools${since ? ` or OVN ${since} or later` : ""}`;
-    return { ...fix, condition: fix.condition === undefined ? required : `${fix.condition} and ${required}` };
+    return addCondition(fix, required);
   });
 }

@@ -16,12 +16,56 @@ type CertificateValidator = (
   now: number,
 ) => string | null;
 
+/** A certificate that a server has presented, that a local file contains, or that a controller has reported. */
 interface ObservedCertificate {
-  readonly certificate: CertificateInfo;
-  /** Where the certificate was found: the address of a server, or the path of a local file. */
+  /** The zone of the database or controller; null for an IC database. */
+  readonly zone: string | null;
+  /** A controller publishes only the expiry date, so its subject is empty. */
+  readonly certificate: Omit<CertificateInfo, "from"> & { readonly from?: string };
+  /** Where the certificate was found: the address of a server, the path of a local file, or a zone. */
   readonly source: string;
-  /** Word that precedes "certificate" in the message. */
-  readonly role: "server" | "client" | "CA";
+  readonly role: "server" | "client" | "CA" | "controller";
+  /** The time of the probe, in milliseconds since the epoch. */
+  readonly observedAt: number;
+}
+
+/** Lists the certificates that the probes have found, once for each place. */
+export function listCertificates(fleet: FleetState): ObservedCertificate[] {
+  const probed = [...listProbedDatabases(fleet)].flatMap(({ zone, probe }) => {
+    const origin = { zone, observedAt: Date.parse(probe.timestamp) };
+    return [
+      ...probe.servers.flatMap(({ remote: source, certificates }) =>
+        // The server's certificate comes first, followed by its issuers.
+        certificates.map(
+          (certificate, i) => ({ ...origin, certificate, source, role: i === 0 ? "server" : "CA" }) as const,
+        ),
+      ),
+      ...probe.files.flatMap(({ option, file: source, certificates }) =>
+        certificates.map(
+          (certificate) =>
+            ({ ...origin, certificate, source, role: option === "certificate" ? "client" : "CA" }) as const,
+        ),
+      ),
+    ];
+  });
+  return [...listControllerCertificates(fleet), ...probed];
+}
+
+function* listControllerCertificates({ zones }: FleetState): Generator<ObservedCertificate> {
+  for (const { name: zone, dumps, rows, liveness } of zones.values()) {
+    const [global] = rows?.nb.table("NB_Global") ?? [];
+    const until = readControllerStatus(global?.external_ids).certificateExpiry;
+    const now = dumps?.nb.probe?.timestamp;
+    // The date remains in NB after a rollback to OVN's controller.
+    if (until === null || now === undefined || liveness.activeController === "ovn") continue;
+    yield {
+      zone,
+      certificate: { subject: "", until },
+      source: zone,
+      role: "controller",
+      observedAt: Date.parse(now),
+    };
+  }
 }
 
 /**
@@ -32,59 +76,18 @@ export function* findCertificateProblems(
   fleet: FleetState,
   validate: CertificateValidator,
 ): Generator<Finding> {
-  yield* findControllerCertificateProblems(fleet, validate);
-  for (const { zone, probe } of listProbedDatabases(fleet)) {
-    const observed = [
-      ...probe.servers.flatMap(({ remote, certificates }) =>
-        certificates.map(
-          // The server's certificate comes first, followed by its issuers.
-          (certificate, i): ObservedCertificate => ({
-            certificate,
-            source: remote,
-            role: i === 0 ? "server" : "CA",
-          }),
-        ),
-      ),
-      ...probe.files.flatMap(({ option, file, certificates }) =>
-        certificates.map(
-          (certificate): ObservedCertificate => ({
-            certificate,
-            source: file,
-            role: option === "certificate" ? "client" : "CA",
-          }),
-        ),
-      ),
-    ];
-    for (const { certificate, source, role } of observed) {
-      const problem = validate(certificate, Date.parse(probe.timestamp));
-      if (problem === null) continue;
-      const { subject, until } = certificate;
-      yield {
-        zone,
-        text: `${source}: ${role} certificate ${subject} ${problem}`,
-        rows: [],
-        key: `${subject} ${until}`,
-        fix: role === "CA" ? [] : [renewCertificateFix()],
-      };
-    }
-  }
-}
-
-/** Validates the expiry date that each zone's controller has published. */
-function* findControllerCertificateProblems(
-  { zones }: FleetState,
-  validate: CertificateValidator,
-): Generator<Finding> {
-  for (const { name: zone, dumps, rows, liveness } of zones.values()) {
-    const [global] = rows?.nb.table("NB_Global") ?? [];
-    const until = readControllerStatus(global?.external_ids).certificateExpiry;
-    const now = dumps?.nb.probe?.timestamp;
-    // The date remains in NB after a rollback to OVN's controller.
-    if (until === null || now === undefined || liveness.activeController === "ovn") continue;
-    const problem = validate({ until }, Date.parse(now));
+  for (const { zone, certificate, source, role, observedAt } of listCertificates(fleet)) {
+    const problem = validate(certificate, observedAt);
     if (problem === null) continue;
-    const text = `the certificate of the controller of zone ${zone} ${problem}`;
-    yield { zone, text, rows: [], fix: [renewCertificateFix()] };
+    const { subject, until } = certificate;
+    const finding = { zone, rows: [], fix: role === "CA" ? [] : [renewCertificateFix()] };
+    yield role === "controller"
+      ? { ...finding, text: `the certificate of the controller of zone ${zone} ${problem}` }
+      : {
+          ...finding,
+          text: `${source}: ${role} certificate ${subject} ${problem}`,
+          key: `${subject} ${until}`,
+        };
   }
 }
 
@@ -95,7 +98,8 @@ function* findControllerCertificateProblems(
 function renewCertificateFix(): Fix {
   return {
     zone: null,
-    argv: ["ovs-pki", "req+sign", "NAME", "AUTHORITY"],
+    // Signing the original request keeps the common name, which identifies the zone under RBAC.
+    argv: ["ovs-pki", "--force", "sign", "NAME", "AUTHORITY"],
     placeholders: ["NAME", "AUTHORITY"],
     host: "the CA host",
     condition: "ovs-pki issued the certificate",

@@ -30,11 +30,12 @@ interface ForeignIcDatabase {
   readonly fix: readonly Fix[];
 }
 
-export function detectForeignIcDatabases({ zones }: FleetState): ForeignIcDatabase[] {
+export function detectForeignIcDatabases({ zones, scope }: FleetState): ForeignIcDatabase[] {
+  const hasOtherTransits = (scope?.transitCount ?? 0) > 0;
   return [...zones.values()].flatMap((zone) => {
     if (zone.view === null) return [];
     const read = { ...zone, view: zone.view };
-    return detectForeignIcNb(read) ?? detectForeignIcSb(read) ?? [];
+    return detectForeignIcNb(read, hasOtherTransits) ?? detectForeignIcSb(read) ?? [];
   });
 }
 
@@ -45,9 +46,12 @@ export function detectForeignIcDatabases({ zones }: FleetState): ForeignIcDataba
  * OVN's ovn-ic does not record which IC-NB it used. For a zone that runs OVN's ovn-ic, a problem is reported
  * only if all transit switches are missing from IC-NB while the zone still has remote gateways or learned
  * routes.
+ *
+ * @param hasOtherTransits whether IC-NB has transit switches outside the selected routing domains
  */
-function detectForeignIcNb(zone: LoadedZone): ForeignIcDatabase | null {
+function detectForeignIcNb(zone: LoadedZone, hasOtherTransits: boolean): ForeignIcDatabase | null {
   const { name, view } = zone;
+  if (hasOtherTransits && getRecordedIcNbUuid(view) === null) return null;
   const lacks = getRecordedIcNbUuid(view) === null ? findOrphansIfAllMissing(view) : findOrphans(view);
   if (lacks === null) return null;
   const { switches, routers, ports } = lacks;

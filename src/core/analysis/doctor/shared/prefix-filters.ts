@@ -1,7 +1,10 @@
 import type { Finding } from "#core/analysis/fixes/finding";
 import { setOptionFix } from "#core/analysis/fixes/fixes";
-import type { LoadedZone } from "#core/deployment/state/fleet-state";
-import type { PrefixFilter, ZoneView } from "#core/model/index";
+import type { DomainRows } from "#core/deployment/domain-rows";
+import { getAllDomainRows, getDomainRows } from "#core/deployment/domain-rows";
+import { listRowDomains } from "#core/deployment/row-domains";
+import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
+import type { PrefixFilter, RowRef, ZoneView } from "#core/model/index";
 import { createPrefixFilter, getZoneFilter, routerPortRef, routerRef, toRowRef } from "#core/model/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
@@ -49,6 +52,13 @@ export function replaceInvalidEntriesFix(
   const bad = new Set(list.invalid);
   const entries = value.split(",").map((entry) => (bad.has(entry.trimStart()) ? "PREFIX" : entry.trim()));
   return { ...setOptionFix(zone, subject, option, entries.join(",")), placeholders: ["PREFIX"] };
+}
+
+/** Returns the rows that a filter can affect: all rows for NB_Global, and otherwise those of its routing domain. */
+export function getFilteredRows(fleet: FleetState, subject: RowRef): DomainRows {
+  return subject.table === "NB_Global"
+    ? getAllDomainRows(fleet)
+    : getDomainRows(fleet, listRowDomains(fleet, subject));
 }
 
 export function describeFilter({ subject, option, value }: PrefixFilter): string {

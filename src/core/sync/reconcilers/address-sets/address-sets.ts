@@ -55,8 +55,13 @@ export const addressSetReconciler: Reconciler = {
     icSb: { Address_Set: (change) => oldAndNewRows(change).map(({ name }) => name) },
   },
   *keys(view) {
-    for (const set of view.sb.Address_Set) if (set.options.has("ic-adv")) yield set.name;
-    for (const set of view.nb.Address_Set) if (isLearnedSet(set)) yield set.name;
+    // With a table scan, the monitor's result for every tenant would depend on the sets of all others.
+    const advertised = view.sb.Address_Set.indexBy(
+      "advertised",
+      (set) => set.options.has("ic-adv") || undefined,
+    );
+    const learned = view.nb.Address_Set.indexBy("learned", (set) => isLearnedSet(set) || undefined);
+    for (const { name } of [...advertised.find(true), ...learned.find(true)]) yield name;
     for (const name of getAddressSetIndexes(view).icSbAddressSetByName.keys()) yield String(name);
   },
   plan(name, view, plan) {

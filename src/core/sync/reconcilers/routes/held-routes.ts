@@ -1,6 +1,9 @@
 /** Finds the routes that make-before-break keeps in place, for `route explain`. */
+
 import type { ZoneView } from "#core/model/index";
 import { joinKey, networkKey, prefixKey, splitKey } from "#core/model/index";
+import type { Route } from "#core/schema/ic-sb";
+import type { LogicalRouter } from "#core/schema/nb";
 import type { Reconciler } from "#core/sync/plan/index";
 import { findAwaitedReplacement } from "#core/sync/plan/index";
 import { advertisedRouteReconciler } from "./advertised-routes.ts";
@@ -18,19 +21,28 @@ export interface HeldRoute {
   readonly replacement: string;
 }
 
-/** Lists a zone's advertised and learned routes to a network that wait for a replacement. */
-export function listHeldRoutes(view: ZoneView, network: string): HeldRoute[] {
+/**
+ * Lists a zone's advertised and learned routes to a network that wait for a replacement.
+ *
+ * @param routes the IC-SB routes to the network to check
+ * @param routers the zone's routers to check
+ */
+export function listHeldRoutes(
+  view: ZoneView,
+  network: string,
+  routes: readonly Route[],
+  routers: readonly LogicalRouter[],
+): HeldRoute[] {
   const check = (reconciler: Reconciler, key: string, router: string | null): HeldRoute[] => {
     const missing = findAwaitedReplacement(view, { reconciler, key });
     return missing === null ? [] : [{ router, replacement: networkKey(splitKey(missing.key)[1] ?? "") }];
   };
-  const advertised = view.icSbIndexes.routeByNetwork
-    .find(network)
+  const advertised = routes
     .filter((route) => route.availability_zone === view.zone)
     .flatMap(({ transit_switch, ip_prefix }) =>
       check(advertisedRouteReconciler, joinKey(transit_switch, prefixKey(ip_prefix)), null),
     );
-  const learned = [...view.nb.Logical_Router].flatMap(({ _uuid, name }) =>
+  const learned = routers.flatMap(({ _uuid, name }) =>
     check(learnedRouteReconciler, joinKey(_uuid, network), name),
   );
   return [...advertised, ...learned];

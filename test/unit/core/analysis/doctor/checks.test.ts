@@ -35,6 +35,20 @@ test.each(CASES)("%s", (code, wrong, fix, almost) => {
   expect(findProblems(good).filter((problem) => problem.code === code)).toEqual([]);
 });
 
+test("every upper-case word in a command is a placeholder, and such a command has no --yes and no edit", () => {
+  const fixes = CASES.flatMap(([, wrong]) => {
+    const fixture = new FleetFixture();
+    wrong(fixture);
+    return findProblems(fixture).flatMap(({ fix }) => fix);
+  });
+  for (const fix of fixes) {
+    const { argv, placeholders = [] } = fix;
+    const words = argv.flatMap((word) => word.match(/(?<![\w-])[A-Z][A-Z_]+(?![\w-])/g) ?? []);
+    expect(new Set(words.filter((word) => word !== "NAT")), formatFix(fix)).toEqual(new Set(placeholders));
+    if (placeholders.length > 0) expect([argv.includes("--yes"), listFixEdits([fix])]).toEqual([false, []]);
+  }
+});
+
 test.each(CASES)("status is not healthier than doctor for %s", (_code, wrong) => {
   const fixture = new FleetFixture();
   wrong(fixture);
@@ -62,7 +76,7 @@ const MANUAL_CHECKS = `
   IC0305 IC0416 IC0417 IC0418 IC0419 IC0627 IC0808
   IC0215 IC0216 IC0217 IC0218 IC0219 IC0913
   IC0630 IC0631 IC0632 IC0633 IC0634 IC0635 IC0636 IC0637 IC0638 IC0640 IC0641
-  IC0511 IC0108 IC0650
+  IC0511 IC0108 IC0650 IC0809
 `
   .trim()
   .split(/\s+/);

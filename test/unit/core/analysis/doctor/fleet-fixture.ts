@@ -221,6 +221,11 @@ export class FleetFixture {
     return this;
   }
 
+  /** Checks whether a table has a row with the given name. */
+  has(database: DatabaseId, table: string, name: string): boolean {
+    return this.#rows(database, table).some((row) => getRowName(row) === name);
+  }
+
   /** Deletes the named rows, or all rows if no name is given. */
   drop(database: DatabaseId, table: string, ...names: readonly string[]): this {
     const rows = this.#rows(database, table);

@@ -119,7 +119,11 @@ test("attributes a route with a link-local next hop to its router, and does not 
 
 test.each([
   ["23.03.1", "NB_Global . options:ic-route-blacklist=10.0.2.0/24", /does not need to advertise or learn/],
-  ["26.03.1", "Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.2.0/24", /^$/],
+  [
+    "26.03.1",
+    "Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.2.0/24",
+    /^the router does not need to reach these addresses in the other zone$/,
+  ],
   ["unknown", "Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.2.0/24", /OVN 26.03 or later/],
 ])("for overlapping networks under OVN release %s, suggests setting %s", (release, setting, condition) => {
   const fixture = buildOvnFleet(release).set("az1.nb", "Logical_Router_Port", "lr1-ls1", {

@@ -2,10 +2,15 @@
 // not automatic.
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
-import { listFixEdits } from "#core/analysis/fixes/automatic-fixes";
+import {
+  listFixEdits,
+  removeKeyFix,
+  requireReviewOfPlaceholders,
+} from "#core/analysis/fixes/automatic-fixes";
 import { FleetState } from "#core/deployment/state/fleet-state";
 import { formatGatewayDrainOption } from "#core/model/index";
-import { nbUuid } from "./cases/mutations.ts";
+import type { FixtureMutation } from "./cases/mutations.ts";
+import { addOtherTenantPort, nbUuid, noChange } from "./cases/mutations.ts";
 import { FleetFixture } from "./fleet-fixture.ts";
 
 /** Returns the commands that a check suggests, and asserts that `doctor --fix` would not apply them. */
@@ -125,4 +130,101 @@ test("does not automatically delete a stale switch that has a local port", () =>
   fixture.add("az1.nb", "Logical_Switch", { name: "ts2", other_config: { "interconn-ts": "ts2" } });
   fixture.add("az2.nb", "Logical_Switch", { name: "ts2", other_config: { "interconn-ts": "ts2" } });
   expect(listManualCommands(fixture, "IC0706")).toHaveLength(2);
+});
+
+test("a placeholder removes the edit of an automatic fix", () => {
+  const fix = removeKeyFix("az1", { database: "nb", table: "Logical_Router", uuid: "", name: "" }, "KEY");
+  expect(listFixEdits([requireReviewOfPlaceholders(fix)])).toHaveLength(1);
+  expect(listFixEdits([requireReviewOfPlaceholders({ ...fix, placeholders: ["KEY"] })])).toEqual([]);
+});
+
+/** Adds a router whose disconnected port has the subnet of ts1, and the empty transit switch ts2. */
+const addDisconnectedRouter = (port: string) =>
+  assignGateway(
+    new FleetFixture()
+      .add("ic.nb", "Transit_Switch", { name: "ts2" })
+      .add("az1.nb", "Logical_Router", { name: "vpc", ports: [port] })
+      .add("az1.nb", "Logical_Router_Port", {
+        name: port,
+        mac: "aa:aa:aa:aa:cc:01",
+        networks: ["169.254.100.7/24"],
+      }),
+    port,
+    "gw1",
+  );
+
+const reserve = (transitSwitch: string, owner: string) => (fixture: FleetFixture) =>
+  fixture.set("ic.nb", "Transit_Switch", transitSwitch, {
+    external_ids: { "ovn-ic-address:169.254.100.7/24": owner },
+  });
+
+const register = (fixture: FleetFixture) =>
+  fixture.add("ic.sb", "Port_Binding", {
+    logical_port: "old",
+    transit_switch: "ts2",
+    availability_zone: "az1",
+    tunnel_key: 1,
+    address: "aa:aa:aa:aa:cc:01 169.254.100.7/24",
+    external_ids: { "router-id": nbUuid("Logical_Router", "vpc") },
+  });
+
+test.each<[title: string, port: string, mutate: FixtureMutation, transitSwitch: string | null]>([
+  ["only an equal subnet", "uplink", noChange, null],
+  ["a reservation of another router", "uplink", reserve("ts2", "az1/lr1"), null],
+  ["a name that only ends like a switch", "lrp-vpc-prod-ts1", noChange, null],
+  ["the name of a switch in another subnet", "lrp-vpc-ts2", addOtherTenantPort("169.254.200.2"), null],
+  ["links to two switches", "lrp-vpc-ts2", reserve("ts1", "az1/vpc"), null],
+  ["a reservation", "uplink", reserve("ts2", "az1/vpc"), "ts2"],
+  ["a row in IC-SB", "uplink", register, "ts2"],
+  ["the name that attach assigns", "lrp-vpc-ts2", noChange, "ts2"],
+])(
+  "for a disconnected port with %s, suggests a switch only on evidence",
+  (_, port, mutate, transitSwitch) => {
+    const fixture = addDisconnectedRouter(port);
+    mutate(fixture);
+    expect(listManualCommands(fixture, "IC0414")).toEqual(
+      transitSwitch === null
+        ? ["--may-exist ts-add SWITCH", `attach --router-port ${port} vpc SWITCH`]
+        : [`attach --yes --router-port ${port} vpc ${transitSwitch}`],
+    );
+  },
+);
+
+test("does not connect a switch port to the only free router port, which belongs to another tenant", () => {
+  const fixture = addDisconnectedRouter("uplink")
+    .drop("az1.nb", "Logical_Router_Port", "lr1-ts1")
+    .set("az1.nb", "Logical_Router", "lr1", { ports: ["lr1-ls1"] });
+  expect(listManualCommands(fixture, "IC0401")).toEqual([
+    "set Logical_Switch_Port ts1-az1 options:router-port=ROUTER_PORT",
+  ]);
+});
+
+/** Builds a zone with two gateways, whose transit port has none. */
+const buildTwoGateways = () =>
+  new FleetFixture()
+    .drop("az1.sb", "Port_Binding", "cr-lr1-ts1")
+    .add("az1.sb", "Encap", { _uuid: "gw3", type: "geneve", ip: "10.255.0.3", chassis_name: "gw3" })
+    .add("az1.sb", "Chassis", { name: "gw3", encaps: ["gw3"], other_config: { "is-interconn": "true" } });
+
+test("does not choose between two gateways", () => {
+  expect(listManualCommands(buildTwoGateways(), "IC0403")).toEqual([
+    "lrp-set-gateway-chassis lr1-ts1 CHASSIS",
+  ]);
+});
+
+test("keeps a gateway router on its chassis when it suggests unpinning the router", () => {
+  const fixture = buildTwoGateways().set("az1.nb", "Logical_Router", "lr1", { options: { chassis: "gw3" } });
+  expect(listManualCommands(fixture, "IC0406").at(-1)).toBe("lrp-set-gateway-chassis lr1-ts1 gw3");
+});
+
+test.each(["IC0404", "IC0415"])("%s does not edit an HA chassis group that another router uses", (code) => {
+  const fixture = buildUnclaimedPort()
+    .add("az1.nb", "HA_Chassis", { _uuid: "gone", chassis_name: "gone" })
+    .add("az1.nb", "HA_Chassis_Group", { name: "shared", ha_chassis: ["gone"] })
+    .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { ha_chassis_group: "shared" })
+    .add("az1.nb", "Logical_Router", { name: "vpc", ports: ["uplink"] })
+    .add("az1.nb", "Logical_Router_Port", { name: "uplink", ha_chassis_group: "shared" });
+  expect(listManualCommands(fixture, code)).toEqual([
+    "-- --id=@group get HA_Chassis_Group GROUP -- set Logical_Router_Port lr1-ts1 ha_chassis_group=@group",
+  ]);
 });

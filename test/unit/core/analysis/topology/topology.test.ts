@@ -222,12 +222,9 @@ describe("overlayTopologies", () => {
 test("filtering by zone keeps its transit switches and their other zones", () => {
   const fixture = new FleetFixture().add("ic.nb", "Transit_Switch", { name: "ts2" });
   const all = buildFixtureTopology(fixture);
-  expect(filterTopology(all, { zones: ["az1"] }).transits.map(({ name }) => name)).toEqual(["ts1"]);
-  expect(filterTopology(all, { zones: ["az1"] }).zones.map(({ name }) => name)).toEqual(["az1", "az2"]);
-  // A zone without ports appears only in the unfiltered topology.
-  const lonely = { ...all, transits: [] };
-  expect(filterTopology(lonely, {}).zones.map(({ name }) => name)).toEqual(["az1", "az2"]);
-  expect(filterTopology(all, { transits: ["ts2"] })).toMatchObject({ zones: [], routes: [] });
+  expect(filterTopology(all, ["az1"]).transits.map(({ name }) => name)).toEqual(["ts1"]);
+  expect(filterTopology(all, ["az1"]).zones.map(({ name }) => name)).toEqual(["az1", "az2"]);
+  expect(filterTopology(all, ["az9"])).toMatchObject({ zones: [], transits: [], routes: [] });
 });
 
 test("orderMatrix groups similar rows and columns and puts empty rows last", () => {

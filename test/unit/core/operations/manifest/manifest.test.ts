@@ -9,9 +9,15 @@ import { FleetState } from "#core/deployment/state/fleet-state";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import type { Manifest } from "#core/operations/manifest/index";
-import { exportManifest, planIcApply, planZoneApply } from "#core/operations/manifest/index";
+import {
+  exportManifest,
+  listDesiredAttachments,
+  planIcApply,
+  planZoneApply,
+} from "#core/operations/manifest/index";
 import { simulateEdit } from "#core/operations/pipeline/simulate-edit";
 import { toFleetState } from "#test/harness/memory/dumps";
+import type { FixtureRows } from "#test/harness/memory/memory-zone";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 import { buildFleetDumps } from "#test/unit/core/deployment/state/dump-fixtures";
 
@@ -83,7 +89,11 @@ type GeneratedManifest = typeof manifestArbitrary extends fc.Arbitrary<infer T> 
 const at = <T>(values: readonly T[], i: number): T => values[i % values.length] as T;
 
 /** @param isThere false to build only the zone's routers and switches, without the IC configuration */
-function buildFleet(given: GeneratedManifest, isThere: boolean): MemoryZone {
+function buildFleet(
+  given: GeneratedManifest,
+  isThere: boolean,
+  transform = (rows: FixtureRows) => rows,
+): MemoryZone {
   const { switches, routers, own } = given;
   const joints = own.flatMap((router, i) =>
     switches.flatMap((ts, j) => {
@@ -109,71 +119,89 @@ function buildFleet(given: GeneratedManifest, isThere: boolean): MemoryZone {
   const groups = given.groups.flatMap((chassis, i) =>
     joints.some(({ group }) => group === i) ? [{ name: `group ${i}`, chassis: Object.entries(chassis) }] : [],
   );
-  return new MemoryZone({
-    icNb: {
-      IC_NB_Global: [{ options: isThere ? given.options : {} }],
-      Transit_Switch_Port: (isThere ? switches : []).map((ts, i) => ({
-        ...at(given.switchPorts, i),
-        name: `tsp ${ts}`,
-      })),
-      Transit_Switch: (isThere ? switches : []).map((ts, i) => ({
-        ...at(given.transits, i),
-        name: ts,
-        ports: [`tsp ${ts}`],
-      })),
-      Transit_Router_Port: (isThere ? routers : []).map((tr, i) => ({
-        ...at(given.routerPorts, i),
-        name: `trp ${tr}`,
-        tr_uuid: "00000000-0000-4000-8000-000000000000",
-      })),
-      Transit_Router: (isThere ? routers : []).map((tr, i) => ({
-        ...at(given.transits, i + 7),
-        name: tr,
-        ports: [`trp ${tr}`],
-      })),
-    },
-    icSb: { Availability_Zone: [{ name: "az1" }] },
-    sb: { SB_Global: [{}] },
-    nb: {
-      NB_Global: [{ name: "az1", options: { other: "x", ...(isThere ? given.zoneOptions : {}) } }],
-      Gateway_Chassis: joints.flatMap(gatewaysOf),
-      HA_Chassis: groups.flatMap(({ name: group, chassis }) =>
-        chassis.map(([chassis_name, priority]) => ({
-          _uuid: `${group} ${chassis_name}`,
-          chassis_name,
-          priority,
+  return new MemoryZone(
+    transform({
+      icNb: {
+        IC_NB_Global: [{ options: isThere ? given.options : {} }],
+        Transit_Switch_Port: (isThere ? switches : []).map((ts, i) => ({
+          ...at(given.switchPorts, i),
+          name: `tsp ${ts}`,
         })),
-      ),
-      HA_Chassis_Group: groups.map(({ name: group, chassis }) => ({
-        name: group,
-        ha_chassis: chassis.map(([chassis_name]) => `${group} ${chassis_name}`),
-      })),
-      Logical_Router_Port: joints.map((joint) => ({
-        name: joint.port,
-        networks: joint.networks,
-        mac: joint.mac,
-        options: joint.options,
-        gateway_chassis: gatewaysOf(joint).map((one) => one.name),
-        ha_chassis_group: groupOf(joint),
-      })),
-      Logical_Router: own.map((router) => ({
-        name: router,
-        ports: joints.filter((one) => one.router === router).map(({ port }) => port),
-      })),
-      Logical_Switch_Port: joints.map(({ other, port }) => ({
-        name: other,
-        type: "router",
-        addresses: ["router"],
-        options: { "router-port": port },
-      })),
-      // In a real deployment, the controller creates the logical switches for the transit switches.
-      Logical_Switch: switches.map((ts) => ({
-        name: ts,
-        other_config: { "interconn-ts": ts },
-        ports: joints.filter((one) => one.ts === ts).map(({ other }) => other),
-      })),
-    },
+        Transit_Switch: (isThere ? switches : []).map((ts, i) => ({
+          ...at(given.transits, i),
+          name: ts,
+          ports: [`tsp ${ts}`],
+        })),
+        Transit_Router_Port: (isThere ? routers : []).map((tr, i) => ({
+          ...at(given.routerPorts, i),
+          name: `trp ${tr}`,
+          tr_uuid: "00000000-0000-4000-8000-000000000000",
+        })),
+        Transit_Router: (isThere ? routers : []).map((tr, i) => ({
+          ...at(given.transits, i + 7),
+          name: tr,
+          ports: [`trp ${tr}`],
+        })),
+      },
+      icSb: { Availability_Zone: [{ name: "az1" }] },
+      sb: { SB_Global: [{}] },
+      nb: {
+        NB_Global: [{ name: "az1", options: { other: "x", ...(isThere ? given.zoneOptions : {}) } }],
+        Gateway_Chassis: joints.flatMap(gatewaysOf),
+        HA_Chassis: groups.flatMap(({ name: group, chassis }) =>
+          chassis.map(([chassis_name, priority]) => ({
+            _uuid: `${group} ${chassis_name}`,
+            chassis_name,
+            priority,
+          })),
+        ),
+        HA_Chassis_Group: groups.map(({ name: group, chassis }) => ({
+          name: group,
+          ha_chassis: chassis.map(([chassis_name]) => `${group} ${chassis_name}`),
+        })),
+        Logical_Router_Port: joints.map((joint) => ({
+          name: joint.port,
+          networks: joint.networks,
+          mac: joint.mac,
+          options: joint.options,
+          gateway_chassis: gatewaysOf(joint).map((one) => one.name),
+          ha_chassis_group: groupOf(joint),
+        })),
+        Logical_Router: own.map((router) => ({
+          name: router,
+          ports: joints.filter((one) => one.router === router).map(({ port }) => port),
+        })),
+        Logical_Switch_Port: joints.map(({ other, port }) => ({
+          name: other,
+          type: "router",
+          addresses: ["router"],
+          options: { "router-port": port },
+        })),
+        // In a real deployment, the controller creates the logical switches for the transit switches.
+        Logical_Switch: switches.map((ts) => ({
+          name: ts,
+          other_config: { "interconn-ts": ts },
+          ports: joints.filter((one) => one.ts === ts).map(({ other }) => other),
+        })),
+      },
+    }),
+  );
+}
+
+/** Reverses the rows of each table, and gives all rows other UUIDs. */
+function reorderRows(fixture: FixtureRows): FixtureRows {
+  const references = ["ports", "gateway_chassis", "ha_chassis", "ha_chassis_group"];
+  const relabel = (label: unknown): unknown =>
+    Array.isArray(label) ? label.map(relabel) : label && `other ${label}`;
+  const mapValues = <T>(record: Record<string, T>, map: (value: T, key: string) => unknown) =>
+    Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value, key)]));
+  const copyRow = (row: Record<string, unknown>) => ({
+    ...mapValues(row, (value, column) => (references.includes(column) ? relabel(value) : value)),
+    _uuid: relabel(row["_uuid"] ?? row["name"] ?? "row"),
   });
+  return mapValues(fixture as Record<string, Record<string, Record<string, unknown>[]>>, (tables) =>
+    mapValues(tables, (rows) => rows.toReversed().map(copyRow)),
+  );
 }
 
 const OWNERSHIP_PREFIX = "ovn-ic-apply";
@@ -203,14 +231,15 @@ test("applying an exported manifest recreates the configuration", async () => {
     fc.asyncProperty(manifestArbitrary, async (given) => {
       const [whole, empty] = [buildFleet(given, true).databases, buildFleet(given, false).databases];
       const file: Manifest = parse(toYaml(exportManifest(toFleetState({ databases: whole }))));
-      const global = await simulateEdit(planIcApply(file), empty.icNb);
+      const global = await simulateEdit(planIcApply([file]), empty.icNb);
       expect(normalizeRows("icNb", (table) => global.rows.table(table))).toEqual(
         normalizeRows("icNb", (table) => whole.icNb.store(table)),
       );
+      const specs = new Map([["default", file.zones?.["az1"] ?? {}]]);
       const edit = planZoneApply({
         zone: "az1",
-        owner: "default",
-        spec: file.zones?.["az1"] ?? {},
+        specs,
+        attachments: listDesiredAttachments(specs),
         prune: false,
         defaultGateways: [{ chassis: "unused", priority: 1 }],
       });
@@ -219,8 +248,19 @@ test("applying an exported manifest recreates the configuration", async () => {
         normalizeRows("nb", (table) => whole.nb.store(table)),
       );
       // Applying the manifest again changes nothing.
-      expect((await simulateEdit(planIcApply(file), whole.icNb)).changes).toEqual([]);
+      expect((await simulateEdit(planIcApply([file]), whole.icNb)).changes).toEqual([]);
       expect((await simulateEdit(edit, whole.nb)).changes).toEqual([]);
+    }),
+  );
+});
+
+test("the YAML has no aliases, and does not depend on the UUIDs and the order of rows", () => {
+  fc.assert(
+    fc.property(manifestArbitrary, (given) => {
+      const { databases } = buildFleet(given, true);
+      const text = toYaml(exportManifest(toFleetState({ databases })));
+      expect(() => parse(text, { maxAliasCount: 0 })).not.toThrow();
+      expect(toYaml(exportManifest(toFleetState(buildFleet(given, true, reorderRows))))).toBe(text);
     }),
   );
 });

@@ -1,7 +1,12 @@
 /** Applies sequences of manifests to in-memory databases. */
 import { expect, test } from "vitest";
 import type { KeyValues, Manifest, ZoneManifest } from "#core/operations/manifest/index";
-import { planIcApply, planIcPrune, planZoneApply } from "#core/operations/manifest/index";
+import {
+  listDesiredAttachments,
+  planIcApply,
+  planIcPrune,
+  planZoneApply,
+} from "#core/operations/manifest/index";
 import { applyEdit } from "#core/operations/pipeline/simulate-edit";
 import { setZoneDrained } from "#core/operations/zone/zone-edits";
 import { copyDatabase } from "#core/sync/simulation/index";
@@ -19,13 +24,17 @@ function createZone(options: Record<string, string> = {}) {
     },
   }).databases;
   const [nb, icNb] = [copyDatabase("nb", databases.nb), copyDatabase("icNb", databases.icNb)];
-  const apply = (spec: ZoneManifest, owner = "default", prune = false) =>
-    applyEdit(planZoneApply({ zone: "az1", owner, spec, prune, defaultGateways: [] }), nb);
+  const applyAll = (sections: Record<string, ZoneManifest>, prune = false) => {
+    const specs = new Map(Object.entries(sections));
+    const attachments = listDesiredAttachments(specs);
+    return applyEdit(planZoneApply({ zone: "az1", specs, attachments, prune, defaultGateways: [] }), nb);
+  };
+  const apply = (spec: ZoneManifest, owner = "default", prune = false) => applyAll({ [owner]: spec }, prune);
   const listOptions = (table: "NB_Global" | "Logical_Router" | "Logical_Router_Port") =>
     Object.fromEntries([...nb.table(table)].flatMap((row) => [...row.options]));
   const drain = (undo: boolean) =>
     applyEdit({ database: "nb", zone: "az1", fill: (txn) => setZoneDrained(txn, undo) }, nb);
-  return { nb, icNb, apply, listOptions, drain };
+  return { nb, icNb, apply, applyAll, listOptions, drain };
 }
 
 test.each<[string, Record<string, string>, KeyValues, Record<string, string>]>([
@@ -53,6 +62,22 @@ test("a manifest can repeat another manifest's key, but cannot change or remove 
   );
   await apply({}, "second", true);
   expect(listOptions("NB_Global")).toEqual({ key: "a" });
+});
+
+test("a key that moves between manifests that are applied together keeps its earlier value", async () => {
+  const { apply, applyAll, listOptions } = createZone({ key: "original" });
+  await apply({ options: { key: "a" } }, "first");
+  await applyAll({ second: { options: { key: "b" } }, first: {} });
+  expect((await apply({}, "first")).changes).toEqual([]);
+  expect(listOptions("NB_Global")).toEqual({ key: "b" });
+  await apply({}, "second");
+  expect(listOptions("NB_Global")).toEqual({ key: "original" });
+});
+
+test("manifests that are applied together cannot give a key different values", async () => {
+  await expect(
+    createZone().applyAll({ a: { options: { key: 1 } }, b: { options: { key: 2 } } }),
+  ).rejects.toThrow('manifests "a" and "b" have different values');
 });
 
 test("an omitted attachment keeps its filters until its own manifest prunes it", async () => {
@@ -93,7 +118,7 @@ test("a port with an HA chassis group pins the router's NAT rules to the uplink"
 test("IC-NB keys and rows are removed only by the manifest that wrote them", async () => {
   const { icNb } = createZone();
   const apply = async (manifest: Omit<Manifest, "version">) => {
-    for (const plan of [planIcApply, planIcPrune]) await applyEdit(plan({ version: 1, ...manifest }), icNb);
+    for (const plan of [planIcApply, planIcPrune]) await applyEdit(plan([{ version: 1, ...manifest }]), icNb);
     return [
       ...[...icNb.table("IC_NB_Global")].flatMap(({ options }) => [...options.keys()]),
       ...[...icNb.table("Transit_Switch")].flatMap(({ name, other_config }) => [

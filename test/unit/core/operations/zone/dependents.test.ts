@@ -19,11 +19,16 @@ test("lists load balancers that reference a renamed zone, each with a command to
     nb: {
       NB_Global: [{ name: "az1" }],
       Load_Balancer: [
-        { name: "other", vips: { "10.9.0.1:80": "10.0.2.6:80" } },
+        {
+          name: "other",
+          vips: { "10.9.0.1:80": "10.0.2.5:80" },
+          ip_port_mappings: { "10.0.2.5": "other-tenant:10.0.2.9:az3" },
+        },
         {
           _uuid: "00000000-0000-4000-8000-000000000001",
           name: "web",
           vips: { "10.9.0.2:80": "10.0.1.5:80,10.0.2.5:80" },
+          ip_port_mappings: { "10.0.2.5": "vm2:10.0.2.9:az2" },
         },
       ],
     },

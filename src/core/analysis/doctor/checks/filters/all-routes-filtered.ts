@@ -1,19 +1,22 @@
 import { defineRejectedRouteCheck } from "#core/analysis/doctor/framework/rejected-route-check";
 import type { RejectionGroup } from "#core/analysis/doctor/framework/zone-dry-run";
+import { getFilteredRows } from "#core/analysis/doctor/shared/prefix-filters";
 import { suggestRouteFix } from "#core/analysis/explain/index";
-import type { LoadedZone } from "#core/deployment/state/fleet-state";
+import { getAllDomainRows } from "#core/deployment/domain-rows";
+import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
 import type { Diagnostic, ReasonCode } from "#core/model/index";
-import { isLearnedRoute } from "#core/model/index";
+import { isLearnedRoute, listStaticRoutes } from "#core/model/index";
 
 export const allRoutesFiltered = defineRejectedRouteCheck({
   code: "IC0508",
   name: "all-routes-filtered",
   severity: "warning",
   title: "a filter blocks all routes to or from a zone",
+  needsAllDomains: true,
   reasons: ["deny-list", "allow-list", "tag"],
   isPersistent: blocksAllRoutes,
   because: ({ decidedBy, example }) =>
-    `blocked by ${decidedBy?.option}=${decidedBy?.value}, so the zone does not ${isRemoteRoute(example) ? "learn" : "advertise"} any routes`,
+    `blocked by ${decidedBy?.option}=${decidedBy?.value}, so the zone does not ${isRemoteRoute(example) ? "learn" : "advertise"} any routes${decidedBy?.table === "NB_Global" ? "" : " in this routing domain"}`,
   fix: ({ reason, decidedBy, example }, { name: zone, view }) => {
     const [prefix = ""] = example.text.split(" ");
     const fix = decidedBy === undefined ? null : suggestRouteFix(view, { reason, decidedBy }, { prefix });
@@ -58,12 +61,17 @@ function hasUnusableRoutes(all: readonly RejectionGroup[], isLearning: boolean):
  */
 function blocksAllRoutes(
   { reason, decidedBy, example }: RejectionGroup,
-  { view }: LoadedZone,
+  { name, view }: LoadedZone,
   all: readonly RejectionGroup[],
+  fleet: FleetState,
 ): boolean {
-  if (hasUnusableRoutes(all, isRemoteRoute(example))) return false;
+  const domain = getFilteredRows(fleet, decidedBy ?? example.subject);
+  const related = all.filter(
+    (other) => domain === getAllDomainRows(fleet) || domain === getFilteredRows(fleet, other.example.subject),
+  );
+  if (hasUnusableRoutes(related, isRemoteRoute(example))) return false;
   if (reason === "allow-list" && view.getPrefixList(decidedBy?.value).prefixes.length === 0) return false;
   return isRemoteRoute(example)
-    ? ![...view.nb.Logical_Router_Static_Route].some(isLearnedRoute)
-    : view.icSbIndexes.routeByZone.count(view.zone ?? "") === 0;
+    ? !domain.listRouters(name).some(({ router }) => listStaticRoutes(view, router).some(isLearnedRoute))
+    : ![...domain.listRoutes()].some((route) => view.isOwnRow(route));
 }

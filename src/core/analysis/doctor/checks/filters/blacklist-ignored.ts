@@ -20,7 +20,10 @@ export const blacklistIgnored: ZoneCheck = {
       text: `ic-route-blacklist (${old}) is ignored because ic-route-denylist (${current}) is also set`,
       rows: [subject],
       fix: [
-        setOptionFix({ name, view }, subject, "ic-route-denylist", both.join(",")),
+        {
+          ...setOptionFix({ name, view }, subject, "ic-route-denylist", both.join(",")),
+          condition: `all routers of the zone should filter ${old}`,
+        },
         removeOptionFix({ name, view }, subject, "ic-route-blacklist"),
       ],
     };

@@ -7,6 +7,7 @@ import {
   getRouterFilter,
 } from "#core/analysis/doctor/shared/prefix-filters";
 import { setOptionFix } from "#core/analysis/fixes/fixes";
+import { getDomainRows, listRouterDomains } from "#core/deployment/domain-rows";
 import { isTransitPort, listRouterPorts, networkKey } from "#core/model/index";
 
 const DEFAULT_PREFIXES = { 4: "0.0.0.0/0", 6: "::/0" } as const;
@@ -17,12 +18,11 @@ export const filterBlocksFamily: ZoneCheck = {
   name: "filter-blocks-family",
   severity: "warning",
   title: "an allow list blocks all IPv4 or all IPv6 routes",
-  *findIn({ name, view }) {
-    const offered = firstPrefixPerFamily(
-      (function* () {
-        for (const route of view.icSb.Route) if (route.availability_zone !== view.zone) yield route.ip_prefix;
-      })(),
-    );
+  *findIn({ name, view }, _planned, fleet) {
+    const listOffered = function* (router: string) {
+      for (const route of getDomainRows(fleet, listRouterDomains(fleet, name, router)).listRoutes())
+        if (route.availability_zone !== view.zone) yield route.ip_prefix;
+    };
     for (const router of view.nb.Logical_Router) {
       const ports = listRouterPorts(view, router);
       const transit = ports.filter((port) => isTransitPort(view, router, port));
@@ -36,12 +36,17 @@ export const filterBlocksFamily: ZoneCheck = {
           const families = new Set(lists.flatMap(({ list }) => list.prefixes).map(({ family }) => family));
           if (filter === undefined || families.size !== 1) continue;
           const other = families.has(4) ? 6 : 4;
-          const blocked = (option.endsWith("adv") ? own : offered)[other];
+          const blocked = (option.endsWith("adv") ? own : firstPrefixPerFamily(listOffered(router.name)))[
+            other
+          ];
           if (blocked === undefined) continue;
           const text = `${describeFilter(filter)} has no IPv${other} prefix and blocks all IPv${other} routes, e.g. ${networkKey(blocked)}`;
           const all = `${filter.value},${DEFAULT_PREFIXES[other]}`;
           yield createFilterFinding(name, filter, text, [
-            setOptionFix({ name, view }, filter.subject, option, all),
+            {
+              ...setOptionFix({ name, view }, filter.subject, option, all),
+              condition: `all IPv${other} routes should pass`,
+            },
           ]);
         }
       }

@@ -3,6 +3,7 @@ import {
   createFilterFinding,
   DENY_LIST_OPTIONS,
   describeFilter,
+  getFilteredRows,
   isOptionSet,
   listFilters,
   ZONE_DENY_LIST_OPTIONS,
@@ -19,11 +20,9 @@ export const filterWithoutEffect: ZoneCheck = {
   name: "filter-without-effect",
   severity: "info",
   title: "a deny list matches no routes",
-  *findIn({ name, view }, { rejections }) {
+  needsAllDomains: true,
+  *findIn({ name, view }, { rejections }, fleet) {
     if (!isTrue(view.options.get("ic-route-learn")) || !isTrue(view.options.get("ic-route-adv"))) return;
-    const others =
-      view.icSb.Route.size - (view.zone === null ? 0 : view.icSbIndexes.routeByZone.count(view.zone));
-    if (others === 0) return;
     const hidden = isOptionSet(view, "ic-route-denylist") ? ["ic-route-blacklist"] : [];
     for (const filter of listFilters(view, DENY_LIST_OPTIONS, ZONE_DENY_LIST_OPTIONS)) {
       const { subject, option, list } = filter;
@@ -32,7 +31,8 @@ export const filterWithoutEffect: ZoneCheck = {
         ({ reason, decidedBy }) =>
           reason === "deny-list" && decidedBy?.uuid === subject.uuid && decidedBy.option === option,
       );
-      if (hits) continue;
+      if (hits || [...getFilteredRows(fleet, subject).listRoutes()].every((route) => view.isOwnRow(route)))
+        continue;
       const remove = removeOptionFix({ name, view }, subject, option);
       const text = `${describeFilter(filter)} currently matches no routes`;
       yield createFilterFinding(name, filter, text, [

@@ -48,5 +48,6 @@ function suggestFixes(zone: Pick<LoadedZone, "name" | "view">, ignored: OptionRe
     return [{ ...remove, condition: "the option is not needed" }];
   const entries = `${zone.view.options.get("ic-route-blacklist") ?? ""},${ignored.value}`.split(",");
   const merged = new Set(entries.map((entry) => entry.trim()).filter((entry) => entry !== ""));
-  return [setOptionFix(zone, ignored, "ic-route-blacklist", [...merged].join()), remove];
+  const enforce = setOptionFix(zone, ignored, "ic-route-blacklist", [...merged].join());
+  return [{ ...enforce, condition: `all routers of the zone should filter ${ignored.value}` }, remove];
 }

@@ -21,20 +21,28 @@ export const encapTypeMismatch: FleetCheck = {
       const types = listEncapTypes(ic, gateways);
       const switches = new Set(icSbIndexes.portByZone.find(uuid).map((port) => port.transit_switch));
       const [first] = gateways;
-      return first === undefined || types.length === 0 ? [] : [{ name, first, types, switches }];
+      return first === undefined || types.length === 0 ? [] : [{ name, first, gateways, types, switches }];
     });
     for (const [i, one] of zones.entries()) {
       for (const other of zones.slice(i + 1)) {
         const isJoined = [...one.switches].some((name) => other.switches.has(name));
         if (!isJoined || selectEncapType(one.types, other.types) !== null) continue;
-        const [wanted = "geneve"] = one.types;
+        // Geneve is preferred. A gateway keeps its types, because its other tunnels use them.
+        const [model, changed] = other.types.includes("geneve") ? [other, one] : [one, other];
+        const wanted = model.types.includes("geneve") ? "geneve" : model.types[0];
         yield {
           zone: null,
           text:
             `zones ${one.name} and ${other.name} have no encapsulation type in common: ` +
             `${one.name} uses ${one.types.join(", ")}; ${other.name} uses ${other.types.join(", ")}`,
           rows: [one.first, other.first].map(icGatewayRef),
-          fix: [chassisSettingFix(other.name, other.first, `ovn-encap-type=${wanted}`)],
+          fix: changed.gateways.map((gateway) =>
+            chassisSettingFix(
+              changed.name,
+              gateway,
+              `ovn-encap-type=${[wanted, ...listEncapTypes(ic, [gateway])].join()}`,
+            ),
+          ),
         };
       }
     }

@@ -19,5 +19,12 @@ export const gatewayFiltered = defineDiagnosticCheck({
     return isUsed && !view.sbIndexes.chassisByName.has(subject.name) ? "warning" : "info";
   },
   fix: ({ decidedBy }, zone) =>
-    decidedBy?.option === undefined ? [] : [removeOptionFix(zone, decidedBy, decidedBy.option)],
+    decidedBy?.option === undefined
+      ? []
+      : [
+          {
+            ...removeOptionFix(zone, decidedBy, decidedBy.option),
+            condition: "the zone should accept all gateways that this option rejects",
+          },
+        ],
 });

@@ -19,9 +19,10 @@ export const gatewayMissing: FleetCheck = {
       if (view !== null && listGatewayChassis(view).length > 0) continue;
       const chassis =
         view === null ? [] : [...view.sb.Chassis].filter((one) => isLocalChassis(view, one.name));
-      const [first = { name: "", hostname: "" }] = chassis;
+      // The operator must choose among several chassis.
+      const [only = { name: "", hostname: "" }] = chassis.length === 1 ? chassis : [];
       const known = chassis.length === 0 ? "no chassis found" : "no chassis sets ovn-is-interconn";
-      const fix = chassisSettingFix(name, first, "ovn-is-interconn=true");
+      const fix = chassisSettingFix(name, only, "ovn-is-interconn=true");
       yield {
         zone: name,
         text: `zone ${name} is unreachable: it has ${view === null ? "no registered gateway" : `no interconnection gateway (${known})`}`,

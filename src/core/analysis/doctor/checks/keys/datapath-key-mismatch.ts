@@ -1,7 +1,10 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
-import { nbctlFix, recomputeNorthdFix } from "#core/analysis/fixes/fixes";
+import { getSbDatapathKeys } from "#core/analysis/doctor/shared/tunnel-keys";
+import { nbctlFix, recomputeNorthdFix, syncOnceFix } from "#core/analysis/fixes/fixes";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { findSwitchForTransitSwitch, switchRef } from "#core/model/index";
+import { listKeyOwners } from "#core/sync/plan/index";
+import type { Fix } from "#core/util/problem";
 
 export const datapathKeyMismatch: ZoneCheck = {
   code: "IC0804",
@@ -10,9 +13,7 @@ export const datapathKeyMismatch: ZoneCheck = {
   awaits: "northd",
   title: "a transit switch has different tunnel keys in a zone and in IC-SB",
   *findIn({ name: zone, view }) {
-    const keys = new Map<string, number>();
-    for (const { nb_uuid, external_ids: ids, tunnel_key: key } of view.sb.Datapath_Binding)
-      keys.set(nb_uuid ?? ids.get("logical-switch") ?? ids.get("logical-router") ?? "", Number(key));
+    const keys = getSbDatapathKeys(view);
     for (const { name } of view.icNb.Transit_Switch) {
       const row = findSwitchForTransitSwitch(view, name);
       const [datapath] = view.icSbIndexes.datapathBySwitch.find(name);
@@ -22,6 +23,8 @@ export const datapathKeyMismatch: ZoneCheck = {
       // ovn-northd is not at fault if the controller has not yet written the tunnel key to
       // `requested-tnl-key`.
       if (key === wanted || row.other_config.get("requested-tnl-key") !== String(wanted)) continue;
+      // Check IC0809 reports a key that is not unique in IC-SB.
+      if (listKeyOwners(view, wanted).length > 1) continue;
       const holder = findKeyRequester(view, String(wanted), row._uuid);
       yield {
         zone,
@@ -30,28 +33,30 @@ export const datapathKeyMismatch: ZoneCheck = {
           (holder === null ? "" : ` (${holder.subject.table} ${holder.subject.name} requests the same key)`),
         rows: [switchRef(row), ...(holder === null ? [] : [holder.subject])],
         ...(holder === null ? {} : { pending: [] }),
-        fix: [
-          holder === null
-            ? recomputeNorthdFix(zone)
-            : nbctlFix(zone, [
-                "remove",
-                holder.subject.table,
-                holder.subject.uuid,
-                holder.column,
-                "requested-tnl-key",
-              ]),
-        ],
+        // ovn-northd 26.03 reassigns a released key only in a recompute.
+        fix: [...(holder === null ? [] : [withdrawRequestFix(zone, holder)]), recomputeNorthdFix(zone)],
       };
     }
   },
 };
 
+/** A switch or router that requests a tunnel key. */
+interface KeyRequester {
+  readonly subject: RowRef;
+  /** The name and the contents of the column that has the request. */
+  readonly column: string;
+  readonly options: ReadonlyMap<string, string>;
+}
+
+/** The controller writes the request of a transit switch or router, and would revert a manual change. */
+function withdrawRequestFix(zone: string, { subject, column, options }: KeyRequester): Fix {
+  return options.has("interconn-ts") || options.has("interconn-tr")
+    ? syncOnceFix(zone)
+    : nbctlFix(zone, ["remove", subject.table, subject.uuid, column, "requested-tnl-key"]);
+}
+
 /** Finds another switch or router that requests `key`. */
-function findKeyRequester(
-  view: ZoneView,
-  key: string,
-  except: string,
-): { readonly subject: RowRef; readonly column: string } | null {
+function findKeyRequester(view: ZoneView, key: string, except: string): KeyRequester | null {
   const describe = (table: string, { _uuid: uuid, name }: { _uuid: string; name: string }): RowRef => ({
     database: "nb",
     table,
@@ -60,9 +65,9 @@ function findKeyRequester(
   });
   for (const row of view.nb.Logical_Switch)
     if (row._uuid !== except && row.other_config.get("requested-tnl-key") === key)
-      return { subject: describe("Logical_Switch", row), column: "other_config" };
+      return { subject: describe("Logical_Switch", row), column: "other_config", options: row.other_config };
   for (const row of view.nb.Logical_Router)
     if (row.options.get("requested-tnl-key") === key)
-      return { subject: describe("Logical_Router", row), column: "options" };
+      return { subject: describe("Logical_Router", row), column: "options", options: row.options };
   return null;
 }

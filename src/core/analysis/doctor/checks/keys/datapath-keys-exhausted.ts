@@ -9,6 +9,7 @@ export const datapathKeysExhausted: ZoneCheck = {
   name: "datapath-keys-exhausted",
   severity: "error",
   title: "a zone is running out of datapath tunnel keys",
+  needsAllDomains: true,
   *findIn({ name, view }) {
     const keys = getMaxDatapathKeys(view);
     const used = view.sb.Datapath_Binding.size;

@@ -20,6 +20,7 @@ export const datapathKeysLimited: ZoneCheck = {
   // to every zone on OVN 25.03. Check IC0802 reports an error when the keys run out.
   severity: "info",
   title: "ovn-northd limits datapath tunnel keys although VXLAN is not in use",
+  needsAllDomains: true,
   *findIn({ name, view }) {
     const keys = getMaxDatapathKeys(view);
     if (keys === null || keys >= VXLAN_DATAPATH_KEY_LIMIT || view.vxlanMode) return;

@@ -5,6 +5,7 @@ export const transitKeysExhausted = defineDiagnosticCheck({
   name: "transit-keys-exhausted",
   severity: "error",
   title: "no tunnel key is available for a transit switch, transit router or port",
+  needsAllDomains: true,
   reasons: ["no-free-tunnel-key"],
   getKey: ({ subject }) => subject.name,
   fix: () => [],

@@ -6,6 +6,7 @@ export const transitKeysLow: FleetCheck = {
   name: "transit-keys-low",
   severity: "warning",
   title: "tunnel keys for transit switches and routers are running low",
+  needsAllDomains: true,
   requires: ["icNb", "icSb"],
   *find({ ic }) {
     const { size, used } = getDatapathKeyUsage(ic);

@@ -35,7 +35,10 @@ export const duplicateRouterPort: ZoneCheck = {
             fix: extra.map((port) => deleteExtraSwitchPortFix(zone, port.name)),
           };
         }
-        const [first, ...others] = distinct.values();
+        // The first port is kept, so it must be one that other zones can reach.
+        const [first, ...others] = [...distinct.values()].sort(
+          (a, b) => Number(a.binding.gateway === "") - Number(b.binding.gateway === ""),
+        );
         if (first === undefined || others.length === 0) continue;
         const all = [first, ...others].map(({ routerPort }) => routerPort);
         yield {

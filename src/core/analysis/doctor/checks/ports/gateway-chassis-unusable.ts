@@ -1,4 +1,5 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
+import { addCondition } from "#core/analysis/fixes/fixes";
 import { removeGatewayFix } from "#core/analysis/fixes/gateway-fixes";
 import { describeUnusableChassis } from "#core/deployment/chassis";
 import { findActiveGateway, listAssignedGateways } from "#core/deployment/gateways";
@@ -11,6 +12,7 @@ export const gatewayChassisUnusable: ZoneCheck = {
   code: "IC0415",
   name: "gateway-chassis-unusable",
   severity: "error",
+  dependsOnGateway: true,
   title: "a transit port lists a gateway chassis that cannot carry traffic between zones",
   leadsTo: "IC0404",
   *findIn(zone) {
@@ -30,7 +32,7 @@ export const gatewayChassisUnusable: ZoneCheck = {
             text: `gateway chassis ${chassis} of port ${port.name} on router ${router.name} ${reason}`,
             rows: [routerPortRef(port)],
             key: `${port.name} ${chassis}`,
-            fix: [removeGatewayFix(zone, port, chassis, condition)],
+            fix: [addCondition(removeGatewayFix(zone, port, chassis), condition)],
           };
         }
       }

@@ -1,5 +1,6 @@
 import { defineDiagnosticCheck } from "#core/analysis/doctor/framework/diagnostic-check";
-import { addGatewayFix, findUnassignedGateway } from "#core/analysis/fixes/gateway-fixes";
+import { addCondition } from "#core/analysis/fixes/fixes";
+import { addGatewayFix, listUnassignedGateways } from "#core/analysis/fixes/gateway-fixes";
 import { findPreferredGateway, resolvePortGateways } from "#core/deployment/gateways";
 import type { Fix } from "#core/util/problem";
 
@@ -8,6 +9,7 @@ export const portNotBound = defineDiagnosticCheck({
   name: "port-not-bound",
   severity: "error",
   awaits: "northd",
+  dependsOnGateway: true,
   title: "a transit switch port is not claimed by any gateway chassis",
   reasons: ["gateway-not-bound"],
   // A working gateway is about to claim the port.
@@ -29,8 +31,8 @@ export const portNotBound = defineDiagnosticCheck({
       host: assigned.hostname || assigned.name,
       condition: "ovn-controller is stopped",
     };
-    return findUnassignedGateway(zone, port) === undefined
+    return listUnassignedGateways(zone, port).length === 0
       ? [start]
-      : [start, { ...addGatewayFix(zone, port), condition: `${assigned.name} cannot be recovered` }];
+      : [start, addCondition(addGatewayFix(zone, port), `${assigned.name} cannot be recovered`)];
   },
 });

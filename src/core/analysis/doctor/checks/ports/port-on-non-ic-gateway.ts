@@ -1,6 +1,6 @@
 import { defineDiagnosticCheck } from "#core/analysis/doctor/framework/diagnostic-check";
-import { chassisSettingFix } from "#core/analysis/fixes/fixes";
-import { addGatewayFix, removeGatewayFix } from "#core/analysis/fixes/gateway-fixes";
+import { addCondition, chassisSettingFix } from "#core/analysis/fixes/fixes";
+import { replaceGatewaysFixes } from "#core/analysis/fixes/gateway-fixes";
 import { findRedirectChassis, listGatewayChassis } from "#core/deployment/chassis";
 import { listAssignedGateways } from "#core/deployment/gateways";
 
@@ -8,6 +8,7 @@ export const portOnNonIcGateway = defineDiagnosticCheck({
   code: "IC0405",
   name: "port-on-non-ic-gateway",
   severity: "error",
+  dependsOnGateway: true,
   title: "a port's gateway chassis is not an interconnection gateway",
   reasons: ["gateway-not-interconn"],
   fix: ({ decidedBy }, zone) => {
@@ -23,8 +24,9 @@ export const portOnNonIcGateway = defineDiagnosticCheck({
     const hasStandby = gateways.some(({ name }) => assigned.includes(name));
     return [
       { ...enable, condition: `${chassis.name} should be an interconnection gateway` },
-      ...(hasStandby ? [] : [{ ...addGatewayFix(zone, port), condition }]),
-      removeGatewayFix(zone, port, chassis.name, condition),
+      ...replaceGatewaysFixes(zone, port, [chassis.name], hasStandby).map((fix) =>
+        addCondition(fix, condition),
+      ),
     ];
   },
 });

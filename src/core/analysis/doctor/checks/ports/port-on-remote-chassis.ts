@@ -1,6 +1,6 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
-import { nbctlFix, uniqueNameOrUuid } from "#core/analysis/fixes/fixes";
-import { addGatewayFix, removeGatewayFix } from "#core/analysis/fixes/gateway-fixes";
+import { addCondition, nbctlFix, uniqueNameOrUuid } from "#core/analysis/fixes/fixes";
+import { replaceGatewaysFixes } from "#core/analysis/fixes/gateway-fixes";
 import { findRedirectChassis, getPinnedChassis } from "#core/deployment/chassis";
 import { listAssignedGateways } from "#core/deployment/gateways";
 import { listInterconnectionPorts } from "#core/deployment/transit-ports";
@@ -44,17 +44,7 @@ export const portOnRemoteChassis: ZoneCheck = {
             `port ${port.name} of router ${router.name} is scheduled on a chassis of another zone (${remote.join(", ")})` +
             (isClaimed ? "" : ", and no local chassis has claimed it"),
           rows: [routerPortRef(port)],
-          fix: [
-            ...(hasLocal
-              ? []
-              : [
-                  {
-                    ...addGatewayFix(zone, port),
-                    condition: "this chassis is connected to the port's network",
-                  },
-                ]),
-            ...remote.map((chassis) => removeGatewayFix(zone, port, chassis, condition)),
-          ],
+          fix: replaceGatewaysFixes(zone, port, remote, hasLocal).map((fix) => addCondition(fix, condition)),
         };
       }
     }

@@ -1,11 +1,7 @@
 import { defineDiagnosticCheck } from "#core/analysis/doctor/framework/diagnostic-check";
 import { isGatewayBindingPending } from "#core/analysis/doctor/shared/northd-progress";
 import { assignFirstGatewayFix } from "#core/analysis/fixes/automatic-fixes";
-import {
-  addGatewayFix,
-  findUnassignedGateway,
-  translatesAddresses,
-} from "#core/analysis/fixes/gateway-fixes";
+import { addGatewayFix, findEvidentGateway, translatesAddresses } from "#core/analysis/fixes/gateway-fixes";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
 import { hasGatewayChassis } from "#core/model/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
@@ -37,7 +33,7 @@ export const portWithoutGateway = defineDiagnosticCheck({
 function buildAutomaticFix(zone: LoadedZone, port: LogicalRouterPort): Fix | null {
   const { nb, nbIndexes } = zone.view;
   const router = nbIndexes.routerByPort.get(port._uuid);
-  const chassis = findUnassignedGateway(zone, port);
+  const chassis = findEvidentGateway(zone, port);
   if (router === undefined || chassis === undefined) return null;
   if (hasGatewayChassis(port) || translatesAddresses(router)) return null;
   const localPorts = nbIndexes.switchPortByRouterPort

@@ -1,4 +1,5 @@
 import { defineDiagnosticCheck } from "#core/analysis/doctor/framework/diagnostic-check";
+import { findFormerSwitch } from "#core/analysis/doctor/shared/former-switches";
 import { nbctlFix, quoteCtlValue } from "#core/analysis/fixes/fixes";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
 import type { Diagnostic } from "#core/model/index";
@@ -14,13 +15,18 @@ export const portWithoutRouter = defineDiagnosticCheck({
 });
 
 /**
- * Suggests a command that connects the switch port to a router port. If exactly one router port is
- * unconnected, the command names that port. Otherwise it contains a placeholder.
+ * Suggests a command that connects the switch port to a router port. The command names a port only if it is the
+ * only unconnected one that was attached to this transit switch. Any other port may belong to another tenant.
  */
 function setRouterPortFixes({ subject }: Diagnostic, { name, view }: LoadedZone): Fix[] {
+  const transitSwitch = view.nbIndexes.switchByPort.get(subject.uuid)?.other_config.get("interconn-ts");
   const isFree = (port: string) => !view.nbIndexes.switchPortByRouterPort.has(port);
   const [free, ...others] = [...view.nb.Logical_Router_Port].filter(
-    (port) => port.peer === null && isFree(port.name),
+    (port) =>
+      port.peer === null &&
+      isFree(port.name) &&
+      transitSwitch !== undefined &&
+      findFormerSwitch(view, port) === transitSwitch,
   );
   const sure = free !== undefined && others.length === 0 ? free.name : undefined;
   const argv = [

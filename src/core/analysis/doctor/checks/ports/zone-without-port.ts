@@ -1,11 +1,11 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
 import { listDisconnectedGatewayPorts } from "#core/analysis/doctor/shared/disconnected-ports";
-import { icNbctlFix, uniqueNameOrUuid } from "#core/analysis/fixes/fixes";
+import { findFormerSwitch } from "#core/analysis/doctor/shared/former-switches";
+import { attachFix, icNbctlFix } from "#core/analysis/fixes/fixes";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
 import { listInterconnectionPorts } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
-import { listDeclaredSubnets, networkKey, routerPortRef } from "#core/model/index";
-import { formatPrefix } from "#core/net/prefix";
+import { networkKey, routerPortRef } from "#core/model/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
 
@@ -28,8 +28,9 @@ export const zoneWithoutPort: ZoneCheck = {
       .flatMap(({ networks }) => networks);
     for (const port of ports) {
       const router = view.nbIndexes.routerByPort.get(port._uuid);
-      const transitSwitch = findSwitchWithSubnet(view, port);
-      const hasPeer = transitSwitch !== undefined || sharesSubnet(port, peerNetworks);
+      const transitSwitch = findFormerSwitch(view, port);
+      const hasPeer =
+        transitSwitch !== undefined || hasTransitSubnet(view, port) || sharesSubnet(port, peerNetworks);
       // A port without a peer in its subnet may be unrelated to the interconnection.
       if (router === undefined || (isZoneAttached && !hasPeer)) continue;
       const isCutOff = !isAttached(router);
@@ -50,35 +51,24 @@ function sharesSubnet(port: LogicalRouterPort, networks: readonly string[]): boo
   return port.networks.some((own) => networks.some((other) => networkKey(own) === networkKey(other)));
 }
 
-/** Returns the transit switch that has a port in the same subnet as `port`. */
-function findSwitchWithSubnet({ icSb, icNbIndexes }: ZoneView, port: LogicalRouterPort): string | undefined {
-  return [...icSb.Port_Binding].find(
+/** Checks whether any transit switch has a port in the same subnet as `port`. */
+function hasTransitSubnet({ icSb, icNbIndexes }: ZoneView, port: LogicalRouterPort): boolean {
+  return [...icSb.Port_Binding].some(
     ({ address, transit_switch: name }) =>
       icNbIndexes.transitSwitchByName.has(name) && sharesSubnet(port, address.split(" ").slice(1)),
-  )?.transit_switch;
+  );
 }
 
-/**
- * Builds the commands that reattach a port to `knownSwitch`. If no switch is known, the commands use an
- * unused transit switch, which may have to be created first. An unused switch is not suggested if it is
- * intended for another subnet.
- */
+/** Builds the commands that reattach a port. An unknown switch is a placeholder, and may have to be created first. */
 function reattachFixes(
-  { name: zone, view }: LoadedZone,
+  zone: LoadedZone,
   router: LogicalRouter,
   port: LogicalRouterPort,
-  knownSwitch: string | undefined,
+  formerSwitch: string | undefined,
 ): Fix[] {
-  const unused = [...view.icNb.Transit_Switch].filter((transitSwitch) => {
-    if (view.icSbIndexes.portBySwitch.has(transitSwitch.name)) return false;
-    const subnets = listDeclaredSubnets(transitSwitch).map(formatPrefix);
-    return subnets.length === 0 || sharesSubnet(port, subnets);
-  });
-  const target = knownSwitch ?? (unused.length === 1 ? unused[0]?.name : undefined);
-  const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
-  const argv = ["ovn-icctl", "attach", "--yes", "--router-port", port.name, record, target ?? "SWITCH"];
-  const attach = { zone, argv, condition: "the router should be attached to this transit switch" };
-  if (target !== undefined) return [attach];
+  const condition = "the router should be attached to this transit switch";
+  const attach = { ...attachFix(zone, router, port, formerSwitch ?? "SWITCH"), condition };
+  if (formerSwitch !== undefined) return [attach];
   const placeholders = ["SWITCH"];
   const create = icNbctlFix("--may-exist", "ts-add", "SWITCH");
   return [

@@ -10,6 +10,8 @@ import { lookupCoveringRoutes } from "#core/analysis/routing/route-lookup";
 import { listPolicies } from "#core/analysis/routing/router-decision";
 import { listAddressComparisons } from "#core/analysis/routing/traffic-sources";
 import { isGatewayRouter } from "#core/deployment/chassis";
+import type { DomainRows } from "#core/deployment/domain-rows";
+import { getSwitchDomainRows } from "#core/deployment/domain-rows";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { withMemoization } from "#core/deployment/state/fleet-state";
 import { isOnTransitSwitch } from "#core/deployment/transit-ports";
@@ -81,11 +83,12 @@ function reportHiddenRoute(
   routed: readonly Prefix[],
 ): Finding[] {
   const { aggregate, route, port } = active;
+  const domain = getSwitchDomainRows(fleet, port.transitSwitch);
   const parent = { ...aggregate, length: aggregate.length - 1 };
   const hidden = lookupCoveringRoutes(view, router, parent, route.route_table).find(
     (choice) =>
       choice.port !== null &&
-      !isLearnedAggregate(fleet, choice) &&
+      !isLearnedAggregate(domain, choice) &&
       !leadsToAggregator(fleet, view, choice, parent, route),
   );
   if (hidden?.route == null) return [];
@@ -96,9 +99,9 @@ function reportHiddenRoute(
   const rerouted = router === port.router ? findDiscardedPolicyTraffic(active, routed) : undefined;
   const known =
     rerouted?.destination ??
-    findDiscardedAddress(fleet, active, { zone, view, router }) ??
+    findDiscardedAddress(domain, active, { zone, view, router }) ??
     (!isLearnerDefault && isOnTransitSwitch(view, hidden.port)
-      ? findDiscardedNetwork(fleet, active)
+      ? findDiscardedNetwork(fleet, domain, active)
       : undefined);
   if (isLearnerDefault && known === undefined) return [];
   const path = rerouted?.policy ?? (isDefault ? "default route" : `${kind} route ${network}`);
@@ -117,10 +120,8 @@ function reportHiddenRoute(
 }
 
 /** Checks whether a route is another router's aggregate. The check `aggregate-overlaps` reports that case. */
-function isLearnedAggregate({ ic }: FleetState, { route }: ForwardingChoice): boolean {
-  return (
-    route?.kind === "learned" && ic.icSbIndexes.routeByNetwork.find(route.network).some(isAggregateRoute)
-  );
+function isLearnedAggregate(domain: DomainRows, { route }: ForwardingChoice): boolean {
+  return route?.kind === "learned" && [...domain.listRoutes(route.network)].some(isAggregateRoute);
 }
 
 /**
@@ -144,12 +145,12 @@ function findDiscardedPolicyTraffic({ view, port, aggregate }: ActiveAggregate, 
 
 /** Describes a NAT address or VIP for which a router's only route is the aggregate's discard route. */
 function findDiscardedAddress(
-  fleet: FleetState,
+  domain: DomainRows,
   active: ActiveAggregate,
   { view, router }: Router,
 ): string | undefined {
   const { aggregate, port, route } = active;
-  const addresses = selectWithin(listTranslatedAddresses(fleet), aggregate);
+  const addresses = selectWithin(listTranslatedAddresses(domain), aggregate);
   const translated = new Set(
     addresses
       .filter(({ owner, onAllPorts }) => onAllPorts && (owner === router || owner === port.router))
@@ -167,36 +168,34 @@ function findDiscardedAddress(
 }
 
 /**
- * Lists the NAT addresses and VIPs of all routers. `onAllPorts` is true if the router translates the address
+ * Lists the NAT addresses and VIPs of a domain's routers. `onAllPorts` is true if the router translates the address
  * before the route lookup, regardless of the ingress port.
  */
-const listTranslatedAddresses = memoizeByRow(({ zones }: FleetState) =>
+const listTranslatedAddresses = memoizeByRow((domain: DomainRows) =>
   sortByNetwork(
-    [...zones.values()].flatMap(({ name: zone, view }) =>
-      view === null
-        ? []
-        : [...view.nb.Logical_Router].flatMap((owner) => {
-            const describe = (kind: string, network: Prefix | null, onAllPorts: boolean) =>
-              network === null ? [] : { kind, network, zone, owner, onAllPorts };
-            return [
-              ...owner.nat
-                .flatMap((uuid) => view.nb.NAT.get(uuid) ?? [])
-                .flatMap((nat) =>
-                  describe("NAT address", parsePrefix(nat.external_ip), isGatewayRouter(owner)),
-                ),
-              ...listLoadBalancers(view, owner)
-                .flatMap(({ vips }) => [...vips.keys()])
-                .flatMap((key) => describe("VIP", parseVip(key), true)),
-            ];
-          }),
-    ),
+    domain.listRouters().flatMap(({ zone, view, router: owner }) => {
+      const describe = (kind: string, network: Prefix | null, onAllPorts: boolean) =>
+        network === null ? [] : { kind, network, zone, owner, onAllPorts };
+      return [
+        ...owner.nat
+          .flatMap((uuid) => view.nb.NAT.get(uuid) ?? [])
+          .flatMap((nat) => describe("NAT address", parsePrefix(nat.external_ip), isGatewayRouter(owner))),
+        ...listLoadBalancers(view, owner)
+          .flatMap(({ vips }) => [...vips.keys()])
+          .flatMap((key) => describe("VIP", parseVip(key), true)),
+      ];
+    }),
   ),
 );
 
 /** Describes a network that another zone advertises and that the aggregate's discard route drops. */
-function findDiscardedNetwork(fleet: FleetState, active: ActiveAggregate): string | undefined {
+function findDiscardedNetwork(
+  fleet: FleetState,
+  domain: DomainRows,
+  active: ActiveAggregate,
+): string | undefined {
   const { aggregate, view } = active;
-  for (const [network, { prefix, routes }] of getAdvertisedNetworks(fleet)) {
+  for (const [network, { prefix, routes }] of getAdvertisedNetworks(domain)) {
     if (prefix.length <= aggregate.length || !prefixContains(aggregate, prefix)) continue;
     const other = [...routes.values()].find((route) => !view.isOwnRow(route));
     if (other !== undefined && isDiscarded(active, prefix))

@@ -1,12 +1,15 @@
 import type { FleetCheck } from "#core/analysis/doctor/framework/check";
 import type { AdvertisedNetwork } from "#core/analysis/doctor/shared/advertised-networks";
 import {
+  describeSwitches,
   getAdvertisedNetworks,
   getZoneName,
   MAX_FINDINGS,
 } from "#core/analysis/doctor/shared/advertised-networks";
 import { listActiveAggregates, removeAggregateFix } from "#core/analysis/doctor/shared/aggregates";
 import type { Finding } from "#core/analysis/fixes/finding";
+import type { DomainRows } from "#core/deployment/domain-rows";
+import { listTransitDomainRows } from "#core/deployment/domain-rows";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { icRouteRef, isAggregateRoute, networkKey } from "#core/model/index";
 import { prefixContains } from "#core/net/prefix";
@@ -22,40 +25,44 @@ export const aggregateOverlaps: FleetCheck = {
   predictsLoss: true,
   title: "an aggregate overlaps another zone's aggregate or network",
   requires: ["icSb"],
-  *find(fleet) {
-    const aggregates = [...getAdvertisedNetworks(fleet).values()]
-      .flatMap(listAggregateRoutes)
-      .map((one) => ({ ...one, zone: getZoneName(fleet, one.route) }))
-      .sort((a, b) => a.prefix.length - b.prefix.length || a.zone.localeCompare(b.zone));
-    let found = 0;
-    for (const [i, outer] of aggregates.entries())
-      for (const inner of aggregates.slice(i + 1)) {
-        if (inner.zone === outer.zone || !prefixContains(outer.prefix, inner.prefix)) continue;
-        if (++found > MAX_FINDINGS) return;
-        const [large, small] = [outer.route.ip_prefix, inner.route.ip_prefix];
-        const isIdentical = outer.prefix.length === inner.prefix.length;
-        const isLost = isIdentical && !mayBeIntended(fleet, outer.route, inner.route);
-        yield {
-          zone: null,
-          severity: isLost ? "error" : "warning",
-          text: isIdentical
-            ? `zones ${outer.zone} and ${inner.zone} advertise the same aggregate ${large}: ${isLost ? "each zone drops the traffic for the other zone's networks" : "traffic may reach either zone"}`
-            : `aggregate ${small} of zone ${inner.zone} is within aggregate ${large} of zone ${outer.zone}: other zones cannot reach networks of zone ${outer.zone} in ${small}`,
-          rows: [inner.route, outer.route].map(icRouteRef),
-          key: `${small} ${inner.zone} ${large} ${outer.zone}`,
-          fix: (isIdentical ? [outer, inner] : [outer]).flatMap(({ route }) => suggestRemoval(fleet, route)),
-        };
-      }
-    for (const outer of aggregates.slice(0, MAX_FINDINGS)) yield* reportForeignNetworks(fleet, outer);
-  },
+  find: (fleet) => listTransitDomainRows(fleet).flatMap((domain) => [...findOverlaps(fleet, domain)]),
 };
+
+function* findOverlaps(fleet: FleetState, domain: DomainRows): Generator<Finding> {
+  const aggregates = [...getAdvertisedNetworks(domain).values()]
+    .flatMap(listAggregateRoutes)
+    .map((one) => ({ ...one, zone: getZoneName(fleet, one.route) }))
+    .sort((a, b) => a.prefix.length - b.prefix.length || a.zone.localeCompare(b.zone));
+  let found = 0;
+  for (const [i, outer] of aggregates.entries())
+    for (const inner of aggregates.slice(i + 1)) {
+      if (inner.zone === outer.zone || !prefixContains(outer.prefix, inner.prefix)) continue;
+      if (++found > MAX_FINDINGS) return;
+      const [large, small] = [outer.route.ip_prefix, inner.route.ip_prefix];
+      const isIdentical = outer.prefix.length === inner.prefix.length;
+      const switches = describeSwitches([inner.route, outer.route]);
+      const isLost = isIdentical && !mayBeIntended(fleet, outer.route, inner.route);
+      yield {
+        zone: null,
+        severity: isLost ? "error" : "warning",
+        text: isIdentical
+          ? `zones ${outer.zone} and ${inner.zone} advertise the same aggregate ${large} on ${switches}: ${isLost ? "each zone drops the traffic for the other zone's networks" : "traffic may reach either zone"}`
+          : `aggregate ${small} of zone ${inner.zone} is within aggregate ${large} of zone ${outer.zone} on ${switches}: other zones cannot reach networks of zone ${outer.zone} in ${small}`,
+        rows: [inner.route, outer.route].map(icRouteRef),
+        key: `${small} ${inner.zone} ${large} ${outer.zone} ${outer.route.transit_switch}`,
+        fix: (isIdentical ? [outer, inner] : [outer]).flatMap(({ route }) => suggestRemoval(fleet, route)),
+      };
+    }
+  for (const outer of aggregates.slice(0, MAX_FINDINGS)) yield* reportForeignNetworks(fleet, domain, outer);
+}
 
 /** Reports the ordinary routes that other zones advertise within an aggregate, as one finding. */
 function reportForeignNetworks(
   fleet: FleetState,
+  domain: DomainRows,
   { prefix, route, zone }: ReturnType<typeof listAggregateRoutes>[number] & { readonly zone: string },
 ): Finding[] {
-  for (const [network, inner] of getAdvertisedNetworks(fleet)) {
+  for (const [network, inner] of getAdvertisedNetworks(domain)) {
     if (inner.prefix.length <= prefix.length || !prefixContains(prefix, inner.prefix)) continue;
     const other = inner.routes.find(
       (one) => one.availability_zone !== route.availability_zone && !isAggregateRoute(one),
@@ -65,9 +72,9 @@ function reportForeignNetworks(
       {
         zone: null,
         severity: "warning",
-        text: `aggregate ${route.ip_prefix} of zone ${zone} contains networks of other zones, such as ${network} of zone ${getZoneName(fleet, other)}: routers that do not learn such a network send its traffic to zone ${zone}`,
+        text: `aggregate ${route.ip_prefix} of zone ${zone} on ${route.transit_switch} contains networks of other zones, such as ${network} of zone ${getZoneName(fleet, other)}: routers that do not learn such a network send its traffic to zone ${zone}`,
         rows: [route, other].map(icRouteRef),
-        key: `${route.ip_prefix} ${zone}`,
+        key: `${route.ip_prefix} ${zone} ${route.transit_switch}`,
         fix: suggestRemoval(fleet, route),
       },
     ];

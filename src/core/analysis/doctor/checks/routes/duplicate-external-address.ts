@@ -1,6 +1,9 @@
 import type { FleetCheck } from "#core/analysis/doctor/framework/check";
 import { loadBalancerRef } from "#core/analysis/doctor/shared/load-balancers";
-import type { RowRef, ZoneView } from "#core/model/index";
+import type { Finding } from "#core/analysis/fixes/finding";
+import type { DomainRows, ZoneRouter } from "#core/deployment/domain-rows";
+import { listTransitDomainRows } from "#core/deployment/domain-rows";
+import type { RowRef } from "#core/model/index";
 import { listLoadBalancers, networkKey } from "#core/model/index";
 import { formatPrefix } from "#core/net/prefix";
 import { parseVip } from "#core/net/vips";
@@ -8,6 +11,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 
 interface AddressClaim {
   readonly zone: string;
+  readonly router: string;
   /** Description of the NAT rule or load balancer. */
   readonly by: string;
   readonly row: RowRef;
@@ -25,56 +29,61 @@ export const duplicateExternalAddress: FleetCheck = {
   severity: "info",
   title: "two zones use the same NAT address or load balancer VIP",
   requires: [],
-  *find({ zones }) {
-    const first = new Map<string, AddressClaim>();
-    const pairs = new Map<string, ClaimConflict>();
-    for (const { name: zone, view } of zones.values())
-      for (const [address, claim] of view === null ? [] : listAddressClaims(zone, view)) {
-        const known = first.get(address) ?? claim;
-        first.set(address, known);
-        if (known.zone === zone) continue;
-        const key = `${known.zone} ${zone}`;
-        const pair = pairs.get(key) ?? { claims: [known, claim], addresses: [] };
-        pairs.set(key, pair);
-        if (!pair.addresses.includes(address)) pair.addresses.push(address);
-      }
-    for (const [key, { claims: answers, addresses }] of pairs) {
-      const [one, other] = answers;
-      const more =
-        addresses.length === 1
-          ? ""
-          : ` (and ${formatCountedNoun(addresses.length - 1, "more address", "more addresses")})`;
-      yield {
-        zone: null,
-        text:
-          `zones ${one.zone} (${one.by}) and ${other.zone} (${other.by}) both use ${addresses[0]?.replace(/\/(32|128)$/, "")}${more}: ` +
-          "on a shared network, traffic may reach either zone",
-        rows: answers.map(({ row }) => row),
-        key,
-        fix: [],
-      };
-    }
-  },
+  find: (fleet) => listTransitDomainRows(fleet).flatMap((domain) => [...findConflicts(domain)]),
 };
 
-function* listAddressClaims(
-  zone: string,
-  view: ZoneView,
-): Generator<readonly [address: string, answer: AddressClaim]> {
-  for (const router of view.nb.Logical_Router) {
-    for (const uuid of router.nat) {
-      const nat = view.nb.NAT.get(uuid);
-      if (nat === undefined) continue;
-      const { external_ip: address, type } = nat;
-      const row: RowRef = { database: "nb", table: "NAT", uuid, name: address };
-      yield [networkKey(address), { zone, by: `${type} of router ${router.name}`, row }];
+function* findConflicts(domain: DomainRows): Generator<Finding> {
+  const first = new Map<string, AddressClaim>();
+  const pairs = new Map<string, ClaimConflict>();
+  for (const router of domain.listRouters())
+    for (const [address, claim] of listAddressClaims(router)) {
+      const { zone } = claim;
+      const known = first.get(address) ?? claim;
+      first.set(address, known);
+      if (known.zone === zone) continue;
+      const key = `${known.zone} ${zone}`;
+      const pair = pairs.get(key) ?? { claims: [known, claim], addresses: [] };
+      pairs.set(key, pair);
+      if (!pair.addresses.includes(address)) pair.addresses.push(address);
     }
-    for (const loadBalancer of listLoadBalancers(view, router))
-      for (const key of loadBalancer.vips.keys()) {
-        const vip = parseVip(key);
-        const by = `load balancer ${loadBalancer.name} of router ${router.name}`;
-        if (vip !== null)
-          yield [networkKey(formatPrefix(vip)), { zone, by, row: loadBalancerRef(loadBalancer) }];
-      }
+  for (const { claims: answers, addresses } of pairs.values()) {
+    const [one, other] = answers;
+    const more =
+      addresses.length === 1
+        ? ""
+        : ` (and ${formatCountedNoun(addresses.length - 1, "more address", "more addresses")})`;
+    yield {
+      zone: null,
+      text:
+        `zones ${one.zone} (${one.by}) and ${other.zone} (${other.by}) both use ${addresses[0]?.replace(/\/(32|128)$/, "")}${more}: ` +
+        "on a shared network, traffic may reach either zone",
+      rows: answers.map(({ row }) => row),
+      key: answers.map(({ zone, router }) => `${zone}/${router}`).join(" "),
+      fix: [],
+    };
   }
+}
+
+function* listAddressClaims({
+  zone,
+  view,
+  router,
+}: ZoneRouter): Generator<readonly [address: string, answer: AddressClaim]> {
+  for (const uuid of router.nat) {
+    const nat = view.nb.NAT.get(uuid);
+    if (nat === undefined) continue;
+    const { external_ip: address, type } = nat;
+    const row: RowRef = { database: "nb", table: "NAT", uuid, name: address };
+    yield [networkKey(address), { zone, router: router.name, by: `${type} of router ${router.name}`, row }];
+  }
+  for (const loadBalancer of listLoadBalancers(view, router))
+    for (const key of loadBalancer.vips.keys()) {
+      const vip = parseVip(key);
+      const by = `load balancer ${loadBalancer.name} of router ${router.name}`;
+      if (vip !== null)
+        yield [
+          networkKey(formatPrefix(vip)),
+          { zone, router: router.name, by, row: loadBalancerRef(loadBalancer) },
+        ];
+    }
 }

@@ -1,10 +1,14 @@
 import type { FleetCheck } from "#core/analysis/doctor/framework/check";
 import {
+  describeSwitches,
   getAdvertisedNetworks,
   getZoneName,
   hasRouteFromZone,
   MAX_FINDINGS,
 } from "#core/analysis/doctor/shared/advertised-networks";
+import type { Finding } from "#core/analysis/fixes/finding";
+import type { DomainRows } from "#core/deployment/domain-rows";
+import { listTransitDomainRows } from "#core/deployment/domain-rows";
 import { resolveRouteNextHop } from "#core/deployment/next-hops";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { findRoutersByStaticRoute, icRouteRef, isAggregateRoute, isDynamicIcRoute } from "#core/model/index";
@@ -16,33 +20,35 @@ export const duplicatePrefix: FleetCheck = {
   severity: "warning",
   title: "multiple zones advertise the same prefix",
   requires: ["icSb"],
-  *find(fleet) {
-    let found = 0;
-    for (const [network, { routes }] of getAdvertisedNetworks(fleet)) {
-      // The check `aggregate-overlaps` reports identical aggregates.
-      if (routes.length < 2 || routes.every(isAggregateRoute)) continue;
-      // Zones that have the same route from their own BGP sessions back each other up.
-      if (routes.every(isDynamicIcRoute)) continue;
-      const [first, ...others] = routes
-        .filter((route) => !leadsToAdvertiser(fleet, route, routes))
-        .sort((a, b) => (getZoneName(fleet, a) < getZoneName(fleet, b) ? -1 : 1));
-      if (first === undefined || others.length === 0 || ++found > MAX_FINDINGS) continue;
-      // If the routes have different origins, include the origins in the message. A static route to another
-      // zone's connected network is usually obsolete.
-      const differ = others.some(({ origin }) => origin !== first.origin);
-      const zones = [first, ...others].map(
-        (route) => `${getZoneName(fleet, route)}${differ ? ` (${route.origin})` : ""}`,
-      );
-      yield {
-        zone: null,
-        text: `zones ${zones.join(" and ")} advertise the same prefix ${network}: traffic may reach any of them`,
-        rows: [first, ...others].map(icRouteRef),
-        key: network,
-        fix: [],
-      };
-    }
-  },
+  find: (fleet) => listTransitDomainRows(fleet).flatMap((domain) => [...findDuplicates(fleet, domain)]),
 };
+
+function* findDuplicates(fleet: FleetState, domain: DomainRows): Generator<Finding> {
+  let found = 0;
+  for (const [network, { routes }] of getAdvertisedNetworks(domain)) {
+    // The check `aggregate-overlaps` reports identical aggregates.
+    if (routes.length < 2 || routes.every(isAggregateRoute)) continue;
+    // Zones that have the same route from their own BGP sessions back each other up.
+    if (routes.every(isDynamicIcRoute)) continue;
+    const [first, ...others] = routes
+      .filter((route) => !leadsToAdvertiser(fleet, route, routes))
+      .sort((a, b) => (getZoneName(fleet, a) < getZoneName(fleet, b) ? -1 : 1));
+    if (first === undefined || others.length === 0 || ++found > MAX_FINDINGS) continue;
+    // If the routes have different origins, include the origins in the message. A static route to another
+    // zone's connected network is usually obsolete.
+    const differ = others.some(({ origin }) => origin !== first.origin);
+    const zones = [first, ...others].map(
+      (route) => `${getZoneName(fleet, route)}${differ ? ` (${route.origin})` : ""}`,
+    );
+    yield {
+      zone: null,
+      text: `zones ${zones.join(" and ")} advertise the same prefix ${network} on ${describeSwitches([first, ...others])}: traffic may reach any of them`,
+      rows: [first, ...others].map(icRouteRef),
+      key: `${network} ${first.transit_switch}`,
+      fix: [],
+    };
+  }
+}
 
 /**
  * Checks whether an IC-SB route only forwards traffic to another zone that advertises the same network. Such

@@ -1,5 +1,5 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
-import { denyRouteFixes } from "#core/analysis/fixes/fixes";
+import { addCondition, denyRouteFixes } from "#core/analysis/fixes/fixes";
 import {
   getLearnedRouteSource,
   isLearnedRoute,
@@ -30,7 +30,7 @@ export const dynamicRouteConflict: ZoneCheck = {
           text: `router ${router.name} has learned ${networkKey(learned.ip_prefix)} from another zone and ${prefix} from a routing protocol`,
           rows: [{ database: "sb", table: "Learned_Route", uuid: dynamic._uuid, name: prefix }],
           fix: denyRouteFixes("learn", name, view, router, getLearnedRouteSource(learned), prefix).map(
-            (command) => ({ ...command, condition }),
+            (command) => addCondition(command, condition),
           ),
         };
       }

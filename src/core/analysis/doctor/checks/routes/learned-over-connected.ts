@@ -1,6 +1,6 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
 import { selectBestRoute } from "#core/analysis/explain/index";
-import { denyRouteFixes } from "#core/analysis/fixes/fixes";
+import { addCondition, denyRouteFixes } from "#core/analysis/fixes/fixes";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
   getLearnedRouteSource,
@@ -46,7 +46,9 @@ export const learnedOverConnected: ZoneCheck = {
           zone: name,
           text: `router ${router.name} learned ${networkKey(route.ip_prefix)} via ${route.nexthop}, which overrides connected network ${hit.port.networks.join(" ")} on port ${hit.port.name}`,
           rows: [subject, routerPortRef(hit.port)],
-          fix: denyRouteFixes("learn", name, view, router, getLearnedRouteSource(route), route.ip_prefix),
+          fix: denyRouteFixes("learn", name, view, router, getLearnedRouteSource(route), route.ip_prefix).map(
+            (fix) => addCondition(fix, "the router does not need to reach these addresses in the other zone"),
+          ),
         };
       }
     }

@@ -1,12 +1,8 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
+import { findSwitchMissingNexthop } from "#core/analysis/doctor/shared/missing-nexthops";
 import { changeNexthopFix } from "#core/analysis/fixes/fixes";
-import { findOutputPort, resolveNeighbor } from "#core/deployment/next-hops";
-import type { FleetState } from "#core/deployment/state/fleet-state";
-import { findPortSwitch } from "#core/deployment/switch-ports";
-import type { ZoneView } from "#core/model/index";
-import { findTransitSwitchOfPort, isTransitPort, listOwnStaticRoutes } from "#core/model/index";
-import { parseNexthop } from "#core/net/prefix";
-import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
+import { listOwnStaticRoutes } from "#core/model/index";
+import type { LogicalRouterStaticRoute } from "#core/schema/nb";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
 /** Checks manually configured routes and reports one finding per next hop. */
@@ -44,24 +40,3 @@ export const nexthopUnreachable: ZoneCheck = {
     }
   },
 };
-
-/**
- * Returns the name of a route's transit switch if the route's next hop definitely does not exist on that
- * switch. Otherwise returns null.
- */
-function findSwitchMissingNexthop(
-  fleet: FleetState,
-  view: ZoneView,
-  router: LogicalRouter,
-  route: LogicalRouterStaticRoute,
-): string | null {
-  const [port, nexthop] = [findOutputPort(view, router, route), parseNexthop(route.nexthop)];
-  if (port === undefined || nexthop === null || !isTransitPort(view, router, port)) return null;
-  for (const switchPort of view.nbIndexes.switchPortByRouterPort.find(port.name)) {
-    const transitSwitch = findTransitSwitchOfPort(view, switchPort);
-    const ls = findPortSwitch(view, switchPort);
-    if (transitSwitch === undefined || ls === undefined) continue;
-    return resolveNeighbor(fleet, view, ls, nexthop).state === "absent" ? transitSwitch : null;
-  }
-  return null;
-}

@@ -1,11 +1,16 @@
 import type { FleetCheck } from "#core/analysis/doctor/framework/check";
 import type { AdvertisedNetwork } from "#core/analysis/doctor/shared/advertised-networks";
 import {
+  describeSwitches,
   getAdvertisedNetworks,
   getZoneName,
   hasRouteFromZone,
   MAX_FINDINGS,
 } from "#core/analysis/doctor/shared/advertised-networks";
+import type { Finding } from "#core/analysis/fixes/finding";
+import type { DomainRows } from "#core/deployment/domain-rows";
+import { listTransitDomainRows } from "#core/deployment/domain-rows";
+import type { FleetState } from "#core/deployment/state/fleet-state";
 import { icRouteRef, isAggregateRoute } from "#core/model/index";
 import { compareAddresses, formatPrefix, prefixContains } from "#core/net/prefix";
 
@@ -15,38 +20,38 @@ export const prefixOverlaps: FleetCheck = {
   severity: "info",
   title: "a zone advertises a subnet of another zone's prefix",
   requires: ["icSb"],
-  *find(fleet) {
-    // In this order, a network precedes its subnets.
-    const sorted = [...getAdvertisedNetworks(fleet).values()].sort(
-      (a, b) => compareAddresses(a.prefix, b.prefix) || a.prefix.length - b.prefix.length,
-    );
-    // A stack of the networks that contain the current prefix, with the largest network at the bottom.
-    const open: AdvertisedNetwork[] = [];
-    let found = 0;
-    for (const one of sorted) {
-      for (let last = open.at(-1); last !== undefined; last = open.at(-1)) {
-        if (prefixContains(last.prefix, one.prefix)) break;
-        open.pop();
-      }
-      const outer = open.at(-1);
-      open.push(one);
-      if (outer === undefined) continue;
-      const [large, small] = [outer.routes[0], one.routes[0]];
-      if (large === undefined || small === undefined) continue;
-      // The check `aggregate-overlaps` reports the networks within an aggregate.
-      if (outer.routes.some(isAggregateRoute)) continue;
-      const hasSameZones = one.routes.every((route) =>
-        hasRouteFromZone(outer.routes, route.availability_zone),
-      );
-      if (hasSameZones || ++found > MAX_FINDINGS) continue;
-      const [network, outerNetwork] = [formatPrefix(one.prefix), formatPrefix(outer.prefix)];
-      yield {
-        zone: null,
-        text: `zone ${getZoneName(fleet, small)} advertises ${network}, a subnet of ${outerNetwork} from zone ${getZoneName(fleet, large)}`,
-        rows: [small, large].map(icRouteRef),
-        key: `${network} ${outerNetwork}`,
-        fix: [],
-      };
-    }
-  },
+  find: (fleet) => listTransitDomainRows(fleet).flatMap((domain) => [...findOverlaps(fleet, domain)]),
 };
+
+function* findOverlaps(fleet: FleetState, domain: DomainRows): Generator<Finding> {
+  // In this order, a network precedes its subnets.
+  const sorted = [...getAdvertisedNetworks(domain).values()].sort(
+    (a, b) => compareAddresses(a.prefix, b.prefix) || a.prefix.length - b.prefix.length,
+  );
+  // A stack of the networks that contain the current prefix, with the largest network at the bottom.
+  const open: AdvertisedNetwork[] = [];
+  let found = 0;
+  for (const one of sorted) {
+    for (let last = open.at(-1); last !== undefined; last = open.at(-1)) {
+      if (prefixContains(last.prefix, one.prefix)) break;
+      open.pop();
+    }
+    const outer = open.at(-1);
+    open.push(one);
+    if (outer === undefined) continue;
+    const [large, small] = [outer.routes[0], one.routes[0]];
+    if (large === undefined || small === undefined) continue;
+    // The check `aggregate-overlaps` reports the networks within an aggregate.
+    if (outer.routes.some(isAggregateRoute)) continue;
+    const hasSameZones = one.routes.every((route) => hasRouteFromZone(outer.routes, route.availability_zone));
+    if (hasSameZones || ++found > MAX_FINDINGS) continue;
+    const [network, outerNetwork] = [formatPrefix(one.prefix), formatPrefix(outer.prefix)];
+    yield {
+      zone: null,
+      text: `zone ${getZoneName(fleet, small)} advertises ${network}, a subnet of ${outerNetwork} from zone ${getZoneName(fleet, large)}, on ${describeSwitches([small, large])}`,
+      rows: [small, large].map(icRouteRef),
+      key: `${network} ${outerNetwork} ${small.transit_switch}`,
+      fix: [],
+    };
+  }
+}

@@ -8,5 +8,7 @@ export const routeInvalid = defineDiagnosticCheck({
   title: "a route has an invalid prefix or an unusable next hop",
   reasons: ["invalid-prefix", "invalid-nexthop", "link-local-nexthop"],
   getKey: ({ subject }) => subject.uuid,
-  fix: ({ subject }, { name, view }) => removeRouteFixes(name, view, subject.uuid),
+  // OVN still forwards by some malformed prefixes.
+  fix: ({ subject }, { name, view }) =>
+    removeRouteFixes(name, view, subject.uuid, { condition: "the route carries no traffic that is needed" }),
 });

@@ -1,6 +1,7 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
+import { findSwitchMissingNexthop } from "#core/analysis/doctor/shared/missing-nexthops";
 import { selectBestRoute } from "#core/analysis/explain/index";
-import { denyRouteFixes } from "#core/analysis/fixes/fixes";
+import { addCondition, denyRouteFixes, removeRouteFixes } from "#core/analysis/fixes/fixes";
 import type { RowRef } from "#core/model/index";
 import {
   getLearnedRouteSource,
@@ -17,7 +18,7 @@ export const staticRouteShadowed: ZoneCheck = {
   name: "static-route-shadowed",
   severity: "warning",
   title: "a learned route overrides a static route",
-  *findIn({ name: zone, view }) {
+  *findIn({ name: zone, view }, _planned, fleet) {
     for (const router of view.nb.Logical_Router) {
       for (const own of listOwnStaticRoutes(view, router)) {
         if (own.policy === "src-ip") continue;
@@ -45,7 +46,20 @@ export const staticRouteShadowed: ZoneCheck = {
             `static route ${own.ip_prefix} via ${own.nexthop} on router ${router.name} ` +
             `is overridden by learned route ${networkKey(learned.ip_prefix)} via ${learned.nexthop}`,
           rows: [row, routerRef(router)],
-          fix: denyRouteFixes("learn", zone, view, router, getLearnedRouteSource(learned), learned.ip_prefix),
+          // Without the learned route, the traffic would go to the static route's next hop.
+          fix:
+            findSwitchMissingNexthop(fleet, view, router, own) === null
+              ? denyRouteFixes(
+                  "learn",
+                  zone,
+                  view,
+                  router,
+                  getLearnedRouteSource(learned),
+                  learned.ip_prefix,
+                ).map((fix) => addCondition(fix, `the traffic should go to ${own.nexthop}`))
+              : removeRouteFixes(zone, view, own._uuid, {
+                  condition: `next hop ${own.nexthop} will not return`,
+                }),
         };
       }
     }

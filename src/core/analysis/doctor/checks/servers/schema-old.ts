@@ -44,6 +44,7 @@ export const schemaOld: ZoneCheck = {
           {
             zone: isIc ? null : name,
             argv: ["ovsdb-client", "convert", remote, `/usr/share/ovn/${SCHEMA_FILES[database]}`],
+            ...(dumpResult?.remote == null && { placeholders: ["REMOTE"] }),
             condition: "a newer OVN release is installed on this host",
           },
         ],

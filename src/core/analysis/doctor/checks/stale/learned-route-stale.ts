@@ -4,11 +4,20 @@ import { evaluateAdvertising, listFailedRules } from "#core/analysis/explain/ind
 import { deleteRouteFix } from "#core/analysis/fixes/automatic-fixes";
 import { uniqueNameOrUuid } from "#core/analysis/fixes/fixes";
 import { isAggregateDiscardRow } from "#core/analysis/routing/aggregate-discards";
+import type { DomainRows } from "#core/deployment/domain-rows";
+import { getDomainRows } from "#core/deployment/domain-rows";
 import { hasAdjacentPort, resolveNextHop, selectOutputPort } from "#core/deployment/next-hops";
+import { listRowDomains } from "#core/deployment/row-domains";
 import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
 import { withMemoization } from "#core/deployment/state/fleet-state";
 import type { RowRef, ZoneView } from "#core/model/index";
-import { findRoutersByStaticRoute, isTrue, listRouterPorts, networkKey } from "#core/model/index";
+import {
+  findRoutersByStaticRoute,
+  isTrue,
+  listRouterPorts,
+  memoizeByRow,
+  networkKey,
+} from "#core/model/index";
 import { parseNexthop } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 
@@ -59,7 +68,7 @@ function hasNextHopPort(view: ZoneView, router: LogicalRouter, route: LogicalRou
 
 /**
  * Filters a list of stale learned routes. A route is omitted if another zone is about to advertise the same
- * network again. If that zone withdrew the network by mistake, the stale route still carries traffic and
+ * network in the same routing domain again. If that zone withdrew the network by mistake, the stale route still carries traffic and
  * should not be deleted.
  */
 function excludePendingRoutes(
@@ -69,19 +78,21 @@ function excludePendingRoutes(
 ): RowRef[] {
   if (!isTrue(view.options.get("ic-route-learn"))) return [...rows];
   const others = [...fleet.zones.values()].filter((zone) => zone.name !== name && zone.view !== null);
-  const pending = withMemoization(
-    fleet,
-    () =>
+  const listPending = memoizeByRow(
+    (domain: DomainRows) =>
       new Set(
         others
-          .flatMap((zone) => evaluateAdvertising(fleet, zone, null))
+          .flatMap((zone) => evaluateAdvertising(fleet, zone, null, domain))
           .flatMap(({ advertisement }) =>
             isAdvertisementPending(advertisement) ? networkKey(advertisement.prefix) : [],
           ),
       ),
   );
-  const networkOf = (uuid: string) => view.nb.Logical_Router_Static_Route.get(uuid)?.ip_prefix ?? "";
-  return rows.filter(({ uuid }) => !pending.has(networkKey(networkOf(uuid))));
+  const isPending = (row: RowRef) => {
+    const prefix = view.nb.Logical_Router_Static_Route.get(row.uuid)?.ip_prefix ?? "";
+    return listPending(getDomainRows(fleet, listRowDomains(fleet, row))).has(networkKey(prefix));
+  };
+  return withMemoization(fleet, () => rows.filter((row) => !isPending(row)));
 }
 
 /**

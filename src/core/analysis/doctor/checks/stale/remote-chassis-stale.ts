@@ -9,6 +9,7 @@ export const remoteChassisStale = defineStaleRowCheck({
   name: "remote-chassis-stale",
   severity: "warning",
   title: "a remote chassis remains after its gateway was deleted",
+  needsAllDomains: true,
   table: "Chassis",
   what: "chassis",
   why: "left by a deleted remote gateway",

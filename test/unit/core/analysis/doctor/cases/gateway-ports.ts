@@ -72,7 +72,9 @@ export const GATEWAY_PORT_CASES: readonly CheckCase[] = [
   [
     "IC0415",
     setGateway("lr1-ts1", "gw9"),
-    ["az1: ovn-nbctl lrp-del-gateway-chassis lr1-ts1 gw9 ?"],
+    [
+      `az1: ovn-nbctl remove Logical_Router_Port lr1-ts1 gateway_chassis ${nbUuid("Gateway_Chassis", "lr1-ts1-gw9")} ?`,
+    ],
     setGateway("lr1-ls1", "gw9"),
   ],
   [
@@ -84,7 +86,9 @@ export const GATEWAY_PORT_CASES: readonly CheckCase[] = [
   [
     "IC0415",
     addHypervisor,
-    ["az1: ovn-nbctl lrp-del-gateway-chassis lr1-ts1 hv ?"],
+    [
+      `az1: ovn-nbctl remove Logical_Router_Port lr1-ts1 gateway_chassis ${nbUuid("Gateway_Chassis", "lr1-ts1-hv")} ?`,
+    ],
     // IC0405 reports the active chassis.
     (fixture) => addHypervisor(fixture).set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis: "hv" }),
   ],

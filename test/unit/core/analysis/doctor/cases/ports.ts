@@ -90,7 +90,7 @@ export const PORT_CASES: readonly CheckCase[] = [
     "IC0401",
     (fixture) =>
       fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { options: { "router-port": "lr1-ts9" } }),
-    ["az1: ovn-nbctl set Logical_Switch_Port ts1-az1 options:router-port=ROUTER_PORT ?"],
+    ["az1: ovn-nbctl set Logical_Switch_Port ts1-az1 options:router-port=lr1-ts1"],
     (fixture) =>
       fixture.add("az1.nb", "Logical_Router_Port").add("az1.nb", "Logical_Router", { name: "lr9" }),
   ],

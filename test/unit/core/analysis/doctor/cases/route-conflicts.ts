@@ -290,7 +290,10 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   [
     "IC0618",
     combine(setNorthdRelease("25.03.1"), addStaticRoute("10.0.2.0/24", "169.254.100.9")),
-    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.2.0/24 ?"],
+    // The static route's next hop does not exist, so only the learned route works.
+    [
+      `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "own")} ?`,
+    ],
     combine(setNorthdRelease("25.03.1"), addStaticRoute("10.0.2.0/24", "169.254.100.2")),
   ],
   [

@@ -68,7 +68,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
       setPortOptions({ "ic-route-filter-adv": "10.0.0.0/8" })(fixture);
       fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.1.1/24", "fd01::1/64"] });
     },
-    [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-filter-adv="10.0.0.0/8,::/0"`],
+    [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-filter-adv="10.0.0.0/8,::/0" ?`],
     setPortOptions({ "ic-route-filter-adv": "10.0.0.0/8" }),
   ],
   [
@@ -82,7 +82,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     (fixture) =>
       setZoneOptions({ "ic-route-denylist": "10.9.0.0/16" })(fixture.runOvnController("az1", "23.03.1")),
     [
-      "az1: ovn-nbctl set NB_Global . options:ic-route-blacklist=10.9.0.0/16",
+      "az1: ovn-nbctl set NB_Global . options:ic-route-blacklist=10.9.0.0/16 ?",
       "az1: ovn-nbctl remove NB_Global . options ic-route-denylist",
     ],
     (fixture) =>
@@ -92,7 +92,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     "IC0505",
     setZoneOptions({ "ic-route-denylist": "10.0.0.0/8", "ic-route-blacklist": "10.0.0.0/8, 10.9.0.0/16" }),
     [
-      `az1: ovn-nbctl set NB_Global . options:ic-route-denylist="10.0.0.0/8,10.9.0.0/16"`,
+      `az1: ovn-nbctl set NB_Global . options:ic-route-denylist="10.0.0.0/8,10.9.0.0/16" ?`,
       "az1: ovn-nbctl remove NB_Global . options ic-route-blacklist",
     ],
     setZoneOptions({ "ic-route-denylist": "", "ic-route-blacklist": "10.9.0.0/16" }),
@@ -216,7 +216,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     "IC0607",
     addStaticRoute("10.0.300.0/24"),
     [
-      `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "own")}`,
+      `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "own")} ?`,
     ],
     addStaticRoute("10.0.30.0/255.255.255.0"),
   ],
@@ -225,14 +225,14 @@ export const ROUTE_CASES: readonly CheckCase[] = [
   [
     "IC0610",
     addLearnedRoute("10.0.1.128/25", "static"),
-    [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.1.128/25`],
+    [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.1.128/25 ?`],
     // The connected route is more specific and wins.
     addLearnedRoute("10.0.0.0/16", "static"),
   ],
   [
     "IC0610",
     addLearnedRoute("10.0.1.0/24", "connected"),
-    [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.1.0/24`],
+    [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.1.0/24 ?`],
     // ovn-northd prefers the connected route.
     addLearnedRoute("10.0.1.0/24", "static"),
   ],

@@ -26,6 +26,29 @@ const vxlanSwitches = (others: number) => (fixture: FleetFixture) =>
       ...Array.from({ length: others }, (_, i) => ({ transit_switch: `ts${i + 2}`, tunnel_key: 1024 + i })),
     );
 
+/** Adds the transit switch ts2, which has `key` in IC-SB and a local key in the zones. */
+const addSwitchWithKey = (key: number) => (fixture: FleetFixture) => {
+  fixture.add("ic.nb", "Transit_Switch", { name: "ts2" }).add("ic.sb", "Datapath_Binding", {
+    _uuid: "ts2",
+    transit_switch: "ts2",
+    type: "transit-switch",
+    nb_ic_uuid: labelToUuid("icNb", "Transit_Switch", "ts2"),
+    tunnel_key: key,
+  });
+  for (const zone of ["az1", "az2"])
+    fixture
+      .add(`${zone}.nb`, "Logical_Switch", {
+        name: "ts2",
+        other_config: { "interconn-ts": "ts2", "requested-tnl-key": String(key) },
+      })
+      .add(`${zone}.sb`, "Datapath_Binding", {
+        _uuid: "ts2",
+        tunnel_key: 8,
+        nb_uuid: nbUuid("Logical_Switch", "ts2"),
+      });
+  return fixture;
+};
+
 const denyIpv6 = setZoneOptions({ "ic-route-blacklist": "fd00:9::/64" });
 
 export const STALE_ROW_CASES: readonly CheckCase[] = [
@@ -187,7 +210,10 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
       fixture
         .set("az1.sb", "Datapath_Binding", "ts1", { tunnel_key: 9 })
         .add("az1.nb", "Logical_Router", { name: "lr9", options: { "requested-tnl-key": "16711682" } }),
-    [`az1: ovn-nbctl remove Logical_Router ${nbUuid("Logical_Router", "lr9")} options requested-tnl-key`],
+    [
+      `az1: ovn-nbctl remove Logical_Router ${nbUuid("Logical_Router", "lr9")} options requested-tnl-key`,
+      "az1: ovn-appctl -t ovn-northd inc-engine/recompute",
+    ],
     (fixture) =>
       fixture.add("az1.nb", "Logical_Router", { name: "lr9", options: { "requested-tnl-key": "16711683" } }),
   ],
@@ -204,6 +230,36 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
     [`az1: ovn-nbctl remove Logical_Router ${nbUuid("Logical_Router", "lr9")} options requested-tnl-key`],
     (fixture) =>
       fixture.add("az1.nb", "Logical_Router", { name: "lr9", options: { "requested-tnl-key": "16777215" } }),
+  ],
+  [
+    "IC0809",
+    addSwitchWithKey(16711682),
+    [
+      `ic: ovn-ic-sbctl --if-exists destroy Datapath_Binding ${labelToUuid("icSb", "Datapath_Binding", "ts2")}`,
+    ],
+    addSwitchWithKey(16711690),
+  ],
+  [
+    // The zones have assigned the key to different switches.
+    "IC0809",
+    (fixture) =>
+      addSwitchWithKey(16711682)(fixture)
+        .set("az2.sb", "Datapath_Binding", "ts1", { tunnel_key: 7 })
+        .set("az2.sb", "Datapath_Binding", "ts2", { tunnel_key: 16711682 }),
+    ["ic: ovn-ic-sbctl --if-exists destroy Datapath_Binding DATAPATH ?"],
+    // IC0708 reports the datapath of a deleted switch.
+    (fixture) => addSwitchWithKey(16711682)(fixture).drop("ic.nb", "Transit_Switch", "ts2"),
+  ],
+  [
+    // The controller has not yet copied the new key of ts2, and would revert a manual change.
+    "IC0804",
+    (fixture) =>
+      addSwitchWithKey(16711682)(fixture)
+        .set("ic.sb", "Datapath_Binding", "ts2", { tunnel_key: 16711690 })
+        .set("az1.sb", "Datapath_Binding", "ts1", { tunnel_key: 7 })
+        .set("az1.sb", "Datapath_Binding", "ts2", { tunnel_key: 16711682 }),
+    ["az1: ovn-icctl sync --once", "az1: ovn-appctl -t ovn-northd inc-engine/recompute"],
+    addSwitchWithKey(16711682),
   ],
   ["IC0807", vxlanSwitches(2765), [], vxlanSwitches(2764)],
   [

@@ -126,7 +126,7 @@ export const TRAFFIC_LOSS_CASES: readonly CheckCase[] = [
     [
       "az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-is-interconn=true ?",
       "az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1 0 ?",
-      "az1: ovn-nbctl lrp-del-gateway-chassis lr1-ts1 gw1b ?",
+      `az1: ovn-nbctl remove Logical_Router_Port lr1-ts1 gateway_chassis ${nbUuid("Gateway_Chassis", "lr1-ts1-gw1b")} ?`,
     ],
     failOver,
   ],
@@ -159,8 +159,8 @@ export const TRAFFIC_LOSS_CASES: readonly CheckCase[] = [
     "IC0417",
     setGateways("lr1-ls1", "gw2"),
     [
-      "az1: ovn-nbctl lrp-set-gateway-chassis lr1-ls1 gw1 0 ?",
-      "az1: ovn-nbctl lrp-del-gateway-chassis lr1-ls1 gw2 ?",
+      "az1: ovn-nbctl lrp-set-gateway-chassis lr1-ls1 CHASSIS 0 ?",
+      `az1: ovn-nbctl remove Logical_Router_Port lr1-ls1 gateway_chassis ${nbUuid("Gateway_Chassis", "lr1-ls1-gw2")} ?`,
     ],
     setGateways("lr1-ts1", "gw2"),
   ],

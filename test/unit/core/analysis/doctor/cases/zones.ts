@@ -9,7 +9,19 @@ import { nbUuid, noChange, setZoneOptions } from "./mutations.ts";
 /** Adds a load balancer backend that another zone monitors. */
 const addServiceMonitor = (zone: string) => (fixture: FleetFixture) =>
   fixture
-    .add("az1.nb", "Load_Balancer", { name: "web", vips: { "10.0.1.100:80": "10.0.2.4:80,10.0.2.5:80" } })
+    // Another tenant has a backend with the same address.
+    .add(
+      "az1.nb",
+      "Load_Balancer",
+      ...[
+        ["other", "vm9"],
+        ["web", "vm5"],
+      ].map(([name, port]) => ({
+        name,
+        vips: { "10.0.1.100:80": "10.0.2.4:80,10.0.2.5:80" },
+        ip_port_mappings: { "10.0.2.5": `${port}:10.0.1.254:${zone}` },
+      })),
+    )
     .add("az1.sb", "Service_Monitor", {
       ip: "10.0.2.5",
       port: 80,
@@ -76,7 +88,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
   [
     "IC0105",
     (fixture) => fixture.set("ic.sb", "Encap", "gw2", { type: "vxlan" }),
-    ["az2: ovs-vsctl set Open_vSwitch . external_ids:ovn-encap-type=geneve"],
+    ["az2: ovs-vsctl set Open_vSwitch . external_ids:ovn-encap-type=geneve,vxlan"],
     (fixture) =>
       fixture
         .set("ic.sb", "Encap", "gw2", { type: "vxlan" })
@@ -86,7 +98,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
   [
     "IC0106",
     setZoneOptions({ "ic-encap-filter": "10.1.0.0/16" }),
-    ["az1: ovn-nbctl remove NB_Global . options ic-encap-filter"],
+    ["az1: ovn-nbctl remove NB_Global . options ic-encap-filter ?"],
     setZoneOptions({ "ic-encap-filter": "10.255.0.0/16" }),
   ],
   [

@@ -1,0 +1,181 @@
+/** Follows a live deployment: replicates its databases, probes its components, and keeps its health up to date. */
+import { onAbort } from "ovsdb-client-ts";
+import { getResponseTimeout, probeLiveness } from "#core/deployment/liveness/probe-liveness";
+import { PROBE_TIMEOUT_MS } from "#core/deployment/liveness/probe-servers";
+import { ClientPool } from "#core/deployment/state/client-pool";
+import type { FleetEndpoints } from "#core/deployment/state/endpoints";
+import { FleetMonitor } from "#core/deployment/state/fleet-monitor";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import { interruptibleSleep } from "#core/deployment/state/fleet-watcher";
+import type { Mute } from "../doctor/index.ts";
+import type { HealthSummary } from "./health-summary.ts";
+import { IncrementalHealth } from "./incremental-health.ts";
+
+/** The settings of a `HealthMonitor`. Durations are in milliseconds. */
+interface HealthMonitorOptions {
+  /** The timeout of `probeLiveness`. */
+  readonly timeout: number;
+  /** The pause between two runs of the liveness analysis. */
+  readonly interval: number;
+  readonly maxMessageSize?: number | undefined;
+  /** Returns the current mutes. It is called once per interval. */
+  readonly readMutes: () => readonly Mute[];
+}
+
+/** The latest results of a `HealthMonitor`. */
+export interface MonitorReport {
+  /** The state of the databases and components. Its rows are live. */
+  readonly fleet: FleetState;
+  readonly health: HealthSummary;
+  /** False at the start, and after a database was lost or has returned, until all domains are evaluated. */
+  readonly isComplete: boolean;
+  /** The results include all changes up to this time, in milliseconds since the epoch; 0 before the first analysis. */
+  readonly analyzedAt: number;
+  readonly evaluations: number;
+}
+
+/** How long to wait after a change, so that one evaluation covers the reactions of the controllers. */
+const BATCH_WINDOW_MS = 200;
+/** The pause between two time slices of the evaluation. */
+const YIELD_MS = 5;
+/** The servers' status and certificates are read with every Nth liveness analysis, and whenever a database changes state. */
+const INTERVALS_PER_SERVER_PROBE = 6;
+/**
+ * An evaluation blocks the event loop, and could make a probe miss a response. While a probe runs, an evaluation
+ * may therefore take only this share of the time for which the probe has been waiting.
+ */
+const MAX_SHARE_OF_PROBE_TIME = 0.2;
+
+/**
+ * Writes nothing to any database.
+ *
+ * @example await new HealthMonitor(endpoints, options).run(signal, ({ health }) => console.log(health.zones));
+ */
+export class HealthMonitor {
+  readonly #endpoints: FleetEndpoints;
+  readonly #options: HealthMonitorOptions;
+  readonly #clients: ClientPool;
+  readonly #replicas: FleetMonitor;
+  readonly #incremental: IncrementalHealth;
+  #fleet: FleetState;
+  #mutes: readonly Mute[] = [];
+  /** The start of the running probe, and the end of the last one, on the clock of `performance.now`. */
+  #probingSince: number | null = null;
+  #probedAt = 0;
+  #analyzedAt = { monotonic: 0, epoch: 0 };
+  /** Whether a database has connected or disconnected since the start of the last probe. */
+  #hasStateChange = true;
+  #wakeProbes = () => {};
+  #wakeEvaluation = () => {};
+
+  /** Starts to connect. The caller must call `close`. */
+  constructor(endpoints: FleetEndpoints, options: HealthMonitorOptions) {
+    this.#endpoints = endpoints;
+    this.#options = options;
+    const responseTimeout = getResponseTimeout(options.timeout);
+    this.#incremental = new IncrementalHealth(responseTimeout);
+    // Without inactivity probes, the replica of a frozen server on a Unix socket would appear to be current.
+    this.#clients = new ClientPool(options, responseTimeout);
+    const onStateChange = () => {
+      this.#hasStateChange = true;
+      this.#wakeProbes();
+      this.#wakeEvaluation();
+    };
+    this.#replicas = new FleetMonitor(this.#clients.openAll(endpoints), {
+      rowChanged: (database, change) => {
+        this.#incremental.markChanged(database, change);
+        this.#wakeEvaluation();
+      },
+      loaded: onStateChange,
+      stateChanged: onStateChange,
+    });
+    this.#fleet = this.#replicas.currentFleet();
+  }
+
+  get report(): MonitorReport {
+    const { health, isComplete, evaluations } = this.#incremental;
+    return { fleet: this.#fleet, health, isComplete, analyzedAt: this.#analyzedAt.epoch, evaluations };
+  }
+
+  /** Runs until `signal` is aborted. `onUpdate` is called whenever the results may have changed. */
+  async run(signal: AbortSignal, onUpdate: (report: MonitorReport) => void): Promise<void> {
+    // A request to a frozen server ends only when its connection closes.
+    onAbort(signal, () => void this.close());
+    await this.#waitForReplicas(signal);
+    await this.#probe(signal, true);
+    await Promise.all([this.#runProbes(signal), this.#runEvaluations(signal, onUpdate)]);
+  }
+
+  /** Closes the connections. */
+  close(): Promise<void> {
+    return this.#clients.close();
+  }
+
+  /** Avoids evaluating all domains again for each database that arrives. */
+  async #waitForReplicas(signal: AbortSignal): Promise<void> {
+    const deadline = performance.now() + this.#options.timeout;
+    const isLoading = () =>
+      this.#replicas.databases.some(
+        (one) => one.isConfigured && one.unavailableReason !== null && one.connectionError === null,
+      );
+    while (isLoading() && !signal.aborted && performance.now() < deadline)
+      await interruptibleSleep(BATCH_WINDOW_MS, signal);
+  }
+
+  async #runProbes(signal: AbortSignal): Promise<void> {
+    for (let count = 1; !signal.aborted; count++) {
+      if (!this.#hasStateChange)
+        await interruptibleSleep(this.#options.interval, signal, (wake) => {
+          this.#wakeProbes = wake;
+        });
+      // A flapping database must not keep a probe running at all times, which would postpone long evaluations.
+      await interruptibleSleep(2 * BATCH_WINDOW_MS, signal);
+      await this.#probe(signal, count % INTERVALS_PER_SERVER_PROBE === 0);
+    }
+  }
+
+  async #probe(signal: AbortSignal, includesServers: boolean): Promise<void> {
+    if (signal.aborted) return;
+    const [replicas, { timeout }, hasStateChange] = [this.#replicas, this.#options, this.#hasStateChange];
+    this.#hasStateChange = false;
+    this.#probingSince = performance.now();
+    const liveness = await probeLiveness(this.#endpoints, { timeout, signal });
+    if (signal.aborted) return;
+    const [before, now] = [replicas.liveness, liveness].map((one) => JSON.stringify([one?.icNb, one?.icSb]));
+    const limits = { timeout: Math.min(timeout, PROBE_TIMEOUT_MS), signal };
+    await Promise.all([
+      hasStateChange && replicas.readSchemas(),
+      (includesServers || hasStateChange || before !== now) &&
+        replicas.refreshProbes(this.#endpoints, limits),
+    ]);
+    replicas.liveness = liveness;
+    this.#mutes = this.#options.readMutes();
+    this.#probingSince = null;
+    this.#probedAt = performance.now();
+    this.#wakeEvaluation();
+  }
+
+  /** Converts each time only once, because an alert treats any change of the result as progress. */
+  #advanceAnalysisTime(monotonic: number): void {
+    if (monotonic > this.#analyzedAt.monotonic)
+      this.#analyzedAt = { monotonic, epoch: Date.now() - (performance.now() - monotonic) };
+  }
+
+  async #runEvaluations(signal: AbortSignal, onUpdate: (report: MonitorReport) => void): Promise<void> {
+    const incremental = this.#incremental;
+    while (!signal.aborted) {
+      const probeTime = performance.now() - (this.#probingSince ?? Number.NEGATIVE_INFINITY);
+      this.#fleet = this.#replicas.currentFleet();
+      incremental.evaluate(this.#fleet, this.#mutes, probeTime * MAX_SHARE_OF_PROBE_TIME);
+      const wait = Math.min(incremental.dueAt - performance.now(), this.#options.interval);
+      if (incremental.isComplete)
+        this.#advanceAnalysisTime(Math.min(this.#probedAt, incremental.outdatedSince));
+      onUpdate(this.report);
+      if (wait > 0)
+        await interruptibleSleep(wait, signal, (wake) => {
+          this.#wakeEvaluation = wake;
+        });
+      await interruptibleSleep(wait > 0 || this.#probingSince !== null ? BATCH_WINDOW_MS : YIELD_MS, signal);
+    }
+  }
+}

@@ -1,0 +1,150 @@
+/** The results of `status`, `doctor` and `gateway list` for a part of a deployment, in a form that can be merged. */
+import { findRoutingDomain } from "#core/deployment/routing-domains";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import { joinKey } from "#core/model/index";
+import { groupByKeys } from "#core/util/group-by";
+import { SEVERITIES } from "#core/util/severity";
+import type { DoctorProblem, Mute, ProblemTracker } from "../doctor/index.ts";
+import { applyMutes } from "../doctor/index.ts";
+import type { PathCounts } from "../reachability/index.ts";
+import { countByVerdict } from "../reachability/summary.ts";
+import type { ListedTransitPort } from "../status/gateways.ts";
+import { listGateways } from "../status/gateways.ts";
+import type { TenantStatus, ZoneStatus } from "../status/status.ts";
+import { deriveStatus, HEALTH_STATES, isDoubtful, listUsedZones } from "../status/status.ts";
+
+interface TenantSummary extends Pick<TenantStatus, "kind" | "name" | "state" | "cause" | "code"> {
+  /** The zones on which the state depends. */
+  readonly zones: readonly string[];
+}
+
+/** The health of some or all routing domains. It does not refer to the rows from which it was computed. */
+export interface HealthSummary {
+  readonly zones: readonly Pick<ZoneStatus, "zone" | "state" | "code">[];
+  /** Whether the IC databases have an error or were not read. */
+  readonly isIcDoubtful: boolean;
+  /** All transit switches and transit routers, and the detached routers that have a fault. */
+  readonly tenants: readonly TenantSummary[];
+  /** The paths of each routing domain. `transit` is that of `PathGroup`. */
+  readonly paths: readonly { readonly transit: string; readonly counts: PathCounts }[];
+  readonly ports: readonly Pick<ListedTransitPort, "zone" | "name" | "state">[];
+  /** The confirmed findings that are not muted. */
+  readonly problems: readonly DoctorProblem[];
+  readonly mutedProblems: readonly DoctorProblem[];
+  /** The changes that a controller or ovn-northd has not applied in time, although it appears to work. */
+  readonly overdueChanges: readonly { readonly zone: string | null; readonly key: string }[];
+}
+
+/**
+ * Summarizes an observation of `fleet`. If the paths were not evaluated, the result has only the findings and the
+ * states that they cause.
+ *
+ * @param deployment the state from which `fleet` was selected
+ */
+export function summarizeHealth(
+  fleet: FleetState,
+  deployment: FleetState,
+  { report, groups, overdue }: ReturnType<ProblemTracker["observe"]>,
+  mutes: readonly Mute[],
+): HealthSummary {
+  const { diagnosis } = applyMutes(report, mutes, new Date());
+  const { problems } = diagnosis;
+  const { zones, ic, transits, detachedRouters } = deriveStatus(fleet, diagnosis, deployment);
+  const hasPaths = report.paths !== null;
+  const isKnown = ({ code }: Pick<ZoneStatus, "code">) => hasPaths || code !== undefined;
+  const listZones = ({ kind, name }: TenantStatus) => {
+    const domain = kind === "router" ? null : findRoutingDomain(fleet, { kind, name });
+    return domain === null ? [] : listUsedZones(domain);
+  };
+  const shown = new Set(problems);
+  return {
+    zones: zones.filter(isKnown).map(({ zone, state, code }) => ({ zone, state, ...(code && { code }) })),
+    isIcDoubtful: isDoubtful(ic),
+    tenants: [...transits, ...detachedRouters]
+      .filter(isKnown)
+      .map((one) => ({ ...one, zones: listZones(one) })),
+    paths: [...groupByKeys(groups, ({ transit }) => [transit])].map(([transit, own]) => ({
+      transit,
+      counts: countByVerdict(own),
+    })),
+    ports: hasPaths ? listGateways(fleet).ports.map(({ zone, name, state }) => ({ zone, name, state })) : [],
+    problems,
+    mutedProblems: report.problems.filter((problem) => !shown.has(problem)),
+    overdueChanges: problems.flatMap(({ id, zone }) => overdue.get(id)?.map((key) => ({ zone, key })) ?? []),
+  };
+}
+
+/** Keeps the objects of a summary whose evidence is no longer valid, and makes their states unknown. */
+export function toUnknownHealth({ tenants, paths, ports }: HealthSummary): HealthSummary {
+  return {
+    ...mergeHealth([]),
+    tenants: tenants.filter(({ kind }) => kind !== "router").map(toUnknownTenant),
+    paths: paths.map(({ transit, counts }) => ({
+      transit,
+      counts: { ...countByVerdict([]), unknown: Object.values(counts).reduce((a, b) => a + b) },
+    })),
+    ports: ports.map((port) => ({ ...port, state: "unknown" })),
+  };
+}
+
+function toUnknownTenant({ kind, name, zones }: TenantSummary): TenantSummary {
+  return { kind, name, zones, state: "unknown", cause: "zone" };
+}
+
+/** Merges summaries. An object that several of them contain counts once, with its worst state. */
+export function mergeHealth(parts: readonly HealthSummary[]): HealthSummary {
+  const merge = <T>(
+    select: (part: HealthSummary) => readonly T[],
+    getKey: (item: T) => string,
+    getRank: (item: T) => number = () => 0,
+  ): T[] => {
+    const worst = new Map<string, T>();
+    for (const part of parts)
+      for (const item of select(part)) {
+        const key = getKey(item);
+        const known = worst.get(key);
+        if (known === undefined || getRank(item) < getRank(known)) worst.set(key, item);
+      }
+    return [...worst.values()];
+  };
+  const byState = ({ state }: Pick<ZoneStatus, "state">) => HEALTH_STATES.indexOf(state);
+  const bySeverity = ({ severity }: DoctorProblem) => -SEVERITIES.indexOf(severity);
+  const getId = ({ id }: DoctorProblem) => id;
+  const zones = merge(
+    (part) => part.zones,
+    ({ zone }) => zone,
+    byState,
+  );
+  // The evidence of a zone's failure can be in one part only, such as a change that ovn-northd does not apply.
+  const doubtfulZones = new Set(zones.filter(isDoubtful).map(({ zone }) => zone));
+  const isIcDoubtful = parts.some((part) => part.isIcDoubtful);
+  const becomesUnknown = (tenant: TenantSummary) =>
+    tenant.state !== "failed" &&
+    tenant.cause !== "tenant" &&
+    (isIcDoubtful || tenant.zones.some((zone) => doubtfulZones.has(zone)));
+  return {
+    zones,
+    isIcDoubtful,
+    tenants: merge(
+      ({ tenants }) => tenants,
+      ({ kind, name }) => joinKey(kind, name),
+      byState,
+    ).map((tenant) => (becomesUnknown(tenant) ? toUnknownTenant(tenant) : tenant)),
+    paths: merge(
+      ({ paths }) => paths,
+      ({ transit }) => transit,
+      ({ counts }) => counts.reachable,
+    ),
+    ports: merge(
+      ({ ports }) => ports,
+      ({ zone, name }) => joinKey(zone ?? "", name),
+      ({ state }) => Number(state === "redundant"),
+    ),
+    problems: merge(({ problems }) => problems, getId, bySeverity),
+    mutedProblems: merge(({ mutedProblems }) => mutedProblems, getId),
+    overdueChanges: merge(
+      ({ overdueChanges }) => overdueChanges,
+      ({ key }) => key,
+    ),
+  };
+}

@@ -1,0 +1,66 @@
+/** Derives the states of the zones, components and databases from the results of a `HealthMonitor`. */
+import type { ComponentLiveness, DatabaseLiveness } from "#core/deployment/liveness/liveness";
+import type { ZoneComponent } from "#core/deployment/liveness/zone-components";
+import { listZoneComponents } from "#core/deployment/liveness/zone-components";
+import { isDatabaseDump } from "#core/deployment/state/database-dump";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import { SCHEMAS } from "#core/model/index";
+import { assessServers, listDatabases } from "../doctor/shared/databases.ts";
+import type { HealthState } from "../status/status.ts";
+import type { MonitorReport } from "./health-monitor.ts";
+
+type LivenessState = ComponentLiveness["state"];
+
+/** Lists the state of each zone. One routing domain can show a failure, but health needs all of them. */
+export function listZoneStates({
+  fleet,
+  health,
+  isComplete,
+}: MonitorReport): { zone: string; state: HealthState }[] {
+  return [...fleet.zones.keys()].map((zone) => {
+    const state = health.zones.find((one) => one.zone === zone)?.state ?? "unknown";
+    return { zone, state: isComplete || state === "failed" ? state : "unknown" };
+  });
+}
+
+/** Lists the components. A probe that preceded the loss of a database does not show that they still work. */
+export function listComponentStates({ zones }: FleetState): (ZoneComponent & { state: LivenessState })[] {
+  return [...zones.values()].flatMap((zone) =>
+    listZoneComponents(zone).map((component) => ({
+      ...component,
+      state: discountIfUnread(component.liveness, zone.dumps === null || zone.view !== null),
+    })),
+  );
+}
+
+/** The state of a configured database. */
+interface DatabaseState extends Pick<DatabaseLiveness, "members" | "toleratedFailures"> {
+  readonly zone: string | null;
+  /** The name of the schema, such as `OVN_IC_Southbound`. */
+  readonly name: string;
+  readonly state: LivenessState;
+  /** Why the database cannot be read, or null. */
+  readonly error: string | null;
+}
+
+/** Lists the configured databases. `toleratedFailures` is null unless a database is a working cluster. */
+export function listDatabaseStates(fleet: FleetState): DatabaseState[] {
+  const configured = [...listDatabases(fleet)].filter(({ reading }) => reading.remote !== null);
+  return configured.map((database) => {
+    const { zone, reading } = database;
+    const { liveness, members, model, toleratedFailures } = assessServers(database);
+    const state = discountIfUnread(liveness, isDatabaseDump(reading));
+    return {
+      zone,
+      name: SCHEMAS[reading.database].name,
+      state,
+      error: isDatabaseDump(reading) ? null : reading.reason,
+      members,
+      toleratedFailures: model === "clustered" && state === "working" ? toleratedFailures : null,
+    };
+  });
+}
+
+function discountIfUnread({ state }: ComponentLiveness, wasRead: boolean): LivenessState {
+  return state === "working" && !wasRead ? "unknown" : state;
+}

@@ -1,0 +1,128 @@
+import { readFileSync } from "node:fs";
+import type { Socket } from "node:net";
+import { connect } from "node:net";
+import { Connection } from "ovsdb-client-ts";
+import { ProblemError } from "#core/util/problem";
+import { formatTraceCommand, parseTracedTunnels } from "../integration-bridge.ts";
+import { getOvsRunPath } from "../local-gateway.ts";
+import type { ActiveTransitPort } from "../targets.ts";
+import { encodeHandshake, encodeMessage, MESSAGE_TYPES, OPENFLOW_HEADER_BYTES } from "./openflow.ts";
+
+/** Limits how long a frozen ovs-vswitchd can keep an outdated state in the metrics. */
+const SWITCH_RESPONSE_TIMEOUT_MS = 5000;
+
+/**
+ * Persistent connections to the OpenFlow socket of a bridge and to the control socket of ovs-vswitchd. After
+ * the first failure, every request throws a ProblemError.
+ */
+export class SwitchConnection {
+  readonly bridge: string;
+  readonly #openflow: Socket;
+  readonly #controlSocket: Socket;
+  readonly #control: Connection;
+  readonly #onPacket: (token: number) => void;
+  readonly #barriers: (() => void)[] = [];
+  #unread: Buffer = Buffer.alloc(0);
+  #failure: ProblemError | null = null;
+
+  /**
+   * @param onPacket receives the last four bytes of each packet that a reply flow copies
+   * @throws ProblemError if the pidfile of ovs-vswitchd is unreadable
+   */
+  constructor(bridge: string, onPacket: (token: number) => void) {
+    this.bridge = bridge;
+    this.#onPacket = onPacket;
+    const path = this.#findControlSocket();
+    this.#controlSocket = this.#connect(path);
+    this.#control = new Connection(this.#controlSocket, {}, { remote: path });
+    this.#openflow = this.#connect(getOvsRunPath(`${bridge}.mgmt`));
+    this.#openflow.on("data", (data: Buffer) => this.#receive(data)).write(Buffer.concat(encodeHandshake()));
+  }
+
+  /** Sends OpenFlow messages, and waits until ovs-vswitchd has executed them. */
+  async execute(messages: readonly Buffer[]): Promise<void> {
+    if (this.#failure === null) {
+      const timer = setTimeout(() => this.#fail("timed out"), SWITCH_RESPONSE_TIMEOUT_MS);
+      this.#openflow.write(Buffer.concat([...messages, encodeMessage("barrierRequest")]));
+      await new Promise<void>((resolve) => this.#barriers.push(resolve));
+      clearTimeout(timer);
+    }
+    if (this.#failure !== null) throw this.#failure;
+  }
+
+  /** Returns the OpenFlow numbers of the tunnel ports that would send a frame. The frame is not sent. */
+  async traceToTunnels(port: ActiveTransitPort, frame: string): Promise<number[]> {
+    const [command, ...args] = formatTraceCommand(this.bridge, port, frame);
+    try {
+      return parseTracedTunnels(
+        String(await this.#control.request(command, args, { timeout: SWITCH_RESPONSE_TIMEOUT_MS })),
+      );
+    } catch (error) {
+      throw this.#fail(error);
+    }
+  }
+
+  /** Closes both sockets. */
+  close(): void {
+    this.#fail("connection closed");
+  }
+
+  #findControlSocket(): string {
+    try {
+      return getOvsRunPath(
+        `ovs-vswitchd.${Number(readFileSync(getOvsRunPath("ovs-vswitchd.pid"), "utf8"))}.ctl`,
+      );
+    } catch (error) {
+      throw this.#createError(error);
+    }
+  }
+
+  #connect(path: string): Socket {
+    return connect({ path })
+      .on("error", (error) => this.#fail(error))
+      .on("close", () => this.close());
+  }
+
+  #receive(data: Buffer): void {
+    this.#unread = Buffer.concat([this.#unread, data]);
+    while (this.#failure === null && this.#unread.length >= OPENFLOW_HEADER_BYTES) {
+      const length = this.#unread.readUInt16BE(2);
+      if (length > this.#unread.length) return;
+      if (length < OPENFLOW_HEADER_BYTES) this.#fail("invalid OpenFlow message");
+      else this.#handleMessage(this.#unread.subarray(0, length));
+      this.#unread = this.#unread.subarray(length);
+    }
+  }
+
+  #handleMessage(message: Buffer): void {
+    switch (message[1]) {
+      case MESSAGE_TYPES.packetIn:
+        this.#onPacket(message.readUInt32BE(message.length - 4));
+        break;
+      case MESSAGE_TYPES.barrierReply:
+        this.#barriers.shift()?.();
+        break;
+      case MESSAGE_TYPES.echoRequest:
+        this.#openflow.write(Buffer.from(message).fill(MESSAGE_TYPES.echoReply, 1, 2));
+        break;
+      case MESSAGE_TYPES.error:
+        this.#fail(`OpenFlow error 0x${message.subarray(OPENFLOW_HEADER_BYTES).toString("hex", 0, 4)}`);
+    }
+  }
+
+  #fail(cause: unknown): ProblemError {
+    this.#failure ??= this.#createError(cause);
+    this.#openflow.destroy();
+    this.#controlSocket.destroy();
+    for (const resolve of this.#barriers.splice(0)) resolve();
+    return this.#failure;
+  }
+
+  #createError(cause: unknown): ProblemError {
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    const hint = reason.includes("EACCES")
+      ? "run this command as root"
+      : `check that ovs-vswitchd is running and has the bridge ${this.bridge}, and check its log`;
+    return new ProblemError(`request to ovs-vswitchd failed: ${reason}`, { hints: [hint] });
+  }
+}

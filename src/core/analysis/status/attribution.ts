@@ -1,0 +1,121 @@
+/** Decides whether a finding is the fault of a zone or of a tenant, which is one of several routing domains. */
+
+import { describeUnusableGateway } from "#core/deployment/chassis";
+import { hasTransit } from "#core/deployment/domain-rows";
+import { listAssignedGateways } from "#core/deployment/gateways";
+import type { RoutingDomain } from "#core/deployment/routing-domains";
+import { listRoutingDomains } from "#core/deployment/routing-domains";
+import { listRowDomains } from "#core/deployment/row-domains";
+import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
+import { listInterconnectionPorts } from "#core/deployment/transit-ports";
+import { memoizeByRow, routerPortRef } from "#core/model/index";
+import type { LogicalRouterPort } from "#core/schema/nb";
+import { groupByKeys } from "#core/util/group-by";
+import type { DoctorProblem } from "../doctor/index.ts";
+import { DOCTOR_CHECKS, findExplainingProblem } from "../doctor/index.ts";
+
+/** A finding, with the routing domains that its rows belong to. */
+export interface AttributedProblem {
+  readonly problem: DoctorProblem;
+  readonly domains: readonly RoutingDomain[];
+  /** False if the finding counts against its zone, or against the IC databases. */
+  readonly isTenantFault: boolean;
+}
+
+/** The groups of checks, and the tables, that describe components which all tenants share. */
+const SHARED_GROUPS = new Set(["gateways", "zones", "servers"]);
+const SHARED_TABLES = new Set(["NB_Global", "Availability_Zone", "Chassis", "Gateway", "Encap"]);
+
+/** A conflict involves two domains. A finding about more of them has a common cause. */
+const MAX_DOMAINS_PER_FAULT = 2;
+
+const CHECK_BY_CODE = new Map(DOCTOR_CHECKS.map((check) => [check.code, check]));
+
+/**
+ * Attributes each finding. A finding is a tenant's fault if its rows belong to that tenant, unless it is the
+ * symptom of a shared component that has failed. A broken path follows the finding that explains it. A deployment
+ * with one routing domain has no tenants.
+ *
+ * @param deployment the state from which `fleet` was selected, which shows whether other tenants use a gateway
+ */
+export function attributeProblems(
+  fleet: FleetState,
+  problems: readonly DoctorProblem[],
+  deployment = fleet,
+): AttributedProblem[] {
+  if (problems.length === 0) return [];
+  const hasSeveralDomains = hasTenants(fleet);
+  const byId = new Map(problems.map((problem) => [problem.id, problem]));
+  const located = problems.map((problem) => {
+    const cause = findExplainingProblem(problem, byId) ?? problem;
+    const domains = listProblemDomains(fleet, cause);
+    const isShared =
+      SHARED_GROUPS.has(cause.group) ||
+      cause.rows.some(({ table }) => SHARED_TABLES.has(table)) ||
+      domains.length === 0 ||
+      domains.length > MAX_DOMAINS_PER_FAULT;
+    return { problem, cause, isShared, domains: isShared ? listProblemDomains(fleet, problem) : domains };
+  });
+  const failedZones = new Set(
+    located.flatMap(({ problem, isShared }) =>
+      isShared && problem.severity === "error" ? [problem.zone] : [],
+    ),
+  );
+  const isSymptom = ({ code, zone, rows }: DoctorProblem) => {
+    const check = CHECK_BY_CODE.get(code);
+    if (check?.awaits !== undefined && (failedZones.has(zone) || failedZones.has(null))) return true;
+    const state = deployment.zones.get(zone ?? "");
+    if (check?.dependsOnGateway !== true || state === undefined) return false;
+    return rows.some(({ uuid }) => getPortsOfFailedGateways(deployment)(state).has(uuid));
+  };
+  return located.map(({ problem, cause, domains, isShared }) => ({
+    problem,
+    domains,
+    isTenantFault: hasSeveralDomains && !isShared && !isSymptom(cause),
+  }));
+}
+
+function hasTenants(fleet: FleetState): boolean {
+  const { Transit_Switch: switches, Transit_Router: routers } = fleet.ic.icNb;
+  const hasUnreadDomains = (fleet.scope?.transitCount ?? 0) > switches.size + routers.size;
+  return hasUnreadDomains || listRoutingDomains(fleet).filter(isInUse).length > 1;
+}
+
+function isInUse(domain: RoutingDomain): boolean {
+  return hasTransit(domain) && domain.routers.length + domain.switches.length > 0;
+}
+
+/** A router without a transit datapath counts only if no row belongs to a domain that has one. */
+function listProblemDomains(fleet: FleetState, { rows }: DoctorProblem): RoutingDomain[] {
+  const domains = [...new Set(rows.flatMap((row) => listRowDomains(fleet, row)))];
+  return domains.some(hasTransit) ? domains.filter(hasTransit) : domains;
+}
+
+const getPortsOfFailedGateways = memoizeByRow((fleet: FleetState) =>
+  memoizeByRow((zone: ZoneState) => findPortsOfFailedGateways(fleet, zone)),
+);
+
+/**
+ * Returns the UUIDs of the router ports that are assigned to a failed gateway of the zone. A chassis that is missing
+ * or is not a gateway counts only if several domains use it, because it is otherwise one tenant's mistake. A state
+ * with only some domains cannot rule out other users.
+ */
+function findPortsOfFailedGateways(fleet: FleetState, { view, liveness }: ZoneState): Set<string> {
+  if (view === null) return new Set();
+  const portsByGateway = groupByKeys(
+    [...view.nb.Logical_Router].flatMap((router) => listInterconnectionPorts(view, router)),
+    (port) => listAssignedGateways(view, port).map(({ chassis }) => chassis),
+  );
+  const isShared = (ports: readonly LogicalRouterPort[]) => {
+    const domains = new Set<RoutingDomain>();
+    return ports.some((port) =>
+      listRowDomains(fleet, routerPortRef(port)).some((one) => domains.add(one).size > 1),
+    );
+  };
+  const failed = [...portsByGateway].filter(
+    ([gateway, ports]) =>
+      liveness.gateways.some((one) => one.name === gateway && one.liveness.state === "not-working") ||
+      (describeUnusableGateway(view, gateway) !== null && (fleet.scope !== null || isShared(ports))),
+  );
+  return new Set(failed.flatMap(([, ports]) => ports.map(({ _uuid }) => _uuid)));
+}

@@ -1,0 +1,204 @@
+/** Restricts a state to some routing domains. */
+import { getNumericZoneOption } from "#core/model/index";
+import { createUnknownNameError } from "#core/util/known-names";
+import { toPrintable } from "#core/util/printable";
+import { ProblemError } from "#core/util/problem";
+import type { RoutingDomain, RoutingDomainMember } from "../routing-domains.ts";
+import { findRoutingDomain } from "../routing-domains.ts";
+import type { DomainSelector } from "../state/fleet-scope.ts";
+import { FleetState, listUnavailableDatabases } from "../state/fleet-state.ts";
+import { RowCollector } from "./row-collector.ts";
+import type { RequestedRowsSource } from "./scoped-database.ts";
+
+/** The zone options that limit the rows of all domains together, and the IC-SB tables that they count. */
+const SHARED_LIMITS = [
+  ["ic-max-ports", "Port_Binding"],
+  ["ic-max-routes", "Route"],
+] as const;
+
+/** Checks whether a zone has a limit through which one routing domain can affect another. */
+export function hasSharedLimit({ zones }: FleetState): boolean {
+  return [...zones.values()].some(({ view }) =>
+    SHARED_LIMITS.some(([option]) => view !== null && getNumericZoneOption(view, option) !== null),
+  );
+}
+
+/** Checks whether a zone exceeds such a limit, so that no routing domain can be evaluated on its own. */
+export function exceedsSharedLimit(fleet: FleetState): boolean {
+  return findExceededLimitError(fleet, new RowCollector(fleet, {})) !== null;
+}
+
+/**
+ * Returns a state with only the selected routing domains and the rows that belong to no domain, such as zones and
+ * gateways. Every analysis gives the same answers about these domains as on the whole deployment.
+ *
+ * @throws ProblemError if a switch or router is unknown, or if a limit makes the domains depend on each other
+ * @example const status = computeStatus(selectDomains(await session.read(), { switches: ["ts-blue"] }));
+ */
+export function selectDomains(fleet: FleetState, selector: DomainSelector): FleetState {
+  const rows = new RowCollector(fleet, selector);
+  const error = listSelectionErrors(fleet, selector, rows).find((one) => one !== null);
+  if (error !== undefined) throw error;
+  return buildScopedState(fleet, selector, rows);
+}
+
+/**
+ * Lists the routing domains that contain the selected switches and routers. Unlike `selectDomains`, it omits the
+ * domains that are related to them only through a fault, such as a duplicate tunnel key.
+ *
+ * @throws ProblemError if a switch or router is unknown
+ */
+export function listSelectedDomains(fleet: FleetState, selector: DomainSelector): RoutingDomain[] {
+  const rows = new RowCollector(fleet, {});
+  const error = listUnknownNameErrors(fleet, selector, rows).find((one) => one !== null);
+  if (error !== undefined) throw error;
+  const { switches = [], routers = [] } = selector;
+  const members = [
+    ...switches.flatMap((name): RoutingDomainMember[] => [
+      { kind: "transit-switch", name },
+      { kind: "transit-router", name },
+    ]),
+    ...routers
+      .flatMap((text) => rows.findRouters(text))
+      .map(([zone, { _uuid }]): RoutingDomainMember => ({ kind: "router", zone: zone.name, uuid: _uuid })),
+  ];
+  return [...new Set(members.flatMap((member) => findRoutingDomain(fleet, member) ?? []))];
+}
+
+/** Two states of a deployment. */
+interface FleetPair {
+  readonly before: FleetState;
+  readonly now: FleetState;
+}
+
+/**
+ * Like `selectDomains`, for states that will be compared. A name need only exist in one state, and a router or
+ * transit switch that is selected in one state is selected in both. A null `selector` selects everything.
+ */
+export function selectDomainsInBoth(pair: FleetPair, selector: DomainSelector | null): FleetPair {
+  if (selector === null) return pair;
+  const listErrors = (fleet: FleetState) =>
+    listSelectionErrors(fleet, selector, new RowCollector(fleet, selector));
+  const earlierErrors = listErrors(pair.before);
+  const error = listErrors(pair.now).find((one, i) => one !== null && earlierErrors[i] !== null);
+  if (error) throw error;
+  for (let members = selector, known = -1; ; ) {
+    const select = (fleet: FleetState) => buildScopedState(fleet, selector, new RowCollector(fleet, members));
+    const [before, now] = [select(pair.before), select(pair.now)];
+    const { switches, routers } = listMembers([before, now]);
+    if (switches.length + routers.length === known) return { before, now };
+    known = switches.length + routers.length;
+    members = { switches: [...(selector.switches ?? []), ...switches], routers };
+  }
+}
+
+function listMembers(states: readonly FleetState[]) {
+  const switches = states.flatMap(({ ic: { icNb, icSb } }) => [
+    ...[...icNb.Transit_Switch, ...icNb.Transit_Router].map(({ name }) => name),
+    ...[...icSb.Port_Binding].map((port) => port.transit_switch),
+  ]);
+  const routers = states.flatMap(({ zones }) =>
+    [...zones.values()].flatMap(({ name: zone, rows }) =>
+      [...(rows?.nb.table("Logical_Router") ?? [])].map(({ name, _uuid }) => `${zone}/${name || _uuid}`),
+    ),
+  );
+  return { switches: [...new Set(switches)], routers: [...new Set(routers)] };
+}
+
+/** Searches partly read databases. The lookups of `listSelectionErrors` are included, so that it can be called later. */
+export function collectRows(fleet: FleetState, selector: DomainSelector, requested: RequestedRowsSource) {
+  const rows = new RowCollector(fleet, selector, requested);
+  const findMissing = () => rows.listDatabases().filter(({ source }) => source.missing.length > 0);
+  const errors = findMissing().length > 0 ? [] : listSelectionErrors(fleet, selector, rows);
+  return { rows, missing: findMissing(), error: errors.find((error) => error !== null) ?? null };
+}
+
+/**
+ * Builds the state from the result of a complete search. Analyses report the first of several equivalent rows, so
+ * the rows keep their order by default. This requires a scan of each table.
+ */
+export function buildScopedState(
+  fleet: FleetState,
+  selector: DomainSelector,
+  rows: RowCollector,
+  { keepsOrder = true } = {},
+): FleetState {
+  const { Transit_Switch: switches, Transit_Router: routers } = fleet.ic.icNb;
+  const transitCount = fleet.scope?.transitCount ?? switches.size + routers.size;
+  return new FleetState(
+    { ...fleet.dumps, scope: { selector, transitCount } },
+    {
+      icNb: rows.icNb.toRowSource(keepsOrder),
+      icSb: rows.icSb.toRowSource(keepsOrder),
+      zones: rows.zones.map(({ nb, sb }) => ({
+        nb: nb.toRowSource(keepsOrder),
+        sb: sb.toRowSource(keepsOrder),
+      })),
+    },
+  );
+}
+
+/** Returns an error or null for each switch and router of the selector, followed by one for the limits. */
+function listSelectionErrors(fleet: FleetState, selector: DomainSelector, rows: RowCollector) {
+  return [...listUnknownNameErrors(fleet, selector, rows), findExceededLimitError(fleet, rows)];
+}
+
+function listUnknownNameErrors(fleet: FleetState, selector: DomainSelector, rows: RowCollector) {
+  return [
+    ...(selector.switches ?? []).map((name) => findUnknownSwitchError(fleet, name, rows)),
+    ...(selector.routers ?? []).map((text) => findUnknownRouterError(fleet, text, rows)),
+  ];
+}
+
+function findUnknownSwitchError(fleet: FleetState, name: string, { icSb, zones }: RowCollector) {
+  const { icNb } = fleet.ic;
+  const known = [...icNb.Transit_Switch, ...icNb.Transit_Router].map((row) => row.name);
+  // The remains of a deleted switch can be selected too.
+  const exists =
+    known.includes(name) ||
+    icSb.list("Port_Binding", "transit_switch", name).length > 0 ||
+    icSb.list("Datapath_Binding", "transit_switch", name).length > 0 ||
+    zones.some(({ nb }) => nb.list("Logical_Switch", "other_config", name, "interconn-ts").length > 0);
+  return exists || !fleet.isAvailable("icNb")
+    ? null
+    : createUnknownNameError("transit switch or transit router", name, known.sort());
+}
+
+function findUnknownRouterError(fleet: FleetState, text: string, rows: RowCollector) {
+  if (rows.findRouters(text).length > 0) return null;
+  const named = [...fleet.zones.keys()].find((zone) => text.startsWith(`${zone}/`));
+  const unread = listUnavailableDatabases(fleet).find(
+    ({ zone }) => zone !== null && zone === (named ?? zone),
+  );
+  if (unread !== undefined)
+    return new ProblemError(
+      toPrintable(`cannot locate router ${text}: cannot read zone ${unread.zone}: ${unread.reason}`),
+      {
+        hints: ["select its transit switch with --switch instead"],
+      },
+    );
+  const known = rows.zones.flatMap(({ name: zone, nb }) =>
+    (nb.find("Logical_Router", null) ?? []).map(({ name }) =>
+      text.includes("/") ? `${zone}/${name}` : name,
+    ),
+  );
+  return createUnknownNameError("router", text, [...new Set(known)].sort());
+}
+
+/** Above a limit, the rows of other domains decide which rows of the selected domains a zone imports. */
+function findExceededLimitError({ zones }: FleetState, { icSb }: RowCollector) {
+  for (const { name, view } of zones.values())
+    for (const [option, table] of SHARED_LIMITS) {
+      const limit = view && getNumericZoneOption(view, option);
+      if (view === null || limit === null) continue;
+      const owners = (icSb.find(table, null) ?? []).map((row) => row.availability_zone);
+      const exceeds = (zone: string) =>
+        zone !== view.zone && owners.filter((one) => one === zone).length > limit;
+      if ([...new Set(owners)].some(exceeds))
+        return new ProblemError(
+          `cannot evaluate a routing domain on its own: the ${option} limit of zone ${name} is exceeded, and all domains share it`,
+          { hints: ["run the command without --switch and --router"] },
+        );
+    }
+  return null;
+}

@@ -1,0 +1,49 @@
+/** Selects rows by the value of one column, in a form that a server and an in-memory table can both evaluate. */
+import type { AnyRow, ColumnSchema, Condition, JsonValue, ReplicaTable, Where } from "ovsdb-client-ts";
+import { parseConstantSchema } from "ovsdb-client-ts";
+import type { DatabaseName } from "#core/model/index";
+import { SCHEMAS } from "#core/model/index";
+
+/** Matches the rows in which a column equals or contains `value`. For a map column, `key` selects the entry. */
+export interface RowLookup {
+  /** A column, or `_uuid`. */
+  readonly column: string;
+  readonly key?: string;
+  readonly value: string | number;
+}
+
+/** The rows to read from some tables of one database: those that match any lookup. Other tables are read in full. */
+export type DatabaseLookups = Readonly<Record<string, readonly RowLookup[]>>;
+
+/** Returns the rows to read from a database. `zone` is an index into the configured zones, or null. */
+export type FleetLookups = (database: DatabaseName, zone: number | null) => DatabaseLookups;
+
+/** Evaluates a lookup on a table, through an index. */
+export function findMatchingRows(table: ReplicaTable, { column, key, value }: RowLookup): readonly AnyRow[] {
+  if (column === "_uuid") return [table.get(String(value)) ?? []].flat();
+  if (key === undefined) return table.index([column]).find(value);
+  const getEntry = ({ [column]: map }: AnyRow) => (map instanceof Map ? map.get(key) : undefined);
+  return table.indexBy(`${column}:${key}`, getEntry).find(value);
+}
+
+/** Converts a lookup to a condition of a `select` operation (RFC 7047 §5.1). */
+export function encodeLookup({ column, key, value }: RowLookup, schema: ColumnSchema | undefined): JsonValue {
+  if (key !== undefined) return [column, "includes", ["map", [[key, value]]]];
+  const isUuid = column === "_uuid" || schema?.key.type === "uuid";
+  // ovsdb-server finds a row without a table scan only for `_uuid ==`.
+  return [column, schema?.kind === "set" ? "includes" : "==", isUuid ? ["uuid", value] : value];
+}
+
+/** Converts the lookups of a table to a monitor condition. Without lookups, the condition selects all rows. */
+export function toMonitorCondition(
+  database: DatabaseName,
+  table: string,
+  lookups?: readonly RowLookup[],
+): Where {
+  const columns = parseConstantSchema(SCHEMAS[database]).tables.get(table)?.columns;
+  const toClause = ({ column, key, value }: RowLookup): Condition => {
+    if (key !== undefined) return [column, "includes", { [key]: value }];
+    return columns?.get(column)?.kind === "set" ? [column, "includes", [value]] : [column, "==", value];
+  };
+  return lookups?.map(toClause) ?? true;
+}

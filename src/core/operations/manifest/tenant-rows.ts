@@ -1,0 +1,102 @@
+/** Selects the rows that the manifest of some routing domains describes, and names that manifest. */
+import { createHash } from "node:crypto";
+import type { Uuid } from "ovsdb-client-ts";
+import type { RoutingDomain } from "#core/deployment/routing-domains";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import type { ZoneView } from "#core/model/index";
+import { compareNatural } from "#core/util/natural-order";
+import { TRANSIT_KINDS } from "./apply-ic.ts";
+import { listAttachedPorts } from "./existing-ports.ts";
+import { DEFAULT_MANIFEST_NAME } from "./manifest.ts";
+import { getCreator, listOwners } from "./ownership.ts";
+
+/** The NB tables in which manifests record ownership. */
+const ZONE_TABLES = [
+  "NB_Global",
+  "Logical_Router",
+  "Logical_Router_Port",
+  "Logical_Switch_Port",
+  "HA_Chassis_Group",
+] as const;
+
+/** Returns the UUIDs of the rows that concern only the given routing domains. */
+export function selectTenantRows({ ic, zones }: FleetState, domains: readonly RoutingDomain[]): Set<Uuid> {
+  const transits = domains.flatMap(({ transitSwitches, transitRouters }) => [
+    ...transitSwitches.flatMap((name) => ic.icNbIndexes.transitSwitchByName.get(name) ?? []),
+    ...transitRouters.flatMap((name) => ic.icNbIndexes.transitRouterByName.get(name) ?? []),
+  ]);
+  const routers = domains.flatMap((domain) => domain.routers);
+  return new Set([
+    ...transits.flatMap(({ _uuid, ports }) => [_uuid, ...ports]),
+    ...[...zones.values()].flatMap(({ name, view }) =>
+      view === null
+        ? []
+        : listZoneRows(
+            view,
+            routers.flatMap(({ zone, uuid }) => (zone === name ? uuid : [])),
+          ),
+    ),
+  ]);
+}
+
+function listZoneRows(view: ZoneView, routerUuids: readonly string[]): Uuid[] {
+  const routers = routerUuids.flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? []);
+  const ports = routers.flatMap((router) => listAttachedPorts(view, router));
+  const routerPorts = new Set<Uuid>(ports.map(({ routerPort }) => routerPort._uuid));
+  const sharedGroups = new Set(
+    [...view.nb.Logical_Router_Port].flatMap((port) =>
+      routerPorts.has(port._uuid) ? [] : port.ha_chassis_group,
+    ),
+  );
+  const groups = ports.flatMap(({ routerPort, switchPort }) => {
+    const group = view.nb.HA_Chassis_Group.get(routerPort.ha_chassis_group ?? "");
+    if (group === undefined) return [];
+    const owner = getCreator("HA_Chassis_Group", group);
+    const isOwn =
+      owner === undefined
+        ? !sharedGroups.has(group._uuid)
+        : owner === getCreator("Logical_Switch_Port", switchPort);
+    return isOwn ? group : [];
+  });
+  return [
+    ...routerPorts,
+    ...[...routers, ...groups, ...ports.map(({ switchPort }) => switchPort)].map(({ _uuid }) => _uuid),
+  ];
+}
+
+/**
+ * Returns the name of the manifest that already owns `rows`, or else a name derived from the first transit switch.
+ * The name of a manifest that also owns other rows or keys is never used, because applying the export under that name
+ * would remove them.
+ */
+export function chooseManifestName(
+  fleet: FleetState,
+  domains: readonly RoutingDomain[],
+  rows: ReadonlySet<Uuid>,
+): string {
+  const icTables = [
+    "IC_NB_Global",
+    ...TRANSIT_KINDS.flatMap(({ table, portTable }) => [table, portTable]),
+  ] as const;
+  const tables = [
+    ...icTables.map((table) => [table, fleet.ic.icNb[table]] as const),
+    ...[...fleet.zones.values()].flatMap(({ view }) =>
+      view === null ? [] : ZONE_TABLES.map((table) => [table, view.nb[table]] as const),
+    ),
+  ];
+  const [inside, outside] = [new Set<string>(), new Set([DEFAULT_MANIFEST_NAME])];
+  for (const [table, all] of tables)
+    for (const row of all)
+      for (const owner of listOwners(table, row)) (rows.has(row._uuid) ? inside : outside).add(owner);
+  const [owner] = [...inside].filter((name) => !outside.has(name)).sort(compareNatural);
+  if (owner !== undefined) return owner;
+  const [first = ""] = [
+    domains.flatMap(({ transitSwitches }) => transitSwitches),
+    domains.flatMap(({ transitRouters }) => transitRouters),
+    domains.flatMap(({ routers }) => routers.flatMap(({ name }) => name ?? [])),
+  ].flatMap((names) => names.sort(compareNatural));
+  const name = first.replace(/[^\w.-]/g, "_");
+  if (name === first && name !== "" && !outside.has(name)) return name;
+  // The suffix keeps names apart that differ only in the replaced characters.
+  return `${name}-${createHash("sha256").update(first).digest("hex").slice(0, 8)}`;
+}

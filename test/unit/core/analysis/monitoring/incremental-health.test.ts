@@ -1,0 +1,154 @@
+// Compares the incremental results with those of `doctor` and `status`, for the failing case of each check.
+import type { AnyRow, Change } from "ovsdb-client-ts";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import type { Mute } from "#core/analysis/doctor/index";
+import { DOCTOR_CHECKS, ProblemTracker, runChecks } from "#core/analysis/doctor/index";
+import { IncrementalHealth } from "#core/analysis/monitoring/incremental-health";
+import { FleetState, getTable } from "#core/deployment/state/fleet-state";
+import { SCHEMAS } from "#core/model/index";
+import { CASES } from "../doctor/cases/all.ts";
+import type { FixtureMutation } from "../doctor/cases/mutations.ts";
+import { FleetFixture } from "../doctor/fleet-fixture.ts";
+
+const TIMEOUT_MS = 10_000;
+
+beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
+afterEach(() => void vi.useRealTimers());
+
+function buildFleet(...mutations: FixtureMutation[]): FleetState {
+  const fixture = new FleetFixture();
+  for (const mutate of mutations) mutate(fixture);
+  return new FleetState(fixture.dumps);
+}
+
+function listTables({ rows }: FleetState) {
+  const databases = [
+    ...(["icNb", "icSb"] as const).map((database) => ({ database, zone: null, source: rows[database] })),
+    ...rows.zones.flatMap((own, zone) =>
+      (["nb", "sb"] as const).map((database) => ({ database, zone, source: own[database] })),
+    ),
+  ];
+  return databases.flatMap(({ source, ...id }) =>
+    Object.keys(SCHEMAS[id.database].tables).map((name) => ({ id, table: getTable(source, name) })),
+  );
+}
+
+/** Follows a series of states, each of which is sharded. */
+class Follower {
+  readonly incremental = new IncrementalHealth(TIMEOUT_MS, 1);
+  mutes: Mute[] = [];
+  #fleet = buildFleet();
+
+  constructor() {
+    this.advance(0);
+  }
+
+  /** Reports the rows that differ from the previous state, as a replica would. */
+  change(fleet: FleetState): this {
+    const before = listTables(this.#fleet);
+    for (const [i, { id, table }] of listTables(fleet).entries()) {
+      const old = before[i]?.table;
+      const encode = (row: AnyRow | null) =>
+        JSON.stringify(row, (_, value) => (value instanceof Map ? [...value] : value));
+      for (const uuid of new Set([...table, ...(old ?? [])].map(({ _uuid }) => _uuid))) {
+        const rows = { old: old?.get(uuid) ?? null, new: table.get(uuid) ?? null };
+        const change: Change = { table: table.name, uuid, ...rows, changed: new Set(["name"]) };
+        if (encode(rows.old) !== encode(rows.new)) this.incremental.markChanged(id, change);
+      }
+    }
+    this.#fleet = fleet;
+    return this.advance(0);
+  }
+
+  advance(milliseconds: number): this {
+    vi.advanceTimersByTime(milliseconds);
+    do this.incremental.evaluate(this.#fleet, this.mutes);
+    while (this.incremental.dueAt <= performance.now());
+    return this;
+  }
+
+  get codes(): string[] {
+    return listCodes(this.incremental.health.problems);
+  }
+}
+
+function listCodes(problems: readonly { code: string; zone: string | null; severity: string }[]): string[] {
+  return [
+    ...new Set(
+      problems.flatMap(({ code, zone, severity }) => (severity === "info" ? [] : `${code} ${zone}`)),
+    ),
+  ].sort();
+}
+
+/** The findings about rows that no router or transit switch leads to. */
+const OUTSIDE_ANY_DOMAIN = /backend 10\.0\.2\.5 |switch ls8:/;
+
+test.each(CASES)(
+  "the fault of %s gives the findings of doctor, and its repair clears them",
+  (_code, mutate) => {
+    const follower = new Follower();
+    const healthy = follower.incremental.health;
+    const faulty = buildFleet(mutate);
+    const { problems, paths } = runChecks(faulty, DOCTOR_CHECKS);
+    expect(follower.change(faulty).advance(TIMEOUT_MS).codes).toEqual(
+      listCodes(problems.filter(({ text }) => !OUTSIDE_ANY_DOMAIN.test(text))),
+    );
+    const broken = follower.incremental.health.paths.reduce((sum, { counts }) => sum + counts.broken, 0);
+    expect(broken).toBe(paths?.broken ?? 0);
+    expect(follower.change(buildFleet()).incremental.health).toEqual(healthy);
+  },
+);
+
+const addRouter =
+  (name: string): FixtureMutation =>
+  (fixture) =>
+    fixture.add("az1.nb", "Logical_Router", { name });
+const disablePort: FixtureMutation = (fixture) =>
+  fixture.set("az2.nb", "Logical_Router_Port", "lr2-ts1", { enabled: false });
+
+test("a pending change is reported only after the timeout, and a series of changes never is", () => {
+  const follower = new Follower();
+  for (const name of ["a", "b", "c"])
+    expect(follower.change(buildFleet(addRouter(name))).advance(TIMEOUT_MS - 1).codes).toEqual([]);
+  expect(follower.advance(1).codes).toEqual(["IC0209 az1"]);
+  expect(follower.incremental.health.overdueChanges).toMatchObject([{ zone: "az1" }]);
+});
+
+test("a zone's failure that only one shard shows makes the tenants of the other shards unknown", () => {
+  const follower = new Follower().change(buildFleet(addRouter("a"))).advance(TIMEOUT_MS);
+  const { zones, tenants } = follower.incremental.health;
+  expect(zones).toMatchObject([{ state: "failed" }, { state: "healthy" }]);
+  expect(tenants).toMatchObject([{ name: "ts1", state: "unknown", cause: "zone" }]);
+  expect(follower.change(buildFleet()).incremental.health.tenants).toMatchObject([{ state: "healthy" }]);
+});
+
+test("a fault next to a pending change is reported without waiting for that change", () => {
+  const dropRoute: FixtureMutation = (fixture) =>
+    fixture
+      .set("az1.nb", "Logical_Router", "lr1", { static_routes: [] })
+      .drop("az1.nb", "Logical_Router_Static_Route");
+  const follower = new Follower().change(buildFleet(dropRoute, disablePort));
+  expect(follower.codes).toEqual([]);
+  expect(follower.advance(1000).codes).toContain("IC0412 az2");
+  expect(follower.incremental.health.overdueChanges).toEqual([]);
+});
+
+test("a suspension of the process during an evaluation does not postpone the next one", () => {
+  const hourMs = 3_600_000;
+  const observe = vi.spyOn(ProblemTracker.prototype, "observe");
+  observe.mockImplementationOnce(function (this: ProblemTracker, ...args) {
+    observe.mockRestore();
+    vi.advanceTimersByTime(24 * hourMs);
+    return this.observe(...args);
+  });
+  expect(new Follower().change(buildFleet(disablePort)).advance(hourMs).codes).toContain("IC0412 az2");
+});
+
+test("a mute hides a finding until more findings match it", () => {
+  const follower = new Follower();
+  follower.mutes = [{ code: "IC0412", row: null, until: null, problems: 1 }];
+  expect(follower.change(buildFleet(disablePort)).codes).not.toContain("IC0412 az2");
+  const disableOther: FixtureMutation = (fixture) =>
+    fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false });
+  expect(follower.change(buildFleet(disablePort, disableOther)).advance(0).codes).toContain("IC0412 az2");
+});
