@@ -143,6 +143,9 @@ _ovn_ic_ctl() {
   local lists=_ovn_ic_$1_ at last=$((\${#words[@]} - 1)) command="" position=0 first=yes table="" named reach=() IFS=$' \t\n'
   local commands=\${lists}commands options=\${lists}options own=\${lists}command_options valued=\${lists}valued
   local on_tables=\${lists}table_commands on_records=\${lists}record_commands tables=\${lists}tables names=\${lists}names
+  # Only the subcommands of ovn-icctl read the config file.
+  local config=""
+  [[ $2 -eq 2 ]] && config=--config=
   for ((at = $2; at < last; at++)); do
     case \${words[at]} in
       --) command="" position=0 first=no ;;
@@ -150,7 +153,8 @@ _ovn_ic_ctl() {
         [[ $command ]] && continue
         # Pass the connection options on when reading names.
         case \${words[at]} in --db | --private-key | --certificate | --ca-cert | -[pcC]) reach+=("\${words[@]:at:2}") ;;
-          --db=* | --private-key=* | --certificate=* | --ca-cert=* | --ssl-*=* | --no-leader-only) reach+=("\${words[at]}") ;; esac
+          --config) reach+=("\${words[@]:at:2}"); at=$((at + 1)) ;;
+          --db=* | --config=* | --private-key=* | --certificate=* | --ca-cert=* | --ssl-*=* | --no-leader-only) reach+=("\${words[at]}") ;; esac
         # Skip the option's value.
         [[ " \${!valued} " == *" \${words[at]} "* ]] && at=$((at + 1)) ;;
       *) if [[ $command ]]; then position=$((position + 1)); else command=\${words[at]} position=1; fi
@@ -162,11 +166,11 @@ _ovn_ic_ctl() {
       --format | -f) _ovn_ic_offer "table list html csv json"; return ;;
       --data | -d) _ovn_ic_offer "string bare json"; return ;;
       --wait) _ovn_ic_offer "none sb"; return ;;
-      --private-key | --certificate | --ca-cert | --bootstrap-ca-cert | --log-file | --batch | -p | -c | -C)
+      --private-key | --certificate | --ca-cert | --bootstrap-ca-cert | --log-file | --batch | --config | -p | -c | -C)
         _ovn_ic_files -f; return ;;
       --db) _ovn_ic_offer "unix: tcp: ssl:"; return ;;
     esac
-    if [[ $cur == -* && $first == yes ]]; then _ovn_ic_offer "\${!options} \${!own}"
+    if [[ $cur == -* && $first == yes ]]; then _ovn_ic_offer "\${!options} \${!own} $config"
     elif [[ $cur == -* ]]; then _ovn_ic_offer "\${!own}"
     else _ovn_ic_offer "\${!commands}"
     fi
@@ -239,6 +243,7 @@ const COMPLETERS_BY_PLACEHOLDER: Readonly<Record<string, string>> = {
   GATEWAY: "_ovn_ic_names gateways",
   TS: "_ovn_ic_names switches",
   SWITCHES: "_ovn_ic_list switches",
+  "[ZONE/]ROUTERS": "_ovn_ic_list zones-and-routers",
   PREFIXES: "_ovn_ic_list prefixes",
   FILE: "_ovn_ic_files -f",
   FILE2: "_ovn_ic_files -f",

@@ -43,3 +43,14 @@ export function formatSynopsis(command: Command, parentCommand: string): string[
 export function escapeText(text: string): string {
   return text.replaceAll("\\", "\\e").replace(/^([.'])/, "\\&$1");
 }
+
+/** Formats names and their descriptions as a list. `macro` is the mdoc macro for the names. */
+export function formatDescriptionList(macro: string, texts: Readonly<Record<string, string>>): string[] {
+  return formatTagList(
+    Object.entries(texts).flatMap(([name, text]) => [
+      `.It ${macro} ${name}`,
+      // mdoc requires each sentence to start on a new line.
+      ...text.split(/(?<=\.) (?=[A-Z])/).map(escapeText),
+    ]),
+  );
+}

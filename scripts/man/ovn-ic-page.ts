@@ -15,7 +15,7 @@ import { CONTROLLER_RULES, RECONCILERS } from "#core/sync/reconcilers/index";
 import { Logger } from "#daemon/logger";
 import { BUILT_IN_COMMANDS } from "#daemon/unixctl-server";
 import type { MdocTemplate } from "./blocks.ts";
-import { escapeText, formatTagList } from "./commander-options.ts";
+import { formatDescriptionList, formatTagList } from "./commander-options.ts";
 
 export function formatOvnIcPage(blocks: MdocTemplate): string {
   const directives = {
@@ -25,17 +25,6 @@ export function formatOvnIcPage(blocks: MdocTemplate): string {
     "@reasons": () => formatDescriptionList("Li", REASON_CODES),
   };
   return blocks.format(directives, { PROGRAM: "ovn-ic" });
-}
-
-/** Formats names and their descriptions as a list. `macro` is the mdoc macro for the names. */
-function formatDescriptionList(macro: string, texts: Readonly<Record<string, string>>): string[] {
-  return formatTagList(
-    Object.entries(texts).flatMap(([name, text]) => [
-      `.It ${macro} ${name}`,
-      // mdoc requires each sentence to start on a new line.
-      ...text.split(/(?<=\.) (?=[A-Z])/).map(escapeText),
-    ]),
-  );
 }
 
 /** Lists the unixctl commands, sorted by name, without connecting to any database. */

@@ -3,13 +3,17 @@
  * - `@head`: the header, NAME and SYNOPSIS,
  * - `@options`: the options of the command and its subcommands,
  * - `@exit-statuses`: the exit status table,
+ * - `@monitor-metrics`: the metrics of `ovn-icctl monitor`,
  * - `@checks`: the checks of `ovn-icctl doctor`.
  */
 import type { Command } from "commander";
+import { MONITOR_METRICS } from "#commands/monitor/metrics";
+import { COMMON_METRICS } from "#commands/shared/metrics/exporter";
 import { DOCTOR_CHECKS } from "#core/analysis/doctor/index";
 import type { MdocTemplate } from "./blocks.ts";
 import {
   escapeText,
+  formatDescriptionList,
   formatExitStatuses,
   formatOptionList,
   formatSynopsis,
@@ -31,6 +35,7 @@ export function formatSubcommandPage(command: Command, blocks: MdocTemplate): st
     ],
     "@options": () => [".Sh OPTIONS", ...formatCommandOptions(command)],
     "@exit-statuses": formatExitStatuses,
+    "@monitor-metrics": () => formatDescriptionList("Cm", { ...MONITOR_METRICS, ...COMMON_METRICS }),
     "@checks": () =>
       formatTagList(
         DOCTOR_CHECKS.flatMap(({ code, name, title }) => [`.It Cm ${code} ${name}`, escapeText(`${title}.`)]),

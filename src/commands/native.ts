@@ -13,8 +13,9 @@ const isCtl = name === "ovn-ic-nbctl" || name === "ovn-ic-sbctl";
 const [first = "-", ...others] = process.argv.slice(2);
 const isDaemon = first === "daemon" || (name !== "ovn-icctl" && first.startsWith("-"));
 // Re-executing the process with tuned runtime options takes 10 ms, so do it only for long-running processes:
-// the daemon and --watch.
-if (!isCtl && (isDaemon || others.includes("--watch"))) await reexecWithRuntimeOptions();
+// the daemon, monitor and --watch.
+if (!isCtl && (isDaemon || first === "monitor" || others.includes("--watch")))
+  await reexecWithRuntimeOptions();
 else delayJit();
 
 if (name === "ovn-ic-nbctl") void import("./nbctl/main.ts");

@@ -4,6 +4,12 @@ import { describeErrno } from "#core/util/system-error";
 import { IS_STANDALONE_EXECUTABLE } from "#platform/self-exec";
 
 let hasStdoutFailed = false;
+let outputListener: (() => void) | null = null;
+
+/** Sets the function that is called once, before the next write to stdout. */
+export function onNextOutput(listener: () => void): void {
+  outputListener = listener;
+}
 
 /**
  * Writes to stdout or stderr synchronously, so that no output is lost on exit. As in OVN's utilities, a
@@ -15,6 +21,10 @@ let hasStdoutFailed = false;
  */
 export function writeStdio(descriptor: 1 | 2, text: string): boolean {
   if (descriptor === 1 && hasStdoutFailed) return false;
+  if (descriptor === 1 && text !== "") {
+    outputListener?.();
+    outputListener = null;
+  }
   const bytes = Buffer.from(text);
   for (let at = 0; at < bytes.length; ) {
     try {

@@ -9,28 +9,36 @@ import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
 
 interface ApplyOptions extends WriteOptions {
   readonly prune?: boolean;
+  readonly adopt?: boolean;
   readonly check?: boolean;
 }
 
 export function applyCommand(): Command {
   const command = new Command("apply")
-    .argument("<MANIFEST>", "Manifest in YAML or JSON, or - for standard input")
+    .argument("<MANIFEST...>", "Manifests in YAML or JSON, or - for standard input")
     .option("--prune", "Delete previously applied objects that are no longer in the manifest")
+    .option("--adopt", "Take ownership of existing objects that the manifest lists")
     .option("--check", "Like --dry-run, but print nothing if the databases match the manifest");
-  return addWriteOptions(command).action((file: string, options: ApplyOptions) =>
+  return addWriteOptions(command).action((files: string[], options: ApplyOptions) =>
     runSubcommand("apply", async () => {
       const { readManifest } = await import("./read-manifest.ts");
-      return runApply(readManifest(file), options);
+      return runApply(await Promise.all(files.map(readManifest)), options);
     }),
   );
 }
 
-function runApply(manifest: Manifest, options: ApplyOptions): Promise<number> {
-  const { prune, check = false } = options;
+function runApply(manifests: readonly Manifest[], options: ApplyOptions): Promise<number> {
+  const { prune, adopt, check = false } = options;
   const runOptions = check ? { ...options, dryRun: true, omit: "unchanged" as const } : options;
   return withChangeSession(options, async (session) => {
     const { result, exitStatus } = await runOperation("apply", runOptions, (run) =>
-      applyManifest(session, manifest, { ...run, prune, reportUnmanaged: check }),
+      applyManifest(session, manifests, {
+        ...run,
+        prune,
+        adopt,
+        reportUnmanaged: check,
+        reportUnowned: !check,
+      }),
     );
     return check && result.hasObsoleteObjects ? EXIT_STATUS.findings : exitStatus;
   });

@@ -4,7 +4,7 @@ import { isMap, isNode, isScalar, LineCounter, parseDocument, visit } from "yaml
 import type { Manifest } from "#core/operations/manifest/index";
 import { findClosestMatch } from "#core/util/nearest";
 import schema from "../../../json-schema/interconnection.json" with { type: "json" };
-import { readInputFile } from "../shared/files.ts";
+import { readInputFile, readStandardInput } from "../shared/files.ts";
 import { CommandError } from "../shared/index.ts";
 
 /**
@@ -13,9 +13,10 @@ import { CommandError } from "../shared/index.ts";
  * @param file a path, or "-" for stdin
  * @throws CommandError with the line and column of each error
  */
-export function readManifest(file: string): Manifest {
+export async function readManifest(file: string): Promise<Manifest> {
+  const bytes = file === "-" ? await readStandardInput() : readInputFile(file);
   const lines = new LineCounter();
-  const document = parseDocument(readInputFile(file === "-" ? 0 : file).toString("utf8"), {
+  const document = parseDocument(bytes.toString("utf8"), {
     lineCounter: lines,
     prettyErrors: false,
     stringKeys: true,

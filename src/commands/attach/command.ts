@@ -57,12 +57,17 @@ export function attachCommand(): Command {
 }
 
 function runAttach(target: string, transit: string, options: AttachOptions): Promise<number> {
-  return withChangeSession(options, async (session) => {
-    const spec = { ...parseRouterArgument(session, target), transit, ...toAttachSettings(options) };
-    const { result, exitStatus } = await runOperation("attach", options, (run) =>
-      attachRouter(session, spec, run),
-    );
-    if (exitStatus !== EXIT_STATUS.ok || options.dryRun === true || options.wait !== true) return exitStatus;
-    return reportRoutePropagation(session, { zone: result.zone, router: result.router }, transit, options);
-  });
+  return withChangeSession(
+    options,
+    async (session) => {
+      const spec = { ...parseRouterArgument(session, target), transit, ...toAttachSettings(options) };
+      const { result, exitStatus } = await runOperation("attach", options, (run) =>
+        attachRouter(session, spec, run),
+      );
+      if (exitStatus !== EXIT_STATUS.ok || options.dryRun === true || options.wait !== true)
+        return exitStatus;
+      return reportRoutePropagation(session, { zone: result.zone, router: result.router }, transit, options);
+    },
+    { domains: { switches: [transit], routers: [target] } },
+  );
 }

@@ -4,12 +4,9 @@ import { waitForRoutes } from "#core/operations/attach/wait-for-routes";
 import type { ChangeSession } from "#core/operations/pipeline/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
+import { MAX_LISTED_NAMES } from "#core/util/summarize-names";
 import type { QueryOptions } from "../shared/change/options.ts";
-import {
-  formatRouteVerdict,
-  MAX_LISTED_NAMES,
-  suggestRouteCommands,
-} from "../shared/format/route-explanation.ts";
+import { formatRouteVerdict, suggestRouteCommands } from "../shared/format/route-explanation.ts";
 import { writeEscaped } from "../shared/index.ts";
 import { EXIT_STATUS, print } from "../shared/output.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
@@ -62,6 +59,6 @@ function formatSettledRoutes(
   return [
     ...explanations.map(formatRouteVerdict),
     ...(more > 0 ? [`${formatCountedNoun(more, "more route")}: ${listCommand}`] : []),
-    ...new Set(explanations.flatMap(suggestRouteCommands)),
+    ...new Set(explanations.flatMap((one) => suggestRouteCommands(one))),
   ].join("\n");
 }

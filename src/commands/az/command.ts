@@ -31,8 +31,9 @@ export function azCommand(): Command {
   addQueryOptions(list).action((options: WriteOptions) =>
     runSubcommand("az list", () => printZones(options)),
   );
-  addQueryOptions(safe).action((zone: string, options: WriteOptions) =>
-    runSubcommand("az safe-to-remove", () => checkSafeToRemove(zone, options)),
+  addQueryOptions(safe.option("-v, --verbose", "Show every dependency, even if there are many")).action(
+    (zone: string, options: WriteOptions) =>
+      runSubcommand("az safe-to-remove", () => checkSafeToRemove(zone, options)),
   );
   addWriteOptions(drain).action((zone: string, options: WriteOptions) =>
     change("az drain", options, (session, run) => drainZone(session, zone, run)),

@@ -9,6 +9,7 @@ import type { QueryOptions } from "../shared/change/options.ts";
 import { selectPalette } from "../shared/colours.ts";
 import { readFleet } from "../shared/databases/read-fleet.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
+import { shortenLines } from "../shared/format/shorten.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 import { CommandError } from "../shared/index.ts";
 import { EXIT_STATUS, print, printJson } from "../shared/output.ts";
@@ -45,7 +46,12 @@ function describeDrain(routes: number, drained: boolean | null, reverted: boolea
   return routes > 0 ? "drain pending" : "drained";
 }
 
-export async function checkSafeToRemove(name: string, options: QueryOptions): Promise<number> {
+const MAX_LISTED_REASONS = 20;
+
+export async function checkSafeToRemove(
+  name: string,
+  options: QueryOptions & { readonly verbose?: boolean },
+): Promise<number> {
   const fleet = await readZones(options);
   requireKnownNames("zone", [name], fleet.zones.keys());
   const { safe, reasons, unknown, faults, isRegistered, advertisesRoutes } = checkZoneRemoval(fleet, name);
@@ -60,7 +66,9 @@ export async function checkSafeToRemove(name: string, options: QueryOptions): Pr
     const style =
       reasons.length > 0 ? palette.failed : unknown.length > 0 ? palette.warning : palette.healthy;
     print(`${palette.wrap(style(toPrintable(verdict)))}\n`);
-    for (const reason of [...reasons, ...faults]) print(`  ${palette.wrap(toPrintable(reason), 2)}\n`);
+    const limit = { verbose: options.verbose, maxItems: MAX_LISTED_REASONS, noun: "reasons" };
+    for (const reason of [reasons, faults].flatMap((lines) => shortenLines(lines, limit)))
+      print(`  ${palette.wrap(toPrintable(reason), 2)}\n`);
     // A zone that is down cannot be drained.
     const next = isZoneDown(fleet, name) ? ["decommission", name, "--dry-run"] : ["drain", name];
     if (advertisesRoutes) print(`\nNext: ${toPrintable(shellQuote(["ovn-icctl", "az", ...next]))}\n`);

@@ -9,6 +9,7 @@ import type { Environment } from "#core/util/default-remotes";
 import { formatError, ProblemError } from "#core/util/problem";
 import { formatInternalError, writeEscaped } from "../shared/index.ts";
 import type { Command, Program } from "./command/index.ts";
+import type { ConfigLoader } from "./command-line/index.ts";
 import { parseGlobalOptions } from "./command-line/index.ts";
 import { dispatchMode } from "./modes/dispatch.ts";
 
@@ -16,6 +17,7 @@ import { dispatchMode } from "./modes/dispatch.ts";
  * Runs a program.
  *
  * @param words arguments, excluding the program name.
+ * @param loadConfig omitted by the replacements for OVN's programs, which must ignore the config file.
  * @returns the exit status: 0, or 1 with a message on stderr. A timeout terminates the process with SIGALRM.
  * @example process.exit(await runProgram(nbctl, process.argv.slice(2), process.env));
  */
@@ -23,12 +25,13 @@ export async function runProgram(
   program: Program,
   words: readonly string[],
   environment: Environment,
+  loadConfig?: ConfigLoader,
 ): Promise<number> {
   try {
     const commands = new Map<string, Command>();
     for (const group of program.groups)
       for (const command of group.commands) commands.set(command.name, command);
-    const global = parseGlobalOptions(words, program.database, commands.values(), environment);
+    const global = parseGlobalOptions(words, program.database, commands.values(), environment, loadConfig);
     return await dispatchMode({ program, commands, words, environment }, global);
   } catch (error) {
     const text = error instanceof ProblemError ? formatError(error) : formatInternalError(error);

@@ -1,12 +1,13 @@
 /** Handlers for `/metrics`, `/healthz` and `/readyz`. Most values are collected at scrape time. */
-import { Histogram, Registry } from "prom-client";
+import type { Registry } from "prom-client";
+import { Histogram } from "prom-client";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
 import type { Controller } from "#core/sync/controller/index";
 import { countAggregates, countRoutes, measureConfigLags } from "#core/sync/controller/statistics";
-import { toPrintable } from "#core/util/printable";
 import type { HttpRoutes } from "#daemon/http-server";
 import type { FindingTracker } from "../shared/finding-tracker.ts";
-import { BoundedMetrics } from "./bounded-metrics.ts";
+import type { BoundedMetrics } from "../shared/metrics/bounded-metrics.ts";
+import { COMMON_METRICS, createMetricsRoutes } from "../shared/metrics/exporter.ts";
 import type { ControllerStats } from "./controller-stats.ts";
 import { onTransaction } from "./event-logging.ts";
 import type { RejectionCounter } from "./rejection-counter.ts";
@@ -21,9 +22,6 @@ export interface MetricsContext {
 
 /** The numeric value of each controller state. The metrics of other OVN daemons use the same values. */
 const STATE_VALUES = { standby: 0, active: 1, paused: 2 } as const;
-
-/** Responses are cached because collecting the metrics iterates over all routes. */
-const METRICS_CACHE_TTL_MS = 1000;
 
 const DURATION_BUCKETS_SECONDS = [0.0001, 0.0005, 0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10];
 
@@ -49,54 +47,26 @@ export const METRICS = {
   ovn_ic_dropped_candidates: "Number of objects currently filtered out, by reason.",
   ovn_ic_findings: "Number of likely configuration errors, by reason. See the log for details.",
   ovn_ic_az_config_lag: "Number of nb_ic_cfg increments that a zone has not acknowledged.",
-  ovn_ic_series_left_out:
-    "Number of series omitted, by metric. Each metric keeps the 1000 series with the highest values.",
   ovn_ic_problems: "Number of objects that repeatedly fail to reconcile. See the log for details.",
   ovn_ic_rbac_lost: "Number of IC databases that no longer enforce RBAC although it was enabled.",
-  process_cpu_seconds_total: "User and system CPU time of this process, in seconds.",
-  process_resident_memory_bytes: "Resident set size of this process, in bytes.",
-  process_start_time_seconds: "Start time of this process, in seconds since the Unix epoch.",
+  ...COMMON_METRICS,
 } as const;
 
 type MetricName = keyof typeof METRICS;
 type MetricSeries = BoundedMetrics<MetricName>;
 
 export function createMetricsHandlers(context: MetricsContext): HttpRoutes {
-  const registry = new Registry();
-  const series = new BoundedMetrics(registry, METRICS);
-  registerStateMetrics(series, context);
-  registerWorkMetrics(series, registry, context);
-  registerRouteMetrics(series, context);
-  registerProcessMetrics(series);
-  // Register this gauge last, because it counts the time series that were omitted from the other metrics.
-  series.gauge("ovn_ic_series_left_out", ["metric"], () =>
-    [...series.omittedCounts].map(([metric, count]) => [{ metric }, count] as const),
-  );
-  const text = cacheWithTtl(async () => Buffer.from(await registry.metrics()));
-  return {
-    "/metrics": async () => ({ status: 200, type: registry.contentType, body: await text() }),
-    "/healthz": () => ({ status: 200, type: "text/plain; charset=utf-8", body: "ok\n" }),
-    "/readyz": () => {
-      const problem = context.controller.checkReadiness();
-      const body = `${toPrintable(problem ?? "ok")}\n`;
-      return { status: problem === null ? 200 : 503, type: "text/plain; charset=utf-8", body };
+  return createMetricsRoutes({
+    help: METRICS,
+    register(series, registry) {
+      registerStateMetrics(series, context);
+      registerWorkMetrics(series, registry, context);
+      registerRouteMetrics(series, context);
     },
-  };
-}
-
-/** Caches the result of `make` for METRICS_CACHE_TTL_MS. Failures are not cached. */
-function cacheWithTtl<T>(make: () => Promise<T>): () => Promise<T> {
-  let made: Promise<T> | null = null;
-  return () => {
-    if (made !== null) return made;
-    const now = make();
-    made = now;
-    const forget = () => {
-      made = null;
-    };
-    now.then(() => setTimeout(forget, METRICS_CACHE_TTL_MS).unref(), forget);
-    return now;
-  };
+    checkReadiness: () => context.controller.checkReadiness(),
+    // Collecting the metrics iterates over all routes.
+    cacheTtlMs: 1000,
+  });
 }
 
 function registerStateMetrics(series: MetricSeries, { controller }: MetricsContext): void {
@@ -186,14 +156,4 @@ function registerRouteMetrics(series: MetricSeries, { controller }: MetricsConte
   series.gauge("ovn_ic_aggregates", ["transit_switch"], () =>
     [...countAggregates(controller)].map(([name, count]) => [{ transit_switch: name }, count] as const),
   );
-}
-
-function registerProcessMetrics(series: MetricSeries): void {
-  const started = Date.now() / 1000 - process.uptime();
-  series.counter("process_cpu_seconds_total", [], () => {
-    const { user, system } = process.cpuUsage();
-    return [[{}, (user + system) / 1e6]];
-  });
-  series.gauge("process_resident_memory_bytes", [], () => [[{}, process.memoryUsage().rss]]);
-  series.gauge("process_start_time_seconds", [], () => [[{}, started]]);
 }

@@ -14,6 +14,7 @@ import {
   TLS_OPTIONS,
 } from "../shared/index.ts";
 import { parseMebibytesToBytes } from "../shared/mebibytes.ts";
+import { validateHostName } from "../shared/metrics/options.ts";
 import { resolveRemotePaths } from "../shared/remotes.ts";
 import { requireSandboxZone } from "../shared/sandbox-zone.ts";
 
@@ -190,11 +191,6 @@ function option(
 
 function asExtension(spec: DaemonOption): DaemonOption {
   return { ...spec, isExtension: true };
-}
-
-function validateHostName(text: string): string {
-  if (/^[A-Za-z0-9._-]+$/.test(text)) return text;
-  throw new CommandError(`invalid --metrics-host "${text}": expected a host name without a port`);
 }
 
 function parseMaxMessageSize(text: string): number {

@@ -25,7 +25,11 @@ export function detachCommand(): Command {
 
 function runDetach(target: string, transit: string, options: DetachOptions): Promise<number> {
   const { routerPort } = options;
-  return runInSession("detach", options, (session, run) =>
-    detachRouter(session, { ...parseRouterArgument(session, target), transit, routerPort }, run),
+  return runInSession(
+    "detach",
+    options,
+    (session, run) =>
+      detachRouter(session, { ...parseRouterArgument(session, target), transit, routerPort }, run),
+    { domains: { switches: [transit], routers: [target] } },
   );
 }

@@ -1,4 +1,4 @@
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import type { DoctorCheck, DoctorReport } from "#core/analysis/doctor/index";
 import { DOCTOR_CHECKS } from "#core/analysis/doctor/index";
 import type { WriteOptions } from "../shared/change/options.ts";
@@ -6,6 +6,7 @@ import { addPlanOptions } from "../shared/change/options.ts";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions } from "../shared/databases/read-fleet.ts";
+import { addScopeOptions, toDomainSelector } from "../shared/databases/scope-options.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { readAndDiagnose } from "../shared/diagnose.ts";
 import { describeUntested } from "../shared/format/coverage.ts";
@@ -34,13 +35,17 @@ interface Options extends FleetOptions, WriteOptions {
   readonly failOn: FailOnSeverity;
 }
 
-const FIX_ONLY_OPTIONS = ["dryRun", "force", "commands", "out", "overwrite", "plan"] as const;
+const FIX_ONLY_OPTIONS = ["dryRun", "force", "joinDomains", "commands", "out", "overwrite", "plan"] as const;
 
 export function doctorCommand(): Command {
   const command = new Command("doctor")
     .option("--check <CHECK,...>", "Run only these checks (codes, names or groups)", parseChecks)
     .option("--skip <CHECK,...>", "Skip these checks", parseChecks)
-    .option("--explain <CHECK>", "Show the documentation of a check", parseCheck)
+    .addOption(
+      new Option("--explain <CHECK>", "Show the documentation of a check")
+        .argParser(parseCheck)
+        .conflicts("json"),
+    )
     .option("--fix", "Ask for confirmation, then apply only the safe fixes")
     .option("--dry-run", "With --fix, print the planned changes without writing; exit 2 if there are any")
     .option("-y, --yes", "Do not ask for confirmation");
@@ -48,15 +53,20 @@ export function doctorCommand(): Command {
     .option("-v, --verbose", "Show every finding, without truncating long lists")
     .option("--json", "Print JSON")
     .addOption(failOnOption());
-  addFleetOptions(command).action((options: Options) => runSubcommand("doctor", () => doctor(options)));
+  addFleetOptions(addScopeOptions(command)).action((options: Options) =>
+    runSubcommand("doctor", () => doctor(options)),
+  );
   for (const subcommand of muteCommands()) command.addCommand(subcommand);
-  return command;
+  // Commander accepts the options of `doctor` for its subcommands, which have no JSON output.
+  return command.hook("preSubcommand", (_, subcommand) => {
+    if (command.opts<Options>().json === true) subcommand.error("error: unknown option '--json'");
+  });
 }
 
 async function doctor(options: Options): Promise<number> {
   const misplaced = FIX_ONLY_OPTIONS.find((name) => options[name] !== undefined);
   if (misplaced !== undefined && options.fix !== true)
-    throw new CommandError(`--${misplaced === "dryRun" ? "dry-run" : misplaced} requires --fix`);
+    throw new CommandError(`--${misplaced.replace(/[A-Z]/g, "-$&").toLowerCase()} requires --fix`);
   if (options.explain !== undefined) {
     const { renderMarkdown } = await import("../shared/format/markdown.ts");
     const page = readCheckDocumentation(options.explain.code);
@@ -70,7 +80,7 @@ async function doctor(options: Options): Promise<number> {
   else {
     const palette = await selectPalette(process.stdout, process.env);
     const untested = describeUntested([...fleet.zones.values()]);
-    print(formatDiagnosis(diagnosis, mutes, palette, options.verbose === true, untested));
+    print(formatDiagnosis(diagnosis, mutes, palette, options.verbose === true, untested, options));
     if (fixed !== undefined) print(formatManualCount(diagnosis));
   }
   const status = reportUnreadableZones("doctor", fleet.dumps, exitStatus(diagnosis, options.failOn));
@@ -94,7 +104,7 @@ function selectChecks({ check = DOCTOR_CHECKS, skip = [], config, verbose = fals
 async function fix(options: Options): Promise<FixResult> {
   if (options.from !== undefined) throw new CommandError("--fix cannot be used with --from");
   const { runFixes } = await import("./fix.ts");
-  return runFixes(selectChecks(options), options);
+  return runFixes({ ...selectChecks(options), domains: toDomainSelector(options) }, options);
 }
 
 function exitStatus({ problems, skipped }: DoctorReport, failOn: FailOnSeverity): number {

@@ -8,9 +8,12 @@ import { formatError, ProblemError } from "#core/util/problem";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { runOperation } from "../shared/change/run-change.ts";
 import { withChangeSession } from "../shared/change/with-session.ts";
+import { shortenLines } from "../shared/format/shorten.ts";
 import { writeEscaped } from "../shared/index.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
 import { EXIT_STATUS, print } from "../shared/output.ts";
+
+const MAX_LISTED_FINDINGS = 10;
 
 export interface FixResult {
   /** The JSON output of the change pipeline. */
@@ -28,7 +31,14 @@ export function runFixes(spec: RepairSpec, options: WriteOptions): Promise<FixRe
     let change: object | undefined;
     let shown = "";
     const onFindings = (findings: readonly DoctorProblem[]) => {
-      const list = findings.map(({ code, text }) => `  ${code} ${toPrintable(text)}\n`).join("");
+      const lines = findings.map(({ code, text }) => `${code} ${toPrintable(text)}`);
+      const list = shortenLines(lines, {
+        verbose: options.verbose,
+        maxItems: MAX_LISTED_FINDINGS,
+        noun: "findings",
+      })
+        .map((line) => `  ${line}\n`)
+        .join("");
       if (options.json !== true && list !== shown && list !== "") print(`Findings to fix:\n${list}\n`);
       shown = list;
     };

@@ -5,13 +5,19 @@ import { groupByKeys } from "#core/util/group-by";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { Severity } from "#core/util/severity";
 import { SEVERITIES } from "#core/util/severity";
+import { formatNameList } from "#core/util/summarize-names";
 import type { TerminalPalette, TextStyle } from "../shared/colours.ts";
 import { describePathCounts } from "../shared/format/coverage.ts";
 import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
+import type { SelectionOptions } from "../shared/format/selection.ts";
+import { describeSelection } from "../shared/format/selection.ts";
 import { formatFixLines } from "../shared/format/shell-command.ts";
+import { shortenList } from "../shared/format/shorten.ts";
 
-/** Maximum number of problems shown for each check, unless `--verbose` is given. */
-const MAX_PROBLEMS_PER_CHECK = 10;
+/** The number of problems up to which all are shown without `--verbose`. */
+const MAX_PROBLEMS = 10;
+/** The number of lines that the checks of a longer report share. */
+const MAX_PROBLEM_LINES = 38;
 
 /**
  * Formats the `doctor` report: the verdict, the problems (grouped by severity and check), the skipped checks and the
@@ -25,14 +31,34 @@ export function formatDiagnosis(
   palette: TerminalPalette,
   verbose: boolean,
   untested: string | null,
+  selection: SelectionOptions = {},
 ): string {
-  const groups = groupByKeys(diagnosis.problems, ({ severity, code }) => [`${severity} ${code}`]);
+  const groups = [
+    ...groupByKeys(diagnosis.problems, ({ severity, code }) => [`${severity} ${code}`]).values(),
+  ];
+  const isComplete = verbose || diagnosis.problems.length <= MAX_PROBLEMS;
+  // A group also has a heading and the number of its omitted problems.
+  const linesPerGroup = MAX_PROBLEM_LINES / groups.length - 2;
+  const sections = shortenList(groups, {
+    verbose: isComplete,
+    maxItems: 1,
+    maxLines: MAX_PROBLEM_LINES,
+    format: (problems) => formatProblems(problems, palette, isComplete, linesPerGroup),
+    describeOmitted: (omitted) => {
+      const codes = formatNameList([...new Set(omitted.flat().map(({ code }) => code))]);
+      return palette.wrap(
+        `... and ${formatCountedNoun(omitted.flat().length, "more finding")} of ${codes} (use -v)`,
+      );
+    },
+  });
   const paragraphs = [
-    palette.wrap(formatHeadline(diagnosis, palette)),
-    ...[...groups.values()].map((problems) => formatProblems(problems, palette, verbose)),
+    [formatHeadline(diagnosis, palette), ...describeSelection(selection)]
+      .map((line) => palette.wrap(line))
+      .join("\n"),
+    ...sections.map((lines) => lines.join("\n")),
     formatCheckSummary(diagnosis, palette, verbose),
     mutes.map((mute) => palette.wrap(formatMute(mute))).join("\n"),
-    formatNextStep(diagnosis, untested, palette),
+    formatNextStep(diagnosis, untested, selection, palette),
   ];
   return `${paragraphs.filter((paragraph) => paragraph !== "").join("\n\n")}\n`;
 }
@@ -75,17 +101,22 @@ function formatProblems(
   problems: readonly DoctorProblem[],
   palette: TerminalPalette,
   verbose: boolean,
-): string {
+  maxLines: number,
+): string[] {
   const [first] = problems;
-  if (first === undefined) return "";
-  const shown = verbose ? problems : problems.slice(0, MAX_PROBLEMS_PER_CHECK);
+  if (first === undefined) return [];
   const label = getSeverityStyle(first.severity, palette)(SEVERITY_LABELS[first.severity]);
-  const lines = shown.flatMap((problem) => [
-    `  ${palette.wrap(formatProblemText(problem), 2)}`,
-    ...problem.fix.flatMap((fix) => formatFixLines(fix, palette)).map((line) => `    ${line}`),
-  ]);
-  if (shown.length < problems.length) lines.push(`  and ${problems.length - shown.length} more (use -v)`);
-  return [`${label} ${palette.heading(`${first.code} ${first.name}`)}`, ...lines].join("\n");
+  const lines = shortenList(problems, {
+    verbose,
+    maxItems: 1,
+    maxLines,
+    format: (problem) => [
+      `  ${palette.wrap(formatProblemText(problem), 2)}`,
+      ...problem.fix.flatMap((fix) => formatFixLines(fix, palette)).map((line) => `    ${line}`),
+    ],
+    describeOmitted: ({ length }) => `  and ${length} more (use -v)`,
+  });
+  return [`${label} ${palette.heading(`${first.code} ${first.name}`)}`, ...lines.flat()];
 }
 
 /** Returns a problem's text prefixed with the zone name, unless the text already contains that name. */
@@ -125,14 +156,19 @@ function formatMute({ mute: { code, row, until, problems: before }, state, probl
   return `${name}: ${formatCountedNoun(problems, "problem")} muted${until === null ? "" : ` until ${until}`}.`;
 }
 
-function formatNextStep(diagnosis: DoctorReport, untested: string | null, palette: TerminalPalette): string {
+function formatNextStep(
+  diagnosis: DoctorReport,
+  untested: string | null,
+  selection: SelectionOptions,
+  palette: TerminalPalette,
+): string {
   const [worst] = diagnosis.problems;
   if (worst !== undefined && worst.severity !== "info")
     return palette.heading(`Next: ovn-icctl doctor --explain ${worst.code}`);
   if (hasUnreachableDatabase(diagnosis))
     return palette.heading("Next: check that the database servers are running, then retry");
   const { paths } = diagnosis;
-  return [paths && describePathCounts(paths), untested, UNDERLAY_NOTE]
+  return [paths && describePathCounts(paths, selection), untested, UNDERLAY_NOTE]
     .flatMap((note) => (note === null ? [] : palette.wrap(note)))
     .join("\n");
 }

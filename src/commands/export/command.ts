@@ -2,6 +2,7 @@ import { Command } from "commander";
 import { exportManifest } from "#core/operations/manifest/export";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
+import { addScopeOptions, toDomainSelector } from "../shared/databases/scope-options.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { writeEscaped } from "../shared/index.ts";
 import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
@@ -12,14 +13,16 @@ interface ExportOptions extends FleetOptions {
 
 export function exportCommand(): Command {
   const command = new Command("export").option("--json", "Print JSON instead of YAML");
-  return addFleetOptions(command).action((options: ExportOptions) =>
+  return addFleetOptions(addScopeOptions(command)).action((options: ExportOptions) =>
     runSubcommand("export", () => runExport(options)),
   );
 }
 
 async function runExport(options: ExportOptions): Promise<number> {
-  const fleet = await readFleet(options, process.env);
-  const manifest = exportManifest(fleet);
+  // A tenant's manifest depends on which rows other tenants share, so all routing domains are read.
+  const { switch: _switches, router: _routers, ...unscoped } = options;
+  const fleet = await readFleet(unscoped, process.env);
+  const manifest = exportManifest(fleet, toDomainSelector(options));
   if (options.json === true) writeEscaped(1, `${JSON.stringify(manifest, null, 2)}\n`);
   else {
     const { toYaml } = await import("./format.ts");

@@ -2,6 +2,7 @@
 
 import { stringify } from "yaml";
 
+/** Formats a manifest without anchors and aliases, through which an edit of one object would change others. */
 export function toYaml(manifest: object): string {
-  return stringify(manifest, { lineWidth: 0 });
+  return stringify(manifest, { lineWidth: 0, aliasDuplicateObjects: false });
 }

@@ -6,12 +6,19 @@ import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
 import { DRAIN_STATE_TEXTS } from "../shared/format/gateways.ts";
 import { formatTruncatedNames } from "../shared/format/route-explanation.ts";
+import type { SelectionOptions } from "../shared/format/selection.ts";
+import { describeSelection, formatFollowUp } from "../shared/format/selection.ts";
+import { shortenList } from "../shared/format/shorten.ts";
 import { wrapText } from "../shared/format/wrap.ts";
 
 /** The width of the labels in a gateway's section of the output, including the indentation and the gap. */
 const LABEL_COLUMNS = 11;
 /** The maximum width of the output. The limit also applies to output that is written to a file or pipe. */
 const MAX_COLUMNS = 80;
+/** The number of transit ports up to which each is listed under its gateways. More ports are counted. */
+const MAX_LISTED_PORTS = 15;
+/** The number of lines for the ports that have a problem, if the ports are counted. */
+const MAX_PROBLEM_LINES = 8;
 
 /**
  * Formats the verdict, a paragraph for each gateway, and the ports that have no active gateway. A table is not
@@ -21,21 +28,44 @@ export function formatGatewayList(
   list: GatewayList,
   unavailable: readonly UnavailableDatabase[],
   palette: TerminalPalette,
+  { verbose = false, ...selection }: SelectionOptions & { readonly verbose?: boolean } = {},
 ): string {
   const { gateways, ports } = list;
+  const isCounted = ports.length > MAX_LISTED_PORTS;
+  const isListed = verbose || !isCounted;
   const portsByGateway = groupByKeys(ports, ({ zone, active, standby }) =>
     [active, ...(standby ?? [])].map((name) => JSON.stringify([zone, name])),
   );
-  const unclaimed = ports
-    .filter(({ active }) => active === null)
-    .map((port) => formatField(port.zone ?? "-", `${formatPortName(port)}: ${describePort(port)}`, palette));
+  const formatPort = (port: ListedTransitPort) =>
+    formatField(port.zone ?? "-", `${formatPortName(port)}: ${describePort(port)}`, palette);
+  const faulty = shortenList(
+    isListed
+      ? ports.filter(({ active }) => active === null)
+      : ["down", "no-failover", "unknown"].flatMap((state) => ports.filter((port) => port.state === state)),
+    {
+      verbose: isListed,
+      maxItems: 1,
+      maxLines: MAX_PROBLEM_LINES,
+      format: (port) => [formatPort(port)],
+      describeOmitted: ({ length }) => `  ... and ${formatCountedNoun(length, "more port")}`,
+    },
+  ).flat();
+  const heading = palette.heading(isListed ? "No active gateway" : "Ports with a problem");
   const paragraphs = [
-    formatVerdict(list, unavailable, palette),
-    ...gateways.map((gateway) =>
-      formatGateway(gateway, portsByGateway.get(JSON.stringify([gateway.zone, gateway.name])) ?? [], palette),
-    ),
-    ...(unclaimed.length === 0 ? [] : [[palette.heading("No active gateway"), ...unclaimed].join("\n")]),
-    ...(ports.some(({ state }) => state === "down") ? [palette.heading("Next: ovn-icctl doctor")] : []),
+    [formatVerdict(list, unavailable, palette), ...describeSelection(selection)].join("\n"),
+    ...gateways.map((gateway) => {
+      const own = portsByGateway.get(JSON.stringify([gateway.zone, gateway.name])) ?? [];
+      return [
+        ...formatGateway(gateway, palette),
+        ...(isCounted ? [formatField("ports", describePortCounts(gateway, own), palette)] : []),
+        ...(isListed ? formatGatewayPorts(gateway, own, palette) : []),
+      ].join("\n");
+    }),
+    ...(faulty.length === 0 ? [] : [[heading, ...faulty].join("\n")]),
+    ...(isListed ? [] : ["Use -v to list all ports, or --switch to select a transit switch."]),
+    ...(ports.some(({ state }) => state === "down")
+      ? [palette.heading(`Next: ${formatFollowUp(["doctor"], selection)}`)]
+      : []),
   ];
   return `${paragraphs.join("\n\n")}\n`;
 }
@@ -78,9 +108,8 @@ function formatVerdict(
 
 function formatGateway(
   { zone, name, hostname, encaps, problem, drain, liveness }: ListedGateway,
-  ports: readonly ListedTransitPort[],
   palette: TerminalPalette,
-): string {
+): string[] {
   const states = [
     ...(drain === "none" || drain === "unknown" ? [] : [DRAIN_STATE_TEXTS[drain]]),
     ...(problem === null ? [] : [`${name} ${problem}`]),
@@ -94,6 +123,24 @@ function formatGateway(
     field("host", hostname ?? "unknown"),
     ...encaps.map(({ type, ip }) => field("encap", `${type} ${ip}`)),
     field("state", states.join("; ") || inService),
+  ];
+}
+
+function describePortCounts({ name, drain }: ListedGateway, ports: readonly ListedTransitPort[]): string {
+  const active = ports.filter((port) => port.active === name);
+  const down = active.filter(({ state }) => state === "down").length;
+  // Only NB has the standby gateways, and the drain state is unknown exactly if NB was not read.
+  const standby = drain === "unknown" ? "standby unknown" : `${ports.length - active.length} standby`;
+  return `${active.length} active${down === 0 ? "" : ` (${down} DOWN)`}, ${standby}`;
+}
+
+function formatGatewayPorts(
+  { name }: ListedGateway,
+  ports: readonly ListedTransitPort[],
+  palette: TerminalPalette,
+): string[] {
+  const field = (label: string, text: string) => formatField(label, text, palette);
+  return [
     ...ports
       .filter(({ active }) => active === name)
       .map((port) => field("active", `${formatPortName(port)}: ${describePort(port)}`)),
@@ -103,7 +150,7 @@ function formatGateway(
         const text = port.state === "down" ? ": DOWN" : ` (active gateway: ${port.active})`;
         return field("standby", formatPortName(port) + text);
       }),
-  ].join("\n");
+  ];
 }
 
 function formatField(label: string, text: string, palette: TerminalPalette): string {

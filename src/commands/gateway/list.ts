@@ -9,6 +9,7 @@ import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
+import { addScopeOptions } from "../shared/databases/scope-options.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { writeEscaped } from "../shared/index.ts";
 import { collectNames } from "../shared/names.ts";
@@ -25,6 +26,7 @@ import { formatGatewayList } from "./list-format.ts";
 
 interface GatewayListOptions extends FleetOptions {
   readonly zone?: readonly string[];
+  readonly verbose?: boolean;
   readonly json?: boolean;
   readonly failOn: FailOnSeverity;
 }
@@ -34,9 +36,10 @@ export function gatewayListCommand(): Command {
   const command = new Command("list")
     .description("List the gateways, their transit ports and whether the ports can fail over")
     .option("--zone <ZONES>", "Only these zones; repeatable, comma-separated", collectNames)
+    .option("-v, --verbose", "List every transit port, even if there are many")
     .option("--json", "Print JSON")
     .addOption(failOnOption());
-  return addFleetOptions(command).action((options: GatewayListOptions) =>
+  return addFleetOptions(addScopeOptions(command)).action((options: GatewayListOptions) =>
     runSubcommand("gateway list", () => runGatewayList(options)),
   );
 }
@@ -53,7 +56,7 @@ async function runGatewayList(options: GatewayListOptions): Promise<number> {
   };
   const unavailable = listUnavailableDatabases(fleet).filter(({ zone }) => zone === null || isSelected(zone));
   if (options.json === true) printJson("gateway list", { ...list, unavailable });
-  else print(formatGatewayList(list, unavailable, await selectPalette(process.stdout, process.env)));
+  else print(formatGatewayList(list, unavailable, await selectPalette(process.stdout, process.env), options));
 
   const unreachable = [fleet.dumps.icNb, fleet.dumps.icSb].flatMap((dump) =>
     isDatabaseDump(dump) ? [] : dump,

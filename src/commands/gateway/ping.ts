@@ -1,4 +1,4 @@
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import type { PingReporter } from "#core/analysis/ping/ping-gateways";
 import { pingRemoteGateways } from "#core/analysis/ping/ping-gateways";
 import type { PingReport } from "#core/analysis/ping/report";
@@ -7,13 +7,16 @@ import { extractTlsOptions } from "../shared/connection-options.ts";
 import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions } from "../shared/databases/read-fleet.ts";
-import { writeEscaped } from "../shared/index.ts";
+import { CommandError, writeEscaped } from "../shared/index.ts";
+import type { MetricsOptions } from "../shared/metrics/options.ts";
+import { addMetricsOptions } from "../shared/metrics/options.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 import { toTimeoutMs } from "../shared/seconds.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
 import { formatPingReport } from "./ping-format.ts";
 
-interface PingOptions extends FleetOptions {
+interface PingOptions extends FleetOptions, MetricsOptions {
+  readonly watch?: boolean;
   readonly mtu?: boolean;
   readonly json?: boolean;
 }
@@ -24,9 +27,18 @@ export function pingCommand(): Command {
     .description("Test the tunnels from this gateway to other zones with real packets")
     .argument("[ZONE...]", "Remote zones to test (default: all)")
     .option("--mtu", "Measure the path MTU and compare it with gateway_mtu")
-    .option("--json", "Print JSON");
+    .option("--json", "Print JSON")
+    .addOption(
+      new Option("--watch", "Probe each tunnel once per second, and log changes").conflicts(["mtu", "json"]),
+    );
+  addMetricsOptions(command);
   return addFleetOptions(command, true).action((zones: string[], options: PingOptions) =>
-    runSubcommand("gateway ping", () => runPing(zones, options)),
+    runSubcommand("gateway ping", async () => {
+      if (options.watch === true) return (await import("./ping-watch.ts")).runPingWatch(zones, options);
+      if (options.metricsListen !== undefined || options.metricsHost !== undefined)
+        throw new CommandError("--metrics-listen and --metrics-host require --watch");
+      return runPing(zones, options);
+    }),
   );
 }
 

@@ -54,7 +54,7 @@ async function runNext(transitSwitch: string, options: IpamOptions): Promise<num
     runOperation("ipam next", { ...options, yes: true, omit: "all" }, (run) =>
       reserveAddresses(session, { transitSwitch, owner: options.owner }, run),
     );
-  const { addresses, mac } = (await withChangeSession(options, reserve, IPAM_TABLES)).result;
+  const { addresses, mac } = (await withChangeSession(options, reserve, { icTables: IPAM_TABLES })).result;
   if (options.json === true) printJson("ipam next", { transitSwitch, addresses, mac });
   else print(`${[mac, ...addresses].join(" ")}\n`);
   return options.dryRun === true ? EXIT_STATUS.findings : EXIT_STATUS.ok;
@@ -62,7 +62,7 @@ async function runNext(transitSwitch: string, options: IpamOptions): Promise<num
 
 async function runList(name: string, options: IpamOptions): Promise<number> {
   const list = async (session: ChangeSession) => listAllocations(session, name);
-  const { networks, allocations } = await withChangeSession(options, list, IPAM_TABLES);
+  const { networks, allocations } = await withChangeSession(options, list, { icTables: IPAM_TABLES });
   if (options.json === true) printJson("ipam list", { transitSwitch: name, networks, allocations });
   else {
     const rows = allocations.map(({ address, owner, reserved, managedBy }) => [
@@ -81,5 +81,5 @@ async function runFree(transitSwitch: string, addressOrOwner: string, options: I
     runOperation("ipam free", options, (run) =>
       releaseAddresses(session, { transitSwitch, addressOrOwner }, run),
     );
-  return (await withChangeSession(options, release, IPAM_TABLES)).exitStatus;
+  return (await withChangeSession(options, release, { icTables: IPAM_TABLES })).exitStatus;
 }

@@ -25,6 +25,7 @@ export const EXAMPLES: Readonly<Record<string, readonly [string, string]>> = {
   "ipam free": ["ipam free ts1 169.254.100.7", "ipam free ts1 az1/lr1 --yes"],
   "ipam list": ["ipam list ts1", "ipam list ts1 --json"],
   "ipam next": ["ipam next ts1 --owner az1/lr1", "ipam next ts1 --dry-run"],
+  monitor: ["monitor", "monitor --config /etc/ovn/ovn-ic.toml --metrics-listen 0.0.0.0:9477"],
   rbac: ["rbac status", "rbac disable --dry-run"],
   "rbac disable": ["rbac disable --dry-run", "rbac disable --yes"],
   "rbac enable": [

@@ -48,13 +48,14 @@ async function main(program: string, argv: readonly string[]): Promise<void> {
   // separates their commands.
   if (subcommand?.loadProgram !== undefined) {
     const { runProgram } = await import("../ctl/main.ts");
+    const { loadConfig } = await import("../shared/databases/config-file.ts");
     const ctl = await subcommand.loadProgram();
     installUncaughtExceptionHandler(ctl.name);
-    process.exit(await runProgram(ctl, words.slice(1), process.env));
+    process.exit(await runProgram(ctl, words.slice(1), process.env, loadConfig));
   }
   installUncaughtExceptionHandler(subcommand === undefined ? program : `ovn-icctl ${first}`);
-  const { createProgram } = await import("./program.ts");
-  await (await createProgram(subcommand)).parseAsync(words, { from: "user" });
+  const { runCommandLine } = await import("./program.ts");
+  await runCommandLine(subcommand, words);
 }
 
 const invokedAs = basename(IS_STANDALONE_EXECUTABLE ? process.argv0 : (process.argv[1] ?? ""));

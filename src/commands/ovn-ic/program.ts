@@ -1,9 +1,31 @@
 import { Command } from "commander";
-import { formatHintLines } from "#core/util/problem";
+import { formatHintLines, ProblemError } from "#core/util/problem";
+import { installJsonErrorHandlers, recordFailure, requestsJson } from "../shared/json-errors.ts";
 import { print } from "../shared/output.ts";
 import { addHelpFooter, formatMainHelp } from "./help.ts";
 import type { Subcommand } from "./subcommands.ts";
 import { loadCommand, SUBCOMMANDS } from "./subcommands.ts";
+
+/** Parses the arguments of the process, and runs the subcommand. */
+export async function runCommandLine(
+  subcommand: Subcommand | undefined,
+  words: readonly string[],
+): Promise<void> {
+  const program = await createProgram(subcommand);
+  if (requestsJson(words)) installJsonErrorHandlers(findCommandPath(program, words).join(" "));
+  try {
+    await program.parseAsync(words, { from: "user" });
+  } catch (error) {
+    recordFailure("failed", error);
+    throw error;
+  }
+}
+
+/** Returns the leading arguments that name a subcommand, such as `az` and `drain`. */
+function findCommandPath(parent: Command, [word, ...rest]: readonly string[]): string[] {
+  const command = parent.commands.find((child) => child.name() === word);
+  return command === undefined ? [] : [command.name(), ...findCommandPath(command, rest)];
+}
 
 /**
  * Builds the `ovn-icctl` parser for one subcommand. If `subcommand` is undefined, the parser only prints help
@@ -31,10 +53,14 @@ function configureSubcommand(command: Command, path: string): Command {
 }
 
 function configureErrors(command: Command, name: string): void {
+  const hints = [`run \`${name} --help\` for usage`];
   command
     .configureOutput({
       writeOut: print,
-      outputError: (text, write) => write(text.replace(/^error: /, `${name}: `)),
+      outputError: (text, write) => {
+        recordFailure("usage", new ProblemError(text.replace(/^error: /, "").trim(), { hints }));
+        write(text.replace(/^error: /, `${name}: `));
+      },
     })
-    .showHelpAfterError(formatHintLines([`run \`${name} --help\` for usage`]).join("\n"));
+    .showHelpAfterError(formatHintLines(hints).join("\n"));
 }

@@ -33,7 +33,7 @@ export async function reportRbacChange(
     onLock: (event) => lockNotices.report(event),
     onPlan({ steps, errors }) {
       if (!json && steps.length > 0) print(`Planned changes:\n${steps.map(formatStep).join("")}\n`);
-      printError(formatProblems(force ? "warning" : "error", errors, palette));
+      printError(formatProblems(force ? "warning" : "error", errors, palette, true));
     },
     ...(!yes && { confirm: confirmChanges }),
   };
@@ -52,10 +52,10 @@ export async function reportRbacChange(
   if (problems.length > 0) {
     const verdict =
       status === "unchanged" ? "An earlier change is not fully in effect" : "Applied, but not in effect";
-    printError(`${palette.failed(`${verdict}:`)}\n${formatProblems("error", problems, palette)}`);
+    printError(`${palette.failed(`${verdict}:`)}\n${formatProblems("error", problems, palette, true)}`);
   } else if (!json) print(status === "unchanged" ? "No changes.\n" : "Applied and verified.\n");
   if (!json && status === "applied") print(`\n${plan.nextSteps.join("\n")}\n`);
-  return problems.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.findings;
+  return problems.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.appliedWithProblems;
 }
 
 function formatStep({ database, description }: RbacStep): string {

@@ -4,6 +4,7 @@ import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
+import { addScopeOptions } from "../shared/databases/scope-options.ts";
 import { reportUnreadableIcDatabases, reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 import type { ReachabilityReport } from "./format.ts";
@@ -18,7 +19,7 @@ export function reachabilityCommand(): Command {
   const command = new Command("reachability")
     .option("-v, --verbose", "Show all causes, also of paths that are blocked or not connected")
     .option("--json", "Print JSON");
-  return addFleetOptions(command).action((options: ReachabilityOptions) =>
+  return addFleetOptions(addScopeOptions(command)).action((options: ReachabilityOptions) =>
     runSubcommand("reachability", () => runReachability(options)),
   );
 }

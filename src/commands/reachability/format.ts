@@ -16,6 +16,8 @@ import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
 import type { PathListOptions } from "../shared/format/paths.ts";
 import { formatPathLines, truncateCauses } from "../shared/format/paths.ts";
 import { formatTruncatedNames } from "../shared/format/route-explanation.ts";
+import type { SelectionOptions } from "../shared/format/selection.ts";
+import { describeSelection } from "../shared/format/selection.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 
 /** The result of the command. See json-schema/reachability.json. */
@@ -30,7 +32,7 @@ const COLUMNS: readonly PathVerdict[] = ["reachable", ...PATH_VERDICTS.filter((o
 /** Formats the verdict, one row for each zone, and the causes. */
 export function formatReachability(
   report: ReachabilityReport,
-  options: PathListOptions,
+  options: PathListOptions & SelectionOptions,
   palette: TerminalPalette,
 ): string {
   const { verdict, counts, zonePairs, causes } = report;
@@ -43,7 +45,11 @@ export function formatReachability(
     ...(verdict !== "broken" && counts.reachable > 0 ? [UNDERLAY_NOTE] : []),
   ];
   return [
-    [palette.wrap(style(formatHeadline(report))), ...formatUnreadDatabases(report, palette)],
+    [
+      palette.wrap(style(formatHeadline(report))),
+      ...describeSelection(options),
+      ...formatUnreadDatabases(report, palette),
+    ],
     zonePairs.length === 0 ? [] : [formatZoneTable(report, palette).trimEnd()],
     ...truncateCauses(relevant, options, (cause) => formatCauseLines(cause, options, palette)),
     notes.map((note) => palette.wrap(note)),

@@ -37,6 +37,7 @@ async function runReplay(file: string, options: ReplayOptions): Promise<number> 
     if (Date.parse(at) > until) break;
     const isNew = entries.map((entry) => state.applyEntry(entry, tracker)).includes(true);
     const fleet = state.fleet();
+    printer.filter.updateDomains(fleet);
     for (const zone of fleet.zones.keys()) zones.add(zone);
     const events = tracker === null ? [] : buildChangeEvents(tracker.takeDifferences(fleet), fleet, at);
     if (tracker === null) tracker = new ChangeTracker(fleet);

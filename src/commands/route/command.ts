@@ -6,8 +6,10 @@ import { parsePrefix } from "#core/net/prefix";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
-import { addFleetOptions } from "../shared/databases/read-fleet.ts";
+import { addFleetOptions, readNamedDomains } from "../shared/databases/read-fleet.ts";
+import type { PrefixFleetState } from "../shared/databases/read-prefix.ts";
 import { readFleetForPrefix } from "../shared/databases/read-prefix.ts";
+import { addScopeOptions } from "../shared/databases/scope-options.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { CommandError } from "../shared/index.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
@@ -42,7 +44,7 @@ export function routeCommand(): Command {
     .addOption(failOnOption());
   return new Command("route")
     .addCommand(
-      addFleetOptions(explain).action((text: string, options: ExplainOptions) =>
+      addFleetOptions(addScopeOptions(explain)).action((text: string, options: ExplainOptions) =>
         runSubcommand("route explain", () => runRouteExplain(text, options)),
       ),
     )
@@ -60,8 +62,17 @@ function parseZoneRouter(text: string): RouterSelector {
   return location;
 }
 
+/** Reads the routing domain of the `--to` router if there is one, and otherwise the routes related to a prefix. */
+async function readRoutes(text: string, options: ExplainOptions): Promise<PrefixFleetState> {
+  const routers = [options.to, options.source].flatMap((one) =>
+    one?.router ? `${one.zone}/${one.router}` : [],
+  );
+  const fleet = options.to?.router ? await readNamedDomains({ routers }, options, process.env) : null;
+  return fleet === null ? readFleetForPrefix(text, options, routers.length > 0) : { fleet };
+}
+
 async function runRouteExplain(text: string, options: ExplainOptions): Promise<number> {
-  const { fleet, knownPrefixes } = await readFleetForPrefix(text, { ...options, liveness: "passive" });
+  const { fleet, knownPrefixes } = await readRoutes(text, { ...options, liveness: "passive" });
   const source = options.source ? requireRouterSelector(fleet, options.source) : null;
   const to = options.to ? requireRouterSelector(fleet, options.to) : null;
   const found: RouteExplanation = explainRoute(fleet, { text, from: source, to }, knownPrefixes);
@@ -72,7 +83,9 @@ async function runRouteExplain(text: string, options: ExplainOptions): Promise<n
   if (options.json === true) printJson("route explain", found);
   else {
     const palette = await selectPalette(process.stdout, process.env);
-    print(formatRouteExplanation(found, options.verbose === true, palette, createNameAnnotator(fleet)));
+    print(
+      formatRouteExplanation(found, options.verbose === true, palette, createNameAnnotator(fleet), options),
+    );
   }
   const isWrong = found.verdict === "rejected" || found.verdict === "not-found";
   const hasFindings =

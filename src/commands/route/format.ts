@@ -10,6 +10,7 @@ import { findNextFailedRule, listFailedRules } from "#core/analysis/explain/inde
 import type { NameAnnotator } from "#core/deployment/neutron-names";
 import { networkKey, normalizeRouteName } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { MAX_LISTED_NAMES } from "#core/util/summarize-names";
 import type { TerminalPalette } from "../shared/colours.ts";
 import { formatFailedComponents, suggestStatusCommands } from "../shared/format/failed-components.ts";
 import {
@@ -17,10 +18,11 @@ import {
   formatRouterName,
   formatRouteVerdict,
   formatTruncatedNames,
-  MAX_LISTED_NAMES,
   suggestRouteCommands,
   UNSPECIFIED_ROUTE_NOTE,
 } from "../shared/format/route-explanation.ts";
+import type { SelectionOptions } from "../shared/format/selection.ts";
+import { formatShortTable, takeFitting } from "../shared/format/shorten.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 
 /**
@@ -32,6 +34,7 @@ export function formatRouteExplanation(
   verbose: boolean,
   palette: TerminalPalette,
   annotate: NameAnnotator = (text) => text,
+  selection: SelectionOptions = {},
 ): string {
   const style = {
     learned: palette.healthy,
@@ -59,7 +62,15 @@ export function formatRouteExplanation(
     ...found.routers.flatMap(formatRouterRows),
     ...found.staticPaths.flatMap(formatStaticRows),
   ];
-  if (choices.length > 0) parts.push(formatTextTable(["ROUTER", "STATE", "ROUTE"], choices, palette));
+  if (choices.length > 0)
+    parts.push(
+      formatShortTable(
+        ["ROUTER", "STATE", "ROUTE"],
+        choices,
+        { verbose, maxItems: MAX_ROUTER_ROWS, noun: "rows" },
+        palette,
+      ),
+    );
   const contributors = found.aggregate?.contributors ?? [];
   const listed = verbose ? contributors : contributors.slice(0, MAX_DISPLAYED_CONTRIBUTORS);
   const near = [
@@ -70,7 +81,7 @@ export function formatRouteExplanation(
   if (listed.length < contributors.length)
     parts.push(`${formatCountedNoun(contributors.length - listed.length, "more contributor")} (use -v).\n`);
   const next = [
-    ...new Set([...suggestRouteCommands(found), ...suggestStatusCommands(found.failedComponents)]),
+    ...new Set([...suggestRouteCommands(found, selection), ...suggestStatusCommands(found.failedComponents)]),
   ];
   if (next.length > 0) parts.push(`${next.map((line) => palette.heading(line)).join("\n")}\n`);
   return parts.join("\n");
@@ -78,6 +89,12 @@ export function formatRouteExplanation(
 
 /** Number of paths shown without `--verbose`. */
 const MAX_DISPLAYED_PATHS = 8;
+
+/** Number of table rows for the paths, if there are more than `MAX_DISPLAYED_PATHS`. */
+const MAX_PATH_ROWS = 24;
+
+/** Number of table rows for the routers' competing routes without `--verbose`. */
+const MAX_ROUTER_ROWS = 16;
 
 /** Number of an aggregate's contributors shown without `--verbose`. */
 const MAX_DISPLAYED_CONTRIBUTORS = 10;
@@ -89,7 +106,8 @@ function selectRelevantPaths(paths: readonly RoutePath[]): readonly RoutePath[] 
       checks.some((result) => formatRuleState(result) === RULE_STATE_LABELS.rejected),
     );
   if (paths.length <= MAX_DISPLAYED_PATHS) return paths;
-  return [...paths].sort((a, b) => Number(stops(b)) - Number(stops(a))).slice(0, MAX_DISPLAYED_PATHS);
+  const sorted = [...paths].sort((a, b) => Number(stops(b)) - Number(stops(a))).slice(0, MAX_DISPLAYED_PATHS);
+  return takeFitting(sorted, MAX_PATH_ROWS, (path) => formatPathRows(path, false).length);
 }
 
 function formatPathRows(path: RoutePath, verbose: boolean): string[][] {

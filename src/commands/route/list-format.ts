@@ -3,9 +3,10 @@ import { ROUTE_STATES } from "#core/analysis/explain/index";
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, compareAddresses, formatPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { compareNatural } from "#core/util/natural-order";
 import type { TerminalPalette } from "../shared/colours.ts";
 import { formatCause } from "../shared/format/route-explanation.ts";
-import { formatTextTable } from "../shared/format/table.ts";
+import { formatShortTable } from "../shared/format/shorten.ts";
 
 function parseNetwork(text: string): Prefix | null {
   const prefix = parsePrefix(text);
@@ -38,19 +39,39 @@ function formatDetails(route: ListedRoute): string {
   return [...(route.isAggregate ? ["aggregate"] : []), ...cause].join(", ");
 }
 
+/** The number of transit switches up to which all routes are listed, however many there are. */
+const MAX_LISTED_SWITCHES = 10;
+/** The number of rows for the routes of more transit switches. */
+const MAX_LISTED_ROUTES = 50;
+const SHORT_LIST_RANKS: Partial<Record<ListedRoute["state"], number>> = { pending: -2, filtered: -1 };
+
 /**
  * Formats a summary and a table of routes. In the summary, routes with the same network and the same
  * originating zone count as one route. The table has one row for each combination of router and transit
- * switch where a route is advertised, learned or filtered.
+ * switch where a route is advertised, learned or filtered. A shortened table starts with the pending and the
+ * filtered routes, and is otherwise sorted by transit switch.
+ *
+ * @param getDomainName identifies the routing domain of a switch. Routes in different domains count separately.
  */
-export function formatRouteList(instances: readonly ListedRoute[], palette: TerminalPalette): string {
+export function formatRouteList(
+  instances: readonly ListedRoute[],
+  palette: TerminalPalette,
+  verbose = false,
+  getDomainName = (_transitSwitch: string) => "",
+): string {
   if (instances.length === 0) return "No routes found.\n";
   const routes = new Set<string>();
-  const rows = instances.map((instance) => {
+  const switchCount = new Set(instances.map(({ transitSwitch }) => transitSwitch)).size;
+  const isComplete = verbose || switchCount <= MAX_LISTED_SWITCHES || instances.length <= MAX_LISTED_ROUTES;
+  const getRank = ({ state }: ListedRoute) => SHORT_LIST_RANKS[state] ?? 0;
+  const compare = (a: ListedRoute, b: ListedRoute) =>
+    getRank(a) - getRank(b) || compareNatural(a.transitSwitch, b.transitSwitch);
+  const sorted = isComplete ? instances : instances.toSorted(compare);
+  const rows = sorted.map((instance) => {
     const { zone, router, state, prefix, nexthop, origin, transitSwitch, from } = instance;
     const network = parseNetwork(prefix);
     const name = network === null ? prefix : formatPrefix(network);
-    routes.add(`${name} ${from}`);
+    routes.add(`${name} ${from} ${getDomainName(transitSwitch)}`);
     const details = formatDetails(instance);
     return [name, nexthop || "-", zone, router ?? "?", state, origin ?? "", transitSwitch, from, details];
   });
@@ -66,5 +87,11 @@ export function formatRouteList(instances: readonly ListedRoute[], palette: Term
     ["filtered", palette.warning],
     ["pending", palette.warning],
   ]);
-  return `${summary}\n\n${formatTextTable(head, rows, palette, styles)}`;
+  const limit = {
+    verbose: isComplete,
+    maxItems: MAX_LISTED_ROUTES,
+    noun: "instances",
+    advice: "use -v, or select them with --switch",
+  };
+  return `${summary}\n\n${formatShortTable(head, rows, limit, palette, styles)}`;
 }

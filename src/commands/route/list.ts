@@ -1,16 +1,19 @@
 import { Command, Option } from "commander";
 import type { RouteState } from "#core/analysis/explain/index";
 import { listRoutes, ROUTE_STATES, ROUTE_TABLES } from "#core/analysis/explain/index";
+import { findRoutingDomain } from "#core/deployment/routing-domains";
 import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
 import type { Prefix } from "#core/net/prefix";
 import { requireKnownNames } from "#core/util/known-names";
-import { shellQuote, toPrintable } from "#core/util/printable";
+import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
+import { addScopeOptions } from "../shared/databases/scope-options.ts";
 import { listUnreadableZoneDatabases } from "../shared/databases/unreadable-zones.ts";
 import { parsePrefixArgument } from "../shared/events/filter.ts";
 import { formatTruncatedNames } from "../shared/format/route-explanation.ts";
+import { formatFollowUp } from "../shared/format/selection.ts";
 import { writeEscaped } from "../shared/index.ts";
 import { collectNames } from "../shared/names.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
@@ -29,6 +32,7 @@ interface RouteListOptions extends FleetOptions {
   readonly zone?: readonly string[];
   readonly origin?: readonly string[];
   readonly prefix?: readonly Prefix[];
+  readonly verbose?: boolean;
   readonly json?: boolean;
   readonly failOn: FailOnSeverity;
 }
@@ -49,9 +53,10 @@ export function routeListCommand(): Command {
         ...text.split(",").map(parsePrefixArgument),
       ],
     )
+    .option("-v, --verbose", "List every route, even if there are many transit switches")
     .option("--json", "Print JSON")
     .addOption(failOnOption());
-  return addFleetOptions(command).action((options: RouteListOptions) =>
+  return addFleetOptions(addScopeOptions(command)).action((options: RouteListOptions) =>
     runSubcommand("route list", () => runRouteList(options)),
   );
 }
@@ -71,11 +76,13 @@ async function runRouteList(options: RouteListOptions): Promise<number> {
   if (json === true) printJson("route list", { routes, unavailable });
   else {
     const palette = await selectPalette(process.stdout, process.env);
-    print(formatRouteList(routes, palette));
+    const getDomainName = (name: string) =>
+      findRoutingDomain(fleet, { kind: "transit-switch", name })?.transitSwitches[0] ?? name;
+    print(formatRouteList(routes, palette, options.verbose, getDomainName));
     // Suggest `route explain` only if the user selected routes by state, because filtered routes are normal
     // in a healthy deployment.
     if (firstFiltered !== undefined && state !== undefined) {
-      const next = shellQuote(["ovn-icctl", "route", "explain", firstFiltered.prefix]);
+      const next = formatFollowUp(["route", "explain", firstFiltered.prefix], options);
       print(`\n${palette.heading(`Next: ${next}`)}\n`);
     }
   }

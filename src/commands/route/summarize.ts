@@ -9,16 +9,18 @@ import type { TerminalPalette } from "../shared/colours.ts";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
+import { addScopeOptions } from "../shared/databases/scope-options.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { formatTruncatedNames } from "../shared/format/route-explanation.ts";
 import { formatFixLines } from "../shared/format/shell-command.ts";
-import { formatTextTable } from "../shared/format/table.ts";
+import { formatShortTable, shortenLines, shortenList } from "../shared/format/shorten.ts";
 import { CommandError } from "../shared/index.ts";
 import { collectNames } from "../shared/names.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 
 interface SummarizeOptions extends FleetOptions {
   readonly zone?: readonly string[];
+  readonly verbose?: boolean;
   readonly json?: boolean;
 }
 
@@ -27,8 +29,9 @@ export function routeSummarizeCommand(): Command {
   const command = new Command("summarize")
     .description("Suggest aggregates that replace advertised routes")
     .option("--zone <ZONES>", "Only the routers of these zones; repeatable, comma-separated", collectNames)
+    .option("-v, --verbose", "Show every suggestion, even if there are many")
     .option("--json", "Print JSON");
-  return addFleetOptions(command).action((options: SummarizeOptions) =>
+  return addFleetOptions(addScopeOptions(command)).action((options: SummarizeOptions) =>
     runSubcommand("route summarize", () => runRouteSummarize(options)),
   );
 }
@@ -45,15 +48,26 @@ async function runRouteSummarize(options: SummarizeOptions): Promise<number> {
   if (options.json === true) printJson("route summarize", { ...suggestions, unavailable });
   else {
     const unread = [...new Set(unavailable.flatMap(({ zone }) => zone ?? []))];
-    print(formatSuggestions(suggestions, unread, await selectPalette(process.stdout, process.env)));
+    print(
+      formatSuggestions(
+        suggestions,
+        unread,
+        await selectPalette(process.stdout, process.env),
+        options.verbose,
+      ),
+    );
   }
   return reportUnreadableZones("route summarize", fleet.dumps, EXIT_STATUS.ok);
 }
+
+/** The number of items in each section without `--verbose`. */
+const MAX_SECTION_ITEMS = 14;
 
 function formatSuggestions(
   { routers, unsupported }: AggregateSuggestions,
   unreadZones: readonly string[],
   palette: TerminalPalette,
+  verbose: boolean | undefined,
 ): string {
   const ports = routers.flatMap(({ zone, router, ports: own }) =>
     own.map((port) => ({ ...port, router: `${zone}/${router}` })),
@@ -76,15 +90,24 @@ function formatSuggestions(
   ];
   const formatSection = (heading: string, lines: readonly string[]) =>
     lines.length === 0 ? "" : `\n${palette.heading(heading)}\n${lines.map((line) => `  ${line}\n`).join("")}`;
+  const limit = { verbose, maxItems: MAX_SECTION_ITEMS };
   const total = formatCountedNoun(sum("routes"), "advertised route");
   return [
     rows.length === 0
       ? `No aggregates to suggest for ${total}.\n`
       : `Aggregation would eliminate ${sum("saved")} of ${total}.\n\n` +
-        formatTextTable(["ROUTER", "PORT", "ROUTES", "SAVED", "AGGREGATES"], rows, palette),
+        formatShortTable(
+          ["ROUTER", "PORT", "ROUTES", "SAVED", "AGGREGATES"],
+          rows,
+          { ...limit, noun: "ports" },
+          palette,
+        ),
     formatSection(
       "Not aggregated:",
-      skipped.map((line) => toPrintable(line)),
+      shortenLines(
+        skipped.map((line) => toPrintable(line)),
+        { ...limit, noun: "prefixes" },
+      ),
     ),
     formatSection(
       "Not checked:",
@@ -94,7 +117,16 @@ function formatSuggestions(
     ),
     formatSection(
       "Commands:",
-      routers.flatMap(({ commands }) => commands.flatMap((command) => formatFixLines(command, palette))),
+      shortenList(
+        routers.filter(({ commands }) => commands.length > 0),
+        {
+          ...limit,
+          maxLines: MAX_SECTION_ITEMS,
+          format: ({ commands }) => commands.flatMap((command) => formatFixLines(command, palette)),
+          describeOmitted: ({ length }) =>
+            `# and the commands for ${formatCountedNoun(length, "more router")} (use -v)`,
+        },
+      ).flat(),
     ),
   ].join("");
 }

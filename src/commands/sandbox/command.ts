@@ -24,7 +24,12 @@ import { MAX_LAYOUT_ZONES, PLATFORM_LAYOUTS } from "#sandbox/layouts/index";
 import { collectNames } from "../shared/names.ts";
 import { print } from "../shared/output.ts";
 import { getSignalNumber, TerminationSignals } from "../shared/termination-signals.ts";
-import { createExampleTopology, createPlatformExample, MAX_EXAMPLE_ZONES } from "./example-topology.ts";
+import {
+  createExampleTopology,
+  createPlatformExample,
+  createTenantsExample,
+  MAX_EXAMPLE_ZONES,
+} from "./example-topology.ts";
 
 interface ControllerChoice {
   /**
@@ -41,7 +46,7 @@ interface SandboxCommandOptions {
   controller?: ControllerChoice[];
   routes?: boolean;
   rbac?: boolean;
-  example?: true | PlatformName;
+  example?: true | PlatformName | "tenants";
   northd: boolean;
   ovnRoot?: string;
   schemas?: string;
@@ -75,9 +80,9 @@ export function sandboxCommand(): Command {
     .option("--rbac", "Enforce RBAC in the IC databases, with a certificate for each zone")
     .addOption(
       new Option(
-        "--example [PLATFORM]",
-        "Connect one router per zone to a transit switch, optionally using PLATFORM's layout; implies --controller builtin and --routes",
-      ).choices(Object.keys(PLATFORM_LAYOUTS)),
+        "--example [LAYOUT]",
+        "Connect one router per zone to a transit switch, or create the LAYOUT of a platform or of several tenants; implies --controller builtin and --routes",
+      ).choices([...Object.keys(PLATFORM_LAYOUTS), "tenants"]),
     )
     .addOption(new Option("--no-northd", "Do not run ovn-northd").conflicts("example"))
     .option("--ovn-root <DIR>", "Use the OVN installed under this prefix or root directory")
@@ -85,7 +90,7 @@ export function sandboxCommand(): Command {
     .option("--keep", "Leave the sandbox running in the background")
     .option("--json", "Print JSON instead of shell commands")
     .addOption(new Option("--env <DIR>", "Print the environment of a running sandbox").conflicts("stop"))
-    .option("--stop <DIR>", "Stop a sandbox and remove its files")
+    .addOption(new Option("--stop <DIR>", "Stop a sandbox and remove its files").conflicts("json"))
     .addHelpText("after", HELP_EPILOG)
     .action((command: string[], options: SandboxCommandOptions) => runSandbox(command, options));
 }
@@ -117,9 +122,8 @@ function resolveControllerKinds(
 async function runSandbox(command: readonly string[], options: SandboxCommandOptions): Promise<void> {
   if (options.stop !== undefined) return runStop(options.stop);
   if (options.env !== undefined) return printEnvironment(readRunningSandbox(options.env), options);
-  if (options.keep && command.length > 0) {
-    throw new Error("--keep cannot be used with a COMMAND");
-  }
+  for (const name of ["keep", "json"] as const)
+    if (options[name] && command.length > 0) throw new Error(`--${name} cannot be used with a COMMAND`);
   closeInspector();
   const signals = new TerminationSignals();
   const started = performance.now();
@@ -157,6 +161,7 @@ async function startWithExample(options: SandboxCommandOptions, signal: AbortSig
     const { file, args } = selfExecCommand([]);
     symlinkSync(args.at(-1) ?? file, join(sandbox.layout.azBin, "ovn-icctl"));
     if (options.example === true) await createExampleTopology(sandbox, signal);
+    else if (options.example === "tenants") await createTenantsExample(sandbox, signal);
     else if (options.example) await createPlatformExample(sandbox, PLATFORM_LAYOUTS[options.example], signal);
     return sandbox;
   } catch (error) {

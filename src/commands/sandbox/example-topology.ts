@@ -10,12 +10,15 @@ import { selfExecCommand } from "#platform/self-exec";
 import { joinCtlCommands } from "#sandbox/command-line";
 import type { Sandbox } from "#sandbox/index";
 import type { PlatformLayout } from "#sandbox/layouts/index";
+import { createTenants } from "#sandbox/tenants";
 
 /**
  * Maximum number of zones in the example topology. The limit exists because each zone's number is used as an
  * octet of an IPv4 address.
  */
 export const MAX_EXAMPLE_ZONES = 250;
+
+const EXAMPLE_TENANT_COUNTS = { tenants: 3, vms: 2 };
 
 /** Creates the topology and waits until all routes are learned. Every zone must have a controller. */
 export async function createExampleTopology(sandbox: Sandbox, signal: AbortSignal): Promise<void> {
@@ -68,6 +71,12 @@ export async function createPlatformExample(
     await sandbox.run("ovn-sbctl", joinCtlCommands(...bindings), name);
     for (const prefix of prefixes) learned.push(`--route=${prefix}@${name}/${router}`);
   }
+  if (learned.length > 0) await runSelf(sandbox, ["wait", ...learned], signal);
+}
+
+/** Creates several tenants that use the same addresses, and waits until all routes are learned. */
+export async function createTenantsExample(sandbox: Sandbox, signal: AbortSignal): Promise<void> {
+  const learned = await createTenants(sandbox, EXAMPLE_TENANT_COUNTS);
   if (learned.length > 0) await runSelf(sandbox, ["wait", ...learned], signal);
 }
 

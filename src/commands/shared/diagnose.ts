@@ -3,9 +3,9 @@
 import type { DoctorCheck, DoctorReport, Mute, MuteState } from "#core/analysis/doctor/index";
 import { applyMutes, confirmProblems, runChecks } from "#core/analysis/doctor/index";
 import { getResponseTimeout } from "#core/deployment/liveness/probe-liveness";
-import type { FleetDumps, FleetState } from "#core/deployment/state/fleet-state";
+import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { FleetOptions } from "./databases/read-fleet.ts";
-import { buildFleetState, readDatabases, readFleet } from "./databases/read-fleet.ts";
+import { readFleet } from "./databases/read-fleet.ts";
 import { toTimeoutMs } from "./seconds.ts";
 
 interface CheckSelection {
@@ -36,15 +36,11 @@ export async function readAndDiagnose(
   const first = await readFleet(options, process.env);
   if (options.from !== undefined)
     return { fleet: first, ...hideMuted(runChecks(first, checks, { verbose })) };
-  const readAgain = async (before: FleetDumps) => {
-    const dumps = await readDatabases({ ...options, liveness: "none" }, process.env, undefined, before);
-    return buildFleetState({ ...dumps, liveness: before.liveness });
-  };
   const { fleet, report } = await confirmProblems(first, {
     checks,
     verbose,
     timeout: getResponseTimeout(toTimeoutMs(options.timeout)),
-    readAgain,
+    readAgain: (before) => readFleet(options, process.env, undefined, before),
     selectShown: (one) => hideMuted(one).diagnosis.problems,
   });
   return { fleet, ...hideMuted(report) };

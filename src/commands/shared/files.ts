@@ -2,18 +2,28 @@
 // they may contain database rows.
 
 import { existsSync, readFileSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { buffer } from "node:stream/consumers";
 import { describeErrno } from "#core/util/system-error";
 import { CommandError } from "./index.ts";
 
-/** Reads a file, or standard input if `file` is 0. @throws CommandError */
-export function readInputFile(file: string | 0): Buffer {
+/** Reads a file. @throws CommandError */
+export function readInputFile(file: string): Buffer {
   try {
     return readFileSync(file);
   } catch (error) {
-    throw new CommandError(
-      `${file === 0 ? "standard input" : file}: could not be read (${describeErrno(error)})`,
-    );
+    throw createReadError(file, error);
   }
+}
+
+/** Reads standard input without blocking, so that signal handlers can run meanwhile. @throws CommandError */
+export function readStandardInput(): Promise<Buffer> {
+  return buffer(process.stdin).catch((error: unknown) => {
+    throw createReadError("standard input", error);
+  });
+}
+
+function createReadError(source: string, error: unknown): CommandError {
+  return new CommandError(`${source}: could not be read (${describeErrno(error)})`);
 }
 
 /** @throws CommandError if the file exists and `overwrite` is false */

@@ -6,6 +6,7 @@ import type { Severity } from "#core/util/severity";
 import { SEVERITIES } from "#core/util/severity";
 import { writeStdio } from "#daemon/stdio";
 import { writeEscaped } from "./index.ts";
+import { recordFailure } from "./json-errors.ts";
 import { formatJsonOutput } from "./json-output.ts";
 
 /** The exit statuses of all subcommands. `EXIT_STATUS_HELP` describes them. */
@@ -16,6 +17,7 @@ export const EXIT_STATUS = {
   standby: 3,
   timeout: 4,
   unsatisfiable: 5,
+  appliedWithProblems: 6,
 } as const;
 
 /** The table of exit statuses shown in `--help` and in the manual pages. */
@@ -26,6 +28,7 @@ export const EXIT_STATUS_HELP: readonly (readonly [status: string, meaning: stri
   ["3", "Another controller is active for the zone (sync)"],
   ["4", "Timed out waiting for the result"],
   ["5", "The awaited condition cannot be met (wait, attach --wait)"],
+  ["6", "The change was applied, but has errors, was reverted or needs manual steps"],
   ["128+N", "Terminated by signal N"],
 ];
 
@@ -65,6 +68,7 @@ export async function runSubcommand(name: string, work: () => Promise<number>): 
     process.exitCode = await work();
   } catch (error) {
     if (!(error instanceof ProblemError)) throw error;
+    recordFailure("failed", error);
     writeEscaped(2, `ovn-icctl ${name}: ${formatError(error)}\n`);
     process.exitCode = EXIT_STATUS.unknown;
   }

@@ -52,3 +52,23 @@ export class ProgressLine {
     this.clear();
   }
 }
+
+/** The time for which a read shows no progress, in addition to `INITIAL_DELAY_MS`. */
+const QUIET_READ_MS = 1500;
+
+/** Awaits a read of the databases. If it takes long, shows the elapsed time on a terminal. */
+export async function showReadProgress<T>(read: Promise<T>): Promise<T> {
+  if (process.stderr.isTTY !== true) return read;
+  const began = performance.now();
+  const describe = () => `Reading the databases (${Math.floor((performance.now() - began) / 1000)} s)`;
+  let line: ProgressLine | undefined;
+  const timer = setTimeout(() => {
+    line = new ProgressLine(process.stderr, true, describe);
+  }, QUIET_READ_MS);
+  try {
+    return await read;
+  } finally {
+    clearTimeout(timer);
+    line?.end();
+  }
+}

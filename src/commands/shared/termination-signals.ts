@@ -1,6 +1,7 @@
 import { constants } from "node:os";
 
-const TERMINATION_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+/** The signals that ask a command to stop. */
+export const TERMINATION_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /** Returns the number of a signal on this system. */
 export function getSignalNumber(signal: NodeJS.Signals): number {

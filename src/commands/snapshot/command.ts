@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import type { DumpResult } from "#core/deployment/state/database-dump";
 import { isDatabaseDump } from "#core/deployment/state/database-dump";
 import { SnapshotError } from "#core/deployment/state/dump-codec";
@@ -34,7 +34,7 @@ export function snapshotCommand(): Command {
     .description("Show the contents of a snapshot")
     .argument("<FILE>", "Snapshot or support bundle")
     .option("--table <TABLE>", "Print the rows of a table")
-    .option("--report <REPORT>", "Print a report from a support bundle")
+    .addOption(new Option("--report <REPORT>", "Print a report from a support bundle").conflicts("json"))
     .option("--json", "Print JSON");
   return new Command("snapshot")
     .addCommand(

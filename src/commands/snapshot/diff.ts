@@ -3,15 +3,18 @@ import type { FleetComparison } from "#core/analysis/events/index";
 import { compareFleets, compareOtherColumns } from "#core/analysis/events/index";
 import type { ReachabilityChange } from "#core/analysis/reachability/index";
 import { compareReachability, summarizeReachabilityChanges } from "#core/analysis/reachability/index";
+import { selectDomainsInBoth } from "#core/deployment/scope/select-domains";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, buildFleetState, readDatabases } from "../shared/databases/read-fleet.ts";
+import { addScopeOptions, toDomainSelector } from "../shared/databases/scope-options.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { formatChangedResource, formatDifference, getChangeStyle } from "../shared/format/differences.ts";
 import type { PathListOptions } from "../shared/format/paths.ts";
 import { formatPathLines, truncateCauses } from "../shared/format/paths.ts";
+import { shortenLines } from "../shared/format/shorten.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 
 interface DiffOptions extends FleetOptions {
@@ -32,8 +35,9 @@ export function snapshotDiffCommand(): Command {
     .argument("[FILE2]", "Later snapshot (default: the live databases)")
     .option("-v, --verbose", "List all items and paths of each difference")
     .option("--json", "Print JSON");
-  return addFleetOptions(command, true).action((a: string, b: string | undefined, options: DiffOptions) =>
-    runSubcommand("snapshot diff", () => runSnapshotDiff(a, b, options)),
+  return addFleetOptions(addScopeOptions(command), true).action(
+    (a: string, b: string | undefined, options: DiffOptions) =>
+      runSubcommand("snapshot diff", () => runSnapshotDiff(a, b, options)),
   );
 }
 
@@ -42,9 +46,15 @@ async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOp
     readDatabases({ ...options, from: a }, process.env),
     readDatabases(b === undefined ? { ...options, complete: true } : { ...options, from: b }, process.env),
   ]);
-  const fleets = [buildFleetState(before), buildFleetState(now)] as const;
+  const selector = toDomainSelector(options);
+  const selected = selectDomainsInBoth(
+    { before: buildFleetState(before), now: buildFleetState(now) },
+    selector,
+  );
+  const fleets = [selected.before, selected.now] as const;
   const { differences, unknown } = compareFleets(...fleets);
-  const other = compareOtherColumns(before, now);
+  // Listeners and undeclared columns belong to no routing domain.
+  const other = selector === null ? compareOtherColumns(before, now) : { changed: [], unknown: [] };
   const comparison: SnapshotComparison = {
     differences,
     columns: other.changed,
@@ -75,19 +85,26 @@ function getExitStatus(comparison: SnapshotComparison): number {
   return isIncomplete ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
 }
 
+const MAX_LISTED_DIFFERENCES = 25;
+
 function formatSnapshotDiff(
   comparison: SnapshotComparison,
   options: PathListOptions,
   palette: TerminalPalette,
 ): string {
   const { differences, columns, unknown, paths } = comparison;
-  const lines = differences.flatMap((difference) => [
+  const changes = differences.flatMap((difference) => [
     getChangeStyle(difference, palette)(formatDifference(difference)),
     ...(options.verbose === true && difference.resources.length > 1
       ? difference.resources.map((resource) => `  ${formatChangedResource(resource)}`)
       : []),
   ]);
-  for (const column of columns) lines.push(`column changed: ${toPrintable(column)}`);
+  for (const column of columns) changes.push(`column changed: ${toPrintable(column)}`);
+  const lines = shortenLines(changes, {
+    verbose: options.verbose,
+    maxItems: MAX_LISTED_DIFFERENCES,
+    noun: "differences",
+  });
   if (!hasDifferences(comparison)) {
     const scope = unknown.length > 0 ? "databases" : paths.length > 0 ? "rows and paths" : null;
     lines.push(`No differences${scope === null ? "" : ` in the ${scope} that could be compared`}.`);

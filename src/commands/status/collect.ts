@@ -4,6 +4,7 @@ import type { DoctorReport } from "#core/analysis/doctor/index";
 import { DOCTOR_CHECKS } from "#core/analysis/doctor/index";
 import type { FleetStatus, HealthState } from "#core/analysis/status/status";
 import { deriveStatus } from "#core/analysis/status/status";
+import { listTenantFaults } from "#core/analysis/status/tenant-verdict";
 import type { FleetDumps } from "#core/deployment/state/fleet-state";
 import { requireKnownNames } from "#core/util/known-names";
 import type { Severity } from "#core/util/severity";
@@ -46,16 +47,31 @@ export async function collectStatus(
   const { fleet, diagnosis: report, mutes } = await readAndDiagnose({ ...options, liveness }, selection);
   if (fleet.isAvailable("icSb")) requireKnownNames("zone", names, fleet.zones.keys());
   const muted = mutes.reduce((sum, { state, problems }) => sum + (state === "active" ? problems : 0), 0);
+  const isShown = (zone: string | null) => names.length === 0 || zone === null || names.includes(zone);
   const all = deriveStatus(fleet, report);
-  const zones = names.length === 0 ? all.zones : all.zones.filter(({ zone }) => names.includes(zone));
-  const shown: FleetStatus = { ...all, zones };
+  const { transits, detachedRouters } =
+    names.length === 0
+      ? all
+      : deriveStatus(fleet, { ...report, problems: report.problems.filter(({ zone }) => isShown(zone)) });
+  const zones = all.zones.filter(({ zone }) => isShown(zone));
+  const shown: FleetStatus = { ...all, zones, transits, detachedRouters };
   const palette = await selectPalette(process.stdout, process.env);
   return {
     shown,
     dumps: fleet.dumps,
     report,
     exitStatus: computeExitStatus(shown, report, options.failOn),
-    text: formatStatus(shown, { verbose: isDetailed, live: options.from === undefined, muted }, palette),
+    text: formatStatus(
+      shown,
+      {
+        verbose: isDetailed,
+        listsAllTenants: options.verbose,
+        selection: options,
+        live: options.from === undefined,
+        muted,
+      },
+      palette,
+    ),
   };
 }
 
@@ -71,12 +87,13 @@ const SEVERITY_BY_STATE: Readonly<Record<HealthState, Severity | null>> = {
  * displayed zones.
  */
 function computeExitStatus(
-  { zones, ic }: FleetStatus,
+  status: FleetStatus,
   { problems, skipped }: DoctorReport,
   failOn: FailOnSeverity,
 ): number {
+  const { zones, ic } = status;
   const names = new Set([null, ...zones.map(({ zone }) => zone)]);
-  const states = [ic, ...zones].map(({ state }) => state);
+  const states = [ic, ...zones, ...listTenantFaults(status)].map(({ state }) => state);
   const meetsThreshold = (severity: Severity | null) =>
     severity !== null && meetsFailThreshold(severity, failOn);
   if (problems.some(({ zone, severity }) => names.has(zone) && meetsThreshold(severity)))

@@ -3,6 +3,7 @@ import { Command } from "commander";
 import { describeUnreachable } from "#core/deployment/state/database-dump";
 import { toPrintable } from "#core/util/printable";
 import { addFleetOptions } from "../shared/databases/read-fleet.ts";
+import { addScopeOptions } from "../shared/databases/scope-options.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
@@ -14,15 +15,19 @@ import { collectStatus } from "./collect.ts";
 export function statusCommand(): Command {
   const command = new Command("status")
     .argument("[ZONE...]", "Show only these zones, with all stages")
-    .option("-v, --verbose", "Show the stages, components and software versions of every zone")
+    .option(
+      "-v, --verbose",
+      "Show the stages, components and versions of every zone, and every tenant with a fault",
+    )
     .option("--probe", "Increment the sequence numbers, to test that changes propagate")
     .option("--watch", "Refresh the output after each change, until interrupted")
     .option("--json", "Print JSON")
     .addOption(failOnOption());
-  return addFleetOptions(command).action((zones: readonly string[], options: StatusCommandOptions) =>
-    runSubcommand("status", () =>
-      options.watch === true ? watchStatus(zones, options) : runStatus(zones, options),
-    ),
+  return addFleetOptions(addScopeOptions(command)).action(
+    (zones: readonly string[], options: StatusCommandOptions) =>
+      runSubcommand("status", () =>
+        options.watch === true ? watchStatus(zones, options) : runStatus(zones, options),
+      ),
   );
 }
 

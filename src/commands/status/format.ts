@@ -1,18 +1,34 @@
-import type { FleetStatus, Health, HealthState, ZoneStatus } from "#core/analysis/status/status";
+import type {
+  FleetStatus,
+  Health,
+  HealthState,
+  TenantStatus,
+  ZoneStatus,
+} from "#core/analysis/status/status";
 import { HEALTH_STATES } from "#core/analysis/status/status";
+import { describeTenantFaults, listTenantFaults } from "#core/analysis/status/tenant-verdict";
+import { findWorstState } from "#core/analysis/status/verdict";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
+import { formatNameList } from "#core/util/summarize-names";
 import type { TerminalPalette, TextStyle } from "../shared/colours.ts";
 import { describePathCounts, describeUntested } from "../shared/format/coverage.ts";
 import { DRAIN_STATE_TEXTS } from "../shared/format/gateways.ts";
+import type { SelectionOptions } from "../shared/format/selection.ts";
+import { formatFollowUp, hasSelection } from "../shared/format/selection.ts";
 import { listFixLocations } from "../shared/format/shell-command.ts";
+import { formatShortTable } from "../shared/format/shorten.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 import { formatComponentTable } from "./components.ts";
 import { describeIcServers, listIcHints } from "./ic-databases.ts";
 
 interface FormatOptions {
   readonly verbose: boolean;
+  /** Lists every tenant that has a fault. Default: only the first few. */
+  readonly listsAllTenants?: boolean | undefined;
+  /** Default: the whole deployment. */
+  readonly selection?: SelectionOptions;
   /** False if the data comes from a file. */
   readonly live: boolean;
   /** The number of findings that are hidden by `doctor mute`. */
@@ -28,14 +44,19 @@ const MAX_LISTED = 3;
 /** Formats the verdict, a table of zones and the suggested next commands. */
 export function formatStatus(
   status: FleetStatus,
-  { verbose, live, muted }: FormatOptions,
+  { verbose, listsAllTenants, selection = {}, live, muted }: FormatOptions,
   palette: TerminalPalette,
 ): string {
   const { zones, ic, paths, unreachable } = status;
-  const parts = [`${palette.wrap(formatHeadline(status, palette))}\n`];
+  const isSelected = hasSelection(selection);
+  const doctor = formatFollowUp(["doctor"], selection);
+  const icLabel = isSelected && ic.state === "healthy" ? "Selected" : "IC databases";
+  const parts = [`${palette.wrap(formatHeadline(status, isSelected, palette))}\n`];
   if (zones.length > 0) parts.push((verbose ? formatDetailTable : formatOverviewTable)(zones, palette));
   if (zones.length > 0 && verbose)
     parts.push(formatComponentTable(zones, palette), formatVersionTable(zones, palette));
+  const faults = listTenantFaults(status);
+  if (faults.length > 0) parts.push(formatTenantTable(faults, listsAllTenants, palette));
   const untested = unreachable.length === 0 ? describeUntested(zones) : null;
   const notes = [
     ...zones.flatMap(({ zone, drainedGateways }) =>
@@ -43,14 +64,14 @@ export function formatStatus(
         toPrintable(`Gateway ${name} in ${zone} is ${DRAIN_STATE_TEXTS[state]}.`),
       ),
     ),
-    ...(unreachable.length === 0 ? [`IC databases: ${toPrintable(ic.text)}.`] : []),
+    ...(unreachable.length === 0 ? [`${icLabel}: ${toPrintable(ic.text)}.`] : []),
     ...describeIcServers(ic),
-    ...(paths === null ? [] : [describePathCounts(paths)]),
+    ...(paths === null ? [] : [describePathCounts(paths, selection)]),
     ...(untested === null ? [] : [untested]),
-    ...(muted === 0 ? [] : [`${formatCountedNoun(muted, "finding")} muted; see ovn-icctl doctor.`]),
+    ...(muted === 0 ? [] : [`${formatCountedNoun(muted, "finding")} muted; see ${doctor}.`]),
   ];
   if (notes.length > 0) parts.push(notes.map((note) => `${palette.wrap(note)}\n`).join(""));
-  const next = suggestCommands(status, live, palette);
+  const next = suggestCommands(status, live, selection, palette);
   if (next.length > 0) parts.push(`${next.join("\n")}\n`);
   return parts.join("\n");
 }
@@ -68,25 +89,49 @@ const VERDICTS = {
   unattached: ["is not attached to a transit switch", "are not attached to a transit switch"],
 } as const;
 
-function formatHeadline({ zones, ic, unreachable }: FleetStatus, palette: TerminalPalette): string {
-  const worst = HEALTH_STATES.find((state) => [ic, ...zones].some((one) => one.state === state));
+/** The phrases for `--switch` and `--router`, which hide a zone's ports on other transit switches. */
+const SELECTION_VERDICTS = {
+  ...VERDICTS,
+  unattached: [
+    "has no transit ports in the selected routing domains",
+    "have no transit ports in the selected routing domains",
+  ],
+} as const;
+
+/** Returns one clause for each state of the selected transit switches and routers, such as "ts1 is healthy". */
+function describeSelectedTenants({ transits, detachedRouters }: FleetStatus): string[] {
+  return HEALTH_STATES.flatMap((state) => {
+    const names = [...transits, ...detachedRouters].flatMap((one) => (one.state === state ? one.name : []));
+    const [singular, plural] = VERDICTS[state === "healthy" ? "active" : state];
+    return names.length === 0 ? [] : `${formatNameList(names)} ${names.length === 1 ? singular : plural}`;
+  });
+}
+
+function formatHeadline(status: FleetStatus, isSelected: boolean, palette: TerminalPalette): string {
+  const { zones, ic, unreachable } = status;
+  const worst = findWorstState(status);
+  const tenants = (isSelected ? describeSelectedTenants : describeTenantFaults)(status).map((clause) =>
+    toPrintable(clause),
+  );
   if (unreachable.length > 0 && worst !== "failed")
     return palette.warning(
       `Status unknown: cannot read ${unreachable.length === 1 ? "one of " : ""}the IC databases.`,
     );
-  const clauses = Object.entries(VERDICTS).flatMap(([verdict, [singular, plural]]) => {
+  const verdicts = isSelected ? SELECTION_VERDICTS : VERDICTS;
+  const clauses = Object.entries(verdicts).flatMap(([verdict, [singular, plural]]) => {
     const names = zones
       .filter(({ state, mode }) => (state === "healthy" ? mode : state) === verdict)
       .map(({ zone }) => toPrintable(zone));
     const phrase = names.length === 1 ? singular : plural;
     if (names.length === 0) return [];
-    if (names.length === zones.length)
+    // "All zones are healthy" must not open the verdict of a deployment that has a fault.
+    if (names.length === zones.length && (verdict !== "active" || tenants.length === 0))
       return `${names.length === 1 ? `Zone ${names[0]}` : `All ${names.length} zones`} ${phrase}`;
     const isCounted = verdict === "active" || names.length > MAX_LISTED;
     return `${isCounted ? formatCountedNoun(names.length, "zone") : names.join(", ")} ${phrase}`;
   });
   if (zones.length === 0) clauses.push("No availability zone has registered yet");
-  const sentences = [`${clauses.join("; ")}.`];
+  const sentences = [`${(isSelected ? [...tenants, ...clauses] : [...clauses, ...tenants]).join("; ")}.`];
   if (ic.state === "failed") sentences.unshift("The IC databases have an error.");
   if (ic.state === "degraded") sentences.push("The IC databases have a warning.");
   const text = sentences.join(" ");
@@ -108,6 +153,23 @@ function formatOverviewTable(zones: readonly ZoneStatus[], palette: TerminalPale
   return formatTextTable(["ZONE", "STATE", "DETAILS"], rows, palette, getStateStyles(palette));
 }
 
+const MAX_TENANT_ROWS = 10;
+
+function formatTenantTable(
+  faults: readonly TenantStatus[],
+  verbose: boolean | undefined,
+  palette: TerminalPalette,
+): string {
+  const head = [
+    faults.every(({ kind }) => kind === "transit-switch") ? "SWITCH" : "NAME",
+    "STATE",
+    "DETAILS",
+  ];
+  const rows = faults.map(({ name, state, text }) => [name, formatState(state), text]);
+  const limits = { verbose, maxItems: MAX_TENANT_ROWS, noun: "with a fault" };
+  return formatShortTable(head, rows, limits, palette, getStateStyles(palette));
+}
+
 function formatDetailTable(zones: readonly ZoneStatus[], palette: TerminalPalette): string {
   const rows = zones.flatMap(({ zone, steps }) =>
     steps.map(({ stage, state, text }, i) => [i === 0 ? zone : "", stage, formatState(state), text]),
@@ -122,7 +184,12 @@ function formatVersionTable(zones: readonly ZoneStatus[], palette: TerminalPalet
   return formatTextTable(["ZONE", "CONTROLLER", "NORTHD", "NB SCHEMA", "SB SCHEMA"], rows, palette);
 }
 
-function suggestCommands(status: FleetStatus, live: boolean, palette: TerminalPalette): string[] {
+function suggestCommands(
+  status: FleetStatus,
+  live: boolean,
+  selection: SelectionOptions,
+  palette: TerminalPalette,
+): string[] {
   const { zones, ic, unreachable } = status;
   const heading = (text: string) => palette.heading(palette.wrap(text));
   const hints = listIcHints(ic);
@@ -152,6 +219,8 @@ function suggestCommands(status: FleetStatus, live: boolean, palette: TerminalPa
   const all: readonly (Health & { readonly zone: string })[] = [
     { ...ic, zone: "the IC databases" },
     ...zones,
+    // All transit datapaths of a routing domain have the same findings.
+    ...new Map(listTenantFaults(status).map((one) => [one.text, { ...one, zone: one.name }])).values(),
   ];
   const problems = HEALTH_STATES.flatMap((state) =>
     all.filter((one) => one.state === state && one.code !== undefined),
@@ -163,7 +232,10 @@ function suggestCommands(status: FleetStatus, live: boolean, palette: TerminalPa
       heading(`Next, for ${toPrintable(zone)} (${code}):`),
       ...fix.flatMap((one) => formatCommand(one, palette)),
     ]);
-  if (problems.length > 0) return [...fixes, heading("For all findings, run: ovn-icctl doctor")];
+  if (problems.length > 0)
+    return [...fixes, heading(`For all findings, run: ${formatFollowUp(["doctor"], selection)}`)];
+  // A zone need not take part in the selected routing domains.
+  if (hasSelection(selection)) return [];
   if (ic.transitSwitches + ic.transitRouters === 0) return [heading("Next: ovn-ic-nbctl ts-add ts1")];
   const unattached = zones.find(({ mode }) => mode === "unattached");
   return unattached === undefined

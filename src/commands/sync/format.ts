@@ -9,7 +9,7 @@ import { countRows } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
-import { formatDatabaseDiff, formatPlanSummary } from "../shared/format/plan.ts";
+import { formatDatabaseDiffs, formatPlanSummary } from "../shared/format/plan.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
 import { printError } from "../shared/output.ts";
 
@@ -79,9 +79,10 @@ export function formatSyncPlan(
   { zone, rows, impact = [] }: SyncReport,
   remotes: Readonly<Record<DatabaseName, string>>,
   palette: TerminalPalette,
+  verbose = false,
 ): string {
   if (rows.length === 0) return `${toPrintable(zone)}: in sync, no changes\n`;
-  const lines = DATABASE_NAMES.flatMap((name) => {
+  const diffs = DATABASE_NAMES.flatMap((name) => {
     const database = SCHEMAS[name].name;
     const diff = {
       zone: name === "nb" || name === "sb" ? zone : null,
@@ -89,9 +90,9 @@ export function formatSyncPlan(
       endpoint: remotes[name],
       rows: rows.filter((row) => row.database === database),
     };
-    return diff.rows.length === 0 ? [] : [...formatDatabaseDiff(diff, palette), ""];
+    return diff.rows.length === 0 ? [] : diff;
   });
-  return `${[...lines, ...formatPlanSummary(rows, { impact }, palette)].join("\n")}\n`;
+  return `${[...formatDatabaseDiffs(diffs, palette, verbose), ...formatPlanSummary(rows, { impact }, palette, verbose)].join("\n")}\n`;
 }
 
 function sumRowCounts(rows: readonly RowDescription[]): RowCounts {

@@ -163,6 +163,7 @@ async function formatText(options: SyncCommandOptions, result: SyncReport): Prom
     result,
     buildConnectOptions(options).remotes,
     await selectPalette(process.stdout, process.env),
+    options.verbose,
   );
 }
 

@@ -2,12 +2,14 @@ import { Command, Option } from "commander";
 import { compareFleets } from "#core/analysis/events/index";
 import type { Topology } from "#core/analysis/topology/index";
 import { buildTopology, filterTopology, overlayTopologies } from "#core/analysis/topology/index";
+import { selectDomainsInBoth } from "#core/deployment/scope/select-domains";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
+import { addScopeOptions, toDomainSelector } from "../shared/databases/scope-options.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
 import { diagnoseWithMutes } from "../shared/mute-file.ts";
@@ -19,34 +21,30 @@ type Format = (typeof FORMATS)[number];
 
 interface TopologyOptions extends FleetOptions {
   readonly format: Format;
+  readonly verbose?: boolean;
   readonly json?: boolean;
   readonly zone?: readonly string[];
-  readonly switch?: readonly string[];
   readonly compare?: string;
 }
 
 export function topologyCommand(): Command {
   const command = new Command("topology")
     .addOption(new Option("--format <FORMAT>", "Output format").choices(FORMATS).default("tree"))
+    .option("-v, --verbose", "Show every transit switch and router in the tree, even if there are many")
     .option("--json", "Print JSON (same as --format=json)")
     .option(
       "--zone <ZONES>",
       "Only transit switches and routers attached to these zones; repeatable, comma-separated",
       collectNames,
     )
-    .option(
-      "--switch <SWITCHES>",
-      "Only these transit switches and routers; repeatable, comma-separated",
-      collectNames,
-    )
     .option("--compare <FILE>", "Highlight changes since a snapshot (html and json only)");
-  return addFleetOptions(command).action((options: TopologyOptions) =>
+  return addFleetOptions(addScopeOptions(command)).action((options: TopologyOptions) =>
     runSubcommand("topology", () => topology(options)),
   );
 }
 
 async function topology(options: TopologyOptions): Promise<number> {
-  const { zone, switch: transits, compare: earlier } = options;
+  const { zone, compare: earlier } = options;
   const format = options.json === true ? "json" : options.format;
   if (earlier !== undefined && format !== "html" && format !== "json")
     throw new CommandError("--compare requires --format html or json", {
@@ -56,26 +54,22 @@ async function topology(options: TopologyOptions): Promise<number> {
     throw new CommandError("refusing to print HTML to a terminal", {
       hints: ["redirect the output, e.g. `> topology.html`"],
     });
-  const fleet = await readFleet(options, process.env);
-  const all =
+  const { before, now: fleet } =
     earlier === undefined
-      ? buildCheckedTopology(fleet, options)
-      : await compareWithSnapshot(earlier, options, fleet);
+      ? { before: null, now: await readFleet(options, process.env) }
+      : await readFleetPair(earlier, options);
+  const current = buildCheckedTopology(fleet, options);
+  const all =
+    before === null
+      ? current
+      : overlayTopologies(buildCheckedTopology(before, options), current, compareFleets(before, fleet));
   requireKnownNames(
     "zone",
     zone,
     all.zones.map(({ name }) => name),
   );
-  requireKnownNames(
-    "transit switch or router",
-    transits,
-    all.transits.map(({ name }) => name),
-  );
-  const wanted = filterTopology(all, {
-    ...(zone === undefined ? {} : { zones: zone }),
-    ...(transits === undefined ? {} : { transits }),
-  });
-  await PRINTERS[format](wanted);
+  const wanted = zone === undefined ? all : filterTopology(all, zone);
+  await PRINTERS[format](wanted, options);
   const unreachable = wanted.unavailable.filter((database) => database.zone === null);
   for (const { reason } of unreachable)
     writeEscaped(2, `ovn-icctl topology: cannot read the IC databases: ${toPrintable(reason)}\n`);
@@ -90,28 +84,24 @@ function buildCheckedTopology(fleet: FleetState, { config }: FleetOptions): Topo
   return buildTopology(fleet, diagnoseWithMutes(fleet, config).diagnosis);
 }
 
-async function compareWithSnapshot(
-  file: string,
-  options: TopologyOptions,
-  now: FleetState,
-): Promise<Topology> {
-  const before = await readFleet({ ...options, from: file }, process.env);
-  return overlayTopologies(
-    buildCheckedTopology(before, options),
-    buildCheckedTopology(now, options),
-    compareFleets(before, now),
-  );
+/** Reads a snapshot and the current state, both restricted to the same routing domains. */
+async function readFleetPair(file: string, options: TopologyOptions) {
+  const { switch: _switches, router: _routers, ...unscoped } = options;
+  const now = await readFleet(unscoped, process.env);
+  const before = await readFleet({ ...unscoped, from: file }, process.env);
+  return selectDomainsInBoth({ before, now }, toDomainSelector(options));
 }
 
 /** Renderers are loaded on demand, because the layout engine and the web UI are large. */
-const PRINTERS: Readonly<Record<Format, (topology: Topology) => Promise<unknown>>> = {
-  tree: async (all) => {
-    const { renderTree } = await import("./tree.ts");
-    return print(renderTree(all, await selectPalette(process.stdout, process.env)));
-  },
-  dot: async (all) => print((await import("./dot.ts")).renderDot(all)),
-  mermaid: async (all) => print((await import("./mermaid.ts")).renderMermaid(all)),
-  svg: async (all) => print(await (await import("./svg.ts")).renderSvg(all)),
-  json: async (all) => printJson("topology", all),
-  html: async (all) => print(await (await import("../shared/format/topology-html.ts")).renderHtml(all)),
-};
+const PRINTERS: Readonly<Record<Format, (topology: Topology, options: TopologyOptions) => Promise<unknown>>> =
+  {
+    tree: async (all, options) => {
+      const { renderTree } = await import("./tree.ts");
+      return print(renderTree(all, await selectPalette(process.stdout, process.env), options));
+    },
+    dot: async (all) => print((await import("./dot.ts")).renderDot(all)),
+    mermaid: async (all) => print((await import("./mermaid.ts")).renderMermaid(all)),
+    svg: async (all) => print(await (await import("./svg.ts")).renderSvg(all)),
+    json: async (all) => printJson("topology", all),
+    html: async (all) => print(await (await import("../shared/format/topology-html.ts")).renderHtml(all)),
+  };

@@ -7,11 +7,24 @@ import {
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
+import type { SelectionOptions } from "../shared/format/selection.ts";
+import { formatFollowUp } from "../shared/format/selection.ts";
+import { takeFitting } from "../shared/format/shorten.ts";
 import { measureColumns } from "../shared/format/table.ts";
 
+/** The number of transit switches and routers up to which all are shown, and the number of lines for more of them. */
+const MAX_TREES = 10;
+const MAX_TREE_LINES = 45;
+
 /** Renders each transit switch and transit router as a tree of its ports. */
-export function renderTree(topology: Topology, palette: TerminalPalette): string {
-  const { zones, transits, problems } = topology;
+export function renderTree(
+  topology: Topology,
+  palette: TerminalPalette,
+  { verbose = false, ...selection }: SelectionOptions & { readonly verbose?: boolean } = {},
+): string {
+  const { zones, problems } = topology;
+  const transits = verbose ? topology.transits : selectTransits(topology);
+  const omitted = topology.transits.length - transits.length;
   const routes = countRoutesByPort(topology);
   const rows = transits.map(({ ports }) =>
     ports.map((port) => formatPortCells(port, routes.get(port.name) ?? 0, problems)),
@@ -30,17 +43,30 @@ export function renderTree(topology: Topology, palette: TerminalPalette): string
     });
     return [formatTransitHeader(transit, palette), ...branches].join("\n");
   });
-  const joined = new Set(transits.flatMap(({ ports }) => ports.map(({ zone }) => zone)));
+  const joined = new Set(topology.transits.flatMap(({ ports }) => ports.map(({ zone }) => zone)));
   const alone = zones.flatMap(({ name }) => (joined.has(name) ? [] : [name]));
   const parts = [
     formatSummary(topology),
     ...trees,
+    ...(omitted === 0 ? [] : [`... and ${omitted} more (use -v, or select them with --switch)`]),
     ...(alone.length === 0 ? [] : [palette.wrap(`Zones without ports: ${toPrintable(alone.join(", "))}`)]),
     ...(problems.some(({ severity }) => severity !== "info")
-      ? [palette.heading("Next: ovn-icctl doctor")]
+      ? [palette.heading(`Next: ${formatFollowUp(["doctor"], selection)}`)]
       : []),
   ];
   return `${parts.join("\n\n")}\n`;
+}
+
+/** Selects the trees that fit on a screen. Those with a fault of their own come first, then those with findings. */
+function selectTransits({ transits, problems }: Topology): readonly TransitDatapath[] {
+  if (transits.length <= MAX_TREES) return transits;
+  const hasFindings = (element: Pick<TransitDatapath, "problems">) =>
+    element.problems.some((index) => problems[index]?.severity !== "info");
+  const getRank = (transit: TransitDatapath) =>
+    transit.fault !== undefined ? 0 : [transit, ...transit.ports].some(hasFindings) ? 1 : 2;
+  const sorted = transits.toSorted((a, b) => getRank(a) - getRank(b));
+  // Each tree has a heading and an empty line.
+  return takeFitting(sorted, MAX_TREE_LINES, ({ ports }) => ports.length + 2);
 }
 
 function formatSummary({ zones, transits, routes, unavailable }: Topology): string {
@@ -54,12 +80,16 @@ function formatSummary({ zones, transits, routes, unavailable }: Topology): stri
   return `${formatCountedNoun(zones.length, "zone")}, ${several}, ${formatCountedNoun(ports, "port")}, ${formatCountedNoun(advertised, "advertised route")}.`;
 }
 
-function formatTransitHeader({ kind, name, ports }: TransitDatapath, palette: TerminalPalette): string {
+function formatTransitHeader(
+  { kind, name, ports, fault }: TransitDatapath,
+  palette: TerminalPalette,
+): string {
   const details = [
     ...(kind === "router" ? ["transit router"] : []),
     ...(ports.length === 0 ? ["no ports"] : []),
   ];
-  const heading = palette.heading(toPrintable(name));
+  const state = fault?.state === "failed" ? palette.failed("FAILED") : fault && palette.warning(fault.state);
+  const heading = palette.heading(toPrintable(name)) + (state === undefined ? "" : `  ${state}`);
   return details.length === 0 ? heading : `${heading}  ${palette.dim(details.join(", "))}`;
 }
 

@@ -1,12 +1,13 @@
 import { Command, InvalidArgumentError } from "commander";
 import type { TraceResult, TraceService } from "#core/analysis/trace/index";
-import { TRACE_TABLES, traceTraffic } from "#core/analysis/trace/index";
+import { findTraceEndpoints, TRACE_TABLES, traceTraffic } from "#core/analysis/trace/index";
 import { createNameAnnotator } from "#core/deployment/neutron-names";
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import { parseAddress } from "#core/net/prefix";
 import { selectPalette } from "../shared/colours.ts";
 import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
-import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
+import { addFleetOptions, readFleet, readNamedDomains } from "../shared/databases/read-fleet.ts";
 import { reportUnreadableIcDatabases, reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { CommandError } from "../shared/index.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
@@ -58,9 +59,7 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
   const service = parseServiceOptions(options);
   if (options.ovnTrace === true && options.from !== undefined)
     throw new CommandError("--ovn-trace cannot be used with --from: snapshots contain no logical flows");
-  const fleet = (
-    await readFleet({ ...options, liveness: "passive" }, process.env, TRACE_TABLES)
-  ).withOptionalIc();
+  const fleet = await readEndpointDomains(source, target, { ...options, liveness: "passive" });
   const found = traceTraffic(fleet, { source, target, service });
   const compared = options.ovnTrace === true ? await runOvnTraceComparison(fleet, found, options) : null;
   if (options.json === true) printJson("trace", { ...found, ovnTrace: compared });
@@ -79,6 +78,25 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
     (found.failedComponents.length > 0 && meetsFailThreshold("warning", options.failOn));
   const status = hasFindings ? EXIT_STATUS.findings : isPartial ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
   return reportUnreadableZones("trace", fleet.dumps, isUnknown ? EXIT_STATUS.unknown : status);
+}
+
+/** Reads the routing domains of the endpoints if they can be found by name, and otherwise the whole deployment. */
+async function readEndpointDomains(
+  source: string,
+  target: string,
+  options: FleetOptions,
+): Promise<FleetState> {
+  // An address cannot be looked up on a server, but the router or port after `%` can.
+  const toNames = (text: string) =>
+    parseAddress(text.replace(/^[^/]+\//, "")) === null ? [text.replace(/[^/%]*%/, "")] : [];
+  const names = [source, target].flatMap(toNames);
+  const domains =
+    toNames(source).length === 0 ? null : await readNamedDomains({ names }, options, process.env);
+  const scoped = domains?.withOptionalIc();
+  const isLocated = (fleet: FleetState, text: string) =>
+    findTraceEndpoints(fleet, text).some(({ at }) => at !== null);
+  if (scoped !== undefined && isLocated(scoped, source) && isLocated(scoped, target)) return scoped;
+  return (await readFleet(options, process.env, TRACE_TABLES, scoped?.dumps)).withOptionalIc();
 }
 
 function runOvnTraceComparison(

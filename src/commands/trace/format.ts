@@ -62,10 +62,18 @@ export function formatTrace(
     );
   return [
     `${palette.wrap(style(formatHeadline(found, names)))}\n${formatFailedComponents(found.failedComponents, palette)}`,
+    ...(found.foreignMatches === 0 ? [] : [`${palette.wrap(describeForeignMatches(found))}\n`]),
     formatTextTable(["ZONE", "HOP", "DETAILS"], rows, palette, styles),
     ...(dependsOnUnderlay ? [`${palette.wrap(UNDERLAY_NOTE)}\n`] : []),
     ...(next.length === 0 ? [] : [`${next.map((line) => palette.heading(line)).join("\n")}\n`]),
   ].join("\n");
+}
+
+function describeForeignMatches({ forward, foreignMatches }: TraceResult): string {
+  return (
+    `No known port in the routing domain of the source has ${forward.destination}. The address exists only in other ` +
+    `domains (${formatCountedNoun(foreignMatches, "port")}); to trace to such a port, use its name.`
+  );
 }
 
 /**

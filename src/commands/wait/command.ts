@@ -124,7 +124,7 @@ function parseRouteOption(text: string): AwaitedRoute {
 async function findUnsatisfiableReason(options: WaitCommandOptions): Promise<string | null> {
   for (const route of options.route) {
     const { prefix, zone, router } = parseRouteOption(route);
-    const { fleet, knownPrefixes } = await readFleetForPrefix(prefix, options);
+    const { fleet, knownPrefixes } = await readFleetForPrefix(prefix, options, router !== null);
     const to = resolveRouterSelector(fleet, { zone, router });
     const found = explainRoute(fleet, { text: prefix, from: null, to }, knownPrefixes);
     const stop = findBlockingOption(found);

@@ -67,12 +67,15 @@ async function runWatch(options: WatchOptions): Promise<number> {
     clients.splitSignal.throwIfAborted();
     const fleet = monitor.fleet();
     if (fleet.isAvailable("icSb")) requireKnownNames("zone", options.zone?.include, fleet.zones.keys());
+    printer.filter.updateDomains(fleet);
     const tracker = new ChangeTracker(fleet);
     const recorder = createRecorder(options, monitor);
     await recorder?.startFile();
     const followed = databases.filter(({ unavailableReason }) => unavailableReason === null);
     writeEscaped(2, `ovn-icctl watch: following ${formatCountedNoun(followed.length, "database")}\n`);
-    if (!printer.printEvents(await listChangesSince(options, fleet))) return EXIT_STATUS.ok;
+    for (const missing of printer.filter.listMissingObjects(fleet))
+      writeEscaped(2, `ovn-icctl watch: ${missing} not found; waiting for it to appear\n`);
+    if (!printer.printEvents(await listChangesSince(options, fleet, printer))) return EXIT_STATUS.ok;
     while (signals.firstSignal === undefined) {
       const at = new Date().toISOString();
       if (!printer.printEvents(outages.poll(at, monitor.fleet())) || !printer.printStabilized(at))
@@ -85,6 +88,7 @@ async function runWatch(options: WatchOptions): Promise<number> {
       const batch = await watcher.next(deadline, signals.abortSignal);
       for (const [database, tables] of batch.touched) tracker.markChanged(database, tables);
       const now = monitor.fleet();
+      printer.filter.updateDomains(now);
       const isOutputOpen = printer.printEvents(
         buildChangeEvents(tracker.takeDifferences(now), now, batch.at),
       );
@@ -106,8 +110,13 @@ function createRecorder(
   return file === undefined ? null : new RecordingWriter({ file, keep, maxSize: maxSize * 2 ** 20 }, monitor);
 }
 
-async function listChangesSince(options: WatchOptions, now: FleetState): Promise<ChangeEvent[]> {
+async function listChangesSince(
+  options: WatchOptions,
+  now: FleetState,
+  printer: EventPrinter,
+): Promise<ChangeEvent[]> {
   if (options.compare === undefined) return [];
-  const before = await readFleet({ ...options, from: options.compare, timeout: 0 }, process.env);
+  const before = await readFleet({ from: options.compare, timeout: 0 }, process.env);
+  printer.filter.updateDomains(before);
   return buildChangeEvents(compareFleets(before, now).differences, now, new Date().toISOString());
 }

@@ -7,7 +7,6 @@ import { Socket as AnySocket } from "node:net";
 import { constants, setPriority } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 import { Command } from "commander";
-import { OvsdbError } from "ovsdb-client-ts";
 import { buildChangeEvents, ChangeTracker } from "#core/analysis/events/index";
 import type { ActivityEntry } from "#core/analysis/topology/model";
 import { probeLiveness } from "#core/deployment/liveness/probe-liveness";
@@ -139,7 +138,7 @@ class WebServer {
     );
     this.#ready = this.#watcher
       .ready(this.#neverAborted, INITIAL_LOAD_TIMEOUT_MS)
-      .then(() => this.#readSchemas());
+      .then(() => this.#watcher.follower.readSchemas());
     void this.#watchLoop();
     void this.#livenessLoop();
     void this.#probeServersLoop(endpoints);
@@ -216,33 +215,9 @@ class WebServer {
     return topology;
   }
 
-  /**
-   * Fetches the database schemas, because some checks need them. If a database is not available yet, its
-   * schema is fetched when the database loads.
-   */
-  async #readSchemas(): Promise<void> {
-    await Promise.all(
-      this.#watcher.follower.databases.map((database) =>
-        database.readSchema().catch((error: unknown) => {
-          if (!(error instanceof OvsdbError)) throw error;
-        }),
-      ),
-    );
-  }
-
   async #probeServersLoop(endpoints: FleetEndpoints): Promise<never> {
     for (; ; await delay(PROBE_INTERVAL_MS)) {
-      await Promise.all(
-        this.#watcher.follower.databases.map(async (one) => {
-          const { database, zone } = one;
-          const endpoint =
-            database === "icNb" || database === "icSb"
-              ? endpoints[database]
-              : endpoints.zones[zone ?? 0]?.[database];
-          if (endpoint != null)
-            await one.refreshProbe(endpoint.remotes, { tls: endpoint.tls, timeout: PROBE_TIMEOUT_MS });
-        }),
-      );
+      await this.#watcher.follower.refreshProbes(endpoints, { timeout: PROBE_TIMEOUT_MS });
       this.#watcher.invalidate();
     }
   }
@@ -269,7 +244,7 @@ class WebServer {
       ];
       if (batch.loaded.length > 0) {
         tracker.resetBaseline(fleet);
-        await this.#readSchemas();
+        await follower.readSchemas();
       }
       this.publishActivity(
         events.flatMap((event) =>

@@ -5,7 +5,8 @@ import type { ActivityEntry } from "#core/analysis/topology/model";
 import { SCHEMAS } from "#core/model/index";
 import type { PlannedTransaction } from "#core/sync/plan/index";
 import { getRowName } from "#core/sync/plan/index";
-import { formatTruncatedNames, MAX_LISTED_NAMES } from "../shared/format/route-explanation.ts";
+import { MAX_LISTED_NAMES } from "#core/util/summarize-names";
+import { formatTruncatedNames } from "../shared/format/route-explanation.ts";
 
 const OPERATION_LABELS = { insert: "added", update: "changed", delete: "removed" } as const;
 

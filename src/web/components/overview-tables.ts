@@ -6,7 +6,7 @@
 import type { TopologyZone, TransitDatapath } from "#core/analysis/topology/model";
 import { isPortBound } from "#core/analysis/topology/port-gateways";
 import type { TopologyIndex } from "../model/topology-index.ts";
-import { getTransitLocation } from "../model/topology-index.ts";
+import { getTransitLocation, isPresent } from "../model/topology-index.ts";
 import { h, icon } from "../util/dom.ts";
 import { describeGatewayRole } from "./gateways.ts";
 import { renderChangeBadge, renderFindingsBadge, renderLink } from "./link.ts";
@@ -34,6 +34,19 @@ export function renderTransitTable(index: TopologyIndex): HTMLElement {
       cell: ({ ports }) => ports.filter((one) => !isPortBound(one)).length,
     },
     { title: "Routes", kind: "number", cell: advertised },
+  ]);
+}
+
+/** Lists the transit switches and routers that have a fault of their own. Returns null for an empty list. */
+export function renderTransitFaultTable({ topology }: TopologyIndex): HTMLElement | null {
+  const rows = topology.transits.flatMap((transit) =>
+    transit.fault === undefined || !isPresent(transit) ? [] : { transit, ...transit.fault },
+  );
+  if (rows.length === 0) return null;
+  return renderHtmlTable("Transit switches with a fault", rows, [
+    { title: "Name", cell: ({ transit }) => renderLink(getTransitLocation(transit), transit.name) },
+    { title: "State", cell: ({ state }) => [icon(HEALTH_ICONS[state]), ` ${state}`] },
+    { title: "Details", cell: ({ text }) => text },
   ]);
 }
 

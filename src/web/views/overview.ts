@@ -2,7 +2,11 @@ import { renderFindings } from "../components/findings.ts";
 import { renderLink } from "../components/link.ts";
 import { renderComponentOverview } from "../components/liveness.ts";
 import { renderMatrixLegend } from "../components/matrix-legend.ts";
-import { renderTransitTable, renderZoneTable } from "../components/overview-tables.ts";
+import {
+  renderTransitFaultTable,
+  renderTransitTable,
+  renderZoneTable,
+} from "../components/overview-tables.ts";
 import { renderReachabilityMatrix } from "../components/reachability.ts";
 import { TableMatrix } from "../components/table-matrix.ts";
 import { CanvasMatrix } from "../draw/canvas-matrix.ts";
@@ -60,6 +64,7 @@ export function buildOverview(index: TopologyIndex): WebView {
       transits.length === 0 && unavailable.every(({ zone }) => zone !== null)
         ? h("p", {}, "No transit switches. To create one, run: ", h("code", {}, "ovn-ic-nbctl ts-add ts1"))
         : null,
+      renderTransitFaultTable(index),
       renderFindings(errorsAndWarnings.slice(0, MAX_OVERVIEW_FINDINGS), "Findings"),
       more > 0
         ? h("p", {}, renderLink({ view: "findings", code: null }, `All ${errorsAndWarnings.length} findings`))

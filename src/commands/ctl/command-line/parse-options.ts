@@ -4,6 +4,7 @@
  */
 
 import { CommandError, readOptions } from "#commands/shared/index";
+import type { DatabaseEndpoint } from "#core/deployment/state/endpoints";
 import type { DatabaseName, Environment } from "#core/util/default-remotes";
 import type { Command, CommandOptions } from "../command/index.ts";
 import type { CommandOption, GlobalOption } from "./options.ts";
@@ -32,9 +33,18 @@ export function buildOptionTable(database: DatabaseName, commands: Iterable<Comm
   return [...getGlobalOptions(database), ...EXTENSION_OPTIONS, ...collectCommandOptions(commands)];
 }
 
+/** Reads the IC databases from a config file, or from the default one if `file` is undefined. */
+export type ConfigLoader = (
+  file: string | undefined,
+  environment: Environment,
+) => Readonly<Partial<Record<DatabaseName, DatabaseEndpoint | null>>>;
+
+const CONFIG_OPTION: GlobalOption = { name: "config", value: "required", isExtension: true, apply: () => {} };
+
 /**
  * Parses the options that this process was started with.
  *
+ * @param loadConfig enables `--config`. Options override the config file, which overrides the environment.
  * @throws CommandError with the same message as in OVN's utilities.
  */
 export function parseGlobalOptions(
@@ -42,12 +52,22 @@ export function parseGlobalOptions(
   database: DatabaseName,
   commands: Iterable<Command>,
   environment: Environment,
+  loadConfig?: ConfigLoader,
 ): ParsedGlobalOptions {
   const draft = createDefaultSettings(database, environment);
-  const words = read(args, buildOptionTable(database, commands), ({ apply }, value) => {
+  const table = [...buildOptionTable(database, commands), ...(loadConfig ? [CONFIG_OPTION] : [])];
+  const given = new Map<string, string>();
+  const words = read(args, table, ({ name, apply }, value) => {
+    given.set(name, value);
     apply(draft, value);
     return draft.infoTopic === null;
   });
+  const needsRemote = draft.infoTopic === null && !given.has("db");
+  const endpoint = needsRemote ? loadConfig?.(given.get("config"), environment)[database] : null;
+  if (endpoint != null) {
+    draft.remote = endpoint.remotes;
+    draft.tls = { ...endpoint.tls, ...draft.tls };
+  }
   const [word] = [...words.rest, ...[...words.first.keys()].map((name) => `--${name}`)];
   return { settings: finalizeSettings(draft, word), ...words };
 }

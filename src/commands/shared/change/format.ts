@@ -1,23 +1,23 @@
 // Text and JSON output for commands that modify databases.
 
 import { SCHEMAS } from "#core/model/index";
-import { isOwnershipKey } from "#core/operations/manifest/ownership";
+import { CREATOR_KEY, isOwnershipKey } from "#core/operations/manifest/ownership";
 import type { ChangeResult, EditPlan, EditStep, Verification } from "#core/operations/pipeline/index";
 import type { RowDescription } from "#core/sync/plan/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import { formatHint, formatHintLines, toProblemJson } from "#core/util/problem";
 import type { TerminalPalette, TextStyle } from "../colours.ts";
 import type { DatabaseDiff } from "../format/plan.ts";
-import { formatDatabaseDiff, formatDatabaseName, formatImpact, formatPlanSummary } from "../format/plan.ts";
+import { formatDatabaseDiffs, formatDatabaseName, formatImpact, formatPlanSummary } from "../format/plan.ts";
 import { formatTransaction } from "../format/shell-command.ts";
+import { putDistinctFirst, shortenList } from "../format/shorten.ts";
 import { buildCtlCommandLine } from "./ctl-command-line.ts";
+import type { WriteOptions } from "./options.ts";
 
-/**
- * The maximum number of rows to show per table. The limit keeps the impact summary visible when a plan
- * deletes or restores thousands of routes.
- */
-const MAX_ROWS_PER_TABLE = 50;
+/** The number of errors or warnings up to which all are shown, and the number of lines for more of them. */
+const PROBLEM_LIMITS = { maxItems: 10, maxLines: 6 };
 
 /** A step of a plan, as it is shown and saved. */
 interface StepReport extends DatabaseDiff {
@@ -35,11 +35,12 @@ function describeStep(step: EditStep): StepReport {
 
 /** Returns the body of the JSON output, which is also the format of a saved plan. */
 export function describeResult({ status, plan, steps, verification }: ChangeResult): object {
-  const { digest, impact, paths, unknownZones, errors, warnings } = plan;
+  const { digest, domainJoins, impact, paths, unknownZones, errors, warnings } = plan;
   return {
     status,
     digest,
     steps: steps.map(({ step, written }) => ({ ...describeStep(step), written })),
+    domainJoins,
     impact,
     paths,
     unknownZones,
@@ -65,24 +66,23 @@ export function formatWrittenDatabases({ steps }: ChangeResult): string {
     .join("\n");
 }
 
-/** Formats the changed rows, their totals and the impact. With `asCommands`, shows commands instead of rows. */
-export function formatPlan(plan: EditPlan, palette: TerminalPalette, asCommands: boolean): string {
+/** Formats the changed rows, their totals and the impact. With `commands`, shows commands instead of rows. */
+export function formatPlan(
+  plan: EditPlan,
+  palette: TerminalPalette,
+  { commands = false, verbose = false }: Pick<WriteOptions, "commands" | "verbose">,
+): string {
   const { steps } = plan;
+  const diffs = steps.map((step) => ({ ...describeDiff(step), rows: step.rows.map(hideOwnershipRecords) }));
   const lines = [
-    ...steps.flatMap((step) => [
-      ...(asCommands
-        ? [formatTransaction(describeStep(step))]
-        : formatDatabaseDiff(
-            { ...describeDiff(step), rows: step.rows.map(hideOwnershipRecords) },
-            palette,
-            MAX_ROWS_PER_TABLE,
-          )),
-      "",
-    ]),
+    ...(commands
+      ? steps.flatMap((step) => [formatTransaction(describeStep(step)), ""])
+      : formatDatabaseDiffs(diffs, palette, verbose)),
     ...formatPlanSummary(
       steps.flatMap(({ rows }) => rows),
       plan,
       palette,
+      verbose,
     ),
   ];
   return `${lines.join("\n")}\n`;
@@ -96,11 +96,12 @@ function hideOwnershipRecords(row: RowDescription): RowDescription {
   const all = Object.entries(row.columns);
   const visible = all.filter(([column]) => !isOwnershipKey(column.slice(column.indexOf(":") + 1)));
   if (visible.length === all.length) return row;
-  return {
-    ...row,
-    columns: Object.fromEntries(visible),
-    why: "the manifest's ownership records also change",
-  };
+  const adopter = all.find(([column]) => column.endsWith(`:${CREATOR_KEY}`))?.[1];
+  const why =
+    adopter !== undefined && "new" in adopter
+      ? `adopted by manifest "${adopter.new}"`
+      : `the manifest's ownership records ${visible.length === 0 ? "change" : "also change"}`;
+  return { ...row, columns: Object.fromEntries(visible), why };
 }
 
 /** Formats problems as `error: az1: text (IC0408)`, each followed by its hints. */
@@ -108,23 +109,44 @@ export function formatProblems(
   label: "error" | "warning",
   problems: readonly Problem[],
   palette: TerminalPalette,
+  verbose: boolean | undefined,
 ): string {
   const style: TextStyle = label === "error" ? palette.failed : palette.warning;
-  return problems.map((problem) => formatProblem(`${style(`${label}:`)} `, problem, palette)).join("");
+  return formatProblemList(`${style(`${label}:`)} `, label, problems, palette, verbose);
+}
+
+function formatProblemList(
+  prefix: string,
+  noun: string,
+  problems: readonly Problem[],
+  palette: TerminalPalette,
+  verbose: boolean | undefined,
+): string {
+  // Problems without a code are alike if they differ only in the words that can be names or numbers.
+  const getKind = ({ code, text }: Problem) => code ?? text.replace(/\S*[\d_-]\S*/g, "");
+  const isLong = verbose !== true && problems.length > PROBLEM_LIMITS.maxItems;
+  return shortenList(isLong ? putDistinctFirst(problems, getKind) : problems, {
+    verbose,
+    ...PROBLEM_LIMITS,
+    format: (problem) => formatProblem(prefix, problem, palette),
+    describeOmitted: ({ length }) => `... and ${formatCountedNoun(length, `more ${noun}`)} (use -v)`,
+  })
+    .flat()
+    .map((line) => `${line}\n`)
+    .join("");
 }
 
 function formatProblem(
   prefix: string,
   { zone, text, code, hints = [] }: Problem,
   palette: TerminalPalette,
-): string {
+): string[] {
   const line = `${zone === null ? "" : `${zone}: `}${text}${code === undefined ? "" : ` (${code})`}`;
   const printableHints = hints.map((hint) => toPrintable(formatHint(hint)));
-  const lines = [
+  return [
     palette.wrap(prefix + toPrintable(line, Number.POSITIVE_INFINITY), 4),
     ...formatHintLines(printableHints, "    "),
   ];
-  return `${lines.join("\n")}\n`;
 }
 
 const VERDICTS = {
@@ -145,6 +167,7 @@ export function formatVerification(
   { result, impact, problems }: Verification,
   { status, plan }: ChangeResult,
   palette: TerminalPalette,
+  verbose = false,
 ): string {
   // The last plan is also empty if an earlier attempt has written everything.
   const isUnchanged = status === "unchanged";
@@ -158,10 +181,10 @@ export function formatVerification(
   const isInEffect = result === "verified" || result === "unverified" || result === "incomplete";
   const shown = isInEffect ? impact.filter((effect) => !planned.has(JSON.stringify(effect))) : impact;
   const heading = isInEffect ? "Observed, but not planned:" : "Observed:";
-  const observed = shown.length === 0 ? [] : [heading, ...formatImpact(shown, palette)];
+  const observed = shown.length === 0 ? [] : [heading, ...formatImpact(shown, palette, verbose)];
   return [
     `${style(`${verdict}${problems.length === 0 ? "." : ":"}`)}\n`,
-    ...problems.map((problem) => formatProblem("  ", problem, palette)),
+    formatProblemList("  ", "problem", problems, palette, verbose),
     ...observed.map((line) => `${line}\n`),
     ...(result === "pending" || result === "failed" || result === "rolled-back"
       ? ["Next: ovn-icctl doctor\n"]

@@ -16,6 +16,8 @@ export interface WriteOptions extends QueryOptions {
   readonly dryRun?: boolean;
   readonly yes?: boolean;
   readonly force?: boolean;
+  readonly joinDomains?: boolean;
+  readonly verbose?: boolean;
   readonly commands?: boolean;
   readonly out?: string;
   readonly overwrite?: boolean;
@@ -24,7 +26,9 @@ export interface WriteOptions extends QueryOptions {
 
 /** Adds the options of `WriteOptions`. */
 export function addWriteOptions(command: Command): Command {
-  return addConfirmOptions(addPlanOptions(command));
+  return addConfirmOptions(
+    addPlanOptions(command).option("-v, --verbose", "Show all rows, effects and problems of a large change"),
+  );
 }
 
 /** Adds `--dry-run`, `--yes` and the options of `QueryOptions`. */
@@ -40,6 +44,7 @@ export function addConfirmOptions(command: Command): Command {
 export function addPlanOptions(command: Command): Command {
   return command
     .option("--force", "Apply the changes even if validation fails")
+    .option("--join-domains", "Allow joining routing domains that each span zones")
     .option("--commands", "Show the planned changes as ovn-nbctl commands")
     .option("--out <FILE>", "With --dry-run, save the plan to FILE")
     .option("--overwrite", "With --out, replace an existing file")

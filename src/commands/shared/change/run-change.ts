@@ -17,6 +17,7 @@ import { describeResult, formatVerification, formatWrittenDatabases } from "./fo
 import { readPlanDigest } from "./plan-file.ts";
 import type { ReportOptions } from "./terminal-reporter.ts";
 import { TerminalReporter } from "./terminal-reporter.ts";
+import type { SessionPart } from "./with-session.ts";
 import { withChangeSession } from "./with-session.ts";
 
 export interface RunChangeOptions extends ReportOptions {
@@ -31,10 +32,10 @@ const VERIFICATION_EXIT_STATUS: Readonly<Record<Verification["result"], number>>
   verified: EXIT_STATUS.ok,
   unverified: EXIT_STATUS.ok,
   pending: EXIT_STATUS.timeout,
-  failed: EXIT_STATUS.findings,
-  reverted: EXIT_STATUS.findings,
+  failed: EXIT_STATUS.appliedWithProblems,
+  reverted: EXIT_STATUS.appliedWithProblems,
   "rolled-back": EXIT_STATUS.timeout,
-  incomplete: EXIT_STATUS.findings,
+  incomplete: EXIT_STATUS.appliedWithProblems,
 };
 
 /**
@@ -49,13 +50,13 @@ export async function runOperation<Result extends ChangeResult>(
   options: RunChangeOptions,
   operation: (options: ChangeOptions) => Promise<Result>,
 ): Promise<{ readonly result: Result; readonly exitStatus: number }> {
-  const { force, dryRun = false, out, overwrite = false, plan: planFile } = options;
+  const { force, joinDomains, dryRun = false, out, overwrite = false, plan: planFile } = options;
   if (out !== undefined && !dryRun) throw new CommandError("--out requires --dry-run");
   if (out !== undefined) checkOverwrite(out, overwrite);
   const expectedDigest = planFile === undefined ? undefined : readPlanDigest(planFile, command);
   const reporter = new TerminalReporter(command, options);
   try {
-    const run = { force, dryRun, expectedDigest, reporter, signal: reporter.abortSignal };
+    const run = { force, joinDomains, dryRun, expectedDigest, reporter, signal: reporter.abortSignal };
     const result = await operation(run).finally(() => reporter.end());
     if (out !== undefined) savePlan(out, command, result);
     await printResult(result, options);
@@ -75,10 +76,12 @@ export function runInSession(
   command: string,
   options: RunChangeOptions,
   operation: (session: ChangeSession, options: ChangeOptions) => Promise<ChangeResult>,
+  part?: SessionPart,
 ): Promise<number> {
   return withChangeSession(
     options,
     async (session) => (await runOperation(command, options, (run) => operation(session, run))).exitStatus,
+    part,
   );
 }
 
@@ -110,7 +113,7 @@ async function printResult(result: ChangeResult, options: RunChangeOptions): Pro
   const isVerified = verification.result === "verified";
   if (isVerified && (json || omit === "all")) return;
   const palette = await selectPalette(isVerified ? process.stdout : process.stderr, process.env);
-  (isVerified ? print : printError)(formatVerification(verification, result, palette));
+  (isVerified ? print : printError)(formatVerification(verification, result, palette, options.verbose));
 }
 
 function reportJson(command: string, result: ChangeResult, { json, omit, onResult }: RunChangeOptions): void {

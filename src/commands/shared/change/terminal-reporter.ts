@@ -61,7 +61,7 @@ export class TerminalReporter implements ChangeReporter {
   }
 
   async onPlan(plan: EditPlan): Promise<void> {
-    const { dryRun = false, yes = false, json = false, omit, commands = false } = this.#options;
+    const { dryRun = false, yes = false, json = false, omit, verbose } = this.#options;
     // If there is no prompt, omit the manual steps here, because they are printed with the result shortly
     // afterwards.
     const manualSteps = dryRun || !yes ? plan.manualSteps : [];
@@ -69,12 +69,13 @@ export class TerminalReporter implements ChangeReporter {
       selectPalette(process.stdout, process.env),
       selectPalette(process.stderr, process.env),
     ]);
-    if (!json && omit !== "all" && plan.steps.length > 0) print(formatPlan(plan, stdout, commands));
+    if (!json && omit !== "all" && plan.steps.length > 0) print(formatPlan(plan, stdout, this.#options));
     if (!json && omit === undefined && plan.steps.length === 0)
       print(this.#hasWritten ? "No further changes.\n" : "No changes.\n");
     printError(
-      formatProblems("warning", [...plan.warnings, ...manualSteps], stderr) +
-        formatProblems("error", plan.errors, stderr),
+      formatProblems("warning", plan.warnings, stderr, verbose) +
+        formatProblems("warning", manualSteps, stderr, verbose) +
+        formatProblems("error", plan.errors, stderr, verbose),
     );
   }
 

@@ -1,31 +1,44 @@
 import { OvsdbError } from "ovsdb-client-ts";
+import { hasManyDomains } from "#core/deployment/scope/read-domains";
+import type { DomainSelector } from "#core/deployment/state/fleet-scope";
 import type { IcTableSelection } from "#core/operations/pipeline/index";
 import { ChangeSession } from "#core/operations/pipeline/index";
 import { setUpV8 } from "#platform/v8-tuning";
 import { resolveFleetEndpoints } from "../databases/endpoints.ts";
 import { CommandError } from "../index.ts";
+import { showReadProgress } from "../progress.ts";
 import { toTimeoutMs } from "../seconds.ts";
 import type { QueryOptions } from "./options.ts";
+
+/** The part of a deployment that a command needs. */
+export interface SessionPart {
+  /** Only these tables of the IC databases, and no zone databases. */
+  readonly icTables?: IcTableSelection;
+  /** Only these routing domains. A small deployment is read in full nevertheless. */
+  readonly domains?: DomainSelector;
+}
 
 /**
  * Connects to the databases that the options select, runs `work` and disconnects.
  *
- * @param icTables if given, only these tables of the IC databases are read, and the zone databases are
- * skipped
+ * @param part what `work` needs; default: everything
  * @throws ProblemError if the options are invalid or an IC database cannot be read. An `OvsdbError` is
  * converted to a `CommandError`.
  */
 export async function withChangeSession<T>(
   options: QueryOptions,
   work: (session: ChangeSession) => Promise<T>,
-  icTables?: IcTableSelection,
+  { icTables, domains }: SessionPart = {},
 ): Promise<T> {
   setUpV8();
-  const session = await ChangeSession.open(resolveFleetEndpoints(options, process.env), {
+  const endpoints = resolveFleetEndpoints(options, process.env);
+  const opening = ChangeSession.open(endpoints, {
     timeout: toTimeoutMs(options.timeout),
     maxMessageSize: options.maxMessageSize,
     icTables,
+    domains: domains !== undefined && (await hasManyDomains(endpoints.icNb)) ? domains : undefined,
   });
+  const session = await showReadProgress(opening);
   try {
     return await work(session);
   } catch (error) {

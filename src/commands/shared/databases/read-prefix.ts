@@ -6,11 +6,13 @@ import {
   ROUTE_TABLES,
   selectTablesForNetwork,
 } from "#core/analysis/explain/index";
+import { getAllDomainRows } from "#core/deployment/domain-rows";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { filterFleetDumps } from "#core/deployment/state/fleet-state";
 import type { TableSelection } from "#core/deployment/state/table-selection";
 import type { FleetOptions } from "./read-fleet.ts";
-import { buildFleetState, readDatabases } from "./read-fleet.ts";
+import { buildFleetState, readDatabases, readFleet } from "./read-fleet.ts";
+import { toDomainSelector } from "./scope-options.ts";
 
 export interface PrefixFleetState {
   /**
@@ -31,9 +33,15 @@ export interface PrefixFleetState {
  * prefix is within an aggregate, because the aggregate depends on its contributors.
  *
  * @param text a prefix or an IP address
+ * @param namesRouter whether the query is about one router
  * @throws CommandError in the same cases as `readDatabases`
  */
-export async function readFleetForPrefix(text: string, options: FleetOptions): Promise<PrefixFleetState> {
+export async function readFleetForPrefix(
+  text: string,
+  options: FleetOptions,
+  namesRouter: boolean,
+): Promise<PrefixFleetState> {
+  if (toDomainSelector(options) !== null) return { fleet: await readFleet(options, process.env) };
   const isStored = options.from !== undefined;
   const first = await readDatabases(options, process.env, isStored ? undefined : PREFIX_TABLES);
   const stored = collectStoredPrefixes(first);
@@ -44,10 +52,12 @@ export async function readFleetForPrefix(text: string, options: FleetOptions): P
   });
   const read = async (tables: TableSelection) =>
     buildFleetState(isStored ? filterFleetDumps(first, tables) : await reread(tables));
-  const fleet = await read(selectTablesForNetwork(stored, text));
+  const fleet = await read(selectTablesForNetwork(stored, text, namesRouter));
   return {
     fleet:
-      hasRouteLimit(fleet) || isWithinConfiguredAggregate(fleet, text) ? await read(ROUTE_TABLES) : fleet,
+      hasRouteLimit(fleet) || isWithinConfiguredAggregate(getAllDomainRows(fleet), text)
+        ? await read(ROUTE_TABLES)
+        : fleet,
     knownPrefixes: stored.destinations,
   };
 }

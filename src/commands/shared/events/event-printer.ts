@@ -9,7 +9,7 @@ import { formatJsonOutput } from "../json-output.ts";
 import { print } from "../output.ts";
 import { parseSeconds } from "../seconds.ts";
 import type { EventFilterOptions } from "./filter.ts";
-import { addEventFilterOptions, filterEvent } from "./filter.ts";
+import { addEventFilterOptions, EventFilter } from "./filter.ts";
 
 export interface EventPrinterOptions extends EventFilterOptions {
   readonly verbose?: boolean;
@@ -31,12 +31,14 @@ export function addEventPrinterOptions(command: Command): Command {
  * resources that change repeatedly.
  */
 export class EventPrinter {
+  readonly filter: EventFilter;
   readonly #command: string;
   readonly #options: EventPrinterOptions;
   readonly #palette: TerminalPalette;
   readonly #flapDamper: FlapDampener<ChangeEvent>;
 
   constructor(command: "watch" | "replay", options: EventPrinterOptions, palette: TerminalPalette) {
+    this.filter = new EventFilter(options);
     this.#command = command;
     this.#options = options;
     this.#palette = palette;
@@ -46,7 +48,7 @@ export class EventPrinter {
   /** Prints the events that match the filters. Returns false if stdout is closed. */
   printEvents(events: readonly ChangeEvent[]): boolean {
     return events
-      .flatMap((event) => filterEvent(event, this.#options) ?? [])
+      .flatMap((event) => this.filter.apply(event) ?? [])
       .every((event) => (this.#options.json === true ? this.#printJson(event) : this.#printText(event)));
   }
 

@@ -2,8 +2,10 @@ import type { Command } from "commander";
 import { InvalidArgumentError } from "commander";
 import type { ChangeEvent, ExplainedChange } from "#core/analysis/events/index";
 import { RESOURCE_KIND_NAMES } from "#core/analysis/events/index";
+import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { Prefix } from "#core/net/prefix";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
+import { DomainMembers } from "./domain-members.ts";
 
 /**
  * A filter that accepts a value if it matches `include` and does not match `exclude`. An empty `include` list
@@ -17,6 +19,7 @@ interface IncludeExclude<T> {
 export interface EventFilterOptions {
   readonly zone?: IncludeExclude<string>;
   readonly switch?: IncludeExclude<string>;
+  readonly router?: IncludeExclude<string>;
   readonly prefix?: IncludeExclude<Prefix>;
   readonly kind?: IncludeExclude<string>;
 }
@@ -30,7 +33,12 @@ export function addEventFilterOptions(command: Command): Command {
     )
     .option(
       "--switch <SWITCHES>",
-      "Only these transit switches; !SWITCH excludes a switch",
+      "Only the routing domains of these transit switches or transit routers; !SWITCH excludes a domain",
+      createFilterParser(String),
+    )
+    .option(
+      "--router <[ZONE/]ROUTERS>",
+      "Only the routing domains of these logical routers; !ROUTER excludes a domain",
       createFilterParser(String),
     )
     .option(
@@ -75,28 +83,58 @@ function createFilterParser<T>(
   };
 }
 
-/** Filters the resources of an event. Returns null if no resource matches the filters. */
-export function filterEvent(
-  event: ChangeEvent,
-  { zone, kind, ...options }: EventFilterOptions,
-): ChangeEvent | null {
-  const { zone: name } = event;
-  const isWanted =
-    matchesFilter(kind, (value) => value === event.kind) && matchesFilter(zone, (value) => value === name);
-  if (!isWanted) return null;
-  const resources = event.resources.filter((resource) => matchesResource(resource, options));
-  return resources.length === 0 ? null : { ...event, resources };
-}
+/** Selects the events and resources that match the filter options. */
+export class EventFilter {
+  readonly #options: EventFilterOptions;
+  readonly #included: DomainMembers;
+  readonly #excluded: DomainMembers;
 
-function matchesResource(
-  resource: ExplainedChange,
-  { switch: switches, prefix }: EventFilterOptions,
-): boolean {
-  const network = resource.prefix === undefined ? null : parsePrefix(resource.prefix);
-  return (
-    matchesFilter(switches, (value) => value === resource.transitSwitch) &&
-    matchesFilter(prefix, (value) => network !== null && prefixContains(value, network))
-  );
+  constructor(options: EventFilterOptions) {
+    this.#options = options;
+    this.#included = new DomainMembers(options.switch?.include, options.router?.include);
+    this.#excluded = new DomainMembers(options.switch?.exclude, options.router?.exclude);
+  }
+
+  /** Resolves the selected routing domains in another state. */
+  updateDomains(fleet: FleetState): void {
+    for (const members of [this.#included, this.#excluded]) members.update(fleet);
+  }
+
+  /** Describes each object that `--switch` or `--router` selects but that `fleet` lacks. */
+  listMissingObjects(fleet: FleetState): string[] {
+    const { switch: switches, router: routers } = this.#options;
+    return [
+      ...(switches?.include ?? [])
+        .filter((name) => !new DomainMembers([name]).existsIn(fleet))
+        .map((name) => `transit switch or transit router "${name}"`),
+      ...(routers?.include ?? [])
+        .filter((name) => !new DomainMembers([], [name]).existsIn(fleet))
+        .map((name) => `router "${name}"`),
+    ];
+  }
+
+  /** Filters the resources of an event. Returns null if no resource matches the filters. */
+  apply(event: ChangeEvent): ChangeEvent | null {
+    const { zone, kind } = this.#options;
+    const isWanted =
+      matchesFilter(kind, (value) => value === event.kind) &&
+      matchesFilter(zone, (value) => value === event.zone);
+    const resources = isWanted ? event.resources.filter((resource) => this.#matches(event, resource)) : [];
+    return resources.length === 0 ? null : { ...event, resources };
+  }
+
+  #matches({ kind, zone }: ChangeEvent, { name, router, transitSwitch, prefix }: ExplainedChange): boolean {
+    const network = prefix === undefined ? null : parsePrefix(prefix);
+    const transit = kind === "transit router" ? name : transitSwitch;
+    const isIn = (members: DomainMembers) =>
+      (transit !== undefined && members.hasTransit(transit)) ||
+      (router !== undefined && members.hasRouter(zone ?? "", router));
+    return (
+      (this.#included.isEmpty || isIn(this.#included)) &&
+      !isIn(this.#excluded) &&
+      matchesFilter(this.#options.prefix, (value) => network !== null && prefixContains(value, network))
+    );
+  }
 }
 
 function matchesFilter<T>(

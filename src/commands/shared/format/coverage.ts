@@ -4,18 +4,20 @@ import type { PathCounts } from "#core/analysis/reachability/index";
 import { PATH_VERDICTS } from "#core/analysis/reachability/index";
 import type { ZoneStatus } from "#core/analysis/status/status";
 import type { ActiveController, ComponentLiveness } from "#core/deployment/liveness/liveness";
+import type { SelectionOptions } from "./selection.ts";
+import { formatFollowUp } from "./selection.ts";
 
 /**
  * Returns a sentence with the number of paths that have each verdict.
  *
  * @example describePathCounts(counts); // "Paths between zones: 2 unknown, 4 reachable; see ovn-icctl reachability."
  */
-export function describePathCounts(counts: PathCounts): string {
+export function describePathCounts(counts: PathCounts, selection: SelectionOptions = {}): string {
   const parts = PATH_VERDICTS.filter((verdict) => counts[verdict] > 0).map(
     (verdict) => `${counts[verdict]} ${verdict.replace("-", " ")}`,
   );
   const needsAttention = counts.broken + counts["partly-broken"] + counts.unknown > 0;
-  return `Paths between zones: ${parts.join(", ") || "none"}${needsAttention ? "; see ovn-icctl reachability" : ""}.`;
+  return `Paths between zones: ${parts.join(", ") || "none"}${needsAttention ? `; see ${formatFollowUp(["reachability"], selection)}` : ""}.`;
 }
 
 /**

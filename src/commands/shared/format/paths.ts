@@ -1,11 +1,14 @@
 /** Lists the paths of a cause or of a change, for `reachability` and `snapshot diff`. */
+
 import type { PathSet } from "#core/analysis/reachability/index";
 import { countAllPaths, describePathSet } from "#core/analysis/reachability/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
+import { shortenList } from "./shorten.ts";
 
 const MAX_LISTED_SETS = 3;
-const MAX_LISTED_CAUSES = 10;
+/** The number of causes up to which all are shown, and the number of lines for more of them. */
+const CAUSE_LIMITS = { maxItems: 10, maxLines: 30 };
 
 export interface PathListOptions {
   /** Lists all causes and all sets of paths. */
@@ -38,11 +41,11 @@ export function truncateCauses<T>(
   causes: readonly T[],
   { verbose }: PathListOptions,
   format: (cause: T) => string[],
-): string[][] {
-  const shown = verbose === true ? causes : causes.slice(0, MAX_LISTED_CAUSES);
-  const more = causes.length - shown.length;
-  return [
-    ...shown.map(format),
-    ...(more === 0 ? [] : [[`${formatCountedNoun(more, "more cause")} not shown (use -v).`]]),
-  ];
+): (readonly string[])[] {
+  return shortenList(causes, {
+    verbose,
+    ...CAUSE_LIMITS,
+    format,
+    describeOmitted: ({ length }) => `${formatCountedNoun(length, "more cause")} not shown (use -v).`,
+  });
 }

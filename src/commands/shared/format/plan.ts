@@ -1,14 +1,16 @@
 // The `+ ~ -` diff that all commands use for planned row changes.
 
 import { countAllPaths } from "#core/analysis/reachability/index";
-import type { Impact, PathImpact } from "#core/operations/pipeline/index";
+import type { DomainJoin, Impact, PathImpact } from "#core/operations/pipeline/index";
 import type { ColumnChange, JsonColumn, RowDescription } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { toPrintable } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
+import { formatNameList } from "#core/util/summarize-names";
 import type { TerminalPalette } from "../colours.ts";
 import { formatPathLines } from "./paths.ts";
+import { shortenList } from "./shorten.ts";
 
 /** The changed rows of one database. */
 export interface DatabaseDiff {
@@ -23,25 +25,52 @@ export interface DatabaseDiff {
 
 const ACTION_SIGNS = { insert: "+", update: "~", delete: "-" } as const;
 
+/** The number of rows up to which a plan is shown in full. */
+const MAX_PLAN_ROWS = 40;
+/** The number of lines that the rows of a larger plan share. */
+const MAX_PLAN_LINES = 18;
+
 /**
- * Formats the changes of one database under a heading, grouped by table.
- *
- * @param maxRowsPerTable the number of rows to show for each table; the remaining rows are only counted
+ * Formats the changes of each database under a heading, grouped by table and followed by an empty line. A large
+ * plan shows the number of rows for each table and action, and as many examples as fit.
  */
-export function formatDatabaseDiff(
-  diff: DatabaseDiff,
+export function formatDatabaseDiffs(
+  diffs: readonly DatabaseDiff[],
   palette: TerminalPalette,
-  maxRowsPerTable = Number.POSITIVE_INFINITY,
+  verbose = false,
 ): string[] {
-  const lines = [...groupByKeys(diff.rows, ({ table }) => [table])].flatMap(([table, rows]) => [
-    ...rows.slice(0, maxRowsPerTable).flatMap((row) => formatRow(row, palette)),
-    ...(rows.length > maxRowsPerTable
-      ? [`  ... and ${rows.length - maxRowsPerTable} more ${table} rows (see --json)`]
-      : []),
-  ]);
+  const isComplete = verbose || diffs.reduce((sum, { rows }) => sum + rows.length, 0) <= MAX_PLAN_ROWS;
+  const sections = diffs.map((diff) => ({
+    diff,
+    groups: [
+      ...groupByKeys(diff.rows, ({ table, action }) => [isComplete ? table : `${table} ${action}`]).values(),
+    ],
+  }));
+  const maxLines = MAX_PLAN_LINES / sections.flatMap(({ groups }) => groups).length - 1;
+  const formatGroup = (rows: readonly RowDescription[]) => {
+    const [first] = rows;
+    if (first === undefined) return [];
+    const { action, table } = first;
+    if (!isComplete && formatRow(first, palette).length > maxLines) {
+      const names = formatNameList(rows.map(({ name }) => name || "(unnamed)"));
+      return `  ${palette[action](`${ACTION_SIGNS[action]} ${table}`)} ${palette.wrap(toPrintable(names), 6)}`;
+    }
+    return shortenList(rows, {
+      verbose: isComplete,
+      maxItems: 1,
+      maxLines,
+      format: (row) => formatRow(row, palette),
+      describeOmitted: ({ length }) =>
+        `  ${ACTION_SIGNS[action]} ${formatCountedNoun(length, `more ${table} row`)}`,
+    }).flat();
+  };
   return [
-    `${palette.heading(formatDatabaseName(diff))} ${palette.dim(toPrintable(`(${diff.endpoint})`))}`,
-    ...lines,
+    ...sections.flatMap(({ diff, groups }) => [
+      `${palette.heading(formatDatabaseName(diff))} ${palette.dim(toPrintable(`(${diff.endpoint})`))}`,
+      ...groups.flatMap(formatGroup),
+      "",
+    ]),
+    ...(isComplete ? [] : ["Use -v to show all rows and columns."]),
   ];
 }
 
@@ -52,6 +81,7 @@ export function formatDatabaseName({ zone, database }: Pick<DatabaseDiff, "zone"
 
 /** The predicted effects of a plan. */
 interface PlanEffects {
+  readonly domainJoins?: readonly DomainJoin[];
   readonly impact: readonly Impact[];
   /** Omitted if only one zone was simulated, so that no paths were traced. */
   readonly paths?: readonly PathImpact[];
@@ -64,8 +94,9 @@ interface PlanEffects {
 /** Formats the totals and the impact of a plan. */
 export function formatPlanSummary(
   rows: readonly RowDescription[],
-  { impact, paths, unknownZones = [], errors = [] }: PlanEffects,
+  { domainJoins = [], impact, paths, unknownZones = [], errors = [] }: PlanEffects,
   palette: TerminalPalette,
+  verbose = false,
 ): string[] {
   const count = (action: RowDescription["action"]) => rows.filter((row) => row.action === action).length;
   // Routes that an aggregate replaces would otherwise look like an outage.
@@ -74,8 +105,9 @@ export function formatPlanSummary(
     impact.some(({ kind, effect }) => kind === "learned-route" && effect === "removed") &&
     paths?.every(({ effect }) => effect !== "lost" && effect !== "unknown") === true;
   const effects = [
-    ...formatImpact(impact, palette),
-    ...formatPathImpacts(paths ?? [], palette),
+    ...domainJoins.map(({ text }) => `  ${palette.failed(toPrintable(text))}`),
+    ...formatImpact(impact, palette, verbose),
+    ...formatPathImpacts(paths ?? [], palette, verbose),
     ...(isHarmlessLoss ? ["  no reachable path is lost"] : []),
     ...unknownZones.map((zone) => `  ${palette.warning(`unknown in ${toPrintable(zone)}`)}`),
   ];
@@ -88,36 +120,70 @@ export function formatPlanSummary(
 
 const MAX_IMPACT_ITEMS = 3;
 
-/** The maximum number of effects on paths that a plan shows. A drain has a separate cause in every zone. */
-const MAX_PATH_IMPACTS = 10;
+/** The number of effects up to which each has its own line, and the number of lines for more effects. */
+const IMPACT_LIMITS = { maxItems: 20, maxLines: 8 };
+
+/** The same limits for the effects on paths. A drain has a separate cause in every zone. */
+const PATH_IMPACT_LIMITS = { maxItems: 10, maxLines: 6 };
 
 /**
- * Formats each effect of a plan as an indented line. The line lists the first few affected prefixes or names.
+ * Formats each effect of a plan as an indented line. The line lists the first few affected prefixes or names. In a
+ * long list, one example stands for the effects of the same kind in a zone, and losses come first.
  */
-export function formatImpact(impact: readonly Impact[], palette: TerminalPalette): string[] {
-  return impact.map(({ effect, text, items }) => {
-    const shown = items.length > MAX_IMPACT_ITEMS ? [...items.slice(0, MAX_IMPACT_ITEMS), "..."] : items;
-    const style = {
-      removed: palette.delete,
-      changed: palette.update,
-      reduced: palette.update,
-      added: palette.insert,
-    }[effect];
-    return `  ${palette.wrap(`${style(toPrintable(text))}: ${toPrintable(shown.join(", "))}`, 4)}`;
-  });
+export function formatImpact(impact: readonly Impact[], palette: TerminalPalette, verbose = false): string[] {
+  const styles = {
+    removed: palette.delete,
+    reduced: palette.update,
+    changed: palette.update,
+    added: palette.insert,
+  };
+  const format = ({ effect, text, items }: Impact, suffix = "") => {
+    const isShortened = !verbose && items.length > MAX_IMPACT_ITEMS;
+    const shown = isShortened ? [...items.slice(0, MAX_IMPACT_ITEMS), "..."] : items;
+    const list = shown.map((item) => toPrintable(item)).join(", ");
+    return `  ${palette.wrap(`${styles[effect](toPrintable(text))}: ${list}${suffix}`, 4)}`;
+  };
+  if (verbose || impact.length <= IMPACT_LIMITS.maxItems) return impact.map((one) => format(one));
+  const sorted = Object.keys(styles).flatMap((effect) => impact.filter((one) => one.effect === effect));
+  const groups = groupByKeys(sorted, ({ zone, kind, effect }) => [`${zone} ${kind} ${effect}`]);
+  return shortenList([...groups.values()], {
+    verbose,
+    maxItems: 1,
+    maxLines: IMPACT_LIMITS.maxLines,
+    format: ([first, ...similar]) =>
+      first === undefined
+        ? []
+        : [format(first, similar.length === 0 ? "" : ` (and ${similar.length} similar)`)],
+    describeOmitted: (omitted) =>
+      `  ... and ${formatCountedNoun(omitted.flat().length, "more effect")} (use -v)`,
+  }).flat();
 }
 
 /** Formats the most severe effects on paths. A loss is followed by its first few paths. */
-function formatPathImpacts(paths: readonly PathImpact[], palette: TerminalPalette): string[] {
-  const lines = paths.slice(0, MAX_PATH_IMPACTS).flatMap(({ effect, text, sets }) => {
-    const style = effect === "lost" ? palette.delete : effect === "gained" ? palette.insert : palette.update;
-    const examples = effect === "lost" ? formatPathLines(sets, null, {}) : [];
-    return [palette.wrap(style(toPrintable(text)), 4), ...examples];
-  });
-  const omitted = countAllPaths(paths.slice(MAX_PATH_IMPACTS).flatMap(({ sets }) => sets));
-  if (omitted > 0)
-    lines.push(`${formatCountedNoun(omitted, "more path")} affected (use --json to list them)`);
-  return lines.map((line) => `  ${line}`);
+function formatPathImpacts(
+  paths: readonly PathImpact[],
+  palette: TerminalPalette,
+  verbose: boolean,
+): string[] {
+  return shortenList(paths, {
+    verbose,
+    ...PATH_IMPACT_LIMITS,
+    format: ({ effect, text, sets }) => {
+      const style =
+        effect === "lost" ? palette.delete : effect === "gained" ? palette.insert : palette.update;
+      const examples = effect === "lost" ? formatPathLines(sets, null, { verbose }) : [];
+      return [palette.wrap(style(toPrintable(text)), 4), ...examples];
+    },
+    describeOmitted: (omitted) => {
+      const countPaths = (some: readonly PathImpact[]) => countAllPaths(some.flatMap(({ sets }) => sets));
+      const counts = [...groupByKeys(omitted, ({ effect }) => [effect])].map(
+        ([effect, own]) => `${countPaths(own)} ${effect.replace("-", " ")}`,
+      );
+      return `... and ${formatCountedNoun(countPaths(omitted), "more path")}: ${counts.join(", ")} (use -v)`;
+    },
+  })
+    .flat()
+    .map((line) => `  ${line}`);
 }
 
 /** Formats a row change as `+ Logical_Switch ts1`. */

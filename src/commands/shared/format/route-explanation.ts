@@ -7,6 +7,9 @@ import { listFailedRules, PARTICIPATION_RULES, prefersDynamicRoute } from "#core
 import { networkKey } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
+import { formatNameList, MAX_LISTED_NAMES } from "#core/util/summarize-names";
+import type { SelectionOptions } from "./selection.ts";
+import { formatFollowUp } from "./selection.ts";
 
 /** Summarizes a route explanation, starting with the verdict. */
 export function formatRouteVerdict(found: RouteExplanation): string {
@@ -22,7 +25,9 @@ function describeHeldRoutes({ held }: RouteExplanation): string {
 }
 
 function describeVerdict(found: RouteExplanation): string {
-  const { query, prefix, verdict, aggregate, paths } = found;
+  const { query, prefix, verdict, aggregate, paths, unattached } = found;
+  if (unattached !== null)
+    return `${toPrintable(`${formatRouterName(unattached)} cannot learn ${query}`)}: the router is not connected to a transit switch.${describeLeftoverRoutes(found.routers)}`;
   if (prefix === null && verdict !== "unknown") return `No known prefix covers ${toPrintable(query)}.`;
   const what = toPrintable(prefix === null || query === prefix ? query : `${query} (${prefix})`);
   if (aggregate === null || verdict === "unknown") return describeOutcome(what, found);
@@ -173,17 +178,9 @@ export function formatRouterName({
   return router === null ? zone : `${zone}/${router}`;
 }
 
-/** The maximum number of names shown in a list. The remaining names are summarized as "and N more". */
-export const MAX_LISTED_NAMES = 3;
-
-/**
- * Formats a list such as "a, b, c and 2 more".
- *
- * @param total the full count, if `names` is incomplete
- */
+/** Like `formatNameList`, but escapes the names. */
 export function formatTruncatedNames(names: readonly string[], total = names.length): string {
-  const more = total > MAX_LISTED_NAMES ? ` and ${total - MAX_LISTED_NAMES} more` : "";
-  return toPrintable(`${names.slice(0, MAX_LISTED_NAMES).join(", ")}${more}`);
+  return toPrintable(formatNameList(names, total));
 }
 
 /**
@@ -232,16 +229,19 @@ const DOCTOR_REASONS: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns the "Next:" lines for a route explanation. */
-export function suggestRouteCommands(found: RouteExplanation): string[] {
+export function suggestRouteCommands(found: RouteExplanation, selection: SelectionOptions = {}): string[] {
+  const suggest = (...words: string[]) => [`Next: ${formatFollowUp(words, selection)}`];
   const { paths, routers, staticPaths, verdict, prefix, aggregate } = found;
-  if (aggregate?.relation === "unused") return [`Next: ovn-icctl route explain ${aggregate.prefix}`];
+  if (aggregate?.relation === "unused") return suggest("route", "explain", aggregate.prefix);
+  if (found.unattached !== null)
+    return [`Next: ${shellQuote(["ovn-icctl", "attach", formatRouterName(found.unattached), "SWITCH"])}`];
   const [held] = found.held;
-  if (held !== undefined) return [`Next: ${shellQuote(["ovn-icctl", "route", "explain", held.replacement])}`];
-  if (verdict === "not-found" && routers.length > 0) return ["Next: ovn-icctl doctor"];
-  if (verdict === "not-found" || prefix === null) return ["Next: ovn-icctl route list"];
+  if (held !== undefined) return suggest("route", "explain", held.replacement);
+  if (verdict === "not-found" && routers.length > 0) return suggest("doctor");
+  if (verdict === "not-found" || prefix === null) return suggest("route", "list");
   const overrides = [...routers, ...staticPaths].flatMap((one) => one.overrides);
   if (verdict !== "rejected" && overrides.some(({ kind }) => kind === "policy" || kind === "source-route"))
-    return ["Next: ovn-icctl doctor"];
+    return suggest("doctor");
   if (verdict !== "rejected") return [];
   const steps = paths.flatMap((path) =>
     [path, ...path.learnResults].flatMap(({ zone, checks }) => {
@@ -249,10 +249,8 @@ export function suggestRouteCommands(found: RouteExplanation): string[] {
       if (stop?.fix !== undefined) return [`Next, in ${toPrintable(zone)}: ${shellQuote(stop.fix.command)}`];
       if (stop === undefined) return [];
       const isUpToZone = PARTICIPATION_RULES.includes(stop.rule) && stop.rule !== "controller";
-      if (isUpToZone) return [`Next: ${shellQuote(["ovn-icctl", "status", zone])}`];
-      return stop.rule === "controller" || DOCTOR_REASONS.has(stop.reason ?? "")
-        ? ["Next: ovn-icctl doctor"]
-        : [];
+      if (isUpToZone) return suggest("status", zone);
+      return stop.rule === "controller" || DOCTOR_REASONS.has(stop.reason ?? "") ? suggest("doctor") : [];
     }),
   );
   return [...new Set(steps)].slice(0, MAX_LISTED_NAMES);

@@ -76,3 +76,12 @@ function truncateLabels<L extends string>(labels: Record<L, string>): Record<L, 
   ]);
   return { ...labels, ...Object.fromEntries(short) };
 }
+
+/** Returns one sample for each state, with the number of items in that state. One item gives a state set (OpenMetrics). */
+export function countByState<L extends object, S extends string>(
+  labels: L,
+  states: readonly S[],
+  items: readonly { readonly state: NoInfer<S> }[],
+): (readonly [L & { state: S }, number])[] {
+  return states.map((state) => [{ ...labels, state }, items.filter((item) => item.state === state).length]);
+}

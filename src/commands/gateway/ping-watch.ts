@@ -1,0 +1,94 @@
+import { readLocalGateway } from "#core/analysis/ping/local-gateway";
+import type { WatchedTunnel, WatchStatus } from "#core/analysis/ping/watch/tunnel-state";
+import { TunnelWatcher } from "#core/analysis/ping/watch/tunnel-watcher";
+import { toPrintable } from "#core/util/printable";
+import { formatHintLines } from "#core/util/problem";
+import { extractTlsOptions } from "../shared/connection-options.ts";
+import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
+import type { FleetOptions } from "../shared/databases/read-fleet.ts";
+import { CommandError, writeEscaped } from "../shared/index.ts";
+import { serveExporter } from "../shared/metrics/exporter.ts";
+import type { MetricsOptions } from "../shared/metrics/options.ts";
+import { EXIT_STATUS } from "../shared/output.ts";
+import { toTimeoutMs } from "../shared/seconds.ts";
+import { TerminationSignals } from "../shared/termination-signals.ts";
+import { createPingExporter } from "./ping-metrics.ts";
+
+const WATCHER_SUMMARIES = {
+  probing: "is probing",
+  standby: "is on standby and not probing",
+  unknown: "cannot probe",
+};
+
+/** Runs `gateway ping --watch` until a signal arrives, and returns the exit status. */
+export async function runPingWatch(
+  zones: readonly string[],
+  options: FleetOptions & MetricsOptions,
+): Promise<number> {
+  if (zones.length > 0) throw new CommandError("--watch probes all zones; omit the zone names");
+  const { metricsListen, metricsHost, maxMessageSize } = options;
+  const { icSb } = resolveFleetEndpoints(options, process.env);
+  const watcher = new TunnelWatcher(await readLocalGateway(toTimeoutMs(options.timeout)));
+  const server =
+    metricsListen === undefined
+      ? null
+      : await serveExporter(createPingExporter(watcher), metricsListen, metricsHost);
+  const signals = new TerminationSignals();
+  try {
+    if (server !== null) log(`metrics at http://${server.address}/metrics`);
+    await watcher.run(
+      { icSb, sbTls: extractTlsOptions(options), maxMessageSize },
+      signals.abortSignal,
+      createTransitionLogger(watcher),
+    );
+    return EXIT_STATUS.ok;
+  } finally {
+    signals.release();
+    server?.close();
+  }
+}
+
+/** Returns a function that logs the states that have changed since its last call. */
+function createTransitionLogger(watcher: TunnelWatcher): () => void {
+  const tunnelStates = new Map<WatchedTunnel, string>();
+  let watcherKey = "";
+  let wasIcSbReadable = true;
+  return () => {
+    const { gateway, status, icSbFailure, tunnels } = watcher;
+    if (wasIcSbReadable && icSbFailure !== null)
+      log("IC-SB is unreadable", {
+        reason: icSbFailure,
+        hints: ["probing continues, but new tunnels have no zone name; check --ic-sb-db"],
+      });
+    if (!wasIcSbReadable && icSbFailure === null) log("IC-SB is readable");
+    wasIcSbReadable = icSbFailure === null;
+    // The hints identify the failed component. The reason can change with each connection attempt.
+    const key = JSON.stringify([status.state, status.hints]);
+    if (key !== watcherKey) log(`${gateway.name} ${WATCHER_SUMMARIES[status.state]}`, status);
+    watcherKey = key;
+    for (const tunnel of tunnelStates.keys()) {
+      if (tunnels.get(tunnel.remoteGateway) === tunnel) continue;
+      log(`${describeTunnel(tunnel)} is no longer probed: no active transit port uses it`);
+      tunnelStates.delete(tunnel);
+    }
+    for (const tunnel of tunnels.values()) {
+      const { state, reason } = tunnel.status;
+      const hasResult = state !== "unknown" || reason !== null;
+      if (hasResult && tunnelStates.get(tunnel) !== state)
+        log(`${describeTunnel(tunnel)} is ${state}`, tunnel.status);
+      tunnelStates.set(tunnel, hasResult ? state : "pending");
+    }
+  };
+}
+
+function describeTunnel({ remoteGateway, zone }: WatchedTunnel): string {
+  return `tunnel to ${remoteGateway}${zone === null ? "" : ` in zone ${zone}`}`;
+}
+
+function log(summary: string, { reason = null, hints = [] }: Partial<WatchStatus<string>> = {}): void {
+  const lines = [
+    `ovn-icctl gateway ping: ${summary}${reason === null ? "" : `: ${reason}`}`,
+    ...formatHintLines(hints, "  "),
+  ];
+  writeEscaped(2, lines.map((line) => `${toPrintable(line)}\n`).join(""));
+}

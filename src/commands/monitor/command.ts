@@ -1,0 +1,79 @@
+import { Command } from "commander";
+import type { Mute } from "#core/analysis/doctor/index";
+import { HealthMonitor } from "#core/analysis/monitoring/health-monitor";
+import { toPrintable } from "#core/util/printable";
+import { setUpV8 } from "#platform/v8-tuning";
+import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
+import type { FleetOptions } from "../shared/databases/read-fleet.ts";
+import { addFleetOptions } from "../shared/databases/read-fleet.ts";
+import { CommandError, writeEscaped } from "../shared/index.ts";
+import { serveExporter } from "../shared/metrics/exporter.ts";
+import type { MetricsOptions } from "../shared/metrics/options.ts";
+import { addMetricsOptions } from "../shared/metrics/options.ts";
+import { getMuteFilePath, readMutes } from "../shared/mute-file.ts";
+import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
+import { parseSeconds, toTimeoutMs } from "../shared/seconds.ts";
+import { TerminationSignals } from "../shared/termination-signals.ts";
+import { createMonitorExporter } from "./metrics.ts";
+import { createTransitionLog } from "./transition-log.ts";
+
+interface MonitorOptions extends FleetOptions, MetricsOptions {
+  readonly metricsListen: string;
+  readonly interval: number;
+}
+
+/** Creates `monitor`. */
+export function monitorCommand(): Command {
+  const command = addMetricsOptions(new Command("monitor"), "127.0.0.1:9477").option(
+    "--interval <SECONDS>",
+    "Pause between liveness probes; changed rows are analyzed at once",
+    parseSeconds,
+    10,
+  );
+  return addFleetOptions(command, true).action((options: MonitorOptions) =>
+    runSubcommand("monitor", () => runMonitor(options)),
+  );
+}
+
+async function runMonitor(options: MonitorOptions): Promise<number> {
+  if (options.interval === 0) throw new CommandError("invalid --interval: expected more than 0 seconds");
+  setUpV8();
+  const monitor = new HealthMonitor(resolveFleetEndpoints(options, process.env), {
+    timeout: toTimeoutMs(options.timeout),
+    interval: toTimeoutMs(options.interval),
+    maxMessageSize: options.maxMessageSize,
+    readMutes: followMuteFile(getMuteFilePath(options.config, process.env)),
+  });
+  const signals = new TerminationSignals();
+  try {
+    const exporter = createMonitorExporter(() => monitor.report);
+    const server = await serveExporter(exporter, options.metricsListen, options.metricsHost);
+    log(`metrics at http://${server.address}/metrics`);
+    await monitor.run(signals.abortSignal, createTransitionLog(log)).finally(() => server.close());
+    return EXIT_STATUS.ok;
+  } finally {
+    signals.release();
+    await monitor.close();
+  }
+}
+
+function log(line: string): void {
+  writeEscaped(2, `ovn-icctl monitor: ${toPrintable(line)}\n`);
+}
+
+/** Returns a reader of the mutes. An invalid file must not stop the monitoring, so it mutes nothing. */
+function followMuteFile(path: string): () => readonly Mute[] {
+  let lastError: string | null = null;
+  return () => {
+    try {
+      const mutes = readMutes(path);
+      lastError = null;
+      return mutes;
+    } catch (error) {
+      if (!(error instanceof CommandError)) throw error;
+      if (error.message !== lastError) log(`no findings are muted: ${error.message}`);
+      lastError = error.message;
+      return [];
+    }
+  };
+}

@@ -1,0 +1,41 @@
+// Keeps the output of a command with `--switch` or `--router` from referring to the whole deployment.
+
+import { shellQuote, toPrintable } from "#core/util/printable";
+import { formatNameList } from "#core/util/summarize-names";
+import type { ScopeOptions } from "../databases/scope-options.ts";
+
+/** The options that determine which rows a command reads. */
+export interface SelectionOptions extends ScopeOptions {
+  readonly from?: string | undefined;
+}
+
+const listSelectedNames = (options: SelectionOptions) => [
+  ...(options.switch ?? []),
+  ...(options.router ?? []),
+];
+
+/** Checks whether the options select routing domains. */
+export function hasSelection(options: SelectionOptions): boolean {
+  return listSelectedNames(options).length > 0;
+}
+
+/** Returns the sentence that follows a verdict about selected routing domains, or no sentence for a whole deployment. */
+export function describeSelection(options: SelectionOptions): string[] {
+  const names = listSelectedNames(options);
+  if (names.length === 0) return [];
+  return [
+    `Checked only the routing ${names.length === 1 ? "domain" : "domains"} of ${toPrintable(formatNameList(names))}.`,
+  ];
+}
+
+/**
+ * Formats a suggested command that reads the same routing domains from the same source.
+ *
+ * @example formatFollowUp(["doctor"], { switch: ["ts1"] }); // "ovn-icctl doctor --switch=ts1"
+ */
+export function formatFollowUp(words: readonly string[], options: SelectionOptions): string {
+  const kept = Object.entries({ switch: options.switch, router: options.router, from: options.from }).flatMap(
+    ([name, value]) => (value === undefined ? [] : `--${name}=${[value].flat().join(",")}`),
+  );
+  return shellQuote(["ovn-icctl", ...words, ...(hasSelection(options) ? kept : [])]);
+}

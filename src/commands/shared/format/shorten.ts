@@ -1,0 +1,94 @@
+// Shortens the lists that grow with the number of tenants, so that the default output fits on a screen.
+
+import { groupByKeys } from "#core/util/group-by";
+import type { TerminalPalette, TextStyle } from "../colours.ts";
+import { formatTextTable } from "./table.ts";
+
+/** The limits and the format of a list. */
+interface ShortListSpec<T> {
+  /** Shows all items. */
+  readonly verbose: boolean | undefined;
+  /** The number of items up to which the list is complete, however many lines it needs. */
+  readonly maxItems: number;
+  /** The number of lines for the items of a longer list. The first item is shown in any case. */
+  readonly maxLines: number;
+  /** Returns the lines of an item. */
+  readonly format: (item: T) => readonly string[];
+  /** Returns the last line of a shortened list, which counts the omitted items and explains how to list them. */
+  readonly describeOmitted: (omitted: readonly T[]) => string;
+}
+
+/**
+ * Formats all items of a short list, or the first items of a long one. Put the most important items first.
+ *
+ * @returns the lines of each item that is shown, followed by the line about the omitted items
+ */
+export function shortenList<T>(items: readonly T[], spec: ShortListSpec<T>): (readonly string[])[] {
+  const { verbose, maxItems, maxLines, format, describeOmitted } = spec;
+  const isComplete = verbose === true || items.length <= maxItems;
+  const shown = isComplete
+    ? items
+    : takeFitting(items, maxLines, (item) => format(item).join("\n").split("\n").length);
+  const blocks = shown.map((item) => format(item));
+  return shown.length === items.length ? blocks : [...blocks, [describeOmitted(items.slice(shown.length))]];
+}
+
+/** Returns the first items that fit in `maxLines`, and at least one. */
+export function takeFitting<T>(
+  items: readonly T[],
+  maxLines: number,
+  countLines: (item: T) => number,
+): readonly T[] {
+  let total = 0;
+  const end = items.findIndex((item) => {
+    total += countLines(item);
+    return total > maxLines;
+  });
+  return end < 0 ? items : items.slice(0, Math.max(end, 1));
+}
+
+/** The limit of a list whose items have one line each. */
+interface LineLimit extends Pick<ShortListSpec<unknown>, "verbose" | "maxItems"> {
+  /** The plural noun for the items. */
+  readonly noun: string;
+  /** The options that show the omitted items. Default: "use -v". */
+  readonly advice?: string;
+}
+
+/**
+ * Shortens a list that has one line for each item.
+ *
+ * @example shortenLines(lines, { verbose, maxItems: 10, noun: "ports" }); // [..., "... and 990 more ports (use -v)"]
+ */
+export function shortenLines(lines: readonly string[], limit: LineLimit): string[] {
+  const [shown, rest] = splitAtLimit(lines, limit);
+  return [...shown, ...rest];
+}
+
+/** Like `formatTextTable`, but replaces the rows beyond the limit with their number. */
+export function formatShortTable(
+  head: readonly string[],
+  rows: readonly (readonly string[])[],
+  limit: LineLimit,
+  palette: TerminalPalette,
+  styles?: ReadonlyMap<string, TextStyle>,
+): string {
+  const [shown, rest] = splitAtLimit(rows, limit);
+  return formatTextTable(head, shown, palette, styles) + rest.map((line) => `${line}\n`).join("");
+}
+
+function splitAtLimit<T>(
+  items: readonly T[],
+  { verbose, maxItems, noun, advice = "use -v" }: LineLimit,
+): [shown: readonly T[], rest: string[]] {
+  const omitted = items.length - maxItems;
+  // A single item takes no more space than the line that would replace it.
+  if (verbose === true || omitted <= 1) return [items, []];
+  return [items.slice(0, maxItems), [`... and ${omitted} more ${noun} (${advice})`]];
+}
+
+/** Moves the first item of each kind to the front, so that a repeated item does not displace the other kinds. */
+export function putDistinctFirst<T>(items: readonly T[], getKind: (item: T) => string): T[] {
+  const groups = [...groupByKeys(items, (item) => [getKind(item)]).values()];
+  return [...groups.flatMap((group) => group.slice(0, 1)), ...groups.flatMap((group) => group.slice(1))];
+}

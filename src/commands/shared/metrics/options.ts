@@ -1,0 +1,31 @@
+/** The options of a service that exports metrics. */
+import type { Command } from "commander";
+import { CommandError } from "../index.ts";
+
+/** The values of the options that `addMetricsOptions` adds. */
+export interface MetricsOptions {
+  /** `[ADDRESS:]PORT`. */
+  readonly metricsListen?: string;
+  readonly metricsHost?: readonly string[];
+}
+
+/** Adds `--metrics-listen` and `--metrics-host`. Without `defaultAddress`, metrics are served only on request. */
+export function addMetricsOptions(command: Command, defaultAddress?: string): Command {
+  return command
+    .option("--metrics-listen <ADDRESS>", "Serve /metrics, /healthz and /readyz on [IP:]PORT", defaultAddress)
+    .option(
+      "--metrics-host <NAME>",
+      "Also accept NAME in the HTTP Host header; repeatable",
+      (name, names: readonly string[] = []) => [...names, name],
+    );
+}
+
+/**
+ * Validates a value of `--metrics-host`, and returns it.
+ *
+ * @throws CommandError
+ */
+export function validateHostName(text: string): string {
+  if (/^[A-Za-z0-9._-]+$/.test(text)) return text;
+  throw new CommandError(`invalid --metrics-host "${text}": expected a host name without a port`);
+}
