@@ -25,7 +25,7 @@ npm version "$version" --workspaces --include-workspace-root --no-workspaces-upd
 npm pkg set "peerDependencies.ovsdb-client-ts=$version"
 npm install --package-lock-only --ignore-scripts --no-audit --no-fund >/dev/null
 sed -i "s/^## Unreleased.*/## $version: $(date -u +%F)/" CHANGELOG.md
-sed -i "s|\(registry.example/ovn-ic\):.*|\1:$version|" contrib/kubernetes/ovn-ic.yaml
+sed -i "s|\(registry.example/ovn-ic\):.*|\1:$version|" contrib/kubernetes/*.yaml
 
 rm -rf dist/release
 mkdir -p dist/release

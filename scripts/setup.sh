@@ -6,7 +6,7 @@
 #   scripts/setup.sh --demo      Node.js packages and the OVN packages for the demo
 #   scripts/setup.sh --native    Node.js packages and Bun, to build the executable (for ARCH=arm64 or x64, if set)
 #   scripts/setup.sh --tools     Node.js packages and the tools for `npm run docs` and `npm run check:package`
-#   scripts/setup.sh --package   everything needed to build and test the Debian package
+#   scripts/setup.sh --package   everything needed to build and test the Debian package and the Kubernetes files
 #
 # With --check as the first argument, it installs nothing and fails with a hint if a dependency is missing.
 #
@@ -15,6 +15,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 bun_version=1.4.4
+kubernetes_version=1.34
 
 # Each entry is a Debian package and a program or schema file that it provides.
 demo_needs=(
@@ -43,6 +44,7 @@ test_needs=(
   nftables:nft
   openssl:openssl
   bsdutils:script
+  ansible-core:ansible-playbook
   zsh:zsh
   fish:fish
   chromium-headless-shell:chromium-headless-shell
@@ -183,6 +185,21 @@ install_bun() {
   install_bun_package "$ARCH" "@oven/bun-linux-${ARCH/arm64/aarch64}" --force --os=linux --cpu="$ARCH"
 }
 
+# Debian has no Kubernetes API server, so the programs come from conda-forge unless they are in PATH.
+install_kubernetes() {
+  local prefix=$PWD/.cache/kubernetes programs=(etcd kube-apiserver kube-controller-manager kubectl)
+  PATH="$prefix/bin:$PATH" type -P "${programs[@]}" >/dev/null && return
+  fail_if_checking "${programs[*]}"
+  if ! type -P micromamba >/dev/null; then
+    say "cannot install Kubernetes: micromamba not found"
+    say "hint: install micromamba, or add these programs to PATH: ${programs[*]}"
+    exit 1
+  fi
+  say "installing Kubernetes $kubernetes_version in $prefix"
+  micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge \
+    etcd kubernetes-{server,client}="$kubernetes_version" >&2
+}
+
 # Two runs at the same time must not install over each other.
 exec {lock}<package.json
 if type -P flock >/dev/null; then flock "$lock"; fi
@@ -208,5 +225,6 @@ case $mode in
   --package)
     install_bun
     install_debian_packages "${package_needs[@]}"
+    install_kubernetes
     ;;
 esac

@@ -1,11 +1,10 @@
-# Active and standby controllers for a Kubernetes cluster that forms one OVN availability zone. Build the
-# image from contrib/Containerfile. Set the image name and the remotes, and create a secret with key.pem,
-# cert.pem and ca.pem.
+# Active and standby controllers for a Kubernetes cluster that forms one OVN availability zone. Set the image
+# name, the zone label and the remotes; see docs/kubernetes.md. Do not use this file with kube-ovn.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: ovn-ic
-  namespace: ovn
+  namespace: ovn-ic
   labels: { app: ovn-ic }
 spec:
   replicas: 2
@@ -16,10 +15,8 @@ spec:
     rollingUpdate: { maxUnavailable: 1, maxSurge: 1 }
   template:
     metadata:
-      labels: { app: ovn-ic }
-      annotations:
-        prometheus.io/scrape: "true"
-        prometheus.io/port: "9476"
+      # The alert rules group the controllers by the zone label. Set it to NB_Global.name.
+      labels: { app: ovn-ic, zone: az1 }
     spec:
       automountServiceAccountToken: false
       securityContext:
@@ -48,6 +45,7 @@ spec:
             - --certificate=/pki/cert.pem
             - --ca-cert=/pki/ca.pem
             - --log-format=json
+            # To scrape through a DNS name instead of the pod's IP address, add --metrics-host=NAME.
             - --metrics-listen=0.0.0.0:9476
           ports:
             - { name: metrics, containerPort: 9476 }
@@ -82,7 +80,7 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: ovn-ic
-  namespace: ovn
+  namespace: ovn-ic
 spec:
   podSelector:
     matchLabels: { app: ovn-ic }
@@ -93,3 +91,15 @@ spec:
             matchLabels: { kubernetes.io/metadata.name: monitoring }
       ports:
         - { protocol: TCP, port: metrics }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: ovn-ic
+  namespace: ovn-ic
+spec:
+  selector:
+    matchLabels: { app: ovn-ic }
+  maxUnavailable: 1
+  # Pods that are not ready must not block a node drain.
+  unhealthyPodEvictionPolicy: AlwaysAllow

@@ -14,7 +14,6 @@ tests:
     alert_rule_test:
       - { eval_time: 9m, alertname: OvnIcDown, exp_alerts: [] }
       - { eval_time: 9m, alertname: OvnIcZoneDead, exp_alerts: [] }
-      - { eval_time: 9m, alertname: OvnIcUnknown, exp_alerts: [] }
       - { eval_time: 9m, alertname: OvnIcNoActiveInstance, exp_alerts: [] }
       - { eval_time: 9m, alertname: OvnIcSeveralActive, exp_alerts: [] }
       - { eval_time: 9m, alertname: OvnIcDatabaseUnreachable, exp_alerts: [] }
@@ -35,39 +34,51 @@ tests:
         alertname: OvnIcDown
         exp_alerts:
           - exp_labels: { severity: warning, job: ovn-ic, instance: c }
-            exp_annotations: { summary: "ovn-ic on c is down" }
+            exp_annotations:
+              summary: "ovn-ic on c is down"
+              runbook_url: docs/runbook.md#ovnicdown
       - eval_time: 9m
         alertname: OvnIcNoActiveInstance
         exp_alerts:
-          - exp_labels: { severity: critical, zone: az1 }
-            exp_annotations: { summary: "zone az1 has no active ovn-ic instance: routes are not being advertised or learned" }
+          - exp_labels: { severity: warning, zone: az1 }
+            exp_annotations:
+              summary: "zone az1 has no active ovn-ic instance: routes are not being advertised or learned"
+              runbook_url: docs/runbook.md#ovnicnoactiveinstance
       - eval_time: 9m
         alertname: OvnIcSeveralActive
         exp_alerts:
           - exp_labels: { severity: critical, zone: az2 }
             exp_annotations:
               summary: "2 ovn-ic instances are active in zone az2: check that they use the same SB database"
+              runbook_url: docs/runbook.md#ovnicseveralactive
       - eval_time: 9m
         alertname: OvnIcDatabaseUnreachable
         exp_alerts:
-          - exp_labels: { severity: critical, instance: a }
-            exp_annotations: { summary: "ovn-ic on a cannot connect to a database" }
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: "ovn-ic on a cannot connect to a database"
+              runbook_url: docs/runbook.md#ovnicdatabaseunreachable
       - eval_time: 9m
         alertname: OvnIcObjectsRefused
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
-            exp_annotations: { summary: "3 objects fail to reconcile on a: see the ovn-ic log" }
+            exp_annotations:
+              summary: "3 objects fail to reconcile on a: see the ovn-ic log"
+              runbook_url: docs/runbook.md#ovnicobjectsrefused
       - eval_time: 9m
         alertname: OvnIcZoneLags
         exp_alerts:
           - exp_labels: { severity: warning, az: az1 }
             exp_annotations:
               summary: "zone az1 has not acknowledged the last 2 changes: ovn-ic-nbctl --wait=sb will block"
+              runbook_url: docs/runbook.md#ovniczonelags
       - eval_time: 18m
         alertname: OvnIcTransactionsFail
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
-            exp_annotations: { summary: "database servers are rejecting transactions from ovn-ic on a" }
+            exp_annotations:
+              summary: "database servers are rejecting transactions from ovn-ic on a"
+              runbook_url: docs/runbook.md#ovnictransactionsfail
   - name: OvnIcZoneDead fires only for the zone with all instances down
     interval: 1m
     input_series:
@@ -84,11 +95,11 @@ tests:
       - eval_time: 12m
         alertname: OvnIcZoneDead
         exp_alerts:
-          - exp_labels: { severity: critical, zone: az1 }
+          - exp_labels: { severity: warning, zone: az1 }
             exp_annotations:
               summary: "all ovn-ic instances in zone az1 are down: routes are not being advertised or learned"
+              runbook_url: docs/runbook.md#ovniczonedead
       - { eval_time: 12m, alertname: OvnIcNoActiveInstance, exp_alerts: [] }
-      - { eval_time: 12m, alertname: OvnIcUnknown, exp_alerts: [] }
   - name: OvnIcZoneDead fires when a zone's targets disappear
     interval: 1m
     input_series:
@@ -100,20 +111,10 @@ tests:
       - eval_time: 12m
         alertname: OvnIcZoneDead
         exp_alerts:
-          - exp_labels: { severity: critical, zone: az1 }
+          - exp_labels: { severity: warning, zone: az1 }
             exp_annotations:
               summary: "all ovn-ic instances in zone az1 are down: routes are not being advertised or learned"
-  - name: OvnIcUnknown fires when there are no targets
-    interval: 1m
-    input_series:
-      - { series: 'up{job="something-else", instance="a"}', values: "1x10" }
-    alert_rule_test:
-      - eval_time: 9m
-        alertname: OvnIcUnknown
-        exp_alerts:
-          - exp_labels: { severity: critical, job: ovn-ic }
-            exp_annotations:
-              summary: "Prometheus has no ovn-ic targets: outages cannot be detected"
+              runbook_url: docs/runbook.md#ovniczonedead
   - name: OvnIcInterconnectionLost fires after an IC-NB reset
     interval: 1m
     input_series:
@@ -125,8 +126,9 @@ tests:
           - exp_labels: { severity: critical, zone: az1 }
             exp_annotations:
               summary: "IC-NB appears to have been reset, so zone az1 has suspended writes: run ovn-icctl doctor"
+              runbook_url: docs/runbook.md#ovnicinterconnectionlost
       - { eval_time: 18m, alertname: OvnIcConfigErrors, exp_alerts: [] }
-  - name: lost RBAC tables and a wrong certificate name fire critical alerts
+  - name: lost RBAC tables and a wrong certificate name fire alerts
     interval: 1m
     input_series:
       - { series: 'ovn_ic_rbac_lost{zone="az1", instance="a"}', values: "0x4 1x15" }
@@ -139,12 +141,14 @@ tests:
           - exp_labels: { severity: critical }
             exp_annotations:
               summary: "an IC database no longer enforces RBAC, so zones are not isolated: run ovn-icctl rbac status"
+              runbook_url: docs/runbook.md#ovnicrbaclost
       - eval_time: 2m
         alertname: OvnIcRbacNameMismatch
         exp_alerts:
-          - exp_labels: { severity: critical, zone: az2 }
+          - exp_labels: { severity: warning, zone: az2 }
             exp_annotations:
               summary: "zone az2 has suspended writes because its name differs from its certificate or IC-SB row: see the ovn-ic log"
+              runbook_url: docs/runbook.md#ovnicrbacnamemismatch
       - { eval_time: 18m, alertname: OvnIcConfigErrors, exp_alerts: [] }
   - name: only persistent configuration errors fire an alert
     interval: 1m
@@ -158,3 +162,4 @@ tests:
           - exp_labels: { severity: info, zone: az1, reason: no-gateway-chassis }
             exp_annotations:
               summary: "2 likely configuration errors in zone az1 (no-gateway-chassis): run ovn-icctl sync --dry-run for details"
+              runbook_url: docs/runbook.md#ovnicconfigerrors

@@ -1,6 +1,238 @@
-# Alert rules for ovn-ic --metrics-listen. Scrape every instance of each zone, and set the `zone` label in the
-# scrape configuration. See prometheus.yml for an example.
+# Alert rules for OVN Interconnection, for Prometheus 2.42 or later. prometheus.yml shows the jobs and labels that they need.
+# Page on the severity `critical`. docs/runbook.md explains each alert, and how to make the runbook links absolute.
 groups:
+  # Symptoms. `for` outlasts a normal failover, and `keep_firing_for` outlasts a failed scrape or a restart of an exporter.
+  # Several monitors report the same deployment, so their values are combined with `max` or `min`, never with `sum`.
+  - name: ovn-ic-service
+    interval: 2s
+    rules:
+      # Testing for a change, rather than the age, makes the result independent of the monitor's clock.
+      - record: instance:ovn_ic_monitor_current:group
+        expr: >-
+          group by (instance) (ovn_ic_analysis_timestamp_seconds > 0 and changes(ovn_ic_analysis_timestamp_seconds[1m]) > 0)
+
+      # A database is unknown only if no monitor with current results can read it.
+      - record: database:ovn_ic_database_unavailable:group
+        expr: >-
+          group by (az, database, state) (ovn_ic_database_state{state="not-working"} == 1)
+          or min by (az, database, state) (
+            ovn_ic_database_state{state="unknown"} and on (instance) instance:ovn_ic_monitor_current:group
+          ) == 1
+
+      - record: transit_switch:ovn_ic_broken_paths:max
+        expr: max by (transit_switch) (sum without (verdict) (ovn_ic_transit_paths{verdict=~"broken|partly-broken"}))
+
+      - record: name:ovn_ic_tenant_disconnected:group
+        expr: group by (name) (ovn_ic_tenant_fault{state="failed", check=~"zone-without-port|port-without-router"})
+
+      # Up to five tenants get an alert each, so that a known fault does not hide a new one. More tenants probably have a
+      # common cause, and share one alert.
+      - alert: OvnIcPathsBroken
+        expr: >-
+          (transit_switch:ovn_ic_broken_paths:max and on () count(transit_switch:ovn_ic_broken_paths:max) <= 5)
+          or on () max(sum without (verdict) (ovn_ic_paths{verdict=~"broken|partly-broken"})) > 0
+        for: 10s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} paths between zones are broken{{ with $labels.transit_switch }} on {{ . }}{{ end }}"
+          runbook_url: docs/runbook.md#ovnicpathsbroken
+
+      # A disconnected router has no paths, so none is broken. The alerts are combined as in OvnIcPathsBroken.
+      - alert: OvnIcTenantDisconnected
+        expr: >-
+          (name:ovn_ic_tenant_disconnected:group and on () count(name:ovn_ic_tenant_disconnected:group) <= 5)
+          or on () max(sum by (instance) (
+            ovn_ic_doctor_findings{severity="error", check=~"zone-without-port|port-without-router"}
+          ))
+        for: 10s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ with $labels.name }}a transit port of {{ . }} is{{ else }}{{ $value }} transit ports are{{ end }} disconnected"
+          runbook_url: docs/runbook.md#ovnictenantdisconnected
+
+      # Both ends report a tunnel, so the limit for separate alerts is twice that of OvnIcPathsBroken.
+      - alert: OvnIcTunnelDown
+        expr: >-
+          (
+            group by (gateway, remote_gateway) (ovn_ic_tunnel_state{state="down"} == 1)
+            and on () count(ovn_ic_tunnel_state{state="down"} == 1) <= 10
+          )
+          or on () count(ovn_ic_tunnel_state{state="down"} == 1)
+        for: 6s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            probes {{ with $labels.gateway }}from {{ . }} to {{ $labels.remote_gateway }}{{ else }}on {{ $value }} tunnels{{ end }} get no reply
+          runbook_url: docs/runbook.md#ovnictunneldown
+          description: >-
+            {{ range $i, $t := query "topk(10, ovn_ic_tunnel_state{state='down'} == 1)" | sortByLabel "gateway" }}
+            {{- if $i }}, {{ end }}{{ $t.Labels.gateway }} to {{ $t.Labels.remote_gateway }} in {{ $t.Labels.remote_az }}{{ end }}
+
+      # A standby controller takes over within 10 s. A gateway counts only if it is active, which puts its ports down.
+      # An unbound port, which counts as an overdue change, and an unavailable database have their own alerts.
+      - alert: OvnIcChangesNotPropagating
+        expr: >-
+          (
+            group by (az, component) (
+              ovn_ic_component_state{state="not-working", component!="gateway"} == 1
+              or (ovn_ic_component_state{state="not-working"} == 1 and on (az) ovn_ic_transit_ports{state="down"} > 0)
+            )
+            or on (az) max by (az) (
+              ovn_ic_overdue_changes > 0
+              unless ovn_ic_overdue_changes <= ignoring (code, check, severity) ovn_ic_doctor_findings{check="port-not-bound", severity="error"}
+            )
+          )
+          unless on (az) database:ovn_ic_database_unavailable:group
+          unless on () database:ovn_ic_database_unavailable:group{az=""}
+        for: 16s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "zone {{ $labels.az }} does not apply changes{{ with $labels.component }}: its {{ . }} is not working{{ end }}"
+          runbook_url: docs/runbook.md#ovnicchangesnotpropagating
+
+      # The monitor probes every 10 s, so a probe during a leader election must not be sufficient.
+      - alert: OvnIcDatabaseDown
+        expr: group by (az, database) (database:ovn_ic_database_unavailable:group{state="not-working"})
+        for: 16s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.database }}{{ with $labels.az }} of zone {{ . }}{{ end }} has no quorum or is split"
+          runbook_url: docs/runbook.md#ovnicdatabasedown
+
+      # A monitor that loses its network cannot read any database, so all databases share one alert.
+      - alert: OvnIcDatabaseUnreadable
+        expr: count(database:ovn_ic_database_unavailable:group{state="unknown"})
+        for: 30s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} databases are down or unreachable: broken paths cannot be detected"
+          runbook_url: docs/runbook.md#ovnicdatabaseunreadable
+          description: >-
+            {{ range $i, $d := query "topk(10, database:ovn_ic_database_unavailable:group{state='unknown'})" | sortByLabel "az" }}
+            {{- if $i }}, {{ end }}{{ $d.Labels.database }}{{ with $d.Labels.az }} of zone {{ . }}{{ end }}{{ end }}
+
+      - alert: OvnIcMonitorDown
+        expr: absent(instance:ovn_ic_monitor_current:group)
+        for: 1m
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "no ovn-icctl monitor has current results: broken paths cannot be detected"
+          runbook_url: docs/runbook.md#ovnicmonitordown
+
+  # Lost redundancy, gaps in the monitoring, and faults that do not break a path yet.
+  - name: ovn-ic-risks
+    interval: 5s
+    rules:
+      - alert: OvnIcDatabaseMemberLost
+        expr: >-
+          max by (az, database) (sum without (state) (ovn_ic_database_members{state=~"disconnected|unreachable"})
+            and on (instance, az, database) ovn_ic_database_state{state="working"} == 1) > 0
+        for: 30s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.database }}{{ with $labels.az }} of zone {{ . }}{{ end }} has lost {{ $value }} of its servers"
+          runbook_url: docs/runbook.md#ovnicdatabasememberlost
+
+      - alert: OvnIcGatewayNotResponding
+        expr: group by (az, chassis) (ovn_ic_component_state{component="gateway", state="not-working"} == 1)
+        for: 30s
+        labels:
+          severity: warning
+        annotations:
+          summary: "ovn-controller on gateway {{ $labels.chassis }} in zone {{ $labels.az }} is not responding"
+          runbook_url: docs/runbook.md#ovnicgatewaynotresponding
+
+      # One failed controller prevents the failover in all zones, and has its own alert.
+      - alert: OvnIcNoFailover
+        expr: >-
+          max by (az) (ovn_ic_transit_ports{state="no-failover"}) > 0
+          unless on () ovn_ic_component_state{component="controller", state="not-working"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} transit ports in zone {{ $labels.az }} cannot fail over"
+          runbook_url: docs/runbook.md#ovnicnofailover
+
+      # Many zones share a CA, so a certificate is identified by its subject. A controller does not publish its subject.
+      - alert: OvnIcCertificateExpiring
+        expr: >-
+          (
+            min by (role, subject) (ovn_ic_certificate_expiry_timestamp_seconds{role!="controller"})
+            or min by (role, az) (ovn_ic_certificate_expiry_timestamp_seconds{role="controller"})
+          ) < time() + 14 * 86400
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.role }} certificate of {{ or $labels.subject $labels.az }} is valid only until {{ $value | humanizeTimestamp }}"
+          runbook_url: docs/runbook.md#ovniccertificateexpiring
+
+      - alert: OvnIcDoctorErrors
+        expr: max by (code, check) (sum without (az) (ovn_ic_doctor_findings{severity="error", check!="broken-path"}))
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} errors ({{ $labels.check }}): run ovn-icctl doctor --check {{ $labels.code }}"
+          runbook_url: docs/runbook.md#ovnicdoctorerrors
+
+      - alert: OvnIcZoneUnknown
+        expr: >-
+          min by (az) (ovn_ic_zone_state{state="unknown"}) == 1
+          unless on (az) database:ovn_ic_database_unavailable:group
+          unless on () database:ovn_ic_database_unavailable:group{az=""}
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "zone {{ $labels.az }} cannot be fully checked: run ovn-icctl status {{ $labels.az }}"
+          runbook_url: docs/runbook.md#ovniczoneunknown
+
+      # Each failed scrape restarts the `for` period of the other alerts, so intermittent failures count too.
+      - alert: OvnIcMonitorImpaired
+        expr: >-
+          group by (instance) (
+            min_over_time(up{job="ovn-ic-monitor"}[30s]) == 0
+            or (up{job="ovn-ic-monitor"} unless on (instance) instance:ovn_ic_monitor_current:group)
+            or (ovn_ic_database_state{state="unknown"} == 1 unless on (az, database) database:ovn_ic_database_unavailable:group)
+          )
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the monitor on {{ $labels.instance }} is down, is overloaded or cannot read a database"
+          runbook_url: docs/runbook.md#ovnicmonitorimpaired
+
+      - alert: OvnIcTunnelsNotProbed
+        expr: >-
+          group by (instance) (
+            up{job="ovn-ic-gateway-ping"} == 0 or absent(up{job="ovn-ic-gateway-ping"})
+            or ovn_ic_gateway_ping_state{state="unknown"} == 1 or ovn_ic_tunnel_state{state="unknown"} == 1
+          )
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'ovn-icctl gateway ping --watch is not probing on {{ or $labels.instance "any gateway" }}'
+          runbook_url: docs/runbook.md#ovnictunnelsnotprobed
+
+  # The controllers of ovn-ic-tools. A fault that OvnIcChangesNotPropagating pages for is only a warning here.
   - name: ovn-ic
     rules:
       - alert: OvnIcDown
@@ -10,6 +242,7 @@ groups:
           severity: warning
         annotations:
           summary: "ovn-ic on {{ $labels.instance }} is down"
+          runbook_url: docs/runbook.md#ovnicdown
 
       # Service discovery may remove the `up` series of a dead target, so also match zones that reported
       # within the last 6 hours.
@@ -19,25 +252,19 @@ groups:
           or (group by (zone) (max_over_time(ovn_ic_status[6h])) unless group by (zone) (ovn_ic_status))
         for: 1m
         labels:
-          severity: critical
+          severity: warning
         annotations:
           summary: "all ovn-ic instances in zone {{ $labels.zone }} are down: routes are not being advertised or learned"
-
-      - alert: OvnIcUnknown
-        expr: absent(up{job="ovn-ic"})
-        for: 5m
-        labels:
-          severity: critical
-        annotations:
-          summary: "Prometheus has no ovn-ic targets: outages cannot be detected"
+          runbook_url: docs/runbook.md#ovniczonedead
 
       - alert: OvnIcNoActiveInstance
         expr: max by (zone) (ovn_ic_status == bool 1) == 0
         for: 1m
         labels:
-          severity: critical
+          severity: warning
         annotations:
           summary: "zone {{ $labels.zone }} has no active ovn-ic instance: routes are not being advertised or learned"
+          runbook_url: docs/runbook.md#ovnicnoactiveinstance
 
       - alert: OvnIcSeveralActive
         expr: count by (zone) (ovn_ic_status == 1) > 1
@@ -46,6 +273,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $value }} ovn-ic instances are active in zone {{ $labels.zone }}: check that they use the same SB database"
+          runbook_url: docs/runbook.md#ovnicseveralactive
 
       # Existing traffic is unaffected, but changes are not propagated.
       - alert: OvnIcInterconnectionLost
@@ -55,6 +283,7 @@ groups:
           severity: critical
         annotations:
           summary: "IC-NB appears to have been reset, so zone {{ $labels.zone }} has suspended writes: run ovn-icctl doctor"
+          runbook_url: docs/runbook.md#ovnicinterconnectionlost
 
       # Traffic is unaffected, but every zone can change the rows of other zones.
       - alert: OvnIcRbacLost
@@ -64,15 +293,17 @@ groups:
           severity: critical
         annotations:
           summary: "an IC database no longer enforces RBAC, so zones are not isolated: run ovn-icctl rbac status"
+          runbook_url: docs/runbook.md#ovnicrbaclost
 
       # Existing traffic is unaffected, but changes are not propagated.
       - alert: OvnIcRbacNameMismatch
         expr: max by (zone) (ovn_ic_findings{reason="rbac-name-mismatch"}) > 0
         for: 1m
         labels:
-          severity: critical
+          severity: warning
         annotations:
           summary: "zone {{ $labels.zone }} has suspended writes because its name differs from its certificate or IC-SB row: see the ovn-ic log"
+          runbook_url: docs/runbook.md#ovnicrbacnamemismatch
 
       - alert: OvnIcPaused
         expr: ovn_ic_status == 2
@@ -81,6 +312,7 @@ groups:
           severity: warning
         annotations:
           summary: "ovn-ic on {{ $labels.instance }} is paused: run ovn-appctl -t ovn-ic resume"
+          runbook_url: docs/runbook.md#ovnicpaused
 
       - alert: OvnIcDatabaseUnreachable
         expr: >-
@@ -88,9 +320,10 @@ groups:
           or ovn_ic_ic_nb_connection_status == 0 or ovn_ic_ic_sb_connection_status == 0
         for: 1m
         labels:
-          severity: critical
+          severity: warning
         annotations:
           summary: "ovn-ic on {{ $labels.instance }} cannot connect to a database"
+          runbook_url: docs/runbook.md#ovnicdatabaseunreachable
 
       - alert: OvnIcObjectsRefused
         expr: ovn_ic_problems > 0
@@ -99,6 +332,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} objects fail to reconcile on {{ $labels.instance }}: see the ovn-ic log"
+          runbook_url: docs/runbook.md#ovnicobjectsrefused
 
       - alert: OvnIcZoneLags
         expr: max by (az) (ovn_ic_az_config_lag) > 0
@@ -107,6 +341,7 @@ groups:
           severity: warning
         annotations:
           summary: "zone {{ $labels.az }} has not acknowledged the last {{ $value }} changes: ovn-ic-nbctl --wait=sb will block"
+          runbook_url: docs/runbook.md#ovniczonelags
 
       - alert: OvnIcTransactionsFail
         expr: rate(ovn_ic_txn_error_total[5m]) > 0.1
@@ -115,6 +350,7 @@ groups:
           severity: warning
         annotations:
           summary: "database servers are rejecting transactions from ovn-ic on {{ $labels.instance }}"
+          runbook_url: docs/runbook.md#ovnictransactionsfail
 
       - alert: OvnIcConfigErrors
         expr: max by (zone, reason) (ovn_ic_findings{reason!~"ic-nb-recreated|rbac-name-mismatch"}) > 0
@@ -123,3 +359,4 @@ groups:
           severity: info
         annotations:
           summary: "{{ $value }} likely configuration errors in zone {{ $labels.zone }} ({{ $labels.reason }}): run ovn-icctl sync --dry-run for details"
+          runbook_url: docs/runbook.md#ovnicconfigerrors

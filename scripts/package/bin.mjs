@@ -1,5 +1,6 @@
 // `npm run package:bin`: builds the standalone executable and a tarball. The tarball contains the executable,
-// its symbolic links, the manual pages, the completion scripts and the licenses. To install the tarball:
+// its symbolic links, the manual pages, the completion scripts, the systemd units and the licenses. To
+// install the tarball:
 //
 //   tar -xzf ovn-ic-tools-VERSION-linux-x64.tar.gz --strip-components=1 -C /usr/local
 import { execFileSync } from "node:child_process";

@@ -33,8 +33,8 @@ export const epoch = Number(
 );
 
 /**
- * Recreates the `prefix` directory and installs the executable, manual pages, completion scripts and licenses
- * there.
+ * Recreates the `prefix` directory and installs the executable, manual pages, completion scripts, systemd
+ * units and licenses there.
  */
 export function layOut(prefix) {
   rmSync(prefix, { recursive: true, force: true });
@@ -65,6 +65,9 @@ export function layOut(prefix) {
     (name) => `share/fish/vendor_completions.d/${name}.fish`,
   );
   copy("completion/_ovn-ic-tools", "share/zsh/site-functions/_ovn-ic-tools");
+  // In /usr/local, ovn-ic.service would silently override the distribution's unit of the same name.
+  for (const name of readdirSync(join(root, "contrib/systemd")))
+    if (name !== "ovn-ic.service") copy(`contrib/systemd/${name}`, `lib/systemd/system/${name}`);
   for (const name of ["LICENSE", "CHANGELOG.md"]) copy(name, `share/doc/ovn-ic-tools/${name}`);
   const licenses = [
     "dist/THIRD-PARTY-LICENSES.txt",
