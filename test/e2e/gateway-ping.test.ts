@@ -19,6 +19,7 @@ import { installProgram, programCommand } from "../harness/programs/built-progra
 import { createTempDirectory, runProgram } from "../harness/programs/ic-daemon.ts";
 import type { OvnRelease } from "../harness/programs/ovn-sid.ts";
 import { ensureSidOvn, INSTALL_TIMEOUT_MS, locateProgram } from "../harness/programs/ovn-sid.ts";
+import { PingWatcher } from "../harness/programs/ping-watcher.ts";
 import { runOrThrow } from "../harness/programs/process.ts";
 import { waitUntil } from "../harness/wait.ts";
 import type { Chassis } from "./chassis.ts";
@@ -174,6 +175,18 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
         expect(report.paths[0]?.hints[0]).toContain(FIREWALL_HINT);
       },
     );
+
+  scenario("runs next to a watcher, whose flows drop no tenant packet", "23.03.1", async () => {
+    // With SNAT and this TOS byte, the replies to the tenant match the watcher's flow.
+    await changeNb("az1", ["lr-nat-add lr1 snat 169.254.100.1 10.0.1.0/24"], ["lr-nat-del lr1"]);
+    await waitUntil(() => isReachable(vm1, "169.254.100.2"), "vm1 reaches the remote router");
+    const watcher = await PingWatcher.start(gw1, sandbox.icSb);
+    onTestFinished(() => watcher.stop());
+    await watcher.waitForStates("probing", { gw2: "up" });
+    const report = await runWithTenantPings([["-Q12", "169.254.100.2"]], () => runPingJson());
+    expect(report.verdict).toBe("healthy");
+    expect(await watcher.countProbes("received")).toBeLessThanOrEqual(await watcher.countProbes("sent"));
+  });
 
   scenario("reports the loss of every third packet as degraded", null, async () => {
     await dropGeneve("ip saddr 192.168.100.1 numgen inc mod 3 == 0");
@@ -438,6 +451,8 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
     );
     chmodSync(directory, 0o755);
     const asNobody = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"];
+    // The default config file is in the home directory, and that of root can be unreadable.
+    asNobody.push("env", "--unset=XDG_CONFIG_HOME", `HOME=${directory}`);
     const program = installProgram("ovn-icctl", directory);
     expect(await runProgram([...asNobody, ...program, "gateway", "ping"], env)).toEqual(failure("as root"));
     await changeNb("az1", ["lrp-del-gateway-chassis lr1-ts1 gw1"], ["lrp-set-gateway-chassis lr1-ts1 gw1"]);

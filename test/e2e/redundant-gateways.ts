@@ -3,7 +3,7 @@
  *
  *     vm1 -- hv1 == gw1a, gw1b ==(ts1)== gw2 -- vm2
  */
-import type { Sandbox } from "#sandbox/index";
+import type { Sandbox, SandboxOptions } from "#sandbox/index";
 import { programCommand } from "../harness/programs/built-programs.ts";
 import { runOrThrow } from "../harness/programs/process.ts";
 import { waitUntil } from "../harness/wait.ts";
@@ -30,13 +30,19 @@ export interface RedundantGateways {
   readonly sandbox: Sandbox;
   readonly gw1a: Chassis;
   readonly gw1b: Chassis;
+  readonly gw2: Chassis;
+  /** The namespace whose bridge connects all chassis. */
+  readonly underlay: Namespace;
   readonly vm1: Vm;
   readonly vm2: Vm;
 }
 
 /** Starts the deployment with OVN's default BFD timers, and waits until it forwards packets. */
-export async function startRedundantGateways(cleanUp: CleanUp): Promise<RedundantGateways> {
-  const { sandbox, chassis } = await startDataplaneZones(
+export async function startRedundantGateways(
+  cleanUp: CleanUp,
+  options: SandboxOptions = {},
+): Promise<RedundantGateways> {
+  const { sandbox, chassis, underlay } = await startDataplaneZones(
     [
       ["hv1", "az1", false],
       ["gw1a", "az1", true],
@@ -44,6 +50,7 @@ export async function startRedundantGateways(cleanUp: CleanUp): Promise<Redundan
       ["gw2", "az2", true],
     ],
     cleanUp,
+    options,
   );
   const [hv1, gw1a, gw1b, gw2] = chassis.values();
   if (!hv1 || !gw1a || !gw1b || !gw2) throw new Error("a chassis is missing");
@@ -65,7 +72,7 @@ export async function startRedundantGateways(cleanUp: CleanUp): Promise<Redundan
   const isReady = async () =>
     (await getRemoteBinding(sandbox)) === "gw1a" && isReachable(vm1.namespace, vm2.address);
   await waitUntil(isReady, "vm1 reaches vm2 through gw1a", DATAPLANE_TIMEOUT_MS);
-  return { sandbox, gw1a, gw1b, vm1, vm2 };
+  return { sandbox, gw1a, gw1b, gw2, underlay, vm1, vm2 };
 }
 
 /** Returns the gateway to which az2 sends traffic for az1, or an empty string if the port is unbound. */

@@ -36,8 +36,17 @@ export function parseJsonOutput(stdout: string): unknown {
   const output: unknown = JSON.parse(stdout);
   const command =
     typeof output === "object" && output !== null && "command" in output ? String(output.command) : "";
-  const validate = ajv.getSchema(`${command.replaceAll(" ", "-")}.json`);
-  expect(validate, `a schema for ${command}`).toBeDefined();
+  return validateOutput(command.replaceAll(" ", "-"), output);
+}
+
+/** Parses and validates the JSON output of a subcommand that has failed without a result. */
+export function parseJsonError(stdout: string): unknown {
+  return validateOutput("error", JSON.parse(stdout));
+}
+
+function validateOutput(schema: string, output: unknown): unknown {
+  const validate = ajv.getSchema(`${schema}.json`);
+  expect(validate, `a schema for ${schema}`).toBeDefined();
   validate?.(output);
   expect(validate?.errors ?? []).toEqual([]);
   return output;

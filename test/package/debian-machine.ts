@@ -81,6 +81,14 @@ export class DebianMachine {
     ]);
   }
 
+  /** Returns the response to a request for `/metrics` on a loopback port, or the error if the request fails. */
+  scrape(port: number): Promise<string> {
+    // The container has no HTTP client.
+    const request = "GET /metrics HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+    const script = `exec 3<>/dev/tcp/127.0.0.1/${port} && printf '${request}' >&3 && cat <&3`;
+    return this.run("bash", "-c", script).catch(String);
+  }
+
   /** Returns the host path of a file or socket in the container. */
   path(file: string): string {
     return join(`/proc/${this.#init}/root`, file);

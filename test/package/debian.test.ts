@@ -1,7 +1,7 @@
 // Tests the Debian package in containers. Each container uses Debian's OVN packages to run a zone.
 
 import { execFile } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { promisify } from "node:util";
@@ -11,12 +11,17 @@ import { icSb } from "#core/schema/ic-sb";
 import { nb } from "#core/schema/nb";
 import { joinCtlCommands, splitCommandLine } from "../harness/command-line.ts";
 import { ensureDebianOvn, INSTALL_TIMEOUT_MS } from "../harness/programs/debian.ts";
-import { expectEventually, waitUntil } from "../harness/wait.ts";
+import { expectEventually, WAIT_TIMEOUT_MS, waitUntil } from "../harness/wait.ts";
 import { DebianMachine } from "./debian-machine.ts";
+import { createKubeOvnPod } from "./kube-ovn-pod.ts";
 
 const REPOSITORY = join(import.meta.dirname, "../..");
 const PACKAGES = join(REPOSITORY, "dist/packages");
 const INSTALLED_OVN_IC = "/usr/lib/ovn-ic-tools/bin/ovn-ic";
+const CONFIG_FILE = `
+ic = { nb = "unix:/run/ovn/ovn_ic_nb_db.sock", sb = "unix:/run/ovn/ovn_ic_sb_db.sock" }
+zones.az1 = { nb = "unix:/run/ovn/ovnnb_db.sock", sb = "unix:/run/ovn/ovnsb_db.sock" }
+`;
 const execute = promisify(execFile);
 
 let directory = "";
@@ -66,6 +71,18 @@ test("builds reproducibly", async () => {
   expect(await buildPackage("bin.mjs")).toBe(before);
 });
 
+test("the tarball has the systemd units, except the unit that would override OVN's", async () => {
+  await buildPackage("bin.mjs");
+  const tarball = readdirSync(PACKAGES).find((file) => file.endsWith(".tar.gz")) ?? "";
+  const { stdout } = await execute("tar", ["--list", `--file=${join(PACKAGES, tarball)}`]);
+  expect(stdout.match(/(?<=\/lib\/systemd\/system\/).+/g)).toEqual([
+    "ovn-ic-gateway-ping.service",
+    "ovn-ic-monitor.service",
+    "ovn-ic-sync.service",
+    "ovn-ic-sync.timer",
+  ]);
+});
+
 /** Attaches a router to a transit switch, and adds a remote zone that advertises a network. */
 async function addTopology(machine: DebianMachine): Promise<void> {
   const nbctl = (...lines: string[]) =>
@@ -85,10 +102,27 @@ async function addTopology(machine: DebianMachine): Promise<void> {
   await machine.run("ovn-ic-sbctl", "create", "Availability_Zone", "name=az2");
 }
 
-/**
- * Advertises another network from the remote zone, and waits until the local controller learns the network.
- */
-async function waitForLearnedRoute(machine: DebianMachine, prefix: string): Promise<void> {
+/** Makes the container the gateway of its zone, and adds a remote gateway that never replies. */
+async function addGateways(machine: DebianMachine): Promise<void> {
+  // Dummy devices replace the kernel datapath, which a container cannot load.
+  const script = `
+    systemctl stop ovn-controller ovs-vswitchd
+    systemctl start ovsdb-server
+    systemd-run ovs-vswitchd --pidfile --enable-dummy=system --disable-system --disable-system-route
+    ovs-vsctl set Open_vSwitch . external_ids:{system-id=gw1,ovn-is-interconn=true} \
+      external_ids:ovn-{remote=unix:/run/ovn/ovnsb_db.sock,encap-type=geneve,encap-ip=192.0.2.1}
+    systemd-run ovn-controller
+    ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1
+    az2=$(ovn-ic-sbctl get Availability_Zone az2 _uuid)
+    ovn-ic-sbctl --id=@encap create Encap type=geneve ip=192.0.2.2 gateway_name=gw2 \
+      -- create Gateway name=gw2 availability_zone=$az2 encaps=@encap \
+      -- create Port_Binding logical_port=ts1-az2 transit_switch=ts1 availability_zone=$az2 tunnel_key=100 \
+      gateway=gw2 'address="aa:aa:aa:aa:aa:02 169.254.100.2/24"'`;
+  await machine.run("bash", "-ec", script);
+}
+
+/** Advertises another network from the remote zone. */
+async function advertiseRoute(machine: DebianMachine, prefix: string): Promise<void> {
   const az2 = await machine.run(
     ...splitCommandLine("ovn-ic-sbctl --bare --columns=_uuid find Availability_Zone name=az2"),
   );
@@ -98,6 +132,13 @@ async function waitForLearnedRoute(machine: DebianMachine, prefix: string): Prom
       `ovn-ic-sbctl create Route availability_zone=${az2.trim()} transit_switch=ts1 ${route}`,
     ),
   );
+}
+
+/**
+ * Advertises another network from the remote zone, and waits until the local controller learns the network.
+ */
+async function waitForLearnedRoute(machine: DebianMachine, prefix: string): Promise<void> {
+  await advertiseRoute(machine, prefix);
   await waitUntil(
     async () => (await machine.run("ovn-nbctl", "lr-route-list", "lr1")).includes(prefix),
     `${prefix} is learned`,
@@ -135,6 +176,8 @@ describe.each(["bookworm", "sid"] as const)("on Debian %s", (suite) => {
     cVersion = version;
     machine = await DebianMachine.boot(root, join(directory, `${suite}.log`));
     await addTopology(machine);
+    await addGateways(machine);
+    mkdirSync(machine.path("/etc/ovn"), { recursive: true });
     await waitForLearnedRoute(machine, "10.0.2.0/24");
   }, INSTALL_TIMEOUT_MS);
   afterAll(() => machine?.stop());
@@ -147,6 +190,7 @@ describe.each(["bookworm", "sid"] as const)("on Debian %s", (suite) => {
     // systemd refuses to start a unit more than five times in ten seconds.
     await machine.run("systemctl", "reset-failed", "ovn-ic");
     await install(versions.first);
+    writeFileSync(machine.path("/etc/ovn/ovn-ic.toml"), CONFIG_FILE);
   });
 
   const version = async () => (await machine.run("ovn-ic", "--version")).split("\n")[0];
@@ -216,6 +260,93 @@ describe.each(["bookworm", "sid"] as const)("on Debian %s", (suite) => {
     expect(await active()).toBe("active\ninactive\n");
     expect(lost).toEqual([]);
   });
+
+  const readProperty = async (unit: string, property: string) =>
+    (await machine.run("systemctl", "show", "--value", `--property=${property}`, unit)).trim();
+  const waitForMetric = (port: number, pattern: RegExp) =>
+    expect.poll(() => machine.scrape(port), { timeout: WAIT_TIMEOUT_MS, interval: 200 }).toMatch(pattern);
+
+  test.each([
+    ["ovn-ic-monitor", 9477, /^ovn_ic_database_state\{az="az1",.*state="working"\} 1$/m],
+    ["ovn-ic-gateway-ping", 9478, /^ovn_ic_tunnel_state\{.*remote_gateway="gw2",state="down"\} 1$/m],
+  ])(
+    "%s.service exports metrics without privileges, and reads its options file",
+    async (unit, port, metric) => {
+      await machine.run("systemctl", "start", unit);
+      await waitForMetric(port, metric);
+      const status = await machine.run("cat", `/proc/${await readProperty(unit, "MainPID")}/status`);
+      expect(status).toMatch(/^CapBnd:\t0+$/m);
+      expect(await readProperty(unit, "NRestarts")).toBe("0");
+      await machine.run("systemctl", "stop", unit);
+      expect(await readProperty(unit, "Result")).toBe("success");
+
+      const variable = `${unit.toUpperCase().replaceAll("-", "_")}_OPTS`;
+      writeFileSync(machine.path(`/etc/default/${unit}`), `${variable}=--metrics-listen=${port + 100}\n`);
+      await machine.run("systemctl", "start", unit);
+      await waitForMetric(port + 100, metric);
+    },
+  );
+
+  test("ovn-ic-gateway-ping.service needs no config file", async () => {
+    await machine.run("rm", "-f", "/etc/ovn/ovn-ic.toml", "/etc/default/ovn-ic-gateway-ping");
+    await machine.run("systemctl", "start", "ovn-ic-gateway-ping");
+    await waitForMetric(9478, /^ovn_ic_tunnel_probes_sent_total\{.*\} [1-9]/m);
+  });
+
+  test("ovn-ic-sync.service learns routes, and also succeeds while a controller is active", async () => {
+    await machine.run("systemctl", "start", "ovn-ic-sync");
+    await machine.run("systemctl", "stop", "ovn-ic");
+    await advertiseRoute(machine, "10.0.6.0/24");
+    await machine.run("systemctl", "start", "ovn-ic-sync");
+    expect(await machine.run("ovn-nbctl", "lr-route-list", "lr1")).toContain("10.0.6.0/24");
+    await machine.run("systemctl", "start", "ovn-ic");
+  });
+
+  test("installs its units disabled, restarts them on upgrade, and stops them on removal", async () => {
+    const units = ["ovn-ic-tools", "ovn-ic-monitor", "ovn-ic-gateway-ping", "ovn-ic-sync.timer"];
+    const readAll = async (property: string) =>
+      new Set(await Promise.all(units.map((unit) => readProperty(unit, property))));
+    expect(await readAll("UnitFileState")).toEqual(new Set(["disabled"]));
+    expect(await readAll("ActiveState")).toEqual(new Set(["inactive"]));
+    await machine.run("systemctl", "enable", "--now", ...units);
+    const before = await readAll("InvocationID");
+    await install(versions.second);
+    expect(await readAll("ActiveState")).toEqual(new Set(["active"]));
+    for (const id of await readAll("InvocationID")) expect(before).not.toContain(id);
+    await machine.run("dpkg", "--remove", "ovn-ic-tools");
+    expect(await readAll("ActiveState")).toEqual(new Set(["inactive"]));
+    await machine.run("systemctl", "start", "ovn-ic");
+  });
+
+  test.each([
+    ["tcp", 16640, "10.1"],
+    ["ssl", 26640, "10.2"],
+  ] as const)(
+    "replaces kube-ovn's controller and back over %s without deleting a route",
+    async (protocol, port, network) => {
+      await machine.run("systemctl", "stop", "ovn-ic");
+      const pod = await createKubeOvnPod(machine, protocol, port);
+      const lost = await listDeletedRoutes(machine);
+      const recipe = readFileSync(join(REPOSITORY, "contrib/kube-ovn.Containerfile"), "utf8");
+      const [, source = "", destination = ""] = /^COPY (\S+) (\S+)$/m.exec(recipe) ?? [];
+      await execute("cp", [join(REPOSITORY, "dist/native", source), machine.path(destination)]);
+
+      await pod.startController();
+      expect(await pod.run("ovn-appctl", "-t", "ovn-ic", "version")).toContain("(ovn-ic-tools)");
+      await waitForLearnedRoute(machine, `${network}.1.0/24`);
+      // kube-ovn repeats the command until it has created the transit ports.
+      expect(await pod.startController()).toContain("already running");
+      await pod.stopController();
+
+      await machine.run("rm", destination);
+      await pod.startController();
+      expect(await pod.run("ovn-appctl", "-t", "ovn-ic", "version")).not.toContain("(ovn-ic-tools)");
+      await waitForLearnedRoute(machine, `${network}.2.0/24`);
+      await pod.stopController();
+      expect(lost).toEqual([]);
+      await machine.run("systemctl", "start", "ovn-ic");
+    },
+  );
 
   test("keeps a program that the administrator has replaced", async () => {
     const file = "/usr/bin/ovn-ic-nbctl";

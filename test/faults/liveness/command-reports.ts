@@ -58,7 +58,7 @@ async function runJsonCommand<T>(
   const { status, stdout, stderr } = await testbed.runCommand(...args, "--json");
   const errors = parseStderr(stderr);
   const findings: Findings =
-    stdout === "" ? { problems: errors } : read(parseJsonOutput(stdout) as T, errors);
+    "error" in JSON.parse(stdout) ? { problems: errors } : read(parseJsonOutput(stdout) as T, errors);
   return {
     ...findings,
     exitStatus: status,

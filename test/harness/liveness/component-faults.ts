@@ -82,7 +82,11 @@ function cutOff({ proxies }: LivenessTestbed, database: IcDatabaseName): void {
 }
 
 /** Restarts the controller on the TLS listeners, with a new certificate that expires in `days` days. */
-async function useCertificate(testbed: LivenessTestbed, commonName: string, days: number): Promise<void> {
+export async function useCertificate(
+  testbed: LivenessTestbed,
+  commonName: string,
+  days: number,
+): Promise<void> {
   const { layout } = testbed.sandbox;
   const { tls, ...remotes } = getRestrictedAccess(layout, ZONE);
   const certificate = join(testbed.getZone(ZONE).dir, "faulty-cert.pem");

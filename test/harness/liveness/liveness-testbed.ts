@@ -128,16 +128,23 @@ export class LivenessTestbed {
     const { tls, ...icRemotes } = { ...this.#getIcAccess(zone), ...access };
     const { nb, sb, dir } = this.getZone(zone);
     const path = `PATH=${join(this.sandbox.dir, "c-bin")}:${this.sandbox.env.PATH}`;
-    const command = this.setup.controller === "upstream" ? ["env", path, "ovn-ic"] : OVN_IC_COMMAND;
+    const command =
+      this.setup.controller === "upstream"
+        ? ["env", path, "ovn-ic"]
+        : [...OVN_IC_COMMAND, "--metrics-listen=0"];
     const controller = new DaemonInstance({ nb, sb, ...icRemotes }, dir, { command, tls });
     this.#controllers.set(zone, controller);
     await controller.active;
   }
 
+  /** The environment that gives `ovn-icctl` unrestricted access to all databases. */
+  get env(): NodeJS.ProcessEnv {
+    return { ...process.env, ...this.sandbox.env, OVN_IC_SB_DB: this.#icSbRemotes };
+  }
+
   /** Runs `ovn-icctl` with unrestricted access to all databases. */
   runCommand(...args: string[]): Promise<ProgramResult> {
-    const env = { ...process.env, ...this.sandbox.env, OVN_IC_SB_DB: this.#icSbRemotes };
-    return runProgram([...OVN_ICCTL_COMMAND, ...args], env);
+    return runProgram([...OVN_ICCTL_COMMAND, ...args], this.env);
   }
 
   /** Sends one packet in each direction. Nothing is written to a database. */

@@ -47,12 +47,17 @@ export class DummyChassis {
   readonly mac: string;
   readonly #directory: string;
   readonly #daemons = new Map<string, ChildDaemon>();
+  #switchCommand: readonly string[] = [];
   #controllerCommand: readonly string[] = [];
   readonly #connections = new Map<string, Connection>();
   /** The capture file of each port, and the position of the first unread frame. */
   readonly #captures = new Map<string, { readonly file: number; position: number }>();
   #vmPorts: readonly string[] = [];
   #settings: ChassisSettings = {};
+  /** Receives each tunnel frame first. If it returns true, the frame is hidden from the oracle. */
+  interceptUnderlayFrame: (frame: Buffer) => boolean = () => false;
+  /** The tunnel frames that `pollUnderlay` has read for the oracle. */
+  #underlayBacklog: Buffer[] = [];
 
   /** @param index a number from 1 to 99 that is unique among all chassis */
   constructor(name: string, zone: SandboxZone, index: number) {
@@ -87,12 +92,33 @@ export class DummyChassis {
     );
     const dummyOptions = ["--enable-dummy=system", "--disable-system", "--disable-system-route"];
     const vswitchd = locateProgram(installation, "usr/lib/openvswitch-switch", "ovs-vswitchd");
-    await this.#startDaemon("ovs-vswitchd", [...vswitchd, ...dummyOptions, `unix:${socket}`]);
+    this.#switchCommand = [...vswitchd, ...dummyOptions, "--pidfile", `unix:${socket}`];
+    await this.startSwitch();
+    this.#controllerCommand = [...locateProgram(installation, "usr/bin", "ovn-controller"), `unix:${socket}`];
+    await this.startController();
+  }
+
+  /** The environment in which programs find the daemons of this chassis. */
+  get env(): NodeJS.ProcessEnv {
+    return { ...process.env, OVS_RUNDIR: this.#directory, OVN_RUNDIR: this.#directory };
+  }
+
+  /** Starts ovs-vswitchd, which must not be running. */
+  async startSwitch(): Promise<void> {
+    await this.#startDaemon("ovs-vswitchd", this.#switchCommand);
     await this.waitForSwitch();
     await this.#appctl("netdev-dummy/ip4addr", "br-phys", `${this.address}/24`);
     await this.#appctl("ovs/route/add", `${this.address}/24`, "br-phys");
-    this.#controllerCommand = [...locateProgram(installation, "usr/bin", "ovn-controller"), `unix:${socket}`];
-    await this.startController();
+  }
+
+  /** Kills ovs-vswitchd, which loses its flows and its neighbours. */
+  async killSwitch(): Promise<void> {
+    await this.#daemons.get("ovs-vswitchd")?.kill();
+  }
+
+  /** Sends a signal, such as SIGSTOP, to ovs-vswitchd. */
+  signalSwitch(signal: NodeJS.Signals): void {
+    this.#daemons.get("ovs-vswitchd")?.signal(signal);
   }
 
   /** Starts ovn-controller, which must not be running. */
@@ -164,7 +190,7 @@ export class DummyChassis {
   }
 
   /** Sets the MACs of the other tunnel endpoints. */
-  async setNeighbours(peers: readonly DummyChassis[]): Promise<void> {
+  async setNeighbours(peers: readonly Pick<DummyChassis, "address" | "mac">[]): Promise<void> {
     await Promise.all(
       peers.map(({ address, mac }) => this.#appctl("tnl/neigh/set", "br-phys", address, mac)),
     );
@@ -178,6 +204,11 @@ export class DummyChassis {
   /** Returns the tunnel frames that the chassis has transmitted of its own accord, such as BFD packets. */
   takeUnderlayFrames(): Buffer[] {
     return this.#readCapture(UNDERLAY_PORT);
+  }
+
+  /** Passes the new tunnel frames to `interceptUnderlayFrame`. */
+  pollUnderlay(): void {
+    this.#underlayBacklog = this.#readCapture(UNDERLAY_PORT);
   }
 
   /** Discards cached flows, tracked connections and learned MACs. */
@@ -238,7 +269,11 @@ export class DummyChassis {
       unread = unread.subarray(end);
       capture.position += end;
     }
-    return frames;
+    if (port !== UNDERLAY_PORT) return frames;
+    return [
+      ...this.#underlayBacklog.splice(0),
+      ...frames.filter((frame) => !this.interceptUnderlayFrame(frame)),
+    ];
   }
 
   #replaceSettingsCommands(overrides: ChassisSettings): string[] {
@@ -293,7 +328,7 @@ export class DummyChassis {
 
   /** Starts a daemon and connects to `socket`, which defaults to the daemon's control socket. */
   async #startDaemon(name: string, command: readonly string[], socket?: string): Promise<void> {
-    const env = { ...process.env, OVS_RUNDIR: this.#directory, OVN_RUNDIR: this.#directory };
+    const { env } = this;
     const log = this.#path(`${name}.log`);
     const daemon = new ChildDaemon([...command, "-vconsole:warn", "-vsyslog:off"], log, { env });
     this.#daemons.set(name, daemon);

@@ -6,8 +6,7 @@
 import { execFile } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-
-const REPOSITORY = join(import.meta.dirname, "../../..");
+import { ROOT } from "./built-programs.ts";
 
 /** The installation timeout. Any test hook that waits for an installation must use this timeout. */
 export const INSTALL_TIMEOUT_MS = 600_000;
@@ -30,14 +29,14 @@ export interface DebianInstallation {
 export function ensureDebianOvn(
   kind: "ovn" | "debian",
   suite: "bookworm" | "sid",
-  root = join(REPOSITORY, ".cache", `${kind}-${suite}`),
+  root = join(ROOT, ".cache", `${kind}-${suite}`),
 ): Promise<DebianInstallation> {
-  mkdirSync(join(REPOSITORY, ".cache"), { recursive: true });
+  mkdirSync(join(ROOT, ".cache"), { recursive: true });
   // Test files run in parallel. The first caller performs the installation, and the other callers wait for it
   // to finish.
   const command = [
-    join(REPOSITORY, `.cache/${kind}-${suite}.lock`),
-    join(REPOSITORY, "scripts/install-ovn.sh"),
+    join(ROOT, `.cache/${kind}-${suite}.lock`),
+    join(ROOT, "scripts/install-ovn.sh"),
     ...(kind === "debian" ? ["--bootable"] : []),
     suite,
     root,

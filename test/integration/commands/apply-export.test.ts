@@ -279,10 +279,10 @@ test("apply restores an exported port with six gateways without replanning", asy
     );
   await settled();
   const manifest = "zones: { az1: { routers: { lr1: { transit_switches: { ts1: } } } } }";
-  expect(await apply(manifest, "--yes")).toMatchObject(APPLIED_UNCLAIMED);
+  expect(await apply(manifest, "--adopt", "--yes")).toMatchObject(APPLIED_UNCLAIMED);
   const exported = (await runOvnIc(sandbox, "export")).stdout.replace("version: 1\n", "");
   expect(await runOvnIc(sandbox, "detach", "az1/lr1", "ts1", "--yes")).toMatchObject({ status: 0 });
-  expect(await apply(exported, "--yes")).toMatchObject(APPLIED_UNCLAIMED);
+  expect(await apply(exported, "--adopt", "--yes")).toMatchObject(APPLIED_UNCLAIMED);
   expect(await selectRows(sandbox, "az1.nb", "Gateway_Chassis", "chassis_name")).toHaveLength(6);
 });
 

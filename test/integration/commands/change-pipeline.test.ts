@@ -216,7 +216,7 @@ test("an empty plan reports the errors of its own port, but not those of another
   await settled();
   expect(await run("attach az2/lr1 ts1 --yes --timeout=1")).toMatchObject({
     stderr: expect.stringContaining("(IC0412)"),
-    status: 2,
+    status: 6,
   });
   expect(await run("attach az1/lr1 ts1 --yes")).toEqual(NO_CHANGES);
 });
@@ -309,7 +309,7 @@ test("an unclaimed port is an error if its route is more specific than a route i
   const { stdout, stderr, status } = await run("attach az2/lr1 ts2 --yes --timeout=5");
   expect(stdout).toContain("az1 learns 1 route via ts2: 10.0.2.0/24");
   expect(stderr).toMatch(/Applied, but new errors have appeared:\n {2}az2: .*\(IC0404\)/);
-  expect(status).toBe(2);
+  expect(status).toBe(6);
 });
 
 test("an unclaimed port is an error only if existing traffic is routed to it", async () => {
@@ -331,10 +331,10 @@ test("an unclaimed port is an error only if existing traffic is routed to it", a
   await settled();
   const second = await run("attach az2/lr1 ts2 --yes --timeout=5");
   expect(second.stderr).toMatch(/Applied, but new errors have appeared:\n {2}az2: .*\(IC0404\)/);
-  expect(second.status).toBe(2);
+  expect(second.status).toBe(6);
   expect(await run("attach az2/lr1 ts2 --yes --timeout=1")).toMatchObject({
     stderr: expect.stringMatching(/The configured ports have errors:\n {2}az2: .*\(IC0404\)/),
-    status: 2,
+    status: 6,
   });
   const detached = await run("detach az2/lr1 ts2 --yes");
   expect(detached.stdout).toContain("az1 loses a redundant path for 1 route via ts2: 10.0.2.0/24\n");

@@ -144,7 +144,12 @@ test("a drain of an HA chassis group names the other port that moves, and surviv
 
   const file = join(createTempDirectory(), "manifest.yaml");
   writeFileSync(file, manifest.replace("gw1: 30", "gw1: 40"));
-  expect(await run(`apply ${file} --yes`)).toMatchObject({ status: 0 });
+  // The manifest does not list the uplink, which uses the same group.
+  expect(await run(`apply ${file} --yes`)).toMatchObject({
+    status: 1,
+    stderr: expect.stringMatching(/group edge, which other ports also use.*refused because of 1 error/s),
+  });
+  expect(await run(`apply ${file} --yes --force`)).toMatchObject({ status: 0 });
   expect(await readPriorities("HA_Chassis")).toEqual({ gw1: 0, gwb: 20 });
   expect(await readRemoteGateway()).toBe("gwb");
   expect(await run("gateway undrain gw1 --yes")).toMatchObject({ status: 0 });
@@ -239,7 +244,7 @@ test("a killed drain is completed by a second run, and a priority that a platfor
   await nbctl("az1", "lrp-set-gateway-chassis", "lr1-ts1", "gw1", "25");
   expect(await draining).toMatchObject({
     stderr: expect.stringContaining("gw1 is not drained: another client reset the gateway priorities"),
-    status: 2,
+    status: 6,
   });
   await followGatewayPriorities(sandbox, "az1");
   const warned = {

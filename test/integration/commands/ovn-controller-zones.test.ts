@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { startLab } from "#test/harness/lab/releases";
 import { ATTACHED_TOPOLOGY } from "#test/harness/lab/topology";
-import { runOvnIc } from "#test/harness/programs/ic-daemon";
+import { OVN_ICCTL_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { expectEventually } from "#test/harness/wait";
 import { addRouter, attachToSwitch, startTestSandbox } from "#test/harness/zones/zones";
 
@@ -26,6 +26,13 @@ test("reports a filter that OVN's controller ignores, and the suggested filter r
   const commands = [...stdout.matchAll(/^ +ovn-nbctl (.*?) +# in az1$/gm)].map(([, args = ""]) => args);
   for (const command of commands) await sandbox.run("ovn-nbctl", command.split(" "), "az1");
   await expectEventually(explain, "10.0.2.0/24 from az2/lr1 is not learned by az1/lr1: deny-list");
+});
+
+test("an unchanged manifest does not wait for the router ID that OVN 23.03 omits from its routes", async () => {
+  const sandbox = [...OVN_ICCTL_COMMAND, "sandbox", "--example=kube-ovn", "--controller=c", "--"];
+  const script = ["sh", "-c", '"$@" export | "$@" apply --adopt --yes -', "sh", ...OVN_ICCTL_COMMAND];
+  const { status, stdout, stderr } = await runProgram([...sandbox, ...script]);
+  expect({ status, stdout }, stderr).toEqual({ status: 0, stdout: "No changes.\n" });
 });
 
 test.each(["23.03.1", "26.03.1"] as const)(

@@ -336,7 +336,7 @@ test("enable refuses unsuitable listeners, and fails if a server does not accept
   expect(await rbac(...enable, "--force", "--dry-run")).toMatchObject({ status: 2 });
   expect(await sb.hasStockSchema()).toBe(true);
   expect(await rbac(...enable, "--force")).toMatchObject(
-    failure(2, /IC-NB: .* TLS handshake.*IC-SB: .* is not open/s),
+    failure(6, /IC-NB: .* TLS handshake.*IC-SB: .* is not open/s),
   );
 });
 

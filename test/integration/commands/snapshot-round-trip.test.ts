@@ -101,7 +101,7 @@ test("a round trip on the oldest release restores all rows, and prints the comma
 
   const { status, stderr } = await withListener.restore();
   expect(stderr).toContain("IC-SB: listener ptcp:6646:127.0.0.1 is not restored");
-  expect(status).toBe(2);
+  expect(status).toBe(6);
   const [command = ""] = /ovn-ic-sbctl .*/.exec(stderr) ?? [];
   expect(command).toContain("inactivity_probe=7000");
   await runOrThrow(["sh", "-c", command], { ...process.env, ...sandbox.env });
@@ -212,7 +212,7 @@ test("undeclared tables and columns are saved, compared, redacted and restored, 
   ]);
   const { status, stderr } = await restore();
   expect(stderr).toMatch(/IC-NB: cannot restore data .* column Transit_Switch\.future.* table Policy/s);
-  expect(status).toBe(2);
+  expect(status).toBe(6);
   const zones = await runOrThrow([
     "ovsdb-client",
     "dump",
@@ -225,7 +225,7 @@ test("undeclared tables and columns are saved, compared, redacted and restored, 
 
   // The hint is to upgrade the database and to restore the snapshot again.
   await recreateDatabases(sandbox, { icNb: schemas.icNb, icSb: SCHEMAS.icSb });
-  expect(await restore()).toMatchObject({ status: 2 });
+  expect(await restore()).toMatchObject({ status: 6 });
   await convertDatabases(sandbox, schemas);
   expect(await restore()).toMatchObject({ status: 0 });
   expect(await dumpDatabases(sandbox)).toEqual(saved);
@@ -242,7 +242,7 @@ test("a restricted zone reconnects after a restore, and restore exits 2 while th
   expect(stock.stderr).toMatch(
     /ovn-icctl rbac enable --ic-nb-listen=pssl:\d+:127.0.0.1 --ic-sb-listen=pssl:\d+/,
   );
-  expect(stock.status).toBe(2);
+  expect(stock.status).toBe(6);
   // Without its role, the listener would accept every write.
   expect(await sandbox.run("ovn-ic-sbctl", ["get-connection"])).toBe("");
 
@@ -255,7 +255,7 @@ test("a restricted zone reconnects after a restore, and restore exits 2 while th
   await recreateDatabases(sandbox, { icNb: extendSchema(SCHEMAS.icNb), icSb: extendSchema(SCHEMAS.icSb) });
   expect(await runOvnIc(sandbox, "snapshot", "restore", oldFile, "--yes")).toMatchObject({
     stderr: expect.stringContaining("IC-SB: it has no restricted listener"),
-    status: 2,
+    status: 6,
   });
 
   await recreateDatabases(sandbox, { icNb: extendSchema(SCHEMAS.icNb), icSb: extendSchema(SCHEMAS.icSb) });
@@ -273,6 +273,6 @@ test("a restricted zone reconnects after a restore, and restore exits 2 while th
   await runOrThrow(["ovs-appctl", "-t", control, "ovsdb-server/remove-remote", remote]);
   expect(await restore()).toMatchObject({
     stderr: expect.stringMatching(/IC-NB: port \d+ on 127.0.0.1 is not open/),
-    status: 2,
+    status: 6,
   });
 });

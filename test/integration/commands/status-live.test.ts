@@ -47,6 +47,27 @@ test("--watch can write to a file and exits promptly while a server hangs", asyn
   expect(await ended).toEqual([0, null]);
 }, 20_000);
 
+test("a terminal shows the progress of a read while a server hangs", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const server = sandbox.processes.get("ic-sb");
+  server?.kill("SIGSTOP");
+  onTestFinished(() => void server?.kill("SIGCONT"));
+  const command = `stty cols 80; ${programShellCommand("ovn-ic")} az list --timeout=0`;
+  const terminal = spawn("script", ["-qefc", command, "/dev/null"], {
+    env: { ...process.env, ...sandbox.env },
+  });
+  onTestFinished(() => void terminal.kill("SIGKILL"));
+  const closed = once(terminal, "close");
+  let output = "";
+  terminal.stdout.on("data", (chunk) => {
+    output += chunk;
+  });
+  await waitUntil(async () => /Reading the databases \(\d+ s\)/.test(output), "the progress line appears");
+  server?.kill("SIGCONT");
+  await closed;
+  expect(output).toContain(" s)\r\u001b[KZONE");
+}, 30_000);
+
 test("terminal output is coloured, and control characters in names are escaped", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"] });
   await sandbox.run("ovn-ic-sbctl", ["create", "Availability_Zone", 'name="a\\u001b[2Jz"']);

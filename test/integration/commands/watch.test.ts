@@ -23,6 +23,7 @@ import { programCommand } from "#test/harness/programs/built-programs";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { waitUntil } from "#test/harness/wait";
+import { shareTenants } from "#test/harness/zones/tenants";
 import { startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
 
 /** Starts the `watch` command in the background and collects its output lines without timestamps. */
@@ -34,7 +35,9 @@ async function startWatch(sandbox: Sandbox, ...args: string[]) {
   const lines: string[] = [];
   createInterface(child.stdout).on("line", (line) => lines.push(line.replace(/^\d\d:\d\d:\d\d /, "")));
   const ended = once(child, "exit");
-  const [first] = await once(createInterface(child.stderr), "line");
+  const notices: string[] = [];
+  const stderr = createInterface(child.stderr).on("line", (line) => notices.push(line));
+  const [first] = await once(stderr, "line");
   expect(first).toMatch(/^ovn-icctl watch: following \d databases$/);
   const says = (...texts: string[]) =>
     waitUntil(
@@ -45,8 +48,10 @@ async function startWatch(sandbox: Sandbox, ...args: string[]) {
     child.kill("SIGINT");
     expect(await ended).toEqual([0, null]);
   };
-  return { lines, says, end };
+  return { lines, notices, says, end };
 }
+
+const getTenants = shareTenants({ tenants: 2 });
 
 const WITHDRAWN = [
   "az2: option lr1 ic-route-deny-adv (10.0.0.0/8) set",
@@ -80,6 +85,40 @@ test("watch reports the effects of a new filter with their cause, live and from 
   const before = new Date(Date.parse(at) - 1).toISOString();
   const diff = await runOvnIc(sandbox, "snapshot", "diff", `${file}@${before}`, `${file}@${at}`);
   expect(diff.stdout).toContain("az2: route 10.0.2.1/24 via 169.254.100.2 on ts1 withdrawn\n");
+});
+
+test("watch reports that it waits for an unknown switch or router", async () => {
+  const { sandbox } = await startTwoZones();
+  const { notices, says, end } = await startWatch(sandbox, "--switch=ts1,ts9,!ts8", "--router=az1/lr1,lr9");
+  await waitUntil(() => notices.length >= 3, "the notices are printed");
+  expect(notices.slice(1)).toEqual([
+    'ovn-icctl watch: transit switch or transit router "ts9" not found; waiting for it to appear',
+    'ovn-icctl watch: router "lr9" not found; waiting for it to appear',
+  ]);
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts9"]);
+  await says("transit switch ts9 added");
+  await end();
+});
+
+test("watch --switch reports the routers of one tenant, and replay --router=!ROUTER the others", async () => {
+  const sandbox = await getTenants();
+  const file = join(createTempDirectory(), "rec");
+  const { lines, says, end } = await startWatch(sandbox, "--switch=ts-t2", "--record", file);
+  for (const router of ["vpc-t1", "vpc-t2"])
+    await sandbox.run(
+      "ovn-nbctl",
+      ["set", "Logical_Router", router, "options:ic-route-deny-adv=10.0.0.0/8"],
+      "az2",
+    );
+  await says(
+    "az2: option vpc-t2 ic-route-deny-adv (10.0.0.0/8) set",
+    "az1: learned route 10.2.0.1/24 via 169.254.100.2 in vpc-t2 removed: withdrawn",
+  );
+  await end();
+  expect(lines.join("\n")).not.toContain("-t1");
+  const { stdout } = await runOvnIc(sandbox, "replay", file, "--verbose", "--router=!az1/vpc-t2");
+  expect(stdout).toContain("az2: option vpc-t1 ic-route-deny-adv");
+  expect(stdout).not.toContain("-t2");
 });
 
 test("watch --record leaves other files alone, and starts a new recording if its file is moved", async () => {

@@ -166,7 +166,7 @@ test("drain, list and status report a drain that another client reverts", async 
       txn.setKey("NB_Global", _uuid, "options", "ic-route-adv", "true");
   });
   expect(await draining).toMatchObject({
-    status: 2,
+    status: 6,
     stderr: expect.stringContaining("another client reverted it:\n  az2: not drained"),
   });
   expect((await az("list")).stdout).toMatch(/\naz2 .* drain reverted by another client\n$/);

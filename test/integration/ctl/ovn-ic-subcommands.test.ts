@@ -1,4 +1,4 @@
-// The nbctl and sbctl subcommands must behave exactly like ovn-ic-nbctl and ovn-ic-sbctl.
+// Without a config file, the nbctl and sbctl subcommands must behave exactly like ovn-ic-nbctl and ovn-ic-sbctl.
 import { spawn } from "node:child_process";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Server } from "#client/test/fixtures/index";

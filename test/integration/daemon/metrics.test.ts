@@ -1,7 +1,6 @@
-import { spawn } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import { METRICS } from "#commands/daemon/metrics";
 import type { Sandbox } from "#sandbox/index";
 import { startSandbox } from "#sandbox/index";
@@ -16,7 +15,6 @@ import {
 } from "#test/harness/programs/ic-daemon";
 import { waitUntil } from "#test/harness/wait";
 
-const contrib = join(ROOT, "contrib");
 let sandbox: Sandbox;
 
 beforeAll(async () => {
@@ -145,88 +143,3 @@ test("the daemon fails to start with an invalid or unavailable metrics address",
   }
   await daemon.stop();
 });
-
-test("the Prometheus rules in contrib pass their tests", async () => {
-  const directory = join(contrib, "prometheus");
-  const promtool = (...words: string[]) => runProgram(["promtool", ...words]);
-  expect(await promtool("test", "rules", join(directory, "ovn-ic.rules.test.yml"))).toMatchObject({
-    status: 0,
-  });
-  expect(await promtool("check", "config", join(directory, "prometheus.yml"))).toMatchObject({ status: 0 });
-});
-
-/** Returns the names of all metrics used in the Prometheus rules and the dashboard. */
-function findReferencedMetrics(): Set<string> {
-  const text = ["prometheus/ovn-ic.rules.yml", "grafana/ovn-ic.json"].map((name) =>
-    readFileSync(join(contrib, name), "utf8"),
-  );
-  return new Set(text.join("\n").match(/\b(ovn_ic|process)_[a-z_]+\b/g));
-}
-
-test("the rules and the dashboard use only existing metrics", () => {
-  const known = Object.keys(METRICS);
-  const unknown = [...findReferencedMetrics()].filter(
-    (name) => !known.includes(name.replace(/_bucket$/, "")),
-  );
-  expect(unknown).toEqual([]);
-});
-
-test("Prometheus scrapes a controller and evaluates every dashboard expression", async () => {
-  const { address } = await start(getZoneEnv());
-  const directory = createTempDirectory();
-  const config = {
-    global: { scrape_interval: "1s", evaluation_interval: "1s" },
-    scrape_configs: [
-      { job_name: "ovn-ic", static_configs: [{ targets: [address], labels: { zone: "az1" } }] },
-    ],
-    rule_files: [join(contrib, "prometheus/ovn-ic.rules.yml")],
-  };
-  writeFileSync(join(directory, "prometheus.yml"), JSON.stringify(config));
-  const port = await findFreePort();
-  const child = spawn(
-    "prometheus",
-    [
-      `--config.file=${directory}/prometheus.yml`,
-      `--storage.tsdb.path=${directory}/data`,
-      `--web.listen-address=127.0.0.1:${port}`,
-    ],
-    { stdio: "ignore" },
-  );
-  const ended = new Promise((resolve) => child.once("exit", resolve));
-  onTestFinished(async () => {
-    child.kill("SIGKILL");
-    await ended;
-  });
-  const query = async (expression: string): Promise<PrometheusResponse> => {
-    const url = `http://127.0.0.1:${port}/api/v1/query?query=${encodeURIComponent(expression)}`;
-    return JSON.parse(await (await fetch(url)).text());
-  };
-  const up = () =>
-    query('ovn_ic_status{zone="az1"} == 1').then(
-      ({ data }) => data.result.length === 1,
-      () => false,
-    );
-  await waitUntil(up, "Prometheus reports the daemon as active");
-  const dashboard: { panels: { targets: { expr: string }[] }[] } = JSON.parse(
-    readFileSync(join(contrib, "grafana/ovn-ic.json"), "utf8"),
-  );
-  for (const { expr } of dashboard.panels.flatMap((panel) => panel.targets)) {
-    expect(await query(expr.replaceAll("$zone", ".*")), expr).toMatchObject({ status: "success" });
-  }
-});
-
-/** Response from the Prometheus HTTP API. */
-interface PrometheusResponse {
-  readonly status: string;
-  readonly data: { readonly result: readonly unknown[] };
-}
-
-/** Returns a free port. */
-async function findFreePort(): Promise<number> {
-  const { createServer } = await import("node:net");
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", () => resolve()));
-  const address = server.address();
-  await new Promise((resolve) => server.close(resolve));
-  return typeof address === "object" && address !== null ? address.port : 0;
-}

@@ -3,10 +3,11 @@ import { spawn } from "node:child_process";
 import { cpSync, existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { validate } from "dockerfile-utils";
+import { makeCertificates } from "ovsdb-client-ts/testing";
 import { expect, onTestFinished, test } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import { DAEMON_OPTIONS } from "#commands/daemon/options";
-import { installProgram } from "#test/harness/programs/built-programs";
+import { BIN_DIRECTORY, installProgram } from "#test/harness/programs/built-programs";
 import { receiveDatagrams } from "#test/harness/programs/datagrams";
 import {
   buildDaemonEnv,
@@ -15,6 +16,7 @@ import {
   ROOT,
   runProgram,
 } from "#test/harness/programs/ic-daemon";
+import { ChildDaemon } from "#test/harness/programs/process";
 import { waitUntil } from "#test/harness/wait";
 
 const contrib = join(ROOT, "contrib");
@@ -89,6 +91,26 @@ test("the systemd unit is valid and restricts the service", async () => {
   checkOptions(words.filter((word) => word.startsWith("--")));
 });
 
+/** Returns the settings of a unit's sandbox, which end its `[Service]` section. */
+function readRestrictions(name: string): string[] {
+  const [service = ""] = readFileSync(join(contrib, "systemd", name), "utf8").split("[Install]");
+  return service.slice(service.indexOf("CapabilityBoundingSet=")).match(/^\w+=.*$/gm) ?? [];
+}
+
+test.each([
+  ["ovn-ic-sync.service", null],
+  ["ovn-ic-monitor.service", null],
+  ["ovn-ic-gateway-ping.service", "RestrictAddressFamilies=AF_NETLINK"],
+])("%s is valid and has the restrictions of the daemon's unit", async (name, exception) => {
+  const analyze = (...words: string[]) =>
+    runProgram(["systemd-analyze", "--no-pager", ...words, join(contrib, "systemd", name)]);
+  expect(await analyze("verify", "--man=no")).toEqual({ stdout: "", stderr: "", status: 0 });
+  expect(await analyze("security", "--offline=yes", "--threshold=18")).toMatchObject({ status: 0 });
+  expect(readRestrictions(name).filter((line) => line !== exception)).toEqual(
+    readRestrictions("ovn-ic.service"),
+  );
+});
+
 function checkOptions(words: readonly string[]): void {
   const known = DAEMON_OPTIONS.map(({ name }) => `--${name}`);
   expect(
@@ -160,16 +182,23 @@ interface Workflow {
   >;
 }
 
-/** The objects defined in the Kubernetes example. */
-function readKubernetesManifests(): readonly [Deployment, NetworkPolicy] {
-  const text = readFileSync(join(contrib, "kubernetes/ovn-ic.yaml"), "utf8");
-  const [deployment, policy, ...others] = parseAllDocuments(text).map((document) => document.toJS());
-  expect(others).toEqual([]);
-  return [deployment, policy];
+/** Returns the only object of a kind in `contrib/kubernetes/NAME.yaml`. */
+function readKubernetesObject<Kind extends keyof KubernetesObjects>(
+  name: string,
+  kind: Kind,
+): KubernetesObjects[Kind] {
+  const text = readFileSync(join(contrib, `kubernetes/${name}.yaml`), "utf8");
+  const documents = parseAllDocuments(text).filter((document) => document.get("kind") === kind);
+  expect(documents).toHaveLength(1);
+  return documents[0]?.toJS();
 }
 
+interface KubernetesObjects {
+  readonly ConfigMap: { readonly data: Readonly<Record<string, string>> };
+  readonly Deployment: Deployment;
+  readonly NetworkPolicy: NetworkPolicy;
+}
 interface NetworkPolicy {
-  readonly kind: string;
   readonly metadata: { readonly namespace: string };
   readonly spec: {
     readonly podSelector: object;
@@ -186,14 +215,15 @@ interface Deployment {
   };
 }
 interface Container {
+  readonly command?: readonly string[];
   readonly args: readonly string[];
   readonly ports: readonly { readonly name: string; readonly containerPort: number }[];
   readonly readinessProbe: { readonly httpGet: object };
-  readonly livenessProbe: { readonly httpGet: object };
+  readonly livenessProbe: { readonly httpGet: { readonly path: string } };
 }
 
 test("the Kubernetes example runs two replicas with valid options and paths", () => {
-  const [{ spec }] = readKubernetesManifests();
+  const { spec } = readKubernetesObject("ovn-ic", "Deployment");
   expect(spec.replicas).toBe(2);
   const [container] = spec.template.spec.containers;
   if (container === undefined) throw new Error("there is no container");
@@ -206,9 +236,36 @@ test("the Kubernetes example runs two replicas with valid options and paths", ()
   expect(container.livenessProbe.httpGet).toEqual({ path: "/healthz", port: "metrics" });
 });
 
-test("the Kubernetes example admits only Prometheus, on the metrics port", () => {
-  const [deployment, { kind, metadata, spec }] = readKubernetesManifests();
-  expect([kind, metadata.namespace]).toEqual(["NetworkPolicy", deployment.metadata.namespace]);
+test("the monitor's Kubernetes command and config file pass the liveness probe without databases", async () => {
+  const directory = createTempDirectory();
+  const { clientKey, clientCert, ca } = await makeCertificates(createTempDirectory());
+  for (const [name, file] of Object.entries({ key: clientKey, cert: clientCert, ca }))
+    cpSync(file, join(directory, `${name}.pem`));
+  for (const [name, text] of Object.entries(readKubernetesObject("ovn-ic-monitor", "ConfigMap").data))
+    writeFileSync(
+      join(directory, name),
+      text.replaceAll("/pki", directory).replaceAll(/\w+\.example:\d+/g, "127.0.0.1:1"),
+    );
+  const [container] = readKubernetesObject("ovn-ic-monitor", "Deployment").spec.template.spec.containers;
+  if (container?.command === undefined) throw new Error("there is no container with a command");
+  expect(container.args).toContain(`--metrics-listen=0.0.0.0:${container.ports[0]?.containerPort}`);
+  const args = container.args.map((word) =>
+    word.replace("/etc/ovn", directory).replace(/0\.0\.0\.0:\d+/, "0"),
+  );
+  const log = join(directory, "log");
+  const env = { PATH: `${BIN_DIRECTORY}:${process.env.PATH}` };
+  const monitor = new ChildDaemon([...container.command, ...args], log, { env });
+  onTestFinished(() => monitor.kill());
+  const findUrl = () => /metrics at (\S+)\/metrics/.exec(readFileSync(log, "utf8"))?.[1];
+  await waitUntil(() => findUrl() !== undefined || !monitor.running, "the monitor is listening");
+  expect(monitor.running, readFileSync(log, "utf8")).toBe(true);
+  expect((await fetch(`${findUrl()}${container.livenessProbe.httpGet.path}`)).status).toBe(200);
+});
+
+test.each(["ovn-ic", "ovn-ic-monitor"])("the %s pods admit only Prometheus, on the metrics port", (name) => {
+  const deployment = readKubernetesObject(name, "Deployment");
+  const { metadata, spec } = readKubernetesObject(name, "NetworkPolicy");
+  expect(metadata.namespace).toBe(deployment.metadata.namespace);
   expect(spec.podSelector).toEqual(deployment.spec.selector);
   expect(spec.policyTypes).toEqual(["Ingress"]);
   expect(spec.ingress.map(({ from, ports }) => [from.length, ports])).toEqual([

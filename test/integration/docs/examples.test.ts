@@ -11,6 +11,7 @@ const PAGES = [
   "production",
   "operations",
   "gateways",
+  "multi-tenant",
   "troubleshooting",
   "migration",
   "scripting",

@@ -33,6 +33,8 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     await addRouter(sandbox, "az1", 1);
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
+    // ovn-northd may still be writing the router to SB.
+    await sandbox.run("ovn-nbctl", ["--wait=sb", "sync"], "az1");
     const before = countTransactions(sandbox);
     const plan = await runSyncCommand(sandbox, "--dry-run");
     expect(plan).toMatchObject({ status: 2, stderr: "" });

@@ -1,0 +1,89 @@
+import { expect, test } from "vitest";
+import { runOvnIc } from "#test/harness/programs/ic-daemon";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
+import { selectRows, startTwoZones } from "#test/harness/zones/zones";
+
+const NO_CHANGES = {
+  status: 0,
+  stdout: "No changes.\n",
+  stderr: expect.stringContaining('router "vpc" does not exist'),
+};
+
+/** Starts two zones, of which az2 has the unattached router `vpc`. */
+async function startZones(...settings: Parameters<typeof startTwoZones>) {
+  const { sandbox, nbctl, settled } = await startTwoZones(...settings);
+  const run = (line: string) => runOvnIc(sandbox, ...line.split(" "));
+  const succeed = async (line: string) => {
+    const result = await run(line);
+    expect(result.status, `${line}: ${result.stderr}`).toBe(0);
+    await settled();
+    return result;
+  };
+  const edit = async (line: string) => {
+    await nbctl("az2", ...line.split(" "));
+    await settled();
+  };
+  await edit("lr-add vpc");
+  const listPorts = async () => (await selectRows(sandbox, "az2.nb", "Logical_Switch_Port", "name")).flat();
+  return { sandbox, run, succeed, edit, listPorts };
+}
+
+test("removes the port and the reservation of a deleted router, but not of a renamed one", async () => {
+  const { run, succeed, edit, listPorts } = await startZones();
+  await succeed("attach az2/vpc ts1 --yes");
+  await edit("set Logical_Router vpc name=renamed");
+  expect(await run("detach az2/vpc ts1 --yes")).toMatchObject(NO_CHANGES);
+  await edit("lr-del renamed");
+  expect(await listPorts()).toContain("lsp-ts1-az2-vpc");
+  expect((await run("ipam list ts1")).stdout).toContain("az2/vpc");
+
+  await succeed("detach vpc ts1 --yes");
+  expect(await listPorts()).not.toContain("lsp-ts1-az2-vpc");
+  expect((await run("ipam list ts1")).stdout).not.toContain("vpc");
+  for (const args of ["vpc ts1", "az2/vpc ts1 --router-port=lrp-vpc-ts1", "az2/vpc deleted-ts"])
+    expect(await run(`detach ${args} --yes`), args).toMatchObject(NO_CHANGES);
+});
+
+test("removes a port with another name only if --router-port selects it", async () => {
+  const { succeed, edit, listPorts } = await startZones();
+  await edit("lr-del lr1");
+  expect((await succeed("detach az2/lr1 ts1 --yes")).stderr).toContain(
+    "detach az2/lr1 ts1 --router-port lr1-ts1",
+  );
+  expect(await listPorts()).toContain("ts1-az2");
+  await succeed("detach az2/lr1 ts1 --router-port lr1-ts1 --yes");
+  expect(await listPorts()).not.toContain("ts1-az2");
+});
+
+test("removes the transit router port of a deleted router", async () => {
+  const { sandbox, run, succeed, edit } = await startZones({}, { schemas: writeNewestSchemas() });
+  await succeed("nbctl tr-add tr1");
+  await succeed("nbctl trp-add tr1 trp-tr1-az2-vpc 0a:00:00:00:00:01 169.254.7.1/30 chassis=gw2");
+  await edit("lr-del vpc");
+  await succeed("detach az2/vpc tr1 --yes");
+  expect(await selectRows(sandbox, "ic.nb", "Transit_Router_Port", "name")).toEqual([]);
+  expect(await run("detach az2/vpc tr1 --yes")).toMatchObject(NO_CHANGES);
+});
+
+test("keeps a transit router port with the default name if its chassis is in another zone", async () => {
+  const { run, succeed } = await startZones({}, { schemas: writeNewestSchemas() });
+  await succeed("nbctl tr-add tr1");
+  await succeed("nbctl trp-add tr1 trp-tr1-az1-vpc 0a:00:00:00:00:01 169.254.7.1/30 chassis=gw2");
+  expect(await run("detach az1/vpc tr1 --yes")).toMatchObject(NO_CHANGES);
+});
+
+test("fails if a zone that may have the router cannot be read, even with --force", async () => {
+  const { sandbox, run } = await startZones();
+  for (const target of ["az2/vpc", "vpc"])
+    expect(await run(`detach ${target} ts1 --yes --force --az=az2,nb=unix:/nowhere`)).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("cannot read OVN_Northbound of zone az2"),
+    });
+  const wrongNb = `--az=az2,nb=${sandbox.azs.get("az1")?.nb}`;
+  expect(await run(`detach az2/vpc ts1 --yes ${wrongNb}`)).toMatchObject({ status: 1 });
+  await sandbox.run("ovn-ic-sbctl", ["create", "Availability_Zone", "name=az3"]);
+  expect(await run("detach other ts1 --yes")).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("az3"),
+  });
+});

@@ -1,0 +1,132 @@
+/** Settings for the doctor test cases on real servers. A key is a code and the position among the cases of that code. */
+import type { FixtureMutation } from "#test/unit/core/analysis/doctor/cases/mutations";
+import { setZoneOptions } from "#test/unit/core/analysis/doctor/cases/mutations";
+import { setGateways } from "#test/unit/core/analysis/doctor/cases/traffic-loss";
+import type { FleetFixture } from "#test/unit/core/analysis/doctor/fleet-fixture";
+import { BYSTANDER, BYSTANDER_PATHS } from "./bystander.ts";
+
+/** The checks that suggest no command that a test can run as it is, by reason. */
+export const CHECKS_WITHOUT_RUNNABLE_FIX: Readonly<Record<string, string>> = {
+  "suggests no change": `
+    IC0214 IC0305 IC0608 IC0609 IC0611 IC0615 IC0621 IC0622 IC0624 IC0631 IC0634 IC0641 IC0802 IC0803 IC0807
+    IC0902 IC0903 IC0906 IC0908 IC0912 IC0914`,
+  "the command has a placeholder": `
+    IC0102 IC0103 IC0208 IC0217 IC0219 IC0413 IC0419 IC0501 IC0502 IC0605 IC0620 IC0904 IC0905 IC0907 IC0909 IC0913`,
+  "the command acts on a process or a chassis, not on a database":
+    "IC0101 IC0105 IC0108 IC0205 IC0209 IC0210 IC0213 IC0215 IC0402 IC0805 IC0910",
+  "the finding needs a server with an older schema": "IC0901 IC0911",
+  "the case suggests only a trace": "IC0650",
+};
+
+/** The cases with a runnable command that do not run here, and the reasons. */
+export const SKIPPED_CASES: Readonly<Record<string, string>> = {
+  "IC0218/1": "needs the RBAC schema",
+  "IC0416/2": "the fault is in SB rows that are not loaded",
+  "IC0416/4": "the fault is in SB rows that are not loaded",
+  "IC0418/2": "the testbed moves the port at once, so the drain is never incomplete",
+  "IC0508/2": "the check applies to the whole zone, in which the bystander still advertises routes",
+  "IC0508/3": "the check applies to the whole zone, in which the bystander still advertises routes",
+  "IC0804/1": "ovn-northd gives the key to the transit switch, so the keys do not differ",
+  "IC0804/2": "ovn-northd gives the key to either switch, so the finding does not always occur",
+  "IC0511/1": "needs OVN's controller from 23.03",
+  "IC0806/1": "ovn-northd cannot load the deployment; commands/doctor.test.ts runs the fix",
+};
+
+/** The cases whose fault a running controller would repair or wait for, although the check does not set `awaits`. */
+export const UNCONVERGED_CASES: readonly string[] = [
+  "IC0202/1",
+  "IC0203/1",
+  "IC0211/1",
+  "IC0211/2",
+  "IC0211/3",
+  "IC0211/4",
+  "IC0407/1",
+  "IC0808/2",
+  "IC0809/1",
+];
+
+/** Gives az2's router a static route, which its controller advertises. */
+const addPeerRoute = (prefix: string) => (fixture: FleetFixture) =>
+  fixture
+    .add("az2.nb", "Logical_Router_Static_Route", {
+      _uuid: "source",
+      ip_prefix: prefix,
+      nexthop: "10.0.2.10",
+    })
+    .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["10.0.1.1/24", "source"] })
+    .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-adv-default": "true" } });
+
+const addPodAddressSet: FixtureMutation = (fixture) =>
+  fixture.add("az1.nb", "Address_Set", { name: "node1_ip4", addresses: ["10.0.1.13"] });
+
+const enableDynamicRouting: FixtureMutation = (fixture) =>
+  fixture.set("az1.nb", "Logical_Router", "lr1", { options: { "dynamic-routing": "true" } });
+
+const useVxlanInZones: FixtureMutation = (fixture) => {
+  for (const database of ["az1.sb", "az2.sb"] as const)
+    for (const gateway of ["gw1", "gw2"]) fixture.set(database, "Encap", gateway, { type: "vxlan" });
+};
+
+/**
+ * Additional rows for a case. Most are the sources of rows that the case writes directly, and that a controller or
+ * ovn-northd would otherwise remove.
+ */
+export const PREPARATIONS: Readonly<Record<string, FixtureMutation>> = {
+  "IC0211/1": (fixture) => fixture.drop("ic.nb", "Transit_Switch"),
+  "IC0415/3": (fixture) =>
+    fixture
+      .add("az1.nb", "Gateway_Chassis", { name: "active", chassis_name: "gw1", priority: 10 })
+      .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: ["active", "lr1-ts1-hv"] }),
+  "IC0418/1": (fixture) =>
+    fixture
+      .add("az1.nb", "Gateway_Chassis", { name: "standby", chassis_name: "gw3", priority: 10 })
+      .set("az1.nb", "Logical_Router_Port", `${BYSTANDER}-uplink`, {
+        gateway_chassis: [BYSTANDER, "standby"],
+      }),
+  "IC0505/1": setZoneOptions({ "ic-route-denylist": "172.16.0.0/12", "ic-route-blacklist": "10.9.0.0/16" }),
+  "IC0616/4": addPodAddressSet,
+  "IC0617/1": addPeerRoute("10.9.0.0/16"),
+  "IC0632/1": addPodAddressSet,
+  "IC0404/1": setGateways("lr1-ts1", "gone"),
+  "IC0408/2": (fixture) =>
+    fixture.set("az2.nb", "Logical_Router_Port", "lr2-ts1", { networks: ["169.254.100.1/24"] }),
+  "IC0603/1": addPeerRoute("0.0.0.0/0"),
+  "IC0604/1": (fixture) =>
+    fixture
+      .add("az2.nb", "Load_Balancer", { name: "web", vips: { "10.0.2.100:80": "10.0.2.10:80" } })
+      .set("az2.nb", "Logical_Router", "lr2", { load_balancer: ["web"] })
+      .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-adv-lb": "true" } }),
+  "IC0610/1": addPeerRoute("10.0.1.128/25"),
+  "IC0610/2": (fixture) =>
+    fixture.set("az2.nb", "Logical_Router_Port", "lr2-ls1", { networks: ["10.0.2.1/24", "10.0.1.2/24"] }),
+  "IC0614/1": enableDynamicRouting,
+  "IC0640/1": enableDynamicRouting,
+  "IC0808/1": useVxlanInZones,
+  "IC0808/2": useVxlanInZones,
+  // The zones still have the earlier key of ts2. If two new switches request one key, ovn-northd gives it to either.
+  "IC0809/1": (fixture) => {
+    for (const database of ["az1.nb", "az2.nb"] as const)
+      fixture.set(database, "Logical_Switch", "ts2", {
+        other_config: { "interconn-ts": "ts2", "requested-tnl-key": "16711690" },
+      });
+  },
+};
+
+/** The cases in which a whole zone has no gateway or advertises no routes, also after the fix. */
+export const CUT_OFF_CASES: readonly string[] = ["IC0202/1", "IC0216/1", "IC0701/2", "IC0702/2", "IC0704/1"];
+
+const TENANT_PATHS = ["lr1 10.0.1.0/24 > lr2 10.0.2.0/24", "lr2 10.0.2.0/24 > lr1 10.0.1.0/24"];
+
+/** The paths that a fix removes on purpose. Such a fix must have a condition. */
+export const INTENDED_LOSSES: Readonly<Record<string, readonly string[]>> = {
+  // The zone is drained again.
+  "IC0216/1": [...BYSTANDER_PATHS, ...TENANT_PATHS],
+  // OVN reads the malformed prefix as this network.
+  "IC0607/1": ["lr2 10.0.2.0/24 > lr1 10.0.44.0/24"],
+  // The router uses its connected network, its route from BGP, or its static route instead of the learned one.
+  "IC0610/1": ["lr1 10.0.1.0/24 > lr2 10.0.1.128/25"],
+  "IC0614/1": TENANT_PATHS,
+  "IC0618/2": TENANT_PATHS,
+  // The other zone has stopped advertising.
+  "IC0701/2": [...BYSTANDER_PATHS, ...TENANT_PATHS],
+};

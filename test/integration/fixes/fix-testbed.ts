@@ -1,0 +1,196 @@
+/** Loads doctor test cases into real servers, and runs suggested commands on them. */
+import type { JsonValue } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts";
+import { expect } from "vitest";
+import { findRedirectBinding } from "#core/deployment/chassis";
+import { findPreferredGateway, resolvePortGateways } from "#core/deployment/gateways";
+import type { DumpResult } from "#core/deployment/state/database-dump";
+import { isDatabaseDump } from "#core/deployment/state/database-dump";
+import type { FleetDumps } from "#core/deployment/state/fleet-state";
+import { FleetState } from "#core/deployment/state/fleet-state";
+import type { ZoneView } from "#core/model/index";
+import { NO_DYNAMIC_LEARNING_OPTION } from "#core/model/index";
+import type { PortBinding } from "#core/schema/sb";
+import type { Fix } from "#core/util/problem";
+import { getZoneEnv } from "#sandbox/environment";
+import { DatabaseClients } from "#test/harness/databases/database-clients";
+import type { DatabaseId } from "#test/harness/databases/names";
+import { GLOBAL_TABLES, getSandboxRemotes } from "#test/harness/databases/names";
+import type { JsonRow } from "#test/harness/databases/transact";
+import { getRowUuid, insert } from "#test/harness/databases/transact";
+import type { Lab } from "#test/harness/lab/lab";
+import { startLab } from "#test/harness/lab/releases";
+import { labelToUuid } from "#test/harness/memory/fixture-database";
+import { BIN_DIRECTORY } from "#test/harness/programs/built-programs";
+import { runProgram } from "#test/harness/programs/ic-daemon";
+import { followGatewayPriorities } from "#test/harness/zones/gateway-claims";
+
+/** The SB tables that are loaded. ovn-northd derives the others from NB. */
+const LOADED_SB_TABLES = ["Chassis", "Encap"];
+
+/** Empty values in wire format. They are not written, because the server's schema may lack their columns. */
+const EMPTY_VALUES = new Set(["", ["set", []], ["map", []]].map((value) => JSON.stringify(value)));
+
+/** Two zones with real servers and ovn-northd. The controllers are stopped until `converge` is called. */
+export class FixTestbed {
+  readonly #lab: Lab;
+  readonly #databases: DatabaseClients;
+  #hasControllers = false;
+
+  private constructor(lab: Lab) {
+    this.#lab = lab;
+    this.#databases = new DatabaseClients(getSandboxRemotes(lab.sandbox));
+  }
+
+  static async start(): Promise<FixTestbed> {
+    return new FixTestbed(await startLab("26.03.1"));
+  }
+
+  async stop(): Promise<void> {
+    await this.#databases.close();
+    await this.#lab.stop();
+  }
+
+  /** Replaces the contents of all databases. The rows keep their UUIDs, except for the single-row tables. */
+  async load(dumps: FleetDumps): Promise<void> {
+    const { icNb, icSb, zones } = dumps;
+    await this.#lab.reset();
+    this.#hasControllers = false;
+    const [global = {}] = await this.#databases.select("ic.nb", "IC_NB_Global");
+    const write = (database: DatabaseId, dump: DumpResult) => {
+      const text = JSON.stringify(buildLoadOperations(dump));
+      const fixtureUuid = labelToUuid("icNb", "IC_NB_Global", "IC_NB_Global");
+      return this.#databases.transact(database, JSON.parse(text.replaceAll(fixtureUuid, getRowUuid(global))));
+    };
+    await Promise.all([
+      write("ic.nb", icNb),
+      write("ic.sb", icSb),
+      ...zones.flatMap(({ name, nb, sb }) => [write(`${name}.sb`, sb), write(`${name}.nb`, nb)]),
+    ]);
+    await this.#completeSouthbound(new FleetState(dumps));
+  }
+
+  /** Writes the SB values that refer to rows of ovn-northd: the chassis of remote ports, and the dynamic routes. */
+  async #completeSouthbound(fixture: FleetState): Promise<void> {
+    const loaded = listZoneViews(await this.read());
+    for (const [i, original] of listZoneViews(fixture).entries()) {
+      const view = loaded[i];
+      if (view === undefined) continue;
+      const bindings = [...view.icSb.Port_Binding].flatMap(({ logical_port: name, gateway }) => {
+        const binding = view.sbIndexes.portByName.get(name);
+        return binding?.type === "remote" ? buildClaimOperations(view, binding, gateway) : [];
+      });
+      const routes = [...original.sb.Learned_Route].map(({ logical_port: uuid, ip_prefix, nexthop }) => {
+        const port = view.sbIndexes.portByName.get(original.sb.Port_Binding.get(uuid)?.logical_port ?? "");
+        const references = {
+          datapath: ["uuid", port?.datapath ?? ""],
+          logical_port: ["uuid", port?._uuid ?? ""],
+        };
+        return insert("Learned_Route", "route", { ...references, ip_prefix, nexthop });
+      });
+      await this.#databases.transact(`az${i + 1}.sb`, [...bindings, ...routes]);
+    }
+  }
+
+  /** Waits for ovn-northd, binds the ports as ovn-controller would, and reads all databases. */
+  async read(): Promise<FleetState> {
+    for (;;) {
+      await (this.#hasControllers ? this.#lab.settle() : this.#lab.waitForNorthd());
+      const fleet = await this.#lab.readFleetState({});
+      if (!(await this.#updateChassisRows(fleet))) return fleet;
+    }
+  }
+
+  /** Starts the controllers if necessary, and reads all databases when nothing changes anymore. */
+  async converge(): Promise<FleetState> {
+    if (!this.#hasControllers) await this.#lab.startControllers(() => "ovn-ic-tools");
+    this.#hasControllers = true;
+    return this.read();
+  }
+
+  /** Runs a suggested command in its zone, and confirms the plan if the command has one. */
+  async run({ zone, argv }: Fix): Promise<void> {
+    const isChange = argv[0] === "ovn-icctl" && argv[1] !== "sync";
+    if (isChange) await this.converge();
+    // A drain waits until the port has moved.
+    const stopClaiming = isChange ? await followGatewayPriorities(this.#lab.sandbox, "az1") : undefined;
+    const { env, azs } = this.#lab.sandbox;
+    const place = azs.get(zone ?? "");
+    const { stdout, stderr, status } = await runProgram(isChange ? [...argv, "--yes"] : argv, {
+      ...process.env,
+      ...env,
+      ...(place && getZoneEnv(place)),
+      PATH: `${BIN_DIRECTORY}:${env["PATH"]}`,
+    });
+    await stopClaiming?.();
+    expect(status, `${argv.join(" ")}\n${stdout}${stderr}`).toBe(0);
+  }
+
+  /**
+   * Does the work of ovn-controller: binds each gateway port to its preferred chassis and each VM to the zone's
+   * gateway, and withdraws dynamic routes. Returns whether any row changed.
+   */
+  async #updateChassisRows(fleet: FleetState): Promise<boolean> {
+    let hasChanged = false;
+    for (const [i, view] of listZoneViews(fleet).entries()) {
+      const operations = [
+        ...[...view.nb.Logical_Router_Port].flatMap((port) =>
+          buildClaimOperations(
+            view,
+            findRedirectBinding(view, port.name),
+            findPreferredGateway(resolvePortGateways(view, port))?.chassis,
+          ),
+        ),
+        ...buildWithdrawOperations(view),
+        ...[...view.sb.Port_Binding].flatMap((binding) =>
+          binding.type === "" ? buildClaimOperations(view, binding, `gw${i + 1}`) : [],
+        ),
+      ];
+      if (operations.length === 0) continue;
+      hasChanged = true;
+      await this.#databases.transact(`az${i + 1}.sb`, operations);
+    }
+    return hasChanged;
+  }
+}
+
+/** Returns the views of the first and the second zone, regardless of their names. */
+export function listZoneViews({ dumps, zones }: FleetState): ZoneView[] {
+  return dumps.zones.flatMap((one) => [...zones.values()].find((zone) => zone.dumps === one)?.view ?? []);
+}
+
+function buildClaimOperations(view: ZoneView, binding: PortBinding | undefined, name = ""): JsonValue[] {
+  const chassis = view.sbIndexes.chassisByName.get(name)?._uuid;
+  if (binding === undefined || chassis === undefined || binding.chassis === chassis) return [];
+  const where = [["_uuid", "==", ["uuid", binding._uuid]]];
+  return [{ op: "update", table: "Port_Binding", where, row: { chassis: ["uuid", chassis] } }];
+}
+
+/** Deletes the dynamic routes of the ports on which learning is disabled. */
+function buildWithdrawOperations({ sb, nbIndexes }: ZoneView): JsonValue[] {
+  return [...sb.Learned_Route].flatMap(({ _uuid, logical_port: binding }) => {
+    const port = nbIndexes.routerPortByName.get(sb.Port_Binding.get(binding)?.logical_port ?? "");
+    if (port?.options.get(NO_DYNAMIC_LEARNING_OPTION) !== "true") return [];
+    return { op: "delete", table: "Learned_Route", where: [["_uuid", "==", ["uuid", _uuid]]] };
+  });
+}
+
+function buildLoadOperations(dump: DumpResult): JsonValue[] {
+  if (!isDatabaseDump(dump)) throw new Error(`the fixture has no ${dump.database}`);
+  const tables = Object.entries(dump.tables).filter(
+    ([table]) => dump.database !== "sb" || LOADED_SB_TABLES.includes(table),
+  );
+  return tables.flatMap(([table, rows]) =>
+    rows.filter(isJsonObject).map((json: JsonRow): JsonValue => {
+      const { _uuid, ...columns } = json;
+      if (table === GLOBAL_TABLES[dump.database]) {
+        const kept = Object.entries(columns).filter(([name]) =>
+          ["name", "options", "external_ids"].includes(name),
+        );
+        return { op: "update", table, where: [], row: Object.fromEntries(kept) };
+      }
+      const set = Object.entries(columns).filter(([, value]) => !EMPTY_VALUES.has(JSON.stringify(value)));
+      return { op: "insert", table, uuid: getRowUuid(json), row: Object.fromEntries(set) };
+    }),
+  );
+}

@@ -1,0 +1,134 @@
+// Runs the suggested commands of the doctor test cases on real servers, next to a tenant with the same addresses.
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
+import type { PathSet } from "#core/analysis/reachability/index";
+import { analyzeReachability, compareReachability } from "#core/analysis/reachability/index";
+import { FleetState } from "#core/deployment/state/fleet-state";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { CASES } from "#test/unit/core/analysis/doctor/cases/all";
+import type { FixtureMutation } from "#test/unit/core/analysis/doctor/cases/mutations";
+import { FleetFixture } from "#test/unit/core/analysis/doctor/fleet-fixture";
+import { addBystander, addNetwork, BYSTANDER, BYSTANDER_PATHS } from "./bystander.ts";
+import {
+  CHECKS_WITHOUT_RUNNABLE_FIX,
+  CUT_OFF_CASES,
+  INTENDED_LOSSES,
+  PREPARATIONS,
+  SKIPPED_CASES,
+  UNCONVERGED_CASES,
+} from "./case-settings.ts";
+import { FixTestbed, listZoneViews } from "./fix-testbed.ts";
+
+/** Checks whether a command, as a test case expects it, changes a database and needs no value from the operator. */
+function isRunnable(command: string): boolean {
+  const hasPlaceholder = /(?<![\w-])(?!NAT )[A-Z][A-Z_]+(?![\w-])/.test(command);
+  return /^\w+: ovn-(\S*[ns]bctl|icctl(?! trace)) /.test(command) && !hasPlaceholder;
+}
+
+/** The cases with a runnable command. The title is the code, and the position among the cases of that code. */
+const RUNNABLE_CASES = CASES.map((one) => {
+  const [code, mutate, commands] = one;
+  return {
+    title: `${code}/${CASES.filter(([other]) => other === code).indexOf(one) + 1}`,
+    code,
+    mutate,
+    commands,
+  };
+}).filter(({ commands }) => commands.some(isRunnable));
+
+test("every check either has a case that runs its fix, or is listed with the reason why it has none", () => {
+  const covered = RUNNABLE_CASES.filter(({ title }) => !(title in SKIPPED_CASES)).map(({ code }) => code);
+  const listed = Object.values(CHECKS_WITHOUT_RUNNABLE_FIX).flatMap((codes) => codes.trim().split(/\s+/));
+  const skipped = new Set(Object.keys(SKIPPED_CASES).map((title) => title.replace(/\/.*/, "")));
+  const runnable = new Set([...covered, ...skipped]);
+  expect([...runnable, ...listed].sort()).toEqual(DOCTOR_CHECKS.map(({ code }) => code));
+});
+
+test("every setting belongs to a case with a runnable command", () => {
+  const titles = [SKIPPED_CASES, PREPARATIONS, INTENDED_LOSSES].flatMap(Object.keys);
+  expect(RUNNABLE_CASES.map(({ title }) => title)).toEqual(
+    expect.arrayContaining([...titles, ...UNCONVERGED_CASES, ...CUT_OFF_CASES]),
+  );
+});
+
+let testbed: FixTestbed;
+beforeAll(async () => {
+  testbed = await FixTestbed.start();
+}, INSTALL_TIMEOUT_MS);
+afterAll(() => testbed?.stop());
+
+/** Builds the rows of a case, and adds the rows that the case implies but ovn-northd needs. */
+function buildFixture(title: string, mutate: FixtureMutation): FleetFixture {
+  const fixture = new FleetFixture();
+  mutate(fixture);
+  for (const [i, view] of listZoneViews(new FleetState(fixture.dumps)).entries()) {
+    const [n, uplink] = [i + 1, `lr${i + 1}-ts1`];
+    if (view.nbIndexes.routerPortByName.has(`lr${n}-ls1`)) addNetwork(fixture, n, `lr${n}-ls1`);
+    const port = view.nbIndexes.routerPortByName.get(uplink);
+    const chassis = view.sb.Chassis.get(view.sbIndexes.portByName.get(`cr-${uplink}`)?.chassis ?? "");
+    if (chassis === undefined || port?.gateway_chassis.length !== 0 || port.ha_chassis_group !== null)
+      continue;
+    fixture
+      .add(`az${n}.nb`, "Gateway_Chassis", { name: "active", chassis_name: chassis.name })
+      .set(`az${n}.nb`, "Logical_Router_Port", uplink, { gateway_chassis: ["active"] });
+  }
+  addBystander(fixture);
+  PREPARATIONS[title]?.(fixture);
+  return fixture;
+}
+
+function listPaths({ sources, destinations }: PathSet): string[] {
+  return sources.flatMap((from) =>
+    destinations.map((to) => `${from.router} ${from.prefix} > ${to.router} ${to.prefix}`),
+  );
+}
+
+/** Lists the reachable paths that start or end in the bystander's networks. */
+function listBystanderPaths(fleet: FleetState): string[] {
+  const reachable = analyzeReachability(fleet).groups.filter(({ verdict }) => verdict === "reachable");
+  return reachable
+    .flatMap(listPaths)
+    .filter((path) => path.includes(BYSTANDER))
+    .sort();
+}
+
+test.each(RUNNABLE_CASES.filter(({ title }) => !(title in SKIPPED_CASES)))(
+  "the fix for $title clears the finding, loses no path, and adds none to another tenant",
+  async ({ title, code, mutate }) => {
+    const checks = DOCTOR_CHECKS.filter((check) => check.code === code);
+    const diagnose = (fleet: FleetState) => runChecks(fleet, checks, { verbose: true }).problems;
+    await testbed.load(buildFixture(title, mutate).dumps);
+    // A running controller would clear these findings without the fix.
+    const isPending = checks[0]?.awaits === "controller" || UNCONVERGED_CASES.includes(title);
+    const before = await (isPending ? testbed.read() : testbed.converge());
+    const commands = diagnose(before).flatMap(({ fix }) =>
+      fix.filter((one) => !one.placeholders && (!one.host || one.argv[0] === "ovn-appctl")),
+    );
+    expect(commands, "the suggested commands").not.toEqual([]);
+
+    for (const command of commands) await testbed.run(command);
+    if (isPending) {
+      // A change can now be pending in the other zone, but that is another finding.
+      const fixed = diagnose(before).map(({ id }) => id);
+      const left = diagnose(await testbed.read()).filter(({ id }) => fixed.includes(id));
+      expect(
+        left.map(({ text }) => text),
+        "the findings before convergence",
+      ).toEqual([]);
+    }
+    const after = await testbed.converge();
+
+    expect(diagnose(after), "the findings after convergence").toEqual([]);
+    const lost = compareReachability(before, after).filter(
+      (change) =>
+        change.effect === "lost" ||
+        (change.effect === "unknown" && change.after !== "reachable" && change.after !== null),
+    );
+    if (title in INTENDED_LOSSES)
+      expect(commands.filter(({ condition }) => condition === undefined)).toEqual([]);
+    expect(lost.flatMap(listPaths).sort(), "the lost paths").toEqual(INTENDED_LOSSES[title] ?? []);
+    expect(listBystanderPaths(after), "the paths of the bystander").toEqual(
+      CUT_OFF_CASES.includes(title) ? [] : BYSTANDER_PATHS,
+    );
+  },
+);

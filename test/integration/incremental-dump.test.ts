@@ -1,0 +1,39 @@
+import { expect, test } from "vitest";
+import { dumpFleet } from "#core/deployment/state/dump-fleet";
+import type { FleetRows } from "#core/deployment/state/fleet-state";
+import { iterateDumps, loadFleetRows } from "#core/deployment/state/fleet-state";
+import { IncrementalLoader } from "#core/deployment/state/incremental-loader";
+import { nb } from "#core/schema/nb";
+import { startTestSandbox, writeDatabase } from "#test/harness/zones/zones";
+
+const ROWS_PER_TABLE = 5000;
+
+test("a large reply that is decoded as it arrives yields the same rows as a complete reply", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const remotes = sandbox.azs.get("az1")?.nb ?? "";
+  await writeDatabase(nb, remotes, (transaction) => {
+    for (let i = 0; i < ROWS_PER_TABLE; i++)
+      for (const table of ["Logical_Switch", "Logical_Router"] as const)
+        transaction.insert(table, { name: `${table}-${i}` });
+  });
+  const endpoints = {
+    icNb: { remotes: sandbox.icNb, tls: {} },
+    icSb: { remotes: sandbox.icSb, tls: {} },
+    zones: [{ name: "az1", nb: { remotes, tls: {} }, sb: null }],
+  };
+  const options = { timeout: 30_000, liveness: "none" } as const;
+  const loader = new IncrementalLoader();
+  const partial = await dumpFleet(endpoints, { ...options, loader });
+  const left = [...iterateDumps(partial)].flatMap(([, { tables }]) => Object.values(tables).flat());
+  expect(left.length).toBeLessThan(ROWS_PER_TABLE);
+
+  const listRows = ({ zones }: FleetRows) =>
+    zones.flatMap((zone) => [...zone.nb.table("Logical_Switch"), ...zone.nb.table("Logical_Router")]);
+  const rows = listRows(loadFleetRows(partial, loader));
+  expect(rows).toHaveLength(2 * ROWS_PER_TABLE);
+  expect(Object.fromEntries(rows.map((row) => [row._uuid, row]))).toEqual(
+    Object.fromEntries(
+      listRows(loadFleetRows(await dumpFleet(endpoints, options))).map((row) => [row._uuid, row]),
+    ),
+  );
+});
