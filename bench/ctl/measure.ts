@@ -9,6 +9,8 @@ export interface CommandUnderTest {
   readonly command: readonly string[];
   readonly input?: string;
   readonly environment?: Readonly<Record<string, string>>;
+  /** The expected exit status. Default: 0. */
+  readonly exitStatus?: number;
 }
 
 /** Summary statistics of a sample. */
@@ -28,7 +30,7 @@ delete environment.NODE_EXTRA_CA_CERTS;
  *
  * @throws Error if the program fails.
  */
-function timeCommand({ name, command, input, environment: more }: CommandUnderTest): number {
+function timeCommand({ name, command, input, environment: more, exitStatus = 0 }: CommandUnderTest): number {
   const [program = "", ...args] = command;
   const begin = performance.now();
   const { status, stderr } = spawnSync(program, args, {
@@ -37,7 +39,7 @@ function timeCommand({ name, command, input, environment: more }: CommandUnderTe
     maxBuffer: 2 ** 30,
   });
   const milliseconds = performance.now() - begin;
-  if (status !== 0) throw new Error(`${name} failed (${status}): ${stderr}`);
+  if (status !== exitStatus) throw new Error(`${name} failed (${status}): ${stderr}`);
   return milliseconds;
 }
 
@@ -71,7 +73,12 @@ export function summarize(values: readonly number[]): SampleSummary {
  * Returns a program's peak resident memory in MiB. The value is polled from the kernel until the program
  * exits.
  */
-export function measurePeakMemory({ name, command, environment: more }: CommandUnderTest): Promise<number> {
+export function measurePeakMemory({
+  name,
+  command,
+  environment: more,
+  exitStatus = 0,
+}: CommandUnderTest): Promise<number> {
   const [program = "", ...args] = command;
   const child = spawn(program, args, {
     env: { ...environment, ...more },
@@ -91,7 +98,7 @@ export function measurePeakMemory({ name, command, environment: more }: CommandU
     child.once("error", reject);
     child.once("close", (status) => {
       clearInterval(timer);
-      if (status === 0) resolve(kilobytes / 1024);
+      if (status === exitStatus) resolve(kilobytes / 1024);
       else reject(new Error(`${name} failed (${status})`));
     });
   });

@@ -1,0 +1,138 @@
+/**
+ * Measures commands in a deployment with many tenants: 3 zones with 2 gateways each, and for each tenant a transit
+ * switch, and a router and 20 VM ports per zone. ovn-northd and the controllers are running.
+ *
+ *     npm run bench -- tenants [--tenants=N,...] [--runs=N] [--only=NAME,...] [--against=CHECKOUT] [--keep]
+ *
+ * `--against` compares with another built checkout. `--only` selects commands by their key in `COMMANDS`.
+ * `--keep` leaves each deployment running and prints its environment; with `--runs=0`, nothing is measured.
+ */
+import { loadavg } from "node:os";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { OvsdbClient } from "ovsdb-client-ts";
+import { nb } from "#core/schema/nb";
+import { joinCtlCommands } from "#sandbox/command-line";
+import type { Sandbox } from "#sandbox/index";
+import { formatShellExports, startSandbox } from "#sandbox/index";
+import { createTenants } from "#sandbox/tenants";
+import type { CommandUnderTest } from "./ctl/measure.ts";
+import { measureCommands, measurePeakMemory } from "./ctl/measure.ts";
+import { describeMachine } from "./sync/report.ts";
+
+const ZONES = ["az1", "az2", "az3"];
+const VMS_PER_ZONE = 20;
+const LEARN_TIMEOUT_MS = 600_000;
+/** The exit status of a dry run whose plan is valid and not empty. */
+const PENDING_CHANGES_STATUS = 2;
+
+/** The command lines. The `--against` checkout runs the second one, if there is one. */
+const COMMANDS: Readonly<Record<string, readonly [line: string, againstLine?: string]>> = {
+  attach: ["attach az1/vpc-new ts-t1 --dry-run"],
+  "status-switch": ["status --switch ts-t1", "status"],
+  trace: ["trace t1-az1-vm1 t1-az2-vm1"],
+  explain: ["route explain 10.2.0.0/24 --to az1/vpc-t1"],
+  status: ["status"],
+  drain: ["gateway drain az1-gw1 --dry-run"],
+};
+
+const { values } = parseArgs({
+  options: {
+    tenants: { type: "string", default: "100,1000" },
+    runs: { type: "string", default: "3" },
+    only: { type: "string", default: Object.keys(COMMANDS).join(",") },
+    against: { type: "string" },
+    keep: { type: "boolean", default: false },
+  },
+});
+// The path is relative to dist/run, because the benchmark is bundled into that directory before it runs.
+const root = join(import.meta.dirname, "../..");
+
+function exitWithError(message: string): never {
+  console.error(`bench: ${message}`);
+  process.exit(1);
+}
+
+function parseCount(option: string, text: string, minimum: number): number {
+  const count = Number(text);
+  if (Number.isInteger(count) && count >= minimum) return count;
+  return exitWithError(`${option}: expected an integer of at least ${minimum}, got "${text}"`);
+}
+
+/** Creates the tenants and the router that `attach` is measured with, and waits until all routes are in the flows. */
+async function populate(sandbox: Sandbox, tenants: number): Promise<void> {
+  const router = ["lr-add vpc-new", "lrp-add vpc-new lrp-vpc-new-net 0a:00:00:00:99:01 10.99.0.1/24"];
+  await sandbox.run("ovn-nbctl", joinCtlCommands(...router), "az1");
+  const routes = await createTenants(sandbox, { tenants, vms: VMS_PER_ZONE });
+  // `ovn-icctl wait` is too slow for thousands of routes.
+  for (const zone of sandbox.azs.values()) {
+    const client = await OvsdbClient.connect({ remotes: zone.nb, schema: nb });
+    const replica = client.replica({ Logical_Router_Static_Route: {} });
+    const isComplete = () =>
+      replica.table("Logical_Router_Static_Route").size === routes.length / ZONES.length;
+    await replica.when(isComplete, { timeout: LEARN_TIMEOUT_MS }).finally(() => client.close());
+  }
+  for (const zone of ZONES) await sandbox.run("ovn-nbctl", ["--wait=sb", "sync"], zone);
+}
+
+/** Returns the table cells for one command: the time and memory of each checkout, then their ratios. */
+async function measureCells(sandbox: Sandbox, line: string, againstLine: string): Promise<string[]> {
+  const environment = Object.fromEntries(Object.entries(sandbox.env).map(([key, text]) => [key, text ?? ""]));
+  const describe = (checkout: string, words: string): CommandUnderTest => ({
+    name: `${words} (${checkout})`,
+    command: [process.execPath, join(checkout, "bin/ovn-ic"), ...words.split(" ")],
+    environment,
+    exitStatus: words.includes("--dry-run") ? PENDING_CHANGES_STATUS : 0,
+  });
+  const variants = [describe(root, line)];
+  if (values.against !== undefined) variants.push(describe(values.against, againstLine));
+  const times = measureCommands(variants, runs);
+  const results: { seconds: number; memory: number }[] = [];
+  for (const variant of variants) {
+    const seconds = (times.get(variant.name)?.median ?? Number.NaN) / 1000;
+    results.push({ seconds, memory: await measurePeakMemory(variant) });
+  }
+  const cells = results.flatMap(({ seconds, memory }) => [seconds.toFixed(2), memory.toFixed(0)]);
+  const [own, other] = results;
+  if (own === undefined || other === undefined) return cells;
+  return [...cells, (own.seconds / other.seconds).toFixed(2), (own.memory / other.memory).toFixed(2)];
+}
+
+async function printTable(sandbox: Sandbox, tenants: number): Promise<void> {
+  const comparison = ["against: s", "against: MiB", "time ratio", "memory ratio"];
+  const columns = ["s", "MiB", ...(values.against === undefined ? [] : comparison)];
+  console.log(`| ${tenants} tenants | ${columns.join(" | ")} |\n|---|${"--:|".repeat(columns.length)}`);
+  for (const [line, againstLine = line] of commands)
+    console.log(`| \`${line}\` | ${(await measureCells(sandbox, line, againstLine)).join(" | ")} |`);
+  console.log(`\nMachine: ${describeMachine()}; load average ${loadavg()[0]?.toFixed(1)}.\n`);
+}
+
+const runs = parseCount("--runs", values.runs, 0);
+const sizes = values.tenants.split(",").map((text) => parseCount("--tenants", text, 1));
+const commands = values.only
+  .split(",")
+  .map(
+    (name) =>
+      COMMANDS[name] ??
+      exitWithError(`--only: unknown command "${name}": expected ${Object.keys(COMMANDS).join(", ")}`),
+  );
+
+for (const tenants of sizes) {
+  const sandbox = await startSandbox({
+    azs: ZONES,
+    routes: true,
+    controllers: new Map(ZONES.map((zone) => [zone, "builtin"])),
+    ovnIc: [process.execPath, join(root, "bin/ovn-ic"), "daemon"],
+    keep: values.keep,
+  });
+  let isKept = false;
+  try {
+    await populate(sandbox, tenants);
+    if (runs > 0) await printTable(sandbox, tenants);
+    isKept = values.keep;
+  } finally {
+    if (!isKept) await sandbox.stop();
+  }
+  if (isKept)
+    console.log(`${formatShellExports(sandbox.layout)}# To stop it: ovn-icctl sandbox --stop ${sandbox.dir}`);
+}
