@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { DatabaseClients } from "../harness/databases/database-clients.ts";
 import { getSandboxRemotes } from "../harness/databases/names.ts";
@@ -24,3 +25,13 @@ test.each(["23.03.1", "26.03.1"] as const)(
     );
   },
 );
+
+test("ctl commands keep working after the ovn-nbctl daemon was killed", async () => {
+  const lab = await startLab("26.03.1", ["az1"]);
+  onTestFinished(() => lab.stop());
+  await lab.run(["az1 ls-add first"]);
+  const pidfile = `${lab.sandbox.azs.get("az1")?.dir}/ovn-nbctl.pid`;
+  process.kill(Number(readFileSync(pidfile, "utf8")), "SIGKILL");
+  await lab.run(["az1 ls-add second"]);
+  expect(await lab.query("az1 ls-list")).toMatch(/^\S+ \(first\)\n\S+ \(second\)\n$/);
+});

@@ -6,6 +6,7 @@
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { JsonValue } from "ovsdb-client-ts";
+import { ConnectionError } from "ovsdb-client-ts";
 import { ROUTE_TABLES } from "#core/analysis/explain/index";
 import { dumpDatabase } from "#core/deployment/state/database-dump";
 import { FleetState } from "#core/deployment/state/fleet-state";
@@ -231,9 +232,9 @@ export class Lab {
     const zone = getDatabaseZone(database);
     // ovn-ic-nbctl and ovn-ic-sbctl have no daemon mode.
     if (zone === null) return this.#shell(zone).run([program, ...words]);
+    const sandboxZone = this.#findZone(zone);
     let ctl = this.#ctls.get(database);
     if (ctl === undefined) {
-      const sandboxZone = this.#findZone(zone);
       ctl = UpstreamDaemon.start(
         this.#shell(zone),
         [program],
@@ -246,8 +247,15 @@ export class Lab {
     // The daemon answers from its replica, which can lag. The server sends all pending updates before it replies to
     // a transaction, even if the transaction is aborted.
     const global = GLOBAL_TABLES[toDatabaseName(database)];
-    await daemon.run("run", ["--dry-run", "set", global, ".", "external_ids:barrier=true"]);
-    return daemon.run("run", words);
+    try {
+      await daemon.run("run", ["--dry-run", "set", global, ".", "external_ids:barrier=true"]);
+      return await daemon.run("run", words);
+    } catch (error) {
+      if (!(error instanceof ConnectionError)) throw error;
+      // The daemon of ovn-nbctl 26.03.1 occasionally exits. The next command starts a new daemon.
+      if (this.#ctls.get(database) === ctl) this.#ctls.delete(database);
+      return this.#shell(zone).run([program, ...words], getZoneEnv(sandboxZone));
+    }
   }
 
   async #expandUuidPlaceholders(command: string): Promise<string> {
