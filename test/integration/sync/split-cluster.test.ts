@@ -1,4 +1,5 @@
 /** The remotes of an IC database belong to different clusters, and only one has the zone's recorded identity. */
+import { renameSync } from "node:fs";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { Server } from "#client/test/fixtures/index";
 import {
@@ -173,13 +174,21 @@ it("a new identity is accepted although a member of the same cluster still has t
 
   const lagging = cluster.members.find((member) => member !== leader);
   await lagging?.appctl("cluster/failure-test", "stop-raft-rpc");
+  // The leader refuses new connections for a moment, so that the followers report their identities first.
+  const socket = leader.remote.slice("unix:".length);
+  renameSync(socket, `${socket}.hidden`);
   const table = IC_GLOBAL_TABLES.icNb;
   await transact(
-    leader.remote,
+    `${leader.remote}.hidden`,
     leader.database,
     { op: "delete", table, where: [] },
     { op: "insert", table, row: {} },
   );
+  await waitUntil(
+    () => getIcDatabaseIdentity(controller.view, "icNb").current !== before,
+    "the controller has received the new identity",
+  );
+  renameSync(`${socket}.hidden`, socket);
   await controller.waitUntil(
     () => getIcDatabaseIdentity(controller.view, "icNb").recorded !== before,
     deadline(),

@@ -113,17 +113,21 @@ export class ClusterSelector {
 
   /**
    * Lists the remotes whose identity is known and matches. A member counts as having the identity of its
-   * leader, because it may not have received the restore of a backup yet.
+   * leader, because it may not have received the restore of a backup yet. Until the leader has replied, a
+   * cluster has the recorded identity if any of its members has it.
    */
   #listRemotes(matches: (identity: ServerIdentity) => boolean): string[] {
     const known = this.#probes.flatMap(({ remote, result }) =>
       typeof result === "object" ? [{ remote, ...result }] : [],
     );
-    const leaders = known.filter(
-      ({ isLeader, hasQuorum, clusterId }) => isLeader && hasQuorum && clusterId !== null,
-    );
+    const representatives = [
+      ...known.filter(({ isLeader, hasQuorum }) => isLeader && hasQuorum),
+      ...known.filter(({ uuid }) => uuid === this.#recordedUuid),
+    ].filter(({ clusterId }) => clusterId !== null);
     return known
-      .filter((server) => matches(leaders.find(({ clusterId }) => clusterId === server.clusterId) ?? server))
+      .filter((server) =>
+        matches(representatives.find(({ clusterId }) => clusterId === server.clusterId) ?? server),
+      )
       .map(({ remote }) => remote);
   }
 
