@@ -57,7 +57,7 @@ export class HealthMonitor {
   readonly #clients: ClientPool;
   readonly #replicas: FleetMonitor;
   readonly #incremental: IncrementalHealth;
-  #fleet: FleetState;
+  #report: MonitorReport;
   #mutes: readonly Mute[] = [];
   /** The start of the running probe, and the end of the last one, on the clock of `performance.now`. */
   #probingSince: number | null = null;
@@ -89,12 +89,12 @@ export class HealthMonitor {
       loaded: onStateChange,
       stateChanged: onStateChange,
     });
-    this.#fleet = this.#replicas.currentFleet();
+    this.#report = this.#buildReport(this.#replicas.currentFleet());
   }
 
+  /** The results of the last evaluation. */
   get report(): MonitorReport {
-    const { health, isComplete, evaluations } = this.#incremental;
-    return { fleet: this.#fleet, health, isComplete, analyzedAt: this.#analyzedAt.epoch, evaluations };
+    return this.#report;
   }
 
   /** Runs until `signal` is aborted. `onUpdate` is called whenever the results may have changed. */
@@ -109,6 +109,11 @@ export class HealthMonitor {
   /** Closes the connections. */
   close(): Promise<void> {
     return this.#clients.close();
+  }
+
+  #buildReport(fleet: FleetState): MonitorReport {
+    const { health, isComplete, evaluations } = this.#incremental;
+    return { fleet, health, isComplete, analyzedAt: this.#analyzedAt.epoch, evaluations };
   }
 
   /** Avoids evaluating all domains again for each database that arrives. */
@@ -165,12 +170,13 @@ export class HealthMonitor {
     const incremental = this.#incremental;
     while (!signal.aborted) {
       const probeTime = performance.now() - (this.#probingSince ?? Number.NEGATIVE_INFINITY);
-      this.#fleet = this.#replicas.currentFleet();
-      incremental.evaluate(this.#fleet, this.#mutes, probeTime * MAX_SHARE_OF_PROBE_TIME);
+      const fleet = this.#replicas.currentFleet();
+      incremental.evaluate(fleet, this.#mutes, probeTime * MAX_SHARE_OF_PROBE_TIME);
       const wait = Math.min(incremental.dueAt - performance.now(), this.#options.interval);
       if (incremental.isComplete)
         this.#advanceAnalysisTime(Math.min(this.#probedAt, incremental.outdatedSince));
-      onUpdate(this.report);
+      this.#report = this.#buildReport(fleet);
+      onUpdate(this.#report);
       if (wait > 0)
         await interruptibleSleep(wait, signal, (wake) => {
           this.#wakeEvaluation = wake;
