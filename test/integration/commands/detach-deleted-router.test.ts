@@ -72,6 +72,28 @@ test("keeps a transit router port with the default name if its chassis is in ano
   expect(await run("detach az1/vpc tr1 --yes")).toMatchObject(NO_CHANGES);
 });
 
+test("attach and detach keep another zone's transit router port that has the same default name", async () => {
+  const { sandbox, run, succeed, edit } = await startZones({}, { schemas: writeNewestSchemas() });
+  await succeed("nbctl tr-add tr1");
+  await succeed("attach az1/ls1 tr1 --router-port=trp-tr1-az2-vpc --address=10.0.1.254/24 --yes");
+  const expectPortKept = async () => {
+    expect((await run("detach az2/vpc tr1 --dry-run")).stdout).toBe("No changes.\n");
+    expect(await run("attach az2/vpc tr1 --gateway=gw2 --dry-run --force")).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("port trp-tr1-az2-vpc on tr1 belongs to zone az1"),
+    });
+  };
+  await expectPortKept();
+  // Without its chassis, only the connection in az1 shows the port's zone.
+  await succeed("nbctl set Transit_Router_Port trp-tr1-az2-vpc chassis=deleted");
+  await edit("lr-del vpc -- ls-add vpc");
+  await expectPortKept();
+  await edit("ls-del vpc");
+  expect(await run("detach az2/vpc tr1 --yes")).toMatchObject(NO_CHANGES);
+  await succeed("detach az1/ls1 tr1 --yes");
+  expect(await selectRows(sandbox, "ic.nb", "Transit_Router_Port", "name")).toEqual([]);
+});
+
 test("fails if a zone that may have the router cannot be read, even with --force", async () => {
   const { sandbox, run } = await startZones();
   for (const target of ["az2/vpc", "vpc"])

@@ -2,7 +2,6 @@
 
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
-import { isLocalChassis } from "#core/model/index";
 import { findClosestMatch } from "#core/util/nearest";
 import type { Problem } from "#core/util/problem";
 import { requireAddressPool } from "../ipam/reservations.ts";
@@ -12,7 +11,12 @@ import { buildReservationEdit, getReservationOwner } from "./attachment-context.
 import { getDefaultPortNames } from "./port-names.ts";
 import type { RouterLink } from "./router-spec.ts";
 import { removeTransitRouterPort } from "./transit-router.ts";
-import { choosePeerPortName, isTransitRouter, listTransitRouterPorts } from "./transit-router-ports.ts";
+import {
+  choosePeerPortName,
+  isTransitRouter,
+  listOwnTransitRouterPorts,
+  listPeerPorts,
+} from "./transit-router-ports.ts";
 
 interface Leftovers {
   /** The edits that remove the router's rows. Empty if there are no such rows. */
@@ -134,18 +138,10 @@ function findTransitRouterLeftovers(
   const { session, zone, nb } = context;
   // Only SB shows which ports are in this zone.
   session.openZone("sb", zone);
-  const view = session.fleet().zones.get(zone)?.view;
   const defaultName = choosePeerPortName(context, transit);
-  const connected = new Set([
-    ...[...nb.table("Logical_Switch_Port")].map(({ options }) => options.get("router-port")),
-    ...[...nb.table("Logical_Router_Port")].map(({ peer }) => peer),
-  ]);
-  const unconnected = listTransitRouterPorts(context, transit)
-    // The name decides only if the chassis is gone, because eu/west-r1 and eu-west/r1 have the same default name.
-    .filter(({ name, chassis }) =>
-      view?.sbIndexes.chassisByName.has(chassis) ? isLocalChassis(view, chassis) : name === defaultName,
-    )
-    .flatMap(({ name }) => (connected.has(name) ? [] : name));
+  const unconnected = listOwnTransitRouterPorts(context, transit).filter(
+    (name) => listPeerPorts(nb, name).length === 0,
+  );
   // For a router, `routerPort` is its own deleted port, and the port of the transit router has the default name.
   const own = [routerPort, defaultName].find((name) => name !== undefined && unconnected.includes(name));
   if (own === undefined) return { edits: [], otherPorts: unconnected };

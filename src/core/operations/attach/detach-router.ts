@@ -1,6 +1,5 @@
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
-import { isLocalChassis } from "#core/model/index";
 import type { ChangeOptions, ChangeSession } from "../pipeline/index.ts";
 import { applyChange } from "../pipeline/index.ts";
 import { removeAttachment } from "./attach.ts";
@@ -20,7 +19,8 @@ import {
   findPeeredRouterPort,
   isLogicalRouter,
   isTransitRouter,
-  listTransitRouterPorts,
+  listOwnTransitRouterPorts,
+  listPeerPorts,
 } from "./transit-router-ports.ts";
 
 /**
@@ -82,7 +82,9 @@ function planTransitRouterDetach(
   const { zone, router: name } = context;
   const isRouter = isLogicalRouter(context);
   const port = isRouter ? choosePeerPortName(context, tr) : choosePortForSwitch(context, tr, options);
-  requirePort(context, tr, options.routerPort, listRemovablePorts(context, tr, isRouter));
+  const removable = listRemovablePorts(context, tr, isRouter);
+  const selectable = isRouter ? [findPeeredRouterPort(context, tr)?.name ?? []].flat() : removable;
+  requirePort(context, tr, options.routerPort, selectable);
   const disconnect = isRouter ? disconnectRouter : disconnectSwitch;
   const own: DatabaseEdit<"nb"> = { database: "nb", zone, fill: (txn) => disconnect(txn, name, port) };
   const icEdit: DatabaseEdit<"icNb"> = {
@@ -90,26 +92,22 @@ function planTransitRouterDetach(
     zone: null,
     fill: (txn) => removeTransitRouterPort(txn, tr, port),
   };
-  return [own, icEdit];
+  return removable.includes(port) ? [own, icEdit] : [own];
 }
 
-/** Returns the names that --router-port accepts for a transit router. */
+/**
+ * Lists the zone's transit router ports that no other router or switch uses. This includes unconnected ports, which an
+ * interrupted command can leave.
+ */
 function listRemovablePorts(context: AttachmentContext, tr: string, isRouter: boolean): string[] {
-  if (isRouter) return [findPeeredRouterPort(context, tr)?.name ?? []].flat();
-  const { zone, router: name, nb, session } = context;
-  const view = session.fleet().zones.get(zone)?.view ?? null;
-  const ownPorts = nb.table("Logical_Switch").index(["name"]).get(name)?.ports ?? [];
-  return listTransitRouterPorts(context, tr)
-    .filter((port) => {
-      const peers = [...nb.table("Logical_Switch_Port")].filter(
-        ({ options }) => options.get("router-port") === port.name,
-      );
-      if (peers.length > 0) return peers.some(({ _uuid }) => ownPorts.includes(_uuid));
-      // An interrupted command can leave an unconnected port in this zone.
-      const peer = view?.nbIndexes.routerPortByName.get(port.name)?.peer ?? null;
-      return view !== null && isLocalChassis(view, port.chassis) && peer === null;
-    })
-    .map((port) => port.name);
+  const { router: name, nb } = context;
+  const row = isRouter
+    ? nb.table("Logical_Router").index(["name"]).get(name)
+    : nb.table("Logical_Switch").index(["name"]).get(name);
+  const ownPorts = new Set<string>(row?.ports);
+  return listOwnTransitRouterPorts(context, tr).filter((port) =>
+    listPeerPorts(nb, port).every(({ _uuid }) => ownPorts.has(_uuid)),
+  );
 }
 
 /** @throws PreconditionError if `port` is given and is not one of `names` */

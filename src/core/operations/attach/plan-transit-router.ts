@@ -21,6 +21,7 @@ import {
   findPeeredRouterPort,
   isLogicalRouter,
   listTransitRouterPorts,
+  rejectForeignPort,
 } from "./transit-router-ports.ts";
 
 /**
@@ -58,6 +59,7 @@ function planSwitchLink(context: AttachmentContext, tr: string, options: AttachR
   const { zone, router: name, nb } = context;
   const { address, mac, gateway } = normalizeSpec(options);
   const port = choosePortForSwitch(context, tr, options);
+  rejectForeignPort(context, tr, port, "choose another name with --router-port");
   const existing = [...nb.table("Logical_Switch_Port")].find(
     (candidate) => candidate.options.get("router-port") === port,
   );
@@ -90,6 +92,11 @@ function planRouterLink(context: AttachmentContext, tr: string, options: AttachR
   const { address, mac, gateway } = normalizeSpec(options);
   const own = findPeeredRouterPort(context, tr);
   const peer = choosePeerPortName(context, tr);
+  const hint =
+    own === undefined
+      ? `rename ${router}, because the port is named after its zone and router`
+      : `detach ${router} first`;
+  rejectForeignPort(context, tr, peer, hint);
   const [row, duplicate] = nb.table("Logical_Router").index(["name"]).find(router);
   if (row === undefined || duplicate !== undefined)
     throw new PreconditionError(`expected exactly one router named ${router} in zone ${zone}`);

@@ -23,3 +23,11 @@ export function getDefaultPortNames(
     switchPort: `lsp-${transit}-${zone}-${router.name}`,
   };
 }
+
+/**
+ * Returns the default name of the transit router port for a router or switch. The name does not identify the zone:
+ * it is the same for eu/west-r1 and eu-west/r1.
+ */
+export function getDefaultTransitRouterPortName(zone: string, router: string, transit: string): string {
+  return `trp-${transit}-${zone}-${router}`;
+}

@@ -1,8 +1,11 @@
 // Finds the transit router port that is connected to a zone's router or switch.
 
 import { PreconditionError } from "#core/model/database-edit";
+import { isLocalChassis } from "#core/model/index";
 import type { TransitRouterPort } from "#core/schema/ic-nb";
+import type { OpenDatabase } from "../pipeline/index.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
+import { getDefaultTransitRouterPortName } from "./port-names.ts";
 import type { RouterLink } from "./router-spec.ts";
 
 export function isTransitRouter({ icNb }: AttachmentContext, name: string): boolean {
@@ -35,9 +38,64 @@ export function listTransitRouterPorts({ icNb }: AttachmentContext, tr: string):
   return (router?.ports ?? []).flatMap((uuid) => icNb.table("Transit_Router_Port").get(uuid) ?? []);
 }
 
+/** Lists the switch ports and router ports that are connected to the router port with this name. */
+export function listPeerPorts(nb: Pick<OpenDatabase<"nb">, "table">, port: string) {
+  return [
+    ...[...nb.table("Logical_Switch_Port")].filter(({ options }) => options.get("router-port") === port),
+    ...[...nb.table("Logical_Router_Port")].filter(({ peer }) => peer === port),
+  ];
+}
+
+/**
+ * Returns the zones to which a transit router port belongs: the zone of its chassis or, if that is unknown, the zones
+ * in which the port is connected. Without either, the port belongs to the unreadable zones that it is named after.
+ */
+function listPortZones(
+  context: AttachmentContext,
+  tr: string,
+  { name, chassis }: TransitRouterPort,
+): string[] {
+  const fleet = context.session.fleet();
+  const zones = [...fleet.zones.values()];
+  const gateway = fleet.ic.icSbIndexes.gatewayByName.get(chassis);
+  const hosting = zones.filter(({ view, row }) =>
+    view === null
+      ? row !== undefined && gateway?.availability_zone === row._uuid
+      : isLocalChassis(view, chassis),
+  );
+  if (hosting.length > 0) return hosting.map((zone) => zone.name);
+  const connected = zones.filter(({ rows }) => rows !== null && listPeerPorts(rows.nb, name).length > 0);
+  if (connected.length > 0) return connected.map((zone) => zone.name);
+  return zones
+    .flatMap((zone) => (zone.view === null ? zone.name : []))
+    .filter((zone) => name.startsWith(getDefaultTransitRouterPortName(zone, "", tr)));
+}
+
+/**
+ * Lists the names of the transit router ports that belong only to the router's zone. The router's default name decides
+ * only for a port that belongs to no zone.
+ */
+export function listOwnTransitRouterPorts(context: AttachmentContext, tr: string): string[] {
+  const defaultName = getDefaultTransitRouterPortName(context.zone, context.router, tr);
+  return listTransitRouterPorts(context, tr)
+    .filter((port) => {
+      const zones = listPortZones(context, tr, port);
+      return zones.length === 0 ? port.name === defaultName : zones.every((zone) => zone === context.zone);
+    })
+    .map(({ name }) => name);
+}
+
+/** @throws PreconditionError with `hint` if the transit router has a port with this name in another zone */
+export function rejectForeignPort(context: AttachmentContext, tr: string, name: string, hint: string): void {
+  const port = listTransitRouterPorts(context, tr).find((candidate) => candidate.name === name);
+  const other = port && listPortZones(context, tr, port).find((zone) => zone !== context.zone);
+  if (other !== undefined)
+    throw new PreconditionError(`port ${name} on ${tr} belongs to zone ${other}`, { hints: [hint] });
+}
+
 /**
  * Returns the name of the transit router port that is connected to a switch. If there is no such port,
- * returns a globally unique name for a new port.
+ * returns the name for a new port.
  */
 export function choosePortForSwitch(
   context: AttachmentContext,
@@ -49,7 +107,7 @@ export function choosePortForSwitch(
   const known = (nb.table("Logical_Switch").index(["name"]).find(name)[0]?.ports ?? [])
     .map((uuid) => nb.table("Logical_Switch_Port").get(uuid)?.options.get("router-port"))
     .find((port) => port !== undefined && ports.includes(port));
-  return routerPort ?? known ?? `trp-${tr}-${zone}-${name}`;
+  return routerPort ?? known ?? getDefaultTransitRouterPortName(zone, name, tr);
 }
 
 /**
@@ -58,7 +116,7 @@ export function choosePortForSwitch(
  */
 export function choosePeerPortName(context: AttachmentContext, tr: string): string {
   const { zone, router: name } = context;
-  return findPeeredRouterPort(context, tr)?.peer ?? `trp-${tr}-${zone}-${name}`;
+  return findPeeredRouterPort(context, tr)?.peer ?? getDefaultTransitRouterPortName(zone, name, tr);
 }
 
 export function findPeeredRouterPort(context: AttachmentContext, tr: string) {
