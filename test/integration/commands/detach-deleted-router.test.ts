@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { runOvnIc } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
-import { selectRows, startTwoZones } from "#test/harness/zones/zones";
+import { selectRows, startTwoSyncedZones, startTwoZones } from "#test/harness/zones/zones";
 
 const NO_CHANGES = {
   status: 0,
@@ -53,6 +53,36 @@ test("removes a port with another name only if --router-port selects it", async 
   expect(await listPorts()).toContain("ts1-az2");
   await succeed("detach az2/lr1 ts1 --router-port lr1-ts1 --yes");
   expect(await listPorts()).not.toContain("ts1-az2");
+});
+
+test("after the transit switch is deleted, removes only the router ports that belonged to it", async () => {
+  const { sandbox, run, succeed, edit } = await startZones();
+  const listRouterPorts = async () =>
+    (await selectRows(sandbox, "az2.nb", "Logical_Router_Port", "name")).flat();
+  await succeed("attach az2/vpc ts1 --router-port=lrp-vpc-ts2 --yes");
+  // The port has the default name for ts2, but it is in use.
+  expect(await succeed("detach az2/vpc ts2 --yes")).toMatchObject({
+    stdout: "No changes.\n",
+    stderr: expect.stringMatching(/transit switch "ts2" does not exist.*did you mean "ts1"/s),
+  });
+  expect(await run("detach az2/lr1 ls1 --yes")).toMatchObject({ status: 1 });
+  await succeed("nbctl ts-del ts1");
+  await edit("set Logical_Router_Port lrp-vpc-ts2 name=lrp-vpc-ts1");
+  expect(await run("detach az2/vpc ts1 --yes --force --ic-nb-db=unix:/nowhere")).toMatchObject({ status: 1 });
+  await succeed("detach az2/vpc ts1 --yes");
+  expect((await succeed("detach az2/lr1 ts1 --yes")).stderr).toContain("ts1 --router-port lr1-ts1");
+  expect(await listRouterPorts()).toEqual(["lr1-ls1", "lr1-ts1"]);
+  await succeed("detach az2/lr1 ts1 --router-port lr1-ts1 --yes");
+  expect((await succeed("detach az2/lr1 ts1 --router-port lr1-ts1 --yes")).stdout).toBe("No changes.\n");
+  expect(await listRouterPorts()).toEqual(["lr1-ls1"]);
+});
+
+test("selects a port with any name while the zone still has its copy of the deleted transit switch", async () => {
+  const sandbox = await startTwoSyncedZones();
+  await sandbox.run("ovn-ic-nbctl", ["ts-del", "ts1"]);
+  const { stdout } = await runOvnIc(sandbox, "detach", "az2/lr1", "ts1", "--dry-run");
+  expect(stdout).toContain("- Logical_Router_Port lr1-ts1");
+  expect(stdout).toContain("- Logical_Switch_Port ts1-az2");
 });
 
 test("removes the transit router port of a deleted router", async () => {

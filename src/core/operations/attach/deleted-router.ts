@@ -29,28 +29,41 @@ interface Leftovers {
 export function planLeftoverRemoval(context: AttachmentContext, link: RouterLink): ChangeRequest {
   const { zone, router, nb } = context;
   const { edits, otherPorts } = findLeftovers(context, link);
-  const closest = findClosestMatch(
-    router,
-    [...nb.table("Logical_Router")].map(({ name }) => name),
-  );
   const warnings: Problem[] = [
     {
       zone,
       text: `router "${router}" does not exist`,
-      hints: closest === undefined || edits.length > 0 ? [] : [`did you mean "${closest}"?`],
+      hints: edits.length > 0 ? [] : suggestClosestName(router, nb.table("Logical_Router")),
     },
     ...otherPorts.map((port) => ({
       zone,
       text: `the unused connection to ${link.transit} through router port ${port} is not removed`,
-      hints: [
-        {
-          text: `if it belonged to ${router}`,
-          argv: ["ovn-icctl", "detach", `${zone}/${router}`, link.transit, "--router-port", port],
-        },
-      ],
+      hints: [formatRemovalHint(context, link, port, router)],
     })),
   ];
   return { edits, warnings };
+}
+
+/** Returns a hint with the row name that is closest to a misspelled name, if there is one. */
+export function suggestClosestName(name: string, rows: Iterable<{ readonly name: string }>): string[] {
+  const closest = findClosestMatch(
+    name,
+    Array.from(rows, (row) => row.name),
+  );
+  return closest === undefined ? [] : [`did you mean "${closest}"?`];
+}
+
+/** Formats the hint for a port that may have belonged to the router or switch named `deleted`. */
+export function formatRemovalHint(
+  { zone, router }: AttachmentContext,
+  { transit }: RouterLink,
+  port: string,
+  deleted: string,
+) {
+  return {
+    text: `if it belonged to ${deleted}`,
+    argv: ["ovn-icctl", "detach", `${zone}/${router}`, transit, "--router-port", port],
+  };
 }
 
 /**

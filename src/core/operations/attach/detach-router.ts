@@ -1,6 +1,6 @@
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
-import type { ChangeOptions, ChangeSession } from "../pipeline/index.ts";
+import type { ChangeOptions, ChangeRequest, ChangeSession } from "../pipeline/index.ts";
 import { applyChange } from "../pipeline/index.ts";
 import { removeAttachment } from "./attach.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
@@ -11,6 +11,7 @@ import {
   resolveAttachmentContext,
 } from "./attachment-context.ts";
 import { findFormerZone, planLeftoverRemoval } from "./deleted-router.ts";
+import { isMissingSwitch, planMissingSwitchDetach } from "./deleted-switch.ts";
 import type { RouterChangeResult, RouterLink } from "./router-spec.ts";
 import { disconnectRouter, disconnectSwitch, removeTransitRouterPort } from "./transit-router.ts";
 import {
@@ -25,11 +26,11 @@ import {
 
 /**
  * Detaches a router from a transit switch or transit router, like `ovn-icctl detach`. Deletes its ports there, or
- * only `link.routerPort`, and releases their addresses. If the router no longer exists, removes the ports and
- * reservations that it has left behind, and adds a warning to the plan.
+ * only `link.routerPort`, and releases their addresses. If the router or the transit switch no longer exists, removes
+ * the ports and reservations that it has left behind, and adds a warning to the plan.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
- * @throws ProblemError if the zone is unknown or cannot be read, or if the router exists and another name is unknown
+ * @throws ProblemError if the zone is unknown or cannot be read, or if `link.routerPort` is not on an existing `link.transit`
  * @example await detachRouter(session, { zone: "az1", router: "lr1", transit: "ts1" });
  */
 export async function detachRouter(
@@ -38,18 +39,19 @@ export async function detachRouter(
   options: ChangeOptions = {},
 ): Promise<RouterChangeResult> {
   const context = await resolveAttachmentContext(session, link, () => findFormerZone(session, link));
-  const plan = isTransitRouter(context, link.transit) ? planTransitRouterDetach : planSwitchDetach;
   const scopes = [{ zone: context.zone, transit: link.transit }];
-  const result = await applyChange(
-    session,
-    () =>
-      // `openZone` throws if the zone has become unreadable, because outdated rows do not prove a deletion.
-      hasRouterOrSwitch(session.openZone("nb", context.zone), context.router)
-        ? { edits: plan(context, link.transit, link), scopes }
-        : { ...planLeftoverRemoval(context, link), scopes },
-    options,
-  );
+  const result = await applyChange(session, () => ({ ...planDetach(context, link), scopes }), options);
   return { ...result, zone: context.zone, router: context.router };
+}
+
+function planDetach(context: AttachmentContext, link: RouterLink): ChangeRequest {
+  const { session, zone, router } = context;
+  const { transit } = link;
+  // `openZone` throws if the zone has become unreadable, because outdated rows do not prove a deletion.
+  if (!hasRouterOrSwitch(session.openZone("nb", zone), router)) return planLeftoverRemoval(context, link);
+  if (isTransitRouter(context, transit)) return { edits: planTransitRouterDetach(context, transit, link) };
+  if (isMissingSwitch(context, transit)) return planMissingSwitchDetach(context, link);
+  return { edits: planSwitchDetach(context, transit, link) };
 }
 
 function planSwitchDetach(

@@ -1,0 +1,68 @@
+// Finds and removes the router ports that remain if a transit switch is deleted before its routers are detached.
+
+import type { DatabaseEdit } from "#core/model/database-edit";
+import type { ChangeRequest } from "../pipeline/index.ts";
+import type { AttachmentContext } from "./attachment-context.ts";
+import { readAttachment } from "./attachment-context.ts";
+import { formatRemovalHint, suggestClosestName } from "./deleted-router.ts";
+import { getDefaultPortNames } from "./port-names.ts";
+import type { RouterLink } from "./router-spec.ts";
+import { listPeerPorts } from "./transit-router-ports.ts";
+
+/**
+ * Checks that a name refers to neither a transit switch nor an ordinary switch of the zone.
+ *
+ * @throws ProblemError if IC-NB is unreadable
+ */
+export function isMissingSwitch({ session, nb }: AttachmentContext, name: string): boolean {
+  const local = nb.table("Logical_Switch").index(["name"]).find(name);
+  return (
+    session.icNb.table("Transit_Switch").index(["name"]).count(name) === 0 &&
+    local.every(({ other_config }) => other_config.has("interconn-ts"))
+  );
+}
+
+/**
+ * Plans the removal of a router's ports on a transit switch that does not exist. A port must still be connected to the
+ * zone's copy of the switch, or be unconnected and have the default name or the name `link.routerPort`.
+ */
+export function planMissingSwitchDetach(context: AttachmentContext, link: RouterLink): ChangeRequest {
+  const { zone, nb, icNb } = context;
+  const { transit, routerPort } = link;
+  const { router, localSwitch, ports } = readAttachment(context, transit);
+  const attached = ports.filter(({ router: { name } }) => name === (routerPort ?? name));
+  const routerPorts = nb.table("Logical_Router_Port");
+  const unconnected = router.ports
+    .flatMap((uuid) => routerPorts.get(uuid) ?? [])
+    .filter(({ peer }) => peer === null || routerPorts.index(["name"]).count(peer) === 0)
+    .filter(({ name }) => listPeerPorts(nb, name).length === 0);
+  const ownName = routerPort ?? getDefaultPortNames(zone, router, transit).routerPort;
+  const own = [...attached.map((pair) => pair.router), ...unconnected.filter(({ name }) => name === ownName)];
+  const removal: DatabaseEdit<"nb"> = {
+    database: "nb",
+    zone,
+    fill: (txn) => {
+      for (const { _uuid } of own) txn.mutate("Logical_Router", router._uuid, "ports", "delete", [_uuid]);
+      // The controller can delete its copy of the switch at any time.
+      if (txn.get("Logical_Switch", localSwitch._uuid) === undefined) return;
+      for (const pair of attached)
+        txn.mutate("Logical_Switch", localSwitch._uuid, "ports", "delete", [pair.switch._uuid]);
+    },
+  };
+  const transits = [...icNb.table("Transit_Switch"), ...icNb.table("Transit_Router")];
+  const warnings = [
+    {
+      zone,
+      text: `transit switch "${transit}" does not exist`,
+      hints: own.length > 0 ? [] : suggestClosestName(transit, transits),
+    },
+    ...unconnected
+      .filter((port) => !own.includes(port))
+      .map(({ name }) => ({
+        zone,
+        text: `unconnected port ${name} of router ${router.name} is not removed`,
+        hints: [formatRemovalHint(context, link, name, transit)],
+      })),
+  ];
+  return { edits: [removal], warnings };
+}
