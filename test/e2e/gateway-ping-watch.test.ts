@@ -187,6 +187,17 @@ describe.each(RELEASES)("gateway ping --watch on OVN %s", (release) => {
     await expectNoAlarm(1);
   });
 
+  scenario("reports unknown while an SB on a Unix socket is frozen", "23.03.1", async () => {
+    const pid = oracle.lab.sandbox.processes.get("az1/sb")?.pid;
+    if (pid == null) throw new Error("the SB of az1 is not running");
+    process.kill(pid, "SIGSTOP");
+    onTestFinished(() => void process.kill(pid, "SIGCONT"));
+    await watcher.waitForStates("unknown", { "az2-gw1": "unknown" });
+    expect(watcher.log).toContain("cannot probe: cannot read the zone's SB");
+    process.kill(pid, "SIGCONT");
+    await waitForTunnel("up");
+  });
+
   scenario("reports unknown while ovn-remote is unusable", null, async () => {
     for (const remote of ["unix:/nonexistent", "invalid"]) {
       await gateway.setExternalId("ovn-remote", remote);

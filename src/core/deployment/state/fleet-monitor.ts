@@ -32,6 +32,7 @@ import { createEmptyRowSource, FleetState } from "./fleet-state.ts";
 import type { DatabaseLookups, FleetLookups } from "./row-lookups.ts";
 import { toMonitorCondition } from "./row-lookups.ts";
 import type { DatabaseSelection, TableSelection } from "./table-selection.ts";
+import { getUnavailableReason } from "./unavailable-reason.ts";
 
 /** Identifies a monitored database. */
 export interface DatabaseId {
@@ -307,9 +308,8 @@ export class MonitoredDatabase implements DatabaseId {
 
   /** Why the database is unavailable; null if it is in sync. */
   get unavailableReason(): string | null {
-    if (this.#replica === null) return "no remote configured";
-    if (this.#replica.complete) return null;
-    return this.connectionError ?? "no response yet";
+    if (this.#client === null || this.#replica === null) return "no remote configured";
+    return getUnavailableReason(this.#replica, this.#client.session);
   }
 
   /** The database's dump, without any rows. Use `rows` to get the contents. */

@@ -1,6 +1,7 @@
 import type { TlsOptions } from "ovsdb-client-ts";
 import { ClientPool } from "#core/deployment/state/client-pool";
 import type { DatabaseEndpoint } from "#core/deployment/state/endpoints";
+import { getUnavailableReason } from "#core/deployment/state/unavailable-reason";
 import { ProblemError } from "#core/util/problem";
 import type { LocalGateway } from "../local-gateway.ts";
 import {
@@ -14,6 +15,8 @@ import { buildZoneDirectory, findPingTargets, replicateTransitPorts, replicateZo
 
 /** Limits the wait for the first load. A database that takes longer is unreadable until it has loaded. */
 const INITIAL_LOAD_TIMEOUT_MS = 2000;
+/** The default for TCP. A Unix socket has no inactivity probe by default, so a frozen server would stay connected. */
+const INACTIVITY_PROBE_INTERVAL_MS = 5000;
 
 /** The connection settings of a watcher. */
 export interface GatewayReplicaOptions {
@@ -42,7 +45,7 @@ export class GatewayReplicas {
   #view: GatewayView | null = null;
 
   constructor({ sb }: LocalGateway, options: GatewayReplicaOptions) {
-    this.#pool = new ClientPool(options);
+    this.#pool = new ClientPool(options, INACTIVITY_PROBE_INTERVAL_MS);
     this.#sbRemotes = sb.remotes;
     this.#clients = {
       sb: this.#pool.open("sb", { ...sb, tls: { ...sb.tls, ...options.sbTls } }),
@@ -72,8 +75,7 @@ export class GatewayReplicas {
 
   /** Returns the reason why a database is unreadable, or null if its replica is complete. */
   getFailure(database: "sb" | "icSb" | "vswitch"): string | null {
-    if (this.#replicas[database].complete) return null;
-    return this.#clients[database].session.lastError?.message ?? "no response yet";
+    return getUnavailableReason(this.#replicas[database], this.#clients[database].session);
   }
 
   /**
