@@ -15,6 +15,7 @@ import { INSTALL_TIMEOUT_MS } from "../harness/programs/ovn-sid.ts";
 import { PingWatcher } from "../harness/programs/ping-watcher.ts";
 import { runOrThrow } from "../harness/programs/process.ts";
 import { expectEventually, waitUntil } from "../harness/wait.ts";
+import { WriteRecorder } from "../harness/write-recorder.ts";
 
 const RUNS_ALL_SCENARIOS = process.env.OVSDB_TEST_ALL_PINGS !== undefined;
 const RELEASES: readonly OvnRelease[] = ["23.03.1", "26.03.1"];
@@ -114,6 +115,24 @@ describe.each(RELEASES)("gateway ping --watch on OVN %s", (release) => {
       repair();
       await waitForTunnel("up");
     });
+
+  scenario("writes to neither SB nor IC-SB", "26.03.1", async () => {
+    const recorder = new WriteRecorder();
+    await watcher.stop();
+    // ovn-controller follows ovn-remote too, and would write through the proxy. Its flows stay installed.
+    await gateway.killController();
+    onTestFinished(async () => {
+      await gateway.setExternalId("ovn-remote", gateway.zone.sb);
+      await gateway.startController();
+      await oracle.change([]);
+    });
+    await gateway.setExternalId("ovn-remote", await recorder.intercept(gateway.zone.sb));
+    watcher = await PingWatcher.start(gateway, await recorder.intercept(oracle.lab.sandbox.icSb));
+    await waitForTunnel("up");
+    await waitUntil(async () => (await watcher.scrape()).includes('remote_az="az2"'), "IC-SB is loaded");
+    await watcher.stop();
+    recorder.expectNoWrites();
+  });
 
   scenario("stays up when only IPv6 of the second tenant works", "26.03.1", async () => {
     await changeUntilTestEnds(

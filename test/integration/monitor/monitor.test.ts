@@ -10,6 +10,7 @@ import type { RunningMonitor } from "#test/harness/programs/monitor";
 import { startMonitor } from "#test/harness/programs/monitor";
 import { createRandom, pickRandom, SEED } from "#test/harness/random";
 import { expectEventually, WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
+import { WriteRecorder } from "#test/harness/write-recorder";
 import { shareTenants } from "#test/harness/zones/tenants";
 import { PUBLIC_NETWORK_COMMANDS, TENANT_CHANGES } from "../scope/tenant-changes.ts";
 
@@ -133,9 +134,16 @@ function countKeys(keys: readonly string[]): Record<string, number> {
   return Object.fromEntries(keys.map((key) => [key, keys.filter((one) => one === key).length]));
 }
 
-test(`after random changes with seed ${SEED}, the metrics equal the results of status and gateway list`, async () => {
+test(`after random changes with seed ${SEED}, the metrics equal the results of status and gateway list, and the monitor has written nothing`, async () => {
   const sandbox = await getSandbox();
-  const monitor = await startMonitor(sandbox.env, "--interval=1");
+  const recorder = new WriteRecorder();
+  const remotes = [
+    `--ic-nb-db=${await recorder.intercept(sandbox.icNb)}`,
+    `--ic-sb-db=${await recorder.intercept(sandbox.icSb)}`,
+  ];
+  for (const { name, nb, sb } of sandbox.azs.values())
+    remotes.push(`--az=${name},nb=${await recorder.intercept(nb)},sb=${await recorder.intercept(sb)}`);
+  const monitor = await startMonitor(sandbox.env, "--interval=1", ...remotes);
   const compare = async () => {
     const status: FleetStatus = JSON.parse((await runOvnIc(sandbox, "status", "--json")).stdout);
     const { ports }: GatewayList = JSON.parse((await runOvnIc(sandbox, "gateway", "list", "--json")).stdout);
@@ -174,4 +182,6 @@ test(`after random changes with seed ${SEED}, the metrics equal the results of s
   await expect.poll(compare, { timeout: WAIT_TIMEOUT_MS }).toBe(true);
   await sandbox.run("ovn-ic-nbctl", ["ts-del", pickRandom(random, tenants).transitSwitch]);
   await expect.poll(compare, { timeout: WAIT_TIMEOUT_MS }).toBe(true);
+  await monitor.stop();
+  recorder.expectNoWrites();
 });
