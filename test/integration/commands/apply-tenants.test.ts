@@ -98,10 +98,16 @@ test("export --switch and --router write a tenant's manifest that can be adopted
   });
   expect(await exportTenant("--router=az2/vpc-t8")).toEqual({ ...tenant, name: "eight" });
 
+  // Under the name of either owner, the export would replace that manifest and list the other tenant.
+  const other = { name: "ts-a", transit_switches: { "ts-a": {} } };
+  expect(await apply(other, "--yes")).toMatchObject({ status: 0 });
+  expect((await exportTenant("--switch=ts-a,ts-t8")).name).toMatch(/^ts-a-[0-9a-f]{8}$/);
+
   // Under the name of a manifest with two tenants, the export of one tenant would prune the other.
   const both = await exportTenant("--switch=ts-t8,ts-t9");
   expect(await apply(both, "--adopt", "--yes")).toMatchObject({ status: 0, stderr: "" });
   expect((await exportTenant("--switch=ts-t8")).name).toBe("ts-t8");
+  expect((await exportTenant("--switch=ts-a,ts-t8")).name).toMatch(/^ts-a-[0-9a-f]{8}$/);
   expect(await apply({ ...tenant, name: "eight" }, "--prune", "--yes")).toMatchObject({
     status: 0,
     stderr: "",

@@ -67,7 +67,7 @@ function listZoneRows(view: ZoneView, routerUuids: readonly string[]): Uuid[] {
 /**
  * Returns the name of the manifest that already owns `rows`, or else a name derived from the first transit switch.
  * The name of a manifest that also owns other rows or keys is never used, because applying the export under that name
- * would remove them.
+ * would remove them. If several manifests divide the rows, the export cannot replace any of them and gets an unused name.
  */
 export function chooseManifestName(
   fleet: FleetState,
@@ -85,18 +85,28 @@ export function chooseManifestName(
     ),
   ];
   const [inside, outside] = [new Set<string>(), new Set([DEFAULT_MANIFEST_NAME])];
+  const portOwners = new Set<string>();
   for (const [table, all] of tables)
-    for (const row of all)
-      for (const owner of listOwners(table, row)) (rows.has(row._uuid) ? inside : outside).add(owner);
-  const [owner] = [...inside].filter((name) => !outside.has(name)).sort(compareNatural);
-  if (owner !== undefined) return owner;
+    for (const row of all) {
+      const isInside = rows.has(row._uuid);
+      for (const owner of listOwners(table, row)) (isInside ? inside : outside).add(owner);
+      const creator = isInside && table.endsWith("_Port") ? getCreator(table, row) : undefined;
+      if (creator !== undefined) portOwners.add(creator);
+    }
+  // A tenant can use the transit switch of a shared manifest, but cannot list the ports of that manifest.
+  const [owner, ...others] = [...inside].filter((name) => !outside.has(name) || portOwners.has(name));
+  if (owner !== undefined && others.length === 0 && !outside.has(owner)) return owner;
   const [first = ""] = [
     domains.flatMap(({ transitSwitches }) => transitSwitches),
     domains.flatMap(({ transitRouters }) => transitRouters),
     domains.flatMap(({ routers }) => routers.flatMap(({ name }) => name ?? [])),
   ].flatMap((names) => names.sort(compareNatural));
-  const name = first.replace(/[^\w.-]/g, "_");
-  if (name === first && name !== "" && !outside.has(name)) return name;
+  const isUsed = (name: string) => inside.has(name) || outside.has(name);
+  let name = first.replace(/[^\w.-]/g, "_");
+  if (name === first && name !== "" && !isUsed(name)) return name;
   // The suffix keeps names apart that differ only in the replaced characters.
-  return `${name}-${createHash("sha256").update(first).digest("hex").slice(0, 8)}`;
+  const suffix = `-${createHash("sha256").update(first).digest("hex").slice(0, 8)}`;
+  do name += suffix;
+  while (isUsed(name));
+  return name;
 }
