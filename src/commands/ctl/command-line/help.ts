@@ -6,7 +6,12 @@ import { BATCH_OPTIONS, EXTENSION_OPTIONS, getGlobalOptions } from "./options.ts
 import type { InfoTopic } from "./settings.ts";
 
 /** Formats the output of `--help`, `--version`, `--commands` or `--options`. */
-export function formatProgramInfo(program: Program, what: InfoTopic, environment: Environment): string {
+export function formatProgramInfo(
+  program: Program,
+  what: InfoTopic,
+  environment: Environment,
+  readsConfig = false,
+): string {
   switch (what) {
     case "version":
       return formatVersion(program);
@@ -15,7 +20,7 @@ export function formatProgramInfo(program: Program, what: InfoTopic, environment
     case "options":
       return formatOptionList(program);
     case "help":
-      return formatHelp(program, environment);
+      return formatHelp(program, environment, readsConfig);
   }
 }
 
@@ -45,7 +50,7 @@ function formatOptionList({ database }: Program): string {
     .join("");
 }
 
-function formatHelp(program: Program, environment: Environment): string {
+function formatHelp(program: Program, environment: Environment, readsConfig: boolean): string {
   const { database } = program;
   return [
     `${program.name}: ${program.title}\n`,
@@ -53,7 +58,7 @@ function formatHelp(program: Program, environment: Environment): string {
     ...program.groups.filter((group) => group.heading !== null).map((group) => `\n${formatGroupHelp(group)}`),
     formatRecordHelp(program),
     database === "icNb" ? SYNC_COMMAND_HELP : "",
-    `\n${formatGeneralOptions(program, environment)}`,
+    `\n${formatGeneralOptions(program, environment, readsConfig)}`,
     OUTPUT_OPTIONS_HELP,
     formatBatchOptions(),
     formatLoggingOptions(program),
@@ -88,15 +93,20 @@ Synchronization command (use with --wait=sb):
   sync                     wait even for earlier changes to take effect
 `;
 
+const CONFIG_OPTION_HELP = `  --config=FILE               read the default DATABASE and TLS settings from FILE
+                              (default: $OVN_IC_CONFIG,
+                              ~/.config/ovn-ic/config.toml or /etc/ovn/ovn-ic.toml)
+`;
+
 const WAIT_OPTIONS_HELP = `  --no-wait, --wait=none      do not wait for OVN reconfiguration (default)
   --wait=sb                   wait for southbound database update
 `;
 
-function formatGeneralOptions({ database }: Program, environment: Environment): string {
+function formatGeneralOptions({ database }: Program, environment: Environment, readsConfig: boolean): string {
   return `Options:
   --db=DATABASE               connect to DATABASE
                               (default: ${getDefaultRemote(database, environment)})
-${database === "icNb" ? WAIT_OPTIONS_HELP : ""}  --no-leader-only            accept any cluster member, not just the leader
+${readsConfig ? CONFIG_OPTION_HELP : ""}${database === "icNb" ? WAIT_OPTIONS_HELP : ""}  --no-leader-only            accept any cluster member, not just the leader
   -t, --timeout=SECS          wait at most SECS seconds
   --dry-run                   do not commit changes to database
   --oneline                   print exactly one line of output per command
