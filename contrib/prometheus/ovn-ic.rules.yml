@@ -36,7 +36,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $value }} paths between zones are broken{{ with $labels.transit_switch }} on {{ . }}{{ end }}"
+          summary: "{{ $value }} path{{ if ne $value 1.0 }}s{{ end }} between zones {{ if eq $value 1.0 }}is{{ else }}are{{ end }} broken{{ with $labels.transit_switch }} on {{ . }}{{ end }}"
           runbook_url: docs/runbook.md#ovnicpathsbroken
 
       # A disconnected router has no paths, so none is broken. The alerts are combined as in OvnIcPathsBroken.
@@ -51,7 +51,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ with $labels.name }}a transit port of {{ . }} is{{ else }}{{ $value }} transit ports are{{ end }} disconnected"
+          summary: "{{ with $labels.name }}a transit port of {{ . }} is{{ else }}{{ $value }} transit {{ if eq $value 1.0 }}port is{{ else }}ports are{{ end }}{{ end }} disconnected"
           runbook_url: docs/runbook.md#ovnictenantdisconnected
 
       # Both ends report a tunnel, so the limit for separate alerts is twice that of OvnIcPathsBroken.
@@ -117,7 +117,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $value }} databases are down or unreachable: broken paths cannot be detected"
+          summary: "{{ $value }} {{ if eq $value 1.0 }}database is{{ else }}databases are{{ end }} down or unreachable: broken paths cannot be detected"
           runbook_url: docs/runbook.md#ovnicdatabaseunreadable
           description: >-
             {{ range $i, $d := query "topk(10, database:ovn_ic_database_unavailable:group{state='unknown'})" | sortByLabel "az" }}
@@ -166,7 +166,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} transit ports in zone {{ $labels.az }} cannot fail over"
+          summary: "{{ $value }} transit port{{ if ne $value 1.0 }}s{{ end }} in zone {{ $labels.az }} cannot fail over"
           runbook_url: docs/runbook.md#ovnicnofailover
 
       # Many zones share a CA, so a certificate is identified by its subject. A controller does not publish its subject.
@@ -189,7 +189,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} errors ({{ $labels.check }}): run ovn-icctl doctor --check {{ $labels.code }}"
+          summary: "{{ $value }} error{{ if ne $value 1.0 }}s{{ end }} ({{ $labels.check }}): run ovn-icctl doctor --check {{ $labels.code }}"
           runbook_url: docs/runbook.md#ovnicdoctorerrors
 
       - alert: OvnIcZoneUnknown
@@ -331,7 +331,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} objects fail to reconcile on {{ $labels.instance }}: see the ovn-ic log"
+          summary: "{{ $value }} {{ if eq $value 1.0 }}object fails{{ else }}objects fail{{ end }} to reconcile on {{ $labels.instance }}: see the ovn-ic log"
           runbook_url: docs/runbook.md#ovnicobjectsrefused
 
       - alert: OvnIcZoneLags
@@ -340,7 +340,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "zone {{ $labels.az }} has not acknowledged the last {{ $value }} changes: ovn-ic-nbctl --wait=sb will block"
+          summary: "zone {{ $labels.az }} has not acknowledged the last {{ if eq $value 1.0 }}change{{ else }}{{ $value }} changes{{ end }}: ovn-ic-nbctl --wait=sb will block"
           runbook_url: docs/runbook.md#ovniczonelags
 
       - alert: OvnIcTransactionsFail
@@ -358,5 +358,5 @@ groups:
         labels:
           severity: info
         annotations:
-          summary: "{{ $value }} likely configuration errors in zone {{ $labels.zone }} ({{ $labels.reason }}): run ovn-icctl sync --dry-run for details"
+          summary: "{{ $value }} likely configuration error{{ if ne $value 1.0 }}s{{ end }} in zone {{ $labels.zone }} ({{ $labels.reason }}): run ovn-icctl sync --dry-run for details"
           runbook_url: docs/runbook.md#ovnicconfigerrors

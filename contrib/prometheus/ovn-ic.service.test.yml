@@ -129,6 +129,18 @@ tests:
             exp_annotations:
               summary: "6 errors (zone-without-port): run ovn-icctl doctor --check IC0414"
               runbook_url: docs/runbook.md#ovnicdoctorerrors
+  - name: a summary uses the singular for one error
+    interval: 10s
+    input_series:
+      - { series: 'ovn_ic_doctor_findings{code="IC0412", check="port-disabled", severity="error", instance="m1"}', values: "1x60" }
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: OvnIcDoctorErrors
+        exp_alerts:
+          - exp_labels: { severity: warning, code: IC0412, check: port-disabled }
+            exp_annotations:
+              summary: "1 error (port-disabled): run ovn-icctl doctor --check IC0412"
+              runbook_url: docs/runbook.md#ovnicdoctorerrors
   - name: faults that belong to no tenant page too
     interval: 10s
     input_series:
