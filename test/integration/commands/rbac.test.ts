@@ -7,6 +7,7 @@ import type { JsonValue, OvsSchema } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { makeCertificates, startCluster, startStandalone } from "ovsdb-client-ts/testing";
 import { expect, onTestFinished, test } from "vitest";
+import { startSlowLink } from "#client/test/fixtures/index";
 import { IC_NB_UUID_KEY } from "#core/model/index";
 import { OWNER_COLUMN, RBAC_RESTRICTED_OPTION, ZONE_ROLE } from "#core/model/rbac/index";
 import type { EnableRbacSpec } from "#core/operations/rbac/enable";
@@ -229,6 +230,17 @@ test.each(RUN_ALL ? ["23.03.1", "26.03.1"] : ["23.03.1"])(
     expect(changedRows).not.toContain(null);
   },
 );
+
+test("status waits for a TLS handshake that takes more than a second", async () => {
+  const sandbox = await startTestSandbox({ rbac: true, northd: false, unrestrictedZones: [], azs: ["az1"] });
+  const { icSb, tls } = getRestrictedAccess(sandbox.layout, "az1");
+  const slow = await startSlowLink(icSb, { start: 1200 });
+  expect(
+    await runOvnIc(sandbox, "rbac", "status", `--ic-sb-db=${slow}`, ...(tls ? formatTlsArgs(tls) : [])),
+  ).toMatchObject({
+    stdout: expect.stringContaining("RBAC is enabled."),
+  });
+});
 
 test("disable refuses a restricted zone or listener, and succeeds right after the zone has left", async () => {
   const sandbox = await startTestSandbox({ rbac: true, northd: false, unrestrictedZones: [], azs: ["az1"] });

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import type { OvsSchema, Replica, Row, TlsOptions } from "ovsdb-client-ts";
 import { OvsdbClient, OvsdbError } from "ovsdb-client-ts";
 import type { DatabaseEndpoint } from "#core/deployment/state/endpoints";
+import { getRetryOptions } from "#core/deployment/state/retry-options";
 import { getTunnelPort } from "#core/deployment/tunnels";
 import { hostKey } from "#core/net/port-addresses";
 import { ProblemError } from "#core/util/problem";
@@ -88,11 +89,8 @@ export function getOvsRunPath(name: string): string {
 
 /** Starts a client of the Open vSwitch database in `$OVS_RUNDIR`. */
 export function openVswitchDatabase(retry: boolean): OvsdbClient<typeof VSWITCH_SCHEMA> {
-  const client = new OvsdbClient({
-    remotes: `unix:${getOvsRunPath("db.sock")}`,
-    schema: VSWITCH_SCHEMA,
-    retry,
-  });
+  const remotes = `unix:${getOvsRunPath("db.sock")}`;
+  const client = new OvsdbClient({ remotes, schema: VSWITCH_SCHEMA, ...getRetryOptions(remotes, retry) });
   client.start();
   return client;
 }

@@ -4,6 +4,7 @@ import type { OvsdbClient, Replica } from "ovsdb-client-ts";
 import { isJsonObject, OvsdbError, Session, TimeoutError } from "ovsdb-client-ts";
 import { skipSilentServer } from "../liveness/cluster-guard.ts";
 import type { DatabaseEndpoint } from "./endpoints.ts";
+import { getRetryOptions } from "./retry-options.ts";
 
 const POLL_INTERVAL_MS = 20;
 
@@ -58,7 +59,7 @@ async function readLeaderIndex(
   endpoint: DatabaseEndpoint,
   timeout: number,
 ): Promise<number> {
-  const session = new Session({ ...endpoint, database, retry: false });
+  const session = new Session({ ...endpoint, database, ...getRetryOptions(endpoint.remotes, false) });
   try {
     session.start();
     skipSilentServer(session, endpoint);

@@ -1,16 +1,11 @@
 import type { SessionOptions } from "ovsdb-client-ts";
-import { OvsdbClient, parseRemotes } from "ovsdb-client-ts";
+import { OvsdbClient } from "ovsdb-client-ts";
 import type { DatabaseName, Schemas } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import { createClusterGuard, skipSilentServer } from "../liveness/cluster-guard.ts";
 import type { DatabaseEndpoint, FleetEndpoints } from "./endpoints.ts";
 import type { FleetClients, IcClients } from "./fleet-monitor.ts";
-
-/**
- * The time limit for connecting if there is neither a retry nor another remote. The default of one second is too
- * short on a host that starts many commands at once.
- */
-const ONLY_ATTEMPT_TIMEOUT_MS = 5000;
+import { getRetryOptions } from "./retry-options.ts";
 
 /**
  * Creates OVSDB clients on demand, and closes all of them at once. A client of an IC database does not connect
@@ -47,8 +42,7 @@ export class ClientPool {
       tls,
       schema: SCHEMAS[database],
       leaderOnly: false,
-      retry,
-      ...(!retry && parseRemotes(remotes).length === 1 && { connectTimeout: ONLY_ATTEMPT_TIMEOUT_MS }),
+      ...getRetryOptions(remotes, retry),
       ...this.#options,
       ...(database === "icNb" || database === "icSb"
         ? createClusterGuard(database, { remotes, tls }, (error) => this.#split.abort(error))

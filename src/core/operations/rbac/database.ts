@@ -5,6 +5,7 @@ import type { JsonObject, JsonValue, OvsSchema } from "ovsdb-client-ts";
 import { isJsonObject, OvsdbClient, OvsdbError, parseRemotes } from "ovsdb-client-ts";
 import { createClusterGuard, skipSilentServer } from "#core/deployment/liveness/cluster-guard";
 import type { DatabaseEndpoint, FleetEndpoints } from "#core/deployment/state/endpoints";
+import { getRetryOptions } from "#core/deployment/state/retry-options";
 import { SCHEMAS } from "#core/model/index";
 import type { PermissionRow } from "#core/model/rbac/index";
 import { OWNER_COLUMN, RBAC_ENABLED_OPTION, RBAC_POLICIES, ZONE_ROLE } from "#core/model/rbac/index";
@@ -144,7 +145,7 @@ export class IcDatabase {
       database: this.name,
       // Successive connections must not reach a cluster member that has not applied the previous step yet.
       leaderOnly: parseRemotes(this.endpoint.remotes).length > 1,
-      retry: false,
+      ...getRetryOptions(this.endpoint.remotes, false),
       // The server does not answer probes while it converts a large database.
       probeInterval: 0,
     });
