@@ -85,6 +85,21 @@ test("selects a port with any name while the zone still has its copy of the dele
   expect(stdout).toContain("- Logical_Switch_Port ts1-az2");
 });
 
+test("selects a port that is still connected to the zone's copy of a deleted transit router", async () => {
+  const sandbox = await startTwoSyncedZones();
+  const commands = [
+    "lr-add tr1 -- set Logical_Router tr1 options:interconn-tr=tr1",
+    "lrp-add tr1 trp 0a:00:00:00:07:01 169.254.7.1/30 peer=uplink",
+    "lrp-add lr1 uplink 0a:00:00:00:07:02 169.254.7.2/30 peer=trp",
+  ];
+  await sandbox.run("ovn-nbctl", [`--db=${sandbox.azs.get("az2")?.nb}`, ...commands.join(" -- ").split(" ")]);
+  const plan = async (...args: string[]) =>
+    (await runOvnIc(sandbox, "detach", "az2/lr1", ...args, "--dry-run")).stdout;
+  expect(await plan("tr1")).toContain("- Logical_Router_Port uplink");
+  expect(await plan("tr1", "--router-port=lr1-ts1")).toBe("No changes.\n");
+  expect(await plan("tr2", "--router-port=uplink")).toBe("No changes.\n");
+});
+
 test("removes the transit router port of a deleted router", async () => {
   const { sandbox, run, succeed, edit } = await startZones({}, { schemas: writeNewestSchemas() });
   await succeed("nbctl tr-add tr1");

@@ -23,8 +23,8 @@ export function isMissingSwitch({ session, nb }: AttachmentContext, name: string
 }
 
 /**
- * Plans the removal of a router's ports on a transit switch that does not exist. A port must still be connected to the
- * zone's copy of the switch, or be unconnected and have the default name or the name `link.routerPort`.
+ * Plans the removal of a router's ports on a transit switch or transit router that does not exist. A port must still
+ * be connected to the zone's copy, or be unconnected and have the default name or the name `link.routerPort`.
  */
 export function planMissingSwitchDetach(context: AttachmentContext, link: RouterLink): ChangeRequest {
   const { zone, nb, icNb } = context;
@@ -32,12 +32,20 @@ export function planMissingSwitchDetach(context: AttachmentContext, link: Router
   const { router, localSwitch, ports } = readAttachment(context, transit);
   const attached = ports.filter(({ router: { name } }) => name === (routerPort ?? name));
   const routerPorts = nb.table("Logical_Router_Port");
-  const unconnected = router.ports
-    .flatMap((uuid) => routerPorts.get(uuid) ?? [])
+  const candidates = router.ports.flatMap((uuid) => routerPorts.get(uuid) ?? []);
+  const copiedPorts = listCopiedRouterPorts(context, transit);
+  const peered = candidates.filter(
+    ({ name, peer }) => name === (routerPort ?? name) && peer !== null && copiedPorts.includes(peer),
+  );
+  const unconnected = candidates
     .filter(({ peer }) => peer === null || routerPorts.index(["name"]).count(peer) === 0)
     .filter(({ name }) => listPeerPorts(nb, name).length === 0);
   const ownName = routerPort ?? getDefaultPortNames(zone, router, transit).routerPort;
-  const own = [...attached.map((pair) => pair.router), ...unconnected.filter(({ name }) => name === ownName)];
+  const own = [
+    ...attached.map((pair) => pair.router),
+    ...peered,
+    ...unconnected.filter(({ name }) => name === ownName),
+  ];
   const removal: DatabaseEdit<"nb"> = {
     database: "nb",
     zone,
@@ -53,7 +61,7 @@ export function planMissingSwitchDetach(context: AttachmentContext, link: Router
   const warnings = [
     {
       zone,
-      text: `transit switch "${transit}" does not exist`,
+      text: `transit ${copiedPorts.length > 0 ? "router" : "switch"} "${transit}" does not exist`,
       hints: own.length > 0 ? [] : suggestClosestName(transit, transits),
     },
     ...unconnected
@@ -65,4 +73,12 @@ export function planMissingSwitchDetach(context: AttachmentContext, link: Router
       })),
   ];
   return { edits: [removal], warnings };
+}
+
+/** Lists the port names of the zone's copy of a transit router, which forwards traffic until the controller deletes it. */
+function listCopiedRouterPorts({ nb }: AttachmentContext, transit: string): string[] {
+  return [...nb.table("Logical_Router")]
+    .filter(({ options }) => options.get("interconn-tr") === transit)
+    .flatMap(({ ports }) => ports)
+    .flatMap((uuid) => nb.table("Logical_Router_Port").get(uuid)?.name ?? []);
 }
