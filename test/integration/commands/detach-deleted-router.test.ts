@@ -110,6 +110,27 @@ test("removes the transit router port of a deleted router", async () => {
   expect(await run("detach az2/vpc tr1 --yes")).toMatchObject(NO_CHANGES);
 });
 
+test.for([
+  ["switch", "ls1", "lsp-add ls1 own# -- set Logical_Switch_Port own# type=router options:router-port=trp#"],
+  ["router", "vpc", "lrp-add vpc own# 0a:00:00:00:0#:02 169.254.#.2/30 peer=trp#"],
+] as const)(
+  "removes the selected port or all ports of a %s on a transit router",
+  async ([, name, connect]) => {
+    const { sandbox, succeed, edit } = await startZones({}, { schemas: writeNewestSchemas() });
+    const listPorts = async () => (await selectRows(sandbox, "ic.nb", "Transit_Router_Port", "name")).flat();
+    await succeed("nbctl tr-add tr1");
+    for (const n of ["1", "2", "3"]) {
+      await succeed(`nbctl trp-add tr1 trp${n} 0a:00:00:00:0${n}:01 169.254.${n}.1/30 chassis=gw2`);
+      await edit(connect.replaceAll("#", n));
+    }
+    await succeed(`detach az2/${name} tr1 --router-port=${name === "vpc" ? "own2" : "trp2"} --yes`);
+    expect(await listPorts()).toEqual(["trp1", "trp3"]);
+    const { stdout } = await succeed(`detach az2/${name} tr1 --yes`);
+    expect(stdout.match(/- Logical_\w+_Port own[13]/g)).toHaveLength(2);
+    expect(await listPorts()).toEqual([]);
+  },
+);
+
 test("keeps a transit router port with the default name if its chassis is in another zone", async () => {
   const { run, succeed } = await startZones({}, { schemas: writeNewestSchemas() });
   await succeed("nbctl tr-add tr1");

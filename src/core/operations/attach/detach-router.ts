@@ -12,16 +12,15 @@ import {
 } from "./attachment-context.ts";
 import { findFormerZone, planLeftoverRemoval } from "./deleted-router.ts";
 import { isMissingSwitch, planMissingSwitchDetach } from "./deleted-switch.ts";
+import { getDefaultTransitRouterPortName } from "./port-names.ts";
 import type { RouterChangeResult, RouterLink } from "./router-spec.ts";
 import { disconnectRouter, disconnectSwitch, removeTransitRouterPort } from "./transit-router.ts";
 import {
-  choosePeerPortName,
-  choosePortForSwitch,
-  findPeeredRouterPort,
   isLogicalRouter,
   isTransitRouter,
   listOwnTransitRouterPorts,
   listPeerPorts,
+  listTransitRouterPorts,
 } from "./transit-router-ports.ts";
 
 /**
@@ -79,36 +78,50 @@ function planSwitchDetach(
 function planTransitRouterDetach(
   context: AttachmentContext,
   tr: string,
-  options: RouterLink,
+  { routerPort }: RouterLink,
 ): DatabaseEdit[] {
-  const { zone, router: name } = context;
+  const { zone, router: name, nb } = context;
   const isRouter = isLogicalRouter(context);
-  const port = isRouter ? choosePeerPortName(context, tr) : choosePortForSwitch(context, tr, options);
-  const removable = listRemovablePorts(context, tr, isRouter);
-  const selectable = isRouter ? [findPeeredRouterPort(context, tr)?.name ?? []].flat() : removable;
-  requirePort(context, tr, options.routerPort, selectable);
-  const disconnect = isRouter ? disconnectRouter : disconnectSwitch;
-  const own: DatabaseEdit<"nb"> = { database: "nb", zone, fill: (txn) => disconnect(txn, name, port) };
-  const icEdit: DatabaseEdit<"icNb"> = {
-    database: "icNb",
-    zone: null,
-    fill: (txn) => removeTransitRouterPort(txn, tr, port),
-  };
-  return removable.includes(port) ? [own, icEdit] : [own];
-}
-
-/**
- * Lists the zone's transit router ports that no other router or switch uses. This includes unconnected ports, which an
- * interrupted command can leave.
- */
-function listRemovablePorts(context: AttachmentContext, tr: string, isRouter: boolean): string[] {
-  const { router: name, nb } = context;
   const row = isRouter
     ? nb.table("Logical_Router").index(["name"]).get(name)
     : nb.table("Logical_Switch").index(["name"]).get(name);
   const ownPorts = new Set<string>(row?.ports);
+  const links = listTransitRouterPorts(context, tr).flatMap(({ name: port }) =>
+    listPeerPorts(nb, port).flatMap((own) => (ownPorts.has(own._uuid) ? { port, own: own.name } : [])),
+  );
+  const removable = listRemovablePorts(context, tr, ownPorts);
+  requirePort(context, tr, routerPort, isRouter ? links.map(({ own }) => own) : removable);
+  const ports = links
+    .filter(({ port, own }) => routerPort === undefined || routerPort === (isRouter ? own : port))
+    .map(({ port }) => port);
+  // An interrupted command can leave only one end of the connection.
+  if (ports.length === 0) ports.push(routerPort ?? getDefaultTransitRouterPortName(zone, name, tr));
+  const disconnect = isRouter ? disconnectRouter : disconnectSwitch;
+  const zoneEdit: DatabaseEdit<"nb"> = {
+    database: "nb",
+    zone,
+    fill: (txn) => {
+      for (const port of ports) disconnect(txn, name, port);
+    },
+  };
+  const removed = removable.filter((port) => ports.includes(port));
+  const icEdit: DatabaseEdit<"icNb"> = {
+    database: "icNb",
+    zone: null,
+    fill: (txn) => {
+      for (const port of removed) removeTransitRouterPort(txn, tr, port);
+    },
+  };
+  return removed.length > 0 ? [zoneEdit, icEdit] : [zoneEdit];
+}
+
+/**
+ * Lists the zone's transit router ports that are connected only to the ports with the UUIDs `ownPorts`. This includes
+ * unconnected ports, which an interrupted command can leave.
+ */
+function listRemovablePorts(context: AttachmentContext, tr: string, ownPorts: ReadonlySet<string>): string[] {
   return listOwnTransitRouterPorts(context, tr).filter((port) =>
-    listPeerPorts(nb, port).every(({ _uuid }) => ownPorts.has(_uuid)),
+    listPeerPorts(context.nb, port).every(({ _uuid }) => ownPorts.has(_uuid)),
   );
 }
 
