@@ -32,8 +32,7 @@ export async function runProgram(
     for (const group of program.groups)
       for (const command of group.commands) commands.set(command.name, command);
     const global = parseGlobalOptions(words, program.database, commands.values(), environment, loadConfig);
-    const readsConfig = loadConfig !== undefined;
-    return await dispatchMode({ program, commands, words, environment, readsConfig }, global);
+    return await dispatchMode({ program, commands, words, environment }, global);
   } catch (error) {
     const text = error instanceof ProblemError ? formatError(error) : formatInternalError(error);
     if (text !== "") writeEscaped(2, `${program.name}: ${text}\n`);

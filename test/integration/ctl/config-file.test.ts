@@ -29,13 +29,9 @@ test.each([
     expect(await run("--config=/dev/null")).toMatchObject(failure("/from-env"));
     expect(await run("--config=/missing")).toMatchObject(failure("/missing: could not be read"));
     expect(await run("--config=/missing", `--db=${sandbox[database]}`)).toMatchObject(SUCCESS);
-    expect(await run("--config=/missing", "--help")).toMatchObject({
-      ...SUCCESS,
-      stdout: expect.stringContaining("--config=FILE"),
-    });
+    expect(await run("--config=/missing", "--help")).toMatchObject(SUCCESS);
 
     const dropIn = programCommand(`ovn-ic-${name}`);
-    expect((await runProgram([...dropIn, "--help"], env)).stdout).not.toContain("--config");
     expect(await runProgram([...dropIn, "show"], env)).toMatchObject(failure("/from-env"));
     expect(await runProgram([...dropIn, "--config=/dev/null", "show"], env)).toMatchObject(
       failure("unrecognized option"),

@@ -6,12 +6,7 @@ import { BATCH_OPTIONS, EXTENSION_OPTIONS, getGlobalOptions } from "./options.ts
 import type { InfoTopic } from "./settings.ts";
 
 /** Formats the output of `--help`, `--version`, `--commands` or `--options`. */
-export function formatProgramInfo(
-  program: Program,
-  what: InfoTopic,
-  environment: Environment,
-  readsConfig = false,
-): string {
+export function formatProgramInfo(program: Program, what: InfoTopic, environment: Environment): string {
   switch (what) {
     case "version":
       return formatVersion(program);
@@ -20,7 +15,7 @@ export function formatProgramInfo(
     case "options":
       return formatOptionList(program);
     case "help":
-      return formatHelp(program, environment, readsConfig);
+      return formatHelp(program, environment);
   }
 }
 
@@ -50,7 +45,7 @@ function formatOptionList({ database }: Program): string {
     .join("");
 }
 
-function formatHelp(program: Program, environment: Environment, readsConfig: boolean): string {
+function formatHelp(program: Program, environment: Environment): string {
   const { database } = program;
   return [
     `${program.name}: ${program.title}\n`,
@@ -58,7 +53,7 @@ function formatHelp(program: Program, environment: Environment, readsConfig: boo
     ...program.groups.filter((group) => group.heading !== null).map((group) => `\n${formatGroupHelp(group)}`),
     formatRecordHelp(program),
     database === "icNb" ? SYNC_COMMAND_HELP : "",
-    `\n${formatGeneralOptions(program, environment, readsConfig)}`,
+    `\n${formatGeneralOptions(program, environment)}`,
     OUTPUT_OPTIONS_HELP,
     formatBatchOptions(),
     formatLoggingOptions(program),
@@ -93,20 +88,15 @@ Synchronization command (use with --wait=sb):
   sync                     wait even for earlier changes to take effect
 `;
 
-const CONFIG_OPTION_HELP = `  --config=FILE               read the default DATABASE and TLS settings from FILE
-                              (default: $OVN_IC_CONFIG,
-                              ~/.config/ovn-ic/config.toml or /etc/ovn/ovn-ic.toml)
-`;
-
 const WAIT_OPTIONS_HELP = `  --no-wait, --wait=none      do not wait for OVN reconfiguration (default)
   --wait=sb                   wait for southbound database update
 `;
 
-function formatGeneralOptions({ database }: Program, environment: Environment, readsConfig: boolean): string {
+function formatGeneralOptions({ database }: Program, environment: Environment): string {
   return `Options:
   --db=DATABASE               connect to DATABASE
                               (default: ${getDefaultRemote(database, environment)})
-${readsConfig ? CONFIG_OPTION_HELP : ""}${database === "icNb" ? WAIT_OPTIONS_HELP : ""}  --no-leader-only            accept any cluster member, not just the leader
+${database === "icNb" ? WAIT_OPTIONS_HELP : ""}  --no-leader-only            accept any cluster member, not just the leader
   -t, --timeout=SECS          wait at most SECS seconds
   --dry-run                   do not commit changes to database
   --oneline                   print exactly one line of output per command

@@ -21,8 +21,6 @@ export interface CtlInvocation {
   /** Arguments, excluding the program name. */
   readonly words: readonly string[];
   readonly environment: Environment;
-  /** Whether the program accepts `--config`. */
-  readonly readsConfig: boolean;
 }
 
 /**
@@ -36,7 +34,7 @@ export async function dispatchMode(invocation: CtlInvocation, global: ParsedGlob
   const { settings, first, rest } = global;
   const { mode } = settings;
   if (mode.kind === "info") {
-    writeEscaped(1, formatProgramInfo(program, mode.topic, environment, invocation.readsConfig));
+    writeEscaped(1, formatProgramInfo(program, mode.topic, environment));
     return 0;
   }
   const log = openLog(invocation, settings);
