@@ -32,21 +32,21 @@ export class BoundedMetrics<Name extends string> {
   }
 
   gauge<L extends string>(name: Name, labelNames: readonly L[], values: () => Samples<L>): void {
-    const metric: Gauge<L> = new Gauge({
-      name,
-      help: this.#help[name],
-      labelNames,
-      registers: [this.#registry],
-      collect: () => {
-        metric.reset();
-        for (const [labels, value] of this.#limitSamples(name, values())) metric.inc(labels, value);
-      },
-    });
+    this.#register(Gauge, name, labelNames, values);
   }
 
   /** Registers a counter whose values are maintained by the caller. */
   counter<L extends string>(name: Name, labelNames: readonly L[], values: () => Samples<L>): void {
-    const metric: Counter<L> = new Counter({
+    this.#register(Counter, name, labelNames, values);
+  }
+
+  #register<L extends string>(
+    Metric: typeof Gauge | typeof Counter,
+    name: Name,
+    labelNames: readonly L[],
+    values: () => Samples<L>,
+  ): void {
+    const metric: Gauge<L> | Counter<L> = new Metric({
       name,
       help: this.#help[name],
       labelNames,
