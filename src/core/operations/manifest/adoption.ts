@@ -7,7 +7,7 @@ import type { ZoneRequest } from "./apply-zone.ts";
 import type { Claim } from "./claims.ts";
 import { findRouter, listAttachedPorts } from "./existing-ports.ts";
 import type { AnyTransaction } from "./ownership.ts";
-import { adoptKeys, adoptRow } from "./ownership.ts";
+import { adoptKeys, adoptRow, toAnyTransaction } from "./ownership.ts";
 import type { ObjectNames } from "./validate.ts";
 import { summarizeObjects } from "./validate.ts";
 
@@ -37,12 +37,12 @@ export function planAdoption(
       adopt(txn, request.zone);
       for (const { row, ...declaration } of routers) adoptKeys(txn, row, declaration);
     };
-    return { database: "nb", zone: request.zone, fill: (txn) => fill(txn as unknown as AnyTransaction) };
+    return { database: "nb", zone: request.zone, fill: (txn) => fill(toAnyTransaction(txn)) };
   });
   const icEdit: DatabaseEdit = {
     database: "icNb",
     zone: null,
-    fill: (txn) => adopt(txn as unknown as AnyTransaction, null),
+    fill: (txn) => adopt(toAnyTransaction(txn), null),
   };
   const warnings = [...obstacles].map(([obstacle, group]) => {
     const { count, subject } = summarizeClaims(group);

@@ -13,6 +13,7 @@ import {
   getCreator,
   getRecordColumn,
   KeyDeclarations,
+  toAnyTransaction,
 } from "./ownership.ts";
 
 /** Transit switches and transit routers are handled by the same code. */
@@ -37,7 +38,7 @@ type TransitKind = (typeof TRANSIT_KINDS)[number];
 export type PortColumns = Readonly<Record<string, string | readonly string[] | KeyValues>>;
 
 function createIcNbEdit(fill: (txn: AnyTransaction) => void): DatabaseEdit<"icNb"> {
-  return { database: "icNb", zone: null, fill: (txn) => fill(txn as unknown as AnyTransaction) };
+  return { database: "icNb", zone: null, fill: (txn) => fill(toAnyTransaction(txn)) };
 }
 
 /** Plans everything in IC-NB except the deletion of rows. */
@@ -146,7 +147,7 @@ export function listObsoleteIcObjects(
     ports: [],
   };
   for (const kind of TRANSIT_KINDS) {
-    const transits = inspectTransits(transaction as unknown as AnyTransaction, manifests, kind);
+    const transits = inspectTransits(toAnyTransaction(transaction), manifests, kind);
     names[kind.section] = transits.flatMap(({ row, isObsolete }) => (isObsolete ? getName(row) : [])).sort();
     names.ports = [...names.ports, ...transits.flatMap(({ obsoletePorts }) => obsoletePorts.map(getName))];
   }

@@ -11,8 +11,7 @@ import { pinNatRules } from "../attach/nat-rules.ts";
 import { getDefaultPortNames } from "../attach/port-names.ts";
 import { applyGatewayDrains, setConfiguredPriority } from "../gateway/gateway-drain.ts";
 import type { AttachmentManifest, ChassisPriorities, ZoneManifest } from "./manifest.ts";
-import type { AnyTransaction } from "./ownership.ts";
-import { applyKeys, CREATOR_KEY, KeyDeclarations } from "./ownership.ts";
+import { applyKeys, CREATOR_KEY, KeyDeclarations, toAnyTransaction } from "./ownership.ts";
 
 type NbTransaction = Transaction<Schemas["nb"]>;
 
@@ -106,7 +105,7 @@ function applyZone(txn: NbTransaction, request: ZoneRequest): void {
         specs.has(owner) &&
         (!retained.has(joinKey(uuid, owner)) || declarations.some((other) => other.owner === owner));
       const row = { table, uuid, location: `zone ${zone}` };
-      applyKeys(txn as unknown as AnyTransaction, row, declarations, isReleasing);
+      applyKeys(toAnyTransaction(txn), row, declarations, isReleasing);
     }
 }
 

@@ -23,6 +23,11 @@ export const ADVERTISE_OPTION = "ic-route-adv";
 /** A transaction without table types, so that the same code can edit several tables. */
 export type AnyTransaction = Transaction<OvsSchema>;
 
+/** Erases a transaction's schema type, because ownership applies to tables that are selected at run time. */
+export function toAnyTransaction<S extends OvsSchema>(txn: Transaction<S>): AnyTransaction {
+  return txn as unknown as AnyTransaction;
+}
+
 /** The keys that a manifest declares for one row, grouped by column. */
 export type DeclaredKeys = Readonly<Record<string, KeyValues | undefined>>;
 
