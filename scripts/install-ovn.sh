@@ -4,8 +4,8 @@
 #
 #   scripts/install-ovn.sh [--bootable] SUITE [DIR]
 #
-# SUITE is a release such as sid or bookworm. DIR defaults to .cache/ovn-SUITE. --bootable creates a complete
-# system for package tests (default: .cache/debian-SUITE), which requires root and debootstrap.
+# SUITE is a release such as trixie, sid or experimental. DIR defaults to .cache/ovn-SUITE. --bootable creates a
+# complete system for package tests (default: .cache/debian-SUITE), which requires root and debootstrap.
 #
 # Prints the version of ovn-ic in DIR. An existing DIR is reused; remove it to upgrade. DEBIAN_MIRROR
 # overrides http://deb.debian.org/debian.
@@ -98,9 +98,14 @@ unpack() {
   type -P apt-get dpkg-deb >/dev/null || fail "requires apt-get and dpkg-deb (Debian or Ubuntu)"
   mkdir -p "$apt"/{lists,archives}/partial
   : >"$apt/status"
-  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $suite main" >"$apt/sources.list"
+  # Experimental is not a complete release: its packages depend on those of sid.
+  local source sources=("$suite")
+  [[ $suite != experimental ]] || sources+=(sid)
+  for source in "${sources[@]}"; do
+    echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $source main"
+  done >"$apt/sources.list"
   run "package lists of Debian $suite" apt_get update
-  run "packages: ${packages[*]}" apt_get install --no-install-recommends --download-only "${packages[@]}"
+  run "packages: ${packages[*]}" apt_get install -t "$suite" --no-install-recommends --download-only "${packages[@]}"
   run "unpacking" unpack_all
 }
 
