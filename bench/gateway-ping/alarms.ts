@@ -3,8 +3,8 @@ import type { Chassis } from "#test/e2e/chassis";
 import { requireNetworking } from "#test/e2e/namespaces";
 import { runGatewayCommand, startRedundantGateways } from "#test/e2e/redundant-gateways";
 import type { CleanUp } from "#test/e2e/zones";
-import type { OvnRelease } from "#test/harness/programs/ovn-sid";
-import { ensureSidOvn } from "#test/harness/programs/ovn-sid";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
+import { ensureOvnRoot } from "#test/harness/programs/ovn-releases";
 import { PingWatcher } from "#test/harness/programs/ping-watcher";
 
 const DRAINS = 20;
@@ -14,7 +14,7 @@ const MAX_DETECTION_MS = 3000;
 /** Counts the alarms during drains and a failover, and times the detection of cuts. Returns false on a miss. */
 export async function measureAlarms(release: OvnRelease, cleanUp: CleanUp): Promise<boolean> {
   await requireNetworking();
-  const options = release === "23.03.1" ? {} : { ovnRoot: (await ensureSidOvn()).root };
+  const options = { ovnRoot: ensureOvnRoot(release) };
   const { sandbox, underlay, gw1a, gw1b, gw2 } = await startRedundantGateways(cleanUp, options);
   const watch = async (chassis: Chassis) => {
     const watcher = await PingWatcher.start(chassis, sandbox.icSb);

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import type { SandboxZone } from "#sandbox/index";
 import type { OvnInstallation } from "#sandbox/installation";
 import { joinCtlCommands } from "../harness/command-line.ts";
-import { locateProgram } from "../harness/programs/ovn-sid.ts";
+import { locateProgram } from "../harness/programs/ovn-releases.ts";
 import { ChildDaemon, runOrThrow } from "../harness/programs/process.ts";
 import { Namespace } from "./namespaces.ts";
 

@@ -7,7 +7,7 @@ import { joinCtlCommands } from "../harness/command-line.ts";
 import { parseJsonOutput } from "../harness/json-output.ts";
 import { programCommand } from "../harness/programs/built-programs.ts";
 import { runProgram } from "../harness/programs/ic-daemon.ts";
-import { ensureSidOvn } from "../harness/programs/ovn-sid.ts";
+import { ensureOvnRoot } from "../harness/programs/ovn-releases.ts";
 import { waitUntil } from "../harness/wait.ts";
 import type { Chassis } from "./chassis.ts";
 import { requireNetworking } from "./namespaces.ts";
@@ -15,10 +15,10 @@ import { DATAPLANE_TIMEOUT_MS, isReachable, startDataplaneZones, waitForFlows } 
 
 describe("gateway ping", () => {
   it.each([
-    ["Incus", "26.03.1", INCUS_LAYOUT, "geneve", 1442],
+    ["Incus", "sid", INCUS_LAYOUT, "geneve", 1442],
     ["kube-ovn", "23.03.1", KUBE_OVN_LAYOUT, "geneve", null],
-    ["Neutron", "26.03.1", NEUTRON_LAYOUT, "geneve", null],
-    ["Neutron VXLAN", "26.03.1", NEUTRON_LAYOUT, "vxlan", null],
+    ["Neutron", "sid", NEUTRON_LAYOUT, "geneve", null],
+    ["Neutron VXLAN", "sid", NEUTRON_LAYOUT, "vxlan", null],
   ] as const)(
     "reports a working %s layout on OVN %s as healthy",
     async (_, release, layout, encap, gatewayMtu) => {
@@ -27,7 +27,7 @@ describe("gateway ping", () => {
       const { sandbox, chassis } = await startDataplaneZones(
         zones.map(({ name, attachment }) => [attachment.gateway, name, true]),
         (remove) => onTestFinished(async () => void (await remove())),
-        release === "23.03.1" ? {} : { ovnRoot: (await ensureSidOvn()).root },
+        { ovnRoot: ensureOvnRoot(release) },
       );
       for (const host of chassis.values())
         await host.vsctl("set", "Open_vSwitch", ".", `external_ids:ovn-encap-type=${encap}`);

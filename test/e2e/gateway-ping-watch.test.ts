@@ -10,15 +10,15 @@ import { PacketOracle } from "../harness/packets/packet-oracle.ts";
 import { ProbeUnderlay } from "../harness/packets/probe-underlay.ts";
 import { transitCommands, twoZoneDeployment } from "../harness/packets/topology.ts";
 import { OVN_ICCTL_COMMAND, runProgram } from "../harness/programs/ic-daemon.ts";
-import type { OvnRelease } from "../harness/programs/ovn-sid.ts";
-import { INSTALL_TIMEOUT_MS } from "../harness/programs/ovn-sid.ts";
+import type { OvnRelease } from "../harness/programs/ovn-releases.ts";
+import { INSTALL_TIMEOUT_MS } from "../harness/programs/ovn-releases.ts";
 import { PingWatcher } from "../harness/programs/ping-watcher.ts";
 import { runOrThrow } from "../harness/programs/process.ts";
 import { expectEventually, waitUntil } from "../harness/wait.ts";
 import { WriteRecorder } from "../harness/write-recorder.ts";
 
 const RUNS_ALL_SCENARIOS = process.env.OVSDB_TEST_ALL_PINGS !== undefined;
-const RELEASES: readonly OvnRelease[] = ["23.03.1", "26.03.1"];
+const RELEASES: readonly OvnRelease[] = ["23.03.1", "sid"];
 
 describe.each(RELEASES)("gateway ping --watch on OVN %s", (release) => {
   let oracle: PacketOracle;
@@ -101,7 +101,7 @@ describe.each(RELEASES)("gateway ping --watch on OVN %s", (release) => {
 
   for (const [from, to, quickRelease] of [
     ["az1", "az2", "23.03.1"],
-    ["az2", "az1", "26.03.1"],
+    ["az2", "az1", "sid"],
   ] as const)
     scenario(`reports a cut from ${from} to ${to}, and the recovery`, quickRelease, async () => {
       const repair = underlay.cut(from, to);
@@ -116,7 +116,7 @@ describe.each(RELEASES)("gateway ping --watch on OVN %s", (release) => {
       await waitForTunnel("up");
     });
 
-  scenario("writes to neither SB nor IC-SB", "26.03.1", async () => {
+  scenario("writes to neither SB nor IC-SB", "sid", async () => {
     const recorder = new WriteRecorder();
     await watcher.stop();
     // ovn-controller follows ovn-remote too, and would write through the proxy. Its flows stay installed.
@@ -134,7 +134,7 @@ describe.each(RELEASES)("gateway ping --watch on OVN %s", (release) => {
     recorder.expectNoWrites();
   });
 
-  scenario("stays up when only IPv6 of the second tenant works", "26.03.1", async () => {
+  scenario("stays up when only IPv6 of the second tenant works", "sid", async () => {
     await changeUntilTestEnds(
       ["az2 lrp-set-enabled lr2-ts1 disabled", "az2 acl-add ts2 to-lport 100 ip4 drop"],
       ["az2 lrp-set-enabled lr2-ts1 enabled", "az2 acl-del ts2"],
@@ -184,7 +184,7 @@ describe.each(RELEASES)("gateway ping --watch on OVN %s", (release) => {
     await expectNoAlarm();
   });
 
-  scenario("reports unknown during a restart of ovs-vswitchd, and resumes", "26.03.1", async () => {
+  scenario("reports unknown during a restart of ovs-vswitchd, and resumes", "sid", async () => {
     // Without ovn-controller, the restarted bridge has no flows.
     await gateway.killController();
     await gateway.killSwitch();

@@ -17,8 +17,8 @@ import { joinCtlCommands } from "../harness/command-line.ts";
 import { parseJsonOutput } from "../harness/json-output.ts";
 import { installProgram, programCommand } from "../harness/programs/built-programs.ts";
 import { createTempDirectory, runProgram } from "../harness/programs/ic-daemon.ts";
-import type { OvnRelease } from "../harness/programs/ovn-sid.ts";
-import { ensureSidOvn, INSTALL_TIMEOUT_MS, locateProgram } from "../harness/programs/ovn-sid.ts";
+import type { OvnRelease } from "../harness/programs/ovn-releases.ts";
+import { ensureOvnRoot, INSTALL_TIMEOUT_MS, locateProgram } from "../harness/programs/ovn-releases.ts";
 import { PingWatcher } from "../harness/programs/ping-watcher.ts";
 import { runOrThrow } from "../harness/programs/process.ts";
 import { waitUntil } from "../harness/wait.ts";
@@ -28,7 +28,7 @@ import { requireNetworking } from "./namespaces.ts";
 import { addTopology, isReachable, startControllers, startDataplaneZones, waitForFlows } from "./zones.ts";
 
 const RUNS_ALL_SCENARIOS = process.env.OVSDB_TEST_ALL_PINGS !== undefined;
-const RELEASES: readonly OvnRelease[] = ["23.03.1", "26.03.1"];
+const RELEASES: readonly OvnRelease[] = ["23.03.1", "sid"];
 const FIREWALL_HINT = "UDP port 6081 is open in both directions between 192.168.100.1 and 192.168.100.2";
 
 describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
@@ -105,7 +105,7 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
 
   beforeAll(async () => {
     await requireNetworking();
-    const options = release === "23.03.1" ? {} : { ovnRoot: (await ensureSidOvn()).root };
+    const options = { ovnRoot: ensureOvnRoot(release) };
     const places = [
       ["gw1", "az1", true],
       ["gw2", "az2", true],

@@ -4,7 +4,7 @@ import { DatabaseClients } from "../harness/databases/database-clients.ts";
 import { getSandboxRemotes } from "../harness/databases/names.ts";
 import { startLab } from "../harness/lab/releases.ts";
 
-test.each(["23.03.1", "26.03.1"] as const)(
+test.each(["23.03.1", "sid"] as const)(
   "a ctl command of OVN %s finds the rows of a large transaction that another client has just committed",
   async (release) => {
     const lab = await startLab(release, ["az1"]);
@@ -27,7 +27,7 @@ test.each(["23.03.1", "26.03.1"] as const)(
 );
 
 test("ctl commands keep working after the ovn-nbctl daemon was killed", async () => {
-  const lab = await startLab("26.03.1", ["az1"]);
+  const lab = await startLab("sid", ["az1"]);
   onTestFinished(() => lab.stop());
   await lab.run(["az1 ls-add first"]);
   const pidfile = `${lab.sandbox.azs.get("az1")?.dir}/ovn-nbctl.pid`;

@@ -172,8 +172,8 @@ describe.each(["bookworm", "sid"] as const)("on Debian %s", (suite) => {
   let cVersion = "";
 
   beforeAll(async () => {
-    const { root, version } = await ensureDebianOvn("debian", suite);
-    cVersion = version;
+    const { root, version } = ensureDebianOvn("debian", suite);
+    cVersion = `ovn-ic ${version}`;
     machine = await DebianMachine.boot(root, join(directory, `${suite}.log`));
     await addTopology(machine);
     await addGateways(machine);

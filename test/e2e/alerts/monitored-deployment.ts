@@ -8,7 +8,7 @@ import { addTenantSwitch, describeTenant } from "#sandbox/layouts/tenants";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { DaemonInstance } from "#test/harness/faults/daemon-instance";
 import { programCommand } from "#test/harness/programs/built-programs";
-import { ensureSidOvn } from "#test/harness/programs/ovn-sid";
+import { ensureOvnRoot } from "#test/harness/programs/ovn-releases";
 import type { ChildDaemon } from "#test/harness/programs/process";
 import type { Chassis } from "../chassis.ts";
 import type { Namespace } from "../namespaces.ts";
@@ -40,7 +40,7 @@ export function getTenant(tenant: number, n: number): TenantLayout {
 export async function startMonitoredDeployment(cleanUp: CleanUp): Promise<MonitoredDeployment> {
   await requireNetworking();
   const places = ["az1", "az2"].flatMap((zone) => [1, 2].map((n) => [`${zone}-gw${n}`, zone, true] as const));
-  const { root: ovnRoot } = await ensureSidOvn();
+  const ovnRoot = ensureOvnRoot("sid");
   const { sandbox, chassis, underlay } = await startDataplaneZones(places, cleanUp, { ovnRoot });
   const prometheus = await Prometheus.start(sandbox.dir);
   cleanUp(() => prometheus.kill());

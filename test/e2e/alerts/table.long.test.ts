@@ -6,8 +6,8 @@ import type { DetectionListener } from "./table.ts";
 import { describeTrafficRows, TRAFFIC_ROWS } from "./traffic-rows.ts";
 
 const SETUPS: readonly LivenessSetup[] = [
-  { controller: "ovn-ic-tools", release: "26.03.1", icSb: "standalone" },
-  { controller: "ovn-ic-tools", release: "26.03.1", icSb: "clustered" },
+  { controller: "ovn-ic-tools", release: "sid", icSb: "standalone" },
+  { controller: "ovn-ic-tools", release: "sid", icSb: "clustered" },
   { controller: "upstream", release: "23.03.1", icSb: "standalone" },
   { controller: "upstream", release: "23.03.1", icSb: "clustered" },
 ];

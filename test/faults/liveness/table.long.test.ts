@@ -5,9 +5,9 @@ import type { Platform, TableRow } from "./table.ts";
 import { describePlatform, describeRows } from "./table.ts";
 
 const PLATFORMS: readonly Platform[] = [
-  { controller: "ovn-ic-tools", release: "26.03.1" },
+  { controller: "ovn-ic-tools", release: "sid" },
   { controller: "ovn-ic-tools", release: "23.03.1" },
-  { controller: "upstream", release: "26.03.1" },
+  { controller: "upstream", release: "sid" },
   { controller: "upstream", release: "23.03.1" },
 ];
 const FAULTS = [null, ...COMPONENT_FAULTS];

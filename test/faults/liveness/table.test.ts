@@ -2,15 +2,12 @@
 import { getComponentFault } from "#test/harness/liveness/component-faults";
 import { describeRows } from "./table.ts";
 
-describeRows({ controller: "ovn-ic-tools", release: "26.03.1" }, [
-  null,
-  getComponentFault("controller frozen"),
-]);
+describeRows({ controller: "ovn-ic-tools", release: "sid" }, [null, getComponentFault("controller frozen")]);
 describeRows({ controller: "ovn-ic-tools", release: "23.03.1" }, [
   getComponentFault("IC-SB cannot write its file"),
   getComponentFault("IC-SB is split"),
 ]);
-describeRows({ controller: "upstream", release: "26.03.1" }, [getComponentFault("northd killed")]);
+describeRows({ controller: "upstream", release: "sid" }, [getComponentFault("northd killed")]);
 describeRows({ controller: "upstream", release: "23.03.1" }, [
   getComponentFault("controller cut off from IC-SB"),
 ]);

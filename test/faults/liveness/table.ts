@@ -2,10 +2,12 @@
  * The liveness table: each row is a fault of one component, and each column is a command. A command must name
  * the faulty component, must not report a success that it has not verified, and must not cause packet loss.
  */
+
 import { afterAll, beforeAll, describe, it } from "vitest";
 import type { ComponentFault } from "#test/harness/liveness/component-faults";
 import type { LivenessSetup } from "#test/harness/liveness/liveness-testbed";
 import { LivenessTestbed } from "#test/harness/liveness/liveness-testbed";
+import { detectVersion } from "#test/harness/programs/ovn-releases";
 import { HOUR_MS } from "#test/harness/wait";
 import { checkReadColumns } from "./read-columns.ts";
 import { checkWriteColumn, undoWriteColumn, WRITE_COLUMNS } from "./write-columns.ts";
@@ -24,7 +26,7 @@ export interface TableRow {
 
 /** Returns a label such as `OVN's ovn-ic on 23.03`. */
 export function describePlatform({ controller, release }: Platform): string {
-  return `${controller === "upstream" ? "OVN's ovn-ic" : controller} on ${release.slice(0, 5)}`;
+  return `${controller === "upstream" ? "OVN's ovn-ic" : controller} on ${detectVersion(release).slice(0, 5)}`;
 }
 
 /**

@@ -8,23 +8,23 @@ import { findInstallation, linkPrograms } from "#sandbox/installation";
 import type { DatabaseId } from "../databases/names.ts";
 import { SCHEMA_FILES, toDatabaseName } from "../databases/names.ts";
 import { programCommand } from "../programs/built-programs.ts";
-import { ensureSidOvn } from "../programs/ovn-sid.ts";
+import { detectVersion, ensureOvnRoot } from "../programs/ovn-releases.ts";
 
 export const IS_UPSTREAM = process.env.OVSDB_TEST_CONTROLLER === "c";
 
-const sid = IS_UPSTREAM ? await ensureSidOvn() : undefined;
+const sidRoot = IS_UPSTREAM ? ensureOvnRoot("sid") : undefined;
 
 /** The name of the controller under test, for reports. */
-export const CONTROLLER_LABEL = sid === undefined ? "ovn-ic-tools" : `OVN ${sid.version}`;
+export const CONTROLLER_LABEL = sidRoot === undefined ? "ovn-ic-tools" : `OVN ovn-ic ${detectVersion("sid")}`;
 
 /** The directory of the schemas. */
-export const SCHEMA_DIRECTORY = join(sid?.root ?? "/", "usr/share/ovn");
+export const SCHEMA_DIRECTORY = join(sidRoot ?? "/", "usr/share/ovn");
 
 /** Returns the command that runs the controller under test as a daemon in a sandbox. */
 export function getControllerCommand(sandbox: string): readonly string[] {
-  if (sid === undefined) return programCommand("ovn-ic");
+  if (sidRoot === undefined) return programCommand("ovn-ic");
   const path = join(sandbox, "c-bin/ovn-ic");
-  if (!existsSync(path)) linkPrograms(findInstallation(sid.root), sandbox);
+  if (!existsSync(path)) linkPrograms(findInstallation(sidRoot), sandbox);
   return [path];
 }
 

@@ -20,7 +20,7 @@ import { PacketOracle } from "../packets/packet-oracle.ts";
 import { bfdToleranceCommand, hostAddress, twoZoneDeployment } from "../packets/topology.ts";
 import type { ProgramResult } from "../programs/ic-daemon.ts";
 import { OVN_IC_COMMAND, OVN_ICCTL_COMMAND, runProgram } from "../programs/ic-daemon.ts";
-import type { OvnRelease } from "../programs/ovn-sid.ts";
+import type { OvnRelease } from "../programs/ovn-releases.ts";
 import { expectEventually, waitUntil } from "../wait.ts";
 import type { IcSbServer } from "./ic-sb-server.ts";
 import { convertIcSbToCluster, takeOverIcSb } from "./ic-sb-server.ts";

@@ -13,7 +13,7 @@ import { Connection } from "#client/src/jsonrpc/connection";
 import type { SandboxZone } from "#sandbox/index";
 import type { OvnInstallation } from "#sandbox/installation";
 import { joinCtlCommands } from "../command-line.ts";
-import { locateProgram } from "../programs/ovn-sid.ts";
+import { locateProgram } from "../programs/ovn-releases.ts";
 import { ChildDaemon, runOrThrow } from "../programs/process.ts";
 import { WAIT_TIMEOUT_MS, waitUntil } from "../wait.ts";
 

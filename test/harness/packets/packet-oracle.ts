@@ -17,8 +17,8 @@ import { DatabaseClients } from "../databases/database-clients.ts";
 import { getSandboxRemotes } from "../databases/names.ts";
 import type { ControllerImplementation, Lab } from "../lab/lab.ts";
 import { startLab } from "../lab/releases.ts";
-import type { OvnRelease } from "../programs/ovn-sid.ts";
-import { ensureSidOvn } from "../programs/ovn-sid.ts";
+import type { OvnRelease } from "../programs/ovn-releases.ts";
+import { ensureOvnRoot } from "../programs/ovn-releases.ts";
 import { waitUntil } from "../wait.ts";
 import type { ChassisSettings } from "./dummy-chassis.ts";
 import { DummyChassis, UNDERLAY_PORT, UPLINK_PORT } from "./dummy-chassis.ts";
@@ -127,7 +127,7 @@ export class PacketOracle {
     zones?: readonly string[],
     options?: SandboxOptions,
   ): Promise<PacketOracle> {
-    const installation = findInstallation(release === "23.03.1" ? undefined : (await ensureSidOvn()).root);
+    const installation = findInstallation(ensureOvnRoot(release));
     const oracle = new PacketOracle(await startLab(release, zones, options));
     const started = await Promise.allSettled(oracle.#allChassis.map((one) => one.start(installation)));
     const failure = started.find((result) => result.status === "rejected");

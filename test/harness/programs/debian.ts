@@ -3,7 +3,7 @@
  * `.cache/debian-SUITE` if it is a bootable system. `scripts/install-ovn.sh` creates the installations on
  * demand.
  */
-import { execFile } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "./built-programs.ts";
@@ -14,23 +14,24 @@ export const INSTALL_TIMEOUT_MS = 600_000;
 export interface DebianInstallation {
   /** The value for the sandbox option `ovnRoot`. */
   readonly root: string;
-  /** The version string, such as `ovn-ic 26.03.1`. */
+  /** OVN's version, such as `25.03.0`. */
   readonly version: string;
 }
 
 /**
- * Returns an installation, creating it if necessary.
+ * Returns an installation, creating it if necessary. The function is synchronous so that a test file can choose
+ * its tests by the version.
  *
  * @param kind `ovn` for a sandbox, or `debian` for a bootable system (requires root)
  * @param root overrides the default directory
  * @throws Error if the installation fails.
- * @example const { root } = await ensureDebianOvn("ovn", "sid");
+ * @example const { root } = ensureDebianOvn("ovn", "sid");
  */
 export function ensureDebianOvn(
   kind: "ovn" | "debian",
-  suite: "bookworm" | "sid",
+  suite: "bookworm" | "trixie" | "sid" | "experimental",
   root = join(ROOT, ".cache", `${kind}-${suite}`),
-): Promise<DebianInstallation> {
+): DebianInstallation {
   mkdirSync(join(ROOT, ".cache"), { recursive: true });
   // Test files run in parallel. The first caller performs the installation, and the other callers wait for it
   // to finish.
@@ -41,13 +42,11 @@ export function ensureDebianOvn(
     suite,
     root,
   ];
-  return new Promise((resolve, reject) => {
-    execFile("flock", command, { encoding: "utf8", timeout: INSTALL_TIMEOUT_MS }, (error, stdout, stderr) => {
-      if (error === null) resolve({ root, version: stdout.trim() });
-      else
-        reject(
-          new Error(`cannot install OVN from Debian ${suite} in ${root}: ${stderr.trim() || error.message}`),
-        );
-    });
+  const { status, stdout, stderr, error } = spawnSync("flock", command, {
+    encoding: "utf8",
+    timeout: INSTALL_TIMEOUT_MS,
   });
+  if (status !== 0)
+    throw new Error(`cannot install OVN from Debian ${suite} in ${root}: ${error?.message ?? stderr.trim()}`);
+  return { root, version: stdout.trim().replace("ovn-ic ", "") };
 }

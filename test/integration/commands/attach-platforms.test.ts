@@ -5,7 +5,7 @@ import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { runOvnIc } from "#test/harness/programs/ic-daemon";
-import { ensureSidOvn, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { ensureOvnRoot, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import {
   addRouter,
   createTestController,
@@ -16,7 +16,7 @@ import {
 
 let sidRoot = "";
 beforeAll(async () => {
-  sidRoot = (await ensureSidOvn()).root;
+  sidRoot = ensureOvnRoot("sid");
 }, INSTALL_TIMEOUT_MS);
 
 /** Starts a zone with router lr1, gateway gw1 and an empty transit switch ts1. */

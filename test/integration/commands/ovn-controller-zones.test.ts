@@ -3,6 +3,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { startLab } from "#test/harness/lab/releases";
 import { ATTACHED_TOPOLOGY } from "#test/harness/lab/topology";
 import { OVN_ICCTL_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
+import { detectVersion } from "#test/harness/programs/ovn-releases";
 import { expectEventually } from "#test/harness/wait";
 import { addRouter, attachToSwitch, startTestSandbox } from "#test/harness/zones/zones";
 
@@ -35,7 +36,7 @@ test("an unchanged manifest does not wait for the router ID that OVN 23.03 omits
   expect({ status, stdout }, stderr).toEqual({ status: 0, stdout: "No changes.\n" });
 });
 
-test.each(["23.03.1", "26.03.1"] as const)(
+test.each(["23.03.1", "sid"] as const)(
   "an aggregate is refused after a rollback to OVN %s that the rows do not show",
   async (release) => {
     const lab = await startLab(release);
@@ -59,8 +60,10 @@ test.each(["23.03.1", "26.03.1"] as const)(
       run("attach az1/lr1 ts1 --aggregate=10.1.0.0/16 --yes"),
       run("attach az2/lr2 ts1 --aggregate=10.2.0.0/16 --dry-run"),
     ]);
-    expect(rolledBack.stderr).toContain(`has no effect: zone az1 runs OVN's ovn-ic ${release}`);
+    expect(rolledBack.stderr).toContain(
+      `has no effect: zone az1 runs OVN's ovn-ic ${detectVersion(release)}`,
+    );
     expect([rolledBack.status, unchanged.status]).toEqual([1, 2]);
-    expect((await run("status -v")).stdout).toContain(`OVN's ovn-ic ${release}`);
+    expect((await run("status -v")).stdout).toContain(`OVN's ovn-ic ${detectVersion(release)}`);
   },
 );

@@ -26,7 +26,7 @@ import {
   runOvnIc,
   runProgram,
 } from "#test/harness/programs/ic-daemon";
-import { ensureSidOvn } from "#test/harness/programs/ovn-sid";
+import { ensureOvnRoot } from "#test/harness/programs/ovn-releases";
 import { testIf } from "#test/harness/test-if";
 import { expectEventually } from "#test/harness/wait";
 import {
@@ -153,10 +153,10 @@ const ZONE_ROWS = [
   insert("Route", "route", { availability_zone: namedUuid("az1"), origin: "static" }),
 ];
 
-test.each(RUN_ALL ? ["23.03.1", "26.03.1"] : ["23.03.1"])(
+test.each(RUN_ALL ? (["23.03.1", "sid"] as const) : (["23.03.1"] as const))(
   "enable and disable withdraw nothing while both kinds of controller run (OVN %s)",
   async (release) => {
-    const ovnRoot = release === "23.03.1" ? undefined : (await ensureSidOvn()).root;
+    const ovnRoot = ensureOvnRoot(release);
     // The sandbox is started with RBAC because its servers then have TLS keys.
     const sandbox = await startTestSandbox({ rbac: true, ovnRoot });
     const rbac = (...args: string[]) => runOvnIc(sandbox, "rbac", ...args);

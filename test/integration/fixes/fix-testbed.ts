@@ -43,7 +43,7 @@ export class FixTestbed {
   }
 
   static async start(): Promise<FixTestbed> {
-    return new FixTestbed(await startLab("26.03.1"));
+    return new FixTestbed(await startLab("sid"));
   }
 
   async stop(): Promise<void> {

@@ -4,7 +4,7 @@ import { DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
 import type { PathSet } from "#core/analysis/reachability/index";
 import { analyzeReachability, compareReachability } from "#core/analysis/reachability/index";
 import { FleetState } from "#core/deployment/state/fleet-state";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { CASES } from "#test/unit/core/analysis/doctor/cases/all";
 import type { FixtureMutation } from "#test/unit/core/analysis/doctor/cases/mutations";
 import { FleetFixture } from "#test/unit/core/analysis/doctor/fleet-fixture";

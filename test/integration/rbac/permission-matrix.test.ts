@@ -11,7 +11,7 @@ import { getRestrictedAccess } from "#sandbox/index";
 import { buildRbacOperations, chooseRestrictedPorts, formatTlsArgs } from "#sandbox/rbac";
 import { GLOBAL_TABLES, SCHEMA_FILES } from "#test/harness/databases/names";
 import { transact } from "#test/harness/databases/transact";
-import { ensureSidOvn, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { ensureOvnRoot, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { shareSandbox } from "#test/harness/zones/shared-sandbox";
 import { startTestSandbox } from "#test/harness/zones/zones";
 import { createTestDirectory } from "../sandbox-helpers.ts";
@@ -45,7 +45,7 @@ async function connect(remotes: string, database: string, tls?: TlsOptions): Pro
 
 let sidRoot: string;
 beforeAll(async () => {
-  sidRoot = (await ensureSidOvn()).root;
+  sidRoot = ensureOvnRoot("sid");
 }, INSTALL_TIMEOUT_MS);
 
 describe.each(RELEASES)("the IC schemas of OVN %s", (release) => {

@@ -1,16 +1,13 @@
 /** A routing protocol can return a zone's own aggregate to it as an SB Learned_Route. */
 import { expect, it } from "vitest";
 import { followTransactionLog } from "#test/harness/databases/transaction-log";
-import { ensureSidOvn, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { ensureOvnRoot, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { listAdvertisedRoutes, startTwoZones } from "#test/harness/zones/zones";
 
 it("a dynamic route equal to an aggregate changes neither the aggregate nor its discard route", {
   timeout: INSTALL_TIMEOUT_MS,
 }, async () => {
-  const { sandbox, settled, nbctl, sbctl } = await startTwoZones(
-    {},
-    { ovnRoot: (await ensureSidOvn()).root },
-  );
+  const { sandbox, settled, nbctl, sbctl } = await startTwoZones({}, { ovnRoot: ensureOvnRoot("sid") });
   const options = ["options:ic-route-aggregate=10.0.0.0/23", "options:dynamic-routing=true"];
   await nbctl("az1", "set", "Logical_Router", "lr1", ...options);
   await settled();

@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { icNb } from "#core/schema/ic-nb";
 import { icSb } from "#core/schema/ic-sb";
-import { ensureSidOvn, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { ensureOvnRoot, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { createTestController, settle, startTestSandbox, writeDatabase } from "#test/harness/zones/zones";
@@ -123,7 +123,7 @@ describe("tunnel keys", { timeout: 4 * WAIT_TIMEOUT_MS }, () => {
 it("a new transit switch does not limit ovn-northd 26.03 after ic-vxlan_mode was removed, or in a large zone", {
   timeout: INSTALL_TIMEOUT_MS,
 }, async () => {
-  const sandbox = await startTestSandbox({ azs: ["az1"], ovnRoot: (await ensureSidOvn()).root });
+  const sandbox = await startTestSandbox({ azs: ["az1"], ovnRoot: ensureOvnRoot("sid") });
   const az1 = createTestController(sandbox, "az1");
   const nbctl = (...args: string[]) => sandbox.run("ovn-nbctl", ["--wait=sb", ...args], "az1");
   const getLimitAfter = async (...command: string[]) => {

@@ -11,7 +11,7 @@ import { getSandboxRemotes } from "#test/harness/databases/names";
 import { getSelectedRows, selectAll } from "#test/harness/databases/transact";
 import type { ControllerImplementation, Lab } from "#test/harness/lab/lab";
 import { startLab } from "#test/harness/lab/releases";
-import type { OvnRelease } from "#test/harness/programs/ovn-sid";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { FakeOvnController } from "./fake-ovn-controller.ts";
 import { readKey, readSet } from "./wire-values.ts";
 

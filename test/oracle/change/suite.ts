@@ -9,14 +9,14 @@
  */
 import { beforeAll, expect, test } from "vitest";
 import type { PlatformName } from "#sandbox/layouts/index";
-import type { OvnRelease } from "#test/harness/programs/ovn-sid";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { SEED } from "#test/harness/random";
 import { Deployment } from "./deployment.ts";
 import { FlowTracer } from "./flows.ts";
 import { Coverage, Sequence } from "./sequence.ts";
 
-const RELEASES: readonly OvnRelease[] = ["23.03.1", "26.03.1"];
+const RELEASES: readonly OvnRelease[] = ["23.03.1", "sid"];
 const PLATFORMS: readonly PlatformName[] = ["kube-ovn", "incus", "neutron"];
 
 /** Defines the tests for one release. `total` is the combined number of sequences for all releases. */

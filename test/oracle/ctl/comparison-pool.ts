@@ -2,7 +2,7 @@
 // data.
 
 import { makeTempDirectory } from "#client/test/fixtures/index";
-import type { OvnRelease } from "#test/harness/programs/ovn-sid";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import type { IcDatabaseKind } from "./fixture.ts";
 import type { CtlRunner } from "./implementation.ts";
 import { CtlImplementation, createUpstreamRunner } from "./implementation.ts";

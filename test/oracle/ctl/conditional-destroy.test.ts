@@ -6,8 +6,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { makeTempDirectory, startStandalone } from "#client/test/fixtures/index";
-import type { OvnRelease } from "#test/harness/programs/ovn-sid";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import type { IcDatabaseKind } from "./fixture.ts";
 import { databases } from "./fixture.ts";
 import type { CtlOutput } from "./implementation.ts";
@@ -49,7 +49,7 @@ const batch: RunnerFactory = async (which, environment) => {
 
 test.each([
   { who: "OVN 23.03.1", which: "nb", release: "23.03.1", contender: upstream("23.03.1") },
-  { who: "OVN 26.03.1", which: "nb", release: "26.03.1", contender: upstream("26.03.1") },
+  { who: "OVN 26.03.1", which: "nb", release: "sid", contender: upstream("sid") },
   { who: "ovn-ic-nbctl", which: "nb", release: "23.03.1", contender: direct },
   { who: "ovn-ic-sbctl", which: "sb", release: "23.03.1", contender: direct },
   { who: "ovn-ic-nbctl --batch", which: "nb", release: "23.03.1", contender: batch },

@@ -3,8 +3,8 @@
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { splitCommandLine } from "#test/harness/command-line";
-import type { OvnRelease } from "#test/harness/programs/ovn-sid";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { callerCases } from "./cases-callers.ts";
 import { databaseCases } from "./cases-database.ts";
 import { formatCases } from "./cases-format.ts";

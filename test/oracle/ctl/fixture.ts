@@ -1,6 +1,6 @@
 // The initial database contents of every differential test case, with fixed UUIDs.
 
-import type { OvnRelease } from "#test/harness/programs/ovn-sid";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 
 /** An operation of RFC 7047 §5.2. */
 type Operation = Readonly<Record<string, unknown>>;

@@ -7,8 +7,8 @@ import fc from "fast-check";
 import { parseSchema } from "ovsdb-client-ts";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { makeTempDirectory } from "#client/test/fixtures/index";
-import type { OvnRelease } from "#test/harness/programs/ovn-sid";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { SEED } from "#test/harness/random";
 import { ComparisonPool } from "./comparison-pool.ts";
 import type { IcDatabaseKind } from "./fixture.ts";
@@ -26,8 +26,8 @@ vi.mock("#daemon/stdio", () => import("./captured-output.ts"));
 const count = Number(process.env.OVSDB_TEST_LINES ?? 1500);
 
 const shares: readonly { release: OvnRelease; runner: "in process" | "published"; share: number }[] = [
-  { release: "26.03.1", runner: "in process", share: 0.65 },
-  { release: "26.03.1", runner: "published", share: 0.05 },
+  { release: "sid", runner: "in process", share: 0.65 },
+  { release: "sid", runner: "published", share: 0.05 },
   { release: "23.03.1", runner: "in process", share: 0.3 },
 ];
 

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { ServerProcess } from "#client/src/testing/server-process";
 import { makeTempDirectory, runProgram } from "#client/test/fixtures/index";
 import { programCommand } from "#test/harness/programs/built-programs";
-import type { OvnRelease } from "#test/harness/programs/ovn-sid";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import type { IcDatabaseKind } from "./fixture.ts";
 import { databases, getFixtureOperations, getFixtureTables } from "./fixture.ts";
 import type { ReleaseFiles } from "./release.ts";

@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { makeTempDirectory, startProxy, startStandalone } from "#client/test/fixtures/index";
 import { splitCommandLine } from "#test/harness/command-line";
-import type { OvnRelease } from "#test/harness/programs/ovn-sid";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import type { IcDatabaseKind } from "./fixture.ts";
 import { databases, FIXTURE_UUIDS, getFixtureOperations } from "./fixture.ts";
 import type { CtlRunner } from "./implementation.ts";
@@ -134,7 +134,7 @@ export function comparePrerequisites(release: OvnRelease): void {
   test.each(["nb", "sb"] as const)(
     `%s: verifies at commit the values that a command read, like OVN ${release}`,
     async (which) => {
-      const newer = release === "26.03.1" && which === "nb" ? NEWER_LINES : "";
+      const newer = release === "sid" && which === "nb" ? NEWER_LINES : "";
       const lines = `${LINES[which]}${newer}`.split("\n").flatMap((line) => line.trim() || []);
       const { seen, environment } = await startRecordingProxy(which, release);
       const files = await findRelease(release, makeTempDirectory());

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { makeTempDirectory, startRelay, startStandalone } from "#client/test/fixtures/index";
 import { splitCommandLine } from "#test/harness/command-line";
-import type { OvnRelease } from "#test/harness/programs/ovn-sid";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import type { IcDatabaseKind } from "./fixture.ts";
 import { databases } from "./fixture.ts";
 import { builtProgramRunner, createUpstreamRunner } from "./implementation.ts";
@@ -45,9 +45,9 @@ async function startUnrelatedServer(which: IcDatabaseKind, files: ReleaseFiles) 
 
 test.each([
   ["nb", "23.03.1"],
-  ["nb", "26.03.1"],
+  ["nb", "sid"],
   ["sb", "23.03.1"],
-  ["sb", "26.03.1"],
+  ["sb", "sid"],
 ] as const)(
   "%s: rejects a relay with the message of OVN %s unless --no-leader-only is given",
   async (which, release) => {

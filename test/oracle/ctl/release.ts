@@ -1,12 +1,9 @@
-// The two reference releases of OVN: the packages installed on the system, and the Debian sid packages
-// unpacked in a directory.
-
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import type { OvnInstallation, OvnProgram, OvnSchemaFile } from "#sandbox/installation";
 import { findInstallation, linkPrograms, requirePrograms } from "#sandbox/installation";
-import type { OvnRelease } from "#test/harness/programs/ovn-sid";
-import { ensureSidOvn } from "#test/harness/programs/ovn-sid";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
+import { detectVersion, ensureOvnRoot } from "#test/harness/programs/ovn-releases";
 
 /** The programs and schemas of a release. */
 export interface ReleaseFiles {
@@ -15,13 +12,12 @@ export interface ReleaseFiles {
 }
 
 /**
- * Locates the programs for an OVN release. Installs the Debian sid programs if necessary.
+ * Locates the programs for an OVN release. Installs the release if necessary.
  *
  * @param directory a directory for wrapper scripts.
  */
 export async function findRelease(release: OvnRelease, directory: string): Promise<ReleaseFiles> {
-  const installation =
-    release === "23.03.1" ? findInstallation() : findInstallation((await ensureSidOvn()).root);
+  const installation = findInstallation(ensureOvnRoot(release));
   requirePrograms(installation, ["ovsdb-server", "ovsdb-tool", "ovn-ic-nbctl", "ovn-ic-sbctl"]);
   const programs = linkPrograms(installation, directory);
   await checkVersion(installation, programs.get("ovn-ic-nbctl") ?? "", release);
@@ -44,7 +40,7 @@ async function checkVersion(
 ): Promise<void> {
   const { stdout } = await promisify(execFile)(program, ["--version"]);
   const [, version = "none"] = /^\S+ (\S+)/.exec(stdout) ?? [];
-  const series = release.slice(0, release.lastIndexOf("."));
+  const series = detectVersion(release).slice(0, "YY.MM".length);
   if (version.startsWith(`${series}.`)) return;
   throw new Error(`the OVN ${place} is ${version}, but these cases require ${release}`);
 }

@@ -16,7 +16,7 @@ import {
   OVN_IC_COMMAND,
   runProgram,
 } from "#test/harness/programs/ic-daemon";
-import { ensureSidOvn, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { ensureOvnRoot, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { waitForProcessExit } from "#test/harness/programs/process";
 import { expectEventually } from "#test/harness/wait";
 
@@ -26,7 +26,7 @@ const releases = new Map<string, ReadonlyMap<OvnProgram, string>>();
 
 beforeAll(async () => {
   links = mkdtempSync(join(tmpdir(), "ic-daemon-links-"));
-  const { root } = await ensureSidOvn();
+  const root = ensureOvnRoot("sid");
   sidRoot = root;
   releases.set("23.03", linkPrograms(findInstallation(), links));
   releases.set("26.03", linkPrograms(findInstallation(root), links));

@@ -7,7 +7,7 @@ import type { Sandbox } from "#sandbox/index";
 import { startSandbox } from "#sandbox/index";
 import { BIN_DIRECTORY } from "#test/harness/programs/built-programs";
 import { buildDaemonEnv, createTempDirectory, runProgram } from "#test/harness/programs/ic-daemon";
-import { ensureSidOvn, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { ensureOvnRoot, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { isAlive } from "#test/harness/programs/process";
 import { waitUntil } from "#test/harness/wait";
 
@@ -15,7 +15,7 @@ let sandbox: Sandbox;
 let sid = "";
 
 beforeAll(async () => {
-  sid = (await ensureSidOvn()).root;
+  sid = ensureOvnRoot("sid");
   sandbox = await startSandbox({ azs: ["az1"] });
 }, INSTALL_TIMEOUT_MS);
 afterAll(() => sandbox?.stop());

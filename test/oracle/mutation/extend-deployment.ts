@@ -13,7 +13,7 @@ import {
   networkPrefix,
   transitAddress,
 } from "#test/harness/packets/topology";
-import type { OvnRelease } from "#test/harness/programs/ovn-sid";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { createRandom, pickRandom } from "#test/harness/random";
 import type { ZonePlan } from "../trace/generate-deployment.ts";
 import { generateCase, VIRTUAL_NETWORK } from "../trace/generate-deployment.ts";

@@ -5,7 +5,7 @@ import type { DatabaseId } from "#test/harness/databases/names";
 import { getSandboxRemotes } from "#test/harness/databases/names";
 import type { FlowOutcome, PacketFlow, PacketHost } from "#test/harness/packets/packet-oracle";
 import { EndlessForwardingError, PacketOracle } from "#test/harness/packets/packet-oracle";
-import type { OvnRelease } from "#test/harness/programs/ovn-sid";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { createRandom, pickRandom } from "#test/harness/random";
 import type { ExtendedDeployment } from "./extend-deployment.ts";
 import { generateExtendedDeployment } from "./extend-deployment.ts";

@@ -1,6 +1,6 @@
 /** The definition of a mutation, and functions that build the common kinds. */
 import type { ChassisSettings } from "#test/harness/packets/dummy-chassis";
-import type { OvnRelease } from "#test/harness/programs/ovn-sid";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import type { ExtendedDeployment } from "./extend-deployment.ts";
 import type { SavedRow } from "./saved-rows.ts";
 

@@ -13,7 +13,7 @@ const COUNT = Number(process.env.OVSDB_TEST_MUTATIONS ?? 500);
 const FIRST_SEED = Number(process.env.OVSDB_TEST_FIRST_MUTATION ?? SEED * 10_000);
 const MAX_UNKNOWN_SHARE = 0.03;
 
-test.for(["23.03.1", "26.03.1"] as const)(
+test.for(["23.03.1", "sid"] as const)(
   "each flow that a mutation loses on OVN %s is reported, and no other path becomes broken",
   { timeout: 3 * HOUR_MS },
   async (release) => {

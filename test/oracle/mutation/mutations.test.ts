@@ -1,6 +1,6 @@
 /** A fixed sample of the mutations in `mutations.long.test.ts`. */
 import { expect, onTestFinished, test } from "vitest";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { MutationTestbed } from "./mutation-testbed.ts";
 import type { MutationResult } from "./run-mutations.ts";
 import { formatResult, isMiss, runMutations } from "./run-mutations.ts";
@@ -8,7 +8,7 @@ import { formatResult, isMiss, runMutations } from "./run-mutations.ts";
 /** The seeds of each release share one small deployment. */
 const SAMPLES = [
   { release: "23.03.1", seeds: [10_041, 10_043, 10_055] },
-  { release: "26.03.1", seeds: [10_043, 10_045, 10_054] },
+  { release: "sid", seeds: [10_043, 10_045, 10_054] },
 ] as const;
 
 test.for(SAMPLES)(

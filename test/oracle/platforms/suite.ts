@@ -10,8 +10,8 @@ import type { PlatformName } from "#sandbox/layouts/index";
 import { parseJsonOutput } from "#test/harness/json-output";
 import type { ControllerImplementation } from "#test/harness/lab/lab";
 import { OVN_ICCTL_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
-import type { OvnRelease } from "#test/harness/programs/ovn-sid";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import type { DeployedZone, ZoneSetup } from "../change/deployment.ts";
 import { Deployment } from "../change/deployment.ts";
 import { runIcctl } from "../change/in-process.ts";
@@ -23,7 +23,12 @@ const CONTROLLERS = ["upstream", "ovn-ic-tools"] as const;
  * The controller that the fault tests use for each release. With `OVSDB_TEST_FULL=1`, the tests run with both
  * controllers.
  */
-const QUICK_FAULT_CONTROLLERS = { "23.03.1": "upstream", "26.03.1": "ovn-ic-tools" };
+const QUICK_FAULT_CONTROLLERS = {
+  "23.03.1": "upstream",
+  "25.03.0": "upstream",
+  experimental: "ovn-ic-tools",
+  sid: "ovn-ic-tools",
+};
 const ZONE_SETUP: ZoneSetup = { attached: true, spareLink: false, routing: "learned" };
 const SYSTEM_PATH = process.env.PATH;
 const EXTERNAL_ADDRESS = "198.18.0.1";
@@ -131,7 +136,7 @@ export function defineLayoutTests(release: OvnRelease): void {
     },
   );
 
-  if (release === "26.03.1")
+  if (release === "sid")
     test("trace --ovn-trace reports that ovn-trace 23.03 cannot parse the flows of northd 26.03", async () => {
       const [zone, peer] = await buildLayout("kube-ovn", "ovn-ic-tools");
       vi.stubEnv("PATH", SYSTEM_PATH);
@@ -141,7 +146,7 @@ export function defineLayoutTests(release: OvnRelease): void {
       expect(status).toBe(1);
     });
 
-  if (release === "26.03.1" || process.env.OVSDB_TEST_FULL)
+  if (release === "sid" || process.env.OVSDB_TEST_FULL)
     test.each(PLATFORMS)(
       `%s with OVN ${release} and a wide aggregate drops only unused addresses, and doctor warns about them`,
       async (platform) => {

@@ -8,7 +8,7 @@ import type { DatabaseId } from "#test/harness/databases/names";
 import type { DatabaseContents } from "#test/harness/databases/normalize";
 import type { JsonRow } from "#test/harness/databases/transact";
 import { getRowUuid } from "#test/harness/databases/transact";
-import type { OvnRelease } from "#test/harness/programs/ovn-sid";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 
 /**
  * The only reasons for which the default behaviour may differ from OVN's behaviour. Any other difference must
@@ -32,7 +32,7 @@ export interface KnownDifference {
   readonly mask?: (contents: DatabaseContents) => void;
 }
 
-const ALL_RELEASES: readonly OvnRelease[] = ["23.03.1", "26.03.1"];
+const ALL_RELEASES: readonly OvnRelease[] = ["23.03.1", "sid"];
 
 export const KNOWN_DIFFERENCES = {
   "zone-renamed": {
@@ -48,7 +48,7 @@ export const KNOWN_DIFFERENCES = {
       "OVN lets another IC-SB client rename the zone's Availability_Zone row. This controller restores the name from NB_Global.",
   },
   "stale-monitor-zone-name": {
-    releases: ["26.03.1"],
+    releases: ["sid"],
     reason: "stale-rows",
     description:
       "After a zone is renamed, OVN leaves the old name in its IC-SB service monitors. This controller updates them.",
@@ -75,7 +75,7 @@ export const KNOWN_DIFFERENCES = {
       filterRows(contents, "ic.sb", "Route", ({ nexthop }) => !String(nexthop).startsWith("fe80:")),
   },
   "transit-router-port": {
-    releases: ["26.03.1"],
+    releases: ["sid"],
     reason: "stale-rows",
     description:
       "OVN leaves the IC-SB Port_Binding of a deleted transit router port while the router exists. This controller deletes it.",
@@ -90,32 +90,32 @@ export const KNOWN_DIFFERENCES = {
     },
   },
   "router-port-address": {
-    releases: ["26.03.1"],
+    releases: ["sid"],
     reason: "stale-rows",
     description:
       "OVN never updates the address in the IC-SB Port_Binding of a transit router port. This controller keeps it equal to the port's MAC.",
   },
   "router-port-moves": {
-    releases: ["26.03.1"],
+    releases: ["sid"],
     reason: "stale-rows",
     description:
       "When a transit router port moves to another zone's chassis, OVN leaves its IC-SB Port_Binding with the old zone, and the zones disagree on the tunnel key. This controller moves the binding.",
   },
   "stale-identity": {
-    releases: ["26.03.1"],
+    releases: ["sid"],
     reason: "stale-rows",
     description:
       "When a transit switch is deleted and recreated at once, OVN leaves the old UUID in nb_ic_uuid. This controller updates it.",
     mask: maskStaleIdentity,
   },
   "no-router-port": {
-    releases: ["26.03.1"],
+    releases: ["sid"],
     reason: "newer-release",
     description:
       "OVN deletes the IC-SB Port_Binding of a router-type port without options:router-port. This controller keeps it if the table has a type column, as OVN does after 26.03.",
   },
   "port-type-changed": {
-    releases: ["26.03.1"],
+    releases: ["sid"],
     reason: "stale-rows",
     description:
       "OVN leaves the routes of a transit switch port whose type is no longer router, while the router port exists. This controller deletes them.",
@@ -151,7 +151,7 @@ export const KNOWN_DIFFERENCES = {
       "OVN advertises a prefix in ::ffff:0:0/96 as an invalid IPv4 prefix such as 10.4.0.0/104, then deletes and reinserts it forever. This controller advertises it as IPv6.",
   },
   "duplicate-vip-route": {
-    releases: ["26.03.1"],
+    releases: ["sid"],
     reason: "stuck",
     description:
       "If a router port and a VIP have the same address, OVN inserts a route for each. The unique index rejects this and every later IC-SB transaction of the zone. This controller advertises the port's route.",

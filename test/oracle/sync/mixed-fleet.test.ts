@@ -9,7 +9,7 @@ import { diffRows, normalizeContents } from "#test/harness/databases/normalize";
 import type { ControllerImplementation, Lab } from "#test/harness/lab/lab";
 import { startMixedLab } from "#test/harness/lab/releases";
 import { attachCommands, gatewayCommands, routerCommands } from "#test/harness/lab/topology";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { maskKnownDifferences } from "./differences.ts";
 

@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { shellQuote } from "#core/util/printable";
 import type { Lab } from "#test/harness/lab/lab";
 import { startLab } from "#test/harness/lab/releases";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { createRandom, pickRandom, SEED } from "#test/harness/random";
 import {
   collectRouteEvaluations,
@@ -56,7 +56,7 @@ describe("random walks", () => {
   let labs: LabPair;
 
   beforeAll(async () => {
-    const [ours, theirs] = await Promise.all([startLab("26.03.1", ZONES), startLab("26.03.1", ZONES)]);
+    const [ours, theirs] = await Promise.all([startLab("sid", ZONES), startLab("sid", ZONES)]);
     labs = { ours, upstream: theirs };
   }, INSTALL_TIMEOUT_MS);
 

@@ -8,7 +8,7 @@ import { getSandboxRemotes } from "#test/harness/databases/names";
 import { followTransactionLog } from "#test/harness/databases/transaction-log";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import { createHost, twoZoneDeployment } from "#test/harness/packets/topology";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 
 const CONTRIBUTORS = Array.from(
   { length: Number(process.env.OVSDB_TEST_CONTRIBUTORS ?? 10) },
@@ -24,7 +24,7 @@ const UNUSED = ["10.1.200.1", "fd00:1:200::1"];
 /** An address of vm2-1 that az2 advertises, although it is inside an aggregate of az1. */
 const MOVED = "10.1.50.1";
 
-describe.each(["23.03.1", "26.03.1"] as const)("route aggregation on OVN %s", (release) => {
+describe.each(["23.03.1", "sid"] as const)("route aggregation on OVN %s", (release) => {
   let oracle: PacketOracle;
   let databases: DatabaseClients;
   beforeAll(async () => {

@@ -1,6 +1,6 @@
 /** A scenario is a list of changes to the databases of zones az1 and az2. */
 
-import type { OvnRelease } from "#test/harness/programs/ovn-sid";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import type { DifferenceName } from "./differences.ts";
 
 export interface Scenario {
@@ -21,4 +21,4 @@ export interface Scenario {
   readonly differs?: Readonly<Partial<Record<OvnRelease, DifferenceName>>>;
 }
 
-export const NEWER_RELEASES: readonly OvnRelease[] = ["26.03.1"];
+export const NEWER_RELEASES: readonly OvnRelease[] = ["sid"];

@@ -288,7 +288,7 @@ const advertise: Omit<Scenario, "rule">[] = [
       [`az1 set ${PORT} lr1-ts1 networks="169.254.100.71/24"`],
       [`az1 set ${PORT} lr1-ts1 networks="fd00:1::71/64"`],
     ],
-    differs: { "23.03.1": "no-ipv6", "26.03.1": "no-ipv6" },
+    differs: { "23.03.1": "no-ipv6", sid: "no-ipv6" },
   },
   {
     name: "advertises on several transit switches",

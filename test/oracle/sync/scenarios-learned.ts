@@ -107,7 +107,7 @@ const learn: Omit<Scenario, "rule">[] = [
   {
     name: "deletes learned routes with the last transit port",
     steps: [...STATIC_ROUTE_TOPOLOGY, ["az2 lsp-del ts1-lr2"]],
-    differs: { "23.03.1": "leftover-learned-routes", "26.03.1": "leftover-learned-routes" },
+    differs: { "23.03.1": "leftover-learned-routes", sid: "leftover-learned-routes" },
   },
   {
     name: "exchanges routes between two routers of one zone",

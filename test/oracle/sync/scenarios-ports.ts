@@ -13,7 +13,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§5 ports",
     name: "handles two ports of one router on one switch",
-    differs: { "23.03.1": "two-ports", "26.03.1": "two-ports" },
+    differs: { "23.03.1": "two-ports", sid: "two-ports" },
     steps: [
       ...ATTACHED_TOPOLOGY,
       [
@@ -56,13 +56,13 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§5 ports",
     name: "handles removal of options:router-port",
-    differs: { "23.03.1": "orphaned-advertised-routes", "26.03.1": "no-router-port" },
+    differs: { "23.03.1": "orphaned-advertised-routes", sid: "no-router-port" },
     steps: [...ATTACHED_TOPOLOGY, ["az1 clear Logical_Switch_Port ts1-lr1 options"]],
   },
   {
     rule: "§5 ports",
     name: "handles a port that never had options:router-port",
-    differs: { "26.03.1": "no-router-port" },
+    differs: { sid: "no-router-port" },
     steps: [
       ...UNATTACHED_TOPOLOGY,
       ["az1 lsp-add ts1 bare", "az1 lsp-set-type bare router", "az1 lsp-set-addresses bare router"],
@@ -71,7 +71,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§5 ports",
     name: "handles a change of port type",
-    differs: { "23.03.1": "orphaned-advertised-routes", "26.03.1": "port-type-changed" },
+    differs: { "23.03.1": "orphaned-advertised-routes", sid: "port-type-changed" },
     steps: [
       ...ATTACHED_TOPOLOGY,
       ["az1 lsp-set-type ts1-lr1 localport"],

@@ -53,7 +53,7 @@ const monitors: readonly Omit<Scenario, "rule">[] = [
   {
     name: "follows a rename of the requesting zone",
     steps: [...LOAD_BALANCER_TOPOLOGY, ["az1 set NB_Global . name=az7"]],
-    differs: { "26.03.1": "stale-monitor-zone-name" },
+    differs: { sid: "stale-monitor-zone-name" },
   },
 ];
 

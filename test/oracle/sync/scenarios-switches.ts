@@ -57,7 +57,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
     name: "handles deletion and recreation in one transaction",
     releases: NEWER_RELEASES,
     steps: [["ic ts-add ts1"], ["ic ts-del ts1", "ic ts-add ts1"]],
-    differs: { "26.03.1": "stale-identity" },
+    differs: { sid: "stale-identity" },
   },
   {
     rule: "§3 transit switches",
@@ -278,14 +278,14 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
       [`ic set Transit_Router_Port trp1 'mac="00:00:00:00:00:AA"'`],
       ["ic.sb set Port_Binding {ic.sb Port_Binding logical_port=trp1} address=wrong"],
     ],
-    differs: { "26.03.1": "router-port-address" },
+    differs: { sid: "router-port-address" },
   },
   {
     rule: "§7 transit router ports",
     name: "handles a port that moves to another zone",
     releases: NEWER_RELEASES,
     steps: [...TRANSIT_ROUTER_TOPOLOGY, ["ic set Transit_Router_Port trp1 chassis=gw2"]],
-    differs: { "26.03.1": "router-port-moves" },
+    differs: { sid: "router-port-moves" },
   },
   {
     rule: "§7 transit router ports",

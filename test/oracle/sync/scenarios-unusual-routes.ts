@@ -87,7 +87,7 @@ const advertised: Omit<Scenario, "rule">[] = [
       ...ATTACHED_TOPOLOGY,
       rawRouteCommands("az1", "lr1", `ip_prefix="::ffff:10.4.0.0/104" ${LOCAL_NEXTHOP_V6}`),
     ],
-    differs: { "23.03.1": "ipv4-mapped-prefix", "26.03.1": "ipv4-mapped-prefix" },
+    differs: { "23.03.1": "ipv4-mapped-prefix", sid: "ipv4-mapped-prefix" },
   },
   {
     name: "default routes in several notations",
@@ -250,7 +250,7 @@ const advertised: Omit<Scenario, "rule">[] = [
       ],
       ["az1 lr-route-add lr1 10.31.0.1/32 10.0.1.9"],
     ],
-    differs: { "26.03.1": "duplicate-vip-route" },
+    differs: { sid: "duplicate-vip-route" },
   },
   {
     name: "a static and a dynamic route for one prefix",
@@ -502,7 +502,7 @@ const learned: Omit<Scenario, "rule">[] = [
         'ip_prefix="172.16.0.0/16" nexthop=169.254.100.1 external_ids:ic-learned-route={ic.sb Route ip_prefix=172.16.0.0/16} options:origin=static',
       ),
     ],
-    differs: { "23.03.1": "learned-twice", "26.03.1": "learned-twice" },
+    differs: { "23.03.1": "learned-twice", sid: "learned-twice" },
   },
   {
     name: "a wrong or missing ic-learned-route key",

@@ -25,7 +25,7 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
     rule: "§1 zones",
     name: "handles a name that is cleared and restored",
     steps: [...ATTACHED_TOPOLOGY, ['az1 set NB_Global . name=""'], ["az1 set NB_Global . name=az1"]],
-    differs: { "23.03.1": "zone-name-cleared", "26.03.1": "zone-name-cleared" },
+    differs: { "23.03.1": "zone-name-cleared", sid: "zone-name-cleared" },
   },
   {
     rule: "§1 zones",
@@ -40,7 +40,7 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
       ["ic.sb set Availability_Zone az1 name=az9"],
       ["az1 lr-route-add lr1 172.16.0.0/16 10.0.1.9"],
     ],
-    differs: { "23.03.1": "renamed-by-others", "26.03.1": "renamed-by-others" },
+    differs: { "23.03.1": "renamed-by-others", sid: "renamed-by-others" },
   },
   {
     rule: "§1 zones",

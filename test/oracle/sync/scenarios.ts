@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { SandboxOptions } from "#sandbox/index";
 import { startLab } from "#test/harness/lab/releases";
-import type { OvnRelease } from "#test/harness/programs/ovn-sid";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import type { LabPair } from "./compare.ts";
 import {
@@ -74,11 +74,7 @@ export function defineScenarioTests(
         if (expected === undefined) expect(diffWithUpstream(ours, forgiven), commands.join("\n")).toEqual([]);
         // Check that this controller can replace OVN's ovn-ic. Skip the check if a known difference was
         // masked, because OVN has then left stale rows that this controller would delete.
-        if (
-          release === "26.03.1" &&
-          expected === undefined &&
-          diffWithUpstream(theirs, forgiven).length === 0
-        )
+        if (release === "sid" && expected === undefined && diffWithUpstream(theirs, forgiven).length === 0)
           await expectDropIn(labs.upstream, commands);
         differences += diffWithUpstream(ours, theirs).length;
       }

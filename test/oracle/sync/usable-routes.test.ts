@@ -23,7 +23,7 @@ const ROUTES = [
 
 it.each([
   ["23.03.1", [0, 1, 2, 3, 5, 7]],
-  ["26.03.1", [0, 1, 2, 3, 5, 7, 10]],
+  ["sid", [0, 1, 2, 3, 5, 7, 10]],
 ] as const)(
   "advertises exactly the static routes that ovn-northd %s installs",
   async (release, expected) => {

@@ -9,7 +9,7 @@ import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#core/analysis/tr
 import type { Lab } from "#test/harness/lab/lab";
 import { startLab } from "#test/harness/lab/releases";
 import { ATTACHED_TOPOLOGY, dynamicRouteCommands } from "#test/harness/lab/topology";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 
 const PREFIX = "203.0.113.0/24";
 const ROUTE_CHECKS = DOCTOR_CHECKS.filter(({ code }) => getCheckGroup(code) === "routes");
@@ -17,7 +17,7 @@ const ROUTE_CHECKS = DOCTOR_CHECKS.filter(({ code }) => getCheckGroup(code) === 
 let lab: Lab;
 
 beforeAll(async () => {
-  lab = await startLab("26.03.1");
+  lab = await startLab("sid");
   return () => lab.stop();
 }, INSTALL_TIMEOUT_MS);
 

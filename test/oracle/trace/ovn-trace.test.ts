@@ -8,8 +8,8 @@ import type { OvnTraceComparison } from "#commands/trace/ovn-trace";
 import { joinCtlCommands, splitCommandLine } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
-import type { OvnRelease } from "#test/harness/programs/ovn-sid";
-import { ensureSidOvn, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
+import { ensureOvnRoot, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { createRandom, pickRandom, SEED } from "#test/harness/random";
 import { startTwoZones } from "#test/harness/zones/zones";
 
@@ -103,13 +103,13 @@ const RESET_COMMANDS = [
   "lsp-set-enabled VM enabled",
 ];
 
-const RELEASES: readonly OvnRelease[] = ["23.03.1", "26.03.1"];
+const RELEASES: readonly OvnRelease[] = ["23.03.1", "sid"];
 
 test.each(RELEASES)(
   "trace agrees with ovn-trace for random rules: %s",
   { timeout: TEST_TIMEOUT_MS },
   async (release) => {
-    const options = release === "23.03.1" ? {} : { ovnRoot: (await ensureSidOvn()).root };
+    const options = { ovnRoot: ensureOvnRoot(release) };
     const { sandbox, nbctl, settled } = await startTwoZones({}, options);
     for (const n of [1, 2]) {
       const zone = `az${n}`;

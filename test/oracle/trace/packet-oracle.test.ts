@@ -9,9 +9,9 @@ import {
   twoZoneDeployment,
   UPLINK_NETWORK,
 } from "#test/harness/packets/topology";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 
-describe.each(["23.03.1", "26.03.1"] as const)("the packet oracle on OVN %s", (release) => {
+describe.each(["23.03.1", "sid"] as const)("the packet oracle on OVN %s", (release) => {
   let oracle: PacketOracle;
   beforeAll(async () => {
     oracle = await PacketOracle.start(release);

@@ -7,7 +7,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import { twoZoneDeployment } from "#test/harness/packets/topology";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { SEED } from "#test/harness/random";
 import { HOUR_MS } from "#test/harness/wait";
 import type { FlowComparison } from "./compare-packets.ts";
@@ -39,7 +39,7 @@ const MIN_OUTCOME_SHARE = 0.2;
 
 const isWrong = ({ result }: FlowComparison) => result.startsWith("wrong");
 
-describe.each(["23.03.1", "26.03.1"] as const)("trace and real packets on OVN %s", (release) => {
+describe.each(["23.03.1", "sid"] as const)("trace and real packets on OVN %s", (release) => {
   let oracle: PacketOracle;
   beforeAll(async () => {
     oracle = await PacketOracle.start(release, ["az1", "az2", "az3"]);

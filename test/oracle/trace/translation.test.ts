@@ -9,7 +9,7 @@ import {
   transitCommands,
   twoZoneDeployment,
 } from "#test/harness/packets/topology";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { compareDeployedFlows, compareFlows, formatComparison, listCauses } from "./compare-packets.ts";
 
 interface Case {
@@ -268,7 +268,7 @@ const CASES: readonly Case[] = [
   },
 ];
 
-describe.each(["23.03.1", "26.03.1"] as const)("OVN %s", (release) => {
+describe.each(["23.03.1", "sid"] as const)("OVN %s", (release) => {
   let oracle: PacketOracle;
   beforeAll(async () => {
     oracle = await PacketOracle.start(release);

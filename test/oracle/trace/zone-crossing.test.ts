@@ -5,12 +5,12 @@ import { TRACE_TABLES } from "#core/analysis/trace/index";
 import type { PacketHost } from "#test/harness/packets/packet-oracle";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import { createHost, transitCommands, twoZoneDeployment } from "#test/harness/packets/topology";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { compareDeployedFlows, formatComparison } from "./compare-packets.ts";
 
 let oracle: PacketOracle;
 beforeAll(async () => {
-  oracle = await PacketOracle.start("26.03.1");
+  oracle = await PacketOracle.start("sid");
   return () => oracle.stop();
 }, INSTALL_TIMEOUT_MS);
 

@@ -1,3 +1,3 @@
 import { defineScenarioTests } from "./scenarios.ts";
 
-defineScenarioTests("26.03.1");
+defineScenarioTests("sid");

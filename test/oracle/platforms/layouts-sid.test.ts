@@ -6,4 +6,4 @@ vi.mock("#daemon/stdio", async (importOriginal) => ({
   writeStdio: (await import("../change/captured-output.ts")).captureOutput,
 }));
 
-defineLayoutTests("26.03.1");
+defineLayoutTests("sid");

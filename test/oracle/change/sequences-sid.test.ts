@@ -6,4 +6,4 @@ vi.mock("#daemon/stdio", async (importOriginal) => ({
   writeStdio: (await import("./captured-output.ts")).captureOutput,
 }));
 
-defineSequenceTests("26.03.1", process.env.OVSDB_TEST_SEQUENCES);
+defineSequenceTests("sid", process.env.OVSDB_TEST_SEQUENCES);

@@ -4,4 +4,4 @@ import { createSamplingRunner } from "./in-process.ts";
 
 vi.mock("#daemon/stdio", () => import("./captured-output.ts"));
 
-defineDifferentialTests("26.03.1", createSamplingRunner(25));
+defineDifferentialTests("sid", createSamplingRunner(25));

@@ -1,3 +1,3 @@
 import { comparePrerequisites } from "./prerequisites.ts";
 
-comparePrerequisites("26.03.1");
+comparePrerequisites("sid");
