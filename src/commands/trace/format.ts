@@ -249,10 +249,13 @@ function formatHop(step: TraceStep): [hop: string, details: string] {
       return [`transit ${name}`, `${from}to ${step.port} in zone ${step.to}`];
     }
     case "tunnel": {
-      const { type, from, to, datapathKey, portKey, overhead } = step;
+      const { type, ipsec, from, to, datapathKey, portKey, overhead } = step;
       const keys = datapathKey === null ? "" : `, keys: datapath ${datapathKey}, port ${portKey}`;
       const ends = [from, to].map(({ chassis, addresses }) => `${chassis} ${addresses.join(" or ")}`);
-      return ["tunnel", `${type} ${ends.join(" to ")}, +${overhead} bytes${keys}`];
+      return [
+        "tunnel",
+        `${type} ${ends.join(" to ")}${ipsec ? " with IPsec" : ""}, +${overhead} bytes${keys}`,
+      ];
     }
     case "nat":
       return ["NAT", `${step.side} ${step.from} translated to ${step.to} (${name})`];

@@ -16,6 +16,11 @@ import { findZoneByUuid } from "./transit-ports.ts";
 
 const ETHERNET_HEADER_BYTES = 14;
 const IP_HEADER_BYTES = { 4: 20, 6: 40 } as const;
+/**
+ * The header, IV, trailer and ICV of ESP in transport mode with AES-GCM (RFC 4106), which ovs-monitor-ipsec
+ * configures. The largest packet needs no padding if the underlay's MTU is a multiple of 4.
+ */
+const ESP_BYTES = 8 + 8 + 2 + 16;
 
 /**
  * The encapsulation types, in OVN's order of preference. `headerBytes` is the size of the outer UDP or TCP
@@ -38,7 +43,7 @@ export interface TunnelEndpoints {
   readonly to: string;
   /** The destination port of the outer UDP or TCP header. */
   readonly port: number;
-  /** The number of bytes that encapsulation adds to an IP packet. */
+  /** The number of bytes that encapsulation, including IPsec, adds to an IP packet. */
   readonly overhead: number;
 }
 
@@ -46,6 +51,8 @@ export interface TunnelEndpoints {
 export interface Tunnel {
   /** The encapsulation type, such as `geneve`. */
   readonly type: string;
+  /** Whether the tunnel is configured for IPsec. No database shows whether the hosts encrypt its packets. */
+  readonly ipsec: boolean;
   /**
    * The address pairs that can be in use. There are several if a chassis has several encapsulation IPs, and
    * the databases do not show which pair carries the traffic. The sender's default address comes first.
@@ -145,10 +152,10 @@ export function resolveTunnelBetween(
   if (far.state === "unusable") return far;
   const [first, ...others] = listAgreedEndpoints(view, near.tunnel, far.tunnel);
   if (first === undefined) return unusable({ reason: "ends-differ", ...ends });
-  // The IC databases carry no IPsec setting, so each zone configures only its own end.
-  if (usesIpsec(view) !== usesIpsec(receiver.view))
-    return unusable({ reason: "ipsec-mismatch", ...(usesIpsec(view) ? ends : { chassis: to, peer: from }) });
-  return { state: "usable", tunnel: { type: near.tunnel.type, endpoints: [first, ...others] } };
+  const { type, ipsec } = near.tunnel;
+  if (ipsec !== far.tunnel.ipsec)
+    return unusable({ reason: "ipsec-mismatch", ...(ipsec ? ends : { chassis: to, peer: from }) });
+  return { state: "usable", tunnel: { type, ipsec, endpoints: [first, ...others] } };
 }
 
 /**
@@ -167,6 +174,7 @@ const findTunnel = memoizePerPass((view: ZoneView, from: Chassis, to: Chassis): 
   );
   if (type === null) return unusable({ reason: "no-common-type", ...ends });
   if (!sharesTransportZone(from, to)) return unusable({ reason: "no-common-transport-zone", ...ends });
+  const ipsec = usesIpsec(view);
   const pairs = pairEncaps(type, near, far);
   const [first, ...others] = pairs
     .filter(({ port, peerPort }) => port === peerPort)
@@ -174,9 +182,9 @@ const findTunnel = memoizePerPass((view: ZoneView, from: Chassis, to: Chassis): 
       from: local.ip,
       to: remote.ip,
       port,
-      overhead: getTunnelOverhead(type, remote.ip),
+      overhead: getTunnelOverhead(type, remote.ip, ipsec),
     }));
-  if (first !== undefined) return { state: "usable", tunnel: { type, endpoints: [first, ...others] } };
+  if (first !== undefined) return { state: "usable", tunnel: { type, ipsec, endpoints: [first, ...others] } };
   const [pair] = pairs;
   return pair === undefined
     ? unusable({ reason: "no-common-family", ...ends })
@@ -223,6 +231,14 @@ export function selectEncapType(a: readonly string[], b: readonly string[]): str
   return ENCAP_TYPES.find(({ type }) => a.includes(type) && b.includes(type))?.type ?? null;
 }
 
+/**
+ * Checks whether a zone configures its ends of all tunnels for IPsec. The IC databases do not carry this setting, so
+ * it is unknown for a zone that was not read.
+ */
+export function usesIpsec({ nb }: ZoneView): boolean {
+  return nb.NB_Global.first()?.ipsec === true;
+}
+
 /** Lists the distinct encapsulation types that gateways have registered in IC-SB. */
 export function listEncapTypes({ icSb }: ZoneView, gateways: readonly Gateway[]): string[] {
   const encaps = gateways.flatMap(({ encaps }) => encaps);
@@ -241,11 +257,13 @@ export function canCarryDatapathKey(type: string, datapathKey: number): boolean 
  * Returns the number of bytes that a tunnel adds to an IP packet. An unknown type counts as Geneve.
  *
  * @param address either underlay address of the tunnel
+ * @param ipsec whether to include ESP. NAT traversal, which adds another 8 bytes, is not included.
  * @example getTunnelOverhead("geneve", "192.0.2.1"); // 58
  */
-export function getTunnelOverhead(type: string, address: string): number {
+export function getTunnelOverhead(type: string, address: string, ipsec = false): number {
   const family = parseAddress(address)?.family ?? 4;
-  return ETHERNET_HEADER_BYTES + getEncapType(type).headerBytes + IP_HEADER_BYTES[family];
+  const outerBytes = IP_HEADER_BYTES[family] + (ipsec ? ESP_BYTES : 0);
+  return outerBytes + getEncapType(type).headerBytes + ETHERNET_HEADER_BYTES;
 }
 
 /**
@@ -332,7 +350,3 @@ const listAgreedEndpoints = memoizePerPass(
     );
   },
 );
-
-function usesIpsec({ nb }: ZoneView): boolean {
-  return nb.NB_Global.first()?.ipsec === true;
-}

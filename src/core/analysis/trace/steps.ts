@@ -33,6 +33,8 @@ export type TraceStepDetails = {
   /** The packet is tunneled between two chassis. */
   readonly tunnel: {
     readonly type: string;
+    /** Whether the sender's end is configured for IPsec. */
+    readonly ipsec: boolean;
     readonly from: TunnelEnd;
     readonly to: TunnelEnd;
     /** The tunnel keys of the logical datapath and egress port. */

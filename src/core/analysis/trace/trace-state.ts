@@ -230,13 +230,14 @@ export function moveToChassis(
   if (from === null) return checkGatewayTunnels(there, row, listGatewayChassis(zone.view).map(resolveFrom));
   const result = resolveFrom(from);
   if (result.state === "unusable") return reportTunnelProblem(there, row, result.problem);
-  const { type, endpoints } = result.tunnel;
+  const { type, ipsec, endpoints } = result.tunnel;
   const listAddresses = (end: "from" | "to") => [...new Set(endpoints.map((pair) => pair[end]))];
   return addSteps(checkPacketMark(there, from), {
     kind: "tunnel",
     zone: zone.name,
     row,
     type,
+    ipsec,
     from: { chassis: from.name, addresses: listAddresses("from") },
     to: { chassis: chassis.name, addresses: listAddresses("to") },
     overhead: endpoints.reduce((largest, { overhead }) => Math.max(largest, overhead), 0),

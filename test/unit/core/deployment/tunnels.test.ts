@@ -71,9 +71,9 @@ function summarize(dumps: FleetDumps, query: Partial<TunnelQuery> = {}): string 
   if (result.state === "unknown") return `unknown: ${result.zone}`;
   if (result.state === "unusable")
     return `${result.problem.reason}: ${describeTunnelProblem(result.problem)}`;
-  const { type, endpoints } = result.tunnel;
+  const { type, ipsec, endpoints } = result.tunnel;
   const pairs = endpoints.map(({ from, to, port, overhead }) => `${from} > ${to} port ${port} +${overhead}`);
-  return `${type} ${pairs.join(", ")}`;
+  return `${type} ${pairs.join(", ")}${ipsec ? " IPsec" : ""}`;
 }
 
 const HEALTHY = "geneve 10.255.0.1 > 10.255.0.2 port 6081 +58";
@@ -196,7 +196,11 @@ test.each<[string, Mutation[], string, Partial<TunnelQuery>?]>([
     ],
     "geneve 2001:db8::1 > 2001:db8::2 port 6081 +78",
   ],
-  ["IPsec in both zones works", [enableIpsec("az1"), enableIpsec("az2")], HEALTHY],
+  [
+    "IPsec in both zones adds 34 bytes",
+    [enableIpsec("az1"), enableIpsec("az2")],
+    "geneve 10.255.0.1 > 10.255.0.2 port 6081 +92 IPsec",
+  ],
   [
     "IPsec only in the sender's zone is a mismatch",
     [enableIpsec("az1")],

@@ -358,6 +358,7 @@ test("reports each step, including the tunnel's keys and overhead", () => {
     to: { chassis: "gw2", addresses: ["10.255.0.2"] },
     datapathKey: 16711682,
     portKey: 2,
+    ipsec: false,
     overhead: 58,
   });
 });
