@@ -1,130 +1,167 @@
 /**
  * The differences between OVN releases. `releases.ts` applies them to a zone.
  *
- * OVN 23.03.1 and 26.03.1 are the releases that the tests run. "Observed" refers to these two. A boundary
- * between or after them comes from OVN's documentation and history, unless the entry states otherwise.
+ * Behavior does not follow the release number, because each stable branch receives fixes: 24.03.9 has fixes that
+ * 25.03.0 lacks.
  */
 
-/** The OVN releases that have a behavior. A release is written as `YY.MM`. */
+/**
+ * The first version with a change on each stable branch, oldest first. All branches after the last entry have the
+ * change, and the other branches lack it. An empty list means that no version has the change.
+ */
+export type FirstVersions = readonly `${number}.${number}.${number}`[];
+
+/** The OVN versions that have a behavior. */
 export interface ReleaseRange {
-  /** The first release. Omitted if the oldest supported release has the behavior; null if no release has it. */
-  readonly first?: string | null;
-  /** The last release. Omitted if the newest release has the behavior. */
-  readonly last?: string;
-  /** For each branch before `first` that received the behavior later, the first version that has it. */
-  readonly backports?: readonly string[];
+  /** The versions that introduced the behavior. Omitted if the oldest supported release has it. */
+  readonly since?: FirstVersions;
+  /** The versions that removed the behavior. Omitted if the newest release has it. */
+  readonly until?: FirstVersions;
+  /** A commit in OVN's repository, a manual page, or the versions on which the behavior was observed. */
+  readonly source: string;
 }
 
 /** The behaviors of ovn-northd. */
 export const NORTHD_BEHAVIORS = {
-  /** With `default_acl_drop`, a switch that has a load balancer but no ACL drops IP packets (observed). */
-  "default-acl-drop-without-acls": { last: "23.03" },
+  /** With `default_acl_drop`, a switch that has a load balancer but no ACL drops IP packets. */
+  "default-acl-drop-without-acls": { until: ["23.06.0"], source: "findings/default-acl-drop-balancer.sh" },
   /**
    * A distributed router keeps SNAT and DNAT connections in one table, and does not track untranslated inbound
-   * connections (observed in `lr_out_snat`; the releases before `nat-tracks-inbound` are not tested).
+   * connections.
    */
-  "nat-shares-connection-table": { last: "23.03" },
-  /**
-   * A distributed router exempts the replies of inbound connections from SNAT, and reverses load balancing at
-   * every gateway port (observed in `lr_out_post_snat` and `lr_out_undnat`; earlier releases may do so too).
-   */
-  "nat-tracks-inbound": { first: "26.03" },
-  /**
-   * SNAT, DNAT and stateful ACLs on one chassis can exceed the recirculation limit of the userspace datapath
-   * (observed in 26.03.1; assumed for all releases after 23.03).
-   */
-  "nat-may-exceed-recirculation-limit": { first: "23.06" },
-  /**
-   * A packet that is translated as it leaves through its ingress port is sometimes lost (observed in 26.03.1;
-   * assumed for all releases after 23.03).
-   */
-  "nat-on-ingress-port-unreliable": { first: "23.06" },
-  /** A router serves its load balancers on all of its gateway ports instead of one (observed since 25.03). */
-  "load-balancer-on-all-gateway-ports": { first: "25.03" },
-  /** `options:enable_router_port_acl` has no effect (observed; the releases before `router-port-acl` are not tested). */
-  "ignores-router-port-acl": { last: "23.03" },
-  /** `options:enable_router_port_acl` makes ACLs stateful at a gateway port (observed; earlier releases may do so too). */
-  "router-port-acl": { first: "26.03" },
-  /** A switch forwards to a router's MAC even if its port lacks that address (observed; earlier releases may do so too). */
-  "router-mac-without-address": { first: "26.03" },
-  /** A `src-ip` route without a route table applies to all route tables (`lr_in_ip_routing`). */
-  "source-route-in-all-tables": { last: "24.09" },
-  /** Learned routes of origin `connected` do not form an ECMP group (observed in `lr_in_ip_routing`). */
-  "no-ecmp-for-connected-origin": { first: "25.03" },
-  /** A static route can have a next hop of the other address family (observed in 26.03.1, not in 23.03.1). */
-  "nexthop-of-other-family": { first: "25.03" },
+  "nat-shares-connection-table": { until: ["23.06.0"], source: "lr_out_snat in 23.03.1; OVN's history" },
+  /** A distributed router exempts the replies of inbound connections from SNAT (`lr_out_post_snat`). */
+  "nat-tracks-inbound": { since: ["24.03.2", "24.09.0"], source: "commit 40136a2f2" },
+  /** SNAT, DNAT and stateful ACLs on one chassis can exceed the recirculation limit of the userspace datapath. */
+  "nat-may-exceed-recirculation-limit": { since: ["23.06.0"], source: "26.03.1; assumed after 23.03" },
+  /** A packet that is translated as it leaves through its ingress port is sometimes lost. */
+  "nat-on-ingress-port-unreliable": { since: ["23.06.0"], source: "26.03.1; assumed after 23.03" },
+  /** A router applies and reverses load balancing at all of its gateway ports instead of one. */
+  "load-balancer-on-all-gateway-ports": { since: ["25.03.0"], source: "commit 264c8310c" },
+  /** `options:enable_router_port_acl` has no effect. */
+  "ignores-router-port-acl": { until: ["24.03.0"], source: "commit 9a0f30756" },
+  /** A gateway port with `options:enable_router_port_acl` has a conntrack zone, which makes its ACLs stateful. */
+  "router-port-acl": { since: ["24.03.8", "25.03.3", "25.09.3", "26.03.0"], source: "commit 4ff608e91" },
+  /** A switch forwards to a router's MAC even if its port lacks that address. */
+  "router-mac-without-address": { since: ["24.03.6", "24.09.0"], source: "commit 373c458e2" },
+  /** A `src-ip` route without a route table applies to all route tables. */
+  "source-route-in-all-tables": { until: ["25.03.0"], source: "lr_in_ip_routing in 24.03.9 and 25.03.0" },
+  /** Learned routes of origin `connected` do not form an ECMP group. */
+  "no-ecmp-for-connected-origin": { since: ["25.03.0"], source: "lr_in_ip_routing in 24.03.9 to 26.09.0" },
+  /** A static route can have a next hop of the other address family. */
+  "nexthop-of-other-family": { since: ["25.03.0"], source: "lr_in_ip_routing in 24.03.9 and 25.03.0" },
+  /** A switch with `other_config:ic-vxlan_mode`, even `false`, limits the zone to 1,023 datapath keys. */
+  "vxlan-key-limits-datapaths": { since: ["25.03.0"], source: "commit 059763e86; 25.03.0 to 26.09.0" },
   /**
    * A route of origin `connected-dynamic` ranks as connected and is redistributed as `hub-spoke`, instead of
-   * counting as static (ovn-nb(5), `dynamic-routing-redistribute`).
+   * counting as static.
    */
-  "connected-dynamic-origin": { first: "26.09" },
-  /** A route with `options:override-connected` outranks a connected network (ovn-nb(5)). */
-  "override-connected": { first: "26.09" },
+  "connected-dynamic-origin": { since: ["26.09.0"], source: "ovn-nb(5), dynamic-routing-redistribute" },
+  /** A route with `options:override-connected` outranks a connected network. */
+  "override-connected": { since: ["26.09.0"], source: "ovn-nb(5), Logical_Router_Static_Route" },
 } as const satisfies Record<string, ReleaseRange>;
 
-/**
- * The behaviors of OVN's controller. This project's controller has all of them. Unless an entry names another
- * source, the comparison of both controllers in `test/oracle/sync` shows the behavior.
- */
+const COMPARISON = "the comparison of both controllers in test/oracle/sync";
+const AGGREGATE_EXTENSION = "ic-route-aggregate is an extension";
+
+const NEXTHOP_NETWORK_FIX: ReleaseRange = {
+  since: ["24.03.6", "24.09.3", "25.03.1", "25.09.0"],
+  source: "commit c03bda692",
+};
+
+const DISABLED_ROUTER_FIX: ReleaseRange = {
+  since: ["24.03.7", "25.03.2", "25.09.1", "26.03.0"],
+  source: "commit ddc020051",
+};
+
+/** The behaviors of OVN's controller that this project's controller also has. */
 export const CONTROLLER_BEHAVIORS = {
-  /** An advertised route names its router in `external_ids:lr-id`. */
-  "router-id-in-routes": { first: "23.09" },
-  /** The controller acknowledges `nb_ic_cfg` (ovn-ic-nb(5), IC_NB_Global). */
-  "sequence-numbers": { first: "24.03" },
-  /** An IPv6 deny list entry matches by address, not only by length (24.03 to 25.09 are not tested). */
-  "ipv6-deny-list-matches-address": { first: "24.03" },
-  /** The controller copies service monitors between zones (ovn-ic-sb(5), Service_Monitor). */
-  "service-monitors": { first: "25.09" },
-  /** Routes to load balancer VIPs have their own learning rules (ovn-nb(5), `ic-route-learn-lb`). */
-  "load-balancer-routes": { first: "25.09" },
-  /** A router does not learn a route whose next hop is outside the networks of its transit port. */
-  "checks-nexthop-network": { first: "25.09" },
-  /** The advertised routes of a zone's last port on a transit switch are deleted with the port. */
-  "withdraws-routes-of-deleted-ports": { first: "25.09" },
-  /** The learned routes of a disabled router are not reinserted in an endless loop. */
-  "stable-routes-on-disabled-router": { first: "26.03", backports: ["24.03.8"] },
-  /** The controller creates transit routers and their ports (ovn-ic-nb(5), Transit_Router). */
-  "transit-routers": { first: "26.03" },
+  /** An advertised route names its router in `external_ids:lr-id`, so the routers of a zone learn from each other. */
+  "router-id-in-routes": { since: ["23.09.0"], source: "commit b1f8d7263" },
   /** A router with several ports on one transit switch advertises its routes through each port. */
-  "advertises-on-every-port": { first: "26.03" },
-  /** A static route with the next hop `discard` is advertised (observed). */
-  "advertises-discard-routes": { first: "26.03" },
-  /** A router does not learn a prefix that it has from a routing protocol (observed with BGP). */
-  "prefers-dynamic-routes": { first: "26.03" },
-  /** The controller creates the ports that IC-NB declares (ovn-ic-nb(5), Transit_Switch_Port). */
-  "transit-switch-ports": { first: "26.09" },
-  /** A connected network is advertised in the route table of its port (ovn-nb(5), `route_table`). */
-  "connected-routes-in-route-tables": { first: "26.09" },
-  /** A disabled router learns no routes. */
-  "disabled-router-learns-nothing": { first: null },
-  /** Duplicates of a learned route are deleted. */
-  "deletes-duplicate-learned-routes": { first: null },
-  /** The learned routes of a router are deleted when its last transit port is deleted or loses its address. */
-  "deletes-routes-of-detached-router": { first: null },
-  /** The discard route of a former aggregate is deleted. */
-  "deletes-aggregate-discard-routes": { first: null },
-  /** The IC-SB binding of a deleted transit router port is deleted while the transit router exists. */
-  "deletes-transit-router-port-bindings": { first: null },
-  /** A route with an invalid prefix or a link-local next hop is not advertised. */
-  "withdraws-unusable-routes": { first: null },
-  /** The discard route of an aggregate is not advertised (`ic-route-aggregate` is an extension). */
-  "withholds-aggregate-discard-routes": { first: null },
-  /** A prefix in ::ffff:0:0/96 is advertised as IPv6, instead of as an invalid IPv4 prefix. */
-  "ipv4-mapped-prefixes": { first: null },
-  /** Columns that OVN writes only when it inserts a row are kept up to date. */
-  "updates-all-columns": { first: null },
+  "advertises-on-every-port": { since: ["23.09.0"], source: "commit 918ba7b29" },
+  /** The controller acknowledges `nb_ic_cfg`. */
+  "sequence-numbers": { since: ["24.03.0"], source: "ovn-ic-nb(5), IC_NB_Global" },
+  /**
+   * An IPv6 deny list entry matches only the prefixes that it contains. An earlier fix (22.03.6, 23.03.3, 23.06.3,
+   * 23.09.2 and 24.03.0) still denies unrelated prefixes.
+   */
+  "ipv6-deny-list-matches-address": {
+    since: ["24.03.6", "24.09.3", "25.03.0"],
+    source: "commits c4f248a31 and 78750699a",
+  },
+  /** The controller supports VXLAN mode, and writes `other_config:ic-vxlan_mode` on transit switches. */
+  "vxlan-mode": { since: ["25.03.0"], source: "commit 059763e86" },
+  /** A port of type `switch` on a transit switch is registered in IC-SB. */
+  "registers-switch-ports": { since: ["25.03.0"], source: "commit 67100f0ca" },
+  /** The controller copies service monitors between zones. */
+  "service-monitors": { since: ["25.09.0"], source: "ovn-ic-sb(5), Service_Monitor" },
+  /** Routes to load balancer VIPs have their own learning rules. */
+  "load-balancer-routes": { since: ["25.09.0"], source: "ovn-nb(5), ic-route-learn-lb" },
+  /** A router does not learn a route whose next hop is outside the networks of its transit port. */
+  "checks-nexthop-network": NEXTHOP_NETWORK_FIX,
+  /** The advertised routes of a zone's last port on a transit switch are deleted with the port. */
+  "withdraws-routes-of-deleted-ports": NEXTHOP_NETWORK_FIX,
+  /** The learned routes of a disabled router are not reinserted in an endless loop. */
+  "stable-routes-on-disabled-router": DISABLED_ROUTER_FIX,
+  /** A disabled router learns no routes. Until commit f452d37ef, after 26.03.2, a race can leave its old routes. */
+  "disabled-router-learns-nothing": DISABLED_ROUTER_FIX,
+  /** The controller creates transit routers and their ports. */
+  "transit-routers": { since: ["26.03.0"], source: "ovn-ic-nb(5), Transit_Router" },
+  /** A static route with the next hop `discard` is advertised. */
+  "advertises-discard-routes": { since: ["26.03.0"], source: COMPARISON },
+  /** A router does not learn a prefix that it has from a routing protocol. */
+  "prefers-dynamic-routes": { since: ["26.03.0"], source: "26.03.1 with BGP; OVN's history" },
+  /** The controller creates the ports that IC-NB declares. */
+  "transit-switch-ports": { since: ["26.09.0"], source: "ovn-ic-nb(5), Transit_Switch_Port" },
+  /** A connected network is advertised in the route table of its port. */
+  "connected-routes-in-route-tables": { since: ["26.09.0"], source: "ovn-nb(5), route_table" },
+  /** A route with a link-local next hop is not advertised. */
+  "withdraws-link-local-routes": { since: ["26.09.0"], source: COMPARISON },
   /** A switch port of type `router` is registered in IC-SB even without `options:router-port`. */
-  "registers-port-without-router-port": { first: null },
+  "registers-port-without-router-port": { since: ["26.09.0"], source: COMPARISON },
+  /** Duplicates of a learned route are deleted. */
+  "deletes-duplicate-learned-routes": { since: [], source: COMPARISON },
+  /** The learned routes of a router are deleted when its last transit port is deleted or loses its address. */
+  "deletes-routes-of-detached-router": { since: [], source: COMPARISON },
+  /** The discard route of a former aggregate is deleted. */
+  "deletes-aggregate-discard-routes": { since: [], source: AGGREGATE_EXTENSION },
+  /** The IC-SB binding of a deleted transit router port is deleted while the transit router exists. */
+  "deletes-transit-router-port-bindings": { since: [], source: COMPARISON },
+  /** A route with an invalid prefix is not advertised. */
+  "withdraws-invalid-routes": { since: [], source: COMPARISON },
+  /** The discard route of an aggregate is not advertised. */
+  "withholds-aggregate-discard-routes": { since: [], source: AGGREGATE_EXTENSION },
+  /** A prefix in ::ffff:0:0/96 is advertised as IPv6, instead of as an invalid IPv4 prefix. */
+  "ipv4-mapped-prefixes": { since: [], source: COMPARISON },
+  /** Columns that OVN writes only when it inserts a row are kept up to date. */
+  "updates-all-columns": { since: [], source: COMPARISON },
+} as const satisfies Record<string, ReleaseRange>;
+
+/** The behaviors of OVN's controller that conflict with other releases. This project's controller has none of them. */
+export const CONTROLLER_LIMITATIONS = {
+  /** A route without `external_ids:lr-id` is not learned. */
+  "skips-routes-without-router-id": {
+    since: ["23.09.0"],
+    until: ["24.03.7", "25.03.2", "25.09.1", "26.03.0"],
+    source: "commits b1f8d7263 and 951d99295",
+  },
+  /** Every IC-SB transaction writes `nb_ic_uuid`, and is rejected if the schema lacks that column. */
+  "requires-nb-ic-uuid": { since: ["26.03.0"], source: "commit 89eb631d5" },
+  /** The IC-SB datapath of a transit router is deleted as a stale row. */
+  "deletes-transit-router-datapaths": { until: ["26.03.0"], source: "commit 89eb631d5" },
 } as const satisfies Record<string, ReleaseRange>;
 
 /** The oldest release that the tests run. */
 export const OLDEST_TESTED_RELEASE = "23.03";
 
+/** The newest release that the tables in this file describe. */
+export const NEWEST_KNOWN_RELEASE = "26.09";
+
 /**
  * The first OVN release that supports each NB_Global, router or router port option. A null value means that
  * the option is an extension that only this project's controller supports.
- * Each option was checked against the OVN 23.03.1 and 26.03.1 programs. All other release numbers in this
- * table come from OVN's documentation. `23.03` means 23.03 or earlier.
+ * Source: ovn-nb(5) of each release, and the option names in the tested programs. `23.03` means 23.03 or earlier.
  */
 export const OPTION_RELEASES: ReadonlyMap<string, string | null> = new Map([
   ["ic-route-adv", "23.03"],
@@ -144,6 +181,7 @@ export const OPTION_RELEASES: ReadonlyMap<string, string | null> = new Map([
   ["ic-as-adv", "26.09"],
   ["ic-as-learn", "26.09"],
   ["ic-route-ipv4-next-hop-ipv6", "26.09"],
+  ["ic-route-learn-tag-rules", "26.09"],
   ["ic-encap-filter", null],
   ["ic-max-gateways", null],
   ["ic-max-ports", null],
@@ -162,13 +200,14 @@ export const OPTION_RELEASES: ReadonlyMap<string, string | null> = new Map([
   ["ic-svc-monitor-learn", null],
 ]);
 
-/**
- * The first NB schema version of each release that changed how routes are selected, newest first.
- */
+/** The NB schema version of some releases, newest first. Source: ovn-nb.ovsschema of each release. */
 export const RELEASE_BY_NB_SCHEMA = [
   { schema: "7.19", release: "26.09" },
+  { schema: "7.18", release: "26.03" },
+  { schema: "7.12", release: "25.09" },
   { schema: "7.11", release: "25.03" },
+  { schema: "7.3", release: "24.03" },
 ] as const;
 
 /** The release that is assumed if the NB schema is older than all of `RELEASE_BY_NB_SCHEMA`. */
-export const RELEASE_OF_OLD_NB_SCHEMA = "24.09";
+export const RELEASE_OF_OLD_NB_SCHEMA = "23.09";

@@ -7,9 +7,11 @@ import { getRecordedIcNbUuid, isAggregateRoute, memoizePerPass } from "../model/
 import { isLinkLocalNexthop, parseAddress } from "../net/prefix.ts";
 import type { Route } from "../schema/ic-sb.ts";
 import { compareNatural } from "../util/natural-order.ts";
-import type { ReleaseRange } from "./release-table.ts";
+import type { FirstVersions, ReleaseRange } from "./release-table.ts";
 import {
   CONTROLLER_BEHAVIORS,
+  CONTROLLER_LIMITATIONS,
+  NEWEST_KNOWN_RELEASE,
   NORTHD_BEHAVIORS,
   OLDEST_TESTED_RELEASE,
   OPTION_RELEASES,
@@ -18,12 +20,16 @@ import {
 } from "./release-table.ts";
 
 /** The name of a behavior of the interconnection controller. */
-export type ControllerBehavior = keyof typeof CONTROLLER_BEHAVIORS;
+export type ControllerBehavior = keyof typeof CONTROLLER_BEHAVIORS | keyof typeof CONTROLLER_LIMITATIONS;
 
 /** The name of a behavior of ovn-northd or of the interconnection controller. */
 export type Behavior = keyof typeof NORTHD_BEHAVIORS | ControllerBehavior;
 
-const BEHAVIORS: Readonly<Record<Behavior, ReleaseRange>> = { ...NORTHD_BEHAVIORS, ...CONTROLLER_BEHAVIORS };
+const BEHAVIORS: Readonly<Record<Behavior, ReleaseRange>> = {
+  ...NORTHD_BEHAVIORS,
+  ...CONTROLLER_BEHAVIORS,
+  ...CONTROLLER_LIMITATIONS,
+};
 
 /**
  * Checks whether a zone's ovn-northd or controller has a behavior.
@@ -35,28 +41,34 @@ const BEHAVIORS: Readonly<Record<Behavior, ReleaseRange>> = { ...NORTHD_BEHAVIOR
  * @example if (!hasBehavior(view, "advertises-discard-routes")) return [];
  */
 export function hasBehavior(view: ZoneView, behavior: Behavior): boolean {
-  if (behavior in NORTHD_BEHAVIORS) return isInRange(detectNorthdRelease(view).release, BEHAVIORS[behavior]);
+  if (behavior in NORTHD_BEHAVIORS)
+    return versionHasBehavior(getNorthdVersion(view) ?? `${detectNorthdRelease(view).release}.0`, behavior);
   const { kind, release } = detectController(view);
-  return kind !== "ovn" || (release !== null && isInRange(release, BEHAVIORS[behavior]));
+  if (kind !== "ovn") return behavior in CONTROLLER_BEHAVIORS;
+  return release !== null && versionHasBehavior(release, behavior);
 }
 
-/** Returns the first OVN release that has a behavior, such as `25.03`, for use in messages. */
-export function getFirstRelease(behavior: Behavior): ReleaseRange["first"] {
-  return BEHAVIORS[behavior].first;
+/** Checks whether OVN's programs of a version, such as `24.03.8`, have a behavior. */
+export function versionHasBehavior(version: string, behavior: Behavior): boolean {
+  const { since, until = [] } = BEHAVIORS[behavior];
+  return (since === undefined || includesChange(version, since)) && !includesChange(version, until);
 }
 
-/** Lists the first version with a behavior on each branch, oldest first, such as `24.03.8` and `26.03.0`. */
-export function listFirstVersions(behavior: Behavior): string[] {
-  const { first, backports = [] } = BEHAVIORS[behavior];
-  return typeof first === "string" ? [...backports, `${first}.0`] : [];
+/**
+ * Returns the oldest version after `version` that differs from it in a behavior, such as `25.03.2` for a fix that
+ * 25.03.0 lacks. Returns undefined if there is none.
+ */
+export function findNextChange(version: string, behavior: Behavior): string | undefined {
+  const { since = [], until = [] } = BEHAVIORS[behavior];
+  const changes = versionHasBehavior(version, behavior) ? until : since;
+  return changes.find((first) => compareNatural(first, version) > 0);
 }
 
-/** Checks whether a version, such as `24.03.8`, or a release, such as `24.03`, is in a range. */
-function isInRange(version: string, { first, last, backports = [] }: ReleaseRange): boolean {
+function includesChange(version: string, firstVersions: FirstVersions): boolean {
   const release = getRelease(version);
-  if (first === null || (last !== undefined && release > last)) return false;
-  if (first === undefined || release >= first) return true;
-  return backports.some((one) => getRelease(one) === release && compareNatural(version, one) >= 0);
+  const onBranch = firstVersions.find((first) => first.startsWith(release));
+  if (onBranch === undefined) return release > (firstVersions.at(-1) ?? release);
+  return compareNatural(version.startsWith(release) ? version : `${release}.0`, onBranch) >= 0;
 }
 
 /** OVN sets the patch number of its main branch to 90 after it branches a release. */
@@ -97,6 +109,13 @@ export function getNorthdVersion({ options }: ZoneView): string | null {
   return /^\d{2}\.\d{2}\.\d+/.exec(options.get("northd_internal_version") ?? "")?.[0] ?? null;
 }
 
+/** Checks whether a zone runs a release that the tables do not describe, and so may support unknown options. */
+export function isNewerThanTable(view: ZoneView): boolean {
+  const [major, minor] = (view.schemas.version("nb") ?? "").split(".");
+  const hasNewerSchema = compareNatural(`${major}.${minor}`, RELEASE_BY_NB_SCHEMA[0].schema) > 0;
+  return hasNewerSchema || detectNorthdRelease(view).release > NEWEST_KNOWN_RELEASE;
+}
+
 /** The interconnection controller of a zone. */
 export interface ZoneController {
   /** `unknown` if no controller is active or has registered the zone. */
@@ -129,7 +148,7 @@ export const detectController = memoizePerPass((view: ZoneView): ZoneController 
     if (view.zone === null) return { kind: "unknown", release: null };
   }
   const release = getNorthdVersion(view);
-  const isOlderThanNorthd = isOld && release !== null && isInRange(release, BEHAVIORS["router-id-in-routes"]);
+  const isOlderThanNorthd = isOld && release !== null && versionHasBehavior(release, "router-id-in-routes");
   return { kind: "ovn", release: isOlderThanNorthd ? null : release };
 });
 
@@ -138,7 +157,7 @@ function lacksRouterId({ external_ids: ids }: Route): boolean {
 }
 
 /** OVN's controller advertises a link-local next hop if the transit port has no IPv6 address. */
-function hasLinkLocalNexthop({ nexthop, external_ids: ids }: Route): boolean {
+export function hasLinkLocalNexthop({ nexthop, external_ids: ids }: Route): boolean {
   const address = ids.has("nb-id") && nexthop.includes(":") ? parseAddress(nexthop) : null;
   return address !== null && isLinkLocalNexthop(address);
 }
@@ -173,5 +192,5 @@ export function supportsOption(
   if (since === undefined || since === OLDEST_TESTED_RELEASE || kind === "ovn-ic-tools") return true;
   if (kind === "unknown") return null;
   if (since === null) return false;
-  return release === null ? null : isInRange(release, { first: since });
+  return release === null ? null : getRelease(release) >= since;
 }

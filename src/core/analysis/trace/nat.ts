@@ -1,10 +1,11 @@
 /**
  * Simulates a router's NAT and load balancer stages. The functions follow the logical flows of ovn-northd
- * 23.03 and 26.03. If these give different results, the result for any intermediate release is unknown. The
+ * 23.03 and of current releases. Where they differ, the result for the releases in between is unknown. The
  * comments use the stage names that `ovn-sbctl lflow-list` prints.
  */
 
 import { findRedirectChassis, isGatewayRouter } from "#core/deployment/chassis";
+import type { Behavior } from "#core/deployment/releases";
 import { detectNorthdRelease, hasBehavior } from "#core/deployment/releases";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { hasGatewayChassis, listLoadBalancers, listRouterPorts } from "#core/model/index";
@@ -118,7 +119,12 @@ export function translateOnEgress(
     trail.packet.service !== null &&
     findConnection(trail, replyTable)?.row === null;
   return dependsOnRelease
-    ? requireNewRelease(trail, rule.row, `NAT rule ${rule.row.name} may translate the reply`)
+    ? requireBehavior(
+        trail,
+        "nat-tracks-inbound",
+        rule.row,
+        `NAT rule ${rule.row.name} may translate the reply`,
+      )
     : trail;
 }
 
@@ -157,7 +163,7 @@ function reverseDnat(
   if (!row || !isBackend || from === null || !hasGatewayChassis(from) || isOldRelease(zone.view))
     return trail;
   const text = `load balancer ${row.name} may not translate a reply that enters through ${from.name}`;
-  return applyConnection(requireNewRelease(trail, row, text), table);
+  return applyConnection(requireBehavior(trail, "load-balancer-on-all-gateway-ports", row, text), table);
 }
 
 /**
@@ -191,20 +197,20 @@ function hostsLoadBalancers({ zone: { view }, chassis }: TraceState, router: Log
   );
 }
 
-/** Reports that a load balancer may work at only one gateway port in releases between 23.03 and 26.03. */
+/** Reports that a load balancer may work at only one gateway port in releases between 23.03 and 25.03. */
 function checkGatewayPortCount(trail: TraceState, router: LogicalRouter, { row }: VipMatch): TraceState {
   const names = listLoadBalancerPorts(trail.zone.view, router).map(({ name }) => name);
   if (isGatewayRouter(router) || names.length < 2) return trail;
   const text = `load balancer ${row.name} may work on only one of the gateway ports ${names.sort().join(", ")}`;
-  return requireNewRelease(trail, row, text);
+  return requireBehavior(trail, "load-balancer-on-all-gateway-ports", row, text);
 }
 
 /**
  * Marks the trace result as unknown, unless the zone's OVN release is known to generate the newer logical
  * flows.
  */
-function requireNewRelease(trail: TraceState, row: RowRef, text: string): TraceState {
-  if (hasBehavior(trail.zone.view, "nat-tracks-inbound")) return trail;
+function requireBehavior(trail: TraceState, behavior: Behavior, row: RowRef, text: string): TraceState {
+  if (hasBehavior(trail.zone.view, behavior)) return trail;
   const { release, certain } = detectNorthdRelease(trail.zone.view);
   return reportUnsupported(
     trail,

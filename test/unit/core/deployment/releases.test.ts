@@ -3,8 +3,9 @@ import type { Behavior } from "#core/deployment/releases";
 import {
   detectController,
   detectNorthdRelease,
+  findNextChange,
   hasBehavior,
-  listFirstVersions,
+  isNewerThanTable,
   supportsOption,
 } from "#core/deployment/releases";
 import { isDatabaseDump } from "#core/deployment/state/database-dump";
@@ -48,9 +49,10 @@ test.each([
 });
 
 test.each([
-  ["7.0.0", "24.09", false],
+  ["7.0.0", "23.09", false],
+  ["7.3.0", "24.03", false],
   ["7.11.0", "25.03", false],
-  ["7.18.0", "25.03", false],
+  ["7.18.0", "26.03", false],
   ["7.19.0", "26.09", true],
 ])("without a reported version, NB schema %s suggests release %s", (schema, release, overrides) => {
   const view = loadZoneWithSchema(schema);
@@ -70,11 +72,28 @@ test.each<[Behavior, string, boolean]>([
   ["transit-routers", "25.09.90", true],
   ["transit-routers", "27.03.0", true],
   ["stable-routes-on-disabled-router", "23.09.9", false],
-  ["stable-routes-on-disabled-router", "24.03.7", false],
-  ["stable-routes-on-disabled-router", "24.03.8", true],
+  ["stable-routes-on-disabled-router", "24.03.6", false],
+  ["stable-routes-on-disabled-router", "24.03.7", true],
   ["stable-routes-on-disabled-router", "24.03.10", true],
   ["stable-routes-on-disabled-router", "24.03.90", false],
-  ["stable-routes-on-disabled-router", "25.09.9", false],
+  ["stable-routes-on-disabled-router", "24.09.9", false],
+  ["stable-routes-on-disabled-router", "25.03.90", false],
+  ["stable-routes-on-disabled-router", "25.09.0", false],
+  ["stable-routes-on-disabled-router", "25.09.1", true],
+  ["nat-tracks-inbound", "24.03.1", false],
+  ["nat-tracks-inbound", "24.03.2", true],
+  ["router-mac-without-address", "24.03.5", false],
+  ["router-mac-without-address", "25.03.0", true],
+  ["router-port-acl", "24.03.9", true],
+  ["router-port-acl", "25.03.0", false],
+  ["skips-routes-without-router-id", "23.06.3", false],
+  ["skips-routes-without-router-id", "23.09.6", true],
+  ["skips-routes-without-router-id", "24.03.6", true],
+  ["skips-routes-without-router-id", "24.03.7", false],
+  ["skips-routes-without-router-id", "24.09.3", true],
+  ["skips-routes-without-router-id", "25.03.1", true],
+  ["skips-routes-without-router-id", "25.09.0", true],
+  ["skips-routes-without-router-id", "26.09.0", false],
   ["stable-routes-on-disabled-router", "26.03.0", true],
   ["deletes-duplicate-learned-routes", "26.09.0", false],
 ])("%s in OVN %s is %s", (behavior, version, expected) => {
@@ -86,6 +105,7 @@ test("this project's controller has every controller behavior, even with an old 
   const view = loadZone(new FleetFixture().set("az1.nb", "NB_Global", "az1", { options }).dumps);
   expect(hasBehavior(view, "transit-routers")).toBe(true);
   expect(hasBehavior(view, "deletes-duplicate-learned-routes")).toBe(true);
+  expect(hasBehavior(view, "deletes-transit-router-datapaths")).toBe(false);
   expect(hasBehavior(view, "load-balancer-on-all-gateway-ports")).toBe(false);
 });
 
@@ -97,9 +117,26 @@ test("OVN's controller of an unknown release is assumed to lack a behavior", () 
   expect(hasBehavior(view, "sequence-numbers")).toBe(false);
 });
 
-test("lists the first fixed version of each branch", () => {
-  expect(listFirstVersions("stable-routes-on-disabled-router")).toEqual(["24.03.8", "26.03.0"]);
-  expect(listFirstVersions("deletes-duplicate-learned-routes")).toEqual([]);
+test.each<[string, Behavior, string | undefined]>([
+  ["23.03.1", "stable-routes-on-disabled-router", "24.03.7"],
+  ["24.09.3", "stable-routes-on-disabled-router", "25.03.2"],
+  ["25.09.0", "skips-routes-without-router-id", "25.09.1"],
+  ["26.09.0", "deletes-duplicate-learned-routes", undefined],
+])("the first version after %s that changes %s is %s", (version, behavior, expected) => {
+  expect(findNextChange(version, behavior)).toBe(expected);
+});
+
+test("a zone is newer than the table if its ovn-northd or its NB schema is", () => {
+  expect(["26.09.7", "26.09.90", "27.03.0"].map(loadOvnZone).map(isNewerThanTable)).toEqual([
+    false,
+    true,
+    true,
+  ]);
+  expect(["7.19.1", "7.20.0", "8.0.0"].map(loadZoneWithSchema).map(isNewerThanTable)).toEqual([
+    false,
+    true,
+    true,
+  ]);
 });
 
 test.each([

@@ -5,7 +5,7 @@
 import { isRejectionEnforced } from "#core/analysis/explain/index";
 import { isAggregateDiscardRow } from "#core/analysis/routing/aggregate-discards";
 import type { ControllerBehavior } from "#core/deployment/releases";
-import { hasBehavior } from "#core/deployment/releases";
+import { hasBehavior, hasLinkLocalNexthop } from "#core/deployment/releases";
 import type { ZoneView } from "#core/model/index";
 import {
   findIcRoutesOnSwitch,
@@ -15,7 +15,9 @@ import {
   listTransitPorts,
   networkKey,
 } from "#core/model/index";
-import { isLinkLocalNexthop, parseAddress, parsePrefix } from "#core/net/prefix";
+import { parsePrefix } from "#core/net/prefix";
+import type { Route } from "#core/schema/ic-sb";
+import type { LogicalSwitchPort } from "#core/schema/nb";
 import type { RowDescription } from "#core/sync/plan/index";
 import { evaluateOffers } from "#core/sync/reconcilers/index";
 
@@ -50,7 +52,12 @@ const DIFFERENCES: readonly Difference[] = [
       Boolean(columns.route_table?.new),
   },
   { behavior: "deletes-duplicate-learned-routes", matches: isMaintainedLearnedRoute },
-  { behavior: "withdraws-unusable-routes", matches: isUnusableAdvertisement },
+  // The check `route-invalid` reports the routes of these two entries.
+  { behavior: "withdraws-link-local-routes", matches: isWithdrawalOf(hasLinkLocalNexthop) },
+  {
+    behavior: "withdraws-invalid-routes",
+    matches: isWithdrawalOf(({ ip_prefix }) => parsePrefix(ip_prefix) === null),
+  },
   { behavior: "withholds-aggregate-discard-routes", matches: isAdvertisedAggregateDiscard },
   {
     behavior: "ipv4-mapped-prefixes",
@@ -64,7 +71,11 @@ const DIFFERENCES: readonly Difference[] = [
       Object.keys(columns).every((column) => column === "external_ids:lr-id"),
   },
   { behavior: "updates-all-columns", matches: isUnmaintainedUpdate },
-  { behavior: "registers-port-without-router-port", matches: isPortWithoutRouterPort },
+  {
+    behavior: "registers-port-without-router-port",
+    matches: isRegistrationOf(({ type, options }) => type === "router" && !options.has("router-port")),
+  },
+  { behavior: "registers-switch-ports", matches: isRegistrationOf(({ type }) => type === "switch") },
 ];
 
 /** The stale rows that OVN's controller leaves behind. They are reported, but waiting does not remove them. */
@@ -129,15 +140,12 @@ function isMaintainedLearnedRoute({ table, action, uuid }: Change, view: ZoneVie
     );
 }
 
-/**
- * Matches the deletion of a route that OVN advertises with a link-local next hop or an invalid prefix. The
- * check `route-invalid` reports these routes.
- */
-function isUnusableAdvertisement({ table, action, uuid }: Change, view: ZoneView): boolean {
-  const route = table === "Route" && action === "delete" ? view.icSb.Route.get(uuid ?? "") : undefined;
-  if (route === undefined) return false;
-  const nexthop = parseAddress(route.nexthop);
-  return parsePrefix(route.ip_prefix) === null || (nexthop !== null && isLinkLocalNexthop(nexthop));
+/** Matches the deletion of certain routes from IC-SB. */
+function isWithdrawalOf(isSelected: (route: Route) => boolean): Difference["matches"] {
+  return ({ table, action, uuid }, view) => {
+    const route = table === "Route" && action === "delete" ? view.icSb.Route.get(uuid ?? "") : undefined;
+    return route !== undefined && isSelected(route);
+  };
 }
 
 /** The columns that OVN's controller does not update in an existing row. */
@@ -154,11 +162,13 @@ function isUnmaintainedUpdate(change: Change): boolean {
   );
 }
 
-/** Matches the registration of a router-type port without `options:router-port`. */
-function isPortWithoutRouterPort({ table, action, name }: Change, view: ZoneView): boolean {
-  if (table !== "Port_Binding" || action !== "insert") return false;
-  const port = view.nbIndexes.switchPortByName.get(name);
-  return port?.type === "router" && !port.options.has("router-port");
+/** Matches the registration of certain switch ports in IC-SB. */
+function isRegistrationOf(isSelected: (port: LogicalSwitchPort) => boolean): Difference["matches"] {
+  return ({ table, action, name }, view) => {
+    if (table !== "Port_Binding" || action !== "insert") return false;
+    const port = view.nbIndexes.switchPortByName.get(name);
+    return port !== undefined && isSelected(port);
+  };
 }
 
 /**

@@ -499,7 +499,7 @@ test.each([
     "NAT rule snat 10.0.1.0/24 10.0.1.200 translates the reply after the TCP handshake, so the reply arrives from 10.0.1.200 port 80 instead of 10.0.1.10 port 80",
   ],
   [
-    "24.03.2",
+    "24.03.1",
     "unknown",
     "NAT rule snat 10.0.1.0/24 10.0.1.200 may translate the reply with ovn-northd 24.03",
   ],

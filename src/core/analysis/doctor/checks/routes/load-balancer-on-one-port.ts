@@ -1,7 +1,7 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
 import { loadBalancerRef } from "#core/analysis/doctor/shared/load-balancers";
 import { isGatewayRouter } from "#core/deployment/chassis";
-import { detectNorthdRelease, getFirstRelease, hasBehavior } from "#core/deployment/releases";
+import { detectNorthdRelease, findNextChange, hasBehavior } from "#core/deployment/releases";
 import { listInterconnectionPorts } from "#core/deployment/transit-ports";
 import { hasGatewayChassis, listLoadBalancers, listRouterPorts, routerRef } from "#core/model/index";
 
@@ -15,7 +15,7 @@ export const loadBalancerOnOnePort: ZoneCheck = {
   *findIn({ name: zone, view }) {
     if (hasBehavior(view, FIXED_BEHAVIOR)) return;
     const { release, certain } = detectNorthdRelease(view);
-    const northd = `ovn-northd ${certain ? release : `before ${getFirstRelease(FIXED_BEHAVIOR)}`}`;
+    const northd = `ovn-northd ${certain ? release : `before ${findNextChange(release, FIXED_BEHAVIOR)}`}`;
     for (const router of view.nb.Logical_Router) {
       if (isGatewayRouter(router)) continue;
       const ports = listRouterPorts(view, router).filter(hasGatewayChassis);

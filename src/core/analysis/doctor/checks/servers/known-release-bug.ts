@@ -1,6 +1,6 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
 import type { ControllerBehavior } from "#core/deployment/releases";
-import { detectController, hasBehavior, listFirstVersions } from "#core/deployment/releases";
+import { detectController, findNextChange, hasBehavior } from "#core/deployment/releases";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
 import type { RowRef } from "#core/model/index";
 import { getZoneFilter, isTrue, nbGlobalRef, routerRef } from "#core/model/index";
@@ -29,7 +29,7 @@ const KNOWN_BUGS: readonly KnownBug[] = [
   },
   {
     fixed: "ipv6-deny-list-matches-address",
-    text: "ignores the address of an IPv6 deny list entry, and denies every IPv6 prefix of equal or greater length",
+    text: "matches IPv6 deny list entries incorrectly, and denies unrelated IPv6 prefixes of equal or greater length",
     rows: ({ view }) =>
       getZoneFilter(view, "ic-route-blacklist").list.prefixes.some(({ family }) => family === 6)
         ? [nbGlobalRef(view)]
@@ -55,7 +55,7 @@ export const knownReleaseBug: ZoneCheck = {
       const names = found.map(({ name }) => name).join(", ");
       yield {
         zone: zone.name,
-        text: `ovn-northd is from OVN ${release}; if ovn-ic is from the same release, it ${text} (${names}); fixed in ${listFirstVersions(fixed).join(" and ")}`,
+        text: `ovn-northd is from OVN ${release}; if ovn-ic is from the same release, it ${text} (${names}); fixed in ${findNextChange(release, fixed)}`,
         rows: found,
         key: `${zone.name} ${i}`,
         fix: [],

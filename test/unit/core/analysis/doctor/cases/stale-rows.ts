@@ -266,6 +266,6 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
     "IC0912",
     (fixture) => denyIpv6(fixture.runOvnController("az1", "23.03.1")),
     [],
-    (fixture) => denyIpv6(fixture.runOvnController("az1", "24.09.0")),
+    (fixture) => denyIpv6(fixture.runOvnController("az1", "24.09.3")),
   ],
 ];
