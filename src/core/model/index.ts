@@ -137,6 +137,7 @@ export {
 export type { SchemaFeature } from "./schema-features.ts";
 export {
   findMissingFeatures,
+  hasSchemaVersion,
   SEQUENCE_NUMBERS_FEATURE,
   TRANSIT_ROUTERS_FEATURE,
   TRANSIT_SWITCH_PORTS_FEATURE,

@@ -3,6 +3,7 @@
  * used by a single reconciler is declared in that reconciler's directory.
  */
 import type { ColumnSchema } from "ovsdb-client-ts";
+import { compareNatural } from "../util/natural-order.ts";
 import type { DatabaseName } from "./databases.ts";
 import { SCHEMAS } from "./databases.ts";
 
@@ -52,6 +53,12 @@ export interface ServerSchemas {
   version(database: DatabaseName): string | null;
   has(database: DatabaseName, table: string, column?: string): boolean;
   columnOf(database: DatabaseName, table: string, column: string): ColumnSchema | undefined;
+}
+
+/** Checks whether a server's schema has at least the version `minimum`. Returns false if the version is not known yet. */
+export function hasSchemaVersion(schemas: ServerSchemas, database: DatabaseName, minimum: string): boolean {
+  const version = schemas.version(database);
+  return version !== null && compareNatural(version, minimum) >= 0;
 }
 
 /**

@@ -144,3 +144,17 @@ it("a new transit switch does not limit ovn-northd 26.03 after ic-vxlan_mode was
   const find = ["--bare", "--columns=tunnel_key", "find", "Datapath_Binding", "external_ids:name=last"];
   expect(await sandbox.run("ovn-sbctl", find, "az1")).toMatch(/^\d+/);
 });
+
+it("a zone on 23.03 gets no ic-vxlan_mode=false, which would limit its keys after an upgrade", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"] });
+  const az1 = createTestController(sandbox, "az1");
+  const readConfig = async () => {
+    await settle(sandbox, az1);
+    return sandbox.run("ovn-nbctl", ["get", "Logical_Switch", "ts1", "other_config"], "az1");
+  };
+  az1.start();
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
+  expect(await readConfig()).not.toContain("ic-vxlan_mode");
+  await sandbox.run("ovn-nbctl", ["set", "Logical_Switch", "ts1", "other_config:ic-vxlan_mode=true"], "az1");
+  expect(await readConfig()).not.toContain("ic-vxlan_mode");
+});

@@ -1,12 +1,15 @@
 /** Decides whether a transit switch gets the key that limits ovn-northd's datapath tunnel keys. */
 import type { ZoneView } from "#core/model/index";
-import { memoizePerPass } from "#core/model/index";
+import { hasSchemaVersion, memoizePerPass } from "#core/model/index";
 
 /**
  * The key in Logical_Switch.other_config that enables VXLAN mode in ovn-northd 25.03 and later. ovn-northd
  * ignores the value, so `false` also limits the zone to `MAX_VXLAN_DATAPATH_KEYS`.
  */
 export const VXLAN_MODE_KEY = "ic-vxlan_mode";
+
+/** The NB schema version of OVN 25.03. */
+const MIN_VXLAN_MODE_NB_SCHEMA = "7.11.0";
 
 /** The number of tunnel keys for a zone's own switches and routers in VXLAN mode. */
 const MAX_VXLAN_DATAPATH_KEYS = 1023;
@@ -15,11 +18,13 @@ const MAX_VXLAN_DATAPATH_KEYS = 1023;
  * Returns the value of `VXLAN_MODE_KEY` for a new transit switch, or for one whose mode changes. Returns null
  * if the key must be absent.
  *
- * OVN's controller always writes the key. This controller omits `false` if the zone already exceeds the limit,
- * or if an administrator has lifted the limit by removing the key from all other transit switches.
+ * Since 25.03, OVN's controller always writes the key. This controller omits `false` if the zone already exceeds the
+ * limit, or if an administrator has lifted the limit by removing the key from all other transit switches.
  */
 export function selectVxlanModeValue(view: ZoneView, transitSwitch: string): "true" | "false" | null {
   if (view.vxlanMode) return "true";
+  // An older ovn-northd ignores the key, so the zone could outgrow the limit unnoticed until its upgrade.
+  if (!hasSchemaVersion(view.schemas, "nb", MIN_VXLAN_MODE_NB_SCHEMA)) return null;
   const { localKeys, marked, unmarked } = countDatapaths(view);
   const hasOther = (names: ReadonlySet<string>) => names.size > Number(names.has(transitSwitch));
   return localKeys > MAX_VXLAN_DATAPATH_KEYS || (hasOther(unmarked) && !hasOther(marked)) ? null : "false";
