@@ -1,7 +1,7 @@
 /** The controller's commands on the control socket (ovn-ic(8), "Runtime Management Commands"). */
 import { performance } from "node:perf_hooks";
 import type { Session } from "ovsdb-client-ts";
-import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
+import { DATABASE_NAMES, hasSchemaVersion, SCHEMAS } from "#core/model/index";
 import type { Controller } from "#core/sync/controller/index";
 import type { DatabaseName } from "#core/util/default-remotes";
 import { toPrintable } from "#core/util/printable";
@@ -29,20 +29,28 @@ export const CONNECTION_STATUS_COMMANDS: readonly (readonly [command: string, da
   ["ic-sb-connection-status", "icSb"],
 ];
 
+/** The SB schema version of OVN 26.09.0, whose ovn-ic is the first to report the IC-SB lock. */
+const MIN_LOCK_STATUS_SB_SCHEMA = "21.13.0";
+
 export function createControllerCommands(context: UnixctlContext): UnixctlCommand[] {
   const { controller, outages, log } = context;
   const answered = waitForInitialLockReply(controller.connections.sb.client.session);
+  const icSbAnswered = waitForInitialLockReply(controller.connections.icSb.client.session);
   return [
     {
       name: "status",
       usage: "",
       args: [0, 0],
-      // The first line of the reply is the same as in OVN's ovn-ic. Additional lines report relays and
+      // The reply starts like that of OVN's ovn-ic. Additional lines report relays and
       // persistent problems.
       run: async () => {
         await answered;
+        // Scripts that were written for an older release compare the whole output.
+        const reportsIcLock = hasSchemaVersion(controller.view.schemas, "sb", MIN_LOCK_STATUS_SB_SCHEMA);
+        if (reportsIcLock) await icSbAnswered;
         return [
           `Status: ${describeState(controller)}`,
+          ...(reportsIcLock ? [`IC-SB lock: ${controller.holdsIcLock ? "held" : "not held"}`] : []),
           ...describeRelays(controller),
           ...describeOutages(outages),
           ...describeBlockedReason(controller),
@@ -121,8 +129,21 @@ function createIncEngineCommands({ controller, stats, log }: UnixctlContext): Un
     const what = full ? "recompute" : "compute";
     log.info("inc_proc_eng", `node: ${stage.name}, ${what} took ${Math.round(milliseconds)}ms`);
   });
+  const createToggle = (name: string, isEnabled: boolean): UnixctlCommand => ({
+    name,
+    usage: "[node]",
+    args: [0, 1],
+    run: ([node]) => {
+      if (node !== undefined && !stopwatches.names.includes(node)) throw new UnixctlError("node not found");
+      for (const stage of node === undefined ? stopwatches.names : [node])
+        stopwatches.setEnabled(stage, isEnabled);
+      return "";
+    },
+  });
   return [
     ...stopwatches.commands,
+    createToggle("inc-engine/enable-stopwatch", true),
+    createToggle("inc-engine/disable-stopwatch", false),
     noArgCommand("inc-engine/recompute", () => {
       log.info("inc_proc_eng", "User triggered force recompute.");
       controller.recompute();

@@ -48,7 +48,8 @@ export class DaemonInstance extends ChildDaemon implements ControllerInstance {
    * @throws Error if the daemon has exited.
    */
   async waitForState(wanted: DaemonState): Promise<void> {
-    while ((await this.#sendCommand("status")) !== `Status: ${wanted}\n`) await delay(10);
+    const expected = new RegExp(`^Status: ${wanted}\n(IC-SB lock: .*\n)?$`);
+    while (!expected.test(await this.#sendCommand("status"))) await delay(10);
   }
 
   async pause(): Promise<void> {

@@ -122,6 +122,15 @@ test("the control socket reports full passes, incremental runs and timings", asy
   expect(await runAppctl(daemon, "stopwatch/show", "availability-zone")).toMatch(
     /^Statistics for 'availability-zone'\n {2}Total samples: [1-9]/,
   );
+  for (const action of ["disable", "enable"]) {
+    await runAppctl(daemon, `inc-engine/${action}-stopwatch`);
+    await runAppctl(daemon, "stopwatch/reset");
+    const passes = await stat("recompute");
+    await runAppctl(daemon, "inc-engine/recompute");
+    await waitUntil(async () => (await stat("recompute")) > passes, "one more full pass");
+    const sampled = await runAppctl(daemon, "--", "stopwatch/show", "--threshold", "0");
+    expect(sampled.includes("'availability-zone'"), action).toBe(action === "enable");
+  }
   expect(Number(await runAppctl(daemon, "coverage/read-counter", "scheduler_full_pass"))).toBeGreaterThan(1);
   expect(await runAppctl(daemon, "coverage/show")).toMatch(
     /^scheduler_full_pass {6,}\d+\.\d\/sec .* total: [1-9]/m,

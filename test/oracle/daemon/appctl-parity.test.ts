@@ -16,7 +16,7 @@ import {
   OVN_IC_COMMAND,
   runProgram,
 } from "#test/harness/programs/ic-daemon";
-import { ensureOvnRoot, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { ensureOvnRoot, INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
 import { waitForProcessExit } from "#test/harness/programs/process";
 import { expectEventually } from "#test/harness/wait";
 
@@ -118,27 +118,45 @@ const PARITY_COMMANDS_26: readonly string[] = [
   "set-options nix --nix",
 ];
 
+const PARITY_COMMANDS_26_09: readonly string[] = [
+  ...["enable", "disable"].flatMap((action) =>
+    ["", " nix", " a b"].map((args) => `inc-engine/${action}-stopwatch${args}`),
+  ),
+  ...["-t", "-t x", "-t 1 ms", "--threshold 100000 msec", "nix 1"].map((args) => `-- stopwatch/show ${args}`),
+];
+
 describe.each([
   ["23.03", PARITY_COMMANDS],
   ["26.03", [...PARITY_COMMANDS, ...PARITY_COMMANDS_26]],
 ] as const)("as C %s", (release, commands) => {
+  const is2609 = () => release !== "23.03" && isAtLeast("sid", "26.09");
+
   test("returns the same replies and errors", async () => {
     const [c, ours] = await startBoth(release);
     const ask = async (daemon: DetachedDaemon) => {
       const answers: [string, ProgramResult][] = [];
-      for (const command of commands) answers.push([command, await daemon.appctl(...command.split(" "))]);
+      for (const command of [...commands, ...(is2609() ? PARITY_COMMANDS_26_09 : [])])
+        answers.push([command, await daemon.appctl(...command.split(" "))]);
       return answers;
     };
     const [expected, received] = await Promise.all([ask(c), ask(ours)]);
-    expect(received).toEqual(expected);
+    // Without an SB, this daemon cannot detect whether the zone's release reports the IC-SB lock.
+    const omitLock = (result: ProgramResult) => ({
+      ...result,
+      stdout: result.stdout.replace("IC-SB lock: not held\n", ""),
+    });
+    expect(received).toEqual(expected.map(([command, result]) => [command, omitLock(result)]));
   });
 
   test("list-commands includes all of OVN's commands with the same arguments", async () => {
     const [c, ours] = await startBoth(release);
     const lines = async (daemon: DetachedDaemon) => (await daemon.appctl("list-commands")).stdout.split("\n");
     const [expected, received] = [await lines(c), await lines(ours)];
-    expect(received).toEqual(expect.arrayContaining(expected));
-    if (release === "26.03") expect(received).toEqual(expected);
+    const without2609 = received
+      .filter((line) => !/(enable|disable)-stopwatch/.test(line))
+      .map((line) => line.replace("[ NAME | -t|--threshold N [unit] ]", "[NAME]"));
+    if (release === "23.03") expect(without2609).toEqual(expect.arrayContaining(expected));
+    else expect(is2609() ? received : without2609).toEqual(expected);
   });
 
   test("sets the same log levels by module and destination", async () => {
@@ -252,7 +270,9 @@ describe.each([
       for (let round = 0; round < 5; round++) {
         const daemon = await DetachedDaemon.start(command, options);
         expect(daemon.startResult).toEqual({ stdout: "", stderr: "", status: 0 });
-        const active = { stdout: "Status: active\n", stderr: "", status: 0 };
+        const formatStatus = (state: string, lock: string) =>
+          `Status: ${state}\n${is2609() ? `IC-SB lock: ${lock}\n` : ""}`;
+        const active = { stdout: formatStatus("active", "held"), stderr: "", status: 0 };
         // OVN's ovn-ic replies immediately. On a busy machine, the reply can arrive before the lock is
         // granted.
         if (command !== OVN_IC_COMMAND) await expectEventually(() => daemon.appctl("status"), active);
@@ -260,6 +280,19 @@ describe.each([
         const warnings = daemon.log.filter((line) => /\|WARN\|/.test(line));
         const disabled = "Peer certificate validation disabled (this is a security risk)";
         expect(warnings).toEqual([`stream_ssl|WARN|${disabled}`]);
+        if (round === 0) {
+          const standby = await DetachedDaemon.start(command, options);
+          await expectEventually(
+            async () => (await standby.appctl("status")).stdout,
+            formatStatus("standby", "not held"),
+          );
+          await standby.stop();
+          await daemon.appctl("pause");
+          await expectEventually(
+            async () => (await daemon.appctl("status")).stdout,
+            formatStatus("paused", "not held"),
+          );
+        }
         await daemon.stop();
       }
     }

@@ -199,6 +199,11 @@ export class Controller {
     };
   }
 
+  /** @internal Whether this instance holds the IC-SB lock, and so writes the rows that belong to no zone. */
+  get holdsIcLock(): boolean {
+    return this.#locks.holdsIcLock;
+  }
+
   /**
    * The current state. After `close()` is called, this property keeps the value that it had at the time of
    * the call.

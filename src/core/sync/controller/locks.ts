@@ -60,6 +60,10 @@ export class ControllerLocks {
     });
   }
 
+  get holdsIcLock(): boolean {
+    return this.#icLock.held;
+  }
+
   get holdsZoneLock(): boolean {
     return this.zoneLock.held;
   }
