@@ -1,5 +1,6 @@
 import { defineDiagnosticCheck } from "#core/analysis/doctor/framework/diagnostic-check";
 import { removeOptionFix } from "#core/analysis/fixes/fixes";
+import { isNewerThanTable } from "#core/deployment/releases";
 
 export const optionInvalid = defineDiagnosticCheck({
   code: "IC0506",
@@ -8,6 +9,9 @@ export const optionInvalid = defineDiagnosticCheck({
   title: "an option has an invalid value and is ignored",
   reasons: ["invalid-option"],
   getKey: ({ subject, decidedBy }) => `${subject.uuid} ${decidedBy?.option}`,
+  // A newer release may accept the value.
   fix: ({ subject, decidedBy }, zone) =>
-    decidedBy?.option === undefined ? [] : [removeOptionFix(zone, subject, decidedBy.option)],
+    decidedBy?.option === undefined || isNewerThanTable(zone.view)
+      ? []
+      : [removeOptionFix(zone, subject, decidedBy.option)],
 });
