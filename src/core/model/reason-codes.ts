@@ -59,7 +59,7 @@ export const REASON_CODES = {
   "load-balancer-not-allowed": "Advertising or learning of load balancer VIPs is disabled in the zone.",
   "deny-list": "The prefix matches a deny list.",
   "allow-list": "The prefix does not match the allow list.",
-  tag: "The router port is configured to reject routes with this tag.",
+  tag: "The router port blocks the route's tag, or allows only routes with other tags.",
   "route-table-mismatch": "The route and the port use different route tables.",
   "link-local-prefix": "The prefix is link-local.",
   "loopback-prefix": "The prefix is in the loopback range.",

@@ -226,6 +226,8 @@ const advertise: Omit<Scenario, "rule">[] = [
       [setPortOption("az1", 1, "ic-route-tag=t1")],
       [setPortOption("az2", 2, "ic-route-filter-tag=t1")],
       [setPortOption("az1", 1, "ic-route-tag=t2")],
+      [setPortOption("az1", 1, 'ic-route-tag=""')],
+      [setPortOption("az1", 1, "ic-route-tag=t2")],
       [`az1 remove ${PORT} lr1-ts1 options ic-route-tag`],
     ],
   },

@@ -7,6 +7,7 @@ export { filterBlocksAll } from "./checks/filters/filter-blocks-all.ts";
 export { filterBlocksFamily } from "./checks/filters/filter-blocks-family.ts";
 export { filterEntryInvalid } from "./checks/filters/filter-entry-invalid.ts";
 export { filterEntryTooBroad } from "./checks/filters/filter-entry-too-broad.ts";
+export { filterTagIgnored } from "./checks/filters/filter-tag-ignored.ts";
 export { filterWithoutEffect } from "./checks/filters/filter-without-effect.ts";
 export { optionInvalid } from "./checks/filters/option-invalid.ts";
 export { optionNotBoolean } from "./checks/filters/option-not-boolean.ts";

@@ -205,7 +205,7 @@ function createUnattachedResult(
 
 function toRejectedRoute(
   view: ZoneView,
-  { ip_prefix: prefix, availability_zone: zone }: Route,
+  { ip_prefix: prefix, availability_zone: zone, external_ids: ids }: Route,
 ): RejectedRoute {
-  return { prefix, routes: view.icSbIndexes.routeByZone.count(zone) };
+  return { prefix, routes: view.icSbIndexes.routeByZone.count(zone), tag: ids.get("ic-route-tag") };
 }

@@ -6,6 +6,7 @@ import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, formatPrefix, parsePrefix } from "#core/net/prefix";
 import { parsePrefixList, prefixListMatches } from "#core/net/prefix-list";
 import type { Rejection } from "#core/sync/reconcilers/index";
+import { FILTER_TAG_OPTION, getTagRules, TAG_RULES_OPTION } from "#core/sync/reconcilers/index";
 import { quoteCtlValue, undrainFix, uniqueNameOrUuid } from "../fixes/fixes.ts";
 
 /** A change to one value in the zone's NB. */
@@ -32,11 +33,16 @@ export interface RejectedRoute {
   readonly prefix: string;
   /** The number of routes that the advertising zone has in IC-SB. */
   readonly routes?: number;
+  /** The route's `ic-route-tag`, if it has one. */
+  readonly tag?: string | undefined;
 }
 
 /** The option change that resolves each rejection reason. */
 const FIXES_BY_REASON: Readonly<
-  Record<string, (decision: OptionDecision, prefix: Prefix, routes: number) => ColumnChange>
+  Record<
+    string,
+    (decision: OptionDecision, prefix: Prefix, route: RejectedRoute, view: ZoneView) => ColumnChange | null
+  >
 > = {
   "advertising-off": enableOption,
   "learning-off": enableOption,
@@ -44,7 +50,7 @@ const FIXES_BY_REASON: Readonly<
   "load-balancer-not-allowed": enableOption,
   "overlaps-connected-network": disableOption,
   "nexthop-zone-mismatch": disableOption,
-  tag: disableOption,
+  tag: ({ uuid }, _, { tag }, view) => acceptTag(view, uuid, tag),
   "deny-list": ({ option: name, value }, prefix) => {
     const entries = splitEntries(value).filter((entry) => !prefixListMatches(parsePrefixList(entry), prefix));
     return optionChange(name, entries.length === 0 ? null : entries.join());
@@ -54,7 +60,7 @@ const FIXES_BY_REASON: Readonly<
   "prefix-too-short": ({ option: name }, prefix) => optionChange(name, String(prefix.length)),
   // Set the route limit to the current number of routes plus one, because the current number may not include
   // the rejected route yet.
-  "too-many-routes": ({ option: name }, _, routes) => optionChange(name, String(routes + 1)),
+  "too-many-routes": ({ option: name }, _, { routes = 0 }) => optionChange(name, String(routes + 1)),
 };
 
 /** The rejection reasons whose deciding row has `enabled=false`. */
@@ -73,7 +79,20 @@ function enableOption({ option: name }: OptionDecision): ColumnChange {
  * because a removed option would inherit its value from the router or the zone.
  */
 function disableOption({ option: name }: OptionDecision): ColumnChange {
-  return optionChange(name, name === "ic-route-filter-tag" ? null : "false");
+  return optionChange(name, "false");
+}
+
+/** Returns the change that makes a router port accept a tag, or null if that would affect other tags too. */
+function acceptTag({ nb }: ZoneView, portUuid: string, tag = ""): ColumnChange | null {
+  const port = nb.Logical_Router_Port.get(portUuid);
+  if (port === undefined || tag === "") return null;
+  const rules = getTagRules(port);
+  if (rules === null) return optionChange(FILTER_TAG_OPTION, null);
+  if (tag.includes(",")) return null;
+  const tags = rules.action === "allow" ? [...rules.tags, tag] : [...rules.tags].filter((one) => one !== tag);
+  if (tags.length > 0) return optionChange(TAG_RULES_OPTION, `${rules.action}:${tags.join()}`);
+  // Without the rules, the deprecated option would apply again.
+  return port.options.has(FILTER_TAG_OPTION) ? null : optionChange(TAG_RULES_OPTION, null);
 }
 
 function splitEntries(value: string | undefined): string[] {
@@ -92,7 +111,7 @@ export function suggestRouteFix(
     ? { column: "enabled", key: null, value: "true" }
     : name === undefined
       ? null
-      : (FIXES_BY_REASON[reason]?.({ ...decidedBy, option: name }, prefix, rejected.routes ?? 0) ?? null);
+      : (FIXES_BY_REASON[reason]?.({ ...decidedBy, option: name }, prefix, rejected, view) ?? null);
   if (change === null) return null;
   const isWithdrawn = reason === "advertising-off" && isDrained(view.options);
   const command = isWithdrawn ? undrainFix(decidedBy.name).argv : buildFixCommand(view, decidedBy, change);

@@ -21,6 +21,7 @@ export { listContributors } from "./routes/route-candidates.ts";
 export type { EvaluatedCandidate } from "./routes/route-evaluation.ts";
 export { evaluateCandidates, evaluateOffers } from "./routes/route-evaluation.ts";
 export { ROUTE_QUOTA } from "./routes/route-guards.ts";
+export { acceptsTag, FILTER_TAG_OPTION, getTagRules, TAG_RULES_OPTION } from "./routes/tag-rules.ts";
 export { SERVICE_MONITORS_FEATURE } from "./service-monitors/tables.ts";
 export type { Rejection } from "./shared/rejection.ts";
 export { describeRejection } from "./shared/rejection.ts";

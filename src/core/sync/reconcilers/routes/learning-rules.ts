@@ -34,6 +34,7 @@ import {
   getRouteParsers,
   ROUTE_QUOTA,
 } from "./route-guards.ts";
+import { checkTag } from "./tag-rules.ts";
 import { checkPortUsable } from "./usable-routes.ts";
 
 /** A route offer, which is an IC-SB route that a router could learn through one of its ports. */
@@ -77,7 +78,10 @@ export const LEARNING_FILTERS: readonly FilterRule[] = [...PREFIX_RULES, ...PREF
 const LEARNING_RULES: readonly RejectionRule<ParsedOffer>[] = [
   { name: "port-address", check: checkPortHasAddress },
   { name: "own-route", check: checkNotOwnRoute },
-  { name: "tag", check: checkTag },
+  {
+    name: "tag",
+    check: ({ plan, port, route }) => checkTag(plan, port.routerPort, route.external_ids.get("ic-route-tag")),
+  },
   { name: "route-table", check: checkRouteTable },
   { name: "load-balancer", check: checkLoadBalancerLearning },
   {
@@ -179,15 +183,6 @@ function checkNotOwnRoute({ view, port: { router }, route }: RouteOffer): Reject
     return { reason: "own-route", decidedBy: routerRef(router) };
   if (routerId !== undefined && !isUuid(routerId.toLowerCase())) return { reason: "invalid-router-id" };
   return null;
-}
-
-function checkTag({ port: { routerPort }, route }: RouteOffer): Rejection | null {
-  const option = "ic-route-filter-tag";
-  // An unset `ic-route-filter-tag` is treated as the empty string, so the port rejects routes whose tag is
-  // empty. OVN's ovn-ic does the same.
-  const value = routerPort.options.get(option) ?? "";
-  if (value !== route.external_ids.get("ic-route-tag")) return null;
-  return { reason: "tag", decidedBy: { ...routerPortRef(routerPort), option, value } };
 }
 
 function checkRouteTable({ port: { routerPort }, route }: RouteOffer): Rejection | null {

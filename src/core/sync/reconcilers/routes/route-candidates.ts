@@ -120,7 +120,8 @@ export function buildAdvertisement(view: ZoneView, candidate: RouteCandidate, te
       external_ids: {
         "nb-id": source.uuid,
         "lr-id": port.router._uuid,
-        "ic-route-tag": port.routerPort.options.get("ic-route-tag") ?? null,
+        // Other zones would reject a route with an empty tag.
+        "ic-route-tag": port.routerPort.options.get("ic-route-tag") || null,
         [AGGREGATE_KEY]: candidate.kind === "aggregate" ? "true" : null,
       },
     },

@@ -19,7 +19,9 @@ export const allRoutesFiltered = defineRejectedRouteCheck({
     `blocked by ${decidedBy?.option}=${decidedBy?.value}, so the zone does not ${isRemoteRoute(example) ? "learn" : "advertise"} any routes${decidedBy?.table === "NB_Global" ? "" : " in this routing domain"}`,
   fix: ({ reason, decidedBy, example }, { name: zone, view }) => {
     const [prefix = ""] = example.text.split(" ");
-    const fix = decidedBy === undefined ? null : suggestRouteFix(view, { reason, decidedBy }, { prefix });
+    const tag = view.icSb.Route.get(example.subject.uuid)?.external_ids.get("ic-route-tag");
+    const fix =
+      decidedBy === undefined ? null : suggestRouteFix(view, { reason, decidedBy }, { prefix, tag });
     return fix === null ? [] : [{ zone, argv: fix.command, condition: "the route is needed" }];
   },
 });

@@ -104,6 +104,18 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     setZoneOptions({ "ic-max-routes": "1000" }),
   ],
   [
+    "IC0506",
+    setPortOptions({ "ic-route-learn-tag-rules": "BLOCK:red" }),
+    ["az1: ovn-nbctl remove Logical_Router_Port lr1-ts1 options ic-route-learn-tag-rules"],
+    setPortOptions({ "ic-route-learn-tag-rules": "block:red" }),
+  ],
+  [
+    "IC0512",
+    setPortOptions({ "ic-route-filter-tag": "red", "ic-route-learn-tag-rules": "block:blue" }),
+    ["az1: ovn-nbctl remove Logical_Router_Port lr1-ts1 options ic-route-filter-tag ?"],
+    setPortOptions({ "ic-route-filter-tag": "red", "ic-route-learn-tag-rules": "block:blue,red" }),
+  ],
+  [
     "IC0507",
     setPortOptions({ "ic-route-deny-learn": "10.9.0.0/16,10.0.1.0/2" }),
     [

@@ -128,6 +128,7 @@ const PORT_OPTIONS = {
   ...ROUTE_LISTS,
   route_table: ROUTE_TABLES,
   "ic-route-filter-tag": ["t1", "t2"],
+  "ic-route-learn-tag-rules": ["allow:t1", "block:t1,t2", "allow:"],
   "ic-route-tag": ["t1", "t2"],
   "ic-route-ipv4-next-hop-ipv6": BOOLEANS,
 };
