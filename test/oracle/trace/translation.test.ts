@@ -290,6 +290,22 @@ describe.each(["23.03.1", "sid"] as const)("OVN %s", (release) => {
       ).toEqual(expected.map((verdict) => [verdict, verdict === "unknown" ? verdict : "agreement"]));
     });
 
+  it("an unmarked flow is lost and unknown only if the chassis that marks other packets also applies SNAT", async () => {
+    const policy = "az1 lr-policy-add lr1 10 'ip4.dst == 10.2.1.11' allow pkt_mark=7";
+    await oracle.deploy(twoZoneDeployment([...networkCommands(1, 2), policy], [createHost(1, 2, 1)]));
+    const sendAfterMarked = async (from: string) => {
+      const flows = ["10.2.1.11", "10.2.1.10"].map(
+        (to): PacketFlow => ({ from, to, protocol: "udp", port: 80 }),
+      );
+      const [, unmarked] = await compareDeployedFlows(oracle, flows);
+      return [unmarked?.packets.works, unmarked?.trace.verdict];
+    };
+    expect(await sendAfterMarked("vm1-2")).toEqual([true, "reachable"]);
+    await oracle.change(["az1 lr-nat-add lr1 snat 169.254.1.1 10.1.0.0/16"]);
+    expect(await sendAfterMarked("vm1-2")).toEqual([false, "unknown"]);
+    expect(await sendAfterMarked("vm1-1")).toEqual([true, "reachable"]);
+  });
+
   it("a VIP with a health check uses a backend only if it is mapped and not offline", async () => {
     const vip = "10.1.8.1:80";
     await oracle.deploy(

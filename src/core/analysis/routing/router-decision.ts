@@ -1,9 +1,11 @@
 /** A router's forwarding decision: the route lookup, followed by the router's policies. */
 import { listPolicyNexthops, selectOutputPort } from "#core/deployment/next-hops";
 import type { RowRef, ZoneView } from "#core/model/index";
-import { memoizeByRow } from "#core/model/index";
-import { parseNexthop } from "#core/net/prefix";
+import { memoizeByRow, memoizePerPass } from "#core/model/index";
+import { isSameAddress, parseNexthop } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPolicy, LogicalRouterPort } from "#core/schema/nb";
+import type { MatchContext } from "./match-expression.ts";
+import { evaluateMatch } from "./match-expression.ts";
 import type { MatchRule, MatchRuleOutcome } from "./match-rules.ts";
 import { evaluateMatchRules } from "./match-rules.ts";
 import type { TracePacket } from "./packet.ts";
@@ -28,6 +30,12 @@ export const PROTOCOL_FIELDS = /^(?:ip\.proto|icmp|tcp|udp|sctp)/;
 
 /** The match fields that depend on the protocol or the source address. */
 export const PROTOCOL_AND_SOURCE_FIELDS = new RegExp(`${PROTOCOL_FIELDS.source}|^ip[46]\\.src|^inport`);
+
+/** The match fields that can differ between the packets that a router sends to one host, and to one other router. */
+const VARYING_FIELDS = {
+  host: new RegExp(`${PROTOCOL_FIELDS.source}|^ip[46]\\.src`),
+  router: new RegExp(`${PROTOCOL_FIELDS.source}|^ip[46]\\.(?:src|dst)`),
+};
 
 /** The effect of a router's policies on a packet. */
 interface PolicyDecision extends MatchRuleOutcome<PolicyRule> {
@@ -60,9 +68,22 @@ export function getRouteTable(port: LogicalRouterPort | null): string {
 export function evaluatePolicies(
   view: ZoneView,
   router: LogicalRouter,
-  { inport, packet, unknownFields }: RouterInput,
+  input: RouterInput,
   routes: readonly ForwardingChoice[],
 ): PolicyDecision {
+  const context = buildPolicyContext(view, input, routes);
+  const { matched, blocker } = evaluateMatchRules(listPolicies(view, router), context);
+  if (blocker === null && matched?.action === "jump")
+    return { matched, blocker: { rule: matched, certain: false }, choices: routes };
+  const rerouted = matched?.action === "reroute" ? resolveRerouteNexthops(view, router, matched) : [];
+  return { matched, blocker, choices: rerouted.length > 0 ? rerouted : routes };
+}
+
+function buildPolicyContext(
+  view: ZoneView,
+  { inport, packet, unknownFields }: RouterInput,
+  routes: readonly ForwardingChoice[],
+): MatchContext {
   const outport = routes.length === 1 ? routes[0]?.port?.name : undefined;
   const context = buildMatchContext(view, packet, {
     // A packet sent by the router itself does not match any port name.
@@ -72,12 +93,37 @@ export function evaluatePolicies(
   const fields = {
     get: (name: string) => (unknownFields?.test(name) ? undefined : context.fields.get(name)),
   };
-  const { matched, blocker } = evaluateMatchRules(listPolicies(view, router), { ...context, fields });
-  if (blocker === null && matched?.action === "jump")
-    return { matched, blocker: { rule: matched, certain: false }, choices: routes };
-  const rerouted = matched?.action === "reroute" ? resolveRerouteNexthops(view, router, matched) : [];
-  return { matched, blocker, choices: rerouted.length > 0 ? rerouted : routes };
+  return { ...context, fields };
 }
+
+/** Checks whether a policy sets `pkt.mark` on the packets that it forwards. */
+export function setsPacketMark({ action, options }: LogicalRouterPolicy): boolean {
+  return action !== "drop" && Number(options.get("pkt_mark")) > 0;
+}
+
+/** Finds a policy that may mark any packet with the ingress port, address family and next hop of the given packet. */
+export function findMarkingPolicy(
+  view: ZoneView,
+  router: LogicalRouter,
+  input: RouterInput,
+  choices: readonly ForwardingChoice[],
+): PolicyRule | undefined {
+  const isChosen = ({ nexthop }: Pick<ForwardingChoice, "nexthop">) =>
+    choices.some((one) => isSameAddress(one.nexthop, nexthop));
+  return listMarkingPolicies(view, router).find((policy) => {
+    const isReroute = policy.action === "reroute";
+    if (isReroute && !resolveRerouteNexthops(view, router, policy).some(isChosen)) return false;
+    const isLastHop = !isReroute && isChosen({ nexthop: input.packet.destination });
+    const anyPacket = { ...input, unknownFields: VARYING_FIELDS[isLastHop ? "host" : "router"] };
+    // Before it is rerouted, a packet can have any output port.
+    const context = buildPolicyContext(view, anyPacket, isReroute ? [] : choices);
+    return evaluateMatch(policy.match, context) !== false;
+  });
+}
+
+const listMarkingPolicies = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
+  listPolicies(view, router).filter(setsPacketMark),
+);
 
 /** Lists a router's policies, except those in a chain. A chain applies only after a jump. */
 export function listPolicies({ nb }: ZoneView, router: LogicalRouter): PolicyRule[] {

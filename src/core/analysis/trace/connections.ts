@@ -8,7 +8,7 @@ import { formatAddress, isSameAddress } from "#core/net/prefix";
 import type { TracePacket } from "../routing/packet.ts";
 import { reversePacket } from "../routing/packet.ts";
 import type { TraceState, TrackedConnection } from "./trace-state.ts";
-import { addSteps, updateTrace } from "./trace-state.ts";
+import { addSteps, recirculate, updateTrace } from "./trace-state.ts";
 
 /** The result of a NAT rule or load balancer. */
 export interface Translation {
@@ -47,8 +47,9 @@ export function isTrackedReply(trail: TraceState, table: string): boolean {
   return findConnection(trail, table)?.original.isReply === !trail.packet.isReply;
 }
 
-/** Applies the stored translation of the packet's connection. Does nothing if the table has no such entry. */
-export function applyConnection(trail: TraceState, table: string): TraceState {
+/** Applies the stored translation of the packet's connection. The packet is unchanged if there is none. */
+export function applyConnection(before: TraceState, table: string): TraceState {
+  const trail = recirculate(before);
   const connection = findConnection(trail, table);
   if (connection === undefined || connection.row === null) return trail;
   const { original, translated, row } = connection;
@@ -61,8 +62,8 @@ export function applyConnection(trail: TraceState, table: string): TraceState {
  * translation applies instead.
  */
 export function commitConnection(trail: TraceState, table: string, translation?: Translation): TraceState {
-  if (findConnection(trail, table) !== undefined) return applyConnection(trail, table);
-  if (!trail.canCreateConnection) return trail;
+  if (findConnection(trail, table) !== undefined || !trail.canCreateConnection)
+    return applyConnection(trail, table);
   const { packet: original, connections } = trail;
   const created = {
     table,

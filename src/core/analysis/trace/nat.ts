@@ -30,7 +30,7 @@ import {
 import type { NatRule } from "./nat-rules.ts";
 import { listNatRules, selectNatRule } from "./nat-rules.ts";
 import type { TraceState } from "./trace-state.ts";
-import { updateTrace } from "./trace-state.ts";
+import { recirculate, updateTrace } from "./trace-state.ts";
 import { reportUnsupported } from "./unsupported-settings.ts";
 
 /**
@@ -118,14 +118,8 @@ export function translateOnEgress(
     !isGatewayRouter(router) &&
     trail.packet.service !== null &&
     findConnection(trail, replyTable)?.row === null;
-  return dependsOnRelease
-    ? requireBehavior(
-        trail,
-        "nat-tracks-inbound",
-        rule.row,
-        `NAT rule ${rule.row.name} may translate the reply`,
-      )
-    : trail;
+  const text = `NAT rule ${rule.row.name} may translate the reply`;
+  return recirculate(dependsOnRelease ? requireBehavior(trail, "nat-tracks-inbound", rule.row, text) : trail);
 }
 
 /** Whether the packet's destination matches a NAT rule on a distributed gateway port. */

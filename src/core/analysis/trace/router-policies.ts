@@ -2,7 +2,7 @@
 
 import type { LogicalRouter, LogicalRouterPolicy, LogicalRouterPort } from "#core/schema/nb";
 import type { ForwardingChoice } from "../routing/route-lookup.ts";
-import { evaluatePolicies } from "../routing/router-decision.ts";
+import { evaluatePolicies, findMarkingPolicy, setsPacketMark } from "../routing/router-decision.ts";
 import type { TraceState } from "./trace-state.ts";
 import { addObstacle, addSteps, updateTrace } from "./trace-state.ts";
 
@@ -22,10 +22,13 @@ export function applyPolicies(
     const text = `${certain ? "" : "may be "}${describePolicyVerb(rule)} by a policy on router ${router.name}: ${rule.match}`;
     return { trail: addObstacle(trail, { cause: "policy", text, row: rule.row, certain }), legs };
   }
-  if (matched === null) return { trail, legs };
+  let { mark } = trail;
+  if (matched !== null && setsPacketMark(matched)) mark = { policy: matched.row, kind: "own" };
+  const other = mark === null ? findMarkingPolicy(view, router, input, choices) : undefined;
+  if (other !== undefined) mark = { policy: other.row, kind: "other" };
+  const marked = mark === trail.mark ? trail : updateTrace(trail, { mark });
+  if (matched === null) return { trail: marked, legs };
   const step = { kind: "policy", zone, row: matched.row, action: matched.action } as const;
-  const marked =
-    Number(matched.options.get("pkt_mark")) > 0 ? updateTrace(trail, { markedBy: matched.row }) : trail;
   return { trail: addSteps(marked, step), legs: choices };
 }
 

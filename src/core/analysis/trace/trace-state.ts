@@ -49,6 +49,17 @@ export interface NetworkTarget {
   readonly chassis?: Chassis | null;
 }
 
+/** A policy that sets `pkt.mark`, and its relation to the traced packet. */
+interface PacketMark {
+  readonly policy: RowRef;
+  /**
+   * - `own`: the policy has marked this packet
+   * - `other`: the policy can mark other packets that take the same path, which has no effect on this packet yet
+   * - `shared`: this packet may share a datapath flow with those packets (see `recirculate`)
+   */
+  readonly kind: "own" | "other" | "shared";
+}
+
 export interface TraceState {
   readonly zone: LoadedZone;
   readonly packet: TracePacket;
@@ -72,8 +83,8 @@ export interface TraceState {
   readonly isHypothetical: boolean;
   /** Whether port security and the ACLs for specific ports are ignored at VM ports. */
   readonly isAnyHost: boolean;
-  /** The policy that has set `pkt.mark` on the current chassis. A tunnel does not carry the mark. */
-  readonly markedBy: RowRef | null;
+  /** The mark on the current chassis. A tunnel does not carry it. */
+  readonly mark: PacketMark | null;
   /** The completed per-zone segments of the path. */
   readonly segments: readonly ZoneSegment[];
   readonly openSegment: OpenZoneSegment | null;
@@ -128,7 +139,7 @@ export function updateTrace(trail: TraceState, changes: Partial<TraceState>): Tr
     isGuess: trail.isGuess,
     isHypothetical: trail.isHypothetical,
     isAnyHost: trail.isAnyHost,
-    markedBy: trail.markedBy,
+    mark: trail.mark,
     segments: trail.segments,
     openSegment: trail.openSegment,
     visited: trail.visited,
@@ -246,16 +257,29 @@ export function moveToChassis(
 }
 
 /**
+ * Records a pass through connection tracking. The datapath flow for the rest of the pipeline matches neither the
+ * mark nor the fields that a policy has tested, so a cached drop of a marked packet also applies to unmarked packets.
+ */
+export function recirculate(trail: TraceState): TraceState {
+  const { mark } = trail;
+  return mark?.kind === "other" ? updateTrace(trail, { mark: { ...mark, kind: "shared" } }) : trail;
+}
+
+/**
  * Checks a marked packet that enters a tunnel. The userspace datapath uses only the underlay routes that have the
  * same mark (ovs-vswitchd(8), `ovs/route/add`), and no database lists these routes.
  */
 function checkPacketMark(trail: TraceState, sender: Chassis): TraceState {
-  const { markedBy: row } = trail;
-  if (row === null) return trail;
-  const cleared = updateTrace(trail, { markedBy: null });
-  if (!usesUserspaceDatapath(sender)) return cleared;
-  const text = `a policy sets pkt_mark, and the userspace datapath on chassis ${sender.name} drops the packet unless it has a tunnel route for that mark`;
-  return addObstacle(cleared, { cause: "no-tunnel", text, row, certain: false });
+  const { mark } = trail;
+  if (mark === null) return trail;
+  const cleared = updateTrace(trail, { mark: null });
+  if (mark.kind === "other" || !usesUserspaceDatapath(sender)) return cleared;
+  const datapath = `the userspace datapath on chassis ${sender.name}`;
+  const text =
+    mark.kind === "own"
+      ? `a policy sets pkt_mark, and ${datapath} drops the packet unless it has a tunnel route for that mark`
+      : `a policy sets pkt_mark on other packets, and after NAT ${datapath} may drop this packet too, unless it has a tunnel route for that mark`;
+  return addObstacle(cleared, { cause: "no-tunnel", text, row: mark.policy, certain: false });
 }
 
 /** Checks whether a chassis forwards packets in ovs-vswitchd, as with DPDK, instead of in the kernel. */

@@ -204,7 +204,7 @@ function traceFrom(
     isGuess: false,
     isHypothetical: false,
     isAnyHost: false,
-    markedBy: null,
+    mark: null,
     segments: [],
     openSegment: null,
     visited: [],

@@ -165,6 +165,28 @@ test.each([
 });
 
 test.each([
+  ["netdev", "another address", "unknown no-tunnel", {}],
+  ["system", "another address", "reachable", {}],
+  ["netdev", "only IPv6", "reachable", { match: "ip6.dst == fd00::1" }],
+  ["netdev", "another ingress port", "reachable", { match: 'inport == "uplink"' }],
+  ["netdev", "another egress port", "reachable", { match: 'outport == "uplink"' }],
+  ["netdev", "another next hop", "reachable", { action: "reroute", nexthops: ["10.0.1.9"] }],
+  ["netdev", "the same next hop", "unknown no-tunnel", { action: "reroute", nexthops: ["169.254.100.2"] }],
+])("a path with SNAT on a %s datapath, and a mark for %s, is %s", (type, _, expected, columns) => {
+  const policy = { match: "ip4.dst == 10.0.3.3", action: "allow", options: { pkt_mark: "7" }, ...columns };
+  const fixture = addPolicy(createFleetWithVms(), policy)
+    .add("az1.nb", "NAT", {
+      _uuid: "nat",
+      type: "snat",
+      external_ip: "169.254.100.1",
+      logical_ip: "10.0.1.0/24",
+    })
+    .set("az1.nb", "Logical_Router", "lr1", { nat: ["nat"] })
+    .set("az1.sb", "Chassis", "gw1", { other_config: { "datapath-type": type } });
+  expect(summarize(fixture, "10.0.2.0/24")).toBe(expected);
+});
+
+test.each([
   ["gw1", "reachable"],
   ["hv1", "broken no-localnet-port"],
 ])("with redirect-type=bridged on the transit port, the path from a VM on %s is %s", (chassis, expected) => {
