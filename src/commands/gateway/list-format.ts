@@ -107,21 +107,21 @@ function formatVerdict(
 }
 
 function formatGateway(
-  { zone, name, hostname, encaps, problem, drain, liveness }: ListedGateway,
+  { zone, name, hostname, encaps, ipsec, problem, drain, liveness }: ListedGateway,
   palette: TerminalPalette,
 ): string[] {
   const states = [
     ...(drain === "none" || drain === "unknown" ? [] : [DRAIN_STATE_TEXTS[drain]]),
     ...(problem === null ? [] : [`${name} ${problem}`]),
     ...(liveness?.state === "not-working" ? [`ovn-controller ${liveness.text}`] : []),
-    ...(drain === "unknown" ? ["drain state and standby ports unknown"] : []),
+    ...(drain === "unknown" ? ["drain state, IPsec and standby ports unknown"] : []),
   ];
   const inService = liveness?.state === "unknown" ? "in service (ovn-controller not tested)" : "in service";
   const field = (label: string, text: string) => formatField(label, text, palette);
   return [
     palette.heading(toPrintable(`${name} in zone ${zone}`)),
     field("host", hostname ?? "unknown"),
-    ...encaps.map(({ type, ip }) => field("encap", `${type} ${ip}`)),
+    ...encaps.map(({ type, ip }) => field("encap", `${type} ${ip}${ipsec ? " with IPsec" : ""}`)),
     field("state", states.join("; ") || inService),
   ];
 }

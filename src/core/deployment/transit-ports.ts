@@ -115,6 +115,14 @@ export function listAttachedZones({ ic, zones }: FleetState, transitSwitch: stri
   return [...zones.values()].filter(({ row }) => row !== undefined && attached.has(row._uuid));
 }
 
+/** Returns the zones on all transit switches and transit routers on which a zone has a port, including that zone. */
+export function listConnectedZones(fleet: FleetState, zone: string): ZoneState[] {
+  const { portByZone, zoneByName } = fleet.ic.icSbIndexes;
+  const ports = portByZone.find(zoneByName.get(zone)?._uuid ?? "");
+  const transits = new Set(ports.map((port) => port.transit_switch));
+  return [...new Set([...transits].flatMap((transit) => listAttachedZones(fleet, transit)))];
+}
+
 /** Checks whether a registered zone has a copy of a transit switch, but no port on it. */
 export function isUnusedTransitSwitch({ ic, zones }: FleetState, zone: string, name: string): boolean {
   const row = zones.get(zone)?.row;

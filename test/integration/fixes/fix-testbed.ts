@@ -185,7 +185,7 @@ function buildLoadOperations(dump: DumpResult): JsonValue[] {
       const { _uuid, ...columns } = json;
       if (table === GLOBAL_TABLES[dump.database]) {
         const kept = Object.entries(columns).filter(([name]) =>
-          ["name", "options", "external_ids"].includes(name),
+          ["name", "options", "external_ids", "ipsec"].includes(name),
         );
         return { op: "update", table, where: [], row: Object.fromEntries(kept) };
       }

@@ -21,6 +21,7 @@ export { gatewayMissing } from "./checks/gateways/gateway-missing.ts";
 export { gatewayNotRegistered } from "./checks/gateways/gateway-not-registered.ts";
 export { gatewayNotResponding } from "./checks/gateways/gateway-not-responding.ts";
 export { gatewayWithoutTunnel } from "./checks/gateways/gateway-without-tunnel.ts";
+export { ipsecMismatch } from "./checks/gateways/ipsec-mismatch.ts";
 export { datapathKeyMismatch } from "./checks/keys/datapath-key-mismatch.ts";
 export { datapathKeysExhausted } from "./checks/keys/datapath-keys-exhausted.ts";
 export { datapathKeysLimited } from "./checks/keys/datapath-keys-limited.ts";

@@ -181,7 +181,10 @@ const ZONE_OWNED_KINDS = ZONE_OWNED_TABLES.map(
 
 /** All resource kinds, ordered so that causes are reported before their effects. */
 export const RESOURCE_KINDS: readonly ResourceKind[] = [
-  defineKind("option", "nb", "NB_Global", ({ options }) => toOptionResources(options)),
+  defineKind("option", "nb", "NB_Global", ({ options, ipsec }) => [
+    ...toOptionResources(options),
+    ...(ipsec ? [{ name: "ipsec", value: "true" }] : []),
+  ]),
   defineKind("router option", "nb", "Logical_Router", ({ name: router, options }) =>
     toOptionResources(options, `${router} `).map((resource) => ({ ...resource, router })),
   ),

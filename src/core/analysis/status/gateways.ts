@@ -11,6 +11,7 @@ import type { GatewayDrainState } from "#core/deployment/gateway-drains";
 import { listGatewayDrains } from "#core/deployment/gateway-drains";
 import type { PortGateways } from "#core/deployment/gateways";
 import { listOtherGateways, predictFailover, resolvePortGateways } from "#core/deployment/gateways";
+import { listIpsecMismatches } from "#core/deployment/ipsec";
 import type { ComponentLiveness } from "#core/deployment/liveness/liveness";
 import {
   describeZoneComponent,
@@ -26,6 +27,7 @@ import {
   listDeclaredPorts,
   listZoneTransitPorts,
 } from "#core/deployment/transit-ports";
+import { usesIpsec } from "#core/deployment/tunnels";
 import type { ZoneView } from "#core/model/index";
 import { hasGatewayChassis } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
@@ -43,6 +45,8 @@ export interface ListedGateway {
   /** The value is null if neither IC-SB nor the zone's SB has a hostname for the chassis. */
   readonly hostname: string | null;
   readonly encaps: readonly { readonly type: string; readonly ip: string }[];
+  /** Whether the gateway's tunnels are configured for IPsec; null if the zone's databases were not read. */
+  readonly ipsec: boolean | null;
   /** Why the chassis cannot carry traffic between zones, such as "is not registered in IC-SB". */
   readonly problem: string | null;
   readonly drain: GatewayDrainState | "none" | "unknown";
@@ -178,7 +182,7 @@ function judgeActiveGateway(zone: ZoneState, { active, state }: ListedTransitPor
 }
 
 /**
- * Checks whether the zones on a port's transit switch use the port's active gateway, and would switch to the
+ * Checks whether the zones on a port's transit switch can reach the port's active gateway, and would switch to the
  * new gateway after a failover. Returns null if these zones do not affect the port's state.
  */
 function judgeAttachedZones(
@@ -196,6 +200,8 @@ function judgeAttachedZones(
     if (bound !== undefined && bound !== active)
       return { state: "down", text: `zone ${zone.name} still sends traffic to ${bound}` };
   }
+  const [mismatch] = own === undefined ? [] : listIpsecMismatches(fleet, own, zones);
+  if (mismatch !== undefined) return { state: "down", text: mismatch.text };
   return state === "redundant" ? judgeFailoverComponents(zones) : null;
 }
 
@@ -244,6 +250,7 @@ function listZoneGateways(
       encaps: encaps
         .map(({ type, ip }) => ({ type, ip }))
         .sort((a, b) => (`${a.type} ${a.ip}` < `${b.type} ${b.ip}` ? -1 : 1)),
+      ipsec: view && usesIpsec(view),
       problem: view === null ? (gateway ? null : NOT_REGISTERED) : describeUnusableGateway(view, name),
       drain: view === null ? "unknown" : (drained.find((one) => one.name === name)?.state ?? "none"),
       liveness: findGatewayLiveness(state, name),

@@ -2,6 +2,7 @@
 
 import type { ZoneLiveness } from "#core/deployment/liveness/liveness";
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
+import { usesIpsec } from "#core/deployment/tunnels";
 import { isAggregateRoute, isDrained, isLearnedRoute } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { DOCTOR_CHECKS, getCheckGroup } from "../doctor/index.ts";
@@ -65,7 +66,10 @@ export function describeStage(fleet: FleetState, zone: ZoneState, stage: StatusS
     case "controller":
       return describeController(zone.liveness);
     case "gateways":
-      return formatCountedNoun(gatewayByZone.count(uuid), "gateway");
+      return (
+        formatCountedNoun(gatewayByZone.count(uuid), "gateway") +
+        (zone.view && usesIpsec(zone.view) ? " with IPsec" : "")
+      );
     case "ports":
       return formatCountedNoun(portByZone.count(uuid), "port");
     case "routes": {

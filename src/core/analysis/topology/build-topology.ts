@@ -1,6 +1,7 @@
 import { listZoneComponents } from "#core/deployment/liveness/zone-components";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { iterateDumps, listUnavailableDatabases } from "#core/deployment/state/fleet-state";
+import { usesIpsec } from "#core/deployment/tunnels";
 import { hasGatewayDrainRecord } from "#core/model/index";
 import { compareNatural } from "#core/util/natural-order";
 import type { DoctorReport } from "../doctor/index.ts";
@@ -51,12 +52,13 @@ function buildZone(
   const zone = fleet.zones.get(name);
   const { row, view } = zone ?? {};
   const rows = row === undefined ? [] : [...icSbIndexes.gatewayByZone.find(row._uuid)];
+  const suffix = view && usesIpsec(view) ? " with IPsec" : "";
   const gateways = rows.map(({ name, hostname, encaps }): TopologyGateway => {
     const tunnels = encaps.flatMap((uuid) => icSb.Encap.get(uuid) ?? []);
     return {
       name,
       hostname,
-      tunnels: tunnels.map(({ type, ip }) => `${type} ${ip}`).sort(),
+      tunnels: tunnels.map(({ type, ip }) => `${type} ${ip}${suffix}`).sort(),
       drained: view == null ? null : hasGatewayDrainRecord(view, name),
     };
   });

@@ -313,15 +313,13 @@ function reportTunnelProblem(
   certain = true,
 ): TraceState {
   if (problem.reason === "not-gateway" && hasGatewayObstacle(trail)) return trail;
-  // The option has an effect only on a chassis that runs ovs-monitor-ipsec, which no database shows.
-  const isEnforced = problem.reason !== "ipsec-mismatch";
-  const obstacle = { text: describeTunnelProblem(problem), row, certain: certain && isEnforced };
+  const obstacle = { text: describeTunnelProblem(problem), row, certain };
+  const fix = { zone: null, argv: ["ovn-icctl", "doctor"] };
+  // The setting has an effect only on a chassis that runs ovs-monitor-ipsec, which no database shows.
+  if (problem.reason === "ipsec-mismatch")
+    return addObstacle(trail, { ...obstacle, cause: "no-tunnel", certain: false, fix });
   if (problem.reason === "key-too-large")
-    return addObstacle(trail, {
-      ...obstacle,
-      cause: "vxlan-key-range",
-      fix: { zone: null, argv: ["ovn-icctl", "doctor"] },
-    });
+    return addObstacle(trail, { ...obstacle, cause: "vxlan-key-range", fix });
   return addObstacle(trail, { ...obstacle, cause: "no-tunnel" });
 }
 

@@ -2,7 +2,7 @@
 
 import { describeZoneComponent, listFailedComponents } from "#core/deployment/liveness/zone-components";
 import type { FleetState } from "#core/deployment/state/fleet-state";
-import { listAttachedZones } from "#core/deployment/transit-ports";
+import { listConnectedZones } from "#core/deployment/transit-ports";
 import { isDrained, isDrainReverted } from "#core/model/index";
 import {
   describeDependents,
@@ -77,14 +77,10 @@ export function checkZoneRemoval(fleet: FleetState, name: string): ZoneRemovalCh
     ...describeNexthopDependents(fleet, name),
     ...describeLayer2Dependents(fleet, name),
   ];
-  const { icSbIndexes } = fleet.ic;
-  const row = icSbIndexes.zoneByName.get(name);
-  const transits = new Set(icSbIndexes.portByZone.find(row?._uuid ?? "").map((port) => port.transit_switch));
+  const connected = listConnectedZones(fleet, name);
   // Without ports, IC-SB does not show which zones used to share a transit switch with this one.
   const peers =
-    transits.size === 0
-      ? [...fleet.zones.values()].filter((zone) => zone.row !== undefined)
-      : [...new Set([...transits].flatMap((transit) => listAttachedZones(fleet, transit)))];
+    connected.length === 0 ? [...fleet.zones.values()].filter((zone) => zone.row !== undefined) : connected;
   const failed = peers
     .flatMap(listFailedComponents)
     .filter(({ zone, kind }) => zone !== name && kind !== "gateway");

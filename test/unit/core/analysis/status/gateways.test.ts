@@ -227,7 +227,7 @@ gw3 in zone az1
 gw2 in zone az2
   host     host2
   encap    geneve 10.255.0.2
-  state    drain state and standby ports unknown
+  state    drain state, IPsec and standby ports unknown
   active   ts1-az2 on ts1: failover unknown (the zone's NB or SB was not read)
 `);
 });

@@ -86,6 +86,15 @@ export const ZONE_CASES: readonly CheckCase[] = [
     (fixture) => fixture.set("az1.sb", "Chassis", "gw2", { hostname: "other" }),
   ],
   [
+    "IC0109",
+    (fixture) => fixture.set("az1.nb", "NB_Global", "az1", { ipsec: true }),
+    ["az2: ovn-nbctl set NB_Global . ipsec=true ?"],
+    (fixture) =>
+      fixture
+        .set("az1.nb", "NB_Global", "az1", { ipsec: true })
+        .set("az2.nb", "NB_Global", "az2", { ipsec: true }),
+  ],
+  [
     "IC0105",
     (fixture) => fixture.set("ic.sb", "Encap", "gw2", { type: "vxlan" }),
     ["az2: ovs-vsctl set Open_vSwitch . external_ids:ovn-encap-type=geneve,vxlan"],

@@ -1,0 +1,46 @@
+import { expect, test } from "vitest";
+import { DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
+import { listGateways } from "#core/analysis/status/gateways";
+import { computeStatus } from "#core/analysis/status/status";
+import { buildTopology } from "#core/analysis/topology/build-topology";
+import type { FleetDumps } from "#core/deployment/state/fleet-state";
+import { FleetState } from "#core/deployment/state/fleet-state";
+import { FleetFixture } from "../analysis/doctor/fleet-fixture.ts";
+
+function enableIpsec(...zones: readonly ("az1" | "az2")[]): FleetFixture {
+  const fixture = new FleetFixture();
+  for (const zone of zones) fixture.set(`${zone}.nb`, "NB_Global", zone, { ipsec: true });
+  return fixture;
+}
+
+function listFindings(dumps: FleetDumps) {
+  return runChecks(new FleetState(dumps), DOCTOR_CHECKS).problems.filter(({ code }) => code === "IC0109");
+}
+
+test("IPsec in both zones is healthy, and is shown for each gateway", () => {
+  const fleet = new FleetState(enableIpsec("az1", "az2").dumps);
+  expect(computeStatus(fleet).zones[0]).toMatchObject({
+    state: "healthy",
+    text: expect.stringContaining("1 gateway with IPsec"),
+  });
+  expect(listGateways(fleet).gateways).toMatchObject([{ ipsec: true }, { ipsec: true }]);
+  const { zones } = buildTopology(fleet, runChecks(fleet, DOCTOR_CHECKS));
+  expect(zones[0]?.gateways).toMatchObject([{ tunnels: ["geneve 10.255.0.1 with IPsec"] }]);
+});
+
+test("zones on different transit switches can have different settings", () => {
+  const { dumps } = enableIpsec("az1").set("ic.sb", "Port_Binding", "ts1-az2", { transit_switch: "ts2" });
+  expect(listFindings(dumps)).toEqual([]);
+});
+
+test("the setting of a zone that was not read is unknown, and causes only a note", () => {
+  const { zones, ...ic } = enableIpsec("az1").dumps;
+  const dumps = { ...ic, zones: zones.slice(0, 1) };
+  expect(listFindings(dumps)).toMatchObject([
+    { severity: "info", text: expect.stringContaining("unknown in az2") },
+  ]);
+  expect(listGateways(new FleetState(dumps))).toMatchObject({
+    gateways: [{ ipsec: true }, { ipsec: null }],
+    ports: [{ state: "no-failover" }, { state: "unknown" }],
+  });
+});
