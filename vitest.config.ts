@@ -33,7 +33,7 @@ process.env.OVSDB_TEST_SEED ??= "1";
 
 /** The test files that use module mocks. These files cannot share a process with other test files. */
 const REPLACING = [
-  "test/oracle/ctl/differential-*.test.ts",
+  "test/oracle/ctl/differential.test.ts",
   "test/oracle/ctl/generated.test.ts",
   "test/oracle/change/*.test.ts",
   "test/oracle/platforms/*.test.ts",

@@ -6,7 +6,7 @@ cd "$(dirname "$0")/.."
 export PATH="$PWD/node_modules/.bin:$PATH:/usr/sbin:/sbin"
 
 files=(
-  test/oracle/ctl/differential-23.03.test.ts
+  test/oracle/ctl/differential.test.ts
   test/integration/ctl/process.test.ts
   test/integration/ctl/tls.test.ts
   test/integration/daemon/startup.test.ts
@@ -21,5 +21,6 @@ fi
 
 report=$(mktemp -d)/report.json
 trap 'rm -rf "${report%/*}"' EXIT
-OVSDB_TEST_NATIVE=1 vitest run --reporter=default --reporter=./scripts/outcome-reporter.mjs --outputFile="$report" "${files[@]}"
+export OVSDB_TEST_NATIVE=1 OVSDB_TEST_RELEASES=23.03.1
+vitest run --reporter=default --reporter=./scripts/outcome-reporter.mjs --outputFile="$report" "${files[@]}"
 node scripts/count-tests.mjs "$report" $?

@@ -51,10 +51,14 @@ need() {
 }
 
 need set-up scripts/setup.sh
-# Fetch the reference OVN while the first tests run.
-if (($# == 0)) && [[ -z ${OVN_SID_ROOT-} && ! -e .cache/ovn-sid ]]; then
+# Fetch the other OVN releases while the first tests run.
+if (($# == 0)); then
+  suites=(trixie)
+  [[ $tier == fast || -n ${OVN_SID_ROOT-} ]] || suites+=(sid)
   mkdir -p .cache
-  flock .cache/ovn-sid.lock scripts/install-ovn.sh sid >/dev/null 2>&1 &
+  for suite in "${suites[@]}"; do
+    flock ".cache/ovn-$suite.lock" scripts/install-ovn.sh "$suite" >/dev/null 2>&1 &
+  done
 fi
 need build node scripts/build.mjs
 if [[ $tier != remainder ]]; then

@@ -1,6 +1,6 @@
 /** Divides the test files between `npm test` (the fast tier) and `npm run test:remainder`. */
 import { existsSync, readdirSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 
 const ROOT = join(import.meta.dirname, "..");
 const TEST_DIRECTORIES = ["packages/ovsdb-client-ts/test", "test"];
@@ -12,18 +12,11 @@ const TEST_DIRECTORIES = ["packages/ovsdb-client-ts/test", "test"];
 const FAST_TIER = [
   "packages/ovsdb-client-ts/test",
   "test/unit",
-  "test/oracle/ctl/differential-23.03.test.ts",
-  "test/oracle/daemon/appctl-parity.test.ts",
-  "test/oracle/sync/mixed-fleet.test.ts",
   "test/oracle/sync/mixed-zones.test.ts",
-  "test/oracle/sync/rbac-isolation.test.ts",
-  "test/oracle/sync/scenarios-rbac.test.ts",
-  "test/oracle/trace/packet-oracle.test.ts",
   "test/e2e/gateway-drain.test.ts",
   "test/e2e/packets.test.ts",
   "test/faults/controller-crash.test.ts",
   "test/faults/failover.test.ts",
-  "test/integration/commands/attach-platforms.test.ts",
   "test/integration/commands/clustered-databases.test.ts",
   "test/integration/commands/controller-liveness.test.ts",
   "test/integration/commands/doctor-routing.test.ts",
@@ -53,6 +46,22 @@ const FAST_TIER = [
 ];
 
 /**
+ * The files that run in both tiers: on the stable OVN releases in the fast tier, and on the others in the
+ * remainder. Each test in these files must take its release from `selectReleases`.
+ */
+const SPLIT_BY_RELEASE = [
+  "test/oracle/ctl/differential.test.ts",
+  "test/oracle/sync/rbac-isolation.test.ts",
+  "test/oracle/sync/scenarios-rbac.test.ts",
+  "test/oracle/trace/packet-oracle.test.ts",
+];
+
+/** Checks whether a test file runs in both tiers. `file` is absolute or relative to the repository's root. */
+export function isSplitByRelease(file: string): boolean {
+  return SPLIT_BY_RELEASE.some((path) => join(ROOT, path) === resolve(ROOT, file));
+}
+
+/**
  * Lists the test files that a tier does not run, relative to the repository's root.
  *
  * @param tier "fast", "remainder" or "all"
@@ -62,10 +71,12 @@ export function listFilesOutsideTier(tier: string): string[] {
   if (tier === "all") return [];
   if (tier !== "fast" && tier !== "remainder")
     throw new RangeError(`unknown test tier "${tier}": expected fast, remainder or all`);
-  const missing = FAST_TIER.find((path) => !existsSync(join(ROOT, path)));
+  const missing = [...FAST_TIER, ...SPLIT_BY_RELEASE].find((path) => !existsSync(join(ROOT, path)));
   if (missing !== undefined) throw new RangeError(`test/tiers.ts lists ${missing}, which does not exist`);
   const isFast = (file: string) => FAST_TIER.some((path) => file === path || file.startsWith(`${path}/`));
-  return TEST_DIRECTORIES.flatMap(listTestFiles).filter((file) => isFast(file) !== (tier === "fast"));
+  return TEST_DIRECTORIES.flatMap(listTestFiles).filter(
+    (file) => !isSplitByRelease(file) && isFast(file) !== (tier === "fast"),
+  );
 }
 
 function listTestFiles(directory: string): string[] {

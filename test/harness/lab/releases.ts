@@ -10,10 +10,10 @@ export async function startLab(
   zones: readonly string[] = ["az1", "az2"],
   options: SandboxOptions = {},
 ): Promise<Lab> {
-  return Lab.start({ ...options, azs: zones, ovnRoot: ensureOvnRoot(release) }, isAtLeast(release, "26.03"));
+  return Lab.start({ ...options, azs: zones, ovnRoot: ensureOvnRoot(release) }, isAtLeast(release, "25.03"));
 }
 
-/** Starts a lab in which az1 runs OVN 23.03.1. The other zones and the IC databases run 26.03. */
+/** Starts a lab in which az1 runs OVN 23.03.1. The other zones and the IC databases run the release of sid. */
 export async function startMixedLab(): Promise<Lab> {
   const root = ensureOvnRoot("sid");
   return Lab.start({ azs: ["az2", "az3"], ovnRoot: root }, false, [{ azs: ["az1"] }]);

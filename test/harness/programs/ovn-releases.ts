@@ -11,13 +11,25 @@ export { INSTALL_TIMEOUT_MS } from "./debian.ts";
  * also cover Debian's point updates. `sid` and `experimental` are the releases that those Debian suites
  * currently have. Where releases behave differently, this project follows the newest.
  */
-export type OvnRelease = "23.03.1" | "25.03.0" | "sid" | "experimental";
+export type OvnRelease = (typeof OVN_RELEASES)[number];
+
+/** All releases, oldest first. */
+export const OVN_RELEASES = ["23.03.1", "25.03.0", "sid", "experimental"] as const;
+
+/** Checks whether a release comes from a stable Debian suite, which stays on one OVN branch. */
+export function isStableRelease(release: OvnRelease): boolean {
+  return release === "23.03.1" || release === "25.03.0";
+}
 
 type UnpackedRelease = Exclude<OvnRelease, "23.03.1">;
 
 const installations = new Map<UnpackedRelease, DebianInstallation>();
 
 function ensureInstallation(release: UnpackedRelease): DebianInstallation {
+  if (process.env.OVSDB_TEST_TIER === "fast" && !isStableRelease(release))
+    throw new Error(
+      `the fast tier cannot use OVN from Debian ${release}, because its version changes: use 25.03.0, or move the test in test/tiers.ts`,
+    );
   const suite = release === "25.03.0" ? "trixie" : release;
   const root = release === "sid" ? process.env.OVN_SID_ROOT : undefined;
   const installation = installations.get(release) ?? ensureDebianOvn("ovn", suite, root);
@@ -29,7 +41,7 @@ function ensureInstallation(release: UnpackedRelease): DebianInstallation {
  * Returns the root directory of a release, installing it if necessary. Returns undefined for the system's OVN.
  * OVN_SID_ROOT overrides the root of `sid`.
  *
- * @throws Error if the installation fails.
+ * @throws Error if the installation fails, or if the fast tier requests a release that is not stable.
  * @example await startSandbox({ ovnRoot: ensureOvnRoot("25.03.0") });
  */
 export function ensureOvnRoot(release: UnpackedRelease): string;

@@ -4,6 +4,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { makeTempDirectory, startStandalone } from "#client/test/fixtures/index";
 import { splitCommandLine } from "#test/harness/command-line";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { selectReleases } from "#test/harness/select-releases";
 import { databases } from "./fixture.ts";
 import { builtProgramRunner, createUpstreamRunner } from "./implementation.ts";
 import { findRelease } from "./release.ts";
@@ -18,7 +19,7 @@ const LINES = [
   "-vconsole:info ts-add a",
 ];
 
-test.each(["23.03.1", "sid"] as const)(
+test.each(selectReleases("23.03.1", "sid"))(
   "reports a rejected write once, with the message of OVN %s",
   async (release) => {
     const files = await findRelease(release, makeTempDirectory());

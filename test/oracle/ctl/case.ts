@@ -1,4 +1,3 @@
-import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import type { IcDatabaseKind } from "./fixture.ts";
 
 /** An expected difference from OVN's program. */
@@ -25,10 +24,10 @@ export interface CtlCase {
    * server's release. See differences.md.
    */
   readonly newer?: ExpectedDeviation;
-  /** How this project differs from both releases. See differences.md. */
+  /** How this project differs from all releases. See differences.md. */
   readonly ours?: ExpectedDeviation;
-  /** The first release that supports the command. */
-  readonly since?: OvnRelease;
+  /** The oldest tested OVN version that supports the command, such as `25.03`. */
+  readonly since?: string;
 }
 
 /** Parses one case per line. A leading `~` sets `unordered`. */

@@ -152,4 +152,4 @@ const all: readonly CtlCase[] = [
 ];
 
 /** Cases that use tables and columns missing from the older schema. */
-export const newerCases: readonly CtlCase[] = all.map((one) => ({ since: "sid", ...one }));
+export const newerCases: readonly CtlCase[] = all.map((one) => ({ since: "25.03", ...one }));

@@ -49,7 +49,7 @@ const batch: RunnerFactory = async (which, environment) => {
 
 test.each([
   { who: "OVN 23.03.1", which: "nb", release: "23.03.1", contender: upstream("23.03.1") },
-  { who: "OVN 26.03.1", which: "nb", release: "sid", contender: upstream("sid") },
+  { who: "OVN sid", which: "nb", release: "sid", contender: upstream("sid") },
   { who: "ovn-ic-nbctl", which: "nb", release: "23.03.1", contender: direct },
   { who: "ovn-ic-sbctl", which: "sb", release: "23.03.1", contender: direct },
   { who: "ovn-ic-nbctl --batch", which: "nb", release: "23.03.1", contender: batch },

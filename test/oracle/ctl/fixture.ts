@@ -1,6 +1,7 @@
 // The initial database contents of every differential test case, with fixed UUIDs.
 
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
+import { isAtLeast } from "#test/harness/programs/ovn-releases";
 
 /** An operation of RFC 7047 §5.2. */
 type Operation = Readonly<Record<string, unknown>>;
@@ -185,11 +186,11 @@ const newerTables: Readonly<Record<IcDatabaseKind, readonly string[]>> = {
 /** Returns the tables that may contain rows. */
 export function getFixtureTables(which: IcDatabaseKind, release: OvnRelease): readonly string[] {
   const { tables } = databases[which];
-  return release === "23.03.1" ? tables : [...tables, ...newerTables[which]];
+  return isAtLeast(release, "26.03") ? [...tables, ...newerTables[which]] : tables;
 }
 
 /** Returns the operations that populate a database. */
 export function getFixtureOperations(which: IcDatabaseKind, release: OvnRelease): readonly Operation[] {
   const { contents } = databases[which];
-  return release === "23.03.1" ? contents : [...contents, ...newerRows[which]];
+  return isAtLeast(release, "26.03") ? [...contents, ...newerRows[which]] : contents;
 }

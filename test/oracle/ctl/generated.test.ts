@@ -1,6 +1,7 @@
 // Runs generated command lines with both this project's programs and OVN's, and compares the results. A
 // sample of the command lines uses the built programs, and the rest run in the test process. OVSDB_TEST_SEED
-// sets the random seed, and OVSDB_TEST_LINES sets the number of command lines (default 1,500).
+// sets the random seed, and OVSDB_TEST_LINES sets the number of command lines (default 1,500). Each release
+// gets a fixed share of that number.
 
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
@@ -8,8 +9,9 @@ import { parseSchema } from "ovsdb-client-ts";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { makeTempDirectory } from "#client/test/fixtures/index";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
 import { SEED } from "#test/harness/random";
+import { selectReleases } from "#test/harness/select-releases";
 import { ComparisonPool } from "./comparison-pool.ts";
 import type { IcDatabaseKind } from "./fixture.ts";
 import { databases } from "./fixture.ts";
@@ -25,11 +27,14 @@ vi.mock("#daemon/stdio", () => import("./captured-output.ts"));
 
 const count = Number(process.env.OVSDB_TEST_LINES ?? 1500);
 
-const shares: readonly { release: OvnRelease; runner: "in process" | "published"; share: number }[] = [
-  { release: "sid", runner: "in process", share: 0.65 },
-  { release: "sid", runner: "published", share: 0.05 },
-  { release: "23.03.1", runner: "in process", share: 0.3 },
-];
+const shares = selectReleases("sid", "23.03.1").flatMap((release) =>
+  isAtLeast(release, "26.03")
+    ? [
+        { release, runner: "in process", share: 0.65 },
+        { release, runner: "published", share: 0.05 },
+      ]
+    : [{ release, runner: "in process", share: 0.3 }],
+);
 
 let pools: readonly ComparisonPool[] = [];
 

@@ -9,6 +9,7 @@ import type { DatabaseContents } from "#test/harness/databases/normalize";
 import type { JsonRow } from "#test/harness/databases/transact";
 import { getRowUuid } from "#test/harness/databases/transact";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
+import { isAtLeast } from "#test/harness/programs/ovn-releases";
 
 /**
  * The only reasons for which the default behaviour may differ from OVN's behaviour. Any other difference must
@@ -24,7 +25,10 @@ type DifferenceReason = "newer-release" | "loop" | "stuck" | "stale-rows" | "tak
 
 /** A difference from one or more OVN releases. */
 export interface KnownDifference {
-  readonly releases: readonly OvnRelease[];
+  /** The oldest tested OVN version that has the difference. Defaults to all versions. */
+  readonly since?: string;
+  /** The version from which the tested OVN branches no longer have the difference. */
+  readonly fixedIn?: string;
   readonly reason: DifferenceReason;
   /** Describes OVN's behaviour first, and then this controller's behaviour. */
   readonly description: string;
@@ -32,42 +36,36 @@ export interface KnownDifference {
   readonly mask?: (contents: DatabaseContents) => void;
 }
 
-const ALL_RELEASES: readonly OvnRelease[] = ["23.03.1", "sid"];
-
 export const KNOWN_DIFFERENCES = {
   "zone-renamed": {
-    releases: ["23.03.1"],
+    fixedIn: "24.03",
     reason: "newer-release",
     description:
       "When a zone is renamed, OVN tries to delete its row and fails on the references. This controller renames the row, as OVN 24.03 does.",
   },
   "renamed-by-others": {
-    releases: ALL_RELEASES,
     reason: "takeover",
     description:
       "OVN lets another IC-SB client rename the zone's Availability_Zone row. This controller restores the name from NB_Global.",
   },
   "stale-monitor-zone-name": {
-    releases: ["sid"],
+    since: "26.03",
     reason: "stale-rows",
     description:
       "After a zone is renamed, OVN leaves the old name in its IC-SB service monitors. This controller updates them.",
   },
   "zone-name-cleared": {
-    releases: ALL_RELEASES,
     reason: "stuck",
     description:
       "When a zone's name is cleared, OVN tries to delete only its Availability_Zone row and fails on the references. This controller also deletes the referring rows.",
   },
   "leftover-learned-routes": {
-    releases: ALL_RELEASES,
     reason: "stale-rows",
     description:
       "OVN leaves learned routes on a router whose last transit port is deleted or loses its address. For a disabled router this depends on a race with northd. This controller deletes the routes.",
     mask: maskLeftoverRoutes,
   },
   "no-ipv6": {
-    releases: ALL_RELEASES,
     reason: "loop",
     description:
       "If a transit port has no IPv6 address, OVN advertises IPv6 prefixes with a link-local next hop, then deletes and reinserts them forever. This controller does not advertise them.",
@@ -75,7 +73,7 @@ export const KNOWN_DIFFERENCES = {
       filterRows(contents, "ic.sb", "Route", ({ nexthop }) => !String(nexthop).startsWith("fe80:")),
   },
   "transit-router-port": {
-    releases: ["sid"],
+    since: "26.03",
     reason: "stale-rows",
     description:
       "OVN leaves the IC-SB Port_Binding of a deleted transit router port while the router exists. This controller deletes it.",
@@ -90,86 +88,84 @@ export const KNOWN_DIFFERENCES = {
     },
   },
   "router-port-address": {
-    releases: ["sid"],
+    since: "26.03",
     reason: "stale-rows",
     description:
       "OVN never updates the address in the IC-SB Port_Binding of a transit router port. This controller keeps it equal to the port's MAC.",
   },
   "router-port-moves": {
-    releases: ["sid"],
+    since: "26.03",
     reason: "stale-rows",
     description:
       "When a transit router port moves to another zone's chassis, OVN leaves its IC-SB Port_Binding with the old zone, and the zones disagree on the tunnel key. This controller moves the binding.",
   },
   "stale-identity": {
-    releases: ["sid"],
+    since: "26.03",
     reason: "stale-rows",
     description:
       "When a transit switch is deleted and recreated at once, OVN leaves the old UUID in nb_ic_uuid. This controller updates it.",
     mask: maskStaleIdentity,
   },
   "no-router-port": {
-    releases: ["sid"],
+    since: "26.03",
+    fixedIn: "26.09",
     reason: "newer-release",
     description:
       "OVN deletes the IC-SB Port_Binding of a router-type port without options:router-port. This controller keeps it if the table has a type column, as OVN does after 26.03.",
   },
   "port-type-changed": {
-    releases: ["sid"],
+    since: "26.03",
     reason: "stale-rows",
     description:
       "OVN leaves the routes of a transit switch port whose type is no longer router, while the router port exists. This controller deletes them.",
   },
   "disabled-router": {
-    releases: ["23.03.1"],
+    fixedIn: "25.03.2",
     reason: "loop",
     description:
-      "OVN before 24.03.8 and 26.03.0 inserts the learned routes of a disabled router forever. This controller deletes them, as OVN does after 26.03.",
+      "OVN inserts the learned routes of a disabled router forever. This controller deletes them, as OVN does after 26.03.",
   },
   "ipv6-blacklist": {
-    releases: ["23.03.1"],
+    fixedIn: "25.03",
     reason: "newer-release",
     description:
-      "OVN matches an IPv6 deny list entry with every IPv6 prefix of at least its length. This controller compares the address bits, as OVN 26.03 does.",
+      "OVN matches an IPv6 deny list entry with every IPv6 prefix of at least its length. This controller compares the address bits, as OVN 25.03 does.",
   },
   "orphaned-advertised-routes": {
-    releases: ["23.03.1"],
+    fixedIn: "25.03.1",
     reason: "newer-release",
     description:
       "OVN leaves the advertised routes of deleted ports. This controller deletes them, as OVN 25.09 does.",
   },
   "foreign-nexthop": {
-    releases: ["23.03.1"],
+    fixedIn: "25.03.1",
     reason: "newer-release",
     description:
       "OVN learns routes whose next hop is outside the port's networks. This controller skips them, as OVN 25.09 does.",
   },
   "ipv4-mapped-prefix": {
-    releases: ALL_RELEASES,
     reason: "loop",
     description:
       "OVN advertises a prefix in ::ffff:0:0/96 as an invalid IPv4 prefix such as 10.4.0.0/104, then deletes and reinserts it forever. This controller advertises it as IPv6.",
   },
   "duplicate-vip-route": {
-    releases: ["sid"],
+    since: "26.03",
     reason: "stuck",
     description:
       "If a router port and a VIP have the same address, OVN inserts a route for each. The unique index rejects this and every later IC-SB transaction of the zone. This controller advertises the port's route.",
   },
   "learned-twice": {
-    releases: ALL_RELEASES,
     reason: "stale-rows",
     description:
       "OVN never removes a second copy of a learned route, such as those left by the two-ports loop. This controller deletes the copy.",
   },
   "two-ports": {
-    releases: ALL_RELEASES,
     reason: "loop",
     description:
       "If a router has two ports on one transit switch, OVN 26.03.1 inserts copies of each learned route forever, and 23.03.1 advertises through one port only. This controller learns each route once and advertises through both ports.",
   },
   "same-zone": {
-    releases: ["23.03.1"],
+    fixedIn: "23.09",
     reason: "newer-release",
     description:
       "OVN does not exchange routes between routers of the same zone. This controller does, as OVN 23.09 does.",
@@ -177,6 +173,13 @@ export const KNOWN_DIFFERENCES = {
 } as const satisfies Readonly<Record<string, KnownDifference>>;
 
 export type DifferenceName = keyof typeof KNOWN_DIFFERENCES;
+
+/** Checks whether the detected version of a release has a difference. */
+export function hasDifference(release: OvnRelease, name: DifferenceName): boolean {
+  const { since, fixedIn }: KnownDifference = KNOWN_DIFFERENCES[name];
+  if (fixedIn !== undefined && isAtLeast(release, fixedIn)) return false;
+  return since === undefined || isAtLeast(release, since);
+}
 
 /** Applies every `mask` function to the contents of OVN's databases. */
 export function maskKnownDifferences(contents: DatabaseContents): void {

@@ -1,6 +1,6 @@
 /**
- * Tests three zones that run a mix of OVN 23.03.1, OVN 26.03.1 and this controller. They must converge to the
- * same rows as three zones that all run this controller. The IC databases use the 26.03 schemas, and az1 uses
+ * Tests three zones that run a mix of OVN 23.03.1, sid's OVN and this controller. They must converge to the
+ * same rows as three zones that all run this controller. The IC databases use sid's schemas, and az1 uses
  * the 23.03 schemas.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -13,7 +13,7 @@ import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { maskKnownDifferences } from "./differences.ts";
 
-/** The controller of each zone. "upstream" is OVN 23.03.1 in az1 and 26.03.1 in the other zones. */
+/** The controller of each zone. "upstream" is OVN 23.03.1 in az1 and sid's OVN in the other zones. */
 const FLEETS: readonly Readonly<Record<string, ControllerImplementation>>[] = [
   { az1: "upstream", az2: "upstream", az3: "ovn-ic-tools" },
   { az1: "upstream", az2: "ovn-ic-tools", az3: "upstream" },

@@ -1,7 +1,7 @@
 /**
  * Applies random sequences of configuration changes (walks) to deployments with two to four zones. After each
  * batch of changes, this controller must have no pending writes, and its rows must match those of OVN's
- * ovn-ic 26.03. At the end of a walk, a new controller must write nothing. The output of the `route`
+ * ovn-ic. At the end of a walk, a new controller must write nothing. The output of the `route`
  * subcommand must also agree with the databases, and the suggested fix must have the predicted effect.
  * `OVSDB_TEST_SEED` selects the walks, `OVSDB_TEST_WALKS` sets the number of walks, and `OVSDB_TEST_ROUNDS`
  * sets the length of each walk. A walk takes about a second, and many short walks find more bugs than a few
@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { shellQuote } from "#core/util/printable";
 import type { Lab } from "#test/harness/lab/lab";
 import { startLab } from "#test/harness/lab/releases";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
 import { createRandom, pickRandom, SEED } from "#test/harness/random";
 import {
   collectRouteEvaluations,
@@ -20,6 +20,7 @@ import {
   getCurrentStops,
   predictStopsAfterFix,
 } from "#test/harness/route-evaluations";
+import { selectReleases } from "#test/harness/select-releases";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import type { LabPair } from "./compare.ts";
 import { applyToBothLabs, diffWithUpstream, expectNothingToWrite, resetLabs } from "./compare.ts";
@@ -52,11 +53,14 @@ async function expectAccurateExplanations(lab: Lab, seed: number): Promise<void>
   expect(found, `${evaluation.zone}: ${shellQuote(words)}`).toEqual(expected);
 }
 
-describe("random walks", () => {
+/** The walks use features that older releases lack, such as transit routers. */
+const RELEASES = selectReleases("sid").filter((release) => isAtLeast(release, "26.03"));
+
+describe.each(RELEASES)("random walks on OVN %s", (release) => {
   let labs: LabPair;
 
   beforeAll(async () => {
-    const [ours, theirs] = await Promise.all([startLab("sid", ZONES), startLab("sid", ZONES)]);
+    const [ours, theirs] = await Promise.all([startLab(release, ZONES), startLab(release, ZONES)]);
     labs = { ours, upstream: theirs };
   }, INSTALL_TIMEOUT_MS);
 

@@ -11,11 +11,10 @@ import { getSandboxRemotes, getSchemaName } from "#test/harness/databases/names"
 import { getRowUuid, insert, namedUuid, ovsdbMap, transact } from "#test/harness/databases/transact";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import { createHost, networkCommands, transitCommands } from "#test/harness/packets/topology";
-import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { selectReleases } from "#test/harness/select-releases";
 
-const RELEASES: readonly OvnRelease[] =
-  process.env.OVSDB_TEST_ALL_RBAC === "1" ? ["23.03.1", "sid"] : ["sid"];
+const RELEASES = selectReleases("25.03.0", "sid");
 const HOSTILE_ZONE = "az2";
 /** The controller of az1 is unrestricted, and the controller of az3 is restricted. */
 const VICTIMS = [1, 3] as const;

@@ -1,6 +1,5 @@
 /** A scenario is a list of changes to the databases of zones az1 and az2. */
 
-import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import type { DifferenceName } from "./differences.ts";
 
 export interface Scenario {
@@ -12,13 +11,8 @@ export interface Scenario {
    * compares their rows.
    */
   readonly steps: readonly (readonly string[])[];
-  /** The releases that support the scenario. Defaults to all. */
-  readonly releases?: readonly OvnRelease[];
-  /**
-   * The difference that this scenario is expected to trigger, keyed by OVN release. Each value is the name of
-   * an entry in `differences.ts`.
-   */
-  readonly differs?: Readonly<Partial<Record<OvnRelease, DifferenceName>>>;
+  /** The oldest tested OVN version that supports the scenario, such as `25.03`. Defaults to all versions. */
+  readonly since?: string;
+  /** The entries of `differences.ts` that the scenario triggers, each on the versions that the entry names. */
+  readonly differs?: readonly DifferenceName[];
 }
-
-export const NEWER_RELEASES: readonly OvnRelease[] = ["sid"];

@@ -9,7 +9,6 @@ import {
   TWO_SWITCH_TOPOLOGY,
 } from "#test/harness/lab/topology";
 import type { Scenario } from "./scenario.ts";
-import { NEWER_RELEASES } from "./scenario.ts";
 
 const PORT = "Logical_Router_Port";
 const OWN_ROUTE = '{az1 Logical_Router_Static_Route nexthop="10.0.1.9"}';
@@ -96,7 +95,7 @@ const advertise: Omit<Scenario, "rule">[] = [
   {
     name: "applies IPv6 entries of ic-route-blacklist",
     steps: [...STATIC_ROUTE_TOPOLOGY, [setZoneOption("az1", 'ic-route-blacklist="172.16.0.0/12,fd02::/16"')]],
-    differs: { "23.03.1": "ipv6-blacklist" },
+    differs: ["ipv6-blacklist"],
   },
   {
     name: "applies ic-route-blacklist",
@@ -109,7 +108,7 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
   {
     name: "applies ic-route-denylist",
-    releases: NEWER_RELEASES,
+    since: "25.03",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       ["az1 set NB_Global . 'options:ic-route-denylist=\"172.16.0.0/12,, fd02::/16\"'"],
@@ -120,7 +119,7 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
   {
     name: "applies a port's ic-route-deny-adv",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       [setPortOption("az1", 1, 'ic-route-deny-adv="10.0.0.0/8,fd01::/16"')],
@@ -129,12 +128,12 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
   {
     name: "applies a router's ic-route-deny-adv",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [...STATIC_ROUTE_TOPOLOGY, ["az1 set Logical_Router lr1 options:ic-route-deny-adv=10.0.0.0/8"]],
   },
   {
     name: "applies a port's ic-route-filter-adv",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       [setPortOption("az1", 1, "ic-route-filter-adv=172.16.0.0/12")],
@@ -145,7 +144,7 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
   {
     name: "applies a router's ic-route-filter-adv",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       ["az1 set Logical_Router lr1 options:ic-route-filter-adv=172.16.0.0/12"],
@@ -177,7 +176,7 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
   {
     name: "handles discard routes",
-    releases: NEWER_RELEASES,
+    since: "25.03",
     steps: [...ATTACHED_TOPOLOGY, ["az1 lr-route-add lr1 172.18.0.0/16 discard"]],
   },
   {
@@ -220,7 +219,7 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
   {
     name: "sets and filters route tags",
-    releases: NEWER_RELEASES,
+    since: "25.03",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       [setPortOption("az1", 1, "ic-route-tag=t1")],
@@ -233,7 +232,7 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
   {
     name: "advertises load balancer VIPs",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ...ATTACHED_TOPOLOGY,
       [
@@ -250,7 +249,7 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
   {
     name: "advertises the VIPs of load balancer groups",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ...ATTACHED_TOPOLOGY,
       [
@@ -267,7 +266,7 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
   {
     name: "advertises dynamic routes",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ...ATTACHED_TOPOLOGY,
       dynamicRouteCommands("az1", 1, "ip_prefix=10.77.0.0/16 nexthop=10.0.1.77"),
@@ -290,7 +289,7 @@ const advertise: Omit<Scenario, "rule">[] = [
       [`az1 set ${PORT} lr1-ts1 networks="169.254.100.71/24"`],
       [`az1 set ${PORT} lr1-ts1 networks="fd00:1::71/64"`],
     ],
-    differs: { "23.03.1": "no-ipv6", sid: "no-ipv6" },
+    differs: ["no-ipv6"],
   },
   {
     name: "advertises on several transit switches",
@@ -302,7 +301,7 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
   {
     name: "deletes stale IC-SB routes",
-    releases: NEWER_RELEASES,
+    since: "25.03",
     steps: [
       ...ATTACHED_TOPOLOGY,
       [
@@ -313,7 +312,7 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
   {
     name: "handles two routers with the same prefix",
-    differs: { "23.03.1": "same-zone" },
+    differs: ["same-zone"],
     steps: [
       ...ATTACHED_TOPOLOGY,
       [...routerCommands("az1", 3), ...attachCommands("az1", 3)],
@@ -323,7 +322,7 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
   {
     name: "handles a static route row shared by two routers",
-    releases: NEWER_RELEASES,
+    since: "25.03",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       [...routerCommands("az1", 3), ...attachCommands("az1", 3)],

@@ -29,6 +29,6 @@ export const DELETION_SCENARIOS: readonly Scenario[] = (
   name: `converges after deleting ${name}`,
   steps: [...STATIC_ROUTE_TOPOLOGY, gatewayCommands("az1", "gw5", "10.255.0.5"), commands],
   ...(name.startsWith("the") && name !== "the router's own network"
-    ? { differs: { "23.03.1": "orphaned-advertised-routes" as const } }
+    ? { differs: ["orphaned-advertised-routes" as const] }
     : {}),
 }));

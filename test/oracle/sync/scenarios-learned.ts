@@ -8,7 +8,6 @@ import {
   TWO_SWITCH_TOPOLOGY,
 } from "#test/harness/lab/topology";
 import type { Scenario } from "./scenario.ts";
-import { NEWER_RELEASES } from "./scenario.ts";
 
 const PORT = "Logical_Router_Port";
 
@@ -36,7 +35,7 @@ const learn: Omit<Scenario, "rule">[] = [
   },
   {
     name: "learns nothing on a disabled router",
-    differs: { "23.03.1": "disabled-router" },
+    differs: ["disabled-router"],
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       ["az2 set Logical_Router lr2 enabled=false"],
@@ -53,7 +52,7 @@ const learn: Omit<Scenario, "rule">[] = [
   },
   {
     name: "applies ic-route-denylist",
-    releases: NEWER_RELEASES,
+    since: "25.03",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       [setZoneOption("az2", "ic-route-denylist=172.16.0.0/12")],
@@ -62,7 +61,7 @@ const learn: Omit<Scenario, "rule">[] = [
   },
   {
     name: "applies ic-route-deny-learn on the port and the router",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       [setPortOption("az2", 2, "ic-route-deny-learn=172.16.0.0/12")],
@@ -72,7 +71,7 @@ const learn: Omit<Scenario, "rule">[] = [
   },
   {
     name: "applies ic-route-filter-learn on the port and the router",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       [setPortOption("az2", 2, "ic-route-filter-learn=172.16.0.0/12")],
@@ -82,7 +81,7 @@ const learn: Omit<Scenario, "rule">[] = [
   },
   {
     name: "skips next hops outside the port's networks",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       [`az2 set ${PORT} lr2-ts1 networks="192.168.7.2/24"`],
@@ -91,7 +90,7 @@ const learn: Omit<Scenario, "rule">[] = [
   },
   {
     name: "prefers local load balancer VIPs",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ...ATTACHED_TOPOLOGY,
       ["az1 lr-route-add lr1 172.30.0.0/24 10.0.1.9", "az1 lr-route-add lr1 172.30.0.1/32 10.0.1.9"],
@@ -102,16 +101,16 @@ const learn: Omit<Scenario, "rule">[] = [
   {
     name: "learns ECMP routes through several transit switches",
     steps: [...TWO_SWITCH_TOPOLOGY, ["az1 lr-route-add lr1 172.16.0.0/16 10.0.1.9"], ["az2 lsp-del ts2-lr2"]],
-    differs: { "23.03.1": "orphaned-advertised-routes" },
+    differs: ["orphaned-advertised-routes"],
   },
   {
     name: "deletes learned routes with the last transit port",
     steps: [...STATIC_ROUTE_TOPOLOGY, ["az2 lsp-del ts1-lr2"]],
-    differs: { "23.03.1": "leftover-learned-routes", sid: "leftover-learned-routes" },
+    differs: ["leftover-learned-routes"],
   },
   {
     name: "exchanges routes between two routers of one zone",
-    releases: NEWER_RELEASES,
+    since: "25.03",
     steps: [...STATIC_ROUTE_TOPOLOGY, [...routerCommands("az1", 3), ...attachCommands("az1", 3)]],
   },
   {
@@ -134,7 +133,7 @@ const learn: Omit<Scenario, "rule">[] = [
   },
   {
     name: "does not advertise learned routes",
-    differs: { "23.03.1": "same-zone" },
+    differs: ["same-zone"],
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       ["ic ts-add ts2"],

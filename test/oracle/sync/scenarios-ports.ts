@@ -6,14 +6,13 @@ import {
   UNATTACHED_TOPOLOGY,
 } from "#test/harness/lab/topology";
 import type { Scenario } from "./scenario.ts";
-import { NEWER_RELEASES } from "./scenario.ts";
 
 export const PORT_SCENARIOS: readonly Scenario[] = [
   { rule: "§5 ports", name: "creates remote ports in the other zone", steps: ATTACHED_TOPOLOGY },
   {
     rule: "§5 ports",
     name: "handles two ports of one router on one switch",
-    differs: { "23.03.1": "two-ports", sid: "two-ports" },
+    differs: ["two-ports"],
     steps: [
       ...ATTACHED_TOPOLOGY,
       [
@@ -28,7 +27,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§5 ports",
     name: "handles several routers on one switch",
-    differs: { "23.03.1": "same-zone" },
+    differs: ["same-zone"],
     steps: [
       ...ATTACHED_TOPOLOGY,
       [...routerCommands("az1", 3), ...attachCommands("az1", 3)],
@@ -39,30 +38,30 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
     rule: "§5 ports",
     name: "deletes the binding with the switch port",
     steps: [...ATTACHED_TOPOLOGY, ["az1 lsp-del ts1-lr1"]],
-    differs: { "23.03.1": "orphaned-advertised-routes" },
+    differs: ["orphaned-advertised-routes"],
   },
   {
     rule: "§5 ports",
     name: "handles deletion of the router port",
     steps: [...ATTACHED_TOPOLOGY, ["az1 lrp-del lr1-ts1"]],
-    differs: { "23.03.1": "orphaned-advertised-routes" },
+    differs: ["orphaned-advertised-routes"],
   },
   {
     rule: "§5 ports",
     name: "handles deletion of the router",
     steps: [...ATTACHED_TOPOLOGY, ["az1 lr-del lr1"]],
-    differs: { "23.03.1": "orphaned-advertised-routes" },
+    differs: ["orphaned-advertised-routes"],
   },
   {
     rule: "§5 ports",
     name: "handles removal of options:router-port",
-    differs: { "23.03.1": "orphaned-advertised-routes", sid: "no-router-port" },
+    differs: ["orphaned-advertised-routes", "no-router-port"],
     steps: [...ATTACHED_TOPOLOGY, ["az1 clear Logical_Switch_Port ts1-lr1 options"]],
   },
   {
     rule: "§5 ports",
     name: "handles a port that never had options:router-port",
-    differs: { sid: "no-router-port" },
+    differs: ["no-router-port"],
     steps: [
       ...UNATTACHED_TOPOLOGY,
       ["az1 lsp-add ts1 bare", "az1 lsp-set-type bare router", "az1 lsp-set-addresses bare router"],
@@ -71,7 +70,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§5 ports",
     name: "handles a change of port type",
-    differs: { "23.03.1": "orphaned-advertised-routes", sid: "port-type-changed" },
+    differs: ["orphaned-advertised-routes", "port-type-changed"],
     steps: [
       ...ATTACHED_TOPOLOGY,
       ["az1 lsp-set-type ts1-lr1 localport"],
@@ -90,7 +89,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§5 ports",
     name: "publishes ports of type switch",
-    releases: NEWER_RELEASES,
+    since: "25.03",
     steps: [
       ...UNATTACHED_TOPOLOGY,
       ["az1 lsp-add ts1 spine", "az1 lsp-set-type spine switch", "az1 lsp-set-addresses spine unknown"],
@@ -101,7 +100,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§5 ports",
     name: "propagates MAC and network changes",
-    differs: { "23.03.1": "foreign-nexthop" },
+    differs: ["foreign-nexthop"],
     steps: [
       ...ATTACHED_TOPOLOGY,
       ['az1 set Logical_Router_Port lr1-ts1 mac="aa:aa:aa:aa:99:01"'],
@@ -123,7 +122,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§5 ports",
     name: "keeps a requested-chassis set by the CMS",
-    releases: NEWER_RELEASES,
+    since: "25.03",
     steps: [
       ...ATTACHED_TOPOLOGY,
       ["az2 set Logical_Switch_Port ts1-lr1 options:requested-chassis=gw2"],
@@ -162,12 +161,12 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
     rule: "§5 ports",
     name: "deletes ports with the transit switch",
     steps: [...ATTACHED_TOPOLOGY, ["ic ts-del ts1"]],
-    differs: { "23.03.1": "orphaned-advertised-routes" },
+    differs: ["orphaned-advertised-routes"],
   },
   {
     rule: "§5 ports",
     name: "handles a port that moves to another router",
-    differs: { "23.03.1": "orphaned-advertised-routes" },
+    differs: ["orphaned-advertised-routes"],
     steps: [
       ...ATTACHED_TOPOLOGY,
       [

@@ -1,11 +1,11 @@
 /** Runs the scenarios with one controller on the restricted listeners. Only `test:long` runs all of them. */
 import { describe } from "vitest";
-import type { OvnRelease } from "#test/harness/programs/ovn-releases";
+import { selectReleases } from "#test/harness/select-releases";
 import type { Scenario } from "./scenario.ts";
 import { defineScenarioTests } from "./scenarios.ts";
 
 const RUNS_ALL = process.env.OVSDB_TEST_ALL_RBAC === "1";
-const RELEASES: readonly OvnRelease[] = RUNS_ALL ? ["23.03.1", "sid"] : ["sid"];
+const RELEASES = selectReleases("25.03.0", "sid");
 const SAMPLE_INTERVAL = 30;
 
 /** The commands after which az1's controller must write rows that az1's certificate does not cover. */

@@ -1,5 +1,4 @@
 import type { Scenario } from "./scenario.ts";
-import { NEWER_RELEASES } from "./scenario.ts";
 
 /** A load balancer in az1. Its backend, vm2, is in az2. */
 const LOAD_BALANCER_TOPOLOGY: readonly (readonly string[])[] = [
@@ -53,12 +52,12 @@ const monitors: readonly Omit<Scenario, "rule">[] = [
   {
     name: "follows a rename of the requesting zone",
     steps: [...LOAD_BALANCER_TOPOLOGY, ["az1 set NB_Global . name=az7"]],
-    differs: { sid: "stale-monitor-zone-name" },
+    differs: ["stale-monitor-zone-name"],
   },
 ];
 
 export const SERVICE_MONITOR_SCENARIOS: readonly Scenario[] = monitors.map((one) => ({
   rule: "§9 service monitors",
-  releases: NEWER_RELEASES,
+  since: "26.03",
   ...one,
 }));

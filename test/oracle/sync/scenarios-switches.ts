@@ -1,7 +1,6 @@
 /** Scenarios for transit switches and transit routers. */
 import { ATTACHED_TOPOLOGY, gatewayCommands } from "#test/harness/lab/topology";
 import type { Scenario } from "./scenario.ts";
-import { NEWER_RELEASES } from "./scenario.ts";
 
 /** Transit router tr1 with a port on a chassis in az1. */
 const TRANSIT_ROUTER_TOPOLOGY: readonly (readonly string[])[] = [
@@ -55,14 +54,14 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§3 transit switches",
     name: "handles deletion and recreation in one transaction",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [["ic ts-add ts1"], ["ic ts-del ts1", "ic ts-add ts1"]],
-    differs: { sid: "stale-identity" },
+    differs: ["stale-identity"],
   },
   {
     rule: "§3 transit switches",
     name: "enables and disables VXLAN mode",
-    releases: NEWER_RELEASES,
+    since: "25.03",
     steps: [
       ["ic ts-add ts1"],
       ["ic set IC_NB_Global . options:vxlan_mode=true"],
@@ -74,7 +73,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§3 transit switches",
     name: "disables VXLAN mode with the last VXLAN encap",
-    releases: NEWER_RELEASES,
+    since: "25.03",
     steps: [
       [
         "ic ts-add ts1",
@@ -92,7 +91,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
       ["ic set Transit_Switch ts1 name=ts9"],
       ["ic set Transit_Switch ts9 name=ts1"],
     ],
-    differs: { "23.03.1": "orphaned-advertised-routes" },
+    differs: ["orphaned-advertised-routes"],
   },
   {
     rule: "§3 transit switches",
@@ -136,7 +135,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§3 transit switches",
     name: "fills in columns omitted by an older controller",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ...ATTACHED_TOPOLOGY,
       [
@@ -148,7 +147,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§3 transit switches",
     name: "corrects ic-vxlan_mode only if it is wrong",
-    releases: NEWER_RELEASES,
+    since: "25.03",
     steps: [
       ["ic ts-add ts1"],
       ["az1 set Logical_Switch ts1 other_config:ic-vxlan_mode=true"],
@@ -170,19 +169,19 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§4 transit routers",
     name: "creates and deletes transit routers",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [["ic tr-add tr1", "ic tr-add tr2"], ["ic tr-del tr1"]],
   },
   {
     rule: "§4 transit routers",
     name: "recreates a deleted logical router",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [["ic tr-add tr1"], ["az1 lr-del tr1"]],
   },
   {
     rule: "§7 transit router ports",
     name: "assigns a port to the zone of its chassis",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       [
         ...gatewayCommands("az1", "gw1", "10.255.0.1"),
@@ -197,7 +196,7 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§7 transit router ports",
     name: "handles a port with a missing or unknown chassis",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       [...gatewayCommands("az1", "gw1", "10.255.0.1"), "ic tr-add tr1"],
       ["ic trp-add tr1 trp1 00:00:00:00:00:01 192.168.1.1/24 192.168.3.1/24"],
@@ -207,7 +206,7 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§7 transit router ports",
     name: "handles deletion and recreation of the chassis",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       [...gatewayCommands("az1", "gw1", "10.255.0.1"), "ic tr-add tr1"],
       ["ic trp-add tr1 trp1 00:00:00:00:00:01 192.168.1.1/24 chassis=gw1"],
@@ -218,7 +217,7 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§7 transit router ports",
     name: "deletes ports with the router",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       [...gatewayCommands("az1", "gw1", "10.255.0.1"), "ic tr-add tr1"],
       ["ic trp-add tr1 trp1 00:00:00:00:00:01 192.168.1.1/24 chassis=gw1"],
@@ -228,7 +227,7 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§4 transit routers",
     name: "corrects a modified router and keeps other clients' keys",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ["ic tr-add tr1"],
       [
@@ -246,19 +245,19 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§4 transit routers",
     name: "handles a name shared with a logical router and a transit switch",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [["az1 lr-add tr1"], ["ic tr-add tr1"], ["ic ts-add tr1"], ["ic tr-del tr1"]],
   },
   {
     rule: "§4 transit routers",
     name: "handles deletion and recreation in one transaction",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [["ic tr-add tr1"], ["ic tr-del tr1", "ic tr-add tr1"]],
   },
   {
     rule: "§7 transit router ports",
     name: "follows IC-NB and keeps other clients' keys",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ...TRANSIT_ROUTER_TOPOLOGY,
       [`ic set Transit_Router_Port trp1 'networks=["192.168.1.1/24","fd00:9::1/64"]'`],
@@ -272,25 +271,25 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§7 transit router ports",
     name: "updates the IC-SB address when the MAC changes",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ...TRANSIT_ROUTER_TOPOLOGY,
       [`ic set Transit_Router_Port trp1 'mac="00:00:00:00:00:AA"'`],
       ["ic.sb set Port_Binding {ic.sb Port_Binding logical_port=trp1} address=wrong"],
     ],
-    differs: { sid: "router-port-address" },
+    differs: ["router-port-address"],
   },
   {
     rule: "§7 transit router ports",
     name: "handles a port that moves to another zone",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [...TRANSIT_ROUTER_TOPOLOGY, ["ic set Transit_Router_Port trp1 chassis=gw2"]],
-    differs: { sid: "router-port-moves" },
+    differs: ["router-port-moves"],
   },
   {
     rule: "§7 transit router ports",
     name: "recreates deleted ports",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ...TRANSIT_ROUTER_TOPOLOGY,
       ["ic.sb destroy Port_Binding {ic.sb Port_Binding logical_port=trp1}"],
@@ -300,7 +299,7 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§7 transit router ports",
     name: "handles a name used by another router's port",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       [
         ...gatewayCommands("az1", "gw1", "10.255.0.1"),

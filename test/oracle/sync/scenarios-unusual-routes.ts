@@ -15,7 +15,6 @@ import {
   setZoneOption,
 } from "#test/harness/lab/topology";
 import type { Scenario } from "./scenario.ts";
-import { NEWER_RELEASES } from "./scenario.ts";
 
 const LOCAL_NEXTHOP = "nexthop=10.0.1.9";
 const LOCAL_NEXTHOP_V6 = 'nexthop="fd01:1::9"';
@@ -87,7 +86,7 @@ const advertised: Omit<Scenario, "rule">[] = [
       ...ATTACHED_TOPOLOGY,
       rawRouteCommands("az1", "lr1", `ip_prefix="::ffff:10.4.0.0/104" ${LOCAL_NEXTHOP_V6}`),
     ],
-    differs: { "23.03.1": "ipv4-mapped-prefix", sid: "ipv4-mapped-prefix" },
+    differs: ["ipv4-mapped-prefix"],
   },
   {
     name: "default routes in several notations",
@@ -165,7 +164,7 @@ const advertised: Omit<Scenario, "rule">[] = [
   },
   {
     name: "routes of a disabled router",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [...STATIC_ROUTE_TOPOLOGY, ["az1 set Logical_Router lr1 enabled=false"]],
   },
   {
@@ -182,7 +181,7 @@ const advertised: Omit<Scenario, "rule">[] = [
   },
   {
     name: "the same network on two ports",
-    releases: NEWER_RELEASES, // OVN 23.03.1 fails an assertion in this scenario.
+    since: "25.03", // OVN 23.03.1 fails an assertion in this scenario.
     steps: [
       ...ATTACHED_TOPOLOGY,
       [
@@ -194,7 +193,7 @@ const advertised: Omit<Scenario, "rule">[] = [
   },
   {
     name: "unusual and invalid VIPs",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ...ATTACHED_TOPOLOGY,
       [
@@ -222,7 +221,7 @@ const advertised: Omit<Scenario, "rule">[] = [
   },
   {
     name: "a load balancer shared by two routers and a group",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ...ATTACHED_TOPOLOGY,
       [...ENABLE_LOAD_BALANCER_ROUTES, ...routerCommands("az1", 3), ...attachCommands("az1", 3)],
@@ -239,7 +238,7 @@ const advertised: Omit<Scenario, "rule">[] = [
   },
   {
     name: "a VIP equal to a port's address",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ...ATTACHED_TOPOLOGY,
       [...ENABLE_LOAD_BALANCER_ROUTES, "az1 lrp-add lr1 lr1-x aa:aa:aa:aa:31:01 10.31.0.1/32"],
@@ -250,11 +249,11 @@ const advertised: Omit<Scenario, "rule">[] = [
       ],
       ["az1 lr-route-add lr1 10.31.0.1/32 10.0.1.9"],
     ],
-    differs: { sid: "duplicate-vip-route" },
+    differs: ["duplicate-vip-route"],
   },
   {
     name: "a static and a dynamic route for one prefix",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ...ATTACHED_TOPOLOGY,
       // Add the two routes in separate steps. Otherwise, OVN's ovn-ic inserts both routes and violates the
@@ -266,7 +265,7 @@ const advertised: Omit<Scenario, "rule">[] = [
   },
   {
     name: "duplicate and invalid dynamic routes",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ...ATTACHED_TOPOLOGY,
       [
@@ -296,7 +295,7 @@ const advertised: Omit<Scenario, "rule">[] = [
   },
   {
     name: "IPv6 entries in filter lists",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       [setZoneOption("az1", 'ic-route-denylist="FD02::1/31,::/128"')],
@@ -376,7 +375,7 @@ const learned: Omit<Scenario, "rule">[] = [
       ],
       [setZoneOption("az2", "ic-route-learn-default=true")],
     ],
-    differs: { "23.03.1": "foreign-nexthop" },
+    differs: ["foreign-nexthop"],
   },
   {
     name: "a next hop that is the router's own address",
@@ -402,12 +401,12 @@ const learned: Omit<Scenario, "rule">[] = [
   },
   {
     name: "a connected network for which the router has a dynamic route",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [...ATTACHED_TOPOLOGY, dynamicRouteCommands("az2", 2, "ip_prefix=10.0.1.0/24 nexthop=10.0.2.77")],
   },
   {
     name: "an IPv4-mapped next hop",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ...ATTACHED_TOPOLOGY,
       CREATE_REMOTE_ZONE,
@@ -416,7 +415,7 @@ const learned: Omit<Scenario, "rule">[] = [
   },
   {
     name: "unusual and invalid router IDs and tags",
-    releases: NEWER_RELEASES,
+    since: "25.03",
     steps: [
       ...ATTACHED_TOPOLOGY,
       CREATE_REMOTE_ZONE,
@@ -434,7 +433,7 @@ const learned: Omit<Scenario, "rule">[] = [
   },
   {
     name: "local VIPs of several kinds",
-    releases: NEWER_RELEASES,
+    since: "26.03",
     steps: [
       ...ATTACHED_TOPOLOGY,
       [
@@ -502,7 +501,7 @@ const learned: Omit<Scenario, "rule">[] = [
         'ip_prefix="172.16.0.0/16" nexthop=169.254.100.1 external_ids:ic-learned-route={ic.sb Route ip_prefix=172.16.0.0/16} options:origin=static',
       ),
     ],
-    differs: { "23.03.1": "learned-twice", sid: "learned-twice" },
+    differs: ["learned-twice"],
   },
   {
     name: "a wrong or missing ic-learned-route key",

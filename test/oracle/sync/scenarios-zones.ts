@@ -7,7 +7,6 @@ import {
   STATIC_ROUTE_TOPOLOGY,
 } from "#test/harness/lab/topology";
 import type { Scenario } from "./scenario.ts";
-import { NEWER_RELEASES } from "./scenario.ts";
 
 export const ZONE_SCENARIOS: readonly Scenario[] = [
   { rule: "§1 zones", name: "registers each zone", steps: [[]] },
@@ -19,13 +18,13 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
       ["az1 set NB_Global . name=zone1"],
       ["az1 lr-route-add lr1 172.16.0.0/16 10.0.1.9"],
     ],
-    differs: { "23.03.1": "zone-renamed" },
+    differs: ["zone-renamed"],
   },
   {
     rule: "§1 zones",
     name: "handles a name that is cleared and restored",
     steps: [...ATTACHED_TOPOLOGY, ['az1 set NB_Global . name=""'], ["az1 set NB_Global . name=az1"]],
-    differs: { "23.03.1": "zone-name-cleared", sid: "zone-name-cleared" },
+    differs: ["zone-name-cleared"],
   },
   {
     rule: "§1 zones",
@@ -40,7 +39,7 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
       ["ic.sb set Availability_Zone az1 name=az9"],
       ["az1 lr-route-add lr1 172.16.0.0/16 10.0.1.9"],
     ],
-    differs: { "23.03.1": "renamed-by-others", sid: "renamed-by-others" },
+    differs: ["renamed-by-others"],
   },
   {
     rule: "§1 zones",
@@ -61,13 +60,13 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§1 zones",
     name: "renames a newly registered zone",
-    releases: NEWER_RELEASES,
+    since: "25.03",
     steps: [["az1 set NB_Global . name=zone1"]],
   },
   {
     rule: "§1 zones",
     name: "handles unusual names and names that are prefixes of each other",
-    releases: NEWER_RELEASES,
+    since: "25.03",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       ["az1 set NB_Global . name=az22"],

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { SandboxOptions } from "#sandbox/index";
 import { startLab } from "#test/harness/lab/releases";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import type { LabPair } from "./compare.ts";
 import {
@@ -13,7 +13,7 @@ import {
   expectNothingToWrite,
   resetLabs,
 } from "./compare.ts";
-import { KNOWN_DIFFERENCES } from "./differences.ts";
+import { hasDifference, KNOWN_DIFFERENCES } from "./differences.ts";
 import type { Scenario } from "./scenario.ts";
 import { ADVERTISED_ROUTE_SCENARIOS } from "./scenarios-advertised.ts";
 import { DELETION_SCENARIOS } from "./scenarios-deletions.ts";
@@ -60,13 +60,13 @@ export function defineScenarioTests(
 
   afterAll(() => Promise.all([labs?.ours.stop(), labs?.upstream.stop()]));
 
-  const mine = SCENARIOS.filter(
-    ({ releases }) => releases === undefined || releases.includes(release),
-  ).filter(isSelected);
+  const mine = SCENARIOS.filter(({ since }) => since === undefined || isAtLeast(release, since)).filter(
+    isSelected,
+  );
   const rules = [...new Set(mine.map(({ rule }) => rule))];
   describe.each(rules)("%s", { timeout: 2 * WAIT_TIMEOUT_MS }, (rule) => {
     it.each(mine.filter((one) => one.rule === rule))("$name", async ({ steps, differs }) => {
-      const expected = differs?.[release];
+      const expected = differs?.find((name) => hasDifference(release, name));
       let differences = 0;
       await resetLabs(labs);
       for (const commands of steps) {
@@ -74,7 +74,11 @@ export function defineScenarioTests(
         if (expected === undefined) expect(diffWithUpstream(ours, forgiven), commands.join("\n")).toEqual([]);
         // Check that this controller can replace OVN's ovn-ic. Skip the check if a known difference was
         // masked, because OVN has then left stale rows that this controller would delete.
-        if (release === "sid" && expected === undefined && diffWithUpstream(theirs, forgiven).length === 0)
+        if (
+          isAtLeast(release, "25.03") &&
+          expected === undefined &&
+          diffWithUpstream(theirs, forgiven).length === 0
+        )
           await expectDropIn(labs.upstream, commands);
         differences += diffWithUpstream(ours, theirs).length;
       }

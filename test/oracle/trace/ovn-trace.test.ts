@@ -1,6 +1,6 @@
 /**
  * Compares the `trace` subcommand with ovn-trace(8) for random rules, routes, NAT and load balancers in two
- * zones. Half of the random walks use OVN 23.03.1, and the other half use OVN 26.03.1.
+ * zones. The random walks are divided evenly among the OVN releases.
  * `OVSDB_TEST_SEED` selects the walks, and `OVSDB_TEST_TRACE_WALKS` sets the number of walks.
  */
 import { expect, test } from "vitest";
@@ -11,6 +11,7 @@ import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { ensureOvnRoot, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { createRandom, pickRandom, SEED } from "#test/harness/random";
+import { selectReleases } from "#test/harness/select-releases";
 import { startTwoZones } from "#test/harness/zones/zones";
 
 const WALK_COUNT = Number(process.env.OVSDB_TEST_TRACE_WALKS ?? 24);
@@ -103,7 +104,7 @@ const RESET_COMMANDS = [
   "lsp-set-enabled VM enabled",
 ];
 
-const RELEASES: readonly OvnRelease[] = ["23.03.1", "sid"];
+const RELEASES = selectReleases("23.03.1", "sid");
 
 test.each(RELEASES)(
   "trace agrees with ovn-trace for random rules: %s",

@@ -10,8 +10,9 @@ import {
   UPLINK_NETWORK,
 } from "#test/harness/packets/topology";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { selectReleases } from "#test/harness/select-releases";
 
-describe.each(["23.03.1", "sid"] as const)("the packet oracle on OVN %s", (release) => {
+describe.each(selectReleases("23.03.1", "25.03.0", "sid"))("the packet oracle on OVN %s", (release) => {
   let oracle: PacketOracle;
   beforeAll(async () => {
     oracle = await PacketOracle.start(release);

@@ -9,6 +9,7 @@ import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import { twoZoneDeployment } from "#test/harness/packets/topology";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { SEED } from "#test/harness/random";
+import { selectReleases } from "#test/harness/select-releases";
 import { HOUR_MS } from "#test/harness/wait";
 import type { FlowComparison } from "./compare-packets.ts";
 import {
@@ -39,7 +40,7 @@ const MIN_OUTCOME_SHARE = 0.2;
 
 const isWrong = ({ result }: FlowComparison) => result.startsWith("wrong");
 
-describe.each(["23.03.1", "sid"] as const)("trace and real packets on OVN %s", (release) => {
+describe.each(selectReleases("23.03.1", "sid"))("trace and real packets on OVN %s", (release) => {
   let oracle: PacketOracle;
   beforeAll(async () => {
     oracle = await PacketOracle.start(release, ["az1", "az2", "az3"]);

@@ -10,6 +10,7 @@ import {
   twoZoneDeployment,
 } from "#test/harness/packets/topology";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { selectReleases } from "#test/harness/select-releases";
 import { compareDeployedFlows, compareFlows, formatComparison, listCauses } from "./compare-packets.ts";
 
 interface Case {
@@ -268,7 +269,7 @@ const CASES: readonly Case[] = [
   },
 ];
 
-describe.each(["23.03.1", "sid"] as const)("OVN %s", (release) => {
+describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
   let oracle: PacketOracle;
   beforeAll(async () => {
     oracle = await PacketOracle.start(release);

@@ -1,10 +1,10 @@
 // Runs each case with both OVN's program and this project's program, starting from the same database
 // contents. The output, errors, exit status and resulting database must be equal.
 
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { splitCommandLine } from "#test/harness/command-line";
-import type { OvnRelease } from "#test/harness/programs/ovn-releases";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
+import { selectReleases } from "#test/harness/select-releases";
 import { callerCases } from "./cases-callers.ts";
 import { databaseCases } from "./cases-database.ts";
 import { formatCases } from "./cases-format.ts";
@@ -12,8 +12,10 @@ import { grammarCases } from "./cases-grammar.ts";
 import { icCommandCases } from "./cases-ic-commands.ts";
 import { newerCases } from "./cases-newer.ts";
 import { ComparisonPool } from "./comparison-pool.ts";
-import type { CtlRunner } from "./implementation.ts";
+import { createSamplingRunner } from "./in-process.ts";
 import { normalizeRowOrder } from "./row-order.ts";
+
+vi.mock("#daemon/stdio", () => import("./captured-output.ts"));
 
 const CASE_GROUPS = {
   grammar: grammarCases,
@@ -26,18 +28,20 @@ const CASE_GROUPS = {
 
 const identity = (contents: readonly string[]) => contents;
 
-/** Defines a test for each case against one OVN release. */
-export function defineDifferentialTests(release: OvnRelease, runner: CtlRunner): void {
+describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
   let pool: ComparisonPool | undefined;
 
   beforeAll(async () => {
-    pool = await ComparisonPool.start(release, runner, 3);
+    pool = await ComparisonPool.start(release, createSamplingRunner(release === "23.03.1" ? 50 : 25), 3);
   }, INSTALL_TIMEOUT_MS);
 
   afterAll(() => pool?.stop());
 
   const relevant = Object.entries(CASE_GROUPS)
-    .map(([name, all]) => ({ name, cases: all.filter(({ since = release }) => since === release) }))
+    .map(([name, all]) => ({
+      name,
+      cases: all.filter(({ since }) => since === undefined || isAtLeast(release, since)),
+    }))
     .filter(({ cases }) => cases.length > 0);
   describe.concurrent.each(relevant)("$name", ({ cases }) => {
     for (const { program, line, args, environment, newer, ours, unordered } of cases) {
@@ -54,4 +58,4 @@ export function defineDifferentialTests(release: OvnRelease, runner: CtlRunner):
       });
     }
   });
-}
+});

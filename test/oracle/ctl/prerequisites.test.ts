@@ -8,7 +8,8 @@ import { expect, onTestFinished, test } from "vitest";
 import { makeTempDirectory, startProxy, startStandalone } from "#client/test/fixtures/index";
 import { splitCommandLine } from "#test/harness/command-line";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
+import { selectReleases } from "#test/harness/select-releases";
 import type { IcDatabaseKind } from "./fixture.ts";
 import { databases, FIXTURE_UUIDS, getFixtureOperations } from "./fixture.ts";
 import type { CtlRunner } from "./implementation.ts";
@@ -129,12 +130,11 @@ const EXTRA_PREREQUISITES_BY_LINE: Readonly<Record<string, RegExp>> = {
 
 type Send = (lines: readonly string[]) => Promise<unknown>;
 
-/** Defines the tests that compare this project's prerequisites with those of one OVN release. */
-export function comparePrerequisites(release: OvnRelease): void {
+for (const release of selectReleases("23.03.1", "sid")) {
   test.each(["nb", "sb"] as const)(
     `%s: verifies at commit the values that a command read, like OVN ${release}`,
     async (which) => {
-      const newer = release === "sid" && which === "nb" ? NEWER_LINES : "";
+      const newer = isAtLeast(release, "26.03") && which === "nb" ? NEWER_LINES : "";
       const lines = `${LINES[which]}${newer}`.split("\n").flatMap((line) => line.trim() || []);
       const { seen, environment } = await startRecordingProxy(which, release);
       const files = await findRelease(release, makeTempDirectory());

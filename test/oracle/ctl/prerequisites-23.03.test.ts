@@ -1,3 +1,0 @@
-import { comparePrerequisites } from "./prerequisites.ts";
-
-comparePrerequisites("23.03.1");

@@ -1,3 +1,0 @@
-import { defineScenarioTests } from "./scenarios.ts";
-
-defineScenarioTests("23.03.1");

@@ -1,3 +1,0 @@
-import { defineScenarioTests } from "./scenarios.ts";
-
-defineScenarioTests("sid");
