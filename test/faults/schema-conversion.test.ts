@@ -37,7 +37,7 @@ it("converges after the IC databases are converted to other releases and back", 
   await testbed.injectFault("database converted", scaleRounds(6, 60), async (round) => {
     const database = round % 2 === 0 ? "ic.sb" : "ic.nb";
     // Convert to the newest schema often, so that the conversions both add and remove schema features.
-    const release = round % 4 < 2 ? "26.09-dev.json" : testbed.pick(RELEASES);
+    const release = round % 4 < 2 ? "26.09.0.json" : testbed.pick(RELEASES);
     await convertDatabase(database, join(directory, `${database}-${release}`));
   });
 });

@@ -41,7 +41,7 @@ import {
 /** `npm run test:long` adds every schema, the newer server, a cluster and the SIGKILL test. */
 const RUN_ALL = process.env.OVSDB_TEST_ALL_RBAC === "1";
 const OLDER_SCHEMAS = ["22.03.8", "23.03.1", "24.03.9", "25.03.3", "25.09.4", "26.03.2"];
-const NEWEST_SCHEMA = "26.09-dev";
+const NEWEST_SCHEMA = "26.09.0";
 const VERIFIED = { status: 0, stderr: "", stdout: expect.stringContaining("Applied and verified.") };
 
 async function withClient<T>(remotes: string, database: string, work: (client: OvsdbClient) => Promise<T>) {

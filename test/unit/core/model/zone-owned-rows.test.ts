@@ -7,7 +7,7 @@ import { ZONE_OWNED_TABLES } from "#core/model/index";
 /** The Availability_Zone table, and the root tables whose rows are kept when a zone is deleted. */
 const SHARED_TABLES = ["IC_SB_Global", "Availability_Zone", "Datapath_Binding"];
 
-const newest = readFileSync(new URL("../../../harness/schemas/26.09-dev.json", import.meta.url), "utf8");
+const newest = readFileSync(new URL("../../../harness/schemas/26.09.0.json", import.meta.url), "utf8");
 const tables = [...parseSchema(JSON.parse(newest).icSb).tables.values()];
 
 it("every root table of the newest IC-SB schema is either zone-owned or known to be shared", () => {
