@@ -98,7 +98,8 @@ unpack() {
   type -P apt-get dpkg-deb >/dev/null || fail "requires apt-get and dpkg-deb (Debian or Ubuntu)"
   mkdir -p "$apt"/{lists,archives}/partial
   : >"$apt/status"
-  # Experimental is not a complete release: its packages depend on those of sid.
+  # Experimental is not a complete release: its packages depend on those of sid. Between OVN releases it
+  # has no OVN, and apt then selects the packages of sid.
   local source sources=("$suite")
   [[ $suite != experimental ]] || sources+=(sid)
   for source in "${sources[@]}"; do

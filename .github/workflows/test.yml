@@ -1,4 +1,4 @@
-# What the README says, on each Debian and Node.js that is supported.
+# The tests need Debian 12, whose OVN is their oldest release. They unpack the other OVN releases themselves.
 name: test
 on:
   push:
@@ -16,12 +16,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        debian: [bookworm, trixie, sid]
         node: [20, 22, 24, 26]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     container:
-      image: debian:${{ matrix.debian }}
+      image: debian:bookworm
       # The end-to-end tests make network namespaces.
       options: --privileged
     steps:
@@ -32,6 +31,24 @@ jobs:
           node-version: ${{ matrix.node }}
       - run: npm test
       - run: npm run test:remainder
+      - run: npm run demo
+
+  # The demo uses the system's OVN, so it also runs on newer systems.
+  demo:
+    strategy:
+      fail-fast: false
+      matrix:
+        debian: [trixie, sid]
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    container:
+      image: debian:${{ matrix.debian }}
+    steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+        with:
+          node-version: 24
       - run: npm run demo
 
   # The same tests on the programs of packages.
@@ -49,11 +66,11 @@ jobs:
           node-version: 20
       - run: npm run test:native
 
-  # The randomized tests with more cases, and a new seed for each run.
+  # The randomized tests with more cases and a new seed for each run, and the comparisons on all four OVN releases.
   long:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 300
     container:
       image: debian:bookworm
       options: --privileged

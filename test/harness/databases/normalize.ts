@@ -28,6 +28,7 @@ const IGNORED_COLUMNS_BY_TABLE: {
     Logical_Router_Static_Route: [],
     Load_Balancer: [],
     Load_Balancer_Group: [],
+    Address_Set: [],
   },
   sb: {
     SB_Global: ["*"],
@@ -40,6 +41,7 @@ const IGNORED_COLUMNS_BY_TABLE: {
   icNb: {
     IC_NB_Global: ["nb_ic_cfg", "sb_ic_cfg", "connections", "ssl"],
     Transit_Switch: [],
+    Transit_Switch_Port: [],
     Transit_Router: [],
     Transit_Router_Port: [],
   },
@@ -51,6 +53,7 @@ const IGNORED_COLUMNS_BY_TABLE: {
     Datapath_Binding: [],
     Port_Binding: [],
     Route: [],
+    Address_Set: [],
     Service_Monitor: [],
   },
 };

@@ -1,12 +1,17 @@
-// Commands and options added between 23.03.1 and 26.03.1.
+// Commands and options added after OVN 23.03.
 import type { CtlCase } from "./case.ts";
 import { parseCases } from "./case.ts";
 import { FIXTURE_UUIDS } from "./fixture.ts";
 
 const mac = "00:00:00:00:00:07";
 
-const all: readonly CtlCase[] = [
-  ...parseCases(
+function parseCasesSince(since: string, program: CtlCase["program"], lines: string): CtlCase[] {
+  return parseCases(program, lines).map((one) => ({ ...one, since }));
+}
+
+export const newerCases: readonly CtlCase[] = [
+  ...parseCasesSince(
+    "25.03",
     "nb",
     `
     sync
@@ -26,6 +31,34 @@ const all: readonly CtlCase[] = [
     -t 5 --wait=sb set IC_NB_Global . sb_ic_cfg=7 -- sync
     -t 5 --wait=sb set IC_NB_Global . sb_ic_cfg=7 -- get IC_NB_Global . nb_ic_cfg
     -t 5 --wait=sb --no-wait sync
+    set-ssl a b c TLSv1.2 HIGH TLS_AES_256_GCM_SHA384
+    set-ssl a b c TLSv1.2 HIGH X Y
+    set IC_NB_Global . options:a=b
+    get IC_NB_Global . nb_ic_cfg sb_ic_cfg
+    --id=00000099-0000-4000-8000-000000000099 create Transit_Switch name=chosen
+    --id=${FIXTURE_UUIDS.ts1} create Transit_Switch name=chosen
+    --id=00000099-0000-4000-8000-00000000009A create Transit_Switch name=chosen
+    --id=00000099-0000-4000-8000-000000000099 create Connection target=x
+    --id=00000099-0000-4000-8000-000000000099 create Connection target=x -- set IC_NB_Global . connections=00000099-0000-4000-8000-000000000099
+    --id=00000099 create Transit_Switch name=chosen
+    --id=${FIXTURE_UUIDS.ts1} get Transit_Switch ts1
+    `,
+  ),
+  ...parseCasesSince(
+    "25.03",
+    "sb",
+    `
+    set Availability_Zone az1 nb_ic_cfg=5
+    ~ show
+    ~ show az1
+    --wait=sb show
+    sync
+    `,
+  ),
+  ...parseCasesSince(
+    "26.03",
+    "nb",
+    `
     ~ --filter=ts show
     --filter=ts1 show
     --filter=TS1 show
@@ -112,20 +145,10 @@ const all: readonly CtlCase[] = [
     find Transit_Router_Port 'networks{>=}fd00::1/64'
     list transit
     list t
-    set-ssl a b c TLSv1.2 HIGH TLS_AES_256_GCM_SHA384
-    set-ssl a b c TLSv1.2 HIGH X Y
-    set IC_NB_Global . options:a=b
-    get IC_NB_Global . nb_ic_cfg sb_ic_cfg
-    --id=00000099-0000-4000-8000-000000000099 create Transit_Switch name=chosen
-    --id=${FIXTURE_UUIDS.ts1} create Transit_Switch name=chosen
-    --id=00000099-0000-4000-8000-00000000009A create Transit_Switch name=chosen
-    --id=00000099-0000-4000-8000-000000000099 create Connection target=x
-    --id=00000099-0000-4000-8000-000000000099 create Connection target=x -- set IC_NB_Global . connections=00000099-0000-4000-8000-000000000099
-    --id=00000099 create Transit_Switch name=chosen
-    --id=${FIXTURE_UUIDS.ts1} get Transit_Switch ts1
     `,
   ),
-  ...parseCases(
+  ...parseCasesSince(
+    "26.03",
     "sb",
     `
     list Service_Monitor
@@ -141,15 +164,58 @@ const all: readonly CtlCase[] = [
     set Datapath_Binding 00000061-0000-4000-8000-000000000061 type=transit-router nb_ic_uuid=${FIXTURE_UUIDS.ts1}
     find Datapath_Binding type=[]
     find Port_Binding type=transit-switch-port
-    set Availability_Zone az1 nb_ic_cfg=5
-    ~ show
-    ~ show az1
-    --wait=sb show
-    sync
     --filter=x show
     `,
   ),
+  ...parseCasesSince(
+    "26.09",
+    "nb",
+    `
+    tsp-add
+    tsp-add ts2
+    tsp-add ts2 new
+    tsp-add ts2 ''
+    tsp-add ${FIXTURE_UUIDS.ts2} new type=router peer=p1 chassis=c other_config:a=b
+    tsp-add ts2 new foo=bar
+    tsp-add ts2 new type=foo
+    tsp-add nope new
+    tsp-add ts2 sp1
+    tsp-add ts1 sp1
+    --may-exist tsp-add ts2 sp1
+    --may-exist tsp-add ts2 sp1 chassis=c2
+    --may-exist tsp-add ts1 sp1
+    --may-exist tsp-add ts2 new
+    tsp-add ts2 new -- tsp-set-addr new ${mac} -- get Transit_Switch_Port new addresses
+    tsp-set-addr
+    tsp-set-addr sp1
+    tsp-set-addr nope ${mac}
+    tsp-set-addr ${FIXTURE_UUIDS.sp1} '${mac} 10.0.0.1'
+    tsp-set-addr sp2 '${mac} 10.0.0.2 fd00::2' unknown
+    tsp-set-addr sp2 '${mac} 10.0.0.1'
+    tsp-set-addr sp2 '${mac} fd00:0::1'
+    tsp-set-addr sp2 ${mac} 10.0.0.2
+    tsp-set-addr sp2 router
+    tsp-set-addr sp2 dynamic
+    tsp-set-addr sp2 'dynamic 10.0.0.2'
+    tsp-set-addr sp2 ''
+    tsp-del
+    tsp-del sp1
+    tsp-del nope
+    tsp-del ${FIXTURE_UUIDS.sp1}
+    tsp-del ${FIXTURE_UUIDS.missing}
+    --if-exists tsp-del nope
+    tsp-del sp1 -- tsp-add ts1 sp1
+    list Transit_Switch_Port sp1
+    `,
+  ),
+  ...parseCasesSince(
+    "26.09",
+    "sb",
+    `
+    list Address_Set
+    list Address_Set web
+    add Address_Set web addresses 10.0.0.2
+    find Route origin=connected-dynamic
+    `,
+  ),
 ];
-
-/** Cases that use tables and columns missing from the older schema. */
-export const newerCases: readonly CtlCase[] = all.map((one) => ({ since: "25.03", ...one }));

@@ -5,6 +5,7 @@ import { isAtLeast } from "#test/harness/programs/ovn-releases";
 
 /** An operation of RFC 7047 §5.2. */
 type Operation = Readonly<Record<string, unknown>>;
+type AddedRows = Readonly<Record<IcDatabaseKind, readonly Operation[]>>;
 
 const uuid = (n: number) => `${String(n).padStart(8, "0")}-0000-4000-8000-${String(n).padStart(12, "0")}`;
 
@@ -16,6 +17,7 @@ export const FIXTURE_UUIDS = {
   partial2: "abcd2222-0000-4000-8000-000000000002",
   missing: "ffffffff-0000-4000-8000-000000000000",
   tr1: uuid(81),
+  sp1: uuid(96),
   az1: uuid(21),
   az2: uuid(22),
   az3: uuid(23),
@@ -37,7 +39,7 @@ const connection = insert("Connection", uuid(2), { target: "ptcp:6645:[::]", ina
 const ssl = insert("SSL", uuid(3), { private_key: "/k.pem", certificate: "/c.pem", ca_cert: "/ca.pem" });
 const globalColumns = { connections: refs(uuid(2)), ssl: refs(uuid(3)), external_ids: map({ a: "b" }) };
 
-/** Rows that are valid in both releases. */
+/** Rows that are valid in all releases. */
 const northbound: readonly Operation[] = [
   insert("IC_NB_Global", uuid(1), globalColumns),
   connection,
@@ -146,8 +148,8 @@ export const databases = {
   },
 } as const;
 
-/** The rows that use the tables and columns added in OVN 26.03.1. */
-const newerRows: Readonly<Record<IcDatabaseKind, readonly Operation[]>> = {
+/** The rows that use the tables added in OVN 26.03. */
+const rowsOf2603: AddedRows = {
   nb: [
     insert("Transit_Router", FIXTURE_UUIDS.tr1, { name: "tr1", ports: refs(uuid(91), uuid(92)) }),
     insert("Transit_Router", uuid(82), { name: "tr2" }),
@@ -178,19 +180,45 @@ const newerRows: Readonly<Record<IcDatabaseKind, readonly Operation[]>> = {
   ],
 };
 
-const newerTables: Readonly<Record<IcDatabaseKind, readonly string[]>> = {
-  nb: ["Transit_Router", "Transit_Router_Port"],
-  sb: ["Service_Monitor"],
+/** The rows that use the tables added in OVN 26.09. */
+const rowsOf2609: AddedRows = {
+  nb: [
+    insert("Transit_Switch_Port", FIXTURE_UUIDS.sp1, {
+      name: "sp1",
+      addresses: "00:00:00:00:00:01 10.0.0.1 fd00::1",
+      chassis: "c1",
+    }),
+    insert("Transit_Switch_Port", uuid(97), { name: "sp2", type: "router", peer: "p1" }),
+    {
+      op: "update",
+      table: "Transit_Switch",
+      where: [["name", "==", "ts2"]],
+      row: { ports: refs(FIXTURE_UUIDS.sp1, uuid(97)) },
+    },
+  ],
+  sb: [
+    insert("Address_Set", uuid(98), {
+      name: "web",
+      addresses: "10.0.0.1",
+      availability_zone: ["uuid", FIXTURE_UUIDS.az1],
+    }),
+  ],
 };
+
+function listAddedRows(which: IcDatabaseKind, release: OvnRelease): readonly Operation[] {
+  return [
+    ...(isAtLeast(release, "26.03") ? rowsOf2603[which] : []),
+    ...(isAtLeast(release, "26.09") ? rowsOf2609[which] : []),
+  ];
+}
 
 /** Returns the tables that may contain rows. */
 export function getFixtureTables(which: IcDatabaseKind, release: OvnRelease): readonly string[] {
-  const { tables } = databases[which];
-  return isAtLeast(release, "26.03") ? [...tables, ...newerTables[which]] : tables;
+  const added = listAddedRows(which, release).map(({ table }) => String(table));
+  return [...new Set([...databases[which].tables, ...added])];
 }
 
 /** Returns the operations that populate a database. */
 export function getFixtureOperations(which: IcDatabaseKind, release: OvnRelease): readonly Operation[] {
-  const { contents } = databases[which];
-  return isAtLeast(release, "26.03") ? [...contents, ...newerRows[which]] : contents;
+  return [...databases[which].contents, ...listAddedRows(which, release)];
 }

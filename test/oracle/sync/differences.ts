@@ -66,6 +66,7 @@ export const KNOWN_DIFFERENCES = {
     mask: maskLeftoverRoutes,
   },
   "no-ipv6": {
+    fixedIn: "26.09",
     reason: "loop",
     description:
       "If a transit port has no IPv6 address, OVN advertises IPv6 prefixes with a link-local next hop, then deletes and reinserts them forever. This controller does not advertise them.",

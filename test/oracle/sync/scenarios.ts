@@ -15,6 +15,7 @@ import {
 } from "./compare.ts";
 import { hasDifference, KNOWN_DIFFERENCES } from "./differences.ts";
 import type { Scenario } from "./scenario.ts";
+import { OVN_26_09_SCENARIOS } from "./scenarios-26.09.ts";
 import { ADVERTISED_ROUTE_SCENARIOS } from "./scenarios-advertised.ts";
 import { DELETION_SCENARIOS } from "./scenarios-deletions.ts";
 import { LEARNED_ROUTE_SCENARIOS } from "./scenarios-learned.ts";
@@ -39,6 +40,7 @@ const SCENARIOS: readonly Scenario[] = [
   ...UNUSUAL_LEARNED_ROUTE_SCENARIOS,
   ...DELETION_SCENARIOS,
   ...SERVICE_MONITOR_SCENARIOS,
+  ...OVN_26_09_SCENARIOS,
 ];
 
 /**
