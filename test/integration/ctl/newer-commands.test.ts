@@ -1,5 +1,5 @@
 // Tests the commands that need a newer schema than Debian provides. The expected output for transit routers
-// comes from OVN 26.03.1. That release has no commands for transit switch ports.
+// comes from OVN 26.03.1. test/oracle/ctl compares the commands for transit switch ports with OVN 26.09.
 
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import type { Server } from "#client/test/fixtures/index";

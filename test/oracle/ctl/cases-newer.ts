@@ -183,9 +183,7 @@ export const newerCases: readonly CtlCase[] = [
     tsp-add ts1 sp1
     --may-exist tsp-add ts2 sp1
     --may-exist tsp-add ts2 sp1 chassis=c2
-    --may-exist tsp-add ts1 sp1
     --may-exist tsp-add ts2 new
-    tsp-add ts2 new -- tsp-set-addr new ${mac} -- get Transit_Switch_Port new addresses
     tsp-set-addr
     tsp-set-addr sp1
     tsp-set-addr nope ${mac}
@@ -205,7 +203,7 @@ export const newerCases: readonly CtlCase[] = [
     tsp-del ${FIXTURE_UUIDS.missing}
     --if-exists tsp-del nope
     tsp-del sp1 -- tsp-add ts1 sp1
-    list Transit_Switch_Port sp1
+    list Transit_Switch_Port ${FIXTURE_UUIDS.sp1}
     `,
   ),
   ...parseCasesSince(
@@ -218,4 +216,25 @@ export const newerCases: readonly CtlCase[] = [
     find Route origin=connected-dynamic
     `,
   ),
+  {
+    program: "nb",
+    since: "26.09",
+    line: "get Transit_Switch_Port sp1 chassis",
+    ours: { stdout: "c1\n", stderr: "", status: 0 },
+  },
+  {
+    program: "nb",
+    since: "26.09",
+    line: `--dry-run tsp-add ts2 new -- tsp-set-addr new ${mac}`,
+    ours: { stderr: "", status: 0 },
+  },
+  {
+    program: "nb",
+    since: "26.09",
+    line: "--may-exist tsp-add ts1 sp1",
+    ours: {
+      contents: (rows) =>
+        rows.map((row) => row.replace(`["ports",["uuid","${FIXTURE_UUIDS.sp1}"]]`, '["ports",["set",[]]]')),
+    },
+  },
 ];

@@ -163,7 +163,25 @@ export const KNOWN_DIFFERENCES = {
   "two-ports": {
     reason: "loop",
     description:
-      "If a router has two ports on one transit switch, OVN 26.03.1 inserts copies of each learned route forever, and 23.03.1 advertises through one port only. This controller learns each route once and advertises through both ports.",
+      "If a router has two ports on one transit switch, OVN inserts copies of each learned route forever, except that 23.03.1 advertises through one port only. This controller learns each route once and advertises through both ports.",
+  },
+  "no-router-id": {
+    since: "25.03",
+    fixedIn: "25.03.2",
+    reason: "newer-release",
+    description:
+      "OVN does not learn a route without a valid external_ids:lr-id. This controller does, as OVN 25.03.2 does.",
+  },
+  "empty-denylist-entry": {
+    fixedIn: "26.03",
+    reason: "newer-release",
+    description:
+      "OVN ignores the entries of a deny list that follow an empty entry. This controller applies them, as OVN 26.03 does.",
+  },
+  "discard-route": {
+    fixedIn: "26.03",
+    reason: "newer-release",
+    description: "OVN does not advertise discard routes. This controller does, as OVN 26.03 does.",
   },
   "same-zone": {
     fixedIn: "23.09",

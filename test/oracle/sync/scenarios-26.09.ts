@@ -14,7 +14,8 @@ const SCENARIOS: readonly Scenario[] = [
     name: "creates, updates and deletes a port on a chassis",
     steps: [
       ...UNATTACHED_TOPOLOGY,
-      ["ic tsp-add ts1 vm chassis=gw1", "ic tsp-set-addr vm '0a:00:00:00:00:01 10.9.0.1'"],
+      ["ic tsp-add ts1 vm chassis=gw1"],
+      ["ic tsp-set-addr vm '0a:00:00:00:00:01 10.9.0.1'"],
       ["ic tsp-set-addr vm '0a:00:00:00:00:02 10.9.0.2'"],
       ["ic tsp-del vm"],
     ],
@@ -24,8 +25,9 @@ const SCENARIOS: readonly Scenario[] = [
     name: "handles a port that moves to another zone",
     steps: [
       ...UNATTACHED_TOPOLOGY,
-      ["ic tsp-add ts1 vm chassis=gw1", "ic tsp-set-addr vm '0a:00:00:00:00:01 10.9.0.1'"],
-      ["ic set Transit_Switch_Port vm chassis=gw2"],
+      ["ic tsp-add ts1 vm chassis=gw1"],
+      ["ic tsp-set-addr vm '0a:00:00:00:00:01 10.9.0.1'"],
+      ["ic --may-exist tsp-add ts1 vm chassis=gw2"],
     ],
   },
   {
@@ -39,7 +41,8 @@ const SCENARIOS: readonly Scenario[] = [
     steps: [
       ...UNATTACHED_TOPOLOGY,
       ["ic tr-add tr1", "ic trp-add tr1 trp1 0a:00:00:00:00:09 10.9.0.254/24 chassis=gw1"],
-      ["ic tsp-add ts1 uplink type=router peer=trp1 chassis=gw1", "ic tsp-set-addr uplink router"],
+      ["ic tsp-add ts1 uplink type=router peer=trp1 chassis=gw1"],
+      ["ic tsp-set-addr uplink router"],
     ],
   },
   {

@@ -108,6 +108,7 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
   {
     name: "applies ic-route-denylist",
+    differs: ["empty-denylist-entry"],
     since: "25.03",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
@@ -176,6 +177,7 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
   {
     name: "handles discard routes",
+    differs: ["discard-route"],
     since: "25.03",
     steps: [...ATTACHED_TOPOLOGY, ["az1 lr-route-add lr1 172.18.0.0/16 discard"]],
   },

@@ -56,6 +56,7 @@ const advertised: Omit<Scenario, "rule">[] = [
   },
   {
     name: "prefixes with whitespace and signs",
+    differs: ["no-router-id"],
     steps: [
       ...ATTACHED_TOPOLOGY,
       rawRouteCommands(
@@ -379,6 +380,7 @@ const learned: Omit<Scenario, "rule">[] = [
   },
   {
     name: "a next hop that is the router's own address",
+    differs: ["no-router-id"],
     steps: [
       ...ATTACHED_TOPOLOGY,
       CREATE_REMOTE_ZONE,
@@ -387,6 +389,7 @@ const learned: Omit<Scenario, "rule">[] = [
   },
   {
     name: "loopback and multicast prefixes",
+    differs: ["no-router-id"],
     steps: [
       ...ATTACHED_TOPOLOGY,
       CREATE_REMOTE_ZONE,
@@ -415,6 +418,7 @@ const learned: Omit<Scenario, "rule">[] = [
   },
   {
     name: "unusual and invalid router IDs and tags",
+    differs: ["no-router-id"],
     since: "25.03",
     steps: [
       ...ATTACHED_TOPOLOGY,

@@ -77,6 +77,7 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§1 zones",
     name: "keeps the rows of a zone without a controller",
+    differs: ["no-router-id"],
     steps: [
       ...ATTACHED_TOPOLOGY,
       CREATE_REMOTE_ZONE,
