@@ -109,7 +109,7 @@ export default {
     ...ordered("src/core/analysis", [
       ["routing", "fixes", "ping"],
       ["explain"],
-      ["trace", "events"],
+      ["trace", "events", "compatibility"],
       ["reachability"],
       ["doctor"],
       ["status"],

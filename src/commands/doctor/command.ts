@@ -1,4 +1,6 @@
 import { Command, Option } from "commander";
+import type { UpgradePlan } from "#core/analysis/compatibility/upgrade-plan";
+import { planUpgrade } from "#core/analysis/compatibility/upgrade-plan";
 import type { DoctorCheck, DoctorReport } from "#core/analysis/doctor/index";
 import { DOCTOR_CHECKS } from "#core/analysis/doctor/index";
 import type { WriteOptions } from "../shared/change/options.ts";
@@ -25,11 +27,13 @@ import type { FixResult } from "./fix.ts";
 import { formatDiagnosis, formatManualCount } from "./format.ts";
 import { muteCommands } from "./mute-command.ts";
 import { parseCheck, parseChecks } from "./parse-checks.ts";
+import { formatUpgradePlan, parseOvnVersion } from "./upgrade.ts";
 
 interface Options extends FleetOptions, WriteOptions {
   readonly check?: readonly DoctorCheck[];
   readonly skip?: readonly DoctorCheck[];
   readonly explain?: DoctorCheck;
+  readonly upgradeTo?: string;
   readonly fix?: boolean;
   readonly verbose?: boolean;
   readonly failOn: FailOnSeverity;
@@ -45,6 +49,14 @@ export function doctorCommand(): Command {
       new Option("--explain <CHECK>", "Show the documentation of a check")
         .argParser(parseCheck)
         .conflicts("json"),
+    )
+    .addOption(
+      new Option(
+        "--upgrade-to <VERSION>",
+        "Also print a safe order for an upgrade to this OVN version; exit 2 if there is none",
+      )
+        .argParser(parseOvnVersion)
+        .conflicts(["explain", "fix", "switch", "router"]),
     )
     .option("--fix", "Ask for confirmation, then apply only the safe fixes")
     .option("--dry-run", "With --fix, print the planned changes without writing; exit 2 if there are any")
@@ -75,15 +87,17 @@ async function doctor(options: Options): Promise<number> {
   }
   const fixed = options.fix === true ? await fix(options) : undefined;
   const { fleet, diagnosis, mutes } = await readAndDiagnose(options, selectChecks(options));
+  const upgrade = options.upgradeTo === undefined ? undefined : planUpgrade(fleet, options.upgradeTo);
   if (options.json === true)
-    printJson("doctor", { ...diagnosis, mutes, ...(fixed && { change: fixed.change }) });
+    printJson("doctor", { ...diagnosis, mutes, upgrade, ...(fixed && { change: fixed.change }) });
   else {
     const palette = await selectPalette(process.stdout, process.env);
     const untested = describeUntested([...fleet.zones.values()]);
+    if (upgrade !== undefined) print(formatUpgradePlan(upgrade, palette));
     print(formatDiagnosis(diagnosis, mutes, palette, options.verbose === true, untested, options));
     if (fixed !== undefined) print(formatManualCount(diagnosis));
   }
-  const status = reportUnreadableZones("doctor", fleet.dumps, exitStatus(diagnosis, options.failOn));
+  const status = reportUnreadableZones("doctor", fleet.dumps, exitStatus(diagnosis, options.failOn, upgrade));
   return fixed?.exitStatus || status;
 }
 
@@ -107,7 +121,13 @@ async function fix(options: Options): Promise<FixResult> {
   return runFixes({ ...selectChecks(options), domains: toDomainSelector(options) }, options);
 }
 
-function exitStatus({ problems, skipped }: DoctorReport, failOn: FailOnSeverity): number {
+function exitStatus(
+  { problems, skipped }: DoctorReport,
+  failOn: FailOnSeverity,
+  upgrade?: UpgradePlan,
+): number {
+  if (upgrade?.verdict === "unsafe") return EXIT_STATUS.findings;
   if (problems.some(({ severity }) => meetsFailThreshold(severity, failOn))) return EXIT_STATUS.findings;
-  return skipped.some(({ failed }) => failed) ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
+  const isIncomplete = upgrade?.verdict === "unknown" || skipped.some(({ failed }) => failed);
+  return isIncomplete ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
 }

@@ -69,7 +69,7 @@ export function formatManualCount({ problems }: DoctorReport): string {
   return count === 0 ? "" : `\n--fix left ${formatCountedNoun(count, "finding")} for manual action.\n`;
 }
 
-const SEVERITY_LABELS: Readonly<Record<Severity, string>> = {
+export const SEVERITY_LABELS: Readonly<Record<Severity, string>> = {
   error: "error",
   warning: "warning",
   info: "note",

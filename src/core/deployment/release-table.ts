@@ -146,8 +146,14 @@ export const CONTROLLER_LIMITATIONS = {
     until: ["24.03.7", "25.03.2", "25.09.1", "26.03.0"],
     source: "commits b1f8d7263 and 951d99295",
   },
-  /** Every IC-SB transaction writes `nb_ic_uuid`, and is rejected if the schema lacks that column. */
+  /** Ports and datapaths are written to IC-SB with `nb_ic_uuid`, even if the schema lacks that column. */
   "requires-nb-ic-uuid": { since: ["26.03.0"], source: "commit 89eb631d5" },
+  /** Every IC-SB transaction also sets `nb_ic_uuid` on the datapaths that lack it, so an old schema rejects it. */
+  "writes-nb-ic-uuid-in-every-transaction": {
+    since: ["26.03.0"],
+    until: ["26.09.0"],
+    source: "26.03.1 and 26.09.0",
+  },
   /** The IC-SB datapath of a transit router is deleted as a stale row. */
   "deletes-transit-router-datapaths": { until: ["26.03.0"], source: "commit 89eb631d5" },
 } as const satisfies Record<string, ReleaseRange>;
@@ -200,14 +206,14 @@ export const OPTION_RELEASES: ReadonlyMap<string, string | null> = new Map([
   ["ic-svc-monitor-learn", null],
 ]);
 
-/** The NB schema version of some releases, newest first. Source: ovn-nb.ovsschema of each release. */
-export const RELEASE_BY_NB_SCHEMA = [
-  { schema: "7.19", release: "26.09" },
-  { schema: "7.18", release: "26.03" },
-  { schema: "7.12", release: "25.09" },
-  { schema: "7.11", release: "25.03" },
-  { schema: "7.3", release: "24.03" },
+/** The schema versions of some releases, newest first. Source: the .ovsschema files of each release. */
+export const SCHEMA_VERSIONS = [
+  { release: "26.09", nb: "7.19", icNb: "1.4", icSb: "2.7" },
+  { release: "26.03", nb: "7.18", icNb: "1.3", icSb: "2.4" },
+  { release: "25.09", nb: "7.12", icNb: "1.2", icSb: "2.2" },
+  { release: "25.03", nb: "7.11", icNb: "1.2", icSb: "1.3" },
+  { release: "24.03", nb: "7.3", icNb: "1.1", icSb: "1.2" },
 ] as const;
 
-/** The release that is assumed if the NB schema is older than all of `RELEASE_BY_NB_SCHEMA`. */
+/** The release that is assumed if the NB schema is older than all of `SCHEMA_VERSIONS`. */
 export const RELEASE_OF_OLD_NB_SCHEMA = "23.09";

@@ -15,8 +15,8 @@ import {
   NORTHD_BEHAVIORS,
   OLDEST_TESTED_RELEASE,
   OPTION_RELEASES,
-  RELEASE_BY_NB_SCHEMA,
   RELEASE_OF_OLD_NB_SCHEMA,
+  SCHEMA_VERSIONS,
 } from "./release-table.ts";
 
 /** The name of a behavior of the interconnection controller. */
@@ -78,7 +78,7 @@ const MIN_DEVELOPMENT_PATCH = 90;
 const LAST_QUARTERLY_RELEASE = "23.09";
 
 /** Returns the release (`YY.MM`) of a version. A development version belongs to the next release. */
-function getRelease(version: string): string {
+export function getRelease(version: string): string {
   const [year = "", month = "", patch = "0"] = version.split(".");
   const branch = `${year}.${month}`;
   if (Number(patch) < MIN_DEVELOPMENT_PATCH) return branch;
@@ -99,10 +99,17 @@ export interface NorthdRelease {
 export const detectNorthdRelease = memoizePerPass((view: ZoneView): NorthdRelease => {
   const version = getNorthdVersion(view);
   if (version !== null) return { release: getRelease(version), certain: true };
-  const actual = view.schemas.version("nb") ?? "";
-  const known = RELEASE_BY_NB_SCHEMA.find(({ schema }) => compareNatural(actual, schema) >= 0);
-  return { release: known?.release ?? RELEASE_OF_OLD_NB_SCHEMA, certain: false };
+  return { release: detectSchemaRelease(view, "nb") ?? RELEASE_OF_OLD_NB_SCHEMA, certain: false };
 });
+
+/** Returns the newest release whose schema a database has at least. Returns undefined for a schema before 24.03. */
+export function detectSchemaRelease(
+  { schemas }: ZoneView,
+  database: "nb" | "icNb" | "icSb",
+): string | undefined {
+  const actual = schemas.version(database) ?? "";
+  return SCHEMA_VERSIONS.find((versions) => compareNatural(actual, versions[database]) >= 0)?.release;
+}
 
 /** Returns the version of the zone's ovn-northd, such as `23.03.1`, or null if it has not reported one. */
 export function getNorthdVersion({ options }: ZoneView): string | null {
@@ -112,7 +119,7 @@ export function getNorthdVersion({ options }: ZoneView): string | null {
 /** Checks whether a zone runs a release that the tables do not describe, and so may support unknown options. */
 export function isNewerThanTable(view: ZoneView): boolean {
   const [major, minor] = (view.schemas.version("nb") ?? "").split(".");
-  const hasNewerSchema = compareNatural(`${major}.${minor}`, RELEASE_BY_NB_SCHEMA[0].schema) > 0;
+  const hasNewerSchema = compareNatural(`${major}.${minor}`, SCHEMA_VERSIONS[0].nb) > 0;
   return hasNewerSchema || detectNorthdRelease(view).release > NEWEST_KNOWN_RELEASE;
 }
 
@@ -152,7 +159,8 @@ export const detectController = memoizePerPass((view: ZoneView): ZoneController 
   return { kind: "ovn", release: isOlderThanNorthd ? null : release };
 });
 
-function lacksRouterId({ external_ids: ids }: Route): boolean {
+/** Checks whether OVN's controller advertised a route before 23.09. */
+export function lacksRouterId({ external_ids: ids }: Route): boolean {
   return ids.has("nb-id") && !ids.has("lr-id");
 }
 
@@ -190,6 +198,8 @@ export function supportsOption(
 ): boolean | null {
   const since = getOptionRelease(option, table);
   if (since === undefined || since === OLDEST_TESTED_RELEASE || kind === "ovn-ic-tools") return true;
+  // Older releases behave as if this option were enabled, so it can be set in preparation for an upgrade.
+  if (option === "ic-route-learn-lb") return true;
   if (kind === "unknown") return null;
   if (since === null) return false;
   return release === null ? null : getRelease(release) >= since;

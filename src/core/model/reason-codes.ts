@@ -97,6 +97,7 @@ export const REASON_CODES = {
   "learning-off": "Route learning is disabled in the zone.",
   withdrawn: "The advertising zone has withdrawn the route.",
   "own-route": "The router itself advertises the route.",
+  "router-id-missing": "The route has no lr-id, which the zone's release of OVN's ovn-ic requires.",
   "invalid-router-id": "The route's lr-id is not a valid UUID.",
   "no-address-on-port": "The port on the transit switch has no address.",
   "prefix-too-short": "The prefix is shorter than the configured minimum length.",

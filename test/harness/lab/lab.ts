@@ -142,7 +142,7 @@ export class Lab {
     return home;
   }
 
-  #findZone(zone: string): SandboxZone {
+  findZone(zone: string): SandboxZone {
     const sandboxZone = this.#findSandbox(zone).azs.get(zone);
     if (sandboxZone === undefined) throw new Error(`no zone ${zone}`);
     return sandboxZone;
@@ -160,7 +160,7 @@ export class Lab {
 
   /** Starts ovn-ic from the zone's OVN release, and waits until the zone is registered. */
   async #startUpstream(zone: string): Promise<UpstreamDaemon> {
-    const { dir, nb, sb } = this.#findZone(zone);
+    const { dir, nb, sb } = this.findZone(zone);
     const { icNb, icSb } = this.sandbox;
     const databases = [`--ovnnb-db=${nb}`, `--ovnsb-db=${sb}`, `--ic-nb-db=${icNb}`, `--ic-sb-db=${icSb}`];
     const controller = await UpstreamDaemon.start(
@@ -179,7 +179,7 @@ export class Lab {
 
   /** Starts ovn-trace from the zone's OVN release as a daemon. The daemon reads the zone's SB only once. */
   startTracer(zone: string): Promise<UpstreamDaemon> {
-    const { dir, sb } = this.#findZone(zone);
+    const { dir, sb } = this.findZone(zone);
     const args = ["ovn-trace", `--db=${sb}`, "--no-friendly-names"];
     return UpstreamDaemon.start(this.#shell(zone), args, join(dir, "ovn-trace"));
   }
@@ -232,7 +232,7 @@ export class Lab {
     const zone = getDatabaseZone(database);
     // ovn-ic-nbctl and ovn-ic-sbctl have no daemon mode.
     if (zone === null) return this.#shell(zone).run([program, ...words]);
-    const sandboxZone = this.#findZone(zone);
+    const sandboxZone = this.findZone(zone);
     let ctl = this.#ctls.get(database);
     if (ctl === undefined) {
       ctl = UpstreamDaemon.start(

@@ -21,6 +21,7 @@ export const CHECKS_WITHOUT_RUNNABLE_FIX: Readonly<Record<string, string>> = {
 /** The cases with a runnable command that do not run here, and the reasons. */
 export const SKIPPED_CASES: Readonly<Record<string, string>> = {
   "IC0218/1": "needs the RBAC schema",
+  "IC0220/2": "needs ovn-northd from 23.03; the case of IC0801 runs the same fix",
   "IC0416/2": "the fault is in SB rows that are not loaded",
   "IC0416/4": "the fault is in SB rows that are not loaded",
   "IC0418/2": "the testbed moves the port at once, so the drain is never incomplete",

@@ -124,6 +124,7 @@ export { foreignIcDatabase } from "./checks/zones/foreign-ic-database.ts";
 export { monitorZoneUnknown } from "./checks/zones/monitor-zone-unknown.ts";
 export { nbSbMismatch } from "./checks/zones/nb-sb-mismatch.ts";
 export { northdBehind } from "./checks/zones/northd-behind.ts";
+export { releaseIncompatible } from "./checks/zones/release-incompatible.ts";
 export { rowOwnerMismatch } from "./checks/zones/row-owner-mismatch.ts";
 export { rowOwnerMissing } from "./checks/zones/row-owner-missing.ts";
 export { transitSwitchMissing } from "./checks/zones/transit-switch-missing.ts";

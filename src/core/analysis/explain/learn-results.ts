@@ -2,6 +2,7 @@
 
 import { getSwitchDomainRows, hasTransit } from "#core/deployment/domain-rows";
 import { findDownBfdSession } from "#core/deployment/next-hops";
+import { hasBehavior, lacksRouterId } from "#core/deployment/releases";
 import { findRoutingDomain } from "#core/deployment/routing-domains";
 import type { FleetState, LoadedZone, ZoneState } from "#core/deployment/state/fleet-state";
 import type { RowRef, ZoneView } from "#core/model/index";
@@ -150,10 +151,12 @@ function evaluateLearningAtRouter(
     row === undefined
       ? null
       : { database: "nb", table: "Logical_Router_Static_Route", uuid: row._uuid, name: row.ip_prefix };
+  const isIgnored = lacksRouterId(route) && hasBehavior(view, "skips-routes-without-router-id");
+  const missing = isIgnored ? "router-id-missing" : "not-learned-yet";
   return evaluateOffers(view, router, route).map(({ port, evaluations }) => {
     const effective = learned === null ? evaluations : omitIneffectiveRejections(view, evaluations);
     const all = [evaluateRegistration(view), { rule: "transit-port", rejection: null }, ...effective];
-    const last = evaluateControllerRule(all, !written || learned !== null, "not-learned-yet", view);
+    const last = evaluateControllerRule(all, !written || learned !== null, missing, view);
     const checks = buildRuleResults(
       view,
       [...all, last, ...evaluateBfd(view, row)],

@@ -7,7 +7,7 @@
 import { isUuid } from "ovsdb-client-ts";
 import { detectController, hasBehavior, supportsOption } from "#core/deployment/releases";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
-import type { RowRef, ZoneView } from "#core/model/index";
+import type { DatabaseName, RowRef, ZoneView } from "#core/model/index";
 import {
   findRoutersByStaticRoute,
   listTransitPorts,
@@ -118,6 +118,23 @@ export function attachFix(
   const options = port === undefined ? [] : ["--router-port", port.name];
   const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
   return { zone, argv: ["ovn-icctl", "attach", "--yes", ...options, record, transitSwitch] };
+}
+
+const SCHEMA_FILES: Readonly<Record<DatabaseName, string>> = {
+  nb: "ovn-nb.ovsschema",
+  sb: "ovn-sb.ovsschema",
+  icNb: "ovn-ic-nb.ovsschema",
+  icSb: "ovn-ic-sb.ovsschema",
+};
+
+/** Converts a database to the installed schema. `remote` is null if it is unknown. */
+export function convertSchemaFix(zone: string | null, database: DatabaseName, remote: string | null): Fix {
+  return {
+    zone,
+    argv: ["ovsdb-client", "convert", remote ?? "REMOTE", `/usr/share/ovn/${SCHEMA_FILES[database]}`],
+    ...(remote === null && { placeholders: ["REMOTE"] }),
+    condition: "a newer OVN release is installed on this host",
+  };
 }
 
 /** Resumes route advertisement in a drained zone. */

@@ -15,8 +15,10 @@ import { SEVERITIES } from "#core/util/severity";
  * - `kube-ovn-policy-missing`: this finding is expected for a few seconds after any change that adds a
  * learned route.
  * - `broken-path`: the pipeline compares the paths before and after the change instead.
+ * - `release-incompatible`: simulated rows do not show the releases. See `findReleaseConflicts`.
  */
 const SKIPPED_CHECKS = new Set([
+  "release-incompatible",
   "broken-path",
   "controller-not-responding",
   "controller-not-running",

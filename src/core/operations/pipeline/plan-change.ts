@@ -13,6 +13,7 @@ import { diffForwarding, summarizeForwarding } from "./forwarding-state.ts";
 import { summarizeImpact } from "./impact.ts";
 import { findProblems, isBlocking, subtractProblems, toChangeProblem } from "./new-problems.ts";
 import { NO_PATH_EFFECTS, predictPathEffects } from "./path-effects.ts";
+import { findReleaseConflicts } from "./release-conflicts.ts";
 import { SimulatedFleet } from "./simulated-fleet.ts";
 import {
   createUnreadableZoneError,
@@ -110,6 +111,7 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   const busy = listBusyComponents(steps, work, request.awaitedControllers);
   // A drained gateway must not prevent the recovery of the IC databases either.
   const drainedUses = findDrainedGatewayUses(fleet, after, diff);
+  const conflicts = findReleaseConflicts({ current: fleet, baseline: baseline.state, after }, work.writes);
   return {
     steps,
     domainJoins: findDomainJoins(baseline.state, after),
@@ -120,6 +122,7 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
       ...errors,
       ...editErrors,
       ...attachments.errors,
+      ...conflicts.errors,
       ...(converged ? [] : [NOT_CONVERGING]),
       ...findDependencyErrors(after, forwarding, diff),
       ...(isIcOnly ? [] : drainedUses),
@@ -134,6 +137,7 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
     warnings: [
       ...warnings,
       ...attachments.warnings,
+      ...conflicts.warnings,
       ...(isIcOnly ? drainedUses : []),
       ...newProblems.filter((problem) => !isError(problem)).map(toChangeProblem),
     ],

@@ -8,6 +8,7 @@ const SYNC_CHECKS = [
   "duplicate-zone-name",
   "zone-renamed",
   "zone-not-registered",
+  "release-incompatible",
   "controller-not-responding",
   "controller-not-running",
   "zone-out-of-date",

@@ -7,6 +7,14 @@ import type { CheckMetadata } from "./check.ts";
 import { isOvnLeftover } from "./ovn-differences.ts";
 import type { PlannedRowChange, ZoneDryRun } from "./zone-dry-run.ts";
 
+/** The nonessential columns that older releases of OVN's ovn-ic leave unset. */
+const OPTIONAL_COLUMNS = /^(external_ids:|type$|nb_ic_uuid$|encap$)/;
+
+/** Checks whether a change does more than update nonessential columns. */
+export function isSignificantChange({ action, columns }: PlannedRowChange): boolean {
+  return action !== "update" || Object.keys(columns).some((column) => !OPTIONAL_COLUMNS.test(column));
+}
+
 /** Returns the key of a change that a zone's controller must make. */
 export function getChangeKey(zone: string, { action, table, uuid, name, columns }: PlannedRowChange): string {
   // A new row gets another UUID in each dry run. Its `external_ids` distinguish a route that was added again.

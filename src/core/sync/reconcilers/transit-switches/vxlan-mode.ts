@@ -12,7 +12,7 @@ export const VXLAN_MODE_KEY = "ic-vxlan_mode";
 const MIN_VXLAN_MODE_NB_SCHEMA = "7.11.0";
 
 /** The number of tunnel keys for a zone's own switches and routers in VXLAN mode. */
-const MAX_VXLAN_DATAPATH_KEYS = 1023;
+export const MAX_VXLAN_DATAPATH_KEYS = 1023;
 
 /**
  * Returns the value of `VXLAN_MODE_KEY` for a new transit switch, or for one whose mode changes. Returns null

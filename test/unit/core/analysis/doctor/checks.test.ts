@@ -63,7 +63,7 @@ test.each(CASES)("status is not healthier than doctor for %s", (_code, wrong) =>
 });
 
 /** The checks whose fixes `doctor --fix` can apply. See src/core/analysis/fixes/automatic-fixes.ts for the rules. */
-const AUTOMATIC_CHECKS = "IC0403 IC0409 IC0701 IC0702 IC0706 IC0707 IC0708 IC0801 IC0806".split(" ");
+const AUTOMATIC_CHECKS = "IC0220 IC0403 IC0409 IC0701 IC0702 IC0706 IC0707 IC0708 IC0801 IC0806".split(" ");
 
 const MANUAL_CHECKS = `
   IC0101 IC0102 IC0103 IC0104 IC0105 IC0106 IC0107 IC0201 IC0202 IC0203 IC0204 IC0205 IC0206 IC0207

@@ -33,8 +33,11 @@ test("detects the controller from its marker, and prefers a route that only OVN 
   expect(detect(takenOver)).toEqual({ kind: "ovn", release: null });
 });
 
-test.each(["23.03.1", "26.03.1"])("healthy zones of OVN %s have no findings and learn routes", (release) => {
-  expect(listCodes(buildOvnFleet(release))).toEqual([]);
+/** The IC databases of the fixture have `nb_ic_cfg`, so each zone on 23.03 gets a note about `--wait=sb`. */
+const WAIT_NOTES = ["IC0220", "IC0220"];
+
+test.each(["23.03.1", "26.03.1"])("healthy zones of OVN %s have no problems and learn routes", (release) => {
+  expect(listCodes(buildOvnFleet(release))).toEqual(release === "23.03.1" ? WAIT_NOTES : []);
   expect(explain(buildOvnFleet(release))).toBe(LEARNED);
 });
 
@@ -46,7 +49,7 @@ test.each([
 ])("reports %s under OVN 23.03 as ignored, and no route as stale or filtered", (option, value) => {
   const fixture = buildOvnFleet("23.03.1");
   setPortOptions({ [option]: value })(fixture);
-  expect(listCodes(fixture)).toEqual(["IC0511"]);
+  expect(listCodes(fixture)).toEqual(["IC0511", ...WAIT_NOTES]);
   expect(explain(fixture)).toBe(LEARNED);
   expect(listRoutes(new FleetState(fixture.dumps)).filter(({ reason }) => reason)).toEqual([]);
 });

@@ -1,3 +1,4 @@
+import { REPORTED_KEY_USAGE } from "#core/analysis/compatibility/compatibility-table";
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
 import { getMaxDatapathKeys } from "#core/analysis/doctor/shared/tunnel-keys";
 import { removeKeyFix } from "#core/analysis/fixes/automatic-fixes";
@@ -6,12 +7,6 @@ import { switchRef } from "#core/model/index";
 import { VXLAN_MODE_KEY } from "#core/sync/reconcilers/index";
 
 const VXLAN_DATAPATH_KEY_LIMIT = 4096;
-
-/**
- * The threshold for reporting the limit on datapath tunnel keys, as a fraction of the available keys. If
- * fewer keys are in use, the limit is reported only with `--verbose`.
- */
-const REPORTED_USAGE = 0.75;
 
 export const datapathKeysLimited: ZoneCheck = {
   code: "IC0801",
@@ -35,7 +30,7 @@ export const datapathKeysLimited: ZoneCheck = {
         `other_config:${VXLAN_MODE_KEY} set (any value triggers the limit)`,
       rows: marked.map(switchRef),
       key: name,
-      verboseOnly: used < keys * REPORTED_USAGE,
+      verboseOnly: used < keys * REPORTED_KEY_USAGE,
       fix: [
         ...marked.map((row) => {
           const record = uniqueNameOrUuid(row, view.nb.Logical_Switch);

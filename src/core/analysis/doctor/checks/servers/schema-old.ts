@@ -1,14 +1,8 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
-import type { DatabaseName, SchemaFeature, ZoneView } from "#core/model/index";
+import { convertSchemaFix } from "#core/analysis/fixes/fixes";
+import type { SchemaFeature, ZoneView } from "#core/model/index";
 import { DATABASE_NAMES, findMissingFeatures, isTrue, TRANSIT_ROUTERS_FEATURE } from "#core/model/index";
 import { ADDRESS_SETS_FEATURE, RECONCILERS, SERVICE_MONITORS_FEATURE } from "#core/sync/reconcilers/index";
-
-const SCHEMA_FILES: Readonly<Record<DatabaseName, string>> = {
-  nb: "ovn-nb.ovsschema",
-  sb: "ovn-sb.ovsschema",
-  icNb: "ovn-ic-nb.ovsschema",
-  icSb: "ovn-ic-sb.ovsschema",
-};
 
 /** Returns the optional features that are requested in a zone's configuration. */
 function listRequestedFeatures({ options, icNb, sb }: ZoneView): SchemaFeature[] {
@@ -33,21 +27,13 @@ export const schemaOld: ZoneCheck = {
       if (features.length === 0) continue;
       const isIc = database === "icNb" || database === "icSb";
       const dumpResult = isIc ? fleet.dumps[database] : dumps?.[database];
-      const remote = dumpResult?.remote ?? "REMOTE";
       yield {
         zone: isIc ? null : name,
         text: features.map(({ text }) => text).join("; "),
         rows: [],
         key: isIc ? database : `${name} ${database}`,
         verboseOnly: !requested.some((feature) => feature.database === database),
-        fix: [
-          {
-            zone: isIc ? null : name,
-            argv: ["ovsdb-client", "convert", remote, `/usr/share/ovn/${SCHEMA_FILES[database]}`],
-            ...(dumpResult?.remote == null && { placeholders: ["REMOTE"] }),
-            condition: "a newer OVN release is installed on this host",
-          },
-        ],
+        fix: [convertSchemaFix(isIc ? null : name, database, dumpResult?.remote ?? null)],
       };
     }
   },

@@ -1,5 +1,5 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
-import { getChangeKey } from "#core/analysis/doctor/framework/pending-changes";
+import { getChangeKey, isSignificantChange } from "#core/analysis/doctor/framework/pending-changes";
 import { isStaleRowDeletion } from "#core/analysis/doctor/framework/stale-row-check";
 import type { PlannedRowChange } from "#core/analysis/doctor/framework/zone-dry-run";
 import { listUnregisteredGateways } from "#core/analysis/doctor/shared/gateways";
@@ -7,9 +7,6 @@ import { isControllerRestricted } from "#core/analysis/doctor/shared/rbac";
 import { hasFailedIcDatabase, listZoneRows } from "#core/analysis/doctor/shared/zone-liveness";
 import { syncOnceFix } from "#core/analysis/fixes/fixes";
 import { formatCountedNoun } from "#core/util/counted-noun";
-
-/** The nonessential columns that older releases of OVN's ovn-ic leave unset. */
-const OPTIONAL_COLUMNS = /^(external_ids:|type$|nb_ic_uuid$|encap$)/;
 
 export const zoneOutOfDate: ZoneCheck = {
   code: "IC0206",
@@ -51,7 +48,3 @@ export const zoneOutOfDate: ZoneCheck = {
     };
   },
 };
-
-function isSignificantChange({ action, columns }: PlannedRowChange): boolean {
-  return action !== "update" || Object.keys(columns).some((column) => !OPTIONAL_COLUMNS.test(column));
-}

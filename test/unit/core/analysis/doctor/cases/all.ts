@@ -1,9 +1,11 @@
 /** The test cases of all checks except the server checks. */
+
 import { AGGREGATE_CASES } from "./aggregates.ts";
 import { GATEWAY_PORT_CASES } from "./gateway-ports.ts";
 import type { CheckCase } from "./mutations.ts";
 import { PORT_CASES } from "./ports.ts";
 import { RBAC_CASES } from "./rbac.ts";
+import { RELEASE_CASES } from "./releases.ts";
 import { ROUTE_CONFLICT_CASES } from "./route-conflicts.ts";
 import { ROUTE_CASES } from "./routes.ts";
 import { STALE_ROW_CASES } from "./stale-rows.ts";
@@ -20,4 +22,5 @@ export const CASES: readonly CheckCase[] = [
   ...STALE_ROW_CASES,
   ...TRAFFIC_LOSS_CASES,
   ...RBAC_CASES,
+  ...RELEASE_CASES,
 ];

@@ -1,0 +1,110 @@
+/** Finds an order in which the IC databases and the zones can be upgraded without a harmful mix of releases. */
+import { NEWEST_KNOWN_RELEASE } from "#core/deployment/release-table";
+import { detectSchemaRelease, getRelease } from "#core/deployment/releases";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import { listUnavailableDatabases, withMemoization } from "#core/deployment/state/fleet-state";
+import { compareNatural } from "#core/util/natural-order";
+import type { Problem } from "#core/util/problem";
+import { omitIgnoredOptions } from "../explain/index.ts";
+import { findIncompatibilities, isHarmful, subtractIncompatibilities } from "./compatibility-table.ts";
+import type { Incompatibility } from "./incompatibility.ts";
+import type { ReleaseMix } from "./release-mix.ts";
+import { detectReleaseMix, upgradeZoneRelease } from "./release-mix.ts";
+
+/** The upgrade of the IC databases or of one zone. */
+export interface UpgradeStep {
+  /** null for the IC databases. */
+  readonly zone: string | null;
+  /** The conflicts that start with this step. Those that lose traffic or changes are errors. */
+  readonly problems: readonly Required<Omit<Problem, "code">>[];
+}
+
+/** The result of `planUpgrade`. See `upgrade` in json-schema/doctor.json. */
+export interface UpgradePlan {
+  readonly target: string;
+  /** `unknown` if `steps` has no known conflict, but `unknown` is not empty. */
+  readonly verdict: "safe" | "unsafe" | "unknown";
+  /** The steps that are safe, in order. */
+  readonly steps: readonly UpgradeStep[];
+  /** The remaining steps, each of which would be harmful as the next one. */
+  readonly blocked: readonly UpgradeStep[];
+  /** The reasons why the evaluation is incomplete. */
+  readonly unknown: readonly string[];
+}
+
+/**
+ * Plans the upgrade of a deployment to an OVN version, such as `25.03.2`. Each zone keeps its kind of controller.
+ *
+ * A step can only be harmful as long as another part is not upgraded yet, so a safe step never blocks a later one.
+ * Taking the first safe step each time therefore finds an order if there is one.
+ */
+export function planUpgrade(rawFleet: FleetState, target: string): UpgradePlan {
+  const fleet = omitIgnoredOptions(rawFleet);
+  const evaluate = (mix: ReleaseMix) => withMemoization(fleet, () => findIncompatibilities({ fleet, mix }));
+  let mix = detectReleaseMix(fleet);
+  let known = evaluate(mix);
+  const unknown = listUnknowns(fleet, mix, target);
+  const queue = listOutdatedParts(fleet, mix, target);
+  const steps: UpgradeStep[] = [];
+  const blocked: UpgradeStep[] = [];
+  for (let zone = queue.shift(); zone !== undefined; zone = queue.shift()) {
+    const next = applyStep(mix, zone, target);
+    const found = evaluate(next);
+    const added = subtractIncompatibilities(found, known);
+    const step = { zone, problems: added.map(toStepProblem) };
+    if (added.some(isHarmful)) {
+      blocked.push(step);
+      continue;
+    }
+    steps.push(step);
+    [mix, known] = [next, found];
+    for (const retried of blocked.splice(0)) queue.push(retried.zone);
+  }
+  const verdict = unknown.length > 0 ? "unknown" : "safe";
+  return { target, verdict: blocked.length > 0 ? "unsafe" : verdict, steps, blocked, unknown };
+}
+
+/** Lists the IC databases (as null) and the zones that may be older than the target, in the preferred order. */
+function listOutdatedParts(fleet: FleetState, { zones }: ReleaseMix, target: string): (string | null)[] {
+  const databases = ["icNb", "icSb"] as const;
+  if (!databases.every((name) => fleet.isAvailable(name))) return [];
+  const isIcOutdated = databases.some(
+    (name) => (detectSchemaRelease(fleet.ic, name) ?? "") < getRelease(target),
+  );
+  const outdated = [...zones].filter(([, { version }]) => compareNatural(version ?? "", target) < 0);
+  return [...(isIcOutdated ? [null] : []), ...outdated.map(([name]) => name)];
+}
+
+function applyStep(mix: ReleaseMix, zone: string | null, target: string): ReleaseMix {
+  if (zone === null) return { ...mix, icVersion: target };
+  const zones = [...mix.zones].map(
+    ([name, release]) => [name, name === zone ? upgradeZoneRelease(release, target) : release] as const,
+  );
+  return { ...mix, zones: new Map(zones) };
+}
+
+function listUnknowns(fleet: FleetState, { zones }: ReleaseMix, target: string): string[] {
+  const unread = listUnavailableDatabases(fleet).map(
+    ({ zone }) => `the ${zone === null ? "IC databases" : `databases of zone ${zone}`} were not read`,
+  );
+  const undetected = [...zones]
+    .filter(([name, { has }]) => fleet.zones.get(name)?.view && has("transit-routers") === null)
+    .map(([name]) => `the controller of zone ${name} or its release is unknown`);
+  const isTooNew = getRelease(target) > NEWEST_KNOWN_RELEASE;
+  return [
+    ...new Set(unread),
+    ...undetected,
+    ...(isTooNew ? [`the compatibility table ends with OVN ${NEWEST_KNOWN_RELEASE}`] : []),
+  ];
+}
+
+const SEVERITY_BY_HARM = {
+  confirmed: "error",
+  expected: "error",
+  possible: "warning",
+  none: "info",
+} as const;
+
+function toStepProblem({ zone, harm, text, hint, fix }: Incompatibility): UpgradeStep["problems"][number] {
+  return { zone, severity: SEVERITY_BY_HARM[harm], text, hints: [hint], fix };
+}

@@ -1,0 +1,47 @@
+import { findIncompatibilities } from "#core/analysis/compatibility/compatibility-table";
+import { detectReleaseMix } from "#core/analysis/compatibility/release-mix";
+import type { FleetCheck } from "#core/analysis/doctor/framework/check";
+import { isOvnLeftover } from "#core/analysis/doctor/framework/ovn-differences";
+import { isSignificantChange } from "#core/analysis/doctor/framework/pending-changes";
+import type { PlannedRowChange } from "#core/analysis/doctor/framework/zone-dry-run";
+import { dryRunZone } from "#core/analysis/doctor/framework/zone-dry-run";
+import { listZoneRows } from "#core/analysis/doctor/shared/zone-liveness";
+import type { ZoneState } from "#core/deployment/state/fleet-state";
+
+/** OVN's controller does not report its release, so only rows can make a finding an error. */
+const SEVERITY_BY_HARM = {
+  confirmed: "error",
+  expected: "warning",
+  possible: "warning",
+  none: "info",
+} as const;
+
+export const releaseIncompatible: FleetCheck = {
+  code: "IC0220",
+  leadsTo: "IC0205",
+  name: "release-incompatible",
+  severity: "error",
+  title: "a zone's OVN release is incompatible with another zone, a schema or a feature",
+  requires: ["icNb", "icSb"],
+  find(fleet) {
+    const found = findIncompatibilities({ fleet, mix: detectReleaseMix(fleet), listIcSbWrites });
+    return found.map(({ name, zone, harm, text, hint, fix }) => {
+      const state = fleet.zones.get(zone);
+      return {
+        zone,
+        severity: SEVERITY_BY_HARM[harm],
+        text: `${text}; ${hint}`,
+        rows: state === undefined ? [] : listZoneRows(state),
+        key: `${zone} ${name}`,
+        fix,
+      };
+    });
+  },
+};
+
+function listIcSbWrites({ view }: ZoneState): PlannedRowChange[] {
+  if (view === null) return [];
+  return dryRunZone(view).changes.filter(
+    (change) => change.database === "icSb" && isSignificantChange(change) && !isOvnLeftover(view, change),
+  );
+}

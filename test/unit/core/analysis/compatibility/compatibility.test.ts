@@ -1,0 +1,74 @@
+// Tests the releases and sizes that test/oracle/sync/release-compatibility.test.ts does not run.
+
+import { expect, test } from "vitest";
+import { planUpgrade } from "#core/analysis/compatibility/upgrade-plan";
+import { runChecks } from "#core/analysis/doctor/index";
+import { releaseIncompatible } from "#core/analysis/doctor/registry";
+import type { FleetDumps } from "#core/deployment/state/fleet-state";
+import { FleetState } from "#core/deployment/state/fleet-state";
+import { limitKeysAfterUpgrade, loseLearnedRoutes } from "../doctor/cases/releases.ts";
+import { FleetFixture } from "../doctor/fleet-fixture.ts";
+
+const runOvn = (az1: string, az2: string) =>
+  new FleetFixture().runOvnController("az1", az1).runOvnController("az2", az2);
+
+/** Lists the warnings and errors. */
+function diagnose(dumps: FleetDumps): string[] {
+  const { problems } = runChecks(new FleetState(dumps), [releaseIncompatible]);
+  return problems.flatMap(({ severity, id }) => (severity === "info" ? [] : `${severity} ${id}`));
+}
+
+const plan = ({ dumps }: FleetFixture, target: string) => planUpgrade(new FleetState(dumps), target);
+
+test.each([
+  ["24.03.6", ["error IC0220 az1 router-id"]],
+  ["24.03.7", []],
+  ["24.09.3", ["error IC0220 az1 router-id"]],
+  ["26.03.0", []],
+])("a zone on %s that lacks the routes of a zone on 23.03 has the findings %j", (version, expected) => {
+  expect(diagnose(loseLearnedRoutes(runOvn(version, "23.03.1")).dumps)).toEqual(expected);
+});
+
+test("a zone on 25.03.0 that has learned a route without lr-id has no finding", () => {
+  expect(diagnose(runOvn("25.03.0", "23.03.1").dumps)).toEqual([]);
+});
+
+test.each([{ "ic-route-learn": "false" }, { "ic-route-denylist": "10.0.2.0/24" }])(
+  "a zone on 25.03.0 that rejects the routes of 23.03 with %j has no finding",
+  (options) => {
+    const fixture = loseLearnedRoutes(runOvn("25.03.0", "23.03.1"));
+    expect(diagnose(fixture.set("az1.nb", "NB_Global", "az1", { options }).dumps)).toEqual([]);
+  },
+);
+
+test("a zone on 23.03 warns about a newer zone that was not read, unless its ports show 26.03", () => {
+  const fixture = runOvn("23.03.1", "25.03.0");
+  const readAz1 = () => ({ ...fixture.dumps, zones: fixture.dumps.zones.slice(0, 1) });
+  expect(diagnose(readAz1())).toEqual([]);
+  fixture.set("ic.sb", "Port_Binding", "ts1-az2", { nb_ic_uuid: null });
+  expect(diagnose(readAz1())).toEqual(["warning IC0220 az2 router-id"]);
+});
+
+test.each([
+  ["23.03.1", "23.03.1", "25.03.0", "unsafe", []],
+  ["23.03.1", "23.03.1", "25.03.2", "safe", ["az1", "az2"]],
+  ["24.03.9", "23.03.1", "25.03.0", "safe", ["az2", "az1"]],
+  ["25.03.0", "23.03.1", "25.03.0", "safe", ["az2"]],
+  ["26.03.1", "26.03.1", "25.03.0", "safe", []],
+  ["26.03.1", "26.03.1", "27.03.0", "unknown", [null, "az1", "az2"]],
+])("the upgrade of zones on %s and %s to %s is %s, with the steps %j", (az1, az2, target, verdict, zones) => {
+  expect(plan(runOvn(az1, az2), target)).toMatchObject({ verdict, steps: zones.map((zone) => ({ zone })) });
+});
+
+test.each([
+  [10, [], "safe"],
+  [900, ["warning IC0220 az1 vxlan-mode-key"], "safe"],
+  [1100, ["warning IC0220 az1 vxlan-mode-key"], "unsafe"],
+])(
+  "ic-vxlan_mode in a zone on 23.03 with %i switches gives %j, and 25.03 is %s",
+  (count, findings, verdict) => {
+    const fixture = limitKeysAfterUpgrade(count)(new FleetFixture());
+    expect(diagnose(fixture.dumps)).toEqual(findings);
+    expect([plan(fixture, "24.03.9").verdict, plan(fixture, "25.03.2").verdict]).toEqual(["safe", verdict]);
+  },
+);

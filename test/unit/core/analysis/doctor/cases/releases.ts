@@ -1,0 +1,33 @@
+// Cases for incompatible releases.
+
+import type { FleetFixture } from "../fleet-fixture.ts";
+import type { CheckCase } from "./mutations.ts";
+
+/** Deletes the routes that az1 has learned. */
+export const loseLearnedRoutes = (fixture: FleetFixture) =>
+  fixture
+    .set("az1.nb", "Logical_Router", "lr1", { static_routes: [] })
+    .drop("az1.nb", "Logical_Router_Static_Route", "10.0.2.1/24");
+
+/** Gives az1 ovn-northd 23.03, `count` more switches, and the key that limits a newer ovn-northd. */
+export const limitKeysAfterUpgrade = (count: number) => (fixture: FleetFixture) =>
+  fixture
+    .set("az1.nb", "NB_Global", "az1", { options: { northd_internal_version: "23.03.1-20.27.0-70.6" } })
+    .set("az1.nb", "Logical_Switch", "ts1", { other_config: { "ic-vxlan_mode": "false" } })
+    .add("az1.nb", "Logical_Switch", ...Array.from({ length: count }, (_, i) => ({ name: `net${i}` })));
+
+export const RELEASE_CASES: readonly CheckCase[] = [
+  [
+    "IC0220",
+    (fixture) =>
+      loseLearnedRoutes(fixture.runOvnController("az1", "25.03.0").runOvnController("az2", "23.03.1")),
+    [],
+    (fixture) => loseLearnedRoutes(fixture.runOvnController("az1", "25.03.0")),
+  ],
+  [
+    "IC0220",
+    limitKeysAfterUpgrade(800),
+    ["az1: ovn-nbctl remove Logical_Switch ts1 other_config ic-vxlan_mode"],
+    limitKeysAfterUpgrade(700),
+  ],
+];
