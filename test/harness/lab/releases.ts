@@ -10,7 +10,7 @@ export async function startLab(
   zones: readonly string[] = ["az1", "az2"],
   options: SandboxOptions = {},
 ): Promise<Lab> {
-  return Lab.start({ ...options, azs: zones, ovnRoot: ensureOvnRoot(release) }, isAtLeast(release, "25.03"));
+  return Lab.start({ ovnRoot: ensureOvnRoot(release), ...options, azs: zones }, isAtLeast(release, "25.03"));
 }
 
 /** Starts a lab in which az1 runs OVN 23.03.1. The other zones and the IC databases run the release of sid. */

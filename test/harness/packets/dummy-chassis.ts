@@ -70,11 +70,8 @@ export class DummyChassis {
 
   /** Starts the daemons. ovs-vswitchd and ovn-controller come from `installation`. */
   async start(installation: OvnInstallation): Promise<void> {
-    const { root } = installation;
     mkdirSync(this.#directory);
-    const [file, socket] = [this.#path("conf.db"), this.#path("db.sock")];
-    await runOrThrow(["ovsdb-tool", "create", file, `${root ?? ""}/usr/share/openvswitch/vswitch.ovsschema`]);
-    await this.#startDaemon("ovsdb-server", ["ovsdb-server", `--remote=punix:${socket}`, file], socket);
+    await this.#startDatabase(installation, "create");
     await this.#vsctl(
       "--no-wait init",
       "set Open_vSwitch . other_config:n-handler-threads=1 other_config:n-revalidator-threads=1",
@@ -90,6 +87,24 @@ export class DummyChassis {
       ...this.#addPortCommands("br-phys", UNDERLAY_PORT),
       ...this.#addPortCommands("br-ex", UPLINK_PORT),
     );
+    await this.#startSwitchAndController(installation);
+  }
+
+  /** Restarts the chassis with the programs and the schema of `installation`. The chassis loses its flows. */
+  async upgrade(installation: OvnInstallation): Promise<void> {
+    await this.stop();
+    await this.#startDatabase(installation, "convert");
+    await this.#startSwitchAndController(installation);
+  }
+
+  async #startDatabase({ root }: OvnInstallation, action: "create" | "convert"): Promise<void> {
+    const [file, socket] = [this.#path("conf.db"), this.#path("db.sock")];
+    await runOrThrow(["ovsdb-tool", action, file, `${root ?? ""}/usr/share/openvswitch/vswitch.ovsschema`]);
+    await this.#startDaemon("ovsdb-server", ["ovsdb-server", `--remote=punix:${socket}`, file], socket);
+  }
+
+  async #startSwitchAndController(installation: OvnInstallation): Promise<void> {
+    const socket = this.#path("db.sock");
     const dummyOptions = ["--enable-dummy=system", "--disable-system", "--disable-system-route"];
     const vswitchd = locateProgram(installation, "usr/lib/openvswitch-switch", "ovs-vswitchd");
     this.#switchCommand = [...vswitchd, ...dummyOptions, "--pidfile", `unix:${socket}`];
