@@ -63,7 +63,7 @@ export const transitSwitchPortCommands: CommandGroup = {
     {
       name: "tsp-set-addr",
       args: [1, Number.POSITIVE_INFINITY],
-      usage: "!PORT +ADDRESS",
+      usage: "!PORT *ADDRESS",
       help: ["tsp-set-addr PORT [ADDRESS]...", ["", "set the addresses of PORT"]],
     },
     {
