@@ -436,6 +436,28 @@ const learned: Omit<Scenario, "rule">[] = [
     ],
   },
   {
+    name: "valid and invalid tag rules, with and without ic-route-filter-tag",
+    since: "26.09",
+    steps: [
+      ...ATTACHED_TOPOLOGY,
+      CREATE_REMOTE_ZONE,
+      [
+        ...["", "a", "A", "b", "a,b", "block:b"].map((tag, i) =>
+          createRemoteRoute(
+            `ip_prefix="10.8${i}.0.0/16" ${REMOTE_NEXTHOP} external_ids:ic-route-tag="${tag}"`,
+          ),
+        ),
+        setPortOption("az2", 2, "ic-route-filter-tag=a"),
+        'az1 set Logical_Router lr1 options:ic-route-learn-tag-rules="allow:b"',
+      ],
+      ...["allow:a,b", "block:,b", "allow:a,block:b", "ALLOW:a", "block:a,b", "allow:,", "allow:A"].map(
+        (rules) => [1, 2].map((n) => setPortOption(`az${n}`, n, `ic-route-learn-tag-rules="${rules}"`)),
+      ),
+      [setPortOption("az1", 1, "ic-route-tag=A")],
+      ["az2 remove Logical_Router_Port lr2-ts1 options ic-route-learn-tag-rules"],
+    ],
+  },
+  {
     name: "local VIPs of several kinds",
     since: "26.03",
     steps: [
