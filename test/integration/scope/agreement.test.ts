@@ -9,7 +9,6 @@ import { traceTraffic } from "#core/analysis/trace/index";
 import { readDomains } from "#core/deployment/scope/read-domains";
 import { selectDomains } from "#core/deployment/scope/select-domains";
 import { dumpFleet } from "#core/deployment/state/dump-fleet";
-import type { FleetEndpoints } from "#core/deployment/state/endpoints";
 import type { DomainSelector } from "#core/deployment/state/fleet-scope";
 import { FleetState, getTable } from "#core/deployment/state/fleet-state";
 import { SCHEMAS } from "#core/model/index";
@@ -22,6 +21,7 @@ import type { Sandbox } from "#sandbox/index";
 import { describeTenant } from "#sandbox/layouts/tenants";
 import { createRandom, pickRandom, SEED } from "#test/harness/random";
 import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
+import { getEndpoints } from "#test/harness/zones/endpoints";
 import { shareTenants } from "#test/harness/zones/tenants";
 import type { ChangedTenant } from "./tenant-changes.ts";
 import { PUBLIC_NETWORK_COMMANDS, TENANT_CHANGES } from "./tenant-changes.ts";
@@ -36,12 +36,6 @@ const SETTINGS = { timeout: WAIT_TIMEOUT_MS };
 
 function getTenant(number: number, zone = "az1"): ChangedTenant {
   return { ...describeTenant(number, { name: zone, n: ZONES.indexOf(zone) + 1 }), number, zone };
-}
-
-function getEndpoints({ icNb, icSb, azs }: Sandbox): FleetEndpoints {
-  const at = (remotes: string) => ({ remotes, tls: {} });
-  const zones = [...azs].map(([name, { nb, sb }]) => ({ name, nb: at(nb), sb: at(sb) }));
-  return { icNb: at(icNb), icSb: at(icSb), zones };
 }
 
 /** Lists the UUIDs of all rows, by table. */

@@ -26,7 +26,8 @@ import {
 /**
  * Detaches a router from a transit switch or transit router, like `ovn-icctl detach`. Deletes its ports there, or
  * only `link.routerPort`, and releases their addresses. If the router or the transit switch no longer exists, removes
- * the ports and reservations that it has left behind, and adds a warning to the plan.
+ * the ports and reservations that it has left behind, and adds a warning to the plan. Also deletes the routes
+ * of these ports that OVN's controller leaves behind.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
  * @throws ProblemError if the zone is unknown or cannot be read, or if `link.routerPort` is not on an existing `link.transit`
@@ -39,7 +40,12 @@ export async function detachRouter(
 ): Promise<RouterChangeResult> {
   const context = await resolveAttachmentContext(session, link, () => findFormerZone(session, link));
   const scopes = [{ zone: context.zone, transit: link.transit }];
-  const result = await applyChange(session, () => ({ ...planDetach(context, link), scopes }), options);
+  const detachments = [{ zone: context.zone, transit: link.transit, router: context.router }];
+  const result = await applyChange(
+    session,
+    () => ({ ...planDetach(context, link), scopes, detachments }),
+    options,
+  );
   return { ...result, zone: context.zone, router: context.router };
 }
 

@@ -8,6 +8,7 @@ import type {
   ChangeResult,
   ChangeScope,
   ChangeSession,
+  Detachment,
 } from "../pipeline/index.ts";
 import { applyChange } from "../pipeline/index.ts";
 import { findSharedGroupErrors, findUnownedObjects, planAdoption } from "./adoption.ts";
@@ -120,6 +121,7 @@ function buildRequest(
     errors: [...errors.flat(), ...findSharedGroupErrors(claims)],
     warnings: [...warnings.flat(), ...obsolete],
     scopes: manifests.flatMap((manifest) => listScopes(manifest, prune)),
+    detachments: prune ? manifests.flatMap(listPossibleDetachments) : [],
     hasObsoleteObjects: obsolete.length > 0,
   };
 }
@@ -141,6 +143,13 @@ function findUnusedNames(
       hints: ["check its name; the owner of an object is in external_ids:ovn-ic-apply"],
     };
   });
+}
+
+/** A pruned port leaves no record of its router, so any router may have been on one of the manifest's switches. */
+function listPossibleDetachments({ transit_switches = {}, zones = {} }: Manifest): Detachment[] {
+  return Object.keys(zones).flatMap((zone) =>
+    Object.keys(transit_switches).map((transit) => ({ zone, transit })),
+  );
 }
 
 function listScopes(manifest: Manifest, prune: boolean): ChangeScope[] {

@@ -8,6 +8,7 @@ import type { ChangePlan, ChangeRequest } from "./change.ts";
 import { commitStep, rollBackStep } from "./commit-steps.ts";
 import { getRowSignature } from "./describe-edit.ts";
 import { executeChange } from "./execute-change.ts";
+import { listDetachments, planLeftoverRouteRemoval } from "./leftover-routes.ts";
 import { planChange } from "./plan-change.ts";
 import type { Probed } from "./probe-components.ts";
 import { ComponentProbe, describeFault, isBlockingFault } from "./probe-components.ts";
@@ -96,7 +97,19 @@ async function preparePlan(
   for (const { database, zone } of request.edits)
     if (zone !== null) session.openZone(database === "sb" ? "sb" : "nb", zone);
   const fleet = session.snapshot();
-  const simulated = await planChange(fleet, request);
+  const requested = await planChange(fleet, request);
+  const { outcome } = requested;
+  const detachments = [
+    ...(request.detachments ?? []),
+    ...(outcome ? listDetachments(fleet, outcome.diff) : []),
+  ];
+  // If an earlier run has deleted the ports, the plan consists of the routes that it has left behind.
+  const simulated = outcome
+    ? requested
+    : await planChange(fleet, {
+        edits: planLeftoverRouteRemoval(fleet, detachments),
+        warnings: requested.warnings,
+      });
   // The digest omits the results of the probe, which differ between a dry run and a real run.
   const digest = computePlanDigest(simulated, fleet);
   const steps = simulated.steps.map((step) => {
@@ -113,7 +126,7 @@ async function preparePlan(
   const { manualSteps = [] } = request;
   return {
     plan: { steps, domainJoins, impact, paths, unknownZones, errors, warnings, manualSteps, digest },
-    expected: { ...simulated, request, faults, isWritten: steps.length > 0 },
+    expected: { ...simulated, request: { ...request, detachments }, faults, isWritten: outcome !== null },
   };
 }
 

@@ -45,6 +45,16 @@ export interface ChangeScope {
   readonly router?: string;
 }
 
+/** A connection between a router and a transit switch that a change removes. */
+export interface Detachment {
+  readonly zone: string;
+  readonly transit: string;
+  /** Default: each router of the zone that has no port on the switch. */
+  readonly router?: string;
+  /** The addresses of the deleted port in CIDR notation, if they are known. */
+  readonly addresses?: readonly string[];
+}
+
 /** The change that a command requests. */
 export interface ChangeRequest {
   /** The transactions, in the order in which they are committed. */
@@ -75,6 +85,11 @@ export interface ChangeRequest {
   readonly waitsForCron?: boolean;
   /** The parts that are verified if the plan is empty. Default: the zones of the edits. */
   readonly scopes?: readonly ChangeScope[];
+  /**
+   * The connections that an interrupted run may have removed. Their leftover routes are deleted, like those of the
+   * ports that `edits` delete. Default: none.
+   */
+  readonly detachments?: readonly Detachment[];
   /**
    * Returns the reason why the command's goal has not been reached yet, or null if the goal has been reached.
    * This function is called even if nothing is written, because an earlier run may have been interrupted

@@ -4,10 +4,13 @@ import { OvsdbError } from "ovsdb-client-ts";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { ConflictError, PreconditionError } from "#core/model/database-edit";
 import type { DatabaseName } from "#core/model/index";
-import type { PlanStep } from "./change.ts";
+import type { Problem } from "#core/util/problem";
+import { getErrorHints, ProblemError } from "#core/util/problem";
+import type { Detachment, PlanStep } from "./change.ts";
 import { commitEdit } from "./commit-edit.ts";
 import { describeEdit, getRowSignature } from "./describe-edit.ts";
 import { UnknownOutcomeError } from "./execute-change.ts";
+import { planLeftoverRouteRemoval } from "./leftover-routes.ts";
 import type { ChangeSession, OpenDatabase } from "./session.ts";
 import { simulateEdit } from "./simulate-edit.ts";
 
@@ -72,6 +75,32 @@ export async function rollBackStep(
     if (!(error instanceof OvsdbError || error instanceof PreconditionError)) throw error;
     return false;
   }
+}
+
+/**
+ * Deletes the routes that OVN's controller has left behind so far. The writer lock is not needed, because the
+ * controller recreates the routes if the router is attached again.
+ *
+ * @returns the reason if a transaction has failed, or null
+ */
+export async function removeLeftoverRoutes(
+  session: ChangeSession,
+  detachments: readonly Detachment[],
+): Promise<Problem | null> {
+  if (detachments.length === 0) return null;
+  for (const edit of planLeftoverRouteRemoval(session.fleet(), detachments)) {
+    try {
+      await commitEdit(edit, session.openTarget(edit).replica, session.timeout);
+    } catch (error) {
+      if (!(error instanceof ProblemError || error instanceof OvsdbError)) throw error;
+      return {
+        zone: edit.zone,
+        text: `cannot delete the routes that OVN's ovn-ic has left behind: ${error.message}`,
+        hints: [...getErrorHints(error), "run the command again"],
+      };
+    }
+  }
+  return null;
 }
 
 async function waitForPrerequisite<D extends DatabaseName>(

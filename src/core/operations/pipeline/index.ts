@@ -1,7 +1,7 @@
 /** Plans, validates, commits and verifies the changes of all operations. */
 
 export { applyChange } from "./apply-change.ts";
-export type { ChangeRequest, ChangeScope } from "./change.ts";
+export type { ChangeRequest, ChangeScope, Detachment } from "./change.ts";
 export { isDefaultValue } from "./describe-edit.ts";
 export type { DomainJoin } from "./domain-joins.ts";
 export type { ChangeDriver } from "./execute-change.ts";

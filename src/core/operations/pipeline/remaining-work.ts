@@ -132,16 +132,13 @@ function selectWork(
   const names = new Set(ports.map(({ name }) => name));
   // A deleted port no longer shows which router it belonged to.
   const kept = new Set([...after.values()].flatMap(({ kind, name }) => (kind === "port" ? name : [])));
-  for (const entry of diff.removed.values()) {
-    if (!isPort(entry) || kept.has(entry.name)) continue;
-    if (
-      scopes.some(
-        ({ transit = entry.transitSwitch, router }) =>
-          router === undefined && transit === entry.transitSwitch,
-      )
-    )
-      names.add(entry.name);
-  }
+  const removed = [...diff.removed.values()].filter(({ transitSwitch }) =>
+    scopes.some(({ transit = transitSwitch, router }) => router === undefined && transit === transitSwitch),
+  );
+  for (const entry of removed) if (isPort(entry) && !kept.has(entry.name)) names.add(entry.name);
+  const routesToDeletedPorts = new Set(
+    removed.filter(({ kind, nexthopPort }) => kind === "learned-route" && !nexthopPort),
+  );
   const getRouteKey = ({ name, nexthopPort = "" }: ForwardingEntry) => joinKey(name, nexthopPort);
   const unpublished = new Set(
     [...diff.added.values(), ...diff.removed.values()].flatMap((entry) =>
@@ -152,6 +149,7 @@ function selectWork(
     const { kind, zone, name, router, transitSwitch = "", nexthopPort = "" } = entry;
     if (names.has(isPort(entry) ? name : nexthopPort)) return true;
     if (kind === "learned-route" && unpublished.has(getRouteKey(entry))) return false;
+    if (routesToDeletedPorts.has(entry)) return true;
     if (kind === "switch" || kind === "connected-route")
       return hasScope(zone) || hasScope("", kind === "switch" ? name : transitSwitch);
     return hasScope(zone) || (router !== undefined && hasScope(zone, transitSwitch, router));

@@ -2,6 +2,7 @@
 
 import type { Problem } from "#core/util/problem";
 import type { ChangePlan, ChangeRequest, LocatedComponent } from "./change.ts";
+import { removeLeftoverRoutes } from "./commit-steps.ts";
 import { revisePrediction } from "./own-effects.ts";
 import type { Probed } from "./probe-components.ts";
 import { describeComponent, probeComponents } from "./probe-components.ts";
@@ -45,7 +46,7 @@ export interface ExpectedChange extends Pick<ChangePlan, "outcome" | "unknownZon
   readonly request: ChangeRequest;
   /** The components that were not working or unknown before the change. */
   readonly faults: readonly Probed[];
-  /** False if the plan was empty, so that no reaction to a recent write is expected. */
+  /** False if the requested edits were already applied, so that no reaction to a recent write is expected. */
   readonly isWritten: boolean;
 }
 
@@ -121,7 +122,7 @@ async function waitForRows(
 ): Promise<Verification> {
   const { isWritten } = expected;
   let { outcome } = expected;
-  const { findPendingReason, findRevert, manualSteps = [] } = expected.request;
+  const { findPendingReason, findRevert, manualSteps = [], detachments = [] } = expected.request;
   const start = Date.now();
   let lastProgress = start;
   let lastProbe = start;
@@ -136,6 +137,9 @@ async function waitForRows(
   for (;;) {
     if (seenVersion !== session.watcher.version) {
       seenVersion = session.watcher.version;
+      const failure = await removeLeftoverRoutes(session, detachments);
+      if (failure !== null)
+        return { result: "incomplete", impact: observed.impact, problems: [...manualSteps, failure] };
       const fleet = session.fleet();
       if (outcome !== null) observed = observeOutcome(fleet, outcome);
       reason = findPendingReason?.(fleet) ?? null;
