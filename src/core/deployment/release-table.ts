@@ -32,6 +32,11 @@ export const NORTHD_BEHAVIORS = {
   "nat-shares-connection-table": { until: ["23.06.0"], source: "lr_out_snat in 23.03.1; OVN's history" },
   /** A distributed router exempts the replies of inbound connections from SNAT (`lr_out_post_snat`). */
   "nat-tracks-inbound": { since: ["24.03.2", "24.09.0"], source: "commit 40136a2f2" },
+  /** The exemption of inbound connections also covers `dnat_and_snat` rules. */
+  "nat-tracks-inbound-to-floating-ip": {
+    since: ["26.03.0"],
+    source: "lr_out_post_snat in 25.03.0 and 26.03.1",
+  },
   /** SNAT, DNAT and stateful ACLs on one chassis can exceed the recirculation limit of the userspace datapath. */
   "nat-may-exceed-recirculation-limit": { since: ["23.06.0"], source: "26.03.1; assumed after 23.03" },
   /** A packet that is translated as it leaves through its ingress port is sometimes lost. */

@@ -9,7 +9,7 @@ import {
   transitCommands,
   twoZoneDeployment,
 } from "#test/harness/packets/topology";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
 import { selectReleases } from "#test/harness/select-releases";
 import { compareDeployedFlows, compareFlows, formatComparison, listCauses } from "./compare-packets.ts";
 
@@ -25,10 +25,13 @@ interface Case {
    * the real packets.
    */
   readonly oldVerdicts?: readonly string[] | null;
+  /** The verdicts for the versions after 23.03 and before `until`, whose behavior `trace` does not simulate. */
+  readonly interim?: { readonly until: string; readonly verdicts: readonly string[] };
 }
 
 const ALL = ["reachable", "reachable", "reachable"];
 const NONE = ["unreachable", "unreachable", "unreachable"];
+const UNKNOWN = ["unknown", "unknown", "unknown"];
 const ONLY_ICMP = ["reachable", "unreachable", "unreachable"];
 
 const UPLINK = [...networkCommands(1, 9), "az1 lrp-set-gateway-chassis lr1-ls1-9 az1-gw1"];
@@ -96,11 +99,15 @@ const CASES: readonly Case[] = [
     verdicts: ALL,
   },
   ...["snat 10.1.1.200 10.1.1.0/24", "dnat_and_snat 10.1.1.200 10.1.1.10"].map((rule) => ({
-    title: `${rule} on the transit port translates replies only in 23.03`,
+    title: `${rule} on the transit port translates replies only in older releases`,
     deployment: twoZoneDeployment([`az1 lr-nat-add lr1 ${rule}`]),
     ...INBOUND,
     verdicts: ALL,
     oldVerdicts: ONLY_ICMP,
+    interim: {
+      until: rule.startsWith("snat") ? "24.09" : "26.03",
+      verdicts: ["reachable", "unknown", "unknown"],
+    },
   })),
   {
     title: "stateless NAT on the transit port translates every reply",
@@ -179,7 +186,7 @@ const CASES: readonly Case[] = [
     ),
     from: "vm1-2",
     to: "169.254.1.50",
-    verdicts: ["unknown", "unknown", "unknown"],
+    verdicts: UNKNOWN,
     oldVerdicts: ALL,
   },
   {
@@ -218,7 +225,7 @@ const CASES: readonly Case[] = [
     ),
     from: "vm1-1",
     to: "10.1.2.10",
-    verdicts: ["unknown", "unknown", "unknown"],
+    verdicts: UNKNOWN,
     oldVerdicts: null,
   },
   {
@@ -233,6 +240,7 @@ const CASES: readonly Case[] = [
     ...OUTBOUND,
     verdicts: ["unreachable", "reachable", "unreachable"],
     oldVerdicts: ALL,
+    interim: { until: "25.03.3", verdicts: UNKNOWN },
   },
   {
     title: "enable_router_port_acl allows the replies to a remote inport, except in 23.03",
@@ -246,6 +254,7 @@ const CASES: readonly Case[] = [
     ...OUTBOUND,
     verdicts: ALL,
     oldVerdicts: NONE,
+    interim: { until: "25.03.3", verdicts: UNKNOWN },
   },
   {
     title: "a router answers only ICMP for its own address",
@@ -276,7 +285,7 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
     return () => oracle.stop();
   }, INSTALL_TIMEOUT_MS);
 
-  for (const { title, deployment, from, to, verdicts, oldVerdicts = verdicts } of CASES)
+  for (const { title, deployment, from, to, verdicts, oldVerdicts = verdicts, interim } of CASES)
     it(title, async () => {
       const flows = (["icmp", "udp", "tcp"] as const).map(
         (protocol): PacketFlow => ({ from, to, protocol, port: 80 }),
@@ -284,7 +293,9 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
       const comparisons = await compareFlows(oracle, deployment, flows);
       const details = comparisons.map(formatComparison).join("\n");
       const observed = comparisons.map(({ packets }) => (packets.works ? "reachable" : "unreachable"));
-      const expected = release === "23.03.1" ? (oldVerdicts ?? observed) : verdicts;
+      const newVerdicts =
+        interim === undefined || isAtLeast(release, interim.until) ? verdicts : interim.verdicts;
+      const expected = release === "23.03.1" ? (oldVerdicts ?? observed) : newVerdicts;
       expect(
         comparisons.map(({ trace, result }) => [trace.verdict, result]),
         details,
@@ -322,7 +333,8 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
     const setStatus = (status: string) =>
       `az1.sb set Service_Monitor {az1.sb Service_Monitor port=80} status=${status}`;
     for (const [commands, verdict] of [
-      [[], "reachable"],
+      // A backend that has not been checked yet is offline from 26.09.
+      [[], isAtLeast(release, "26.09") ? "unreachable" : "reachable"],
       [[setStatus("offline")], "unreachable"],
       [[setStatus("online")], "reachable"],
       [["az1 clear Load_Balancer web ip_port_mappings"], "unreachable"],

@@ -119,7 +119,8 @@ export function translateOnEgress(
     trail.packet.service !== null &&
     findConnection(trail, replyTable)?.row === null;
   const text = `NAT rule ${rule.row.name} may translate the reply`;
-  return recirculate(dependsOnRelease ? requireBehavior(trail, "nat-tracks-inbound", rule.row, text) : trail);
+  const behavior = replyTable === dnatTable ? "nat-tracks-inbound-to-floating-ip" : "nat-tracks-inbound";
+  return recirculate(dependsOnRelease ? requireBehavior(trail, behavior, rule.row, text) : trail);
 }
 
 /** Whether the packet's destination matches a NAT rule on a distributed gateway port. */
