@@ -51,6 +51,7 @@ const FAST_TIER = [
  */
 const SPLIT_BY_RELEASE = [
   "test/oracle/ctl/differential.test.ts",
+  "test/oracle/daemon/appctl-parity.test.ts",
   "test/oracle/sync/rbac-isolation.test.ts",
   "test/oracle/sync/scenarios-rbac.test.ts",
   "test/oracle/trace/packet-oracle.test.ts",

@@ -1,11 +1,12 @@
 // Tests `attach` on routers that already carry traffic. The routers use the Incus, Neutron and kube-ovn
 // layouts.
-import { beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { runOvnIc } from "#test/harness/programs/ic-daemon";
-import { ensureOvnRoot, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
+import { ensureOvnRoot } from "#test/harness/programs/ovn-releases";
 import {
   addRouter,
   createTestController,
@@ -14,16 +15,11 @@ import {
   startTestSandbox,
 } from "#test/harness/zones/zones";
 
-let sidRoot = "";
-beforeAll(async () => {
-  sidRoot = ensureOvnRoot("sid");
-}, INSTALL_TIMEOUT_MS);
-
 /** Starts a zone with router lr1, gateway gw1 and an empty transit switch ts1. */
-async function startZone(release = "23.03") {
+async function startZone(release: OvnRelease = "23.03.1") {
   const sandbox = await startTestSandbox({
     azs: ["az1"],
-    ...(release === "23.03" ? {} : { ovnRoot: sidRoot }),
+    ovnRoot: ensureOvnRoot(release),
   });
   const controller = createTestController(sandbox, "az1");
   controller.start();
@@ -65,40 +61,45 @@ async function planAttach(sandbox: Sandbox, router: string, ...options: string[]
 
 const refusal = (text: string) => ({ status: 1, problems: expect.stringContaining(text) });
 
-test.each(["23.03", "26.03"])("attach keeps SNAT to a routed address working on OVN %s", async (release) => {
-  const { sandbox, nbctl } = await startZone(release);
-  await nbctl(
-    ...UPLINK,
-    "lrp-set-gateway-chassis lr1-ext gw1",
-    "lr-nat-add lr1 snat 198.51.100.2 10.0.9.0/24",
-  );
-  const [[datapath] = []] = (
-    await selectRows(sandbox, "az1.sb", "Port_Binding", "datapath,logical_port")
-  ).filter(([, name]) => name === "lr1-ext");
-  const neighbor = `create MAC_Binding logical_port=lr1-ext ip=198.51.100.1 mac="aa:aa:aa:aa:0e:02" datapath=${datapath}`;
-  await sandbox.run("ovn-sbctl", joinCtlCommands(neighbor), "az1");
-  expect(await traceToUplink(sandbox)).toContain("(203.0.113.5)");
+test.each(["23.03.1", "25.03.0", "sid"] as const)(
+  "attach keeps SNAT to a routed address working on OVN %s",
+  async (release) => {
+    const { sandbox, nbctl } = await startZone(release);
+    await nbctl(
+      ...UPLINK,
+      "lrp-set-gateway-chassis lr1-ext gw1",
+      "lr-nat-add lr1 snat 198.51.100.2 10.0.9.0/24",
+    );
+    const [[datapath] = []] = (
+      await selectRows(sandbox, "az1.sb", "Port_Binding", "datapath,logical_port")
+    ).filter(([, name]) => name === "lr1-ext");
+    const neighbor = `create MAC_Binding logical_port=lr1-ext ip=198.51.100.1 mac="aa:aa:aa:aa:0e:02" datapath=${datapath}`;
+    await sandbox.run("ovn-sbctl", joinCtlCommands(neighbor), "az1");
+    expect(await traceToUplink(sandbox)).toContain("(203.0.113.5)");
 
-  await nbctl("lb-add web 198.51.100.80:80 10.0.1.2:80", "lr-lb-add lr1 web");
-  expect(await planAttach(sandbox, "lr1")).toEqual(
-    release === "23.03" ? refusal("serves load balancers on only one") : { status: 2, problems: "" },
-  );
-  await nbctl("lb-del web");
+    await nbctl("lb-add web 198.51.100.80:80 10.0.1.2:80", "lr-lb-add lr1 web");
+    expect(await planAttach(sandbox, "lr1")).toEqual(
+      release === "23.03.1" ? refusal("serves load balancers on only one") : { status: 2, problems: "" },
+    );
+    await nbctl("lb-del web");
 
-  expect(await runOvnIc(sandbox, "attach", "lr1", "ts1", "--yes")).toMatchObject({ status: 0 });
-  await nbctl("sync");
-  expect(await traceToUplink(sandbox)).toContain("(203.0.113.5)");
-  const rules = await selectRows(sandbox, "az1.nb", "NAT", "external_ip,_uuid,gateway_port");
-  expect(rules.map(([address, , port]) => [address, typeof port === "string"])).toEqual([
-    ["198.51.100.2", false],
-    ["203.0.113.5", true],
-  ]);
+    expect(await runOvnIc(sandbox, "attach", "lr1", "ts1", "--yes")).toMatchObject({ status: 0 });
+    await nbctl("sync");
+    expect(await traceToUplink(sandbox)).toContain("(203.0.113.5)");
+    const rules = await selectRows(sandbox, "az1.nb", "NAT", "external_ip,_uuid,gateway_port");
+    expect(rules.map(([address, , port]) => [address, typeof port === "string"])).toEqual([
+      ["198.51.100.2", false],
+      ["203.0.113.5", true],
+    ]);
 
-  // If the rule has no gateway_port, ovn-northd ignores the rule and doctor reports the problem.
-  await nbctl(`clear NAT ${rules[1]?.[1]} gateway_port`);
-  expect(await traceToUplink(sandbox)).not.toContain("203.0.113.5");
-  expect((await runOvnIc(sandbox, "doctor", "--check=IC0623")).stdout).toContain("ignores snat 203.0.113.5");
-});
+    // If the rule has no gateway_port, ovn-northd ignores the rule and doctor reports the problem.
+    await nbctl(`clear NAT ${rules[1]?.[1]} gateway_port`);
+    expect(await traceToUplink(sandbox)).not.toContain("203.0.113.5");
+    expect((await runOvnIc(sandbox, "doctor", "--check=IC0623")).stdout).toContain(
+      "ignores snat 203.0.113.5",
+    );
+  },
+);
 
 test("attach refuses a pinned router, and NAT that would apply between zones", async () => {
   const { sandbox, nbctl } = await startZone();

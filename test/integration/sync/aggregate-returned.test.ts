@@ -1,7 +1,7 @@
 /** A routing protocol can return a zone's own aggregate to it as an SB Learned_Route. */
 import { expect, it } from "vitest";
 import { followTransactionLog } from "#test/harness/databases/transaction-log";
-import { ensureOvnRoot, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { ensureOvnRoot, INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
 import { listAdvertisedRoutes, startTwoZones } from "#test/harness/zones/zones";
 
 it("a dynamic route equal to an aggregate changes neither the aggregate nor its discard route", {
@@ -23,7 +23,7 @@ it("a dynamic route equal to an aggregate changes neither the aggregate nor its 
 
   expect(await listAdvertisedRoutes(sandbox, "az1")).toEqual([
     "10.0.0.0/23 169.254.100.1 static",
-    "10.7.0.0/16 169.254.100.1 connected",
+    `10.7.0.0/16 169.254.100.1 ${isAtLeast("sid", "26.09") ? "connected-dynamic" : "connected"}`,
   ]);
   expect(readIcSb().filter((tables) => "Route" in tables)).toHaveLength(1);
   const trace = (address: string) => {

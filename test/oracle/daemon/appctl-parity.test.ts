@@ -1,11 +1,10 @@
 // Uses `ovn-appctl` from each OVN release to send the same commands to this daemon and to OVN's ovn-ic. The
 // replies, files and file modes must be equal. These commands need no databases.
 
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { startStandalone, transact } from "#client/test/fixtures/index";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { makeTempDirectory, startStandalone, transact } from "#client/test/fixtures/index";
 import type { OvnProgram, OvnSchemaFile } from "#sandbox/installation";
 import { findInstallation, linkPrograms } from "#sandbox/installation";
 import type { ProgramResult } from "#test/harness/programs/ic-daemon";
@@ -16,29 +15,27 @@ import {
   OVN_IC_COMMAND,
   runProgram,
 } from "#test/harness/programs/ic-daemon";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { ensureOvnRoot, INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
 import { waitForProcessExit } from "#test/harness/programs/process";
+import { selectReleases } from "#test/harness/select-releases";
 import { expectEventually } from "#test/harness/wait";
 
-let links = "";
-let sidRoot = "";
-const releases = new Map<string, ReadonlyMap<OvnProgram, string>>();
+const RELEASES = selectReleases("23.03.1", "sid");
 
-beforeAll(async () => {
-  links = mkdtempSync(join(tmpdir(), "ic-daemon-links-"));
-  const root = ensureOvnRoot("sid");
-  sidRoot = root;
-  releases.set("23.03", linkPrograms(findInstallation(), links));
-  releases.set("26.03", linkPrograms(findInstallation(root), links));
+const programs = new Map<OvnRelease, ReadonlyMap<OvnProgram, string>>();
+
+beforeAll(() => {
+  for (const release of RELEASES)
+    programs.set(release, linkPrograms(findInstallation(ensureOvnRoot(release)), makeTempDirectory()));
 }, INSTALL_TIMEOUT_MS);
-afterAll(() => rmSync(links, { recursive: true, force: true }));
 
-const schema = (release: string, name: OvnSchemaFile) =>
-  findInstallation(release === "23.03" ? undefined : sidRoot).schemas.get(name) ?? "";
-const program = (release: string, name: OvnProgram) => releases.get(release)?.get(name) ?? "";
+const schema = (release: OvnRelease, name: OvnSchemaFile) =>
+  findInstallation(ensureOvnRoot(release)).schemas.get(name) ?? "";
+const program = (release: OvnRelease, name: OvnProgram) => programs.get(release)?.get(name) ?? "";
 
 /** Starts both daemons. */
-async function startBoth(release: string): Promise<readonly [c: DetachedDaemon, ours: DetachedDaemon]> {
+async function startBoth(release: OvnRelease): Promise<readonly [c: DetachedDaemon, ours: DetachedDaemon]> {
   const options = { args: ["-vconsole:off"], appctl: program(release, "ovn-appctl") };
   const c = await DetachedDaemon.start([program(release, "ovn-ic")], options);
   const ours = await DetachedDaemon.start(OVN_IC_COMMAND, options);
@@ -125,18 +122,19 @@ const PARITY_COMMANDS_26_09: readonly string[] = [
   ...["-t", "-t x", "-t 1 ms", "--threshold 100000 msec", "nix 1"].map((args) => `-- stopwatch/show ${args}`),
 ];
 
-describe.each([
-  ["23.03", PARITY_COMMANDS],
-  ["26.03", [...PARITY_COMMANDS, ...PARITY_COMMANDS_26]],
-] as const)("as C %s", (release, commands) => {
-  const is2609 = () => release !== "23.03" && isAtLeast("sid", "26.09");
+describe.each(RELEASES)("as OVN %s", (release) => {
+  const [is2603, is2609] = [isAtLeast(release, "26.03"), isAtLeast(release, "26.09")];
+  const commands = [
+    ...PARITY_COMMANDS,
+    ...(is2603 ? PARITY_COMMANDS_26 : []),
+    ...(is2609 ? PARITY_COMMANDS_26_09 : []),
+  ];
 
   test("returns the same replies and errors", async () => {
     const [c, ours] = await startBoth(release);
     const ask = async (daemon: DetachedDaemon) => {
       const answers: [string, ProgramResult][] = [];
-      for (const command of [...commands, ...(is2609() ? PARITY_COMMANDS_26_09 : [])])
-        answers.push([command, await daemon.appctl(...command.split(" "))]);
+      for (const command of commands) answers.push([command, await daemon.appctl(...command.split(" "))]);
       return answers;
     };
     const [expected, received] = await Promise.all([ask(c), ask(ours)]);
@@ -155,8 +153,8 @@ describe.each([
     const without2609 = received
       .filter((line) => !/(enable|disable)-stopwatch/.test(line))
       .map((line) => line.replace("[ NAME | -t|--threshold N [unit] ]", "[NAME]"));
-    if (release === "23.03") expect(without2609).toEqual(expect.arrayContaining(expected));
-    else expect(is2609() ? received : without2609).toEqual(expected);
+    if (!is2603) expect(without2609).toEqual(expect.arrayContaining(expected));
+    else expect(is2609 ? received : without2609).toEqual(expected);
   });
 
   test("sets the same log levels by module and destination", async () => {
@@ -271,7 +269,7 @@ describe.each([
         const daemon = await DetachedDaemon.start(command, options);
         expect(daemon.startResult).toEqual({ stdout: "", stderr: "", status: 0 });
         const formatStatus = (state: string, lock: string) =>
-          `Status: ${state}\n${is2609() ? `IC-SB lock: ${lock}\n` : ""}`;
+          `Status: ${state}\n${is2609 ? `IC-SB lock: ${lock}\n` : ""}`;
         const active = { stdout: formatStatus("active", "held"), stderr: "", status: 0 };
         // OVN's ovn-ic replies immediately. On a busy machine, the reply can arrive before the lock is
         // granted.

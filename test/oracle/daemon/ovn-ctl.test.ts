@@ -7,17 +7,16 @@ import type { Sandbox } from "#sandbox/index";
 import { startSandbox } from "#sandbox/index";
 import { BIN_DIRECTORY } from "#test/harness/programs/built-programs";
 import { buildDaemonEnv, createTempDirectory, runProgram } from "#test/harness/programs/ic-daemon";
-import { ensureOvnRoot, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { ensureOvnRoot } from "#test/harness/programs/ovn-releases";
 import { isAlive } from "#test/harness/programs/process";
+import { selectReleases } from "#test/harness/select-releases";
 import { waitUntil } from "#test/harness/wait";
 
 let sandbox: Sandbox;
-let sid = "";
 
 beforeAll(async () => {
-  sid = ensureOvnRoot("sid");
   sandbox = await startSandbox({ azs: ["az1"] });
-}, INSTALL_TIMEOUT_MS);
+});
 afterAll(() => sandbox?.stop());
 
 interface OvnCtl {
@@ -56,18 +55,18 @@ function readUnitCommand(root: string, key: string): string[] {
   return line.split(" ").filter((word) => word !== "" && !word.startsWith("$"));
 }
 
-describe.each(["23.03", "26.03"])("ovn-ctl and the unit file of %s", (release) => {
-  const root = () => (release === "23.03" ? "/" : sid);
+describe.each(selectReleases("23.03.1", "sid"))("ovn-ctl and the unit file of %s", (release) => {
+  const root = ensureOvnRoot(release) ?? "/";
 
   test("starts the daemon, reports its status, handles a second start and stops it", async () => {
-    const { directory, env, run } = createOvnCtl(root());
+    const { directory, env, run } = createOvnCtl(root);
     const before = await sandbox.run("ovn-ic-sbctl", [
       "--bare",
       "--columns=_uuid",
       "list",
       "Availability_Zone",
     ]);
-    const start = readUnitCommand(root(), "ExecStart");
+    const start = readUnitCommand(root, "ExecStart");
     expect(start[0]).toBe("start_ic");
     expect(await run(...start)).toMatch(/Starting ovn-ic/);
     // systemd reads this file for Type=forking.
@@ -81,12 +80,12 @@ describe.each(["23.03", "26.03"])("ovn-ctl and the unit file of %s", (release) =
     expect(await runProgram(["ovn-appctl", "-t", "ovn-ic", "is-paused"], env)).toMatchObject({
       stdout: "false\n",
     });
-    await run(...readUnitCommand(root(), "ExecStop"));
+    await run(...readUnitCommand(root, "ExecStop"));
     expect(isAlive(pid)).toBe(false);
   });
 
   test("runs the daemon with --monitor, the default of ovn-ctl", async () => {
-    const { directory, run } = createOvnCtl(root());
+    const { directory, run } = createOvnCtl(root);
     await run("start_ic");
     const pid = Number(readFileSync(join(directory, "ovn-ic.pid"), "utf8"));
     const parent = Number(/^PPid:\t(\d+)$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);

@@ -137,7 +137,7 @@ export function defineLayoutTests(release: OvnRelease): void {
   );
 
   if (release === "sid")
-    test("trace --ovn-trace reports that ovn-trace 23.03 cannot parse the flows of northd 26.03", async () => {
+    test("trace --ovn-trace reports that ovn-trace 23.03 cannot parse the flows of a newer northd", async () => {
       const [zone, peer] = await buildLayout("kube-ovn", "ovn-ic-tools");
       vi.stubEnv("PATH", SYSTEM_PATH);
       onTestFinished(() => void vi.stubEnv("PATH", deployment.lab.sandbox.env.PATH));

@@ -9,7 +9,7 @@ import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#core/analysis/tr
 import type { Lab } from "#test/harness/lab/lab";
 import { startLab } from "#test/harness/lab/releases";
 import { ATTACHED_TOPOLOGY, dynamicRouteCommands } from "#test/harness/lab/topology";
-import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
 
 const PREFIX = "203.0.113.0/24";
 const ROUTE_CHECKS = DOCTOR_CHECKS.filter(({ code }) => getCheckGroup(code) === "routes");
@@ -74,7 +74,8 @@ test("two zones with the same BGP route are healthy, and each is the backup of t
 });
 
 test("doctor reports a BGP route that another zone redistributes into BGP", async () => {
-  const options = "options:dynamic-routing=true options:dynamic-routing-redistribute=connected";
+  const token = isAtLeast("sid", "26.09") ? "hub-spoke" : "connected";
+  const options = `options:dynamic-routing=true options:dynamic-routing-redistribute=${token}`;
   await change(...learnFromBgp(1), `az2 set Logical_Router lr2 ${options}`);
   expect(await lab.query("az2.sb --bare --columns=ip_prefix list Advertised_Route")).toContain(PREFIX);
   expect(await diagnose()).toEqual([
