@@ -515,6 +515,16 @@ test.each([
   expect([found.verdict, found.return.paths[0]?.obstacles[0]?.text]).toEqual([verdict, text]);
 });
 
+test.each([
+  ["25.03.0", "snat", "reachable"],
+  ["25.03.0", "dnat_and_snat", "unknown"],
+  ["26.03.1", "dnat_and_snat", "reachable"],
+])("with ovn-northd %s, TCP to the logical address of a %s rule is %s", (northd, type, verdict) => {
+  const fixture = addNat(createFleetWithVms(), { type, external_ip: "10.0.1.200", logical_ip: "10.0.1.10" });
+  fixture.set("az1.nb", "NB_Global", "az1", { options: { northd_internal_version: northd } });
+  expect(runTrace(fixture.dumps, "vm2", "vm1", { protocol: "tcp", port: 80 }).verdict).toBe(verdict);
+});
+
 test("gateways without a common transport zone block the request", () => {
   const fixture = createFleetWithVms().set("az1.sb", "Chassis", "gw1", { transport_zones: ["east"] });
   expect(summarizeVerdict(runTrace(fixture.dumps).forward)).toBe("unreachable no-tunnel");
