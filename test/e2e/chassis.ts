@@ -1,6 +1,5 @@
 /**
- * A chassis: a network namespace with its own Open_vSwitch database, ovs-vswitchd (userspace datapath) and
- * ovn-controller.
+ * A chassis: a network namespace with its own Open_vSwitch database, ovs-vswitchd and ovn-controller.
  *
  *     eth0 -- br-phys (tunnel address) -- br-int -- VMs
  */
@@ -26,6 +25,8 @@ export interface ChassisOptions {
   readonly gateway: boolean;
   /** The installation that provides ovs-vswitchd and ovn-controller. */
   readonly installation: OvnInstallation;
+  /** `netdev` is the userspace datapath. `system` is the kernel's, and needs `scripts/run-in-guest.sh`. */
+  readonly datapath: "netdev" | "system";
 }
 
 const VSWITCHD = "ovs-vswitchd";
@@ -155,13 +156,13 @@ export class Chassis {
     await runOrThrow(["ovsdb-tool", "create", file, schema]);
     const control = `--unixctl=${join(this.#directory, "ovsdb-server.ctl")}`;
     this.#daemon("ovsdb-server", ["ovsdb-server", `--remote=punix:${this.#socket}`, control, file]);
-    const { name, zone, address, gateway } = this.#options;
+    const { name, zone, address, gateway, datapath } = this.#options;
     const ids = {
       "system-id": name,
       "ovn-remote": zone.sb,
       "ovn-encap-type": "geneve",
       "ovn-encap-ip": address,
-      "ovn-bridge-datapath-type": "netdev",
+      "ovn-bridge-datapath-type": datapath,
       "ovn-is-interconn": String(gateway),
     };
     const settings = Object.entries(ids).map(([key, value]) => `external_ids:${key}="${value}"`);
@@ -174,16 +175,16 @@ export class Chassis {
   }
 
   async #connect(): Promise<void> {
-    const { underlay, bridge, name, address } = this.#options;
+    const { underlay, bridge, name, address, datapath } = this.#options;
     await underlay.connect(name, this.namespace, "eth0");
     await underlay.ip(`link set ${name} master ${bridge}`);
     await this.vsctl(
       ...joinCtlCommands(
         "add-br br-phys",
-        "set Bridge br-phys datapath_type=netdev fail_mode=standalone",
+        `set Bridge br-phys datapath_type=${datapath} fail_mode=standalone`,
         "add-port br-phys eth0",
         "add-br br-int",
-        "set Bridge br-int datapath_type=netdev fail_mode=secure",
+        `set Bridge br-int datapath_type=${datapath} fail_mode=secure`,
       ),
     );
     // Assign the tunnel address to br-phys. If the address were on eth0, OVS would have no route for the

@@ -7,7 +7,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { chmodSync, mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import type { PingReport } from "#core/analysis/ping/report";
 import { shellQuote } from "#core/util/printable";
 import type { Sandbox } from "#sandbox/index";
@@ -58,6 +58,12 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
   async function runPingJson(...args: string[]): Promise<PingReport & { status: number | null }> {
     const { stdout, status } = await runPing("--json", ...args);
     return { ...(parseJsonOutput(stdout) as PingReport), status };
+  }
+
+  async function startWatcher(): Promise<PingWatcher> {
+    const watcher = await PingWatcher.start(gw1, sandbox.icSb);
+    onTestFinished(() => watcher.stop());
+    return watcher;
   }
 
   /** Changes a zone's NB until the test ends. */
@@ -173,15 +179,99 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
         const report = await runPingJson();
         expect(report).toMatchObject({ status: 2, verdict: "failed", paths: [failed, failed] });
         expect(report.paths[0]?.hints[0]).toContain(FIREWALL_HINT);
+        expect(report.paths[0]?.reason).toBe("no reply (source address 192.168.100.1; IPsec not configured)");
       },
     );
+
+  // Newer releases always send from ovn-encap-ip.
+  if (release === "23.03.1")
+    it("names the source address of a route that does not select ovn-encap-ip", async () => {
+      await gw1.namespace.ip("addr add 192.168.100.101/24 dev br-phys");
+      await changeSetting("ovn-encap-ip", "192.168.100.101", "192.168.100.1");
+      await waitUntil(
+        async () => (await gw2.vsctl("show")).includes("192.168.100.101"),
+        "gw2 uses the address",
+      );
+      await waitUntil(async () => !(await isReachable(vm1, "10.0.2.10")), "tenant traffic is lost");
+      const watcher = await startWatcher();
+      const failed = {
+        host: { route: { state: "present", source: "192.168.100.1" } },
+        hints: [
+          expect.stringContaining("source address 192.168.100.1,"),
+          expect.stringContaining("ovn-set-local-ip=true"),
+        ],
+      };
+      expect(await runPingJson()).toMatchObject({ status: 2, paths: [failed, failed] });
+      await watcher.waitForStates("probing", { gw2: "down" });
+      expect(watcher.log).toContain("is down: no reply (source address 192.168.100.1;");
+    });
+
+  scenario("reports a missing route to the remote gateway", null, async () => {
+    const watcher = await startWatcher();
+    await watcher.waitForStates("probing", { gw2: "up" });
+    await gw1.namespace.ip("route del 192.168.100.0/24");
+    onTestFinished(async () => {
+      await gw1.namespace.ip("route add 192.168.100.0/24 dev br-phys");
+      await waitForTenantTraffic();
+    });
+    await watcher.waitForStates("probing", { gw2: "down" });
+    expect(watcher.log).toContain("is down: no reply (no route to 192.168.100.2;");
+    const failed = { hints: ["add a route to 192.168.100.2 on gw1"] };
+    expect(await runPingJson()).toMatchObject({ status: 2, paths: [failed, failed] });
+  });
+
+  // OVN 23.03 never tracks connections on a router's switch port.
+  if (release !== "23.03.1")
+    describe("behind a stateful ACL that allows only outbound connections", () => {
+      beforeEach(() =>
+        changeNb(
+          "az1",
+          [
+            "acl-add ts1 from-lport 10 ip allow-related",
+            "acl-add ts1 to-lport 10 ip drop",
+            "set Logical_Switch_Port ts1-az1 options:enable_router_port_acl=true",
+          ],
+          ["acl-del ts1", "remove Logical_Switch_Port ts1-az1 options enable_router_port_acl"],
+        ),
+      );
+
+      it("is healthy until the underlay is cut, also with --watch", async () => {
+        await waitForTenantTraffic();
+        const watcher = await startWatcher();
+        expect(await runPingJson()).toMatchObject({ status: 0, verdict: "healthy" });
+        await watcher.waitForStates("probing", { gw2: "up" });
+        // The default zone belongs to the host, and is printed without a number.
+        const connections = await runOrThrow(["ovs-appctl", "dpctl/dump-conntrack"], env);
+        for (const line of connections.trim().split("\n")) expect(line).toContain("zone=");
+        await dropGeneve("");
+        expect(await runPingJson()).toMatchObject({ status: 2, verdict: "failed" });
+        await watcher.waitForStates("probing", { gw2: "down" });
+      });
+
+      scenario("sends no IPv4 request if another ACL drops it", null, async () => {
+        await changeNb("az1", ["acl-add ts1 from-lport 20 icmp4 drop"], ["acl-del ts1"]);
+        expect((await runPingJson()).paths).toMatchObject([
+          { verdict: "unknown", sent: 0 },
+          { verdict: "healthy" },
+        ]);
+      });
+
+      scenario("accepts the ICMP errors of path MTU discovery", null, async () => {
+        await changeNb(
+          "az2",
+          ["set Logical_Router_Port lr2-ts1 options:gateway_mtu=1300"],
+          ["remove Logical_Router_Port lr2-ts1 options gateway_mtu"],
+        );
+        const healthy = { verdict: "healthy", pathMtu: 1300, answeredSize: 1442 };
+        expect((await runPingJson("--mtu")).paths).toMatchObject([healthy, healthy]);
+      });
+    });
 
   scenario("runs next to a watcher, whose flows drop no tenant packet", "23.03.1", async () => {
     // With SNAT and this TOS byte, the replies to the tenant match the watcher's flow.
     await changeNb("az1", ["lr-nat-add lr1 snat 169.254.100.1 10.0.1.0/24"], ["lr-nat-del lr1"]);
     await waitUntil(() => isReachable(vm1, "169.254.100.2"), "vm1 reaches the remote router");
-    const watcher = await PingWatcher.start(gw1, sandbox.icSb);
-    onTestFinished(() => watcher.stop());
+    const watcher = await startWatcher();
     await watcher.waitForStates("probing", { gw2: "up" });
     const report = await runWithTenantPings([["-Q12", "169.254.100.2"]], () => runPingJson());
     expect(report.verdict).toBe("healthy");

@@ -8,6 +8,7 @@ import { findInstallation } from "#sandbox/installation";
 import { joinCtlCommands } from "../harness/command-line.ts";
 import { programCommand } from "../harness/programs/built-programs.ts";
 import { waitUntil } from "../harness/wait.ts";
+import type { ChassisOptions } from "./chassis.ts";
 import { Chassis } from "./chassis.ts";
 import { Namespace } from "./namespaces.ts";
 
@@ -41,6 +42,7 @@ export async function startDataplaneZones(
   places: readonly ChassisPlacement[],
   cleanUp: CleanUp,
   options: SandboxOptions = {},
+  datapath: ChassisOptions["datapath"] = "netdev",
 ): Promise<DataplaneZones> {
   const sandbox = await startSandbox({
     ...options,
@@ -62,7 +64,7 @@ export async function startDataplaneZones(
       if (zone === undefined) throw new Error(`no zone ${az}`);
       const address = `192.168.100.${index + 1}`;
       return Chassis.start(
-        { name, directory, zone, underlay, bridge, address, gateway, installation },
+        { name, directory, zone, underlay, bridge, address, gateway, installation, datapath },
         (made) => cleanUp(() => made.kill()),
       );
     }),

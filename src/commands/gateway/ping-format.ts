@@ -10,10 +10,12 @@ import { formatTextTable } from "../shared/format/table.ts";
 export function formatPingReport(report: PingReport, palette: TerminalPalette): string {
   const { paths } = report;
   const hasMtu = paths.some(({ pathMtu }) => pathMtu !== undefined);
+  const hasIpsec = paths.some(({ tunnel }) => tunnel?.ipsec);
   const head = [
     "ZONE",
     "GATEWAY",
     "ENDPOINT",
+    ...(hasIpsec ? ["IPSEC"] : []),
     "FROM",
     "TO",
     "SENT",
@@ -26,6 +28,7 @@ export function formatPingReport(report: PingReport, palette: TerminalPalette): 
       path.zone,
       path.gateway,
       path.tunnel?.remoteIp,
+      ...(hasIpsec ? [path.tunnel?.ipsec ? "configured" : null] : []),
       path.localPort,
       path.destination ?? path.remotePort,
       path.sent,

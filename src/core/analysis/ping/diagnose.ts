@@ -1,8 +1,9 @@
 // Derives a verdict, and the next things to check, from the measurements.
 
 import { canCarryDatapathKey, getTunnelOverhead } from "#core/deployment/tunnels";
-import { formatAddress, parseAddress } from "#core/net/prefix";
+import { addressKey } from "#core/model/keys";
 import { shellQuote } from "#core/util/printable";
+import type { TunnelHostState } from "./host-state.ts";
 import type { LocalGateway, TunnelPort } from "./local-gateway.ts";
 import type { MtuMeasurement, PingMeasurement } from "./measure.ts";
 import { MAX_TESTED_MTU } from "./path-mtu.ts";
@@ -26,6 +27,8 @@ export interface PingContext {
   readonly gateway: Pick<LocalGateway, "name" | "hasFlowBasedTunnels">;
   /** The IP addresses of this host, in canonical form. */
   readonly hostAddresses: readonly string[];
+  /** The state on this host of the tunnels that got no reply. */
+  readonly hostStates: ReadonlyMap<TunnelPort, TunnelHostState>;
   /** The other zones that have no target, or null if IC-SB is unreadable. */
   readonly untestedZones: readonly string[] | null;
   /** The measurements of all targets. */
@@ -81,8 +84,11 @@ export function diagnosePing(measurement: PingMeasurement, context: PingContext)
       "cannot count the replies: the temporary flow was removed or matched other packets",
       "run the command again",
     );
-  if (received === 0)
-    return diagnosis("failed", "no reply", ...listNoReplyHints(measurement, tunnel, context));
+  if (received === 0) {
+    const host = context.hostStates.get(tunnel);
+    const facts = host === undefined ? "" : ` (${describeRoute(host, tunnel)}; ${describeIpsec(host)})`;
+    return diagnosis("failed", `no reply${facts}`, ...listNoReplyHints(measurement, tunnel, context));
+  }
   if (measurement.dropsReplies === true)
     return diagnosis(
       "failed",
@@ -99,11 +105,28 @@ export function diagnosePing(measurement: PingMeasurement, context: PingContext)
   return mtu === undefined ? diagnosis("healthy", null) : diagnoseMtu(measurement, mtu, tunnel, context);
 }
 
-function listNoReplyHints(
-  { target }: PingMeasurement,
-  tunnel: TunnelPort,
-  { gateway, hostAddresses, measurements }: PingContext,
-): string[] {
+function describeRoute({ route }: TunnelHostState, { remoteIp }: TunnelPort): string {
+  if (route.state === "unknown") return `source address unknown: ${route.reason}`;
+  return route.state === "present" ? `source address ${route.source}` : `no route to ${remoteIp}`;
+}
+
+function describeIpsec({ securityAssociation: association }: TunnelHostState): string {
+  switch (association.state) {
+    case "not-configured":
+      return "IPsec not configured";
+    case "unsupported":
+      return "IPsec not supported by the userspace datapath";
+    case "present":
+      return "IPsec security association established";
+    case "absent":
+      return "IPsec security association missing";
+    case "unknown":
+      return `IPsec security association unknown: ${association.reason}`;
+  }
+}
+
+function listNoReplyHints({ target }: PingMeasurement, tunnel: TunnelPort, context: PingContext): string[] {
+  const { gateway, hostAddresses, measurements } = context;
   const { transitSwitch, switchKey, routerPort, publishedGateway } = target.local;
   if (publishedGateway !== null && publishedGateway !== gateway.name)
     return [
@@ -118,19 +141,50 @@ function listNoReplyHints(
   if (measurements.some((other) => other.tunnel === tunnel && (other.received ?? 0) > 0))
     return [`the tunnel works for other addresses; ${filters}`, RUN_DOCTOR];
   // The address can be missing for a valid reason, such as NAT in the underlay, so the other hints still apply.
-  const foreignIps = tunnel.localIp.split(",").filter((text) => {
-    const address = parseAddress(text.trim());
-    return address === null || !hostAddresses.includes(formatAddress(address));
-  });
+  const addressHints = listEncapIps(tunnel)
+    .filter((ip) => !hostAddresses.includes(ip))
+    .map((ip) => `check external_ids:ovn-encap-ip on ${gateway.name}: ${ip} is not an address of this host`);
+  const hostHints = [...listRouteHints(tunnel, context), ...listIpsecHints(tunnel, context)];
+  if (hostHints.length > 0) return [...addressHints, ...hostHints];
+  // This host shows no fault, which leaves the underlay and the remote zone.
   return [
-    ...foreignIps.map(
-      (ip) => `check external_ids:ovn-encap-ip on ${gateway.name}: ${ip} is not an address of this host`,
-    ),
-    `check that UDP port ${tunnel.udpPort} is open in both directions between ${tunnel.localIp} and ${tunnel.remoteIp}`,
-    `check that ${tunnel.chassis} has the address ${tunnel.remoteIp}, and runs ovs-vswitchd and ovn-controller`,
+    ...addressHints,
+    formatFirewallHint(tunnel),
+    `check that ${tunnel.chassis} has the address ${tunnel.remoteIp}, and runs ovs-vswitchd and ovn-controller; run \`ovn-icctl gateway ping\` there`,
     filters,
-    `${RUN_DOCTOR} to check that both zones use the same tunnel keys and MAC addresses`,
+    `${RUN_DOCTOR} to check that both zones use the same tunnel keys, MAC addresses and IPsec setting`,
   ];
+}
+
+function listRouteHints(tunnel: TunnelPort, { gateway, hostAddresses, hostStates }: PingContext): string[] {
+  const route = hostStates.get(tunnel)?.route;
+  if (route?.state === "absent") return [`add a route to ${tunnel.remoteIp} on ${gateway.name}`];
+  const encapIps = listEncapIps(tunnel);
+  if (route?.state !== "present" || encapIps.includes(route.source)) return [];
+  // Behind NAT, the source address is expected to differ.
+  if (!encapIps.some((ip) => hostAddresses.includes(ip))) return [];
+  return [
+    `the route to ${tunnel.remoteIp} selects the source address ${route.source}, but ${tunnel.chassis} accepts only the ovn-encap-ip ${tunnel.localIp}`,
+    `correct the route, or run on ${gateway.name}: ovs-vsctl set Open_vSwitch . external_ids:ovn-set-local-ip=true`,
+  ];
+}
+
+function listIpsecHints(tunnel: TunnelPort, { gateway, hostStates }: PingContext): string[] {
+  if (hostStates.get(tunnel)?.securityAssociation.state !== "absent") return [];
+  return [
+    `${RUN_DOCTOR} to check that both zones enable IPsec`,
+    `check that ovs-monitor-ipsec and the IKE daemon run on ${gateway.name} and ${tunnel.chassis}, and check their logs for rejected certificates`,
+    formatFirewallHint(tunnel),
+  ];
+}
+
+function formatFirewallHint({ ipsec, udpPort, localIp, remoteIp }: TunnelPort): string {
+  const subject = ipsec ? `ESP and UDP ports 500, 4500 and ${udpPort} are` : `UDP port ${udpPort} is`;
+  return `check that ${subject} open in both directions between ${localIp} and ${remoteIp}`;
+}
+
+function listEncapIps({ localIp }: TunnelPort): string[] {
+  return localIp.split(",").map((text) => addressKey(text.trim()));
 }
 
 function diagnoseMtu(
@@ -140,7 +194,8 @@ function diagnoseMtu(
   { measurements }: PingContext,
 ): PingDiagnosis {
   // Without gateway_mtu, VMs are assumed to have the usual MTU: that of a standard underlay minus the headers.
-  const required = gateway ?? STANDARD_UNDERLAY_MTU - getTunnelOverhead(tunnel.type, tunnel.remoteIp);
+  const required =
+    gateway ?? STANDARD_UNDERLAY_MTU - getTunnelOverhead(tunnel.type, tunnel.remoteIp, tunnel.ipsec);
   if (path === null || (answered === null && path < required))
     return diagnosis(
       "unknown",

@@ -57,6 +57,8 @@ export interface EchoPath {
   readonly destination: EchoEndpoint;
   /** The tunnels on which a reply can arrive. */
   readonly tunnels: readonly TunnelPort[];
+  /** Whether the requests pass through connection tracking. */
+  readonly isTracked: boolean;
 }
 
 /**

@@ -2,14 +2,14 @@
 
 import { execFile } from "node:child_process";
 import { ProblemError } from "#core/util/problem";
+import type { SwitchControl } from "./pipeline.ts";
+import { formatInjection, INGRESS_TABLE } from "./pipeline.ts";
 import type { ActiveTransitPort } from "./targets.ts";
 
-/** The OpenFlow table in which OVN's logical ingress pipeline starts (ovn-architecture(7)). */
-export const INGRESS_TABLE = 8;
 const ETHERNET_HEADER_BYTES = 14;
 
 /** The bridge whose flows ovn-controller manages. All methods throw a ProblemError if a program fails. */
-export class IntegrationBridge {
+export class IntegrationBridge implements SwitchControl {
   readonly #name: string;
   readonly #timeout: number;
 
@@ -19,17 +19,8 @@ export class IntegrationBridge {
     this.#timeout = timeout;
   }
 
-  /** Returns the OpenFlow numbers of the tunnel ports that would send a frame. The frame is not sent. */
-  async traceToTunnels(port: ActiveTransitPort, frame: string): Promise<number[]> {
-    return parseTracedTunnels(await this.#run("ovs-appctl", formatTraceCommand(this.#name, port, frame)));
-  }
-
-  /** Returns whether the local router would accept a packet with the given OpenFlow fields. */
-  async traceToRouter({ routerKey }: ActiveTransitPort, fields: string): Promise<boolean> {
-    const trace = await this.#run("ovs-appctl", ["ofproto/trace", this.#name, `${fields},nw_ttl=64`]);
-    // A router's first table is admission control, so only an accepted packet reaches the second table.
-    const accepted = `^ *${INGRESS_TABLE + 1}\\. .*metadata=0x${routerKey.toString(16)}\\b`;
-    return new RegExp(accepted, "m").test(trace);
+  appctl(command: string, ...args: string[]): Promise<string> {
+    return this.#run("ovs-appctl", ["--", command, ...args]);
   }
 
   /** Injects each frame into a transit switch, as if the local router had sent the frame. */
@@ -57,7 +48,7 @@ export class IntegrationBridge {
    * to wait for a pass that started after the first call.
    */
   async waitForRevalidation(): Promise<void> {
-    await this.#run("ovs-appctl", ["revalidator/wait"]);
+    await this.appctl("revalidator/wait");
   }
 
   /**
@@ -93,22 +84,4 @@ export class IntegrationBridge {
       child.stdin?.on("error", () => {}).end(input);
     });
   }
-}
-
-/** Returns the ovs-vswitchd command that traces a frame from the local router without sending the frame. */
-export function formatTraceCommand(
-  bridge: string,
-  port: ActiveTransitPort,
-  frame: string,
-): [string, ...string[]] {
-  return ["ofproto/trace-packet-out", bridge, "in_port=controller", frame, formatInjection(port)];
-}
-
-/** Returns the OpenFlow numbers of the tunnel ports to which a trace outputs its packet. */
-export function parseTracedTunnels(trace: string): number[] {
-  return [...trace.matchAll(/output:(\d+)\s+-> output to \w+ tunnel/g)].map(([, ofport]) => Number(ofport));
-}
-
-function formatInjection({ switchKey, switchPort }: ActiveTransitPort): string {
-  return `set_field:${switchKey}->metadata,set_field:${switchPort.tunnel_key}->reg14,resubmit(,${INGRESS_TABLE})`;
 }

@@ -21,7 +21,7 @@ const VSWITCH_SCHEMA = {
   tables: {
     Open_vSwitch: { columns: { external_ids: STRING_MAP } },
     SSL: { columns: { private_key: STRING, certificate: STRING, ca_cert: STRING } },
-    Bridge: { columns: { name: STRING, ports: UUID_SET } },
+    Bridge: { columns: { name: STRING, ports: UUID_SET, datapath_type: STRING, external_ids: STRING_MAP } },
     Port: { columns: { name: STRING, external_ids: STRING_MAP } },
     Interface: {
       columns: {
@@ -35,6 +35,9 @@ const VSWITCH_SCHEMA = {
   },
 } as const satisfies OvsSchema;
 
+/** The interface options that enable IPsec. The value of `psk` is a secret. */
+const IPSEC_OPTIONS = ["remote_name", "remote_cert", "psk"];
+
 /** A tunnel port on the integration bridge. */
 export interface TunnelPort {
   readonly name: string;
@@ -43,8 +46,12 @@ export interface TunnelPort {
   /** The encapsulation, such as `geneve` or `vxlan`. */
   readonly type: string;
   readonly localIp: string;
+  /** Whether the port sends from `localIp`. Otherwise, the route selects the source address. */
+  readonly hasFixedSource: boolean;
   readonly remoteIp: string;
   readonly udpPort: number;
+  /** Whether the port is configured for IPsec. */
+  readonly ipsec: boolean;
   /** The OpenFlow port number, or null if ovs-vswitchd has not created the interface. */
   readonly ofport: number | null;
   readonly error: string | null;
@@ -60,6 +67,10 @@ export interface LocalGateway {
   readonly tunnels: readonly TunnelPort[];
   /** Whether ovn-controller shares one tunnel port among all remote chassis. */
   readonly hasFlowBasedTunnels: boolean;
+  /** False if the bridge uses the userspace datapath. */
+  readonly hasKernelDatapath: boolean;
+  /** Returns the connection tracking zone that ovn-controller assigned to a logical port, or 0 if there is none. */
+  getConntrackZone(port: string): number;
 }
 
 /**
@@ -117,7 +128,8 @@ export function resolveLocalGateway(vswitch: Replica<typeof VSWITCH_SCHEMA>): Lo
   if (name === "") throw createNotGatewayError("system-id is not set");
   if (getSetting("ovn-remote") === "") throw createNotGatewayError("ovn-remote is not set");
   const bridge = getSetting("ovn-bridge") || "br-int";
-  const bridgePorts = new Set([...vswitch.table("Bridge")].find((row) => row.name === bridge)?.ports);
+  const bridgeRow = [...vswitch.table("Bridge")].find((row) => row.name === bridge);
+  const bridgePorts = new Set(bridgeRow?.ports);
   const interfacesByName = new Map([...vswitch.table("Interface")].map((row) => [row.name, row]));
   const tunnels = [...vswitch.table("Port")].flatMap((port) => {
     const [id, row] = [port.external_ids.get("ovn-chassis-id"), interfacesByName.get(port.name)];
@@ -129,7 +141,15 @@ export function resolveLocalGateway(vswitch: Replica<typeof VSWITCH_SCHEMA>): Lo
       ? {}
       : { privateKey: ssl.private_key, certificate: ssl.certificate, caCert: ssl.ca_cert };
   const hasFlowBasedTunnels = getSetting("ovn-enable-flow-based-tunnels").toLowerCase() === "true";
-  return { name, bridge, sb: { remotes: getSetting("ovn-remote"), tls }, tunnels, hasFlowBasedTunnels };
+  return {
+    name,
+    bridge,
+    sb: { remotes: getSetting("ovn-remote"), tls },
+    tunnels,
+    hasFlowBasedTunnels,
+    hasKernelDatapath: (bridgeRow?.datapath_type || "system") === "system",
+    getConntrackZone: (port) => Number(bridgeRow?.external_ids.get(`ct-zone-${port}`)) & 0xffff,
+  };
 }
 
 /** Returns the IP addresses of this host, in canonical form. */
@@ -150,8 +170,10 @@ function toTunnelPort(
     chassis: chassisId.replace(/@[^@]*$/, ""),
     type,
     localIp: options.get("local_ip") ?? encapIp,
+    hasFixedSource: options.has("local_ip"),
     remoteIp: options.get("remote_ip") ?? "",
     udpPort: getTunnelPort(type, options),
+    ipsec: IPSEC_OPTIONS.some((key) => options.has(key)),
     ofport: Number(ofport) > 0 ? Number(ofport) : null,
     error: error ?? null,
   };

@@ -6,11 +6,15 @@ import { ECHO_REQUEST_BYTES, formatResponseMatch, withEchoSession } from "./echo
 import type { IntegrationBridge } from "./integration-bridge.ts";
 import type { LocalGateway, TunnelPort } from "./local-gateway.ts";
 import { measureAnsweredSizes, measurePathMtus } from "./path-mtu.ts";
+import type { SwitchControl } from "./pipeline.ts";
+import { traceRequest, traceToRouter } from "./pipeline.ts";
 import type { PingTarget } from "./targets.ts";
 
 const REQUESTS_PER_TARGET = 5;
 /** Limits the size of each burst, and keeps each exchange shorter than the hard timeout of the flows. */
 const MAX_PATHS_PER_SESSION = 32;
+/** The connection tracking state of each response to a tracked request. A stateful ACL allows both. */
+const TRACKED_RESPONSE_STATES = { reply: "trk,est,rpl", "too-big": "trk,rel,rpl" } as const;
 
 /** The measurements for one target. */
 export interface PingMeasurement {
@@ -49,7 +53,7 @@ export type TracedTarget =
  */
 export async function traceTarget(
   gateway: LocalGateway,
-  bridge: Pick<IntegrationBridge, "traceToTunnels">,
+  control: SwitchControl,
   target: PingTarget,
 ): Promise<TracedTarget> {
   const all = gateway.tunnels.filter(({ chassis }) => chassis === target.gateway);
@@ -57,10 +61,10 @@ export async function traceTarget(
   const untested = { tunnel: tunnels[0] ?? all[0] ?? null, path: null };
   if (target.addresses === null || tunnels.length === 0) return untested;
   const frame = encodeEchoRequest({ ...target.addresses, size: ECHO_REQUEST_BYTES, dscp: 0 });
-  const outputs = await bridge.traceToTunnels(target.local, frame);
+  const { outputs, isTracked } = await traceRequest(control, gateway.bridge, target.local, frame);
   const tunnel = tunnels.find(({ ofport }) => ofport === outputs[0]);
   if (tunnel === undefined || outputs.length !== 1) return untested;
-  return { tunnel, path: { port: target.local, ...target.addresses, tunnels } };
+  return { tunnel, path: { port: target.local, ...target.addresses, tunnels, isTracked } };
 }
 
 /**
@@ -106,7 +110,13 @@ export async function pingTargets(
     for (const { target, tunnel, path } of batch) {
       signal.throwIfAborted();
       const accepts = (kind: EchoResponseKind) =>
-        bridge.traceToRouter(target.local, formatResponseMatch(path, tunnel, kind));
+        traceToRouter(
+          bridge,
+          gateway.bridge,
+          target.local,
+          formatResponseMatch(path, tunnel, kind),
+          path.isTracked ? TRACKED_RESPONSE_STATES[kind] : "trk,new",
+        );
       const mtu = mtuPaths.includes(path) && {
         path: mtus.get(path) ?? null,
         // An ICMP error that this gateway drops never reaches the sender.

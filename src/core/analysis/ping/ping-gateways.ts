@@ -5,6 +5,7 @@ import { OvsdbError } from "ovsdb-client-ts";
 import { ClientPool } from "#core/deployment/state/client-pool";
 import type { DatabaseEndpoint } from "#core/deployment/state/endpoints";
 import { ProblemError } from "#core/util/problem";
+import { readHostStates } from "./host-state.ts";
 import { IntegrationBridge } from "./integration-bridge.ts";
 import type { LocalGateway } from "./local-gateway.ts";
 import { createSbUnreadableError, listHostAddresses, readLocalGateway } from "./local-gateway.ts";
@@ -67,7 +68,14 @@ export async function pingRemoteGateways(
   reporter?.onSending?.();
   const bridge = new IntegrationBridge(gateway.bridge, timeout);
   const measurements = await pingTargets(gateway, bridge, targets, { testsMtu, signal });
-  return buildPingReport({ gateway, hostAddresses: listHostAddresses(), measurements, untestedZones });
+  const hostStates = await readHostStates(gateway, bridge, measurements);
+  return buildPingReport({
+    gateway,
+    hostAddresses: listHostAddresses(),
+    hostStates,
+    measurements,
+    untestedZones,
+  });
 }
 
 /**
@@ -99,7 +107,7 @@ async function selectTargets(
   try {
     const sb = { ...gateway.sb, tls: { ...gateway.sb.tls, ...sbTls } };
     const replica = await replicateTransitPorts(clients.open("sb", sb, false)).synced({ timeout });
-    targets = findPingTargets(replica, gateway.name, directory);
+    targets = findPingTargets(replica, gateway, directory);
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
     throw createSbUnreadableError(error.message);

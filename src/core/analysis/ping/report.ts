@@ -1,6 +1,8 @@
 import { formatAddress } from "#core/net/prefix";
 import type { PingContext, PingDiagnosis } from "./diagnose.ts";
 import { diagnosePing, PING_VERDICTS } from "./diagnose.ts";
+import type { TunnelHostState } from "./host-state.ts";
+import type { TunnelPort } from "./local-gateway.ts";
 
 /** The result for one pair of transit addresses. `json-schema/gateway-ping.json` describes the fields. */
 export interface PingResult extends PingDiagnosis {
@@ -11,7 +13,8 @@ export interface PingResult extends PingDiagnosis {
   readonly remotePort: string;
   readonly source: string | null;
   readonly destination: string | null;
-  readonly tunnel: { readonly type: string; readonly localIp: string; readonly remoteIp: string } | null;
+  readonly tunnel: Pick<TunnelPort, "type" | "localIp" | "remoteIp" | "ipsec"> | null;
+  readonly host?: TunnelHostState;
   readonly sent: number;
   readonly received: number | null;
   readonly pathMtu?: number | null;
@@ -32,6 +35,7 @@ export interface PingReport {
 export function buildPingReport(context: PingContext): PingReport {
   const paths = context.measurements.map((measurement): PingResult => {
     const { target, tunnel, sent, received, mtu } = measurement;
+    const host = tunnel !== null && received === 0 && context.hostStates.get(tunnel);
     return {
       zone: target.zone,
       gateway: target.gateway,
@@ -40,7 +44,13 @@ export function buildPingReport(context: PingContext): PingReport {
       remotePort: target.remotePort,
       source: target.addresses && formatAddress(target.addresses.source.address),
       destination: target.addresses && formatAddress(target.addresses.destination.address),
-      tunnel: tunnel && { type: tunnel.type, localIp: tunnel.localIp, remoteIp: tunnel.remoteIp },
+      tunnel: tunnel && {
+        type: tunnel.type,
+        localIp: tunnel.localIp,
+        remoteIp: tunnel.remoteIp,
+        ipsec: tunnel.ipsec,
+      },
+      ...(host && { host }),
       sent,
       received,
       ...(mtu && { pathMtu: mtu.path, answeredSize: mtu.answered, gatewayMtu: mtu.gateway }),

@@ -8,6 +8,7 @@ import { isLinkLocalNexthop, prefixContains } from "#core/net/prefix";
 import type { PortBinding } from "#core/schema/sb";
 import { groupByKeys } from "#core/util/group-by";
 import { ProblemError } from "#core/util/problem";
+import type { LocalGateway } from "./local-gateway.ts";
 
 /** A transit port that is active on this gateway. */
 export interface ActiveTransitPort {
@@ -15,6 +16,8 @@ export interface ActiveTransitPort {
   readonly switchKey: number;
   /** The switch's side of the port. */
   readonly switchPort: PortBinding;
+  /** The connection tracking zone of the switch's side, or 0 if it has none. */
+  readonly conntrackZone: number;
   /** The router's side of the port. */
   readonly routerPort: PortBinding;
   readonly routerKey: number;
@@ -93,13 +96,13 @@ export function replicateTransitPorts(sb: OvsdbClient<Schemas["sb"]>): Replica<S
  */
 export function findPingTargets(
   sb: Replica<Schemas["sb"]>,
-  gateway: string,
+  gateway: LocalGateway,
   directory: ZoneDirectory | null,
 ): PingTarget[] | null {
   const [chassis, datapaths] = [[...sb.table("Chassis")], [...sb.table("Datapath_Binding")]];
-  const self = chassis.find(({ name }) => name === gateway);
+  const self = chassis.find(({ name }) => name === gateway.name);
   if (self === undefined)
-    throw new ProblemError(`chassis ${gateway} is not registered in the zone's SB`, {
+    throw new ProblemError(`chassis ${gateway.name} is not registered in the zone's SB`, {
       hints: ["check that ovn-controller is running on this host"],
     });
   const ports = [...sb.table("Port_Binding")].sort((a, b) =>
@@ -126,6 +129,7 @@ export function findPingTargets(
         transitSwitch,
         switchKey: Number(datapath.tunnel_key),
         switchPort,
+        conntrackZone: gateway.getConntrackZone(switchPort.logical_port),
         routerPort,
         routerKey,
         publishedGateway,

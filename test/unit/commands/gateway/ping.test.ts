@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { formatPingReport } from "#commands/gateway/ping-format";
 import { PLAIN_PALETTE } from "#commands/shared/colours";
 import type { EchoExchange, EchoPath } from "#core/analysis/ping/echo-session";
+import type { TunnelHostState } from "#core/analysis/ping/host-state";
 import type { TunnelPort } from "#core/analysis/ping/local-gateway";
 import type { PingMeasurement } from "#core/analysis/ping/measure";
 import { measureAnsweredSizes, measurePathMtus } from "#core/analysis/ping/path-mtu";
@@ -17,13 +18,22 @@ const LOCAL = {
   switchPort: { logical_port: "ts1-az1" },
 } as ActiveTransitPort;
 const ENDPOINT = { mac: "0a:00:00:00:00:01", address: { family: 4, words: [1] } } as const;
-const PATH: EchoPath = { port: LOCAL, remoteKey: 2, source: ENDPOINT, destination: ENDPOINT, tunnels: [] };
+const PATH: EchoPath = {
+  port: LOCAL,
+  remoteKey: 2,
+  source: ENDPOINT,
+  destination: ENDPOINT,
+  tunnels: [],
+  isTracked: false,
+};
 const TUNNEL: TunnelPort = {
   name: "ovn-gw2-0",
   chassis: "gw2",
   type: "geneve",
   localIp: "192.0.2.1",
   remoteIp: "192.0.2.2",
+  hasFixedSource: false,
+  ipsec: false,
   udpPort: 6081,
   ofport: 1,
   error: null,
@@ -37,11 +47,12 @@ const TARGET: PingTarget = {
   addresses: PATH,
 };
 
-function buildReport(...changes: Partial<PingMeasurement>[]) {
+function buildReport(...changes: (Partial<PingMeasurement> & { host?: TunnelHostState })[]) {
   return buildPingReport({
     gateway: { name: "gw1", hasFlowBasedTunnels: false },
     untestedZones: ["az3"],
     hostAddresses: ["192.0.2.1"],
+    hostStates: new Map(changes.flatMap(({ tunnel, host }) => (host ? [[tunnel ?? TUNNEL, host]] : []))),
     measurements: changes.map((change) => ({
       target: TARGET,
       tunnel: TUNNEL,
@@ -177,10 +188,41 @@ describe("buildPingReport", () => {
       "healthy",
       "1342",
     ],
+    [
+      "the usual MTU of an IPsec tunnel",
+      { tunnel: { ...TUNNEL, ipsec: true }, mtu: { path: 1408, answered: 1408, gateway: null } },
+      "healthy",
+      "192.0.2.2  configured",
+    ],
   ])("diagnoses %s", (_, change, verdict, text) => {
     const report = buildReport(change);
     expect(report.verdict).toBe(verdict);
     expect(formatPingReport(report, PLAIN_PALETTE)).toContain(text);
+  });
+
+  it("does not blame the route's source address behind NAT", () => {
+    const [path] = buildReport({
+      received: 0,
+      tunnel: { ...TUNNEL, localIp: "203.0.113.1" },
+      host: {
+        route: { state: "present", source: "192.0.2.1" },
+        securityAssociation: { state: "not-configured" },
+      },
+    }).paths;
+    expect(path?.hints.join()).toContain("UDP port 6081");
+    expect(path?.hints.join()).not.toContain("ovn-set-local-ip");
+  });
+
+  it.each<[TunnelHostState["securityAssociation"], string, string]>([
+    [{ state: "absent" }, "association missing", "both zones enable IPsec"],
+    [{ state: "present" }, "association established", "ESP and UDP ports"],
+    [{ state: "unknown", reason: "timed out" }, "association unknown: timed out", "ESP and UDP ports"],
+    [{ state: "unsupported" }, "not supported by the userspace datapath", "6081"],
+  ])("explains no reply with the security association %j", (securityAssociation, reason, hint) => {
+    const host = { route: { state: "present", source: "192.0.2.1" }, securityAssociation } as const;
+    const [path] = buildReport({ received: 0, tunnel: { ...TUNNEL, ipsec: true }, host }).paths;
+    expect(path?.reason).toContain(reason);
+    expect(path?.hints[0]).toContain(hint);
   });
 
   it("suggests the smallest MTU of all paths from a port", () => {

@@ -95,7 +95,7 @@ export class GatewayReplicas {
     const sbFailure = this.getFailure("sb");
     if (sbFailure !== null) throw createSbUnreadableError(sbFailure);
     const directory = icSb.complete ? buildZoneDirectory(icSb) : null;
-    this.#view = { gateway, directory, targets: findPingTargets(sb, gateway.name, directory) };
+    this.#view = { gateway, directory, targets: findPingTargets(sb, gateway, directory) };
     return this.#view;
   }
 

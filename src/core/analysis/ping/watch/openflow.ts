@@ -4,7 +4,7 @@
 import type { EchoEndpoint } from "#core/net/echo-request";
 import type { EchoPath } from "../echo-session.ts";
 import { FLOW_HARD_TIMEOUT_SECONDS, FLOW_PRIORITY, WATCH_DSCP } from "../echo-session.ts";
-import { INGRESS_TABLE } from "../integration-bridge.ts";
+import { INGRESS_TABLE, listInjectionFields } from "../pipeline.ts";
 import type { ActiveTransitPort } from "../targets.ts";
 
 /** The size of the header of a message: version, type, length and transaction ID (7.1.1). */
@@ -41,6 +41,7 @@ const FIELDS = {
   ipv6_dst: [0x8000, 27],
   icmpv6_type: [0x8000, 29],
   reg0: [1, 0],
+  reg13: [1, 13],
   reg14: [1, 14],
 } as const;
 
@@ -84,10 +85,11 @@ export function encodeHandshake(): Buffer[] {
 }
 
 /** Encodes a packet-out that injects a hexadecimal frame as if the local router had sent it (7.3.6). */
-export function encodeInjection({ switchKey, switchPort }: ActiveTransitPort, frame: string): Buffer {
+export function encodeInjection(port: ActiveTransitPort, frame: string): Buffer {
   const actions = Buffer.concat([
-    encodeTlv("setField", encodeField("metadata", uint(8, switchKey))),
-    encodeTlv("setField", encodeField("reg14", uint(4, Number(switchPort.tunnel_key)))),
+    ...listInjectionFields(port).map(({ name, bytes, value }) =>
+      encodeTlv("setField", encodeField(name, uint(bytes, value))),
+    ),
     encodeResubmit(INGRESS_TABLE),
   ]);
   const match = encodeTlv("match", encodeField("in_port", uint(4, CONTROLLER_PORT)));

@@ -7,6 +7,8 @@ import { ECHO_REQUEST_BYTES, FLOW_HARD_TIMEOUT_SECONDS, WATCH_DSCP } from "../ec
 import type { LocalGateway } from "../local-gateway.ts";
 import type { PingMeasurement, TracedTarget } from "../measure.ts";
 import { traceTarget } from "../measure.ts";
+import type { SwitchControl } from "../pipeline.ts";
+import { listInjectionFields } from "../pipeline.ts";
 import type { PingTarget } from "../targets.ts";
 import { encodeFlowRemoval, encodeInjection, encodeReplyFlow } from "./openflow.ts";
 import { SwitchConnection } from "./switch-connection.ts";
@@ -58,6 +60,11 @@ export class Prober {
     return this.#connection.bridge;
   }
 
+  /** The connection to the control socket of ovs-vswitchd. */
+  get control(): SwitchControl {
+    return this.#connection;
+  }
+
   /**
    * Waits for the replies that ovs-vswitchd has already queued.
    *
@@ -98,11 +105,7 @@ export class Prober {
 
   /** Traces a new path. After a miss it traces every probe, because the bridge may have lost OVN's flows. */
   async #trace(gateway: LocalGateway, { tunnel, target }: TunnelProbe): Promise<TracedTarget> {
-    const inputs = JSON.stringify([
-      target.local.switchKey,
-      Number(target.local.switchPort.tunnel_key),
-      target.addresses,
-    ]);
+    const inputs = JSON.stringify([listInjectionFields(target.local), target.addresses]);
     const cached = this.#traces.get(tunnel);
     if (tunnel.isReplying && cached?.inputs === inputs) return cached.trace;
     const trace = await traceTarget(gateway, this.#connection, target);

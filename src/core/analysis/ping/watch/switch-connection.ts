@@ -1,11 +1,10 @@
 import { readFileSync } from "node:fs";
 import type { Socket } from "node:net";
 import { connect } from "node:net";
-import { Connection } from "ovsdb-client-ts";
+import { Connection, RequestError } from "ovsdb-client-ts";
 import { ProblemError } from "#core/util/problem";
-import { formatTraceCommand, parseTracedTunnels } from "../integration-bridge.ts";
 import { getOvsRunPath } from "../local-gateway.ts";
-import type { ActiveTransitPort } from "../targets.ts";
+import type { SwitchControl } from "../pipeline.ts";
 import { encodeHandshake, encodeMessage, MESSAGE_TYPES, OPENFLOW_HEADER_BYTES } from "./openflow.ts";
 
 /** Limits how long a frozen ovs-vswitchd can keep an outdated state in the metrics. */
@@ -13,9 +12,9 @@ const SWITCH_RESPONSE_TIMEOUT_MS = 5000;
 
 /**
  * Persistent connections to the OpenFlow socket of a bridge and to the control socket of ovs-vswitchd. After
- * the first failure, every request throws a ProblemError.
+ * the first connection failure, every request throws a ProblemError.
  */
-export class SwitchConnection {
+export class SwitchConnection implements SwitchControl {
   readonly bridge: string;
   readonly #openflow: Socket;
   readonly #controlSocket: Socket;
@@ -50,15 +49,11 @@ export class SwitchConnection {
     if (this.#failure !== null) throw this.#failure;
   }
 
-  /** Returns the OpenFlow numbers of the tunnel ports that would send a frame. The frame is not sent. */
-  async traceToTunnels(port: ActiveTransitPort, frame: string): Promise<number[]> {
-    const [command, ...args] = formatTraceCommand(this.bridge, port, frame);
+  async appctl(command: string, ...args: string[]): Promise<string> {
     try {
-      return parseTracedTunnels(
-        String(await this.#control.request(command, args, { timeout: SWITCH_RESPONSE_TIMEOUT_MS })),
-      );
+      return String(await this.#control.request(command, args, { timeout: SWITCH_RESPONSE_TIMEOUT_MS }));
     } catch (error) {
-      throw this.#fail(error);
+      throw error instanceof RequestError ? this.#createError(error) : this.#fail(error);
     }
   }
 

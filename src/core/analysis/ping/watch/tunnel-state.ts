@@ -57,6 +57,15 @@ export class WatchedTunnel {
     return this.#misses > 0 && this.#misses < MAX_INITIAL_MISSES && this.status.state !== "down";
   }
 
+  /** Whether the next failed attempt changes the state to down. */
+  get isOneFailureFromDown(): boolean {
+    return this.status.state !== "down" && this.#failures + 1 >= this.#missLimit;
+  }
+
+  get #missLimit(): number {
+    return this.status.state === "unknown" ? MAX_INITIAL_MISSES : MAX_MISSES;
+  }
+
   /** Replaces the targets behind the remote gateway. */
   setTargets(targets: readonly PingTarget[]): void {
     // Interleave the transit switches, so that a tenant with many ports cannot fill a retry.
@@ -100,7 +109,7 @@ export class WatchedTunnel {
     this.#misses++;
     this.#failures = failure === undefined ? 0 : this.#failures + 1;
     const { state } = this.status;
-    const limit = state === "unknown" ? MAX_INITIAL_MISSES : MAX_MISSES;
+    const limit = this.#missLimit;
     const { reason = null, hints = [] } = failure ?? outcomes[0] ?? {};
     const next = this.#failures >= limit ? "down" : "unknown";
     // Keep the first reason for a state, because the reason can differ for each alternate target.

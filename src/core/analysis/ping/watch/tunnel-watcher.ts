@@ -5,6 +5,7 @@ import { groupByKeys } from "#core/util/group-by";
 import { ProblemError } from "#core/util/problem";
 import type { PingDiagnosis } from "../diagnose.ts";
 import { diagnosePing } from "../diagnose.ts";
+import { readHostStates } from "../host-state.ts";
 import type { LocalGateway } from "../local-gateway.ts";
 import { listHostAddresses } from "../local-gateway.ts";
 import type { PingTarget } from "../targets.ts";
@@ -77,7 +78,7 @@ export class TunnelWatcher {
     if (this.#prober?.bridge !== view.gateway.bridge) await this.#stopProbing();
     this.#prober ??= new Prober(view.gateway.bridge);
     await this.#prober.flush();
-    this.#recordMisses(view);
+    await this.#recordMisses(view, this.#prober);
     this.status =
       view.targets === null
         ? { state: "standby", reason: "no transit switch port is active on this gateway", hints: [] }
@@ -97,16 +98,22 @@ export class TunnelWatcher {
     }
   }
 
-  #recordMisses(view: GatewayView): void {
-    const missed = this.#attempts.filter(({ tunnel, received }) => tunnel.received === received);
-    if (missed.length === 0) return;
+  async #recordMisses(view: GatewayView, { control }: Prober): Promise<void> {
+    const listMissed = () => this.#attempts.filter(({ tunnel, received }) => tunnel.received === received);
+    if (listMissed().length === 0) return;
+    // A tunnel keeps the diagnosis with which it went down, so the host is read only once per outage.
+    const decisive = listMissed()
+      .filter(({ tunnel }) => tunnel.isOneFailureFromDown)
+      .flatMap(({ probes }) => probes.map(({ measurement }) => measurement));
     const context = {
       gateway: view.gateway,
       hostAddresses: listHostAddresses(),
+      hostStates: await readHostStates(view.gateway, control, decisive),
       untestedZones: null,
       measurements: [],
     };
-    for (const { tunnel, probes } of missed)
+    // A late reply can arrive while the host is read.
+    for (const { tunnel, probes } of listMissed())
       tunnel.recordMiss(
         probes.map(({ target, measurement }) => ({
           target,
