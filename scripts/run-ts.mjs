@@ -2,12 +2,14 @@
 // process. The bundle uses the source files of `ovsdb-client-ts`.
 //
 //   node scripts/run-ts.mjs FILE [ARGUMENT...]
+//   node scripts/run-ts.mjs --bundle FILE        prints the path of the bundle instead of running it
 import { basename, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { build } from "esbuild";
 import { builtIn } from "./build/programs.mjs";
 
-const [file, ...args] = process.argv.slice(2);
+const onlyBundles = process.argv[2] === "--bundle";
+const [file, ...args] = process.argv.slice(onlyBundles ? 3 : 2);
 if (file === undefined) {
   console.error("usage: node scripts/run-ts.mjs FILE [ARGUMENT...]");
   process.exit(1);
@@ -32,4 +34,5 @@ await build({
   },
 });
 process.argv.splice(1, process.argv.length - 1, outfile, ...args);
-await import(pathToFileURL(outfile).href);
+if (onlyBundles) console.log(outfile);
+else await import(pathToFileURL(outfile).href);

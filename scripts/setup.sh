@@ -6,6 +6,7 @@
 #   scripts/setup.sh --demo      Node.js packages and the OVN packages for the demo
 #   scripts/setup.sh --native    Node.js packages and Bun, to build the executable (for ARCH=arm64 or x64, if set)
 #   scripts/setup.sh --tools     Node.js packages and the tools for `npm run docs` and `npm run check:package`
+#   scripts/setup.sh --guest     Node.js packages and QEMU, for the kernel test in `npm run test:long`
 #   scripts/setup.sh --package   everything needed to build and test the Debian package and the Kubernetes files
 #
 # With --check as the first argument, it installs nothing and fails with a hint if a dependency is missing.
@@ -210,8 +211,8 @@ if [[ ${1-} == --check ]]; then
   shift
 fi
 mode=${1-}
-if [[ ! $mode =~ ^(--(npm|demo|native|tools|package))?$ ]]; then
-  say "unknown option $mode: expected --npm, --demo, --native, --tools or --package"
+if [[ ! $mode =~ ^(--(npm|demo|native|tools|guest|package))?$ ]]; then
+  say "unknown option $mode: expected --npm, --demo, --native, --tools, --guest or --package"
   exit 1
 fi
 
@@ -222,6 +223,7 @@ case $mode in
   --demo) install_debian_packages "${demo_needs[@]}" ;;
   --native) install_bun ;;
   --tools) for directory in tools/docs tools/package; do install_node_packages "$directory"; done ;;
+  --guest) install_debian_packages qemu-system-x86:qemu-system-x86_64 kmod:depmod ;;
   --package)
     install_bun
     install_debian_packages "${package_needs[@]}"

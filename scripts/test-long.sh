@@ -23,6 +23,7 @@ counts=(
 export OVSDB_TEST_RELEASES=${OVSDB_TEST_RELEASES:-23.03.1,25.03.0,sid,experimental}
 
 scripts/setup.sh
+scripts/setup.sh --guest
 # Select the test files that read one of these variables.
 mapfile -t files < <(printf 'env.%s\n' "${counts[@]%=*}" | grep -rlF -e 'selectReleases(' -f - --include='*.test.ts' test packages/*/test)
 mapfile -t -O "${#files[@]}" files < <(find test -name '*.long.test.ts')
