@@ -5,7 +5,7 @@ export const PROGRAM_NAME = "ovn-ic";
  * The OVN release with which the daemon is compatible. OVN's scripts parse the last word on the first line of
  * the `--version` output.
  */
-export const COMPATIBLE_OVN_VERSION = "26.03.1";
+export const COMPATIBLE_OVN_VERSION = "26.09.0";
 
 /** Formats the output of `--version`. */
 export function formatOvnIcVersion(program = PROGRAM_NAME): string {
