@@ -97,6 +97,13 @@ test("25.03.0 ignores the routes of 23.03, and this controller in the older zone
   expect(await run("attach az2/lr3 ts2 --address 169.254.101.3/24 --dry-run")).toMatchObject({ status: 2 });
   expect(await run("detach az2/lr2 ts1 --dry-run")).toMatchObject({ status: 2 });
 
+  await zones.change("az2 set NB_Global . options:ic-route-adv=false options:ovn-ic-drained=true");
+  expect(await run("az undrain az2 --dry-run")).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining(`warning: az1: ${newer}`),
+  });
+  await zones.change("az2 set NB_Global . options:ic-route-adv=true");
+
   await zones.useOvnControllerIn("az1");
   expect(await listRoutes(1)).toContain("10.0.2.0/24");
   expect(await diagnose()).toMatchObject({ problems: [] });
@@ -130,6 +137,13 @@ test("OVN's controller from sid on an IC-SB of 25.03 is a warning, and an error 
   await change(...attachCommands("az2", 4));
   expect(await lab.query("ic.sb show")).not.toContain("ts1-lr4");
   expect(await diagnose()).toMatchObject({ problems: [finding("az2", "error", cause)] });
+});
+
+test("a controller that cannot acknowledge nb_ic_cfg in an IC-SB of 25.03 confirms the conflict", async () => {
+  const { run, useOvnControllerIn } = await startZones("25.03.0", "sid", "ovn-ic-tools");
+  await useOvnControllerIn("az2");
+  const { stdout } = await run("status --probe --timeout 3");
+  expect(stdout).toMatch(isAtLeast("sid", "26.09") ? /az2 +degraded/ : /az2 +FAILED .*no column nb_ic_uuid/);
 });
 
 test("25.03 keeps its load balancer routes under this controller if ic-route-learn-lb is set in advance", async () => {

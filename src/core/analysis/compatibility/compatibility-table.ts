@@ -11,6 +11,7 @@ import {
   versionHasBehavior,
 } from "#core/deployment/releases";
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
+import type { ZoneView } from "#core/model/index";
 import { isTrue, joinKey, listAttachedRouters, nbGlobalRef, switchRef } from "#core/model/index";
 import type { Route } from "#core/schema/ic-sb";
 import { evaluateOffers, MAX_VXLAN_DATAPATH_KEYS, VXLAN_MODE_KEY } from "#core/sync/reconcilers/index";
@@ -76,22 +77,25 @@ function listAcceptedOffers({ ic }: FleetState, { view, row }: ZoneState, source
     .flatMap((route) => listRouters(route).map((router) => ({ route, router })));
 }
 
-const checkIcSbSchema: CompatibilityRule = (zone, release, { fleet, mix, listIcSbWrites }) => {
+const checkIcSbSchema: CompatibilityRule = (zone, release, { fleet, mix, listWrites }) => {
   const { schemas } = fleet.ic;
   if (!release.has("requires-nb-ic-uuid") || schemas.has("icSb", "Port_Binding", "nb_ic_uuid")) return null;
   if (mix.icVersion !== null && versionHasBehavior(mix.icVersion, "requires-nb-ic-uuid")) return null;
   const rejectsAll = release.has("writes-nb-ic-uuid-in-every-transaction");
   // The controller of any zone can create a datapath.
-  const rejected = (listIcSbWrites?.(zone) ?? []).filter(({ table, action }) =>
+  const rejected = (listWrites?.(zone, "icSb") ?? []).filter(({ table, action }) =>
     rejectsAll ? table !== "Datapath_Binding" : table === "Port_Binding" && action === "insert",
   );
+  // The acknowledgment of nb_ic_cfg is rejected like any other write.
+  const { controller } = zone.liveness;
+  const isUnresponsive = controller.state === "not-working" && controller.cause === "unresponsive";
   // The installed schemas would remove the tables and columns of RBAC.
   const convertible = fleet.ic.hasRbac ? [] : (["icNb", "icSb"] as const);
   const effect = rejectsAll
     ? "cannot publish routes, ports or gateway failovers"
     : "cannot add a transit port, and publishes no routes or gateway failovers after it has tried to";
   return {
-    harm: rejected.length > 0 ? "confirmed" : "expected",
+    harm: rejected.length > 0 || (rejectsAll && isUnresponsive) ? "confirmed" : "expected",
     text: `${describeZone(zone, release)} ${effect}, because ${describeIcSchema(fleet)} has no column nb_ic_uuid`,
     hint: `convert the IC databases to the schemas of OVN 26.03 or later, or ${RUN_OWN_CONTROLLER} in ${zone.name}`,
     fix: convertible.map((name) => convertSchemaFix(null, name, fleet.dumps[name].remote)),
@@ -161,9 +165,7 @@ const checkVxlanModeKey: CompatibilityRule = ({ name, view }, { version }) => {
   if (view === null || view.vxlanMode || hasBehavior(view, "vxlan-key-limits-datapaths")) return null;
   const switches = view.nb.Logical_Switch;
   const marked = [...switches].filter((row) => row.other_config.has(VXLAN_MODE_KEY));
-  // A transit switch has a key from the global range.
-  const used =
-    [...switches].filter((row) => !row.other_config.has("interconn-ts")).length + view.nb.Logical_Router.size;
+  const used = countLocalDatapaths(view);
   if (marked.length === 0 || used < MAX_VXLAN_DATAPATH_KEYS * REPORTED_KEY_USAGE) return null;
   const isLimited = version !== null && versionHasBehavior(version, "vxlan-key-limits-datapaths");
   return {
@@ -178,6 +180,31 @@ const checkVxlanModeKey: CompatibilityRule = ({ name, view }, { version }) => {
   };
 };
 
+/** Reports a new transit switch, or an upgrade, after which OVN's controller limits a zone that is already too large. */
+const checkNewVxlanModeKey: CompatibilityRule = (zone, release, { listWrites }) => {
+  const { view } = zone;
+  if (view === null || view.vxlanMode || release.runsOwnController || !release.has("vxlan-mode")) return null;
+  const used = countLocalDatapaths(view);
+  if (used <= MAX_VXLAN_DATAPATH_KEYS) return null;
+  const addsSwitch = listWrites?.(zone, "nb").some(
+    ({ table, action }) => table === "Logical_Switch" && action === "insert",
+  );
+  if (!addsSwitch && release.installed === undefined) return null;
+  return {
+    harm: "possible",
+    text:
+      `${describeZone(zone, release)} sets other_config:${VXLAN_MODE_KEY} on each new transit switch, which limits ` +
+      `the zone to ${MAX_VXLAN_DATAPATH_KEYS} switches and routers, but it has ${used}`,
+    hint: `remove the key from each new transit switch (IC0801), or ${RUN_OWN_CONTROLLER} in ${zone.name}`,
+  };
+};
+
+/** Omits the transit switches, whose keys are from the global range. */
+function countLocalDatapaths({ nb }: ZoneView): number {
+  const switches = [...nb.Logical_Switch].filter((row) => !row.other_config.has("interconn-ts"));
+  return switches.length + nb.Logical_Router.size;
+}
+
 const COMPATIBILITY_TABLE: Readonly<Record<string, CompatibilityRule>> = {
   "router-id": checkRouterIds,
   "ic-sb-schema": checkIcSbSchema,
@@ -185,6 +212,7 @@ const COMPATIBILITY_TABLE: Readonly<Record<string, CompatibilityRule>> = {
   "load-balancer-routes": checkLoadBalancerRoutes,
   "sequence-numbers": checkSequenceNumbers,
   "vxlan-mode-key": checkVxlanModeKey,
+  "new-vxlan-mode-key": checkNewVxlanModeKey,
 };
 
 /** Evaluates the compatibility table for each zone of the mix. */

@@ -1,4 +1,5 @@
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
+import type { DatabaseName } from "#core/model/index";
 import type { RowDescription } from "#core/sync/plan/index";
 import type { Fix } from "#core/util/problem";
 import type { ReleaseMix, ZoneRelease } from "./release-mix.ts";
@@ -32,8 +33,11 @@ export interface Incompatibility extends Required<ReleaseConflict> {
 export interface CompatibilityContext {
   readonly fleet: FleetState;
   readonly mix: ReleaseMix;
-  /** Lists the rows that a zone's controller has yet to write to IC-SB. Default: none. */
-  readonly listIcSbWrites?: (zone: ZoneState) => readonly Omit<RowDescription, "database">[];
+  /** Lists the rows that a zone's controller has yet to write to a database. Default: none. */
+  readonly listWrites?: (
+    zone: ZoneState,
+    database: DatabaseName,
+  ) => readonly Omit<RowDescription, "database">[];
 }
 
 /** An entry of the compatibility table. It returns the conflict of one zone, or null if the zone has none. */

@@ -111,7 +111,11 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   const busy = listBusyComponents(steps, work, request.awaitedControllers);
   // A drained gateway must not prevent the recovery of the IC databases either.
   const drainedUses = findDrainedGatewayUses(fleet, after, diff);
-  const conflicts = findReleaseConflicts({ current: fleet, baseline: baseline.state, after }, work.writes);
+  const conflicts = findReleaseConflicts(
+    { current: fleet, baseline: baseline.state, after },
+    work.writes,
+    request,
+  );
   return {
     steps,
     domainJoins: findDomainJoins(baseline.state, after),

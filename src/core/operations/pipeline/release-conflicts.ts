@@ -8,8 +8,10 @@ import type { Incompatibility } from "#core/analysis/compatibility/incompatibili
 import { detectReleaseMix } from "#core/analysis/compatibility/release-mix";
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
 import { withMemoization } from "#core/deployment/state/fleet-state";
+import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import type { Problem } from "#core/util/problem";
+import type { ChangeRequest } from "./change.ts";
 import type { ControllerWrite } from "./controller-writes.ts";
 
 /**
@@ -21,12 +23,13 @@ import type { ControllerWrite } from "./controller-writes.ts";
 export function findReleaseConflicts(
   { current, baseline, after }: Record<"current" | "baseline" | "after", FleetState>,
   writes: readonly ControllerWrite[],
+  { isOptional }: ChangeRequest,
 ): Record<"errors" | "warnings", Problem[]> {
   const mix = detectReleaseMix(current);
-  const listIcSbWrites = ({ name }: ZoneState) =>
-    writes.flatMap(({ zone, row }) => (zone === name && row.database === SCHEMAS.icSb.name ? row : []));
+  const listWrites = ({ name }: ZoneState, database: DatabaseName) =>
+    writes.flatMap(({ zone, row }) => (zone === name && row.database === SCHEMAS[database].name ? row : []));
   const added = subtractIncompatibilities(
-    withMemoization(after, () => findIncompatibilities({ fleet: after, mix, listIcSbWrites })),
+    withMemoization(after, () => findIncompatibilities({ fleet: after, mix, listWrites })),
     withMemoization(baseline, () => findIncompatibilities({ fleet: baseline, mix })),
   );
   const toProblem = ({ zone, text, hint }: Incompatibility) => ({
@@ -35,8 +38,11 @@ export function findReleaseConflicts(
     code: "IC0220",
     hints: [hint],
   });
+  // A change that proceeds without a zone's controller, such as a repair, also proceeds with an incompatible one.
+  const isError = (one: Incompatibility) =>
+    isHarmful(one) && isOptional?.({ zone: one.zone, kind: "controller" }) !== true;
   return {
-    errors: added.filter(isHarmful).map(toProblem),
-    warnings: added.filter(({ harm }) => harm === "possible").map(toProblem),
+    errors: added.filter(isError).map(toProblem),
+    warnings: added.filter((one) => one.harm !== "none" && !isError(one)).map(toProblem),
   };
 }

@@ -6,6 +6,8 @@ import { runChecks } from "#core/analysis/doctor/index";
 import { releaseIncompatible } from "#core/analysis/doctor/registry";
 import type { FleetDumps } from "#core/deployment/state/fleet-state";
 import { FleetState } from "#core/deployment/state/fleet-state";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { planChange } from "#core/operations/pipeline/plan-change";
 import { limitKeysAfterUpgrade, loseLearnedRoutes } from "../doctor/cases/releases.ts";
 import { FleetFixture } from "../doctor/fleet-fixture.ts";
 
@@ -70,5 +72,33 @@ test.each([
     const fixture = limitKeysAfterUpgrade(count)(new FleetFixture());
     expect(diagnose(fixture.dumps)).toEqual(findings);
     expect([plan(fixture, "24.03.9").verdict, plan(fixture, "25.03.2").verdict]).toEqual(["safe", verdict]);
+  },
+);
+
+test.each([
+  [10, 0],
+  [1100, 1],
+])(
+  "with %i switches under OVN's controller, a new transit switch and an upgrade have %i warnings",
+  async (size, count) => {
+    const switches = Array.from({ length: size }, (_, i) => ({ name: `net${i}` }));
+    const createZones = (version: string) =>
+      runOvn(version, version)
+        .set("az1.nb", "Logical_Switch", "ts1", { other_config: { "ic-vxlan_mode": undefined } })
+        .add("az1.nb", "Logical_Switch", ...switches);
+    const isAboutKey = ({ text }: { text: string }) =>
+      text.includes("ic-vxlan_mode on each new transit switch");
+    const { steps } = plan(createZones("24.03.9"), "26.03.1");
+    expect(steps.flatMap(({ problems }) => problems).filter(isAboutKey)).toHaveLength(count);
+
+    const { dumps } = createZones("26.03.1");
+    const edit: DatabaseEdit<"icNb"> = {
+      database: "icNb",
+      zone: null,
+      fill: (txn) => void txn.insert("Transit_Switch", { name: "ts2" }),
+    };
+    const { warnings } = await planChange(new FleetState(dumps), { edits: [edit] });
+    expect(warnings.filter(isAboutKey)).toHaveLength(count);
+    expect(diagnose(dumps)).toEqual([]);
   },
 );

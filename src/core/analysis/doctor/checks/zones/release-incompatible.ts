@@ -7,6 +7,7 @@ import type { PlannedRowChange } from "#core/analysis/doctor/framework/zone-dry-
 import { dryRunZone } from "#core/analysis/doctor/framework/zone-dry-run";
 import { listZoneRows } from "#core/analysis/doctor/shared/zone-liveness";
 import type { ZoneState } from "#core/deployment/state/fleet-state";
+import type { DatabaseName } from "#core/model/index";
 
 /** OVN's controller does not report its release, so only rows can make a finding an error. */
 const SEVERITY_BY_HARM = {
@@ -24,7 +25,7 @@ export const releaseIncompatible: FleetCheck = {
   title: "a zone's OVN release is incompatible with another zone, a schema or a feature",
   requires: ["icNb", "icSb"],
   find(fleet) {
-    const found = findIncompatibilities({ fleet, mix: detectReleaseMix(fleet), listIcSbWrites });
+    const found = findIncompatibilities({ fleet, mix: detectReleaseMix(fleet), listWrites });
     return found.map(({ name, zone, harm, text, hint, fix }) => {
       const state = fleet.zones.get(zone);
       return {
@@ -39,9 +40,9 @@ export const releaseIncompatible: FleetCheck = {
   },
 };
 
-function listIcSbWrites({ view }: ZoneState): PlannedRowChange[] {
+function listWrites({ view }: ZoneState, database: DatabaseName): PlannedRowChange[] {
   if (view === null) return [];
   return dryRunZone(view).changes.filter(
-    (change) => change.database === "icSb" && isSignificantChange(change) && !isOvnLeftover(view, change),
+    (change) => change.database === database && isSignificantChange(change) && !isOvnLeftover(view, change),
   );
 }
