@@ -1,11 +1,11 @@
 /** Finds an order in which the IC databases and the zones can be upgraded without a harmful mix of releases. */
 import { NEWEST_KNOWN_RELEASE } from "#core/deployment/release-table";
-import { detectSchemaRelease, getRelease } from "#core/deployment/releases";
+import { detectSchemaRelease, getRelease, supportsOption } from "#core/deployment/releases";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { listUnavailableDatabases, withMemoization } from "#core/deployment/state/fleet-state";
 import { compareNatural } from "#core/util/natural-order";
 import type { Problem } from "#core/util/problem";
-import { omitIgnoredOptions } from "../explain/index.ts";
+import { listIgnoredOptions, omitIgnoredOptions } from "../explain/index.ts";
 import { findIncompatibilities, isHarmful, subtractIncompatibilities } from "./compatibility-table.ts";
 import type { Incompatibility } from "./incompatibility.ts";
 import type { ReleaseMix } from "./release-mix.ts";
@@ -43,7 +43,7 @@ export function planUpgrade(rawFleet: FleetState, target: string): UpgradePlan {
   const evaluate = (mix: ReleaseMix) => withMemoization(fleet, () => findIncompatibilities({ fleet, mix }));
   let mix = detectReleaseMix(fleet);
   let known = evaluate(mix);
-  const unknown = listUnknowns(fleet, mix, target);
+  const unknown = [...listUnknowns(fleet, mix, target), ...describeActivatedOptions(rawFleet, target)];
   const queue = listOutdatedParts(fleet, mix, target);
   const steps: UpgradeStep[] = [];
   const blocked: UpgradeStep[] = [];
@@ -96,6 +96,18 @@ function listUnknowns(fleet: FleetState, { zones }: ReleaseMix, target: string):
     ...undetected,
     ...(isTooNew ? [`the compatibility table ends with OVN ${NEWEST_KNOWN_RELEASE}`] : []),
   ];
+}
+
+/** An option that is ignored now, such as a filter, can remove routes as soon as the controller supports it. */
+function describeActivatedOptions({ zones }: FleetState, target: string): string[] {
+  return [...zones.values()].flatMap(({ name, view }) => {
+    const activated = (view === null ? [] : listIgnoredOptions(view)).filter(({ option, table }) =>
+      supportsOption({ kind: "ovn", release: target }, option, table),
+    );
+    return [...new Set(activated.map(({ option }) => option))].map(
+      (option) => `zone ${name} ignores ${option} now (IC0511), but applies it after the upgrade`,
+    );
+  });
 }
 
 const SEVERITY_BY_HARM = {

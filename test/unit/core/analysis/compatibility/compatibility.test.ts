@@ -102,3 +102,13 @@ test.each([
     expect(diagnose(dumps)).toEqual([]);
   },
 );
+
+test("an upgrade that activates an ignored filter is not reported as safe", () => {
+  const options = { "ic-route-learn-tag-rules": "allow:red" };
+  const fixture = runOvn("25.03.0", "25.03.0").set("az1.nb", "Logical_Router_Port", "lr1-ts1", { options });
+  expect(plan(fixture, "26.03.1").verdict).toBe("safe");
+  expect(plan(fixture, "26.09.0")).toMatchObject({
+    verdict: "unknown",
+    unknown: [expect.stringContaining("zone az1 ignores ic-route-learn-tag-rules")],
+  });
+});
