@@ -18,7 +18,7 @@ export function writeNewestSchemas(): string {
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const write = (file: string, schema: object) =>
     writeFileSync(join(directory, file), JSON.stringify(schema));
-  write("ovn-nb.ovsschema", extendInstalledSchema("ovn-nb.ovsschema", nb));
+  write("ovn-nb.ovsschema", { ...extendInstalledSchema("ovn-nb.ovsschema", nb), version: nb.version });
   write("ovn-sb.ovsschema", extendInstalledSchema("ovn-sb.ovsschema", sb));
   write("ovn-ic-nb.ovsschema", icNb);
   write("ovn-ic-sb.ovsschema", icSb);

@@ -108,17 +108,15 @@ function describeIcSchema({ ic }: FleetState): string {
 }
 
 const checkTransitRouters: CompatibilityRule = (zone, release, { fleet: { ic } }) => {
-  const deletes = release.has("deletes-transit-router-datapaths");
-  if (deletes === false || zone.row === undefined) return null;
+  if (!release.has("deletes-transit-router-datapaths") || zone.row === undefined) return null;
   const routers = [...ic.icNb.Transit_Router];
   const isDeleted = routers.some(({ _uuid }) => !ic.icSbIndexes.datapathByTransitRouter.has(_uuid));
-  if (deletes ? routers.length === 0 : !isDeleted) return null;
+  if (routers.length === 0) return null;
   const names = routers.map(({ name }) => name).sort();
-  const harm = isDeleted ? "confirmed" : "expected";
   return {
-    harm: deletes ? harm : "possible",
+    harm: isDeleted ? "confirmed" : "expected",
     text:
-      `${describeZone(zone, release)} ${deletes ? "deletes" : "may delete"} the IC-SB datapath of each transit router ` +
+      `${describeZone(zone, release)} deletes the IC-SB datapath of each transit router ` +
       `(${formatNameList(names)}), because transit routers require OVN 26.03 in every zone`,
     hint: `${RUN_OWN_CONTROLLER} or OVN 26.03 or later in ${zone.name}, or use a transit switch`,
     uses: [...names, ...[...ic.icNb.Transit_Router_Port].map(({ name }) => name)],

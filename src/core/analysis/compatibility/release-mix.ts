@@ -97,7 +97,10 @@ function refineOvnRelease(view: ZoneView, version: string, advertised: readonly 
   const skipsRoutes = expected === false || listLearnedSources(view).some(lacksRouterId) ? false : expected;
   return {
     ...inferred,
-    has: (behavior) => (behavior === "skips-routes-without-router-id" ? skipsRoutes : inferred.has(behavior)),
+    has: (behavior) => {
+      if (behavior === "router-id-in-routes" && mayBeNewer) return true;
+      return behavior === "skips-routes-without-router-id" ? skipsRoutes : inferred.has(behavior);
+    },
   };
 }
 

@@ -112,3 +112,10 @@ test("an upgrade that activates an ignored filter is not reported as safe", () =
     unknown: [expect.stringContaining("zone az1 ignores ic-route-learn-tag-rules")],
   });
 });
+
+test("a zone with ovn-northd 23.03 whose routes have lr-id is compatible with 25.03.0", () => {
+  const options = { northd_internal_version: "23.03.1-20.27.0-70.6" };
+  expect(diagnose(runOvn("25.03.0", "25.03.0").set("az2.nb", "NB_Global", "az2", { options }).dumps)).toEqual(
+    [],
+  );
+});

@@ -32,8 +32,9 @@ function listSelectors({ ic, zones }: FleetState): DomainSelector[] {
   ];
 }
 
-/** The findings about rows that no router or transit switch leads to: a service monitor and a switch of the cases. */
-const OUTSIDE_ANY_DOMAIN = /^IC0208 .* backend 10\.0\.2\.5 |^IC0209 .* switch ls8:/;
+/** The findings about rows that no router or transit switch leads to: a service monitor and switches of the cases. */
+const OUTSIDE_ANY_DOMAIN =
+  /^IC0208 .* backend 10\.0\.2\.5 |^IC0209 .* switch (ls8:|net0 )|^IC0220 .* 801 switches/;
 
 const SCOPED_CASES = CASES.filter(([code]) => SCOPED_CHECKS.some((check) => check.code === code));
 
