@@ -12,13 +12,15 @@ import { sb } from "#core/schema/sb";
  * Writes the newest schemas to a directory for use by a sandbox. The IC-NB and IC-SB schemas come from this
  * project. The NB and SB schemas are created by adding any missing tables and columns to the installed
  * schemas, so that the installed northd still works.
+ *
+ * @param nbOverrides replaces the version of the NB schema, which is otherwise the installed one
  */
-export function writeNewestSchemas(): string {
+export function writeNewestSchemas(nbOverrides: { readonly version?: string } = {}): string {
   const directory = mkdtempSync(join(tmpdir(), "ovn-ic-schemas-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const write = (file: string, schema: object) =>
     writeFileSync(join(directory, file), JSON.stringify(schema));
-  write("ovn-nb.ovsschema", { ...extendInstalledSchema("ovn-nb.ovsschema", nb), version: nb.version });
+  write("ovn-nb.ovsschema", { ...extendInstalledSchema("ovn-nb.ovsschema", nb), ...nbOverrides });
   write("ovn-sb.ovsschema", extendInstalledSchema("ovn-sb.ovsschema", sb));
   write("ovn-ic-nb.ovsschema", icNb);
   write("ovn-ic-sb.ovsschema", icSb);

@@ -179,7 +179,8 @@ describe("with the newest schemas", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   });
 
   it("VXLAN mode allocates small tunnel keys", async () => {
-    const { sandbox, settled, nbctl, sbctl } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+    const schemas = writeNewestSchemas({ version: "7.19.0" });
+    const { sandbox, settled, nbctl, sbctl } = await startTwoZones({}, { schemas });
     const keys = async () => {
       const southbound = await sandbox.run("ovsdb-client", [
         "dump",
