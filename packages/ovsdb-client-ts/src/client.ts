@@ -93,6 +93,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   #replicationEnabled = true;
   #connection: Connection | null = null;
   #serverSchema: DatabaseSchema | null = null;
+  #serverSchemaJson: JsonValue = null;
   #missingFromServer: readonly string[] = [];
   #ready = false;
   #closeError: OvsdbError | null = null;
@@ -159,6 +160,11 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     if (this.#serverSchema === null)
       throw new ConnectionError(`database ${this.database}: the server's schema has not been received yet`);
     return this.#serverSchema;
+  }
+
+  /** The server's schema as it was received (RFC 7047 §3.2); null before the first connection. */
+  get serverSchemaJson(): JsonValue {
+    return this.#serverSchemaJson;
   }
 
   /**
@@ -410,6 +416,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     if (this.#connection !== connection) return;
     const schema = parseSchema(reply);
     this.#serverSchema = schema;
+    this.#serverSchemaJson = reply;
     this.#writableTables.clear();
     this.#missingFromServer =
       this.#clientSchema === null ? [] : findMissingFromServer(this.#clientSchema, schema);

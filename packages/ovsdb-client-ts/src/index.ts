@@ -39,6 +39,7 @@ export * from "./schema/atom.ts";
 export type * from "./schema/infer.ts";
 export * from "./schema/schema.ts";
 export type { Lock } from "./session/locks.ts";
+export type { DatabaseStatus } from "./session/server-check.ts";
 export { Session } from "./session/session.ts";
 export type {
   Log,
@@ -52,6 +53,7 @@ export type {
 export { onAbort } from "./support/abort.ts";
 export * from "./support/errors.ts";
 export type { WaitOptions } from "./support/wait.ts";
+export { getPeerCertificates } from "./transport/certificate-chain.ts";
 export { type ConnectOptions, fetchPeerCertificates } from "./transport/connect.ts";
 export {
   type ActiveRemote,

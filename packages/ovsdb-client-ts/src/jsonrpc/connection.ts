@@ -8,6 +8,7 @@
  * - Closing the connection rejects all pending requests and calls `closed` exactly once.
  * - Invalid input from the peer has only one possible effect: the connection closes with a ProtocolError.
  */
+import { monotonicNow } from "../support/clock.ts";
 import type { OvsdbError } from "../support/errors.ts";
 import {
   asConnectionError,
@@ -65,6 +66,9 @@ export interface RequestOptions {
 /** Maximum total length, in characters, of the outgoing replies that the peer has not read yet. */
 const MAX_REPLY_BACKLOG_CHARS = 1024 * 1024;
 
+/** The interval between the echo requests that are sent while a long message arrives. */
+const KEEPALIVE_INTERVAL_MS = 2000;
+
 interface PendingRequest {
   readonly method: string;
   readonly onResult: ((result: JsonValue) => void) | undefined;
@@ -91,6 +95,9 @@ export class Connection {
   readonly #partialMessageReaders = new Set<PartialMessageReader>();
   #lastId = 0;
   #bytesReceived = 0;
+  #progress = 0;
+  /** When the next keepalive is due; null between messages. */
+  #keepaliveAt: number | null = null;
   /** Total length of the replies that have been written to the stream but not yet flushed. */
   #replyBacklog = 0;
   #closed = false;
@@ -132,6 +139,19 @@ export class Connection {
 
   get bytesReceived(): number {
     return this.#bytesReceived;
+  }
+
+  /**
+   * A counter that increases when a reply or a part of a long message arrives. Echoes do not count, so it
+   * distinguishes a slow transfer from a server that is alive but does not reply.
+   */
+  get progress(): number {
+    return this.#progress;
+  }
+
+  /** @internal */
+  get stream(): ByteStream {
+    return this.#stream;
   }
 
   /**
@@ -216,11 +236,23 @@ export class Connection {
     try {
       this.#handlers.received?.();
       this.#framer.push(chunk);
+      if (this.#framer.hasPartialMessage) this.#onPartialMessage();
+      else this.#keepaliveAt = null;
     } catch (error) {
       // Errors from the message parser (`Framer`) do not include the remote's name, so it is added here.
       const unnamed = error instanceof ProtocolError && error.remote === null;
       this.close(unnamed ? this.#protocolError(error.reason) : asOvsdbError(error));
     }
+  }
+
+  /** The server's inactivity probe is queued behind the message, so it would expire on a slow link. */
+  #onPartialMessage(): void {
+    this.#progress++;
+    const now = monotonicNow();
+    this.#keepaliveAt ??= now + KEEPALIVE_INTERVAL_MS;
+    if (now < this.#keepaliveAt) return;
+    this.#keepaliveAt = now + KEEPALIVE_INTERVAL_MS;
+    this.request("echo", []).catch(() => {});
   }
 
   #onMessage(message: JsonValue): void {
@@ -281,6 +313,7 @@ export class Connection {
     }
     this.#pending.delete(id);
     request.dispose();
+    if (request.method !== "echo") this.#progress++;
     if (error !== undefined && error !== null) {
       const { remote } = this;
       request.reject(new RequestError(request.method, parseServerError(error), { remote }));

@@ -129,6 +129,11 @@ export class Framer {
     this.#maxDepth = options.maxDepth ?? 1000;
   }
 
+  /** Whether a message has begun and is not complete yet. */
+  get hasPartialMessage(): boolean {
+    return this.#depth > 0;
+  }
+
   /**
    * Consumes a chunk of the stream and calls `onMessage` for each message that is now complete.
    *

@@ -26,6 +26,7 @@ export interface ServerRequirements {
   readonly database: string;
   readonly leaderOnly: boolean;
   readonly allowRelays: boolean;
+  readonly allowDisconnected?: boolean;
   readonly clusterId: string | null;
   /**
    * The highest log index seen so far, keyed by cluster ID. A server has stale data if its own log index is
@@ -82,7 +83,7 @@ function findRejectionReason(status: DatabaseStatus, requirements: ServerRequire
   // A lock taken on a relay is local to that relay and has no effect on the upstream server.
   if (status.model === "relay" && !requirements.allowRelays)
     return "relay database server cannot be a leader";
-  if (!status.connected) {
+  if (!status.connected && !requirements.allowDisconnected) {
     const what =
       status.model === "relay" ? "relay is not connected to its source" : "storage is not connected";
     return `database ${status.name}: ${what}`;
@@ -92,7 +93,8 @@ function findRejectionReason(status: DatabaseStatus, requirements: ServerRequire
 
 function findClusterRejectionReason(status: DatabaseStatus, requirements: ServerRequirements): string | null {
   if (status.schema === null) return "clustered database server has not yet joined cluster";
-  if (!status.connected) return "clustered database server is disconnected from cluster";
+  if (!status.connected && !requirements.allowDisconnected)
+    return "clustered database server is disconnected from cluster";
   if (requirements.leaderOnly && !status.leader) return "clustered database server is not cluster leader";
   const seen = requirements.minIndexes.get(status.cid ?? "");
   if (seen !== undefined && status.index !== null && status.index < seen) {

@@ -62,6 +62,7 @@ export class Session {
   readonly #closed = deferred<void>();
   readonly #leaderOnly: boolean;
   readonly #allowRelays: boolean;
+  readonly #allowDisconnected: boolean;
   readonly #clusterId: string | null;
   readonly #customCheck: SessionOptions["checkServer"];
   readonly #log: Log;
@@ -69,6 +70,7 @@ export class Session {
   readonly #locks = new LockManager();
   readonly #participants = new Set<SessionParticipant>();
   readonly #listeners = new Set<(state: SessionState) => void>();
+  readonly #statusListeners = new Set<(status: DatabaseStatus | null) => void>();
   /** The highest log index seen on any server, keyed by cluster ID. */
   readonly #minIndexes = new Map<string, number | bigint>();
   #state: SessionState = "void";
@@ -93,6 +95,7 @@ export class Session {
     this.database = options.database;
     this.#leaderOnly = options.leaderOnly ?? true;
     this.#allowRelays = options.allowRelays ?? !this.#leaderOnly;
+    this.#allowDisconnected = options.allowDisconnected ?? false;
     this.#clusterId = options.clusterId ?? null;
     this.#customCheck = options.checkServer;
     this.#log = options.log ?? (() => {});
@@ -143,6 +146,11 @@ export class Session {
    */
   get model(): string | null {
     return this.#status?.model ?? null;
+  }
+
+  /** The database's row in the current server's `_Server` database (ovsdb-server(5)), or null without one. */
+  get status(): DatabaseStatus | null {
+    return this.#status;
   }
 
   /** Starts connecting. Later calls have no effect. */
@@ -260,6 +268,17 @@ export class Session {
     return () => this.#listeners.delete(listener);
   }
 
+  /**
+   * Calls a listener with each status that a server reports for the database, even if the server is then rejected.
+   * The status is null if the server lacks the database. Returns a function that unsubscribes.
+   *
+   * @example session.onStatusChange((status) => console.log(status?.leader));
+   */
+  onStatusChange(listener: (status: DatabaseStatus | null) => void): () => void {
+    this.#statusListeners.add(listener);
+    return () => this.#statusListeners.delete(listener);
+  }
+
   /** Closes the session and its connection. */
   close(): Promise<void> {
     return this.#jsonrpc.close(new ConnectionError("session is closed", { remote: this.remote }));
@@ -284,10 +303,14 @@ export class Session {
   }
 
   #checkServer(rows: readonly DatabaseStatus[]): void {
+    notifyListeners(this.#statusListeners, rows.find(({ name }) => name === this.database) ?? null);
+    // A listener may have closed the session.
+    if (this.#connection === null) return;
     const checkResult = checkServer(rows, {
       database: this.database,
       leaderOnly: this.#leaderOnly,
       allowRelays: this.#allowRelays,
+      allowDisconnected: this.#allowDisconnected,
       clusterId: this.#clusterId,
       minIndexes: this.#minIndexes,
     });

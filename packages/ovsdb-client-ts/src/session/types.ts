@@ -27,6 +27,11 @@ export interface SessionOptions {
   leaderOnly?: boolean;
   /** Allows connections to relay servers. Default `!leaderOnly`. */
   allowRelays?: boolean;
+  /**
+   * Allows connections to a cluster member without quorum, and to a relay without its source. Their rows can be out
+   * of date, so use this option only to observe a server's `status`. Default false.
+   */
+  allowDisconnected?: boolean;
   /** Try the remotes in random order. Default true. */
   shuffle?: boolean;
   /** Accept only servers of the cluster with this ID (`cid` in `_Server.Database`). */
