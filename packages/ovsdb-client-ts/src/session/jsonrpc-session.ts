@@ -232,7 +232,8 @@ export class JsonrpcSession {
     const attempt = new AbortController();
     this.#attempt = attempt;
     const notice = (text: string) => this.#log("info", "stream_ssl", text);
-    connect(remote, { tls: this.#options.tls, signal: attempt.signal, notice }).then(
+    const { tls, commands } = this.#options;
+    connect(remote, { tls, commands, signal: attempt.signal, notice }).then(
       (stream) => {
         if (attempt.signal.aborted) stream.destroy();
         else this.#onConnected(stream, name);

@@ -1,6 +1,7 @@
 import type { Connection, RequestOptions } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { OvsdbError } from "../support/errors.ts";
+import type { RemoteCommands } from "../transport/command.ts";
 import type { TlsOptions } from "../transport/tls.ts";
 
 export type LogLevel = "debug" | "info" | "warn";
@@ -60,6 +61,11 @@ export interface SessionOptions {
    */
   connectTimeout?: number;
   tls?: TlsOptions;
+  /**
+   * The commands of `command:NAME` remotes. Each connection runs its command without a shell or a terminal, and
+   * uses the command's standard input and output. The command ends with the connection or with this process.
+   */
+  commands?: RemoteCommands;
   /**
    * If false, each remote is tried once, and the session closes with a ConnectionError if all fail. Default
    * true.

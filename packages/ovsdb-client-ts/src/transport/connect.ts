@@ -1,4 +1,4 @@
-/** Opens the byte stream to an active remote: a unix socket, TCP, or TLS over TCP. */
+/** Opens the byte stream to an active remote: a unix socket, TCP, TLS over TCP, or a command. */
 
 import { Buffer } from "node:buffer";
 import type { X509Certificate } from "node:crypto";
@@ -16,6 +16,7 @@ import type { SocketAddress } from "./bun-socket.ts";
 import type { ByteStream } from "./byte-stream.ts";
 import { closeStream } from "./byte-stream.ts";
 import { getPeerCertificateChain } from "./certificate-chain.ts";
+import type { RemoteCommands } from "./command.ts";
 import type { ActiveRemote } from "./remote.ts";
 import { formatRemote, parseRemote } from "./remote.ts";
 import {
@@ -35,6 +36,8 @@ import {
 
 export interface ConnectOptions {
   tls?: TlsOptions;
+  /** The commands of `command:NAME` remotes. */
+  commands?: RemoteCommands;
   /** Cancels the attempt; the promise is rejected with `signal.reason`. */
   signal?: AbortSignal;
   /** Receives informational messages, such as "successfully bootstrapped CA cert to …". */
@@ -66,6 +69,8 @@ export async function connect(remote: ActiveRemote, options: ConnectOptions = {}
 }
 
 async function openStream(remote: ActiveRemote, options: ConnectOptions): Promise<ByteStream> {
+  if (remote.method === "command")
+    return (await import("./command.ts")).connectCommand(remote.name, options.commands);
   if (remote.method === "unix") return connectUnix(remote.path, formatRemote(remote), options.signal);
   if (remote.method === "tcp") {
     const { host, port } = remote;

@@ -9,6 +9,7 @@ const DEFAULT_PORT = 6640;
 
 /** An active remote, for which the client initiates the connection. */
 export type ActiveRemote =
+  | { readonly method: "command"; readonly name: string }
   | { readonly method: "unix"; readonly path: string }
   | { readonly method: "tcp" | "ssl"; readonly host: string; readonly port: number };
 
@@ -27,7 +28,7 @@ const REMOTE_SYNTAX =
 
 /**
  * Parses a remote. The host is an IPv4 address, a bracketed IPv6 address with optional `%SCOPE`, or a DNS
- * name. The port defaults to 6640.
+ * name. The port defaults to 6640. `command:NAME` is an extension that refers to the `commands` option.
  *
  * @throws ConnectionError for an invalid remote.
  * @example
@@ -38,6 +39,9 @@ export function parseRemote(text: string): Remote {
   const method = text.slice(0, colon);
   const rest = text.slice(colon + 1);
   switch (method) {
+    case "command":
+      if (colon < 0 || rest === "") throwInvalidRemote(text, "the name is missing");
+      return { method, name: rest };
     case "unix":
     case "punix":
       if (rest === "") throwInvalidRemote(text, "the path is missing", "No such file or directory");
@@ -77,6 +81,8 @@ export function parseRemotes(remotes: string | readonly string[]): Remote[] {
  */
 export function formatRemote(remote: Remote): string {
   switch (remote.method) {
+    case "command":
+      return `command:${remote.name}`;
     case "unix":
     case "punix":
       return `${remote.method}:${remote.path}`;
