@@ -75,8 +75,8 @@ async function startInstance(sandbox: Sandbox, options: Partial<ControllerConfig
         await sync();
       }
     },
-    /** Sends one challenge, and returns whether it was answered. */
-    async responds(database: "sb" | "icSb") {
+    /** Sends one challenge, and returns whether it was answered within the given number of checks. */
+    async responds(database: "sb" | "icSb", checks = 0) {
       const locks: ChallengeLocks = database === "sb" ? SB_CHALLENGE_LOCKS : getIcSbChallengeLocks("az1");
       await sync();
       const session = new Session({
@@ -93,6 +93,7 @@ async function startInstance(sandbox: Sandbox, options: Partial<ControllerConfig
       await request.steal();
       await request.release();
       await sync();
+      await this.runChecks(checks);
       await session.request("echo", []);
       const result = responded;
       await session.close();
@@ -128,6 +129,18 @@ it("responds and publishes nothing while it works, and leaves `paused` until a s
   first.controller.resume();
   await first.controller.waitUntil(() => first.controller.state === "standby", deadline());
   expect(first.controller.checkReadiness()).toBeNull();
+});
+
+it("responds in IC-SB although the connection of its dead predecessor is still open", async () => {
+  const sandbox = await startZone();
+  const dead = await startProxiedInstance(sandbox);
+  expect(await dead.responds("icSb")).toBe(true);
+  for (const name of DATABASE_NAMES) dead.proxies[name].stall();
+  dead.proxies.sb.cut();
+  const successor = await startInstance(sandbox);
+  await successor.waitUntilSettled();
+  // Each challenge returns the request lock to the dead connection.
+  for (let i = 0; i < 2; i++) expect(await successor.responds("icSb", 1)).toBe(true);
 });
 
 it("publishes a long outage once, and nothing for a short one", async () => {

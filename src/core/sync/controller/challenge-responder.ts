@@ -1,5 +1,5 @@
 /** Responds to liveness challenges. `src/core/model/liveness-protocol.ts` describes the protocol. */
-import type { Lock, Session } from "ovsdb-client-ts";
+import type { Connection, Lock, Session } from "ovsdb-client-ts";
 import type { ChallengeLocks } from "#core/model/liveness-protocol";
 
 /** Responds to the challenges on one connection. It sends nothing while there is no challenge. */
@@ -12,6 +12,9 @@ export class ChallengeResponder {
     readonly unsubscribe: () => void;
   } | null = null;
   #isPreparing = false;
+  /** The connection on which this responder reached the head of the queue, and so regains the lock after a theft. */
+  #grantedOn: Connection | null = null;
+  #overtaking: "idle" | "checking" | "stealing" = "idle";
 
   /**
    * @param prepare awaited before each response; must not reject. Challenges that arrive meanwhile share the
@@ -28,11 +31,37 @@ export class ChallengeResponder {
     this.#current?.unsubscribe();
     void this.#current?.request.release();
     this.#current = null;
+    this.#grantedOn = null;
     if (locks === null) return;
     const request = this.#session.lock(locks.request);
-    const unsubscribe = request.onChange((held) => held && void this.#respond());
+    const unsubscribe = request.onChange((held) => {
+      if (!held) return;
+      if (this.#overtaking !== "stealing") this.#grantedOn = this.#session.connection;
+      void this.#respond();
+    });
     this.#current = { request, responses: locks.responses, unsubscribe };
     request.request();
+  }
+
+  /**
+   * Steals the request lock if this responder is queued behind another client, whose host may have died. That
+   * client regains the lock with each challenge, so call this periodically. A live responder at the head of the
+   * queue does not steal the lock back. Never rejects.
+   */
+  async overtakeHolder(): Promise<void> {
+    const { connection } = this.#session;
+    const isQueued = () => this.#current?.request.held === false && this.#grantedOn !== connection;
+    if (connection === null || this.#overtaking !== "idle" || !isQueued()) return;
+    try {
+      // The reply to the lock request may still be in transit.
+      this.#overtaking = "checking";
+      await connection.request("echo", []);
+      this.#overtaking = "stealing";
+      if (isQueued()) await this.#current?.request.steal();
+    } catch {
+      // The lock is requested again on the next connection.
+    }
+    this.#overtaking = "idle";
   }
 
   async #respond(): Promise<void> {

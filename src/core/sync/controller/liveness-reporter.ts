@@ -96,7 +96,7 @@ export class LivenessReporter {
     return this.#publisher.isWriting;
   }
 
-  /** Starts the periodic checks, which send nothing. */
+  /** Starts the periodic checks, which normally send nothing. */
   start(): void {
     this.#certificate?.reload();
     this.#timer ??= setInterval(() => this.#check(), CHECK_INTERVAL_MS).unref();
@@ -159,6 +159,8 @@ export class LivenessReporter {
     this.#isLoadingSlowly = isOnlyLoading(problems);
     for (const key of new Set(problems.filter(({ kind }) => kind !== "loading").map(({ key }) => key)))
       this.#track(key).checks++;
+    // In SB, a previous instance has lost the request lock together with the zone lock.
+    void this.#icSbResponder.overtakeHolder();
     this.update();
   }
 
