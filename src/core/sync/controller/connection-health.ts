@@ -47,7 +47,7 @@ export class ConnectionHealth {
    * Updates the counts.
    *
    * @param isUsable whether the replica is complete and contains the expected database
-   * @param sendEcho whether to send an echo request, which the server must answer before the next check.
+   * @param sendEcho whether to send an echo request, which fails each check until the server responds.
    * Inactivity probes need 10 seconds by default, and are disabled on Unix sockets.
    */
   check(isUsable: boolean, sendEcho: boolean): void {
@@ -58,7 +58,9 @@ export class ConnectionHealth {
     this.#isSilent = this.#isEchoPending && bytesReceived === this.#bytesReceived;
     this.#bytesReceived = bytesReceived;
     const hasFailed = !client.connected || this.#isSilent;
-    this.#passedChecks = !hasFailed && isUsable ? this.#passedChecks + 1 : 0;
+    // The reply of a distant server can miss one check.
+    if (!client.connected || !isUsable || (hasFailed && this.#failedChecks > 0)) this.#passedChecks = 0;
+    else if (!hasFailed) this.#passedChecks++;
     if (hasFailed) this.#failedChecks++;
     else if (isUsable) this.#failedChecks = 0;
 

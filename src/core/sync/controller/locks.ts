@@ -104,7 +104,8 @@ export class ControllerLocks {
     } else if (isRestricted || (!this.zoneLock.held && (isActive || this.#connections.sb.replica.complete))) {
       this.cancelGracePeriod();
       void this.#icLock.release();
-    } else this.#graceTimer ??= setTimeout(() => void this.#icLock.release(), IC_LOCK_GRACE_MS).unref();
+    } else if (this.#connections.icSb.client.session.connected)
+      this.#graceTimer ??= setTimeout(() => void this.#icLock.release(), IC_LOCK_GRACE_MS).unref();
   }
 
   cancelGracePeriod(): void {

@@ -15,6 +15,11 @@ const LEASE_DURATION_MS = 1000;
  * transactions of ovn-northd, and the writes to NB would otherwise wait for it once a second.
  */
 const RENEWAL_AGE_MS = 250;
+/**
+ * The number of consecutive late replies that permit one write. After one late reply, the process may have been
+ * suspended. Another one shows that the connection is still open, and that SB is too distant for a lease.
+ */
+const MAX_LATE_REPLIES = 2;
 
 export class ZoneLockLease {
   readonly #session: Session;
@@ -32,10 +37,10 @@ export class ZoneLockLease {
 
   /** Checks whether the lock is held. Waits for an echo only if the lease has expired. */
   async isHeld(): Promise<boolean> {
-    while (this.#lock.held) {
+    for (let replies = 0; this.#lock.held; replies++) {
       const remainingMs = this.#expiresAt - performance.now();
       if (remainingMs < LEASE_DURATION_MS - RENEWAL_AGE_MS) this.#renewal ??= this.#renew();
-      if (remainingMs > 0) return true;
+      if (remainingMs > 0 || replies === MAX_LATE_REPLIES) return true;
       if (!(await this.#renewal)) return false;
     }
     return false;
