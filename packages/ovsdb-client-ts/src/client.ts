@@ -392,6 +392,8 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
       up: (connection) => {
         this.#connection = connection;
         const onSchemaReply = (reply: JsonValue) => this.#onSchemaReply(connection, reply);
+        const { handshakeSchema } = this.session;
+        if (handshakeSchema !== null) return onSchemaReply(handshakeSchema);
         // On an error or invalid reply, reconnect and request the schema again.
         connection
           .request("get_schema", [this.database], { onResult: onSchemaReply })

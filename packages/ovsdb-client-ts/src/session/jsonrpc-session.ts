@@ -2,18 +2,21 @@
  * Maintains a JSON-RPC connection to one of several remotes. The `Reconnect` state machine decides when to
  * connect, probe and disconnect, and this class performs those actions.
  *
- * Invariant: each call to the `connected` handler is followed by a call to the `ended` handler. After a
- * failed connection attempt, only `ended` is called. Once `ended` has been called with `final` set, no
+ * Attempts overlap as in RFC 8305: a slow attempt continues while the next remote is tried. The caller checks each
+ * new connection, and calls `select` or `reject`.
+ *
+ * Invariants: no attempt is pending while a connection is selected. `ended` is called for each failed attempt and
+ * for the selected connection, but not for cancelled attempts. Once `ended` has been called with `final` set, no
  * handler is called again.
  */
 import { setImmediate } from "node:timers";
 import { checkEchoReply } from "../jsonrpc/check-reply.ts";
+import type { ConnectionHandlers } from "../jsonrpc/connection.ts";
 import { Connection } from "../jsonrpc/connection.ts";
-import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
-import { stringifyJson } from "../jsonrpc/json.ts";
+import type { JsonValue } from "../jsonrpc/json.ts";
 import { monotonicNow, startTimer } from "../support/clock.ts";
 import type { OvsdbError } from "../support/errors.ts";
-import { asConnectionError, ConnectionError } from "../support/errors.ts";
+import { asConnectionError, ConnectionError, UnsuitableServerError } from "../support/errors.ts";
 import type { ByteStream } from "../transport/byte-stream.ts";
 import { connect } from "../transport/connect.ts";
 import type { Listener } from "../transport/listen.ts";
@@ -21,19 +24,23 @@ import { listen } from "../transport/listen.ts";
 import type { ActiveRemote, PassiveRemote, Remote } from "../transport/remote.ts";
 import { formatRemote, isPassive, parseRemotes } from "../transport/remote.ts";
 import { END_OF_FILE } from "../transport/socket-errors.ts";
-import { Reconnect } from "./reconnect.ts";
+import { Attempt } from "./attempt.ts";
+import { createMessageLogger } from "./message-logger.ts";
+import { clampProbeInterval, Reconnect } from "./reconnect.ts";
+import { RemoteQueue } from "./remote-queue.ts";
 import type { Log, LogModule, SessionOptions } from "./types.ts";
 
 /** Default inactivity probe interval. Unix sockets need no probe because the kernel detects a dead peer. */
 const DEFAULT_PROBE_INTERVAL_MS = 5000;
 
+/** Called in stream order for each notification on a connection. */
+export type NotificationHandler = (method: string, params: readonly JsonValue[]) => void;
+
 export interface JsonrpcSessionHandlers {
-  /** Called when the session starts a connection attempt or starts listening. */
-  attemptStarted(how: "connecting" | "listening"): void;
+  /** Called when the session starts or resumes waiting for a server. */
+  waiting(state: "connecting" | "listening" | "checking"): void;
   /** Called with a new connection before anything is sent on it. */
-  connected(connection: Connection): void;
-  /** Called in stream order for each notification on the current connection. */
-  notification(method: string, params: readonly JsonValue[]): void;
+  connected(connection: Connection): NotificationHandler;
   /** Called when a connection or connection attempt ends. If `final` is true, the session will not retry. */
   ended(error: OvsdbError, final: boolean): void;
 }
@@ -47,19 +54,23 @@ export class JsonrpcSession {
   readonly #options: JsonrpcSessionOptions;
   readonly #handlers: JsonrpcSessionHandlers;
   readonly #log: Log;
-  #remotes: readonly Remote[];
+  #remotes: ReadonlyMap<string, Remote>;
+  readonly #queue = new RemoteQueue();
   readonly #reconnect: Reconnect;
-  readonly #failures: ConnectionError[] = [];
+  /** Without `retry`, the last error of each remote since a server was approved. */
+  readonly #failures = new Map<string, ConnectionError>();
+  /** The remotes whose last attempt has ended. */
+  readonly #exhausted = new Set<string>();
+  readonly #pending = new Set<Attempt>();
+  #selected: Attempt | null = null;
   #retry: boolean;
   #probeInterval: number | null;
-  #nextRemote = 0;
   #remote: string | null = null;
-  #attempt: AbortController | null = null;
   #listener: Listener | null = null;
-  #connection: Connection | null = null;
   #closed = false;
   #forceReconnectReason = "";
-  #approved = false;
+  /** Whether new attempts are logged only at debug level, because the backoff has reached its maximum. */
+  #isQuiet = false;
   #cancelTimer: (() => void) | undefined;
 
   /** @throws ConnectionError for an invalid remote. */
@@ -72,11 +83,11 @@ export class JsonrpcSession {
     this.#probeInterval = options.probeInterval ?? null;
     this.#reconnect = new Reconnect({
       backoff: options.backoff,
-      remotes: this.#remotes.length,
-      maxTries: this.#retry ? null : this.#remotes.length,
-      connectTimeout: options.connectTimeout,
-      passive: this.#remotes.some(isPassive),
+      queue: this.#queue,
+      attemptDelay: options.attemptDelay,
+      passive: [...this.#remotes.values()].some(isPassive),
     });
+    this.#queue.reset([...this.#remotes.keys()]);
   }
 
   /**
@@ -92,16 +103,33 @@ export class JsonrpcSession {
     this.#step();
   }
 
+  /** Makes a new connection the current one, and cancels the other attempts. */
+  select(connection: Connection): void {
+    const attempt = this.#findAttempt(connection);
+    if (attempt === undefined || !this.#pending.delete(attempt)) return;
+    const others = [...this.#pending];
+    this.#cancel(others);
+    this.#queue.select(
+      attempt.remote,
+      others.map(({ remote }) => remote),
+    );
+    this.#selected = attempt;
+    this.#remote = connection.remote;
+    this.#reconnect.setProbeInterval(this.#getProbeInterval(attempt));
+    this.#reconnect.connected(monotonicNow());
+    this.#step();
+  }
+
   /**
    * Marks the connected server as suitable for this session, and clears the errors recorded for earlier
    * connection attempts.
    */
   approve(): void {
-    this.#failures.length = 0;
+    this.#failures.clear();
     this.#reconnect.approve();
-    if (this.#approved) return;
-    if (this.#isLoggingSuppressed) this.#log("info", "reconnect", `${this.#remote}: connected`);
-    this.#approved = true;
+    if (this.#selected?.isQuiet !== true) return;
+    this.#log("info", "reconnect", `${this.#remote}: connected`);
+    this.#selected.isQuiet = false;
   }
 
   /**
@@ -112,24 +140,34 @@ export class JsonrpcSession {
     this.#reconnect.inUse();
   }
 
-  /** True if the backoff has reached its maximum, so connection attempts are logged only at debug level. */
-  get #isLoggingSuppressed(): boolean {
-    return this.#reconnect.isAtMaxBackoff && !this.#approved;
-  }
-
-  /** Logs a message about a connection attempt: at info level, or at debug level after repeated failures. */
-  logAttempt(module: LogModule, text: string): void {
-    this.#log(this.#isLoggingSuppressed ? "debug" : "info", module, text);
-  }
-
-  /** Closes the current connection with an error and moves to the next remote. */
-  drop(error: OvsdbError): void {
+  /** Closes the connection to an unsuitable server and moves to the next remote. */
+  reject(connection: Connection, reason: string): void {
+    const attempt = this.#findAttempt(connection);
+    if (attempt === undefined) return;
+    const { remote } = connection;
+    this.#logAttempt(attempt, "ovsdb_cs", `${reason}; trying another server`);
     this.#reconnect.allowImmediateReconnect(monotonicNow());
-    this.#connection?.close(error);
+    connection.close(new UnsuitableServerError(`${remote}: ${reason}`, { remote, reason }));
+  }
+
+  get #attempts(): Attempt[] {
+    return this.#selected === null ? [...this.#pending] : [this.#selected];
+  }
+
+  #findAttempt(connection: Connection): Attempt | undefined {
+    return this.#attempts.find((attempt) => attempt.connection === connection);
+  }
+
+  #logAttempt({ isQuiet, connection, remote }: Attempt, module: LogModule, text: string): void {
+    this.#log(isQuiet ? "debug" : "info", module, `${connection?.remote ?? remote}: ${text}`);
   }
 
   /** Aborts any current connection or connection attempt, and moves to the next remote. */
   forceReconnect(reason: string): void {
+    if (this.#selected === null) {
+      for (const attempt of [...this.#pending]) this.#abort(attempt, reason);
+      return;
+    }
     this.#forceReconnectReason = reason;
     this.#reconnect.forceReconnect(monotonicNow());
     this.#step();
@@ -141,8 +179,9 @@ export class JsonrpcSession {
    */
   setRetry(retry: boolean): void {
     this.#retry = retry;
-    this.#failures.length = 0;
-    this.#reconnect.setTries(retry ? null : this.#remotes.length);
+    this.#failures.clear();
+    this.#exhausted.clear();
+    for (const attempt of this.#attempts) attempt.isLast = false;
   }
 
   /**
@@ -150,24 +189,25 @@ export class JsonrpcSession {
    */
   setRemotes(texts: string | readonly string[]): void {
     const remotes = this.#parseAndShuffleRemotes(texts);
-    const names = new Set(remotes.map(formatRemote));
-    const known = new Set(this.#remotes.map(formatRemote));
-    if (names.size === known.size && [...names].every((name) => known.has(name))) return;
+    const names = [...remotes.keys()];
+    if (remotes.size === this.#remotes.size && names.every((name) => this.#remotes.has(name))) return;
     this.#remotes = remotes;
-    this.#nextRemote = 0;
-    this.#failures.length = 0;
+    this.#queue.reset(names);
+    this.#isQuiet = false;
+    this.setRetry(this.#retry);
     void this.#listener?.close();
     this.#listener = null;
-    if (!this.#retry) this.#reconnect.setTries(remotes.length);
-    this.#reconnect.setRemotes(remotes.length, remotes.some(isPassive), monotonicNow());
-    if (this.#remote === null || !names.has(this.#remote)) this.forceReconnect("remotes changed");
-    else this.#step();
+    this.#reconnect.setRemotes([...remotes.values()].some(isPassive), monotonicNow());
+    const [removed, ...alsoRemoved] = this.#attempts.filter(({ remote }) => !remotes.has(remote));
+    this.#cancel(alsoRemoved);
+    if (removed !== undefined) this.#abort(removed, "remotes changed");
+    this.#step();
   }
 
   /**
    * @throws ConnectionError if a remote is invalid, or if a passive remote is combined with other remotes.
    */
-  #parseAndShuffleRemotes(texts: string | readonly string[]): readonly Remote[] {
+  #parseAndShuffleRemotes(texts: string | readonly string[]): ReadonlyMap<string, Remote> {
     const remotes = parseRemotes(texts);
     const passive = remotes.find(isPassive);
     if (passive !== undefined && remotes.length > 1) {
@@ -176,7 +216,8 @@ export class JsonrpcSession {
         remote: text,
       });
     }
-    return (this.#options.shuffle ?? true) ? shuffled(remotes) : remotes;
+    const ordered = (this.#options.shuffle ?? true) ? shuffled(remotes) : remotes;
+    return new Map(ordered.map((remote) => [formatRemote(remote), remote]));
   }
 
   setProbeInterval(milliseconds: number): void {
@@ -189,9 +230,8 @@ export class JsonrpcSession {
   async close(error: OvsdbError): Promise<void> {
     if (this.#closed) return;
     this.#reconnect.disable(monotonicNow());
-    this.#attempt?.abort();
-    if (this.#connection === null) this.#finish(error);
-    else this.#connection.close(error);
+    if (this.#selected === null) this.#finish(error);
+    else this.#selected.connection?.close(error);
     await this.#listener?.close();
   }
 
@@ -200,7 +240,10 @@ export class JsonrpcSession {
    * next deadline.
    */
   #step(): void {
-    this.#cancelTimer?.();
+    for (const attempt of [...this.#pending]) {
+      if (monotonicNow() < this.#getDeadline(attempt)) continue;
+      this.#abort(attempt, attempt.connection === null ? "Connection timed out" : "server is not responding");
+    }
     for (;;) {
       const action = this.#reconnect.run(monotonicNow());
       if (action === null) break;
@@ -208,153 +251,160 @@ export class JsonrpcSession {
       else if (action === "probe") this.#probe();
       else this.#disconnect();
     }
-    const deadline = this.#reconnect.deadline();
-    if (deadline === null) return;
+    this.#cancelTimer?.();
+    let deadline = this.#reconnect.deadline() ?? Infinity;
+    for (const attempt of this.#pending) deadline = Math.min(deadline, this.#getDeadline(attempt));
+    if (deadline === Infinity) return;
     // If the event loop was blocked, unread input may be waiting. Use setImmediate so that the input is read
     // before the inactivity check runs.
     const onTimer = () => setImmediate(() => this.#step());
     this.#cancelTimer = startTimer(Math.max(0, deadline - monotonicNow()), onTimer);
   }
 
+  #getDeadline(attempt: Attempt): number {
+    return attempt.deadline(this.#options.connectTimeout, this.#getProbeInterval(attempt));
+  }
+
+  #getProbeInterval({ remote }: Attempt): number {
+    const method = this.#remotes.get(remote)?.method;
+    const isUnix = method === "unix" || method === "punix";
+    return clampProbeInterval(this.#probeInterval ?? (isUnix ? 0 : DEFAULT_PROBE_INTERVAL_MS));
+  }
+
   #startAttempt(): void {
-    const remote = this.#remotes[this.#nextRemote++ % this.#remotes.length];
+    const name = this.#queue.take((remote) => this.#needsAttempt(remote)) ?? "";
+    const remote = this.#remotes.get(name);
+    this.#reconnect.connecting(monotonicNow());
     if (remote === undefined) return;
-    this.#remote = formatRemote(remote);
-    const isUnix = remote.method === "unix" || remote.method === "punix";
-    this.#reconnect.setProbeInterval(this.#probeInterval ?? (isUnix ? 0 : DEFAULT_PROBE_INTERVAL_MS));
-    if (isPassive(remote)) this.#listen(remote, this.#remote);
-    else this.#connect(remote, this.#remote);
+    this.#remote = name;
+    if (isPassive(remote)) this.#listen(remote, name);
+    else this.#connect(remote, name);
+  }
+
+  #needsAttempt(remote: string): boolean {
+    const pending = [...this.#pending];
+    const [first, second] = pending.filter((attempt) => attempt.remote === remote);
+    // TCP retransmits at growing intervals, so a second attempt detects a repaired network sooner.
+    if (first !== undefined)
+      return this.#retry && second === undefined && first.connection === null && first.isSlow;
+    if (!this.#exhausted.has(remote)) return true;
+    // If the attempt that hangs leads to a failed leader, one of the followers is about to replace it.
+    return (
+      this.#failures.get(remote) instanceof UnsuitableServerError && pending.some(({ isSlow }) => isSlow)
+    );
+  }
+
+  #addAttempt(remote: string): Attempt {
+    const attempt = new Attempt(remote, { isQuiet: this.#isQuiet, isLast: !this.#retry });
+    this.#pending.add(attempt);
+    return attempt;
   }
 
   #connect(remote: ActiveRemote, name: string): void {
-    this.#reconnect.connecting(monotonicNow());
-    this.logAttempt("reconnect", `${name}: connecting...`);
-    const attempt = new AbortController();
-    this.#attempt = attempt;
+    const attempt = this.#addAttempt(name);
+    this.#logAttempt(attempt, "reconnect", "connecting...");
     const notice = (text: string) => this.#log("info", "stream_ssl", text);
     const { tls, commands } = this.#options;
     connect(remote, { tls, commands, signal: attempt.signal, notice }).then(
       (stream) => {
         if (attempt.signal.aborted) stream.destroy();
-        else this.#onConnected(stream, name);
+        else this.#onConnected(attempt, stream, name);
       },
-      (error) => {
-        if (!attempt.signal.aborted) this.#onFailure(error, "connection attempt failed");
-      },
+      (error) => this.#onFailure(attempt, error, "connection attempt failed"),
     );
-    this.#handlers.attemptStarted("connecting");
+    this.#handlers.waiting("connecting");
   }
 
   #listen(remote: PassiveRemote, name: string): void {
     this.#reconnect.listening(monotonicNow());
-    this.#handlers.attemptStarted("listening");
+    this.#handlers.waiting("listening");
     if (this.#listener !== null || this.#closed) return;
     this.#log("info", "reconnect", `${name}: listening...`);
     const handlers = {
-      accepted: (stream: ByteStream, peer: string) => this.#onAccepted(stream, peer),
+      accepted: (stream: ByteStream, peer: string) => this.#onAccepted(name, stream, peer),
       refused: (error: ConnectionError) => this.#log("warn", "stream_ssl", error.message),
     };
     listen(remote, { tls: this.#options.tls }, handlers).then(
       (listener) => {
-        if (this.#closed || !this.#remotes.includes(remote)) void listener.close();
+        if (this.#closed || this.#remotes.get(name) !== remote) void listener.close();
         else this.#listener = listener;
       },
-      (error) => this.#onFailure(error, "error listening for connections"),
+      (error) => {
+        if (this.#closed || this.#remotes.get(name) !== remote) return;
+        this.#onFailure(this.#addAttempt(name), error, "error listening for connections");
+      },
     );
   }
 
-  #onAccepted(stream: ByteStream, peer: string): void {
-    if (this.#closed) {
-      stream.destroy();
-      return;
-    }
-    if (this.#connection !== null) {
+  #onAccepted(remote: string, stream: ByteStream, peer: string): void {
+    for (const { connection } of this.#attempts) {
       this.#log("info", "reconnect", `${peer}: new connection replacing active connection`);
-      this.#connection.close(new ConnectionError(`${peer}: replaced by a new connection`, { remote: peer }));
+      connection?.close(new ConnectionError(`${peer}: replaced by a new connection`, { remote: peer }));
     }
-    this.#onConnected(stream, peer);
+    if (this.#closed) stream.destroy();
+    else this.select(this.#onConnected(this.#addAttempt(remote), stream, peer));
   }
 
-  #onConnected(stream: ByteStream, name: string): void {
-    this.#attempt = null;
-    this.#remote = name;
-    this.#approved = false;
-    this.logAttempt("reconnect", `${name}: connected`);
-    const handlers = {
-      notification: (method: string, params: readonly JsonValue[]) =>
-        this.#handlers.notification(method, params),
-      received: () => this.#reconnect.activity(monotonicNow()),
-      closed: (error: OvsdbError | null) => this.#onConnectionClosed(error),
-      ...(this.#log.isEnabled === undefined
-        ? {}
-        : { message: this.#createMessageLogger(name), isLogging: this.#isLogging }),
+  #onConnected(attempt: Attempt, stream: ByteStream, remote: string): Connection {
+    const handlers: ConnectionHandlers = {
+      notification: (method, params) => onNotification(method, params),
+      received: () =>
+        attempt === this.#selected ? this.#reconnect.activity(monotonicNow()) : attempt.activity(),
+      closed: (error) => {
+        const cause = error ?? new ConnectionError(`${remote}: connection closed`, { remote });
+        this.#onFailure(attempt, cause, "connection dropped");
+      },
+      ...createMessageLogger(this.#log, remote),
     };
     const { maxMessageSize, maxNodes } = this.#options;
-    const connection = new Connection(stream, handlers, { remote: name, maxMessageSize, maxNodes });
-    this.#connection = connection;
-    this.#reconnect.connected(monotonicNow());
-    this.#handlers.connected(connection);
+    const connection = new Connection(stream, handlers, { remote, maxMessageSize, maxNodes });
+    attempt.connected(connection);
+    this.#remote = remote;
+    this.#logAttempt(attempt, "reconnect", "connected");
+    const onNotification = this.#handlers.connected(connection);
+    this.#handlers.waiting("checking");
     this.#step();
-  }
-
-  readonly #isLogging = (): boolean => this.#log.isEnabled?.("debug", "jsonrpc") === true;
-
-  /**
-   * Creates a function that logs JSON-RPC messages in Open vSwitch's format. The function logs only while
-   * debug logging is enabled.
-   */
-  #createMessageLogger(name: string): (direction: "send" | "received", message: JsonObject) => void {
-    return (direction, message) => {
-      if (!this.#isLogging()) return;
-      const { method, id, error } = message;
-      const isCall = typeof method === "string";
-      const kind = isCall ? (id === null ? "notification" : "request") : error === null ? "reply" : "error";
-      const members = isCall ? ["method", "params", "id"] : ["result", "error", "id"];
-      const parts = members.flatMap((member) => {
-        const value = message[member] ?? null;
-        return value === null ? [] : [`${member}=${stringifyJson(value)}`];
-      });
-      this.#log("debug", "jsonrpc", `${name}: ${direction} ${kind}, ${parts.join(", ")}`);
-    };
+    return connection;
   }
 
   #probe(): void {
     this.#log("debug", "reconnect", `${this.#remote}: idle, sending inactivity probe`);
     // Errors are ignored here. Even an error reply shows that the server is alive, and a lost connection is
     // handled elsewhere.
-    this.#connection?.request("echo", [], { onResult: checkEchoReply }).catch(() => {});
+    this.#selected?.connection?.request("echo", [], { onResult: checkEchoReply }).catch(() => {});
   }
 
-  /** Disconnects after a connection timeout, an unanswered probe or `forceReconnect`. */
+  /** Disconnects after an unanswered probe or `forceReconnect`. */
   #disconnect(): void {
-    const remote = this.#remote;
     const { state, probeInterval } = this.#reconnect;
     const silence = `no response to inactivity probe after ${probeInterval / 1000} seconds, disconnecting`;
-    const reason =
-      state === "reconnect"
-        ? this.#forceReconnectReason
-        : state === "idle"
-          ? silence
-          : "Connection timed out";
-    const error = new ConnectionError(`${remote}: ${reason}`, { remote, reason });
-    this.#attempt?.abort();
-    if (this.#connection !== null) this.#connection.close(error);
-    else this.#onFailure(error, "connection attempt failed");
+    if (this.#selected === null) this.#reconnect.disconnected(monotonicNow());
+    else this.#abort(this.#selected, state === "reconnect" ? this.#forceReconnectReason : silence);
   }
 
-  #onConnectionClosed(error: OvsdbError | null): void {
-    this.#connection = null;
-    const remote = this.#remote;
-    this.#onFailure(
-      error ?? new ConnectionError(`${remote}: connection closed`, { remote }),
-      "connection dropped",
-    );
+  /** Ends an attempt or its connection as a failure. */
+  #abort(attempt: Attempt, reason: string): void {
+    const { remote } = attempt.connection ?? attempt;
+    const error = new ConnectionError(`${remote}: ${reason}`, { remote, reason });
+    if (attempt.connection === null) {
+      attempt.cancel();
+      this.#onFailure(attempt, error, "connection attempt failed");
+    } else attempt.connection.close(error);
+  }
+
+  /** Ends pending attempts without reporting them. */
+  #cancel(attempts: readonly Attempt[]): void {
+    for (const attempt of attempts) {
+      this.#pending.delete(attempt);
+      attempt.cancel();
+    }
   }
 
   /** Reports a failed attempt or lost connection to the state machine. */
-  #onFailure(cause: unknown, what: string): void {
-    this.#attempt = null;
-    if (this.#closed) return;
+  #onFailure(attempt: Attempt, cause: unknown, what: string): void {
+    if (attempt === this.#selected) this.#selected = null;
+    else if (!this.#pending.delete(attempt)) return;
+    this.#remote = (attempt.connection ?? attempt).remote;
     const error = asConnectionError(cause, this.#remote);
     if (this.#reconnect.state === "void") {
       this.#finish(error);
@@ -363,35 +413,39 @@ export class JsonrpcSession {
     const { reason } = error;
     // These log messages use the same wording as Open vSwitch.
     const text = reason === END_OF_FILE ? "connection closed by peer" : `${what} (${reason})`;
-    this.logAttempt("reconnect", `${this.#remote}: ${text}`);
-    if (!this.#retry) this.#failures.push(error);
-    const { isAtMaxBackoff } = this.#reconnect;
-    if (!this.#reconnect.disconnected(monotonicNow())) {
-      this.#finish(combineFailures(this.#failures));
+    this.#logAttempt(attempt, "reconnect", text);
+    if (!this.#retry) this.#failures.set(attempt.remote, error);
+    if (attempt.isLast) this.#exhausted.add(attempt.remote);
+    if (this.#exhausted.size === this.#remotes.size) {
+      this.#finish(combineFailures([...this.#failures.values()]));
       return;
     }
-    this.#approved = false;
-    this.#logBackoff(isAtMaxBackoff);
+    this.#reconnect.disconnected(monotonicNow());
+    this.#logBackoff();
     this.#handlers.ended(error, false);
+    const [other] = this.#pending;
+    if (other !== undefined) {
+      this.#remote = other.remote;
+      this.#handlers.waiting(other.connection === null ? "connecting" : "checking");
+    }
     this.#step();
   }
 
-  /**
-   * Logs the delay before the next connection attempt.
-   *
-   * @param wasAtMaxBackoff whether the "suppressing further logging" message was already logged
-   */
-  #logBackoff(wasAtMaxBackoff: boolean): void {
-    const { backoffMs: pause, isAtMaxBackoff } = this.#reconnect;
-    const what = !isAtMaxBackoff
-      ? `waiting ${pause / 1000} seconds before reconnect`
-      : "continuing to reconnect in the background but suppressing further logging";
-    if (pause > 0 && !(isAtMaxBackoff && wasAtMaxBackoff))
-      this.#log("info", "reconnect", `${this.#remote}: ${what}`);
+  /** Logs the delay before the next connection attempt. */
+  #logBackoff(): void {
+    const { backoffMs, isAtMaxBackoff } = this.#reconnect;
+    const log = (text: string) => this.#log("info", "reconnect", `${this.#remote}: ${text}`);
+    if (isAtMaxBackoff && !this.#isQuiet)
+      log("continuing to reconnect in the background but suppressing further logging");
+    if (!isAtMaxBackoff && backoffMs > 0 && this.#pending.size === 0)
+      log(`waiting ${backoffMs / 1000} seconds before reconnect`);
+    this.#isQuiet = isAtMaxBackoff;
   }
 
   #finish(error: OvsdbError): void {
     this.#closed = true;
+    this.#reconnect.disable(monotonicNow());
+    this.#cancel([...this.#pending]);
     this.#cancelTimer?.();
     void this.#listener?.close();
     this.#handlers.ended(error, true);

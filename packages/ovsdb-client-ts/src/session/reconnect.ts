@@ -4,21 +4,24 @@
  * origin. The caller also performs the actions that `run` returns.
  *
  * States:
- * - void: disabled. `enable` → backoff with no delay, unless no attempts are left.
+ * - void: disabled. `enable` → backoff with no delay.
  * - backoff: waiting for the next attempt. At the deadline, `run` returns "connect".
- * - connecting: `connected` → active. At the deadline, `run` returns "disconnect".
+ * - connecting: `connected` → active. At the deadline, the attempt continues, and the next one is scheduled
+ *   beside it → backoff. Therefore `connected` can also follow backoff.
  * - listening: waiting for a server to connect. `connected` → active.
  * - active: connected. After one probe interval of inactivity, `run` returns "probe" → idle.
  * - idle: probe sent. `activity` → active. After another probe interval, `run` returns "disconnect".
  * - reconnect: `forceReconnect` was called. `run` returns "disconnect" immediately.
  *
- * From any state, `disconnected` → backoff (or void if no attempts are left), and `disable` → void.
+ * From any state, `disconnected` → backoff, and `disable` → void.
  *
  * Backoff: each remote is tried once without delay. After all remotes have been tried, there is a delay that
  * starts at `min` and doubles up to `max`. The delay is reset in two cases:
  * - A connection to a suitable server (see `approve`) stays active for as long as the current delay.
  * - The client deliberately closes a connection that is in use. The next attempt then starts immediately.
  */
+
+import type { RemoteQueue } from "./remote-queue.ts";
 
 export type ReconnectState =
   | "void"
@@ -42,12 +45,10 @@ export interface ReconnectOptions {
   backoff?: { readonly min: number; readonly max: number; readonly jitter?: number };
   /** Milliseconds of inactivity before a probe; 0 disables probes. Default 5000. */
   probeInterval?: number;
-  /** Number of remotes to try in turn. Default 1. */
-  remotes?: number;
-  /** Maximum number of connection attempts. Default: unlimited. */
-  maxTries?: number | null;
-  /** See `SessionOptions.connectTimeout`. */
-  connectTimeout?: number | null;
+  /** The remotes to try in turn. */
+  queue: Pick<RemoteQueue, "isEmpty" | "restart">;
+  /** See `SessionOptions.attemptDelay`. */
+  attemptDelay?: number;
   /**
    * Whether the client listens for connections from servers. If so, there is no backoff after a disconnect.
    */
@@ -60,17 +61,16 @@ export interface ReconnectOptions {
  */
 const MIN_PROBE_INTERVAL_MS = 1000;
 
-/**
- * The lower limit of the default connection timeout. Open vSwitch uses the same value. The timeout is short,
- * so that a client can skip two unreachable hosts and connect to a third host before the caller times out.
- */
-const MIN_CONNECT_TIMEOUT_MS = 1000;
+/** Raises a probe interval to the minimum, unless it disables probes. */
+export function clampProbeInterval(milliseconds: number): number {
+  return milliseconds > 0 ? Math.max(MIN_PROBE_INTERVAL_MS, milliseconds) : 0;
+}
 
-/**
- * Upper limit of the default connection timeout. The limit is independent of the configured maximum backoff,
- * because a short backoff must not cut off a slow TLS handshake.
- */
-const MAX_CONNECT_TIMEOUT_MS = 8000;
+/** The "Connection Attempt Delay" that RFC 8305 §5 recommends. */
+const DEFAULT_ATTEMPT_DELAY_MS = 250;
+
+/** How long the attempt to the last remote can postpone the backoff before the next pass. */
+const LAST_ATTEMPT_WAIT_MS = 1000;
 
 /**
  * Maximum number of times that the client may reconnect without a backoff delay in one period. A period is as
@@ -82,7 +82,7 @@ const MAX_IMMEDIATE_RECONNECTS = 3;
 /**
  * The state machine that controls how a session reconnects.
  * @example
- *   const reconnect = new Reconnect({ remotes: 3 });
+ *   const reconnect = new Reconnect({ queue });
  *   reconnect.enable(Date.now());
  *   if (reconnect.run(Date.now()) === "connect") reconnect.connecting(Date.now());
  */
@@ -90,8 +90,8 @@ export class Reconnect {
   readonly #minBackoffMs: number;
   readonly #maxBackoffMs: number;
   readonly #jitter: number;
-  #remotes: number;
-  readonly #connectTimeout: number | null;
+  readonly #queue: ReconnectOptions["queue"];
+  readonly #attemptDelayMs: number;
   #passive: boolean;
   #probeInterval = 0;
   #state: ReconnectState = "void";
@@ -101,14 +101,8 @@ export class Reconnect {
   #connectedAt: number | null = null;
   /** Duration of the current backoff. */
   #backoffMs = 0;
-  /**
-   * The base value for the backoff delay and the default connection timeout. The value is initially 0, and it
-   * doubles after each pass through all remotes.
-   */
-  #backoffLevel = 0;
-  /** Number of remotes that can still be tried immediately, before the next backoff delay. */
-  #backoffFreeTries: number;
-  #triesLeft: number | null;
+  /** The most recent backoff, without jitter. It is initially 0, and doubles after each pass through all remotes. */
+  #baseBackoffMs = 0;
   /** Whether the connected server passed the suitability check. */
   #approved = false;
   #inUse = false;
@@ -121,14 +115,12 @@ export class Reconnect {
   /** The start time of the current period in which `#immediateReconnects` is counted. */
   #immediateReconnectsSince = 0;
 
-  constructor(options: ReconnectOptions = {}) {
+  constructor(options: ReconnectOptions) {
     this.#minBackoffMs = options.backoff?.min ?? 1000;
     this.#maxBackoffMs = Math.max(this.#minBackoffMs, options.backoff?.max ?? 8000);
     this.#jitter = options.backoff?.jitter ?? 0;
-    this.#remotes = options.remotes ?? 1;
-    this.#backoffFreeTries = this.#remotes - 1;
-    this.#triesLeft = options.maxTries ?? null;
-    this.#connectTimeout = options.connectTimeout ?? null;
+    this.#queue = options.queue;
+    this.#attemptDelayMs = options.attemptDelay ?? DEFAULT_ATTEMPT_DELAY_MS;
     this.#passive = options.passive ?? false;
     this.setProbeInterval(options.probeInterval ?? 5000);
   }
@@ -156,20 +148,13 @@ export class Reconnect {
    * to 1000.
    */
   setProbeInterval(milliseconds: number): void {
-    this.#probeInterval = milliseconds > 0 ? Math.max(MIN_PROBE_INTERVAL_MS, milliseconds) : 0;
-  }
-
-  /** Sets the number of remaining attempts. Null means unlimited. */
-  setTries(tries: number | null): void {
-    this.#triesLeft = tries;
+    this.#probeInterval = clampProbeInterval(milliseconds);
   }
 
   /** Resets the backoff for a new list of remotes, so that the next attempt starts immediately. */
-  setRemotes(remotes: number, passive: boolean, now: number): void {
-    this.#remotes = remotes;
+  setRemotes(passive: boolean, now: number): void {
     this.#passive = passive;
-    this.#backoffFreeTries = remotes;
-    this.#backoffLevel = 0;
+    this.#baseBackoffMs = 0;
     if (this.#state !== "backoff" && this.#state !== "listening") return;
     this.#backoffMs = 0;
     this.#enter("backoff", now);
@@ -177,7 +162,7 @@ export class Reconnect {
 
   /** Enables connection attempts. */
   enable(now: number): void {
-    if (this.#state !== "void" || this.#triesLeft === 0) return;
+    if (this.#state !== "void") return;
     this.#backoffMs = 0;
     this.#enter("backoff", now);
   }
@@ -224,13 +209,11 @@ export class Reconnect {
 
   /** Reports that a connection attempt has started. */
   connecting(now: number): void {
-    this.#countTry();
     this.#enter("connecting", now);
   }
 
   /** Reports that listening has started. */
   listening(now: number): void {
-    this.#countTry();
     this.#enter("listening", now);
   }
 
@@ -250,13 +233,9 @@ export class Reconnect {
     if (this.#state === "idle") this.#enter("active", now);
   }
 
-  /** Reports the end of a connection or attempt. Returns whether there will be another attempt. */
-  disconnected(now: number): boolean {
-    if (this.#state === "void" || this.#state === "backoff") return this.#state === "backoff";
-    if (this.#triesLeft === 0) {
-      this.#enter("void", now);
-      return false;
-    }
+  /** Reports the end of a connection or attempt. */
+  disconnected(now: number): void {
+    if (this.#state === "void" || this.#state === "backoff") return;
     const connectedAt = this.#connectedAt;
     const skipBackoff = this.#skipBackoff;
     this.#connectedAt = null;
@@ -267,12 +246,11 @@ export class Reconnect {
       connectedAt !== null &&
       this.#lastActivity - connectedAt >= Math.max(this.#baseBackoffMs, this.#minBackoffMs);
     if (useful || skipBackoff) {
-      this.#backoffLevel = 0;
-      this.#backoffFreeTries = this.#remotes - 1;
+      this.#baseBackoffMs = 0;
+      this.#queue.restart({ includeCurrent: skipBackoff });
     }
     this.#backoffMs = skipBackoff || (this.#passive && connectedAt !== null) ? 0 : this.#nextBackoffMs();
     this.#enter("backoff", now);
-    return true;
   }
 
   /** Returns the time at which `run` must next be called, or null if no timer is needed. */
@@ -284,10 +262,7 @@ export class Reconnect {
       case "backoff":
         return this.#stateEnteredAt + this.#backoffMs;
       case "connecting":
-        return (
-          this.#stateEnteredAt +
-          (this.#connectTimeout ?? Math.max(MIN_CONNECT_TIMEOUT_MS, this.#backoffLevel))
-        );
+        return this.#stateEnteredAt + (this.#queue.isEmpty ? LAST_ATTEMPT_WAIT_MS : this.#attemptDelayMs);
       case "active":
         return this.#probeInterval === 0
           ? null
@@ -310,6 +285,9 @@ export class Reconnect {
     switch (this.#state) {
       case "backoff":
         return "connect";
+      case "connecting":
+        this.disconnected(now);
+        return this.run(now);
       case "active":
         this.#enter("idle", now);
         return "probe";
@@ -323,24 +301,9 @@ export class Reconnect {
     this.#stateEnteredAt = now;
   }
 
-  #countTry(): void {
-    if (this.#triesLeft !== null) this.#triesLeft--;
-  }
-
   #nextBackoffMs(): number {
-    if (this.#backoffFreeTries > 0) {
-      this.#backoffFreeTries--;
-      return 0;
-    }
-    this.#backoffFreeTries = this.#remotes - 1;
-    const limit = Math.max(this.#maxBackoffMs, MAX_CONNECT_TIMEOUT_MS);
-    this.#backoffLevel =
-      this.#backoffLevel === 0 ? this.#minBackoffMs : Math.min(this.#backoffLevel * 2, limit);
+    if (!this.#queue.isEmpty) return 0;
+    this.#baseBackoffMs = Math.min(Math.max(this.#baseBackoffMs * 2, this.#minBackoffMs), this.#maxBackoffMs);
     return Math.round(this.#baseBackoffMs * (1 - this.#jitter * Math.random()));
-  }
-
-  /** The most recent backoff, without jitter; 0 if there has been no backoff yet. */
-  get #baseBackoffMs(): number {
-    return Math.min(this.#backoffLevel, this.#maxBackoffMs);
   }
 }

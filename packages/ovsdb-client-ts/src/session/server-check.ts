@@ -103,18 +103,6 @@ function findClusterRejectionReason(status: DatabaseStatus, requirements: Server
   return null;
 }
 
-/** The `Database` columns to monitor. Columns that the server lacks are skipped. */
-export const STATUS_COLUMNS = [
-  "name",
-  "model",
-  "connected",
-  "leader",
-  "schema",
-  "cid",
-  "sid",
-  "index",
-] as const;
-
 /**
  * Decodes a `Database` row from wire format (RFC 7047 §5.1). Absent columns keep their value from `before`.
  *

@@ -2,21 +2,21 @@
  * Monitors `_Server.Database` (ovsdb-server(5)) for the lifetime of a connection. Servers older than Open
  * vSwitch 2.9 have no `_Server` database, so the client sends them `list_dbs` (RFC 7047 §4.1.1) instead.
  *
- * The first requests on a connection are `get_schema` and `set_db_change_aware` (ovsdb-server(7) §4.1.16).
- * The second request makes the server report database changes instead of disconnecting. The client then sends
- * `monitor_cond`. If the server does not support `monitor_cond` (`ovs-appctl
+ * The handshake takes one round trip, because its three requests are sent together: `set_db_change_aware`
+ * (ovsdb-server(7) §4.1.16), which makes the server report database changes instead of disconnecting,
+ * `monitor_cond`, and `get_schema`. If the server rejects `monitor_cond` (it lacks a column, or after `ovs-appctl
  * ovsdb-server/disable-monitor-cond`), the client sends `monitor`.
  */
 
 import { checkObjectReply } from "../jsonrpc/check-reply.ts";
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
-import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
-import { isUnknownMethod, ProtocolError, RequestError } from "../support/errors.ts";
+import { isJsonArray, isJsonObject, stringifyJson } from "../jsonrpc/json.ts";
+import { ProtocolError, RequestError } from "../support/errors.ts";
 import type { DatabaseStatus } from "./server-check.ts";
-import { decodeDatabaseStatus, STATUS_COLUMNS } from "./server-check.ts";
+import { decodeDatabaseStatus } from "./server-check.ts";
 
-/** Callbacks to the session, invoked synchronously in stream order. */
+/** Callbacks to the session, invoked in stream order. */
 export interface ServerStatusHandlers {
   /** Called with all `Database` rows, initially and after every change. */
   changed(rows: readonly DatabaseStatus[]): void;
@@ -26,14 +26,32 @@ export interface ServerStatusHandlers {
 
 const MONITOR_ID = "ovsdb-client-ts _Server";
 
+/**
+ * The initial rows omit the schema, which comes from `get_schema`: the column is stale after the conversion of a
+ * standalone database, and a second copy would cost a round trip in TCP slow start (RFC 6928).
+ */
+const MONITOR_REQUESTS: JsonValue = [
+  { columns: ["name", "model", "connected", "leader", "cid", "sid", "index"] },
+  { columns: ["schema"], select: { initial: false, insert: true, delete: true, modify: true } },
+];
+
 export class ServerStatusMonitor {
   readonly #connection: Connection;
+  readonly #database: string;
   readonly #handlers: ServerStatusHandlers;
   readonly #rows = new Map<string, DatabaseStatus>();
+  #schema: JsonValue = null;
+  #isHandshakeDone = false;
 
-  constructor(connection: Connection, handlers: ServerStatusHandlers) {
+  constructor(connection: Connection, database: string, handlers: ServerStatusHandlers) {
     this.#connection = connection;
+    this.#database = database;
     this.#handlers = handlers;
+  }
+
+  /** The database's schema from the handshake; null if the server sent none or has reported another since. */
+  get schema(): JsonValue {
+    return this.#schema;
   }
 
   /**
@@ -41,27 +59,47 @@ export class ServerStatusMonitor {
    * arrive.
    */
   async start(): Promise<void> {
-    // Older servers return errors for these requests, which is harmless.
-    const tryRequest = (method: string, params: JsonValue[]) =>
-      this.#connection.request(method, params).catch(ignoreRequestError);
-    const [aware, schema] = await this.#connection.sendBatch(() =>
-      Promise.all([tryRequest("set_db_change_aware", [true]), tryRequest("get_schema", ["_Server"])]),
+    const [, isMonitoring] = await this.#connection.sendBatch(() =>
+      Promise.all([
+        this.#tryRequest("set_db_change_aware", [true], (reply) =>
+          checkObjectReply("set_db_change_aware", reply),
+        ),
+        this.#tryMonitor("monitor_cond", MONITOR_REQUESTS),
+        this.#tryRequest("get_schema", [this.#database], (reply) => this.#setSchema(reply)),
+      ]),
     );
-    if (aware !== undefined) checkObjectReply("set_db_change_aware", aware);
-    if (schema === undefined) return this.#listDatabases();
-    const columns = findSupportedColumns(schema);
+    if (!isMonitoring && !(await this.#tryMonitor("monitor", {}))) return this.#listDatabases();
+    this.#isHandshakeDone = true;
+    if (!this.#connection.closed) this.#handlers.changed([...this.#rows.values()]);
+  }
+
+  /** Resolves to false if the server returns an error. */
+  async #tryRequest(
+    method: string,
+    params: JsonValue[],
+    onResult: (reply: JsonValue) => void,
+  ): Promise<boolean> {
     try {
-      await this.#monitor("monitor_cond", [{ columns }]);
+      await this.#connection.request(method, params, { onResult });
+      return true;
     } catch (error) {
-      if (!isUnknownMethod(error)) throw error;
-      await this.#monitor("monitor", { columns });
+      if (error instanceof RequestError) return false;
+      throw error;
     }
   }
 
-  async #monitor(method: "monitor_cond" | "monitor", request: JsonValue): Promise<void> {
-    await this.#connection.request(method, ["_Server", MONITOR_ID, { Database: request }], {
-      onResult: (tables) => this.#update(tables),
-    });
+  #tryMonitor(method: "monitor_cond" | "monitor", request: JsonValue): Promise<boolean> {
+    return this.#tryRequest(method, ["_Server", MONITOR_ID, { Database: request }], (tables) =>
+      this.#update(tables),
+    );
+  }
+
+  #setSchema(schema: JsonValue): void {
+    checkObjectReply("get_schema", schema);
+    this.#schema = schema;
+    for (const [uuid, row] of this.#rows) {
+      if (row.name === this.#database) this.#rows.set(uuid, { ...row, schema: stringifyJson(schema) });
+    }
   }
 
   /** Handles a notification. Returns true if the notification was for this monitor. */
@@ -75,6 +113,8 @@ export class ServerStatusMonitor {
     await this.#connection.request("list_dbs", [], {
       onResult: (names) => {
         if (!isJsonArray(names)) throw new ProtocolError("the reply to list_dbs is not an array");
+        // Without the status of a server that has one, the client could mistake a follower for the leader.
+        if (names.includes("_Server")) throw new ProtocolError("the server refuses to monitor _Server");
         this.#handlers.unsupported(names.filter((name) => typeof name === "string"));
       },
     });
@@ -86,7 +126,7 @@ export class ServerStatusMonitor {
     const updates = tables["Database"] ?? {};
     if (!isJsonObject(updates)) throw new ProtocolError("the update of _Server.Database is not an object");
     for (const [uuid, update] of Object.entries(updates)) this.#updateRow(uuid, update);
-    this.#handlers.changed([...this.#rows.values()]);
+    if (this.#isHandshakeDone) this.#handlers.changed([...this.#rows.values()]);
   }
 
   #updateRow(uuid: string, update: JsonValue): void {
@@ -103,19 +143,7 @@ export class ServerStatusMonitor {
     const before = modify === undefined ? null : (this.#rows.get(uuid) ?? null);
     const row = decodeDatabaseStatus(contents, before);
     if (row === null) throw new ProtocolError(`row ${uuid} of _Server.Database has no name`);
+    if (row.name === this.#database && row.schema !== before?.schema) this.#schema = null;
     this.#rows.set(uuid, row);
   }
-}
-
-function ignoreRequestError(error: unknown): undefined {
-  if (error instanceof RequestError) return undefined;
-  throw error;
-}
-
-function findSupportedColumns(schema: JsonValue): string[] {
-  const tables = isJsonObject(schema) ? schema["tables"] : undefined;
-  const table = isJsonObject(tables) ? tables["Database"] : undefined;
-  const columns = isJsonObject(table) ? table["columns"] : undefined;
-  if (!isJsonObject(columns)) throw new ProtocolError("the schema of _Server has no table Database");
-  return STATUS_COLUMNS.filter((column) => columns[column] !== undefined);
 }

@@ -13,6 +13,9 @@
  *   → checking for one round trip, then up on the same connection.
  * - closed: final. Entered by `close`, or when `retry` is false and every remote has been tried.
  *
+ * Attempts to several remotes can overlap. The first suitable server is selected, and the other attempts are
+ * cancelled. Each failed attempt passes through backoff, even if the session then keeps waiting for another one.
+ *
  * Invariants: calls of a participant's `up` and `down` strictly alternate. On disconnect, the order is: locks
  * are lost, the state changes, participants are notified, state listeners are notified.
  */
@@ -22,10 +25,11 @@ import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { monotonicNow } from "../support/clock.ts";
 import { deferred } from "../support/deferred.ts";
-import { asOvsdbError, ConnectionError, OvsdbError, UnsuitableServerError } from "../support/errors.ts";
+import { asOvsdbError, ConnectionError, OvsdbError } from "../support/errors.ts";
 import { notifyListeners } from "../support/listeners.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import { waitFor, withRemainingTimeout } from "../support/wait.ts";
+import type { NotificationHandler } from "./jsonrpc-session.ts";
 import { JsonrpcSession } from "./jsonrpc-session.ts";
 import type { Lock } from "./locks.ts";
 import { LockManager } from "./locks.ts";
@@ -39,9 +43,6 @@ import type {
   SessionRequestOptions,
   SessionState,
 } from "./types.ts";
-
-/** The time to wait for a response after a server has accepted the connection. */
-const SERVER_CHECK_TIMEOUT_MS = 30_000;
 
 /**
  * A session with an OVSDB server.
@@ -84,7 +85,8 @@ export class Session {
    * schema change, and this flag prevents a second resync for that change.
    */
   #expectSchemaChange = false;
-  #checkTimer: NodeJS.Timeout | undefined;
+  /** Whether `#resync` has run on the current connection. */
+  #hasResynced = false;
   /** Whether the echo sent by `#resync` is in flight. */
   #resyncing = false;
   /** The progress of the `checkServer` option on the current connection. */
@@ -100,9 +102,8 @@ export class Session {
     this.#customCheck = options.checkServer;
     this.#log = options.log ?? (() => {});
     this.#jsonrpc = new JsonrpcSession(options, {
-      attemptStarted: (how) => this.#setState(how),
+      waiting: (state) => this.#setState(state),
       connected: (connection) => this.#onConnected(connection),
-      notification: (method, params) => this.#onNotification(method, params),
       ended: (error, final) => this.#onDisconnected(error, final),
     });
     this.closed = this.#closed.promise;
@@ -151,6 +152,15 @@ export class Session {
   /** The database's row in the current server's `_Server` database (ovsdb-server(5)), or null without one. */
   get status(): DatabaseStatus | null {
     return this.#status;
+  }
+
+  /**
+   * The schema that the current server sent during the handshake; null if it may be out of date.
+   *
+   * @internal
+   */
+  get handshakeSchema(): JsonValue {
+    return this.#hasResynced ? null : (this.#statusMonitor?.schema ?? null);
   }
 
   /** Starts connecting. Later calls have no effect. */
@@ -284,28 +294,37 @@ export class Session {
     return this.#jsonrpc.close(new ConnectionError("session is closed", { remote: this.remote }));
   }
 
-  #onConnected(connection: Connection): void {
-    this.#connection = connection;
-    this.#customCheckState = "not-started";
-    this.#setState("checking");
-    this.#checkTimer = setTimeout(
-      () => this.#tryNextServer("server is not responding"),
-      SERVER_CHECK_TIMEOUT_MS,
-    );
-    this.#statusMonitor = new ServerStatusMonitor(connection, {
-      changed: (rows) => this.#checkServer(rows),
+  #onConnected(connection: Connection): NotificationHandler {
+    const monitor: ServerStatusMonitor = new ServerStatusMonitor(connection, this.database, {
+      changed: (rows) => this.#checkServer(connection, monitor, rows),
       unsupported: (databases) => {
-        if (databases.includes(this.database)) this.#setUp();
-        else this.#tryNextServer(formatMissingDatabase(this.database, databases));
+        if (!databases.includes(this.database))
+          return this.#jsonrpc.reject(connection, formatMissingDatabase(this.database, databases));
+        this.#select(connection, monitor);
+        this.#setUp();
       },
     });
-    this.#statusMonitor.start().catch((error) => connection.close(asOvsdbError(error)));
+    monitor.start().catch((error) => connection.close(asOvsdbError(error)));
+    return (method, params) => {
+      if (!monitor.notification(method, params) && connection === this.#connection)
+        this.#onNotification(method, params);
+    };
   }
 
-  #checkServer(rows: readonly DatabaseStatus[]): void {
+  #select(connection: Connection, monitor: ServerStatusMonitor): void {
+    if (connection === this.#connection) return;
+    this.#connection = connection;
+    this.#statusMonitor = monitor;
+    this.#customCheckState = "not-started";
+    this.#hasResynced = false;
+    this.#state = "checking";
+    this.#jsonrpc.select(connection);
+  }
+
+  #checkServer(connection: Connection, monitor: ServerStatusMonitor, rows: readonly DatabaseStatus[]): void {
     notifyListeners(this.#statusListeners, rows.find(({ name }) => name === this.database) ?? null);
     // A listener may have closed the session.
-    if (this.#connection === null) return;
+    if (connection.closed) return;
     const checkResult = checkServer(rows, {
       database: this.database,
       leaderOnly: this.#leaderOnly,
@@ -315,9 +334,10 @@ export class Session {
       minIndexes: this.#minIndexes,
     });
     if ("reason" in checkResult) {
-      this.#tryNextServer(checkResult.reason);
+      this.#jsonrpc.reject(connection, checkResult.reason);
       return;
     }
+    this.#select(connection, monitor);
     const before = this.#status;
     this.#status = checkResult.status;
     const { cid, index, schema } = checkResult.status;
@@ -336,7 +356,7 @@ export class Session {
     this.#customCheck(this.remote ?? "")
       .then((reason) => {
         if (this.#connection !== connection) return;
-        if (reason !== null) return this.#tryNextServer(reason);
+        if (reason !== null) return this.#jsonrpc.reject(connection, reason);
         this.#customCheckState = "passed";
         this.#setUp();
       })
@@ -347,7 +367,6 @@ export class Session {
   #setUp(): void {
     const connection = this.#connection;
     if (connection === null || !this.#passesCustomCheck(connection)) return;
-    clearTimeout(this.#checkTimer);
     this.#lastError = null;
     this.#jsonrpc.approve();
     this.#state = "up";
@@ -369,6 +388,7 @@ export class Session {
     if (this.#state !== "up" || connection === null) return;
     this.#log("info", "ovsdb_cs", `${this.remote}: ${reason}`);
     this.#resyncing = true;
+    this.#hasResynced = true;
     const onResult = (result: JsonValue) => {
       checkEchoReply(result);
       this.#resyncing = false;
@@ -387,7 +407,7 @@ export class Session {
   }
 
   #onNotification(method: string, params: readonly JsonValue[]): void {
-    if (this.#statusMonitor?.notification(method, params) || this.#locks.notification(method, params)) return;
+    if (this.#locks.notification(method, params)) return;
     if (method === "monitor_canceled") {
       this.#expectSchemaChange = true;
       this.#resync("server cancelled monitors: the schema changed, or the database was removed");
@@ -396,14 +416,7 @@ export class Session {
     }
   }
 
-  #tryNextServer(reason: string): void {
-    const { remote } = this;
-    this.#jsonrpc.logAttempt("ovsdb_cs", `${remote}: ${reason}; trying another server`);
-    this.#jsonrpc.drop(new UnsuitableServerError(`${remote}: ${reason}`, { remote, reason }));
-  }
-
   #onDisconnected(error: OvsdbError, final: boolean): void {
-    clearTimeout(this.#checkTimer);
     this.#resyncing = false;
     this.#connection = null;
     this.#statusMonitor = null;

@@ -56,8 +56,13 @@ export interface SessionOptions {
    */
   backoff?: { min: number; max: number; jitter?: number };
   /**
-   * Timeout for one connection attempt, in milliseconds. By default, the timeout grows from 1000 to 8000 as
-   * attempts keep failing.
+   * Milliseconds after which the next remote is tried beside an attempt that is still in progress (RFC 8305 §5).
+   * The first suitable server is used. A value of 0 tries all remotes at once. Default 250.
+   */
+  attemptDelay?: number;
+  /**
+   * Milliseconds allowed for opening one connection, including the TLS handshake. Default 8000. The server must
+   * then report its status within 30 seconds and two probe intervals, unless this option allows longer.
    */
   connectTimeout?: number;
   tls?: TlsOptions;
@@ -67,8 +72,8 @@ export interface SessionOptions {
    */
   commands?: RemoteCommands;
   /**
-   * If false, each remote is tried once, and the session closes with a ConnectionError if all fail. Default
-   * true.
+   * If false, each remote is tried once, and the session closes with a ConnectionError if all fail. While an attempt
+   * hangs, unsuitable servers are checked again, because they may elect a new leader. Default true.
    */
   retry?: boolean;
   log?: Log;

@@ -6,7 +6,6 @@ import { closeSync, constants, openSync } from "node:fs";
 import type { Socket } from "node:net";
 import { connect as connectNet } from "node:net";
 import { basename, dirname } from "node:path";
-import { setImmediate } from "node:timers";
 import type { TLSSocket } from "node:tls";
 import { connect as connectTls } from "node:tls";
 import { ConnectionError } from "../support/errors.ts";
@@ -19,12 +18,7 @@ import { getPeerCertificateChain } from "./certificate-chain.ts";
 import type { RemoteCommands } from "./command.ts";
 import type { ActiveRemote } from "./remote.ts";
 import { formatRemote, parseRemote } from "./remote.ts";
-import {
-  describeSocketError,
-  END_OF_FILE,
-  isCertificateRejected,
-  isUnknownCaError,
-} from "./socket-errors.ts";
+import { describeSocketError, END_OF_FILE, setCertificateFiles } from "./socket-errors.ts";
 import type { Credentials, TlsOptions } from "./tls.ts";
 import {
   findKeyPairError,
@@ -88,7 +82,7 @@ async function openStream(remote: ActiveRemote, options: ConnectOptions): Promis
       if (saveBootstrapCa(peer, first, missing))
         options.notice?.(`successfully bootstrapped CA cert to ${missing}`);
     } finally {
-      first.destroy();
+      closeStream(first);
     }
   }
   return connectOverTls(remote, tls, loadCredentials(peer, tls), signal);
@@ -117,7 +111,12 @@ export async function fetchPeerCertificates(
   }
 }
 
-async function connectOverTls(
+/**
+ * In TLS 1.3, the client finishes the handshake before the server has checked the client certificate (RFC 8446 §2),
+ * so a rejection is an error on the returned socket. The caller must write its first requests immediately: a later
+ * write could fail with a broken pipe before the alert has been read.
+ */
+function connectOverTls(
   remote: TlsRemote,
   options: TlsOptions,
   credentials: Credentials,
@@ -125,21 +124,9 @@ async function connectOverTls(
 ): Promise<TLSSocket> {
   const socket = openTls(remote, options, credentials);
   socket.setNoDelay(true);
-  try {
-    return await waitForCertificateAccepted(socket, formatRemote(remote), signal);
-  } catch (error) {
-    const offendingFile = error instanceof ConnectionError ? findOffendingFile(error, options) : undefined;
-    if (!(error instanceof ConnectionError) || offendingFile === undefined) throw error;
-    const file = ` (${offendingFile})`;
-    const { cause, reason } = error;
-    throw new ConnectionError(error.message + file, { remote: error.remote, reason: reason + file, cause });
-  }
-}
-
-/** If a local certificate file or CA file caused the connection failure, returns that file. */
-function findOffendingFile({ reason, cause }: ConnectionError, options: TlsOptions): string | undefined {
-  if (isCertificateRejected(reason)) return options.certificate;
-  return isUnknownCaError(cause) ? (options.caCert ?? options.bootstrapCaCert) : undefined;
+  const files = { certificate: options.certificate, ca: options.caCert ?? options.bootstrapCaCert };
+  socket.on("error", (error: Error) => setCertificateFiles(error, files));
+  return waitForSocketEvent(socket, "secureConnect", formatRemote(remote), signal);
 }
 
 type TlsRemote = ActiveRemote & { readonly method: "tcp" | "ssl" };
@@ -166,41 +153,6 @@ function openTls(remote: TlsRemote, options: TlsOptions, credentials: Credential
     // list.
     const peer = formatRemote(remote);
     throw findKeyPairError(peer, options) ?? toConnectionError(peer, asError(error));
-  }
-}
-
-/** Emitted on a socket once the server appears to have accepted the client certificate. */
-const ACCEPTED_EVENT = "accepted";
-
-/**
- * How long to wait in case the server rejects the client certificate. Most servers confirm that they accept
- * the certificate by sending a TLS session ticket. This timeout matters only for servers that send no ticket.
- */
-const CERT_REJECTION_WAIT_MS = 250;
-
-/**
- * Waits for the server to accept the client certificate. In TLS 1.3, the client finishes the handshake before
- * the server has checked the certificate (RFC 8446 §2). If the client sent data immediately, a rejected
- * certificate could be reported as a broken pipe instead of as a TLS alert. A session ticket from the server
- * (§4.6.1) indicates that the certificate was accepted.
- */
-async function waitForCertificateAccepted(
-  socket: TLSSocket,
-  peer: string,
-  signal: AbortSignal | undefined,
-): Promise<TLSSocket> {
-  // Defer the event. OpenSSL is still reading when it reports the session ticket, and a write at that point
-  // would corrupt the connection.
-  const onTicket = () => void setImmediate(() => socket.emit(ACCEPTED_EVENT));
-  socket.once("session", onTicket);
-  await waitForSocketEvent(socket, "secureConnect", peer, signal);
-  if (socket.getProtocol() !== "TLSv1.3") return socket;
-  const timer = setTimeout(() => socket.emit(ACCEPTED_EVENT), CERT_REJECTION_WAIT_MS);
-  try {
-    return await waitForSocketEvent(socket, ACCEPTED_EVENT, peer, signal);
-  } finally {
-    clearTimeout(timer);
-    socket.off("session", onTicket);
   }
 }
 
@@ -236,7 +188,7 @@ async function connectUnix(path: string, peer: string, signal: AbortSignal | und
 
 function waitForSocketEvent<S extends Socket>(
   socket: S,
-  event: "connect" | "secureConnect" | typeof ACCEPTED_EVENT,
+  event: "connect" | "secureConnect",
   peer: string,
   signal: AbortSignal | undefined,
 ): Promise<S> {

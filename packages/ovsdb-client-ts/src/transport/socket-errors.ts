@@ -37,11 +37,16 @@ const DNS_ERROR_MESSAGES: { readonly [code: string]: string } = {
 const CERT_ALERT_PATTERN =
   /alert (unknown ca|bad certificate|certificate \w+|unsupported certificate|decrypt error)/;
 
-const CERT_REJECTED_PREFIX = "the server rejected the client certificate: ";
+interface CertificateFiles {
+  readonly certificate: string | undefined;
+  readonly ca: string | undefined;
+}
 
-/** Checks whether a `describeSocketError` result means that the server rejected the client certificate. */
-export function isCertificateRejected(reason: string): boolean {
-  return reason.startsWith(CERT_REJECTED_PREFIX);
+const certificateFiles = new WeakMap<Error, CertificateFiles>();
+
+/** Records the files that a failed TLS socket used, so that `describeSocketError` can name the offending one. */
+export function setCertificateFiles(error: Error, files: CertificateFiles): void {
+  certificateFiles.set(error, files);
 }
 
 /** OpenSSL verification errors for a server certificate that no trusted CA has signed. */
@@ -52,10 +57,6 @@ const UNKNOWN_CA_CODES = new Set([
   "UNABLE_TO_GET_ISSUER_CERT_LOCALLY",
   "UNABLE_TO_VERIFY_LEAF_SIGNATURE",
 ]);
-
-export function isUnknownCaError(error: unknown): boolean {
-  return UNKNOWN_CA_CODES.has(getErrorCode(error));
-}
 
 /** OpenSSL verification errors for an untrusted server certificate. */
 const UNTRUSTED_CERT_CODES = new Set([
@@ -81,13 +82,22 @@ export function describeSocketError(error: Error): string {
   const code = getErrorCode(error);
   const system = ERRNO_MESSAGES[code] ?? DNS_ERROR_MESSAGES[code];
   if (system !== undefined) return system;
-  if (UNTRUSTED_CERT_CODES.has(code)) return `the server's certificate is not trusted: ${error.message}`;
+  const files = certificateFiles.get(error);
+  if (UNTRUSTED_CERT_CODES.has(code)) {
+    const reason = `the server's certificate is not trusted: ${error.message}`;
+    return UNKNOWN_CA_CODES.has(code) ? appendFile(reason, files?.ca) : reason;
+  }
   // Extract the reason from an OpenSSL error message such as "40A7…:error:0A000418:SSL
   // routines:ssl3_read_bytes:tlsv1 alert unknown ca:../ssl/record.c:1588:SSL alert number 48".
   const tls = /error:[0-9A-F]+:SSL routines:[^:]*:([^:]+)/.exec(error.message)?.[1];
   if (tls === undefined) return error.message === "" ? code : error.message;
   const refused = CERT_ALERT_PATTERN.exec(tls)?.[1];
-  return refused === undefined ? `TLS: ${tls}` : CERT_REJECTED_PREFIX + refused;
+  if (refused === undefined) return `TLS: ${tls}`;
+  return appendFile(`the server rejected the client certificate: ${refused}`, files?.certificate);
+}
+
+function appendFile(reason: string, file: string | undefined): string {
+  return file === undefined ? reason : `${reason} (${file})`;
 }
 
 function getErrorCode(error: unknown): string {

@@ -95,9 +95,7 @@ describe("connect", () => {
         schema: zoo,
         ...(how === "timeout" ? { timeout: 300 } : { signal: abort.signal }),
       });
-      const ended = expect(connecting).rejects.toThrow(
-        how === "timeout" ? /timed out waiting for the schema/ : "enough",
-      );
+      const ended = expect(connecting).rejects.toThrow(how === "timeout" ? /no response yet/ : "enough");
       await asked;
       abort.abort(new Error("enough"));
       await ended;

@@ -73,10 +73,6 @@ const held = async ({ client }: Client) => {
 
 const REQUESTS: Readonly<Record<string, Request>> = {
   set_db_change_aware: { is: (method) => method === "set_db_change_aware", goesOn: ERRORS },
-  "get_schema of _Server": {
-    is: (method, params) => method === "get_schema" && isServerDatabaseRequest(method, params),
-    goesOn: ERRORS,
-  },
   "monitor_cond of _Server": {
     is: (method, params) => method === "monitor_cond" && isServerDatabaseRequest(method, params),
   },
@@ -86,7 +82,7 @@ const REQUESTS: Readonly<Record<string, Request>> = {
   },
   list_dbs: {
     is: (method) => method === "list_dbs",
-    unknown: (method, params) => method === "get_schema" && isServerDatabaseRequest(method, params),
+    unknown: isServerDatabaseRequest,
   },
   get_schema: { is: (method, params) => method === "get_schema" && params[0] === "Test" },
   ...Object.fromEntries(
@@ -179,6 +175,8 @@ async function startFaultyServer({ is, unknown }: Request, answer: string) {
         const message = parseJson(text);
         const id = isJsonObject(message) ? message.id : undefined;
         const what = asked.get(id);
+        if (what === undefined && unknown === isServerDatabaseRequest && !isSilent)
+          return text.replace(',"_Server"', "");
         if (typeof id !== "number" || what === undefined) return isSilent ? "" : text;
         if (what === "cancel") return `${text}{"id":null,"method":"monitor_canceled","params":["x"]}`;
         isSilent = answer === NO_REPLY;

@@ -45,7 +45,7 @@ export function startSession(options: Partial<SessionOptions> & { remotes: strin
   const session = new Session({
     database: "Test",
     backoff: { min: 20, max: 200 },
-    connectTimeout: 10_000,
+    attemptDelay: 10_000,
     ...options,
   });
   onTestFinished(() => session.close());

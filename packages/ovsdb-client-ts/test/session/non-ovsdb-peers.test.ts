@@ -11,6 +11,15 @@ import { startSession, startTestServer, TIMEOUT_MS } from "./helpers.ts";
 
 const LONG_TEXT = "y\n".repeat(50_000);
 
+const formatResult = (id: number, result: unknown) => JSON.stringify({ id, result, error: null });
+const formatError = (id: number, error: unknown) => JSON.stringify({ id, result: null, error });
+
+/** The replies of a server without `_Server` to the requests before `list_dbs`. */
+const oldHandshake = (schema: unknown = {}) => [
+  formatResult(1, {}) + formatError(2, "unknown database") + formatResult(3, schema),
+  formatError(4, "unknown database"),
+];
+
 /** The replies for each kind of non-OVSDB peer. The peer sends the replies in order, one per request. */
 const NON_OVSDB_PEERS: Readonly<Record<string, readonly string[]>> = {
   "a web server": [`HTTP/1.1 400 Bad Request\r\n\r\n<html>${"<p>".repeat(50_000)}`],
@@ -25,23 +34,12 @@ const NON_OVSDB_PEERS: Readonly<Record<string, readonly string[]>> = {
   "half JSON": ['{"id":1,"result":nothing}'],
   "a multi-line method": [JSON.stringify({ method: LONG_TEXT, params: 7, id: null })],
   "a reply with an unknown id": ['{"id":99,"result":[],"error":null}'],
-  "a multi-line error": [
-    `{"id":1,"result":{},"error":null}${JSON.stringify({ id: 2, result: null, error: "unknown database" })}`,
-    JSON.stringify({ id: 3, result: null, error: { error: LONG_TEXT, details: LONG_TEXT } }),
-  ],
-  "an invalid schema": ['{"id":1,"result":{},"error":null}{"id":2,"result":{"tables":7},"error":null}'],
-  "multi-line database names": [
-    `{"id":1,"result":{},"error":null}${JSON.stringify({ id: 2, result: null, error: "unknown database" })}`,
-    JSON.stringify({ id: 3, result: [LONG_TEXT], error: null }),
-  ],
+  "a multi-line error": [...oldHandshake(), formatError(5, { error: LONG_TEXT, details: LONG_TEXT })],
+  "an invalid schema": [...oldHandshake({ tables: 7 }), formatResult(5, ["Test"])],
+  "multi-line database names": [...oldHandshake(), formatResult(5, [LONG_TEXT])],
   "a database without a schema": [
-    `{"id":1,"result":{},"error":null}${JSON.stringify({ id: 2, result: null, error: "unknown database" })}`,
-    JSON.stringify({ id: 3, result: ["Test"], error: null }),
-    JSON.stringify({
-      id: 4,
-      result: { name: "Test", version: "1.0.0", tables: { [LONG_TEXT]: 7 } },
-      error: null,
-    }),
+    ...oldHandshake({ name: "Test", version: "1.0.0", tables: { [LONG_TEXT]: 7 } }),
+    formatResult(5, ["Test"]),
   ],
 };
 

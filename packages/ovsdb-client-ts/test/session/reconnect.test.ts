@@ -1,6 +1,9 @@
 import { describe, expect, test } from "vitest";
 import type { ReconnectOptions } from "../../src/session/reconnect.ts";
 import { Reconnect } from "../../src/session/reconnect.ts";
+import { RemoteQueue } from "../../src/session/remote-queue.ts";
+
+type ScriptOptions = Omit<ReconnectOptions, "queue"> & { remotes?: number };
 
 /**
  * Runs the `Reconnect` state machine with a fake clock. `log` records the state machine's actions with
@@ -10,9 +13,12 @@ class Script {
   now = 0;
   readonly log: string[] = [];
   readonly machine: Reconnect;
+  readonly #queue = new RemoteQueue();
+  #remote = "";
 
-  constructor(options: ReconnectOptions = {}) {
-    this.machine = new Reconnect(options);
+  constructor(options: ScriptOptions = {}) {
+    this.#queue.reset(Array.from({ length: options.remotes ?? 1 }, (_, i) => `unix:${i}`));
+    this.machine = new Reconnect({ ...options, queue: this.#queue });
   }
 
   do(
@@ -27,6 +33,8 @@ class Script {
       | "inUse"
       | "activity",
   ): this {
+    if (event === "connecting" || event === "listening") this.#remote = this.#queue.take(() => true) ?? "";
+    if (event === "connected") this.#queue.select(this.#remote, []);
     this.machine[event](this.now);
     return this;
   }
@@ -46,8 +54,8 @@ class Script {
       if (deadline > this.now) expect(this.machine.run(deadline - 1)).toBeNull();
       this.now = Math.max(this.now, deadline);
       const action = this.machine.run(this.now);
-      this.log.push(`${this.now} ${action}`);
-      if (action !== "probe") return this;
+      if (action !== null) this.log.push(`${this.now} ${action}`);
+      if (action !== null && action !== "probe") return this;
       deadline = this.machine.deadline();
     }
     this.now = end;
@@ -101,13 +109,6 @@ describe("backoff", () => {
     expect(new Set(pauses).size).toBeGreaterThan(1);
   });
 
-  test("a maximum pause of 1 s still lets the connection timeout grow to 8 s", () => {
-    const script = new Script({ backoff: { min: 250, max: 1000 } }).do("enable");
-    script.failing(7);
-    script.pass(1000).do("connecting");
-    expect(script.machine.deadline()).toBe(script.now + 8000);
-  });
-
   test("is reset only by a connection that stays active for as long as the backoff", () => {
     const script = new Script({ probeInterval: 0 }).do("enable");
     script.failing(4);
@@ -151,52 +152,17 @@ describe("backoff", () => {
   });
 });
 
-describe("connection attempts", () => {
-  test("initially time out after 1 s", () => {
-    const script = new Script().do("enable").pass(0).do("connecting").pass(60_000);
-    expect(script.log).toEqual(["0 connect", "1000 disconnect"]);
-  });
-
-  test("then time out after 1, 2, 4 and 8 s, following the backoff", () => {
-    const script = new Script().do("enable");
-    const took: number[] = [];
-    for (let i = 0; i < 6; i++) {
-      const began = script.pass(60_000).do("connecting").now;
-      took.push(script.pass(60_000).fail().now - began);
-    }
-    expect(took).toEqual([1000, 1000, 2000, 4000, 8000, 8000]);
-  });
-
-  test("use the previous backoff as the timeout if it is longer", () => {
-    const script = new Script().do("enable");
-    script.failing(4);
-    script.pass(60_000).do("connecting").pass(60_000);
-    expect(script.log.slice(-2)).toEqual(["15000 connect", "23000 disconnect"]);
-  });
-
-  test("honor connectTimeout", () => {
-    const script = new Script({ connectTimeout: 200 }).do("enable").pass(0).do("connecting").pass(60_000);
-    expect(script.log).toEqual(["0 connect", "200 disconnect"]);
-  });
-
-  test("stop after maxTries", () => {
-    const script = new Script({ remotes: 2, maxTries: 2 }).do("enable");
-    expect(script.failing(2)).toEqual([0, 0]);
-    expect(script.machine.state).toBe("void");
-    expect(script.do("enable").pass(60_000).machine.state).toBe("void");
-  });
-
-  test("keep a connection made on the last attempt, but do not replace it", () => {
-    const script = new Script({ maxTries: 1, probeInterval: 0 }).do("enable").pass(0).do("connecting");
-    script.do("connected").pass(60_000);
-    expect(script.machine.state).toBe("active");
-    expect(script.machine.disconnected(script.now)).toBe(false);
-    expect(script.machine.state).toBe("void");
-  });
+test.each([
+  [undefined, [0, 250, 500, 2500]],
+  [0, [0, 0, 0, 2000]],
+])("with attemptDelay %s, attempts that hang start at %j", (attemptDelay, times) => {
+  const script = new Script({ remotes: 3, attemptDelay }).do("enable");
+  for (const _ of times) script.pass(60_000).do("connecting");
+  expect(script.log).toEqual(times.map((time) => `${time} connect`));
 });
 
 describe("probes", () => {
-  const connected = (options: ReconnectOptions = {}) =>
+  const connected = (options: ScriptOptions = {}) =>
     new Script(options).do("enable").pass(0).do("connecting").do("connected");
 
   test("are sent after 5 s of inactivity and time out after another 5 s", () => {

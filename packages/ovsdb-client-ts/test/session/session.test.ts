@@ -97,7 +97,11 @@ describe("up", () => {
 async function withoutServerDatabase(target: string): Promise<string> {
   const spoil = (text: string) =>
     text.replaceAll("set_db_change_aware", "unheard_of").replaceAll('"_Server"', '"_None"');
-  const filter = await startRewritingProxy({ target, toServer: spoil });
+  const filter = await startRewritingProxy({
+    target,
+    toServer: spoil,
+    toClient: (text) => text.replace(',"_Server"', ""),
+  });
   onTestFinished(() => filter.stop());
   return filter.remote;
 }
@@ -216,7 +220,7 @@ describe("reconnecting", () => {
     await session.whenUp({ timeout: TIMEOUT_MS });
   });
 
-  test("reaches the third remote in time after a TCP and a TLS handshake hang", async () => {
+  test("reaches the third remote while a TCP and a TLS handshake hang", async () => {
     const server = await startTestServer();
     const pki = await makeCertificates(createTestDirectory());
     const tls = pki.client;
@@ -224,16 +228,13 @@ describe("reconnecting", () => {
       remotes: `tcp:127.0.0.1:${await openBlackholePort()},ssl:127.0.0.1:${await openSilentPort()},${server.remote}`,
       shuffle: false,
       tls,
-      connectTimeout: undefined,
+      attemptDelay: undefined,
+      connectTimeout: 600_000,
     });
     const failures: string[] = [];
     session.onStateChange(() => session.state === "backoff" && failures.push(String(session.lastError)));
-    // Use the same timeout as `ovn-ic-nbctl -t 5`.
-    await session.whenUp({ timeout: 5000 });
-    expect(failures).toEqual([
-      expect.stringMatching(/tcp:.*: Connection timed out$/),
-      expect.stringMatching(/ssl:.*: Connection timed out$/),
-    ]);
+    await session.whenUp({ timeout: TIMEOUT_MS });
+    expect(failures).toEqual([]);
   });
 
   test("skips the backoff after forceReconnect on a session in use", async () => {
