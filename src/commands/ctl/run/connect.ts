@@ -17,6 +17,9 @@ import { collectPrerequisites } from "./prerequisites.ts";
 /** The backoff between reconnection attempts. A leader election in a cluster takes about one second. */
 const RECONNECT_BACKOFF_MS = { min: 100, max: 1000 };
 
+/** Long enough for a nearby server to reply, and short enough that distant servers are tried together. */
+const ATTEMPT_DELAY_MS = 25;
+
 /**
  * Connects to the database, trying each remote once.
  *
@@ -30,6 +33,8 @@ export async function connectToDatabase(line: LoadedCommandLine): Promise<OvsdbC
       database: program.databaseName,
       leaderOnly: settings.leaderOnly,
       backoff: RECONNECT_BACKOFF_MS,
+      attemptDelay: ATTEMPT_DELAY_MS,
+      connectTimeout: settings.timeout > 0 ? settings.timeout * 1000 : undefined,
       tls: settings.tls,
       log: createClientLog(log),
       retry: false,
