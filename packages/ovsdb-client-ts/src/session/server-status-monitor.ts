@@ -69,6 +69,7 @@ export class ServerStatusMonitor {
       ]),
     );
     if (!isMonitoring && !(await this.#tryMonitor("monitor", {}))) return this.#listDatabases();
+    if (this.#rows.size === 0) throw new ProtocolError("_Server lists no database, not even itself");
     this.#isHandshakeDone = true;
     if (!this.#connection.closed) this.#handlers.changed([...this.#rows.values()]);
   }
