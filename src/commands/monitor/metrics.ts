@@ -112,9 +112,11 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
     return analyzedAt > 0 && (hasIc || health.paths.length > 0) ? samples : [];
   };
   const listZones = () => [...read().deployment.zones.keys()];
+  const canCountPaths = ({ deployment, health }: MonitorReport) =>
+    health.paths.length > 0 || [...deployment.zones.values()].every(({ view }) => view !== null);
   series.gauge("ovn_ic_paths", ["verdict"], () =>
     ifEvaluated(
-      PATH_VERDICTS.map(
+      (canCountPaths(read()) ? PATH_VERDICTS : []).map(
         (verdict) =>
           [{ verdict }, read().health.paths.reduce((sum, { counts }) => sum + counts[verdict], 0)] as const,
       ),

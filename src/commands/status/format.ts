@@ -63,7 +63,7 @@ export function formatStatus(
     ),
     ...(unreachable.length === 0 ? [`${icLabel}: ${toPrintable(ic.text)}.`] : []),
     ...describeIcServers(ic),
-    ...(paths === null ? [] : [describePathCounts(paths, selection)]),
+    ...(unreachable.length === 0 ? [describePathCounts(paths, selection)] : []),
     ...(untested === null ? [] : [untested]),
     ...(advice === 0 ? [] : [`Advice: ${formatCountedNoun(advice, "warning")}; see ${doctor}.`]),
     ...(muted === 0 ? [] : [`${formatCountedNoun(muted, "finding")} muted; see ${doctor}.`]),

@@ -81,5 +81,5 @@ export function buildOverview(index: TopologyIndex): WebView {
 
 function describeUnreadZones(zones: readonly string[]): string {
   const whose = zones.length === 1 ? zones[0] : formatQuantity(zones.length, "zone");
-  return `Learned routes are unknown for ${whose}: databases unavailable.`;
+  return `Paths and learned routes are unknown for ${whose}: databases unavailable.`;
 }

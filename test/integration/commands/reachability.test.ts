@@ -3,6 +3,8 @@ import { expect, test } from "vitest";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
+import { startMonitor } from "#test/harness/programs/monitor";
+import { waitUntil } from "#test/harness/wait";
 import { startTwoZones } from "#test/harness/zones/zones";
 
 /** Starts two zones in which lr1 on ts1 and lr2 on ts2 are two tenants with the same prefixes. */
@@ -36,6 +38,27 @@ async function startTwoTenants() {
 
 const runOffline = (...args: string[]) =>
   runProgram([...OVN_IC_COMMAND, ...args], { PATH: process.env["PATH"] });
+
+test("paths between zones that cannot be read are reported as unknown, not as absent", async () => {
+  const { sandbox } = await startTwoZones();
+  for (const name of ["az1/nb", "az2/nb"]) await sandbox.processes.get(name)?.stop();
+  const run = async (...args: string[]) => (await runOvnIc(sandbox, ...args)).stdout;
+  const [status, json, reachability, monitor] = await Promise.all([
+    run("status"),
+    run("status", "--json"),
+    run("reachability"),
+    startMonitor(sandbox.env),
+  ]);
+  expect(status).toContain("Paths between zones: unknown.");
+  expect(parseJsonOutput(json)).toMatchObject({ paths: null });
+  expect(reachability).toContain("Reachability unknown");
+  const scrape = async () => (await fetch(`http://${monitor.address}/metrics`)).text();
+  await waitUntil(
+    async () => /^ovn_ic_analysis_timestamp_seconds [1-9]/m.test(await scrape()),
+    "the first analysis ends",
+  );
+  expect(await scrape()).not.toMatch(/^ovn_ic_paths/m);
+});
 
 test("a fault and a filter affect only their own tenant, live and in a snapshot", async () => {
   const { sandbox, nbctl, sbctl, settled } = await startTwoTenants();

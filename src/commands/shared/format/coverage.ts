@@ -12,7 +12,8 @@ import { formatFollowUp } from "./selection.ts";
  *
  * @example describePathCounts(counts); // "Paths between zones: 2 unknown, 4 reachable; see ovn-icctl reachability."
  */
-export function describePathCounts(counts: PathCounts, selection: SelectionOptions = {}): string {
+export function describePathCounts(counts: PathCounts | null, selection: SelectionOptions = {}): string {
+  if (counts === null) return "Paths between zones: unknown.";
   const parts = PATH_VERDICTS.filter((verdict) => counts[verdict] > 0).map(
     (verdict) => `${counts[verdict]} ${verdict.replace("-", " ")}`,
   );

@@ -15,6 +15,8 @@ import { inspectDeployment } from "./run-checks.ts";
 /** The confirmed results of one observation. */
 interface TrackedReport {
   readonly report: DoctorReport;
+  /** Whether the check `broken-path` ran. */
+  readonly reportsPaths: boolean;
   /** The paths. A broken path is `unknown` until it is confirmed. */
   readonly groups: readonly PathGroup[];
   readonly pathsByProblem: ReadonlyMap<string, readonly PathSet[]>;
@@ -62,7 +64,7 @@ export class ProblemTracker {
   /** Runs the checks on a state that is not older than the time `now`, in milliseconds. */
   observe(deployment: DeploymentState, checks: readonly DoctorCheck[], now: number): TrackedReport {
     const expired = new Set([...this.#deadlines].flatMap(([key, deadline]) => (deadline <= now ? key : [])));
-    const { report, pending, groups, pathsByProblem } = inspectDeployment(deployment, checks, {
+    const { report, pending, reportsPaths, groups, pathsByProblem } = inspectDeployment(deployment, checks, {
       ...this.#options,
       overdue: { keys: expired, timeout: this.#timeout },
     });
@@ -88,6 +90,7 @@ export class ProblemTracker {
         : summarizeReachability({ groups: confirmedGroups }).counts;
     return {
       report: { ...report, problems, paths },
+      reportsPaths,
       groups: confirmedGroups,
       pathsByProblem,
       awaited,

@@ -8,6 +8,7 @@ import { omitIgnoredOptions } from "../explain/index.ts";
 import { requireReviewOfPlaceholders } from "../fixes/automatic-fixes.ts";
 import type { Finding } from "../fixes/finding.ts";
 import type { PathGroup, PathSet } from "../reachability/paths.ts";
+import { analyzeReachability } from "../reachability/reachability.ts";
 import type { PathCounts } from "../reachability/summary.ts";
 import { countByVerdict } from "../reachability/summary.ts";
 import type { CheckCode, DoctorCheck } from "./framework/check.ts";
@@ -51,7 +52,10 @@ export interface DoctorReport {
   readonly problems: readonly DoctorProblem[];
   readonly checks: readonly CheckCode[];
   readonly skipped: readonly SkippedChecks[];
-  /** The number of paths between zones with each verdict; null if the check `broken-path` did not run. */
+  /**
+   * The number of paths between zones with each verdict. Null if the check `broken-path` did not run, or if it found no
+   * path and an attached zone was not read.
+   */
   readonly paths: PathCounts | null;
 }
 
@@ -82,6 +86,8 @@ interface Inspection {
   readonly report: DoctorReport;
   /** The keys of the changes, by problem ID. Changes that wait for cron or a failed component are omitted. */
   readonly pending: ReadonlyMap<string, readonly string[]>;
+  /** Whether the check `broken-path` ran. */
+  readonly reportsPaths: boolean;
   /** The verdicts of all paths. */
   readonly groups: readonly PathGroup[];
   /** The paths that each problem breaks, by problem ID. */
@@ -179,6 +185,8 @@ export function inspectDeployment(
       ? assessPaths(deployment, getCheck, sorted)
       : { detections: sorted, groups: [], pathsByProblem: new Map() };
     const reportsPaths = hasPaths && selected.has(registry.brokenPath.code);
+    const canCount =
+      reportsPaths && (groups.length > 0 || analyzeReachability(deployment).unreadZones.length === 0);
     const report = {
       problems: detections
         .filter(({ problem }) => selected.has(problem.code))
@@ -186,13 +194,13 @@ export function inspectDeployment(
         .sort(compareProblems),
       checks: [...selected],
       skipped: [...skipped.values(), ...(reportsPaths ? listUnknownDomains(deployment, groups) : [])],
-      paths: reportsPaths ? countByVerdict(groups) : null,
+      paths: canCount ? countByVerdict(groups) : null,
     };
     const waiting = detections.filter(
       (one) => one.pending.length > 0 && !waitsForCron(deployment, getCheck(one.problem.code), one),
     );
     const pending = new Map(waiting.map((one) => [one.problem.id, one.pending]));
-    return { report, pending, groups, pathsByProblem };
+    return { report, pending, reportsPaths, groups, pathsByProblem };
   });
 }
 

@@ -51,7 +51,7 @@ export interface HealthSummary {
 export function summarizeHealth(
   deployment: DeploymentState,
   unscoped: DeploymentState,
-  { report, groups, pathsByProblem, overdue }: ReturnType<ProblemTracker["observe"]>,
+  { report, reportsPaths, groups, pathsByProblem, overdue }: ReturnType<ProblemTracker["observe"]>,
   mutes: readonly Mute[],
 ): HealthSummary {
   const { diagnosis } = applyMutes(report, mutes, new Date());
@@ -60,8 +60,7 @@ export function summarizeHealth(
   // The paths of a muted problem, and those that wait for cron, must not raise an alert.
   const failures = problems.filter((problem) => getProblemState(problem) === "failed");
   const hasFailed = createPathMatcher(failures.flatMap(({ id }) => pathsByProblem.get(id) ?? []));
-  const hasPaths = report.paths !== null;
-  const isKnown = ({ code }: Pick<ZoneStatus, "code">) => hasPaths || code !== undefined;
+  const isKnown = ({ code }: Pick<ZoneStatus, "code">) => reportsPaths || code !== undefined;
   const listZones = ({ kind, name }: TenantStatus) => {
     const domain = kind === "router" ? null : findRoutingDomain(deployment, { kind, name });
     return domain === null ? [] : listUsedZones(domain);
@@ -77,7 +76,7 @@ export function summarizeHealth(
       counts: countByVerdict(own.filter((group) => !isBroken(group.verdict) || hasFailed(group))),
       groups: own,
     })),
-    ports: hasPaths
+    ports: reportsPaths
       ? listGateways(deployment).ports.map(({ zone, name, state }) => ({ zone, name, state }))
       : [],
     problems,
