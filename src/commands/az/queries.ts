@@ -72,9 +72,11 @@ export async function checkSafeToRemove(
     const limit = { verbose: options.verbose, maxItems: MAX_LISTED_REASONS, noun: "reasons" };
     for (const reason of [reasons, faults].flatMap((lines) => shortenLines(lines, limit)))
       print(`  ${palette.wrap(toPrintable(reason), 2)}\n`);
-    // A zone that is down cannot be drained.
-    const next = isZoneDown(deployment, name) ? ["decommission", name, "--dry-run"] : ["drain", name];
-    if (advertisesRoutes) print(`\nNext: ${toPrintable(shellQuote(["ovn-icctl", "az", ...next]))}\n`);
+    // An unreachable zone cannot be drained, but may still carry traffic.
+    const next = isZoneDown(deployment, name)
+      ? `check the connection to ${name}; if the zone is permanently lost, see man ovn-icctl-az`
+      : shellQuote(["ovn-icctl", "az", "drain", name]);
+    if (advertisesRoutes) print(`\nNext: ${toPrintable(next)}\n`);
   }
   // Exit with a nonzero status if some zones could not be checked, so that a script does not remove the zone
   // based on incomplete data.

@@ -105,7 +105,7 @@ test("a zone whose processes are all down is decommissioned without --force", as
   for (const name of ["northd", "nb", "sb"]) await sandbox.processes.get(`az2/${name}`)?.stop();
   expect(await runOvnIc(sandbox, "az", "safe-to-remove", "az2")).toMatchObject({
     status: 2,
-    stdout: expect.stringContaining("Next: ovn-icctl az decommission az2 --dry-run\n"),
+    stdout: expect.stringContaining("Next: check the connection to az2;"),
   });
   expect(await runOvnIc(sandbox, "az", "decommission", "az2", "--yes")).toMatchObject({
     status: 0,

@@ -8,8 +8,8 @@ import { BYSTANDER, BYSTANDER_PATHS } from "./bystander.ts";
 /** The checks that suggest no command that a test can run as it is, by reason. */
 export const CHECKS_WITHOUT_RUNNABLE_FIX: Readonly<Record<string, string>> = {
   "suggests no change": `
-    IC0214 IC0220 IC0305 IC0608 IC0609 IC0611 IC0615 IC0621 IC0622 IC0624 IC0634 IC0641 IC0802 IC0803 IC0807
-    IC0902 IC0903 IC0906 IC0908 IC0912 IC0914`,
+    IC0207 IC0214 IC0220 IC0303 IC0305 IC0608 IC0609 IC0611 IC0615 IC0621 IC0622 IC0624 IC0634 IC0641 IC0802
+    IC0803 IC0807 IC0902 IC0903 IC0906 IC0908 IC0912 IC0914`,
   "the command has a placeholder": `
     IC0102 IC0103 IC0208 IC0217 IC0219 IC0413 IC0419 IC0501 IC0605 IC0620 IC0904 IC0907 IC0909 IC0913`,
   "the command acts on a process or a chassis, not on a database":

@@ -171,6 +171,16 @@ test.each(CASES)("%s: %#", (code, wrong, text, almost) => {
   expect(of(almost)).toEqual([]);
 });
 
+test.each([
+  ["with", cluster(server(a), server(b), unreachableServer(c))],
+  ["without", cluster(server(a, { connected: false }), unreachableServer(b), unreachableServer(c))],
+])("suggests only cluster/status for an unreachable member of a cluster %s a quorum", (_, change) => {
+  const fixes = findProblems(change).flatMap(({ code, fix }) => (code === "IC0907" ? fix : []));
+  expect(fixes.map(({ argv }) => argv.join(" "))).toEqual([
+    "ovs-appctl -t CONTROL_SOCKET cluster/status OVN_IC_Southbound",
+  ]);
+});
+
 test("every server check has a case, except those in checks.test.ts, rbac.test.ts and the fault tests", () => {
   const codes = DOCTOR_CHECKS.map(({ code }) => code).filter((code) => code.startsWith("IC09"));
   expect([...new Set(CASES.map(([code]) => code)), "IC0912", "IC0913", "IC0914"]).toEqual(codes);

@@ -36,37 +36,21 @@ export const serverUnreachable: DeploymentCheck = {
         database,
         missing.map(({ remote }) => remote),
         `${missing.length === 1 ? "is" : "are"} unreachable (${[...new Set(reasons)].join("; ")}): ${rest}`,
-        hasQuorum === null ? [] : [hasQuorum ? kickServerFix(database) : convertToStandaloneFix()],
+        hasQuorum === null ? [] : [clusterStatusFix(database)],
       );
     }
   },
 };
 
 /**
- * Builds a command that removes a permanently failed server from its cluster. Until the server is removed, it
- * is still counted when the quorum is calculated.
+ * Builds a command that shows the cluster's own view of its members. A server that is slow or unreachable from this
+ * host can be a working member, so the fix must not remove it.
  */
-function kickServerFix({ reading: { database } }: ConfiguredDatabase): Fix {
+function clusterStatusFix({ reading: { database } }: ConfiguredDatabase): Fix {
   return {
     zone: null,
-    argv: ["ovs-appctl", "-t", "CONTROL_SOCKET", "cluster/kick", SCHEMAS[database].name, "SERVER_ID"],
-    placeholders: ["CONTROL_SOCKET", "SERVER_ID"],
+    argv: ["ovs-appctl", "-t", "CONTROL_SOCKET", "cluster/status", SCHEMAS[database].name],
+    placeholders: ["CONTROL_SOCKET"],
     host: "a remaining server",
-    condition: "the unreachable server cannot be recovered",
-  };
-}
-
-/**
- * Builds a command that converts a surviving server's database to a standalone database. A new cluster can
- * then be created from the standalone database. This is necessary because a cluster cannot remove failed
- * members without a quorum.
- */
-function convertToStandaloneFix(): Fix {
-  return {
-    zone: null,
-    argv: ["ovsdb-tool", "cluster-to-standalone", "NEW_FILE", "OLD_FILE"],
-    placeholders: ["NEW_FILE", "OLD_FILE"],
-    host: "a remaining server, after stopping it",
-    condition: "the other servers cannot be recovered",
   };
 }

@@ -1,7 +1,5 @@
 import type { DeploymentCheck } from "#core/analysis/doctor/framework/check";
-import { listDisconnectedGatewayPorts } from "#core/analysis/doctor/shared/disconnected-ports";
 import { detectForeignIcDatabases } from "#core/analysis/doctor/shared/foreign-ic-databases";
-import { icNbctlFix } from "#core/analysis/fixes/fixes";
 
 export const switchUnused: DeploymentCheck = {
   code: "IC0303",
@@ -13,10 +11,6 @@ export const switchUnused: DeploymentCheck = {
     // If a zone appears to use a different IC-SB (check IC0211), its ports are probably registered there, and
     // the transit switches only seem to be unused.
     if (detectForeignIcDatabases(rawDeployment).length > 0) return;
-    // The fix for check IC0414 may reattach a disconnected port to an unused switch.
-    const mayBeNeeded = [...rawDeployment.zones.values()].some(
-      ({ view }) => view !== null && listDisconnectedGatewayPorts(view).length > 0,
-    );
     for (const { _uuid: uuid, name } of ic.icNb.Transit_Switch) {
       const ports = ic.icSbIndexes.portBySwitch.find(name);
       const zones = new Set(ports.map((port) => port.availability_zone));
@@ -30,10 +24,8 @@ export const switchUnused: DeploymentCheck = {
         zone: null,
         text: `transit switch ${name} ${what}`,
         rows: [{ database: "icNb", table: "Transit_Switch", uuid, name }],
-        fix:
-          ports.length === 0 && !mayBeNeeded
-            ? [{ ...icNbctlFix("ts-del", name), condition: "the switch is not needed" }]
-            : [],
+        // Every new switch is unused at first, so deleting it is not suggested.
+        fix: [],
       };
     }
   },

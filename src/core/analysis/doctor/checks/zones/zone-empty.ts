@@ -1,5 +1,4 @@
 import type { DeploymentCheck } from "#core/analysis/doctor/framework/check";
-import { icSbctlFix } from "#core/analysis/fixes/fixes";
 
 export const zoneEmpty: DeploymentCheck = {
   code: "IC0207",
@@ -12,14 +11,9 @@ export const zoneEmpty: DeploymentCheck = {
       if (row === undefined || view !== null || ic.zoneOwnsRows(row._uuid)) continue;
       yield {
         zone: null,
-        text: `zone ${name} is registered but has no gateways, ports or routes; it may have been removed or renamed`,
+        text: `zone ${name} is registered but has no gateways, ports or routes; it may be new, removed or renamed`,
         rows: [{ database: "icSb", table: "Availability_Zone", uuid: row._uuid, name }],
-        fix: [
-          {
-            ...icSbctlFix("--if-exists", "destroy", "Availability_Zone", row._uuid),
-            condition: "the zone no longer exists",
-          },
-        ],
+        fix: [],
       };
     }
   },

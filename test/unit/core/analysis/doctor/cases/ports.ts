@@ -83,12 +83,7 @@ export const PORT_CASES: readonly CheckCase[] = [
     [`az1: ovn-nbctl remove Logical_Switch ${nbUuid("Logical_Switch", "mine")} other_config interconn-ts`],
     (fixture) => fixture.add("az1.nb", "Logical_Switch", { name: "mine", other_config: {} }),
   ],
-  [
-    "IC0303",
-    (fixture) => fixture.add("ic.nb", "Transit_Switch", { name: "ts2" }),
-    ["ic: ovn-ic-nbctl ts-del ts2 ?"],
-    noChange,
-  ],
+  ["IC0303", (fixture) => fixture.add("ic.nb", "Transit_Switch", { name: "ts2" }), [], noChange],
   [
     "IC0304",
     (fixture) =>

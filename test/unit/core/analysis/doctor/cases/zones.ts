@@ -217,9 +217,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
   [
     "IC0207",
     (fixture) => fixture.add("ic.sb", "Availability_Zone", { name: "az9", nb_ic_cfg: 1 }),
-    [
-      `ic: ovn-ic-sbctl --if-exists destroy Availability_Zone ${labelToUuid("icSb", "Availability_Zone", "az9")} ?`,
-    ],
+    [],
     (fixture) =>
       fixture
         .add("ic.sb", "Availability_Zone", { name: "az9", nb_ic_cfg: 1 })
