@@ -52,7 +52,7 @@ export type {
 } from "./session/types.ts";
 export { onAbort } from "./support/abort.ts";
 export * from "./support/errors.ts";
-export type { WaitOptions } from "./support/wait.ts";
+export { type WaitOptions, type WaitSource, waitFor } from "./support/wait.ts";
 export { getPeerCertificates } from "./transport/certificate-chain.ts";
 export type { RemoteCommands } from "./transport/command.ts";
 export { type ConnectOptions, fetchPeerCertificates } from "./transport/connect.ts";

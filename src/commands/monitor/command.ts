@@ -4,6 +4,7 @@ import type { MonitorReport } from "#core/analysis/monitoring/health-monitor";
 import { HealthMonitor } from "#core/analysis/monitoring/health-monitor";
 import { toPrintable } from "#core/util/printable";
 import { setUpV8 } from "#platform/v8-tuning";
+import { getConnections } from "../shared/databases/connections.ts";
 import { resolveDeploymentEndpoints } from "../shared/databases/endpoints.ts";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
@@ -44,9 +45,8 @@ async function runMonitor(options: MonitorOptions): Promise<number> {
   if (options.interval === 0) throw new CommandError("invalid --interval: expected more than 0 seconds");
   setUpV8();
   const monitor = new HealthMonitor(resolveDeploymentEndpoints(options, process.env), {
-    timeout: toTimeoutMs(options.timeout),
+    ...getConnections(),
     interval: toTimeoutMs(options.interval),
-    maxMessageSize: options.maxMessageSize,
     readMutes: followMuteFile(getMuteFilePath(options.config, process.env)),
   });
   const signals = new TerminationSignals();

@@ -62,5 +62,5 @@ const invokedAs = basename(IS_STANDALONE_EXECUTABLE ? process.argv0 : (process.a
 const programName = invokedAs === "ovn-icctl" ? invokedAs : "ovn-ic";
 main(programName, process.argv.slice(2)).catch((error: unknown) => {
   writeSync(2, `${programName}: ${formatError(error)}\n`);
-  process.exitCode = 1;
+  process.exit(1);
 });

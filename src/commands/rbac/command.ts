@@ -9,11 +9,11 @@ import { extendSchemaFile } from "#core/operations/rbac/schema-file";
 import { readRbacStatus } from "#core/operations/rbac/status";
 import type { QueryOptions, WriteOptions } from "../shared/change/options.ts";
 import { addConfirmOptions, addQueryOptions } from "../shared/change/options.ts";
+import { getConnections } from "../shared/databases/connections.ts";
 import { resolveDeploymentEndpoints } from "../shared/databases/endpoints.ts";
 import { readInputFile, writeFileAtomically } from "../shared/files.ts";
 import { writeEscaped } from "../shared/index.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
-import { toTimeoutMs } from "../shared/seconds.ts";
 import { reportRbacChange } from "./report-change.ts";
 import { formatRbacStatus } from "./status-format.ts";
 
@@ -64,7 +64,7 @@ function parseTarget(target: string): string {
 
 function resolveConnection(options: QueryOptions): RbacConnection {
   const endpoints = resolveDeploymentEndpoints(options, process.env);
-  return { endpoints, timeout: toTimeoutMs(options.timeout), maxMessageSize: options.maxMessageSize };
+  return { endpoints, ...getConnections() };
 }
 
 function runEnable(options: EnableOptions): Promise<number> {

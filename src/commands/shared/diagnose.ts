@@ -2,7 +2,7 @@
 
 import type { DoctorCheck, DoctorReport, Mute, MuteState } from "#core/analysis/doctor/index";
 import { applyMutes, confirmProblems, runChecks } from "#core/analysis/doctor/index";
-import { getResponseTimeout } from "#core/connection/probes/probe-liveness";
+import { getResponseTimeout } from "#core/connection/pool/timeouts";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import type { DeploymentOptions } from "./databases/read-deployment.ts";
 import { readDeployment } from "./databases/read-deployment.ts";

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import type { TlsOptions } from "ovsdb-client-ts";
 import { ConnectionError } from "ovsdb-client-ts";
-import { checkForSplit } from "#core/connection/probes/cluster-guard";
+import { checkForSplit } from "#core/connection/pool/cluster-guard";
 import { summarizeMissingDatapaths } from "#core/model/index";
 import type { Impact } from "#core/operations/pipeline/index";
 import { computeZoneImpact } from "#core/operations/pipeline/index";
@@ -12,6 +12,7 @@ import { CONTROLLER_RULES, SIMULATION_RULES } from "#core/sync/reconcilers/index
 import { simulate } from "#core/sync/simulation/index";
 import { formatHintLines, getErrorHints, ProblemError } from "#core/util/problem";
 import { setUpV8 } from "#platform/v8-tuning";
+import { getConnections } from "../shared/databases/connections.ts";
 import { writeEscaped } from "../shared/index.ts";
 import { validateRemotes } from "../shared/remotes.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
@@ -61,9 +62,10 @@ async function findSplits(
   remotes: Readonly<Record<"icNb" | "icSb", string>>,
   tls: TlsOptions = {},
 ): Promise<ProblemError[]> {
+  const { pool, timeout } = getConnections();
   const errors = await Promise.all(
     (["icSb", "icNb"] as const).map((database) =>
-      checkForSplit(database, { remotes: remotes[database], tls }),
+      checkForSplit(pool.getServers(database, { remotes: remotes[database], tls }), timeout),
     ),
   );
   return errors.filter((error) => error !== null);

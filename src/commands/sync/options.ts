@@ -6,12 +6,13 @@ import type { ControllerConnectOptions } from "#core/sync/controller/index";
 import { getDefaultRemote } from "#core/util/default-remotes";
 import { requireKnownNames } from "#core/util/known-names";
 import { extractTlsOptions } from "../shared/connection-options.ts";
+import { getConnections } from "../shared/databases/connections.ts";
 import type { EndpointOptions } from "../shared/databases/endpoints.ts";
 import { addEndpointOptions, resolveDeploymentEndpoints } from "../shared/databases/endpoints.ts";
 import { CommandError } from "../shared/index.ts";
 import { collectNames } from "../shared/names.ts";
 import { requireSandboxZone } from "../shared/sandbox-zone.ts";
-import { parseSeconds, toTimeoutMs } from "../shared/seconds.ts";
+import { parseSeconds } from "../shared/seconds.ts";
 import { printSyncWarning } from "./format.ts";
 
 /** The parsed options. The object also holds the TLS options, which `extractTlsOptions` reads. */
@@ -107,10 +108,7 @@ export async function requireSelectedZone(options: SyncCommandOptions, signal: A
   const label = selectZone(endpoints, options)?.name ?? null;
   if (label === null) return;
   const { remotes, tls = {} } = resolveConfiguredZone(options);
-  const name = await readZoneName(
-    { remotes: remotes.nb, tls },
-    { timeout: toTimeoutMs(options.timeout), signal },
-  );
+  const name = await readZoneName({ remotes: remotes.nb, tls }, { ...getConnections(), signal });
   if (typeof name !== "string")
     throw new CommandError(`cannot read the NB of zone ${label}: ${name.message}`);
   requireMatchingLabel(endpoints, { label, name, remotes: remotes.nb });

@@ -3,9 +3,9 @@ import { explainRoute, findBlockingOption, resolveRouterSelector } from "#core/a
 import type { AwaitedRoute } from "#core/analysis/status/wait";
 import { buildWaitConditions, waitForConditions } from "#core/analysis/status/wait";
 import type { WaitResult } from "#core/analysis/status/wait-conditions";
-import { ClientPool } from "#core/connection/databases/client-pool";
 import { parsePrefix } from "#core/net/prefix";
 import { toPrintable } from "#core/util/printable";
+import { getConnections } from "../shared/databases/connections.ts";
 import type { EndpointOptions } from "../shared/databases/endpoints.ts";
 import { addEndpointOptions, resolveDeploymentEndpoints } from "../shared/databases/endpoints.ts";
 import { readDeploymentForPrefix } from "../shared/databases/read-prefix.ts";
@@ -57,13 +57,13 @@ export function waitCommand(): Command {
 async function runWait(zones: readonly string[], options: WaitCommandOptions): Promise<number> {
   if (options.except.length > 0 && options.all !== true) throw new CommandError("--except requires --all");
   const endpoints = resolveDeploymentEndpoints(options, process.env);
-  const clients = new ClientPool(options);
+  const { pool } = getConnections();
   const signals = new TerminationSignals();
   const began = performance.now();
   try {
     const limits = {
       timeout: toTimeoutMs(options.timeout),
-      signal: AbortSignal.any([signals.abortSignal, clients.splitSignal]),
+      signal: AbortSignal.any([signals.abortSignal, pool.splitSignal]),
     };
     const targets = {
       zones,
@@ -72,7 +72,7 @@ async function runWait(zones: readonly string[], options: WaitCommandOptions): P
       ports: options.port,
       removedZones: options.gone,
     };
-    const goals = await buildWaitConditions(endpoints, clients, targets, limits);
+    const goals = await buildWaitConditions(endpoints, pool, targets, limits);
     if (goals.length === 0)
       throw new CommandError("nothing to wait for: name a zone, or use --all, --route, --port or --gone");
     const end = await waitForConditions(goals, {
@@ -82,7 +82,7 @@ async function runWait(zones: readonly string[], options: WaitCommandOptions): P
       onUnmet: (text) => writeEscaped(2, `ovn-icctl wait: ${toPrintable(text)}\n`),
     });
     if (signals.firstSignal !== undefined) return signals.exitStatus;
-    clients.splitSignal.throwIfAborted();
+    pool.splitSignal.throwIfAborted();
     const met = end === "met";
     const seconds = (performance.now() - began) / 1000;
     const results = goals.map((goal) => {
@@ -99,11 +99,11 @@ async function runWait(zones: readonly string[], options: WaitCommandOptions): P
   } catch (error) {
     // A termination signal aborts the pending requests. Do not report the resulting exception as an error.
     if (signals.firstSignal !== undefined) return signals.exitStatus;
-    clients.splitSignal.throwIfAborted();
+    pool.splitSignal.throwIfAborted();
     throw error;
   } finally {
     signals.release();
-    await clients.close();
+    await pool.close();
   }
 }
 

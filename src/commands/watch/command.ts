@@ -6,12 +6,12 @@ import {
   ChangeTracker,
   compareDeployments,
 } from "#core/analysis/events/index";
-import { ClientPool } from "#core/connection/databases/client-pool";
 import { DeploymentWatcher } from "#core/connection/databases/deployment-watcher";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { requireKnownNames } from "#core/util/known-names";
 import { selectPalette } from "../shared/colours.ts";
+import { getConnections } from "../shared/databases/connections.ts";
 import type { EndpointOptions } from "../shared/databases/endpoints.ts";
 import { addEndpointOptions, resolveDeploymentEndpoints } from "../shared/databases/endpoints.ts";
 import { OutageEventSource } from "../shared/databases/outage-events.ts";
@@ -38,17 +38,17 @@ const IDLE_INTERVAL_MS = 60_000;
 
 async function runWatch(options: WatchOptions): Promise<number> {
   const signals = new TerminationSignals();
-  const clients = new ClientPool(options);
+  const { pool } = getConnections();
   try {
     const endpoints = resolveDeploymentEndpoints(options, process.env);
     const printer = new EventPrinter(options, await selectPalette(process.stdout, process.env));
-    const watcher = new DeploymentWatcher(clients.openAll(endpoints), CHANGE_TABLES);
+    const watcher = new DeploymentWatcher(pool.openAll(endpoints, { retry: true }), CHANGE_TABLES);
     const { follower: monitor } = watcher;
     const { databases } = monitor;
     const outages = new OutageEventSource(databases);
-    await watcher.ready(AbortSignal.any([signals.abortSignal, clients.splitSignal]));
+    await watcher.ready(AbortSignal.any([signals.abortSignal, pool.splitSignal]));
     // A later split is reported as an outage.
-    clients.splitSignal.throwIfAborted();
+    pool.splitSignal.throwIfAborted();
     const deployment = monitor.deployment();
     if (deployment.isAvailable("icSb"))
       requireKnownNames("zone", options.zone?.include, deployment.zones.keys());
@@ -81,7 +81,6 @@ async function runWatch(options: WatchOptions): Promise<number> {
     return EXIT_STATUS.ok;
   } finally {
     signals.release();
-    await clients.close();
   }
 }
 

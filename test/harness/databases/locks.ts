@@ -9,7 +9,7 @@ export async function isSbLockHeld(remotes: string, lock: string): Promise<boole
   try {
     session.start();
     await session.whenUp({ timeout: WAIT_TIMEOUT_MS });
-    return await isLockHeld(session, lock, WAIT_TIMEOUT_MS);
+    return await isLockHeld(session, lock, { timeout: WAIT_TIMEOUT_MS });
   } finally {
     await session.close();
   }

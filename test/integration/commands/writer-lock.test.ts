@@ -5,6 +5,8 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import type { Server } from "#client/test/fixtures/index";
 import { NO_ELECTIONS, startCluster, startStandalone, transact } from "#client/test/fixtures/index";
 import { catchUp } from "#core/connection/databases/catch-up";
+import { ConnectionPool } from "#core/connection/pool/connection-pool";
+import { isLockHeld } from "#core/connection/probes/lock-probes";
 import * as core from "#core/index";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { planChange } from "#core/operations/pipeline/plan-change";
@@ -82,6 +84,21 @@ test("a change waits for longer than its timeout while the queue advances", asyn
   } finally {
     vi.useRealTimers();
   }
+});
+
+test("a forced change takes no progress lock, so that no client can extend its wait", async () => {
+  const { remote } = await startIcNb();
+  await (await requestLock(remote)).acquired;
+  await using other = await OvsdbClient.connect({ remotes: remote, schema: icNb });
+  let isProgressLockHeld: Promise<boolean> | undefined;
+  const onLock = () => {
+    isProgressLockHeld ??= isLockHeld(other.session, `${WRITER_LOCK}_progress_0`, {
+      timeout: WAIT_TIMEOUT_MS,
+    });
+  };
+  const options = { force: true, timeout: 2000, reporter: { onLock } };
+  const result = await core.reserveAddresses(await openSession(remote), { transitSwitch: "ts1" }, options);
+  expect([result.status, await isProgressLockHeld]).toEqual(["applied", false]);
 });
 
 test("SIGKILL of the holder passes the lock to the next change", async () => {
@@ -174,7 +191,10 @@ test("a replica on a lagging follower catches up with the leader before planning
   await follower.appctl("cluster/failure-test", "stop-raft-rpc");
   await addSwitch(leader, "ts2");
 
-  const names = catchUp(client, replica, { remotes: north.remotes, tls: {} }, WAIT_TIMEOUT_MS).then(() =>
+  const pool = new ConnectionPool({ timeout: WAIT_TIMEOUT_MS });
+  onTestFinished(() => pool.close());
+  const servers = pool.getServers("icNb", { remotes: north.remotes, tls: {} });
+  const names = catchUp(client, replica, servers, WAIT_TIMEOUT_MS).then(() =>
     [...replica.table("Transit_Switch")].map(({ name }) => name),
   );
   await follower.appctl("cluster/failure-test", "clear");

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { NO_ELECTIONS, startCluster, startStandalone, transact } from "#client/test/fixtures/index";
 import { computeStatus } from "#core/analysis/status/status";
-import { ClientPool } from "#core/connection/databases/client-pool";
 import { dumpDeployment } from "#core/connection/databases/dump-deployment";
+import { ConnectionPool } from "#core/connection/pool/connection-pool";
 import { probeLiveness } from "#core/connection/probes/probe-liveness";
 import { DeploymentState } from "#core/deployment/state/deployment-state";
 import { SCHEMAS } from "#core/model/index";
@@ -77,9 +77,9 @@ test("a client does not reconnect while standalone servers have different conten
   await using other = await startStandalone({ schema: SCHEMAS.icSb });
   await transact(own.remote, own.database, { op: "insert", table: "IC_SB_Global", row: {} });
   await other.kill("SIGKILL");
-  const pool = new ClientPool({});
+  const pool = new ConnectionPool({ timeout });
   onTestFinished(() => pool.close());
-  const client = pool.open("icSb", toTarget(`${own.remote},${other.remote}`));
+  const client = pool.open("icSb", toTarget(`${own.remote},${other.remote}`), { retry: true });
   await client.ready({ timeout });
   await other.restart();
   client.session.forceReconnect("test");
@@ -94,10 +94,11 @@ test("a frozen member does not block a client that tries it first", async () => 
   const leader = await cluster.leader();
   const frozen = cluster.members.find((member) => member !== leader);
   await frozen?.kill("SIGSTOP");
-  const pool = new ClientPool({});
+  const pool = new ConnectionPool({ timeout });
   onTestFinished(() => pool.close());
-  // Each client shuffles the remotes. Without help, it waits 30 s for a server that has accepted the connection.
-  const clients = Array.from({ length: 10 }, () => pool.open("icSb", toTarget(cluster.remotes), false));
+  const servers = pool.getServers("icSb", toTarget(cluster.remotes));
+  // Each client shuffles the remotes, and the frozen server accepts connections.
+  const clients = Array.from({ length: 10 }, () => pool.createClient(servers, SCHEMAS.icSb));
   await Promise.all(clients.map((client) => client.ready({ timeout: 25_000 })));
   await frozen?.kill("SIGCONT");
 });

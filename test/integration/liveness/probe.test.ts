@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { Session } from "ovsdb-client-ts";
 import { startCluster, startRelay, startStandalone } from "ovsdb-client-ts/testing";
 import { expect, onTestFinished, test } from "vitest";
-import { Challenge } from "#core/connection/probes/lock-probes";
+import { Challenge, isLockHeld } from "#core/connection/probes/lock-probes";
 import { probeLiveness } from "#core/connection/probes/probe-liveness";
 import { SCHEMAS, ZONE_LOCK } from "#core/model/index";
 import { SB_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
@@ -71,7 +71,7 @@ test("challengers do not take each other for a responder, and a suspended one bl
   const sessions = await Promise.all([sb, sb, sb, sb].map(openSb));
   const challenges = sessions.map((session) => ({ session, challenge: new Challenge(SB_CHALLENGE_LOCKS) }));
   const pollAll = () =>
-    Promise.all(challenges.map(({ session, challenge }) => challenge.poll(session, timeout)));
+    Promise.all(challenges.map(({ session, challenge }) => challenge.poll(session, { timeout })));
   await pollAll();
   await Promise.all(sessions.map((session) => session.request("echo", [])));
   expect(new Set(await pollAll())).toEqual(new Set(["waiting"]));
@@ -81,7 +81,10 @@ test("challengers do not take each other for a responder, and a suspended one bl
   new ChallengeResponder(await openSb(sb), () => {}).setLocks(SB_CHALLENGE_LOCKS);
   await waitUntil(async () => (await pollAll()).every((state) => state === "answered"), "all are answered");
   const [late, session] = [new Challenge(SB_CHALLENGE_LOCKS), await openSb(sb)];
-  await waitUntil(async () => (await late.poll(session, timeout)) === "answered", "a later one is answered");
+  await waitUntil(
+    async () => (await late.poll(session, { timeout })) === "answered",
+    "a later one is answered",
+  );
 }, 60_000);
 
 test("concurrent lock probes find no owner, and a suspended probe does not delay a controller", async () => {
@@ -90,6 +93,12 @@ test("concurrent lock probes find no owner, and a suspended probe does not delay
   const probe = (remotes: string) => isSbLockHeld(remotes, ZONE_LOCK);
   for (let round = 0; round < 10; round++)
     expect(await Promise.all([sb, sb, sb, sb].map(probe))).toEqual([false, false, false, false]);
+  const probeRepeatedly = async () => {
+    const session = await openSb(sb);
+    for (let round = 0; round < 200; round++)
+      expect(await isLockHeld(session, ZONE_LOCK, { timeout })).toBe(false);
+  };
+  await Promise.all(Array.from({ length: 12 }, probeRepeatedly));
 
   // The proxy stops forwarding after the request for the zone lock, as if the probing process were suspended.
   const proxy = createServer((client) => {

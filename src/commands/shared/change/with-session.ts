@@ -4,10 +4,10 @@ import type { DomainSelector } from "#core/deployment/state/deployment-scope";
 import type { IcTableSelection } from "#core/operations/pipeline/index";
 import { ChangeSession } from "#core/operations/pipeline/index";
 import { setUpV8 } from "#platform/v8-tuning";
+import { getConnections } from "../databases/connections.ts";
 import { resolveDeploymentEndpoints } from "../databases/endpoints.ts";
 import { CommandError } from "../index.ts";
 import { showReadProgress } from "../progress.ts";
-import { toTimeoutMs } from "../seconds.ts";
 import type { QueryOptions } from "./options.ts";
 
 /** The part of a deployment that a command needs. */
@@ -33,10 +33,10 @@ export async function withChangeSession<T>(
   setUpV8();
   const endpoints = resolveDeploymentEndpoints(options, process.env);
   const opening = ChangeSession.open(endpoints, {
-    timeout: toTimeoutMs(options.timeout),
-    maxMessageSize: options.maxMessageSize,
+    ...getConnections(),
     icTables,
-    domains: domains !== undefined && (await hasManyDomains(endpoints.icNb)) ? domains : undefined,
+    domains:
+      domains !== undefined && (await hasManyDomains(endpoints, getConnections())) ? domains : undefined,
   });
   const session = await showReadProgress(opening);
   try {

@@ -10,6 +10,7 @@ import { getDefaultRemote, getRunDirectory } from "#core/util/default-remotes";
 import { createEndpointOptions, extractTlsOptions } from "../connection-options.ts";
 import { CommandError } from "../index.ts";
 import { findZoneHeaderLine, getDefaultConfigPath, loadConfig } from "./config-file.ts";
+import { manageConnections } from "./connections.ts";
 
 export interface EndpointOptions {
   readonly az?: readonly string[];
@@ -25,7 +26,7 @@ export interface EndpointOptions {
  */
 export function addEndpointOptions(command: Command): Command {
   for (const option of createEndpointOptions()) command.addOption(option.hideHelp());
-  return command;
+  return manageConnections(command);
 }
 
 /**

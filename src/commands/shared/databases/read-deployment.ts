@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import type { LivenessMode } from "#core/connection/databases/dump-deployment";
 import { dumpDeployment } from "#core/connection/databases/dump-deployment";
 import { hasManyDomains, readDomains } from "#core/connection/databases/read-domains";
-import { findSplitError } from "#core/connection/probes/cluster-guard";
+import { findSplitError } from "#core/connection/pool/cluster-guard";
 import { selectDomains } from "#core/deployment/scope/select-domains";
 import type { DomainSelector } from "#core/deployment/state/deployment-scope";
 import type { DeploymentDumps } from "#core/deployment/state/deployment-state";
@@ -18,7 +18,8 @@ import { ProblemError } from "#core/util/problem";
 import { setUpV8 } from "#platform/v8-tuning";
 import { CommandError } from "../index.ts";
 import { showReadProgress } from "../progress.ts";
-import { parseSeconds, toTimeoutMs } from "../seconds.ts";
+import { parseSeconds } from "../seconds.ts";
+import { getConnections } from "./connections.ts";
 import { readDumpFile } from "./dump-files.ts";
 import type { EndpointOptions } from "./endpoints.ts";
 import { addEndpointOptions, resolveDeploymentEndpoints } from "./endpoints.ts";
@@ -65,11 +66,9 @@ export async function readDatabases(
 ): Promise<DeploymentDumps> {
   if (options.from !== undefined) return readStoredDumps(options.from, tables, loader);
   setUpV8();
-  const { maxMessageSize, liveness, complete } = options;
-  const timeout = toTimeoutMs(options.timeout);
+  const { liveness, complete } = options;
   const read = dumpDeployment(resolveDeploymentEndpoints(options, environment), {
-    timeout,
-    maxMessageSize,
+    ...getConnections(),
     tables,
     complete,
     before,
@@ -95,8 +94,7 @@ async function readLiveDomains(
   before?: DeploymentDumps,
 ): Promise<DeploymentState> {
   setUpV8();
-  const { maxMessageSize, liveness } = options;
-  const settings = { timeout: toTimeoutMs(options.timeout), maxMessageSize, liveness, before };
+  const settings = { ...getConnections(), liveness: options.liveness, before };
   const deployment = await showReadProgress(
     readDomains(resolveDeploymentEndpoints(options, environment), selector, settings),
   );
@@ -115,7 +113,8 @@ export async function readNamedDomains(
   environment: Environment,
 ): Promise<DeploymentState | null> {
   if (options.from !== undefined || toDomainSelector(options) !== null) return null;
-  if (!(await hasManyDomains(resolveDeploymentEndpoints(options, environment).icNb))) return null;
+  if (!(await hasManyDomains(resolveDeploymentEndpoints(options, environment), getConnections())))
+    return null;
   try {
     return await readLiveDomains(selector, options, environment);
   } catch (error) {

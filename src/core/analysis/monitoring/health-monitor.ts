@@ -1,10 +1,11 @@
 /** Follows a live deployment: replicates its databases, probes its components, and keeps its health up to date. */
 import { onAbort } from "ovsdb-client-ts";
-import { ClientPool } from "#core/connection/databases/client-pool";
 import { DeploymentMonitor } from "#core/connection/databases/deployment-monitor";
 import { interruptibleSleep } from "#core/connection/databases/deployment-watcher";
-import { getResponseTimeout, probeLiveness } from "#core/connection/probes/probe-liveness";
-import { PROBE_TIMEOUT_MS } from "#core/connection/probes/probe-servers";
+import type { ConnectionLimits } from "#core/connection/pool/connection-pool";
+import { ConnectionPool } from "#core/connection/pool/connection-pool";
+import { getResponseTimeout } from "#core/connection/pool/timeouts";
+import { probeLiveness } from "#core/connection/probes/probe-liveness";
 import type { DeploymentEndpoints } from "#core/deployment/endpoints";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import type { Mute } from "../doctor/index.ts";
@@ -12,12 +13,9 @@ import type { HealthSummary } from "./health-summary.ts";
 import { IncrementalHealth } from "./incremental-health.ts";
 
 /** The settings of a `HealthMonitor`. Durations are in milliseconds. */
-interface HealthMonitorOptions {
-  /** The timeout of `probeLiveness`. */
-  readonly timeout: number;
+interface HealthMonitorOptions extends ConnectionLimits {
   /** The pause between two runs of the liveness analysis. */
   readonly interval: number;
-  readonly maxMessageSize?: number | undefined;
   /** Returns the current mutes. It is called once per interval. */
   readonly readMutes: () => readonly Mute[];
 }
@@ -54,7 +52,7 @@ const MAX_SHARE_OF_PROBE_TIME = 0.2;
 export class HealthMonitor {
   readonly #endpoints: DeploymentEndpoints;
   readonly #options: HealthMonitorOptions;
-  readonly #clients: ClientPool;
+  readonly #pool: ConnectionPool;
   readonly #replicas: DeploymentMonitor;
   readonly #incremental: IncrementalHealth;
   #report: MonitorReport;
@@ -74,14 +72,15 @@ export class HealthMonitor {
     this.#options = options;
     const responseTimeout = getResponseTimeout(options.timeout);
     this.#incremental = new IncrementalHealth(responseTimeout);
+    this.#pool = options.pool ?? new ConnectionPool(options);
     // Without inactivity probes, the replica of a frozen server on a Unix socket would appear to be current.
-    this.#clients = new ClientPool(options, responseTimeout);
+    const clients = this.#pool.openAll(endpoints, { retry: true, probeInterval: responseTimeout });
     const onStateChange = () => {
       this.#hasStateChange = true;
       this.#wakeProbes();
       this.#wakeEvaluation();
     };
-    this.#replicas = new DeploymentMonitor(this.#clients.openAll(endpoints), {
+    this.#replicas = new DeploymentMonitor(clients, {
       rowChanged: (database, change) => {
         this.#incremental.markChanged(database, change);
         this.#wakeEvaluation();
@@ -118,7 +117,7 @@ export class HealthMonitor {
 
   /** Closes the connections. */
   close(): Promise<void> {
-    return this.#clients.close();
+    return this.#pool.close();
   }
 
   #buildReport(deployment: DeploymentState): MonitorReport {
@@ -154,15 +153,14 @@ export class HealthMonitor {
     const [replicas, { timeout }, hasStateChange] = [this.#replicas, this.#options, this.#hasStateChange];
     this.#hasStateChange = false;
     this.#probingSince = performance.now();
-    const liveness = await probeLiveness(this.#endpoints, { timeout, signal });
+    const liveness = await probeLiveness(this.#endpoints, { pool: this.#pool, timeout, signal });
     if (signal.aborted) return;
     const [before, now] = [replicas.liveness, liveness].map((one) => JSON.stringify([one?.icNb, one?.icSb]));
-    const limits = { timeout: Math.min(timeout, PROBE_TIMEOUT_MS), signal };
-    await Promise.all([
-      hasStateChange && replicas.readSchemas(),
-      (includesServers || hasStateChange || before !== now) &&
-        replicas.refreshProbes(this.#endpoints, limits),
-    ]);
+    if (includesServers || hasStateChange || before !== now)
+      await replicas.refreshProbes(this.#endpoints, this.#pool, {
+        timeout: getResponseTimeout(timeout),
+        signal,
+      });
     replicas.liveness = liveness;
     this.#mutes = this.#options.readMutes();
     this.#probingSince = null;

@@ -4,7 +4,6 @@ import { networkInterfaces } from "node:os";
 import { join } from "node:path";
 import type { OvsSchema, Replica, Row, TlsOptions } from "ovsdb-client-ts";
 import { OvsdbClient, OvsdbError } from "ovsdb-client-ts";
-import { getRetryOptions } from "#core/connection/databases/retry-options";
 import type { DatabaseEndpoint } from "#core/deployment/endpoints";
 import { getTunnelPort } from "#core/deployment/tunnels";
 import { hostKey } from "#core/net/port-addresses";
@@ -101,7 +100,7 @@ export function getOvsRunPath(name: string): string {
 /** Starts a client of the Open vSwitch database in `$OVS_RUNDIR`. */
 export function openVswitchDatabase(retry: boolean): OvsdbClient<typeof VSWITCH_SCHEMA> {
   const remotes = `unix:${getOvsRunPath("db.sock")}`;
-  const client = new OvsdbClient({ remotes, schema: VSWITCH_SCHEMA, ...getRetryOptions(remotes, retry) });
+  const client = new OvsdbClient({ remotes, schema: VSWITCH_SCHEMA, retry });
   client.start();
   return client;
 }

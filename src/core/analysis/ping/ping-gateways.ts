@@ -2,7 +2,8 @@
 
 import type { TlsOptions } from "ovsdb-client-ts";
 import { OvsdbError } from "ovsdb-client-ts";
-import { ClientPool } from "#core/connection/databases/client-pool";
+import type { ConnectionPool } from "#core/connection/pool/connection-pool";
+import { withPool } from "#core/connection/pool/connection-pool";
 import type { DatabaseEndpoint } from "#core/deployment/endpoints";
 import { ProblemError } from "#core/util/problem";
 import { readHostStates } from "./host-state.ts";
@@ -61,9 +62,8 @@ export async function pingRemoteGateways(
 ): Promise<PingReport> {
   const { timeout, testsMtu = false, signal = new AbortController().signal, reporter } = options;
   const gateway = await readLocalGateway(timeout);
-  const clients = new ClientPool(options);
-  const { targets, untestedZones } = await selectTargets(clients, icSb, gateway, options).finally(() =>
-    clients.close(),
+  const { targets, untestedZones } = await withPool(options, (pool) =>
+    selectTargets(pool, icSb, gateway, options),
   );
   reporter?.onSending?.();
   const prober = new Prober(gateway.bridge, timeout);
@@ -83,19 +83,17 @@ export async function pingRemoteGateways(
  * @throws ProblemError if a required database is unreadable, or there is nothing to test
  */
 async function selectTargets(
-  clients: ClientPool,
+  pool: ConnectionPool,
   icSb: DatabaseEndpoint,
   gateway: LocalGateway,
   { zones = [], timeout, sbTls, reporter }: GatewayPingOptions,
 ): Promise<{ targets: PingTarget[]; untestedZones: string[] | null }> {
   let directory = null;
   try {
-    directory = buildZoneDirectory(
-      await replicateZones(clients.open("icSb", icSb, false)).synced({ timeout }),
-    );
+    directory = buildZoneDirectory(await replicateZones(pool.open("icSb", icSb)).synced({ timeout }));
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
-    clients.splitSignal.throwIfAborted();
+    pool.splitSignal.throwIfAborted();
     if (zones.length > 0)
       throw new ProblemError(`cannot select zones without IC-SB: ${error.message}`, {
         hints: ["pass --ic-sb-db, or omit the zones to test all of them"],
@@ -105,7 +103,7 @@ async function selectTargets(
   let targets: PingTarget[] | null;
   try {
     const sb = { ...gateway.sb, tls: { ...gateway.sb.tls, ...sbTls } };
-    const replica = await replicateTransitPorts(clients.open("sb", sb, false)).synced({ timeout });
+    const replica = await replicateTransitPorts(pool.open("sb", sb)).synced({ timeout });
     targets = findPingTargets(replica, gateway, directory);
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;

@@ -1,7 +1,7 @@
 /** The conditions for `ovn-icctl wait`. Each condition monitors only the rows that it needs. */
 
 import type { OvsdbClient } from "ovsdb-client-ts";
-import type { IcClients } from "#core/connection/databases/deployment-monitor";
+import type { IcClients } from "#core/connection/pool/connection-pool";
 import type { Schemas } from "#core/model/index";
 import { findRoutersByName, getNeutronRouterName, isAggregateRoute, networkKey } from "#core/model/index";
 

@@ -1,9 +1,9 @@
 /** Waits until zones, routes and ports are ready. `wait-conditions.ts` evaluates each condition. */
 import { OvsdbError } from "ovsdb-client-ts";
-import type { ClientPool } from "#core/connection/databases/client-pool";
 import { readRegisteredZones } from "#core/connection/databases/read-names";
 import { readZoneName } from "#core/connection/databases/zone-name";
-import { findDatabaseError } from "#core/connection/probes/cluster-guard";
+import { findDatabaseError } from "#core/connection/pool/cluster-guard";
+import type { ConnectionPool } from "#core/connection/pool/connection-pool";
 import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/deployment/endpoints";
 import { createUnconfiguredZoneError } from "#core/deployment/endpoints";
 import { requireKnownNames } from "#core/util/known-names";
@@ -61,18 +61,19 @@ export type WaitOutcome = "met" | "timeout" | "unsatisfiable";
  */
 export async function buildWaitConditions(
   endpoints: DeploymentEndpoints,
-  clients: ClientPool,
+  pool: ConnectionPool,
   { zones, allZonesExcept: except, routes, ports, removedZones }: WaitTargets,
   { timeout, signal }: Pick<WaitOptions, "timeout" | "signal">,
 ): Promise<WaitCondition[]> {
-  const ic = clients.openIc(endpoints);
+  const ic = pool.openIc(endpoints, { retry: true });
   const names = new Set(zones);
   if (except !== null) {
     const registered = await readRegisteredZones(ic.icSb, { signal, timeout }).catch(
       async (error: unknown) => {
         if (signal.aborted || !(error instanceof OvsdbError)) throw error;
         throw (
-          (await findDatabaseError("icSb", endpoints.icSb)) ?? new ProblemError(`--all: ${error.message}`)
+          (await findDatabaseError(pool.getServers("icSb", endpoints.icSb), timeout)) ??
+          new ProblemError(`--all: ${error.message}`)
         );
       },
     );
@@ -82,13 +83,13 @@ export async function buildWaitConditions(
   const routeConditions: WaitCondition[] = [];
   const barriers = new Map<string, FlowBarrier>();
   for (const { prefix, zone, router } of routes) {
-    const nb = await requireNbEndpoint(endpoints, zone, { timeout, signal });
-    const barrier = barriers.get(zone) ?? createFlowBarrier(nb, { timeout, signal });
+    const nb = await requireNbEndpoint(endpoints, zone, { pool, timeout, signal });
+    const barrier = barriers.get(zone) ?? createFlowBarrier(nb, { pool, timeout, signal });
     barriers.set(zone, barrier);
-    const inNb = routePresentCondition(clients.open("nb", nb), prefix, zone, router);
+    const inNb = routePresentCondition(pool.open("nb", nb, { retry: true }), prefix, zone, router);
     routeConditions.push(requireLogicalFlows(inNb, zone, barrier));
   }
-  const readiness = new ZoneReadiness(endpoints, [...names], { timeout, signal });
+  const readiness = new ZoneReadiness(endpoints, [...names], { pool, timeout, signal });
   return [
     ...[...names].map((zone) => zoneReadyCondition(ic, zone, readiness)),
     ...routeConditions,

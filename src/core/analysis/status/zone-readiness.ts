@@ -3,6 +3,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { dumpDeployment } from "#core/connection/databases/dump-deployment";
 import { readZoneName } from "#core/connection/databases/zone-name";
+import type { PoolLimits } from "#core/connection/pool/connection-pool";
+import { DEFAULT_TIMEOUT_MS } from "#core/connection/pool/timeouts";
 import { probeLiveness } from "#core/connection/probes/probe-liveness";
 import type { DeploymentEndpoints, ZoneEndpoints } from "#core/deployment/endpoints";
 import type { ComponentLiveness, DeploymentLiveness, ZoneLiveness } from "#core/deployment/liveness/liveness";
@@ -25,8 +27,6 @@ const MIN_INCREMENT_BACKOFF_MS = 1000;
 const MAX_INCREMENT_BACKOFF_MS = 30_000;
 /** The pause before a failed write test is repeated. */
 const WRITE_TEST_INTERVAL_MS = 5000;
-/** The time limit for each response while a zone that runs from cron is dumped. */
-const DUMP_TIMEOUT_MS = 30_000;
 
 interface AwaitedZone {
   readonly name: string;
@@ -47,18 +47,13 @@ type LocatedZone = readonly [AwaitedZone, ZoneEndpoints];
 export class ZoneReadiness implements ZoneResults {
   readonly #endpoints: DeploymentEndpoints;
   readonly #zones: readonly AwaitedZone[];
-  readonly #limits: { readonly timeout: number; readonly signal: AbortSignal };
+  readonly #options: PoolLimits;
   readonly #listeners = new Set<() => void>();
   #running: Promise<void> | null = null;
   /** The latest write test since a running controller failed. `at` is on the clock of `performance.now`. */
   #writeTest: { readonly fault: WaitResult | null; readonly at: number } | null = null;
 
-  /** @param limits the timeout of the whole wait in milliseconds, and a signal that stops the probes */
-  constructor(
-    endpoints: DeploymentEndpoints,
-    names: readonly string[],
-    { timeout, signal }: { readonly timeout: number; readonly signal: AbortSignal },
-  ) {
+  constructor(endpoints: DeploymentEndpoints, names: readonly string[], options: PoolLimits) {
     this.#endpoints = endpoints;
     this.#zones = names.map((name) => ({
       name,
@@ -67,10 +62,13 @@ export class ZoneReadiness implements ZoneResults {
       nextIncrementAt: 0,
       backoffMs: MIN_INCREMENT_BACKOFF_MS,
     }));
-    this.#limits = {
-      timeout: Math.min(Math.max(timeout, MIN_PROBE_TIMEOUT_MS), MAX_PROBE_TIMEOUT_MS),
-      signal,
-    };
+    this.#options = options;
+  }
+
+  get #limits(): PoolLimits {
+    const { pool, timeout } = this.#options;
+    const limit = pool.allowForDistance(MAX_PROBE_TIMEOUT_MS);
+    return { ...this.#options, timeout: Math.min(Math.max(timeout, MIN_PROBE_TIMEOUT_MS), limit) };
   }
 
   getResult(zone: string): WaitResult | null {
@@ -86,7 +84,7 @@ export class ZoneReadiness implements ZoneResults {
   }
 
   get #isActive(): boolean {
-    return this.#listeners.size > 0 && !this.#limits.signal.aborted;
+    return this.#listeners.size > 0 && !this.#limits.signal?.aborted;
   }
 
   async #run(): Promise<void> {
@@ -194,7 +192,7 @@ export class ZoneReadiness implements ZoneResults {
   /** Returns null unless the zone runs `sync` from cron and may have pending changes. */
   async #judgeCronZone(zone: ZoneEndpoints, { activeController }: ZoneLiveness): Promise<WaitResult | null> {
     if (activeController !== "cron") return null;
-    const options = { timeout: DUMP_TIMEOUT_MS, liveness: "none" } as const;
+    const options = { pool: this.#options.pool, timeout: DEFAULT_TIMEOUT_MS, liveness: "none" } as const;
     const deployment = new DeploymentState(
       await dumpDeployment({ ...this.#endpoints, zones: [zone] }, options),
     );

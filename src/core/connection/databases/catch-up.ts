@@ -1,10 +1,9 @@
 /** Waits until a replica contains the transactions that other clients have committed. */
 
 import type { OvsdbClient, Replica } from "ovsdb-client-ts";
-import { isJsonObject, OvsdbError, Session, TimeoutError } from "ovsdb-client-ts";
-import type { DatabaseEndpoint } from "#core/deployment/endpoints";
-import { skipSilentServer } from "../probes/cluster-guard.ts";
-import { getRetryOptions } from "./retry-options.ts";
+import { OvsdbError, TimeoutError } from "ovsdb-client-ts";
+import type { DatabaseServers } from "../pool/database-servers.ts";
+import { isLeader } from "../pool/server-connection.ts";
 
 const POLL_INTERVAL_MS = 20;
 
@@ -18,18 +17,21 @@ const POLL_INTERVAL_MS = 20;
 export async function catchUp(
   client: OvsdbClient,
   replica: Replica,
-  endpoint: DatabaseEndpoint,
+  servers: DatabaseServers,
   timeout: number,
 ): Promise<void> {
   const deadline = Date.now() + timeout;
   const remaining = () => ({ timeout: Math.max(1, deadline - Date.now()) });
-  let leaderIndex: number | undefined;
+  const isFollower = () => client.session.model === "clustered" && !isLeader(client.session.status);
+  let leaderIndex: Promise<number> | undefined;
   for (;;) {
     try {
       await replica.synced(remaining());
-      const { isFollower, index } = await readLogPosition(client.session, remaining());
-      if (isFollower) leaderIndex ??= await readLeaderIndex(client.database, endpoint, timeout / 2);
-      if (index >= (leaderIndex ?? 0)) return await client.sync(remaining());
+      const index = Number(client.session.status?.index ?? 0);
+      if (isFollower()) leaderIndex ??= readLeaderIndex(servers, timeout / 2);
+      await client.sync(remaining());
+      // The reply follows the update in which a leader reports that it has stepped down.
+      if (leaderIndex === undefined ? !isFollower() : index >= (await leaderIndex)) return;
     } catch (error) {
       // The client reconnects after a leader change or a restart of the server.
       if (!(error instanceof OvsdbError) || error instanceof TimeoutError || Date.now() >= deadline)
@@ -40,35 +42,14 @@ export async function catchUp(
   }
 }
 
-/** Reads the server's role and the index of its last applied log entry (ovsdb-server(5), Database). */
-async function readLogPosition(session: Session, options: { readonly timeout: number }) {
-  const where = [["name", "==", session.database]];
-  const select = { op: "select", table: "Database", where, columns: ["model", "leader", "index"] };
-  const reply = await session.request("transact", ["_Server", select], options);
-  const rows = Array.isArray(reply) && isJsonObject(reply[0]) ? reply[0]["rows"] : null;
-  const { model, leader, index } = Array.isArray(rows) && isJsonObject(rows[0]) ? rows[0] : {};
-  return {
-    isFollower: model === "clustered" && leader !== true,
-    index: typeof index === "number" ? index : 0,
-  };
-}
-
-/** Returns 0 if the leader cannot be reached. */
-async function readLeaderIndex(
-  database: string,
-  endpoint: DatabaseEndpoint,
-  timeout: number,
-): Promise<number> {
-  const session = new Session({ ...endpoint, database, ...getRetryOptions(endpoint.remotes, false) });
+/** Returns the index of the leader's last applied log entry, or 0 if the leader cannot be reached. */
+async function readLeaderIndex(servers: DatabaseServers, timeout: number): Promise<number> {
   try {
-    session.start();
-    skipSilentServer(session, endpoint);
-    await session.whenUp({ timeout });
-    return (await readLogPosition(session, { timeout })).index;
+    const leader = await servers.findClient(isLeader, { timeout });
+    await leader?.sync({ timeout });
+    return Number(leader?.session.status?.index ?? 0);
   } catch (error) {
     if (error instanceof OvsdbError) return 0;
     throw error;
-  } finally {
-    await session.close();
   }
 }

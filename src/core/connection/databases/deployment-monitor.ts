@@ -1,12 +1,5 @@
-/**
- * Monitors all databases, provides the current `DeploymentState` and reports changed rows. While a database is
- * disconnected, the monitor keeps the last known rows. After reconnecting, the monitor reports the
- * differences.
- */
-import { setTimeout as delay } from "node:timers/promises";
 import type {
   Change,
-  JsonObject,
   OvsdbClient,
   OvsSchema,
   Replica,
@@ -15,7 +8,7 @@ import type {
   Uuid,
   Where,
 } from "ovsdb-client-ts";
-import { isJsonObject, OvsdbError, ProtocolError, TimeoutError } from "ovsdb-client-ts";
+import { isJsonObject, OvsdbError, waitFor } from "ovsdb-client-ts";
 import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/deployment/endpoints";
 import type { DeploymentLiveness } from "#core/deployment/liveness/liveness";
 import type { ProbeReport } from "#core/deployment/liveness/server-status";
@@ -28,8 +21,9 @@ import { toMonitorCondition } from "#core/deployment/state/row-lookups";
 import type { DatabaseSelection, TableSelection } from "#core/deployment/state/table-selection";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
-import { findSplitError } from "../probes/cluster-guard.ts";
-import type { ProbeOptions } from "../probes/probe-servers.ts";
+import { findSplitError } from "../pool/cluster-guard.ts";
+import type { ConnectionPool, DeploymentClients } from "../pool/connection-pool.ts";
+import type { DatabaseServers, ProbeLimits } from "../pool/database-servers.ts";
 import { probeServers } from "../probes/probe-servers.ts";
 import { catchUp } from "./catch-up.ts";
 import { getUnavailableReason } from "./unavailable-reason.ts";
@@ -41,26 +35,18 @@ export interface DatabaseId {
   readonly zone: number | null;
 }
 
+/** Returns the endpoint of a database, or null if it is not configured. */
+export function findEndpoint(
+  endpoints: DeploymentEndpoints,
+  { database, zone }: DatabaseId,
+): DatabaseEndpoint | null {
+  return database === "icNb" || database === "icSb"
+    ? endpoints[database]
+    : (endpoints.zones[zone ?? -1]?.[database] ?? null);
+}
+
 /** UUIDs of the inserted, updated and deleted rows of one database, by table. */
 export type ChangedRowIds = ReadonlyMap<string, ReadonlySet<Uuid>>;
-
-type Client<D extends DatabaseName> = OvsdbClient<Schemas[D]>;
-
-/** The clients of the two IC databases. */
-export interface IcClients {
-  readonly icNb: Client<"icNb">;
-  readonly icSb: Client<"icSb">;
-}
-
-/** The OVSDB clients that the monitor uses. The caller connects and closes them. */
-export interface DeploymentClients extends IcClients {
-  /** A client is null if its database is not configured. */
-  readonly zones: readonly {
-    readonly name: string | null;
-    readonly nb: Client<"nb"> | null;
-    readonly sb: Client<"sb"> | null;
-  }[];
-}
 
 export interface DeploymentMonitorListener {
   /** Called when a row is inserted, updated or deleted. */
@@ -94,7 +80,7 @@ export class DeploymentMonitor {
   ) {
     const monitor = <D extends DatabaseName>(
       database: D,
-      client: Client<D> | null,
+      client: OvsdbClient<Schemas[D]> | null,
       zone: number | null = null,
     ) =>
       new MonitoredDatabase(
@@ -145,28 +131,16 @@ export class DeploymentMonitor {
     );
   }
 
-  /** Fetches the schemas of the available databases, which some checks need. */
-  async readSchemas(): Promise<void> {
-    const available = this.databases.filter(({ unavailableReason }) => unavailableReason === null);
-    await Promise.all(
-      available.map((database) =>
-        database.readSchema().catch((error: unknown) => {
-          if (!(error instanceof OvsdbError)) throw error;
-        }),
-      ),
-    );
-  }
-
   /** Probes the servers of all databases. `endpoints` must be those of the clients. */
-  async refreshProbes(endpoints: DeploymentEndpoints, options: ProbeOptions): Promise<void> {
+  async refreshProbes(
+    endpoints: DeploymentEndpoints,
+    pool: ConnectionPool,
+    limits: ProbeLimits,
+  ): Promise<void> {
     await Promise.all(
       this.databases.map((one) => {
-        const { database, zone } = one;
-        const endpoint =
-          database === "icNb" || database === "icSb"
-            ? endpoints[database]
-            : endpoints.zones[zone ?? 0]?.[database];
-        return endpoint && one.refreshProbe(endpoint.remotes, { ...options, tls: endpoint.tls });
+        const endpoint = findEndpoint(endpoints, one);
+        return endpoint && one.refreshProbe(pool.getServers(one.database, endpoint), limits);
       }),
     );
   }
@@ -198,12 +172,13 @@ export class DeploymentMonitor {
 export class MonitoredDatabase implements DatabaseId {
   readonly database: DatabaseName;
   readonly zone: number | null;
+  /** A dump without rows. It has the status of the servers, or the reason why the database has no client. */
+  status: DumpResult | undefined;
   readonly #client: OvsdbClient | null;
   readonly #replica: Replica | null;
   /** The tables that were at first replicated only in part. */
   readonly #partialTables: readonly string[];
   #wasLoaded = false;
-  #schema: JsonObject | null = null;
   #probe: ProbeReport | null = null;
 
   constructor(
@@ -240,10 +215,12 @@ export class MonitoredDatabase implements DatabaseId {
    * Waits for the initial contents, and then enables automatic reconnection. Returns without an error if the
    * database is unreachable; see `unavailableReason`.
    */
-  async load(timeoutMs: number): Promise<void> {
+  async load(pool: ConnectionPool, timeoutMs: number): Promise<void> {
+    const [client, replica] = [this.#client, this.#replica];
+    if (client === null || replica === null) return;
     try {
-      await this.#replica?.synced({ timeout: timeoutMs });
-      this.#client?.session.setRetry(true);
+      await pool.read(client.session, timeoutMs, (limits) => replica.synced(limits));
+      client.session.setRetry(true);
     } catch (error) {
       if (!(error instanceof OvsdbError)) throw error;
     }
@@ -253,20 +230,31 @@ export class MonitoredDatabase implements DatabaseId {
    * Waits until the replica contains every transaction that was committed before this call. If that fails, the
    * database counts as unreachable until it is loaded again, because its rows may be out of date.
    */
-  async catchUp(endpoint: DatabaseEndpoint, timeoutMs: number): Promise<void> {
-    await this.#waitOrMarkUnreachable((client, replica) => catchUp(client, replica, endpoint, timeoutMs));
+  async catchUp(servers: DatabaseServers, timeoutMs: number): Promise<void> {
+    await this.#waitOrMarkUnreachable((client, replica) => catchUp(client, replica, servers, timeoutMs));
   }
 
   /** Replaces the lookups of the constructor, and waits for their rows. A failure has the same effect as in `catchUp`. */
-  async setLookups(lookups: DatabaseLookups, timeoutMs: number): Promise<void> {
+  async setLookups(lookups: DatabaseLookups, pool: ConnectionPool, timeoutMs: number): Promise<void> {
     const acknowledged = this.#replica?.setConditions(this.#buildConditions(lookups));
     // An unreachable database is not waited for. It uses the new conditions when it connects.
     acknowledged?.catch(() => {});
-    const expire = async () => {
-      await delay(timeoutMs, undefined, { ref: false });
-      throw new TimeoutError("no reply to a change of the monitor conditions");
-    };
-    await this.#waitOrMarkUnreachable(() => Promise.race([acknowledged, expire()]));
+    await this.#waitOrMarkUnreachable(({ session }) =>
+      pool.read(session, timeoutMs, (limits) =>
+        waitFor(limits, {
+          listen: (resolve, reject) => {
+            acknowledged?.then(resolve, reject);
+            return () => {};
+          },
+          timeoutMessage: () => "no reply to a change of the monitor conditions",
+        }),
+      ),
+    );
+  }
+
+  /** Stops replicating. The connection stays open. */
+  close(): void {
+    this.#replica?.close();
   }
 
   #buildConditions(lookups: DatabaseLookups): Record<string, Where> {
@@ -314,15 +302,17 @@ export class MonitoredDatabase implements DatabaseId {
 
   /** The database's dump, without any rows. Use `rows` to get the contents. */
   get dumpResult(): DumpResult {
-    const { database, unavailableReason: trouble } = this;
+    const { database, status, unavailableReason: trouble } = this;
+    if (status !== undefined && (this.#wasLoaded || !this.isConfigured)) return status;
     const remote = this.#client?.session.remote ?? (this.#client === null ? null : "");
     const probeField = this.#probe === null ? {} : { probe: this.#probe };
     if (!this.#wasLoaded) return { database, remote, reason: trouble ?? "no response yet", ...probeField };
+    const schema = this.#client?.serverSchemaJson;
     return {
       database,
       remote: remote ?? "",
       timestamp: new Date().toISOString(),
-      schema: this.#schema ?? {},
+      schema: isJsonObject(schema) ? schema : {},
       server: this.#probe?.servers.find((server) => server.remote === remote)?.state ?? null,
       ...probeField,
       tables: {},
@@ -330,8 +320,8 @@ export class MonitoredDatabase implements DatabaseId {
   }
 
   /** Probes all of the database's servers. `doctor` uses the results. */
-  async refreshProbe(remotes: string, options: ProbeOptions): Promise<void> {
-    this.#probe = await probeServers(this.database, remotes, options);
+  async refreshProbe(servers: DatabaseServers, limits: ProbeLimits): Promise<void> {
+    this.#probe = await probeServers(servers, limits);
   }
 
   rows<D extends DatabaseName>(database: D): RowSource<Schemas[D]> {
@@ -351,17 +341,6 @@ export class MonitoredDatabase implements DatabaseId {
     const snapshot = this.getReplica(database)?.snapshot();
     if (snapshot === undefined) return createEmptyRowSource(database);
     return { table: (name) => snapshot.table(name), serverSchema: this.#client?.serverSchema ?? null };
-  }
-
-  /**
-   * Fetches the server's schema, which some checks need.
-   * @throws OvsdbError
-   */
-  async readSchema(): Promise<void> {
-    if (this.#client === null || !this.#wasLoaded) return;
-    const schema = await this.#client.session.request("get_schema", [this.#client.database]);
-    if (!isJsonObject(schema)) throw new ProtocolError("get_schema: the reply is not a schema");
-    this.#schema = schema;
   }
 }
 

@@ -2,14 +2,15 @@ import type { Uuid } from "ovsdb-client-ts";
 import { onAbort } from "ovsdb-client-ts";
 import type { DeploymentLookups } from "#core/deployment/state/row-lookups";
 import type { TableSelection } from "#core/deployment/state/table-selection";
-import type { ChangedRowIds, DeploymentClients, MonitoredDatabase } from "./deployment-monitor.ts";
+import type { DeploymentClients } from "../pool/connection-pool.ts";
+import type { ChangedRowIds, MonitoredDatabase } from "./deployment-monitor.ts";
 import { DeploymentMonitor } from "./deployment-monitor.ts";
 
 /** How long to wait after a change. Any further changes during this time are delivered in the same batch. */
 const BATCH_WINDOW_MS = 300;
 
-/** How long to wait for a database at startup before continuing without it. */
-const INITIAL_LOAD_TIMEOUT_MS = 3000;
+/** How long to wait at startup for a database that has failed, and for one that may only be distant or large. */
+const INITIAL_LOAD_TIMEOUT_MS = { failed: 3000, pending: 10_000 };
 
 export interface DeploymentChangeBatch {
   /** The time of the batch, in ISO 8601 format (UTC). */
@@ -58,14 +59,13 @@ export class DeploymentWatcher {
 
   /** Resolves when all configured databases are loaded, or after the timeout. */
   async ready(signal: AbortSignal): Promise<void> {
-    const end = Date.now() + INITIAL_LOAD_TIMEOUT_MS;
-    const { databases } = this.follower;
-    while (
-      !signal.aborted &&
-      Date.now() < end &&
-      databases.some(({ isConfigured, unavailableReason }) => isConfigured && unavailableReason !== null)
-    )
-      await this.next(end, signal);
+    const start = Date.now();
+    const isAwaited = ({ isConfigured, unavailableReason, connectionError }: MonitoredDatabase) =>
+      isConfigured &&
+      unavailableReason !== null &&
+      Date.now() < start + INITIAL_LOAD_TIMEOUT_MS[connectionError === null ? "pending" : "failed"];
+    while (!signal.aborted && this.follower.databases.some(isAwaited))
+      await this.next(Date.now() + BATCH_WINDOW_MS, signal);
   }
 
   /**

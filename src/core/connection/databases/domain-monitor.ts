@@ -6,7 +6,8 @@ import { buildScopedState, collectRows, hasSharedLimit } from "#core/deployment/
 import type { DomainSelector } from "#core/deployment/state/deployment-scope";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import type { DatabaseName } from "#core/model/index";
-import type { DeploymentClients } from "./deployment-monitor.ts";
+import type { ProblemError } from "#core/util/problem";
+import type { DeploymentClients, PoolLimits } from "../pool/connection-pool.ts";
 import { DeploymentWatcher } from "./deployment-watcher.ts";
 
 /** Rows to add to the replica of one database. `zone` is an index into the configured zones, or null. */
@@ -16,14 +17,18 @@ interface RowRequest {
   readonly lookups: readonly MissingLookup[];
 }
 
-/**
- * Sets the monitor conditions of a watcher to the rows of some routing domains. If the domains cannot be evaluated on
- * their own, the watcher replicates everything instead.
- */
+interface DomainMonitorOptions extends PoolLimits {
+  /** Whether to replicate everything if the domains cannot be changed on their own. Otherwise, see `error`. */
+  readonly isForChange: boolean;
+}
+
+/** Sets the monitor conditions of a watcher to the rows of some routing domains. */
 export class DomainMonitor {
   readonly watcher: DeploymentWatcher;
+  /** Why the domains cannot be evaluated on their own, or null. */
+  error: ProblemError | null = null;
   readonly #requested = createRequestedRows();
-  readonly #timeoutMs: number;
+  readonly #options: DomainMonitorOptions;
   /** null once everything is replicated. */
   #selector: DomainSelector | null;
   /** The last state in which no row of the domains was missing, and the watcher's version at that time. */
@@ -32,10 +37,9 @@ export class DomainMonitor {
   #queue: Promise<void> = Promise.resolve();
   #queueLength = 0;
 
-  /** @param timeoutMs the time after which a server that does not confirm a condition counts as unreachable */
-  constructor(clients: DeploymentClients, selector: DomainSelector, timeoutMs: number) {
+  constructor(clients: DeploymentClients, selector: DomainSelector, options: DomainMonitorOptions) {
     this.#selector = selector;
-    this.#timeoutMs = timeoutMs;
+    this.#options = options;
     this.watcher = new DeploymentWatcher(
       clients,
       undefined,
@@ -104,7 +108,13 @@ export class DomainMonitor {
     if (missing.length > 0)
       return missing.map(({ source, zone }) => ({ database: source.name, zone, lookups: source.missing }));
     // A change can exceed a shared limit, and the error for an unknown name suggests the names of other domains.
-    if (this.#complete === null && (error !== null || hasSharedLimit(deployment))) return this.#requestAll();
+    if (
+      this.#options.isForChange &&
+      this.#complete === null &&
+      (error !== null || hasSharedLimit(deployment))
+    )
+      return this.#requestAll();
+    this.error = error;
     this.#complete = { state: buildScopedState(deployment, selector, rows), version };
     return [];
   }
@@ -117,11 +127,12 @@ export class DomainMonitor {
   }
 
   async #request(requests: readonly RowRequest[]): Promise<void> {
+    const { pool, timeout } = this.#options;
     await Promise.all(
       requests.map(({ database, zone, lookups }) => {
         const requested = this.#requested(database, zone);
         requested.add(lookups);
-        return this.watcher.follower.find(database, zone).setLookups(requested.lookups, this.#timeoutMs);
+        return this.watcher.follower.find(database, zone).setLookups(requested.lookups, pool, timeout);
       }),
     );
   }

@@ -1,26 +1,34 @@
-import type { ColumnSchema, JsonObject, JsonValue, OvsSchema, TlsOptions } from "ovsdb-client-ts";
+import type {
+  ColumnSchema,
+  JsonObject,
+  JsonValue,
+  OvsdbClient,
+  OvsSchema,
+  TlsOptions,
+} from "ovsdb-client-ts";
 import {
   ConnectionError,
   isJsonObject,
   OvsdbError,
   ProtocolError,
   parseConstantSchema,
-  Session,
 } from "ovsdb-client-ts";
-import { describeSplit } from "#core/deployment/liveness/cluster-split";
-import { assessDatabase, isSplit, listMembers } from "#core/deployment/liveness/database-liveness";
+import { describeSplit, groupServers } from "#core/deployment/liveness/cluster-split";
+import { assessDatabase } from "#core/deployment/liveness/database-liveness";
 import type { DumpResult } from "#core/deployment/state/database-dump";
 import { isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { IncrementalLoader } from "#core/deployment/state/incremental-loader";
-import type { DatabaseLookups, RowLookup } from "#core/deployment/state/row-lookups";
 import { encodeLookup } from "#core/deployment/state/row-lookups";
 import type { DatabaseSelection } from "#core/deployment/state/table-selection";
 import { toRowSelection } from "#core/deployment/state/table-selection";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { isZoneRoleInstalled, RBAC_POLICIES, ZONE_ROLE_QUERY } from "#core/model/rbac/index";
-import { getResponseTimeout } from "../probes/probe-liveness.ts";
-import { identifyServers, PROBE_TIMEOUT_MS, probeServers } from "../probes/probe-servers.ts";
+import type { PoolLimits } from "../pool/connection-pool.ts";
+import { withPool } from "../pool/connection-pool.ts";
+import type { DatabaseServers, ProbeLimits } from "../pool/database-servers.ts";
+import { DEFAULT_TIMEOUT_MS, getResponseTimeout } from "../pool/timeouts.ts";
+import { probeServers } from "../probes/probe-servers.ts";
 
 /** Options of `dumpDatabase`. */
 export interface DumpOptions {
@@ -33,8 +41,6 @@ export interface DumpOptions {
    * includes probing the status of each server.
    */
   readonly selection?: DatabaseSelection;
-  /** @internal The rows to read. Default: all. */
-  readonly lookups?: DatabaseLookups | undefined;
   /**
    * Reads every table and column of the server's schema, including listeners and TLS settings. Cannot be combined
    * with `selection`. Default false.
@@ -42,15 +48,17 @@ export interface DumpOptions {
   readonly complete?: boolean;
   /** Maximum size of a reply, in bytes. Default 128 MiB. */
   readonly maxMessageSize?: number;
-  /** @internal Takes rows from the reply as they arrive. The dump then lacks these rows. */
+}
+
+interface ServerDumpOptions extends PoolLimits, Pick<DumpOptions, "selection" | "complete"> {
+  /** Reads only the schema and the status of the servers. */
+  readonly omitsRows?: boolean;
+  /** Takes rows from the reply as they arrive. The dump then lacks these rows. */
   readonly loader?: IncrementalLoader | undefined;
 }
 
-const REQUEST_TIMEOUT_MS = 30_000;
 /** How often a dump is tried if the connection is lost while the cluster has a quorum. */
 const MAX_DUMP_ATTEMPTS = 3;
-/** The default limit on the size of a reply. The limit is large enough for a table of 400,000 routes. */
-const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
 
 /**
  * Reads a database in one transaction. Connection and server errors are returned as an `UnreachableDatabase`,
@@ -59,96 +67,112 @@ const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
  * @param remotes comma-separated remotes, as in ovsdb(7), "Connection Methods"
  * @example const result = await dumpDatabase("icSb", "tcp:192.0.2.1:6646", { timeout: 5000 });
  */
-export async function dumpDatabase(
+export function dumpDatabase(
   database: DatabaseName,
   remotes: string,
-  options: DumpOptions = {},
+  { tls = {}, timeout = DEFAULT_TIMEOUT_MS, ...options }: DumpOptions = {},
 ): Promise<DumpResult> {
-  const { tls = {}, timeout = REQUEST_TIMEOUT_MS, selection } = options;
-  const limits = {
-    timeout: Math.min(timeout, PROBE_TIMEOUT_MS),
-    electionTimeout: getResponseTimeout(timeout),
-  };
-  const isFullDump = selection === undefined;
-  const hasSeveral = remotes.includes(",");
-  if (!isFullDump && !hasSeveral) return (await fetchTables(database, remotes, options)).result;
+  return withPool({ ...options, timeout }, (pool) =>
+    dumpServers(pool.getServers(database, { remotes, tls }), { ...options, pool, timeout }),
+  );
+}
+
+/** @internal Like `dumpDatabase`, on the connections of a pool. */
+export async function dumpServers(group: DatabaseServers, options: ServerDumpOptions): Promise<DumpResult> {
+  const limits = { timeout: getResponseTimeout(options.timeout) };
+  const [result, probe] = await Promise.all([
+    fetchFromAnyServer(group, options, limits),
+    options.selection === undefined ? probeServers(group, limits) : null,
+  ]);
+  if (probe === null) return result;
+  if (!isDatabaseDump(result)) return { ...result, probe };
+  const server = probe.servers.find(({ remote }) => remote === result.remote)?.state ?? null;
+  // Only the full probe waits for a distant server, which may belong to another cluster.
+  return { ...(describeSplitDatabase(group) ?? { ...result, server }), probe };
+}
+
+function describeUnreadable({ database, endpoint, servers }: DatabaseServers, reason: string): DumpResult {
+  const probe = { timestamp: new Date().toISOString(), servers, index: null, files: [], unverified: false };
+  return { database, remote: endpoint.remotes, reason, probe };
+}
+
+function describeSplitDatabase(group: DatabaseServers): DumpResult | null {
+  const clusters = group.database === "icNb" || group.database === "icSb" ? groupServers(group.servers) : [];
+  return clusters.length > 1 ? describeUnreadable(group, describeSplit(clusters)) : null;
+}
+
+async function fetchFromAnyServer(
+  group: DatabaseServers,
+  options: ServerDumpOptions,
+  limits: ProbeLimits,
+): Promise<DumpResult> {
+  const { database, endpoint, connections } = group;
   for (let attempt = 1; ; attempt++) {
-    const pendingProbe = (isFullDump ? probeServers : identifyServers)(database, remotes, { tls, ...limits });
-    const earlyFetch = hasSeveral ? null : fetchTables(database, remotes, options);
-    const [probe] = await Promise.all([pendingProbe, earlyFetch]);
-    const servers = assessDatabase(probe.servers);
-    const unreadable = (reason: string) => ({ database, remote: remotes, reason, probe });
-    if (isSplit(servers) && (database === "icNb" || database === "icSb"))
-      return unreadable(describeSplit(servers.clusters));
-    // Skip unresponsive servers, which would otherwise block the dump until the request timeout.
-    const reachable = listMembers(servers, "leader", "follower", "up", "disconnected").join(",");
-    const { result, wasDisconnected } = await (earlyFetch ??
-      fetchTables(database, reachable || remotes, options));
-    if (isDatabaseDump(result)) {
-      const server = probe.servers.find(({ remote }) => remote === result.remote)?.state ?? null;
-      return isFullDump ? { ...result, server, probe } : result;
+    const shared = options.pool.open(database, endpoint);
+    // A client that reconnects would wait for an unreachable server until the timeout.
+    const own =
+      shared.session.lastError === null ? null : options.pool.createClient(group, SCHEMAS[database]);
+    // The server may have closed an idle connection while this process was busy.
+    const wasIdle = shared.connected;
+    try {
+      if (connections.length > 1) {
+        await group.identify(limits);
+        await group.waitForLog();
+      }
+      return describeSplitDatabase(group) ?? (await fetchTables(database, own ?? shared, options));
+    } catch (error) {
+      if (!(error instanceof OvsdbError)) throw error;
+      const { hasQuorum, liveness } = assessDatabase(group.servers);
+      if (hasQuorum === false) return describeUnreadable(group, `the cluster ${liveness.text}`);
+      const canRetry = error instanceof ConnectionError && (wasIdle || hasQuorum === true);
+      if (!canRetry || attempt === MAX_DUMP_ATTEMPTS)
+        return { database, remote: endpoint.remotes, reason: error.message };
+    } finally {
+      await own?.close();
     }
-    if (servers.hasQuorum === false) return unreadable(`the cluster ${servers.liveness.text}`);
-    if (!wasDisconnected || servers.hasQuorum !== true || attempt === MAX_DUMP_ATTEMPTS)
-      return isFullDump ? { ...result, probe } : result;
   }
 }
 
+/** @throws OvsdbError */
 async function fetchTables(
   database: DatabaseName,
-  remotes: string,
-  options: DumpOptions,
-): Promise<{ readonly result: DumpResult; readonly wasDisconnected?: boolean }> {
-  const { tls, timeout = REQUEST_TIMEOUT_MS, selection, maxMessageSize = MAX_MESSAGE_BYTES } = options;
+  client: Pick<OvsdbClient, "ready" | "session" | "serverSchemaJson">,
+  options: ServerDumpOptions,
+): Promise<DumpResult> {
+  const { pool, timeout, selection } = options;
   const description: OvsSchema = SCHEMAS[database];
-  const session = new Session({
-    remotes,
-    database: description.name,
-    // Followers and relays can serve reads.
-    leaderOnly: false,
-    retry: false,
-    connectTimeout: Math.min(timeout, PROBE_TIMEOUT_MS),
-    maxMessageSize,
-    ...(tls === undefined ? {} : { tls }),
+  await client.ready({ timeout });
+  const { session, serverSchemaJson: schema } = client;
+  const timestamp = new Date().toISOString();
+  if (!isJsonObject(schema)) throw new ProtocolError("get_schema: the reply is not a schema");
+  const served = parseConstantSchema(schema).tables;
+  const source = options.complete === true ? (schema as JsonObject & OvsSchema) : description;
+  const names = Object.keys(options.omitsRows ? {} : source.tables).filter(
+    (name) =>
+      served.has(name) &&
+      (options.complete === true || !SERVER_CONFIG_TABLES.has(name)) &&
+      (selection === undefined || Object.hasOwn(selection, name)),
+  );
+  const selects = names.flatMap((name) =>
+    buildSelects(name, source, served.get(name)?.columns, selection?.[name]),
+  );
+  const readsRole = selection === undefined && description.name in RBAC_POLICIES && served.has("RBAC_Role");
+  const operations = readsRole ? [...selects, ...ZONE_ROLE_QUERY] : selects;
+  const removeReader = session.connection?.addPartialMessageReader(({ message: { result } }) => {
+    const arrived = selects.map(({ table }, i) => [table, findRows(result, i) ?? []]);
+    options.loader?.takeRows({ database, schema, tables: Object.fromEntries(arrived) });
+    return false;
   });
-  try {
-    session.start();
-    const connection = await session.whenUp({ timeout });
-    const timestamp = new Date().toISOString();
-    const schema = await session.request("get_schema", [description.name], { timeout });
-    if (!isJsonObject(schema)) throw new ProtocolError("get_schema: the reply is not a schema");
-    const served = parseConstantSchema(schema).tables;
-    const source = options.complete === true ? (schema as JsonObject & OvsSchema) : description;
-    const names = Object.keys(source.tables).filter(
-      (name) =>
-        served.has(name) &&
-        (options.complete === true || !SERVER_CONFIG_TABLES.has(name)) &&
-        (selection === undefined || Object.hasOwn(selection, name)),
-    );
-    const selects = names.flatMap((name) =>
-      buildSelects(name, source, served.get(name)?.columns, selection?.[name], options.lookups?.[name]),
-    );
-    const readsRole = selection === undefined && description.name in RBAC_POLICIES && served.has("RBAC_Role");
-    const operations = readsRole ? [...selects, ...ZONE_ROLE_QUERY] : selects;
-    connection.addPartialMessageReader(({ message: { result } }) => {
-      const arrived = selects.map(({ table }, i) => [table, findRows(result, i) ?? []]);
-      options.loader?.takeRows({ database, schema, tables: Object.fromEntries(arrived) });
-      return false;
-    });
-    const reply = await session.request("transact", [description.name, ...operations], { timeout });
-    const role = readsRole ? { hasZoneRole: isZoneRoleInstalled(reply) } : {};
-    const readTable = (name: string) =>
-      selects.flatMap(({ table }, i) => (table === name ? extractRows(reply, i, table) : []));
-    const tables = Object.fromEntries(names.map((name) => [name, readTable(name)]));
-    const remote = session.remote ?? remotes;
-    return { result: { database, remote, timestamp, schema, server: null, ...role, tables } };
-  } catch (error) {
-    if (!(error instanceof OvsdbError)) throw error;
-    const result = { database, remote: remotes, reason: error.message };
-    return { result, wasDisconnected: error instanceof ConnectionError };
-  } finally {
-    await session.close();
-  }
+  const reply = await pool
+    .read(session, timeout, (limits) =>
+      session.request("transact", [description.name, ...operations], limits),
+    )
+    .finally(removeReader);
+  const role = readsRole ? { hasZoneRole: isZoneRoleInstalled(reply) } : {};
+  const readTable = (name: string) =>
+    selects.flatMap(({ table }, i) => (table === name ? extractRows(reply, i, table) : []));
+  const tables = Object.fromEntries(names.map((name) => [name, readTable(name)]));
+  return { database, remote: session.remote ?? "", timestamp, schema, server: null, ...role, tables };
 }
 
 interface SelectOperation extends JsonObject {
@@ -161,13 +185,12 @@ function buildSelects(
   schema: OvsSchema,
   has: ReadonlyMap<string, ColumnSchema> | undefined,
   wanted: DatabaseSelection[string] = true,
-  lookups?: readonly RowLookup[],
 ): SelectOperation[] {
   const { columns, where, distinct } = toRowSelection(wanted);
   const described = Object.keys(schema.tables[table]?.columns ?? {});
   const known = described.filter((name) => has?.has(name) && (columns === true || columns.includes(name)));
   const select = { op: "select", table, columns: distinct === true ? known : ["_uuid", ...known] };
-  const wantedRows = lookups ?? where?.values.map((value) => ({ column: where.column, value }));
+  const wantedRows = where?.values.map((value) => ({ column: where.column, value }));
   if (wantedRows === undefined) return [{ ...select, where: [] }];
   return wantedRows
     .filter(({ column }) => column === "_uuid" || has?.has(column))

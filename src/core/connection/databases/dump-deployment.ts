@@ -1,28 +1,26 @@
 import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/deployment/endpoints";
+import type { DeploymentLiveness } from "#core/deployment/liveness/liveness";
 import type { DumpResult } from "#core/deployment/state/database-dump";
 import { isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { DeploymentDumps, ZoneDumps } from "#core/deployment/state/deployment-state";
 import type { IncrementalLoader } from "#core/deployment/state/incremental-loader";
-import type { DeploymentLookups } from "#core/deployment/state/row-lookups";
 import type { TableSelection } from "#core/deployment/state/table-selection";
 import type { DatabaseName } from "#core/model/index";
+import type { ConnectionLimits, ConnectionPool } from "../pool/connection-pool.ts";
+import { withPool } from "../pool/connection-pool.ts";
 import { identifyControllers } from "../probes/identify-controllers.ts";
 import { probeLiveness } from "../probes/probe-liveness.ts";
-import { dumpDatabase } from "./dump-database.ts";
+import { dumpServers } from "./dump-database.ts";
 
 /** Whether and how a read of the databases runs the liveness analysis. */
 export type LivenessMode = "none" | "passive" | "increment";
 
 /** The options of `dumpDeployment`. */
-export interface DumpDeploymentOptions {
-  /** The time limit for each server response, in milliseconds. */
-  readonly timeout: number;
-  /** The size limit for a message from a server, in bytes. */
-  readonly maxMessageSize?: number | undefined;
+export interface DumpDeploymentOptions extends ConnectionLimits {
   /** The tables to read. Default: all. */
   readonly tables?: TableSelection | undefined;
-  /** @internal The rows to read. Default: all. */
-  readonly lookups?: DeploymentLookups;
+  /** @internal Reads only the schemas and the status of the servers. */
+  readonly omitsRows?: boolean;
   /** @internal Takes rows from the replies as they arrive. Pass it to `loadDeploymentRows` with the result. */
   readonly loader?: IncrementalLoader | undefined;
   /** Reads every table and column of the IC databases, as a backup requires. Default false. */
@@ -37,47 +35,58 @@ export interface DumpDeploymentOptions {
 }
 
 /** Reads the IC databases and the databases of all zones concurrently. Unreadable ones are marked as such. */
-export async function dumpDeployment(
+export function dumpDeployment(
   endpoints: DeploymentEndpoints,
-  options: DumpDeploymentOptions,
+  given: DumpDeploymentOptions,
 ): Promise<DeploymentDumps> {
-  const { timeout, tables, liveness: mode = tables === undefined ? "passive" : undefined } = options;
-  if (mode === "none") return dumpDatabases(endpoints, options);
+  return withPool(given, async (pool) => {
+    const options = { ...given, pool };
+    const [dumps, liveness] = await readWithLiveness(endpoints, options, () =>
+      dumpDatabases(endpoints, options),
+    );
+    return liveness === undefined ? dumps : { ...dumps, liveness };
+  });
+}
+
+type PooledDumpOptions = DumpDeploymentOptions & { readonly pool: ConnectionPool };
+
+/** @internal Runs `read` and the liveness analysis that the options select. */
+export async function readWithLiveness<R>(
+  endpoints: DeploymentEndpoints,
+  options: PooledDumpOptions,
+  read: () => Promise<R>,
+): Promise<[R, DeploymentLiveness?]> {
+  const { pool, timeout, tables, liveness: mode = tables === undefined ? "passive" : undefined } = options;
+  if (mode === "none") return [await read()];
   const probe =
     mode === undefined
-      ? identifyControllers(endpoints.zones, timeout)
-      : probeLiveness(endpoints, { timeout, increment: mode === "increment" });
+      ? identifyControllers(endpoints.zones, pool, timeout)
+      : probeLiveness(endpoints, { pool, timeout, increment: mode === "increment" });
   // The dumps must not contain sequence numbers whose acknowledgements are still on their way.
   if (mode === "increment") await probe;
-  const [dumps, liveness] = await Promise.all([dumpDatabases(endpoints, options), probe]);
-  return { ...dumps, liveness };
+  return Promise.all([read(), probe]);
 }
 
 async function dumpDatabases(
   endpoints: DeploymentEndpoints,
-  { timeout, maxMessageSize, tables, lookups, loader, complete, before }: DumpDeploymentOptions,
+  { tables, complete, before, ...options }: PooledDumpOptions,
 ): Promise<DeploymentDumps> {
   const read = async (
     database: DatabaseName,
     endpoint: DatabaseEndpoint | null,
     known: DumpResult | undefined,
-    zone: number | null = null,
   ): Promise<DumpResult> => {
     if (known !== undefined && !isDatabaseDump(known)) return known;
     if (endpoint === null) return { database, remote: null, reason: "no remote is configured" };
-    return dumpDatabase(database, endpoint.remotes, {
-      tls: endpoint.tls,
-      timeout,
-      loader,
-      lookups: lookups?.(database, zone),
+    return dumpServers(options.pool.getServers(database, endpoint), {
+      ...options,
       complete: complete === true && (database === "icNb" || database === "icSb"),
-      ...(tables === undefined ? {} : { selection: tables[database] }),
-      ...(maxMessageSize === undefined ? {} : { maxMessageSize }),
+      selection: tables?.[database],
     });
   };
   const zones = endpoints.zones.map(async ({ name, nb, sb }, i): Promise<ZoneDumps> => {
     const known = before?.zones[i];
-    const [nbDump, sbDump] = await Promise.all([read("nb", nb, known?.nb, i), read("sb", sb, known?.sb, i)]);
+    const [nbDump, sbDump] = await Promise.all([read("nb", nb, known?.nb), read("sb", sb, known?.sb)]);
     return { name, nb: nbDump, sb: sbDump };
   });
   const [icNb, icSb, ...rest] = await Promise.all([

@@ -5,25 +5,22 @@ import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/deployment/end
 import { describeRelabeling } from "#core/deployment/endpoints";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
-import { ClientPool } from "./client-pool.ts";
+import type { PoolLimits } from "../pool/connection-pool.ts";
+import { isConnected } from "../pool/server-connection.ts";
 
 /** Reads `NB_Global.name` without retrying. Returns "" if the zone has no name, or the error on failure. */
-export async function readZoneName(
-  nb: DatabaseEndpoint,
-  limits: { readonly timeout: number; readonly signal: AbortSignal },
-): Promise<string | Error> {
-  const clients = new ClientPool({});
+export async function readZoneName(nb: DatabaseEndpoint, limits: PoolLimits): Promise<string | Error> {
+  const servers = limits.pool.getServers("nb", nb);
   try {
-    const [global] = await clients
-      .open("nb", nb, false)
-      .select("NB_Global", { columns: ["name"], ...limits });
-    return global?.name ?? "";
+    const client = await servers.findClient(isConnected, limits);
+    limits.signal?.throwIfAborted();
+    if (client === null) return new Error(servers.describeFailure());
+    const [global] = await client.select("NB_Global", { columns: ["name"], ...limits });
+    return String(global?.["name"] ?? "");
   } catch (error) {
     if (error instanceof OvsdbError) return error;
-    if (limits.signal.aborted) return new Error("interrupted");
+    if (limits.signal?.aborted) return new Error("interrupted");
     throw error;
-  } finally {
-    await clients.close();
   }
 }
 

@@ -1,8 +1,11 @@
-/** The connections of a liveness probe. Locks and current rows are available only from a cluster's leader. */
-import type { OvsSchema } from "ovsdb-client-ts";
-import { ConnectionError, OvsdbClient, OvsdbError, UnsuitableServerError } from "ovsdb-client-ts";
+import { OvsdbError } from "ovsdb-client-ts";
 import type { DatabaseEndpoint } from "#core/deployment/endpoints";
-import { listRemotes } from "./server-identity.ts";
+import { DATABASE_LABELS } from "#core/model/index";
+import type { DatabaseName } from "#core/util/default-remotes";
+import type { PoolLimits } from "../pool/connection-pool.ts";
+import type { DatabaseServers, ProbeLimits } from "../pool/database-servers.ts";
+import type { ControlClient } from "../pool/probe-schemas.ts";
+import { isLeader } from "../pool/server-connection.ts";
 
 const NO_LEADER_HINT = "configure all servers of the database, and make its leader reachable from this host";
 
@@ -20,49 +23,45 @@ export class LeaderError extends Error {
   }
 }
 
-/** A connection to a database's leader that is opened on first use, and again after it was lost. */
-export class LeaderClient<S extends OvsSchema> {
+/** Finds a database's leader on first use, and again after its connection was lost. */
+export class LeaderClient<D extends DatabaseName> {
   /** The database's name in messages, such as `IC-SB`. */
   readonly label: string;
-  /** The time limit for connecting and for each request, in milliseconds. */
-  readonly timeout: number;
+  readonly limits: ProbeLimits;
   /** When a connection last replaced a lost one, on the clock of `performance.now`. */
   reconnectedAt = Number.NEGATIVE_INFINITY;
-  readonly #schema: S;
-  readonly #target: DatabaseEndpoint | null;
+  readonly #servers: DatabaseServers | null;
   readonly #fault: Promise<string | null> | null;
-  readonly #opened: OvsdbClient<S>[] = [];
-  #current: Promise<OvsdbClient<S>> | null = null;
+  #current: Promise<ControlClient<D>> | null = null;
   #attempts = 0;
-  #isClosed = false;
 
   /**
-   * @param target null if the database is not configured
-   * @param fault resolves to the reason for not connecting at all, or to null
+   * @param endpoint null if the database is not configured
+   * @param fault resolves to the reason for not looking for a leader at all, or to null
    */
   constructor(
-    label: string,
-    schema: S,
-    target: DatabaseEndpoint | null,
-    timeout: number,
+    database: D,
+    endpoint: DatabaseEndpoint | null,
+    { pool, timeout, signal }: PoolLimits,
     fault: Promise<string | null> | null = null,
   ) {
+    this.label = DATABASE_LABELS[database];
+    this.limits = { timeout, signal };
+    this.#servers = endpoint && pool.getServers(database, endpoint);
     this.#fault = fault;
-    this.label = label;
-    this.timeout = timeout;
-    this.#schema = schema;
-    this.#target = target;
+    this.#servers?.refresh();
   }
 
-  /** Runs `work` on the current connection. @throws LeaderError instead of an `OvsdbError` */
-  async run<R>(work: (client: OvsdbClient<S>) => Promise<R>): Promise<R> {
-    this.#current ??= this.#connect();
+  /** Runs `work` on the leader's connection. @throws LeaderError instead of an `OvsdbError` */
+  async run<R>(work: (client: ControlClient<D>) => Promise<R>): Promise<R> {
+    this.#current ??= this.#findLeader();
     const current = this.#current;
-    let client: OvsdbClient<S> | undefined;
+    let client: ControlClient<D> | undefined;
     try {
       client = await current;
       return await work(client);
     } catch (error) {
+      if (this.limits.signal?.aborted) throw new LeaderError(`${this.label}: the probe was cancelled`, false);
       const failure =
         error instanceof OvsdbError
           ? new LeaderError(`${this.label}: ${error.message}`, client?.connected === false)
@@ -73,70 +72,25 @@ export class LeaderClient<S extends OvsSchema> {
     }
   }
 
-  async close(): Promise<void> {
-    this.#isClosed = true;
-    this.#current = Promise.reject(new LeaderError(`${this.label}: the probe was cancelled`, false));
-    this.#current.catch(() => {});
-    await Promise.all(this.#opened.map((client) => client.close()));
-  }
-
-  /** Connects to all servers at once, so that a frozen member does not hide the leader. */
-  async #connect(): Promise<OvsdbClient<S>> {
-    if (this.#target === null) throw new LeaderError(`${this.label} is not configured`, false);
+  async #findLeader(): Promise<ControlClient<D>> {
+    const [{ label }, servers] = [this, this.#servers];
+    if (servers === null) throw new LeaderError(`${label} is not configured`, false);
     const fault = await this.#fault;
-    if (fault !== null) throw new LeaderError(`${this.label} ${fault}`, false);
-    if (this.#isClosed) throw new LeaderError(`${this.label}: the probe was cancelled`, false);
-    const { timeout } = this;
-    const { remotes, tls } = this.#target;
+    if (fault !== null) throw new LeaderError(`${label} ${fault}`, false);
     const isReconnect = this.#attempts++ > 0;
-    const clients = listRemotes(remotes).map(
-      (remote) =>
-        new OvsdbClient<S>({
-          remotes: remote,
-          tls,
-          schema: this.#schema,
-          retry: false,
-          connectTimeout: timeout,
-        }),
-    );
-    for (const client of clients) this.#opened.push(client);
-    const errors: OvsdbError[] = [];
-    const attempts = clients.map(async (client) => {
-      let hasAccepted = false;
-      client.session.onStateChange((state) => {
-        hasAccepted ||= state === "checking";
-      });
-      client.start();
-      try {
-        await client.ready({ timeout });
-        return client;
-      } catch (error) {
-        // A server that accepted the connection and then was rejected is a member without leadership.
-        if (error instanceof OvsdbError && hasAccepted && client.session.state === "closed")
-          errors.push(error);
-        throw error;
-      }
-    });
-    const result = await Promise.any(attempts).catch((error: AggregateError) => error);
-    await Promise.all(clients.map((client) => client !== result && client.close()));
-    if (result instanceof AggregateError) {
-      if (errors.length > 0 && errors.every(isRelayError)) {
-        const hint = "connect to the database's servers instead of a relay";
-        throw new LeaderError(
-          `${this.label} is reached through a relay, which has its own locks`,
-          false,
-          hint,
-        );
-      }
-      const isElection = clients.length > 1 && errors.length > 0;
-      if (isElection) throw new LeaderError(`${this.label} has no leader among ${remotes}`, true);
-      throw result.errors[0] ?? new ConnectionError("no remote is configured");
+    const client = await servers.findClient(isLeader, this.limits);
+    if (client !== null) {
+      if (isReconnect) this.reconnectedAt = performance.now();
+      // The cast is safe because the client was created from this database's probe schema.
+      return client as unknown as ControlClient<D>;
     }
-    if (isReconnect) this.reconnectedAt = performance.now();
-    return result;
+    const models = servers.servers.flatMap(({ state }) => state?.model ?? []);
+    if (models.length > 0 && models.every((model) => model === "relay")) {
+      const hint = "connect to the database's servers instead of a relay";
+      throw new LeaderError(`${label} is reached through a relay, which has its own locks`, false, hint);
+    }
+    const isElection = servers.connections.length > 1 && models.length > 0;
+    if (isElection) throw new LeaderError(`${label} has no leader among ${servers.endpoint.remotes}`, true);
+    throw new LeaderError(`${label}: ${servers.describeFailure()}`, false);
   }
-}
-
-function isRelayError(error: OvsdbError): boolean {
-  return error instanceof UnsuitableServerError && error.reason.startsWith("relay ");
 }

@@ -16,27 +16,25 @@ import {
   SB_CHALLENGE_LOCKS,
   STANDBY_CHALLENGE_LOCKS,
 } from "#core/model/liveness-protocol";
+import type { ProbeLimits } from "../pool/database-servers.ts";
 import { identifyController } from "./identify-controllers.ts";
 import type { LeaderClient } from "./leader-client.ts";
 import { LeaderError } from "./leader-client.ts";
+import type { ChallengeState } from "./lock-probes.ts";
 import { Challenge, isLockHeld } from "./lock-probes.ts";
-import type { SbLeader } from "./probe-data-plane.ts";
 import { observeStoppedProcess } from "./probe-data-plane.ts";
-import type { IC_SB_PROBE_SCHEMA } from "./schemas.ts";
-import type { NbLeader, SequenceRequest } from "./sequence-numbers.ts";
+import type { SequenceRequest } from "./sequence-numbers.ts";
 import { observeAcknowledgement } from "./sequence-numbers.ts";
-import type { LivenessObservation, SettleOptions } from "./settle.ts";
+import type { LivenessObservation } from "./settle.ts";
 import { observeLeaderError, settle } from "./settle.ts";
-
-export type IcSbLeader = LeaderClient<typeof IC_SB_PROBE_SCHEMA>;
 
 /** The inputs of `probeController`. */
 export interface ControllerProbeContext {
   /** The zone's name; null if it has none. */
   readonly zone: string | null;
-  readonly nb: NbLeader;
-  readonly sb: SbLeader;
-  readonly icSb: IcSbLeader;
+  readonly nb: LeaderClient<"nb">;
+  readonly sb: LeaderClient<"sb">;
+  readonly icSb: LeaderClient<"icSb">;
   /** The value of `nb_ic_cfg` to wait for; null if the schemas have none. */
   readonly request: Promise<SequenceRequest | LeaderError | null>;
   readonly increment: boolean;
@@ -45,10 +43,12 @@ export interface ControllerProbeContext {
 /** Determines which program synchronizes a zone, and whether it is working. */
 export async function probeController(
   context: ControllerProbeContext,
-  options: SettleOptions,
+  options: ProbeLimits,
 ): Promise<Pick<ZoneLiveness, "activeController" | "controller">> {
   const probe = new ControllerProbe(context);
-  const controller = await settle([context.nb, context.sb, context.icSb], options, () => probe.observe());
+  const controller = await settle([context.nb, context.sb, context.icSb], options, () =>
+    probe.observe(),
+  ).finally(() => probe.end());
   return { activeController: probe.activeController, controller };
 }
 
@@ -58,23 +58,37 @@ class ControllerProbe {
   readonly #sbChallenge = new Challenge(SB_CHALLENGE_LOCKS);
   readonly #standbyChallenge = new Challenge(STANDBY_CHALLENGE_LOCKS);
   readonly #icSbChallenge: Challenge;
+  /** The state of the challenge in IC-SB during the current observation; null if no responder holds its lock. */
+  #viaIcSb: Promise<ChallengeState | LeaderError | null> = Promise.resolve(null);
 
   constructor(context: ControllerProbeContext) {
     this.#context = context;
     this.#icSbChallenge = new Challenge(getIcSbChallengeLocks(context.zone ?? ""));
   }
 
+  /** Releases the locks of the challenges. A request to a silent IC-SB may still be pending. */
+  end(): void {
+    this.#sbChallenge.end();
+    this.#standbyChallenge.end();
+    void this.#viaIcSb.then(() => this.#icSbChallenge.end());
+  }
+
   async observe(): Promise<LivenessObservation> {
     const { sb } = this.#context;
     this.activeController = null;
-    const stopped = await observeStoppedProcess(sb, ZONE_LOCK).catch(returnLeaderError);
-    if (stopped instanceof LeaderError) return this.#observeWithoutSb(stopped);
+    this.#viaIcSb = this.#viaIcSb.then(() => this.#challengeInIcSb()).catch(returnLeaderError);
+    const locks = await Promise.all([
+      observeStoppedProcess(sb, ZONE_LOCK),
+      this.#isSbLockHeld(SB_CHALLENGE_LOCKS.request),
+    ]).catch(returnLeaderError);
+    if (locks instanceof LeaderError) return this.#observeWithoutSb(locks);
+    const [stopped, hasResponder] = locks;
     if (stopped !== null) return this.#observeStopped(stopped);
-    if (await this.#isSbLockHeld(SB_CHALLENGE_LOCKS.request)) return this.#observeResponder();
+    if (hasResponder) return this.#observeResponder();
     const standby = await this.#observeStandby();
     if (standby !== null) return standby;
     // An instance may have taken over or exited in the meantime.
-    const holder = await sb.run(({ session }) => identifyController(session, sb.timeout));
+    const holder = await sb.run(({ session }) => identifyController(session, sb.limits));
     if (holder === null) return this.#observeStopped(pendingFault("stopped", "is not running"));
     return holder === "ovn" ? this.#observeOvnController() : this.#observeResponder();
   }
@@ -83,7 +97,7 @@ class ControllerProbe {
   async #observeStandby(): Promise<LivenessObservation | null> {
     const { sb } = this.#context;
     if (!(await this.#isSbLockHeld(STANDBY_CHALLENGE_LOCKS.request))) return null;
-    const state = await sb.run(({ session }) => this.#standbyChallenge.poll(session, sb.timeout));
+    const state = await sb.run(({ session }) => this.#standbyChallenge.poll(session, sb.limits));
     if (state !== "waiting") return state === "blocked" ? BLOCKED : null;
     // Only an acknowledgement shows that the frozen instance still waits behind OVN's controller.
     const { liveness } = (await this.#observeAcknowledgement()) ?? {};
@@ -97,7 +111,7 @@ class ControllerProbe {
 
   #isSbLockHeld(name: string): Promise<boolean> {
     const { sb } = this.#context;
-    return sb.run(({ session }) => isLockHeld(session, name, sb.timeout));
+    return sb.run(({ session }) => isLockHeld(session, name, sb.limits));
   }
 
   async #observeStopped(stopped: LivenessObservation): Promise<LivenessObservation> {
@@ -109,16 +123,12 @@ class ControllerProbe {
 
   /** Uses the evidence in IC-SB alone, for a zone whose SB is unreachable or not configured. */
   async #observeWithoutSb(error: LeaderError): Promise<LivenessObservation> {
-    const { zone, icSb } = this.#context;
-    const { request } = getIcSbChallengeLocks(zone ?? "");
-    const hasResponder = await icSb
-      .run(({ session }) => isLockHeld(session, request, icSb.timeout))
-      .catch(returnLeaderError);
-    if (hasResponder === true) {
+    const viaIcSb = await this.#viaIcSb;
+    if (typeof viaIcSb === "string") {
       this.activeController = "ovn-ic-tools";
       return (await this.#observeIcSbResponse()) ?? pendingFault("unresponsive", "is not responding");
     }
-    if (hasResponder instanceof LeaderError || error.isTransient) return observeLeaderError(error);
+    if (viaIcSb !== null || error.isTransient) return observeLeaderError(error);
     // An earlier number proves nothing: the zone may run from cron, or run a release that ignores the number.
     const acknowledgement = this.#context.increment ? await this.#observeAcknowledgement() : null;
     return acknowledgement ?? observeLeaderError(error);
@@ -130,7 +140,7 @@ class ControllerProbe {
     this.activeController = "ovn-ic-tools";
     const viaIcSb = await this.#observeIcSbResponse().catch(returnLeaderError);
     if (viaIcSb !== null && !(viaIcSb instanceof LeaderError)) return viaIcSb;
-    const viaSb = await sb.run(({ session }) => this.#sbChallenge.poll(session, sb.timeout));
+    const viaSb = await sb.run(({ session }) => this.#sbChallenge.poll(session, sb.limits));
     if (viaSb === "blocked") return BLOCKED;
     if (viaSb === "waiting")
       return pendingFault(
@@ -146,12 +156,24 @@ class ControllerProbe {
     return pendingFault("impaired", `is running, but does not respond through IC-SB: ${causes}`);
   }
 
+  #challengeInIcSb(): Promise<ChallengeState | null> {
+    const { zone, icSb } = this.#context;
+    const { request } = getIcSbChallengeLocks(zone ?? "");
+    return icSb.run(async ({ session }) =>
+      (await isLockHeld(session, request, icSb.limits))
+        ? this.#icSbChallenge.poll(session, icSb.limits)
+        : null,
+    );
+  }
+
   /** Returns null while the challenge in IC-SB has no response. */
   async #observeIcSbResponse(): Promise<LivenessObservation | null> {
-    const { icSb } = this.#context;
-    const state = await icSb.run(({ session }) => this.#icSbChallenge.poll(session, icSb.timeout));
-    if (state !== "answered") return state === "blocked" ? BLOCKED : null;
+    const state = await this.#viaIcSb;
+    if (state instanceof LeaderError) throw state;
+    if (state === null || state === "blocked") return state && BLOCKED;
+    // The response usually arrives during this read.
     const acknowledgement = await this.#observeAcknowledgement();
+    if (!this.#icSbChallenge.isAnswered) return null;
     if (acknowledgement?.liveness.state === "not-working") return acknowledgement;
     return { liveness: { state: "working", evidence: "response", text: "responded through IC-SB" } };
   }
@@ -176,13 +198,12 @@ class ControllerProbe {
     const { zone, icSb } = this.#context;
     const request = await this.#context.request;
     if (request === null || request instanceof LeaderError) return null;
-    const { timeout } = icSb;
     const where = [["name", "==", zone ?? ""]] as const;
     const [[row], [global]] = await icSb.run(async (client) =>
       client.has("Availability_Zone", "nb_ic_cfg")
         ? Promise.all([
-            client.select("Availability_Zone", { where, timeout }),
-            client.select("IC_SB_Global", { timeout }),
+            client.select("Availability_Zone", { where, ...icSb.limits }),
+            client.select("IC_SB_Global", icSb.limits),
           ])
         : [[], []],
     );
@@ -207,9 +228,7 @@ class ControllerProbe {
   /** Returns undefined if NB cannot be read, because its contents only refine the result. */
   async #readNbGlobal() {
     const { nb } = this.#context;
-    const rows = await nb
-      .run((client) => client.select("NB_Global", { timeout: nb.timeout }))
-      .catch(returnLeaderError);
+    const rows = await nb.run((client) => client.select("NB_Global", nb.limits)).catch(returnLeaderError);
     return rows instanceof LeaderError ? undefined : rows[0];
   }
 }

@@ -2,39 +2,39 @@
 
 import type { ComponentLiveness, ZoneLiveness } from "#core/deployment/liveness/liveness";
 import { isTrue } from "#core/model/index";
+import type { ProbeLimits } from "../pool/database-servers.ts";
 import type { LeaderClient } from "./leader-client.ts";
 import { LeaderError } from "./leader-client.ts";
 import { isLockHeld } from "./lock-probes.ts";
-import type { SB_PROBE_SCHEMA } from "./schemas.ts";
-import type { NbLeader } from "./sequence-numbers.ts";
 import { observeAcknowledgement, requestSbCfg } from "./sequence-numbers.ts";
-import type { LivenessObservation, SettleOptions } from "./settle.ts";
+import type { LivenessObservation } from "./settle.ts";
 import { readFromLeader, settle } from "./settle.ts";
-
-export type SbLeader = LeaderClient<typeof SB_PROBE_SCHEMA>;
 
 /** The SB lock that the active ovn-northd holds (ovn-northd(8), "Active-Standby for High Availability"). */
 const NORTHD_LOCK = "ovn_northd";
 
 /** Returns the observation that no process holds an SB lock, or null if a process holds it. */
-export function observeStoppedProcess(sb: SbLeader, lock: string): Promise<LivenessObservation | null> {
+export function observeStoppedProcess(
+  sb: LeaderClient<"sb">,
+  lock: string,
+): Promise<LivenessObservation | null> {
   return sb.run(async ({ session }) => {
-    if (await isLockHeld(session, lock, sb.timeout)) return null;
+    if (await isLockHeld(session, lock, sb.limits)) return null;
     // After an election, the process needs time to find the new leader.
     const isPending = session.model === "clustered";
     return { liveness: { state: "not-working", cause: "stopped", text: "is not running" }, isPending };
   });
 }
 
-interface DataPlaneOptions extends SettleOptions {
+interface DataPlaneOptions extends ProbeLimits {
   /** The names of the gateways to probe. Default: all. */
   readonly gateways?: readonly string[] | undefined;
 }
 
 /** Probes ovn-northd and the gateways of a zone. */
 export async function probeDataPlane(
-  nb: NbLeader,
-  sb: SbLeader,
+  nb: LeaderClient<"nb">,
+  sb: LeaderClient<"sb">,
   increment: boolean,
   options: DataPlaneOptions,
 ): Promise<Pick<ZoneLiveness, "northd" | "gateways">> {
@@ -77,15 +77,13 @@ const UNREGISTERED: ComponentLiveness = {
 };
 
 async function probeGateways(
-  sb: SbLeader,
+  sb: LeaderClient<"sb">,
   isNew: boolean,
   options: DataPlaneOptions,
 ): Promise<ZoneLiveness["gateways"]> {
-  const { timeout } = sb;
+  const { limits } = sb;
   const rows = await readFromLeader(options, () =>
-    sb.run((client) =>
-      Promise.all([client.select("SB_Global", { timeout }), client.select("Chassis", { timeout })]),
-    ),
+    sb.run((client) => Promise.all([client.select("SB_Global", limits), client.select("Chassis", limits)])),
   );
   if (rows instanceof LeaderError) return [];
   const [[global], chassis] = rows;
@@ -99,7 +97,7 @@ async function probeGateways(
   const probes = names.sort().map(async (name) => {
     const liveness = await settle([sb], options, async () => {
       const where = [["name", "==", name]] as const;
-      const [row] = await sb.run((client) => client.select("Chassis_Private", { where, timeout }));
+      const [row] = await sb.run((client) => client.select("Chassis_Private", { where, ...limits }));
       return row === undefined
         ? { liveness: UNREGISTERED }
         : observeAcknowledgement("nb_cfg", row.nb_cfg, request);

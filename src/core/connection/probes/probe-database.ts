@@ -1,16 +1,14 @@
 /** Probes one IC database. */
 import { randomUUID } from "node:crypto";
-import type { JsonObject, JsonValue, OvsSchema, Session } from "ovsdb-client-ts";
+import type { JsonObject, JsonValue, Session } from "ovsdb-client-ts";
 import { isJsonObject, TimeoutError } from "ovsdb-client-ts";
-import type { DatabaseEndpoint } from "#core/deployment/endpoints";
 import { assessDatabase } from "#core/deployment/liveness/database-liveness";
 import type { DatabaseLiveness } from "#core/deployment/liveness/liveness";
 import type { IcDatabaseName } from "#core/model/index";
 import { IC_GLOBAL_TABLES } from "#core/model/index";
+import type { DatabaseServers, ProbeLimits } from "../pool/database-servers.ts";
 import type { LeaderClient } from "./leader-client.ts";
 import { LeaderError } from "./leader-client.ts";
-import { identifyServers } from "./probe-servers.ts";
-import type { SettleOptions } from "./settle.ts";
 import { readFromLeader } from "./settle.ts";
 
 /** The key in the `external_ids` of the global row that the write test sets, and then removes. */
@@ -27,12 +25,11 @@ const ACCESS_ERRORS: readonly JsonValue[] = ["permission error", "not allowed"];
 
 /** Determines the quorum and the members of a database, and writes nothing. */
 export async function probeDatabase(
-  database: IcDatabaseName,
-  { remotes, tls }: DatabaseEndpoint,
-  limits: SettleOptions,
+  servers: DatabaseServers,
+  limits: ProbeLimits,
+  needsAll = false,
 ): Promise<DatabaseLiveness> {
-  const { servers } = await identifyServers(database, remotes, { tls, ...limits, needsLeader: true });
-  return assessDatabase(servers);
+  return assessDatabase(await servers.identify({ ...limits, needsLeader: true, needsAll }));
 }
 
 /**
@@ -42,12 +39,12 @@ export async function probeDatabase(
  * @param probed the result of `probeDatabase`
  * @returns `probed`, with the result of the test
  */
-export async function testDatabaseWrite<S extends OvsSchema>(
-  database: IcDatabaseName,
-  target: DatabaseEndpoint,
-  leader: LeaderClient<S>,
+export async function testDatabaseWrite<D extends IcDatabaseName>(
+  database: D,
+  servers: DatabaseServers,
+  leader: LeaderClient<D>,
   probed: DatabaseLiveness,
-  limits: SettleOptions,
+  limits: ProbeLimits,
 ): Promise<DatabaseLiveness> {
   if (probed.liveness.state !== "working") return probed;
   const result = await readFromLeader(limits, () =>
@@ -56,7 +53,7 @@ export async function testDatabaseWrite<S extends OvsSchema>(
   const { text } = probed.liveness;
   if (result instanceof LeaderError) {
     // A cluster member that cannot write to its log leaves the cluster instead of reporting an error.
-    const after = await probeDatabase(database, target, limits);
+    const after = await probeDatabase(servers, limits);
     if (after.liveness.state === "not-working") return after;
     const hint = "run the command again";
     return { ...probed, liveness: { state: "unknown", text: `was not checked: ${result.message}`, hint } };

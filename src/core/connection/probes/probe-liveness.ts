@@ -1,20 +1,19 @@
-/** The liveness analysis. No other code decides whether a process is working. */
-import type { OvsSchema } from "ovsdb-client-ts";
-import { onAbort } from "ovsdb-client-ts";
-import type { DatabaseEndpoint, DeploymentEndpoints, ZoneEndpoints } from "#core/deployment/endpoints";
+import type { DeploymentEndpoints, ZoneEndpoints } from "#core/deployment/endpoints";
 import type { DatabaseLiveness, DeploymentLiveness, ZoneLiveness } from "#core/deployment/liveness/liveness";
 import type { IcDatabaseName } from "#core/model/index";
 import { DATABASE_LABELS } from "#core/model/index";
+import type { ConnectionLimits, ConnectionPool } from "../pool/connection-pool.ts";
+import { withPool } from "../pool/connection-pool.ts";
+import { getResponseTimeout } from "../pool/timeouts.ts";
 import { LeaderClient, LeaderError } from "./leader-client.ts";
 import { probeController } from "./probe-controller.ts";
 import { probeDataPlane } from "./probe-data-plane.ts";
 import { probeDatabase, testDatabaseWrite } from "./probe-database.ts";
-import { IC_NB_PROBE_SCHEMA, IC_SB_PROBE_SCHEMA, NB_PROBE_SCHEMA, SB_PROBE_SCHEMA } from "./schemas.ts";
 import { requestSequenceNumber } from "./sequence-numbers.ts";
 import { readFromLeader } from "./settle.ts";
 
 /** The options of the liveness analysis. */
-export interface LivenessOptions {
+export interface LivenessOptions extends ConnectionLimits {
   /**
    * The command's timeout, in milliseconds. A component must respond within a third of it, but gets at least
    * five seconds or the whole timeout.
@@ -35,24 +34,10 @@ export interface LivenessOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The shortest default time for a response. It covers a Raft election and the reconnection that follows. */
-const MIN_RESPONSE_TIMEOUT_MS = 5000;
-/** The longest time for a response, which applies if the command has no timeout. */
-const MAX_RESPONSE_TIMEOUT_MS = 600_000;
-
 const SKIPPED_CONTROLLER: Pick<ZoneLiveness, "activeController" | "controller"> = {
   activeController: null,
   controller: { state: "unknown", text: "was not checked", hint: "run ovn-icctl status --probe" },
 };
-
-/** Returns how long a component may take to respond, given the command's timeout. Both are in milliseconds. */
-export function getResponseTimeout(timeout: number): number {
-  return Math.min(
-    timeout,
-    Math.max(MIN_RESPONSE_TIMEOUT_MS, Math.round(timeout / 3)),
-    MAX_RESPONSE_TIMEOUT_MS,
-  );
-}
 
 /**
  * Probes the IC databases, and the controller, ovn-northd and the gateways of each zone. Resolves as soon as all
@@ -60,54 +45,49 @@ export function getResponseTimeout(timeout: number): number {
  *
  * @example const { zones } = await probeLiveness(endpoints, { timeout: 30_000, increment: true });
  */
-export async function probeLiveness(
+export function probeLiveness(
   targets: DeploymentEndpoints,
   options: LivenessOptions,
 ): Promise<DeploymentLiveness> {
+  return withPool(options, (pool) => probeDeployment(targets, options, pool));
+}
+
+async function probeDeployment(
+  targets: DeploymentEndpoints,
+  options: LivenessOptions,
+  pool: ConnectionPool,
+): Promise<DeploymentLiveness> {
   const { increment = false, zones: selected, controllers, gateways, signal } = options;
-  const timeout = getResponseTimeout(options.timeout);
-  const limits = { timeout, signal };
+  const limits = { timeout: getResponseTimeout(options.timeout), signal, pool };
   const isSelected = (name: string | null) => selected === undefined || selected.some((one) => one === name);
-  const clients: Pick<LeaderClient<OvsSchema>, "close">[] = [];
-  const open = <S extends OvsSchema>(
-    label: string,
-    schema: S,
-    target: DatabaseEndpoint | null,
-    fault?: Promise<string | null>,
-  ) => {
-    const client = new LeaderClient(label, schema, target, timeout, fault);
-    clients.push(client);
-    if (signal?.aborted) void client.close();
-    return client;
-  };
-  const closeAll = () => Promise.all(clients.map((client) => client.close()));
-  const openIc = <S extends OvsSchema>(database: IcDatabaseName, schema: S) => {
-    const probed = probeDatabase(database, targets[database], limits);
+  const openIc = <D extends IcDatabaseName>(database: D) => {
+    const servers = pool.getServers(database, targets[database]);
+    const probed = probeDatabase(servers, limits);
     // A split database has several leaders, and one without quorum would be awaited a second time.
-    const leader = open(DATABASE_LABELS[database], schema, targets[database], probed.then(getUnusableReason));
-    const result = probed.then((one) =>
-      increment ? testDatabaseWrite(database, targets[database], leader, one, limits) : one,
+    const leader = new LeaderClient(database, targets[database], limits, probed.then(getUnusableReason));
+    const result = (selected === undefined ? probeDatabase(servers, limits, true) : probed).then((one) =>
+      increment ? testDatabaseWrite(database, servers, leader, one, limits) : one,
     );
     return [leader, result] as const;
   };
-  const [icNb, icNbResult] = openIc("icNb", IC_NB_PROBE_SCHEMA);
-  const [icSb, icSbResult] = openIc("icSb", IC_SB_PROBE_SCHEMA);
+  const [icNb, icNbResult] = openIc("icNb");
+  const [icSb, icSbResult] = openIc("icSb");
   const request = readFromLeader(limits, () =>
     icNb.run((client) =>
       requestSequenceNumber(client, ["IC_NB_Global", "nb_ic_cfg"], {
         increment: increment && controllers?.length !== 0,
-        timeout,
+        ...limits,
       }),
     ),
   );
 
   const identify = async ({ name: label, ...own }: ZoneEndpoints, configIndex: number | null) => {
-    const nb = open("NB", NB_PROBE_SCHEMA, own.nb);
+    const [nb, sb] = [new LeaderClient("nb", own.nb, limits), new LeaderClient("sb", own.sb, limits)];
     const rows = await readFromLeader(limits, () =>
-      nb.run((client) => client.select("NB_Global", { columns: ["name"], timeout })),
+      nb.run((client) => client.select("NB_Global", { columns: ["name"], ...limits })),
     );
     const zone = (rows instanceof LeaderError ? "" : rows[0]?.name) || label;
-    return { zone, configIndex, nb, sb: open("SB", SB_PROBE_SCHEMA, own.sb) };
+    return { zone, configIndex, nb, sb };
   };
   const probeZone = async (identity: ReturnType<typeof identify>): Promise<ZoneLiveness[]> => {
     const { zone, configIndex, nb, sb } = await identity;
@@ -125,7 +105,7 @@ export async function probeLiveness(
   );
   const probeUnconfigured = async () => {
     const rows = await readFromLeader(limits, () =>
-      icSb.run((client) => client.select("Availability_Zone", { columns: ["name"], timeout })),
+      icSb.run((client) => client.select("Availability_Zone", { columns: ["name"], ...limits })),
     );
     const known = new Set((await Promise.all(configured)).map(({ zone }) => zone));
     const names =
@@ -133,16 +113,10 @@ export async function probeLiveness(
     return Promise.all(names.sort().map((name) => probeZone(identify({ name, nb: null, sb: null }, null))));
   };
 
-  const stopListening = signal && onAbort(signal, () => void closeAll());
-  try {
-    const zones = await Promise.all([Promise.all(configured.map(probeZone)), probeUnconfigured()]);
-    const databases = { icNb: await icNbResult, icSb: await icSbResult };
-    const attributed = zones.flat(2).map((zone) => attributeToDatabase(zone, databases));
-    return { incremented: increment, ...databases, zones: attributed };
-  } finally {
-    stopListening?.();
-    await closeAll();
-  }
+  const zones = await Promise.all([Promise.all(configured.map(probeZone)), probeUnconfigured()]);
+  const databases = { icNb: await icNbResult, icSb: await icSbResult };
+  const attributed = zones.flat(2).map((zone) => attributeToDatabase(zone, databases));
+  return { incremented: increment, ...databases, zones: attributed };
 }
 
 /** Returns why it is pointless or unsafe to look for the leader of a database, or null. */

@@ -3,12 +3,11 @@ import type { OvsdbClient, OvsSchema } from "ovsdb-client-ts";
 import { isJsonObject, OvsdbError } from "ovsdb-client-ts";
 import type { DatabaseEndpoint } from "#core/deployment/endpoints";
 import type { ComponentLiveness } from "#core/deployment/liveness/liveness";
+import type { PoolLimits } from "../pool/connection-pool.ts";
+import type { ProbeLimits } from "../pool/database-servers.ts";
 import { LeaderClient, LeaderError } from "./leader-client.ts";
-import { NB_PROBE_SCHEMA } from "./schemas.ts";
-import type { LivenessObservation, SettleOptions } from "./settle.ts";
+import type { LivenessObservation } from "./settle.ts";
 import { observeLeaderError, readFromLeader, settle } from "./settle.ts";
-
-export type NbLeader = LeaderClient<typeof NB_PROBE_SCHEMA>;
 
 /** A sequence number that a component must acknowledge. */
 export interface SequenceRequest {
@@ -26,13 +25,13 @@ export interface SequenceRequest {
 export async function requestSequenceNumber<S extends OvsSchema>(
   client: OvsdbClient<S>,
   [table, column]: readonly [table: string, column: string],
-  { increment, timeout }: { readonly increment: boolean; readonly timeout: number },
+  { increment, ...limits }: ProbeLimits & { readonly increment: boolean },
 ): Promise<SequenceRequest | null> {
   if (client.serverSchema.tables.get(table)?.columns.has(column) !== true) return null;
   const mutate = { op: "mutate", table, where: [], mutations: [[column, "+=", 1]] };
   const select = { op: "select", table, where: [], columns: [column] };
   const operations = increment ? [mutate, select] : [select];
-  const reply = await client.session.request("transact", [client.database, ...operations], { timeout });
+  const reply = await client.session.request("transact", [client.database, ...operations], limits);
   const results = Array.isArray(reply) ? reply.filter(isJsonObject) : [];
   const failure = results.find(({ error }) => error !== undefined);
   if (failure !== undefined) {
@@ -61,20 +60,20 @@ export function observeAcknowledgement(
 
 /** Requests `NB_Global.nb_cfg`, and returns a function that observes whether ovn-northd has acknowledged it. */
 export async function requestSbCfg(
-  nb: NbLeader,
+  nb: LeaderClient<"nb">,
   increment: boolean,
-  options: SettleOptions,
+  options: ProbeLimits,
 ): Promise<{ request: SequenceRequest | null; observe: () => Promise<LivenessObservation> }> {
-  const { timeout } = nb;
+  const { limits } = nb;
   const request = await readFromLeader(options, () =>
-    nb.run((client) => requestSequenceNumber(client, ["NB_Global", "nb_cfg"], { increment, timeout })),
+    nb.run((client) => requestSequenceNumber(client, ["NB_Global", "nb_cfg"], { increment, ...limits })),
   );
   if (request === null || request instanceof LeaderError) {
     const { liveness } = observeLeaderError(request ?? new LeaderError("NB has no NB_Global row", false));
     return { request: null, observe: async () => ({ liveness }) };
   }
   const observe = async () => {
-    const [global] = await nb.run((client) => client.select("NB_Global", { columns: ["sb_cfg"], timeout }));
+    const [global] = await nb.run((client) => client.select("NB_Global", { columns: ["sb_cfg"], ...limits }));
     return observeAcknowledgement("sb_cfg", global?.sb_cfg ?? 0, request);
   };
   return { request, observe };
@@ -87,13 +86,9 @@ export async function requestSbCfg(
  */
 export async function waitForLogicalFlows(
   target: DatabaseEndpoint,
-  options: SettleOptions,
+  options: PoolLimits,
 ): Promise<ComponentLiveness> {
-  const nb = new LeaderClient("NB", NB_PROBE_SCHEMA, target, options.timeout);
-  try {
-    const { observe } = await requestSbCfg(nb, true, options);
-    return await settle([nb], options, observe);
-  } finally {
-    await nb.close();
-  }
+  const nb = new LeaderClient("nb", target, options);
+  const { observe } = await requestSbCfg(nb, true, options);
+  return settle([nb], options, observe);
 }

@@ -1,7 +1,8 @@
 /** Repeats an observation until its result is final, so that a short delay is not reported as a fault. */
 import { setTimeout as delay } from "node:timers/promises";
-import type { OvsSchema } from "ovsdb-client-ts";
 import type { ComponentLiveness } from "#core/deployment/liveness/liveness";
+import type { DatabaseName } from "#core/util/default-remotes";
+import type { ProbeLimits } from "../pool/database-servers.ts";
 import type { LeaderClient } from "./leader-client.ts";
 import { LeaderError } from "./leader-client.ts";
 
@@ -10,13 +11,6 @@ export interface LivenessObservation {
   readonly liveness: ComponentLiveness;
   /** Whether waiting may change the result. A pending result becomes final at the deadline. */
   readonly isPending?: boolean;
-}
-
-/** The limits of `settle`. */
-export interface SettleOptions {
-  /** How long a component may take to respond, in milliseconds. */
-  readonly timeout: number;
-  readonly signal?: AbortSignal | undefined;
 }
 
 const FIRST_POLL_INTERVAL_MS = 5;
@@ -31,8 +25,8 @@ const MAX_POLL_INTERVAL_MS = 200;
  * @param databases the connections that `observe` uses
  */
 export async function settle(
-  databases: readonly Pick<LeaderClient<OvsSchema>, "label" | "reconnectedAt">[],
-  { timeout, signal }: SettleOptions,
+  databases: readonly Pick<LeaderClient<DatabaseName>, "label" | "reconnectedAt">[],
+  { timeout, signal }: ProbeLimits,
   observe: () => Promise<LivenessObservation>,
 ): Promise<ComponentLiveness> {
   const start = performance.now();
@@ -65,7 +59,7 @@ export function observeLeaderError(error: unknown): LivenessObservation {
  * @returns the result, or the last error if the database has no usable leader
  */
 export async function readFromLeader<R>(
-  options: SettleOptions,
+  options: ProbeLimits,
   read: () => Promise<R>,
 ): Promise<R | LeaderError> {
   const deadline = performance.now() + options.timeout;

@@ -23,6 +23,9 @@ export type ServerState = {
   readonly globalRow?: string | null;
 };
 
+/** How long before its expiry a certificate is due for renewal. */
+export const EXPIRY_WARNING_MS = 30 * 24 * 60 * 60 * 1000;
+
 /** A certificate's subject and validity period (ISO 8601, UTC). */
 export type CertificateInfo = {
   readonly subject: string;

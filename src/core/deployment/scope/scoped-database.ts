@@ -58,9 +58,8 @@ class RequestedRows {
     return known === undefined || (lookup !== null && known.has(getLookupKey(lookup)));
   }
 
-  /** Also requests the matches of `lookups`. Returns the new lookups, or null if another table is now read in full. */
-  add(lookups: readonly MissingLookup[]): DatabaseLookups | null {
-    const before = this.lookups;
+  /** Also requests the matches of `lookups`. */
+  add(lookups: readonly MissingLookup[]): void {
     for (const { table, lookup } of lookups)
       if (lookup === null) this.#tables.delete(table);
       else this.#tables.get(table)?.set(getLookupKey(lookup), lookup);
@@ -68,11 +67,6 @@ class RequestedRows {
       const scans = [...known.values()].filter(({ column }) => column !== "_uuid").length;
       if (scans > MAX_SCAN_LOOKUPS || known.size - scans > MAX_UUID_LOOKUPS) this.#tables.delete(table);
     }
-    if (this.#tables.size < Object.keys(before).length) return null;
-    // A map keeps the order of insertion.
-    return Object.fromEntries(
-      Object.entries(this.lookups).map(([table, all]) => [table, all.slice(before[table]?.length)]),
-    );
   }
 
   get lookups(): DatabaseLookups {

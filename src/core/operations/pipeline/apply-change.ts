@@ -42,7 +42,8 @@ export function applyChange(
   return executeChange<EditPlan>(
     {
       canReplan: true,
-      acquireLock: (lockOptions) => acquireWriterLock(session.endpoints.icNb, { ...lockOptions, timeout }),
+      acquireLock: (lockOptions) =>
+        acquireWriterLock(session.endpoints.icNb, { ...lockOptions, timeout, pool: session.pool }),
       async prepare() {
         await session.catchUp(timeout);
         let request = await buildRequest();

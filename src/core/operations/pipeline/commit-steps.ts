@@ -48,7 +48,12 @@ export async function commitStep(
     isSent = rows.length > 0;
     return isSent;
   };
-  await waitForPrerequisite(edit, target, timeoutMs);
+  const isOptional = edit.prerequisiteError === undefined;
+  await waitForPrerequisite(
+    edit,
+    target,
+    isOptional ? session.pool.allowForDistance(PREREQUISITE_WAIT_MS) : timeoutMs,
+  );
   try {
     if (edit.complete === undefined) await commitEdit(edit, target.replica, timeoutMs, isStillNeeded);
     else await commitEdit(edit.complete, edit.complete.replica, timeoutMs, isStillNeeded);
@@ -112,7 +117,7 @@ async function waitForPrerequisite<D extends DatabaseName>(
   const isMet = async () =>
     (await simulateEdit({ database, zone, fill: prerequisite }, target)).changes.length === 0;
   if (await isMet()) return;
-  const signal = AbortSignal.timeout(prerequisiteError === undefined ? PREREQUISITE_WAIT_MS : timeoutMs);
+  const signal = AbortSignal.timeout(timeoutMs);
   try {
     for await (const _ of target.replica.changes({ signal })) if (await isMet()) return;
   } catch (error) {

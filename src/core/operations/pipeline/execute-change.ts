@@ -70,6 +70,7 @@ class ChangeRun<Plan extends PreparedPlan> {
   /** Null while the lock is not needed, and in a forced change that cannot get it. */
   #lock: WriterLock | null = null;
   #wasLockLost = false;
+  #wasLockSkipped = false;
 
   constructor(driver: ChangeDriver<Plan>, options: ChangeOptions<Plan>) {
     this.#driver = driver;
@@ -101,13 +102,15 @@ class ChangeRun<Plan extends PreparedPlan> {
 
   async #acquireLock(): Promise<void> {
     const { force = false, signal, reporter } = this.#options;
+    if (this.#wasLockSkipped) return;
     let event: LockEvent = { state: "done" };
     try {
       const onWaiting = () => reporter?.onLock?.({ state: "waiting" });
-      this.#lock = await this.#driver.acquireLock({ signal, onWaiting });
+      this.#lock = await this.#driver.acquireLock({ signal, onWaiting, isUrgent: force });
     } catch (error) {
       // An urgent repair must be possible while the holder is frozen or the leader is unreachable.
       if (!(force && error instanceof LockUnavailableError)) throw error;
+      this.#wasLockSkipped = true;
       event = { state: "skipped", reason: error.message };
     } finally {
       reporter?.onLock?.(event);

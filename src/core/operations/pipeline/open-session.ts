@@ -1,5 +1,6 @@
 import type { TlsOptions } from "ovsdb-client-ts";
 import { parseRemotes } from "ovsdb-client-ts";
+import { DEFAULT_TIMEOUT_MS } from "#core/connection/pool/timeouts";
 import type { DatabaseEndpoint } from "#core/deployment/endpoints";
 import { ProblemError } from "#core/util/problem";
 import { requireValidTimeout } from "./run-types.ts";
@@ -25,8 +26,6 @@ export interface SessionOptions {
   /** The size limit for a message from a server, in bytes. */
   readonly maxMessageSize?: number;
 }
-
-const DEFAULT_TIMEOUT_MS = 30_000;
 
 /**
  * Connects to a deployment and loads its databases. The caller must close the session. A lost connection is

@@ -35,6 +35,7 @@ export async function probeComponents<C extends LocatedComponent>(
   ];
   const { zones, icSb } = await probeLiveness(session.endpoints, {
     ...options,
+    pool: session.pool,
     zones: components.flatMap(listNames),
     controllers: components.filter(({ kind }) => kind === "controller").flatMap(listNames),
     gateways: components.flatMap(({ chassis }) => chassis ?? []),
@@ -78,7 +79,8 @@ export class ComponentProbe {
     const getKey = ({ configIndex, kind, chassis = "" }: LocatedComponent) =>
       joinKey(String(configIndex), kind, chassis);
     const isNew = (component: LocatedComponent) => !this.#results.has(getKey(component));
-    const isOutdated = performance.now() - this.#probedAt > MAX_PROBE_AGE_MS;
+    const isOutdated =
+      performance.now() - this.#probedAt > this.#session.pool.allowForDistance(MAX_PROBE_AGE_MS);
     const outdated = isOutdated ? components.filter((component) => !isNew(component)) : [];
     // A repair proceeds in any case, and a restore would conflict with a new sequence number.
     const increment = this.#options.increment === true && components.some(({ isRequired }) => isRequired);

@@ -2,12 +2,14 @@
 // connection.
 
 import type { Replica } from "ovsdb-client-ts";
-import { ClientPool } from "#core/connection/databases/client-pool";
+import { findEndpoint } from "#core/connection/databases/deployment-monitor";
 import { DeploymentWatcher } from "#core/connection/databases/deployment-watcher";
 import { DomainMonitor } from "#core/connection/databases/domain-monitor";
 import { dumpDeployment } from "#core/connection/databases/dump-deployment";
 import { requireMatchingLabel } from "#core/connection/databases/zone-name";
-import { findDatabaseError } from "#core/connection/probes/cluster-guard";
+import { findDatabaseError } from "#core/connection/pool/cluster-guard";
+import type { ConnectionLimits } from "#core/connection/pool/connection-pool";
+import { ConnectionPool } from "#core/connection/pool/connection-pool";
 import { identifyControllers } from "#core/connection/probes/identify-controllers";
 import type { DeploymentEndpoints, ZoneEndpoints } from "#core/deployment/endpoints";
 import { createUnconfiguredZoneError } from "#core/deployment/endpoints";
@@ -32,11 +34,7 @@ export interface OpenDatabase<D extends DatabaseName> extends RowSource<Schemas[
 /** The tables to read from the IC databases. */
 export type IcTableSelection = Pick<TableSelection, "icNb" | "icSb">;
 
-interface SessionSettings {
-  /** The time limit for each server response, in milliseconds. */
-  readonly timeout: number;
-  /** The size limit for a message from a server, in bytes. */
-  readonly maxMessageSize?: number | undefined;
+interface SessionSettings extends ConnectionLimits {
   /** If set, only these tables of the IC databases are read, and the zone databases are skipped. */
   readonly icTables?: IcTableSelection | undefined;
   /** If set, only these routing domains are read, until a change needs more. Only for `attach` and `detach`. */
@@ -58,23 +56,30 @@ export class ChangeSession {
   readonly domains: DomainMonitor | null;
   /** @internal The time limit for each server response, in milliseconds. */
   readonly timeout: number;
-  /** @internal The size limit for a message from a server, in bytes. */
-  readonly maxMessageSize: number | undefined;
-  readonly #clients: ClientPool;
+  /** @internal */
+  readonly pool: ConnectionPool;
   #isClosed = false;
 
   /** Use `openSession`. */
   private constructor(
     endpoints: DeploymentEndpoints,
-    { timeout, maxMessageSize, icTables, domains }: SessionSettings,
+    {
+      timeout,
+      maxMessageSize,
+      pool = new ConnectionPool({ timeout, maxMessageSize }),
+      icTables,
+      domains,
+    }: SessionSettings,
   ) {
     this.endpoints = icTables === undefined ? endpoints : { ...endpoints, zones: [] };
     this.timeout = timeout;
-    this.maxMessageSize = maxMessageSize;
-    this.#clients = new ClientPool({ maxMessageSize });
+    this.pool = pool;
     // Do not retry the first connection: an interactive command should fail at once.
-    const clients = this.#clients.openAll(this.endpoints, false);
-    this.domains = domains === undefined ? null : new DomainMonitor(clients, domains, timeout);
+    const clients = pool.connect(this.endpoints);
+    this.domains =
+      domains === undefined
+        ? null
+        : new DomainMonitor(clients, domains, { pool, timeout, isForChange: true });
     this.watcher =
       this.domains?.watcher ??
       new DeploymentWatcher(clients, icTables && { ...icTables, nb: {}, sb: {} }, false);
@@ -87,13 +92,14 @@ export class ChangeSession {
    */
   static async open(endpoints: DeploymentEndpoints, settings: SessionSettings): Promise<ChangeSession> {
     const session = new ChangeSession(endpoints, settings);
+    const { pool, timeout } = session;
     try {
-      await Promise.all(session.watcher.follower.databases.map((database) => database.load(session.timeout)));
-      session.#clients.splitSignal.throwIfAborted();
+      await Promise.all(session.watcher.follower.databases.map((database) => database.load(pool, timeout)));
+      pool.splitSignal.throwIfAborted();
       // No change can be validated without both IC databases.
       for (const database of ["icNb", "icSb"] as const) {
         if (session.watcher.follower.find(database, null).getReplica(database) !== null) continue;
-        const error = await findDatabaseError(database, endpoints[database]);
+        const error = await findDatabaseError(pool.getServers(database, endpoints[database]), timeout);
         if (error !== null) throw error;
       }
       await session.domains?.update();
@@ -112,14 +118,14 @@ export class ChangeSession {
   async read(): Promise<DeploymentState> {
     this.#requireOpen();
     return new DeploymentState(
-      await dumpDeployment(this.endpoints, { timeout: this.timeout, maxMessageSize: this.maxMessageSize }),
+      await dumpDeployment(this.endpoints, { timeout: this.timeout, pool: this.pool }),
     );
   }
 
   /** Closes all connections. Later operations on the session throw a `ProblemError`. */
   close(): Promise<void> {
     this.#isClosed = true;
-    return this.#clients.close();
+    return this.pool.close();
   }
 
   /**
@@ -134,15 +140,16 @@ export class ChangeSession {
     const { follower } = this.watcher;
     const isLoaded = (zone: number) => follower.find("sb", zone).getReplica("sb") !== null;
     const zones = this.endpoints.zones.map(({ name, sb }, i) => ({ name, sb: isLoaded(i) ? sb : null }));
-    follower.liveness = await identifyControllers(zones, timeout);
-    await Promise.all(
-      follower.databases.map((monitored) => {
-        const { database, zone } = monitored;
-        const isIc = database === "icNb" || database === "icSb";
-        const endpoint = isIc ? this.endpoints[database] : this.endpoints.zones[zone ?? -1]?.[database];
-        return endpoint && monitored.catchUp(endpoint, Math.min(timeout, MAX_CATCH_UP_MS));
+    [follower.liveness] = await Promise.all([
+      identifyControllers(zones, this.pool, timeout),
+      ...follower.databases.map((monitored) => {
+        const endpoint = findEndpoint(this.endpoints, monitored);
+        const servers = endpoint && this.pool.getServers(monitored.database, endpoint);
+        return (
+          servers && monitored.catchUp(servers, Math.min(timeout, servers.allowForDistance(MAX_CATCH_UP_MS)))
+        );
       }),
-    );
+    ]);
     await this.domains?.update();
     void [this.icNb, this.icSb];
   }

@@ -35,8 +35,8 @@ export async function waitForFlows(
     if (kind !== "northd" || nb == null) return [];
     const fault = faults.find((other) => other.kind === kind && other.configIndex === configIndex);
     const hasFailed = fault?.liveness.state === "not-working";
-    const waitMs = hasFailed ? MIN_FLOW_WAIT_MS : Math.max(timeout, MIN_FLOW_WAIT_MS);
-    const liveness = await waitForLogicalFlows(nb, { timeout: waitMs, signal });
+    const waitMs = Math.max(hasFailed ? 0 : timeout, session.pool.allowForDistance(MIN_FLOW_WAIT_MS));
+    const liveness = await waitForLogicalFlows(nb, { pool: session.pool, timeout: waitMs, signal });
     if (liveness.state === "working") return [];
     const problem = describeComponent(component, hasFailed ? fault.liveness : liveness);
     if (liveness.state === "unknown") return { isPending: false, problem };

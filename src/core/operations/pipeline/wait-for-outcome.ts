@@ -98,11 +98,14 @@ async function omitRecoveredControllers(
 ): Promise<readonly Probed[]> {
   const isImpaired = ({ kind, liveness }: Probed) =>
     kind === "controller" && liveness.state === "not-working" && liveness.cause === "impaired";
-  const deadline = Date.now() + CONTROLLER_START_WAIT_MS;
+  const deadline = Date.now() + session.pool.allowForDistance(CONTROLLER_START_WAIT_MS);
   let impaired = faults.filter(isImpaired);
   while (impaired.length > 0 && Date.now() < deadline && !signal.aborted) {
     await session.watcher.next(Date.now() + POLL_INTERVAL_MS, signal, BATCH_WINDOW_MS);
-    const probed = await probeComponents(session, impaired, { timeout: STALL_PROBE_TIMEOUT_MS, signal });
+    const probed = await probeComponents(session, impaired, {
+      timeout: session.pool.allowForDistance(STALL_PROBE_TIMEOUT_MS),
+      signal,
+    });
     impaired = probed.filter(
       ({ liveness }) => liveness.state !== "working" || liveness.evidence !== "response",
     );
@@ -158,7 +161,9 @@ async function waitForRows(
       problems,
     });
     const mayBeReverted = findRevert !== undefined && Date.now() - start < REVERT_WAIT_MS;
-    const mayBeClaimed = unclaimed.length > 0 && Date.now() - lastProgress < GATEWAY_CLAIM_WAIT_MS;
+    const mayBeClaimed =
+      unclaimed.length > 0 &&
+      Date.now() - lastProgress < session.pool.allowForDistance(GATEWAY_CLAIM_WAIT_MS);
 
     if (revert !== null) return finish("reverted", [revert]);
     // The prediction may be unmet because another change has been committed since planning.
@@ -177,7 +182,9 @@ async function waitForRows(
       continue;
     }
     if (pending.length > 0) {
-      const isStalled = Date.now() - Math.max(lastProgress, lastProbe) >= CONTROLLER_START_WAIT_MS;
+      const isStalled =
+        Date.now() - Math.max(lastProgress, lastProbe) >=
+        session.pool.allowForDistance(CONTROLLER_START_WAIT_MS);
       if (isOver || isStalled) {
         const { causes, isFinal } = await explainStall(session, expected, pending, signal);
         lastProbe = Date.now();
@@ -187,7 +194,8 @@ async function waitForRows(
         if (isFinal || isOver) return finish("pending", problems);
       }
     } else if (errors.length > 0) {
-      const isSettled = !isWritten && Date.now() - lastProgress >= GATEWAY_CLAIM_WAIT_MS;
+      const isSettled =
+        !isWritten && Date.now() - lastProgress >= session.pool.allowForDistance(GATEWAY_CLAIM_WAIT_MS);
       if (isOver || isSettled) return finish("failed", errors);
     } else if (isOver || !isWritten || !(mayBeReverted || mayBeClaimed)) {
       return finish(unclaimed.length > 0 ? "unverified" : "verified", unclaimed);
@@ -216,7 +224,10 @@ async function explainStall(
       }),
     )
     .filter(({ configIndex }) => configIndex >= 0);
-  const probed = await probeComponents(session, controllers, { timeout: STALL_PROBE_TIMEOUT_MS, signal });
+  const probed = await probeComponents(session, controllers, {
+    timeout: session.pool.allowForDistance(STALL_PROBE_TIMEOUT_MS),
+    signal,
+  });
   const stalled = probed.filter(
     ({ liveness, runsFromCron }) => runsFromCron || liveness.state === "not-working",
   );

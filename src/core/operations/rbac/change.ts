@@ -53,7 +53,7 @@ export async function applyRbacChange(
       // Report an unreachable or restricted server at once, instead of waiting for its lock.
       await readAsAdministrator(connection);
       const { timeout = connection.timeout } = options;
-      return acquireWriterLock(connection.endpoints.icNb, { ...lockOptions, timeout });
+      return acquireWriterLock(connection.endpoints.icNb, { ...lockOptions, timeout, pool: connection.pool });
     },
     async prepare() {
       const planned = await change.plan(await readAsAdministrator(connection));

@@ -1,10 +1,12 @@
-// Reads and writes the RBAC configuration of one IC database. Each call uses a new connection and the
-// server's own schema, because the schema changes during an operation.
+// Reads and writes the RBAC configuration of one IC database. Each read fetches the server's own schema,
+// because the schema changes during an operation.
 
-import type { JsonObject, JsonValue, OvsSchema } from "ovsdb-client-ts";
-import { isJsonObject, OvsdbClient, OvsdbError, parseRemotes } from "ovsdb-client-ts";
-import { getRetryOptions } from "#core/connection/databases/retry-options";
-import { createClusterGuard, skipSilentServer } from "#core/connection/probes/cluster-guard";
+import type { JsonObject, JsonValue, OvsSchema, Session } from "ovsdb-client-ts";
+import { isJsonObject, OvsdbError } from "ovsdb-client-ts";
+import { checkForSplit } from "#core/connection/pool/cluster-guard";
+import type { ConnectionLimits } from "#core/connection/pool/connection-pool";
+import { withPool } from "#core/connection/pool/connection-pool";
+import { isConnected, isLeader } from "#core/connection/pool/server-connection";
 import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/deployment/endpoints";
 import { SCHEMAS } from "#core/model/index";
 import type { PermissionRow } from "#core/model/rbac/index";
@@ -14,13 +16,9 @@ import { getErrorHints, ProblemError } from "#core/util/problem";
 import { requireSchema } from "./schema-file.ts";
 
 /** The databases of a deployment, and the limits for connections to them. */
-export interface RbacConnection {
+export interface RbacConnection extends ConnectionLimits {
   /** The remotes of the IC databases must be unrestricted, unless only the status is read. */
   readonly endpoints: DeploymentEndpoints;
-  /** The time limit for each server response, in milliseconds. */
-  readonly timeout: number;
-  /** The size limit for a message from a server, in bytes. */
-  readonly maxMessageSize?: number | undefined;
 }
 
 /** A row of the Connection table. */
@@ -82,7 +80,7 @@ export class IcDatabase {
 
   /** Reads the RBAC configuration in one transaction. */
   read(): Promise<RbacState> {
-    return this.#connect("read", async (request, { session }) => {
+    return this.#connect("read", async (request, session) => {
       const schema = requireSchema(await request("get_schema", [this.name]));
       const selects = buildSelects(schema, this.globalTable);
       const results = requireResults(await request("transact", [this.name, ...selects]));
@@ -135,34 +133,32 @@ export class IcDatabase {
     });
   }
 
-  async #connect<T>(verb: string, work: (request: Request, client: OvsdbClient) => Promise<T>): Promise<T> {
-    const { timeout, maxMessageSize } = this.#connection;
-    const split = new AbortController();
-    const client = new OvsdbClient({
-      ...this.endpoint,
-      ...createClusterGuard(this.#database, this.endpoint, (error) => split.abort(error)),
-      ...(maxMessageSize === undefined ? {} : { maxMessageSize }),
-      database: this.name,
-      // Successive connections must not reach a cluster member that has not applied the previous step yet.
-      leaderOnly: parseRemotes(this.endpoint.remotes).length > 1,
-      ...getRetryOptions(this.endpoint.remotes, false),
-      // The server does not answer probes while it converts a large database.
-      probeInterval: 0,
+  #connect<T>(verb: string, work: (request: Request, session: Session) => Promise<T>): Promise<T> {
+    const { timeout } = this.#connection;
+    return withPool(this.#connection, async (pool) => {
+      const servers = pool.getServers(this.#database, this.endpoint);
+      const split = await checkForSplit(servers, timeout);
+      if (split !== null) throw split;
+      try {
+        // Successive calls must not reach a cluster member that has not applied the previous step yet.
+        const client = await servers.findClient(servers.connections.length > 1 ? isLeader : isConnected, {
+          timeout,
+        });
+        if (client === null) throw new ProblemError(servers.describeFailure());
+        const { session } = client;
+        // The server does not answer probes while it converts a large database.
+        session.setProbeInterval(0);
+        return await work(
+          (method, params) => session.request(method, params, { timeout, wait: true }),
+          session,
+        );
+      } catch (error) {
+        if (!(error instanceof OvsdbError || error instanceof ProblemError)) throw error;
+        throw new ProblemError(`cannot ${verb} ${this.label}: ${toPrintable(error.message)}`, {
+          hints: getErrorHints(error),
+        });
+      }
     });
-    client.start();
-    skipSilentServer(client.session, this.endpoint);
-    try {
-      await client.ready({ timeout });
-      return await work((method, params) => client.session.request(method, params, { timeout }), client);
-    } catch (error) {
-      split.signal.throwIfAborted();
-      if (!(error instanceof OvsdbError || error instanceof ProblemError)) throw error;
-      throw new ProblemError(`cannot ${verb} ${this.label}: ${toPrintable(error.message)}`, {
-        hints: getErrorHints(error),
-      });
-    } finally {
-      await client.close();
-    }
   }
 }
 

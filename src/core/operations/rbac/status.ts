@@ -40,7 +40,7 @@ export async function readRbacStatus(connection: RbacConnection): Promise<RbacSt
     );
   const [reports, liveness] = await Promise.all([
     readZoneAccess(sb.zones, connection),
-    probeLiveness(connection.endpoints, { timeout: connection.timeout }),
+    probeLiveness(connection.endpoints, connection),
   ]);
   return applyLiveness(buildStatus([nb, sb], reports), liveness);
 }

@@ -1,5 +1,6 @@
 import { ROUTE_TABLES } from "#core/analysis/explain/index";
 import { dumpDeployment } from "#core/connection/databases/dump-deployment";
+import { withPool } from "#core/connection/pool/connection-pool";
 import { identifyControllers } from "#core/connection/probes/identify-controllers";
 import { detectController } from "#core/deployment/releases";
 import type { ZoneState } from "#core/deployment/state/deployment-state";
@@ -40,7 +41,7 @@ async function readGlobalRows({ endpoints, ...limits }: RbacConnection): Promise
 export async function readOwnerSupport(connection: RbacConnection): Promise<ReadonlyMap<string, boolean>> {
   const [deployment, { zones }] = await Promise.all([
     readGlobalRows(connection),
-    identifyControllers(connection.endpoints.zones, connection.timeout),
+    withPool(connection, (pool) => identifyControllers(connection.endpoints.zones, pool, connection.timeout)),
   ]);
   return new Map(
     [...deployment.zones.values()].flatMap((zone) => {

@@ -1,9 +1,8 @@
 // Validates a snapshot, and restores the IC databases from it through the change pipeline.
 
 import { randomUUID } from "node:crypto";
-import type { AnyRow, OvsSchema, Transaction } from "ovsdb-client-ts";
-import { MemoryDatabase, OvsdbClient, parseConstantSchema } from "ovsdb-client-ts";
-import { dumpDatabase } from "#core/connection/databases/dump-database";
+import type { AnyRow, OvsdbClient, OvsSchema, Transaction } from "ovsdb-client-ts";
+import { MemoryDatabase, parseConstantSchema } from "ovsdb-client-ts";
 import { describeUnreachable, isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { DeploymentDumps } from "#core/deployment/state/deployment-state";
 import { DeploymentState } from "#core/deployment/state/deployment-state";
@@ -147,19 +146,17 @@ async function openTarget(
   database: IcDatabaseName,
   clients: OvsdbClient<OvsSchema>[],
 ): Promise<RestoreTarget> {
-  const { timeout, maxMessageSize } = session;
-  const [{ tls }, { remote }] = [session.endpoints[database], session[database]];
-  const dump = await dumpDatabase(database, remote, { tls, timeout, selection: {} });
+  const { timeout, pool } = session;
+  const dump = session.watcher.follower.find(database, null).dumpResult;
   if (!isDatabaseDump(dump)) throw new ProblemError(`cannot read ${describeUnreachable(dump)}`);
   const description = mergeSchemas(database, dump);
-  const limits = maxMessageSize === undefined ? {} : { maxMessageSize };
-  const client = new OvsdbClient({ remotes: remote, tls, schema: description, leaderOnly: false, ...limits });
+  const server = pool.getServers(database, { ...session.endpoints[database], remotes: dump.remote });
+  const client = pool.createClient(server, description, { retry: true });
   clients.push(client);
-  client.start();
   const replica = client.replica(
     Object.fromEntries(Object.keys(description.tables).map((name) => [name, {}])),
   );
-  await replica.synced({ timeout });
+  await pool.read(client.session, timeout, (limits) => replica.synced(limits));
   return { description, replica, server: parseConstantSchema(dump.schema) };
 }
 

@@ -52,6 +52,7 @@ export function createControllerCheck(
 
   const probe = async (increment: boolean) => {
     const { zones } = await probeLiveness(session.endpoints, {
+      pool: session.pool,
       timeout,
       signal,
       increment,

@@ -11,7 +11,8 @@
  *   continues while a remote is unreachable, because the previous cluster may return.
  */
 
-import { listRemotes, ServerProbe } from "#core/connection/probes/server-identity";
+import { setTimeout as delay } from "node:timers/promises";
+import { listRemotes, ServerConnection } from "#core/connection/pool/server-connection";
 import type { ServerState } from "#core/deployment/liveness/server-status";
 import type { IcDatabaseName, ZoneView } from "#core/model/index";
 import { describeClusterSplit, getIcDatabaseIdentity } from "#core/model/index";
@@ -20,6 +21,7 @@ import type { ControllerOptions } from "./options.ts";
 
 /** How long to wait for a connection and a reply. This is long enough for a server to restart. */
 const POLL_TIMEOUT_MS = 5000;
+const POLL_INTERVAL_MS = 1000;
 
 /** Selects the remotes of one IC database. It has no effect if the database has a single remote. */
 export class ClusterSelector {
@@ -30,9 +32,9 @@ export class ClusterSelector {
   readonly #onChange: () => void;
   readonly #remotes: readonly string[];
   /** One probe for each remote while polling; otherwise empty. */
-  #probes: readonly ServerProbe[] = [];
+  #probes: readonly ServerConnection[] = [];
   /** The latest result of each probe that has one; null if the identity is unknown. */
-  readonly #states = new WeakMap<ServerProbe, ServerState | null>();
+  readonly #states = new WeakMap<ServerConnection, ServerState | null>();
   /** The identity that was recorded when the probes were started. */
   #recordedUuid: string | null = null;
   /** The identity that was recorded when the controller accepted another one without a reply from all remotes. */
@@ -97,15 +99,27 @@ export class ClusterSelector {
     void this.stopPolling();
     this.#recordedUuid = recorded;
     const { tls, maxMessageSize } = this.#options;
-    this.#probes = this.#remotes.map(
-      (remote) => new ServerProbe(this.#database, remote, { tls, maxMessageSize, timeout: POLL_TIMEOUT_MS }),
-    );
-    for (const probe of this.#probes)
-      void probe.poll((state) => {
-        // A restarted member applies its log only after it has found a leader, and may look empty until then.
-        this.#states.set(probe, state?.globalRow === null && !state.connected ? null : state);
-        this.#onChange();
-      });
+    const options = {
+      tls,
+      maxMessageSize,
+      timeout: POLL_TIMEOUT_MS,
+      identifiedModels: ["standalone", "clustered", "relay"],
+    };
+    this.#probes = this.#remotes.map((remote) => new ServerConnection(this.#database, remote, options));
+    for (const probe of this.#probes) void this.#poll(probe);
+  }
+
+  async #poll(probe: ServerConnection): Promise<void> {
+    for (let respondedAt = performance.now(); ; await delay(POLL_INTERVAL_MS, undefined, { ref: false })) {
+      await probe.refresh();
+      if (!this.#probes.includes(probe)) return;
+      const state = probe.client && probe.result.state;
+      if (probe.result.reason === null) respondedAt = performance.now();
+      else if (performance.now() < respondedAt + POLL_TIMEOUT_MS) continue;
+      // A restarted member applies its log only after it has found a leader, and may look empty until then.
+      this.#states.set(probe, state?.globalRow === null && !state.connected ? null : state);
+      this.#onChange();
+    }
   }
 
   get #hasPolledAll(): boolean {

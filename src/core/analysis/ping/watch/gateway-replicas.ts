@@ -1,6 +1,7 @@
 import type { TlsOptions } from "ovsdb-client-ts";
-import { ClientPool } from "#core/connection/databases/client-pool";
 import { getUnavailableReason } from "#core/connection/databases/unavailable-reason";
+import { ConnectionPool } from "#core/connection/pool/connection-pool";
+import { DEFAULT_TIMEOUT_MS } from "#core/connection/pool/timeouts";
 import type { DatabaseEndpoint } from "#core/deployment/endpoints";
 import { ProblemError } from "#core/util/problem";
 import type { LocalGateway } from "../local-gateway.ts";
@@ -38,18 +39,19 @@ export interface GatewayView {
 
 /** Replicas of the Open vSwitch database, the zone's SB and IC-SB. They reconnect until they are closed. */
 export class GatewayReplicas {
-  readonly #pool: ClientPool;
+  readonly #pool: ConnectionPool;
   readonly #clients;
   readonly #replicas;
   #sbRemotes: string;
   #view: GatewayView | null = null;
 
   constructor({ sb }: LocalGateway, options: GatewayReplicaOptions) {
-    this.#pool = new ClientPool(options, INACTIVITY_PROBE_INTERVAL_MS);
+    this.#pool = new ConnectionPool({ ...options, timeout: DEFAULT_TIMEOUT_MS });
+    const settings = { retry: true, probeInterval: INACTIVITY_PROBE_INTERVAL_MS };
     this.#sbRemotes = sb.remotes;
     this.#clients = {
-      sb: this.#pool.open("sb", { ...sb, tls: { ...sb.tls, ...options.sbTls } }),
-      icSb: this.#pool.open("icSb", options.icSb),
+      sb: this.#pool.open("sb", { ...sb, tls: { ...sb.tls, ...options.sbTls } }, settings),
+      icSb: this.#pool.open("icSb", options.icSb, settings),
       vswitch: openVswitchDatabase(true),
     };
     this.#replicas = {

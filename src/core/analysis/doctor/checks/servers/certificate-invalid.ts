@@ -3,9 +3,8 @@ import type { ObservedCertificate } from "#core/analysis/doctor/shared/certifica
 import { listCertificates } from "#core/analysis/doctor/shared/certificates";
 import { skipUnlessProbed } from "#core/analysis/doctor/shared/databases";
 import type { Finding } from "#core/analysis/fixes/finding";
+import { EXPIRY_WARNING_MS } from "#core/deployment/liveness/server-status";
 import type { Fix } from "#core/util/problem";
-
-const EXPIRY_WARNING_MS = 30 * 24 * 60 * 60 * 1000;
 
 export const certificateInvalid: DeploymentCheck = {
   code: "IC0904",

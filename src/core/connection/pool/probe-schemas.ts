@@ -1,12 +1,13 @@
 /** The columns that the liveness probe reads. The other schemas omit those that change with every probe. */
-import type { OvsSchema } from "ovsdb-client-ts";
+import type { OvsdbClient, OvsSchema } from "ovsdb-client-ts";
+import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 
 const INTEGER = { type: "integer" } as const;
 const STRING = { type: "string" } as const;
 const MAP = { type: { key: "string", value: "string", min: 0, max: "unlimited" } } as const;
 
-export const NB_PROBE_SCHEMA = {
+const NB_PROBE_SCHEMA = {
   name: SCHEMAS.nb.name,
   version: SCHEMAS.nb.version,
   tables: {
@@ -16,7 +17,7 @@ export const NB_PROBE_SCHEMA = {
   },
 } as const satisfies OvsSchema;
 
-export const SB_PROBE_SCHEMA = {
+const SB_PROBE_SCHEMA = {
   name: SCHEMAS.sb.name,
   version: SCHEMAS.sb.version,
   tables: {
@@ -26,13 +27,13 @@ export const SB_PROBE_SCHEMA = {
   },
 } as const satisfies OvsSchema;
 
-export const IC_NB_PROBE_SCHEMA = {
+const IC_NB_PROBE_SCHEMA = {
   name: SCHEMAS.icNb.name,
   version: SCHEMAS.icNb.version,
   tables: { IC_NB_Global: { columns: { nb_ic_cfg: INTEGER } } },
 } as const satisfies OvsSchema;
 
-export const IC_SB_PROBE_SCHEMA = {
+const IC_SB_PROBE_SCHEMA = {
   name: SCHEMAS.icSb.name,
   version: SCHEMAS.icSb.version,
   tables: {
@@ -40,3 +41,13 @@ export const IC_SB_PROBE_SCHEMA = {
     Availability_Zone: { columns: { name: STRING, nb_ic_cfg: INTEGER } },
   },
 } as const satisfies OvsSchema;
+
+export const PROBE_SCHEMAS = {
+  nb: NB_PROBE_SCHEMA,
+  sb: SB_PROBE_SCHEMA,
+  icNb: IC_NB_PROBE_SCHEMA,
+  icSb: IC_SB_PROBE_SCHEMA,
+};
+
+/** The client of a control connection. */
+export type ControlClient<D extends DatabaseName> = OvsdbClient<(typeof PROBE_SCHEMAS)[D]>;

@@ -1,0 +1,30 @@
+// The connections of the running command.
+
+import type { Command } from "commander";
+import type { PoolLimits } from "#core/connection/pool/connection-pool";
+import { ConnectionPool } from "#core/connection/pool/connection-pool";
+import { DEFAULT_TIMEOUT_MS } from "#core/connection/pool/timeouts";
+import { toTimeoutMs } from "../seconds.ts";
+
+let current: PoolLimits | null = null;
+
+/** Gives a command one pool, which is closed when the command ends. */
+export function manageConnections(command: Command): Command {
+  return command
+    .hook("preAction", (_, action) => {
+      const { timeout: seconds, maxMessageSize } = action.opts<{
+        timeout?: number;
+        maxMessageSize?: number;
+      }>();
+      const timeout = seconds === undefined ? DEFAULT_TIMEOUT_MS : toTimeoutMs(seconds);
+      const measuresSilence = action.getOptionValueSource("timeout") !== "cli";
+      current = { pool: new ConnectionPool({ timeout, maxMessageSize, measuresSilence }), timeout };
+    })
+    .hook("postAction", () => current?.pool.close());
+}
+
+/** Returns the pool, and the value of `--timeout` in milliseconds. */
+export function getConnections(): PoolLimits {
+  if (current === null) throw new Error("the command has no connection options");
+  return current;
+}
