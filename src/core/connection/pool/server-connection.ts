@@ -1,5 +1,12 @@
 /** The control connection to one server. It carries the server's status, locks and small requests. */
-import type { Connection, DatabaseStatus, OvsSchema, SessionOptions } from "ovsdb-client-ts";
+import type {
+  Connection,
+  DatabaseStatus,
+  JsonObject,
+  JsonValue,
+  OvsSchema,
+  SessionOptions,
+} from "ovsdb-client-ts";
 import {
   ConnectionError,
   formatRemote,
@@ -181,11 +188,10 @@ export class ServerConnection {
     const table = IC_GLOBAL_TABLES[database];
     const params = [session.database, { op: "select", table, where: [], columns: ["_uuid"] }];
     const reply = await session.request("transact", params, { timeout });
-    const [result] = Array.isArray(reply) ? reply : [];
-    const rows = isJsonObject(result) ? result["rows"] : undefined;
-    if (!Array.isArray(rows)) throw new OvsdbError("select", `${this.remote}: cannot read table ${table}`);
+    const row = getFirstRow(reply);
+    if (row === undefined) throw new OvsdbError("select", `${this.remote}: cannot read table ${table}`);
     // The cell is `["uuid", UUID]` (RFC 7047 §5.1).
-    const cell = rows.find(isJsonObject)?.["_uuid"];
+    const cell = row?.["_uuid"];
     return { globalRow: Array.isArray(cell) && typeof cell[1] === "string" ? cell[1] : null };
   }
 }
@@ -203,7 +209,18 @@ export function isLeader(status: DatabaseStatus | null): boolean {
   );
 }
 
+/** Returns the first row of the reply to a `select`: null if there is none, and undefined after an error. */
+export function getFirstRow(reply: JsonValue | undefined): JsonObject | null | undefined {
+  const rows = Array.isArray(reply) && isJsonObject(reply[0]) ? reply[0]["rows"] : undefined;
+  return Array.isArray(rows) ? (rows.find(isJsonObject) ?? null) : undefined;
+}
+
+/** Extracts the version from the text of a schema. */
+export function findSchemaVersion(schema: JsonValue | undefined): string | null {
+  return /"version":"([^"]*)"/.exec(typeof schema === "string" ? schema : "")?.[1] ?? null;
+}
+
 function toServerState({ model, leader, connected, schema, cid, sid, index }: DatabaseStatus): ServerState {
-  const schemaVersion = /"version":"([^"]*)"/.exec(schema ?? "")?.[1] ?? null;
+  const schemaVersion = findSchemaVersion(schema);
   return { model, leader, connected, cid, sid, index: index === null ? null : Number(index), schemaVersion };
 }

@@ -6,10 +6,18 @@ import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { Connection, TlsOptions } from "ovsdb-client-ts";
 import { fetchPeerCertificates, getPeerCertificates } from "ovsdb-client-ts";
-import type { CertificateFile, CertificateInfo, ProbeReport } from "#core/deployment/liveness/server-status";
+import type {
+  CertificateFile,
+  CertificateInfo,
+  ProbeReport,
+  ServerState,
+} from "#core/deployment/liveness/server-status";
 import { EXPIRY_WARNING_MS } from "#core/deployment/liveness/server-status";
+import { SCHEMAS } from "#core/model/index";
+import type { DatabaseName } from "#core/util/default-remotes";
 import type { DatabaseServers, ProbeLimits } from "../pool/database-servers.ts";
 import type { ServerConnection } from "../pool/server-connection.ts";
+import { findSchemaVersion, getFirstRow } from "../pool/server-connection.ts";
 
 /** The connections whose certificates have been reported. */
 const reported = new WeakSet<Connection>();
@@ -24,14 +32,35 @@ export async function probeServers(group: DatabaseServers, limits: ProbeLimits):
   await group.identify({ ...limits, needsLeader: true, needsAll: true });
   const index = await group.waitForLog();
   const servers = await Promise.all(
-    group.connections.map(async (one) => ({
-      ...one.result,
-      certificates: await readServerCertificates(one, tls, limits),
-    })),
+    group.connections.map(async (one) => {
+      const { result } = one;
+      const [state, certificates] = await Promise.all([
+        readReportedState(one, group.database, limits),
+        readServerCertificates(one, tls, limits),
+      ]);
+      return { ...result, state, certificates };
+    }),
   );
   const usesTls = servers.some(({ remote }) => remote.startsWith("ssl:"));
   const files = usesTls ? readCertificateFiles(tls) : [];
   return { timestamp, servers, index, files, unverified: usesTls && tls.caCert === "none" };
+}
+
+/** Reads the schema version in `_Server`, which a standalone server does not update after a conversion. */
+async function readReportedState(
+  { result: { state }, connection }: ServerConnection,
+  database: DatabaseName,
+  limits: ProbeLimits,
+): Promise<ServerState | null> {
+  if (state === null || state.model === "clustered") return state;
+  const select = {
+    op: "select",
+    table: "Database",
+    where: [["name", "==", SCHEMAS[database].name]],
+    columns: ["schema"],
+  };
+  const reply = await connection?.request("transact", ["_Server", select], limits).catch(() => null);
+  return { ...state, schemaVersion: findSchemaVersion(getFirstRow(reply)?.["schema"]) };
 }
 
 /**
