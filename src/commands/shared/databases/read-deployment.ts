@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { Option } from "commander";
 import type { LivenessMode } from "#core/connection/databases/dump-deployment";
 import { dumpDeployment } from "#core/connection/databases/dump-deployment";
 import { hasManyDomains, readDomains } from "#core/connection/databases/read-domains";
@@ -43,7 +44,11 @@ export interface DeploymentOptions extends EndpointOptions, ScopeOptions {
  */
 export function addDeploymentOptions(command: Command, live = false): Command {
   if (!live) command.option("--from <FILE>", "Read a snapshot instead of the live databases");
-  command.option("--timeout <SECONDS>", "Connection timeout; 0 disables it", parseSeconds, 30);
+  command.addOption(
+    new Option("--timeout <SECONDS>", "Time limit for each read; 0 disables it")
+      .argParser(parseSeconds)
+      .default(30, "30 s of silence"),
+  );
   return addEndpointOptions(command);
 }
 
