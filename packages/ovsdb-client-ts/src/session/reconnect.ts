@@ -7,7 +7,7 @@
  * - void: disabled. `enable` → backoff with no delay.
  * - backoff: waiting for the next attempt. At the deadline, `run` returns "connect".
  * - connecting: `connected` → active. At the deadline, the attempt continues, and the next one is scheduled
- *   beside it → backoff. Therefore `connected` can also follow backoff.
+ *   in parallel → backoff. Therefore `connected` can also follow backoff.
  * - listening: waiting for a server to connect. `connected` → active.
  * - active: connected. After one probe interval of inactivity, `run` returns "probe" → idle.
  * - idle: probe sent. `activity` → active. After another probe interval, `run` returns "disconnect".

@@ -56,7 +56,7 @@ export interface SessionOptions {
    */
   backoff?: { min: number; max: number; jitter?: number };
   /**
-   * Milliseconds after which the next remote is tried beside an attempt that is still in progress (RFC 8305 §5).
+   * Milliseconds after which the next remote is tried while an attempt is still in progress (RFC 8305 §5).
    * The first suitable server is used. A value of 0 tries all remotes at once. Default 250.
    */
   attemptDelay?: number;

@@ -82,7 +82,7 @@ test("without retry, finds the successor of a frozen leader", async () => {
   await leader.kill("SIGCONT");
 });
 
-test("a handshake that hangs ends at connectTimeout, and gets a second attempt beside it until then", async () => {
+test("a handshake that hangs ends at connectTimeout, and gets a second attempt in parallel until then", async () => {
   const { client: tls } = await makeCertificates(createTestDirectory());
   const remotes = `ssl:127.0.0.1:${await openSilentPort()}`;
   await expect(startSession({ remotes, tls, retry: false, connectTimeout: 50 }).whenUp()).rejects.toThrow(
