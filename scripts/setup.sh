@@ -44,6 +44,8 @@ test_needs=(
   iputils-ping:ping
   nftables:nft
   openssl:openssl
+  openssh-client:ssh
+  socat:socat
   bsdutils:script
   ansible-core:ansible-playbook
   zsh:zsh
@@ -143,6 +145,30 @@ install_debian_packages() {
   fi
 }
 
+# Downloads openssh-server and its missing libraries to the current directory.
+download_sshd() {
+  local libraries
+  mapfile -t libraries < <(apt-get -s install --no-install-recommends openssh-server | awk '/^Inst lib/ { print $2 }')
+  apt-get -qq -o APT::Sandbox::User=root download openssh-server "${libraries[@]}" >&2
+}
+
+# The package is only unpacked, because installing it would enable an SSH server on this machine.
+unpack_sshd() {
+  local prefix=.cache/sshd package
+  [[ -x /usr/sbin/sshd || -d $prefix ]] && return
+  fail_if_checking sshd
+  say "unpacking openssh-server in $prefix"
+  rm -rf "$prefix.new"
+  mkdir -p "$prefix.new"
+  if ! (cd "$prefix.new" && { download_sshd || { apt-get -qq update >&2 && download_sshd; }; }); then
+    say "cannot download openssh-server"
+    say "hint: run sudo apt-get update, or install /usr/sbin/sshd"
+    exit 1
+  fi
+  for package in "$prefix.new"/*.deb; do dpkg-deb --extract "$package" "$prefix.new"; done
+  mv "$prefix.new" "$prefix"
+}
+
 require_node() {
   local version major minor
   version=$(node -p process.versions.node 2>/dev/null) || version=0.0
@@ -219,7 +245,10 @@ fi
 require_node
 install_node_packages .
 case $mode in
-  "") install_debian_packages "${test_needs[@]}" ;;
+  "")
+    install_debian_packages "${test_needs[@]}"
+    unpack_sshd
+    ;;
   --demo) install_debian_packages "${demo_needs[@]}" ;;
   --native) install_bun ;;
   --tools) for directory in tools/docs tools/package; do install_node_packages "$directory"; done ;;

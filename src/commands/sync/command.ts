@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import type { TlsOptions } from "ovsdb-client-ts";
+import type { RemoteCommands, TlsOptions } from "ovsdb-client-ts";
 import { ConnectionError } from "ovsdb-client-ts";
 import { checkForSplit } from "#core/connection/pool/cluster-guard";
 import { summarizeMissingDatapaths } from "#core/model/index";
@@ -32,10 +32,10 @@ async function runSync(options: SyncCommandOptions): Promise<void> {
   setUpV8();
   const signals = new TerminationSignals();
   try {
-    const { remotes, readFrom, tls } = buildConnectOptions(options);
+    const { remotes, readFrom, tls, commands } = buildConnectOptions(options);
     validateRemotes([...Object.values(remotes), ...Object.values(readFrom ?? {})], tls);
     await requireSelectedZone(options, signals.abortSignal);
-    for (const split of await findSplits(remotes, tls)) {
+    for (const split of await findSplits(remotes, tls, commands)) {
       // The zone's controller must keep running, and selects the cluster that it has used before.
       if (!options.watch && !options.cron) throw split;
       printSyncWarning(split.message);
@@ -61,11 +61,12 @@ async function runSync(options: SyncCommandOptions): Promise<void> {
 async function findSplits(
   remotes: Readonly<Record<"icNb" | "icSb", string>>,
   tls: TlsOptions = {},
+  commands?: RemoteCommands,
 ): Promise<ProblemError[]> {
   const { pool, timeout } = getConnections();
   const errors = await Promise.all(
     (["icSb", "icNb"] as const).map((database) =>
-      checkForSplit(pool.getServers(database, { remotes: remotes[database], tls }), timeout),
+      checkForSplit(pool.getServers(database, { remotes: remotes[database], tls, commands }), timeout),
     ),
   );
   return errors.filter((error) => error !== null);

@@ -61,7 +61,7 @@ export function defineSyncCommand(): Command {
   return addEndpointOptions(command);
 }
 
-type SyncEndpoints = Pick<ControllerConnectOptions, "remotes" | "tls">;
+type SyncEndpoints = Pick<ControllerConnectOptions, "remotes" | "tls" | "commands">;
 
 /**
  * Returns the controller's connection settings. The config file is read only if `--config`, `--zone` or
@@ -107,8 +107,8 @@ export async function requireSelectedZone(options: SyncCommandOptions, signal: A
   const endpoints = resolveDeploymentEndpoints(options, process.env);
   const label = selectZone(endpoints, options)?.name ?? null;
   if (label === null) return;
-  const { remotes, tls = {} } = resolveConfiguredZone(options);
-  const name = await readZoneName({ remotes: remotes.nb, tls }, { ...getConnections(), signal });
+  const { remotes, tls = {}, commands } = resolveConfiguredZone(options);
+  const name = await readZoneName({ remotes: remotes.nb, tls, commands }, { ...getConnections(), signal });
   if (typeof name !== "string")
     throw new CommandError(`cannot read the NB of zone ${label}: ${name.message}`);
   requireMatchingLabel(endpoints, { label, name, remotes: remotes.nb });
@@ -152,5 +152,10 @@ function resolveConfiguredZone(options: SyncCommandOptions): SyncEndpoints {
   const { tls } = secured[0] ?? icSb;
   if (secured.some((endpoint) => !isDeepStrictEqual(endpoint.tls, tls)))
     throw new CommandError("the zone's databases and the IC databases must use the same TLS settings");
-  return { remotes: { nb: nb.remotes, sb: sb.remotes, icNb: icNb.remotes, icSb: icSb.remotes }, tls };
+  const commands = { ...nb.commands, ...sb.commands, ...icNb.commands, ...icSb.commands };
+  return {
+    remotes: { nb: nb.remotes, sb: sb.remotes, icNb: icNb.remotes, icSb: icSb.remotes },
+    tls,
+    commands,
+  };
 }

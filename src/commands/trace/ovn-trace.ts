@@ -63,6 +63,10 @@ export async function compareWithOvnTrace(
     const [{ zone, microflow, isReply }] = segments;
     const endpoint = findSbEndpoint(zone);
     if (endpoint === null) continue;
+    if (endpoint.commands !== undefined)
+      throw new CommandError(`--ovn-trace: ovn-trace cannot reach the SB of zone ${zone} through a command`, {
+        hints: [`forward the sockets with ssh -L, and pass --az ${zone},nb=unix:PATH,sb=unix:PATH`],
+      });
     // ovn-trace uses one --ct option for each lookup in the connection tracker.
     const states = Array.from({ length: 8 }, () => (isReply ? "--ct=est,rpl" : "--ct=new"));
     const server = [`--db=${endpoint.remotes}`, "--no-leader-only", ...formatTlsArguments(endpoint)];

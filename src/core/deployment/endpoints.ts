@@ -1,6 +1,6 @@
 // The locations of a deployment's databases.
 
-import type { TlsOptions } from "ovsdb-client-ts";
+import type { RemoteCommands, TlsOptions } from "ovsdb-client-ts";
 import { findClosestMatch } from "#core/util/nearest";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
@@ -9,6 +9,8 @@ import { ProblemError } from "#core/util/problem";
 export interface DatabaseEndpoint {
   readonly remotes: string;
   readonly tls: TlsOptions;
+  /** The commands of `command:NAME` remotes. They come only from the config file, and may contain secrets. */
+  readonly commands?: RemoteCommands;
 }
 
 /** The databases of a zone. A database that is not configured is null. */

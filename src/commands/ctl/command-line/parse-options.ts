@@ -66,6 +66,7 @@ export function parseGlobalOptions(
   const endpoint = needsRemote ? loadConfig?.(given.get("config"), environment)[database] : null;
   if (endpoint != null) {
     draft.remote = endpoint.remotes;
+    draft.remoteCommands = endpoint.commands;
     draft.tls = { ...endpoint.tls, ...draft.tls };
   }
   const [word] = [...words.rest, ...[...words.first.keys()].map((name) => `--${name}`)];

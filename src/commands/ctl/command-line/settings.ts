@@ -1,5 +1,5 @@
 /** The settings derived from the options and the environment. The settings are immutable after parsing. */
-import type { TlsOptions } from "ovsdb-client-ts";
+import type { RemoteCommands, TlsOptions } from "ovsdb-client-ts";
 import type { OutputStyle } from "#commands/shared/datum/index";
 import { CommandError } from "#commands/shared/index";
 import type { DatabaseName, Environment } from "#core/util/default-remotes";
@@ -34,6 +34,7 @@ interface ProcessSettings {
   wait: boolean;
   /** The database remotes exactly as the user typed them. Error messages quote this text. */
   remote: string;
+  remoteCommands?: RemoteCommands;
   leaderOnly: boolean;
   tls: TlsOptions;
   logLevels: LogLevels;

@@ -36,6 +36,7 @@ export async function connectToDatabase(line: LoadedCommandLine): Promise<OvsdbC
       attemptDelay: ATTEMPT_DELAY_MS,
       connectTimeout: settings.timeout > 0 ? settings.timeout * 1000 : undefined,
       tls: settings.tls,
+      commands: settings.remoteCommands,
       log: createClientLog(log),
       retry: false,
     });

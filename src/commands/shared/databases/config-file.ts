@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import type { TlsOptions } from "ovsdb-client-ts";
 import { parse, TomlError } from "smol-toml";
 import type { DatabaseEndpoint } from "#core/deployment/endpoints";
@@ -10,6 +10,7 @@ import type { Environment } from "#core/util/default-remotes";
 import { describeErrno, getErrno } from "#core/util/system-error";
 import { CommandError, resolveTlsPaths, setTlsOption, TLS_OPTIONS } from "../index.ts";
 import { resolveRemotePaths } from "../remotes.ts";
+import { findUntrustedAccess } from "./file-trust.ts";
 
 export interface DeploymentConfig {
   readonly icNb: DatabaseEndpoint | null;
@@ -62,6 +63,8 @@ export function loadConfig(option: string | undefined, environment: Environment)
  * @throws ConfigError with the path and, for syntax errors, the line number
  */
 export function readConfig(path: string, required: boolean): DeploymentConfig {
+  // The check must precede the read, or another user could swap the file in between.
+  const untrustedAccess = findUntrustedAccess(path);
   let text: string;
   try {
     text = readFileSync(path, "utf8");
@@ -70,7 +73,7 @@ export function readConfig(path: string, required: boolean): DeploymentConfig {
     throw new ConfigError(`${path}: could not be read (${describeErrno(error)})`);
   }
   try {
-    return new ConfigParser(dirname(path)).read(parse(text));
+    return new ConfigParser(dirname(path), untrustedAccess).read(parse(text));
   } catch (error) {
     if (error instanceof TomlError)
       throw new ConfigError(`${path}:${error.line}: ${error.message.split("\n")[0]}`);
@@ -90,8 +93,10 @@ type TomlTable = Readonly<Record<string, unknown>>;
 /** Validates the parsed TOML. Unknown keys are errors, so that typos do not go unnoticed. */
 class ConfigParser {
   readonly #directory: string;
+  readonly #untrustedAccess: string | null;
 
-  constructor(directory: string) {
+  constructor(directory: string, untrustedAccess: string | null) {
+    this.#untrustedAccess = untrustedAccess;
     this.#directory = directory;
   }
 
@@ -119,12 +124,41 @@ class ConfigParser {
     const endpoint = (name: "nb" | "sb"): DatabaseEndpoint | null => {
       const remotes = table[name];
       if (remotes === undefined) return null;
+      if (typeof remotes === "object") return { ...this.#parseCommands(`${where}.${name}`, remotes), tls };
       return {
         remotes: resolveRemotePaths(this.#expectString(`${where}.${name}`, remotes), this.#directory),
         tls,
       };
     };
     return { nb: endpoint("nb"), sb: endpoint("sb") };
+  }
+
+  /** Parses `{ command = [...] }`, or a list of them for a cluster. The remotes are named after the key. */
+  #parseCommands(where: string, value: unknown): Omit<DatabaseEndpoint, "tls"> {
+    const servers: unknown[] = [value].flat();
+    if (servers.length === 0 || servers.some((server) => typeof server !== "object"))
+      throw new ConfigError(`${where} must be a string, { command = [...] } or a list of such tables`);
+    if (this.#untrustedAccess !== null)
+      throw new ConfigError(
+        `${where}: a command requires a file that only you or root can change: ${this.#untrustedAccess}`,
+      );
+    const entries = servers.map((server, i) => {
+      const key = servers.length === 1 ? where : `${where}.${i + 1}`;
+      // A zone's label may contain a comma, which separates remotes.
+      return [encodeURIComponent(key), this.#parseCommand(key, this.#expectTable(key, server))] as const;
+    });
+    return {
+      remotes: entries.map(([name]) => `command:${name}`).join(),
+      commands: Object.fromEntries(entries),
+    };
+  }
+
+  #parseCommand(where: string, table: TomlTable): string[] {
+    this.#checkKeys(where, table, ["command"]);
+    const [program, ...args]: unknown[] = Array.isArray(table["command"]) ? table["command"] : [];
+    if (typeof program !== "string" || program === "" || !args.every((word) => typeof word === "string"))
+      throw new ConfigError(`${where}.command must be a list of strings: a program and its arguments`);
+    return [program.includes("/") ? resolve(this.#directory, program) : program, ...args];
   }
 
   /** Parses a table of TLS settings. The keys have the same names as the command-line options. */

@@ -43,6 +43,7 @@ export function resolveDeploymentEndpoints(
   const tls = extractTlsOptions(options);
   const at = (remotes: string): DatabaseEndpoint => ({ remotes, tls: {} });
   const complete = (endpoint: DatabaseEndpoint): DatabaseEndpoint => ({
+    ...endpoint,
     remotes: validateRemoteSyntax(endpoint.remotes),
     tls: { ...endpoint.tls, ...tls },
   });

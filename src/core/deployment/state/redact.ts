@@ -3,6 +3,7 @@ import type { JsonValue, OvsSchema } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { extendSchema } from "#core/model/rbac/index";
+import type { ProbeReport } from "../liveness/server-status.ts";
 import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
 import type { DeploymentDumps } from "./deployment-state.ts";
@@ -49,8 +50,22 @@ export function hasRedactedValues(dump: DumpResult): boolean {
     );
 }
 
-function redactDump(dump: DumpResult): DumpResult {
-  if (!isDatabaseDump(dump)) return dump;
+/** Removes a failed command's standard error from a connection error, because it may quote the arguments. */
+function redactCommandOutput(reason: string): string {
+  return reason.replace(/(the command (?:exited with status|was killed by) \w+): .*/s, `$1: ${REDACTED}`);
+}
+
+function redactProbe(probe: ProbeReport): ProbeReport {
+  const servers = probe.servers.map((server) => ({
+    ...server,
+    reason: server.reason && redactCommandOutput(server.reason),
+  }));
+  return { ...probe, servers };
+}
+
+function redactDump(original: DumpResult): DumpResult {
+  const dump = original.probe === undefined ? original : { ...original, probe: redactProbe(original.probe) };
+  if (!isDatabaseDump(dump)) return { ...dump, reason: redactCommandOutput(dump.reason) };
   const declared: OvsSchema["tables"] = extendSchema(SCHEMAS[dump.database]).tables;
   const tables = Object.entries(dump.tables).flatMap(([table, rows]) => {
     if (SERVER_CONFIG_TABLES.has(table)) return [];

@@ -86,6 +86,17 @@ export async function enableRbac(
   const getTarget = ({ label }: IcDatabase) => (label === "IC-NB" ? icNbListen : icSbListen);
   const getFile = (label: string) => schemas.locate(`ovn-${label.toLowerCase()}-rbac.ovsschema`);
   const plan = async (states: readonly RbacState[]): Promise<RbacSteps> => {
+    for (const { database } of states)
+      if (
+        database.endpoint.commands !== undefined &&
+        listAddresses(database, getTarget(database)).length === 0
+      )
+        throw new ProblemError(
+          `cannot verify ${getTarget(database)}: ${database.label} is behind a command`,
+          {
+            hints: ["run ovn-icctl on the database server, or pass --ic-nb-db and --ic-sb-db"],
+          },
+        );
     const support = await readOwnerSupport(connection);
     const listeners = await Promise.all(
       states.map((state) => planListeners(state, getTarget(state.database), support)),

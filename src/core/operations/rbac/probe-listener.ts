@@ -37,16 +37,16 @@ const isLoopback = (host: string): boolean => /^(127\.|::1$|localhost$)/.test(ho
 
 /**
  * Lists the addresses of a listener on the configured servers. The list is empty if the listener is bound to
- * the loopback address of another machine.
+ * the loopback address of another machine, or to all addresses of a server behind a command.
  */
 export function listAddresses({ endpoint }: IcDatabase, target: string): ListenAddress[] {
   const listener = parseListener(target);
   if (listener === null) return [];
   const { host, port } = listener;
   const loopback = host === "::" ? "::1" : "127.0.0.1";
-  const servers = parseRemotes(endpoint.remotes).map((remote) =>
-    remote.method === "tcp" || remote.method === "ssl" ? remote.host : loopback,
-  );
+  const servers = parseRemotes(endpoint.remotes)
+    .filter(({ method }) => method !== "command")
+    .map((remote) => (remote.method === "tcp" || remote.method === "ssl" ? remote.host : loopback));
   if (host === null || host === "0.0.0.0" || host === "::")
     return [...new Set(servers)].map((server) => ({ host: server, port }));
   return isLoopback(host) && !servers.some(isLoopback) ? [] : [{ host, port }];

@@ -98,9 +98,10 @@ export class ClusterSelector {
   #restartPolling(recorded: string | null): void {
     void this.stopPolling();
     this.#recordedUuid = recorded;
-    const { tls, maxMessageSize } = this.#options;
+    const { tls, commands, maxMessageSize } = this.#options;
     const options = {
       tls,
+      commands,
       maxMessageSize,
       timeout: POLL_TIMEOUT_MS,
       identifiedModels: ["standalone", "clustered", "relay"],

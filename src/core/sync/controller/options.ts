@@ -1,5 +1,5 @@
 /** Types for the controller's options and state. */
-import type { Log, TlsOptions } from "ovsdb-client-ts";
+import type { Log, RemoteCommands, TlsOptions } from "ovsdb-client-ts";
 import type { DatabaseName, Diagnostic } from "#core/model/index";
 import type {
   CommitOutcome,
@@ -29,6 +29,8 @@ export interface ControllerConnectOptions {
   readonly readFrom?: { readonly [D in DatabaseName]?: string };
   /** Credentials for `ssl:` remotes. */
   readonly tls?: TlsOptions;
+  /** The commands of `command:NAME` remotes. */
+  readonly commands?: RemoteCommands;
   /** Whether to reconnect. If false, each remote is tried once. Default true. */
   readonly retry?: boolean;
   /** Receives the log messages of the four OVSDB clients. */

@@ -1,0 +1,55 @@
+/** OpenSSH's server on a loopback port. `scripts/setup.sh` unpacks it in `.cache/sshd` unless it is installed. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import type { AddressInfo } from "node:net";
+import { createServer } from "node:net";
+import { join } from "node:path";
+import { onTestFinished } from "vitest";
+import { createTempDirectory, ROOT } from "./ic-daemon.ts";
+import { runOrThrow } from "./process.ts";
+
+const UNPACKED = join(ROOT, ".cache/sshd/usr");
+
+/** As root, sshd needs a directory and an account for privilege separation. A mount namespace provides them. */
+const PRIVILEGE_SEPARATION_SCRIPT = `mount -t tmpfs -o mode=755 none /run && mkdir -m 755 /run/sshd &&
+printf 'root:*:0:0::/:/bin/sh\\nsshd:*:65534:65534::/:/bin/false\\n' >/run/passwd &&
+mount --bind /run/passwd /etc/passwd && exec "$@"`;
+
+/** Serves SSH until the test ends. Returns the `ssh` command line that logs in as the current user. */
+export async function startSshd(): Promise<string[]> {
+  const directory = createTempDirectory();
+  const [key, knownHosts] = [join(directory, "key"), join(directory, "known_hosts")];
+  await runOrThrow(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key]);
+  writeFileSync(knownHosts, `* ${readFileSync(`${key}.pub`, "utf8")}`);
+  const [program = "", ...args] = [
+    ...(process.geteuid?.() === 0
+      ? ["unshare", "--mount", "sh", "-c", PRIVILEGE_SEPARATION_SCRIPT, "sh"]
+      : []),
+    ...getSshdCommand(),
+    ...["-i", "-f/dev/null", `-h${key}`, `-oAuthorizedKeysFile=${key}.pub`, "-oStrictModes=no"],
+    // The default key exchange takes much more CPU time.
+    ...["-oAuthenticationMethods=publickey", "-oKexAlgorithms=ecdh-sha2-nistp256"],
+  ];
+  // In inetd mode, each sshd exits with its connection, and the kernel can choose the port.
+  const server = createServer({ pauseOnConnect: true, noDelay: true }, (socket) => {
+    spawn(program, args, { stdio: [socket, socket, "inherit"] });
+    socket.destroy();
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  const { port } = server.address() as AddressInfo;
+  const identity = [`-i${key}`, "-oIdentitiesOnly=yes", `-oUserKnownHostsFile=${knownHosts}`];
+  return ["ssh", "-T", "-F/dev/null", ...identity, `-p${port}`, "127.0.0.1"];
+}
+
+function getSshdCommand(): string[] {
+  if (!existsSync(UNPACKED)) return ["/usr/sbin/sshd"];
+  const lib = join(UNPACKED, "lib");
+  const libraryPath = readdirSync(lib).map((name) => join(lib, name));
+  // OpenSSH 9.8 and 10.0 moved parts of the server to these programs.
+  const parts = Object.entries({ SshdSessionPath: "sshd-session", SshdAuthPath: "sshd-auth" })
+    .filter(([, name]) => existsSync(join(lib, "openssh", name)))
+    .map(([option, name]) => `-o${option}=${join(lib, "openssh", name)}`);
+  return ["env", `LD_LIBRARY_PATH=${libraryPath.join(":")}`, join(UNPACKED, "sbin/sshd"), ...parts];
+}
