@@ -105,7 +105,7 @@ export default {
   ],
   forbidden: [
     ...ordered("src/core/deployment", [["liveness"], ["state"]]),
-    ...ordered("src/core/connection", [["probes"], ["databases"]]),
+    ...ordered("src/core/connection", [["pool"], ["probes"], ["databases"]]),
     ...ordered("src/core/sync", [["plan"], ["reconcilers", "scheduler", "simulation"], ["controller"]]),
     ...ordered("src/core/analysis", [
       ["routing", "fixes", "ping"],

@@ -16,6 +16,7 @@ export { Connection, type RequestOptions } from "./jsonrpc/connection.ts";
 export { Framer, type FramerOptions } from "./jsonrpc/framer.ts";
 export { isJsonObject, type JsonObject, type JsonValue, parseJson, stringifyJson } from "./jsonrpc/json.ts";
 export type { PartialMessage, PartialMessageReader } from "./jsonrpc/partial-json-builder.ts";
+export { getPeerCertificates } from "./jsonrpc/peer-certificates.ts";
 export type { RowEdit } from "./memory/apply-edits.ts";
 export { type CopySource, MemoryDatabase } from "./memory/memory-database.ts";
 export type { ReplicationSource } from "./relays/relay-manager.ts";
@@ -53,7 +54,6 @@ export type {
 export { onAbort } from "./support/abort.ts";
 export * from "./support/errors.ts";
 export { type WaitOptions, type WaitSource, waitFor } from "./support/wait.ts";
-export { getPeerCertificates } from "./transport/certificate-chain.ts";
 export type { RemoteCommands } from "./transport/command.ts";
 export { type ConnectOptions, fetchPeerCertificates } from "./transport/connect.ts";
 export {

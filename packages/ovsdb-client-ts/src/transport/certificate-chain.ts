@@ -1,16 +1,5 @@
 import { X509Certificate } from "node:crypto";
 import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
-import type { Connection } from "../jsonrpc/connection.ts";
-
-/**
- * Returns the certificate chain that the server of a connection has presented, leaf first. It is empty without TLS.
- *
- * @example getPeerCertificates(await session.whenUp())[0]?.validTo;
- */
-export function getPeerCertificates({ stream }: Connection): X509Certificate[] {
-  // The cast is safe because only a TLS socket has this property.
-  return stream.encrypted === true ? getPeerCertificateChain(stream as TLSSocket) : [];
-}
 
 /** Returns the peer's certificate chain (RFC 8446 §4.4.2), leaf first, without verifying it. */
 export function getPeerCertificateChain(socket: TLSSocket): X509Certificate[] {
