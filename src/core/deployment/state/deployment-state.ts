@@ -306,6 +306,11 @@ const getUnavailableDatabases = memoizeByRow(({ dumps, zones }: DeploymentState)
   ];
 });
 
+/** Checks whether a zone is registered but not configured. This is normal: only the IC databases are shared. */
+export function isPeer(zone: ZoneState | undefined): boolean {
+  return zone?.dumps === null;
+}
+
 export function isLoaded(zone: ZoneState): zone is LoadedZone {
   return zone.view !== null;
 }
