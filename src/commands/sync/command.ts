@@ -1,11 +1,11 @@
 import type { Command } from "commander";
-import type { RemoteCommands, TlsOptions } from "ovsdb-client-ts";
 import { ConnectionError } from "ovsdb-client-ts";
 import { checkForSplit } from "#core/connection/pool/cluster-guard";
 import { summarizeMissingDatapaths } from "#core/model/index";
 import type { Impact } from "#core/operations/pipeline/index";
 import { computeZoneImpact } from "#core/operations/pipeline/index";
 import { Controller } from "#core/sync/controller/index";
+import type { ControllerConfig } from "#core/sync/controller/options";
 import { waitForPortBindings } from "#core/sync/controller/wait-for-northd";
 import { describeProblem } from "#core/sync/plan/index";
 import { CONTROLLER_RULES, SIMULATION_RULES } from "#core/sync/reconcilers/index";
@@ -21,7 +21,7 @@ import { printSyncWarning } from "./format.ts";
 import type { SyncCommandOptions } from "./options.ts";
 import { buildConnectOptions, defineSyncCommand, requireSelectedZone } from "./options.ts";
 import { buildFailureOutcome, checkZoneParticipation } from "./outcomes.ts";
-import { printSyncResult, runControllerUntil, SyncRunLog } from "./run-controller.ts";
+import { printSyncResult, runController, SyncRunLog } from "./run-controller.ts";
 import { runSyncWatch } from "./watch.ts";
 
 export function syncCommand(): Command {
@@ -32,16 +32,13 @@ async function runSync(options: SyncCommandOptions): Promise<void> {
   setUpV8();
   const signals = new TerminationSignals();
   try {
-    const { remotes, readFrom, tls, commands } = buildConnectOptions(options);
+    const { remotes, readFrom, tls } = buildConnectOptions(options);
     validateRemotes([...Object.values(remotes), ...Object.values(readFrom ?? {})], tls);
-    await requireSelectedZone(options, signals.abortSignal);
-    for (const split of await findSplits(remotes, tls, commands)) {
-      // The zone's controller must keep running, and selects the cluster that it has used before.
-      if (!options.watch && !options.cron) throw split;
-      printSyncWarning(split.message);
-    }
-    if (options.watch) await runSyncWatch(options, signals);
-    else
+    if (options.watch) {
+      await checkDatabases(options, signals);
+      await getConnections().pool.close();
+      await runSyncWatch(options, signals);
+    } else
       await printSyncResult(
         options,
         signals,
@@ -57,19 +54,36 @@ async function runSync(options: SyncCommandOptions): Promise<void> {
   }
 }
 
-/** Returns an error for each IC database whose remotes belong to different clusters. */
-async function findSplits(
-  remotes: Readonly<Record<"icNb" | "icSb", string>>,
-  tls: TlsOptions = {},
-  commands?: RemoteCommands,
-): Promise<ProblemError[]> {
+/** Rejects the NB of another zone, and an IC database whose remotes belong to different clusters. */
+async function checkDatabases(options: SyncCommandOptions, signals: TerminationSignals): Promise<void> {
+  const { remotes, tls = {}, commands } = buildConnectOptions(options);
   const { pool, timeout } = getConnections();
-  const errors = await Promise.all(
-    (["icSb", "icNb"] as const).map((database) =>
-      checkForSplit(pool.getServers(database, { remotes: remotes[database], tls, commands }), timeout),
-    ),
-  );
-  return errors.filter((error) => error !== null);
+  const [, ...splits] = await Promise.all([
+    requireSelectedZone(options, signals.abortSignal),
+    checkForSplit(pool.getServers("icSb", { remotes: remotes.icSb, tls, commands }), timeout),
+    checkForSplit(pool.getServers("icNb", { remotes: remotes.icNb, tls, commands }), timeout),
+  ]);
+  for (const split of splits.filter((error) => error !== null)) {
+    // The zone's controller must keep running, and selects the cluster that it has used before.
+    if (!options.watch && !options.cron) throw split;
+    printSyncWarning(split.message);
+  }
+}
+
+/** Connects while the databases are checked. The controller locks and writes nothing until the checks pass. */
+async function startController(
+  options: SyncCommandOptions,
+  signals: TerminationSignals,
+  config: Omit<ControllerConfig, "remotes">,
+): Promise<Controller> {
+  const checked = checkDatabases(options, signals);
+  const rejection = checked.then(() => null, String);
+  const session = { attemptDelay: 0, checkServer: () => rejection };
+  const controller = new Controller({ ...buildConnectOptions(options), ...config, session });
+  controller.start();
+  if ((await rejection) !== null) await controller.close();
+  await checked;
+  return controller;
 }
 
 /** The report for a run that failed to start. */
@@ -86,8 +100,7 @@ const EMPTY_ERROR_REPORT: SyncReport = {
 async function syncOnce(options: SyncCommandOptions, signals: TerminationSignals): Promise<SyncReport> {
   const record = new SyncRunLog();
   const { findings } = record;
-  const controller = new Controller({
-    ...buildConnectOptions(options),
+  const controller = await startController(options, signals, {
     mode: options.cron ? "cron" : "once",
     // Disable the failover rules, because a single `sync` run requires all four databases.
     rules: { ...CONTROLLER_RULES, failover: undefined },
@@ -99,26 +112,22 @@ async function syncOnce(options: SyncCommandOptions, signals: TerminationSignals
     onStatusError: (text) => record.printWarning(text),
     onProblem: (problem) => record.printWarning(describeProblem(problem)),
   });
-  return runControllerUntil(
-    options,
-    signals,
-    controller,
-    record,
-    () => controller.state === "standby" || controller.settled || controller.stuck,
-    async () => {
-      if (controller.settled) await waitForPortBindings(controller, record.transactions, signals.abortSignal);
-      if (controller.state === "standby")
-        return {
-          status: "standby",
-          message:
-            "another controller is active for this zone; restart that controller if it is unresponsive",
-        };
-      return (
-        checkZoneParticipation(controller) ??
-        (controller.settled ? buildSettledOutcome(controller) : buildFailureOutcome(controller))
-      );
-    },
-  );
+  const isDone = () => controller.state === "standby" || controller.settled || controller.stuck;
+  return runController(options, signals, controller, record, async (signal) => {
+    await controller.waitUntil(isDone, signal);
+    if (controller.settled) await waitForPortBindings(controller, record.transactions, signals.abortSignal);
+    // Writes to a distant server can outlast the wait for ovn-northd.
+    if (!isDone()) await controller.waitUntil(isDone, signal);
+    if (controller.state === "standby")
+      return {
+        status: "standby",
+        message: "another controller is active for this zone; restart that controller if it is unresponsive",
+      };
+    return (
+      checkZoneParticipation(controller) ??
+      (controller.settled ? buildSettledOutcome(controller) : buildFailureOutcome(controller))
+    );
+  });
 }
 
 /** Reports a zone as in sync, unless RBAC prevents the run from allocating a missing tunnel key. */
@@ -134,31 +143,21 @@ function buildSettledOutcome({ view }: Controller): Pick<SyncReport, "status" | 
 /** Simulates reconciliation until no changes remain. Writes nothing. */
 async function runDryRun(options: SyncCommandOptions, signals: TerminationSignals): Promise<SyncReport> {
   const record = new SyncRunLog();
-  const controller = new Controller({
-    ...buildConnectOptions(options),
-    rules: SIMULATION_RULES,
-    readOnly: true,
-  });
+  const controller = await startController(options, signals, { rules: SIMULATION_RULES, readOnly: true });
   let impact: readonly Impact[] = [];
-  const report = await runControllerUntil(
-    options,
-    signals,
-    controller,
-    record,
-    () => controller.state !== "connecting" && controller.caughtUp,
-    async () => {
-      const { findings } = record;
-      record.simulation = await simulate(controller.sources, SIMULATION_RULES.reconcilers, {
-        observers: [findings],
-        warn: (note) => record.warn(note),
-        finding: findings.finding,
-      });
-      const { rows, problems, unfinished, view } = record.simulation;
-      impact = computeZoneImpact(controller.view, view);
-      for (const problem of problems) record.printWarning(describeProblem(problem));
-      if (unfinished !== null) return { status: "error", message: unfinished };
-      return checkZoneParticipation(controller) ?? { status: rows.length === 0 ? "in-sync" : "changes" };
-    },
-  );
+  const report = await runController(options, signals, controller, record, async (signal) => {
+    await controller.waitUntil(() => controller.state !== "connecting" && controller.caughtUp, signal);
+    const { findings } = record;
+    record.simulation = await simulate(controller.sources, SIMULATION_RULES.reconcilers, {
+      observers: [findings],
+      warn: (note) => record.warn(note),
+      finding: findings.finding,
+    });
+    const { rows, problems, unfinished, view } = record.simulation;
+    impact = computeZoneImpact(controller.view, view);
+    for (const problem of problems) record.printWarning(describeProblem(problem));
+    if (unfinished !== null) return { status: "error", message: unfinished };
+    return checkZoneParticipation(controller) ?? { status: rows.length === 0 ? "in-sync" : "changes" };
+  });
   return { ...report, impact };
 }

@@ -27,10 +27,11 @@ export function buildFailureOutcome(controller: Controller): SyncOutcome {
 /** Returns a signal that aborts when a database connection fails with a non-retryable error. */
 export function signalOnPermanentFailure({ connections }: Controller): AbortSignal {
   const abort = new AbortController();
-  for (const name of DATABASE_NAMES)
-    connections[name].client.session.onStateChange(() => {
-      if (connections[name].allRemotesUnusable) abort.abort();
-    });
+  const check = () => {
+    if (DATABASE_NAMES.some((name) => connections[name].allRemotesUnusable)) abort.abort();
+  };
+  for (const name of DATABASE_NAMES) connections[name].client.session.onStateChange(check);
+  check();
   return abort.signal;
 }
 
@@ -85,8 +86,8 @@ export function listUnavailableDatabases(
   });
 }
 
-/** The delay before unresponsive servers are reported. */
-export const CONNECT_WARNING_DELAY_MS = 2000;
+/** The delay before unresponsive servers are reported. It allows for a healthy server one second away. */
+export const CONNECT_WARNING_DELAY_MS = 8000;
 
 /** If the controller is waiting for any databases, reports those databases. */
 export function reportUnavailableDatabases(controller: Controller, report: (text: string) => void): void {

@@ -69,14 +69,13 @@ export class SyncRunLog {
   }
 }
 
-/** Runs a controller until `done` returns true, and then closes the controller. */
-export async function runControllerUntil(
+/** Reports the progress of a started controller until it has an outcome, and then closes the controller. */
+export async function runController(
   options: SyncCommandOptions,
   signals: TerminationSignals,
   controller: Controller,
   record: SyncRunLog,
-  done: () => boolean,
-  evaluateOutcome: () => SyncOutcome | Promise<SyncOutcome>,
+  waitForOutcome: (signal: AbortSignal) => Promise<SyncOutcome>,
 ): Promise<SyncReport> {
   const clock = options.timeout === 0 ? [] : [AbortSignal.timeout(toTimeoutMs(options.timeout))];
   const progress = new ProgressLine(process.stderr, !options.quiet && !options.json, () =>
@@ -88,11 +87,9 @@ export async function runControllerUntil(
     CONNECT_WARNING_DELAY_MS,
   );
   const permanentFailure = signalOnPermanentFailure(controller);
-  controller.start();
   let end: SyncOutcome;
   try {
-    await controller.waitUntil(done, AbortSignal.any([...clock, signals.abortSignal, permanentFailure]));
-    end = await evaluateOutcome();
+    end = await waitForOutcome(AbortSignal.any([...clock, signals.abortSignal, permanentFailure]));
   } catch (error) {
     if (permanentFailure.aborted)
       end = { status: "error", message: describeNotConnected(controller, record.written) };

@@ -1,7 +1,8 @@
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { ZONE_LOCK } from "#core/model/index";
+import { startCluster, startProxy } from "#client/test/fixtures/index";
+import { SCHEMAS, ZONE_LOCK } from "#core/model/index";
 import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { isSbLockHeld } from "#test/harness/databases/locks";
@@ -29,6 +30,23 @@ async function startSyncWatch(sandbox: Sandbox): Promise<ChildProcess> {
 }
 
 describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
+  it("takes no lock and writes nothing if IC-SB is split", async () => {
+    const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+    await using stray = await startCluster({ schema: SCHEMAS.icSb, size: 1 });
+    const sb = await startProxy({ target: sandbox.azs.get("az1")?.sb ?? "" });
+    onTestFinished(() => sb.stop());
+    const messages: string[] = [];
+    sb.onMessage(({ text }) => messages.push(text));
+    const before = countTransactions(sandbox);
+    const args = [`--ovnsb-db=${sb.remote}`, `--ic-sb-db=${sandbox.icSb},${stray.remotes}`];
+    expect(await runSyncCommand(sandbox, ...args)).toMatchObject({
+      status: 1,
+      stderr: expect.stringMatching(/^ovn-icctl sync: IC-SB is split/),
+    });
+    expect(messages.filter((text) => text.includes('"method":"lock"'))).toEqual([]);
+    expect(countTransactions(sandbox)).toEqual(before);
+  });
+
   it("prints planned changes, applies them and then reports no changes", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     await addRouter(sandbox, "az1", 1);

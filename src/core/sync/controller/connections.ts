@@ -82,6 +82,7 @@ export class DatabaseConnection<S extends OvsSchema> {
       schema,
       backoff: RECONNECT_BACKOFF,
       ...options,
+      ...options.session,
       maxMessageSize,
     });
     this.relayed = options.readFrom !== undefined;

@@ -1,5 +1,5 @@
 /** Types for the controller's options and state. */
-import type { Log, RemoteCommands, TlsOptions } from "ovsdb-client-ts";
+import type { Log, RemoteCommands, SessionOptions, TlsOptions } from "ovsdb-client-ts";
 import type { DatabaseName, Diagnostic } from "#core/model/index";
 import type {
   CommitOutcome,
@@ -42,6 +42,8 @@ export interface ControllerConnectOptions {
   readonly maxMessageSize?: number;
   /** If true, the controller requests no lock and writes nothing. Default false. */
   readonly readOnly?: boolean;
+  /** @internal Further options of the four sessions. */
+  readonly session?: Pick<SessionOptions, "attemptDelay" | "checkServer">;
 }
 
 /** Options of a controller. The callbacks run synchronously and must not throw. */
