@@ -25,8 +25,9 @@ import { getDatabaseFile } from "#test/harness/databases/database-clients";
 import { getSandboxRemotes, getZoneRemotes } from "#test/harness/databases/names";
 import { startZoneProxies } from "#test/harness/faults/zone-proxies";
 import { IcSbServer } from "#test/harness/liveness/ic-sb-server";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { expectEventually, WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
-import { addRouter, createTestController, startTestSandbox } from "#test/harness/zones/zones";
+import { addRouter, createTestController, startTestSandbox, writeDatabase } from "#test/harness/zones/zones";
 
 const deadline = () => AbortSignal.timeout(WAIT_TIMEOUT_MS);
 
@@ -281,8 +282,8 @@ it("records cron mode only in that mode, and a single run leaves the record", as
   expect(recorded).toEqual([false, true, true, false]);
 });
 
-/** Probes the controller of az1. A probe with a short timeout is repeated until its result has the given cause. */
-async function probeUntil(sandbox: Sandbox, cause: LivenessCause | "working") {
+/** Probes the controller of az1. A probe with a short timeout is repeated until its result has the given cause or text. */
+async function probeUntil(sandbox: Sandbox, cause: LivenessCause | "working" | RegExp) {
   const remotes = getRemotes(sandbox);
   const target = (name: DatabaseName) => ({ remotes: remotes[name], tls: {} });
   const zones = [{ name: "az1", nb: target("nb"), sb: target("sb") }];
@@ -291,13 +292,15 @@ async function probeUntil(sandbox: Sandbox, cause: LivenessCause | "working") {
   await waitUntil(async () => {
     [result] = (await probeLiveness(targets, { timeout: 300 })).zones;
     const { controller } = result ?? {};
+    if (cause instanceof RegExp) return cause.test(controller?.text ?? "");
     return (controller?.state === "not-working" ? controller.cause : controller?.state) === cause;
   }, `the controller is ${cause}`);
   return result;
 }
 
 it("a standby that is granted the zone lock while it is frozen is not taken for OVN's controller", async () => {
-  const sandbox = await startZone();
+  const sandbox = await startZone({ schemas: writeNewestSchemas() });
+  await sandbox.run("ovn-ic-nbctl", ["init"]);
   const ovn = await sandbox.startController("az1", "c");
   const zoneProxies = await startZoneProxies("az1", (id) => getSandboxRemotes(sandbox).get(id) ?? "");
   onTestFinished(() => zoneProxies.stop());
@@ -306,7 +309,15 @@ it("a standby that is granted the zone lock while it is frozen is not taken for 
   expect(await probeUntil(sandbox, "working")).toMatchObject({ activeController: "ovn" });
 
   zoneProxies.proxies.sb.stall();
+  // The locks do not show whether the frozen standby still waits behind a working controller.
+  const unknown = { activeController: null, controller: { state: "unknown" } };
+  expect(await probeUntil(sandbox, /is frozen/)).toMatchObject(unknown);
   await ovn.stop();
+  expect(await probeUntil(sandbox, /is frozen/)).toMatchObject(unknown);
+  await writeDatabase(SCHEMAS.icNb, sandbox.icNb, (transaction) => {
+    for (const { _uuid } of transaction.rows("IC_NB_Global"))
+      transaction.update("IC_NB_Global", _uuid, { nb_ic_cfg: 1 });
+  });
   expect(await probeUntil(sandbox, "unresponsive")).toMatchObject({ activeController: "ovn-ic-tools" });
   zoneProxies.proxies.sb.resume();
   expect(await probeUntil(sandbox, "working")).toMatchObject({ activeController: "ovn-ic-tools" });

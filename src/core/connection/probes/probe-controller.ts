@@ -99,14 +99,17 @@ class ControllerProbe {
     if (!(await this.#isSbLockHeld(STANDBY_CHALLENGE_LOCKS.request))) return null;
     const state = await sb.run(({ session }) => this.#standbyChallenge.poll(session, sb.limits));
     if (state !== "waiting") return state === "blocked" ? BLOCKED : null;
-    // Only an acknowledgement shows that the frozen instance still waits behind OVN's controller.
+    // Only an acknowledgement shows whether the frozen instance still waits behind OVN's controller.
     const { liveness } = (await this.#observeAcknowledgement()) ?? {};
     if (liveness?.state === "working" && liveness.evidence === "response") return null;
+    const frozen =
+      "an instance that holds or waits for the zone lock is frozen, overloaded or on a dead host";
+    if (liveness?.state !== "not-working") {
+      const hint = "restart that instance, or run ovs-appctl ovsdb-server/reconnect on the SB server";
+      return { liveness: { state: "unknown", text: `may not be working: ${frozen}`, hint }, isPending: true };
+    }
     this.activeController = "ovn-ic-tools";
-    return pendingFault(
-      "unresponsive",
-      "is not responding: an instance that holds or waits for the zone lock is frozen or overloaded",
-    );
+    return pendingFault("unresponsive", `is not responding: ${frozen}`);
   }
 
   #isSbLockHeld(name: string): Promise<boolean> {
