@@ -39,7 +39,7 @@ interface Options extends DeploymentOptions, WriteOptions {
   readonly failOn: FailOnSeverity;
 }
 
-const FIX_ONLY_OPTIONS = ["dryRun", "force", "joinDomains", "commands", "out", "overwrite", "plan"] as const;
+const FIX_ONLY_OPTIONS = ["dryRun", "force", "allow", "commands", "out", "overwrite", "plan"] as const;
 
 export function doctorCommand(): Command {
   const command = new Command("doctor")

@@ -44,6 +44,8 @@ export interface Problem {
   readonly severity?: Severity;
   /** The code of the doctor check that found the problem, if any. */
   readonly code?: string;
+  /** The entry of `ChangeOptions.allow` that waives this error of a plan. Without one, only `force` overrides it. */
+  readonly waiver?: string;
   /** The next things to check or to do, in order. */
   readonly hints?: readonly Hint[];
   /** The commands that fix the problem, in order. */
@@ -51,7 +53,7 @@ export interface Problem {
 }
 
 /** A problem in the JSON output of a command that writes. See `changeProblems` in json-schema/common.json. */
-export interface ProblemJson extends Pick<Problem, "zone" | "text" | "code"> {
+export interface ProblemJson extends Pick<Problem, "zone" | "text" | "code" | "waiver"> {
   /** All hints of the problem, separated by semicolons. */
   readonly hint?: string;
 }
@@ -95,11 +97,12 @@ export function formatHint(hint: Hint): string {
 }
 
 /** Converts a problem for JSON output, in which the hints are one string. */
-export function toProblemJson({ zone, text, code, hints = [] }: Problem): ProblemJson {
+export function toProblemJson({ zone, text, code, waiver, hints = [] }: Problem): ProblemJson {
   return {
     zone,
     text,
     ...(code !== undefined && { code }),
+    ...(waiver !== undefined && { waiver }),
     ...(hints.length > 0 && { hint: hints.map(formatHint).join("; ") }),
   };
 }

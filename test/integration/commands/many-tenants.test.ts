@@ -55,7 +55,7 @@ describe("healthy tenants", { timeout: TIMEOUT_MS }, () => {
     ["route explain 10.1.0.0/24", "more paths (use -v)"],
     ["az safe-to-remove az1", "az1 is still in use"],
     ["attach az1/vpc-t1 ts-t2 --dry-run", "refused because the change joins the routing domains"],
-    ["attach az1/vpc-t1 ts-t2 --dry-run --join-domains", "refused because of"],
+    ["attach az1/vpc-t1 ts-t2 --dry-run --allow join-domains", "refused because of"],
     ["az drain az1 --dry-run", "(and 43 similar)"],
     ["az decommission az1 --dry-run", "Use -v to show all rows"],
   ])("%s fits on a screen", async (command, expected) => {

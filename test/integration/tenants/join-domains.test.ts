@@ -16,12 +16,12 @@ describe("a change between tenants", { timeout: 120_000 }, () => {
     const { stdout, stderr, status } = await run(`${ATTACH} --force --yes`);
     expect(stdout).toContain(`Impact:\n  ${JOIN}\n`);
     expect(stderr).toContain(`refused because the change ${JOIN}\nNothing was written.`);
-    expect(stderr).toContain("--join-domains");
+    expect(stderr).toContain("--allow join-domains");
     expect(status).toBe(1);
   });
 
-  test("--join-domains does not override errors, and the JSON lists both domains", async () => {
-    const { stdout, stderr } = await run(`${ATTACH} --join-domains --dry-run --json`);
+  test("--allow join-domains does not override errors, and the JSON lists both domains", async () => {
+    const { stdout, stderr } = await run(`${ATTACH} --allow join-domains --dry-run --json`);
     const domains = ["ts-t1", "ts-t2"].map((name) => ({ transitSwitches: [name], zones: ["az1", "az2"] }));
     expect(parseJsonOutput(stdout)).toMatchObject({
       status: "refused",
@@ -45,8 +45,8 @@ describe("a change between tenants", { timeout: 120_000 }, () => {
     expect(second.stderr).toContain(`refused because the change ${JOIN}`);
   });
 
-  test("attach --join-domains --force connects the tenants", async () => {
-    const { stdout } = await run(`${ATTACH} --join-domains --force --yes --json --timeout=1`);
+  test("attach --allow join-domains --force connects the tenants", async () => {
+    const { stdout } = await run(`${ATTACH} --allow join-domains --force --yes --json --timeout=1`);
     expect(parseJsonOutput(stdout)).toMatchObject({
       status: "applied",
       domainJoins: [{ text: JOIN }],

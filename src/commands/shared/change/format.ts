@@ -8,6 +8,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import { formatHint, formatHintLines, toProblemJson } from "#core/util/problem";
+import { summarizeNames } from "#core/util/summarize-names";
 import type { TerminalPalette, TextStyle } from "../colours.ts";
 import type { DatabaseDiff } from "../format/plan.ts";
 import { formatDatabaseDiffs, formatDatabaseName, formatImpact, formatPlanSummary } from "../format/plan.ts";
@@ -164,7 +165,7 @@ const VERDICTS = {
  * were not in the plan.
  */
 export function formatVerification(
-  { result, impact, problems }: Verification,
+  { result, impact, problems, peers = [] }: Verification,
   { status, plan }: ChangeResult,
   palette: TerminalPalette,
   verbose = false,
@@ -185,6 +186,7 @@ export function formatVerification(
   return [
     `${style(`${verdict}${problems.length === 0 ? "." : ":"}`)}\n`,
     formatProblemList("  ", "problem", problems, palette, verbose),
+    ...summarizeNames("peer", peers).map((names) => `Not checked: the NB and SB of ${toPrintable(names)}.\n`),
     ...observed.map((line) => `${line}\n`),
     ...(result === "pending" || result === "failed" || result === "rolled-back"
       ? ["Next: ovn-icctl doctor\n"]

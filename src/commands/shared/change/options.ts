@@ -4,6 +4,7 @@ import type { Command } from "commander";
 import { Option } from "commander";
 import type { EndpointOptions } from "../databases/endpoints.ts";
 import { addEndpointOptions } from "../databases/endpoints.ts";
+import { collectNames } from "../names.ts";
 import { parseSeconds } from "../seconds.ts";
 
 export interface QueryOptions extends EndpointOptions {
@@ -16,7 +17,7 @@ export interface WriteOptions extends QueryOptions {
   readonly dryRun?: boolean;
   readonly yes?: boolean;
   readonly force?: boolean;
-  readonly joinDomains?: boolean;
+  readonly allow?: readonly string[];
   readonly verbose?: boolean;
   readonly commands?: boolean;
   readonly out?: string;
@@ -43,8 +44,12 @@ export function addConfirmOptions(command: Command): Command {
 /** Adds the options for reviewing, saving and force-applying a plan. */
 export function addPlanOptions(command: Command): Command {
   return command
+    .option(
+      "--allow <REASON>",
+      "Waive a finding's code, join-domains or unreachable-zone=NAME; repeatable",
+      collectNames,
+    )
     .option("--force", "Apply the changes even if validation fails")
-    .option("--join-domains", "Allow joining routing domains that each span zones")
     .option("--commands", "Show the planned changes as ovn-nbctl commands")
     .option("--out <FILE>", "With --dry-run, save the plan to FILE")
     .option("--overwrite", "With --out, replace an existing file")

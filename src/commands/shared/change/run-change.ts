@@ -50,13 +50,13 @@ export async function runOperation<Result extends ChangeResult>(
   options: RunChangeOptions,
   operation: (options: ChangeOptions) => Promise<Result>,
 ): Promise<{ readonly result: Result; readonly exitStatus: number }> {
-  const { force, joinDomains, dryRun = false, out, overwrite = false, plan: planFile } = options;
+  const { force, allow, dryRun = false, out, overwrite = false, plan: planFile } = options;
   if (out !== undefined && !dryRun) throw new CommandError("--out requires --dry-run");
   if (out !== undefined) checkOverwrite(out, overwrite);
   const expectedDigest = planFile === undefined ? undefined : readPlanDigest(planFile, command);
   const reporter = new TerminalReporter(command, options);
   try {
-    const run = { force, joinDomains, dryRun, expectedDigest, reporter, signal: reporter.abortSignal };
+    const run = { force, allow, dryRun, expectedDigest, reporter, signal: reporter.abortSignal };
     const result = await operation(run).finally(() => reporter.end());
     if (out !== undefined) savePlan(out, command, result);
     await printResult(result, options);

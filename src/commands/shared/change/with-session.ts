@@ -2,13 +2,13 @@ import { OvsdbError } from "ovsdb-client-ts";
 import { hasManyDomains } from "#core/connection/databases/read-domains";
 import type { DomainSelector } from "#core/deployment/state/deployment-scope";
 import type { IcTableSelection } from "#core/operations/pipeline/index";
-import { ChangeSession } from "#core/operations/pipeline/index";
+import { ChangeSession, listWaivedZones } from "#core/operations/pipeline/index";
 import { setUpV8 } from "#platform/v8-tuning";
 import { getConnections } from "../databases/connections.ts";
 import { resolveDeploymentEndpoints } from "../databases/endpoints.ts";
 import { CommandError } from "../index.ts";
 import { showReadProgress } from "../progress.ts";
-import type { QueryOptions } from "./options.ts";
+import type { WriteOptions } from "./options.ts";
 
 /** The part of a deployment that a command needs. */
 export interface SessionPart {
@@ -26,7 +26,7 @@ export interface SessionPart {
  * converted to a `CommandError`.
  */
 export async function withChangeSession<T>(
-  options: QueryOptions,
+  options: WriteOptions,
   work: (session: ChangeSession) => Promise<T>,
   { icTables, domains }: SessionPart = {},
 ): Promise<T> {
@@ -35,6 +35,7 @@ export async function withChangeSession<T>(
   const opening = ChangeSession.open(endpoints, {
     ...getConnections(),
     icTables,
+    waivedZones: listWaivedZones(options.allow),
     domains:
       domains !== undefined && (await hasManyDomains(endpoints, getConnections())) ? domains : undefined,
   });

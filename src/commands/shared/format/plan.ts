@@ -109,7 +109,9 @@ export function formatPlanSummary(
     ...formatImpact(impact, palette, verbose),
     ...formatPathImpacts(paths ?? [], palette, verbose),
     ...(isHarmlessLoss ? ["  no reachable path is lost"] : []),
-    ...unknownZones.map((zone) => `  ${palette.warning(`unknown in ${toPrintable(zone)}`)}`),
+    ...(unknownZones.length > 0
+      ? [`  ${palette.warning(`unknown in ${toPrintable(unknownZones.join(", "))}`)}`]
+      : []),
   ];
   return [
     `Plan: ${count("insert")} to add, ${count("update")} to change, ${count("delete")} to delete.`,

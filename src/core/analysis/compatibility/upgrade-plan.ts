@@ -16,7 +16,7 @@ export interface UpgradeStep {
   /** null for the IC databases. */
   readonly zone: string | null;
   /** The conflicts that start with this step. Those that lose traffic or changes are errors. */
-  readonly problems: readonly Required<Omit<Problem, "code">>[];
+  readonly problems: readonly Required<Omit<Problem, "code" | "waiver">>[];
 }
 
 /** The result of `planUpgrade`. See `upgrade` in json-schema/doctor.json. */

@@ -290,6 +290,11 @@ export class MonitoredDatabase implements DatabaseId {
     return this.#client?.session.lastError?.message ?? null;
   }
 
+  /** Whether a server has sent its schema. The rows can take much longer. */
+  get hasResponded(): boolean {
+    return this.#client?.serverSchema != null;
+  }
+
   get isConfigured(): boolean {
     return this.#client !== null;
   }

@@ -18,6 +18,7 @@ import type { ChangeSession } from "./session.ts";
 import { simulateEdit } from "./simulate-edit.ts";
 import type { ExpectedChange } from "./wait-for-outcome.ts";
 import { waitForOutcome } from "./wait-for-outcome.ts";
+import { isWaived, listWaivedZones, requireKnownWaivers } from "./waivers.ts";
 import { acquireWriterLock } from "./writer-lock.ts";
 
 /** Builds the request from the current rows. Called again whenever the databases have changed. */
@@ -30,12 +31,13 @@ export type BuildRequest = () => ChangeRequest | Promise<ChangeRequest>;
  * @throws ProblemError if no plan can be made
  * @example await applyChange(session, () => ({ edits: [edit] }), { dryRun: true });
  */
-export function applyChange(
+export async function applyChange(
   session: ChangeSession,
   buildRequest: BuildRequest,
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
-  const { timeout = session.timeout, dryRun = false, signal, reporter } = options;
+  const { timeout = session.timeout, dryRun = false, allow = [], signal, reporter } = options;
+  requireKnownWaivers(session.deployment(), allow);
   const probe = new ComponentProbe(session, { timeout, increment: !dryRun, signal });
   // The predictions describe all zones, so they are kept out of the plans that the caller receives.
   const predictions = new WeakMap<EditPlan, ExpectedChange>();
@@ -51,7 +53,7 @@ export function applyChange(
           await session.domains?.addAll();
           request = await buildRequest();
         }
-        const { plan, expected } = await preparePlan(session, request, probe);
+        const { plan, expected } = await preparePlan(session, request, probe, allow);
         predictions.set(plan, expected);
         return plan;
       },
@@ -93,6 +95,7 @@ async function preparePlan(
   session: ChangeSession,
   request: ChangeRequest,
   probe: ComponentProbe,
+  allow: readonly string[],
 ): Promise<{ plan: EditPlan; expected: ExpectedChange }> {
   // Fail if a zone cannot be read. Otherwise the edit would be simulated on an empty database.
   for (const { database, zone } of request.edits)
@@ -117,9 +120,13 @@ async function preparePlan(
     const { database, zone } = step.edit;
     return { database, zone, remote: session.openTarget(step.edit).remote, ...step };
   });
-  const faults = await findRequestFaults(probe, simulated, request);
-  const errors = [...simulated.errors, ...faults.filter(isBlockingFault).map(describeFault)];
+  const lost = listWaivedZones(allow).filter((zone) => deployment.zones.get(zone)?.view === null);
+  const components = simulated.components.filter(({ zone }) => !lost.includes(zone));
+  const faults = await findRequestFaults(probe, { ...simulated, components }, request);
+  const refusals = [...simulated.errors, ...faults.filter(isBlockingFault).map(describeFault)];
+  const errors = refusals.filter((error) => !isWaived(error, allow));
   const warnings = [
+    ...refusals.filter((error) => isWaived(error, allow)),
     ...simulated.warnings,
     ...faults.filter((fault) => !isBlockingFault(fault)).map(describeFault),
   ];
@@ -127,7 +134,13 @@ async function preparePlan(
   const { manualSteps = [] } = request;
   return {
     plan: { steps, domainJoins, impact, paths, unknownZones, errors, warnings, manualSteps, digest },
-    expected: { ...simulated, request: { ...request, detachments }, faults, isWritten: outcome !== null },
+    expected: {
+      ...simulated,
+      components,
+      request: { ...request, detachments },
+      faults,
+      isWritten: outcome !== null,
+    },
   };
 }
 

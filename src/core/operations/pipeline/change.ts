@@ -61,7 +61,7 @@ export interface ChangeRequest {
   readonly edits: readonly DatabaseEdit[];
   /** Whether the edits only change gateway priorities, so that a domain is unaffected unless one of its ports moves. */
   readonly changesOnlyPriorities?: boolean;
-  /** Command-specific reasons to refuse the change. `--force` overrides them. */
+  /** Command-specific reasons to refuse the change. `--force` or their `waiver` overrides them. */
   readonly errors?: readonly Problem[];
   readonly warnings?: readonly Problem[];
   /** Problems that remain after the change and that the operator must correct. They cause exit status 2. */
@@ -71,6 +71,8 @@ export interface ChangeRequest {
    * do not have to be readable.
    */
   readonly retiredZones?: readonly string[];
+  /** Whether the edits can destroy rows of other zones, so that an affected peer counts as unreachable. Default: false. */
+  readonly requiresPeers?: boolean;
   /**
    * Selects the components whose failure is only a warning, because the change is a repair or causes no loss
    * without them. Default: none.

@@ -8,6 +8,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { ProblemError } from "#core/util/problem";
 import type { ChangeOptions, ChangeResult, LockEvent, PreparedPlan, Verification } from "./run-types.ts";
 import { ChangeError, requireValidTimeout } from "./run-types.ts";
+import { formatOverride, JOIN_DOMAINS_WAIVER } from "./waivers.ts";
 import type { WriterLock, WriterLockOptions } from "./writer-lock.ts";
 import { LockLostError, LockUnavailableError } from "./writer-lock.ts";
 
@@ -137,7 +138,7 @@ class ChangeRun<Plan extends PreparedPlan> {
   }
 
   async #attempt(): Promise<ChangeResult<Plan>> {
-    const { force = false, dryRun = false, expectedDigest, signal, reporter } = this.#options;
+    const { force = false, allow = [], dryRun = false, expectedDigest, signal, reporter } = this.#options;
     const needsConfirmation = expectedDigest === undefined && reporter?.confirm !== undefined;
     if (!dryRun && !needsConfirmation) await this.#acquireLock();
     const plan = await this.#driver.prepare();
@@ -148,14 +149,20 @@ class ChangeRun<Plan extends PreparedPlan> {
         "the approved plan does not match the current plan: the databases or the arguments have changed",
       );
     const [join] = plan.domainJoins ?? [];
-    if (join !== undefined && this.#options.joinDomains !== true)
+    const errors = force ? [] : plan.errors;
+    const hints =
+      errors.length === 0
+        ? []
+        : [`correct the errors, or use ${formatOverride(errors)} to apply the changes anyway`];
+    if (join !== undefined && !allow.includes(JOIN_DOMAINS_WAIVER))
       throw new RefusalError(`refused because the change ${join.text}`, {
-        hints: ["check the names, or use --join-domains if these networks should reach each other"],
+        hints: [
+          "check the names, or use --allow join-domains if these networks should reach each other",
+          ...hints,
+        ],
       });
-    if (plan.errors.length > 0 && !force)
-      throw new RefusalError(`refused because of ${formatCountedNoun(plan.errors.length, "error")}`, {
-        hints: ["correct the errors, or use --force to apply the changes anyway"],
-      });
+    if (errors.length > 0)
+      throw new RefusalError(`refused because of ${formatCountedNoun(errors.length, "error")}`, { hints });
     if (dryRun) return this.#toResult(plan.steps.length === 0 ? "unchanged" : "planned", plan);
     if (needsConfirmation && !(await this.#confirm(plan))) {
       // An earlier attempt may have committed some steps before a conflict occurred.

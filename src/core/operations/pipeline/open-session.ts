@@ -14,7 +14,7 @@ export interface SessionOptions {
   readonly icSb: string;
   /**
    * The remotes of each zone's NB and SB, by the zone's `NB_Global.name`. A zone's `tls` replaces the common one.
-   * A change that affects an omitted zone is refused unless it is forced. Default: no zones.
+   * An omitted zone is a peer: changes are validated against its rows in IC-SB. Default: no zones.
    */
   readonly zones?: Readonly<
     Record<string, { readonly nb: string; readonly sb: string; readonly tls?: TlsOptions }>

@@ -1,4 +1,5 @@
 /** Compares the reachability with and without a change. */
+import { getFaultCode } from "#core/analysis/faults/catalog";
 import {
   describeCause,
   describePathSet,
@@ -93,10 +94,10 @@ function describeBrokenPaths(cause: CausePaths): Problem {
   const example = paths.slice(0, 1).map(describePathSet).join();
   const count = `${formatCountedNoun(pathCount, "path")} (${example}${paths.length > 1 ? ", ..." : ""})`;
   const text = `${count} would be broken: ${describeCause(cause)}`;
-  if (!cause.fix?.argv.some((word) => word.startsWith("options:"))) return { zone: null, text };
-  return {
-    zone: null,
-    text,
-    hints: [{ text: `if you use --force, then repair the paths in ${cause.fix.zone}`, argv: cause.fix.argv }],
-  };
+  const code =
+    cause.cause === "shared-network" || cause.cause === "no-path" ? null : getFaultCode(cause.cause);
+  const problem = { zone: null, text, waiver: code ?? "IC0650" };
+  if (!cause.fix?.argv.some((word) => word.startsWith("options:"))) return problem;
+  const hint = { text: `if you proceed, then repair the paths in ${cause.fix.zone}`, argv: cause.fix.argv };
+  return { ...problem, hints: [hint] };
 }

@@ -1,6 +1,6 @@
 import type { DoctorProblem } from "#core/analysis/doctor/index";
 import { findInconsistentZones } from "#core/analysis/doctor/index";
-import { DeploymentState } from "#core/deployment/state/deployment-state";
+import { DeploymentState, isPeer } from "#core/deployment/state/deployment-state";
 import { yieldToIo } from "#core/util/event-loop";
 import type { Problem } from "#core/util/problem";
 import { findAttachmentProblems } from "./attachment-problems.ts";
@@ -139,10 +139,10 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
       // Errors are usually caused by invalid values, but doctor lists invalid values last because it reports
       // them only as warnings.
       ...[...blocking.filter(isWarning), ...blocking.filter((problem) => !isWarning(problem))].map(
-        toChangeProblem,
+        (problem) => ({ ...toChangeProblem(problem), waiver: problem.code }),
       ),
       ...effects.errors,
-      ...unknown.map(createUnreadableZoneError),
+      ...unknown.filter((zone) => request.requiresPeers || !isPeer(zone)).map(createUnreadableZoneError),
     ],
     warnings: [
       ...warnings,

@@ -131,5 +131,16 @@ export function describeFault(fault: Probed): Problem {
     : fault.kind === "gateway"
       ? "the gateway cannot take over a port"
       : "the change would not take effect in this zone";
-  return { ...problem, text: `${problem.text}; ${consequence}` };
+  const text = `${problem.text}; ${consequence}`;
+  return {
+    ...problem,
+    text,
+    ...(isBlockingFault(fault) && !fault.isIcSbFault && { waiver: getFindingCode(fault) }),
+  };
+}
+
+/** Returns the code with which doctor reports a component that is not working. */
+function getFindingCode({ kind, liveness }: Probed): string {
+  const isStopped = liveness.state === "not-working" && liveness.cause === "stopped";
+  return { controller: isStopped ? "IC0215" : "IC0205", northd: "IC0209", gateway: "IC0108" }[kind];
 }

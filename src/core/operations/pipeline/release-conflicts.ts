@@ -42,7 +42,7 @@ export function findReleaseConflicts(
   const isError = (one: Incompatibility) =>
     isHarmful(one) && isOptional?.({ zone: one.zone, kind: "controller" }) !== true;
   return {
-    errors: added.filter(isError).map(toProblem),
+    errors: added.filter(isError).map((one) => ({ ...toProblem(one), waiver: "IC0220" })),
     warnings: added.filter((one) => one.harm !== "none" && !isError(one)).map(toProblem),
   };
 }

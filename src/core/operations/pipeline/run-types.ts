@@ -14,9 +14,9 @@ import type { SimulatedEdit } from "./simulate-edit.ts";
 export interface PreparedPlan<Step = unknown> {
   /** The steps, in the order in which they are committed. */
   readonly steps: readonly Step[];
-  /** Reasons to refuse the change unless it is forced. */
+  /** Reasons to refuse the change unless it is forced. An error that `allow` waives is a warning instead. */
   readonly errors: readonly Problem[];
-  /** Reasons to refuse the change unless `joinDomains` is set. */
+  /** Reasons to refuse the change unless `allow` has `join-domains`. */
   readonly domainJoins?: readonly DomainJoin[];
   /** Identifies everything that a reviewer approves. Equivalent plans have the same digest. */
   readonly digest: string;
@@ -45,7 +45,7 @@ export interface EditPlan extends PreparedPlan<EditStep> {
   readonly impact: readonly Impact[];
   /** The difference in reachability, with losses first. */
   readonly paths: readonly PathImpact[];
-  /** The zones that the change can affect but that could not be read. */
+  /** The zones that the change can affect but that are peers or could not be read. */
   readonly unknownZones: readonly string[];
   readonly warnings: readonly Problem[];
   /** Problems that remain after the change and that the operator must correct. */
@@ -75,6 +75,8 @@ export interface Verification {
   readonly impact: readonly Impact[];
   /** Why the result is not `verified`. */
   readonly problems: readonly Problem[];
+  /** The affected zones that are not configured, which `result` does not cover. Omitted if there are none. */
+  readonly peers?: readonly string[];
 }
 
 /**
@@ -118,8 +120,14 @@ export interface ChangeReporter<Plan extends PreparedPlan = EditPlan> {
 export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
   /** Applies the plan even if it has errors, or if the writer lock cannot be acquired. Default: false. */
   readonly force?: boolean | undefined;
-  /** Allows a plan that joins routing domains that each span zones. `force` does not. Default: false. */
-  readonly joinDomains?: boolean | undefined;
+  /**
+   * The causes of a refusal to waive; see `Problem.waiver`. An unknown reason causes a `ProblemError`. Default: none.
+   *
+   * - a finding's code, such as `IC0408`
+   * - `join-domains`: the plan may join routing domains that each span zones, which `force` does not allow
+   * - `unreachable-zone=NAME`: the plan may affect this zone although it cannot be read
+   */
+  readonly allow?: readonly string[] | undefined;
   /** Returns the plan without writing. Default: false. */
   readonly dryRun?: boolean | undefined;
   /**

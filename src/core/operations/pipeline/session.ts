@@ -23,6 +23,8 @@ import { ProblemError } from "#core/util/problem";
 
 /** How long a database can take to catch up. The writer lock is held meanwhile, so other changes wait too. */
 const MAX_CATCH_UP_MS = 10_000;
+/** How long a waived zone can take to respond, after all other databases have been read. */
+const WAIVED_ZONE_GRACE_MS = 1000;
 
 /** A synchronized replica that an operation reads and writes. */
 export interface OpenDatabase<D extends DatabaseName> extends RowSource<Schemas[D]> {
@@ -39,6 +41,8 @@ interface SessionSettings extends ConnectionLimits {
   readonly icTables?: IcTableSelection | undefined;
   /** If set, only these routing domains are read, until a change needs more. Only for `attach` and `detach`. */
   readonly domains?: DomainSelector | undefined;
+  /** The zones that are read only if they respond promptly. */
+  readonly waivedZones?: readonly string[];
 }
 
 /**
@@ -94,7 +98,7 @@ export class ChangeSession {
     const session = new ChangeSession(endpoints, settings);
     const { pool, timeout } = session;
     try {
-      await Promise.all(session.watcher.follower.databases.map((database) => database.load(pool, timeout)));
+      await session.#load(settings.waivedZones ?? []);
       pool.splitSignal.throwIfAborted();
       // No change can be validated without both IC databases.
       for (const database of ["icNb", "icSb"] as const) {
@@ -109,6 +113,15 @@ export class ChangeSession {
       await session.close();
       throw error;
     }
+  }
+
+  async #load(waivedZones: readonly string[]): Promise<void> {
+    const { pool, timeout } = this;
+    const { databases, zones } = this.watcher.follower;
+    const waived = databases.filter(({ zone }) => waivedZones.includes(zones[zone ?? -1] ?? ""));
+    await Promise.all(databases.filter((one) => !waived.includes(one)).map((one) => one.load(pool, timeout)));
+    await Promise.all(waived.map((one) => one.load(pool, pool.allowForDistance(WAIVED_ZONE_GRACE_MS))));
+    await Promise.all(waived.filter((one) => one.hasResponded).map((one) => one.load(pool, timeout)));
   }
 
   /**

@@ -14,6 +14,7 @@ import type { Problem } from "#core/util/problem";
 import type { PlanStep } from "./change.ts";
 import type { ForwardingDiff, ForwardingEntry, ForwardingState } from "./forwarding-state.ts";
 import { summarizeImpact } from "./impact.ts";
+import { getZoneWaiver } from "./waivers.ts";
 
 /** Returns the names of the transit switches and transit routers that a plan deletes. */
 function listDeletedTransitNames(steps: readonly PlanStep[]): string[] {
@@ -95,13 +96,14 @@ export function findDependencyErrors(
         kind === "policy" ? ["policy", "policies"] : ["static route", "static routes"];
       const count = formatCountedNoun(items.length, singular, plural);
       const text = `${subject} has ${count} (${example}) whose next hop on ${transitSwitch} would become unreachable`;
-      return { zone, text, hints: [`delete or change the ${plural} first`] };
+      return { zone, text, waiver: "IC0620", hints: [`delete or change the ${plural} first`] };
     }
     const rules = `${formatCountedNoun(items.length, "NAT rule")} (${example})`;
     return effect === "added"
       ? {
           zone,
           text: `${subject} would apply ${rules} to traffic between zones on ${transitSwitch}`,
+          waiver: "IC0627",
           hints: [
             "give the router's external port a gateway chassis, and set it as the gateway_port of the NAT rules",
           ],
@@ -109,6 +111,7 @@ export function findDependencyErrors(
       : {
           zone,
           text: `${subject} would stop applying ${rules}`,
+          waiver: "IC0623",
           hints: ["set gateway_port on the NAT rules"],
         };
   });
@@ -133,6 +136,7 @@ export function findDrainedGatewayUses(
       .map(([port, chassis]) => ({
         zone,
         text: `port ${port} would become active on drained gateway ${chassis}`,
+        waiver: "IC0418",
         hints: [`choose another gateway, or run ${shellQuote(["ovn-icctl", "gateway", "undrain", chassis])}`],
       })),
   );
@@ -171,11 +175,13 @@ export function createUnreadableZoneError({ name, dumps }: ZoneState): Problem {
     dump === undefined || isDatabaseDump(dump) || dump.remote === null ? [] : describeUnreachable(dump),
   );
   const text = "the change can affect this zone, but its databases";
+  const waiver = getZoneWaiver(name);
   return unreachable.length > 0
-    ? { zone: name, text: `${text} cannot be read: ${unreachable[0]}` }
+    ? { zone: name, text: `${text} cannot be read: ${unreachable[0]}`, waiver }
     : {
         zone: name,
         text: `${text} are not configured`,
+        waiver,
         hints: ["add the zone's NB and SB to the config file"],
       };
 }

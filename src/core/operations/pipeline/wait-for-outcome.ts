@@ -1,5 +1,6 @@
 // Waits until the live databases and the logical flows show the predicted result of a change.
 
+import { isPeer } from "#core/deployment/state/deployment-state";
 import type { Problem } from "#core/util/problem";
 import type { ChangePlan, ChangeRequest, LocatedComponent } from "./change.ts";
 import { removeLeftoverRoutes } from "./commit-steps.ts";
@@ -68,9 +69,16 @@ export async function waitForOutcome(
   if (rows.result === "reverted") return rows;
   const faults = await omitRecoveredControllers(session, expected.faults, signal);
   const known = faults.map((fault) => describeComponent(fault, fault.liveness));
+  const { zones } = session.deployment();
+  const peers = request.requiresPeers ? [] : unknownZones.filter((zone) => isPeer(zones.get(zone)));
   const finish = (result: Verification["result"], problems: readonly Problem[]) => {
     const unique = new Map(problems.map((problem) => [JSON.stringify(problem), problem]));
-    return { result, impact: rows.impact, problems: [...unique.values()] };
+    return {
+      result,
+      impact: rows.impact,
+      problems: [...unique.values()],
+      ...(peers.length > 0 && { peers }),
+    };
   };
   if (rows.result !== "verified" && rows.result !== "unverified")
     return finish(rows.result, [...known, ...rows.problems]);
@@ -83,7 +91,9 @@ export async function waitForOutcome(
     const later = await waitForRows(session, { ...expected, isWritten: false }, options);
     if (later.result === "failed") return { ...later, problems: [...known, ...later.problems] };
   }
-  const unknown = unknownZones.map((zone) => ({ zone, text: "the zone's databases were not read" }));
+  const unknown = unknownZones
+    .filter((zone) => !peers.includes(zone))
+    .map((zone) => ({ zone, text: "the zone's databases were not read" }));
   const problems = [...known, ...flows.pending, ...rows.problems, ...flows.unverified, ...unknown];
   if (manualSteps.length > 0) return finish("incomplete", [...manualSteps, ...problems]);
   if (flows.pending.length > 0) return finish("pending", problems);

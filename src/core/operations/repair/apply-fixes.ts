@@ -9,7 +9,7 @@ import type { DatabaseEdit } from "#core/model/database-edit";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import type { ChangeOptions, ChangeRequest, ChangeResult, ChangeSession } from "../pipeline/index.ts";
-import { applyChange, planChange } from "../pipeline/index.ts";
+import { applyChange, isWaived, JOIN_DOMAINS_WAIVER, planChange } from "../pipeline/index.ts";
 
 /** Selects the findings to fix. */
 export interface RepairSpec {
@@ -84,18 +84,19 @@ function listEdits(problems: readonly DoctorProblem[]): DatabaseEdit[] {
 async function findRefusals(
   session: ChangeSession,
   problems: readonly DoctorProblem[],
-  { force, joinDomains }: RepairOptions,
+  { force, allow = [] }: RepairOptions,
 ) {
   const validate = async (edits: DatabaseEdit[]): Promise<readonly Problem[]> => {
     try {
       for (const edit of edits) session.openTarget(edit);
-      const { errors, domainJoins } = await planChange(session.snapshot(), { edits });
+      const requiresPeers = edits.some(({ zone }) => zone === null);
+      const { errors, domainJoins } = await planChange(session.snapshot(), { edits, requiresPeers });
       const joins = domainJoins.map(({ text }) => ({
         zone: null,
         text: `the fix ${text}`,
-        hints: ["use --join-domains if these networks should reach each other"],
+        waiver: JOIN_DOMAINS_WAIVER,
       }));
-      return [...(joinDomains ? [] : joins), ...(force ? [] : errors)];
+      return [...joins, ...(force ? [] : errors)].filter((error) => !isWaived(error, allow));
     } catch (error) {
       if (!(error instanceof ProblemError)) throw error;
       return [{ zone: null, text: error.message, hints: error.hints }];
@@ -116,6 +117,10 @@ function describeRefusal([problem, reasons]: [DoctorProblem, readonly Problem[]]
   return reasons.map((reason) => {
     const location = reason.zone === null || reason.zone === problem.zone ? "" : `in ${reason.zone}, `;
     const text = `not fixing ${problem.code} (${problem.text}): ${location}${reason.text}`;
-    return { ...reason, zone: problem.zone, text };
+    const override =
+      reason.waiver === undefined
+        ? []
+        : [{ text: "to fix it anyway, add", argv: ["--allow", reason.waiver] }];
+    return { ...reason, zone: problem.zone, text, hints: [...(reason.hints ?? []), ...override] };
   });
 }

@@ -119,6 +119,7 @@ export async function restoreSnapshot(
         manualSteps,
         scopes: listZoneScopes(live).filter(({ zone }) => isRestored(zone)),
         awaitedControllers: [...restore.snapshot.zones.keys()].filter(isRestored),
+        requiresPeers: true,
         isOptional: () => true,
       };
     };

@@ -198,6 +198,7 @@ export async function decommissionZone(
         ? [...warnings, ...undrained, ...reminders]
         : [{ zone: null, text: `unknown zone "${zone}"`, hints: [hint] }],
       retiredZones: [zone],
+      requiresPeers: true,
       // After the removal, IC-SB no longer shows which zones shared a transit switch with this one.
       scopes: listZoneScopes(deployment).flatMap((other) => listTransitScopes(deployment, other.zone)),
       // A zone that keeps its copies of the rows loses nothing, and must not keep them in the others.
@@ -318,6 +319,7 @@ export async function adoptZone(
       errors: [...controller.errors, ...conflicts],
       warnings: controller.warnings,
       retiredZones: [former],
+      requiresPeers: true,
       scopes: [{ zone: name }],
       isOptional: () => true,
     };
