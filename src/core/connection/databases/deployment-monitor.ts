@@ -272,7 +272,8 @@ export class MonitoredDatabase implements DatabaseId {
     } catch (error) {
       if (!(error instanceof OvsdbError)) throw error;
       this.#wasLoaded = false;
-      if (this.#client.session.connected) this.#client.session.forceReconnect(error.message);
+      const { session } = this.#client;
+      if (session.connected) session.forceReconnect(error.message.replace(`${session.remote}: `, ""));
     }
   }
 
