@@ -11,6 +11,8 @@ const SEGMENT_BYTES = 1460;
 export interface WanLink {
   /** The remote for the client. */
   readonly remote: string;
+  /** The server's remote. A change applies only to new connections. */
+  target: string;
   roundTripMs: number;
   /** The rate limit for each connection and direction. Default: infinite. */
   bytesPerSecond: number;
@@ -67,7 +69,7 @@ export class WideAreaNetwork {
 
   /** Adds a link without latency to `tcp:127.0.0.1:PORT` or `ssl:127.0.0.1:PORT`. */
   async addLink(target: string): Promise<WanLink> {
-    const [scheme, host, port] = target.split(":");
+    const [scheme, host] = target.split(":");
     const options = { noDelay: true, allowHalfOpen: true };
     const listener = createServer(options).listen(0, host);
     this.#listeners.push(listener);
@@ -75,12 +77,13 @@ export class WideAreaNetwork {
     const remote = `${scheme}:${host}:${(listener.address() as AddressInfo).port}`;
     const link: WanLink = {
       remote,
+      target,
       roundTripMs: 0,
       bytesPerSecond: Number.POSITIVE_INFINITY,
       connections: [],
     };
     listener.on("connection", (client) =>
-      this.#relay(link, client, connect({ ...options, host, port: Number(port) })),
+      this.#relay(link, client, connect({ ...options, host, port: Number(link.target.split(":")[2]) })),
     );
     this.links.push(link);
     return link;

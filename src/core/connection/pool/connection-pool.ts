@@ -91,6 +91,8 @@ export class ConnectionPool {
     const options = {
       ...this.#getSessionOptions(endpoint),
       identifiedModels: remotes.length > 1 ? ["standalone"] : [],
+      // A single remote may be a load balancer, whose next connection reaches the leader.
+      leavesFollower: remotes.length === 1,
     };
     const servers = new DatabaseServers(
       database,

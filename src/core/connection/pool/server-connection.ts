@@ -30,6 +30,8 @@ interface ServerConnectionOptions extends Omit<SessionOptions, "remotes" | "data
   readonly timeout: number;
   /** The service models for which the global row of an IC database is read. */
   readonly identifiedModels: readonly string[];
+  /** Whether `refresh` replaces a connection to a cluster member that is not the leader. Default: false. */
+  readonly leavesFollower?: boolean;
 }
 
 /** Splits a comma-separated list of remotes, and removes duplicates. */
@@ -136,7 +138,11 @@ export class ServerConnection {
   async #ping(): Promise<OvsdbClient | null> {
     try {
       await this.#client?.session.request("echo", [], { timeout: this.#options.timeout, wait: true });
-      return this.#client;
+      const isFollower = this.#status?.model === "clustered" && !isLeader(this.#status);
+      if (!isFollower || !this.#options.leavesFollower) return this.#client;
+      // The server replies in order, so no request of another stage is still pending.
+      void this.#client?.close();
+      return null;
     } catch (error) {
       if (this.#client?.session.state === "closed") return null;
       throw error;
