@@ -5,9 +5,11 @@ import type { WriteOptions } from "../shared/change/options.ts";
 import { addWriteOptions } from "../shared/change/options.ts";
 import { runOperation } from "../shared/change/run-change.ts";
 import { withChangeSession } from "../shared/change/with-session.ts";
+import { collectNames } from "../shared/names.ts";
 import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
 
 interface ApplyOptions extends WriteOptions {
+  readonly zone?: readonly string[];
   readonly prune?: boolean;
   readonly adopt?: boolean;
   readonly check?: boolean;
@@ -16,6 +18,7 @@ interface ApplyOptions extends WriteOptions {
 export function applyCommand(): Command {
   const command = new Command("apply")
     .argument("<MANIFEST...>", "Manifests in YAML or JSON, or - for standard input")
+    .option("--zone <ZONES>", "Apply only the part of these zones; repeatable, comma-separated", collectNames)
     .option("--prune", "Delete previously applied objects that are no longer in the manifest")
     .option("--adopt", "Take ownership of existing objects that the manifest lists")
     .option("--check", "Like --dry-run, but print nothing if the databases match the manifest");
@@ -34,6 +37,7 @@ function runApply(manifests: readonly Manifest[], options: ApplyOptions): Promis
     const { result, exitStatus } = await runOperation("apply", runOptions, (run) =>
       applyManifest(session, manifests, {
         ...run,
+        zones: options.zone,
         prune,
         adopt,
         reportUnmanaged: check,

@@ -222,7 +222,7 @@ test("a command exits if it fails while connecting", async () => {
   const args = ["az", "rename", "az2", "rome", "--dry-run", `--az=az1,nb=${nb},sb=${sb}`];
   expect(await runProgram([...OVN_IC_COMMAND, ...args], environment)).toMatchObject({
     status: 1,
-    stderr: expect.stringContaining('unknown zone "az2"'),
+    stderr: expect.stringContaining("zone az2 is a peer"),
   });
 });
 

@@ -12,7 +12,7 @@ import { AddressPool } from "../ipam/address-pool.ts";
 import type { ChangeSession } from "../pipeline/index.ts";
 import { listObsoleteIcObjects, planIcApply } from "./apply-ic.ts";
 import type { DesiredAttachment, ZoneRequest } from "./apply-zone.ts";
-import { listObsoleteAttachments } from "./apply-zone.ts";
+import { listDesiredAttachments, listObsoleteAttachments } from "./apply-zone.ts";
 import { findExistingPort, findRouter, listAttachedPorts } from "./existing-ports.ts";
 import type { Manifest } from "./manifest.ts";
 
@@ -29,6 +29,7 @@ interface RouterAddresses {
  * Gives each new port without `networks` the addresses that `attach` would choose. An existing port keeps its
  * addresses.
  *
+ * @param retained the manifests whose transit switches are not pruned
  * @returns the completed requests, and the edit of `planIcApply` together with the changes of the reservations
  * @throws PreconditionError if a subnet has no free address
  */
@@ -36,18 +37,19 @@ export function allocateAddresses(
   session: ChangeSession,
   manifests: readonly Manifest[],
   requests: readonly ZoneRequest[],
+  retained: readonly Manifest[],
 ): { readonly zones: ZoneRequest[]; readonly icEdit: DatabaseEdit<"icNb"> } {
   const edit = planIcApply(manifests);
   // This transaction is never committed. It shows the switches with the subnets that the manifests give them.
   const planned = session.icNb.replica.transaction();
   edit.fill(planned);
-  const allocator = new AddressAllocator(session, planned, requests);
+  const allocator = new AddressAllocator(session, planned, manifests);
   const zones = requests.map((request) => ({
     ...request,
     attachments: request.attachments.map((attachment) => allocator.complete(request.zone, attachment)),
   }));
   const isPruning = requests.some(({ prune }) => prune);
-  const deleted = new Set(isPruning ? listObsoleteIcObjects(planned, manifests).transit_switches : []);
+  const deleted = new Set(isPruning ? listObsoleteIcObjects(planned, retained).transit_switches : []);
   const released = requests
     .flatMap((request) => listReleasedAddresses(session, request))
     .filter(({ transitSwitch }) => !deleted.has(transitSwitch));
@@ -71,11 +73,13 @@ class AddressAllocator {
   readonly #bySwitch: Map<string, RouterAddresses[]>;
   readonly #byRouter: Map<string, RouterAddresses[]>;
 
-  constructor(session: ChangeSession, planned: IcNbTransaction, requests: readonly ZoneRequest[]) {
+  constructor(session: ChangeSession, planned: IcNbTransaction, manifests: readonly Manifest[]) {
     this.#session = session;
     this.#planned = planned;
-    const declared = requests.flatMap(({ zone, attachments }) =>
-      attachments.map(({ router, transitSwitch, spec }) => ({
+    // This includes the zones that apply their part later.
+    const sections = manifests.flatMap(({ zones = {} }) => Object.entries(zones));
+    const declared = sections.flatMap(([zone, section]) =>
+      listDesiredAttachments(new Map([["", section ?? {}]])).map(({ router, transitSwitch, spec }) => ({
         transitSwitch,
         owner: getReservationOwner({ zone, router }),
         addresses: spec.networks ?? [],

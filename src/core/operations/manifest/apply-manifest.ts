@@ -10,7 +10,7 @@ import type {
   ChangeSession,
   Detachment,
 } from "../pipeline/index.ts";
-import { applyChange } from "../pipeline/index.ts";
+import { applyChange, listZoneScopes } from "../pipeline/index.ts";
 import { findSharedGroupErrors, findUnownedObjects, planAdoption } from "./adoption.ts";
 import { allocateAddresses } from "./allocate-addresses.ts";
 import { planIcPrune } from "./apply-ic.ts";
@@ -28,9 +28,12 @@ import {
   findUnmanagedOptions,
   requireKnownReferences,
 } from "./validate.ts";
+import { omitOtherZones, retainSharedRows } from "./zone-part.ts";
 
 /** The options of `applyManifest`. */
 export interface ApplyManifestOptions extends ChangeOptions {
+  /** Changes only IC-NB and these zones, and prunes nothing that another zone uses. Default: all zones. */
+  readonly zones?: readonly string[] | undefined;
   /** Deletes the objects that the manifest owns but no longer lists. Default: false. */
   readonly prune?: boolean | undefined;
   /** Makes the manifest the owner of the existing objects that it lists and that have no owner. Default: false. */
@@ -75,12 +78,15 @@ export async function applyManifest(
 
 function buildRequest(
   session: ChangeSession,
-  manifests: readonly Manifest[],
+  shared: readonly Manifest[],
   options: ApplyManifestOptions,
 ): ChangeRequest & { readonly hasObsoleteObjects: boolean } {
   const { prune = false, adopt = false, reportUnmanaged = false, reportUnowned = true } = options;
   const deployment = session.deployment();
-  for (const zone of new Set(manifests.flatMap(({ zones = {} }) => Object.keys(zones))))
+  const { zones: selected } = options;
+  const manifests = selected ? shared.map((manifest) => omitOtherZones(manifest, selected)) : shared;
+  const retained = selected ? retainSharedRows(deployment, shared, selected) : shared;
+  for (const zone of selected ?? new Set(manifests.flatMap(({ zones = {} }) => Object.keys(zones))))
     requireReadableZone(session, zone);
   const errors = manifests.map((manifest) => findIcErrors(manifest, deployment));
   const warnings: (Problem | Problem[])[] = [];
@@ -88,7 +94,7 @@ function buildRequest(
   const portAdditions: ZoneRequest[] = [];
   // A zone that a manifest omits may still have keys and rows from an earlier version of the manifest.
   for (const { name: zone, view, rows } of deployment.zones.values()) {
-    if (rows === null) continue;
+    if (rows === null || selected?.includes(zone) === false) continue;
     if (view === null) {
       warnings.push({
         zone,
@@ -110,9 +116,9 @@ function buildRequest(
   // Write the filters first, so that they are in effect before routes are learned through the new ports.
   const requests = [...filterChanges, ...portAdditions];
   const claims = listClaims(deployment, manifests, requests);
-  const { zones, icEdit } = allocateAddresses(session, manifests, requests);
-  const deletions = prune ? [...zones.map(planChassisGroupPrune), planIcPrune(manifests)] : [];
-  const obsolete = prune ? [] : findObsoleteObjects(session, manifests, zones);
+  const { zones, icEdit } = allocateAddresses(session, shared, requests, retained);
+  const deletions = prune ? [...zones.map(planChassisGroupPrune), planIcPrune(retained)] : [];
+  const obsolete = prune ? [] : findObsoleteObjects(session, retained, zones);
   const adoption = adopt ? planAdoption(deployment, claims, zones) : null;
   warnings.push(adoption?.warnings ?? (reportUnowned ? findUnownedObjects(claims) : []));
   if (prune && reportUnowned) warnings.push(findUnusedNames(session, manifests, zones));
@@ -175,5 +181,7 @@ function requireReadableZone(session: ChangeSession, zone: string): void {
   const isKnown = names.includes(zone) || session.endpoints.zones.some(({ name }) => name === zone);
   if (!isKnown && findClosestMatch(zone, names) !== undefined)
     throw createUnknownNameError("zone", zone, names);
-  for (const database of ["nb", "sb"] as const) session.openZone(database, zone);
+  const readable = listZoneScopes(session.deployment()).map((scope) => scope.zone);
+  const argv = ["--zone", readable.join(",") || "ZONE"];
+  session.requireZone(["nb", "sb"], zone, { text: "to apply only the part of other zones, use", argv });
 }

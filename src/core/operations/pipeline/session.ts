@@ -14,11 +14,12 @@ import { identifyControllers } from "#core/connection/probes/identify-controller
 import type { DeploymentEndpoints, ZoneEndpoints } from "#core/deployment/endpoints";
 import { createUnconfiguredZoneError } from "#core/deployment/endpoints";
 import type { DomainSelector } from "#core/deployment/state/deployment-scope";
-import { DeploymentState } from "#core/deployment/state/deployment-state";
+import { DeploymentState, isPeer } from "#core/deployment/state/deployment-state";
 import type { TableSelection } from "#core/deployment/state/table-selection";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
+import type { Hint } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 
 /** How long a database can take to catch up. The writer lock is held meanwhile, so other changes wait too. */
@@ -204,7 +205,20 @@ export class ChangeSession {
     // A zone that is configured through environment variables has no name until its NB has been read.
     const local = this.endpoints.zones.findIndex(({ name }) => name === null);
     if (local >= 0) this.#open("nb", local);
-    throw createUnconfiguredZoneError(zone, this.endpoints.zones);
+    if (!isPeer(deployment.zones.get(zone))) throw createUnconfiguredZoneError(zone, this.endpoints.zones);
+    const hints = ["run the command in that zone, or add the zone to the config file"];
+    throw new ProblemError(`zone ${zone} is a peer: its NB and SB are not configured`, { hints });
+  }
+
+  /** @internal @throws ProblemError as `openZone` does, with a hint for proceeding without a registered zone */
+  requireZone(databases: readonly ("nb" | "sb")[], zone: string, hint: Hint): void {
+    try {
+      for (const database of databases) this.openZone(database, zone);
+    } catch (error) {
+      const state = this.deployment().zones.get(zone);
+      if (!(error instanceof ProblemError) || state?.row === undefined) throw error;
+      throw new ProblemError(error.message, { hints: [...error.hints, hint] });
+    }
   }
 
   /**

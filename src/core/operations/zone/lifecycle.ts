@@ -13,7 +13,7 @@ import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { ChangeOptions, ChangeRequest, ChangeResult, ChangeSession } from "../pipeline/index.ts";
-import { applyChange, listTransitScopes, listZoneScopes } from "../pipeline/index.ts";
+import { applyChange, getZoneWaiver, listTransitScopes, listZoneScopes } from "../pipeline/index.ts";
 import { createControllerCheck, isZoneDown } from "./controller-check.ts";
 import {
   describeDependents,
@@ -22,6 +22,7 @@ import {
   findZoneDependents,
   listBackendRenameCommands,
 } from "./dependents.ts";
+import { isControllerResponding, planRouteWithdrawal } from "./lost-zone.ts";
 import {
   adoptZoneRow,
   deleteZoneRows,
@@ -39,10 +40,11 @@ const KUBE_OVN_HINT =
 
 /**
  * Withdraws a zone's routes and waits until those routes have been removed from all other zones, like
- * `ovn-icctl az drain`.
+ * `ovn-icctl az drain`. If the zone cannot be read and `options.allow` has `unreachable-zone=ZONE`, deletes its routes
+ * from IC-SB instead. Its controller advertises them again when it returns.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
- * @throws ProblemError if the zone's NB is not configured or cannot be read
+ * @throws ProblemError if the zone's NB is not configured or cannot be read, and the zone is not waived
  * @example const { verification } = await drainZone(session, "az2");
  */
 export async function drainZone(
@@ -50,20 +52,19 @@ export async function drainZone(
   zone: string,
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
+  const state = session.deployment().zones.get(zone);
+  if (state?.row !== undefined && state.view === null) {
+    const waiver = getZoneWaiver(zone);
+    if (options.allow?.includes(waiver)) return drainLostZone(session, zone, options);
+    session.requireZone(["nb"], zone, { text: "if the site is lost, add", argv: ["--allow", waiver] });
+  }
   const edit: DatabaseEdit<"nb"> = { database: "nb", zone, fill: (txn) => setZoneDrained(txn) };
   const buildRequest = (): ChangeRequest => {
     const routers = [...session.openZone("nb", zone).table("Logical_Router")];
     const isKubeOvn = routers.some(({ name }) => name === KUBE_OVN_ROUTER);
     const hint = isKubeOvn ? KUBE_OVN_HINT : "stop the client that sets the option, and drain the zone again";
     const isReverted = (deployment: DeploymentState) => isDrainReverted(getZoneOptions(deployment, zone));
-    const remaining = [
-      ...describeNexthopDependents(session.deployment(), zone),
-      ...describeLayer2Dependents(session.deployment(), zone),
-    ];
-    const warnings: Problem[] = remaining.map((reason) => ({
-      zone: null,
-      text: `a drain does not move all traffic: ${reason}`,
-    }));
+    const warnings = findUnmovedTraffic(session.deployment(), zone);
     if (isKubeOvn)
       warnings.push({
         zone,
@@ -89,6 +90,34 @@ export async function drainZone(
     };
   };
   return applyChange(session, buildRequest, options);
+}
+
+async function drainLostZone(
+  session: ChangeSession,
+  zone: string,
+  options: ChangeOptions,
+): Promise<ChangeResult> {
+  // The probe waits for a silent controller, so it runs before the writer lock is acquired.
+  const isResponding = await isControllerResponding(session, zone, options);
+  const buildRequest = (): ChangeRequest => {
+    const deployment = session.deployment();
+    const { warnings = [], ...request } = planRouteWithdrawal(deployment, zone, isResponding);
+    return {
+      ...request,
+      warnings: [...warnings, ...findUnmovedTraffic(deployment, zone)],
+      scopes: listTransitScopes(deployment, zone),
+      findPendingReason: (live) => describeRemainingRoutes(live, zone),
+    };
+  };
+  return applyChange(session, buildRequest, options);
+}
+
+function findUnmovedTraffic(deployment: DeploymentState, zone: string): Problem[] {
+  const reasons = [
+    ...describeNexthopDependents(deployment, zone),
+    ...describeLayer2Dependents(deployment, zone),
+  ];
+  return reasons.map((reason) => ({ zone: null, text: `a drain does not move all traffic: ${reason}` }));
 }
 
 /**
@@ -145,7 +174,7 @@ function buildReservationMove(zone: string, next: string | null): DatabaseEdit<"
  * Deletes a zone's rows from IC-SB and releases the zone's addresses, like `ovn-icctl az decommission`.
  * Then waits until the zone's routes have been removed from all other zones. The plan has errors if the
  * zone is in use or its controller may be running. The routes of a zone whose databases are both down cause only a
- * warning, because such a zone cannot be drained.
+ * warning.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
  * @example const { plan } = await decommissionZone(session, "az2", { dryRun: true });
