@@ -10,13 +10,7 @@ import {
   runOvnIc,
   runProgram,
 } from "#test/harness/programs/ic-daemon";
-import {
-  attachToSwitch,
-  listLearnedRoutes,
-  selectRows,
-  startTwoZones,
-  syncOnce,
-} from "#test/harness/zones/zones";
+import { listLearnedRoutes, selectRows, startTwoZones, syncOnce } from "#test/harness/zones/zones";
 
 async function startDeployment() {
   const zones = await startTwoZones();
@@ -61,11 +55,11 @@ test("changes beside a peer need no override, and are validated against the peer
   expect(parseJsonOutput(attached.stdout)).toMatchObject({ verification: { peers: ["az2"] } });
 
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
-  await nbctl("az1", "lr-add", "lr2");
-  await settled();
-  await attachToSwitch(sandbox, "az2", 2, "ts2");
-  await settled();
-  expect(await run("attach lr2 ts2")).toMatchObject({ status: 0 });
+  for (const zone of ["az1", "az2"]) {
+    await nbctl(zone, "lr-add", "lr2");
+    await settled();
+    expect(await runIn(zone, "attach lr2 ts2 --yes")).toMatchObject({ status: 0 });
+  }
   expect(await run("attach lr2 ts1")).toMatchObject(refusal("--allow join-domains"));
 });
 

@@ -291,9 +291,9 @@ export class MonitoredDatabase implements DatabaseId {
     return this.#client?.session.lastError?.message ?? null;
   }
 
-  /** Whether a server has sent its schema. The rows can take much longer. */
+  /** Whether a server has completed the handshake. The rows can take much longer. */
   get hasResponded(): boolean {
-    return this.#client?.serverSchema != null;
+    return this.#client?.session.connected === true;
   }
 
   get isConfigured(): boolean {
