@@ -9,7 +9,7 @@ import type { Severity } from "#core/util/severity";
 import { SEVERITIES } from "#core/util/severity";
 import { formatNameList } from "#core/util/summarize-names";
 import type { TerminalPalette, TextStyle } from "../shared/colours.ts";
-import { describePathCounts } from "../shared/format/coverage.ts";
+import { describePathCounts, describePeers } from "../shared/format/coverage.ts";
 import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
 import type { SelectionOptions } from "../shared/format/selection.ts";
 import { describeSelection } from "../shared/format/selection.ts";
@@ -54,7 +54,7 @@ export function formatDiagnosis(
     },
   });
   const paragraphs = [
-    [formatHeadline(diagnosis, palette), ...describeSelection(selection)]
+    [formatHeadline(diagnosis, palette), ...describeSelection(selection), ...describePeers(diagnosis.peers)]
       .map((line) => palette.wrap(line))
       .join("\n"),
     ...sections.map((lines) => lines.join("\n")),

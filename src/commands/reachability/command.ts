@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import { analyzeReachability, summarizeReachability } from "#core/analysis/reachability/index";
-import { listUnavailableDatabases } from "#core/deployment/state/deployment-state";
+import { listPeerZones, listUnavailableDatabases } from "#core/deployment/state/deployment-state";
 import { selectPalette } from "../shared/colours.ts";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addDeploymentOptions, readDeployment } from "../shared/databases/read-deployment.ts";
@@ -36,7 +36,7 @@ async function runReachability(options: ReachabilityOptions): Promise<number> {
   const { broken, "partly-broken": partlyBroken, unknown } = summary.counts;
   const isIncomplete = unknown > 0 || unreadZones.length + unavailable.length > 0;
   const verdict = broken + partlyBroken > 0 ? "broken" : isIncomplete ? "unknown" : "healthy";
-  const report: ReachabilityReport = { verdict, ...summary, unavailable };
+  const report: ReachabilityReport = { verdict, ...summary, unavailable, peers: listPeerZones(deployment) };
   if (options.json === true) printJson("reachability", report);
   else print(formatReachability(report, options, await selectPalette(process.stdout, process.env)));
   const status = { broken: EXIT_STATUS.findings, unknown: EXIT_STATUS.unknown, healthy: EXIT_STATUS.ok };

@@ -12,6 +12,7 @@ import { groupByKeys } from "#core/util/group-by";
 import { toPrintable } from "#core/util/printable";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { TerminalPalette } from "../shared/colours.ts";
+import { describePeers, nameVerdict } from "../shared/format/coverage.ts";
 import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
 import type { PathListOptions } from "../shared/format/paths.ts";
 import { formatPathLines, truncateCauses } from "../shared/format/paths.ts";
@@ -24,6 +25,7 @@ import { formatTextTable } from "../shared/format/table.ts";
 export interface ReachabilityReport extends ReachabilitySummary {
   readonly verdict: "healthy" | "broken" | "unknown";
   readonly unavailable: readonly UnavailableDatabase[];
+  readonly peers: readonly string[];
 }
 
 /** The verdicts in the order of the columns. */
@@ -42,12 +44,13 @@ export function formatReachability(
   );
   const notes = [
     ...(relevant.length < causes.length ? ["Use -v to see why paths are blocked or not connected."] : []),
-    ...(verdict !== "broken" && counts.reachable > 0 ? [UNDERLAY_NOTE] : []),
+    ...(verdict !== "broken" && counts.reachable + counts.peer > 0 ? [UNDERLAY_NOTE] : []),
   ];
   return [
     [
       palette.wrap(style(formatHeadline(report))),
       ...describeSelection(options),
+      ...describePeers(report.peers),
       ...formatUnreadDatabases(report, palette),
     ],
     zonePairs.length === 0 ? [] : [formatZoneTable(report, palette).trimEnd()],
@@ -61,7 +64,7 @@ export function formatReachability(
 function formatHeadline({ verdict, counts }: ReachabilityReport): string {
   const total = sumCounts(counts, COLUMNS);
   const details = COLUMNS.filter((one) => counts[one] > 0)
-    .map((one) => `${counts[one]} ${formatVerdict(one)}`)
+    .map((one) => `${counts[one]} ${nameVerdict(one)}`)
     .join(", ");
   if (verdict === "broken") {
     const broken = sumCounts(counts, ["broken", "partly-broken"]);
@@ -85,7 +88,9 @@ function formatUnreadDatabases({ unavailable }: ReachabilityReport, palette: Ter
 
 /** Has one row for each source zone, because a row or a cell for each pair is unreadable with many zones. */
 function formatZoneTable({ counts, zonePairs }: ReachabilityReport, palette: TerminalPalette): string {
-  const columns = COLUMNS.filter((verdict) => verdict === "reachable" || counts[verdict] > 0);
+  const columns = COLUMNS.filter(
+    (verdict) => (verdict === "reachable" && counts.peer === 0) || counts[verdict] > 0,
+  );
   const rows = [...groupByKeys(zonePairs, ({ from }) => [from])].map(([zone, pairs]) => [
     zone,
     ...columns.map((verdict) => String(pairs.reduce((sum, pair) => sum + pair.counts[verdict], 0))),
@@ -97,7 +102,15 @@ function formatZoneTable({ counts, zonePairs }: ReachabilityReport, palette: Ter
 
 /** Lists the destination zones by their worst verdict. Paths that are stopped by intent count only if all are. */
 function describeDestinations(pairs: readonly ZonePairPaths[]): string {
-  const order = ["broken", "partly-broken", "unknown", "reachable", "blocked", "not-connected"] as const;
+  const order = [
+    "broken",
+    "partly-broken",
+    "unknown",
+    "reachable",
+    "peer",
+    "blocked",
+    "not-connected",
+  ] as const;
   const byVerdict = groupByKeys(pairs, ({ counts }) => [order.find((verdict) => counts[verdict] > 0)]);
   return order
     .flatMap((verdict) => {

@@ -2,6 +2,7 @@ import { Command, InvalidArgumentError } from "commander";
 import type { RouteExplanation, RouterSelector } from "#core/analysis/explain/index";
 import { explainRoute, requireRouterSelector } from "#core/analysis/explain/index";
 import { createNameAnnotator } from "#core/deployment/neutron-names";
+import { listPeerZones } from "#core/deployment/state/deployment-state";
 import { parsePrefix } from "#core/net/prefix";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
@@ -11,6 +12,7 @@ import type { PrefixDeploymentState } from "../shared/databases/read-prefix.ts";
 import { readDeploymentForPrefix } from "../shared/databases/read-prefix.ts";
 import { addScopeOptions } from "../shared/databases/scope-options.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
+import { describePeers } from "../shared/format/coverage.ts";
 import { CommandError } from "../shared/index.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
@@ -90,6 +92,7 @@ async function runRouteExplain(text: string, options: ExplainOptions): Promise<n
         options,
       ),
     );
+    for (const line of describePeers(listPeerZones(deployment))) print(`\n${palette.wrap(line)}\n`);
   }
   const isWrong = found.verdict === "rejected" || found.verdict === "not-found";
   const hasFindings =

@@ -11,7 +11,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
 import type { TerminalPalette, TextStyle } from "../shared/colours.ts";
-import { describePathCounts, describeUntested } from "../shared/format/coverage.ts";
+import { describePathCounts, describePeers, describeUntested } from "../shared/format/coverage.ts";
 import { DRAIN_STATE_TEXTS } from "../shared/format/gateways.ts";
 import type { SelectionOptions } from "../shared/format/selection.ts";
 import { formatFollowUp, hasSelection } from "../shared/format/selection.ts";
@@ -64,6 +64,7 @@ export function formatStatus(
     ...(unreachable.length === 0 ? [`${icLabel}: ${toPrintable(ic.text)}.`] : []),
     ...describeIcServers(ic),
     ...(unreachable.length === 0 ? [describePathCounts(paths, selection)] : []),
+    ...describePeers(zones.flatMap(({ zone, mode }) => (mode === "peer" ? zone : []))),
     ...(untested === null ? [] : [untested]),
     ...(advice === 0 ? [] : [`Advice: ${formatCountedNoun(advice, "warning")}; see ${doctor}.`]),
     ...(muted === 0 ? [] : [`${formatCountedNoun(muted, "finding")} muted; see ${doctor}.`]),
@@ -83,8 +84,8 @@ function formatState(state: HealthState): string {
   return state === "failed" ? "FAILED" : state;
 }
 
-function getStateStyles({ healthy, failed, warning }: TerminalPalette): Map<string, TextStyle> {
-  const styles = { healthy, failed, degraded: warning, unknown: warning };
+function getStateStyles({ healthy, failed, warning, dim }: TerminalPalette): Map<string, TextStyle> {
+  const styles = { healthy, failed, degraded: warning, unknown: warning, peer: dim };
   return new Map(HEALTH_STATES.map((state) => [formatState(state), styles[state]]));
 }
 

@@ -78,6 +78,7 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
   const hasFindings =
     (found.verdict !== "reachable" &&
       found.verdict !== "external" &&
+      found.verdict !== "peer" &&
       meetsFailThreshold("error", options.failOn)) ||
     (found.failedComponents.length > 0 && meetsFailThreshold("warning", options.failOn));
   const status = hasFindings ? EXIT_STATUS.findings : isPartial ? EXIT_STATUS.unknown : EXIT_STATUS.ok;

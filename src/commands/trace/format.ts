@@ -49,6 +49,7 @@ export function formatTrace(
     ambiguous: palette.warning,
     unknown: palette.warning,
     external: palette.heading,
+    peer: palette.healthy,
   }[found.verdict];
   const styles = new Map([
     [DROPPED, palette.failed],
@@ -116,7 +117,8 @@ function formatHeadline(
     formatEndpointName(source, forward.source),
     formatEndpointName(target, forward.destination),
   ];
-  const broken = forward.verdict === "reachable" ? back : forward;
+  const isSent = forward.verdict === "reachable" || forward.verdict === "peer";
+  const broken = isSent ? back : forward;
   const [reason] = broken.paths
     .filter((path) => path.verdict !== "external" || broken.verdict === "external")
     .flatMap(({ obstacles }) => findDecisiveObstacle(obstacles) ?? []);
@@ -129,7 +131,8 @@ function formatHeadline(
     case "reachable":
       return `${subject}, and the reply returns.`;
     case "unreachable":
-      return forward.verdict === "reachable"
+      if (forward.verdict === "peer") return `${subject}: the reply does not return${because}.`;
+      return isSent
         ? `${subject}, but the reply does not return${because}.`
         : `${from} cannot reach ${to}${because}.`;
     case "ambiguous":
@@ -138,6 +141,8 @@ function formatHeadline(
         : `${subject}: packets are dropped on some paths${because}.`;
     case "unknown":
       return `${subject}: result unknown${because}.`;
+    case "peer":
+      return `${subject}: the local part works in both directions. The part in the peer was not checked.`;
     case "external":
       return `${subject}: external destination${because}. The reply is not traced.`;
   }

@@ -47,6 +47,7 @@ export type FaultKind =
   | "remote-port-missing"
   | "northd-not-working"
   | "gateway-not-working"
+  | "not-advertised"
   | "zone-unavailable"
   | "leaves-ovn"
   | "duplicate-address"

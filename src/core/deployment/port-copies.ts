@@ -149,23 +149,30 @@ function readIcLocation({ icSb, icSbIndexes }: ZoneView, name: string): PortLoca
   return { gateway: binding.gateway, tunnelAddresses, mac: hostKeys([binding.address]).find(isMacKey) ?? "" };
 }
 
-/** Checks that two zones have the same tunnel keys for a port. The zone that differs from IC-SB has the fault. */
-export function findTunnelKeyFault(sender: FaultZone, owner: FaultZone, name: string): Fault | null {
+/**
+ * Checks that two zones have the same tunnel keys for a port. The zone that differs from IC-SB has the fault.
+ *
+ * @param owner null if the other zone was not read; it is then taken to use the keys in IC-SB
+ */
+export function findTunnelKeyFault(sender: FaultZone, owner: FaultZone | null, name: string): Fault | null {
   const getKeys = ({ view }: FaultZone) => getTunnelKeys(view, view.sbIndexes.portByName.get(name));
-  const [local, remote] = [getKeys(sender), getKeys(owner)];
-  const isSameDatapath = local.datapathKey === remote.datapathKey;
-  if (isSameDatapath && local.portKey === remote.portKey) return null;
   const binding = sender.view.icSbIndexes.portByName.get(name);
   const [datapath] = sender.view.icSbIndexes.datapathBySwitch.find(binding?.transit_switch ?? "");
+  const local = getKeys(sender);
+  const published =
+    binding && datapath ? { datapathKey: datapath.tunnel_key, portKey: binding.tunnel_key } : local;
+  const remote = owner === null ? published : getKeys(owner);
+  const isSameDatapath = local.datapathKey === remote.datapathKey;
+  if (isSameDatapath && local.portKey === remote.portKey) return null;
   const [assigned, used] = isSameDatapath ? [binding, local.portKey] : [datapath, local.datapathKey];
-  const zone = Number(assigned?.tunnel_key) === used ? owner.name : sender.name;
+  const zone = owner !== null && Number(assigned?.tunnel_key) === used ? owner.name : sender.name;
   const row: RowRef =
     isSameDatapath || datapath === undefined
       ? getPortRef(sender.view, name)
       : { database: "icSb", table: "Datapath_Binding", uuid: datapath._uuid, name: datapath.transit_switch };
   const text =
     `tunnel key mismatch for port ${name}: zone ${sender.name} uses datapath ${local.datapathKey}, port ${local.portKey}; ` +
-    `zone ${owner.name} uses datapath ${remote.datapathKey}, port ${remote.portKey}`;
+    `${owner === null ? "IC-SB has" : `zone ${owner.name} uses`} datapath ${remote.datapathKey}, port ${remote.portKey}`;
   return {
     cause: "tunnel-key-mismatch",
     zone,

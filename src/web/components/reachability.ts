@@ -16,6 +16,7 @@ const VERDICTS: readonly PathVerdict[] = [
   "partly-broken",
   "unknown",
   "reachable",
+  "peer",
   "blocked",
   "not-connected",
 ];
@@ -25,6 +26,7 @@ const VERDICT_STYLES: Readonly<Record<PathVerdict, readonly [icon: IconName, cla
   "partly-broken": ["warning", "broken"],
   unknown: ["unknown", "unknown"],
   reachable: ["ok", "reachable"],
+  peer: ["unknown", "reachable"],
   blocked: ["off", "blocked"],
   "not-connected": ["off", "blocked"],
 };

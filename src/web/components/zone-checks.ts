@@ -6,6 +6,7 @@ import { renderCommand } from "./command.ts";
 /** The icon of each health state. */
 export const HEALTH_ICONS = {
   healthy: "ok",
+  peer: "unknown",
   degraded: "warning",
   failed: "failed",
   unknown: "unknown",

@@ -43,7 +43,7 @@ export function createLinkStatusLookup(
     const verdicts = new Set(own.map(({ verdict }) => verdict));
     if (verdicts.has("broken") || verdicts.has("partly-broken")) return "broken";
     if (verdicts.has("unknown") || index.zones.get(port.zone)?.loaded !== true) return "unknown";
-    return verdicts.size === 0 || verdicts.has("reachable") ? "default" : "blocked";
+    return verdicts.size === 0 || verdicts.has("reachable") || verdicts.has("peer") ? "default" : "blocked";
   };
   return (attached) => {
     const [toRouter, toTransit] = [receiving.has(attached.port.name), sending.has(attached.port.name)];

@@ -23,7 +23,7 @@ function createGroups(verdict: "broken" | "blocked"): PathGroup[] {
 }
 
 function format(verdict: "healthy" | "broken", groups: readonly PathGroup[], verbose = false): string {
-  const report = { verdict, ...summarizeReachability({ groups }), unavailable: [] };
+  const report = { verdict, ...summarizeReachability({ groups }), unavailable: [], peers: [] };
   return formatReachability(report, { verbose }, PLAIN_PALETTE);
 }
 

@@ -2,8 +2,11 @@
 
 import type { PathCounts } from "#core/analysis/reachability/index";
 import { PATH_VERDICTS } from "#core/analysis/reachability/index";
+import type { PathVerdict } from "#core/analysis/reachability/paths";
 import type { ZoneStatus } from "#core/analysis/status/status";
 import type { ActiveController, ComponentLiveness } from "#core/deployment/liveness/liveness";
+import { toPrintable } from "#core/util/printable";
+import { summarizeNames } from "#core/util/summarize-names";
 import type { SelectionOptions } from "./selection.ts";
 import { formatFollowUp } from "./selection.ts";
 
@@ -15,7 +18,7 @@ import { formatFollowUp } from "./selection.ts";
 export function describePathCounts(counts: PathCounts | null, selection: SelectionOptions = {}): string {
   if (counts === null) return "Paths between zones: unknown.";
   const parts = PATH_VERDICTS.filter((verdict) => counts[verdict] > 0).map(
-    (verdict) => `${counts[verdict]} ${verdict.replace("-", " ")}`,
+    (verdict) => `${counts[verdict]} ${nameVerdict(verdict)}`,
   );
   const needsAttention = counts.broken + counts["partly-broken"] + counts.unknown > 0;
   return `Paths between zones: ${parts.join(", ") || "none"}${needsAttention ? `; see ${formatFollowUp(["reachability"], selection)}` : ""}.`;
@@ -36,6 +39,18 @@ export function describeUntested(zones: readonly Pick<ZoneStatus, "liveness">[])
   if (gateways.some((gateway) => isPassive(gateway) || gateway.state === "unknown")) names.push("gateways");
   if (names.length === 0) return null;
   return `Not tested: ${names.join(", ")}; ${canProbe ? "run ovn-icctl status --probe" : "see ovn-icctl status -v"}.`;
+}
+
+/** Returns the phrase that follows a number of paths. */
+export function nameVerdict(verdict: PathVerdict): string {
+  return verdict === "peer" ? "working up to a peer" : verdict.replace("-", " ");
+}
+
+/** Returns the sentence about the part of the deployment that a command did not see, if there is one. */
+export function describePeers(peers: readonly string[]): string[] {
+  return summarizeNames("peer", peers).map((names) =>
+    toPrintable(`Not checked: the NB and SB of ${names}; only IC-SB was used.`),
+  );
 }
 
 /** Returns the name of a zone's active controller. */

@@ -71,7 +71,8 @@ function describeOutcome(what: string, found: RouteExplanation): string {
     case "advertised": {
       const advertisers = formatTruncatedNames([...new Set(found.paths.map(formatRouterName))]);
       const backups = describeBackups(found);
-      return `${what} is advertised by ${advertisers}${backups === "" ? ", but there is no other router to learn it" : ""}.${backups}`;
+      const isAlone = backups === "" && found.paths.every(({ learnResults }) => learnResults.length === 0);
+      return `${what} is advertised by ${advertisers}${isAlone ? ", but there is no other router to learn it" : ""}.${backups}`;
     }
     case "not-found":
       return routers.length === 0

@@ -2,7 +2,11 @@
 import { NEWEST_KNOWN_RELEASE } from "#core/deployment/release-table";
 import { detectSchemaRelease, getRelease, supportsOption } from "#core/deployment/releases";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
-import { listUnavailableDatabases, withMemoization } from "#core/deployment/state/deployment-state";
+import {
+  listPeerZones,
+  listUnavailableDatabases,
+  withMemoization,
+} from "#core/deployment/state/deployment-state";
 import { compareNatural } from "#core/util/natural-order";
 import type { Problem } from "#core/util/problem";
 import { listIgnoredOptions, omitIgnoredOptions } from "../explain/index.ts";
@@ -92,9 +96,10 @@ function applyStep(mix: ReleaseMix, zone: string | null, target: string): Releas
 }
 
 function listUnknowns(deployment: DeploymentState, { zones }: ReleaseMix, target: string): string[] {
-  const unread = listUnavailableDatabases(deployment).map(
-    ({ zone }) => `the ${zone === null ? "IC databases" : `databases of zone ${zone}`} were not read`,
-  );
+  const unread = [
+    ...listUnavailableDatabases(deployment),
+    ...listPeerZones(deployment).map((zone) => ({ zone })),
+  ].map(({ zone }) => `the ${zone === null ? "IC databases" : `databases of zone ${zone}`} were not read`);
   const undetected = [...zones]
     .filter(([name, { has }]) => deployment.zones.get(name)?.view && has("transit-routers") === null)
     .map(([name]) => `the controller of zone ${name} or its release is unknown`);

@@ -1,7 +1,13 @@
 import type { UnreachableDatabase } from "#core/deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { LoadedZone, ZoneState } from "#core/deployment/state/deployment-state";
-import { DeploymentState, isLoaded, withMemoization } from "#core/deployment/state/deployment-state";
+import {
+  DeploymentState,
+  isLoaded,
+  isPeer,
+  listPeerZones,
+  withMemoization,
+} from "#core/deployment/state/deployment-state";
 import { groupByKeys } from "#core/util/group-by";
 import { SEVERITIES } from "#core/util/severity";
 import { omitIgnoredOptions } from "../explain/index.ts";
@@ -52,6 +58,8 @@ export interface DoctorReport {
   readonly problems: readonly DoctorProblem[];
   readonly checks: readonly CheckCode[];
   readonly skipped: readonly SkippedChecks[];
+  /** The zones that are not configured. Only their rows in IC-SB were checked. */
+  readonly peers: readonly string[];
   /**
    * The number of paths between zones with each verdict. Null if the check `broken-path` did not run, or if it found no
    * path and an attached zone was not read.
@@ -144,6 +152,7 @@ export function inspectDeployment(
   const shared = new Set(
     [...listDuplicateNamePairs(deployment)].flatMap((pair) => pair.map(({ name }) => name)),
   );
+  const peers = listPeerZones(deployment);
   const runCheck = (check: DoctorCheck) => {
     // Both IC databases are required for per-zone checks and for paths.
     const away = findUnreachableIcDatabase(
@@ -172,7 +181,7 @@ export function inspectDeployment(
               canMakeProgress(deployment, zone, check.awaits),
             );
         } else {
-          skip(check, zone.name, ...describeNotLoaded(zone));
+          if (!peers.includes(zone.name)) skip(check, zone.name, ...describeNotLoaded(zone));
           collect(check, check.findInUnread?.(zone, deployment) ?? []);
         }
       }
@@ -193,6 +202,7 @@ export function inspectDeployment(
         .map((detection) => completeProblem(deployment, detection, overdue))
         .sort(compareProblems),
       checks: [...selected],
+      peers,
       skipped: [...skipped.values(), ...(reportsPaths ? listUnknownDomains(deployment, groups) : [])],
       paths: canCount ? countByVerdict(groups) : null,
     };
@@ -230,10 +240,8 @@ export function getCheck(code: string | null): DoctorCheck {
 /** Returns an entry for each zone of each routing domain whose paths between readable zones are all unknown. */
 function listUnknownDomains({ zones }: DeploymentState, groups: readonly PathGroup[]): SkippedChecks[] {
   const checks = [registry.brokenPath.code];
-  const listZones = ({ sources, destinations }: PathGroup) => [
-    sources[0]?.zone ?? "",
-    destinations[0]?.zone ?? "",
-  ];
+  const listZones = ({ sources, destinations }: PathGroup) =>
+    [sources[0]?.zone ?? "", destinations[0]?.zone ?? ""].filter((zone) => !isPeer(zones.get(zone)));
   const readable = groups.filter((group) => listZones(group).every((zone) => zones.get(zone)?.view != null));
   return [...groupByKeys(readable, ({ transit }) => [transit])].flatMap(([transit, own]) => {
     if (own.some(({ verdict }) => verdict !== "unknown")) return [];

@@ -23,7 +23,11 @@ import type {
   UnavailableDatabase,
   ZoneState,
 } from "#core/deployment/state/deployment-state";
-import { listUnavailableDatabases, withMemoization } from "#core/deployment/state/deployment-state";
+import {
+  listPeerZones,
+  listUnavailableDatabases,
+  withMemoization,
+} from "#core/deployment/state/deployment-state";
 import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { RowRef } from "#core/model/index";
 import {
@@ -186,6 +190,7 @@ export function explainRoute(
     const unavailable = listUnavailableDatabases(deployment);
     const verdict = computeVerdict(
       paths,
+      listPeerZones(deployment),
       unavailable.some(({ zone }) => zone === null || matchesSelector(from, zone, null)),
     );
     const owners = paths.filter((path) => !isTransitRoute(deployment, path));
@@ -328,7 +333,11 @@ export function summarizeRoutes(
     const networks = groupByKeys(buildRoutePaths(deployment, own, { from, to: null, over }), ({ prefix }) => [
       networkKey(prefix),
     ]);
-    return [...networks].map(([query, paths]) => ({ query, paths, verdict: computeVerdict(paths, false) }));
+    return [...networks].map(([query, paths]) => ({
+      query,
+      paths,
+      verdict: computeVerdict(paths, [], false),
+    }));
   });
 }
 
@@ -426,9 +435,15 @@ function buildRouterOutcomes(
   });
 }
 
-function computeVerdict(paths: readonly RoutePath[], isPartlyUnavailable: boolean): RouteVerdict {
+function computeVerdict(
+  paths: readonly RoutePath[],
+  peers: readonly string[],
+  isPartlyUnavailable: boolean,
+): RouteVerdict {
   if (paths.length === 0) return isPartlyUnavailable ? "unknown" : "not-found";
-  const results = selectBestLearnResults(paths).filter((result) => !prefersDynamicRoute(result));
+  const results = selectBestLearnResults(paths).filter(
+    (result) => !prefersDynamicRoute(result) && !peers.includes(result.zone),
+  );
   const states = new Set(results.map(({ state }) => state));
   if (states.has("rejected") || states.has("not-reached")) return "rejected";
   if (states.has("learned")) return "learned";

@@ -272,6 +272,7 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
   "too-many-paths": { verdict: "unknown", text: "The packet has too many paths to trace." },
   "northd-not-working": { verdict: "unknown", text: "ovn-northd is not working, so flows may be outdated." },
   "gateway-not-working": { verdict: "unknown", text: "The ovn-controller of a gateway is not working." },
+  "not-advertised": { verdict: "unknown", text: "A peer has no advertised route to the destination." },
   "zone-unavailable": { verdict: "unknown", text: "The path continues in a zone that was not read." },
   "leaves-ovn": { verdict: "unknown", text: "The path continues outside of OVN." },
   "address-unknown": { verdict: "unknown", text: "No known port has the source address." },

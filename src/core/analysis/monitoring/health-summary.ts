@@ -152,7 +152,7 @@ export function mergeHealth(parts: readonly HealthSummary[]): HealthSummary {
     paths: merge(
       ({ paths }) => paths,
       ({ transit }) => transit,
-      ({ counts }) => counts.reachable,
+      ({ counts }) => counts.reachable + counts.peer,
     ),
     ports: merge(
       ({ ports }) => ports,

@@ -46,7 +46,8 @@ export function assessObstacle(
     ...fault,
     ...(fix && (verdict === "broken" || verdict === "unknown" || fault.cause === "stateless-acl") && { fix }),
   };
-  if (verdict === "broken" && fault.cause === "discard-route") assessed.cause = "no-route";
+  if (verdict === "broken" && (fault.cause === "discard-route" || fault.cause === "not-advertised"))
+    assessed.cause = "no-route";
   if (typeof found === "string") return assessed;
   const { reason, decidedBy, origin, zone } = found;
   const rejection = `the route of ${origin} is ${describeRejection(found)}`;
@@ -109,6 +110,10 @@ function classifyObstacle(
   isTranslated: boolean,
 ): Classification {
   const { cause, certain, row, explanation } = obstacle;
+  if (cause === "not-advertised") {
+    const paths = explanation?.paths.map((path) => ({ ...path, learnResults: [] })) ?? [];
+    return selectClassification(listRouteRejections(paths));
+  }
   if (!certain) return "unknown";
   switch (cause) {
     case "discard-route":
@@ -161,7 +166,12 @@ function classifyMissingRoute(
   // The router has a row for the network, but ovn-northd ignores it.
   const ignored = configured.filter(({ policy, route_table: table }) => policy !== "src-ip" && table === "");
   if (!ignored.every(isLearnedRoute)) return "broken";
-  const candidates = paths.flatMap((path) => {
+  const found = selectClassification(listRouteRejections(paths));
+  return ignored.length > 0 && getVerdict(found) !== "broken" ? "broken" : found;
+}
+
+function listRouteRejections(paths: readonly RoutePath[]): Classification[] {
+  return paths.flatMap((path) => {
     const listRejections = ({ zone, checks }: Pick<RoutePath, "zone" | "checks">) =>
       listFailedRules(checks).map((rule) => ({ ...rule, zone, origin: path.zone }));
     return (path.learnResults.length === 0 ? [[]] : path.learnResults.map(listRejections))
@@ -172,8 +182,10 @@ function classifyMissingRoute(
           rules.find((rule) => getVerdict(rule) !== "broken") ?? rules[0] ?? "broken",
       );
   });
+}
+
+function selectClassification(candidates: readonly Classification[]): Classification {
   const find = (verdict: CauseVerdict) => candidates.find((one) => getVerdict(one) === verdict);
-  if (ignored.length > 0) return find("broken") ?? "broken";
   return find("broken") ?? find("blocked") ?? candidates[0] ?? "not-connected";
 }
 

@@ -72,6 +72,7 @@ export function listEndGroups(domains: readonly DomainState[]): EndGroup[] {
       kind,
       localZones,
       prefix.family,
+      owner === null && prefix.length === 0,
       gateways.has(key) && key,
     ].join();
   const groups = groupByKeys([...listNetworkEnds(domains), ...hosts], ({ states }) => [

@@ -1,6 +1,9 @@
 /** Finds the ends of the paths in a group of routing domains, and sorts them into classes. */
 
 import { isExternalPort, isOnPortNetwork } from "#core/deployment/next-hops";
+import type { PeerNetwork } from "#core/deployment/peer-networks";
+import { listPeerNetworks } from "#core/deployment/peer-networks";
+import { isPeer } from "#core/deployment/state/deployment-state";
 import { findZoneByUuid, isOnTransitSwitch } from "#core/deployment/transit-ports";
 import {
   groupByKeys,
@@ -43,11 +46,12 @@ export interface NetworkState {
   readonly owner: DomainRouter | null;
   /** Set for the kind `host`. */
   readonly host?: Host;
+  readonly peer?: PeerNetwork;
   readonly prefix: Prefix;
   /** The canonical text of `prefix`. */
   readonly key: string;
   /**
-   * - `connected`: a network of VMs. Only such a network is the source of routed paths.
+   * - `connected`: a network of VMs. Apart from the networks of peers, only this kind is the source of routed paths.
    * - `external`: a connected physical network.
    * - `routed`: the destination of a route that leaves OVN's routers, or of a route of a zone that was not read.
    * - `service`: a VIP or a DNAT address.
@@ -87,7 +91,8 @@ export interface PathEnd {
 /** Lists the networks of a group of domains that have a host address. The list is empty if none can be a source. */
 export function listNetworkEnds(domains: readonly DomainState[]): PathEnd[] {
   const own = domains.map((domain) => domain.routers.flatMap((owner) => listOwnNetworks(domain, owner)));
-  if (!own.flat().some(({ kind }) => kind === "connected")) return [];
+  const isShared = domains.some(({ domain, routers }) => routers.length > 0 && domain.unreadZones.length > 0);
+  if (!isShared && !own.flat().some(isSource)) return [];
   const space = new AddressSpace();
   const networks = new Map<string, (LocatedNetwork | undefined)[]>();
   const readZones = new Set(domains.flatMap(({ routers }) => routers.map(({ zone }) => zone)));
@@ -114,8 +119,14 @@ export function listNetworkEnds(domains: readonly DomainState[]): PathEnd[] {
   });
 }
 
+/** Checks whether paths start at a network. IC-SB does not show which routes of a peer lead to VMs. */
+export function isSource({ kind, peer, prefix }: NetworkState): boolean {
+  return kind === "connected" || kind === "host" || (peer !== undefined && prefix.length > 0);
+}
+
 function describeAttachment(network: NetworkState): string {
-  const { owner, kind, key } = network;
+  const { owner, kind, key, peer } = network;
+  if (peer !== undefined) return peer.ports.map((port) => port.logical_port).join();
   // The ports of two services differ.
   if (kind === "service") return key;
   const port = owner && getEdgeNetworks(owner.view, owner.router).get(key)?.port;
@@ -181,10 +192,29 @@ function listNetworks(
   });
   const advertised = groupAdvertisedPrefixes(domain);
   const isOffered = createOfferTest(domain, advertised);
-  const byPrefix = groupByKeys([...own, ...internal], ({ key }) => [key]);
+  const ownKeys = new Set([...own, ...internal].map(({ key }) => key));
+  const ofPeers = listPeerNetworks(domain.deployment, domain.domain).flatMap((peer): NetworkState[] => {
+    const { zone, key } = peer;
+    const prefix = parseNetwork(key);
+    // A peer can advertise a route back to a network of the configured zones.
+    if (prefix === null || (!peer.isConnected && ownKeys.has(key))) return [];
+    return [
+      {
+        domain,
+        zone,
+        owner: null,
+        peer,
+        prefix,
+        key,
+        kind: peer.isConnected ? "connected" : "routed",
+        services: [],
+      },
+    ];
+  });
+  const byPrefix = groupByKeys([...own, ...internal, ...ofPeers], ({ key }) => [key]);
   return [...own, ...internal]
     .filter((network) => isConnected(network) || isOffered(network))
-    .concat(listUnreadNetworks(domain, advertised))
+    .concat(ofPeers, listUnreadNetworks(domain, advertised))
     .filter(({ prefix }) => !isLinkLocal(prefix) && !isLoopback(prefix) && !isMulticast(prefix))
     .map((network) => {
       // A route to another zone's connected network is a diversion, not a network of its own.
@@ -265,14 +295,14 @@ function groupAdvertisedPrefixes({ deployment, domain }: DomainState): Advertise
   );
 }
 
-/** Lists the advertised routes of the zones that were not read. */
+/** Lists the advertised routes of the configured zones that were not read. */
 function listUnreadNetworks(domain: DomainState, advertised: AdvertisedPrefixes): NetworkState[] {
   const networks: NetworkState[] = [];
-  for (const [zone, keys] of advertised)
-    for (const key of domain.deployment.zones.get(zone)?.view === null ? keys : []) {
+  for (const zone of domain.deployment.zones.values())
+    for (const key of zone.view === null && !isPeer(zone) ? (advertised.get(zone.name) ?? []) : []) {
       const prefix = parseNetwork(key);
       if (prefix !== null)
-        networks.push({ domain, zone, owner: null, prefix, key, kind: "routed", services: [] });
+        networks.push({ domain, zone: zone.name, owner: null, prefix, key, kind: "routed", services: [] });
     }
   return networks;
 }

@@ -12,6 +12,7 @@ export const PATH_VERDICTS = [
   "unknown",
   "blocked",
   "not-connected",
+  "peer",
   "reachable",
 ] as const;
 
@@ -19,6 +20,7 @@ export const PATH_VERDICTS = [
  * The result for the traffic from one network to another, including the replies.
  *
  * - `reachable`: every branch works.
+ * - `peer`: every branch works in the configured zones. The rest of the path is in a peer, and is not evaluated.
  * - `blocked`: all or some traffic is stopped by something whose purpose is to block: a route filter, a drop
  *   policy, an ACL, a discard route or a drain.
  * - `not-connected`: one side is not configured to route to the other, or several zones use the network locally.
@@ -40,7 +42,7 @@ export interface PathNetwork {
 
 /** The reason why some traffic of a path is not known to arrive. */
 export interface PathCause extends Pick<TraceObstacle, "zone" | "text" | "row" | "causedBy"> {
-  readonly verdict: Exclude<PathVerdict, "reachable" | "partly-broken">;
+  readonly verdict: Exclude<PathVerdict, "reachable" | "peer" | "partly-broken">;
   /** The obstacle that `trace` reports, or a reason why no packet was traced. */
   readonly cause: FaultKind | "shared-network" | "no-path";
   readonly fix?: Fix;
@@ -85,7 +87,7 @@ export interface CrossingEnd {
 /** The result of `analyzeReachability`. */
 export interface Reachability {
   readonly groups: readonly PathGroup[];
-  /** The zones that are connected but were not read. The paths that start in them are not known. */
+  /** The zones that are connected but were not read, except for peers. The paths that start in them are not known. */
   readonly unreadZones: readonly string[];
 }
 

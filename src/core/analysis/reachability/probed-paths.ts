@@ -1,6 +1,6 @@
 /** Evaluates the traffic between all groups of ends, and merges the paths that have the same results. */
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
-import { listUnavailableDatabases, withMemoization } from "#core/deployment/state/deployment-state";
+import { isPeer, listUnavailableDatabases, withMemoization } from "#core/deployment/state/deployment-state";
 import { memoizeByRow } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
@@ -11,6 +11,7 @@ import type { EndGroup } from "./end-groups.ts";
 import { listEndGroups } from "./end-groups.ts";
 import { isBehindGateway } from "./hosts.ts";
 import type { LocatedNetwork, PathEnd } from "./networks.ts";
+import { isSource } from "./networks.ts";
 import type { PacketField, PacketSet, PacketSpace } from "./packets/packet-space.ts";
 import { NO_PACKETS } from "./packets/packet-space.ts";
 import { SetTree } from "./packets/set-tree.ts";
@@ -87,9 +88,7 @@ function probeDomains(domains: readonly DomainState[], states: readonly IndexedS
   ]);
   return [...groupByKeys(listEndGroups(domains), ({ family }) => [family])].flatMap(([family, groups]) => {
     let classifier = new TrafficClassifier(family);
-    const sources = groups.filter((from) =>
-      from.states.some((state) => state?.kind === "connected" || state?.kind === "host"),
-    );
+    const sources = groups.filter((from) => from.states.some((state) => state && isSource(state)));
     return sources.flatMap((from) =>
       groups
         .filter(
@@ -176,6 +175,7 @@ function findPathEnds(
   destination: LocatedNetwork | undefined,
 ): [LocatedNetwork, LocatedNetwork] | null {
   if (source === undefined || source.domain !== destination?.domain) return null;
+  if (source.peer !== undefined && destination.owner === null) return null;
   const isPath =
     source.host?.link === destination.host?.link ||
     isBehindGateway(source, destination) ||
@@ -185,9 +185,11 @@ function findPathEnds(
 
 /** Returns a result if a path may be missing from a state only because a database was not read. */
 function findUnreadDatabase(deployment: DeploymentState, { from, to }: Probe): ProbeResult | null {
-  const zone = [from.network.zone, to.network.zone].find((name) =>
-    listUnavailableDatabases(deployment).some((one) => one.zone === name),
-  );
+  // The end of a zone that was read in another state has no counterpart among the networks of a peer.
+  const isUnread = ({ network: { zone }, states }: PathEnd) =>
+    listUnavailableDatabases(deployment).some((one) => one.zone === zone) ||
+    (isPeer(deployment.zones.get(zone)) && !states.some((state) => state?.peer));
+  const zone = [from, to].find(isUnread)?.network.zone;
   if (zone === undefined && deployment.isAvailable("icSb")) return null;
   const text = zone === undefined ? "IC-SB was not read" : `the databases of zone ${zone} were not read`;
   return createFailure({ verdict: "unknown", cause: "zone-unavailable", zone: null, text, trace: null });

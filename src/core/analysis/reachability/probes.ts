@@ -19,6 +19,8 @@ import type { Probe } from "./traffic-classes.ts";
 export interface ProbeResult {
   /** Whether any branch delivers the request and its reply. */
   readonly works: boolean;
+  /** Whether a working branch is partly in a peer. */
+  readonly usesPeer?: boolean;
   /** The causes of the branches that fail or may fail. */
   readonly causes: readonly PathCause[];
   /** The crossings of the branches that work, by a key that identifies the crossing. */
@@ -92,9 +94,10 @@ export function runProbe(
   const shared = causes.length === 0 ? null : findSharedNetwork(destination, source);
   if (shared !== null) return createFailure(shared);
   const paths = [...traced.forward.paths, ...traced.return.paths];
-  const working = works ? paths.filter(({ verdict }) => verdict === "reachable") : [];
+  const working = works ? paths.filter(({ obstacles }) => obstacles.length === 0) : [];
   return {
     works,
+    usesPeer: working.some(({ verdict }) => verdict === "peer"),
     causes,
     crossings: new Map(working.flatMap(listCrossings).map((one) => [getCrossingKey(one), one])),
     ...(works && causes.length > 0 && { routes: paths.map(getRoutesKey).sort().join() }),
@@ -163,10 +166,10 @@ function findCauses(
   return [found, ...(isOnCourse ? routes : [])].map((one) => ({ ...one, trace: getArguments() }));
 }
 
-function locate({ zone, owner, host }: LocatedNetwork, address: Address): TraceEndpoint {
+function locate({ zone, owner, host, peer }: LocatedNetwork, address: Address): TraceEndpoint {
   if (host !== undefined)
     return { at: { zone, row: switchPortRef(host.port) }, addresses: [address], isAnyHost: true };
-  if (owner === null) return { at: null, addresses: [address] };
+  if (owner === null) return { at: null, addresses: [address], peer };
   return createNetworkEndpoint(owner.zone, owner.view, owner.router, address);
 }
 

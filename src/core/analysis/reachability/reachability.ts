@@ -1,6 +1,7 @@
 /** Computes which networks can reach each other across zones, and how two states differ. */
 import { listRoutingDomains } from "#core/deployment/routing-domains";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
+import { listPeerZones } from "#core/deployment/state/deployment-state";
 import { memoizeByRow } from "#core/model/index";
 import { dependsOnMovedPort } from "./gateway-dependencies.ts";
 import type {
@@ -43,6 +44,7 @@ const getReachability = memoizeByRow((state: DeploymentState): Reachability => {
       crossings: [...collectCrossings(results ?? []).values()],
     }));
   const unread = new Set(listRoutingDomains(deployment).flatMap(({ unreadZones }) => unreadZones));
+  for (const peer of listPeerZones(deployment)) unread.delete(peer);
   return { groups, unreadZones: [...unread].sort() };
 });
 
@@ -200,7 +202,7 @@ function hasCertainFailure({ causes }: ProbeResult): boolean {
 
 function getVerdict(results: readonly ProbeResult[]): PathVerdict {
   const [worst] = listCauses(results);
-  if (worst === undefined) return "reachable";
+  if (worst === undefined) return results.some(({ usesPeer }) => usesPeer) ? "peer" : "reachable";
   return worst.verdict === "broken" && results.some(({ works }) => works) ? "partly-broken" : worst.verdict;
 }
 

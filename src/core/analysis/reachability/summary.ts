@@ -86,7 +86,15 @@ function getZones(set: PathSet | undefined): [from: string, to: string] {
 
 /** Returns the number of paths that have each verdict. */
 export function countByVerdict(groups: readonly PathGroup[]): PathCounts {
-  const counts = { broken: 0, "partly-broken": 0, unknown: 0, blocked: 0, "not-connected": 0, reachable: 0 };
+  const counts = {
+    broken: 0,
+    "partly-broken": 0,
+    unknown: 0,
+    blocked: 0,
+    "not-connected": 0,
+    peer: 0,
+    reachable: 0,
+  };
   for (const group of groups) counts[group.verdict] += countPaths(group);
   return counts;
 }

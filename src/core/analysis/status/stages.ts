@@ -3,6 +3,7 @@
 import type { ZoneLiveness } from "#core/deployment/liveness/liveness";
 import { resolveRouteNextHop } from "#core/deployment/next-hops";
 import type { DeploymentState, ZoneState } from "#core/deployment/state/deployment-state";
+import { isPeer, listPeerZones } from "#core/deployment/state/deployment-state";
 import { usesIpsec } from "#core/deployment/tunnels";
 import { findRoutersByStaticRoute, isAggregateRoute, isDrained, isLearnedRoute } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
@@ -14,7 +15,7 @@ export const STATUS_STAGES = ["databases", "controller", "gateways", "ports", "r
 export type StatusStage = "databases" | "controller" | "gateways" | "ports" | "routes";
 
 /** Whether a zone is meant to carry traffic between zones. A drained or unattached zone can be healthy. */
-export type ZoneMode = "active" | "drained" | "unattached";
+export type ZoneMode = "active" | "drained" | "unattached" | "peer";
 
 const STAGE_BY_GROUP: Readonly<Record<ReturnType<typeof getCheckGroup>, StatusStage>> = {
   servers: "databases",
@@ -48,9 +49,10 @@ export function getStageOfCheck(code: string): StatusStage | undefined {
   return STAGE_BY_CODE.get(code);
 }
 
-/** Returns a zone's mode. The mode is `active` if the zone's databases were not read. */
+/** Returns a zone's mode. The mode is `active` if the zone's databases cannot be read. */
 export function getZoneMode(deployment: DeploymentState, zone: ZoneState): ZoneMode {
   const [{ ic }, { row, view }] = [deployment, zone];
+  if (listPeerZones(deployment).includes(zone.name)) return "peer";
   if (view === null || row === undefined) return "active";
   if (isDrained(view.options)) return "drained";
   return ic.icSbIndexes.portByZone.has(row._uuid) ? "active" : "unattached";
@@ -62,7 +64,7 @@ export function describeStage(deployment: DeploymentState, zone: ZoneState, stag
   const uuid = zone.row?._uuid ?? "";
   switch (stage) {
     case "databases":
-      return "NB and SB reachable";
+      return isPeer(zone) ? "NB and SB not configured" : "NB and SB reachable";
     case "controller":
       return describeController(zone.liveness);
     case "gateways":
@@ -78,7 +80,7 @@ export function describeStage(deployment: DeploymentState, zone: ZoneState, stag
       if (manual > 0 && advertised + learned === 0) return formatCountedNoun(manual, "static route");
       const aggregates = routeByZone.find(uuid).filter(isAggregateRoute).length;
       const including = aggregates === 0 ? "" : ` (${formatCountedNoun(aggregates, "aggregate")})`;
-      const exchanged = `${formatCountedNoun(advertised, "route")} advertised${including}, ${learned} learned`;
+      const exchanged = `${formatCountedNoun(advertised, "route")} advertised${including}${isPeer(zone) ? "" : `, ${learned} learned`}`;
       return manual === 0 ? exchanged : `${exchanged}, ${manual} static`;
     }
   }
@@ -99,5 +101,6 @@ export function countStaticTransitRoutes({ view }: ZoneState): number {
 function describeController({ activeController, controller }: ZoneLiveness): string {
   if (controller.state === "not-working")
     return `${controller.cause === "stopped" ? "not running" : "not working"} (muted)`;
-  return activeController === "cron" ? "runs from cron" : "running";
+  if (activeController === "cron") return "runs from cron";
+  return controller.state === "unknown" && activeController === null ? "no evidence" : "running";
 }

@@ -33,8 +33,9 @@ import { detectVersions } from "./versions.ts";
  * - `unknown`: no failure was found, but some checks could not run, or no path of a routing domain can be evaluated.
  * - `degraded`: see `Degradation`.
  * - `healthy`: none of these. `doctor` may still have advice.
+ * - `peer`: the zone is not configured, or only such zones use the tenant, and IC-SB shows no fault.
  */
-export type HealthState = "healthy" | "degraded" | "failed" | "unknown";
+export type HealthState = "healthy" | "degraded" | "failed" | "unknown" | "peer";
 
 /** A health state and the main reason for it. */
 export interface Health {
@@ -183,10 +184,11 @@ export function deriveStatus(
  * All states, from worst to best. A zone whose state is unknown may have failed, so `unknown` is worse than
  * `degraded`.
  */
-export const HEALTH_STATES: readonly HealthState[] = ["failed", "unknown", "degraded", "healthy"];
+export const HEALTH_STATES: readonly HealthState[] = ["failed", "unknown", "degraded", "healthy", "peer"];
 
 const MODE_TEXTS: Readonly<Record<ZoneMode, string | null>> = {
   active: null,
+  peer: null,
   drained: "drained: advertises no routes until it is undrained",
   unattached: "not attached to a transit switch",
 };
@@ -198,6 +200,8 @@ function deriveZoneStatus(
   skipped: DoctorReport["skipped"],
 ): ZoneStatus {
   const gaps = skipped.filter((one) => one.zone === zone.name || (one.zone === null && one.failed));
+  const mode = getZoneMode(deployment, zone);
+  const normal = mode === "peer" ? "peer" : "healthy";
   const steps = STATUS_STAGES.map((stage): StageResult => {
     const isInStage = (code: string | undefined) => code !== undefined && getStageOfCheck(code) === stage;
     const results: Health[] = [
@@ -207,10 +211,9 @@ function deriveZoneStatus(
     if (zone.row === undefined && stage !== "databases") results.push(unknown("the zone is not registered"));
     return {
       stage,
-      ...(findWorst(results) ?? { state: "healthy", text: describeStage(deployment, zone, stage) }),
+      ...(findWorst(results) ?? { state: normal, text: describeStage(deployment, zone, stage) }),
     };
   });
-  const mode = getZoneMode(deployment, zone);
   // The zone can be attached to transit switches outside of the selected routing domains.
   const modeText =
     mode === "unattached" && deployment.scope != null
@@ -221,9 +224,9 @@ function deriveZoneStatus(
   const health = findWorst([
     ...findings,
     ...steps.flatMap(({ state, text, code }) =>
-      state === "healthy" || code !== undefined ? [] : [{ state, text }],
+      state === normal || code !== undefined ? [] : [{ state, text }],
     ),
-  ]) ?? { state: "healthy", text: modeText ?? summary.map(({ text }) => text).join(", ") };
+  ]) ?? { state: normal, text: modeText ?? summary.map(({ text }) => text).join(", ") };
   const drainedGateways = zone.view === null ? null : listGatewayDrains(deployment, zone.view);
   const { activeController, controller, northd, gateways } = zone.liveness;
   const liveness = { activeController, controller, northd, gateways };
@@ -289,6 +292,9 @@ function deriveTenantStatus(
     text: "no problems found",
     cause: null,
   };
+  const isOfPeer = (name: string) => zones.some(({ zone, mode }) => zone === name && mode === "peer");
+  if (used.length > 0 && used.every(isOfPeer))
+    health = { state: "peer", text: "only peers use it", cause: null };
   if (inherited !== undefined) health = { ...inherited, cause: "zone" };
   if (own !== undefined && (own.state === "failed" || inherited?.state !== "failed"))
     health = { ...own, cause: "tenant" };

@@ -21,6 +21,7 @@ const PHRASES = {
   degraded: ["is degraded", "are degraded"],
   affected: ["is affected", "are affected"],
   healthy: ["is healthy", "are healthy"],
+  peer: ["is a peer", "are peers"],
   drained: ["is drained", "are drained"],
   unattached: ["is not attached to a transit switch", "are not attached to a transit switch"],
 } as const;
@@ -87,12 +88,15 @@ function describeZones({ zones }: DeploymentStatus, isSelected: boolean, namesTe
   return Object.entries(isSelected ? SELECTION_PHRASES : PHRASES).flatMap(([group, phrases]) => {
     const own = zones.filter((zone) => getZoneGroup(zone) === group);
     if (own.length === 0) return [];
-    const names = own.map(({ zone }) => zone).join(", ");
+    const names = own
+      .map(({ zone, mode }) => (mode === "peer" && group !== "peer" ? `${zone} (peer)` : zone))
+      .join(", ");
     const phrase = selectPhrase(phrases, own);
     // "All zones are healthy" must not open the verdict of a deployment that has a fault.
     if (own.length === zones.length && (group !== "healthy" || !namesTenants))
       return `${own.length === 1 ? `Zone ${names}` : `All ${own.length} zones`} ${phrase}`;
-    const isCounted = group === "healthy" || own.length > MAX_NAMED_ZONES;
+    const isCounted =
+      (group === "healthy" && !zones.some(({ mode }) => mode === "peer")) || own.length > MAX_NAMED_ZONES;
     return `${isCounted ? formatCountedNoun(own.length, "zone") : names} ${phrase}`;
   });
 }
@@ -123,7 +127,9 @@ function describeSelectedTenants({ transits, detachedRouters }: DeploymentStatus
   return HEALTH_STATES.flatMap((state) => {
     const own = [...transits, ...detachedRouters].filter((one) => one.state === state);
     if (own.length === 0) return [];
-    return `${formatNameList(own.map(({ name }) => name))} ${selectPhrase(PHRASES[state], own)}`;
+    const phrases =
+      state === "peer" ? (["is used only by peers", "are used only by peers"] as const) : PHRASES[state];
+    return `${formatNameList(own.map(({ name }) => name))} ${selectPhrase(phrases, own)}`;
   });
 }
 

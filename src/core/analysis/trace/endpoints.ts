@@ -1,5 +1,6 @@
 /** Resolves port names, router names and addresses to trace endpoints. */
 
+import type { PeerNetwork } from "#core/deployment/peer-networks";
 import type { DeploymentState, ZoneState } from "#core/deployment/state/deployment-state";
 import { findPeerRouterPort, findPortsByAddressKey, listPortAddresses } from "#core/deployment/switch-ports";
 import { isOnTransitSwitch } from "#core/deployment/transit-ports";
@@ -27,6 +28,10 @@ export interface TraceEndpoint {
   readonly addresses: readonly Address[];
   /** Set if the endpoint stands for any host on a network. */
   readonly target?: NetworkTarget;
+  /** Set if the address is behind a peer. */
+  readonly peer?: Pick<PeerNetwork, "zone" | "ports">;
+  /** The zone that the user has named, if it was not read. */
+  readonly unreadZone?: string | undefined;
   /** Set if a VM port stands for any VM on its switch and chassis, so that its own filters do not apply. */
   readonly isAnyHost?: boolean;
   /** Set if only ports in other routing domains have the address: the number of these ports. */
@@ -48,7 +53,9 @@ export function findTraceEndpoints(deployment: DeploymentState, text: string): T
   ];
   const unread = named.find(({ view }) => view === null);
   const address = parseAddress(unread === undefined ? text : text.slice(unread.name.length + 1));
-  return found.length > 0 || address === null ? found : [{ at: null, addresses: [address] }];
+  return found.length > 0 || address === null
+    ? found
+    : [{ at: null, addresses: [address], unreadZone: unread?.name }];
 }
 
 function findEndpointsInZone({ name: zone, view }: ZoneState, text: string): TraceEndpoint[] {

@@ -47,7 +47,8 @@ function findMissedRoute(
   const step = findDivertingStep(trail);
   const router = step && view.nb.Logical_Router.get(step.row.uuid);
   if (step === undefined || router === undefined) return null;
-  const target = to.addresses.some((address) => isSameAddress(address, packet.destination)) ? to.at : null;
+  const isAddressed = to.addresses.some((address) => isSameAddress(address, packet.destination));
+  const target = isAddressed ? to.at : null;
   if (target?.zone === zone) return null;
   const destination = formatAddress(packet.destination);
   const explanation = explainMissingRoute(deployment, zone, router.name, destination, trail.addressee);
@@ -61,7 +62,10 @@ function findMissedRoute(
   const route = best?.route ?? step.route;
   if (route === null) return null;
   const index = steps.indexOf(step);
-  const certain = target !== null && !isOnPhysicalNetwork(deployment, target, destination);
+  const certain =
+    target === null
+      ? isAddressed && to.peer !== undefined
+      : !isOnPhysicalNetwork(deployment, target, destination);
   const isExpected = !isForOtherTables(deployment, explanation, { view, router, table });
   const common = { zone, after: index + 1, certain, ...(isExpected && { explanation }) };
   const policy = step.route === null ? steps[index - 1]?.row : undefined;

@@ -37,7 +37,7 @@ import { applyPolicies } from "./router-policies.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
 import { addFaults, addObstacle, addSteps, endTrace, moveToChassis, updateTrace } from "./trace-state.ts";
 import { checkSettings, reportUnsupported } from "./unsupported-settings.ts";
-import { crossTransitRouter, isPortOwnerUnavailable, reportUnavailableOwner } from "./zone-crossing.ts";
+import { crossTransitRouter } from "./zone-crossing.ts";
 
 /** The number of routers that a packet can traverse with the usual TTL of 64. */
 const MAX_ROUTER_HOPS = 63;
@@ -267,9 +267,9 @@ function leaveRouterPort(
     if (ls !== undefined) return [{ to: "switch", trail, ls, port: switchPort, nexthop }];
   }
   const crossed = crossTransitRouter(deployment, trail, router, port);
-  if (crossed !== null) return leaveRouterPort(deployment, crossed.trail, router, crossed.port, nexthop);
-  if (port.options.has("interconn-tr") && isPortOwnerUnavailable(deployment, port.name))
-    return endTrace(reportUnavailableOwner(trail, routerPortRef(port)));
+  if (crossed?.port !== undefined)
+    return leaveRouterPort(deployment, crossed.trail, router, crossed.port, nexthop);
+  if (crossed !== null) return endTrace(crossed.trail);
   const text = `port ${port.name} of router ${router.name} is not connected to a switch`;
   return endTrace(addObstacle(trail, { cause: "no-switch-port", text, row: routerPortRef(port) }));
 }

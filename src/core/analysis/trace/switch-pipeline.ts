@@ -219,7 +219,8 @@ function checkRouterMac(
   });
 }
 
-function leaveSwitchPort(
+/** Runs the egress pipeline of a port. */
+export function leaveSwitchPort(
   trail: TraceState,
   ls: LogicalSwitch,
   port: LogicalSwitchPort,

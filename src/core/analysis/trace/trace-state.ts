@@ -90,7 +90,7 @@ export interface TraceState extends LookupContext {
   readonly openSegment: OpenZoneSegment | null;
   /** The routers visited so far, for loop detection. */
   readonly visited: readonly string[];
-  /** The port or router that received the packet, or the switch if the trace ends at a network. */
+  /** The port or router that received the packet, the switch of a network, or the IC-SB row of a peer's port. */
   readonly deliveredTo: RowRef | null;
   /**
    * The ingress port of a request packet whose destination is the router itself. The router converts the

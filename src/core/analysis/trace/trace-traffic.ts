@@ -1,6 +1,6 @@
 import { listRowDomains } from "#core/deployment/row-domains";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
-import { listUnavailableDatabases } from "#core/deployment/state/deployment-state";
+import { listPeerZones, listUnavailableDatabases } from "#core/deployment/state/deployment-state";
 import { parseAddress } from "#core/net/prefix";
 import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
@@ -8,6 +8,7 @@ import { ProblemError } from "#core/util/problem";
 import type { TraceService } from "../routing/packet.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
 import { findTraceEndpoints } from "./endpoints.ts";
+import { locateInPeer } from "./peers.ts";
 import type { TraceResult } from "./trace.ts";
 import { tracePacket } from "./trace.ts";
 
@@ -38,7 +39,12 @@ export function traceTraffic(
     sources.length > 1 && targets.length === 1 ? selectInDomainOf(deployment, sources, targets[0]) : [];
   const from = requireTraceEndpoint(deployment, source, near.length > 0 ? near : sources);
   const to = requireTraceEndpoint(deployment, target, resolveTarget(deployment, target, targets, from));
-  const found = tracePacket(deployment, from, to, service);
+  const found = tracePacket(
+    deployment,
+    locateInPeer(deployment, from, to),
+    locateInPeer(deployment, to, from),
+    service,
+  );
   if (found === null)
     throw new ProblemError(
       `${toPrintable(source)} and ${toPrintable(target)} have no address family in common`,
@@ -54,7 +60,7 @@ function resolveTarget(
   source: TraceEndpoint,
 ): readonly TraceEndpoint[] {
   const address = parseAddress(text.slice(text.lastIndexOf("/") + 1));
-  if (address === null || matches.length === 0) return matches;
+  if (address === null || matches.every(({ at }) => at === null)) return matches;
   const own = selectInDomainOf(deployment, matches, source);
   return own.length > 0 ? own : [{ at: null, addresses: [address], foreignMatches: matches.length }];
 }
@@ -96,6 +102,12 @@ function requireTraceEndpoint(
           ? `unknown port or router "${text}"`
           : `cannot locate ${text}: cannot read ${unavailable.join(", ")}`,
       ),
+      {
+        hints:
+          listPeerZones(deployment).length === 0
+            ? []
+            : ["the names in a peer are not visible; use an IP address"],
+      },
     );
   }
   if (others.length > 0) {

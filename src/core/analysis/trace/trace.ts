@@ -2,11 +2,12 @@
 
 import type { ZoneComponent } from "#core/deployment/liveness/zone-components";
 import type { DeploymentState, UnavailableDatabase } from "#core/deployment/state/deployment-state";
-import { listUnavailableDatabases } from "#core/deployment/state/deployment-state";
+import { isPeer, listUnavailableDatabases } from "#core/deployment/state/deployment-state";
 import type { DatabaseSelection } from "#core/deployment/state/table-selection";
 import type { DatabaseName, RowRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
+import type { LogicalRouterPort } from "#core/schema/nb";
 import { ROUTE_TABLES } from "../explain/index.ts";
 import { suggestFaultFixes } from "../faults/catalog.ts";
 import type { TracePacket, TraceService } from "../routing/packet.ts";
@@ -16,6 +17,7 @@ import { listComponentObstacles, listFailedComponentsOnPath } from "./failed-com
 import type { Lookup } from "./lookups.ts";
 import { recordLookup } from "./lookups.ts";
 import { addMissedRoute } from "./missed-routes.ts";
+import type { PeerOrigin } from "./peers.ts";
 import { checkReplyAddresses } from "./replies.ts";
 import type { TraceObstacle, TraceStep } from "./steps.ts";
 import type { NetworkTarget, TraceState } from "./trace-state.ts";
@@ -27,9 +29,17 @@ import type { ZoneSegment } from "./zone-segments.ts";
 /**
  * The possible results of a trace. `ambiguous` means that only some paths reach the destination. `unknown`
  * means that the required information is unavailable or is not stored in the databases. `external` means that
- * the request leaves OVN for an address that no known port has; its delivery and the reply are not traced.
+ * the request leaves OVN for an address that no known port has; its delivery and the reply are not traced. `peer`
+ * means that the part in the configured zones works, and that the rest is in a peer.
  */
-export const TRACE_VERDICTS = ["reachable", "unreachable", "ambiguous", "unknown", "external"] as const;
+export const TRACE_VERDICTS = [
+  "reachable",
+  "unreachable",
+  "ambiguous",
+  "unknown",
+  "external",
+  "peer",
+] as const;
 /** The result of a trace. `TRACE_VERDICTS` describes the values. */
 export type TraceVerdict = (typeof TRACE_VERDICTS)[number];
 
@@ -86,7 +96,7 @@ export function tracePacket(
   const [source, destination] = pair;
   const packet: TracePacket = { source, destination, service, isReply: false };
   const isAnyHost = from.isAnyHost === true || to.isAnyHost === true;
-  const there = traceFrom(deployment, from, {
+  const there = traceFrom(deployment, findOrigin(from, to), {
     packet,
     lookups,
     isAnyHost,
@@ -98,7 +108,7 @@ export function tracePacket(
   const replies = deliveries.map((trail) => reversePacket(trail.packet));
   const back =
     deliveries.length === 0
-      ? traceFrom(deployment, to, {
+      ? traceFrom(deployment, findOrigin(to, from), {
           packet: reversePacket(packet),
           lookups,
           isAnyHost,
@@ -134,6 +144,26 @@ export function tracePacket(
   };
 }
 
+/** The start of a trace. `zone` is a readable zone: for a packet from a peer, that of its destination. */
+interface TraceOrigin {
+  readonly zone: string;
+  readonly row: RowRef | PeerOrigin;
+  readonly requestPort?: LogicalRouterPort | undefined;
+}
+
+function findOrigin({ at, peer, target }: TraceEndpoint, other: TraceEndpoint): TraceOrigin | null {
+  if (at !== null) return { ...at, requestPort: target?.network?.port };
+  return peer === undefined || other.at === null ? null : { zone: other.at.zone, row: peer };
+}
+
+/** Returns the peer to whose port a packet was sent, or null. */
+function findReceivingPeer({ deliveredTo: row, zone, steps }: TraceState): PeerOrigin | null {
+  const port = row?.database === "icSb" ? zone.view.icSb.Port_Binding.get(row.uuid) : undefined;
+  return port === undefined
+    ? null
+    : { zone: steps.findLast((step) => step.kind === "transit")?.to ?? "", ports: [port] };
+}
+
 function getAddressee({ at, target }: TraceEndpoint): RowRef | null {
   return target === undefined ? (at?.row ?? null) : null;
 }
@@ -161,7 +191,7 @@ function traceReplies(
   const { zone, deliveredTo: row, chassis, connections, isGuess, isAnyHost, requestPort } = request;
   const packet = reversePacket(request.packet);
   const send = (canCreateConnection: boolean) =>
-    traceFrom(deployment, row && { at: { zone: zone.name, row } }, {
+    traceFrom(deployment, row && { zone: zone.name, row: findReceivingPeer(request) ?? row }, {
       packet,
       lookups: request.lookups,
       requestSteps: request.steps,
@@ -201,11 +231,11 @@ function locateClient(
 
 function traceFrom(
   deployment: DeploymentState,
-  from: Pick<TraceEndpoint, "at" | "target"> | null,
+  from: TraceOrigin | null,
   start: Pick<TraceState, "packet" | "lookups"> & Partial<TraceState>,
 ): TraceState[] {
-  const zone = deployment.zones.get(from?.at?.zone ?? "");
-  if (from === null || from.at === null || zone === undefined || zone.view === null) return [];
+  const zone = deployment.zones.get(from?.zone ?? "");
+  if (from === null || zone === undefined || zone.view === null) return [];
   const trail: TraceState = {
     zone: { ...zone, view: zone.view },
     chassis: null,
@@ -222,13 +252,13 @@ function traceFrom(
     openSegment: null,
     visited: [],
     deliveredTo: null,
-    requestPort: from.target?.network?.port ?? null,
+    requestPort: from.requestPort ?? null,
     target: null,
     addressee: null,
     packet: start.packet,
     lookups: start.lookups,
   };
-  return walkPaths(deployment, updateTrace(trail, start), from.at.row);
+  return walkPaths(deployment, updateTrace(trail, start), from.row);
 }
 
 /**
@@ -265,7 +295,7 @@ function buildPacketPaths(
   from: TraceEndpoint | null,
   to: TraceEndpoint,
 ): PacketPath[] {
-  if (from !== null && from.at === null) {
+  if (from !== null && findOrigin(from, to) === null) {
     const text = "no known port has the source address";
     return [
       toPacketPath({ steps: [], segments: [] }, [
@@ -274,7 +304,7 @@ function buildPacketPaths(
     ];
   }
   const finish = (trail: TraceState, obstacles: readonly TraceObstacle[]) => {
-    const mustCross = !trail.packet.isReply && to.at !== null && to.at.zone !== from?.at?.zone;
+    const mustCross = !trail.packet.isReply && (to.at ?? to.peer ?? from?.at)?.zone !== from?.at?.zone;
     const found = obstacles.map((met) => {
       const isUnavoidable = trail.isGuess && mustCross && isolatesRouter(deployment, met);
       const obstacle = isUnavoidable ? { ...met, certain: true } : met;
@@ -289,9 +319,13 @@ function buildPacketPaths(
     );
     const isExternal =
       to.at === null &&
+      to.peer === undefined &&
       !trail.packet.isReply &&
       path.obstacles.length === 1 &&
       found[0]?.cause === "leaves-ovn";
+    const usesPeer =
+      findReceivingPeer(trail) !== null || isPeer(deployment.zones.get(trail.steps[0]?.zone ?? ""));
+    if (usesPeer && path.verdict === "reachable") return { ...path, verdict: "peer" as const };
     return isExternal ? { ...path, verdict: "external" as const } : path;
   };
   return trails.map((trail) => {
@@ -314,7 +348,7 @@ function buildPacketPaths(
 
 /** Whether the packet reached the endpoint. Delivery to a router counts as delivery to any of its ports. */
 function isDeliveredTo({ zone, deliveredTo }: TraceState, { at, target }: TraceEndpoint): boolean {
-  if (at === null || deliveredTo === null) return true;
+  if (at === null || deliveredTo === null || deliveredTo.database === "icSb") return true;
   if (target !== undefined) return deliveredTo.table === "Logical_Switch" || at.zone === zone.name;
   const ports: readonly string[] = zone.view.nb.Logical_Router.get(deliveredTo.uuid)?.ports ?? [];
   return at.zone === zone.name && [deliveredTo.uuid, ...ports].includes(at.row.uuid);
@@ -334,7 +368,7 @@ function summarizeDirection(
   paths: readonly PacketPath[],
 ): TraceDirection {
   const verdicts = new Set(paths.map(({ verdict }) => verdict));
-  const isForwarded = verdicts.has("reachable") || verdicts.has("external");
+  const isForwarded = verdicts.has("reachable") || verdicts.has("external") || verdicts.has("peer");
   const verdict =
     verdicts.has("unreachable") && verdicts.size > 1
       ? isForwarded
@@ -349,6 +383,7 @@ const VERDICTS_WORST_FIRST: readonly TraceVerdict[] = [
   "ambiguous",
   "unknown",
   "external",
+  "peer",
   "reachable",
 ];
 

@@ -14,6 +14,8 @@ import { parseNexthop } from "#core/net/prefix";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { reversePacket } from "../routing/packet.ts";
 import { ANY_HOST_PORT, listHostChassis } from "./network-endpoints.ts";
+import type { PeerOrigin } from "./peers.ts";
+import { startFromPeer } from "./peers.ts";
 import { routePacket, traverseRouter } from "./router-pipeline.ts";
 import { applyPortFilters, reportUnboundPort, traverseSwitch } from "./switch-pipeline.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
@@ -37,11 +39,17 @@ const MAX_PATHS = 500;
 
 /**
  * Follows a packet along every possible path, and returns the final state of each path.
- * @param row the source port, router or switch, which must be in `trail.zone`
+ * @param origin a peer, or the source port, router or switch in `trail.zone`
  */
-export function walkPaths(deployment: DeploymentState, trail: TraceState, row: RowRef): TraceState[] {
+export function walkPaths(
+  deployment: DeploymentState,
+  trail: TraceState,
+  origin: RowRef | PeerOrigin,
+): TraceState[] {
   const ended: TraceState[] = [];
-  const open = startWalk(deployment, trail, row).reverse();
+  const open = (
+    "ports" in origin ? startFromPeer(deployment, trail, origin) : startWalk(deployment, trail, origin)
+  ).reverse();
   for (let one = open.pop(); one !== undefined; one = open.pop()) {
     if (one.to === "end") ended.push(leaveZone(one.trail, getDeliveryPort(one.trail)));
     else if (ended.length === MAX_PATHS) {

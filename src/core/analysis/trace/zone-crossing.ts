@@ -8,7 +8,7 @@ import { findTunnelKeyFault, listOutdatedCopies } from "#core/deployment/port-co
 import type { PortFault } from "#core/deployment/port-faults";
 import { findGatewayFault, findSwitchLinkFault, listPortFaults } from "#core/deployment/port-faults";
 import type { DeploymentState, LoadedZone, ZoneState } from "#core/deployment/state/deployment-state";
-import { isLoaded, listUnavailableDatabases } from "#core/deployment/state/deployment-state";
+import { isLoaded, isPeer, listUnavailableDatabases } from "#core/deployment/state/deployment-state";
 import { findPeerRouterPort, findPortSwitch } from "#core/deployment/switch-ports";
 import { findPortOwner } from "#core/deployment/transit-ports";
 import type { RowRef } from "#core/model/index";
@@ -83,10 +83,11 @@ export function crossTransitSwitch(
   const gateway = findBoundChassis(view, name);
   const sent = gateway === undefined ? ready : moveToChassis(ready, gateway, binding, owner);
   if (!isLoaded(owner)) {
-    const known = gateway === undefined ? reportUnboundRemotePort(sent, owner, port) : sent;
-    const reason = listUnavailableDatabases(deployment).find((one) => one.zone === owner.name)?.reason ?? "";
-    const text = `cannot read the databases of zone ${owner.name}: ${reason}`;
-    return lost(addObstacle(known, { cause: "zone-unavailable", text, certain: false, zone: owner.name }));
+    if (gateway === undefined)
+      return lost(endInUnreadZone(deployment, reportUnboundRemotePort(sent, owner, port), name));
+    const [outdated] = listOutdatedCopies(trail.zone, owner, name);
+    const checked = outdated === undefined ? checkTunnelKeys(sent, null, name) : addFaults(ready, outdated);
+    return lost(endInUnreadZone(deployment, checked, name));
   }
   const there = owner.view.nbIndexes.switchPortByName.get(name);
   if (there === undefined || there.type === "remote")
@@ -121,8 +122,18 @@ export function crossTransitSwitch(
   return { trail: addFaults(come, findOutdated("mac-mismatch")), port: there };
 }
 
+/** Ends a trace at a port of a zone that was not read. For a peer, this completes the visible part of the path. */
+function endInUnreadZone(deployment: DeploymentState, trail: TraceState, port: string): TraceState {
+  const [owner, binding] = [findPortOwner(deployment, port), deployment.ic.icSbIndexes.portByName.get(port)];
+  if (isPeer(owner) && binding !== undefined) return updateTrace(trail, { deliveredTo: icPortRef(binding) });
+  const zone = owner?.name ?? null;
+  const reason = listUnavailableDatabases(deployment).find((one) => one.zone === zone)?.reason ?? "";
+  const text = `cannot read the databases of zone ${zone}: ${reason}`;
+  return addObstacle(trail, { cause: "zone-unavailable", text, certain: false, zone });
+}
+
 /**
- * Moves the packet to the zone that owns a transit router port.
+ * Moves the packet to the zone that owns a transit router port. `port` is undefined if the trace ends there.
  * @returns null if the port belongs to the current zone, or if the port cannot be found in another zone's
  * databases.
  */
@@ -131,13 +142,15 @@ export function crossTransitRouter(
   trail: TraceState,
   router: LogicalRouter,
   own: LogicalRouterPort,
-): { readonly trail: TraceState; readonly port: LogicalRouterPort } | null {
+): { readonly trail: TraceState; readonly port?: LogicalRouterPort } | null {
   const { name: zone, view } = trail.zone;
   const { name, options } = own;
   const owner = options.has("interconn-tr") ? findPortOwner(deployment, name) : undefined;
-  if (owner === undefined || !isLoaded(owner) || owner.name === zone) return null;
-  const port = owner.view.nbIndexes.routerPortByName.get(name);
-  if (port === undefined) return null;
+  if (owner === undefined && options.has("interconn-tr") && !deployment.isAvailable("icSb"))
+    return { trail: reportUnavailableOwner(trail, routerPortRef(own)) };
+  if (owner === undefined || owner.name === zone) return null;
+  const port = owner.view?.nbIndexes.routerPortByName.get(name);
+  if (port === undefined && isLoaded(owner)) return null;
   recordLookup(trail, { kind: "crossing", port: name, chassis: trail.chassis });
   const row = routerRef(router);
   const entered = addSteps(trail, { kind: "transit", zone, row, from: name, port: name, to: owner.name });
@@ -147,7 +160,13 @@ export function crossTransitRouter(
   const sent =
     gateway === undefined
       ? addObstacle(entered, { cause: "port-not-bound", text, row, certain: false })
-      : checkTunnelKeys(moveToChassis(entered, gateway, binding, owner), owner, name);
+      : checkTunnelKeys(
+          moveToChassis(entered, gateway, binding, owner),
+          isLoaded(owner) ? owner : null,
+          name,
+        );
+  if (port === undefined || !isLoaded(owner))
+    return { trail: endInUnreadZone(deployment, updateTrace(sent, { openSegment: null }), name) };
   const chassis = gateway && owner.view.sbIndexes.chassisByName.get(gateway.name);
   const copy = owner.view.nbIndexes.routerByPort.get(port._uuid);
   const arrived = checkReceiverFlows(sent, owner, copy, chassis, routerPortRef(port));
@@ -156,14 +175,8 @@ export function crossTransitRouter(
   return { trail: updateTrace(arrived, { zone: owner, chassis: chassis ?? null, openSegment: null }), port };
 }
 
-/** Whether a port may belong to a zone whose databases were not read. */
-export function isPortOwnerUnavailable(deployment: DeploymentState, name: string): boolean {
-  const owner = findPortOwner(deployment, name);
-  return owner === undefined ? !deployment.isAvailable("icSb") : !isLoaded(owner);
-}
-
 /** Records in the trace that the path continues in a zone that could not be identified or read. */
-export function reportUnavailableOwner(trail: TraceState, row: RowRef): TraceState {
+function reportUnavailableOwner(trail: TraceState, row: RowRef): TraceState {
   const text = `cannot find the other end of port ${row.name} in the readable databases`;
   return addObstacle(trail, { cause: "zone-unavailable", text, row, certain: false });
 }
@@ -211,7 +224,8 @@ function checkReceiverFlows(
   return addObstacle(trail, { cause: "datapath-not-local", text, row, certain, zone: owner.name });
 }
 
-function checkTunnelKeys(trail: TraceState, owner: LoadedZone, port: string): TraceState {
+/** @param owner the other zone; null if it was not read */
+export function checkTunnelKeys(trail: TraceState, owner: LoadedZone | null, port: string): TraceState {
   const fault = findTunnelKeyFault(trail.zone, owner, port);
   return fault === null ? trail : addObstacle(trail, fault);
 }

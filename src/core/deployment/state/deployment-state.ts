@@ -288,7 +288,7 @@ export interface UnavailableDatabase {
   readonly reason: string;
 }
 
-/** Lists the databases whose contents are missing from the deployment state. */
+/** Lists the databases whose contents are missing. Those of peers count only if no zone is configured. */
 export function listUnavailableDatabases(deployment: DeploymentState): readonly UnavailableDatabase[] {
   return getUnavailableDatabases(deployment);
 }
@@ -298,17 +298,21 @@ const getUnavailableDatabases = memoizeByRow(({ dumps, zones }: DeploymentState)
     all.flatMap((dumpResult) => (isDatabaseDump(dumpResult) ? [] : [{ zone, reason: dumpResult.reason }]));
   return [
     ...reasonsOf(null, [dumps.icNb, dumps.icSb]),
-    ...[...zones.values()].flatMap(({ name, dumps: own }) =>
-      own === null
-        ? [{ zone: name, reason: "no NB or SB remote configured" }]
-        : reasonsOf(name, [own.nb, own.sb]),
-    ),
+    ...[...zones.values()].flatMap(({ name, dumps: own }) => {
+      if (own !== null) return reasonsOf(name, [own.nb, own.sb]);
+      return dumps.zones.length > 0 ? [] : { zone: name, reason: "no NB or SB remote configured" };
+    }),
   ];
 });
 
 /** Checks whether a zone is registered but not configured. This is normal: only the IC databases are shared. */
 export function isPeer(zone: ZoneState | undefined): boolean {
   return zone?.dumps === null;
+}
+
+/** Lists the names of the peers. The list is empty if no zone is configured, because no part of a path is known then. */
+export function listPeerZones({ dumps, zones }: DeploymentState): string[] {
+  return dumps.zones.length === 0 ? [] : [...zones.values()].filter(isPeer).map(({ name }) => name);
 }
 
 export function isLoaded(zone: ZoneState): zone is LoadedZone {

@@ -16,7 +16,13 @@ const PROBLEM: DoctorProblem = {
 };
 
 const format = (problems: DoctorProblem[], palette = PLAIN_PALETTE) =>
-  formatDiagnosis({ problems, checks: ["IC0403"], skipped: [], paths: null }, [], palette, false, null);
+  formatDiagnosis(
+    { problems, checks: ["IC0403"], skipped: [], peers: [], paths: null },
+    [],
+    palette,
+    false,
+    null,
+  );
 
 const NOTE = "The underlay was not tested; run ovn-icctl gateway ping on a gateway.\n";
 
@@ -26,7 +32,7 @@ test("a healthy deployment gets the verdict and the note about the underlay", ()
 
 test("a report without problems states which paths and components were not verified", () => {
   const paths = { broken: 0, "partly-broken": 0, unknown: 2, blocked: 0, "not-connected": 1, reachable: 4 };
-  const report = { problems: [], checks: [], skipped: [], paths };
+  const report = { problems: [], checks: [], skipped: [], peers: [], paths };
   expect(formatDiagnosis(report, [], PLAIN_PALETTE, false, "Not tested: ovn-northd.")).toBe(`\
 No problems found.
 

@@ -113,8 +113,8 @@ export function isLossRefuted(deployment: DeploymentState, { zone, rows }: Docto
     (group) => listEnds(group).some(isOwn) || group.causes.some((cause) => cause.zone === zone),
   );
   return (
-    own.some(({ verdict }) => verdict === "reachable") &&
-    own.every(({ verdict }) => verdict === "reachable" || verdict === "not-connected")
+    own.some(({ verdict }) => verdict === "reachable" || verdict === "peer") &&
+    own.every(({ verdict }) => verdict === "reachable" || verdict === "peer" || verdict === "not-connected")
   );
 }
 

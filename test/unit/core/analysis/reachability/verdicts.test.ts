@@ -2,6 +2,8 @@
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
 import { analyzeReachability, countPaths, isBroken } from "#core/analysis/reachability/index";
+import { computeStatus } from "#core/analysis/status/status";
+import { summarizeStatus } from "#core/analysis/status/verdict";
 import { traceTraffic } from "#core/analysis/trace/index";
 import type { DeploymentDumps } from "#core/deployment/state/deployment-state";
 import { DeploymentState } from "#core/deployment/state/deployment-state";
@@ -222,6 +224,51 @@ test("a path to a zone that was not read is unknown, unless the sending zone bre
   expect(summarize(withoutAz2(setRoutes(createDeploymentWithVms(), "drop")))).toEqual({
     [FORWARD]: "broken no-route",
   });
+});
+
+function viewFrom(zone: string, { dumps }: DeploymentFixture) {
+  return { dumps: { ...dumps, zones: dumps.zones.filter(({ name }) => name === zone) } };
+}
+
+test.for(CASES)("with %s, one zone alone finds a fault only if both zones together do", ([, change]) => {
+  const fixture = change(createDeploymentWithVms());
+  const [whole, az1, az2] = [fixture, viewFrom("az1", fixture), viewFrom("az2", fixture)].map((one) =>
+    Object.values(summarize(one)).join(),
+  );
+  expect(`${az1} ${az2}`.includes("broken")).toBe(whole?.includes("broken"));
+  expect(`${az1} ${az2}`).not.toContain("reachable");
+});
+
+test("a zone with a peer is healthy, and its traces end at the peer in both directions", () => {
+  const own = viewFrom("az1", createDeploymentWithVms());
+  expect(summarize(own)).toEqual({ [FORWARD]: "peer", [BACK]: "peer" });
+  const deployment = new DeploymentState(own.dumps);
+  expect(summarizeStatus(computeStatus(deployment))).toEqual({
+    state: "healthy",
+    text: "az1 is healthy; az2 is a peer",
+  });
+  expect(traceTraffic(deployment, { source: "vm1", target: "10.0.2.10" }).verdict).toBe("peer");
+  expect(traceTraffic(deployment, { source: "az2/10.0.2.10", target: "vm1" }).verdict).toBe("peer");
+});
+
+test("a network that is not advertised to a peer is broken, unless a filter or static routes explain it", () => {
+  const withdraw = (options: Record<string, string>) =>
+    createDeploymentWithVms()
+      .drop("ic.sb", "Route", "10.0.1.1/24")
+      .set("az1.nb", "NB_Global", "az1", { options });
+  const judge = (fixture: DeploymentFixture) => summarize(viewFrom("az1", fixture))[BACK];
+  expect(judge(withdraw({}))).toBe("broken no-route");
+  expect(judge(withdraw({ "ic-route-denylist": "10.0.1.0/24" }))).toBe("blocked not-advertised");
+  const route = { ip_prefix: "10.0.2.0/24", nexthop: "169.254.100.2" };
+  expect(judge(setRoutes(withdraw({ "ic-route-adv": "false" }), "drop", route))).toBe("peer");
+});
+
+test("a peer's port without a gateway is reported as the peer's fault", () => {
+  const fixture = createDeploymentWithVms()
+    .set("ic.sb", "Port_Binding", "ts1-lr2", { gateway: "" })
+    .set("az1.sb", "Port_Binding", "ts1-lr2", { chassis: null });
+  const status = computeStatus(new DeploymentState(viewFrom("az1", fixture).dumps));
+  expect(summarizeStatus(status).text).toBe("az2 (peer) has failed; az1 is affected");
 });
 
 test("the cause of a path that a filter blocks names the filter", () => {
