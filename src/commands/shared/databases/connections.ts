@@ -1,7 +1,7 @@
 // The connections of the running command.
 
 import type { Command } from "commander";
-import type { PoolLimits } from "#core/connection/pool/connection-pool";
+import type { ConnectionLimits, PoolLimits } from "#core/connection/pool/connection-pool";
 import { ConnectionPool } from "#core/connection/pool/connection-pool";
 import { DEFAULT_TIMEOUT_MS } from "#core/connection/pool/timeouts";
 import { toTimeoutMs } from "../seconds.ts";
@@ -21,6 +21,11 @@ export function manageConnections(command: Command): Command {
       current = { pool: new ConnectionPool({ timeout, maxMessageSize, measuresSilence }), timeout };
     })
     .hook("postAction", () => current?.pool.close());
+}
+
+/** Like `getConnections`, for reads that can also open connections of their own. */
+export function getReadLimits({ timeout }: { readonly timeout: number }): ConnectionLimits {
+  return current ?? { timeout: toTimeoutMs(timeout) };
 }
 
 /** Returns the pool, and the value of `--timeout` in milliseconds. */

@@ -20,7 +20,7 @@ import { setUpV8 } from "#platform/v8-tuning";
 import { CommandError } from "../index.ts";
 import { showReadProgress } from "../progress.ts";
 import { parseSeconds } from "../seconds.ts";
-import { getConnections } from "./connections.ts";
+import { getConnections, getReadLimits } from "./connections.ts";
 import { readDumpFile } from "./dump-files.ts";
 import type { EndpointOptions } from "./endpoints.ts";
 import { addEndpointOptions, resolveDeploymentEndpoints } from "./endpoints.ts";
@@ -73,7 +73,7 @@ export async function readDatabases(
   setUpV8();
   const { liveness, complete } = options;
   const read = dumpDeployment(resolveDeploymentEndpoints(options, environment), {
-    ...getConnections(),
+    ...getReadLimits(options),
     tables,
     complete,
     before,
@@ -99,7 +99,7 @@ async function readLiveDomains(
   before?: DeploymentDumps,
 ): Promise<DeploymentState> {
   setUpV8();
-  const settings = { ...getConnections(), liveness: options.liveness, before };
+  const settings = { ...getReadLimits(options), liveness: options.liveness, before };
   const deployment = await showReadProgress(
     readDomains(resolveDeploymentEndpoints(options, environment), selector, settings),
   );

@@ -13,7 +13,7 @@ import { checkForSplit } from "./cluster-guard.ts";
 import type { ProbeLimits } from "./database-servers.ts";
 import { DatabaseServers } from "./database-servers.ts";
 import { listRemotes, ServerConnection } from "./server-connection.ts";
-import { getResponseTimeout, readUntilSilent } from "./timeouts.ts";
+import { DEFAULT_TIMEOUT_MS, getResponseTimeout, readUntilSilent } from "./timeouts.ts";
 
 /** The default limit on the size of a reply. The limit is large enough for a table of 400,000 routes. */
 const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
@@ -147,14 +147,15 @@ export class ConnectionPool {
     { retry = false, probeInterval }: DataClientOptions = {},
   ): OvsdbClient {
     const hasSeveral = servers.connections.length > 1;
+    const options = this.#getSessionOptions(servers.endpoint);
     const client = new OvsdbClient({
-      ...this.#getSessionOptions(servers.endpoint),
+      ...options,
       schema,
       leaderOnly: false,
       attemptDelay: 0,
       retry,
       // A server answers no probe while it builds a large reply, and there is no other server to fail over to.
-      probeInterval: probeInterval ?? (retry || hasSeveral ? undefined : 0),
+      probeInterval: probeInterval ?? (retry || hasSeveral ? options.probeInterval : 0),
       checkServer: async (remote) => {
         const error = await checkForSplit(servers, this.#options.timeout, remote);
         if (error !== null) this.#split.abort(error);
@@ -192,7 +193,15 @@ export class ConnectionPool {
 
   #getSessionOptions(endpoint: DatabaseEndpoint) {
     const { timeout, maxMessageSize = MAX_MESSAGE_BYTES } = this.#options;
-    return { ...endpoint, timeout, maxMessageSize, connectTimeout: getResponseTimeout(timeout) };
+    // A server is dropped after two silent intervals, so a longer timeout needs longer intervals.
+    const probeInterval = timeout > DEFAULT_TIMEOUT_MS ? getResponseTimeout(timeout) / 2 : undefined;
+    return {
+      ...endpoint,
+      timeout,
+      maxMessageSize,
+      probeInterval,
+      connectTimeout: getResponseTimeout(timeout),
+    };
   }
 }
 
