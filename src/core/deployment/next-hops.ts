@@ -31,6 +31,7 @@ import type {
 } from "#core/schema/nb";
 import { detectNorthdRelease, hasBehavior } from "./releases.ts";
 import type { DeploymentState } from "./state/deployment-state.ts";
+import { isPeer } from "./state/deployment-state.ts";
 import { findOriginalPort, walkLinkedSwitches } from "./switch-links.ts";
 import {
   findPeerRouterPort,
@@ -235,6 +236,7 @@ export function resolveNeighbor(
   view: ZoneView,
   ls: LogicalSwitch,
   address: Address,
+  isNextHop = false,
 ): Neighbor {
   const key = formatAddress(address);
   let opaque: LogicalSwitchPort | undefined;
@@ -243,10 +245,19 @@ export function resolveNeighbor(
       findConfiguredPort(own, linked, key) ??
       listLinkPorts(own, linked).find((one) => hasNatOrVipAddress(deployment, own, one, key));
     if (port !== undefined) return { state: "found", port: via ?? port };
-    const candidate = listLinkPorts(own, linked).find((one) => mayHaveOtherAddresses(deployment, own, one));
+    const candidate = listLinkPorts(own, linked).find(
+      (one) =>
+        mayHaveOtherAddresses(deployment, own, one) && !(isNextHop && isPeerRouterPort(deployment, one)),
+    );
     opaque ??= candidate && (via ?? candidate);
   }
   return opaque === undefined ? { state: "absent" } : { state: "unknown", via: opaque };
+}
+
+/** IC-SB has all addresses of a peer's router, except for NAT addresses and VIPs, which are not used as next hops. */
+function isPeerRouterPort(deployment: DeploymentState, { name }: LogicalSwitchPort): boolean {
+  const binding = deployment.ic.icSbIndexes.portByName.get(name);
+  return binding?.external_ids.has("router-id") === true && isPeer(findPortOwner(deployment, name));
 }
 
 /** Lists the ports that can lead to other addresses than their own. */

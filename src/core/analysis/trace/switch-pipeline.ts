@@ -109,7 +109,13 @@ function forwardOnSwitch(
   const gateway = findPeerRouterPort(view, port);
   if (gateway !== undefined && hasReachedTarget(entered, gateway, nexthop))
     return deliverToNetwork(deployment, entered, { ls, port, nexthop }, gateway);
-  const neighbor = resolveNeighbor(deployment, view, ls, nexthop);
+  const neighbor = resolveNeighbor(
+    deployment,
+    view,
+    ls,
+    nexthop,
+    !isSameAddress(nexthop, entered.packet.destination),
+  );
   const uplink = neighbor.state === "unknown" ? findUplinkPort(view, ls) : undefined;
   if (uplink !== undefined)
     return leaveSwitchPort(checkBridgeMapping(entered, uplink), ls, uplink, nexthop, port);

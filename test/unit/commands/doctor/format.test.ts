@@ -31,7 +31,15 @@ test("a healthy deployment gets the verdict and the note about the underlay", ()
 });
 
 test("a report without problems states which paths and components were not verified", () => {
-  const paths = { broken: 0, "partly-broken": 0, unknown: 2, blocked: 0, "not-connected": 1, reachable: 4 };
+  const paths = {
+    broken: 0,
+    "partly-broken": 0,
+    unknown: 2,
+    blocked: 0,
+    "not-connected": 1,
+    peer: 0,
+    reachable: 4,
+  };
   const report = { problems: [], checks: [], skipped: [], peers: [], paths };
   expect(formatDiagnosis(report, [], PLAIN_PALETTE, false, "Not tested: ovn-northd.")).toBe(`\
 No problems found.

@@ -13,14 +13,22 @@ const diagnose = (dumps: DeploymentDumps): DoctorReport =>
 const codes = ({ problems }: DoctorReport) => problems.map(({ code }) => code);
 
 describe("missing or inconsistent data", () => {
-  test("runs deployment checks and skips zone checks for an unconfigured zone", () => {
+  test("lists an unconfigured zone as a peer, and skips the zone checks if no zone is configured", () => {
     const { zones, ...ic } = new DeploymentFixture().dumps;
-    const { problems, skipped } = diagnose({ ...ic, zones: zones.slice(0, 1) });
+    expect(diagnose({ ...ic, zones: zones.slice(0, 1) })).toMatchObject({
+      problems: [],
+      skipped: [],
+      peers: ["az2"],
+    });
+    const { problems, skipped } = diagnose({ ...ic, zones: [] });
     expect(problems).toEqual([]);
     const inZones = DOCTOR_CHECKS.filter((check) => "findIn" in check).map(({ code }) => code);
-    expect(skipped).toEqual([
-      { zone: "az2", reason: "its databases are not configured", failed: false, checks: inZones },
-    ]);
+    expect(skipped).toContainEqual({
+      zone: "az2",
+      reason: "its databases are not configured",
+      failed: false,
+      checks: inZones,
+    });
   });
 
   test("suggests no deletions when two deployments share a name", () => {

@@ -230,14 +230,18 @@ function viewFrom(zone: string, { dumps }: DeploymentFixture) {
   return { dumps: { ...dumps, zones: dumps.zones.filter(({ name }) => name === zone) } };
 }
 
-test.for(CASES)("with %s, one zone alone finds a fault only if both zones together do", ([, change]) => {
-  const fixture = change(createDeploymentWithVms());
-  const [whole, az1, az2] = [fixture, viewFrom("az1", fixture), viewFrom("az2", fixture)].map((one) =>
-    Object.values(summarize(one)).join(),
-  );
-  expect(`${az1} ${az2}`.includes("broken")).toBe(whole?.includes("broken"));
-  expect(`${az1} ${az2}`).not.toContain("reachable");
-});
+// A zone cannot see that a filter in its peer makes its own fault harmless.
+test.for(CASES.filter(([name]) => name !== "a disabled transit port and a deny list"))(
+  "with %s, one zone alone finds a fault only if both zones together do",
+  ([, change]) => {
+    const fixture = change(createDeploymentWithVms());
+    const [whole, az1, az2] = [fixture, viewFrom("az1", fixture), viewFrom("az2", fixture)].map((one) =>
+      Object.values(summarize(one)).join(),
+    );
+    expect(`${az1} ${az2}`.includes("broken")).toBe(whole?.includes("broken"));
+    expect(`${az1} ${az2}`).not.toContain("reachable");
+  },
+);
 
 test("a zone with a peer is healthy, and its traces end at the peer in both directions", () => {
   const own = viewFrom("az1", createDeploymentWithVms());
@@ -253,9 +257,7 @@ test("a zone with a peer is healthy, and its traces end at the peer in both dire
 
 test("a network that is not advertised to a peer is broken, unless a filter or static routes explain it", () => {
   const withdraw = (options: Record<string, string>) =>
-    createDeploymentWithVms()
-      .drop("ic.sb", "Route", "10.0.1.1/24")
-      .set("az1.nb", "NB_Global", "az1", { options });
+    createDeploymentWithVms().drop("ic.sb", "Route", "az1").set("az1.nb", "NB_Global", "az1", { options });
   const judge = (fixture: DeploymentFixture) => summarize(viewFrom("az1", fixture))[BACK];
   expect(judge(withdraw({}))).toBe("broken no-route");
   expect(judge(withdraw({ "ic-route-denylist": "10.0.1.0/24" }))).toBe("blocked not-advertised");
@@ -265,8 +267,8 @@ test("a network that is not advertised to a peer is broken, unless a filter or s
 
 test("a peer's port without a gateway is reported as the peer's fault", () => {
   const fixture = createDeploymentWithVms()
-    .set("ic.sb", "Port_Binding", "ts1-lr2", { gateway: "" })
-    .set("az1.sb", "Port_Binding", "ts1-lr2", { chassis: null });
+    .set("ic.sb", "Port_Binding", "ts1-az2", { gateway: "" })
+    .set("az1.sb", "Port_Binding", "ts1-az2", { chassis: null });
   const status = computeStatus(new DeploymentState(viewFrom("az1", fixture).dumps));
   expect(summarizeStatus(status).text).toBe("az2 (peer) has failed; az1 is affected");
 });

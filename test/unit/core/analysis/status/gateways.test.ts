@@ -273,7 +273,7 @@ test("a zone that is not configured is listed from IC-SB as unknown", () => {
   expect(
     formatGatewayList(listGateways(deployment), listUnavailableDatabases(deployment), PLAIN_PALETTE),
   ).toBe(`\
-Failover status is unknown in az2: NB or SB was not read.
+Failover status is unknown for 2 transit ports.
 
 gw1 in zone az1
   host     host1

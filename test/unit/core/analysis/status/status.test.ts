@@ -96,7 +96,8 @@ test("a zone is unknown if its controller was not probed or a database was not r
   const { dumps } = fixture;
   const zones = dumps.zones.map((zone, i) => (i === 0 ? zone : { ...zone, sb: buildUnreachable("sb") }));
   expect(getStates({ ...dumps, zones })).toEqual(["healthy", "unknown"]);
-  expect(getStates({ ...dumps, zones: dumps.zones.slice(0, 1) })).toEqual(["healthy", "unknown"]);
+  expect(getStates({ ...dumps, zones: dumps.zones.slice(0, 1) })).toEqual(["healthy", "peer"]);
+  expect(getStates({ ...dumps, zones: [] })).toEqual(["unknown", "unknown"]);
   expect(getStates({ ...dumps, icNb: buildUnreachable("icNb") })).toEqual(["unknown", "unknown"]);
   expect(getStates({ ...dumps, icSb: buildUnreachable("icSb") })).toEqual(["unknown", "unknown"]);
   fixture.liveness.delete("az2");
