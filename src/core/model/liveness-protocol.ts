@@ -10,6 +10,9 @@
  *
  * The active controller of a zone always responds in SB, which proves that its event loop runs. It responds
  * in IC-SB only while it can work. Each member of a cluster has its own locks, so both sides use the leader.
+ *
+ * A response never waits for reconciliation. Instead, just before each response in IC-SB, the controller requests
+ * one lock for each kind of unfinished work, and releases the others.
  */
 import { createHash } from "node:crypto";
 
@@ -44,9 +47,28 @@ export const STANDBY_CHALLENGE_LOCKS = nameChallengeLocks("ovn_ic_waiting");
  */
 export const CURRENT_PROBLEM_LOCK = "ovn_ic_problem";
 
-/** Returns a zone's challenge locks in IC-SB. The name is hashed, because a lock name must be an identifier. */
+/** Names are hashed, because a lock name must be an identifier. */
+function hashName(name: string): string {
+  return createHash("sha256").update(name).digest("hex").slice(0, 16);
+}
+
+/** Returns a zone's challenge locks in IC-SB. */
 export function getIcSbChallengeLocks(zone: string): ChallengeLocks {
-  return nameChallengeLocks(`ovn_ic_${createHash("sha256").update(zone).digest("hex").slice(0, 16)}`);
+  return nameChallengeLocks(`ovn_ic_${hashName(zone)}`);
+}
+
+/** Returns the IC-SB lock that shows that route changes delay a zone's acknowledgement of `nb_ic_cfg`. */
+export function getBacklogLock(zone: string): string {
+  return `ovn_ic_${hashName(zone)}_backlog`;
+}
+
+/**
+ * Returns the IC-SB lock that shows that a zone's SB has not bound all ports of a remote gateway to that gateway.
+ *
+ * @param gateway null for any gateway, while the controller is loading the bindings
+ */
+export function getPendingMoveLock(zone: string, gateway: string | null): string {
+  return `ovn_ic_${hashName(zone)}_move_${gateway === null ? "any" : hashName(gateway)}`;
 }
 
 /** The keys in `NB_Global.external_ids` under which a controller publishes its status when it changes. */

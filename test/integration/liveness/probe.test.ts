@@ -5,11 +5,12 @@ import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { Session } from "ovsdb-client-ts";
 import { startCluster, startRelay, startStandalone } from "ovsdb-client-ts/testing";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { Challenge, isLockHeld } from "#core/connection/probes/lock-probes";
+import type { LivenessOptions } from "#core/connection/probes/probe-liveness";
 import { probeLiveness } from "#core/connection/probes/probe-liveness";
 import { SCHEMAS, ZONE_LOCK } from "#core/model/index";
-import { SB_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
+import { getIcSbChallengeLocks, SB_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
 import { ChallengeResponder } from "#core/sync/controller/challenge-responder";
 import type { Sandbox } from "#sandbox/index";
 import { switchToBackupMode } from "#test/harness/databases/backup-mode";
@@ -63,6 +64,48 @@ test("a zone without configured databases is probed through IC-SB, and an increm
     { zone: "az2", configIndex: null, controller: RESPONDED, northd: { state: "unknown" } },
   ]);
   expect(zones[0]?.gateways).toMatchObject([{ name: "gw1", liveness: { state: "unknown" } }]);
+}, 60_000);
+
+test("a silent peer fails only a probe with an increment, and only if it has acknowledged one before", async () => {
+  const { sandbox, az1, az2 } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+  const probe = async (increment: boolean, limit: number, ...zones: string[]) =>
+    (
+      await probeLiveness({ ...getTargets(sandbox), zones: [] }, { timeout: limit, increment, zones })
+    ).zones.map(({ controller }) => controller);
+  const silent = { state: "unknown", isUntestable: true };
+  await az1.close();
+  expect(await probe(true, timeout, "az2")).toMatchObject([RESPONDED]);
+  await az2.waitUntil(() => az2.settled);
+  await az2.close();
+  expect(await probe(true, 2000, "az1", "az2")).toMatchObject([
+    silent,
+    { state: "not-working", text: expect.stringContaining("may run from cron") },
+  ]);
+  // A frozen controller keeps its request lock.
+  const frozen = new Session({ remotes: sandbox.icSb, database: SCHEMAS.icSb.name });
+  onTestFinished(() => frozen.close());
+  frozen.start();
+  await frozen.lock(getIcSbChallengeLocks("az1").request).acquire();
+  expect(await probe(false, timeout, "az1", "az2")).toMatchObject([silent, silent]);
+}, 60_000);
+
+test("a controller that never finishes its route changes responds, and confirms a gateway", async () => {
+  const { sandbox, az2, nbctl, settled } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+  await settled();
+  // Without planning, the work queue stays occupied, as it does under continuous route changes.
+  vi.spyOn(az2.scheduler, "planNext").mockReturnValue([]);
+  await nbctl("az2", "lr-route-add", "lr1", "10.77.0.0/24", "10.0.2.9");
+  await az2.waitUntil(() => az2.scheduler.hasBacklog, AbortSignal.timeout(timeout));
+  const probe = async (options: Partial<LivenessOptions>) =>
+    (
+      await probeLiveness(
+        { ...getTargets(sandbox), zones: [] },
+        { timeout, increment: true, zones: ["az2"], ...options },
+      )
+    ).zones[0]?.controller;
+  expect(await probe({})).toMatchObject(RESPONDED);
+  expect(await probe({ awaitedGateways: ["gw1"] })).toMatchObject(RESPONDED);
+  expect(await probe({ awaitsBacklog: true, timeout: 1000 })).not.toMatchObject(RESPONDED);
 }, 60_000);
 
 test("challengers do not take each other for a responder, and a suspended one blocks no other", async () => {

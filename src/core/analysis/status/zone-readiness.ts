@@ -148,7 +148,7 @@ export class ZoneReadiness implements ZoneResults {
     if (zones.length === 0 || !this.#isActive) return [];
     const deployment = await probeLiveness(
       { ...this.#endpoints, zones: zones.map(([, endpoints]) => endpoints) },
-      { ...this.#limits, increment, zones: zones.map(([{ name }]) => name) },
+      { ...this.#limits, increment, awaitsBacklog: true, zones: zones.map(([{ name }]) => name) },
     );
     const fault = judgeDatabases(deployment) ?? (increment ? null : await this.#findWriteFault(deployment));
     if (fault !== null) {

@@ -11,12 +11,14 @@ import { getNorthdVersion, getRelease, versionHasBehavior } from "#core/deployme
 import { configLag, ZONE_LOCK } from "#core/model/index";
 import {
   CURRENT_PROBLEM_LOCK,
+  getBacklogLock,
   getIcSbChallengeLocks,
+  getPendingMoveLock,
   readControllerStatus,
   SB_CHALLENGE_LOCKS,
   STANDBY_CHALLENGE_LOCKS,
 } from "#core/model/liveness-protocol";
-import type { ProbeLimits } from "../pool/database-servers.ts";
+import type { PoolLimits } from "../pool/connection-pool.ts";
 import { identifyController } from "./identify-controllers.ts";
 import type { LeaderClient } from "./leader-client.ts";
 import { LeaderError } from "./leader-client.ts";
@@ -28,8 +30,19 @@ import { observeAcknowledgement } from "./sequence-numbers.ts";
 import type { LivenessObservation } from "./settle.ts";
 import { observeLeaderError, settle } from "./settle.ts";
 
+/** How long a probe without an increment waits for a peer, whose silence is not a fault. */
+const PEER_RESPONSE_TIMEOUT_MS = 2000;
+
+/** The work that this project's controller must have finished, in addition to responding. */
+export interface ControllerDemands {
+  /** Whether it must acknowledge `nb_ic_cfg` even while it is busy with route changes. Default: false. */
+  readonly awaitsBacklog?: boolean | undefined;
+  /** The remote gateways to which it must have bound their ports in its zone's SB. Default: none. */
+  readonly awaitedGateways?: readonly string[] | undefined;
+}
+
 /** The inputs of `probeController`. */
-export interface ControllerProbeContext {
+export interface ControllerProbeContext extends ControllerDemands {
   /** The zone's name; null if it has none. */
   readonly zone: string | null;
   readonly nb: LeaderClient<"nb">;
@@ -38,15 +51,20 @@ export interface ControllerProbeContext {
   /** The value of `nb_ic_cfg` to wait for; null if the schemas have none. */
   readonly request: Promise<SequenceRequest | LeaderError | null>;
   readonly increment: boolean;
+  readonly isPeer: boolean;
 }
 
 /** Determines which program synchronizes a zone, and whether it is working. */
 export async function probeController(
   context: ControllerProbeContext,
-  options: ProbeLimits,
+  options: PoolLimits,
 ): Promise<Pick<ZoneLiveness, "activeController" | "controller">> {
   const probe = new ControllerProbe(context);
-  const controller = await settle([context.nb, context.sb, context.icSb], options, () =>
+  const timeout =
+    context.isPeer && !context.increment
+      ? Math.min(options.timeout, options.pool.allowForDistance(PEER_RESPONSE_TIMEOUT_MS))
+      : options.timeout;
+  const controller = await settle([context.nb, context.sb, context.icSb], { ...options, timeout }, () =>
     probe.observe(),
   ).finally(() => probe.end());
   return { activeController: probe.activeController, controller };
@@ -57,7 +75,8 @@ class ControllerProbe {
   readonly #context: ControllerProbeContext;
   readonly #sbChallenge = new Challenge(SB_CHALLENGE_LOCKS);
   readonly #standbyChallenge = new Challenge(STANDBY_CHALLENGE_LOCKS);
-  readonly #icSbChallenge: Challenge;
+  #icSbChallenge: Challenge;
+  #hasRepeatedChallenge = false;
   /** The state of the challenge in IC-SB during the current observation; null if no responder holds its lock. */
   #viaIcSb: Promise<ChallengeState | LeaderError | null> = Promise.resolve(null);
 
@@ -81,7 +100,8 @@ class ControllerProbe {
       observeStoppedProcess(sb, ZONE_LOCK),
       this.#isSbLockHeld(SB_CHALLENGE_LOCKS.request),
     ]).catch(returnLeaderError);
-    if (locks instanceof LeaderError) return this.#observeWithoutSb(locks);
+    if (locks instanceof LeaderError)
+      return this.#context.isPeer ? this.#observePeer() : this.#observeWithoutSb(locks);
     const [stopped, hasResponder] = locks;
     if (stopped !== null) return this.#observeStopped(stopped);
     if (hasResponder) return this.#observeResponder();
@@ -124,7 +144,7 @@ class ControllerProbe {
     return { liveness: { state: "unknown", text: "runs only from cron", hint, isUntestable: true } };
   }
 
-  /** Uses the evidence in IC-SB alone, for a zone whose SB is unreachable or not configured. */
+  /** Uses the evidence in IC-SB alone, for a zone whose SB cannot be read. */
   async #observeWithoutSb(error: LeaderError): Promise<LivenessObservation> {
     const viaIcSb = await this.#viaIcSb;
     if (typeof viaIcSb === "string") {
@@ -135,6 +155,21 @@ class ControllerProbe {
     // An earlier number proves nothing: the zone may run from cron, or run a release that ignores the number.
     const acknowledgement = this.#context.increment ? await this.#observeAcknowledgement() : null;
     return acknowledgement ?? observeLeaderError(error);
+  }
+
+  /** Only a missed increment is a fault of a peer, because OVN's controller never responds to a challenge. */
+  async #observePeer(): Promise<LivenessObservation> {
+    const viaIcSb = await this.#viaIcSb;
+    if (typeof viaIcSb === "string") this.activeController = "ovn-ic-tools";
+    const response = await this.#observeIcSbResponse();
+    if (!this.#context.increment)
+      return response?.liveness.state === "working"
+        ? response
+        : { liveness: SILENT_PEER, isPending: viaIcSb !== null };
+    if (viaIcSb !== null) return response ?? pendingFault("unresponsive", "is not responding");
+    const request = await this.#context.request;
+    if (request instanceof LeaderError) return { liveness: observeLeaderError(request).liveness };
+    return (await this.#observeAcknowledgement()) ?? { liveness: UNTESTABLE_PEER };
   }
 
   /** Observes this project's controller. */
@@ -177,8 +212,33 @@ class ControllerProbe {
     // The response usually arrives during this read.
     const acknowledgement = await this.#observeAcknowledgement();
     if (!this.#icSbChallenge.isAnswered) return null;
-    if (acknowledgement?.liveness.state === "not-working") return acknowledgement;
-    return { liveness: { state: "working", evidence: "response", text: "responded through IC-SB" } };
+    const unfinished = await this.#observeUnfinishedWork(acknowledgement);
+    return (
+      unfinished ?? { liveness: { state: "working", evidence: "response", text: "responded through IC-SB" } }
+    );
+  }
+
+  /** Reads the locks that accompany a response. Returns null if no awaited work remains. */
+  async #observeUnfinishedWork(
+    acknowledgement: LivenessObservation | null,
+  ): Promise<LivenessObservation | null> {
+    const { icSb, awaitsBacklog, awaitedGateways } = this.#context;
+    const zone = this.#context.zone ?? "";
+    const isHeld = (name: string) => icSb.run(({ session }) => isLockHeld(session, name, icSb.limits));
+    if (awaitedGateways === undefined) {
+      if (acknowledgement?.liveness.state !== "not-working") return null;
+      return awaitsBacklog !== true && (await isHeld(getBacklogLock(zone))) ? null : acknowledgement;
+    }
+    const locks = getIcSbChallengeLocks(zone);
+    const moves = await Promise.all(
+      [null, ...awaitedGateways].map((one) => isHeld(getPendingMoveLock(zone, one))),
+    );
+    // The first response may have been sent to another challenger before the move. An exit releases all locks.
+    if (this.#hasRepeatedChallenge && !moves.includes(true) && (await isHeld(locks.request))) return null;
+    this.#hasRepeatedChallenge = true;
+    this.#icSbChallenge.end();
+    this.#icSbChallenge = new Challenge(locks);
+    return pendingFault("impaired", `has not bound the ports to ${awaitedGateways.join(", ")}`);
   }
 
   async #observeOvnController(): Promise<LivenessObservation> {
@@ -214,7 +274,13 @@ class ControllerProbe {
     const [ackedByAll, ackedByZone] = [Number(global?.nb_ic_cfg ?? 0), Number(row.nb_ic_cfg)];
     const lag = configLag({ requested: request.value, ackedByAll, ackedByZone });
     if (lag > 0 && this.activeController !== "ovn-ic-tools" && (await this.#isOldRelease())) return null;
-    return observeAcknowledgement("nb_ic_cfg", request.value - lag, request);
+    const observed = observeAcknowledgement("nb_ic_cfg", request.value - lag, request);
+    if (!observed.isPending || !this.#context.isPeer || this.activeController !== null) return observed;
+    if (ackedByZone === 0) return { liveness: UNTESTABLE_PEER, isPending: true };
+    return pendingFault(
+      "unresponsive",
+      `${observed.liveness.text}; it may have stopped, or may run from cron`,
+    );
   }
 
   /** OVN's controller does not report its release, so the release of the zone's ovn-northd is used. */
@@ -243,6 +309,20 @@ const BLOCKED: LivenessObservation = {
     hint: "run the command again",
   },
   isPending: true,
+};
+
+const SILENT_PEER: ComponentLiveness = {
+  state: "unknown",
+  text: "did not respond through IC-SB, which is normal for OVN's ovn-ic",
+  hint: "run ovn-icctl status --probe",
+  isUntestable: true,
+};
+
+const UNTESTABLE_PEER: ComponentLiveness = {
+  state: "unknown",
+  text: "did not respond through IC-SB, and has never acknowledged nb_ic_cfg",
+  hint: "run ovn-icctl status in that zone",
+  isUntestable: true,
 };
 
 function pendingFault(cause: LivenessCause, text: string): LivenessObservation {

@@ -6,6 +6,7 @@ import type { ConnectionLimits, ConnectionPool } from "../pool/connection-pool.t
 import { withPool } from "../pool/connection-pool.ts";
 import { getResponseTimeout } from "../pool/timeouts.ts";
 import { LeaderClient, LeaderError } from "./leader-client.ts";
+import type { ControllerDemands } from "./probe-controller.ts";
 import { probeController } from "./probe-controller.ts";
 import { probeDataPlane } from "./probe-data-plane.ts";
 import { probeDatabase, testDatabaseWrite } from "./probe-database.ts";
@@ -13,7 +14,7 @@ import { requestSequenceNumber } from "./sequence-numbers.ts";
 import { readFromLeader } from "./settle.ts";
 
 /** The options of the liveness analysis. */
-export interface LivenessOptions extends ConnectionLimits {
+export interface LivenessOptions extends ConnectionLimits, ControllerDemands {
   /**
    * The command's timeout, in milliseconds. A component must respond within a third of it, but gets at least
    * five seconds or the whole timeout.
@@ -95,7 +96,10 @@ async function probeDeployment(
     const [controller, dataPlane] = await Promise.all([
       controllers?.includes(zone ?? "") === false
         ? SKIPPED_CONTROLLER
-        : probeController({ zone, nb, sb, icSb, request, increment }, limits),
+        : probeController(
+            { ...options, zone, nb, sb, icSb, request, increment, isPeer: configIndex === null },
+            limits,
+          ),
       probeDataPlane(nb, sb, increment, { ...limits, gateways }),
     ]);
     return [{ zone, configIndex, ...controller, ...dataPlane }];

@@ -45,6 +45,8 @@ export function createControllerCheck(
       return warn("its controller is assumed to be stopped: its NB and SB cannot be read");
     if (!hasSequenceNumbers(session))
       return failUnknown("its SB cannot be read, and the IC database schemas are older than OVN 24.03");
+    if (controller.isUntestable && !dryRun && !force)
+      return warn(`its controller is assumed to be stopped: it ${controller.text}`);
     return dryRun || force
       ? warn("its controller was not checked, because its SB cannot be read")
       : failUnknown(`it ${controller.text}`);

@@ -1,11 +1,14 @@
 /** Gives evidence of whether the active instance can work: it responds to challenges and publishes its status. */
 import type { Lock } from "ovsdb-client-ts";
 import { parseRemotes } from "ovsdb-client-ts";
+import type { ZoneView } from "#core/model/index";
 import { DATABASE_NAMES } from "#core/model/index";
 import type { ChallengeLocks } from "#core/model/liveness-protocol";
 import {
   CURRENT_PROBLEM_LOCK,
+  getBacklogLock,
   getIcSbChallengeLocks,
+  getPendingMoveLock,
   SB_CHALLENGE_LOCKS,
   STANDBY_CHALLENGE_LOCKS,
 } from "#core/model/liveness-protocol";
@@ -60,6 +63,7 @@ export class LivenessReporter {
   #challenge: { readonly zone: string; readonly locks: ChallengeLocks } | null = null;
   /** Whether the instance was only loading rows at the last check, and has been since. */
   #isLoadingSlowly = false;
+  #workLocks: ReadonlySet<string> = new Set();
   #timer: NodeJS.Timeout | null = null;
 
   constructor(host: LivenessHost, { mode = "daemon", remotes, tls, onStatusError }: ControllerOptions) {
@@ -83,7 +87,10 @@ export class LivenessReporter {
     this.#sbResponder = new ChallengeResponder(sb.client.session, () => void this.pingDatabases());
     this.#standbyResponder = new ChallengeResponder(sb.client.session, () => {});
     host.locks.zoneLock.onChange(() => this.#updateSbResponders());
-    this.#icSbResponder = new ChallengeResponder(icSb.client.session, () => this.pingDatabases());
+    this.#icSbResponder = new ChallengeResponder(icSb.client.session, async () => {
+      await this.pingDatabases();
+      this.#updateWorkLocks();
+    });
   }
 
   /** Why the instance cannot work, or null if it can. */
@@ -133,10 +140,27 @@ export class LivenessReporter {
     // A large dump is a backlog like any other. A small one ends at once, and may reveal a problem.
     const canWork = isActive && (problems.length === 0 || this.#isLoadingSlowly);
     this.#icSbResponder.setLocks(canWork ? this.#getChallengeLocks() : null);
+    if (!canWork) this.#setWorkLocks([]);
     const reason = isActive && this.#mode !== "once" ? this.#publish(problems) : null;
     const isCurrent = reason !== null && reason === this.#publisher.problem && !isOnlyLoading(problems);
     if (isCurrent) this.#problemLock.request();
     else void this.#problemLock.release();
+  }
+
+  #updateWorkLocks(): void {
+    const { scheduler } = this.#host;
+    const zone = this.#challenge?.zone ?? "";
+    const gateways = this.#host.getState() === "active" ? findPendingGateways(scheduler.view) : [null];
+    const moves = Array.from(gateways, (gateway) => getPendingMoveLock(zone, gateway));
+    this.#setWorkLocks(scheduler.hasBacklog ? [...moves, getBacklogLock(zone)] : moves);
+  }
+
+  #setWorkLocks(names: readonly string[]): void {
+    const { session } = this.#host.connections.icSb.client;
+    const previous = this.#workLocks;
+    this.#workLocks = new Set(names);
+    for (const name of names) session.lock(name).request();
+    for (const name of previous) if (!this.#workLocks.has(name)) void session.lock(name).release();
   }
 
   #updateSbResponders(): void {
@@ -208,6 +232,21 @@ export class LivenessReporter {
     if (this.#challenge?.zone !== zone) this.#challenge = { zone, locks: getIcSbChallengeLocks(zone) };
     return this.#challenge.locks;
   }
+}
+
+/** Returns the gateways that have a port in IC-SB whose copy in SB is bound elsewhere, or may be. */
+function findPendingGateways(view: ZoneView): Iterable<string | null> {
+  if ([...view.incompleteTables].some((table) => table.endsWith("Port_Binding"))) return [null];
+  const gateways = new Set<string>();
+  for (const { logical_port: name, gateway } of view.icSb.Port_Binding) {
+    const copy = view.sbIndexes.portByName.get(name);
+    const chassis = view.sbIndexes.chassisByName.get(gateway);
+    const isPending = copy
+      ? copy.type === "remote" && copy.chassis !== chassis?._uuid
+      : view.pendingPorts.has(name);
+    if (isPending && gateway !== "") gateways.add(gateway);
+  }
+  return gateways;
 }
 
 function usesTls(remotes: string): boolean {

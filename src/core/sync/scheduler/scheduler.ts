@@ -368,6 +368,11 @@ export class Scheduler {
     return this.#enabled && this.#view.incompleteTables.size + this.#view.pendingPorts.size === 0;
   }
 
+  /** Whether an independent reconciler has work items that are not failing. */
+  get hasBacklog(): boolean {
+    return [...this.#staged.keys()].some((one) => this.#queue.some(one, ({ problem }) => problem === null));
+  }
+
   /** The number of pending work items. */
   get queueLength(): number {
     return this.#queue.size;

@@ -2,6 +2,7 @@ import type { DeploymentCheck } from "#core/analysis/doctor/framework/check";
 import { listZoneRows } from "#core/analysis/doctor/shared/zone-liveness";
 import { controllerStatusFix, restartControllerFix } from "#core/analysis/fixes/fixes";
 import { createLagId } from "#core/deployment/faults";
+import { isPeer } from "#core/deployment/state/deployment-state";
 
 export const controllerNotResponding: DeploymentCheck = {
   code: "IC0205",
@@ -20,9 +21,13 @@ export const controllerNotResponding: DeploymentCheck = {
         zone: name,
         text: `the controller of zone ${name} ${controller.text}`,
         rows: listZoneRows(zone),
-        // A restart does not repair a certificate or a connection.
+        // A restart does not repair a certificate or a connection, and a peer may run from cron.
         faults: [createLagId(name)],
-        fix: [controller.cause === "impaired" ? controllerStatusFix(name) : restartControllerFix(name)],
+        fix: [
+          controller.cause === "impaired" || isPeer(zone)
+            ? controllerStatusFix(name)
+            : restartControllerFix(name),
+        ],
       };
     }
   },
