@@ -41,11 +41,14 @@ it(
     expect(await getRemoteBinding(sandbox)).toBe("gw1a");
     await expectPingOnlyThrough(gw1a);
 
-    await runGatewayCommand(sandbox, "drain");
+    // Without the config file, az2 is a peer.
+    const { nb, sb } = sandbox.azs.get("az1") ?? {};
+    const env = { ...process.env, ...sandbox.env, OVN_IC_CONFIG: "/dev/null", OVN_NB_DB: nb, OVN_SB_DB: sb };
+    const drain = [...programCommand("ovn-icctl"), "gateway", "drain", "gw1a", "--yes"];
+    expect(await runOrThrow(drain, env)).toContain("confirmed by the peer's controller");
     expect(await getRemoteBinding(sandbox)).toBe("gw1b");
     // BFD stays up without ovn-controller, so gw1b would release the port and no gateway would claim it.
     await gw1a.killController();
-    const env = { ...process.env, ...sandbox.env };
     const undrain = [...programCommand("ovn-icctl"), "gateway", "undrain", "gw1a", "--yes", "--timeout=2"];
     await expect(runOrThrow(undrain, env)).rejects.toThrow(
       "ovn-controller on gateway gw1a is not responding",

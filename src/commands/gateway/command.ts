@@ -19,7 +19,9 @@ export function gatewayCommand(): Command {
   );
   undrain.action((name: string, options: WriteOptions) =>
     runSubcommand("gateway undrain", () =>
-      runInSession("gateway undrain", options, (session, run) => undrainGateway(session, name, run)),
+      runInSession("gateway undrain", options, (session, run) => undrainGateway(session, name, run), {
+        isIcOptional: true,
+      }),
     ),
   );
   return new Command("gateway")

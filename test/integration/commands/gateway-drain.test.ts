@@ -31,6 +31,18 @@ async function startDeployment(...commands: string[]) {
     ...zones,
     stopClaiming,
     run: (line: string) => runOvnIc(sandbox, ...line.split(" ")),
+    /** Runs a command for which az2 is a peer. */
+    runInAz1: (line: string) => {
+      const { nb, sb } = sandbox.azs.get("az1") ?? {};
+      const env = {
+        ...process.env,
+        ...sandbox.env,
+        OVN_IC_CONFIG: "/dev/null",
+        OVN_NB_DB: nb,
+        OVN_SB_DB: sb,
+      };
+      return runProgram([...programCommand("ovn-icctl"), ...line.split(" ")], env);
+    },
     readPriorities: async (table: string) =>
       Object.fromEntries(await selectRows(sandbox, "az1.nb", table, "chassis_name,priority")),
     /** Returns the gateway to which az2 sends the traffic for az1. */
@@ -175,6 +187,12 @@ test("a drain of a dead gateway is not rolled back, and fails, also when it is r
   await expectPending("port ts1-az1 is on gateway gwb, but zone az2 has gw1");
   await sandbox.processes.get("az2/sb")?.stop();
   await expectPending("the port bindings in az2 are unknown");
+  expect(await run("gateway drain gw1 --yes --allow unreachable-zone=az2")).toMatchObject({
+    stderr: expect.stringContaining("az2: the zone's databases were not read"),
+    status: 0,
+  });
+  await sbctl("az1", "set", "Chassis_Private", "gw1", "nb_cfg=1000000");
+  expect(await run("gateway undrain gw1 --dry-run")).toMatchObject({ status: 2 });
 });
 
 test("a port does not move away from the gateway that a zone without a controller uses", async () => {
@@ -213,6 +231,86 @@ test("a port does not move away from the gateway that a zone without a controlle
   await az1.close();
   await expectRefusal("gateway drain gw1 --dry-run", "error: az1: the controller is not running");
 });
+
+test("a drain needs the confirmation of a peer, unless the peer is waived or the gateway is dead", async () => {
+  const {
+    runInAz1: run,
+    nbctl,
+    sbctl,
+    settled,
+    az2,
+    readPriorities,
+    readRemoteGateway,
+  } = await startDeployment(...assignGateways({ gw1: 20, gwb: 10 }));
+  expect(await run("gateway drain gw1 --yes")).toMatchObject({
+    stdout: expect.stringMatching(
+      /az2: .*confirmed by the peer's controller.*\n.*gwb.*ovn-icctl gateway ping/,
+    ),
+    status: 0,
+  });
+  expect(await readRemoteGateway()).toBe("gwb");
+  expect(await run("gateway undrain gw1 --yes")).toMatchObject({ status: 0 });
+
+  // The peer responds, but does not follow.
+  await nbctl("az2", "--wait=sb", "set", "Logical_Switch_Port", "ts1-az1", "options:requested-chassis=gw1");
+  await settled();
+  expect(await run("gateway drain gw1 --yes --timeout 3")).toMatchObject({
+    stderr: expect.stringMatching(/Rolled back.*az2: the move is not confirmed/s),
+    status: 4,
+  });
+  expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 20, gwb: 10 });
+
+  await az2.close();
+  expect(await run("gateway drain gw1 --yes")).toMatchObject({
+    stderr: expect.stringContaining("--allow unreachable-zone=az2"),
+    status: 1,
+  });
+  const warned = {
+    stderr: expect.stringContaining("warning: az2: traffic from this peer may be lost"),
+    status: 0,
+  };
+  expect(await run("gateway drain gw1 --yes --allow unreachable-zone=az2")).toMatchObject(warned);
+  expect(await run("gateway undrain gw1 --yes")).toMatchObject({ status: 0 });
+  await sbctl("az1", "create", "Chassis_Private", "name=gw1");
+  expect(await run("gateway drain gw1 --yes --timeout 3")).toMatchObject(warned);
+}, 120_000);
+
+test.for([
+  {
+    when: "before",
+    outcome: "is rolled back",
+    status: 4,
+    text: "after the rollback, the outcome is unverified",
+  },
+  { when: "after", outcome: "stays until an undrain", status: 0, text: "gw1 stays drained" },
+])(
+  "a drain that loses IC-SB $when it shows the move $outcome",
+  { timeout: 60_000 },
+  async ({ when, status, text }) => {
+    const {
+      sandbox,
+      runInAz1: run,
+      stopClaiming,
+      readPriorities,
+      az1,
+      az2,
+    } = await startDeployment(...assignGateways({ gw1: 20, gwb: 10 }));
+    await (when === "before" ? stopClaiming() : az2.close());
+    const draining = run("gateway drain gw1 --yes --force --timeout 4");
+    const wait = { timeout: WAIT_TIMEOUT_MS };
+    await expect.poll(() => readPriorities("Gateway_Chassis"), wait).toEqual({ gw1: 0, gwb: 10 });
+    if (when === "after")
+      await az1.waitUntil(() => az1.view.icSbIndexes.portByName.get("ts1-az1")?.gateway === "gwb");
+    for (const name of ["ic-sb", "ic-nb"]) await sandbox.processes.get(name)?.stop();
+    expect(await draining).toMatchObject({ stderr: expect.stringContaining(text), status });
+    if (when === "after")
+      expect(await run("gateway undrain gw1 --yes")).toMatchObject({
+        stderr: expect.stringContaining("warning: az1: the change is not validated"),
+        status: 0,
+      });
+    expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 20, gwb: 10 });
+  },
+);
 
 test("a killed drain is completed by a second run, and a priority that a platform resets is kept", async () => {
   const { sandbox, run, nbctl, stopClaiming, readPriorities, readRemoteGateway } = await startDeployment(

@@ -165,7 +165,7 @@ const VERDICTS = {
  * were not in the plan.
  */
 export function formatVerification(
-  { result, impact, problems, peers = [] }: Verification,
+  { result, impact, problems, peers = [], notes = [] }: Verification,
   { status, plan }: ChangeResult,
   palette: TerminalPalette,
   verbose = false,
@@ -187,6 +187,7 @@ export function formatVerification(
     `${style(`${verdict}${problems.length === 0 ? "." : ":"}`)}\n`,
     formatProblemList("  ", "problem", problems, palette, verbose),
     ...summarizeNames("peer", peers).map((names) => `Not checked: the NB and SB of ${toPrintable(names)}.\n`),
+    ...notes.map((note) => `${toPrintable(note, Number.POSITIVE_INFINITY)}\n`),
     ...observed.map((line) => `${line}\n`),
     ...(result === "pending" || result === "failed" || result === "rolled-back"
       ? ["Next: ovn-icctl doctor\n"]

@@ -16,6 +16,8 @@ export interface SessionPart {
   readonly icTables?: IcTableSelection;
   /** Only these routing domains. A small deployment is read in full nevertheless. */
   readonly domains?: DomainSelector;
+  /** Whether the command can work without the IC databases. */
+  readonly isIcOptional?: boolean;
 }
 
 /**
@@ -28,14 +30,14 @@ export interface SessionPart {
 export async function withChangeSession<T>(
   options: WriteOptions,
   work: (session: ChangeSession) => Promise<T>,
-  { icTables, domains }: SessionPart = {},
+  { domains, ...part }: SessionPart = {},
 ): Promise<T> {
   setUpV8();
   const endpoints = resolveDeploymentEndpoints(options, process.env);
   const opening = ChangeSession.open(endpoints, {
     ...getConnections(),
-    icTables,
     waivedZones: listWaivedZones(options.allow),
+    ...part,
     domains:
       domains !== undefined && (await hasManyDomains(endpoints, getConnections())) ? domains : undefined,
   });

@@ -16,6 +16,7 @@ import {
 import { listOutdatedCopies, listUnpublishedChanges } from "#core/deployment/port-copies";
 import { findGatewayFault } from "#core/deployment/port-faults";
 import type { DeploymentState, LoadedZone, ZoneState } from "#core/deployment/state/deployment-state";
+import { isPeer } from "#core/deployment/state/deployment-state";
 import {
   findConnectedRouterPort,
   findTransitSwitchOfRouterPort,
@@ -153,6 +154,11 @@ export function listMovingPorts({ view }: LoadedZone, chassis: string, isDrain: 
     .flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.get(name)?.name ?? []);
 }
 
+/** Returns the transit switch ports that an earlier drain has moved off a gateway. */
+export function listMovedPorts(zone: LoadedZone, chassis: string): string[] {
+  return hasGatewayDrainRecord(zone.view, chassis) ? listMovingPorts(zone, chassis, false) : [];
+}
+
 /** Returns the gateway that each readable zone on a port's transit switch uses for the port, if it has one. */
 export function listPortBindings(
   deployment: DeploymentState,
@@ -254,6 +260,7 @@ export function describePendingDrain(
   deployment: DeploymentState,
   name: string,
   chassis: string,
+  waivedZones: readonly string[],
 ): string | null {
   const zone = deployment.zones.get(name);
   if (zone?.view == null) return describeUnreadableZone(name);
@@ -271,7 +278,7 @@ export function describePendingDrain(
     if (hasGatewayDrainRecord(view, active))
       return `port ${port} is still active on drained gateway ${active}; ${standby === undefined ? "the port has no standby gateway" : `check that ${standby} is up and runs ovn-controller`}`;
   }
-  const pending = describePendingMove(deployment, name, chassis);
+  const pending = describePendingMove(deployment, name, chassis, waivedZones);
   if (pending !== null) return pending;
   // A port can still be bound to the gateway after the gateway was removed from the port's list.
   const use = findGatewayUse(deployment, view, chassis);
@@ -283,6 +290,7 @@ export function describePendingUndrain(
   deployment: DeploymentState,
   name: string,
   chassis: string,
+  waivedZones: readonly string[],
 ): string | null {
   const view = deployment.zones.get(name)?.view;
   if (view == null) return describeUnreadableZone(name);
@@ -290,7 +298,7 @@ export function describePendingUndrain(
   const port = listAssignedTransitPorts(view, chassis).find(
     (one) => one.router.enabled !== false && outranksActive(one),
   );
-  if (port === undefined) return describePendingMove(deployment, name, chassis);
+  if (port === undefined) return describePendingMove(deployment, name, chassis, waivedZones);
   const { active } = port.gateways;
   const state = active === null ? "has no active gateway" : `is still active on ${active}`;
   return `${chassis} has not taken back port ${port.name}, which ${state}; check that ${chassis} is up and runs ovn-controller`;
@@ -301,7 +309,12 @@ export function describePendingUndrain(
  * attached zone. Describes the first database that does not show the port's current chassis, or returns null if
  * all databases agree.
  */
-function describePendingMove(deployment: DeploymentState, name: string, chassis: string): string | null {
+function describePendingMove(
+  deployment: DeploymentState,
+  name: string,
+  chassis: string,
+  waivedZones: readonly string[],
+): string | null {
   const owner = deployment.zones.get(name);
   const view = owner?.view;
   if (view == null) return describeUnreadableZone(name);
@@ -312,7 +325,8 @@ function describePendingMove(deployment: DeploymentState, name: string, chassis:
     const fault = findGatewayFault({ name, view }, row) ?? listUnpublishedChanges({ name, view }, port)[0];
     if (fault !== undefined) return fault.text;
     for (const other of listAttachedZones(deployment, findTransitSwitchOfRouterPort(view, row) ?? "")) {
-      if (other.view === null) unreadable ??= other.name;
+      if (other.view === null && !isPeer(other) && !waivedZones.includes(other.name))
+        unreadable ??= other.name;
       if (other.view === null || other === owner) continue;
       const [outdated] = listOutdatedCopies({ name: other.name, view: other.view }, owner, port);
       if (outdated !== undefined) return outdated.text;
@@ -322,5 +336,5 @@ function describePendingMove(deployment: DeploymentState, name: string, chassis:
 }
 
 function describeUnreadableZone(zone: string): string {
-  return `the port bindings in ${zone} are unknown, because its databases are unreachable or not configured`;
+  return `the port bindings in ${zone} are unknown, because its databases cannot be read`;
 }

@@ -17,7 +17,14 @@ import type {
   ChangeSession,
   Verification,
 } from "../pipeline/index.ts";
-import { applyChange, probeComponents } from "../pipeline/index.ts";
+import {
+  applyChange,
+  applyUndo,
+  ChangeError,
+  getZoneWaiver,
+  listWaivedZones,
+  probeComponents,
+} from "../pipeline/index.ts";
 import {
   describePendingDrain,
   describePendingUndrain,
@@ -26,9 +33,11 @@ import {
   findMoveWarnings,
   findResetWarnings,
   listGatewayTransits,
+  listMovedPorts,
   listMovingPorts,
   listPortBindings,
 } from "./drain-checks.ts";
+import { findPeerProblems, listPeers, probePeers } from "./drain-peers.ts";
 import { setGatewayDrained } from "./gateway-drain.ts";
 
 /**
@@ -36,7 +45,8 @@ import { setGatewayDrained } from "./gateway-drain.ts";
  * `ovn-icctl gateway drain`. `name` is the chassis name or the hostname.
  *
  * If a zone still uses the gateway when the wait ends, and the gateway has not failed, the previous priorities
- * are restored, and the result of the verification is `rolled-back`.
+ * are restored, and the result of the verification is `rolled-back`. A peer counts as such a zone unless its
+ * controller confirms the move, or `allow` has `unreachable-zone=NAME`.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
  * @throws ProblemError if the name is unknown or ambiguous, or the gateway's zone cannot be read
@@ -48,20 +58,32 @@ export async function drainGateway(
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
   let drain: PlannedDrain | undefined;
-  const buildRequest = (): ChangeRequest => {
+  const buildRequest = async (): Promise<ChangeRequest> => {
     const { zone, chassis } = resolveGateway(session, name, true);
-    drain = { zone: zone.name, chassis, ports: listMovingPorts(zone, chassis, true) };
+    const moving = listMovingPorts(zone, chassis, true);
+    const ports = [...moving, ...listMovedPorts(zone, chassis)];
+    const planned = { zone: zone.name, chassis, ports, peers: listPeers(session.deployment(), ports) };
+    drain = planned;
+    const hasFailed = () => hasGatewayFailed(session, planned, options);
+    const peers = await findPeerProblems(
+      session,
+      listPeers(session.deployment(), moving),
+      hasFailed,
+      options,
+    );
     return {
-      edits: [buildEdit(zone, chassis, true)],
+      edits: [buildEdit(zone.name, chassis, true)],
       changesOnlyPriorities: true,
-      errors: findDrainErrors(session.deployment(), zone, chassis),
+      errors: [...findDrainErrors(session.deployment(), zone, chassis), ...peers.errors],
       warnings: [
+        ...peers.warnings,
         ...findResetWarnings(zone, chassis, "draining the gateway again"),
         ...findMoveWarnings(zone, chassis, true),
       ],
       replacedGateway: toComponent(session, zone.name, chassis),
       scopes: listScopes(zone, chassis),
-      findPendingReason: (deployment) => describePendingDrain(deployment, zone.name, chassis),
+      findPendingReason: (deployment) =>
+        describePendingDrain(deployment, zone.name, chassis, listWaivedZones(options.allow)),
       findRevert: (deployment) => findDrainRevert(deployment, zone.name, chassis),
       // Giving up means a rollback, so the operator gets the whole timeout to run sync.
       waitsForCron: true,
@@ -69,15 +91,75 @@ export async function drainGateway(
   };
   const result = await applyChange(session, buildRequest, options);
   const { status, verification } = result;
-  if (drain === undefined || status !== "applied" || verification?.result !== "pending") return result;
-  return { ...result, verification: await rollBackDrain(session, drain, verification, options) };
+  if (drain === undefined || verification === null || verification.result === "reverted") return result;
+  const { confirmed, lagging } = await confirmDrain(session, drain, verification, options);
+  if (status !== "applied") return { ...result, verification: confirmed };
+  if (confirmed.result === "pending")
+    return { ...result, verification: await rollBackDrain(session, drain, confirmed, lagging, options) };
+  const underlay = summarizeNames("gateway", listNewGateways(session, drain)).map(
+    (names) => `Not tested: the underlay of ${names}. To test it now, run there: ovn-icctl gateway ping`,
+  );
+  return { ...result, verification: { ...confirmed, notes: [...(confirmed.notes ?? []), ...underlay] } };
 }
 
 interface PlannedDrain {
   readonly zone: string;
   readonly chassis: string;
-  /** The transit switch ports that the drain moves. */
+  /** The transit switch ports that the drain moves, or that an earlier run has moved. */
   readonly ports: readonly string[];
+  readonly peers: readonly string[];
+}
+
+/** Returns the gateways to which the ports have moved, as last seen in IC-SB. */
+function listNewGateways(session: ChangeSession, { chassis, ports }: PlannedDrain): string[] {
+  const { portByName } = session.deployment().ic.icSbIndexes;
+  const gateways = new Set(ports.flatMap((port) => portByName.get(port)?.gateway || []));
+  return [...gateways].filter((gateway) => gateway !== chassis);
+}
+
+function isPublished(session: ChangeSession, { chassis, ports }: PlannedDrain): boolean {
+  const { portByName } = session.deployment().ic.icSbIndexes;
+  return ports.every((port) => (portByName.get(port)?.gateway || chassis) !== chassis);
+}
+
+async function hasGatewayFailed(
+  session: ChangeSession,
+  { zone, chassis }: PlannedDrain,
+  { timeout = session.timeout, dryRun, signal }: ChangeOptions,
+): Promise<boolean> {
+  const gateway = toComponent(session, zone, chassis);
+  const [probed] = await probeComponents(session, [gateway], { timeout, increment: !dryRun, signal });
+  return probed === undefined || probed.liveness.state === "not-working";
+}
+
+/** Adds the responses of the peers to a verification. The `lagging` peers may still use the drained gateway. */
+async function confirmDrain(
+  session: ChangeSession,
+  drain: PlannedDrain,
+  verification: Verification,
+  options: ChangeOptions,
+): Promise<{ confirmed: Verification; lagging: readonly string[] }> {
+  if (drain.peers.length === 0 || (verification.result === "pending" && !isPublished(session, drain)))
+    return { confirmed: verification, lagging: drain.peers };
+  options.reporter?.onVerifying?.("the controllers of the peers have not confirmed the move");
+  const probed = await probePeers(session, drain.peers, options, listNewGateways(session, drain));
+  const lagging = probed.flatMap(({ zone, failure }) => (failure === null ? [] : zone));
+  const problems = [...verification.problems];
+  const notes: string[] = [];
+  for (const zone of drain.peers) {
+    const { failure = "was not tested" } = probed.find((peer) => peer.zone === zone) ?? {};
+    if (failure === null) notes.push(`${zone}: the move was confirmed by the peer's controller.`);
+    else problems.push({ zone, text: `the move is not confirmed: the peer's controller ${failure}` });
+  }
+  let { result } = verification;
+  if (result === "verified" && problems.length > 0) result = "unverified";
+  if (
+    result === "unverified" &&
+    lagging.length > 0 &&
+    (options.signal?.aborted || !(await hasGatewayFailed(session, drain, options)))
+  )
+    result = "pending";
+  return { confirmed: { ...verification, result, problems, notes }, lagging };
 }
 
 /**
@@ -86,33 +168,43 @@ interface PlannedDrain {
  */
 async function rollBackDrain(
   session: ChangeSession,
-  { zone, chassis, ports }: PlannedDrain,
+  drain: PlannedDrain,
   verification: Verification,
+  laggingPeers: readonly string[],
   { timeout = session.timeout, signal, reporter }: ChangeOptions,
 ): Promise<Verification> {
+  const { zone, chassis, ports } = drain;
   const listUsers = () => {
     const bindings = listPortBindings(session.deployment(), ports).filter(
       (bound) => bound.chassis === chassis,
     );
-    return summarizeNames("zone", [...new Set(bindings.map((bound) => bound.zone))]);
+    return summarizeNames("zone", [...new Set([...bindings.map((bound) => bound.zone), ...laggingPeers])]);
   };
   if (signal?.aborted || listUsers().length === 0) return verification;
-  const gateway = toComponent(session, zone, chassis);
-  const [probed] = await probeComponents(session, [gateway], { timeout, increment: true, signal });
+  if (await hasGatewayFailed(session, drain, { timeout, signal })) return verification;
   const [users] = listUsers();
-  if (users === undefined || probed === undefined || probed.liveness.state === "not-working")
-    return verification;
+  if (users === undefined) return verification;
 
   const onVerifying = (awaited: string | null) => reporter?.onVerifying?.(awaited);
+  // The rows of a database disappear when it fails to catch up.
+  const wasPublished = isPublished(session, drain);
   try {
-    const restored = await applyChange(session, () => buildUndrainRequest(session, chassis), {
+    await session.catchUp(timeout).catch(ignoreProblem);
+    if (wasPublished && !session.deployment().isAvailable("icSb")) {
+      const text = `IC-SB became unreachable after it showed the move; ${chassis} stays drained, because other zones may have followed`;
+      return { ...verification, result: "unverified", problems: [{ zone, text }, ...verification.problems] };
+    }
+    const restored = await undrainGateway(session, chassis, {
       timeout,
       force: true,
       signal,
       reporter: { onVerifying, onLock: (event) => reporter?.onLock?.(event) },
     });
-    const text = `restored the previous priorities, because ${users} still used ${chassis}; ${chassis} is not drained`;
-    const remaining = restored.verification?.result === "unverified" ? [] : restored.verification?.problems;
+    const hasOutage = describeOutage(session, zone) !== null;
+    const use = hasOutage || laggingPeers.length > 0 ? "may still have used" : "still used";
+    const text = `restored the previous priorities, because ${users} ${use} ${chassis}; ${chassis} is not drained`;
+    const remaining =
+      restored.verification?.result === "unverified" && !hasOutage ? [] : restored.verification?.problems;
     const afterwards = (remaining ?? []).map((problem) => ({
       ...problem,
       text: `after the rollback, ${problem.text}`,
@@ -132,6 +224,8 @@ async function rollBackDrain(
  * Restores the priorities of a drained gateway, and waits until its ports are back in every zone, like
  * `ovn-icctl gateway undrain`. `name` is the chassis name or the hostname.
  *
+ * If an IC database or the zone's SB cannot be read, only the zone's NB is used, and the result is `unverified`.
+ *
  * @throws ChangeError if the plan is refused or cannot be committed
  * @throws ProblemError if the name is unknown or ambiguous, or the gateway's zone cannot be read
  * @example await undrainGateway(session, "gw1");
@@ -141,15 +235,68 @@ export async function undrainGateway(
   name: string,
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
-  return applyChange(session, () => buildUndrainRequest(session, name), options);
+  const drained = findDrainedGateway(session, name);
+  const undo = () => {
+    const outage = drained && describeOutage(session, drained.zone);
+    return outage
+      ? applyUndo(session, buildEdit(drained.zone, drained.chassis, false), outage, options)
+      : null;
+  };
+  const retry = async (error: unknown) => {
+    if (
+      !(error instanceof ProblemError) ||
+      (error instanceof ChangeError && error.result.status === "refused")
+    )
+      throw error;
+    // The outage may have begun since the session was opened.
+    await session.catchUp(options.timeout ?? session.timeout).catch(ignoreProblem);
+    return undo() ?? Promise.reject(error);
+  };
+  // A lost zone must not prevent an undo.
+  const lost = [...session.deployment().zones.values()].filter(({ view }) => view === null);
+  const waived = {
+    ...options,
+    allow: [...(options.allow ?? []), ...lost.map((zone) => getZoneWaiver(zone.name))],
+  };
+  return (
+    undo() ?? applyChange(session, () => buildUndrainRequest(session, name, waived), waived).catch(retry)
+  );
 }
 
-function buildUndrainRequest(session: ChangeSession, name: string): ChangeRequest {
+/** Finds a drained gateway without the IC databases. Only a hostname needs the zone's SB. */
+function findDrainedGateway(session: ChangeSession, name: string) {
+  const matches = [...session.deployment().zones.values()].flatMap(({ name: zone, rows }) => {
+    if (rows === null) return [];
+    const onHost = [...rows.sb.table("Chassis")].filter(({ hostname }) => hostname === name);
+    return [...rows.nb.table("NB_Global")]
+      .flatMap(({ options }) => listDrainedGateways(options))
+      .filter((chassis) => chassis === name || onHost.some((row) => row.name === chassis))
+      .map((chassis) => ({ zone, chassis }));
+  });
+  return matches.length === 1 ? matches[0] : undefined;
+}
+
+/** Returns why a change to a zone's NB cannot be validated, or null. */
+function describeOutage(session: ChangeSession, zone: string): string | null {
+  try {
+    void [session.icSb, session.icNb, session.openZone("sb", zone)];
+    return null;
+  } catch (error) {
+    if (error instanceof ProblemError) return error.message;
+    throw error;
+  }
+}
+
+function ignoreProblem(error: unknown): void {
+  if (!(error instanceof ProblemError)) throw error;
+}
+
+function buildUndrainRequest(session: ChangeSession, name: string, { allow }: ChangeOptions): ChangeRequest {
   const { zone, chassis } = resolveGateway(session, name, false);
   const bindings = listPortBindings(session.deployment(), listMovingPorts(zone, chassis, false));
   const following = new Set(bindings.flatMap((bound) => (bound.chassis === chassis ? [] : bound.zone)));
   return {
-    edits: [buildEdit(zone, chassis, false)],
+    edits: [buildEdit(zone.name, chassis, false)],
     changesOnlyPriorities: true,
     warnings: [
       ...findResetWarnings(zone, chassis, "keeping the values that the other client set"),
@@ -158,7 +305,8 @@ function buildUndrainRequest(session: ChangeSession, name: string): ChangeReques
     // A zone that never followed the drain already uses the gateway.
     isOptional: (component) => component.kind !== "gateway" && !following.has(component.zone),
     scopes: listScopes(zone, chassis),
-    findPendingReason: (deployment) => describePendingUndrain(deployment, zone.name, chassis),
+    findPendingReason: (deployment) =>
+      describePendingUndrain(deployment, zone.name, chassis, listWaivedZones(allow)),
   };
 }
 
@@ -170,8 +318,8 @@ function listScopes({ name: zone, view }: LoadedZone, chassis: string): ChangeSc
   return listGatewayTransits(view, chassis).map((transit) => ({ zone, transit }));
 }
 
-function buildEdit({ name }: LoadedZone, chassis: string, isDrained: boolean): DatabaseEdit<"nb"> {
-  return { database: "nb", zone: name, fill: (txn) => setGatewayDrained(txn, chassis, isDrained) };
+function buildEdit(zone: string, chassis: string, isDrained: boolean): DatabaseEdit<"nb"> {
+  return { database: "nb", zone, fill: (txn) => setGatewayDrained(txn, chassis, isDrained) };
 }
 
 /**

@@ -4,9 +4,10 @@ import { createHash } from "node:crypto";
 import { isDomainTable } from "#core/deployment/scope/scoped-database";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import { getTable } from "#core/deployment/state/deployment-state";
+import type { DatabaseEdit } from "#core/model/database-edit";
 import type { ChangePlan, ChangeRequest } from "./change.ts";
 import { commitStep, rollBackStep } from "./commit-steps.ts";
-import { getRowSignature } from "./describe-edit.ts";
+import { describeEdit, getRowSignature } from "./describe-edit.ts";
 import { executeChange } from "./execute-change.ts";
 import { listDetachments, planLeftoverRouteRemoval } from "./leftover-routes.ts";
 import { planChange } from "./plan-change.ts";
@@ -67,6 +68,46 @@ export async function applyChange(
           : await prepareRecheck(session, prediction.request, { timeout, signal });
         return waitForOutcome(session, expected, { timeout, signal, reporter });
       },
+    },
+    options,
+  );
+}
+
+/**
+ * Commits an undo with only the database that it writes: without simulation, verification or the writer lock. The
+ * edit must therefore verify the values that it reads.
+ *
+ * @param outage why the other databases are not used
+ * @throws ChangeError if the transaction fails
+ */
+export function applyUndo(
+  session: ChangeSession,
+  edit: DatabaseEdit,
+  outage: string,
+  options: ChangeOptions,
+): Promise<ChangeResult> {
+  const { database, zone } = edit;
+  const warnings = [
+    { zone, text: `the change is not validated, and does not take the writer lock: ${outage}` },
+  ];
+  const hints = [{ text: "when the databases are reachable", argv: ["ovn-icctl", "status", "--probe"] }];
+  const problems = [{ zone, text: `the outcome is unverified: ${outage}`, hints }];
+  return executeChange<EditPlan>(
+    {
+      canReplan: true,
+      acquireLock: async () => ({ confirm: async () => {}, release: async () => {} }),
+      async prepare() {
+        const target = session.openTarget(edit);
+        const simulated = await simulateEdit(edit, target);
+        const rows = describeEdit(database, simulated);
+        const steps =
+          rows.length === 0 ? [] : [{ database, zone, remote: target.remote, rows, edit, simulated }];
+        const plan = { ...(await planChange(session.deployment(), { edits: [], warnings })), steps };
+        return { ...plan, manualSteps: [], digest: computePlanDigest(plan, session.deployment()) };
+      },
+      commit: (step, confirmLock) =>
+        commitStep(session, step, options.timeout ?? session.timeout, confirmLock),
+      verify: async () => ({ result: "unverified", impact: [], problems }),
     },
     options,
   );

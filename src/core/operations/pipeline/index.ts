@@ -1,6 +1,6 @@
 /** Plans, validates, commits and verifies the changes of all operations. */
 
-export { applyChange } from "./apply-change.ts";
+export { applyChange, applyUndo } from "./apply-change.ts";
 export type { ChangeRequest, ChangeScope, Detachment } from "./change.ts";
 export { isDefaultValue } from "./describe-edit.ts";
 export type { DomainJoin } from "./domain-joins.ts";

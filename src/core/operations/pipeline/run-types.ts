@@ -77,6 +77,8 @@ export interface Verification {
   readonly problems: readonly Problem[];
   /** The affected zones that are not configured, which `result` does not cover. Omitted if there are none. */
   readonly peers?: readonly string[];
+  /** Sentences that qualify the result, such as the confirmation of a peer. */
+  readonly notes?: readonly string[];
 }
 
 /**

@@ -44,6 +44,8 @@ interface SessionSettings extends ConnectionLimits {
   readonly domains?: DomainSelector | undefined;
   /** The zones that are read only if they respond promptly. */
   readonly waivedZones?: readonly string[];
+  /** Whether the session opens even if an IC database cannot be read. Only for an undo. */
+  readonly isIcOptional?: boolean | undefined;
 }
 
 /**
@@ -101,6 +103,7 @@ export class ChangeSession {
     try {
       await session.#load(settings.waivedZones ?? []);
       pool.splitSignal.throwIfAborted();
+      if (settings.isIcOptional === true) return session;
       // No change can be validated without both IC databases.
       for (const database of ["icNb", "icSb"] as const) {
         if (session.watcher.follower.find(database, null).getReplica(database) !== null) continue;

@@ -1,0 +1,69 @@
+// The evidence that a gateway drain gets from peers, whose SB it cannot read.
+
+import type { LivenessOptions } from "#core/connection/probes/probe-liveness";
+import { probeLiveness } from "#core/connection/probes/probe-liveness";
+import type { DeploymentState } from "#core/deployment/state/deployment-state";
+import { isPeer } from "#core/deployment/state/deployment-state";
+import { listAttachedZones } from "#core/deployment/transit-ports";
+import type { Problem } from "#core/util/problem";
+import type { ChangeOptions, ChangeSession } from "../pipeline/index.ts";
+import { getZoneWaiver, listWaivedZones } from "../pipeline/index.ts";
+
+/** Returns the peers on the transit switches of the given ports. */
+export function listPeers(deployment: DeploymentState, ports: readonly string[]): string[] {
+  const transits = new Set(
+    ports.flatMap((port) => deployment.ic.icSbIndexes.portByName.get(port)?.transit_switch ?? []),
+  );
+  const zones = new Set([...transits].flatMap((transit) => listAttachedZones(deployment, transit)));
+  return [...zones].filter(isPeer).map(({ name }) => name);
+}
+
+/** Probes the peers that are not waived. A `failure` follows the words "the controller". */
+export async function probePeers(
+  { endpoints, pool, timeout: defaultTimeout }: ChangeSession,
+  peers: readonly string[],
+  { allow, dryRun, signal, timeout = defaultTimeout }: ChangeOptions,
+  awaitedGateways?: LivenessOptions["awaitedGateways"],
+): Promise<{ zone: string; failure: string | null }[]> {
+  const zones = peers.filter((peer) => !listWaivedZones(allow).includes(peer));
+  if (zones.length === 0) return [];
+  const probed = await probeLiveness(endpoints, {
+    pool,
+    timeout,
+    signal,
+    zones,
+    awaitedGateways,
+    increment: !dryRun,
+  });
+  return zones.map((zone) => {
+    const controller = probed.zones.find((one) => one.zone === zone)?.controller;
+    if (controller === undefined) return { zone, failure: "was not checked: IC-SB cannot be read" };
+    return { zone, failure: controller.state === "working" ? null : controller.text };
+  });
+}
+
+/** Reports the peers that may not follow a drain. They are errors only if the drained gateway still works. */
+export async function findPeerProblems(
+  session: ChangeSession,
+  peers: readonly string[],
+  hasGatewayFailed: () => Promise<boolean>,
+  options: ChangeOptions,
+): Promise<{ errors: Problem[]; warnings: Problem[] }> {
+  const describe = (zone: string, reason: string): Problem => ({
+    zone,
+    text: `traffic from this peer may be lost: its controller ${reason}`,
+    waiver: getZoneWaiver(zone),
+  });
+  const waived = listWaivedZones(options.allow)
+    .filter((zone) => peers.includes(zone))
+    .map((zone) => describe(zone, "is not tested"));
+  const silent = (await probePeers(session, peers, options)).flatMap(({ zone, failure }) =>
+    failure === null ? [] : describe(zone, failure),
+  );
+  if (options.dryRun && session.deployment().ic.schemas.has("icNb", "IC_NB_Global", "nb_ic_cfg")) {
+    const hints = ["without --dry-run, the drain is refused unless the peer acknowledges nb_ic_cfg"];
+    return { errors: [], warnings: [...waived, ...silent.map((problem) => ({ ...problem, hints }))] };
+  }
+  const isRefused = silent.length > 0 && !options.force && !(await hasGatewayFailed());
+  return isRefused ? { errors: silent, warnings: waived } : { errors: [], warnings: [...waived, ...silent] };
+}
