@@ -9,7 +9,7 @@ import type { Severity } from "#core/util/severity";
 import { SEVERITIES } from "#core/util/severity";
 import { formatNameList } from "#core/util/summarize-names";
 import type { TerminalPalette, TextStyle } from "../shared/colours.ts";
-import { describePathCounts, describePeers } from "../shared/format/coverage.ts";
+import { describeAssertionCounts, describePathCounts, describePeers } from "../shared/format/coverage.ts";
 import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
 import type { SelectionOptions } from "../shared/format/selection.ts";
 import { describeSelection } from "../shared/format/selection.ts";
@@ -178,8 +178,13 @@ function formatNextStep(
     return palette.heading(`Next: ovn-icctl doctor --explain ${worst.code}`);
   if (hasUnreachableDatabase(diagnosis))
     return palette.heading("Next: check that the database servers are running, then retry");
-  const { paths } = diagnosis;
-  return [paths && describePathCounts(paths, selection), untested, UNDERLAY_NOTE]
+  const { assertions, paths } = diagnosis;
+  return [
+    paths && describePathCounts(paths, selection),
+    ...describeAssertionCounts(assertions),
+    untested,
+    UNDERLAY_NOTE,
+  ]
     .flatMap((note) => (note === null ? [] : palette.wrap(note)))
     .join("\n");
 }

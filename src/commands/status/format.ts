@@ -11,7 +11,12 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
 import type { TerminalPalette, TextStyle } from "../shared/colours.ts";
-import { describePathCounts, describePeers, describeUntested } from "../shared/format/coverage.ts";
+import {
+  describeAssertionCounts,
+  describePathCounts,
+  describePeers,
+  describeUntested,
+} from "../shared/format/coverage.ts";
 import { DRAIN_STATE_TEXTS } from "../shared/format/gateways.ts";
 import type { SelectionOptions } from "../shared/format/selection.ts";
 import { formatFollowUp, hasSelection } from "../shared/format/selection.ts";
@@ -64,6 +69,7 @@ export function formatStatus(
     ...(unreachable.length === 0 ? [`${icLabel}: ${toPrintable(ic.text)}.`] : []),
     ...describeIcServers(ic),
     ...(unreachable.length === 0 ? [describePathCounts(paths, selection)] : []),
+    ...describeAssertionCounts(status.assertions),
     ...describePeers(zones.flatMap(({ zone, mode }) => (mode === "peer" ? zone : []))),
     ...(untested === null ? [] : [untested]),
     ...(advice === 0 ? [] : [`Advice: ${formatCountedNoun(advice, "warning")}; see ${doctor}.`]),

@@ -1,5 +1,7 @@
 // The lines in which `status` and `doctor` state the evidence for their verdict.
 
+import type { AssertionCounts } from "#core/analysis/reachability/assertions";
+import { ASSERTION_STATES } from "#core/analysis/reachability/assertions";
 import type { PathCounts } from "#core/analysis/reachability/index";
 import { PATH_VERDICTS } from "#core/analysis/reachability/index";
 import type { PathVerdict } from "#core/analysis/reachability/paths";
@@ -39,6 +41,16 @@ export function describeUntested(zones: readonly Pick<ZoneStatus, "liveness">[])
   if (gateways.some((gateway) => isPassive(gateway) || gateway.state === "unknown")) names.push("gateways");
   if (names.length === 0) return null;
   return `Not tested: ${names.join(", ")}; ${canProbe ? "run ovn-icctl status --probe" : "see ovn-icctl status -v"}.`;
+}
+
+/** Returns a sentence with the number of assertions in each state, if there are any. */
+export function describeAssertionCounts(counts: AssertionCounts | undefined): string[] {
+  const parts = ASSERTION_STATES.flatMap((state) =>
+    counts?.[state]
+      ? `${counts[state]} ${state === "undecided" ? "undecided without a peer's databases" : state}`
+      : [],
+  );
+  return parts.length === 0 ? [] : [`Assertions: ${parts.join(", ")}.`];
 }
 
 /** Returns the phrase that follows a number of paths. */

@@ -13,6 +13,8 @@ import { SEVERITIES } from "#core/util/severity";
 import { omitIgnoredOptions } from "../explain/index.ts";
 import { requireReviewOfPlaceholders } from "../fixes/automatic-fixes.ts";
 import type { Finding } from "../fixes/finding.ts";
+import type { AssertionCounts, AssertionResult } from "../reachability/assertions.ts";
+import { countAssertions, describeAssertionResult, evaluateAssertions } from "../reachability/assertions.ts";
 import type { PathGroup, PathSet } from "../reachability/paths.ts";
 import { analyzeReachability } from "../reachability/reachability.ts";
 import type { PathCounts } from "../reachability/summary.ts";
@@ -41,7 +43,7 @@ export const DOCTOR_CHECKS: readonly DoctorCheck[] = Object.values(registry).sor
 export interface SkippedChecks {
   /** Affected zone; null for all zones. */
   readonly zone: string | null;
-  /** Set if no path of a routing domain can be evaluated. Names the domain, as in `PathGroup`. */
+  /** The transit switch of an unknown assertion, or the `PathGroup.transit` of a domain whose paths are all unknown. */
   readonly transit?: string;
   readonly reason: string;
   /**
@@ -65,6 +67,8 @@ export interface DoctorReport {
    * path and an attached zone was not read.
    */
   readonly paths: PathCounts | null;
+  /** Absent if there are no assertions, or if the paths were not evaluated. */
+  readonly assertions?: AssertionCounts | undefined;
 }
 
 const IC_DATABASES = ["icNb", "icSb"] as const;
@@ -196,6 +200,7 @@ export function inspectDeployment(
     const reportsPaths = hasPaths && selected.has(registry.brokenPath.code);
     const canCount =
       reportsPaths && (groups.length > 0 || analyzeReachability(deployment).unreadZones.length === 0);
+    const assertions = hasPaths ? evaluateAssertions(deployment) : [];
     const report = {
       problems: detections
         .filter(({ problem }) => selected.has(problem.code))
@@ -203,8 +208,13 @@ export function inspectDeployment(
         .sort(compareProblems),
       checks: [...selected],
       peers,
-      skipped: [...skipped.values(), ...(reportsPaths ? listUnknownDomains(deployment, groups) : [])],
+      skipped: [
+        ...skipped.values(),
+        ...(reportsPaths ? listUnknownDomains(deployment, groups) : []),
+        ...listUnknownAssertions(assertions, selected),
+      ],
       paths: canCount ? countByVerdict(groups) : null,
+      ...(assertions.length > 0 && { assertions: countAssertions(assertions) }),
     };
     const waiting = detections.filter(
       (one) => one.pending.length > 0 && !waitsForCron(deployment, getCheck(one.problem.code), one),
@@ -253,6 +263,28 @@ function listUnknownDomains({ zones }: DeploymentState, groups: readonly PathGro
       failed: false,
       checks,
     }));
+  });
+}
+
+/** Returns the check that reports a violation of an assertion. */
+export function getAssertionCheck({ assertion }: AssertionResult): DoctorCheck {
+  return assertion.expect === "reachable" ? registry.requiredPathMissing : registry.forbiddenPathOpen;
+}
+
+function listUnknownAssertions(
+  results: readonly AssertionResult[],
+  selected: ReadonlySet<CheckCode>,
+): SkippedChecks[] {
+  return results.flatMap((result) => {
+    const [{ state, zone, transitSwitch }, { code }] = [result, getAssertionCheck(result)];
+    if (state !== "unknown" || !selected.has(code)) return [];
+    return {
+      zone,
+      transit: transitSwitch.name,
+      reason: describeAssertionResult(result),
+      failed: false,
+      checks: [code],
+    };
   });
 }
 

@@ -125,7 +125,12 @@ export class Shard {
     this.#searchReads = new ReadSet();
     const tracked = new DeploymentState(unscoped.dumps, this.#searchReads.track(unscoped.rows));
     const collector = new RowCollector(tracked, seeds);
-    const rows = collector.listDatabases().flatMap(({ source }) => source.listSelected());
+    const rows = [
+      ...new Set([
+        ...collector.listDatabases().flatMap(({ source }) => source.listSelected()),
+        ...[...collector.assertedRouters.values()].flat(),
+      ]),
+    ];
     // A row is immutable, so a changed row is another object.
     if (isValid && rows.length === this.#rows.size && rows.every((row) => this.#rows.has(row))) return null;
     this.#rows = new Set(rows);

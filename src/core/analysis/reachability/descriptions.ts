@@ -56,7 +56,7 @@ export function summarizeReachabilityChanges(
 }
 
 /** Describes a cause with its zone: `in az1, port lrp1 is disabled`. */
-export function describeCause({ cause, zone, text }: PathCause): string {
+export function describeCause({ cause, zone, text }: Pick<PathCause, "cause" | "zone" | "text">): string {
   // The text about a failed component already names the zone.
   return zone === null || cause.endsWith("-not-working") ? text : `in ${zone}, ${text}`;
 }

@@ -19,6 +19,8 @@ import type { Probe } from "./traffic-classes.ts";
 export interface ProbeResult {
   /** Whether any branch delivers the request and its reply. */
   readonly works: boolean;
+  /** Whether any branch delivers the request, regardless of the reply. Absent if that was not evaluated. */
+  readonly delivery?: Delivery;
   /** Whether a working branch is partly in a peer. */
   readonly usesPeer?: boolean;
   /** The causes of the branches that fail or may fail. */
@@ -29,6 +31,23 @@ export interface ProbeResult {
   readonly routes?: string;
   /** If a branch is unknown, a key for the next hops of all branches. Other next hops can lose the traffic. */
   readonly nexthops?: string;
+}
+
+/** `peer` means that the result depends only on a peer. */
+const DELIVERIES = ["delivered", "unknown", "peer", "stopped"] as const;
+type Delivery = (typeof DELIVERIES)[number];
+
+/** @param cause the decisive cause of the branch; null if it works */
+function getDelivery(
+  { verdict, steps, obstacles }: PacketPath,
+  cause: PathCause | null | undefined,
+): Delivery {
+  if (obstacles[0]?.cause === "not-advertised") return "peer";
+  if (cause && cause.verdict !== "unknown") return "stopped";
+  const staysInZone = !steps.some(({ kind }) => kind === "transit");
+  if (staysInZone && obstacles.every((one) => one.cause === "leaves-ovn")) return "stopped";
+  if (cause) return "unknown";
+  return verdict === "peer" ? "peer" : "delivered";
 }
 
 function getServiceKey(service: TraceService | null): string {
@@ -77,7 +96,7 @@ export function runProbe(
   const traced = tracePacket(deployment, from, to, probe.service, lookups);
   if (traced === null) return createFailure();
   const getArguments = () => formatTraceArguments(source, destination, probe);
-  const requests = traced.forward.paths.flatMap((path) => {
+  const branches = traced.forward.paths.map((path) => {
     const isTranslated = path.steps.some(isDestinationTranslation);
     const assessed = path.obstacles.map((obstacle) => assessObstacle(obstacle, destination, isTranslated));
     const found = findCauses(assessed, getArguments);
@@ -85,6 +104,8 @@ export function runProbe(
     const isClosed = found[0] === null && destination.kind === "service" && !isTranslated;
     return isClosed ? [describeClosedPort(destination, probe)] : found;
   });
+  const requests = branches.flat();
+  const deliveries = traced.forward.paths.map((path, i) => getDelivery(path, branches[i]?.[0]));
   const replies = traced.return.paths
     .map(({ obstacles }) => obstacles.map((obstacle) => assessReplyObstacle(obstacle, source, traced)))
     .flatMap((assessed) => findCauses(assessed, getArguments));
@@ -97,6 +118,7 @@ export function runProbe(
   const working = works ? paths.filter(({ obstacles }) => obstacles.length === 0) : [];
   return {
     works,
+    delivery: DELIVERIES.find((one) => deliveries.includes(one)),
     usesPeer: working.some(({ verdict }) => verdict === "peer"),
     causes,
     crossings: new Map(working.flatMap(listCrossings).map((one) => [getCrossingKey(one), one])),
@@ -173,7 +195,7 @@ function locate({ zone, owner, host, peer }: LocatedNetwork, address: Address): 
   return createNetworkEndpoint(owner.zone, owner.view, owner.router, address);
 }
 
-function formatTraceArguments(
+export function formatTraceArguments(
   from: LocatedNetwork,
   to: LocatedNetwork,
   { source, destination, service }: Probe,
@@ -208,9 +230,10 @@ function getCrossingKey({ transit, from, to }: PathCrossing): string {
 }
 
 /** Returns a key that is equal for equivalent results. */
-export function getResultKey({ works, causes, crossings, routes, nexthops }: ProbeResult): string {
+export function getResultKey({ works, delivery, causes, crossings, routes, nexthops }: ProbeResult): string {
   return JSON.stringify([
     works,
+    delivery,
     [...new Set(causes.map(getCauseKey))].sort(),
     [...crossings.keys()].sort(),
     routes,

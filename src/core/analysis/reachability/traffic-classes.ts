@@ -79,7 +79,13 @@ export class TrafficClassifier {
     this.space = new PacketSpace(family);
   }
 
-  classify<R>(from: EndGroup, to: EndGroup, trace: (probe: Probe) => TracedRequest<R>): TrafficClass<R>[] {
+  /** @param within restricts the traffic */
+  classify<R>(
+    from: EndGroup,
+    to: EndGroup,
+    trace: (probe: Probe) => TracedRequest<R>,
+    within = ALL_PACKETS,
+  ): TrafficClass<R>[] {
     const { space } = this;
     const classes = new Map<string, TrafficClass<R>>();
     const destinationParts = new Map<string, PacketSet>();
@@ -90,7 +96,8 @@ export class TrafficClassifier {
       service: PREFERRED_SERVICES,
     };
     // Most pairs have one class, so no set is built until a lookup divides the traffic.
-    let remaining = to.states.some((state) => state?.kind === "service") ? this.#getTraffic(from, to) : null;
+    const isRestricted = within !== ALL_PACKETS || to.states.some((state) => state?.kind === "service");
+    let remaining = isRestricted ? space.intersect(this.#getTraffic(from, to), within) : null;
     while (remaining !== NO_PACKETS) {
       const values: PacketValues =
         remaining === null

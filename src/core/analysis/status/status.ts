@@ -20,6 +20,7 @@ import { compareNatural } from "#core/util/natural-order";
 import type { Fix } from "#core/util/problem";
 import type { Degradation, DoctorReport } from "../doctor/index.ts";
 import { DOCTOR_CHECKS, getProblemState, runChecks } from "../doctor/index.ts";
+import type { AssertionCounts } from "../reachability/assertions.ts";
 import type { PathCounts } from "../reachability/summary.ts";
 import type { AttributedProblem } from "./attribution.ts";
 import { attributeProblems, hasTenants } from "./attribution.ts";
@@ -103,6 +104,8 @@ export interface DeploymentStatus {
   readonly detachedRouters: readonly TenantStatus[];
   /** The number of paths between all zones with each verdict; null if the paths could not be evaluated. */
   readonly paths: PathCounts | null;
+  /** Absent if there are no assertions. */
+  readonly assertions?: AssertionCounts;
   /** The IC databases that could not be read. */
   readonly unreachable: readonly UnreachableDatabase[];
 }
@@ -122,7 +125,12 @@ export function computeStatus(deployment: DeploymentState): DeploymentStatus {
  */
 export function deriveStatus(
   deployment: DeploymentState,
-  { problems, skipped, paths }: Pick<DoctorReport, "problems" | "skipped" | "paths">,
+  {
+    problems,
+    skipped,
+    paths,
+    assertions,
+  }: Pick<DoctorReport, "problems" | "skipped" | "paths" | "assertions">,
   unscoped = deployment,
 ): DeploymentStatus {
   const { icNb, icSb } = deployment.ic;
@@ -176,6 +184,7 @@ export function deriveStatus(
     transits: tenants.filter(({ kind }) => kind !== "router"),
     detachedRouters: tenants.filter(({ kind, cause }) => kind === "router" && cause === "tenant"),
     paths,
+    ...(assertions && { assertions }),
     unreachable,
   };
 }
@@ -278,7 +287,8 @@ function deriveTenantStatus(
       ),
     ...(isDoubtful(ic) ? ["the IC databases have an error or were not read"] : []),
   ];
-  const ownGaps = doubts.length > 0 ? [] : (gaps.get(transitSwitches[0] ?? transitRouters[0] ?? "") ?? []);
+  const ownGaps =
+    doubts.length > 0 ? [] : [...transitSwitches, ...transitRouters].flatMap((name) => gaps.get(name) ?? []);
   const own = findWorst([
     ...findings.filter(({ isTenantFault }) => isTenantFault).map(toHealth),
     ...ownGaps.map(({ reason }) => unknown(reason)),

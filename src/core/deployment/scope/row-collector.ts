@@ -8,8 +8,10 @@
  * Every step is a `RowLookup`. The search therefore also runs on partly read databases, and then reports the
  * lookups that the servers must evaluate next.
  */
+
 import type { AnyRow } from "ovsdb-client-ts";
 import { parseConstantSchema } from "ovsdb-client-ts";
+import { listStoredAssertions } from "#core/model/assertions";
 import type { DatabaseName, TableOf } from "#core/model/index";
 import { isLearnedRoute, joinKey, listReservations, SCHEMAS } from "#core/model/index";
 import { hostKeys } from "#core/net/port-addresses";
@@ -39,6 +41,8 @@ export class RowCollector {
   readonly icSb: ScopedDatabase<"icSb">;
   /** In the order of `DeploymentDumps.zones`. */
   readonly zones: readonly ScopedZone[];
+  /** The routers that the assertions of the selected switches name. Selecting them would chain all tenants together. */
+  readonly assertedRouters = new Map<string, readonly LogicalRouter[]>();
   /** The steps of the search. A queue instead of recursion allows domains of any depth. */
   readonly #steps = new Map<string, () => void>();
   /** The steps that read SB. They come last, so that its large tables are scanned as rarely as possible. */
@@ -121,6 +125,14 @@ export class RowCollector {
         this.#selectWithReferences(icNb, "Transit_Switch", row);
         for (const port of row.ports.flatMap((uuid) => icNb.list("Transit_Switch_Port", "_uuid", uuid)))
           for (const one of [port.name, port.peer]) this.#addPortName(one);
+        for (const { from, to } of listStoredAssertions(row.external_ids).flatMap(
+          ({ assertions }) => assertions,
+        ))
+          for (const end of [from, to])
+            this.assertedRouters.set(
+              end,
+              this.findRouters(end).map(([, router]) => router),
+            );
         // A reservation is the remaining evidence of a router that has lost its port on the switch.
         for (const { owner } of listReservations(row.external_ids))
           if (owner.includes("/")) this.#addNamedRouters(owner);

@@ -15,4 +15,6 @@ export interface DeploymentScope {
   readonly selector: DomainSelector;
   /** The number of transit switches and transit routers in the whole deployment. */
   readonly transitCount: number;
+  /** @internal For each `ZONE/ROUTER` in an assertion, the number of matching routers in the whole deployment. */
+  readonly assertedRouters?: Readonly<Record<string, number>>;
 }

@@ -14,8 +14,12 @@ import { SEVERITIES } from "#core/util/severity";
  * - `zone-label-mismatch`: `az rename` reports this problem itself and includes the config file line.
  * - `route-option-off`: the pipeline compares the paths before and after the change instead.
  * - `release-incompatible`: simulated rows do not show the releases. See `findReleaseConflicts`.
+ * - The checks of assertions need all paths. See `predictAssertionEffects`.
  */
 const SKIPPED_CHECKS = new Set([
+  "required-path-missing",
+  "forbidden-path-open",
+  "assertion-invalid",
   "release-incompatible",
   "route-option-off",
   "controller-not-responding",

@@ -3,6 +3,7 @@ import { findInconsistentZones } from "#core/analysis/doctor/index";
 import { DeploymentState, isPeer } from "#core/deployment/state/deployment-state";
 import { yieldToIo } from "#core/util/event-loop";
 import type { Problem } from "#core/util/problem";
+import { predictAssertionEffects } from "./assertion-effects.ts";
 import { findAttachmentProblems } from "./attachment-problems.ts";
 import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
 import { classifyComponents, listBusyComponents } from "./components.ts";
@@ -108,6 +109,8 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
     ? predictPathEffects(before, after, diff, recovering, request.changesOnlyPriorities)
     : NO_PATH_EFFECTS;
   await yieldToIo();
+  const asserted = predictAssertionEffects(before, after);
+  await yieldToIo();
   const newProblems = subtractProblems(problems, [...baseline.problems, ...current.problems]);
   const isError = (problem: DoctorProblem) => isBlocking(problem) && !recovering.includes(problem.zone ?? "");
   const blocking = newProblems.filter(isError);
@@ -142,12 +145,14 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
         (problem) => ({ ...toChangeProblem(problem), waiver: problem.code }),
       ),
       ...effects.errors,
+      ...asserted.errors,
       ...unknown.filter((zone) => request.requiresPeers || !isPeer(zone)).map(createUnreadableZoneError),
     ],
     warnings: [
       ...warnings,
       ...attachments.warnings,
       ...conflicts.warnings,
+      ...asserted.warnings,
       ...(isIcOnly ? drainedUses : []),
       ...newProblems.filter((problem) => !isError(problem)).map(toChangeProblem),
     ],

@@ -7,6 +7,14 @@ import { PlatformFixture } from "../platform-fixtures.ts";
 import type { CheckCase } from "./mutations.ts";
 import { nbUuid, noChange } from "./mutations.ts";
 
+const TRACE = "ic: ovn-icctl trace az1/10.0.1.2%lr1 az2/10.0.2.2%lr2";
+
+/** Asserts on ts1 that az1/lr1 reaches az2/lr2, with the given changes. */
+export function addAssertion(fixture: DeploymentFixture, changes: object): DeploymentFixture {
+  const value = JSON.stringify([{ from: "az1/lr1", to: "az2/lr2", expect: "reachable", ...changes }]);
+  return fixture.set("ic.nb", "Transit_Switch", "ts1", { external_ids: { "ovn-ic-assertions-test": value } });
+}
+
 /** Adds a second transit switch port to az1's router. */
 function addSecondPort(fixture: DeploymentFixture, on: string): void {
   const name = `${on}-az1b`;
@@ -216,6 +224,25 @@ export const PORT_CASES: readonly CheckCase[] = [
     (fixture) => addSecondPort(fixture, "ts2"),
   ],
   ["IC0306", allowInbound("ip4"), [], allowInbound("udp")],
+  [
+    "IC0651",
+    (fixture) =>
+      addAssertion(addHosts(fixture), {}).set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false }),
+    [TRACE],
+    (fixture) => addAssertion(addHosts(fixture), {}),
+  ],
+  [
+    "IC0652",
+    (fixture) => addAssertion(addHosts(fixture), { expect: "unreachable" }),
+    [TRACE],
+    (fixture) => addAssertion(addHosts(fixture), {}),
+  ],
+  [
+    "IC0653",
+    (fixture) => addAssertion(fixture, { to: "az2/lr9" }),
+    [],
+    (fixture) => addAssertion(fixture, {}),
+  ],
   [
     "IC0650",
     (fixture) => addHosts(fixture).set("az1.sb", "Chassis", "gw1", { transport_zones: ["edge"] }),
