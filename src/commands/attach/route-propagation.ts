@@ -1,11 +1,13 @@
 import type { RouteExplanation, RouterSelector } from "#core/analysis/explain/index";
+import { listUnavailableDatabases } from "#core/deployment/state/deployment-state";
 import type { SettledRoutes } from "#core/operations/attach/wait-for-routes";
 import { waitForRoutes } from "#core/operations/attach/wait-for-routes";
 import type { ChangeSession } from "#core/operations/pipeline/index";
+import { listWaivedZones } from "#core/operations/pipeline/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import { MAX_LISTED_NAMES } from "#core/util/summarize-names";
-import type { QueryOptions } from "../shared/change/options.ts";
+import type { WriteOptions } from "../shared/change/options.ts";
 import { formatRouteVerdict, suggestRouteCommands } from "../shared/format/route-explanation.ts";
 import { writeEscaped } from "../shared/index.ts";
 import { EXIT_STATUS, print } from "../shared/output.ts";
@@ -19,7 +21,7 @@ export async function reportRoutePropagation(
   session: ChangeSession,
   from: RouterSelector,
   transitSwitch: string,
-  { timeout, json = false }: QueryOptions,
+  { timeout, json = false, allow }: WriteOptions,
 ): Promise<number> {
   const signals = new TerminationSignals();
   let lastReason: string | null = null;
@@ -42,7 +44,11 @@ export async function reportRoutePropagation(
   }
   if (!json) print(`${formatSettledRoutes(from, result)}\n`);
   if (result.hasRejected) return EXIT_STATUS.unsatisfiable;
-  return result.hasUnknown ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
+  const waived = listWaivedZones(allow);
+  const isUnread = listUnavailableDatabases(session.deployment()).some(
+    ({ zone }) => !waived.includes(zone ?? ""),
+  );
+  return result.hasUnknown && isUnread ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
 }
 
 function formatPendingRoute(route: RouteExplanation): string {

@@ -1,4 +1,4 @@
-// Changes by an operator who can read only az1, because az2 is a peer or is lost.
+// Changes with access only to az1, because az2 is a peer or is lost.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -31,7 +31,7 @@ async function startDeployment() {
 
 const refusal = (text: string) => ({ status: 1, stderr: expect.stringContaining(text) });
 
-test("changes beside a peer need no override, and are validated against the peer's rows", async () => {
+test("changes that affect a peer need no override, and are validated against the peer's rows", async () => {
   const { sandbox, runIn, nbctl, settled } = await startDeployment();
   const run = (line: string) => runIn("az1", `${line} --yes`);
   expect
@@ -116,7 +116,7 @@ test("the runbook withdraws the routes of a lost site, which advertises them aga
   const waived = "--allow unreachable-zone=az2 --yes --timeout=0";
   expect.soft(await run(`attach az1/lr1 ts1 --gateway=gw9 ${waived}`)).toMatchObject(refusal("gw9"));
   expect
-    .soft(await run(`attach az1/lr1 ts1 --address=169.254.100.9/24 ${waived}`))
+    .soft(await run(`attach az1/lr1 ts1 --address=169.254.100.9/24 --wait ${waived}`))
     .toMatchObject({ status: 0 });
 
   const ports = await listPorts();

@@ -75,7 +75,7 @@ export interface Verification {
   readonly impact: readonly Impact[];
   /** Why the result is not `verified`. */
   readonly problems: readonly Problem[];
-  /** The affected zones that are not configured, which `result` does not cover. Omitted if there are none. */
+  /** The affected zones that are not configured, which `result` does not cover. Omitted if empty. */
   readonly peers?: readonly string[];
   /** Sentences that qualify the result, such as the confirmation of a peer. */
   readonly notes?: readonly string[];
