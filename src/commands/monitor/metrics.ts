@@ -35,7 +35,7 @@ export const MONITOR_METRICS = {
   ovn_ic_transit_ports: "Number of transit ports, by az and state: redundant, no-failover, down or unknown.",
   ovn_ic_doctor_findings: "Number of findings, by az, code, check and severity. Absent while zero.",
   ovn_ic_overdue_changes:
-    "Number of changes that a running controller or ovn-northd has not applied in time, by az.",
+    "Number of changes that a running controller, a cron job or ovn-northd has not applied in time, by az.",
   ovn_ic_analysis_timestamp_seconds:
     "Time up to which all changes are analyzed, in seconds since the Unix epoch. Zero before the first analysis.",
   ovn_ic_analysis_evaluations_total: "Number of times that a group of routing domains was analyzed.",

@@ -65,7 +65,7 @@ async function checkDatabases(options: SyncCommandOptions, signals: TerminationS
   ]);
   for (const split of splits.filter((error) => error !== null)) {
     // The zone's controller must keep running, and selects the cluster that it has used before.
-    if (!options.watch && !options.cron) throw split;
+    if (!options.watch && options.cron === undefined) throw split;
     printSyncWarning(split.message);
   }
 }
@@ -101,7 +101,8 @@ async function syncOnce(options: SyncCommandOptions, signals: TerminationSignals
   const record = new SyncRunLog();
   const { findings } = record;
   const controller = await startController(options, signals, {
-    mode: options.cron ? "cron" : "once",
+    mode: options.cron === undefined ? "once" : "cron",
+    cronInterval: options.cron === true ? undefined : options.cron,
     // Disable the failover rules, because a single `sync` run requires all four databases.
     rules: { ...CONTROLLER_RULES, failover: undefined },
     observers: [findings],

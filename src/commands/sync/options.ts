@@ -18,7 +18,8 @@ import { printSyncWarning } from "./format.ts";
 /** The parsed options. The object also holds the TLS options, which `extractTlsOptions` reads. */
 export interface SyncCommandOptions extends EndpointOptions {
   once?: boolean;
-  cron?: boolean;
+  /** The interval in seconds, or true if it is not stated. */
+  cron?: number | true;
   watch?: boolean;
   dryRun?: boolean;
   quiet?: boolean;
@@ -38,10 +39,9 @@ export function defineSyncCommand(): Command {
     .option("--zone <ZONES>", "Configured zone to reconcile (only one per run)", collectNames)
     .addOption(new Option("--once", "Exit when no changes remain (default)").conflicts(["watch", "dryRun"]))
     .addOption(
-      new Option(
-        "--cron",
-        "Record that the zone runs this command periodically instead of a daemon",
-      ).conflicts(["watch", "dryRun"]),
+      new Option("--cron [SECONDS]", "Record that this command runs every SECONDS instead of a daemon")
+        .argParser(parseSeconds)
+        .conflicts(["watch", "dryRun"]),
     )
     .addOption(new Option("--watch", "Keep reconciling until interrupted").conflicts("dryRun"))
     .option("--dry-run", "Print the planned changes without writing; exit 2 if there are any")

@@ -79,6 +79,8 @@ export const CONTROLLER_STATUS_KEYS = {
   certificateExpiry: "interconn-cert-expiry",
   /** `cron` if the zone runs `ovn-icctl sync --once` periodically instead of a controller. */
   mode: "interconn-mode",
+  /** The seconds between two such runs. Absent if the operator has not stated them. */
+  cronInterval: "interconn-cron-interval",
 } as const;
 
 /** The status that a zone's controller has published. It can be outdated if the controller has stopped. */

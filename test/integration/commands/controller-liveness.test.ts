@@ -3,9 +3,10 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
+import { startMonitor } from "#test/harness/programs/monitor";
 import { runSyncCommand } from "#test/harness/programs/sync-command";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
-import { waitUntil } from "#test/harness/wait";
+import { expectEventually, waitUntil } from "#test/harness/wait";
 import { startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
 
 test("status, doctor and wait report a killed ovn-ic, and a snapshot records it", async () => {
@@ -90,4 +91,24 @@ test("a cron zone is healthy after a probe, and a change that waits for its next
       status: 1,
       stderr: expect.stringContaining("--probe cannot be used with"),
     });
+}, 60_000);
+
+test("attach succeeds in a cron zone, and monitor reports the change if the job has stopped", async () => {
+  const { sandbox, az1, nbctl } = await startTwoZones();
+  await az1.close();
+  await runSyncCommand(sandbox, "--cron=0.5");
+  await nbctl("az1", ..."lr-add lr9 -- lrp-add lr9 lr9-ls 0a:00:00:00:09:01 10.0.9.1/24".split(" "));
+  const monitor = await startMonitor(sandbox.env, "--timeout=3");
+  expect(await runOvnIc(sandbox, "attach", "az1/lr9", "ts1", "--yes")).toMatchObject({
+    status: 0,
+    stderr: expect.stringContaining("Applied, and waiting for the next sync from cron"),
+  });
+  expect(await runOvnIc(sandbox, "doctor", "--check=IC0206", "--fail-on=warning")).toMatchObject({
+    status: 2,
+    stdout: expect.stringContaining("; waiting for the next sync from cron"),
+  });
+  await waitUntil(() => monitor.readLog().includes("the sync from cron is overdue"), "the change is overdue");
+  await expectEventually(async () => Object.keys(await monitor.read("ovn_ic_overdue_changes")), ["az1"]);
+  await runSyncCommand(sandbox, "--cron=0.5");
+  await waitUntil(() => monitor.readLog().includes("no longer reported: IC0206"), "the error ends");
 }, 60_000);

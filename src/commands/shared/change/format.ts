@@ -153,6 +153,7 @@ function formatProblem(
 const VERDICTS = {
   verified: "Applied and verified",
   unverified: "Applied, but not fully verified",
+  scheduled: "Applied, and waiting for the next sync from cron",
   pending: "Applied, but not in effect yet",
   failed: "Applied, but new errors have appeared",
   incomplete: "Applied, but manual steps remain",
@@ -176,8 +177,8 @@ export function formatVerification(
   const earlier = `An earlier change is not fully ${result === "unverified" ? "verified" : "in effect"}`;
   const unchanged = result === "failed" ? "The configured ports have errors" : earlier;
   const verdict = isUnchanged ? unchanged : VERDICTS[result];
-  const style =
-    result === "verified" ? palette.healthy : result === "unverified" ? palette.warning : palette.failed;
+  const isWarning = result === "unverified" || result === "scheduled";
+  const style = result === "verified" ? palette.healthy : isWarning ? palette.warning : palette.failed;
   const planned = new Set(plan.impact.map((effect) => JSON.stringify(effect)));
   const isInEffect = result === "verified" || result === "unverified" || result === "incomplete";
   const shown = isInEffect ? impact.filter((effect) => !planned.has(JSON.stringify(effect))) : impact;

@@ -31,6 +31,7 @@ export interface RunChangeOptions extends ReportOptions {
 const VERIFICATION_EXIT_STATUS: Readonly<Record<Verification["result"], number>> = {
   verified: EXIT_STATUS.ok,
   unverified: EXIT_STATUS.ok,
+  scheduled: EXIT_STATUS.ok,
   pending: EXIT_STATUS.timeout,
   failed: EXIT_STATUS.appliedWithProblems,
   reverted: EXIT_STATUS.appliedWithProblems,

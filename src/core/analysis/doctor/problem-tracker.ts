@@ -2,12 +2,14 @@
  * Separates faults from changes that are on their way. The databases are not read atomically, and a change needs
  * time to propagate, so one observation of a healthy deployment can contain findings.
  */
+
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import { groupByKeys, joinKey } from "#core/model/index";
 import { isBroken, summarizeReachability } from "../reachability/index.ts";
 import type { PathGroup, PathNetwork, PathSet } from "../reachability/paths.ts";
 import { brokenPath } from "./checks/routes/broken-path.ts";
 import type { DoctorCheck } from "./framework/check.ts";
+import { getCronAllowance } from "./framework/pending-changes.ts";
 import type { DoctorProblem } from "./framework/problem.ts";
 import type { DoctorReport, InspectOptions } from "./run-checks.ts";
 import { inspectDeployment } from "./run-checks.ts";
@@ -20,7 +22,7 @@ interface TrackedReport {
   /** The paths. A broken path is `unknown` until it is confirmed. */
   readonly groups: readonly PathGroup[];
   readonly pathsByProblem: ReadonlyMap<string, readonly PathSet[]>;
-  /** The keys of the changes that are pending, but not yet overdue. */
+  /** The keys of the changes that are pending, but not yet overdue. A run from cron is not awaited. */
   readonly awaited: ReadonlySet<string>;
   /** The keys of the changes that have been pending for the whole timeout, by problem ID. */
   readonly overdue: ReadonlyMap<string, readonly string[]>;
@@ -44,7 +46,8 @@ const CONFIRMATION_DELAY_MS = 500;
 export class ProblemTracker {
   readonly #timeout: number;
   readonly #options: TrackerOptions;
-  /** When each pending change becomes overdue. */
+  /** When each pending change was first observed, and when it becomes overdue. */
+  #pendingSince = new Map<string, number>();
   #deadlines = new Map<string, number>();
   #earlierFaults: ReadonlySet<string> = new Set();
   #wasBroken = createPathMatcher([]);
@@ -64,13 +67,22 @@ export class ProblemTracker {
   /** Runs the checks on a state that is not older than the time `now`, in milliseconds. */
   observe(deployment: DeploymentState, checks: readonly DoctorCheck[], now: number): TrackedReport {
     const expired = new Set([...this.#deadlines].flatMap(([key, deadline]) => (deadline <= now ? key : [])));
-    const { report, pending, reportsPaths, groups, pathsByProblem } = inspectDeployment(deployment, checks, {
-      ...this.#options,
-      overdue: { keys: expired, timeout: this.#timeout },
-    });
-    const shown = new Set(this.listShown(report).map(({ id }) => id));
-    const changes = new Map([...pending].filter(([id]) => shown.has(id)));
-    const { awaited, overdue, nextDeadline } = this.#trackChanges(changes, expired, now);
+    const { report, pending, scheduled, reportsPaths, groups, pathsByProblem } = inspectDeployment(
+      deployment,
+      checks,
+      {
+        ...this.#options,
+        overdue: { keys: expired, timeout: this.#timeout },
+      },
+    );
+    const shown = this.listShown(report).filter(({ id }) => pending.has(id));
+    const changes = new Map(shown.map(({ id }) => [id, pending.get(id) ?? []]));
+    const allowances = new Map(
+      shown.map(({ id, zone }) => [id, scheduled.has(id) ? getCronAllowance(deployment, zone) : 0]),
+    );
+    const { overdue, nextDeadline } = this.#trackChanges(changes, allowances, expired, now);
+    for (const id of scheduled) changes.delete(id);
+    const awaited = new Set([...changes.values()].flat().filter((key) => !expired.has(key)));
     const isSettled = awaited.size === 0;
 
     const faults = report.problems.filter(({ id }) => !changes.has(id) || overdue.has(id));
@@ -100,17 +112,27 @@ export class ProblemTracker {
     };
   }
 
-  #trackChanges(changes: ReadonlyMap<string, readonly string[]>, expired: ReadonlySet<string>, now: number) {
-    const getDeadline = (key: string) => this.#deadlines.get(key) ?? now + this.#timeout;
-    const all = [...changes.values()].flat();
-    this.#deadlines = new Map(all.map((key) => [key, getDeadline(key)]));
-    const awaited = all.filter((key) => !expired.has(key));
+  /** @param allowances the time that is added to the timeout, by problem ID */
+  #trackChanges(
+    changes: ReadonlyMap<string, readonly string[]>,
+    allowances: ReadonlyMap<string, number>,
+    expired: ReadonlySet<string>,
+    now: number,
+  ) {
+    const earlier = this.#pendingSince;
+    this.#pendingSince = new Map();
+    this.#deadlines = new Map();
+    let nextDeadline = Number.POSITIVE_INFINITY;
+    for (const [id, keys] of changes)
+      for (const key of keys) {
+        const since = earlier.get(key) ?? now;
+        const deadline = since + this.#timeout + (allowances.get(id) ?? 0);
+        this.#pendingSince.set(key, since);
+        this.#deadlines.set(key, deadline);
+        if (!expired.has(key)) nextDeadline = Math.min(nextDeadline, deadline);
+      }
     const overdue = [...changes].map(([id, keys]) => [id, keys.filter((key) => expired.has(key))] as const);
-    return {
-      awaited: new Set(awaited),
-      overdue: new Map(overdue.filter(([, keys]) => keys.length > 0)),
-      nextDeadline: awaited.map(getDeadline).reduce((a, b) => Math.min(a, b), Number.POSITIVE_INFINITY),
-    };
+    return { overdue: new Map(overdue.filter(([, keys]) => keys.length > 0)), nextDeadline };
   }
 }
 

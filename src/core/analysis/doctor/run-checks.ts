@@ -96,8 +96,10 @@ export function runChecks(
 /** A report, and the pending changes that cause some of its problems. */
 interface Inspection {
   readonly report: DoctorReport;
-  /** The keys of the changes, by problem ID. Changes that wait for cron or a failed component are omitted. */
+  /** The keys of the changes, by problem ID. Changes that wait for a failed component are omitted. */
   readonly pending: ReadonlyMap<string, readonly string[]>;
+  /** The IDs of the problems that the next `sync` from cron clears. */
+  readonly scheduled: ReadonlySet<string>;
   /** Whether the check `broken-path` ran. */
   readonly reportsPaths: boolean;
   /** The verdicts of all paths. */
@@ -216,11 +218,11 @@ export function inspectDeployment(
       paths: canCount ? countByVerdict(groups) : null,
       ...(assertions.length > 0 && { assertions: countAssertions(assertions) }),
     };
-    const waiting = detections.filter(
-      (one) => one.pending.length > 0 && !waitsForCron(deployment, getCheck(one.problem.code), one),
-    );
+    const waiting = detections.filter((one) => one.pending.length > 0);
+    const forCron = waiting.filter((one) => waitsForCron(deployment, getCheck(one.problem.code), one));
+    const scheduled = new Set(forCron.map(({ problem }) => problem.id));
     const pending = new Map(waiting.map((one) => [one.problem.id, one.pending]));
-    return { report, pending, reportsPaths, groups, pathsByProblem };
+    return { report, pending, scheduled, reportsPaths, groups, pathsByProblem };
   });
 }
 
@@ -232,10 +234,12 @@ function completeProblem(
   const { problem, pending } = detection;
   const isOverdue = overdue !== undefined && pending.some((key) => overdue.keys.has(key));
   const delay = isOverdue ? ` (unchanged after ${Number((overdue.timeout / 1000).toFixed(1))} s)` : "";
+  const cronDelay = isOverdue ? "; the sync from cron is overdue" : "; waiting for the next sync from cron";
+  const check = getCheck(problem.code);
   return {
     ...problem,
-    ...assessProblem(deployment, getCheck(problem.code), detection, isOverdue),
-    text: problem.text + delay,
+    ...assessProblem(deployment, check, detection, isOverdue),
+    text: problem.text + (waitsForCron(deployment, check, detection) ? cronDelay : delay),
     fix: selectSupportedFixes(deployment, problem.fix).map(requireReviewOfPlaceholders),
   };
 }

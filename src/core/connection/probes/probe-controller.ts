@@ -140,7 +140,7 @@ class ControllerProbe {
   async #observeStopped(stopped: LivenessObservation): Promise<LivenessObservation> {
     if (!(await this.#readStatus()).runsFromCron) return stopped;
     this.activeController = "cron";
-    const hint = "run ovn-icctl sync --once in the zone, or wait for its next run";
+    const hint = "wait for the next run, or run ovn-icctl sync with the job's --config and --zone options";
     return { liveness: { state: "unknown", text: "runs only from cron", hint, isUntestable: true } };
   }
 

@@ -57,6 +57,7 @@ export interface Verification {
   /**
    * - `verified`: every predicted change is visible in the databases and the logical flows, and there is no new error
    * - `unverified`: part of the result cannot be observed, but no traffic is known to be affected
+   * - `scheduled`: the change takes effect with the next runs of `sync` from cron
    * - `pending`: a predicted change is still missing
    * - `failed`: an error has appeared that was not predicted, or an empty plan configures a port that has an error
    * - `reverted`: another client has overwritten the change
@@ -66,6 +67,7 @@ export interface Verification {
   readonly result:
     | "verified"
     | "unverified"
+    | "scheduled"
     | "pending"
     | "failed"
     | "reverted"

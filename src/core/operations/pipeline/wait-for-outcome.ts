@@ -196,10 +196,12 @@ async function waitForRows(
         Date.now() - Math.max(lastProgress, lastProbe) >=
         session.pool.allowForDistance(CONTROLLER_START_WAIT_MS);
       if (isOver || isStalled) {
-        const { causes, isFinal } = await explainStall(session, expected, pending, signal);
+        const { causes, isFinal, isScheduled } = await explainStall(session, expected, pending, signal);
         lastProbe = Date.now();
         const problems = [...causes, ...pending];
         if (isFinal && manualSteps.length > 0) return finish("incomplete", [...manualSteps, ...problems]);
+        // A drain has a reason, and must not succeed before the traffic has moved.
+        if (isFinal && reason === null && isScheduled) return finish("scheduled", problems);
         if (isFinal && reason === null && !observed.isTrafficPending) return finish("unverified", problems);
         if (isFinal || isOver) return finish("pending", problems);
       }
@@ -223,7 +225,7 @@ async function explainStall(
   { faults, request }: ExpectedChange,
   pending: readonly Problem[],
   signal: AbortSignal,
-): Promise<{ causes: Problem[]; isFinal: boolean }> {
+): Promise<{ causes: Problem[]; isFinal: boolean; isScheduled: boolean }> {
   const deployment = session.deployment();
   const controllers = [...new Set(pending.flatMap(({ zone }) => zone ?? []))]
     .map(
@@ -246,5 +248,7 @@ async function explainStall(
     const earlier = faults.find((fault) => fault.kind === "controller" && fault.configIndex === configIndex);
     return liveness.cause === "stopped" || earlier?.liveness.state === "not-working";
   });
-  return { causes: stalled.map((controller) => describeComponent(controller, controller.liveness)), isFinal };
+  const isScheduled = [...stalled, ...faults].every(({ liveness }) => liveness.state !== "not-working");
+  const causes = stalled.map((controller) => describeComponent(controller, controller.liveness));
+  return { causes, isFinal, isScheduled };
 }

@@ -51,6 +51,7 @@ interface TrackedProblem {
 export class LivenessReporter {
   readonly #host: LivenessHost;
   readonly #mode: NonNullable<ControllerOptions["mode"]>;
+  readonly #cronInterval: string | null;
   readonly #echoProbes: InstanceState["echoProbes"];
   readonly #certificate: CertificateFile | null;
   readonly #certificates: InstanceState["certificates"];
@@ -66,9 +67,11 @@ export class LivenessReporter {
   #workLocks: ReadonlySet<string> = new Set();
   #timer: NodeJS.Timeout | null = null;
 
-  constructor(host: LivenessHost, { mode = "daemon", remotes, tls, onStatusError }: ControllerOptions) {
+  constructor(host: LivenessHost, options: ControllerOptions) {
+    const { mode = "daemon", cronInterval, remotes, tls, onStatusError } = options;
     this.#host = host;
     this.#mode = mode;
+    this.#cronInterval = cronInterval?.toString() ?? null;
     const { nb, sb, icNb, icSb } = host.connections;
     this.#echoProbes = {
       nb: new EchoProbe(nb.client.session),
@@ -217,6 +220,7 @@ export class LivenessReporter {
         problem: problems.length === 0 ? null : (reason ?? undefined),
         certificateExpiry: this.#certificate === null ? null : this.#certificate.expiry,
         mode: this.#mode === "cron" ? "cron" : null,
+        cronInterval: this.#cronInterval,
       },
       this.#host.locks.lease,
     );

@@ -56,6 +56,8 @@ export interface ControllerOptions extends ControllerConnectOptions {
    * - `once`: publishes nothing, because an operator's run does not describe the zone's usual controller.
    */
   readonly mode?: "daemon" | "cron" | "once";
+  /** The seconds between two runs, which the mode `cron` records. Default: unknown. */
+  readonly cronInterval?: number | undefined;
   /**
    * Called for invalid data, each time the affected object is reconciled. The callback must do its own rate
    * limiting.

@@ -1,8 +1,10 @@
 /** Identifies pending changes across observations, so that a change that is stuck differs from a series of new ones. */
+
 import { hasFailedIcDatabase } from "#core/analysis/doctor/shared/zone-liveness";
 import type { DeploymentState, ZoneState } from "#core/deployment/state/deployment-state";
 import type { RowRef } from "#core/model/index";
 import { joinKey } from "#core/model/index";
+import { CONTROLLER_STATUS_KEYS } from "#core/model/liveness-protocol";
 import type { CheckMetadata } from "./check.ts";
 import type { PlannedRowChange, ZoneDryRun } from "./zone-dry-run.ts";
 
@@ -35,6 +37,16 @@ export function canMakeProgress(
 ): boolean {
   if (awaits === "controller" && hasFailedIcDatabase(deployment)) return false;
   return awaits !== undefined && liveness[awaits].state !== "not-working";
+}
+
+/**
+ * Returns how much longer than usual a change may wait for a zone's cron job, in milliseconds. One run may be missed.
+ * Without a stated interval, the change is never overdue.
+ */
+export function getCronAllowance({ zones }: DeploymentState, zone: string | null): number {
+  const ids = zones.get(zone ?? "")?.view?.nb.NB_Global.first()?.external_ids;
+  const seconds = Number(ids?.get(CONTROLLER_STATUS_KEYS.cronInterval));
+  return seconds > 0 ? 2 * seconds * 1000 : Number.POSITIVE_INFINITY;
 }
 
 /** The changes that have been pending for a whole timeout. */

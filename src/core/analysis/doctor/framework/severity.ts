@@ -12,9 +12,10 @@ export function assessProblem(
   detection: Detection,
   isOverdue: boolean,
 ): Pick<DoctorProblem, "severity" | "degrades"> {
-  const severity = waitsForCron(deployment, check, detection)
-    ? "warning"
-    : decideSeverity(deployment, check, detection, isOverdue);
+  const severity =
+    !isOverdue && waitsForCron(deployment, check, detection)
+      ? "warning"
+      : decideSeverity(deployment, check, detection, isOverdue);
   const degrades = detection.problem.paths === undefined ? check.degrades : "paths-waiting";
   return severity === "warning" && degrades !== undefined ? { severity, degrades } : { severity };
 }
@@ -25,7 +26,7 @@ export function getProblemState({ severity, degrades }: DoctorProblem): "failed"
   return degrades === undefined ? "healthy" : "degraded";
 }
 
-/** Checks whether the next `sync` from cron clears a problem. The interval is unknown, so it is never overdue. */
+/** Checks whether the next `sync` from cron clears a problem. */
 export function waitsForCron(
   { zones }: DeploymentState,
   { awaits }: DoctorCheck,

@@ -214,7 +214,7 @@ test("a fault fails the zone that can repair it, and the other zone is affected"
   expect(await format(fixture)).toMatch(/^az1 has failed; az2 is affected\.\n/);
 });
 
-test("paths that wait for a run from cron never become a failure", () => {
+test("paths that wait for a run from cron never become a failure without a stated interval", () => {
   const { dumps } = setRoutes(createDeploymentWithVms(), "drop").setLiveness("az1", {
     activeController: "cron",
   });
@@ -226,6 +226,17 @@ test("paths that wait for a run from cron never become a failure", () => {
       reason: "paths-waiting",
     });
   }
+});
+
+test("a change for a cron job is overdue after two intervals and the timeout, and is never awaited", () => {
+  const { dumps } = setRoutes(createDeploymentWithVms(), "drop")
+    .set("az1.nb", "NB_Global", "az1", { external_ids: { "interconn-cron-interval": "60" } })
+    .setLiveness("az1", { activeController: "cron" });
+  const [deployment, tracker] = [new DeploymentState(dumps), new ProblemTracker(1000)];
+  const observe = (now: number) => tracker.observe(deployment, DOCTOR_CHECKS, now);
+  expect(observe(0)).toMatchObject({ awaited: new Set(), expiresAt: 121_000 });
+  expect(deriveStatus(deployment, observe(120_999).report).zones[0]?.state).toBe("degraded");
+  expect(deriveStatus(deployment, observe(121_000).report).zones[0]?.state).toBe("failed");
 });
 
 test("the monitor counts neither a muted fault nor its paths", () => {

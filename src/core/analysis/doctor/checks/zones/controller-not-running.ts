@@ -22,7 +22,14 @@ export const controllerNotRunning: ZoneCheck = {
       text: `no controller (ovn-ic) is running in zone ${name}`,
       rows: listZoneRows(zone),
       faults: [createLagId(name)],
-      fix: [restartControllerFix(name)],
+      fix: [
+        restartControllerFix(name),
+        {
+          zone: name,
+          argv: ["ovn-icctl", "sync", "--cron"],
+          condition: "the zone runs sync from cron; also add --cron to that job",
+        },
+      ],
     };
   },
 };

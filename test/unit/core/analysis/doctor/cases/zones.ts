@@ -189,7 +189,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
   [
     "IC0215",
     (fixture) => fixture.stopController("az1"),
-    ["az1: /usr/share/ovn/scripts/ovn-ctl restart_ic"],
+    ["az1: /usr/share/ovn/scripts/ovn-ctl restart_ic", "az1: ovn-icctl sync --cron ?"],
     (fixture) => fixture.liveness.delete("az1"),
   ],
   [
