@@ -120,6 +120,27 @@ export function portBoundCondition({ icSb }: IcClients, port: string): WaitCondi
   });
 }
 
+/** Waits until another zone advertises `prefix` on a transit switch on which a peer has a port. */
+export function routeOfferedCondition({ icSb }: IcClients, prefix: string, peer: string): WaitCondition {
+  const south = icSb.replica({
+    Availability_Zone: { columns: ["name"], where: [["name", "==", peer]] },
+    Port_Binding: { columns: ["availability_zone", "transit_switch"] },
+    Route: { columns: ["availability_zone", "transit_switch", "ip_prefix"] },
+  });
+  const network = networkKey(prefix);
+  return createWaitCondition(`route ${prefix} in zone ${peer}`, [[icSb, south]], () => {
+    const [zone] = south.table("Availability_Zone");
+    const ports = [...south.table("Port_Binding")].filter((port) => port.availability_zone === zone?._uuid);
+    const switches = new Set(ports.map((port) => port.transit_switch));
+    const routes = [...south.table("Route")].filter((route) => route.availability_zone !== zone?._uuid);
+    return routes.some(
+      (route) => switches.has(route.transit_switch) && networkKey(route.ip_prefix) === network,
+    )
+      ? reachedResult(`${prefix} is advertised to peer ${peer}; its routers were not checked`)
+      : missingResult(`${prefix} is not advertised to peer ${peer}`);
+  });
+}
+
 /**
  * Waits until a router has a static or learned route to `prefix`. If `router` is null, any router counts. The
  * discard route of an aggregate does not count.

@@ -1,9 +1,10 @@
 /** Waits until zones, routes and ports are ready. `wait-conditions.ts` evaluates each condition. */
+
 import { OvsdbError } from "ovsdb-client-ts";
 import { readRegisteredZones } from "#core/connection/databases/read-names";
 import { readZoneName } from "#core/connection/databases/zone-name";
 import { findDatabaseError } from "#core/connection/pool/cluster-guard";
-import type { ConnectionPool } from "#core/connection/pool/connection-pool";
+import type { ConnectionPool, IcClients } from "#core/connection/pool/connection-pool";
 import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/deployment/endpoints";
 import { createUnconfiguredZoneError } from "#core/deployment/endpoints";
 import { requireKnownNames } from "#core/util/known-names";
@@ -13,6 +14,7 @@ import { createFlowBarrier, requireLogicalFlows } from "./route-in-flows.ts";
 import type { WaitCondition } from "./wait-conditions.ts";
 import {
   portBoundCondition,
+  routeOfferedCondition,
   routePresentCondition,
   zoneReadyCondition,
   zoneRemovedCondition,
@@ -83,7 +85,11 @@ export async function buildWaitConditions(
   const routeConditions: WaitCondition[] = [];
   const barriers = new Map<string, FlowBarrier>();
   for (const { prefix, zone, router } of routes) {
-    const nb = await requireNbEndpoint(endpoints, zone, { pool, timeout, signal });
+    const nb = await requireNbEndpoint(endpoints, zone, { pool, timeout, signal }, ic);
+    if (nb === null) {
+      routeConditions.push(routeOfferedCondition(ic, prefix, zone));
+      continue;
+    }
     const barrier = barriers.get(zone) ?? createFlowBarrier(nb, { pool, timeout, signal });
     barriers.set(zone, barrier);
     const inNb = routePresentCondition(pool.open("nb", nb, { retry: true }), prefix, zone, router);
@@ -99,23 +105,29 @@ export async function buildWaitConditions(
 }
 
 /**
- * Returns a zone's NB. If the zone's label is wrong, the wait condition reports the mismatch when it checks
- * the zone name in the NB.
+ * Returns a zone's NB, or null for a peer. If the zone's label is wrong, the wait condition reports the mismatch
+ * when it checks the zone name in the NB.
  *
- * @throws ProblemError if the zone is not configured
+ * @throws ProblemError if the zone is neither configured nor a peer
  */
 async function requireNbEndpoint(
   { zones }: DeploymentEndpoints,
   zone: string,
-  limits: Parameters<typeof readZoneName>[1],
-): Promise<DatabaseEndpoint> {
-  // The local zone has no label.
-  const labelled = zones.find(({ name }) => name === zone) ?? zones.find(({ name }) => name === null);
+  limits: Parameters<typeof readZoneName>[1] & Pick<WaitOptions, "signal">,
+  { icSb }: IcClients,
+): Promise<DatabaseEndpoint | null> {
+  const labelled = zones.find(({ name }) => name === zone);
   if (labelled?.nb != null) return labelled.nb;
   // A renamed zone may still be configured under its old name.
   const names = await Promise.all(zones.map(({ nb }) => nb && readZoneName(nb, limits)));
   const renamed = zones[names.indexOf(zone)]?.nb;
   if (renamed != null) return renamed;
+  const mayBePeer = labelled === undefined && names.length > 0 && !names.some((one) => one instanceof Error);
+  const registered = mayBePeer ? await readRegisteredZones(icSb, limits).catch(() => null) : null;
+  if (registered?.includes(zone)) return null;
+  // The local zone has no label, and may not have started yet.
+  const local = zones.find(({ name }) => name === null)?.nb;
+  if (local != null) return local;
   throw createUnconfiguredZoneError(zone, zones);
 }
 

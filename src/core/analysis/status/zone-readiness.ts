@@ -130,17 +130,38 @@ export class ZoneReadiness implements ZoneResults {
     const names = this.#zones.every(({ name }) => findByLabel(name))
       ? []
       : await Promise.all(configured.map(({ nb }) => nb && readZoneName(nb, this.#limits)));
-    return this.#zones.flatMap((zone): LocatedZone[] => {
+    const peers: AwaitedZone[] = [];
+    const located = this.#zones.flatMap((zone): LocatedZone[] => {
       const { name } = zone;
       const found = findByLabel(name) ?? configured[names.indexOf(name)];
       if (found?.nb != null && found.sb !== null) return [[zone, { ...found, name }]];
       const error = found === undefined ? names.find((one) => one instanceof Error) : undefined;
+      if (found === undefined && error === undefined && configured.length > 0) {
+        peers.push(zone);
+        return [];
+      }
       const database = found?.sb == null ? "SB" : "NB";
       const reason = error?.message ?? `its ${database} is not configured (use --az or the config file)`;
       const text = `cannot check zone ${name}: ${reason}`;
       this.#publish(zone, { state: "unknown", text, isFinal: error === undefined });
       return [];
     });
+    if (peers.length > 0) await this.#probePeers(peers);
+    return located;
+  }
+
+  /** Silence is not a fault, because OVN's controller never responds to a challenge. */
+  async #probePeers(peers: readonly AwaitedZone[]): Promise<void> {
+    const options = { ...this.#limits, zones: peers.map(({ name }) => name) };
+    const deployment = await probeLiveness({ ...this.#endpoints, zones: [] }, options);
+    for (const peer of peers) {
+      const controller = deployment.zones.find(({ zone }) => zone === peer.name)?.controller;
+      const result: WaitResult =
+        controller?.state === "not-working"
+          ? { state: "missing", text: `the controller of peer ${peer.name} ${controller.text}` }
+          : { state: "reached", text: `peer ${peer.name} is registered; its NB and SB were not checked` };
+      this.#publish(peer, judgeDatabases(deployment) ?? result);
+    }
   }
 
   /** Returns the zones that could be probed, and publishes a result for the others. */
