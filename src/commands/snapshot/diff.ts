@@ -47,8 +47,8 @@ export function snapshotDiffCommand(): Command {
 
 async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOptions): Promise<number> {
   const [before, now] = await Promise.all([
-    readDatabases({ ...options, from: a }, process.env),
-    readDatabases(b === undefined ? { ...options, complete: true } : { ...options, from: b }, process.env),
+    readDatabases({ ...options, from: [a] }, process.env),
+    readDatabases(b === undefined ? { ...options, complete: true } : { ...options, from: [b] }, process.env),
   ]);
   const selector = toDomainSelector(options);
   const selected = selectDomainsInBoth(
@@ -68,7 +68,9 @@ async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOp
   if (options.json === true) printJson("snapshot diff", comparison);
   else {
     const palette = await selectPalette(process.stdout, process.env);
-    print(formatSnapshotDiff(comparison, { verbose: options.verbose, from: b }, palette));
+    print(
+      formatSnapshotDiff(comparison, { verbose: options.verbose, from: b === undefined ? [] : [b] }, palette),
+    );
   }
   return reportUnreadableZones(
     "snapshot diff",

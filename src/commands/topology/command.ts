@@ -92,7 +92,7 @@ function buildCheckedTopology(deployment: DeploymentState, { config }: Deploymen
 async function readDeploymentPair(file: string, options: TopologyOptions) {
   const { switch: _switches, router: _routers, ...unscoped } = options;
   const now = await readDeployment(unscoped, process.env);
-  const before = await readDeployment({ ...unscoped, from: file }, process.env);
+  const before = await readDeployment({ ...unscoped, from: [file] }, process.env);
   return selectDomainsInBoth({ before, now }, toDomainSelector(options));
 }
 

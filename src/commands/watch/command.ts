@@ -90,7 +90,7 @@ async function listChangesSince(
   printer: EventPrinter,
 ): Promise<ChangeEvent[]> {
   if (options.compare === undefined) return [];
-  const before = await readDeployment({ from: options.compare, timeout: 0 }, process.env);
+  const before = await readDeployment({ from: [options.compare], timeout: 0 }, process.env);
   printer.filter.updateDomains(before);
   return buildChangeEvents(compareDeployments(before, now).differences, now, new Date().toISOString());
 }

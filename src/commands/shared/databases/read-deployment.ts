@@ -21,14 +21,14 @@ import { CommandError } from "../index.ts";
 import { showReadProgress } from "../progress.ts";
 import { parseSeconds } from "../seconds.ts";
 import { getConnections, getReadLimits } from "./connections.ts";
-import { readDumpFile } from "./dump-files.ts";
+import { readDumpFiles } from "./dump-files.ts";
 import type { EndpointOptions } from "./endpoints.ts";
 import { addEndpointOptions, resolveDeploymentEndpoints } from "./endpoints.ts";
 import type { ScopeOptions } from "./scope-options.ts";
 import { toDomainSelector } from "./scope-options.ts";
 
 export interface DeploymentOptions extends EndpointOptions, ScopeOptions {
-  readonly from?: string;
+  readonly from?: readonly string[];
   readonly timeout: number;
   /** Reads every table and column of the live IC databases. Set by commands, not by an option. */
   readonly complete?: boolean;
@@ -43,7 +43,12 @@ export interface DeploymentOptions extends EndpointOptions, ScopeOptions {
  * has no `--from` option.
  */
 export function addDeploymentOptions(command: Command, live = false): Command {
-  if (!live) command.option("--from <FILE>", "Read a snapshot instead of the live databases");
+  if (!live)
+    command.option(
+      "--from <FILE>",
+      "Read a snapshot instead of the live databases; repeatable",
+      (file: string, previous: readonly string[] = []) => [...previous, file],
+    );
   command.addOption(
     new Option("--timeout <SECONDS>", "Time limit for each read; 0 disables it")
       .argParser(parseSeconds)
@@ -128,9 +133,13 @@ export async function readNamedDomains(
   }
 }
 
-async function readStoredDumps(name: string, tables?: TableSelection, loader?: IncrementalLoader) {
+async function readStoredDumps(
+  files: readonly string[],
+  tables?: TableSelection,
+  loader?: IncrementalLoader,
+) {
   setUpV8();
-  const stored = await showReadProgress(readDumpFile(name, loader));
+  const stored = await showReadProgress(readDumpFiles(files, loader));
   return tables === undefined ? stored : filterDeploymentDumps(stored, tables);
 }
 

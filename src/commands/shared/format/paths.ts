@@ -13,8 +13,8 @@ const CAUSE_LIMITS = { maxItems: 10, maxLines: 30 };
 export interface PathListOptions {
   /** Lists all causes and all sets of paths. */
   readonly verbose?: boolean | undefined;
-  /** The snapshot that the `trace` command must read. */
-  readonly from?: string | undefined;
+  /** The snapshots that the `trace` command must read. */
+  readonly from?: readonly string[] | undefined;
 }
 
 /**
@@ -28,7 +28,7 @@ export function formatPathLines(
 ): string[] {
   const shown = verbose === true ? sets : sets.slice(0, MAX_LISTED_SETS);
   const more = countAllPaths(sets.slice(shown.length));
-  const source = from === undefined ? [] : [`--from=${from}`];
+  const source = from?.map((file) => `--from=${file}`) ?? [];
   return [
     ...shown.map((set) => toPrintable(describePathSet(set))),
     ...(more === 0 ? [] : [`and ${formatCountedNoun(more, "more path")}`]),

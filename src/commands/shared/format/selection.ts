@@ -6,7 +6,7 @@ import type { ScopeOptions } from "../databases/scope-options.ts";
 
 /** The options that determine which rows a command reads. */
 export interface SelectionOptions extends ScopeOptions {
-  readonly from?: string | undefined;
+  readonly from?: readonly string[] | undefined;
 }
 
 const listSelectedNames = (options: SelectionOptions) => [
@@ -34,8 +34,9 @@ export function describeSelection(options: SelectionOptions): string[] {
  * @example formatFollowUp(["doctor"], { switch: ["ts1"] }); // "ovn-icctl doctor --switch=ts1"
  */
 export function formatFollowUp(words: readonly string[], options: SelectionOptions): string {
-  const kept = Object.entries({ switch: options.switch, router: options.router, from: options.from }).flatMap(
-    ([name, value]) => (value === undefined ? [] : `--${name}=${[value].flat().join(",")}`),
+  const kept = Object.entries({ switch: options.switch, router: options.router }).flatMap(([name, value]) =>
+    value === undefined ? [] : `--${name}=${value.join(",")}`,
   );
-  return shellQuote(["ovn-icctl", ...words, ...(hasSelection(options) ? kept : [])]);
+  const sources = options.from?.map((file) => `--from=${file}`) ?? [];
+  return shellQuote(["ovn-icctl", ...words, ...kept, ...sources]);
 }
