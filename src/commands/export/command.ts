@@ -1,5 +1,9 @@
 import { Command } from "commander";
+import { markIgnoredZones } from "#core/deployment/scope/ignored-zones";
+import { listSelectedDomains } from "#core/deployment/scope/select-domains";
+import { isPeer } from "#core/deployment/state/deployment-state";
 import { exportManifest } from "#core/operations/manifest/export";
+import { toPrintable } from "#core/util/printable";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addDeploymentOptions, readDeployment } from "../shared/databases/read-deployment.ts";
 import { addScopeOptions, toDomainSelector } from "../shared/databases/scope-options.ts";
@@ -22,21 +26,29 @@ async function runExport(options: ExportOptions): Promise<number> {
   // A tenant's manifest depends on which rows other tenants share, so all routing domains are read.
   const { switch: _switches, router: _routers, ...unscoped } = options;
   const deployment = await readDeployment(unscoped, process.env);
-  const manifest = exportManifest(deployment, toDomainSelector(options));
+  const selector = toDomainSelector(options);
+  const manifest = exportManifest(deployment, selector);
   if (options.json === true) writeEscaped(1, `${JSON.stringify(manifest, null, 2)}\n`);
   else {
     const { toYaml } = await import("./format.ts");
     writeEscaped(1, toYaml(manifest));
   }
-  const unread = [...deployment.zones.values()].filter(({ view }) => view === null).map(({ name }) => name);
+  const { zones, dumps } =
+    selector === null ? deployment : markIgnoredZones(deployment, listSelectedDomains(deployment, selector));
+  const omitted = [...zones.values()].filter((zone) => zone.view === null && !zone.dumps?.ignored);
+  const peers = toPrintable(
+    omitted
+      .filter(isPeer)
+      .map(({ name }) => name)
+      .join(", "),
+  );
+  if (peers !== "")
+    writeEscaped(2, `ovn-icctl export: the manifest omits the peers (${peers}); apply it with --zone\n`);
+  const unread = omitted.filter((zone) => !isPeer(zone)).map(({ name }) => name);
   if (unread.length > 0)
     writeEscaped(
       2,
       `ovn-icctl export: incomplete manifest: cannot read the databases of ${unread.join(", ")}\n`,
     );
-  return reportUnreadableZones(
-    "export",
-    deployment.dumps,
-    unread.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown,
-  );
+  return reportUnreadableZones("export", dumps, unread.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown);
 }

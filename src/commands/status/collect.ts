@@ -51,10 +51,12 @@ export async function collectStatus(
   const problems = report.problems.filter(({ zone }) => isShown(zone));
   const { transits, detachedRouters } =
     names.length === 0 ? all : deriveStatus(deployment, { ...report, problems });
-  const zones = all.zones.filter(({ zone }) => isShown(zone));
+  const isIgnored = (zone: string) => deployment.zones.get(zone)?.dumps?.ignored !== undefined;
+  const zones = all.zones.filter(({ zone }) => (names.length === 0 ? !isIgnored(zone) : isShown(zone)));
   const shown: DeploymentStatus = { ...all, zones, transits, detachedRouters };
   const severities = problems.map(({ severity }) => severity);
-  const isIncomplete = report.skipped.some(({ zone, failed }) => failed && isShown(zone));
+  const isIncomplete =
+    names.some(isIgnored) || report.skipped.some(({ zone, failed }) => failed && isShown(zone));
   if (!isIncomplete && summarizeStatus(shown).state === "unknown") severities.push("warning");
   const advice = problems.filter((one) => one.severity === "warning" && getProblemState(one) === "healthy");
   const palette = await selectPalette(process.stdout, process.env);

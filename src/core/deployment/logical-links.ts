@@ -54,6 +54,7 @@ export class LogicalLinks {
   constructor(deployment: DeploymentState) {
     this.#deployment = deployment;
     for (const { view, ...zone } of deployment.zones.values()) {
+      if (zone.dumps?.ignored) continue;
       if (view === null) this.#unreadZones.add(zone.name);
       else this.#readZones.set(zone.name, { ...zone, view });
     }

@@ -4,6 +4,7 @@ import type { LivenessMode } from "#core/connection/databases/dump-deployment";
 import { dumpDeployment } from "#core/connection/databases/dump-deployment";
 import { hasManyDomains, readDomains } from "#core/connection/databases/read-domains";
 import { findSplitError } from "#core/connection/pool/cluster-guard";
+import { markIgnoredZones } from "#core/deployment/scope/ignored-zones";
 import { selectDomains } from "#core/deployment/scope/select-domains";
 import type { DomainSelector } from "#core/deployment/state/deployment-scope";
 import type { DeploymentDumps } from "#core/deployment/state/deployment-state";
@@ -162,16 +163,18 @@ export async function readDeployment(
   const loader = new IncrementalLoader(wanted);
   if (options.from !== undefined) {
     const deployment = buildDeploymentState(await readStoredDumps(options.from, wanted, loader), loader);
-    return selector === null ? deployment : selectDomains(deployment, selector);
+    return markIgnoredZones(selector === null ? deployment : selectDomains(deployment, selector));
   }
   const live: DeploymentOptions = before === undefined ? options : { ...options, liveness: "none" };
   const deployment =
     selector === null
       ? buildDeploymentState(await readDatabases(live, environment, tables, before, loader), loader)
       : await readLiveDomains(selector, live, environment, before);
-  return before === undefined
-    ? deployment
-    : new DeploymentState({ ...deployment.dumps, liveness: before.liveness }, deployment.rows);
+  return markIgnoredZones(
+    before === undefined
+      ? deployment
+      : new DeploymentState({ ...deployment.dumps, liveness: before.liveness }, deployment.rows),
+  );
 }
 
 /** @throws CommandError */

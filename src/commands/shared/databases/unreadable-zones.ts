@@ -1,3 +1,4 @@
+import { IGNORED_ZONE_REASONS } from "#core/deployment/scope/ignored-zones";
 import { isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { DeploymentDumps } from "#core/deployment/state/deployment-state";
 import { toPrintable } from "#core/util/printable";
@@ -11,9 +12,9 @@ type ZoneList = Pick<DeploymentDumps, "zones">;
  * endpoint are ignored, because commands do not cover them.
  */
 export function listUnreadableZoneDatabases({ zones }: ZoneList): string[] {
-  return zones.flatMap(({ name, nb, sb }) =>
+  return zones.flatMap(({ name, nb, sb, ignored }) =>
     [nb, sb].flatMap((dump) => {
-      if (isDatabaseDump(dump) || dump.remote === null) return [];
+      if (ignored || isDatabaseDump(dump) || dump.remote === null) return [];
       const zone = name === null ? "the local zone" : `zone ${name}`;
       return `cannot read the ${dump.database.toUpperCase()} of ${zone}: ${dump.reason}`;
     }),
@@ -27,6 +28,11 @@ export function listUnreadableZoneDatabases({ zones }: ZoneList): string[] {
  * @returns 1 if `status` is 0 and a database is unreadable, otherwise `status`
  */
 export function reportUnreadableZones(command: string, dumps: ZoneList, status: number): number {
+  for (const { name, ignored } of dumps.zones) {
+    if (ignored === undefined) continue;
+    const zone = name === null ? "the local zone" : `zone ${toPrintable(name)}`;
+    writeEscaped(2, `ovn-icctl ${command}: warning: ignoring ${zone}: ${IGNORED_ZONE_REASONS[ignored]}\n`);
+  }
   const problems = new Set(listUnreadableZoneDatabases(dumps));
   for (const problem of problems) writeEscaped(2, `ovn-icctl ${command}: ${toPrintable(problem)}\n`);
   return problems.size > 0 && status === EXIT_STATUS.ok ? EXIT_STATUS.unknown : status;

@@ -1,3 +1,4 @@
+import { IGNORED_ZONE_REASONS } from "#core/deployment/scope/ignored-zones";
 import type { UnreachableDatabase } from "#core/deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { LoadedZone, ZoneState } from "#core/deployment/state/deployment-state";
@@ -132,6 +133,8 @@ export function inspectDeployment(
   const collect = (check: DoctorCheck, findings: Iterable<Finding>, canClear = false) => {
     for (const finding of findings) {
       const problem = toProblem(check, finding);
+      if (deployment.zones.get(problem.zone ?? "")?.dumps?.ignored && check !== registry.zoneNotRegistered)
+        continue;
       if (finding.verboseOnly === true && !verbose) continue;
       const pending = canClear ? (finding.pending ?? [problem.id]) : [];
       const known = found.get(problem.id) ?? { problem, pending, faults: [] };
@@ -299,6 +302,7 @@ const DUPLICATE_NAME_REASON =
 
 function describeNotLoaded({ dumps }: ZoneState): [reason: string, failed: boolean] {
   if (dumps === null) return ["its databases are not configured", false];
+  if (dumps.ignored) return [IGNORED_ZONE_REASONS[dumps.ignored], false];
   const away = [dumps.nb, dumps.sb].find((one): one is UnreachableDatabase => !isDatabaseDump(one));
   return [away === undefined ? "" : describeUnreachable(away), true];
 }

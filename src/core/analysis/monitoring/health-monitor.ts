@@ -7,6 +7,7 @@ import { ConnectionPool } from "#core/connection/pool/connection-pool";
 import { getResponseTimeout } from "#core/connection/pool/timeouts";
 import { probeLiveness } from "#core/connection/probes/probe-liveness";
 import type { DeploymentEndpoints } from "#core/deployment/endpoints";
+import { markIgnoredZones } from "#core/deployment/scope/ignored-zones";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import type { Mute } from "../doctor/index.ts";
 import type { HealthSummary } from "./health-summary.ts";
@@ -177,7 +178,7 @@ export class HealthMonitor {
   async #runEvaluations(signal: AbortSignal, onUpdate: (report: MonitorReport) => void): Promise<void> {
     const incremental = this.#incremental;
     while (!signal.aborted) {
-      const deployment = this.#replicas.currentDeployment();
+      const deployment = markIgnoredZones(this.#replicas.currentDeployment());
       incremental.evaluate(deployment, this.#mutes, this.maxBlockingMs);
       const wait = Math.min(incremental.dueAt - performance.now(), this.#options.interval);
       if (incremental.isComplete)

@@ -3,7 +3,7 @@ import type { ComponentLiveness, DatabaseLiveness } from "#core/deployment/liven
 import type { ZoneComponent } from "#core/deployment/liveness/zone-components";
 import { listZoneComponents } from "#core/deployment/liveness/zone-components";
 import { isDatabaseDump } from "#core/deployment/state/database-dump";
-import type { DeploymentState } from "#core/deployment/state/deployment-state";
+import type { DeploymentState, ZoneState } from "#core/deployment/state/deployment-state";
 import { SCHEMAS } from "#core/model/index";
 import { assessServers, listDatabases } from "../doctor/shared/databases.ts";
 import type { HealthState } from "../status/status.ts";
@@ -11,21 +11,25 @@ import type { MonitorReport } from "./health-monitor.ts";
 
 type LivenessState = ComponentLiveness["state"];
 
+function listMonitoredZones({ zones }: DeploymentState): ZoneState[] {
+  return [...zones.values()].filter(({ dumps }) => !dumps?.ignored);
+}
+
 /** Lists the state of each zone. One routing domain can show a failure, but health needs all of them. */
 export function listZoneStates({
   deployment,
   health,
   isComplete,
 }: MonitorReport): { zone: string; state: HealthState }[] {
-  return [...deployment.zones.keys()].map((zone) => {
+  return listMonitoredZones(deployment).map(({ name: zone }) => {
     const state = health.zones.find((one) => one.zone === zone)?.state ?? "unknown";
     return { zone, state: isComplete || state === "failed" ? state : "unknown" };
   });
 }
 
 /** Lists the components. A probe that preceded the loss of a database does not show that they still work. */
-export function listComponentStates({ zones }: DeploymentState): ZoneComponent[] {
-  return [...zones.values()].flatMap((zone) =>
+export function listComponentStates(deployment: DeploymentState): ZoneComponent[] {
+  return listMonitoredZones(deployment).flatMap((zone) =>
     listZoneComponents(zone).map((component) => ({
       ...component,
       liveness: discountIfUnread(component.liveness, zone.dumps === null || zone.view !== null),
@@ -45,7 +49,9 @@ interface DatabaseState extends Pick<DatabaseLiveness, "members" | "toleratedFai
 
 /** Lists the configured databases. `toleratedFailures` is null unless a database is a working cluster. */
 export function listDatabaseStates(deployment: DeploymentState): DatabaseState[] {
-  const configured = [...listDatabases(deployment)].filter(({ reading }) => reading.remote !== null);
+  const configured = [...listDatabases(deployment)].filter(
+    ({ zone, reading }) => reading.remote !== null && !deployment.zones.get(zone ?? "")?.dumps?.ignored,
+  );
   return configured.map((database) => {
     const { zone, reading } = database;
     const { liveness, members, model, toleratedFailures } = assessServers(database);

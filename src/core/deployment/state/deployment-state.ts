@@ -17,6 +17,8 @@ export interface ZoneDumps {
   readonly name: string | null;
   readonly nb: DumpResult;
   readonly sb: DumpResult;
+  /** @internal Why the zone does not affect the result of a command. Set by `markIgnoredZones`. */
+  readonly ignored?: "decommissioned" | "unselected";
 }
 
 /** The dumps of IC-NB, IC-SB and each configured zone's databases. */
@@ -153,7 +155,7 @@ export class DeploymentState {
       // If two zones have the same NB_Global.name, the second one uses its configured name.
       const name = pickUniqueName([own, dumps.name], found);
       const ic = requiresIc ? [this.dumps.icNb, this.dumps.icSb] : [];
-      const all = [dumps.nb, dumps.sb, ...ic].every(isDatabaseDump);
+      const all = !dumps.ignored && [dumps.nb, dumps.sb, ...ic].every(isDatabaseDump);
       const view = all && !excludedZones.has(name) ? new ZoneView({ nb, sb, icNb, icSb }) : null;
       view?.refreshIdentity();
       const liveness = this.#findLiveness(name, i);
@@ -243,8 +245,8 @@ export function filterDeploymentDumps(dumps: DeploymentDumps, selection: TableSe
     ...dumps,
     icNb: filterDump(icNb, selection.icNb),
     icSb: filterDump(icSb, selection.icSb),
-    zones: zones.map(({ name, nb, sb }) => ({
-      name,
+    zones: zones.map(({ nb, sb, ...rest }) => ({
+      ...rest,
       nb: filterDump(nb, selection.nb),
       sb: filterDump(sb, selection.sb),
     })),
@@ -299,7 +301,7 @@ const getUnavailableDatabases = memoizeByRow(({ dumps, zones }: DeploymentState)
   return [
     ...reasonsOf(null, [dumps.icNb, dumps.icSb]),
     ...[...zones.values()].flatMap(({ name, dumps: own }) => {
-      if (own !== null) return reasonsOf(name, [own.nb, own.sb]);
+      if (own !== null) return reasonsOf(name, own.ignored ? [] : [own.nb, own.sb]);
       return dumps.zones.length > 0 ? [] : { zone: name, reason: "no NB or SB remote configured" };
     }),
   ];

@@ -1,7 +1,7 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
 import { syncOnceFix } from "#core/analysis/fixes/fixes";
 import { createLagId } from "#core/deployment/faults";
-import { hasRemoteChassis } from "#core/model/index";
+import { wasRegistered } from "#core/deployment/scope/ignored-zones";
 
 export const zoneNotRegistered: ZoneCheck = {
   code: "IC0204",
@@ -12,19 +12,26 @@ export const zoneNotRegistered: ZoneCheck = {
   *findIn({ name, row, view }) {
     if (row !== undefined || view.identity.name === "") return;
     const [global] = view.nb.NB_Global;
-    // Only a controller creates remote chassis and transit switches, so the zone was registered before.
-    const wasRegistered =
-      hasRemoteChassis(view) ||
-      [...view.nb.Logical_Switch].some((one) => one.other_config.has("interconn-ts"));
+    const hasLeft = wasRegistered(view);
     const sync = syncOnceFix(name);
     yield {
       zone: name,
-      text: wasRegistered
+      text: hasLeft
         ? `zone ${name} is no longer registered in IC-SB; if it was decommissioned, remove it from the config file or the --az option`
         : `zone ${name} is not registered in IC-SB: its controller (ovn-ic) has not run`,
       rows: global === undefined ? [] : [{ database: "nb", table: "NB_Global", uuid: global._uuid, name }],
       faults: [createLagId(name)],
-      fix: [wasRegistered ? { ...sync, condition: "the zone should rejoin the interconnection" } : sync],
+      fix: [hasLeft ? { ...sync, condition: "the zone should rejoin the interconnection" } : sync],
+    };
+  },
+  *findInUnread({ name, dumps }) {
+    if (dumps?.ignored !== "decommissioned") return;
+    yield {
+      zone: name,
+      severity: "warning",
+      text: `zone ${name} is not registered in IC-SB and was not checked; if it was decommissioned, remove it from the config file or the --az option`,
+      rows: [],
+      fix: [{ ...syncOnceFix(name), condition: "the zone should rejoin the interconnection" }],
     };
   },
 };

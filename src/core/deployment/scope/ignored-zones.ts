@@ -1,0 +1,57 @@
+/** Finds the configured zones whose loss does not affect the result of a command. */
+
+import type { ZoneView } from "#core/model/index";
+import { hasRemoteChassis } from "#core/model/index";
+import type { RoutingDomain } from "../routing-domains.ts";
+import { listRoutingDomains } from "../routing-domains.ts";
+import { isDatabaseDump } from "../state/database-dump.ts";
+import type { ZoneDumps, ZoneState } from "../state/deployment-state.ts";
+import { DeploymentState, isPeer } from "../state/deployment-state.ts";
+
+/** Why a zone is ignored, as a clause. */
+export const IGNORED_ZONE_REASONS = {
+  decommissioned: "it is not registered in IC-SB",
+  unselected: "it cannot be read, but has no port in the selected routing domains",
+} as const;
+
+/**
+ * Marks the zones that were decommissioned, and the unreadable zones that have no part in the selected routing domains.
+ *
+ * @param selected the domains of interest; default: those of the state's scope
+ */
+export function markIgnoredZones(
+  deployment: DeploymentState,
+  selected?: readonly RoutingDomain[],
+): DeploymentState {
+  // An IC-SB without zones has been lost, or is new.
+  if (!deployment.isAvailable("icNb") || deployment.ic.icSb.Availability_Zone.size === 0) return deployment;
+  const reasons = new Map<ZoneDumps | null, ZoneDumps["ignored"]>();
+  for (const zone of deployment.zones.values()) {
+    if (isDecommissioned(deployment, zone)) reasons.set(zone.dumps, "decommissioned");
+    else if (zone.row !== undefined && zone.view === null && !isPeer(zone)) {
+      const domains = selected ?? (deployment.scope && listRoutingDomains(deployment));
+      if (domains?.every(({ unreadZones }) => !unreadZones.includes(zone.name)))
+        reasons.set(zone.dumps, "unselected");
+    }
+  }
+  if (reasons.size === 0) return deployment;
+  const zones = deployment.dumps.zones.map((dumps) => ({ ...dumps, ignored: reasons.get(dumps) }));
+  return new DeploymentState({ ...deployment.dumps, zones }, deployment.rows);
+}
+
+function isDecommissioned({ zones }: DeploymentState, { row, dumps, view, liveness }: ZoneState): boolean {
+  if (row !== undefined || dumps?.name == null) return false;
+  if (dumps.ignored === "decommissioned") return true;
+  // Any peer could be this zone under another name.
+  if ([...zones.values()].some(isPeer)) return false;
+  if (view === null) return !isDatabaseDump(dumps.nb);
+  const { controller } = liveness;
+  return controller.state === "not-working" && controller.cause === "stopped" && wasRegistered(view);
+}
+
+/** Only a controller creates remote chassis and transit switches, so they show an earlier registration. */
+export function wasRegistered(view: ZoneView): boolean {
+  return (
+    hasRemoteChassis(view) || [...view.nb.Logical_Switch].some((one) => one.other_config.has("interconn-ts"))
+  );
+}
