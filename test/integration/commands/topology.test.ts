@@ -22,7 +22,7 @@ describe("six zones on five transit switches", () => {
       const live = await runTopology("--format", format);
       expect(live).toMatchObject({ status: 0, stderr: "" });
       // The HTML output includes the time at which the databases were read.
-      const withoutData = (text: string) => text.replace(/(octet-stream">)[^<]*/, "$1");
+      const withoutData = (text: string) => text.replace(/(octet-stream">)[^<]*/, "$1").replace(/ --from=.*/, "");
       expect(withoutData((await runTopologyFromSnapshot("--format", format)).stdout)).toBe(
         withoutData(live.stdout),
       );
@@ -46,7 +46,7 @@ describe("six zones on five transit switches", () => {
     );
     expect(stdout).toMatch(/^├─ ams1 {2}edge {2}169\.254\.101\.1\/24 .* active ams1-gw2 +standby ams1-gw1 /m);
     expect(stdout.match(/^[├└]─ /gm)).toHaveLength(16);
-    expect(stdout).toContain("Next: ovn-icctl doctor\n");
+    expect(stdout).toContain(`Next: ovn-icctl doctor --from=${demoDeployment.snapshot}\n`);
   });
 
   it.each(["dot", "mermaid", "svg"])(

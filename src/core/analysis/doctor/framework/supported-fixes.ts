@@ -18,13 +18,9 @@ export function selectSupportedFixes({ zones }: DeploymentState, fixes: readonly
     const zone = zones.get(fix.zone ?? "");
     if (zone !== undefined && isSyncOnceFix(fix) && holdsZoneLock(zone))
       return controllerStatusFix(zone.name);
-    // Without these options, `sync` ignores the config file.
+    // Without this option, `sync` ignores the config file.
     if (isSyncOnceFix(fix) && zone?.liveness.activeController === "cron" && zone.dumps?.name != null)
-      return {
-        ...fix,
-        argv: [...fix.argv, "--config", "FILE", "--zone", zone.dumps.name],
-        placeholders: ["FILE"],
-      };
+      return { ...fix, argv: [...fix.argv, "--zone", zone.dumps.name] };
     const view = zone?.view ?? null;
     const [, verb, table = "", , setting = ""] = fix.argv;
     const option = /^options:([^=]+)=/.exec(setting)?.[1];
