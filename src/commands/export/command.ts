@@ -1,9 +1,10 @@
 import { Command } from "commander";
 import { markIgnoredZones } from "#core/deployment/scope/ignored-zones";
 import { listSelectedDomains } from "#core/deployment/scope/select-domains";
-import { isPeer } from "#core/deployment/state/deployment-state";
+import { listPeerZones } from "#core/deployment/state/deployment-state";
 import { exportManifest } from "#core/operations/manifest/export";
 import { toPrintable } from "#core/util/printable";
+import { summarizeNames } from "#core/util/summarize-names";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addDeploymentOptions, readDeployment } from "../shared/databases/read-deployment.ts";
 import { addScopeOptions, toDomainSelector } from "../shared/databases/scope-options.ts";
@@ -35,16 +36,12 @@ async function runExport(options: ExportOptions): Promise<number> {
   }
   const { zones, dumps } =
     selector === null ? deployment : markIgnoredZones(deployment, listSelectedDomains(deployment, selector));
-  const omitted = [...zones.values()].filter((zone) => zone.view === null && !zone.dumps?.ignored);
-  const peers = toPrintable(
-    omitted
-      .filter(isPeer)
-      .map(({ name }) => name)
-      .join(", "),
-  );
-  if (peers !== "")
-    writeEscaped(2, `ovn-icctl export: the manifest omits the peers (${peers}); apply it with --zone\n`);
-  const unread = omitted.filter((zone) => !isPeer(zone)).map(({ name }) => name);
+  const peers = listPeerZones(deployment);
+  for (const names of summarizeNames("peer", peers))
+    writeEscaped(2, `ovn-icctl export: the manifest omits ${toPrintable(names)}; apply it with --zone\n`);
+  const unread = [...zones.values()]
+    .filter((zone) => zone.view === null && !zone.dumps?.ignored && !peers.includes(zone.name))
+    .map(({ name }) => name);
   if (unread.length > 0)
     writeEscaped(
       2,

@@ -4,6 +4,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
+import { describePeers } from "../shared/format/coverage.ts";
 import { DRAIN_STATE_TEXTS } from "../shared/format/gateways.ts";
 import { formatTruncatedNames } from "../shared/format/route-explanation.ts";
 import type { SelectionOptions } from "../shared/format/selection.ts";
@@ -51,8 +52,13 @@ export function formatGatewayList(
     },
   ).flat();
   const heading = palette.heading(isListed ? "No active gateway" : "Ports with a problem");
+  const peers = new Set(ports.flatMap(({ zone, state }) => (state === "peer" ? (zone ?? []) : [])));
   const paragraphs = [
-    [formatVerdict(list, unavailable, palette), ...describeSelection(selection)].join("\n"),
+    [
+      formatVerdict(list, unavailable, palette),
+      ...describeSelection(selection),
+      ...describePeers([...peers]),
+    ].join("\n"),
     ...gateways.map((gateway) => {
       const own = portsByGateway.get(JSON.stringify([gateway.zone, gateway.name])) ?? [];
       return [
@@ -103,6 +109,8 @@ function formatVerdict(
   for (const { text } of faults) add(palette.warning, `${text.replace(/^the /, "The ")}.`);
   if (lines.length > 0) return lines.join("\n");
   if (ports.length === 0) return `${formatCountedNoun(gateways.length, "gateway")}, no transit ports.`;
+  if (count("peer") === ports.length) return "Only peers have transit ports.";
+  if (count("peer") > 0) return palette.healthy("All transit ports of the configured zones can fail over.");
   return palette.healthy(`${ports.length > 1 ? "All " : ""}${total} can fail over.`);
 }
 
@@ -167,6 +175,6 @@ function formatPortName({ name, transit }: ListedTransitPort): string {
 }
 
 function describePort({ state, text }: ListedTransitPort): string {
-  if (state === "redundant") return text;
+  if (state === "redundant" || state === "peer") return text;
   return `${{ down: "DOWN", "no-failover": "no failover", unknown: "failover unknown" }[state]} (${text})`;
 }

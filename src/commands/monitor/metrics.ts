@@ -9,6 +9,7 @@ import {
 } from "#core/analysis/monitoring/infrastructure";
 import { PATH_VERDICTS } from "#core/analysis/reachability/index";
 import { HEALTH_STATES } from "#core/analysis/status/status";
+import { listPeerZones, listUnavailableDatabases } from "#core/deployment/state/deployment-state";
 import { groupByKeys } from "#core/util/group-by";
 import type { BoundedMetrics } from "../shared/metrics/bounded-metrics.ts";
 import { countByState } from "../shared/metrics/bounded-metrics.ts";
@@ -16,7 +17,8 @@ import type { Exporter } from "../shared/metrics/exporter.ts";
 
 /** The name and help text of each metric. The manual page is also generated from these entries. */
 export const MONITOR_METRICS = {
-  ovn_ic_zone_state: "1 for the current state of each zone (az): healthy, degraded, failed or unknown.",
+  ovn_ic_zone_state: "1 for the current state of each zone (az): healthy, degraded, failed, unknown or peer.",
+  ovn_ic_peer: "1 for each zone (az) that is not configured, even while IC-SB shows that it has failed.",
   ovn_ic_component_state:
     "1 for the current state of each controller, northd and gateway (az, component, chassis): working, not-working or unknown.",
   ovn_ic_database_state:
@@ -32,7 +34,8 @@ export const MONITOR_METRICS = {
   ovn_ic_transits: "Number of transit switches and transit routers, by state.",
   ovn_ic_tenant_fault:
     "1 for each failed or degraded transit switch, transit router or detached router (kind, name, state, cause), with its first finding (code, check).",
-  ovn_ic_transit_ports: "Number of transit ports, by az and state: redundant, no-failover, down or unknown.",
+  ovn_ic_transit_ports:
+    "Number of transit ports, by az and state: redundant, no-failover, down, unknown or peer.",
   ovn_ic_doctor_findings: "Number of findings, by az, code, check and severity. Absent while zero.",
   ovn_ic_overdue_changes:
     "Number of changes that a running controller, a cron job or ovn-northd has not applied in time, by az.",
@@ -45,7 +48,7 @@ type MonitorSeries = BoundedMetrics<keyof typeof MONITOR_METRICS>;
 
 const LIVENESS_STATES = ["working", "not-working", "unknown"] as const;
 const MEMBER_STATES = ["leader", "follower", "up", "disconnected", "unreachable"] as const;
-const PORT_STATES = ["redundant", "no-failover", "down", "unknown"] as const;
+const PORT_STATES = ["redundant", "no-failover", "down", "unknown", "peer"] as const;
 const FAULTY_VERDICTS = ["broken", "partly-broken", "unknown"] as const;
 
 const CHECK_NAMES = new Map<string, string>(DOCTOR_CHECKS.map(({ code, name }) => [code, name]));
@@ -69,6 +72,9 @@ export function createMonitorExporter(read: () => MonitorReport): Exporter<keyof
 function registerInfrastructureMetrics(series: MonitorSeries, read: () => MonitorReport): void {
   series.gauge("ovn_ic_zone_state", ["az", "state"], () =>
     listZoneStates(read()).flatMap((one) => countByState({ az: one.zone }, HEALTH_STATES, [one])),
+  );
+  series.gauge("ovn_ic_peer", ["az"], () =>
+    listPeerZones(read().deployment).map((az) => [{ az }, 1] as const),
   );
   series.gauge("ovn_ic_component_state", ["az", "component", "chassis", "state"], () =>
     listComponentStates(read().deployment).flatMap((one) =>
@@ -113,7 +119,7 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
   };
   const listZones = () => [...read().deployment.zones.keys()];
   const canCountPaths = ({ deployment, health }: MonitorReport) =>
-    health.paths.length > 0 || [...deployment.zones.values()].every(({ view }) => view !== null);
+    health.paths.length > 0 || listUnavailableDatabases(deployment).length === 0;
   series.gauge("ovn_ic_paths", ["verdict"], () =>
     ifEvaluated(
       (canCountPaths(read()) ? PATH_VERDICTS : []).map(

@@ -1,6 +1,7 @@
 /** Logs the errors that appear and disappear, because the metrics do not include their text. */
 import type { MonitorReport } from "#core/analysis/monitoring/health-monitor";
 import { listDatabaseStates } from "#core/analysis/monitoring/infrastructure";
+import { isPeer } from "#core/deployment/state/deployment-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
 /** One fault of a gateway can cause an error for each of 1,000 tenants. */
@@ -10,7 +11,8 @@ const MAX_LINES_PER_UPDATE = 10;
 export function createTransitionLog(log: (line: string) => void): (report: MonitorReport) => void {
   let known = new Map<string, string>();
   return ({ deployment, health }) => {
-    const locate = (zone: string | null, text: string) => (zone === null ? text : `${zone}: ${text}`);
+    const locate = (zone: string | null, text: string) =>
+      zone === null ? text : `${isPeer(deployment.zones.get(zone)) ? "peer " : ""}${zone}: ${text}`;
     const current = new Map<string, string>();
     for (const { zone, name, error } of listDatabaseStates(deployment))
       if (error !== null) current.set(locate(zone, name), locate(zone, `cannot read ${name}: ${error}`));

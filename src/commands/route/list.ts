@@ -2,7 +2,7 @@ import { Command, Option } from "commander";
 import type { RouteState } from "#core/analysis/explain/index";
 import { listRoutes, ROUTE_STATES, ROUTE_TABLES } from "#core/analysis/explain/index";
 import { findRoutingDomain } from "#core/deployment/routing-domains";
-import { listUnavailableDatabases } from "#core/deployment/state/deployment-state";
+import { listPeerZones, listUnavailableDatabases } from "#core/deployment/state/deployment-state";
 import type { Prefix } from "#core/net/prefix";
 import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
@@ -12,6 +12,7 @@ import { addDeploymentOptions, readDeployment } from "../shared/databases/read-d
 import { addScopeOptions } from "../shared/databases/scope-options.ts";
 import { listUnreadableZoneDatabases } from "../shared/databases/unreadable-zones.ts";
 import { parsePrefixArgument } from "../shared/events/filter.ts";
+import { describePeers } from "../shared/format/coverage.ts";
 import { formatTruncatedNames } from "../shared/format/route-explanation.ts";
 import { formatFollowUp } from "../shared/format/selection.ts";
 import { writeEscaped } from "../shared/index.ts";
@@ -79,6 +80,7 @@ async function runRouteList(options: RouteListOptions): Promise<number> {
     const getDomainName = (name: string) =>
       findRoutingDomain(deployment, { kind: "transit-switch", name })?.transitSwitches[0] ?? name;
     print(formatRouteList(routes, palette, options.verbose, getDomainName));
+    for (const line of describePeers(listPeerZones(deployment))) print(`\n${line}\n`);
     // Suggest `route explain` only if the user selected routes by state, because filtered routes are normal
     // in a healthy deployment.
     if (firstFiltered !== undefined && state !== undefined) {

@@ -7,6 +7,7 @@ import {
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
+import { describePeers } from "../shared/format/coverage.ts";
 import type { SelectionOptions } from "../shared/format/selection.ts";
 import { formatFollowUp } from "../shared/format/selection.ts";
 import { takeFitting } from "../shared/format/shorten.ts";
@@ -50,6 +51,7 @@ export function renderTree(
     ...trees,
     ...(omitted === 0 ? [] : [`... and ${omitted} more (use -v, or select them with --switch)`]),
     ...(alone.length === 0 ? [] : [palette.wrap(`Zones without ports: ${toPrintable(alone.join(", "))}`)]),
+    ...describePeers(zones.flatMap(({ name, peer }) => (peer ? name : []))),
     ...(problems.some(({ severity }) => severity !== "info")
       ? [palette.heading(`Next: ${formatFollowUp(["doctor"], selection)}`)]
       : []),

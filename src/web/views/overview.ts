@@ -41,6 +41,7 @@ export function buildOverview(index: TopologyIndex): WebView {
   const errorsAndWarnings = problems.filter(({ severity }) => severity !== "info");
   const more = errorsAndWarnings.length - MAX_OVERVIEW_FINDINGS;
   const unreadZones = [...new Set(unavailable.flatMap(({ zone }) => zone ?? []))];
+  const peers = zones.filter(({ name, peer }) => peer && !unreadZones.includes(name)).length;
   const diagram = transits.length === 0 ? null : createMatrixDiagram(index);
   return {
     kind: "OVN Interconnection",
@@ -74,6 +75,9 @@ export function buildOverview(index: TopologyIndex): WebView {
       // Screen readers cannot read a canvas, so also provide the data as tables. A matrix that is rendered as
       // an HTML table is already accessible.
       ...(diagram instanceof CanvasMatrix ? [renderZoneTable(index), renderTransitTable(index)] : []),
+      peers === 0
+        ? null
+        : h("p", { class: "note" }, `Only IC-SB was read for ${formatQuantity(peers, "peer")}.`),
       unreadZones.length === 0 ? null : h("p", { class: "note" }, describeUnreadZones(unreadZones)),
     ],
   };

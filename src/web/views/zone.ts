@@ -28,7 +28,7 @@ export function buildZoneView(index: TopologyIndex, name: string): WebView {
     facts: [
       formatQuantity(gateways.length, "gateway"),
       formatQuantity(ports.length, "port"),
-      ...(zone.loaded ? [] : ["databases unavailable"]),
+      ...(zone.loaded ? [] : [zone.peer ? "peer: only IC-SB was read" : "databases unavailable"]),
       ...(change === undefined ? [] : [renderChangeBadge(change) ?? ""]),
     ],
     diagram: createPortDiagram(index, ports, name),

@@ -1,4 +1,5 @@
 // Runs commands as on a central node, which can read the IC databases and only its own zone.
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { Sandbox } from "#sandbox/index";
@@ -8,6 +9,8 @@ import {
   runOvnIc,
   runProgram,
 } from "#test/harness/programs/ic-daemon";
+import { startMonitor } from "#test/harness/programs/monitor";
+import { waitUntil } from "#test/harness/wait";
 import { startTwoZones } from "#test/harness/zones/zones";
 
 function getNodeEnv({ env, azs }: Sandbox, zone: string): NodeJS.ProcessEnv {
@@ -58,7 +61,7 @@ test("--from and --az combine zones of one deployment, but not of different ones
     stdout: containing(`ovn-icctl doctor ${later} ${az1}`),
     stderr: containing("differ; using the later ones"),
   });
-}, 60_000);
+});
 
 test("wait checks a peer only through IC-SB", async () => {
   const { sandbox } = await startTwoZones();
@@ -72,4 +75,32 @@ test("wait checks a peer only through IC-SB", async () => {
     status: 4,
     stderr: containing("10.9.0.0/24 is not advertised to peer az2"),
   });
-}, 60_000);
+});
+
+test("a peer is not a fault for the listing commands, export and monitor, but its unbound port is", async () => {
+  const { sandbox, nbctl, sbctl, settled } = await startTwoZones();
+  for (const n of [1, 2]) {
+    await nbctl(`az${n}`, "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", `gw${n}`);
+    await sbctl(`az${n}`, "lsp-bind", "cr-lr1-ts1", `gw${n}`);
+  }
+  await settled();
+  const run = (line: string) => runIn(sandbox, "az1", ...line.split(" "));
+  const stdout = containing("Not checked: the NB and SB of peer az2");
+  for (const command of ["gateway list --zone=az2 --fail-on=warning", "route list", "topology"])
+    expect(await run(command), command).toEqual({ status: 0, stdout, stderr: "" });
+  const file = join(createTempDirectory(), "az1");
+  expect(await run(`gather ${file}.snap`)).toMatchObject({ status: 0, stderr: "" });
+  const exported = await run("export");
+  expect(exported).toMatchObject({ status: 0, stderr: containing("omits peer az2") });
+  writeFileSync(file, exported.stdout);
+  expect(await run(`apply ${file} --zone=az1 --prune --dry-run`)).toMatchObject({ status: 0 });
+
+  const monitor = await startMonitor(getNodeEnv(sandbox, "az1"));
+  expect(await monitor.read("ovn_ic_zone_state")).toEqual({ "az1 healthy": 1, "az2 peer": 1 });
+  expect(await monitor.read("ovn_ic_paths")).toEqual({ peer: 2 });
+  expect(await monitor.read("ovn_ic_transit_ports")).toEqual({ "az1 no-failover": 1, "az2 peer": 1 });
+  expect(monitor.readLog()).not.toContain("error:");
+  await sbctl("az2", "lsp-unbind", "cr-lr1-ts1");
+  await waitUntil(() => /error: IC\d+ peer az2: /.test(monitor.readLog()), "the peer's fault is logged");
+  expect(await monitor.read("ovn_ic_peer")).toEqual({ az2: 1 });
+});

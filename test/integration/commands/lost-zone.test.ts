@@ -34,4 +34,4 @@ test("a lost zone affects only its own tenants, and none after it is decommissio
   const monitor = await startMonitor(sandbox.env, LOST);
   expect(await monitor.read("ovn_ic_zone_state")).toEqual({ "az1 healthy": 1 });
   expect(monitor.readLog()).not.toContain("error:");
-}, 90_000);
+});

@@ -21,11 +21,11 @@ import { listOutdatedCopies, listUnpublishedChanges } from "#core/deployment/por
 import type { FaultZone } from "#core/deployment/port-faults";
 import { listDisabledFaults, listPortFaults } from "#core/deployment/port-faults";
 import type { DeploymentState, ZoneState } from "#core/deployment/state/deployment-state";
+import { listPeerZones } from "#core/deployment/state/deployment-state";
 import type { ResolvedTransitPort } from "#core/deployment/transit-ports";
 import { listAttachedZones, listDeclaredPorts, listZoneTransitPorts } from "#core/deployment/transit-ports";
 import { findPortTunnelFault } from "#core/deployment/tunnel-faults";
 import { usesIpsec } from "#core/deployment/tunnels";
-import type { ZoneView } from "#core/model/index";
 import { hasGatewayChassis } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
 import type { LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
@@ -68,9 +68,10 @@ export interface ListedTransitPort {
   /**
    * `redundant` means that the port and its paths survive the loss of any one gateway, and `no-failover` means
    * that they do not survive the loss of the active gateway. `down` means that other zones cannot reach the port now,
-   * or that the `ovn-controller` of its active gateway is not working.
+   * or that the `ovn-controller` of its active gateway is not working. `peer` is a bound port of a zone that is not
+   * configured.
    */
-  readonly state: "redundant" | "no-failover" | "down" | "unknown";
+  readonly state: "redundant" | "no-failover" | "down" | "unknown" | "peer";
   /** The reason for the state. For a redundant port, the text names the gateway that would take over. */
   readonly text: string;
 }
@@ -127,9 +128,9 @@ export function findGatewaySeverity({ gateways, ports, faults }: GatewayList): S
   if (ports.some(({ state }) => state === "down")) return "error";
   const hasWarning =
     faults.length > 0 ||
-    ports.some(({ state }) => state !== "redundant") ||
-    gateways.some(
-      ({ drain, liveness }) => drain !== "drained" && (drain !== "none" || liveness?.state === "not-working"),
+    ports.some(({ state }) => state !== "redundant" && state !== "peer") ||
+    gateways.some(({ drain, liveness }) =>
+      drain === "none" ? liveness?.state === "not-working" : drain !== "drained" && drain !== "unknown",
     );
   return hasWarning ? "warning" : null;
 }
@@ -331,14 +332,14 @@ function describeRegisteredPort(
     view && port.switchPort?.type === "switch" ? listPortFaults({ name: zone, view }, port.switchPort) : [];
   const verdict: PortVerdict =
     fault === undefined
-      ? judgeBinding(deployment, view, binding, active)
+      ? judgeBinding(deployment, { name: zone, view }, binding, active)
       : { state: "down", text: fault.reason };
   return { zone, name, transit, active, standby, ...verdict };
 }
 
 function judgeBinding(
   deployment: DeploymentState,
-  view: ZoneView | null,
+  { name, view }: Pick<ZoneState, "name" | "view">,
   binding: PortBinding,
   active: string | null,
 ): PortVerdict {
@@ -346,6 +347,8 @@ function judgeBinding(
   if (active === null) return { state: "down", text: "not claimed by any gateway chassis" };
   if (deployment.ic.icSbIndexes.gatewayByName.get(active)?.availability_zone !== binding.availability_zone)
     return { state: "down", text: `${active} ${NOT_REGISTERED}` };
+  if (listPeerZones(deployment).includes(name))
+    return { state: "peer", text: "failover depends on the peer" };
   if (view === null) return { state: "unknown", text: "the zone's NB or SB was not read" };
   const problem = describeUnusableChassis(view, active);
   return problem === null

@@ -1,6 +1,6 @@
 import { listZoneComponents } from "#core/deployment/liveness/zone-components";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
-import { iterateDumps, listUnavailableDatabases } from "#core/deployment/state/deployment-state";
+import { isPeer, iterateDumps, listUnavailableDatabases } from "#core/deployment/state/deployment-state";
 import { usesIpsec } from "#core/deployment/tunnels";
 import { hasGatewayDrainRecord } from "#core/model/index";
 import { compareNatural } from "#core/util/natural-order";
@@ -75,6 +75,7 @@ function buildZone(
   return {
     name,
     loaded: view != null,
+    ...(isPeer(zone) && { peer: true }),
     state,
     steps,
     components: zone === undefined ? [] : listZoneComponents(zone),

@@ -42,6 +42,8 @@ export interface TopologyZone extends TopologyElement {
   readonly name: string;
   /** Whether the zone's databases were read. Learned routes are known only if they were. */
   readonly loaded: boolean;
+  /** Set if the zone is not configured, so that only its rows in IC-SB are known. */
+  readonly peer?: true;
   readonly state: HealthState;
   /** The zone's stages; see `computeStatus`. */
   readonly steps: readonly StageResult[];

@@ -266,14 +266,15 @@ test("a long reason is wrapped at 80 columns in a pipe", () => {
   expect(output.split("\n").filter((line) => line.length > 80)).toEqual([]);
 });
 
-test("a zone that is not configured is listed from IC-SB as unknown", () => {
+test("a zone that is not configured is listed from IC-SB as a peer", () => {
   const fixture = new DeploymentFixture();
   for (const mutate of [addChassis("gw3", "registered"), assign("gw1", "gw3")]) mutate(fixture);
   const deployment = new DeploymentState({ ...fixture.dumps, zones: fixture.dumps.zones.slice(0, 1) });
   expect(
     formatGatewayList(listGateways(deployment), listUnavailableDatabases(deployment), PLAIN_PALETTE),
   ).toBe(`\
-Failover status is unknown for 2 transit ports.
+Failover status is unknown for 1 transit port.
+Not checked: the NB and SB of peer az2; only IC-SB was used.
 
 gw1 in zone az1
   host     host1
@@ -292,6 +293,6 @@ gw2 in zone az2
   host     host2
   encap    geneve 10.255.0.2
   state    drain state, IPsec and standby ports unknown
-  active   ts1-az2 on ts1: failover unknown (the zone's NB or SB was not read)
+  active   ts1-az2 on ts1: failover depends on the peer
 `);
 });
