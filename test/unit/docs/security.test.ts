@@ -5,7 +5,8 @@ import { expect, it } from "vitest";
 const ROOT = join(import.meta.dirname, "../../..");
 
 it("each guarantee in SECURITY.md cites existing tests", () => {
-  const rows = readFileSync(join(ROOT, "SECURITY.md"), "utf8").match(/^\|.*\|$/gm) ?? [];
+  const tables = readFileSync(join(ROOT, "SECURITY.md"), "utf8").match(/^\|.*\| Tests \|(\n\|.*)+/gm) ?? [];
+  const rows = tables.flatMap((table) => table.split("\n"));
   expect(rows.length).toBeGreaterThan(20);
   for (const row of rows.filter((one) => !/^[|-]+$|\| Tests \|$/.test(one))) {
     const cells = row.split(" | ");
