@@ -336,7 +336,7 @@ export function summarizeRoutes(
     return [...networks].map(([query, paths]) => ({
       query,
       paths,
-      verdict: computeVerdict(paths, [], false),
+      verdict: computeVerdict(paths, listPeerZones(deployment), false),
     }));
   });
 }
