@@ -116,7 +116,7 @@ function describeDestinations(pairs: readonly ZonePairPaths[]): string {
     .flatMap((verdict) => {
       const zones = byVerdict.get(verdict)?.map(({ to }) => to);
       if (zones === undefined) return [];
-      return `${formatVerdict(verdict)}: ${formatTruncatedNames(zones)}`;
+      return `${verdict === "peer" ? "local part works" : formatVerdict(verdict)}: ${formatTruncatedNames(zones)}`;
     })
     .join("; ");
 }

@@ -103,7 +103,7 @@ test("a change is refused if it affects an unreadable zone, and --force reports 
   expect(await run("attach az1/lr1 ts1 --learn=10.0.0.0/8 --yes")).toMatchObject({ stderr: "", status: 0 });
 
   const refused = await run("az drain az1 --yes");
-  expect(refused.stdout).toContain("  unknown in az2\n");
+  expect(refused.stdout).toContain("  not simulated in az2\n");
   expect(refused.stderr).toMatch(
     /^error: az2: the change can affect this zone, but its databases cannot be read/,
   );

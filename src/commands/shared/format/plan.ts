@@ -110,7 +110,7 @@ export function formatPlanSummary(
     ...formatPathImpacts(paths ?? [], palette, verbose),
     ...(isHarmlessLoss ? ["  no reachable path is lost"] : []),
     ...(unknownZones.length > 0
-      ? [`  ${palette.warning(`unknown in ${toPrintable(unknownZones.join(", "))}`)}`]
+      ? [`  ${palette.warning(`not simulated in ${toPrintable(unknownZones.join(", "))}`)}`]
       : []),
   ];
   return [

@@ -195,7 +195,7 @@ function reportUnboundRemotePort(
   if (fault !== undefined) return addFaults(trail, fault);
   const known = trail.zone.view.icSbIndexes.portByName.get(port.name);
   const row: RowRef = known === undefined ? switchPortRef(port) : icPortRef(known);
-  const text = `zone ${trail.zone.name} has no gateway for port ${port.name} of zone ${owner.name}`;
+  const text = `port ${port.name} is not bound to a gateway, as seen from zone ${trail.zone.name}`;
   return addObstacle(trail, {
     cause: "port-not-bound",
     zone: owner.name,

@@ -215,7 +215,7 @@ export function isLeader(status: DatabaseStatus | null): boolean {
   );
 }
 
-/** Returns the first row of the reply to a `select`: null if there is none, and undefined after an error. */
+/** Returns the first row of a `select` reply, null for an empty reply, or undefined after an error. */
 export function getFirstRow(reply: JsonValue | undefined): JsonObject | null | undefined {
   const rows = Array.isArray(reply) && isJsonObject(reply[0]) ? reply[0]["rows"] : undefined;
   return Array.isArray(rows) ? (rows.find(isJsonObject) ?? null) : undefined;

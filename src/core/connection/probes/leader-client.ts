@@ -13,7 +13,7 @@ const NO_LEADER_HINT = "configure all servers of the database, and make its lead
 export class LeaderError extends Error {
   /** Whether another attempt may succeed, as it does after an election. */
   readonly isTransient: boolean;
-  /** What the operator can do about the error. */
+  /** The suggested fix. */
   readonly hint: string;
 
   constructor(message: string, isTransient: boolean, hint = NO_LEADER_HINT) {

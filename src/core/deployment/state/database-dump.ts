@@ -52,9 +52,7 @@ export function isDatabaseDump(dumpResult: DumpResult): dumpResult is DatabaseDu
 /** Formats the database name, the remote and the error for display. */
 export function describeUnreachable({ database, remote, reason }: UnreachableDatabase): string {
   const name = DATABASE_LABELS[database];
-  const namesServers =
-    remote?.includes(",") === true && remote.split(",").some((one) => reason.includes(one));
-  return remote === null || reason.startsWith(remote) || namesServers
+  return remote === null || remote.split(",").some((one) => reason.includes(one))
     ? `${name}: ${reason}`
     : `${name}: ${remote}: ${reason}`;
 }
