@@ -15,7 +15,7 @@ import { Namespace } from "./namespaces.ts";
 export interface ChassisOptions {
   readonly name: string;
   readonly directory: string;
-  readonly zone: SandboxZone;
+  readonly zone: Pick<SandboxZone, "sb">;
   /** The namespace whose bridge connects all hosts. */
   readonly underlay: Namespace;
   readonly bridge: string;
