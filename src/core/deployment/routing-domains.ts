@@ -93,13 +93,39 @@ const getAllDomains = memoizeByRow((deployment: DeploymentState) => {
 });
 
 function getDomain(deployment: DeploymentState, start: LinkNode): RoutingDomain {
-  const { links, domains } = getCache(deployment);
+  return collectDomain(deployment, start, getCache(deployment).domains, () => false);
+}
+
+/**
+ * Returns a function like `findRoutingDomain` for the parts into which some transit switches and routers divide the
+ * domains. A part lists the boundaries that it is attached to. A boundary itself has no part.
+ */
+export function divideRoutingDomains(
+  deployment: DeploymentState,
+  isBoundary: (transit: string) => boolean,
+): (member: RoutingDomainMember) => RoutingDomain | null {
+  const parts = new Map<string, RoutingDomain>();
+  const stopsAt = (node: LinkNode) => "name" in node && isBoundary(node.name);
+  return (member) => {
+    const node = getCache(deployment).links.resolve(member);
+    return node === null || stopsAt(node) ? null : collectDomain(deployment, node, parts, stopsAt);
+  };
+}
+
+function collectDomain(
+  deployment: DeploymentState,
+  start: LinkNode,
+  domains: Map<string, RoutingDomain>,
+  stopsAt: (node: LinkNode) => boolean,
+): RoutingDomain {
+  const { links } = getCache(deployment);
   const known = domains.get(getNodeKey(start));
   if (known !== undefined) return known;
   const nodes = new Map([[getNodeKey(start), start]]);
   // Iteration over a Map also visits the entries that are added meanwhile.
   for (const node of nodes.values())
-    for (const neighbor of links.listNeighbors(node)) nodes.set(getNodeKey(neighbor), neighbor);
+    for (const neighbor of stopsAt(node) ? [] : links.listNeighbors(node))
+      nodes.set(getNodeKey(neighbor), neighbor);
   const domain = describeDomain(deployment, links, [...nodes.values()]);
   for (const key of nodes.keys()) domains.set(key, domain);
   return domain;

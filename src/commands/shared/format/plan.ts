@@ -161,7 +161,7 @@ export function formatImpact(impact: readonly Impact[], palette: TerminalPalette
   }).flat();
 }
 
-/** Formats the most severe effects on paths. A loss is followed by its first few paths. */
+/** Formats the most severe effects on paths. A loss is followed by its first few paths, and a gain by its routers. */
 function formatPathImpacts(
   paths: readonly PathImpact[],
   palette: TerminalPalette,
@@ -170,11 +170,18 @@ function formatPathImpacts(
   return shortenList(paths, {
     verbose,
     ...PATH_IMPACT_LIMITS,
-    format: ({ effect, text, sets }) => {
+    format: ({ effect, text, sets, connectedRouters = [] }) => {
       const style =
         effect === "lost" ? palette.delete : effect === "gained" ? palette.insert : palette.update;
       const examples = effect === "lost" ? formatPathLines(sets, null, { verbose }) : [];
-      return [palette.wrap(style(toPrintable(text)), 4), ...examples];
+      const pairs = shortenList(connectedRouters, {
+        verbose,
+        maxItems: MAX_IMPACT_ITEMS,
+        maxLines: MAX_IMPACT_ITEMS,
+        format: (pair) => [`  connects ${toPrintable(pair.join(" and "))}`],
+        describeOmitted: ({ length }) => `  ... and ${formatCountedNoun(length, "more pair")} (use -v)`,
+      });
+      return [palette.wrap(style(toPrintable(text)), 4), ...examples, ...pairs.flat()];
     },
     describeOmitted: (omitted) => {
       const countPaths = (some: readonly PathImpact[]) => countAllPaths(some.flatMap(({ sets }) => sets));

@@ -1,5 +1,6 @@
 /** Groups the ends of paths, so that the analysis runs once for each pair of groups. */
 
+import type { RoutingDomainMember } from "#core/deployment/routing-domains";
 import { networkKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { DomainState } from "./domains.ts";
@@ -10,6 +11,12 @@ import type { Interval } from "./packets/packet-space.ts";
 import { Partition } from "./packets/partition.ts";
 import type { PathNetwork } from "./paths.ts";
 
+/** The router at one end of a path. */
+export type PathRouter = Extract<RoutingDomainMember, { kind: "router" }> & {
+  /** `ZONE/ROUTER`, or only the zone for a router of a peer. */
+  readonly label: string;
+};
+
 /** The ends of one router or switch that have the same kind and address family, and exist in the same states. */
 export class EndGroup {
   readonly ends: readonly PathEnd[];
@@ -17,6 +24,8 @@ export class EndGroup {
   /** The states of any one end. */
   readonly states: PathEnd["states"];
   readonly zone: string;
+  /** null for VMs, or if the router is not known. */
+  readonly router: PathRouter | null;
   readonly family: 4 | 6;
   readonly addresses: readonly Interval[];
   /** The lowest and the highest address. */
@@ -37,6 +46,7 @@ export class EndGroup {
     this.networks = ends.map(({ network }) => network);
     this.states = first.states;
     this.zone = first.network.zone;
+    this.router = findRouter(first.states.findLast((state) => state !== undefined));
     this.family = first.network.prefix.includes(":") ? 6 : 4;
     this.addresses = ends.flatMap(({ addresses }) => addresses);
     this.bounds = this.addresses.reduce((a, b) => ({
@@ -55,6 +65,15 @@ export class EndGroup {
   }
 }
 
+function findRouter(network: LocatedNetwork | undefined): PathRouter | null {
+  if (network === undefined) return null;
+  const { zone, owner, peer } = network;
+  const uuid = owner?.router._uuid ?? peer?.ports[0]?.external_ids.get("router-id");
+  return uuid === undefined
+    ? null
+    : { kind: "router", zone, uuid, label: owner ? `${zone}/${owner.record}` : zone };
+}
+
 export function listEndGroups(domains: readonly DomainState[]): EndGroup[] {
   const hosts = listHostEnds(domains);
   const gateways = new Set(
@@ -62,11 +81,11 @@ export function listEndGroups(domains: readonly DomainState[]): EndGroup[] {
       states.flatMap((state) => state?.host?.gateway?.networks.map(networkKey) ?? []),
     ),
   );
-  const describe = ({ zone, owner, host, kind, localZones, prefix, key }: LocatedNetwork) =>
+  const describe = ({ zone, owner, peer, host, kind, localZones, prefix, key }: LocatedNetwork) =>
     // The network of a VM's gateway has no routed path to that VM, unlike the other networks of its router.
     [
       zone,
-      owner?.key,
+      owner?.key ?? peer?.ports[0]?.external_ids.get("router-id"),
       host?.ls._uuid,
       host?.link,
       kind,

@@ -48,11 +48,8 @@ const MAX_RETAINED_SETS = 1_000_000;
 export type DomainFilter = (domain: DomainState) => boolean;
 
 /** Traces the same requests in each state of a deployment. */
-export function probePaths(
-  deployments: readonly DeploymentState[],
-  isSelected?: DomainFilter,
-): ProbedPaths[] {
-  return probePairs(deployments, isSelected).flatMap(({ paths }) => paths);
+export function probePaths(deployments: readonly DeploymentState[]): ProbedPaths[] {
+  return probePairs(deployments).flatMap(({ paths }) => paths);
 }
 
 /** Evaluates one state. The verdicts and the simulation of failovers share the result. */
@@ -70,7 +67,8 @@ export function comparePairWith(
   ]).paths;
 }
 
-function probePairs(
+/** Like `probePaths`, but keeps the paths of each pair of groups together. */
+export function probePairs(
   deployments: readonly DeploymentState[],
   isSelected: DomainFilter = () => true,
 ): ProbedPair[] {

@@ -15,9 +15,11 @@ import type {
 } from "./paths.ts";
 import { getCauseKey, PATH_VERDICTS } from "./paths.ts";
 import type { DomainFilter, ProbedPaths } from "./probed-paths.ts";
-import { getProbedPairs, probePaths } from "./probed-paths.ts";
+import { getProbedPairs, probePairs, probePaths } from "./probed-paths.ts";
 import type { ProbeResult } from "./probes.ts";
 import { getResultKey } from "./probes.ts";
+import type { RouterPair } from "./router-pairs.ts";
+import { listConnectedRouters } from "./router-pairs.ts";
 
 /**
  * Evaluates every path between two zones of a routing domain with the pipeline of `ovn-icctl trace`. No packets are
@@ -75,10 +77,19 @@ export function predictReachability(
   before: DeploymentState,
   after: DeploymentState,
   onlyMovesPorts = false,
-): { readonly changes: ReachabilityChange[]; readonly broken: NewlyBrokenPaths[] } {
+): {
+  readonly changes: ReachabilityChange[];
+  readonly broken: NewlyBrokenPaths[];
+  readonly connected: RouterPair[];
+} {
   const isSelected: DomainFilter = (domain) => !onlyMovesPorts || dependsOnMovedPort(domain, after);
-  const probed = probePaths([before.withOptionalIc(), after.withOptionalIc()], isSelected).filter(mayDiffer);
-  return { changes: probed.flatMap(comparePaths), broken: probed.flatMap(findNewlyBrokenPaths) };
+  const pairs = probePairs([before.withOptionalIc(), after.withOptionalIc()], isSelected);
+  const probed = pairs.flatMap(({ paths }) => paths).filter(mayDiffer);
+  return {
+    changes: probed.flatMap(comparePaths),
+    broken: probed.flatMap(findNewlyBrokenPaths),
+    connected: listConnectedRouters(pairs),
+  };
 }
 
 /** Checks whether the probes have different results in two states, or were not traced to their end. */

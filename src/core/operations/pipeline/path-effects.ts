@@ -8,10 +8,12 @@ import {
   summarizeReachabilityChanges,
 } from "#core/analysis/reachability/index";
 import type { PathCause, PathSet, ReachabilityEffect } from "#core/analysis/reachability/paths";
+import type { RouterPair } from "#core/analysis/reachability/router-pairs";
 import type { CausePaths } from "#core/analysis/reachability/summary";
 import { isKubeOvnGatewayPolicy } from "#core/analysis/routing/kube-ovn-policies";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { compareNatural } from "#core/util/natural-order";
 import type { Problem } from "#core/util/problem";
 import type { ForwardingDiff } from "./forwarding-state.ts";
 
@@ -21,16 +23,19 @@ export interface PathImpact {
   /** The number of paths, the effect and its reason: `2 paths moved from az1/gw1 on ts1 to az1/gw2 on ts1`. */
   readonly text: string;
   readonly sets: readonly PathSet[];
+  /** For `gained`, the pairs of routers between which no traffic worked before. Each is `ZONE/ROUTER`, or a peer's zone. */
+  readonly connectedRouters?: readonly (readonly string[])[];
 }
 
 /** The difference in reachability, and one problem for each cause of the paths that a change leaves broken. */
 interface PathEffects {
   readonly paths: readonly PathImpact[];
+  readonly connected: readonly RouterPair[];
   readonly errors: readonly Problem[];
 }
 
 /** The effects of a change that is not evaluated. */
-export const NO_PATH_EFFECTS: PathEffects = { paths: [], errors: [] };
+export const NO_PATH_EFFECTS: PathEffects = { paths: [], connected: [], errors: [] };
 
 /**
  * Lists the paths that a change affects, and reports those that it breaks. A removed or blocked path is not broken.
@@ -54,7 +59,7 @@ export function predictPathEffects(
   const onlyMovesPorts =
     changesOnlyPriorities &&
     [...diff.added.values(), ...diff.removed.values()].every(({ kind }) => kind === "gateway");
-  const { changes, broken } = predictReachability(baseline, after, onlyMovesPorts);
+  const { changes, broken, connected } = predictReachability(baseline, after, onlyMovesPorts);
   const attached = new Set(
     [...diff.added.values()].flatMap(({ kind, zone }) =>
       kind === "port" && !recovering.includes(zone) ? zone : [],
@@ -62,11 +67,17 @@ export function predictPathEffects(
   );
   const isOwnFault = (cause: PathCause) => attached.has(cause.zone ?? "") && !awaitsKubeOvn(after, cause);
   const groups = broken.filter(({ wasUsed, causes }) => wasUsed || causes.some(isOwnFault));
+  const connectedRouters = connected
+    .filter(({ before }) => before !== "connected")
+    .map(({ routers }) => routers.map(({ label }) => label))
+    .sort((a, b) => compareNatural(a.join(), b.join()));
   return {
+    connected,
     paths: summarizeReachabilityChanges(changes).map(({ effect, text, changes: own }) => ({
       effect,
       text,
       sets: own.map(({ sources, destinations }) => ({ sources, destinations })),
+      ...(effect === "gained" && { connectedRouters }),
     })),
     errors: summarizeReachability({ groups }).causes.map(describeBrokenPaths),
   };

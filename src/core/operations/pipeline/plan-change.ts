@@ -127,7 +127,7 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
   );
   return {
     steps,
-    domainJoins: findDomainJoins(baseline.state, after),
+    domainJoins: findDomainJoins(baseline.state, after, effects.connected),
     impact: summarizeImpact(diff, forwarding),
     paths: effects.paths,
     unknownZones: unknown.map(({ name }) => name),

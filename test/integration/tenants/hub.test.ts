@@ -1,0 +1,78 @@
+// Tests two tenants behind a shared hub. Each test continues from the state of the previous one.
+import { describe, expect, test } from "vitest";
+import { runOvnIc } from "#test/harness/programs/ic-daemon";
+import { shareTenants } from "#test/harness/zones/tenants";
+
+const getSandbox = shareTenants({ tenants: 1 });
+const run = async (command: string) => runOvnIc(await getSandbox(), ...command.split(" "));
+const nbctl = async (zone: number, ...commands: string[]) =>
+  (await getSandbox()).run("ovn-nbctl", ["--wait=sb", ...commands.join(" -- ").split(" ")], `az${zone}`);
+const icNbctl = async (command: string) => (await getSandbox()).run("ovn-ic-nbctl", command.split(" "));
+const NUMBERS = { red: 1, blue: 2, hub: 3 };
+type Name = keyof typeof NUMBERS;
+const JOIN =
+  "refused because the change joins the routing domains of ts-blue (az1, az2) and ts-red (az1, az2)";
+
+function link(zone: number, router: Name, ls: string, network: string): string[] {
+  const port = `${ls}-az${zone}-${router}`;
+  return [
+    `lrp-add ${router} ${router}-${ls} 0a:00:00:00:0${zone}:0${NUMBERS[router]} ${network}`,
+    `lsp-add ${ls} ${port}`,
+    `set Logical_Switch_Port ${port} type=router addresses=router options:router-port=${router}-${ls}`,
+  ];
+}
+
+async function attach(zone: number, router: Name, transit: Name): Promise<void> {
+  const [port, gateway] = [`${router}-ts-${transit}`, `az${zone}-gw1`];
+  await nbctl(
+    zone,
+    `wait-until Logical_Switch ts-${transit}`,
+    `--may-exist lr-add ${router}`,
+    ...link(zone, router, `ts-${transit}`, `169.254.${NUMBERS[transit]}.${zone}${NUMBERS[router]}/24`),
+    `lrp-set-gateway-chassis ${port} ${gateway}`,
+  );
+  await (await getSandbox()).run("ovn-sbctl", ["lsp-bind", `cr-${port}`, gateway], `az${zone}`);
+}
+
+const ROUTERS = [
+  [1, "red"],
+  [2, "red"],
+  [1, "blue"],
+  [2, "blue"],
+  [1, "hub"],
+] as const;
+
+describe("tenants behind a hub", { timeout: 120_000 }, () => {
+  test("a router without networks can join the hub, but not another tenant", async () => {
+    for (const [name, n] of Object.entries(NUMBERS))
+      await icNbctl(`create Transit_Switch name=ts-${name} other_config:subnet=169.254.${n}.0/24`);
+    await icNbctl("set Transit_Switch ts-hub external_ids:ovn-ic-shared=true");
+    for (const [zone, name] of ROUTERS) await attach(zone, name, name);
+    await attach(2, "red", "hub");
+    expect(await run("attach az2/blue ts-hub --dry-run")).toMatchObject({ status: 2 });
+    await attach(2, "blue", "hub");
+    expect((await run("attach az1/red ts-blue --dry-run")).stderr).toContain(JOIN);
+  });
+
+  test("joining the hub is refused only if tenants would reach each other", async () => {
+    for (const [zone, name] of ROUTERS)
+      await nbctl(
+        zone,
+        `ls-add ${name}-net`,
+        ...link(zone, name, `${name}-net`, `10.${zone}.${NUMBERS[name]}.1/24`),
+      );
+    const { stdout, stderr } = await run("attach az1/red ts-hub --dry-run");
+    expect(stdout).toContain("paths gained\n    connects az1/red and az2/blue\n");
+    expect(stderr).toContain(JOIN);
+    for (const name of ["red", "blue"])
+      await nbctl(2, `set Logical_Router_Port ${name}-ts-hub options:ic-route-filter-learn=10.1.3.0/24`);
+    expect(await run("attach az1/red ts-hub --dry-run")).toMatchObject({ status: 2 });
+  });
+
+  test("a hub that is not marked as shared does not hide a join", async () => {
+    await icNbctl("clear Transit_Switch ts-hub external_ids");
+    expect((await run("attach az1/red ts-blue --dry-run")).stderr).toContain(
+      "refused because the change joins the routing domains of ts-blue, ts-hub",
+    );
+  });
+});
