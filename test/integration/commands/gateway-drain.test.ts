@@ -249,7 +249,11 @@ test("a drain needs the confirmation of a peer, unless the peer is waived or the
     status: 0,
   });
   expect(await readRemoteGateway()).toBe("gwb");
-  expect(await run("gateway undrain gw1 --yes")).toMatchObject({ status: 0 });
+  expect(await run("gateway undrain gw1 --yes")).toMatchObject({
+    stdout: expect.stringContaining("confirmed by the peer's controller"),
+    status: 0,
+  });
+  expect(await readRemoteGateway()).toBe("gw1");
 
   // The peer responds, but does not follow.
   await nbctl("az2", "--wait=sb", "set", "Logical_Switch_Port", "ts1-az1", "options:requested-chassis=gw1");
@@ -270,7 +274,10 @@ test("a drain needs the confirmation of a peer, unless the peer is waived or the
     status: 0,
   };
   expect(await run("gateway drain gw1 --yes --allow unreachable-zone=az2")).toMatchObject(warned);
-  expect(await run("gateway undrain gw1 --yes")).toMatchObject({ status: 0 });
+  expect(await run("gateway undrain gw1 --yes")).toMatchObject({
+    stderr: expect.stringMatching(/warning: az2: traffic .* may be lost.*az2: the move is not confirmed/s),
+    status: 0,
+  });
   await sbctl("az1", "create", "Chassis_Private", "name=gw1");
   expect(await run("gateway drain gw1 --yes --timeout 3")).toMatchObject(warned);
 }, 120_000);

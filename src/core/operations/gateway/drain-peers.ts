@@ -1,4 +1,4 @@
-// The evidence that a gateway drain gets from peers, whose SB it cannot read.
+// The evidence that a gateway drain or undrain gets from peers, whose SB it cannot read.
 
 import type { LivenessOptions } from "#core/connection/probes/probe-liveness";
 import { probeLiveness } from "#core/connection/probes/probe-liveness";
@@ -6,7 +6,7 @@ import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import { isPeer } from "#core/deployment/state/deployment-state";
 import { listAttachedZones } from "#core/deployment/transit-ports";
 import type { Problem } from "#core/util/problem";
-import type { ChangeOptions, ChangeSession } from "../pipeline/index.ts";
+import type { ChangeOptions, ChangeSession, Verification } from "../pipeline/index.ts";
 import { getZoneWaiver, listWaivedZones } from "../pipeline/index.ts";
 
 /** Returns the peers on the transit switches of the given ports. */
@@ -19,7 +19,7 @@ export function listPeers(deployment: DeploymentState, ports: readonly string[])
 }
 
 /** Probes the peers that are not waived. A `failure` follows the words "the controller". */
-export async function probePeers(
+async function probePeers(
   { endpoints, pool, timeout: defaultTimeout }: ChangeSession,
   peers: readonly string[],
   { allow, dryRun, signal, timeout = defaultTimeout }: ChangeOptions,
@@ -42,13 +42,12 @@ export async function probePeers(
   });
 }
 
-/** Reports the peers that may not follow a drain. They are errors only if the drained gateway still works. */
-export async function findPeerProblems(
+/** Reports the peers that may not follow the move of a port. */
+export async function findPeerRisks(
   session: ChangeSession,
   peers: readonly string[],
-  hasGatewayFailed: () => Promise<boolean>,
   options: ChangeOptions,
-): Promise<{ errors: Problem[]; warnings: Problem[] }> {
+): Promise<{ waived: Problem[]; silent: Problem[] }> {
   const describe = (zone: string, reason: string): Problem => ({
     zone,
     text: `traffic from this peer may be lost: its controller ${reason}`,
@@ -60,10 +59,44 @@ export async function findPeerProblems(
   const silent = (await probePeers(session, peers, options)).flatMap(({ zone, failure }) =>
     failure === null ? [] : describe(zone, failure),
   );
+  return { waived, silent };
+}
+
+/** Reports the peers that may not follow a drain. They are errors only if the drained gateway still works. */
+export async function findPeerProblems(
+  session: ChangeSession,
+  peers: readonly string[],
+  hasGatewayFailed: () => Promise<boolean>,
+  options: ChangeOptions,
+): Promise<{ errors: Problem[]; warnings: Problem[] }> {
+  const { waived, silent } = await findPeerRisks(session, peers, options);
   if (options.dryRun && session.deployment().ic.schemas.has("icNb", "IC_NB_Global", "nb_ic_cfg")) {
     const hints = ["without --dry-run, the drain is refused unless the peer acknowledges nb_ic_cfg"];
     return { errors: [], warnings: [...waived, ...silent.map((problem) => ({ ...problem, hints }))] };
   }
   const isRefused = silent.length > 0 && !options.force && !(await hasGatewayFailed());
   return isRefused ? { errors: silent, warnings: waived } : { errors: [], warnings: [...waived, ...silent] };
+}
+
+/** Adds to a verification whether the peers have bound the ports to `gateways`. Waived peers are not `lagging`. */
+export async function confirmMove(
+  session: ChangeSession,
+  peers: readonly string[],
+  gateways: readonly string[],
+  verification: Verification,
+  options: ChangeOptions,
+): Promise<{ confirmed: Verification; lagging: readonly string[] }> {
+  options.reporter?.onVerifying?.("the controllers of the peers have not confirmed the move");
+  const probed = await probePeers(session, peers, options, gateways);
+  const lagging = probed.flatMap(({ zone, failure }) => (failure === null ? [] : zone));
+  const problems = [...verification.problems];
+  const notes: string[] = [];
+  for (const zone of peers) {
+    const { failure = "was not tested" } = probed.find((peer) => peer.zone === zone) ?? {};
+    if (failure === null) notes.push(`${zone}: the move was confirmed by the peer's controller.`);
+    else problems.push({ zone, text: `the move is not confirmed: the peer's controller ${failure}` });
+  }
+  const result =
+    verification.result === "verified" && problems.length > 0 ? "unverified" : verification.result;
+  return { confirmed: { ...verification, result, problems, notes }, lagging };
 }

@@ -7,6 +7,7 @@ import type { DatabaseEdit } from "#core/model/database-edit";
 import { listDrainedGateways } from "#core/model/index";
 import { findClosestMatch } from "#core/util/nearest";
 import { shellQuote } from "#core/util/printable";
+import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
 import type {
@@ -37,7 +38,7 @@ import {
   listMovingPorts,
   listPortBindings,
 } from "./drain-checks.ts";
-import { findPeerProblems, listPeers, probePeers } from "./drain-peers.ts";
+import { confirmMove, findPeerProblems, findPeerRisks, listPeers } from "./drain-peers.ts";
 import { setGatewayDrained } from "./gateway-drain.ts";
 
 /**
@@ -132,7 +133,7 @@ async function hasGatewayFailed(
   return probed === undefined || probed.liveness.state === "not-working";
 }
 
-/** Adds the responses of the peers to a verification. The `lagging` peers may still use the drained gateway. */
+/** A drain of a working gateway is pending while the `lagging` peers may still use that gateway. */
 async function confirmDrain(
   session: ChangeSession,
   drain: PlannedDrain,
@@ -141,25 +142,13 @@ async function confirmDrain(
 ): Promise<{ confirmed: Verification; lagging: readonly string[] }> {
   if (drain.peers.length === 0 || (verification.result === "pending" && !isPublished(session, drain)))
     return { confirmed: verification, lagging: drain.peers };
-  options.reporter?.onVerifying?.("the controllers of the peers have not confirmed the move");
-  const probed = await probePeers(session, drain.peers, options, listNewGateways(session, drain));
-  const lagging = probed.flatMap(({ zone, failure }) => (failure === null ? [] : zone));
-  const problems = [...verification.problems];
-  const notes: string[] = [];
-  for (const zone of drain.peers) {
-    const { failure = "was not tested" } = probed.find((peer) => peer.zone === zone) ?? {};
-    if (failure === null) notes.push(`${zone}: the move was confirmed by the peer's controller.`);
-    else problems.push({ zone, text: `the move is not confirmed: the peer's controller ${failure}` });
-  }
-  let { result } = verification;
-  if (result === "verified" && problems.length > 0) result = "unverified";
-  if (
-    result === "unverified" &&
+  const gateways = listNewGateways(session, drain);
+  const { confirmed, lagging } = await confirmMove(session, drain.peers, gateways, verification, options);
+  const isPending =
+    confirmed.result === "unverified" &&
     lagging.length > 0 &&
-    (options.signal?.aborted || !(await hasGatewayFailed(session, drain, options)))
-  )
-    result = "pending";
-  return { confirmed: { ...verification, result, problems, notes }, lagging };
+    (options.signal?.aborted || !(await hasGatewayFailed(session, drain, options)));
+  return { confirmed: isPending ? { ...confirmed, result: "pending" } : confirmed, lagging };
 }
 
 /**
@@ -197,6 +186,8 @@ async function rollBackDrain(
     const restored = await undrainGateway(session, chassis, {
       timeout,
       force: true,
+      // Traffic is being lost, so the rollback does not wait for a silent peer again.
+      allow: listPeers(session.deployment(), ports).map(getZoneWaiver),
       signal,
       reporter: { onVerifying, onLock: (event) => reporter?.onLock?.(event) },
     });
@@ -225,6 +216,7 @@ async function rollBackDrain(
  * `ovn-icctl gateway undrain`. `name` is the chassis name or the hostname.
  *
  * If an IC database or the zone's SB cannot be read, only the zone's NB is used, and the result is `unverified`.
+ * It is also `unverified` if the controller of a peer does not confirm the move.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
  * @throws ProblemError if the name is unknown or ambiguous, or the gateway's zone cannot be read
@@ -252,15 +244,7 @@ export async function undrainGateway(
     await session.catchUp(options.timeout ?? session.timeout).catch(ignoreProblem);
     return undo() ?? Promise.reject(error);
   };
-  // A lost zone must not prevent an undo.
-  const lost = [...session.deployment().zones.values()].filter(({ view }) => view === null);
-  const waived = {
-    ...options,
-    allow: [...(options.allow ?? []), ...lost.map((zone) => getZoneWaiver(zone.name))],
-  };
-  return (
-    undo() ?? applyChange(session, () => buildUndrainRequest(session, name, waived), waived).catch(retry)
-  );
+  return undo() ?? applyUndrain(session, name, options).catch(retry);
 }
 
 /** Finds a drained gateway without the IC databases. Only a hostname needs the zone's SB. */
@@ -291,7 +275,32 @@ function ignoreProblem(error: unknown): void {
   if (!(error instanceof ProblemError)) throw error;
 }
 
-function buildUndrainRequest(session: ChangeSession, name: string, { allow }: ChangeOptions): ChangeRequest {
+async function applyUndrain(
+  session: ChangeSession,
+  name: string,
+  options: ChangeOptions,
+): Promise<ChangeResult> {
+  const { zone, chassis } = resolveGateway(session, name, false);
+  const peers = listPeers(session.deployment(), listMovedPorts(zone, chassis));
+  // Neither a silent peer nor a lost zone may prevent an undo.
+  const { waived, silent } = await findPeerRisks(session, peers, options);
+  const lost = [...session.deployment().zones.values()].filter(({ view }) => view === null);
+  const allow = [...(options.allow ?? []), ...lost.map((one) => getZoneWaiver(one.name))];
+  const buildRequest = () => buildUndrainRequest(session, name, allow, [...waived, ...silent]);
+  const result = await applyChange(session, buildRequest, { ...options, allow });
+  const { verification } = result;
+  if (peers.length === 0 || (verification?.result !== "verified" && verification?.result !== "unverified"))
+    return result;
+  const { confirmed } = await confirmMove(session, peers, [chassis], verification, options);
+  return { ...result, verification: confirmed };
+}
+
+function buildUndrainRequest(
+  session: ChangeSession,
+  name: string,
+  allow: readonly string[],
+  peerRisks: readonly Problem[],
+): ChangeRequest {
   const { zone, chassis } = resolveGateway(session, name, false);
   const bindings = listPortBindings(session.deployment(), listMovingPorts(zone, chassis, false));
   const following = new Set(bindings.flatMap((bound) => (bound.chassis === chassis ? [] : bound.zone)));
@@ -299,6 +308,7 @@ function buildUndrainRequest(session: ChangeSession, name: string, { allow }: Ch
     edits: [buildEdit(zone.name, chassis, false)],
     changesOnlyPriorities: true,
     warnings: [
+      ...peerRisks,
       ...findResetWarnings(zone, chassis, "keeping the values that the other client set"),
       ...findMoveWarnings(zone, chassis, false),
     ],
