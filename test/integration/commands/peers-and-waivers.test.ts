@@ -88,6 +88,17 @@ test("apply --zone leaves other zones their addresses and ports, and the last zo
   expect(await selectRows(sandbox, "ic.nb", "Transit_Switch", "name")).toEqual([["ts1"]]);
 });
 
+test("apply --zone keeps a switch on which a peer has reserved an address but not registered its port", async () => {
+  const { sandbox, runIn } = await startDeployment();
+  const keys = ["external_ids:ovn-ic-apply=default", 'external_ids:"ovn-ic-address:169.254.7.2/24"=az2/lr2'];
+  await sandbox.run("ovn-ic-nbctl", ["create", "Transit_Switch", "name=ts2", ...keys]);
+  const file = join(createTempDirectory(), "manifest.json");
+  writeFileSync(file, JSON.stringify({ version: 1 }));
+  const prune = (zone: string) => runIn(zone, `apply ${file} --prune --dry-run --zone ${zone}`);
+  expect(await prune("az1")).toMatchObject({ status: 0 });
+  expect(await prune("az2")).toMatchObject({ stdout: expect.stringContaining("- Transit_Switch ts2") });
+});
+
 test("a waived zone that responds is validated, and a waiver covers only its finding", async () => {
   const { run, nbctl } = await startDeployment();
   await nbctl("az2", "lr-route-add", "lr1", "172.16.0.0/16", "169.254.100.1");

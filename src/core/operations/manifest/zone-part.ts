@@ -1,6 +1,7 @@
 /** Limits manifests that several zones share to the part of some zones. */
 
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
+import { listReservations } from "#core/model/index";
 import type { Manifest } from "./manifest.ts";
 import { getManifestName } from "./manifest.ts";
 
@@ -22,16 +23,25 @@ export function retainSharedRows(
   const isForeign = ({ availability_zone }: { readonly availability_zone: string }) =>
     !zones.includes(ic.icSb.Availability_Zone.get(availability_zone)?.name ?? "");
   const gateways = new Set([...ic.icSb.Gateway].filter(isForeign).map(({ name }) => name));
-  const used = [...ic.icNb.Transit_Switch, ...ic.icNb.Transit_Router].flatMap(({ name, ports }) => {
-    const registered = ic.icSbIndexes.portBySwitch.find(name).filter(isForeign);
-    const declared = ports
-      .flatMap((uuid) => ic.icNb.Transit_Switch_Port.get(uuid) ?? ic.icNb.Transit_Router_Port.get(uuid) ?? [])
-      .filter(({ chassis }) => gateways.has(chassis));
-    const names = [...registered.map((port) => port.logical_port), ...declared.map((port) => port.name)];
-    return names.length === 0
-      ? []
-      : [[name, { ports: Object.fromEntries(names.map((port) => [port, null])) }] as const];
-  });
+  const others = [...ic.icSb.Availability_Zone].filter(({ name }) => !zones.includes(name));
+  const used = [...ic.icNb.Transit_Switch, ...ic.icNb.Transit_Router].flatMap(
+    ({ name, ports, external_ids }) => {
+      const registered = ic.icSbIndexes.portBySwitch.find(name).filter(isForeign);
+      const declared = ports
+        .flatMap(
+          (uuid) => ic.icNb.Transit_Switch_Port.get(uuid) ?? ic.icNb.Transit_Router_Port.get(uuid) ?? [],
+        )
+        .filter(({ chassis }) => gateways.has(chassis));
+      const names = [...registered.map((port) => port.logical_port), ...declared.map((port) => port.name)];
+      // A port is not in IC-SB until its zone's controller has run.
+      const isReserved = listReservations(external_ids).some(({ owner }) =>
+        others.some((zone) => owner.startsWith(`${zone.name}/`)),
+      );
+      return names.length === 0 && !isReserved
+        ? []
+        : [[name, { ports: Object.fromEntries(names.map((port) => [port, null])) }] as const];
+    },
+  );
   const transits = Object.fromEntries(used);
   const retained = { version: 1, transit_switches: transits, transit_routers: transits } as const;
   return [
