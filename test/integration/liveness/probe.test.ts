@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { statSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
-import { Session } from "ovsdb-client-ts";
+import { OvsdbClient, Session } from "ovsdb-client-ts";
 import { startCluster, startRelay, startStandalone } from "ovsdb-client-ts/testing";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Challenge, isLockHeld } from "#core/connection/probes/lock-probes";
@@ -11,6 +11,8 @@ import type { LivenessOptions } from "#core/connection/probes/probe-liveness";
 import { probeLiveness } from "#core/connection/probes/probe-liveness";
 import { SCHEMAS, ZONE_LOCK } from "#core/model/index";
 import { getIcSbChallengeLocks, SB_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
+import { openSession } from "#core/operations/pipeline/open-session";
+import { isControllerResponding } from "#core/operations/zone/lost-zone";
 import { ChallengeResponder } from "#core/sync/controller/challenge-responder";
 import type { Sandbox } from "#sandbox/index";
 import { switchToBackupMode } from "#test/harness/databases/backup-mode";
@@ -107,6 +109,22 @@ test("a controller that never finishes its route changes responds, and confirms 
   expect(await probe({ awaitedGateways: ["gw1"] })).toMatchObject(RESPONDED);
   expect(await probe({ awaitsBacklog: true, timeout: 1000 })).not.toMatchObject(RESPONDED);
 }, 60_000);
+
+test("a controller that answers only the challenge is not taken for that of a lost zone", async () => {
+  await using icNb = await startStandalone({
+    schema: SCHEMAS.icNb,
+    seed: (txn) => void txn.insert("IC_NB_Global", {}),
+  });
+  await using icSb = await startStandalone({
+    schema: SCHEMAS.icSb,
+    seed: (txn) => void txn.insert("Availability_Zone", { name: "az3" }),
+  });
+  await using controller = await OvsdbClient.connect({ remotes: icSb.remote, schema: SCHEMAS.icSb });
+  new ChallengeResponder(controller.session, () => {}).setLocks(getIcSbChallengeLocks("az3"));
+  const session = await openSession({ icNb: icNb.remote, icSb: icSb.remote });
+  onTestFinished(() => session.close());
+  expect(await isControllerResponding(session, "az3", {})).toBe(true);
+});
 
 test("challengers do not take each other for a responder, and a suspended one blocks no other", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });

@@ -22,7 +22,16 @@ export async function isControllerResponding(
 ): Promise<boolean> {
   const { zones } = await probeLiveness(
     { ...session.endpoints, zones: [] },
-    { pool: session.pool, timeout, signal, increment: !dryRun, zones: [zone], gateways: [] },
+    // With no awaited work, a response to the challenge counts even if nb_ic_cfg is not acknowledged.
+    {
+      pool: session.pool,
+      timeout,
+      signal,
+      increment: !dryRun,
+      zones: [zone],
+      gateways: [],
+      awaitedGateways: [],
+    },
   );
   return zones.some(({ controller }) => controller.state === "working");
 }
