@@ -44,6 +44,7 @@ export { SnapshotError } from "./deployment/state/dump-codec.ts";
 export type { Snapshot } from "./deployment/state/snapshot.ts";
 export { readSnapshot } from "./deployment/state/snapshot.ts";
 export { createController, diagnoseDeployment, simulateZone } from "./library.ts";
+export type { Assertion } from "./model/assertions.ts";
 export type { DatabaseName, RowOf } from "./model/databases.ts";
 export { DATABASE_NAMES, SCHEMAS } from "./model/databases.ts";
 export { attachRouter } from "./operations/attach/attach-router.ts";

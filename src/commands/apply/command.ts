@@ -1,5 +1,4 @@
 import { Command } from "commander";
-import type { Manifest } from "#core/operations/manifest/index";
 import { applyManifest } from "#core/operations/manifest/index";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addWriteOptions } from "../shared/change/options.ts";
@@ -17,26 +16,26 @@ interface ApplyOptions extends WriteOptions {
 
 export function applyCommand(): Command {
   const command = new Command("apply")
-    .argument("<MANIFEST...>", "Manifests in YAML or JSON, or - for standard input")
+    .argument("<MANIFEST...>", "Manifests in YAML or JSON, directories of them, or - for standard input")
     .option("--zone <ZONES>", "Apply only the part of these zones; repeatable, comma-separated", collectNames)
     .option("--prune", "Delete previously applied objects that are no longer in the manifest")
     .option("--adopt", "Take ownership of existing objects that the manifest lists")
     .option("--check", "Like --dry-run, but print nothing if the databases match the manifest");
   return addWriteOptions(command).action((files: string[], options: ApplyOptions) =>
-    runSubcommand("apply", async () => {
-      const { readManifest } = await import("./read-manifest.ts");
-      return runApply(await Promise.all(files.map(readManifest)), options);
-    }),
+    runSubcommand("apply", () => runApply(files, options)),
   );
 }
 
-function runApply(manifests: readonly Manifest[], options: ApplyOptions): Promise<number> {
+async function runApply(paths: readonly string[], options: ApplyOptions): Promise<number> {
+  const { readManifests } = await import("./read-manifest.ts");
+  const { manifests, ...sourceOptions } = await readManifests(paths);
   const { prune, adopt, check = false } = options;
   const runOptions = check ? { ...options, dryRun: true, omit: "unchanged" as const } : options;
   return withChangeSession(options, async (session) => {
     const { result, exitStatus } = await runOperation("apply", runOptions, (run) =>
       applyManifest(session, manifests, {
         ...run,
+        ...sourceOptions,
         zones: options.zone,
         prune,
         adopt,

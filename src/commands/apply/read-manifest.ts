@@ -1,11 +1,44 @@
+import { readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
 import type { ErrorObject } from "ajv/dist/2020.js";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { isMap, isNode, isScalar, LineCounter, parseDocument, visit } from "yaml";
 import type { Manifest } from "#core/operations/manifest/index";
+import { getManifestName } from "#core/operations/manifest/manifest";
 import { findClosestMatch } from "#core/util/nearest";
 import schema from "../../../json-schema/interconnection.json" with { type: "json" };
-import { readInputFile, readStandardInput } from "../shared/files.ts";
+import { createReadError, readInputFile, readStandardInput } from "../shared/files.ts";
 import { CommandError } from "../shared/index.ts";
+
+const validate = new Ajv2020({ allErrors: true, allowUnionTypes: true, verbose: true }).compile<Manifest>(
+  schema,
+);
+
+/** Reads files and directories, and returns the manifests with the options that depend on their source. */
+export async function readManifests(paths: readonly string[]) {
+  const files = paths.flatMap(listManifestFiles);
+  const sources = await Promise.all(files.map(readManifest));
+  return {
+    manifests: sources.map(({ manifest }) => manifest),
+    reportOtherOwners: paths.some((path) => !files.includes(path)),
+    locate: (name: string, ...path: string[]) =>
+      sources
+        .flatMap(({ manifest, locate }) => (getManifestName(manifest) === name ? locate(path) : []))
+        .join(", "),
+  };
+}
+
+function listManifestFiles(path: string): string[] {
+  let names: string[];
+  try {
+    if (path === "-" || !statSync(path).isDirectory()) return [path];
+    names = readdirSync(path).filter((name) => /^[^.].*\.(ya?ml|json)$/.test(name));
+  } catch (error) {
+    throw createReadError(path, error);
+  }
+  if (names.length === 0) throw new CommandError(`${path}: the directory has no .yaml, .yml or .json file`);
+  return names.sort().map((name) => join(path, name));
+}
 
 /**
  * Reads and validates a YAML or JSON manifest.
@@ -13,7 +46,7 @@ import { CommandError } from "../shared/index.ts";
  * @param file a path, or "-" for stdin
  * @throws CommandError with the line and column of each error
  */
-export async function readManifest(file: string): Promise<Manifest> {
+async function readManifest(file: string) {
   const bytes = file === "-" ? await readStandardInput() : readInputFile(file);
   const lines = new LineCounter();
   const document = parseDocument(bytes.toString("utf8"), {
@@ -34,12 +67,14 @@ export async function readManifest(file: string): Promise<Manifest> {
     },
   });
   const content: unknown = document.toJS();
-  const validate = new Ajv2020({
-    allErrors: true,
-    allowUnionTypes: true,
-    verbose: true,
-  }).compile<Manifest>(schema);
-  if (validate(content)) return content;
+  const locate = (path: readonly string[]): string => {
+    if (path.length === 0) return at(0);
+    const parent = document.getIn(path.slice(0, -1), true);
+    const keys = isMap(parent) ? parent.items.map(({ key }) => key) : [];
+    const node = keys.find((key) => isScalar(key) && key.value === path.at(-1)) ?? document.getIn(path, true);
+    return isNode(node) && node.range ? at(node.range[0]) : locate(path.slice(0, -1));
+  };
+  if (validate(content)) return { manifest: content, locate };
   // Drop errors for the JSON Schema keyword "if", because they only repeat the error from the "then" or
   // "else" branch.
   const errors = (validate.errors ?? []).filter(({ keyword }) => keyword !== "if");
@@ -50,11 +85,8 @@ export async function readManifest(file: string): Promise<Manifest> {
       .slice(1)
       .map((part) => part.replaceAll("~1", "/").replaceAll("~0", "~"));
     const unknown = "additionalProperty" in params ? String(params["additionalProperty"]) : null;
-    const found = path.length === 0 ? document.contents : document.getIn(path, true);
-    const keys = isMap(found) ? found.items.map(({ key }) => key) : [];
-    const node = keys.find((key) => isScalar(key) && String(key.value) === unknown) ?? found;
     const reason = unknown === null ? describeSchemaError(error) : describeUnknownKey(unknown, error);
-    return `${at((isNode(node) && node.range?.[0]) || 0)}: ${path.length === 0 ? "" : `${path.join(".")}: `}${reason}`;
+    return `${locate(unknown === null ? path : [...path, unknown])}: ${path.length === 0 ? "" : `${path.join(".")}: `}${reason}`;
   });
   throw new CommandError([...new Set(messages)].join("\n"));
 }
@@ -66,6 +98,7 @@ function describeUnknownKey(key: string, { parentSchema }: ErrorObject): string 
 
 function describeSchemaError({ keyword, message = "", params, parentSchema }: ErrorObject): string {
   if (keyword === "const") return `must be ${JSON.stringify(params["allowedValue"])}`;
+  if (keyword === "enum") return `must be one of ${params["allowedValues"].join(", ")}`;
   if (keyword === "pattern" && typeof parentSchema?.["description"] === "string")
     return `must be ${parentSchema["description"]}`;
   if (keyword === "type" && params["type"] === "object")

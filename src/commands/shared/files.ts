@@ -22,7 +22,7 @@ export function readStandardInput(): Promise<Buffer> {
   });
 }
 
-function createReadError(source: string, error: unknown): CommandError {
+export function createReadError(source: string, error: unknown): CommandError {
   return new CommandError(`${source}: could not be read (${describeErrno(error)})`);
 }
 

@@ -213,6 +213,12 @@ export function isMulticast(address: Address | Prefix): boolean {
   return MULTICAST.some((network) => prefixContains(network, unmapIpv4(address)));
 }
 
+/** Checks for 255.255.255.255 or an IPv4 network's broadcast address. A /31 (RFC 3021) or a /32 has none. */
+export function isBroadcast({ family, words: [word = 0], length }: Prefix): boolean {
+  const hostCount = 2 ** (length < 31 ? 32 - length : 32);
+  return family === 4 && (word >>> 0) % hostCount === hostCount - 1;
+}
+
 /** Checks that an address is not loopback, multicast, 255.255.255.255, or in 0.0.0.0/8 or ::/96. */
 export function isUnicast(address: Address): boolean {
   if (isLoopback(address) || isMulticast(address)) return false;

@@ -220,6 +220,8 @@ test("apply refuses invalid addresses, gateways, options and names", { timeout: 
     [zones(newPort("az1", address), newPort("az2", address)), "(IC0408)"],
     [port("networks: [169.254.100.1/33]"), "is not a valid address"],
     [zones(newPort("az1", "networks: [10.0.1.9/24]")), "overlaps the network of port lr1-ls1"],
+    [port("networks: [169.254.100.255/24]"), "is a broadcast address"],
+    [port("mac: '00:00:00:00:00:00'"), "is all zeros"],
     [port("gateway_chassis: { nowhere: 1 }"), "nowhere"],
     [port("gateway_chassis: { gw2: 1 }"), "gw2"],
     [port("options: { ic-route-filter-adv: 10.0.0.0/33 }"), "has no valid prefix"],

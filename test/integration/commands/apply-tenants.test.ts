@@ -126,7 +126,7 @@ test("omitted addresses are allocated around declared and reserved ones, and rel
   await nbctl("az2", "lr-add blue");
   const blue = {
     name: "blue",
-    transit_switches: { shared: { other_config: { subnet: "169.254.7.0/24,fd00:7::/64" } } },
+    transit_switches: { shared: { shared: true, other_config: { subnet: "169.254.7.0/24,fd00:7::/64" } } },
     zones: {
       az1: attach("blue", "shared"),
       az2: attach("blue", "shared", { networks: ["169.254.7.1/24", "fd00:7::1/64"] }),

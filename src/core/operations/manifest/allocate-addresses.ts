@@ -12,8 +12,9 @@ import { AddressPool } from "../ipam/address-pool.ts";
 import type { ChangeSession } from "../pipeline/index.ts";
 import { listObsoleteIcObjects, planIcApply } from "./apply-ic.ts";
 import type { DesiredAttachment, ZoneRequest } from "./apply-zone.ts";
-import { listDesiredAttachments, listObsoleteAttachments } from "./apply-zone.ts";
+import { listDesiredAttachments, listObsoleteAttachments, locateAttachment } from "./apply-zone.ts";
 import { findExistingPort, findRouter, listAttachedPorts } from "./existing-ports.ts";
+import { withLocation } from "./location.ts";
 import type { Manifest } from "./manifest.ts";
 
 type IcNbTransaction = Transaction<Schemas["icNb"]>;
@@ -30,7 +31,7 @@ interface RouterAddresses {
  * addresses.
  *
  * @param retained the manifests whose transit switches are not pruned
- * @returns the completed requests, and the edit of `planIcApply` together with the changes of the reservations
+ * @returns the completed requests, the edit of `planIcApply` with the changes of the reservations, and the planned rows
  * @throws PreconditionError if a subnet has no free address
  */
 export function allocateAddresses(
@@ -38,7 +39,11 @@ export function allocateAddresses(
   manifests: readonly Manifest[],
   requests: readonly ZoneRequest[],
   retained: readonly Manifest[],
-): { readonly zones: ZoneRequest[]; readonly icEdit: DatabaseEdit<"icNb"> } {
+): {
+  readonly zones: ZoneRequest[];
+  readonly icEdit: DatabaseEdit<"icNb">;
+  readonly planned: IcNbTransaction;
+} {
   const edit = planIcApply(manifests);
   // This transaction is never committed. It shows the switches with the subnets that the manifests give them.
   const planned = session.icNb.replica.transaction();
@@ -60,7 +65,7 @@ export function allocateAddresses(
     for (const entry of released) updateReservations(txn, entry, "release");
     for (const entry of allocator.allocations) updateReservations(txn, entry, "reserve");
   };
-  return { zones, icEdit: { ...edit, fill } };
+  return { zones, icEdit: { ...edit, fill }, planned };
 }
 
 /** Chooses addresses that differ from those of all existing, declared and previously allocated ports. */
@@ -103,7 +108,9 @@ class AddressAllocator {
       ...(this.#byRouter.get(owner) ?? []).flatMap(({ addresses }) => addresses),
     ];
     const databases = { nb: this.#session.openZone("nb", zone), icNb: this.#session.icNb };
-    const networks = chooseAddresses(databases, pool, { transitSwitch, owner, kept });
+    const networks = withLocation(locateAttachment(zone, attachment), () =>
+      chooseAddresses(databases, pool, { transitSwitch, owner, kept }),
+    );
     const allocation = { transitSwitch, owner, addresses: networks };
     for (const list of [this.allocations, this.#bySwitch.get(transitSwitch), this.#byRouter.get(owner)])
       list?.push(allocation);

@@ -1,10 +1,14 @@
 /** Plans the IC-NB edits for manifests: global options, transit switches, transit routers and their ports. */
 import type { AnyRow, Transaction } from "ovsdb-client-ts";
+import { ASSERTIONS_KEY_PREFIX } from "#core/model/assertions";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
 import type { Schemas } from "#core/model/index";
-import type { KeyValues, Manifest } from "./manifest.ts";
-import { getManifestName } from "./manifest.ts";
+import { SHARED_TRANSIT_KEY } from "#core/model/shared-transits";
+import { applyAssertions, hasOnlyAssertions } from "./apply-assertions.ts";
+import { ManifestError } from "./location.ts";
+import type { KeyValues, Manifest, TransitRouterManifest } from "./manifest.ts";
+import { getManifestName, listAttachedSwitches } from "./manifest.ts";
 import type { AnyTransaction, DeclaredKeys } from "./ownership.ts";
 import {
   applyKeys,
@@ -37,18 +41,22 @@ type TransitKind = (typeof TRANSIT_KINDS)[number];
 /** The columns that a manifest declares for a port of a transit switch or transit router. */
 export type PortColumns = Readonly<Record<string, string | readonly string[] | KeyValues>>;
 
-function createIcNbEdit(fill: (txn: AnyTransaction) => void): DatabaseEdit<"icNb"> {
-  return { database: "icNb", zone: null, fill: (txn) => fill(toAnyTransaction(txn)) };
+function createIcNbEdit(
+  fill: (txn: AnyTransaction, typed: Transaction<Schemas["icNb"]>) => void,
+): DatabaseEdit<"icNb"> {
+  return { database: "icNb", zone: null, fill: (txn) => fill(toAnyTransaction(txn), txn) };
 }
 
 /** Plans everything in IC-NB except the deletion of rows. */
 export function planIcApply(manifests: readonly Manifest[]): DatabaseEdit<"icNb"> {
   const owners = new Set(manifests.map(getManifestName));
-  return createIcNbEdit((txn) => {
+  return createIcNbEdit((txn, typed) => {
     const declared = new KeyDeclarations();
+    for (const kind of TRANSIT_KINDS) createTransits(txn, manifests, kind);
+    applyAssertions(typed, manifests);
     for (const manifest of manifests) {
       for (const { _uuid } of txn.rows("IC_NB_Global"))
-        declared.add(_uuid, getManifestName(manifest), { options: manifest.options });
+        declared.add(_uuid, [getManifestName(manifest)], { options: manifest.options });
       for (const kind of TRANSIT_KINDS) applyTransits(txn, manifest, kind, declared);
     }
     for (const table of ["IC_NB_Global", ...TRANSIT_KINDS.flatMap((kind) => [kind.table, kind.portTable])])
@@ -63,8 +71,40 @@ export function planIcApply(manifests: readonly Manifest[]): DatabaseEdit<"icNb"
   });
 }
 
+/** If several manifests list a new row, its owner is the one that shares it, or else the first. */
+function createTransits(
+  txn: AnyTransaction,
+  manifests: readonly Manifest[],
+  { table, section }: TransitKind,
+): void {
+  const entries = manifests.flatMap((manifest) =>
+    Object.entries(manifest[section] ?? {})
+      .filter(([name, spec]) => !hasOnlyAssertions(spec) || listAttachedSwitches(manifest).includes(name))
+      .map(([name, spec]) => ({ name, owner: getManifestName(manifest), shared: spec?.shared })),
+  );
+  for (const { name, owner } of [...entries.filter(({ shared }) => shared), ...entries]) {
+    const [existing] = txn.find(table, "name", name);
+    if (existing === undefined) txn.insert(table, { name, external_ids: { [CREATOR_KEY]: owner } });
+  }
+}
+
+/** Checks whether a key of `external_ids` stores `shared` or `assertions`. */
+export function isTransitSettingKey(key: string): boolean {
+  return key === SHARED_TRANSIT_KEY || key.startsWith(ASSERTIONS_KEY_PREFIX);
+}
+
+/** Returns the keys that an entry declares. `shared` has no effect on the row of another manifest. */
+export function selectTransitKeys(
+  spec: Omit<TransitRouterManifest, "ports"> | null,
+  isForeign = false,
+): DeclaredKeys {
+  const { other_config, external_ids, shared } = spec ?? {};
+  const sharing = shared === undefined || isForeign ? null : { [SHARED_TRANSIT_KEY]: shared || null };
+  return { other_config, external_ids: { ...external_ids, ...sharing } };
+}
+
 /**
- * Creates the missing rows and writes all columns except map columns. The map columns are added to
+ * Creates the missing ports and writes all columns except map columns. The map columns are added to
  * `declared`.
  */
 function applyTransits(
@@ -77,14 +117,27 @@ function applyTransits(
   const creator = { [CREATOR_KEY]: owner };
   for (const [name, spec] of Object.entries(manifest[section] ?? {})) {
     const [existing] = txn.find(table, "name", name);
-    const uuid = existing?._uuid ?? txn.insert(table, { name, external_ids: creator });
-    const { ports = {}, other_config, external_ids } = spec ?? {};
-    declared.add(uuid, owner, { other_config, external_ids });
+    const location = [owner, section, name] as const;
+    if (existing === undefined)
+      throw new ManifestError(location, `unknown transit switch "${name}"`, {
+        hints: ["check the name; assertions alone do not create a transit switch"],
+      });
+    const uuid = existing._uuid;
+    const { ports = {}, external_ids = {} } = spec ?? {};
+    const reserved = Object.keys(external_ids).find(isTransitSettingKey);
+    if (reserved !== undefined)
+      throw new ManifestError(
+        [...location, "external_ids", reserved],
+        `cannot set external_ids:${reserved} of ${name}: the key is reserved`,
+        { hints: ["use `shared` or `assertions` instead"] },
+      );
+    declared.add(uuid, location, selectTransitKeys(spec, (getCreator(table, existing) ?? owner) !== owner));
     const portUuids = new Set(listPorts(txn, portTable, existing).map(({ _uuid }) => _uuid));
     for (const [portName, columns] of Object.entries<PortColumns | null>(ports)) {
       const [existingPort] = txn.find(portTable, "name", portName);
       if (existingPort !== undefined && !portUuids.has(existingPort._uuid))
-        throw new PreconditionError(
+        throw new ManifestError(
+          [...location, "ports", portName],
           `port ${portName} already exists but is not on ${name}; remove it with: ovn-ic-nbctl ${deleteCommand} ${portName}`,
         );
       const parent = table === "Transit_Router" ? { tr_uuid: uuid } : {};
@@ -94,7 +147,7 @@ function applyTransits(
       if (existingPort === undefined) txn.mutate(table, uuid, "ports", "insert", [port]);
       for (const [column, value] of Object.entries(columns ?? {}))
         if (!isMap(value)) txn.update(portTable, port, { [column]: value });
-      declared.add(port, owner, selectMapColumns(columns));
+      declared.add(port, [...location, "ports", portName], selectMapColumns(columns));
     }
   }
 }
@@ -110,8 +163,8 @@ function isMap(value: PortColumns[string]): value is KeyValues {
   return typeof value === "object" && !Array.isArray(value);
 }
 
-function listPorts(txn: AnyTransaction, portTable: string, transit: AnyRow | undefined): AnyRow[] {
-  const uuids = transit?.["ports"];
+function listPorts(txn: AnyTransaction, portTable: string, transit: AnyRow): AnyRow[] {
+  const uuids = transit["ports"];
   return Array.isArray(uuids) ? uuids.flatMap((uuid) => txn.get(portTable, String(uuid)) ?? []) : [];
 }
 

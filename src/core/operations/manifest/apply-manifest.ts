@@ -1,7 +1,12 @@
 import { suggestGateways } from "#core/deployment/gateways";
+import type { DeploymentState } from "#core/deployment/state/deployment-state";
+import { groupByKeys } from "#core/util/group-by";
 import { createUnknownNameError } from "#core/util/known-names";
+import { compareNatural } from "#core/util/natural-order";
 import { findClosestMatch } from "#core/util/nearest";
+import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
+import { ProblemError } from "#core/util/problem";
 import type {
   ChangeOptions,
   ChangeRequest,
@@ -18,15 +23,18 @@ import type { ZoneRequest } from "./apply-zone.ts";
 import { listDesiredAttachments, planChassisGroupPrune, planZoneApply } from "./apply-zone.ts";
 import { listClaims, requireDistinctNames } from "./claims.ts";
 import { findExistingPort } from "./existing-ports.ts";
+import type { LocatedProblem } from "./location.ts";
+import { ManifestError, withLocation } from "./location.ts";
 import type { Manifest } from "./manifest.ts";
 import { getManifestName } from "./manifest.ts";
+import { requireKnownReferences, requireSharedTransits } from "./references.ts";
+import { listAllOwners } from "./tenant-rows.ts";
 import {
   findAttachmentErrors,
   findDrainWarnings,
   findIcErrors,
   findObsoleteObjects,
   findUnmanagedOptions,
-  requireKnownReferences,
 } from "./validate.ts";
 import { omitOtherZones, retainSharedRows } from "./zone-part.ts";
 
@@ -42,6 +50,10 @@ export interface ApplyManifestOptions extends ChangeOptions {
   readonly reportUnowned?: boolean | undefined;
   /** Warns about route options that are set in a zone but that no manifest lists. Default: false. */
   readonly reportUnmanaged?: boolean | undefined;
+  /** Warns about the other manifests that own objects or keys in the databases. Default: false. */
+  readonly reportOtherOwners?: boolean | undefined;
+  /** Returns the source of a manifest's entry for error messages, such as `red.yaml:4:3`. Default: none is named. */
+  readonly locate?: ((manifest: string, ...path: string[]) => string) | undefined;
 }
 
 /** The outcome of `applyManifest`. */
@@ -65,15 +77,20 @@ export async function applyManifest(
   options: ApplyManifestOptions = {},
 ): Promise<ApplyManifestResult> {
   const manifests = [manifest].flat();
-  requireDistinctNames(manifests);
   let hasObsoleteObjects = false;
   const build = () => {
     const request = buildRequest(session, manifests, options);
     hasObsoleteObjects = request.hasObsoleteObjects;
     return request;
   };
-  const result = await applyChange(session, build, options);
-  return { ...result, hasObsoleteObjects };
+  try {
+    requireDistinctNames(manifests);
+    const result = await applyChange(session, build, options);
+    return { ...result, hasObsoleteObjects };
+  } catch (error) {
+    if (!(error instanceof ManifestError) || options.locate === undefined) throw error;
+    throw new ProblemError(`${options.locate(...error.location)}: ${error.message}`, { hints: error.hints });
+  }
 }
 
 function buildRequest(
@@ -86,8 +103,7 @@ function buildRequest(
   const { zones: selected } = options;
   const manifests = selected ? shared.map((manifest) => omitOtherZones(manifest, selected)) : shared;
   const retained = selected ? retainSharedRows(deployment, shared, selected) : shared;
-  for (const zone of selected ?? new Set(manifests.flatMap(({ zones = {} }) => Object.keys(zones))))
-    requireReadableZone(session, zone);
+  requireReadableZones(session, manifests, selected);
   const errors = manifests.map((manifest) => findIcErrors(manifest, deployment));
   const warnings: (Problem | Problem[])[] = [];
   const filterChanges: ZoneRequest[] = [];
@@ -116,15 +132,20 @@ function buildRequest(
   // Write the filters first, so that they are in effect before routes are learned through the new ports.
   const requests = [...filterChanges, ...portAdditions];
   const claims = listClaims(deployment, manifests, requests);
-  const { zones, icEdit } = allocateAddresses(session, shared, requests, retained);
+  const { zones, icEdit, planned } = allocateAddresses(session, shared, requests, retained);
+  requireSharedTransits(deployment, planned, manifests, requests);
   const deletions = prune ? [...zones.map(planChassisGroupPrune), planIcPrune(retained)] : [];
   const obsolete = prune ? [] : findObsoleteObjects(session, retained, zones);
   const adoption = adopt ? planAdoption(deployment, claims, zones) : null;
   warnings.push(adoption?.warnings ?? (reportUnowned ? findUnownedObjects(claims) : []));
-  if (prune && reportUnowned) warnings.push(findUnusedNames(session, manifests, zones));
+  if (prune && reportUnowned) warnings.push(findUnusedNames(deployment, manifests));
+  if (options.reportOtherOwners) warnings.push(findOtherOwners(deployment, manifests, selected));
   return {
     edits: [icEdit, ...zones.map(planZoneApply), ...(adoption?.edits ?? []), ...deletions],
-    errors: [...errors.flat(), ...findSharedGroupErrors(claims)],
+    errors: [
+      ...errors.flat().map((error) => addSourceHint(error, options)),
+      ...findSharedGroupErrors(claims),
+    ],
     warnings: [...warnings.flat(), ...obsolete],
     scopes: manifests.flatMap((manifest) => listScopes(manifest, prune)),
     detachments: prune ? manifests.flatMap(listPossibleDetachments) : [],
@@ -132,17 +153,35 @@ function buildRequest(
   };
 }
 
-/** Reports manifests that have only a name and own no objects, because a wrong name would silently prune nothing. */
-function findUnusedNames(
-  session: ChangeSession,
+/** The source is not part of the text, because the digest of a saved plan must not depend on file names. */
+function addSourceHint({ location, ...problem }: LocatedProblem, { locate }: ApplyManifestOptions): Problem {
+  return locate ? { ...problem, hints: [...(problem.hints ?? []), `see ${locate(...location)}`] } : problem;
+}
+
+/** The objects of these owners are never pruned, because their manifests can be in another repository. */
+function findOtherOwners(
+  deployment: DeploymentState,
   manifests: readonly Manifest[],
-  requests: readonly ZoneRequest[],
+  zones: readonly string[] | undefined,
 ): Problem[] {
+  const owners = listAllOwners(deployment);
+  for (const manifest of manifests) owners.delete(getManifestName(manifest));
+  const command = shellQuote(["ovn-icctl", "apply", "--prune", ...(zones ? ["--zone", zones.join()] : [])]);
+  return [...owners].sort(compareNatural).map((name) => ({
+    zone: null,
+    text: `manifest "${name}" owns objects or settings, but has no file here`,
+    // Standard input stays free for the confirmation.
+    hints: [`to remove them: ${command} <(${shellQuote(["echo", JSON.stringify({ version: 1, name })])})`],
+  }));
+}
+
+/** Reports manifests that have only a name and own no objects, because a wrong name would silently prune nothing. */
+function findUnusedNames(deployment: DeploymentState, manifests: readonly Manifest[]): Problem[] {
+  const owners = listAllOwners(deployment);
   return manifests.flatMap((manifest) => {
     const { version: _version, name, ...sections } = manifest;
     if (name === undefined || Object.values(sections).some((section) => section !== undefined)) return [];
-    const ownRequests = requests.map((request) => ({ ...request, specs: new Map([[name, {}]]) }));
-    if (findObsoleteObjects(session, [manifest], ownRequests).length > 0) return [];
+    if (owners.has(name)) return [];
     return {
       zone: null,
       text: `manifest "${name}" owns no transit switches or ports to prune`,
@@ -173,6 +212,17 @@ function listScopes(manifest: Manifest, prune: boolean): ChangeScope[] {
       ),
     ]),
   ];
+}
+
+function requireReadableZones(
+  session: ChangeSession,
+  manifests: readonly Manifest[],
+  selected: readonly string[] = [],
+): void {
+  for (const zone of selected) requireReadableZone(session, zone);
+  for (const [zone, [first]] of groupByKeys(manifests, ({ zones = {} }) => Object.keys(zones)))
+    if (first)
+      withLocation([getManifestName(first), "zones", zone], () => requireReadableZone(session, zone));
 }
 
 /** @throws ProblemError if the zone is unknown, or if its NB or SB cannot be read */

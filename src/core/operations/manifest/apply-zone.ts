@@ -10,6 +10,8 @@ import { diffGateways } from "../attach/gateways.ts";
 import { pinNatRules } from "../attach/nat-rules.ts";
 import { getDefaultPortNames } from "../attach/port-names.ts";
 import { applyGatewayDrains, setConfiguredPriority } from "../gateway/gateway-drain.ts";
+import type { ManifestLocation } from "./location.ts";
+import { ManifestError, withLocation } from "./location.ts";
 import type { AttachmentManifest, ChassisPriorities, ZoneManifest } from "./manifest.ts";
 import { applyKeys, CREATOR_KEY, KeyDeclarations, toAnyTransaction } from "./ownership.ts";
 
@@ -35,6 +37,13 @@ export interface DesiredAttachment {
   readonly router: string;
   readonly transitSwitch: string;
   readonly spec: AttachmentManifest;
+}
+
+export function locateAttachment(
+  zone: string,
+  { owner, router, transitSwitch }: DesiredAttachment,
+): ManifestLocation {
+  return [owner, "zones", zone, "routers", router, "transit_switches", transitSwitch];
 }
 
 /** Returns the attachments of all routers of a zone. */
@@ -68,13 +77,15 @@ function applyZone(txn: NbTransaction, request: ZoneRequest): void {
     txn.get("HA_Chassis_Group", group ?? "")?.ha_chassis ?? [];
   for (const [owner, spec] of specs) {
     if (Object.keys(spec).length > 0)
-      for (const { _uuid } of txn.rows("NB_Global")) declared.add(_uuid, owner, { options: spec.options });
+      for (const { _uuid } of txn.rows("NB_Global"))
+        declared.add(_uuid, [owner, "zones", zone], { options: spec.options });
     for (const [name, routerSpec] of Object.entries(spec.routers ?? {})) {
+      const location = [owner, "zones", zone, "routers", name] as const;
       const [router, duplicate] = txn.find("Logical_Router", "name", name);
       if (router === undefined) throw new PreconditionError(`router ${name} not found in zone ${zone}`);
       if (duplicate !== undefined)
-        throw new PreconditionError(`more than one router in zone ${zone} is named ${name}`);
-      declared.add(router._uuid, owner, { options: routerSpec?.options });
+        throw new ManifestError(location, `more than one router in zone ${zone} is named ${name}`);
+      declared.add(router._uuid, location, { options: routerSpec?.options });
     }
     for (const [name, priorities] of Object.entries(spec.ha_chassis_groups ?? {}))
       gateways.push(listMembers(applyChassisGroup(txn, owner, name, priorities ?? {})));
@@ -91,8 +102,9 @@ function applyZone(txn: NbTransaction, request: ZoneRequest): void {
 
   const isDeclared = createPortMatcher(attachments);
   for (const [index, desired] of attachments.entries()) {
-    const port = applyAttachment(txn, request, desired, isDeclared, index);
-    declared.add(port, desired.owner, { options: desired.spec.options });
+    const location = locateAttachment(zone, desired);
+    const port = withLocation(location, () => applyAttachment(txn, request, desired, isDeclared, index));
+    declared.add(port, location, { options: desired.spec.options });
     const row = txn.get("Logical_Router_Port", port);
     gateways.push(row?.gateway_chassis ?? [], listMembers(row?.ha_chassis_group));
   }

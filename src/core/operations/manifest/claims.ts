@@ -1,15 +1,16 @@
 /** Matches the objects that manifests list with the existing rows and their owners. */
 import type { Uuid } from "ovsdb-client-ts";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
-import { PreconditionError } from "#core/model/database-edit";
 import type { ZoneView } from "#core/model/index";
 import { groupByKeys } from "#core/model/index";
-import type { LogicalSwitchPort } from "#core/schema/nb";
-
+import { hasOnlyAssertions } from "./apply-assertions.ts";
 import type { PortColumns } from "./apply-ic.ts";
-import { selectMapColumns, TRANSIT_KINDS } from "./apply-ic.ts";
+import { selectMapColumns, selectTransitKeys, TRANSIT_KINDS } from "./apply-ic.ts";
 import type { ZoneRequest } from "./apply-zone.ts";
+import { locateAttachment } from "./apply-zone.ts";
 import { findExistingPort, findRouter, listAttachedPorts, listGroupPriorities } from "./existing-ports.ts";
+import type { ManifestLocation } from "./location.ts";
+import { ManifestError } from "./location.ts";
 import type { ChassisPriorities, Manifest } from "./manifest.ts";
 import { getManifestName } from "./manifest.ts";
 import type { DeclaredKeys } from "./ownership.ts";
@@ -40,7 +41,7 @@ export interface Claim {
 export function requireDistinctNames(manifests: readonly Manifest[]): void {
   for (const [name, { length }] of groupByKeys(manifests, (manifest) => [getManifestName(manifest)]))
     if (length > 1)
-      throw new PreconditionError(`${length} manifests are named "${name}"`, {
+      throw new ManifestError([name, "name"], `${length} manifests are named "${name}"`, {
         hints: ["give each manifest its own name, with the key `name`"],
       });
 }
@@ -62,11 +63,13 @@ export function listClaims(
     return view == null ? [] : { request, view };
   });
   // The name of a switch port is unique across all zones.
-  for (const { owner, spec } of requests.flatMap(({ attachments }) => attachments))
-    for (const { request, view } of zones) {
-      const port = view.nbIndexes.switchPortByName.get(spec.switch_port ?? "");
-      if (port !== undefined) requireOwnSwitchPort(owner, request.zone, port);
-    }
+  for (const { zone, attachments } of requests)
+    for (const attachment of attachments)
+      for (const { request, view } of zones) {
+        const port = view.nbIndexes.switchPortByName.get(attachment.spec.switch_port ?? "");
+        if (port !== undefined)
+          requireOwnPort(locateAttachment(zone, attachment), request.zone, "Logical_Switch_Port", port);
+      }
   return [
     ...manifests.flatMap((manifest) => listIcClaims(deployment, manifest)),
     ...zones.flatMap(({ request, view }) => {
@@ -78,32 +81,43 @@ export function listClaims(
 
 function requireExclusivePorts(manifests: readonly Manifest[], requests: readonly ZoneRequest[]): void {
   const owners = new Map<string, string>();
-  const claim = (port: string, owner: string): void => {
+  const claim = (port: string, location: ManifestLocation): void => {
+    const [owner] = location;
     const other = owners.get(port) ?? owner;
     if (other !== owner)
-      throw new PreconditionError(`manifests "${other}" and "${owner}" both claim ${port}`, {
+      throw new ManifestError(location, `manifests "${other}" and "${owner}" both claim ${port}`, {
         hints: ["remove the port from one of them"],
       });
     owners.set(port, owner);
   };
   for (const manifest of manifests)
     for (const { section } of TRANSIT_KINDS)
-      for (const spec of Object.values(manifest[section] ?? {}))
-        for (const name of Object.keys(spec?.ports ?? {})) claim(`port ${name}`, getManifestName(manifest));
+      for (const [transit, spec] of Object.entries(manifest[section] ?? {}))
+        for (const name of Object.keys(spec?.ports ?? {}))
+          claim(`port ${name}`, [getManifestName(manifest), section, transit, "ports", name]);
   for (const { zone, attachments } of requests)
-    for (const { owner, router, transitSwitch, spec } of attachments) {
-      claim(`the port of ${zone}/${router} on ${transitSwitch}`, owner);
-      if (spec.switch_port !== undefined) claim(`port ${spec.switch_port}`, owner);
-      if (spec.router_port !== undefined) claim(`router port ${spec.router_port} in zone ${zone}`, owner);
+    for (const attachment of attachments) {
+      const { router, transitSwitch, spec } = attachment;
+      const location = locateAttachment(zone, attachment);
+      claim(`the port of ${zone}/${router} on ${transitSwitch}`, location);
+      if (spec.switch_port !== undefined) claim(`port ${spec.switch_port}`, location);
+      if (spec.router_port !== undefined) claim(`router port ${spec.router_port} in zone ${zone}`, location);
     }
 }
 
 /** @throws PreconditionError if another manifest owns the port */
-function requireOwnPort(manifest: string, zone: string | null, table: string, port: NamedRow): void {
+function requireOwnPort(
+  location: ManifestLocation,
+  zone: string | null,
+  table: string,
+  port: NamedRow,
+): void {
+  const [manifest] = location;
   const owner = getCreator(table, port) ?? manifest;
   if (owner === manifest) return;
   const program = zone === null ? "ovn-ic-nbctl" : "ovn-nbctl";
-  throw new PreconditionError(
+  throw new ManifestError(
+    location,
     `manifest "${manifest}" claims port ${port.name}${zone === null ? "" : ` in zone ${zone}`}, which belongs to manifest "${owner}"`,
     {
       hints: [
@@ -115,10 +129,6 @@ function requireOwnPort(manifest: string, zone: string | null, table: string, po
       ],
     },
   );
-}
-
-function requireOwnSwitchPort(manifest: string, zone: string, port: LogicalSwitchPort): void {
-  requireOwnPort(manifest, zone, "Logical_Switch_Port", port);
 }
 
 type NamedRow = Readonly<Record<string, unknown>> & { readonly _uuid: Uuid; readonly name: string };
@@ -151,13 +161,13 @@ function listIcClaims({ ic: { icNbIndexes } }: DeploymentState, declared: Manife
         ([portName, columns]) => {
           const port = ports.get(portName);
           if (port === undefined) return [];
-          requireOwnPort(manifest, null, portTable, port);
+          requireOwnPort([manifest, section, name, "ports", portName], null, portTable, port);
           const keys = selectMapColumns(columns);
           return createClaim({ manifest, zone: null, kind: "ports", keys }, portTable, port, [transit]);
         },
       );
-      if (transit === undefined) return portClaims;
-      const keys = { other_config: spec?.other_config, external_ids: spec?.external_ids };
+      if (transit === undefined || hasOnlyAssertions(spec)) return portClaims;
+      const keys = selectTransitKeys(spec);
       return [createClaim({ manifest, zone: null, kind, keys }, table, transit), ...portClaims];
     });
   });
@@ -167,7 +177,8 @@ function listAttachmentClaims({ zone, attachments }: ZoneRequest, view: ZoneView
   return attachments.flatMap((attachment) => {
     const { owner: manifest, router, transitSwitch, spec } = attachment;
     for (const other of listAttachedPorts(view, findRouter(view, router)))
-      if (other.transitSwitch === transitSwitch) requireOwnSwitchPort(manifest, zone, other.switchPort);
+      if (other.transitSwitch === transitSwitch)
+        requireOwnPort(locateAttachment(zone, attachment), zone, "Logical_Switch_Port", other.switchPort);
     const port = findExistingPort(view, attachment);
     if (port === undefined) return [];
     const subject = { manifest, zone, kind: "ports", keys: { options: spec.options } } as const;
@@ -194,9 +205,11 @@ function listChassisGroupClaims(
       const members = formatMembers(priorities ?? {});
       const first = declarations.get(name) ?? { manifest, members };
       declarations.set(name, first);
+      const location = [manifest, "zones", zone, "ha_chassis_groups", name] as const;
       const subject = `HA chassis group ${name} in zone ${zone}`;
       if (first.members !== members)
-        throw new PreconditionError(
+        throw new ManifestError(
+          location,
           `manifests "${first.manifest}" and "${manifest}" give ${subject} different members`,
         );
       const group = view.nb.HA_Chassis_Group.index("name").get(name);
@@ -204,9 +217,15 @@ function listChassisGroupClaims(
       const claim = createClaim({ manifest, zone, kind: "groups", keys: {} }, "HA_Chassis_Group", group);
       const isChanged = members !== formatMembers(listGroupPriorities(view, group));
       if (isChanged && claim.owner !== undefined && !specs.has(claim.owner))
-        throw new PreconditionError(`cannot change ${subject}: it belongs to manifest "${claim.owner}"`, {
-          hints: [`remove it from ha_chassis_groups of manifest "${manifest}"; ports can still refer to it`],
-        });
+        throw new ManifestError(
+          location,
+          `cannot change ${subject}: it belongs to manifest "${claim.owner}"`,
+          {
+            hints: [
+              `remove it from ha_chassis_groups of manifest "${manifest}"; ports can still refer to it`,
+            ],
+          },
+        );
       if (claim.owner !== undefined) return claim;
       const userClaims = (users.get(group._uuid) ?? []).map(({ _uuid }) => claimByPort.get(_uuid));
       const isShared = userClaims.some((user) => user?.manifest !== manifest || user.obstacle !== undefined);

@@ -3,10 +3,13 @@ import { listSelectedDomains } from "#core/deployment/scope/select-domains";
 import type { DomainSelector } from "#core/deployment/state/deployment-scope";
 import type { DeploymentState, ZoneState } from "#core/deployment/state/deployment-state";
 import { UNNAMED_ZONE } from "#core/deployment/state/deployment-state";
+import { listStoredAssertions } from "#core/model/assertions";
 import { hasGatewayChassis, isReservationKey } from "#core/model/index";
+import { isSharedTransit } from "#core/model/shared-transits";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import { compareNatural } from "#core/util/natural-order";
 import { ProblemError } from "#core/util/problem";
+import { isTransitSettingKey } from "./apply-ic.ts";
 import { listAttachedPorts, listGroupPriorities, listPriorities } from "./existing-ports.ts";
 import type { AttachmentManifest, ChassisPriorities, Manifest, ZoneManifest } from "./manifest.ts";
 import { getUndrainedOptions, isOwnershipKey } from "./ownership.ts";
@@ -52,7 +55,10 @@ function exportRows({ ic, zones }: DeploymentState, isSelected: RowFilter): Omit
       const maps = { other_config: exportMap(other_config), external_ids: exportMap(external_ids) };
       return [name, omitEmpty({ type, peer, chassis, addresses, ...maps })] as const;
     });
-    return [row.name, exportTransit(row, described)] as const;
+    const assertions = listStoredAssertions(row.external_ids)
+      .toSorted((a, b) => compareNatural(a.manifest, b.manifest))
+      .flatMap((stored) => stored.assertions);
+    return [row.name, { ...exportTransit(row, described), ...omitEmpty({ assertions }) }] as const;
   });
   const routers = [...Transit_Router].filter(isSelected).map((row) => {
     const ports = row.ports.flatMap((uuid) => Transit_Router_Port.get(uuid) ?? []);
@@ -79,7 +85,8 @@ function exportTransit<T>(
   ports: readonly (readonly [string, T])[],
 ) {
   const maps = { other_config: exportMap(other_config), external_ids: exportMap(external_ids) };
-  return omitEmpty({ ...maps, ports: toSortedRecord(ports) });
+  const sharing = isSharedTransit({ external_ids }) ? { shared: true } : {};
+  return omitEmpty({ ...sharing, ...maps, ports: toSortedRecord(ports) });
 }
 
 const IC_OPTION_PATTERN = /^ic-/;
@@ -124,9 +131,14 @@ function exportZone({ view }: ZoneState, isSelected: RowFilter): ZoneManifest | 
   return omitEmpty({ options: exportMap(getUndrainedOptions(view.options), IC_OPTION_PATTERN), ...zone });
 }
 
-/** Checks whether a key stores a tool's internal state rather than configuration. */
+/** Checks whether a key stores a tool's internal state, or a setting that has its own key in a manifest. */
 function isBookkeepingKey(key: string): boolean {
-  return isOwnershipKey(key) || isReservationKey(key) || key.startsWith("incus-allocation-");
+  return (
+    isOwnershipKey(key) ||
+    isTransitSettingKey(key) ||
+    isReservationKey(key) ||
+    key.startsWith("incus-allocation-")
+  );
 }
 
 /** Exports the entries that match `keys`, except for bookkeeping keys. */

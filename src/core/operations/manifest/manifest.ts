@@ -1,5 +1,7 @@
 /** The manifest format. Keep it in sync with `json-schema/interconnection.json`. */
 
+import type { Assertion } from "#core/model/assertions";
+
 /** The objects of a manifest, by name. Null declares an object without settings. */
 export type ManifestSection<T> = Readonly<Record<string, T | null>>;
 
@@ -11,6 +13,10 @@ export type KeyValues = Readonly<Record<string, KeyValue>>;
 
 /** A transit switch and the ports that IC-NB declares on it. */
 export interface TransitSwitchManifest {
+  /** Lets other manifests attach to it. Default: false. */
+  readonly shared?: boolean;
+  /** Replaces the assertions that this manifest has stored on the switch. Default: none. */
+  readonly assertions?: readonly Assertion[];
   readonly other_config?: KeyValues;
   readonly external_ids?: KeyValues;
   readonly ports?: ManifestSection<{
@@ -25,6 +31,8 @@ export interface TransitSwitchManifest {
 
 /** A transit router and its ports. */
 export interface TransitRouterManifest {
+  /** Lets other manifests attach to it. Default: false. */
+  readonly shared?: boolean;
   readonly other_config?: KeyValues;
   readonly external_ids?: KeyValues;
   readonly ports?: ManifestSection<{
@@ -81,4 +89,11 @@ export const DEFAULT_MANIFEST_NAME = "default";
 /** Returns the name that identifies a manifest as the owner of rows and keys. */
 export function getManifestName({ name = DEFAULT_MANIFEST_NAME }: Manifest): string {
   return name;
+}
+
+/** Lists the transit switches to which a manifest attaches routers. */
+export function listAttachedSwitches({ zones = {} }: Manifest): string[] {
+  return Object.values(zones)
+    .flatMap((zone) => Object.values(zone?.routers ?? {}))
+    .flatMap((router) => Object.keys(router?.transit_switches ?? {}));
 }

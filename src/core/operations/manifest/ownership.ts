@@ -4,8 +4,11 @@
  * Applying the previous manifest therefore rolls back a change.
  */
 import type { OvsSchema, Transaction, Uuid } from "ovsdb-client-ts";
-import { ConflictError, PreconditionError } from "#core/model/database-edit";
+import { ASSERTIONS_KEY_PREFIX } from "#core/model/assertions";
+import { ConflictError } from "#core/model/database-edit";
 import { DRAINED_OPTION, groupByKeys, isDrained } from "#core/model/index";
+import type { ManifestLocation } from "./location.ts";
+import { ManifestError } from "./location.ts";
 import type { KeyValue, KeyValues } from "./manifest.ts";
 
 /** The key that marks a row as created or adopted by a manifest. Its value is the manifest's name. */
@@ -35,6 +38,8 @@ export type DeclaredKeys = Readonly<Record<string, KeyValues | undefined>>;
 export interface KeyDeclaration {
   readonly owner: string;
   readonly keys: DeclaredKeys;
+  /** The keys that lead to the row's entry in the manifest. */
+  readonly path?: readonly string[];
 }
 
 /** A row, and its zone or database for error messages. */
@@ -48,9 +53,9 @@ export interface LocatedRow {
 export class KeyDeclarations {
   readonly #byRow = new Map<Uuid, KeyDeclaration[]>();
 
-  add(row: Uuid, owner: string, keys: DeclaredKeys): void {
+  add(row: Uuid, [owner, ...path]: ManifestLocation, keys: DeclaredKeys): void {
     const declarations = this.#byRow.get(row) ?? [];
-    declarations.push({ owner, keys });
+    declarations.push({ owner, path, keys });
     this.#byRow.set(row, declarations);
   }
 
@@ -84,9 +89,10 @@ export function getCreator(table: string, row: Readonly<Record<string, unknown>>
 
 /** Returns the names of the manifests that own a row or any of its keys. */
 export function listOwners(table: string, row: Readonly<Record<string, unknown>>): string[] {
-  return [...toMap(row[getRecordColumn(table)])].flatMap(([key, record]) =>
-    isOwnershipKey(key) ? parseRecord(record).owner : [],
-  );
+  return [...toMap(row[getRecordColumn(table)])].flatMap(([key, record]) => {
+    if (key.startsWith(ASSERTIONS_KEY_PREFIX)) return key.slice(ASSERTIONS_KEY_PREFIX.length);
+    return isOwnershipKey(key) ? parseRecord(record).owner : [];
+  });
 }
 
 /** Returns the name of the platform that has marked a row as its own, or undefined if none has. */
@@ -146,13 +152,14 @@ export function applyKeys(
     const holder = record === undefined ? undefined : parseRecord(record);
     const entry = entries.find(({ owner }) => owner === holder?.owner) ?? entries[0];
     if (entry === undefined) continue;
-    const { owner, column, key, value } = entry;
+    const { owner, source, column, key, value } = entry;
     const subject = `${`${column}:${key} of ${table} ${row["name"] ?? ""}`.trimEnd()} in ${location}`;
     if (isOwnershipKey(key) || key === DRAINED_OPTION)
-      throw new PreconditionError(`cannot set ${subject}: the key is reserved`);
+      throw new ManifestError(source, `cannot set ${subject}: the key is reserved`);
     const conflict = entries.find((other) => other.value !== value);
     if (conflict !== undefined)
-      throw new PreconditionError(
+      throw new ManifestError(
+        source,
         `cannot set ${subject}: manifests "${owner}" and "${conflict.owner}" have different values`,
       );
     const current = isZoneOptions(column) ? getUndrainedOptions(toMap(row[column])) : toMap(row[column]);
@@ -160,7 +167,8 @@ export function applyKeys(
     if (holder !== undefined && holder.owner !== owner) {
       if (isReleasing(holder.owner)) write(recordColumn, recordKey, formatRecord(owner, holder.earlierValue));
       else if (value !== oldValue)
-        throw new PreconditionError(
+        throw new ManifestError(
+          source,
           `cannot change ${subject}: the key belongs to manifest "${holder.owner}"`,
           {
             hints: [
@@ -218,10 +226,11 @@ export function adoptKeys(
   }
 }
 
-function listEntries({ owner, keys }: KeyDeclaration) {
+function listEntries({ owner, path = [], keys }: KeyDeclaration) {
   return Object.entries(keys).flatMap(([column, values = {}]) =>
     Object.entries(values).map(([key, value]) => ({
       owner,
+      source: [owner, ...path, column, key] as const,
       column,
       key,
       value: formatKeyValue(value),

@@ -19,6 +19,28 @@ const ZONE_TABLES = [
   "HA_Chassis_Group",
 ] as const;
 
+function listOwnedTables(deployment: DeploymentState) {
+  const icTables = [
+    "IC_NB_Global",
+    ...TRANSIT_KINDS.flatMap(({ table, portTable }) => [table, portTable]),
+  ] as const;
+  return [
+    ...icTables.map((table) => [table, deployment.ic.icNb[table]] as const),
+    ...[...deployment.zones.values()].flatMap(({ view }) =>
+      view === null ? [] : ZONE_TABLES.map((table) => [table, view.nb[table]] as const),
+    ),
+  ];
+}
+
+/** Returns the names of all manifests that own a row or a key in the readable databases. */
+export function listAllOwners(deployment: DeploymentState): Set<string> {
+  return new Set(
+    listOwnedTables(deployment).flatMap(([table, rows]) =>
+      [...rows].flatMap((row) => listOwners(table, row)),
+    ),
+  );
+}
+
 /** Returns the UUIDs of the rows that concern only the given routing domains. */
 export function selectTenantRows(
   { ic, zones }: DeploymentState,
@@ -77,19 +99,9 @@ export function chooseManifestName(
   domains: readonly RoutingDomain[],
   rows: ReadonlySet<Uuid>,
 ): string {
-  const icTables = [
-    "IC_NB_Global",
-    ...TRANSIT_KINDS.flatMap(({ table, portTable }) => [table, portTable]),
-  ] as const;
-  const tables = [
-    ...icTables.map((table) => [table, deployment.ic.icNb[table]] as const),
-    ...[...deployment.zones.values()].flatMap(({ view }) =>
-      view === null ? [] : ZONE_TABLES.map((table) => [table, view.nb[table]] as const),
-    ),
-  ];
   const [inside, outside] = [new Set<string>(), new Set([DEFAULT_MANIFEST_NAME])];
   const portOwners = new Set<string>();
-  for (const [table, all] of tables)
+  for (const [table, all] of listOwnedTables(deployment))
     for (const row of all) {
       const isInside = rows.has(row._uuid);
       for (const owner of listOwners(table, row)) (isInside ? inside : outside).add(owner);

@@ -6,16 +6,17 @@ import type { ZoneView } from "#core/model/index";
 import { groupByKeys, isDrained } from "#core/model/index";
 import { parsePrefix } from "#core/net/prefix";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { requireKnownNames } from "#core/util/known-names";
 import { findClosestMatch } from "#core/util/nearest";
 import type { Problem } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { ChangeSession } from "../pipeline/index.ts";
 import { listObsoleteIcObjects } from "./apply-ic.ts";
 import type { ZoneRequest } from "./apply-zone.ts";
-import { listObsoleteAttachments, listObsoleteChassisGroups } from "./apply-zone.ts";
+import { listObsoleteAttachments, listObsoleteChassisGroups, locateAttachment } from "./apply-zone.ts";
 import { findExistingPort, findRouter, listAttachedPorts } from "./existing-ports.ts";
+import type { LocatedProblem } from "./location.ts";
 import type { KeyValues, Manifest, ZoneManifest } from "./manifest.ts";
+import { getManifestName } from "./manifest.ts";
 import { ADVERTISE_OPTION, isOwnedOption } from "./ownership.ts";
 
 /** The options of IC_NB_Global, from ovn-ic-nb(5). */
@@ -24,71 +25,73 @@ const IC_GLOBAL_OPTIONS = ["vxlan_mode", "ic_probe_interval"];
 /** The transit port options that are not route options. `doctor` does not check them. */
 const PORT_OPTIONS = ["route_table", "gateway_mtu"];
 
-/** @throws ProblemError if a zone's sections refer to a nonexistent router or transit switch */
-export function requireKnownReferences(
-  manifests: readonly Manifest[],
-  { zone, specs, attachments }: ZoneRequest,
-  view: ZoneView,
-): void {
-  const routers = [...view.nb.Logical_Router].map(({ name }) => name);
-  const listed = [...specs.values()].flatMap((spec) => Object.keys(spec.routers ?? {}));
-  requireKnownNames("router", listed, routers, zone);
-  requireKnownNames(
-    "transit switch",
-    attachments.map(({ transitSwitch }) => transitSwitch),
-    new Set([
-      ...[...view.icNb.Transit_Switch].map(({ name }) => name),
-      ...manifests.flatMap((manifest) => Object.keys(manifest.transit_switches ?? {})),
-    ]),
-  );
-}
-
 /** Reports new IC-NB keys that look like misspellings, or that belong in a zone. */
-export function findIcErrors(manifest: Manifest, { ic }: DeploymentState): Problem[] {
+export function findIcErrors(manifest: Manifest, { ic }: DeploymentState): LocatedProblem[] {
+  const owner = getManifestName(manifest);
   const options = ic.icNb.IC_NB_Global.first()?.options;
   return [
-    ...findMisspelledKeys(null, "IC_NB_Global", manifest.options, options, IC_GLOBAL_OPTIONS),
+    ...findMisspelledKeys(
+      { zone: null, location: [owner, "options"] },
+      "IC_NB_Global",
+      manifest.options,
+      options,
+      IC_GLOBAL_OPTIONS,
+    ),
     ...listNewKeys(manifest.options, options)
       .filter((key) => key.startsWith("ic-route-"))
       .map((key) => ({
         zone: null,
+        location: [owner, "options", key] as const,
         text: `option ${key} has no effect on IC_NB_Global`,
         hints: ["move it to zones.ZONE.options"],
       })),
     ...Object.entries(manifest.transit_switches ?? {}).flatMap(([name, spec]) => {
       const current = ic.icNbIndexes.transitSwitchByName.get(name)?.other_config;
-      return findMisspelledKeys(null, `Transit_Switch ${name}`, spec?.other_config, current, ["subnet"]);
+      const place = { zone: null, location: [owner, "transit_switches", name, "other_config"] } as const;
+      return findMisspelledKeys(place, `Transit_Switch ${name}`, spec?.other_config, current, ["subnet"]);
     }),
   ];
 }
 
 /** Reports misspelled port options and invalid addresses. */
-export function findAttachmentErrors({ zone, attachments }: ZoneRequest, view: ZoneView): Problem[] {
+export function findAttachmentErrors({ zone, attachments }: ZoneRequest, view: ZoneView): LocatedProblem[] {
   return attachments.flatMap((attachment) => {
     const { router, transitSwitch, spec: port } = attachment;
     const current = findExistingPort(view, attachment)?.routerPort;
     const subject = `the port of ${router} on ${transitSwitch}`;
+    const location = locateAttachment(zone, attachment);
     const invalid = (port.networks ?? []).filter(
       (network) => parsePrefix(network) === null && !current?.networks.includes(network),
     );
     return [
-      ...findMisspelledKeys(zone, subject, port.options, current?.options, PORT_OPTIONS),
-      ...invalid.map((network) => ({ zone, text: `${network} on ${subject} is not a valid address` })),
+      ...findMisspelledKeys(
+        { zone, location: [...location, "options"] },
+        subject,
+        port.options,
+        current?.options,
+        PORT_OPTIONS,
+      ),
+      ...invalid.map((network) => ({
+        zone,
+        location,
+        text: `${network} on ${subject} is not a valid address`,
+      })),
     ];
   });
 }
 
 function findMisspelledKeys(
-  zone: string | null,
+  { zone, location }: Pick<LocatedProblem, "zone" | "location">,
   subject: string,
   declared: KeyValues | undefined,
   current: ReadonlyMap<string, string> | undefined,
   known: readonly string[],
-): Problem[] {
+): LocatedProblem[] {
   return listNewKeys(declared, current).flatMap((key) => {
     const closest = findClosestMatch(key, known);
     if (closest === undefined || closest === key) return [];
-    return { zone, text: `unknown key ${key} on ${subject}`, hints: [`did you mean "${closest}"?`] };
+    const text = `unknown key ${key} on ${subject}`;
+    return { zone, location: [...location, key], text, hints: [`did you mean "${closest}"?`] };
   });
 }
 

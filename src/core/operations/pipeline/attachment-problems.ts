@@ -12,7 +12,7 @@ import {
   memoizeByRow,
 } from "#core/model/index";
 import { hostKey } from "#core/net/port-addresses";
-import { parsePrefix, prefixesOverlap } from "#core/net/prefix";
+import { isBroadcast, parsePrefix, prefixesOverlap } from "#core/net/prefix";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
@@ -39,7 +39,7 @@ interface ChangedPort {
  * router. Also warns about new ports on Neutron routers. Doctor does not check for these conditions, because
  * they can be intentional. For example, an operator may reserve an address under any name with `ipam next`,
  * and then assign the address to a manually created port.
- * This function also reports multicast MAC addresses.
+ * This function also reports addresses that no port can use.
  *
  * @param edited the state after the edits, before the controllers react
  */
@@ -48,12 +48,18 @@ export function findAttachmentProblems(
   edited: DeploymentState,
 ): { readonly errors: Problem[]; readonly warnings: Problem[] } {
   const ports = [...listChangedPorts(before, edited)];
+  const errors = ports.flatMap((changed) => [
+    ...findReservedAddresses(edited, changed),
+    ...findOverlaps(changed),
+    ...findUnusableAddresses(changed.zone, changed.port.name, [changed.port.mac, ...changed.addresses]),
+  ]);
+  const known = listDeclaredAddresses(before);
+  const icErrors = [...listDeclaredAddresses(edited)].flatMap(([port, addresses]) => {
+    const added = addresses.filter((address) => !known.get(port)?.includes(address));
+    return findUnusableAddresses(null, port, added);
+  });
   return {
-    errors: ports.flatMap((port) => [
-      ...findReservedAddresses(edited, port),
-      ...findOverlaps(port),
-      ...findMulticastMac(port),
-    ]),
+    errors: [...errors, ...icErrors],
     warnings: ports.filter(({ isNew, router }) => isNew && isNeutronRouter(router)).map(createNeutronWarning),
   };
 }
@@ -123,10 +129,28 @@ function findOverlaps({ zone, view, router, port, transitSwitch, addresses }: Ch
   });
 }
 
-function findMulticastMac({ zone, port }: ChangedPort): Problem[] {
-  if ((Number.parseInt(port.mac, 16) & 1) === 0) return [];
-  const text = `MAC address ${port.mac} of port ${port.name} is a multicast address, so OVN would drop the port's packets`;
-  return [{ zone, text, hints: ["choose an address whose first byte is even"] }];
+/** Returns the MAC and IP addresses of the ports in IC-NB, by port name. */
+function listDeclaredAddresses({ ic: { icNb } }: DeploymentState): Map<string, string[]> {
+  const byPort = new Map<string, string[]>();
+  for (const { name, mac, networks } of icNb.Transit_Router_Port) byPort.set(name, [mac, ...networks]);
+  for (const { name, addresses } of icNb.Transit_Switch_Port)
+    byPort.set(name, addresses.join(" ").split(" "));
+  return byPort;
+}
+
+function findUnusableAddresses(zone: string | null, port: string, addresses: readonly string[]): Problem[] {
+  return addresses.flatMap((address) => {
+    const subject = `address ${address} of port ${port}`;
+    if (address === "00:00:00:00:00:00")
+      return { zone, text: `MAC ${subject} is all zeros`, hints: ["choose a unicast address"] };
+    if (/^.[13579bdf](:\w\w){5}$/i.test(address)) {
+      const text = `MAC ${subject} is a multicast address, so OVN would drop the port's packets`;
+      return { zone, text, hints: ["choose an address whose first byte is even"] };
+    }
+    const prefix = parsePrefix(address);
+    if (prefix === null || !isBroadcast(prefix)) return [];
+    return { zone, text: `${subject} is a broadcast address`, hints: ["choose a host address"] };
+  });
 }
 
 function createNeutronWarning({ zone, router, port }: ChangedPort): Problem {

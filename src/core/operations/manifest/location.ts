@@ -1,0 +1,28 @@
+/** Relates errors to the entries of manifests, so that the caller can name the file and line. */
+import { ConflictError, PreconditionError } from "#core/model/database-edit";
+import type { Problem, ProblemErrorOptions } from "#core/util/problem";
+import { ProblemError } from "#core/util/problem";
+
+/** The name of a manifest, followed by the keys that lead to one of its entries. */
+export type ManifestLocation = readonly [manifest: string, ...path: string[]];
+
+export type LocatedProblem = Problem & { readonly location: ManifestLocation };
+
+export class ManifestError extends PreconditionError {
+  readonly location: ManifestLocation;
+
+  constructor(location: ManifestLocation, message: string, options?: ProblemErrorOptions) {
+    super(message, options);
+    this.location = location;
+  }
+}
+
+/** Attributes the errors of `work` to an entry. A conflict is left unchanged, because it is retried. */
+export function withLocation<T>(location: ManifestLocation, work: () => T): T {
+  try {
+    return work();
+  } catch (error) {
+    if (!(error instanceof ProblemError) || error instanceof ConflictError) throw error;
+    throw new ManifestError(location, error.message, { hints: error.hints });
+  }
+}
