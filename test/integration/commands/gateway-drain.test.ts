@@ -232,6 +232,16 @@ test("a port does not move away from the gateway that a zone without a controlle
   await expectRefusal("gateway drain gw1 --dry-run", "error: az1: the controller is not running");
 });
 
+test("a move of a port fails while a zone that runs from cron uses the old gateway", async () => {
+  const { run, az2 } = await startDeployment(...assignGateways({ gw1: 20, gwb: 10 }));
+  await az2.close();
+  expect(await run("sync --cron=300 --zone az2")).toMatchObject({ status: 0 });
+  expect(await run("attach az1/lr1 ts1 --gateway gwb --yes")).toMatchObject({
+    stderr: expect.stringContaining("still bound to its old gateway gw1"),
+    status: 4,
+  });
+});
+
 test("a drain needs the confirmation of a peer, unless the peer is waived or the gateway is dead", async () => {
   const {
     runInAz1: run,

@@ -47,6 +47,8 @@ export interface Observation {
   readonly pending: readonly Problem[];
   /** Whether any of the pending changes alters the path of traffic. */
   readonly isTrafficPending: boolean;
+  /** Whether a zone still uses a port's old gateway or address, and therefore loses traffic. */
+  readonly isPortOutdated: boolean;
   /** The errors and losses within the change's footprint that were neither present before nor predicted. */
   readonly errors: readonly Problem[];
   /**
@@ -71,6 +73,7 @@ export function observeOutcome(live: DeploymentState, outcome: PredictedOutcome)
     remaining.filter((e) => !isGateway(e)),
   ];
   const outdatedGateways = findOutdatedGateways(deployment, new Set(outcome.gatewayPorts));
+  const isPortOutdated = outdatedGateways.length > 0 || hasOutdatedPort(notAdded, diff);
   const pendingEntries = [
     ...describePending(notAdded, "added"),
     ...describePending(notRemoved, "removed"),
@@ -113,10 +116,8 @@ export function observeOutcome(live: DeploymentState, outcome: PredictedOutcome)
       state,
     ),
     pending,
-    isTrafficPending:
-      [...notAdded, ...notRemoved].some(affectsTraffic) ||
-      hasOutdatedPort(notAdded, diff) ||
-      outdatedGateways.length > 0,
+    isTrafficPending: isPortOutdated || [...notAdded, ...notRemoved].some(affectsTraffic),
+    isPortOutdated,
     errors: [
       ...ownErrors.filter((problem) => !isHarmless(problem)).map(toChangeProblem),
       ...describeUnplannedLosses(lost, state),

@@ -38,6 +38,7 @@ const NOTHING_OBSERVED: Observation = {
   impact: [],
   pending: [],
   isTrafficPending: false,
+  isPortOutdated: false,
   errors: [],
   unclaimed: [],
 };
@@ -201,7 +202,8 @@ async function waitForRows(
         const problems = [...causes, ...pending];
         if (isFinal && manualSteps.length > 0) return finish("incomplete", [...manualSteps, ...problems]);
         // A drain has a reason, and must not succeed before the traffic has moved.
-        if (isFinal && reason === null && isScheduled) return finish("scheduled", problems);
+        if (isFinal && reason === null && isScheduled && !observed.isPortOutdated)
+          return finish("scheduled", problems);
         if (isFinal && reason === null && !observed.isTrafficPending) return finish("unverified", problems);
         if (isFinal || isOver) return finish("pending", problems);
       }
