@@ -39,6 +39,12 @@ export function describeUntested(zones: readonly Pick<ZoneStatus, "liveness">[])
   ];
   const canProbe = names.length > 0 || gateways.some(isPassive);
   if (gateways.some((gateway) => isPassive(gateway) || gateway.state === "unknown")) names.push("gateways");
+  const isSilentPeer = ({ activeController, controller, northd }: ZoneStatus["liveness"]) =>
+    activeController !== "cron" &&
+    northd.state === "unknown" &&
+    controller.state === "unknown" &&
+    controller.isUntestable;
+  if (all.some(isSilentPeer)) names.push("the controllers of peers that did not respond");
   if (names.length === 0) return null;
   return `Not tested: ${names.join(", ")}; ${canProbe ? "run ovn-icctl status --probe" : "see ovn-icctl status -v"}.`;
 }

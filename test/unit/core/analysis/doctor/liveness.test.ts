@@ -109,3 +109,14 @@ test("the component table does not show a component as working if it did not hav
   const table = formatComponentTable(zones, PLAIN_PALETTE);
   expect(table.match(/(?<=ovn-northd +)(working|not tested)/g)).toEqual(["not tested", "working"]);
 });
+
+test("the controller of a silent peer is listed as not tested", () => {
+  const northd = { state: "unknown", text: "was not checked", hint: "" } as const;
+  const liveness = {
+    activeController: null,
+    controller: { ...northd, isUntestable: true },
+    northd,
+    gateways: [],
+  } as const;
+  expect(describeUntested([{ liveness }])).toContain("the controllers of peers that did not respond");
+});
