@@ -1,5 +1,7 @@
 import { Command } from "commander";
 import { analyzeReachability, summarizeReachability } from "#core/analysis/reachability/index";
+import type { PathGroup } from "#core/analysis/reachability/paths";
+import { sortPathSets } from "#core/analysis/reachability/summary";
 import { listPeerZones, listUnavailableDatabases } from "#core/deployment/state/deployment-state";
 import { selectPalette } from "../shared/colours.ts";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
@@ -17,7 +19,7 @@ interface ReachabilityOptions extends DeploymentOptions {
 
 export function reachabilityCommand(): Command {
   const command = new Command("reachability")
-    .option("-v, --verbose", "Show all causes, also of paths that are blocked or not connected")
+    .option("-v, --verbose", "List the reachable paths, and the causes of all others")
     .option("--json", "Print JSON");
   return addDeploymentOptions(addScopeOptions(command)).action((options: ReachabilityOptions) =>
     runSubcommand("reachability", () => runReachability(options)),
@@ -36,9 +38,24 @@ async function runReachability(options: ReachabilityOptions): Promise<number> {
   const { broken, "partly-broken": partlyBroken, unknown } = summary.counts;
   const isIncomplete = unknown > 0 || unreadZones.length + unavailable.length > 0;
   const verdict = broken + partlyBroken > 0 ? "broken" : isIncomplete ? "unknown" : "healthy";
-  const report: ReachabilityReport = { verdict, ...summary, unavailable, peers: listPeerZones(deployment) };
+  const report: ReachabilityReport = {
+    verdict,
+    ...summary,
+    unavailable,
+    peers: listPeerZones(deployment),
+    ...(options.verbose === true && { working: listWorkingPaths(groups) }),
+  };
   if (options.json === true) printJson("reachability", report);
   else print(formatReachability(report, options, await selectPalette(process.stdout, process.env)));
   const status = { broken: EXIT_STATUS.findings, unknown: EXIT_STATUS.unknown, healthy: EXIT_STATUS.ok };
   return reportUnreadableZones("reachability", deployment.dumps, status[verdict]);
+}
+
+function listWorkingPaths(groups: readonly PathGroup[]): ReachabilityReport["working"] {
+  const working = groups.filter(({ causes, crossings }) => causes.length === 0 || crossings.length > 0);
+  return sortPathSets(working).map(({ verdict, sources, destinations }) => ({
+    verdict,
+    sources,
+    destinations,
+  }));
 }

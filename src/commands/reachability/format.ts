@@ -1,3 +1,4 @@
+import { describeAllPaths } from "#core/analysis/reachability/descriptions";
 import type {
   CausePaths,
   PathCounts,
@@ -6,6 +7,8 @@ import type {
   ZonePairPaths,
 } from "#core/analysis/reachability/index";
 import { describeCause, PATH_VERDICTS } from "#core/analysis/reachability/index";
+import type { PathGroup } from "#core/analysis/reachability/paths";
+import { countAllPaths } from "#core/analysis/reachability/summary";
 import type { UnavailableDatabase } from "#core/deployment/state/deployment-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
@@ -26,6 +29,8 @@ export interface ReachabilityReport extends ReachabilitySummary {
   readonly verdict: "healthy" | "broken" | "unknown";
   readonly unavailable: readonly UnavailableDatabase[];
   readonly peers: readonly string[];
+  /** With `--verbose`, the paths on which any traffic works. */
+  readonly working?: readonly Pick<PathGroup, "verdict" | "sources" | "destinations">[];
 }
 
 /** The verdicts in the order of the columns. */
@@ -55,6 +60,7 @@ export function formatReachability(
     ],
     zonePairs.length === 0 ? [] : [formatZoneTable(report, palette).trimEnd()],
     ...truncateCauses(relevant, options, (cause) => formatCauseLines(cause, options, palette)),
+    ...formatWorkingPaths(report, palette),
     notes.map((note) => palette.wrap(note)),
   ]
     .flatMap((lines) => (lines.length === 0 ? [] : `${lines.join("\n")}\n`))
@@ -128,6 +134,17 @@ function formatCauseLines(cause: CausePaths, options: PathListOptions, palette: 
     palette.wrap(`${style(title)}: ${toPrintable(describeCause(cause))}`),
     ...formatPathLines(cause.paths, cause.trace, options),
   ];
+}
+
+/** An audit needs every network, and also the paths on which only some traffic works. */
+function formatWorkingPaths({ working = [] }: ReachabilityReport, palette: TerminalPalette): string[][] {
+  const byTitle = groupByKeys(working, ({ verdict }) => [
+    verdict === "reachable" || verdict === "peer" ? nameVerdict(verdict) : "reachable for some traffic",
+  ]);
+  return [...byTitle].map(([title, sets]) => [
+    `${palette.heading(`${formatCountedNoun(countAllPaths(sets), "path")} ${title}`)}:`,
+    ...sets.map((set) => `  ${toPrintable(describeAllPaths(set))}`),
+  ]);
 }
 
 function formatVerdict(verdict: PathVerdict): string {

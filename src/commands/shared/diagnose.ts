@@ -2,6 +2,7 @@
 
 import type { DoctorCheck, DoctorReport, Mute, MuteState } from "#core/analysis/doctor/index";
 import { applyMutes, confirmProblems, runChecks } from "#core/analysis/doctor/index";
+import { omitOtherTenants } from "#core/analysis/status/attribution";
 import { getResponseTimeout } from "#core/connection/pool/timeouts";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import type { DeploymentOptions } from "./databases/read-deployment.ts";
@@ -35,7 +36,10 @@ export async function readAndDiagnose(
   const hideMuted = (report: DoctorReport) => applyMutes(report, mutes, new Date());
   const first = await readDeployment(options, process.env);
   if (options.from !== undefined)
-    return { deployment: first, ...hideMuted(runChecks(first, checks, { verbose })) };
+    return {
+      deployment: first,
+      ...hideMuted(omitOtherTenants(first, runChecks(first, checks, { verbose }))),
+    };
   const { deployment, report } = await confirmProblems(first, {
     checks,
     verbose,
@@ -43,5 +47,5 @@ export async function readAndDiagnose(
     readAgain: (before) => readDeployment(options, process.env, undefined, before),
     selectShown: (one) => hideMuted(one).diagnosis.problems,
   });
-  return { deployment, ...hideMuted(report) };
+  return { deployment, ...hideMuted(omitOtherTenants(deployment, report)) };
 }

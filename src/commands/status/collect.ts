@@ -2,6 +2,7 @@
 
 import type { DoctorReport } from "#core/analysis/doctor/index";
 import { DOCTOR_CHECKS, getProblemState } from "#core/analysis/doctor/index";
+import { createSelectionTest } from "#core/analysis/status/attribution";
 import type { DeploymentStatus } from "#core/analysis/status/status";
 import { deriveStatus } from "#core/analysis/status/status";
 import { summarizeStatus } from "#core/analysis/status/verdict";
@@ -53,7 +54,13 @@ export async function collectStatus(
     names.length === 0 ? all : deriveStatus(deployment, { ...report, problems });
   const isIgnored = (zone: string) => deployment.zones.get(zone)?.dumps?.ignored !== undefined;
   const zones = all.zones.filter(({ zone }) => (names.length === 0 ? !isIgnored(zone) : isShown(zone)));
-  const shown: DeploymentStatus = { ...all, zones, transits, detachedRouters };
+  const isSelected = createSelectionTest(deployment);
+  const shown: DeploymentStatus = {
+    ...all,
+    zones,
+    transits: transits.filter(({ name }) => isSelected(name)),
+    detachedRouters,
+  };
   const severities = problems.map(({ severity }) => severity);
   const isIncomplete =
     names.some(isIgnored) || report.skipped.some(({ zone, failed }) => failed && isShown(zone));

@@ -19,13 +19,19 @@ const getIndexes = defineIndexes(({ nb }) => ({
  * @example const domains = problem.rows.flatMap((row) => listRowDomains(deployment, row));
  */
 export function listRowDomains(deployment: DeploymentState, row: RowRef): RoutingDomain[] {
-  const members =
-    row.database === "icNb" || row.database === "icSb"
-      ? listIcMembers(deployment, row)
-      : [...deployment.zones.values()].flatMap(({ name, view }) =>
-          view === null ? [] : listZoneMembers(name, view, row),
-        );
-  return [...new Set(members.flatMap((member) => findRoutingDomain(deployment, member) ?? []))];
+  return [
+    ...new Set(
+      listRowMembers(deployment, row).flatMap((member) => findRoutingDomain(deployment, member) ?? []),
+    ),
+  ];
+}
+
+/** Lists the routers and transit datapaths that contain a row. A transit port belongs to its switch and its router. */
+export function listRowMembers(deployment: DeploymentState, row: RowRef): RoutingDomainMember[] {
+  if (row.database === "icNb" || row.database === "icSb") return listIcMembers(deployment, row);
+  return [...deployment.zones.values()].flatMap(({ name, view }) =>
+    view === null ? [] : listZoneMembers(name, view, row),
+  );
 }
 
 function listIcMembers({ ic }: DeploymentState, { table, uuid }: RowRef): RoutingDomainMember[] {
@@ -71,7 +77,15 @@ function listZoneMembers(zone: string, view: ZoneView, { table, uuid }: RowRef):
     case "Logical_Router":
       return toRouters([{ _uuid: uuid }]);
     case "Logical_Router_Port":
-      return toRouters(nbIndexes.routerByPort.find(uuid));
+      return [
+        ...toRouters(nbIndexes.routerByPort.find(uuid)),
+        ...nbIndexes.switchPortByRouterPort
+          .find(nb.Logical_Router_Port.get(uuid)?.name ?? "")
+          .flatMap(({ _uuid, type }) =>
+            type === "router" ? getIndexes(view).anySwitchByPort.find(_uuid) : [],
+          )
+          .flatMap((ls) => (ls.other_config.has("interconn-ts") ? listSwitchMembers(ls._uuid) : [])),
+      ];
     case "Logical_Router_Static_Route":
       return toRouters(nbIndexes.routersByRoute.find(uuid));
     case "Logical_Router_Policy":

@@ -26,3 +26,9 @@ const getLocalParts = memoizeByRow((deployment: DeploymentState) =>
 export function listNearestTransits(deployment: DeploymentState, router: RoutingDomainMember): string[] {
   return listTransits(getLocalParts(deployment)(router) ?? findRoutingDomain(deployment, router));
 }
+
+/** Omits the hubs, unless the list has nothing else. */
+export function preferPrivate(deployment: DeploymentState, transits: readonly string[]): readonly string[] {
+  const own = transits.filter((name) => !isHub(deployment, name));
+  return own.length > 0 ? own : transits;
+}

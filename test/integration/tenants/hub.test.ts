@@ -1,6 +1,7 @@
 // Tests two tenants behind a shared hub. Each test continues from the state of the previous one.
 import { describe, expect, test } from "vitest";
 import { runOvnIc } from "#test/harness/programs/ic-daemon";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { shareTenants } from "#test/harness/zones/tenants";
 
 const getSandbox = shareTenants({ tenants: 1 });
@@ -8,6 +9,8 @@ const run = async (command: string) => runOvnIc(await getSandbox(), ...command.s
 const nbctl = async (zone: number, ...commands: string[]) =>
   (await getSandbox()).run("ovn-nbctl", ["--wait=sb", ...commands.join(" -- ").split(" ")], `az${zone}`);
 const icNbctl = async (command: string) => (await getSandbox()).run("ovn-ic-nbctl", command.split(" "));
+const pollOutput = (command: string) =>
+  expect.poll(async () => (await run(command)).stdout, { timeout: WAIT_TIMEOUT_MS });
 const NUMBERS = { red: 1, blue: 2, hub: 3 };
 type Name = keyof typeof NUMBERS;
 const JOIN =
@@ -67,6 +70,28 @@ describe("tenants behind a hub", { timeout: 120_000 }, () => {
     for (const name of ["red", "blue"])
       await nbctl(2, `set Logical_Router_Port ${name}-ts-hub options:ic-route-filter-learn=10.1.3.0/24`);
     expect(await run("attach az1/red ts-hub --dry-run")).toMatchObject({ status: 2 });
+  });
+
+  test("reachability -v lists the paths to the service, and none between tenants", async () => {
+    await pollOutput("reachability --switch ts-hub").toContain("No broken paths: 8 reachable");
+    const [, listed] = (await run("reachability -v --switch ts-hub")).stdout.split("8 paths reachable:\n");
+    expect(listed).toContain("  az2/red 10.2.1.0/24 to az1/hub 10.1.3.0/24\n");
+    expect(listed).not.toMatch(/red.*blue/);
+  });
+
+  test.each(["ts-blue", "ts-hub"])("a disabled port on %s counts only against that switch", async (name) => {
+    await nbctl(2, `lrp-set-enabled blue-${name} disabled`);
+    expect((await run("status")).stdout).toContain(`1 of 4 transit switches has failed: ${name}.`);
+    expect(await run("status --switch ts-red")).toMatchObject({ status: 0 });
+    expect(await run(`doctor --switch ${name}`)).toMatchObject({ status: 2 });
+    await nbctl(2, `lrp-set-enabled blue-${name} enabled`);
+  });
+
+  test("a zone's filter is reported for the router that it leaves without routes", async () => {
+    await nbctl(2, "set NB_Global . options:ic-route-denylist=10.1.2.0/23");
+    await pollOutput("doctor --switch ts-blue").toContain("warning IC0508");
+    expect((await run("doctor --switch ts-red")).stdout).not.toContain("warning IC0508");
+    await nbctl(2, "remove NB_Global . options ic-route-denylist");
   });
 
   test("a hub that is not marked as shared does not hide a join", async () => {

@@ -17,7 +17,7 @@ function createGroups(verdict: "broken" | "blocked"): PathGroup[] {
       causes:
         to === "az7" ? [{ verdict, cause: "no-route", zone: from, text: "no route", trace: ["a", "b"] }] : [],
       crossings: [],
-      transit: "ts1",
+      transits: ["ts1"],
     })),
   );
 }

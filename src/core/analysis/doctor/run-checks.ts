@@ -44,7 +44,7 @@ export const DOCTOR_CHECKS: readonly DoctorCheck[] = Object.values(registry).sor
 export interface SkippedChecks {
   /** Affected zone; null for all zones. */
   readonly zone: string | null;
-  /** The transit switch of an unknown assertion, or the `PathGroup.transit` of a domain whose paths are all unknown. */
+  /** The transit switch of an unknown assertion, or a transit switch or router whose paths are all unknown. */
   readonly transit?: string;
   readonly reason: string;
   /**
@@ -254,13 +254,13 @@ export function getCheck(code: string | null): DoctorCheck {
   return CHECK_BY_CODE.get(code) ?? registry.brokenPath;
 }
 
-/** Returns an entry for each zone of each routing domain whose paths between readable zones are all unknown. */
+/** Returns an entry for each zone of each transit datapath whose paths between readable zones are all unknown. */
 function listUnknownDomains({ zones }: DeploymentState, groups: readonly PathGroup[]): SkippedChecks[] {
   const checks = [registry.brokenPath.code];
   const listZones = ({ sources, destinations }: PathGroup) =>
     [sources[0]?.zone ?? "", destinations[0]?.zone ?? ""].filter((zone) => !isPeer(zones.get(zone)));
   const readable = groups.filter((group) => listZones(group).every((zone) => zones.get(zone)?.view != null));
-  return [...groupByKeys(readable, ({ transit }) => [transit])].flatMap(([transit, own]) => {
+  return [...groupByKeys(readable, ({ transits }) => transits)].flatMap(([transit, own]) => {
     if (own.some(({ verdict }) => verdict !== "unknown")) return [];
     const reason = `no path over ${transit} can be evaluated: ${own[0]?.causes[0]?.text}`;
     return [...new Set(own.flatMap(listZones))].map((zone) => ({

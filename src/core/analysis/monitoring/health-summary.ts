@@ -28,7 +28,7 @@ export interface HealthSummary {
   readonly isIcDoubtful: boolean;
   /** All transit switches and transit routers, and the detached routers that have a fault. */
   readonly tenants: readonly TenantSummary[];
-  /** The paths of each routing domain. `transit` is that of `PathGroup`. */
+  /** The paths by the first of their `transits`, so that each path counts once. */
   readonly paths: readonly {
     readonly transit: string;
     readonly counts: PathCounts;
@@ -71,7 +71,7 @@ export function summarizeHealth(
     tenants: [...transits, ...detachedRouters]
       .filter(isKnown)
       .map((one) => ({ ...one, zones: listZones(one) })),
-    paths: [...groupByKeys(groups, ({ transit }) => [transit])].map(([transit, own]) => ({
+    paths: [...groupByKeys(groups, ({ transits }) => transits.slice(0, 1))].map(([transit, own]) => ({
       transit,
       counts: countByVerdict(own.filter((group) => !isBroken(group.verdict) || hasFailed(group))),
       groups: own,

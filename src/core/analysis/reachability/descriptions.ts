@@ -69,10 +69,15 @@ export function describePathSet({ sources, destinations }: PathSet): string {
   return `${describeNetworks(sources)} to ${describeNetworks(destinations)}`;
 }
 
-function describeNetworks(networks: readonly PathNetwork[]): string {
+/** Like `describePathSet`, with all networks. */
+export function describeAllPaths({ sources, destinations }: PathSet): string {
+  return [sources, destinations].map((end) => describeNetworks(end, (all) => all.join(", "))).join(" to ");
+}
+
+function describeNetworks(networks: readonly PathNetwork[], format = formatList): string {
   const { zone = "", router = null, switch: datapath = router } = networks[0] ?? {};
   const owner = datapath === null ? zone : `${zone}/${datapath}`;
-  return `${owner} ${formatList(networks.map(({ prefix }) => prefix))}`;
+  return `${owner} ${format(networks.map(({ prefix }) => prefix))}`;
 }
 
 function getReasonKey(change: ReachabilityChange): string {

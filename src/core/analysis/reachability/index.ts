@@ -1,6 +1,11 @@
 /** Computes which networks can reach each other across zones. */
 
-export { describeCause, describePathSet, summarizeReachabilityChanges } from "./descriptions.ts";
+export {
+  describeAllPaths,
+  describeCause,
+  describePathSet,
+  summarizeReachabilityChanges,
+} from "./descriptions.ts";
 export type { FailoverLoss, PortFailover } from "./failover.ts";
 export { findFailoverLosses } from "./failover.ts";
 export type {

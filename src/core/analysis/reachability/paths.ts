@@ -58,8 +58,11 @@ export interface PathSet {
 
 /** The verdict of a set of paths. */
 export interface PathGroup extends PathSet {
-  /** Names the routing domain of the paths: its first transit switch, or else its first transit router. */
-  readonly transit: string;
+  /**
+   * The transit switches and routers that the paths count against: those that both ends are attached to, or else
+   * those of either end. A shared one is omitted if the ends have a private one in common.
+   */
+  readonly transits: readonly string[];
   readonly verdict: PathVerdict;
   /** The causes of the verdict, followed by the less severe causes. Empty if the paths are reachable. */
   readonly causes: readonly PathCause[];

@@ -1,6 +1,7 @@
 /** Evaluates the traffic between all groups of ends, and merges the paths that have the same results. */
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import { isPeer, listUnavailableDatabases, withMemoization } from "#core/deployment/state/deployment-state";
+import { listNearestTransits, listTransits, preferPrivate } from "#core/deployment/tenant-transits";
 import { memoizeByRow } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
@@ -22,13 +23,13 @@ import type { Probe, TracedRequest, TrafficClass } from "./traffic-classes.ts";
 import { TrafficClassifier } from "./traffic-classes.ts";
 
 /** A set of paths. Each state has a result for each class of their traffic, or null if it lacks the paths. */
-export interface ProbedPaths extends Pick<PathGroup, "sources" | "destinations" | "transit"> {
+export interface ProbedPaths extends Pick<PathGroup, "sources" | "destinations" | "transits"> {
   readonly results: readonly (readonly ProbeResult[] | null)[];
 }
 
 /** The paths between two groups of ends. */
 export interface ProbedPair {
-  readonly transit: string;
+  readonly transits: readonly string[];
   readonly from: EndGroup;
   readonly to: EndGroup;
   readonly paths: readonly ProbedPaths[];
@@ -80,10 +81,6 @@ export function probePairs(
 }
 
 function probeDomains(domains: readonly DomainState[], states: readonly IndexedState[]): ProbedPair[] {
-  const [transit = ""] = domains.flatMap(({ domain }) => [
-    ...domain.transitSwitches,
-    ...domain.transitRouters,
-  ]);
   return [...groupByKeys(listEndGroups(domains), ({ family }) => [family])].flatMap(([family, groups]) => {
     let classifier = new TrafficClassifier(family);
     const sources = groups.filter((from) => from.states.some((state) => state && isSource(state)));
@@ -94,25 +91,38 @@ function probeDomains(domains: readonly DomainState[], states: readonly IndexedS
         )
         .map((to) => {
           if (classifier.space.size > MAX_RETAINED_SETS) classifier = new TrafficClassifier(family);
-          return probePair(classifier, { transit, from, to }, states);
+          return probePair(classifier, { transits: listPathTransits(from, to), from, to }, states);
         }),
     );
   });
 }
 
+function listPathTransits(from: EndGroup, to: EndGroup): readonly string[] {
+  const state = from.states.findLast((one) => one !== undefined)?.domain;
+  if (state === undefined) return [];
+  const listOwn = ({ router, states }: EndGroup) => {
+    const ofHost = states[state.index]?.host?.ls.other_config.get("interconn-ts");
+    if (ofHost !== undefined) return [ofHost];
+    return router === null ? listTransits(state.domain) : listNearestTransits(state.deployment, router);
+  };
+  const [near, far] = [listOwn(from), listOwn(to)];
+  const common = near.filter((name) => far.includes(name));
+  return common.length > 0 ? preferPrivate(state.deployment, common) : [...near, ...far];
+}
+
 function probePair(
   classifier: TrafficClassifier,
-  { transit, from, to }: Pick<ProbedPair, "transit" | "from" | "to">,
+  { transits, from, to }: Pick<ProbedPair, "transits" | "from" | "to">,
   states: readonly IndexedState[],
 ): ProbedPair {
   const classes = classifier.classify(from, to, (probe) => traceInStates(probe, states));
   const paths = groupPaths(classifier.space, from, to, classes).map(({ sources, destinations, own }) => ({
-    transit,
+    transits,
     sources,
     destinations,
     results: states.map((_, i) => (own[0]?.result[i] ? own.flatMap(({ result }) => result[i] ?? []) : null)),
   }));
-  return { transit, from, to, paths, classes: classes.map(({ result, probes }) => ({ result, probes })) };
+  return { transits, from, to, paths, classes: classes.map(({ result, probes }) => ({ result, probes })) };
 }
 
 /** Traces a request in each state. The result is null in a state that lacks its path. */

@@ -37,8 +37,8 @@ const getReachability = memoizeByRow((state: DeploymentState): Reachability => {
   const deployment = state.withOptionalIc();
   const groups = getProbedPairs(deployment)
     .flatMap(({ paths }) => paths)
-    .map(({ transit, sources, destinations, results: [results] }) => ({
-      transit,
+    .map(({ transits, sources, destinations, results: [results] }) => ({
+      transits,
       sources,
       destinations,
       verdict: getVerdict(results ?? []),
@@ -99,7 +99,7 @@ function mayDiffer({ results: [before, after] }: ProbedPaths): boolean {
 }
 
 function findNewlyBrokenPaths({
-  transit,
+  transits,
   sources,
   destinations,
   results: [before, after],
@@ -112,7 +112,7 @@ function findNewlyBrokenPaths({
   if (affected.length === 0) return [];
   return [
     {
-      transit,
+      transits,
       sources,
       destinations,
       verdict: getVerdict(after ?? []),

@@ -1,23 +1,28 @@
-/** Decides whether a finding is the fault of a zone or of a tenant, which is one of several routing domains. */
+/** Decides whether a finding is the fault of a zone or of a tenant, which has its own transit switches or routers. */
 
 import { describeUnusableGateway } from "#core/deployment/chassis";
 import { hasTransit } from "#core/deployment/domain-rows";
 import { listAssignedGateways } from "#core/deployment/gateways";
 import type { RoutingDomain } from "#core/deployment/routing-domains";
 import { findRoutingDomain, listRoutingDomains } from "#core/deployment/routing-domains";
-import { listRowDomains } from "#core/deployment/row-domains";
+import { listRowDomains, listRowMembers } from "#core/deployment/row-domains";
+import { listSelectedMembers } from "#core/deployment/scope/select-domains";
 import type { DeploymentState, ZoneState } from "#core/deployment/state/deployment-state";
+import { listNearestTransits, listTransits, preferPrivate } from "#core/deployment/tenant-transits";
 import { listInterconnectionPorts } from "#core/deployment/transit-ports";
 import { memoizeByRow, routerPortRef } from "#core/model/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import type { DoctorProblem } from "../doctor/index.ts";
+import type { DoctorReport } from "../doctor/run-checks.ts";
 import { getCheck } from "../doctor/run-checks.ts";
 
 /** A finding, with the routing domains that its rows belong to. */
 export interface AttributedProblem {
   readonly problem: DoctorProblem;
   readonly domains: readonly RoutingDomain[];
+  /** The transit switches and routers that the finding counts against. */
+  readonly transits: readonly string[];
   /** False if the finding counts against its zone, or against the IC databases. */
   readonly isTenantFault: boolean;
 }
@@ -31,7 +36,7 @@ const MAX_DOMAINS_PER_FAULT = 2;
 
 /**
  * Attributes each finding. A finding is a tenant's fault if its rows belong to that tenant, unless it is the
- * symptom of a shared component that has failed. A deployment with one routing domain has no tenants.
+ * symptom of a shared component that has failed.
  *
  * @param unscoped the state from which `deployment` was selected, which shows whether other tenants use a gateway
  */
@@ -41,7 +46,7 @@ export function attributeProblems(
   unscoped = deployment,
 ): AttributedProblem[] {
   if (problems.length === 0) return [];
-  const hasSeveralDomains = hasTenants(deployment);
+  const hasSeveralTenants = hasTenants(deployment);
   const located = problems.map((problem) => {
     const domains = listProblemDomains(deployment, problem);
     const isShared =
@@ -49,13 +54,7 @@ export function attributeProblems(
       problem.rows.some(({ table }) => SHARED_TABLES.has(table)) ||
       domains.length === 0 ||
       domains.length > MAX_DOMAINS_PER_FAULT;
-    const broken = (problem.paths?.transits ?? []).flatMap(
-      (name) =>
-        findRoutingDomain(deployment, { kind: "transit-switch", name }) ??
-        findRoutingDomain(deployment, { kind: "transit-router", name }) ??
-        [],
-    );
-    return { problem, isShared, domains: [...new Set([...domains, ...broken])] };
+    return { problem, isShared, domains };
   });
   const failedZones = new Set(
     located.flatMap(({ problem, isShared }) =>
@@ -72,14 +71,69 @@ export function attributeProblems(
   return located.map(({ problem, domains, isShared }) => ({
     problem,
     domains,
-    isTenantFault: hasSeveralDomains && !isShared && !isSymptom(problem),
+    transits: listProblemTransits(deployment, problem),
+    isTenantFault: hasSeveralTenants && !isShared && !isSymptom(problem),
   }));
 }
 
 export function hasTenants(deployment: DeploymentState): boolean {
   const { Transit_Switch: switches, Transit_Router: routers } = deployment.ic.icNb;
   const hasUnreadDomains = (deployment.scope?.transitCount ?? 0) > switches.size + routers.size;
-  return hasUnreadDomains || listRoutingDomains(deployment).filter(isInUse).length > 1;
+  const domains = listRoutingDomains(deployment).filter(isInUse);
+  return hasUnreadDomains || domains.length > 1 || domains.some((one) => hasSeparateRouters(deployment, one));
+}
+
+/** Checks whether a zone has routers that are attached to different transit datapaths, and not linked in the zone. */
+function hasSeparateRouters(deployment: DeploymentState, { routers }: RoutingDomain): boolean {
+  const byZone = groupByKeys(routers, ({ zone, name }) => (name === null ? [] : [zone]));
+  return [...byZone.values()].some(
+    (own) =>
+      new Set(
+        own.map(({ zone, uuid }) => listNearestTransits(deployment, { kind: "router", zone, uuid }).join()),
+      ).size > 1,
+  );
+}
+
+/** A row of a router counts against the router's own switches, unless a path or another row identifies one of them. */
+function listProblemTransits(deployment: DeploymentState, { rows, paths }: DoctorProblem): string[] {
+  const members = rows.flatMap((row) => listRowMembers(deployment, row));
+  const named = new Set([
+    ...(paths?.transits ?? []),
+    ...members.flatMap((one) => (one.kind === "router" ? [] : one.name)),
+  ]);
+  const implied = members.flatMap((member) => {
+    const near = member.kind === "router" ? listNearestTransits(deployment, member) : [];
+    return near.some((name) => named.has(name)) ? [] : preferPrivate(deployment, near);
+  });
+  return [...new Set([...named, ...implied])];
+}
+
+/** Returns a test for the transit datapaths that `--switch` and `--router` select among the tenants of a domain. */
+export function createSelectionTest(deployment: DeploymentState): (transit: string) => boolean {
+  const selector = deployment.scope?.selector;
+  if (selector === undefined) return () => true;
+  const selected = listSelectedMembers(deployment, selector).flatMap((member) => {
+    const domain = findRoutingDomain(deployment, member);
+    if (domain !== null && !hasSeparateRouters(deployment, domain)) return listTransits(domain);
+    return member.kind === "router" ? listNearestTransits(deployment, member) : member.name;
+  });
+  return (transit) => selected.includes(transit);
+}
+
+/** Omits the findings of the tenants that were read only because they share a hub with the selected ones. */
+export function omitOtherTenants(deployment: DeploymentState, report: DoctorReport): DoctorReport {
+  if (deployment.scope === null) return report;
+  const isSelected = createSelectionTest(deployment);
+  const problems = attributeProblems(deployment, report.problems)
+    .filter(
+      ({ isTenantFault, transits }) => !isTenantFault || transits.length === 0 || transits.some(isSelected),
+    )
+    .map(({ problem }) => problem);
+  return {
+    ...report,
+    problems,
+    skipped: report.skipped.filter(({ transit }) => transit === undefined || isSelected(transit)),
+  };
 }
 
 function isInUse(domain: RoutingDomain): boolean {

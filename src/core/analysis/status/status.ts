@@ -70,15 +70,15 @@ export interface ZoneStatus extends Health {
   readonly liveness: Omit<ZoneLiveness, "zone" | "configIndex">;
 }
 
-/** The health of a transit switch, a transit router or a detached router. It is that of the whole routing domain. */
+/** The health of a transit switch, a transit router or a detached router. */
 export interface TenantStatus extends Health {
   readonly kind: "transit-switch" | "transit-router" | "router";
   /** The name of a detached router has the form ZONE/ROUTER. */
   readonly name: string;
   /**
-   * `tenant` means that the fault is in the domain's own rows, and does not count against a zone. `zone` means that
-   * the state follows from that of a zone or of the IC databases, as it always does in a deployment with one routing
-   * domain. The value is null if the state is `healthy`.
+   * `tenant` means that the fault is in a tenant's own rows, and does not count against a zone. `zone` means that
+   * the state follows from that of a zone or of the IC databases, as it always does in a deployment with one
+   * tenant. The value is null if the state is `healthy`.
    */
   readonly cause: "tenant" | "zone" | null;
 }
@@ -163,9 +163,14 @@ export function deriveStatus(
     ),
   );
   const byDomain = groupByKeys(attributed, ({ domains }) => domains);
-  const tenants = listRoutingDomains(deployment).flatMap((domain) =>
-    deriveTenantStatus(domain, byDomain.get(domain) ?? [], { zones, ic: icHealth, gaps }),
-  );
+  const byTransit = groupByKeys(attributed, (one) => one.transits);
+  const tenants = listRoutingDomains(deployment).flatMap((domain) => {
+    const shared = { zones, ic: icHealth, used: listUsedZones(domain) };
+    return listTenants(domain).map(({ kind, name }) => {
+      const findings = kind === "router" ? byDomain.get(domain) : byTransit.get(name);
+      return { kind, name, ...deriveTenantHealth(findings ?? [], gaps.get(name) ?? [], shared) };
+    });
+  });
   return {
     zones,
     ic: {
@@ -266,18 +271,28 @@ export function listUsedZones({ routers, switches, unreadZones }: RoutingDomain)
 interface SharedStatus {
   readonly zones: readonly ZoneStatus[];
   readonly ic: Health;
-  /** The skipped checks, by `transit`. */
-  readonly gaps: ReadonlyMap<string | undefined, DoctorReport["skipped"]>;
+  /** The zones of the tenant's routing domain. */
+  readonly used: readonly string[];
 }
 
-/** Returns the status of each transit datapath of a domain, or of its first router if it has none. */
-function deriveTenantStatus(
-  domain: RoutingDomain,
-  findings: readonly AttributedProblem[],
-  { zones, ic, gaps }: SharedStatus,
-): TenantStatus[] {
+/** Lists the transit datapaths of a domain, or its first router if it has none. */
+function listTenants(domain: RoutingDomain): Pick<TenantStatus, "kind" | "name">[] {
   const { transitSwitches, transitRouters, routers } = domain;
-  const used = listUsedZones(domain);
+  if (!hasTransit(domain))
+    return routers
+      .slice(0, 1)
+      .map(({ zone, name, uuid }) => ({ kind: "router", name: `${zone}/${name || uuid}` }));
+  return [
+    ...transitSwitches.map((name) => ({ kind: "transit-switch", name }) as const),
+    ...transitRouters.map((name) => ({ kind: "transit-router", name }) as const),
+  ];
+}
+
+function deriveTenantHealth(
+  findings: readonly AttributedProblem[],
+  gaps: DoctorReport["skipped"],
+  { zones, ic, used }: SharedStatus,
+): Omit<TenantStatus, "kind" | "name"> {
   const doubts = [
     ...zones
       .filter((one) => isDoubtful(one) && used.includes(one.zone))
@@ -287,8 +302,7 @@ function deriveTenantStatus(
       ),
     ...(isDoubtful(ic) ? ["the IC databases have an error or were not read"] : []),
   ];
-  const ownGaps =
-    doubts.length > 0 ? [] : [...transitSwitches, ...transitRouters].flatMap((name) => gaps.get(name) ?? []);
+  const ownGaps = doubts.length > 0 ? [] : gaps;
   const own = findWorst([
     ...findings.filter(({ isTenantFault }) => isTenantFault).map(toHealth),
     ...ownGaps.map(({ reason }) => unknown(reason)),
@@ -308,14 +322,7 @@ function deriveTenantStatus(
   if (inherited !== undefined) health = { ...inherited, cause: "zone" };
   if (own !== undefined && (own.state === "failed" || inherited?.state !== "failed"))
     health = { ...own, cause: "tenant" };
-  if (!hasTransit(domain))
-    return routers
-      .slice(0, 1)
-      .map(({ zone, name, uuid }) => ({ kind: "router", name: `${zone}/${name || uuid}`, ...health }));
-  return [
-    ...transitSwitches.map((name) => ({ kind: "transit-switch", name, ...health }) as const),
-    ...transitRouters.map((name) => ({ kind: "transit-router", name, ...health }) as const),
-  ];
+  return health;
 }
 
 /**

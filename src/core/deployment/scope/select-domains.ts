@@ -52,8 +52,18 @@ export function listSelectedDomains(deployment: DeploymentState, selector: Domai
   const rows = new RowCollector(deployment, {});
   const error = listUnknownNameErrors(deployment, selector, rows).find((one) => one !== null);
   if (error !== undefined) throw error;
+  const members = listSelectedMembers(deployment, selector);
+  return [...new Set(members.flatMap((member) => findRoutingDomain(deployment, member) ?? []))];
+}
+
+/** Lists the routers that a selector names, and a transit switch and a transit router for each of its other names. */
+export function listSelectedMembers(
+  deployment: DeploymentState,
+  selector: DomainSelector,
+): RoutingDomainMember[] {
+  const rows = new RowCollector(deployment, {});
   const { switches = [], routers = [] } = selector;
-  const members = [
+  return [
     ...switches.flatMap((name): RoutingDomainMember[] => [
       { kind: "transit-switch", name },
       { kind: "transit-router", name },
@@ -62,7 +72,6 @@ export function listSelectedDomains(deployment: DeploymentState, selector: Domai
       .flatMap((text) => rows.findRouters(text))
       .map(([zone, { _uuid }]): RoutingDomainMember => ({ kind: "router", zone: zone.name, uuid: _uuid })),
   ];
-  return [...new Set(members.flatMap((member) => findRoutingDomain(deployment, member) ?? []))];
 }
 
 /** Two states of a deployment. */

@@ -3,6 +3,7 @@
 import type { DoctorCheck, DoctorProblem, Mute } from "#core/analysis/doctor/index";
 import { applyMutes, DOCTOR_CHECKS, getCheckGroup, runChecks } from "#core/analysis/doctor/index";
 import { listFixEdits } from "#core/analysis/fixes/automatic-fixes";
+import { omitOtherTenants } from "#core/analysis/status/attribution";
 import { selectDomains } from "#core/deployment/scope/select-domains";
 import type { DomainSelector } from "#core/deployment/state/deployment-scope";
 import type { DatabaseEdit } from "#core/model/database-edit";
@@ -53,8 +54,9 @@ export async function applyFixes(
   let skipped: readonly DoctorProblem[] = [];
   const buildRequest = async (): Promise<ChangeRequest> => {
     const deployment = domains === null ? session.deployment() : selectDomains(session.deployment(), domains);
+    const report = runChecks(deployment, rowChecks, { verbose, withoutPaths: true });
     const { diagnosis } = applyMutes(
-      runChecks(deployment, rowChecks, { verbose, withoutPaths: true }),
+      domains === null ? report : omitOtherTenants(deployment, report),
       mutes,
       new Date(),
     );

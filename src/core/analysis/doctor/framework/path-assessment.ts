@@ -66,7 +66,7 @@ export function assessPaths(
     const paths = {
       count: countAllPaths(sets),
       zones: [...new Set(sets.flatMap(listEnds).map(({ zone }) => zone))].sort(),
-      transits: [...new Set(sets.map(({ transit }) => transit))].sort(),
+      transits: [...new Set(sets.flatMap(({ transits }) => transits))].sort(),
       example: describePathSet(own[0].group),
       trace: own[0].trace ?? [],
     };

@@ -28,7 +28,7 @@ export interface BrokenPaths {
   readonly count: number;
   /** The zones at the ends of the paths, sorted. */
   readonly zones: readonly string[];
-  /** The routing domains of the paths, sorted. See `PathGroup.transit`. */
+  /** The transit switches and routers of the paths, sorted. See `PathGroup.transits`. */
   readonly transits: readonly string[];
   /** @example "az1/lr1 10.0.1.0/24 to az2/lr2 10.0.2.0/24" */
   readonly example: string;

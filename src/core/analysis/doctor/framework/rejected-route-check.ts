@@ -14,13 +14,8 @@ import type { RejectionGroup } from "./zone-dry-run.ts";
 interface RejectedRouteCheckSpec extends CheckMetadata {
   /** The rejection reasons that are reported by this check. */
   readonly reasons: readonly ReasonCode[];
-  /** Selects the rejections to report. `all` holds all of the zone's rejections. Default: all. */
-  readonly shouldReport?: (
-    dropped: RejectionGroup,
-    zone: LoadedZone,
-    all: readonly RejectionGroup[],
-    deployment: DeploymentState,
-  ) => boolean;
+  /** Selects the rejections to report. Default: all. */
+  readonly shouldReport?: (dropped: RejectionGroup, zone: LoadedZone, deployment: DeploymentState) => boolean;
   /**
    * Returns text that explains why the routes were rejected. The text is appended to the finding's message.
    */
@@ -52,7 +47,7 @@ export function defineRejectedRouteCheck({
         const { reason, decidedBy, example, count: all } = one;
         if (!reasons.includes(reason)) continue;
         const impact = findImpact?.(one, zone, deployment);
-        if (!impact && shouldReport?.(one, zone, dropped, deployment) === false) continue;
+        if (!impact && shouldReport?.(one, zone, deployment) === false) continue;
         const more = all === 1 ? "" : ` (and ${formatCountedNoun(all - 1, "more route", "more routes")})`;
         const row = toRowRef(decidedBy ?? example.subject);
         yield {

@@ -30,6 +30,8 @@ export interface ZoneDryRun {
   /** Warnings and likely misconfigurations. */
   readonly diagnostics: readonly Diagnostic[];
   readonly rejections: readonly RejectionGroup[];
+  /** Each rejection of one of the zone's own routes. */
+  readonly unadvertised: readonly Diagnostic[];
   readonly changes: readonly PlannedRowChange[];
   /** The NB rows that ovn-northd has not yet processed. */
   readonly northdRows: readonly RowRef[];
@@ -44,10 +46,12 @@ export function dryRunZone(view: ZoneView): ZoneDryRun {
   const diagnostics = new Map<string, Diagnostic>();
   const keep = (diagnostic: Diagnostic) => diagnostics.set(diagnostic.text, diagnostic);
   const rejections = new Map<string, RejectionGroup>();
+  const unadvertised: Diagnostic[] = [];
   const explain = (diagnostic: Diagnostic) => {
     const { reason, decidedBy } = diagnostic;
     if (!isRouteReason(reason)) return;
     if (isMisleadingRejection(view, diagnostic)) return;
+    if (diagnostic.subject.database !== "icSb") unadvertised.push(diagnostic);
     const key = joinKey(reason, decidedBy?.uuid ?? "", decidedBy?.option ?? "");
     const known = rejections.get(key);
     if (known === undefined) {
@@ -73,6 +77,7 @@ export function dryRunZone(view: ZoneView): ZoneDryRun {
   return {
     diagnostics: [...diagnostics.values()],
     rejections: [...rejections.values()],
+    unadvertised,
     changes: view.passCache.run(() => omitOvnDifferences(view, changes)),
     northdRows: listPendingNorthdRows(view),
   };

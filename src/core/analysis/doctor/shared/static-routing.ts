@@ -14,7 +14,7 @@ export function hasStaticTransitRoute(view: ZoneView): boolean {
   return [...view.nb.Logical_Router].some((router) => usesStaticRouting(view, router));
 }
 
-function usesStaticRouting(view: ZoneView, router: LogicalRouter): boolean {
+export function usesStaticRouting(view: ZoneView, router: LogicalRouter): boolean {
   return (
     listOwnStaticRoutes(view, router).some((route) =>
       isOnTransitSwitch(view, findOutputPort(view, router, route)),

@@ -3,7 +3,7 @@
  * work key consists of a router and a network address without host bits. All routes to the same network share
  * a work item, because they affect each other.
  */
-import type { RouteReason, TransitPort, ZoneView } from "#core/model/index";
+import type { Diagnostic, RouteReason, TransitPort, ZoneView } from "#core/model/index";
 import {
   findIcRoutesForRouter,
   findRoutersByStaticRoute,
@@ -162,7 +162,7 @@ function selectAcceptedRoutes(
     for (const port of listLearningPorts(view, router, route)) {
       const rejection = findLearnRejection({ view, plan, port, route, own });
       if (rejection !== null) {
-        explainRejection(plan, port, route, rejection);
+        plan.explain?.(describeUnlearnedRoute(port, route, rejection));
         if (MISCONFIGURATION_MESSAGES.has(rejection.reason))
           misconfiguration ??= { port, reason: rejection.reason };
         continue;
@@ -308,12 +308,16 @@ const checkNexthopTextNotOwn = memoizePerPass((view: ZoneView, port: TransitPort
   return nexthop && checkNexthopNotOwn(view, port, unmapIpv4(nexthop));
 });
 
-function explainRejection(plan: Plan, port: TransitPort, route: Route, rejection: RouteRejection): void {
+export function describeUnlearnedRoute(
+  port: TransitPort,
+  route: Route,
+  rejection: RouteRejection,
+): Diagnostic {
   const subject = icRouteRef(route);
-  plan.explain?.({
+  return {
     decidedBy: subject,
     ...rejection,
     text: `${route.ip_prefix} via ${route.nexthop} on ${route.transit_switch} is not learned by router ${port.router.name}`,
     subject,
-  });
+  };
 }

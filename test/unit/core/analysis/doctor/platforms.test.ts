@@ -40,9 +40,9 @@ const NOT_APPLICABLE: readonly SilentCases[] = [
     reason: "northd ignores Gateway_Chassis rows on a port that has an HA chassis group",
   },
   {
-    ids: ["IC0508#2", "IC0508#3"],
+    ids: ["IC0508#1", "IC0508#2", "IC0508#3"],
     platforms: ["incus", "neutron"],
-    reason: "the zone still advertises its uplink network, so the filter does not block every route",
+    reason: "the zones still exchange their uplink networks, so the filter does not block every route",
   },
   {
     ids: ["IC0616#1", "IC0616#2", "IC0616#3", "IC0616#7", "IC0616#8"],

@@ -1,82 +1,126 @@
-import { defineRejectedRouteCheck } from "#core/analysis/doctor/framework/rejected-route-check";
-import type { RejectionGroup } from "#core/analysis/doctor/framework/zone-dry-run";
-import { getFilteredRows } from "#core/analysis/doctor/shared/prefix-filters";
-import { suggestRouteFix } from "#core/analysis/explain/index";
-import { getAllDomainRows } from "#core/deployment/domain-rows";
+import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
+import { usesStaticRouting } from "#core/analysis/doctor/shared/static-routing";
+import { isRejectionEnforced, suggestRouteFix } from "#core/analysis/explain/index";
+import type { Finding } from "#core/analysis/fixes/finding";
+import { getDomainRows } from "#core/deployment/domain-rows";
+import { isExternalPort } from "#core/deployment/next-hops";
+import { listRowDomains } from "#core/deployment/row-domains";
 import type { DeploymentState, LoadedZone } from "#core/deployment/state/deployment-state";
-import type { Diagnostic, ReasonCode } from "#core/model/index";
-import { isLearnedRoute, listStaticRoutes } from "#core/model/index";
+import type { Diagnostic, ReasonCode, RowRef, ZoneView } from "#core/model/index";
+import {
+  isDrained,
+  isLearnedRoute,
+  isRouteReason,
+  listAttachedTransitSwitches,
+  listStaticRoutes,
+  normalizeRouteName,
+  routerRef,
+  toRowRef,
+} from "#core/model/index";
+import type { LogicalRouter } from "#core/schema/nb";
+import {
+  DISCARD_WARNINGS,
+  describeUnlearnedRoute,
+  findLearnRejection,
+  isLearningEnabled,
+  listLearningPorts,
+} from "#core/sync/reconcilers/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { groupByKeys } from "#core/util/group-by";
+import { compareNatural } from "#core/util/natural-order";
 
-export const allRoutesFiltered = defineRejectedRouteCheck({
+export const allRoutesFiltered: ZoneCheck = {
   code: "IC0508",
   name: "all-routes-filtered",
   severity: "warning",
   degrades: "no-routes",
-  title: "a filter blocks all routes to or from a zone",
-  needsAllDomains: true,
-  reasons: ["deny-list", "allow-list", "tag"],
-  shouldReport: blocksAllRoutes,
-  because: ({ decidedBy, example }) =>
-    `blocked by ${decidedBy?.option}=${decidedBy?.value}, so the zone does not ${isRemoteRoute(example) ? "learn" : "advertise"} any routes${decidedBy?.table === "NB_Global" ? "" : " in this routing domain"}`,
-  fix: ({ reason, decidedBy, example }, { name: zone, view }) => {
-    const [prefix = ""] = example.text.split(" ");
-    const tag = view.icSb.Route.get(example.subject.uuid)?.external_ids.get("ic-route-tag");
-    const fix =
-      decidedBy === undefined ? null : suggestRouteFix(view, { reason, decidedBy }, { prefix, tag });
-    return fix === null ? [] : [{ zone, argv: fix.command, condition: "the route is needed" }];
+  title: "a filter blocks all routes to a router or from a zone",
+  *findIn(zone, { unadvertised }, deployment) {
+    if (isDrained(zone.view.options)) return;
+    for (const router of zone.view.nb.Logical_Router) yield* findFilteredOffers(zone, router);
+    yield* findFilteredAdvertisements(zone, unadvertised, deployment);
   },
-});
+};
 
-/** Returns whether the rejected route comes from another zone. */
-function isRemoteRoute({ subject }: Diagnostic): boolean {
-  return subject.database === "icSb";
-}
-
-/** The rejections of `ic-route-usable-only` that apply in both directions, so that one group covers both. */
-const UNUSABLE_PORT_REASONS: ReadonlySet<ReasonCode> = new Set([
+/** The reasons for which `ic-route-usable-only` withdraws a route that the filters may accept. */
+const UNUSABLE_REASONS: ReadonlySet<ReasonCode> = new Set([
   "transit-port-disabled",
   "transit-port-without-gateway",
-]);
-
-/** The other reasons for which `ic-route-usable-only` withdraws one of the zone's own routes. */
-const UNUSABLE_SOURCE_REASONS: ReadonlySet<ReasonCode> = new Set([
   "router-disabled",
   "bfd-down",
   "no-output-port",
   "output-port-disabled",
 ]);
 
-/**
- * Returns whether a route passed the filters and was then withdrawn as unusable. The filters are then not the
- * reason why the zone has no routes.
- */
-function hasUnusableRoutes(all: readonly RejectionGroup[], isLearning: boolean): boolean {
-  return all.some(
-    ({ reason, example }) =>
-      UNUSABLE_PORT_REASONS.has(reason) ||
-      (UNUSABLE_SOURCE_REASONS.has(reason) && !isLearning && !isRemoteRoute(example)),
+function findFilteredOffers(zone: LoadedZone, router: LogicalRouter): Finding[] {
+  const { view } = zone;
+  if (!isLearningEnabled(view) || listStaticRoutes(view, router).some(isLearnedRoute)) return [];
+  const offers = listAttachedTransitSwitches(view, router._uuid)
+    .flatMap((name) => view.icSbIndexes.routeBySwitch.find(name))
+    .filter((route) => !view.isOwnRow(route));
+  if (offers.length === 0 || usesStaticRouting(view, router)) return [];
+  const rejections: Diagnostic[] = [];
+  for (const route of offers)
+    for (const port of listLearningPorts(view, router, route)) {
+      const rejection = findLearnRejection({ view, plan: DISCARD_WARNINGS, port, route, own: [] });
+      if (rejection === null || !isRejectionEnforced(view, rejection.reason)) return [];
+      rejections.push(describeUnlearnedRoute(port, route, rejection));
+    }
+  return reportFilter(zone, rejections, "the router does not learn any routes", routerRef(router));
+}
+
+function findFilteredAdvertisements(
+  zone: LoadedZone,
+  all: readonly Diagnostic[],
+  deployment: DeploymentState,
+): Finding[] {
+  const { view } = zone;
+  if (!all.some((one) => isFiltered(view, one))) return [];
+  // Platforms filter the uplink, which is the only network of a new router.
+  const internal = all.filter(({ subject }) => {
+    const port = view.nb.Logical_Router_Port.get(subject.uuid);
+    return port === undefined || !isExternalPort(view, port);
+  });
+  return [...groupByKeys(internal, ({ subject }) => listRowDomains(deployment, subject))].flatMap(
+    ([domain, own]) =>
+      [...getDomainRows(deployment, [domain]).listRoutes()].some((route) => view.isOwnRow(route))
+        ? []
+        : reportFilter(zone, own, "the zone does not advertise any routes in this routing domain"),
   );
 }
 
-/**
- * Returns whether a prefix filter blocks every route. An allow list that has no valid prefix is not counted,
- * because check IC0501 already reports it.
- */
-function blocksAllRoutes(
-  { reason, decidedBy, example }: RejectionGroup,
-  { name, view }: LoadedZone,
-  all: readonly RejectionGroup[],
-  deployment: DeploymentState,
-): boolean {
-  const domain = getFilteredRows(deployment, decidedBy ?? example.subject);
-  const related = all.filter(
-    (other) =>
-      domain === getAllDomainRows(deployment) ||
-      domain === getFilteredRows(deployment, other.example.subject),
-  );
-  if (hasUnusableRoutes(related, isRemoteRoute(example))) return false;
-  if (reason === "allow-list" && view.getPrefixList(decidedBy?.value).prefixes.length === 0) return false;
-  return isRemoteRoute(example)
-    ? !domain.listRouters(name).some(({ router }) => listStaticRoutes(view, router).some(isLearnedRoute))
-    : ![...domain.listRoutes()].some((route) => view.isOwnRow(route));
+/** Ignores an allow list that has no valid prefix, because IC0501 reports it. */
+function isFiltered(view: ZoneView, { reason, decidedBy }: Diagnostic): boolean {
+  if (reason === "allow-list") return view.getPrefixList(decidedBy?.value).prefixes.length > 0;
+  return reason === "deny-list" || reason === "tag";
+}
+
+function reportFilter(
+  { name: zone, view }: LoadedZone,
+  rejections: readonly Diagnostic[],
+  effect: string,
+  router?: RowRef,
+): Finding[] {
+  const [first, ...others] = rejections
+    .filter((one) => isFiltered(view, one))
+    .sort((a, b) => compareNatural(a.text, b.text));
+  if (first?.decidedBy === undefined || !isRouteReason(first.reason)) return [];
+  if (rejections.some(({ reason }) => UNUSABLE_REASONS.has(reason))) return [];
+  const { reason, decidedBy, subject } = first;
+  const example = normalizeRouteName(first.text);
+  const [prefix = ""] = example.split(" ");
+  const tag = view.icSb.Route.get(subject.uuid)?.external_ids.get("ic-route-tag");
+  const fix = suggestRouteFix(view, { reason, decidedBy }, { prefix, tag });
+  const more = others.length === 0 ? "" : ` (and ${formatCountedNoun(others.length, "more route")})`;
+  // A zone's filter counts against the tenants that it disconnects.
+  const row = router ?? (decidedBy.table === "NB_Global" ? subject : toRowRef(decidedBy));
+  return [
+    {
+      zone,
+      text: `${example}${more}: blocked by ${decidedBy.option}=${decidedBy.value}, so ${effect}`,
+      rows: [row],
+      key: `${zone} ${row.uuid} ${decidedBy.option}`,
+      fix: fix === null ? [] : [{ zone, argv: fix.command, condition: "the route is needed" }],
+    },
+  ];
 }

@@ -16,7 +16,7 @@ export const routeOptionOff = defineRejectedRouteCheck({
   degrades: "no-routes",
   title: "a zone does not advertise or learn routes because an option is disabled",
   reasons: ["advertising-off", "learning-off", "default-route-not-allowed", "load-balancer-not-allowed"],
-  shouldReport: ({ decidedBy }, zone, _all, deployment) => mayBeNeeded(decidedBy?.option, zone, deployment),
+  shouldReport: ({ decidedBy }, zone, deployment) => mayBeNeeded(decidedBy?.option, zone, deployment),
   findImpact: ({ reason }, zone, deployment) => {
     const missing = findMissingRoutes(reason, zone, deployment);
     return missing && `router ${missing.router} in ${missing.from} has no route to ${missing.to}`;

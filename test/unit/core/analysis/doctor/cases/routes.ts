@@ -138,7 +138,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     (makeUnusable): CheckCase => [
       "IC0508",
       denyAdvertising("10.0.1.0/24,10.0.9.0/24"),
-      ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.0.1.0/24 ?"],
+      ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.0.9.0/24 ?"],
       (fixture) => makeUnusable(denyAdvertising("10.0.9.0/24")(fixture)),
     ],
   ),
