@@ -2,6 +2,7 @@
 
 import type { ZoneView } from "../model/index.ts";
 import {
+  isAggregateRoute,
   joinKey,
   listOwnStaticRoutes,
   listRouterPorts,
@@ -10,10 +11,10 @@ import {
   networkKey,
 } from "../model/index.ts";
 import { hostKey, hostKeys } from "../net/port-addresses.ts";
-import type { PortBinding } from "../schema/ic-sb.ts";
+import type { PortBinding, Route } from "../schema/ic-sb.ts";
 import type { LogicalRouter } from "../schema/nb.ts";
 import { getDomainRows } from "./domain-rows.ts";
-import { resolveRouteNextHop, selectOutputPort } from "./next-hops.ts";
+import { listPolicyNexthops, resolveRouteNextHop, selectOutputPort } from "./next-hops.ts";
 import type { RoutingDomain } from "./routing-domains.ts";
 import type { DeploymentState } from "./state/deployment-state.ts";
 import { isPeer } from "./state/deployment-state.ts";
@@ -24,8 +25,8 @@ export interface PeerNetwork {
   readonly zone: string;
   /** The canonical prefix. */
   readonly key: string;
-  /** Whether the peer advertises the network as that of a router port. */
-  readonly isConnected: boolean;
+  /** The origin of the peer's route in IC-SB; null for an aggregate, or if the network is not advertised. */
+  readonly origin: Route["origin"] | null;
   readonly ports: readonly PortBinding[];
 }
 
@@ -34,27 +35,19 @@ export function listPeerNetworks(deployment: DeploymentState, domain: RoutingDom
   if (domain.unreadZones.length === 0) return [];
   const { portByName, routeBySwitch } = deployment.ic.icSbIndexes;
   const found = new Map<string, PeerNetwork>();
-  const add = (
-    prefix: string,
-    port: PortBinding | undefined,
-    isConnected = false,
-    owner = port?.availability_zone,
-  ) => {
+  const add = (prefix: string, port: PortBinding | undefined, route?: Route) => {
+    const owner = (route ?? port)?.availability_zone;
+    const origin = route === undefined || isAggregateRoute(route) ? null : route.origin;
     const zone = owner === undefined ? undefined : findZoneByUuid(deployment, owner);
     if (zone === undefined || !isPeer(zone)) return;
     const key = networkKey(prefix);
-    const known = found.get(joinKey(zone.name, key)) ?? { zone: zone.name, key, isConnected, ports: [] };
+    const known = found.get(joinKey(zone.name, key)) ?? { zone: zone.name, key, origin, ports: [] };
     const isNew = port !== undefined && !known.ports.includes(port);
     found.set(joinKey(zone.name, key), isNew ? { ...known, ports: [...known.ports, port] } : known);
   };
   for (const transit of domain.transitSwitches)
-    for (const { ip_prefix, nexthop, origin, availability_zone } of routeBySwitch.find(transit))
-      add(
-        ip_prefix,
-        findPortByAddress(deployment, transit, nexthop),
-        origin === "connected",
-        availability_zone,
-      );
+    for (const route of routeBySwitch.find(transit))
+      add(route.ip_prefix, findPortByAddress(deployment, transit, route.nexthop), route);
   for (const { view, router } of getDomainRows(deployment, [domain]).listRouters()) {
     for (const [prefix, port] of listStaticTransitRoutes(view, router)) add(prefix, port);
     for (const { name, networks, options } of listRouterPorts(view, router))
@@ -65,16 +58,33 @@ export function listPeerNetworks(deployment: DeploymentState, domain: RoutingDom
 
 /** Lists the prefix and the next port of each of a router's own routes over a transit switch or transit router port. */
 export const listStaticTransitRoutes = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
-  listOwnStaticRoutes(view, router).flatMap((route): [string, PortBinding][] => {
-    const hop = resolveRouteNextHop(view, router, route);
-    const port = router.options.has("interconn-tr")
-      ? selectOutputPort(listRouterPorts(view, router), route)
-      : undefined;
-    const binding =
-      hop.kind === "transit-switch" ? hop.binding : view.icSbIndexes.portByName.get(port?.name ?? "");
-    return binding === undefined || route.policy === "src-ip" ? [] : [[route.ip_prefix, binding]];
-  }),
+  [...listOwnStaticRoutes(view, router), ...listPolicyRoutes(view, router)].flatMap(
+    (route): [string, PortBinding][] => {
+      const hop = resolveRouteNextHop(view, router, route);
+      const port = router.options.has("interconn-tr")
+        ? selectOutputPort(listRouterPorts(view, router), route)
+        : undefined;
+      const binding =
+        hop.kind === "transit-switch" ? hop.binding : view.icSbIndexes.portByName.get(port?.name ?? "");
+      return binding === undefined || route.policy === "src-ip" ? [] : [[route.ip_prefix, binding]];
+    },
+  ),
 );
+
+/** Lists the reroute policies that match only a destination, as routes. Kube-OVN uses them instead of static routes. */
+function listPolicyRoutes({ nb }: ZoneView, { policies }: LogicalRouter) {
+  return policies.flatMap((uuid) => {
+    const row = nb.Logical_Router_Policy.get(uuid);
+    const prefix = row?.match.match(/^ip[46]\.dst *== *([\w.:/]+)$/)?.[1];
+    if (row?.action !== "reroute" || prefix === undefined) return [];
+    return listPolicyNexthops(row).map((nexthop) => ({
+      ip_prefix: prefix,
+      nexthop,
+      output_port: null,
+      policy: null,
+    }));
+  });
+}
 
 /** Finds the port in IC-SB that has an IP address on a transit switch. */
 export function findPortByAddress(

@@ -194,22 +194,19 @@ function listNetworks(
   const isOffered = createOfferTest(domain, advertised);
   const ownKeys = new Set([...own, ...internal].map(({ key }) => key));
   const ofPeers = listPeerNetworks(domain.deployment, domain.domain).flatMap((peer): NetworkState[] => {
-    const { zone, key } = peer;
+    const { zone, key, origin } = peer;
     const prefix = parseNetwork(key);
-    // A peer can advertise a route back to a network of the configured zones.
-    if (prefix === null || (!peer.isConnected && ownKeys.has(key))) return [];
-    return [
-      {
-        domain,
-        zone,
-        owner: null,
-        peer,
-        prefix,
-        key,
-        kind: peer.isConnected ? "connected" : "routed",
-        services: [],
-      },
-    ];
+    const kind = origin === "connected" ? "connected" : "routed";
+    // A peer can advertise its route back to a network of the configured zones, or to the range of their VIPs.
+    if (prefix === null || (kind === "routed" && ownKeys.has(key))) return [];
+    const isCovered = (network: NetworkState) => prefixContains(prefix, network.prefix);
+    const leadsBack =
+      origin === "static" &&
+      prefix.length > 0 &&
+      services.some(isCovered) &&
+      !own.filter(isConnected).some(isCovered);
+    if (leadsBack) space.setRole(key, "reserved");
+    return leadsBack ? [] : [{ domain, zone, owner: null, peer, prefix, key, kind, services: [] }];
   });
   const byPrefix = groupByKeys([...own, ...internal, ...ofPeers], ({ key }) => [key]);
   return [...own, ...internal]

@@ -32,9 +32,32 @@ export function addMissedRoute(
   trail: TraceState,
   to: TraceEndpoint,
 ): TraceObstacle[] {
-  const missed = trail.deliveredTo === null ? findMissedRoute(deployment, trail, to) : null;
+  const missed =
+    trail.deliveredTo === null ? findMissedRoute(deployment, trail, to) : findReturnToPeer(trail, to);
   if (missed === null) return [...trail.obstacles];
   return [missed, ...trail.obstacles].sort((a, b) => a.after - b.after);
+}
+
+/** Finds the route that sends a peer's packet for a configured zone to a peer again. Only its sender certainly repeats that. */
+function findReturnToPeer(
+  { steps, packet, deliveredTo, isGuess }: TraceState,
+  to: TraceEndpoint,
+): TraceObstacle | null {
+  const [first] = steps;
+  if (deliveredTo?.database !== "icSb" || first?.kind !== "transit") return null;
+  const step = steps.findLast((one) => one.kind === "router");
+  if (step === undefined || step.zone !== to.at?.zone) return null;
+  if (!to.addresses.some((address) => isSameAddress(address, packet.destination))) return null;
+  const text = `router ${step.row.name} sends the packet for ${formatAddress(packet.destination)} back to a peer, via ${step.nexthop}`;
+  const certain = !isGuess && first.from === deliveredTo.name;
+  return {
+    cause: "loop",
+    zone: step.zone,
+    after: steps.length,
+    certain,
+    text,
+    row: step.route?.row ?? step.row,
+  };
 }
 
 function findMissedRoute(
@@ -92,7 +115,8 @@ export function isForOtherTables(
 ): boolean {
   const tables = paths.map(
     ({ zone, source }) =>
-      zones.get(zone)?.view?.nb.Logical_Router_Static_Route.get(source.uuid)?.route_table ?? "",
+      (zones.get(zone)?.view?.nb.Logical_Router_Static_Route ?? view.icSb.Route).get(source.uuid)
+        ?.route_table ?? "",
   );
   return tables.length > 0 && tables.every((other) => isSeparateTable(view, router, table, other));
 }

@@ -22,7 +22,7 @@ export function findSwitchMissingNexthop(
     const transitSwitch = findTransitSwitchOfPort(view, switchPort);
     const ls = findPortSwitch(view, switchPort);
     if (transitSwitch === undefined || ls === undefined) continue;
-    return resolveNeighbor(deployment, view, ls, nexthop).state === "absent" ? transitSwitch : null;
+    return resolveNeighbor(deployment, view, ls, nexthop, true).state === "absent" ? transitSwitch : null;
   }
   return null;
 }

@@ -265,6 +265,38 @@ test("a network that is not advertised to a peer is broken, unless a filter or s
   expect(judge(setRoutes(withdraw({ "ic-route-adv": "false" }), "drop", route))).toBe("peer");
 });
 
+test("a peer's route to the range of a local VIP is not a network of the peer", () => {
+  const fixture = setRoutes(addRoutedNetworks(createDeploymentWithVms(), ["10.8.0.0/24"]), "keep")
+    .drop("az1.nb", "Logical_Router_Static_Route", "10.8.0.0/24")
+    .add("az1.nb", "Load_Balancer", { _uuid: "lb", name: "lb", vips: { "10.8.0.5": "10.0.1.10" } })
+    .set("az1.nb", "Logical_Router", "lr1", { load_balancer: ["lb"] });
+  expect(summarize(viewFrom("az1", fixture))).toEqual({ [FORWARD]: "peer", [BACK]: "peer" });
+});
+
+test("a policy that returns a peer's packets to the peer is a loop", () => {
+  const fixture = createDeploymentWithVms();
+  addPolicy(fixture, { match: "ip4.src == 10.0.2.0/24", action: "reroute", nexthops: ["169.254.100.2"] });
+  expect(summarize(viewFrom("az1", fixture))).toEqual({ [FORWARD]: "broken loop", [BACK]: "broken loop" });
+});
+
+test("a reroute policy leads to a peer that advertises nothing", () => {
+  const fixture = setRoutes(createDeploymentWithVms(), "drop", {
+    ip_prefix: "0.0.0.0/0",
+    nexthop: "10.0.1.10",
+  }).drop("ic.sb", "Route", LEARNED_ROUTE);
+  addPolicy(fixture, { match: "ip4.dst == 10.0.2.0/24", action: "reroute", nexthops: ["169.254.100.2"] });
+  expect(summarize(viewFrom("az1", fixture))).toEqual({ [FORWARD]: "peer", [BACK]: "peer" });
+});
+
+test("doctor reports a next hop that no router of a peer has", () => {
+  const fixture = setRoutes(createDeploymentWithVms(), "keep", {
+    ip_prefix: "10.8.0.0/24",
+    nexthop: "169.254.100.77",
+  });
+  const { problems } = runChecks(new DeploymentState(viewFrom("az1", fixture).dumps), DOCTOR_CHECKS);
+  expect(problems.map(({ code }) => code)).toContain("IC0620");
+});
+
 test("a peer's port without a gateway is reported as the peer's fault", () => {
   const fixture = createDeploymentWithVms()
     .set("ic.sb", "Port_Binding", "ts1-az2", { gateway: "" })
