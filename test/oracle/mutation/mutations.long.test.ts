@@ -23,7 +23,7 @@ test.for(["23.03.1", "sid"] as const)(
     const results: MutationResult[] = [];
     for await (const result of runMutations(testbed, seeds)) {
       results.push(result);
-      if (result.detail !== "") console.log(`OVN ${release}, ${formatResult(result)}`);
+      if (result.detail !== "" || isMiss(result)) console.log(`OVN ${release}, ${formatResult(result)}`);
     }
     console.log(`OVN ${release}: ${formatSummary(results)}`);
     expect

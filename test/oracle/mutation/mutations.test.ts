@@ -24,6 +24,7 @@ test.for(SAMPLES)(
     expect(results.filter(isMiss).map(formatResult)).toEqual([]);
     // A change to the catalog changes the mutations of the seeds. The sample must still lose flows.
     expect(results.map(({ outcome }) => outcome)).toContain("reported");
+    expect(results.filter(({ isFound }) => isFound === false).map(formatResult)).toEqual([]);
   },
 );
 

@@ -12,8 +12,10 @@ import {
   listBrokenPaths,
   listNewlyBrokenPaths,
 } from "./judge.ts";
+import type { ZoneViewResult } from "./judge-zone-views.ts";
+import { judgeZoneViews } from "./judge-zone-views.ts";
 import type { MutationContext, MutationInstance } from "./mutation.ts";
-import type { MutationTestbed } from "./mutation-testbed.ts";
+import type { MutationTestbed, WorkingFlow } from "./mutation-testbed.ts";
 import { SERVICES } from "./mutation-testbed.ts";
 
 /** The outcomes of a mutation, with their descriptions. */
@@ -31,7 +33,7 @@ const OUTCOMES = {
   "false-alarm": "MISS: a path becomes broken, but no flow is lost",
 } as const;
 
-export interface MutationResult {
+export interface MutationResult extends ZoneViewResult {
   readonly seed: number;
   readonly setting: string;
   readonly description: string;
@@ -112,11 +114,17 @@ async function runMutation(
   const unaffected = new Set((await testbed.send(extraFlows)).map(({ flow }) => flow));
   await testbed.undo(mutation);
 
-  const finish = (outcome: MutationResult["outcome"], detail = "", lostFlows = 0, unknownFlows = 0) => ({
+  const finish = (
+    outcome: MutationResult["outcome"],
+    detail = "",
+    lost: WorkingFlow[] = [],
+    unknownFlows = 0,
+  ) => ({
     outcome,
     detail,
-    lostFlows,
+    lostFlows: lost.length,
     unknownFlows,
+    ...judgeZoneViews(before.deployment, after, mutation, lost),
   });
   const restored = await testbed.restoreFlows(failed);
   if (restored === null || (restored.length === 0 && failed.length > 0)) return finish("discarded");
@@ -141,7 +149,7 @@ async function runMutation(
     const detail =
       example &&
       `${JSON.stringify(example.flow)}\n    before: ${describeVerdicts(before.deployment, example)}\n    after: ${describeVerdicts(after, example)}`;
-    return finish(outcome, detail, lost.length, unknown.length);
+    return finish(outcome, detail, lost, unknown.length);
   };
   // Any change can reorder the routes of an ECMP group, and so move a flow to a route that already lost packets.
   const rehashed = await testbed.findUnreliable(omitted);
@@ -181,8 +189,8 @@ function createPathFlows(
 }
 
 /** Checks whether a result violates a requirement. */
-export function isMiss({ outcome }: MutationResult): boolean {
-  return OUTCOMES[outcome].startsWith("MISS");
+export function isMiss({ outcome, falseClaims }: MutationResult): boolean {
+  return OUTCOMES[outcome].startsWith("MISS") || falseClaims.length > 0;
 }
 
 /** Returns the share of lost flows whose path is reported as unknown. */
@@ -191,19 +199,29 @@ export function getUnknownShare(results: readonly MutationResult[]): number {
 }
 
 /** Formats a result with its seed and its evidence. */
-export function formatResult({ seed, outcome, setting, description, detail }: MutationResult): string {
-  return `seed ${seed}: ${outcome}: ${setting}\n  ${description}\n  ${detail}`;
+export function formatResult({
+  seed,
+  outcome,
+  setting,
+  description,
+  detail,
+  falseClaims,
+}: MutationResult): string {
+  return [`seed ${seed}: ${outcome}: ${setting}`, description, detail, ...falseClaims].join("\n  ");
 }
 
 /** Formats the number of mutations with each outcome. */
 export function formatSummary(results: readonly MutationResult[]): string {
   const settings = new Set(results.map(({ setting }) => setting)).size;
+  const faults = results.filter(({ isFound }) => isFound !== null);
+  const missed = faults.filter(({ isFound }) => !isFound).map(({ seed }) => seed);
   return [
     `${results.length} mutations of ${settings} settings lose ${sum(results, "lostFlows")} flows, of which ${sum(results, "unknownFlows")} are unknown`,
     ...Object.entries(OUTCOMES).map(([name, text]) => {
       const count = results.filter(({ outcome }) => outcome === name).length;
       return `${String(count).padStart(6)} ${name.padEnd(13)} ${text}`;
     }),
+    `the mutated zone alone finds ${faults.length - missed.length} of ${faults.length} faults; missed seeds: ${missed.join(", ") || "none"}`,
   ].join("\n");
 }
 

@@ -12,6 +12,7 @@ import type { ControllerImplementation } from "#test/harness/lab/lab";
 import { OVN_ICCTL_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { checkZoneViews } from "#test/harness/zone-view";
 import type { DeployedZone, ZoneSetup } from "../change/deployment.ts";
 import { Deployment } from "../change/deployment.ts";
 import { runIcctl } from "../change/in-process.ts";
@@ -68,12 +69,13 @@ async function checkPaths(platform: PlatformName, from: DeployedZone, to: Deploy
 }
 
 /** Checks that each pair of zones has reachable paths, and that no path is broken or unknown. */
-async function checkReachability(): Promise<void> {
+async function checkReachability({ lab }: Deployment): Promise<void> {
   const { stdout } = await runIcctl(["reachability", "--json"]);
   const counts = { reachable: expect.toSatisfy((count: number) => count > 0) };
   expect
     .soft(parseJsonOutput(stdout), stdout)
     .toMatchObject({ verdict: "healthy", zonePairs: [{ counts }, { counts }] });
+  checkZoneViews(await lab.readDeploymentState({}));
 }
 
 /** Returns an aggregate of four times the size of a subnet, and an address in the aggregate's other half. */
@@ -115,7 +117,7 @@ export function defineLayoutTests(release: OvnRelease): void {
     const setup = { ...ZONE_SETUP, spareLink: true };
     const [zone, peer] = await buildLayout("kube-ovn", "upstream", setup);
     await checkPaths("kube-ovn", zone, peer);
-    await checkReachability();
+    await checkReachability(deployment);
   });
 
   test.each([
@@ -130,7 +132,7 @@ export function defineLayoutTests(release: OvnRelease): void {
       await deployment.settle();
       await runWithoutAlarm("status");
       await runWithoutAlarm("doctor", "--fail-on=warning");
-      await checkReachability();
+      await checkReachability(deployment);
       const attach = ["attach", `${zone.name}/${zone.router}`, deployment.layout.transitSwitch, "--dry-run"];
       expect(await runWithoutAlarm(...attach)).toBe("No changes.\n");
     },
@@ -167,7 +169,7 @@ export function defineLayoutTests(release: OvnRelease): void {
           .not.toMatch(/IC0(60[68]|63[3-8])/);
         expect.soft(await runWithoutAlarm("route", "list")).toMatch(/ aggregated /);
         await checkPaths(platform, zone, peer);
-        await checkReachability();
+        await checkReachability(deployment);
         for (const { aggregate, unused } of widened) {
           const trace = await runIcctl(["trace", `${zone.name}/${zone.vm.name}`, unused, "--ovn-trace"]);
           expect.soft(trace.stdout).toMatch(new RegExp(`^${peer.name} +forward +agrees`, "m"));
@@ -187,7 +189,7 @@ export function defineLayoutTests(release: OvnRelease): void {
         await runWithoutAlarm("doctor", "--fail-on=warning");
         await checkPaths(platform, zone, peer);
         await checkPaths(platform, peer, zone);
-        await checkReachability();
+        await checkReachability(deployment);
         await runWithoutAlarm("route", "list", "--fail-on=warning");
         await runWithoutAlarm("topology");
         await runWithoutAlarm("az", "list");

@@ -5,6 +5,7 @@ import { parseJsonOutput } from "#test/harness/json-output";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { selectReleases } from "#test/harness/select-releases";
+import { checkZoneViews } from "#test/harness/zone-view";
 import { runIcctl } from "../change/in-process.ts";
 import type { PublicSetup } from "./setup.ts";
 import { getPortNames, linkCommands, routeTableCommands } from "./setup.ts";
@@ -109,6 +110,7 @@ describe.each(selectReleases("sid"))("OVN %s", (release) => {
       });
       await checkPackets(setup);
       await checkStatus(setup);
+      checkZoneViews(await oracle.lab.readDeploymentState({}));
       const fix = setup.defects?.fix ?? [];
       await oracle.lab.run(fix);
       await reattach(setup);
