@@ -193,17 +193,21 @@ function listNetworks(
   const advertised = groupAdvertisedPrefixes(domain);
   const isOffered = createOfferTest(domain, advertised);
   const ownKeys = new Set([...own, ...internal].map(({ key }) => key));
+  const translated = domain.routers
+    .flatMap(({ view, router }) => router.nat.flatMap((uuid) => view.nb.NAT.get(uuid) ?? []))
+    .flatMap(({ external_ip }) => parseVip(external_ip) ?? [])
+    .map((prefix) => ({ prefix }));
   const ofPeers = listPeerNetworks(domain.deployment, domain.domain).flatMap((peer): NetworkState[] => {
     const { zone, key, origin } = peer;
     const prefix = parseNetwork(key);
     const kind = origin === "connected" ? "connected" : "routed";
     // A peer can advertise its route back to a network of the configured zones, or to the range of their VIPs.
     if (prefix === null || (kind === "routed" && ownKeys.has(key))) return [];
-    const isCovered = (network: NetworkState) => prefixContains(prefix, network.prefix);
+    const isCovered = (network: { prefix: Prefix }) => prefixContains(prefix, network.prefix);
     const leadsBack =
       origin === "static" &&
       prefix.length > 0 &&
-      services.some(isCovered) &&
+      [...services, ...translated].some(isCovered) &&
       !own.filter(isConnected).some(isCovered);
     if (leadsBack) space.setRole(key, "reserved");
     return leadsBack ? [] : [{ domain, zone, owner: null, peer, prefix, key, kind, services: [] }];

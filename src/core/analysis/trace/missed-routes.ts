@@ -38,9 +38,9 @@ export function addMissedRoute(
   return [missed, ...trail.obstacles].sort((a, b) => a.after - b.after);
 }
 
-/** Finds the route that sends a peer's packet for a configured zone to a peer again. Only its sender certainly repeats that. */
+/** Finds the route that sends a peer's packet for a configured zone to a peer again. The peer's handling is not visible. */
 function findReturnToPeer(
-  { steps, packet, deliveredTo, isGuess }: TraceState,
+  { steps, packet, deliveredTo }: TraceState,
   to: TraceEndpoint,
 ): TraceObstacle | null {
   const [first] = steps;
@@ -49,12 +49,11 @@ function findReturnToPeer(
   if (step === undefined || step.zone !== to.at?.zone) return null;
   if (!to.addresses.some((address) => isSameAddress(address, packet.destination))) return null;
   const text = `router ${step.row.name} sends the packet for ${formatAddress(packet.destination)} back to a peer, via ${step.nexthop}`;
-  const certain = !isGuess && first.from === deliveredTo.name;
   return {
     cause: "loop",
     zone: step.zone,
     after: steps.length,
-    certain,
+    certain: false,
     text,
     row: step.route?.row ?? step.row,
   };

@@ -273,10 +273,10 @@ test("a peer's route to the range of a local VIP is not a network of the peer", 
   expect(summarize(viewFrom("az1", fixture))).toEqual({ [FORWARD]: "peer", [BACK]: "peer" });
 });
 
-test("a policy that returns a peer's packets to the peer is a loop", () => {
+test("a policy that returns a peer's packets to the peer may be a loop", () => {
   const fixture = createDeploymentWithVms();
   addPolicy(fixture, { match: "ip4.src == 10.0.2.0/24", action: "reroute", nexthops: ["169.254.100.2"] });
-  expect(summarize(viewFrom("az1", fixture))).toEqual({ [FORWARD]: "broken loop", [BACK]: "broken loop" });
+  expect(summarize(viewFrom("az1", fixture))).toEqual({ [FORWARD]: "unknown loop", [BACK]: "unknown loop" });
 });
 
 test("a reroute policy leads to a peer that advertises nothing", () => {
