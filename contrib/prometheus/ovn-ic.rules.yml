@@ -25,6 +25,9 @@ groups:
       - record: name:ovn_ic_tenant_disconnected:group
         expr: group by (name) (ovn_ic_tenant_fault{state="failed", check=~"zone-without-port|port-without-router"})
 
+      - record: transit_switch:ovn_ic_violated_assertions:max
+        expr: max by (transit_switch, expect) (ovn_ic_violated_assertions)
+
       # Up to five tenants get an alert each, so that a known fault does not hide a new one. More tenants probably have a
       # common cause, and share one alert.
       - alert: OvnIcPathsBroken
@@ -53,6 +56,24 @@ groups:
         annotations:
           summary: "{{ with $labels.name }}a transit port of {{ . }} is{{ else }}{{ $value }} transit {{ if eq $value 1.0 }}port is{{ else }}ports are{{ end }}{{ end }} disconnected"
           runbook_url: docs/runbook.md#ovnictenantdisconnected
+
+      # The alerts are combined as in OvnIcPathsBroken, but for each kind, so that an outage does not hide a leak.
+      - alert: OvnIcAssertionViolated
+        expr: >-
+          (
+            transit_switch:ovn_ic_violated_assertions:max
+            and on (expect) count by (expect) (transit_switch:ovn_ic_violated_assertions:max) <= 5
+          )
+          or on (expect) sum by (expect) (transit_switch:ovn_ic_violated_assertions:max)
+        for: 10s
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            {{ if eq $labels.expect "reachable" }}required traffic is stopped{{ else }}forbidden traffic is delivered{{ end }}
+            on {{ or $labels.transit_switch "more than five transit switches" }}
+          runbook_url: docs/runbook.md#ovnicassertionviolated
 
       # Both ends report a tunnel, so the limit for separate alerts is twice that of OvnIcPathsBroken.
       - alert: OvnIcTunnelDown

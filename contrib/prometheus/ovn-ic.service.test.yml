@@ -52,6 +52,31 @@ tests:
             exp_annotations:
               summary: "2 paths between zones are broken on ts1"
               runbook_url: docs/runbook.md#ovnicpathsbroken
+  - name: six blocked tenants share one alert, and a leak beside them has its own
+    interval: 10s
+    input_series:
+      - *m1
+      - *ping
+      - { series: 'ovn_ic_violated_assertions{transit_switch="ts1", expect="reachable", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_violated_assertions{transit_switch="ts2", expect="reachable", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_violated_assertions{transit_switch="ts3", expect="reachable", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_violated_assertions{transit_switch="ts4", expect="reachable", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_violated_assertions{transit_switch="ts5", expect="reachable", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_violated_assertions{transit_switch="ts6", expect="reachable", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_violated_assertions{transit_switch="ts7", expect="unreachable", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_violated_assertions{transit_switch="ts7", expect="unreachable", instance="m2"}', values: "1x60" }
+    alert_rule_test:
+      - eval_time: 10s
+        alertname: OvnIcAssertionViolated
+        exp_alerts:
+          - exp_labels: { severity: critical, expect: reachable }
+            exp_annotations:
+              summary: "required traffic is stopped on more than five transit switches"
+              runbook_url: docs/runbook.md#ovnicassertionviolated
+          - exp_labels: { severity: critical, expect: unreachable, transit_switch: ts7 }
+            exp_annotations:
+              summary: "forbidden traffic is delivered on ts7"
+              runbook_url: docs/runbook.md#ovnicassertionviolated
   - name: five broken tenants have an alert each, and six share one
     interval: 10s
     input_series:

@@ -31,6 +31,8 @@ export const MONITOR_METRICS = {
   ovn_ic_paths: "Number of paths between zones, by verdict.",
   ovn_ic_transit_paths:
     "Number of broken, partly-broken and unknown paths, by transit_switch and verdict. Absent while zero.",
+  ovn_ic_violated_assertions:
+    "Number of violated assertions, by transit_switch and expect: reachable or unreachable. Absent while zero.",
   ovn_ic_transits: "Number of transit switches and transit routers, by state.",
   ovn_ic_tenant_fault:
     "1 for each failed or degraded transit switch, transit router or detached router (kind, name, state, cause), with its first finding (code, check).",
@@ -50,6 +52,7 @@ const LIVENESS_STATES = ["working", "not-working", "unknown"] as const;
 const MEMBER_STATES = ["leader", "follower", "up", "disconnected", "unreachable"] as const;
 const PORT_STATES = ["redundant", "no-failover", "down", "unknown", "peer"] as const;
 const FAULTY_VERDICTS = ["broken", "partly-broken", "unknown"] as const;
+const ASSERTION_CODES = { reachable: "IC0651", unreachable: "IC0652" } as const;
 
 const CHECK_NAMES = new Map<string, string>(DOCTOR_CHECKS.map(({ code, name }) => [code, name]));
 
@@ -135,6 +138,12 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
         .map(({ transit, counts }) => [{ transit_switch: transit, verdict }, counts[verdict]] as const),
     ),
   );
+  series.gauge("ovn_ic_violated_assertions", ["transit_switch", "expect"], () =>
+    Object.entries(ASSERTION_CODES).flatMap(([expect, code]) => {
+      const rows = read().health.problems.flatMap((problem) => (problem.code === code ? problem.rows : []));
+      return countByLabels(rows.map(({ name }) => ({ transit_switch: name, expect })));
+    }),
+  );
   series.gauge("ovn_ic_transits", ["state"], () => {
     const transits = read().health.tenants.filter(({ kind }) => kind !== "router");
     return ifEvaluated(countByState({}, HEALTH_STATES, transits));
@@ -159,8 +168,7 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
       check: name,
       severity,
     }));
-    const groups = groupByKeys(labels, (one) => [JSON.stringify(one)]);
-    return [...groups.values()].flatMap((all) => all.slice(0, 1).map((one) => [one, all.length] as const));
+    return countByLabels(labels);
   });
   series.gauge("ovn_ic_overdue_changes", ["az"], () => {
     const changes = groupByKeys(read().health.overdueChanges, ({ zone }) => [zone ?? ""]);
@@ -170,4 +178,9 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
     ]);
     return ifEvaluated([...zones].map((az) => [{ az }, changes.get(az)?.length ?? 0] as const));
   });
+}
+
+function countByLabels<L>(labels: readonly L[]): (readonly [L, number])[] {
+  const groups = groupByKeys(labels, (one) => [JSON.stringify(one)]);
+  return [...groups.values()].flatMap((all) => all.slice(0, 1).map((one) => [one, all.length] as const));
 }

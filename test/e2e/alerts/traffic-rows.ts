@@ -1,5 +1,6 @@
 /** The rows of the alert table that need tenants, real packets or standbys. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { ASSERTIONS_KEY_PREFIX } from "#core/model/assertions";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { HOUR_MS } from "#test/harness/wait";
 import { HEALTHY_PANELS } from "./healthy-panels.ts";
@@ -35,6 +36,28 @@ function freeze(...instances: string[]): TrafficRow["inject"] {
   };
 }
 
+/** Drops the SSH traffic of tenant 3 instead of tenant 5. The assertion of tenant 7 is unknown, and must not page. */
+const blockWrongTenant: TrafficRow["inject"] = async (deployment) => {
+  const store = (tenant: number, ...assertions: object[]) => {
+    const { router, transitSwitch } = getTenant(tenant, 1);
+    const ssh = { from: `az1/${router}`, to: `az2/${router}`, protocol: "tcp", port: 22 };
+    const value = JSON.stringify(assertions.map((one) => ({ ...ssh, ...one })));
+    const column = `external_ids:${ASSERTIONS_KEY_PREFIX}tenant=${JSON.stringify(value)}`;
+    return deployment.sandbox.run("ovn-ic-nbctl", ["set", "Transit_Switch", transitSwitch, column]);
+  };
+  await store(7, { expect: "unreachable", to_prefix: "10.9.0.0/24" });
+  await store(5, { expect: "unreachable" });
+  await store(3, { expect: "reachable" });
+  const unblock = await changeNb(
+    ["lr-policy-add vpc-t3 1 tcp.dst==22 drop"],
+    ["lr-policy-del vpc-t3"],
+  )(deployment);
+  return async () => {
+    await unblock();
+    for (const tenant of [3, 5, 7]) await store(tenant);
+  };
+};
+
 const { transitSwitch, switchPort, routerPort } = getTenant(1, 2);
 
 /** The rows that `npm run test:all` checks. */
@@ -49,6 +72,14 @@ export const SAMPLE_ROWS: readonly TrafficRow[] = [
       "Ports without failover": { az1: 0, az2: 1 },
     },
     inject: removeGateways([1]),
+  },
+  {
+    name: "a drop policy on the wrong tenant",
+    alert: [
+      "OvnIcAssertionViolated expect=reachable transit_switch=ts-t3",
+      "OvnIcAssertionViolated expect=unreachable transit_switch=ts-t5",
+    ],
+    inject: blockWrongTenant,
   },
   {
     name: "underlay cut between the active gateways",

@@ -11,6 +11,7 @@ import { SCHEMAS } from "#core/model/index";
 import { addChassis } from "#test/unit/core/deployment/gateway-mutations";
 import { CASES } from "../doctor/cases/all.ts";
 import type { FixtureMutation } from "../doctor/cases/mutations.ts";
+import { addAssertion } from "../doctor/cases/ports.ts";
 import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 
@@ -175,6 +176,19 @@ test("a mute hides a finding but no other finding of its check", () => {
   const disableOther: FixtureMutation = (fixture) =>
     fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false });
   expect(follower.change(buildDeployment(disableOther)).advance(0).codes).toContain("IC0412 az1");
+});
+
+test("a changed assertion is evaluated, and so is the deletion of its router in another domain", () => {
+  const follower = new Follower();
+  const follow = (kind: string, ...mutations: FixtureMutation[]) => {
+    const assertion = { from: "az2/lr2", to: "az1/blue", expect: kind };
+    follower.change(buildDeployment((fixture) => addAssertion(fixture, assertion), ...mutations));
+    return follower.advance(TIMEOUT_MS).codes.filter((code) => code.startsWith("IC065"));
+  };
+  expect(follow("reachable", addRouter("blue"))).toEqual(["IC0651 az2"]);
+  expect(follow("unreachable", addRouter("blue"))).toEqual([]);
+  expect(follow("unreachable")).toEqual(["IC0653 az2"]);
+  expect(follow("unreachable", addRouter("blue"))).toEqual([]);
 });
 
 /** Adds two shards of routers that use no chassis. */
