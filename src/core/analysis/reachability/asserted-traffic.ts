@@ -4,13 +4,14 @@ import type { RoutingDomain } from "#core/deployment/routing-domains";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import type { Assertion } from "#core/model/assertions";
 import { joinKey, memoizeByRow } from "#core/model/index";
-import { parsePrefix } from "#core/net/prefix";
+import type { Address } from "#core/net/prefix";
+import { formatPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import type { Lookup } from "../trace/lookups.ts";
 import { EndGroup } from "./end-groups.ts";
 import { isOnlyAdvertised } from "./networks.ts";
-import { decodeService, divideServices, encodePrefix } from "./packets/encoding.ts";
+import { decodeService, divideServices, encodeAddress, encodePrefix } from "./packets/encoding.ts";
 import type { PacketField, PacketSet, PacketSpace } from "./packets/packet-space.ts";
 import { ALL_PACKETS } from "./packets/packet-space.ts";
 import { getProbedPairs } from "./probed-paths.ts";
@@ -18,6 +19,7 @@ import type { ProbeResult } from "./probes.ts";
 import { formatTraceArguments, getResultKey, runProbe } from "./probes.ts";
 import type { Probe, TracedRequest } from "./traffic-classes.ts";
 import { TrafficClassifier } from "./traffic-classes.ts";
+import { listTranslations } from "./translations.ts";
 
 /** An end of an assertion. `router` is null in a peer, whose routers are not visible. */
 export interface AssertedEnd {
@@ -70,7 +72,7 @@ export function traceAssertedTraffic(
     assertion.expect === "reachable"
       ? result.works && result.causes.length === 0
       : result.delivery === "stopped";
-  return sources.flatMap((source) =>
+  const direct = sources.flatMap((source) =>
     destinations
       .filter(({ family }) => family === source.family)
       .flatMap((destination) => {
@@ -81,6 +83,34 @@ export function traceAssertedTraffic(
           return known.map((result): AssertedRequests => ({ result, trace: null }));
         return classifyRequests(deployment, assertion, source, destination);
       }),
+  );
+  if (assertion.expect === "reachable" || to.router === null) return direct;
+  return direct.concat(destinations.flatMap((one) => traceTranslations(deployment, assertion, sources, one)));
+}
+
+/** NAT or a load balancer of any router can deliver requests to a network to which the source has no route. */
+function traceTranslations(
+  deployment: DeploymentState,
+  assertion: Assertion,
+  sources: readonly EndGroup[],
+  to: EndGroup,
+): AssertedRequests[] {
+  const [[end], [state], prefix] = [to.ends, to.states, parsePrefix(assertion.to_prefix ?? "")];
+  if (end === undefined || state === undefined) return [];
+  const isSelected = (host: Address) =>
+    host.family === to.family &&
+    to.findEnd(encodeAddress(host)) !== null &&
+    (prefix === null || prefixContains(prefix, host));
+  return listTranslations(state.domain, isSelected, assertion).flatMap(
+    ({ address, host, protocol, port }) => {
+      const key = formatPrefix(address);
+      const service = { ...state, kind: "service", prefix: address, key, services: [] } as const;
+      const alias = { ...end, states: [service], addresses: [encodePrefix(address)] };
+      const requests = { ...assertion, to_prefix: key, protocol, port };
+      return sources
+        .filter(({ family }) => family === to.family)
+        .flatMap((from) => classifyRequests(deployment, requests, from, new EndGroup(alias, [alias]), host));
+    },
   );
 }
 
@@ -117,6 +147,7 @@ function classifyRequests(
   assertion: Assertion,
   from: EndGroup,
   to: EndGroup,
+  host?: Address,
 ): AssertedRequests[] {
   const classifier = new TrafficClassifier(from.family);
   const trace = (probe: Probe): TracedRequest<AssertedRequests> => {
@@ -126,7 +157,7 @@ function classifyRequests(
     );
     if (source === undefined || destination === undefined) throw new RangeError("a request has no network");
     const lookups: Lookup[] = [];
-    const result = runProbe(deployment, source, destination, probe, lookups);
+    const result = runProbe(deployment, source, destination, probe, lookups, host);
     return {
       result: { result, trace: formatTraceArguments(source, destination, probe) },
       lookups: [{ domain: source.domain, lookups }],

@@ -50,6 +50,15 @@ function getDelivery(
   return verdict === "peer" ? "peer" : "delivered";
 }
 
+/** Checks whether a branch ends at another backend, or at the same address on the network of another router. */
+function reachesOtherHost({ steps }: PacketPath, network: LocatedNetwork, host: Address): boolean {
+  const end = steps.findLast(({ kind }) => kind === "delivery")?.row;
+  if (end === undefined) return false;
+  const own = locate(network, host).at?.row;
+  const isTranslated = steps.some((step) => "to" in step && step.to === formatAddress(host));
+  return !isTranslated || (end.table === own?.table && end.uuid !== own.uuid);
+}
+
 function getServiceKey(service: TraceService | null): string {
   return service === null ? "ICMP" : `${service.protocol.toUpperCase()} port ${service.port}`;
 }
@@ -82,13 +91,17 @@ function findSharedNetwork({ zone }: LocatedNetwork, network: LocatedNetwork): P
   return { verdict: "not-connected", cause: "shared-network", zone: null, text, trace: null };
 }
 
-/** @param lookups receives the lookups on which the result depends */
+/**
+ * @param lookups receives the lookups on which the result depends
+ * @param host restricts `delivery` to the branches that translate the request to this host
+ */
 export function runProbe(
   deployment: DeploymentState,
   source: LocatedNetwork,
   destination: LocatedNetwork,
   probe: Probe,
   lookups: Lookup[] = [],
+  host?: Address,
 ): ProbeResult {
   const skipped = findSharedNetwork(source, destination) ?? findClosedPort(destination, probe);
   if (skipped !== null) return createFailure(skipped);
@@ -105,7 +118,9 @@ export function runProbe(
     return isClosed ? [describeClosedPort(destination, probe)] : found;
   });
   const requests = branches.flat();
-  const deliveries = traced.forward.paths.map((path, i) => getDelivery(path, branches[i]?.[0]));
+  const deliveries = traced.forward.paths.map((path, i) =>
+    host && reachesOtherHost(path, destination, host) ? "stopped" : getDelivery(path, branches[i]?.[0]),
+  );
   const replies = traced.return.paths
     .map(({ obstacles }) => obstacles.map((obstacle) => assessReplyObstacle(obstacle, source, traced)))
     .flatMap((assessed) => findCauses(assessed, getArguments));

@@ -180,6 +180,6 @@ function isBackendOnline({ sb }: ZoneView, loadBalancer: LoadBalancer, backend: 
     );
 }
 
-function splitBackends(text: string): string[] {
+export function splitBackends(text: string): string[] {
   return text.split(",").map((backend) => backend.trim());
 }

@@ -6,7 +6,7 @@ import { isPeer, listUnavailableDatabases } from "#core/deployment/state/deploym
 import type { DatabaseSelection } from "#core/deployment/state/table-selection";
 import type { DatabaseName, RowRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
-import { formatAddress } from "#core/net/prefix";
+import { formatAddress, isSameAddress } from "#core/net/prefix";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import { ROUTE_TABLES } from "../explain/index.ts";
 import { suggestFaultFixes } from "../faults/catalog.ts";
@@ -347,8 +347,13 @@ function buildPacketPaths(
 }
 
 /** Whether the packet reached the endpoint. Delivery to a router counts as delivery to any of its ports. */
-function isDeliveredTo({ zone, deliveredTo }: TraceState, { at, target }: TraceEndpoint): boolean {
+function isDeliveredTo({ zone, deliveredTo, packet }: TraceState, { at, target }: TraceEndpoint): boolean {
   if (at === null || deliveredTo === null || deliveredTo.database === "icSb") return true;
+  // Another router of the zone can have a network with the same prefix.
+  if (target?.network?.kind === "connected" && deliveredTo.table === "Logical_Switch_Port") {
+    const members: readonly string[] = zone.view.nb.Logical_Switch.get(at.row.uuid)?.ports ?? [];
+    if (isSameAddress(packet.destination, target.address)) return members.includes(deliveredTo.uuid);
+  }
   if (target !== undefined) return deliveredTo.table === "Logical_Switch" || at.zone === zone.name;
   const ports: readonly string[] = zone.view.nb.Logical_Router.get(deliveredTo.uuid)?.ports ?? [];
   return at.zone === zone.name && [deliveredTo.uuid, ...ports].includes(at.row.uuid);

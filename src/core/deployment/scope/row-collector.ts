@@ -11,9 +11,9 @@
 
 import type { AnyRow } from "ovsdb-client-ts";
 import { parseConstantSchema } from "ovsdb-client-ts";
-import { listStoredAssertions } from "#core/model/assertions";
+import { listStoredAssertions, splitEnd } from "#core/model/assertions";
 import type { DatabaseName, TableOf } from "#core/model/index";
-import { isLearnedRoute, joinKey, listReservations, SCHEMAS } from "#core/model/index";
+import { findRoutersByName, isLearnedRoute, joinKey, listReservations, SCHEMAS } from "#core/model/index";
 import { hostKeys } from "#core/net/port-addresses";
 import { parseAddress } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
@@ -131,7 +131,10 @@ export class RowCollector {
           for (const end of [from, to])
             this.assertedRouters.set(
               end,
-              this.findRouters(end).map(([, router]) => router),
+              findRoutersByName(
+                this.findRouters(end).map(([, router]) => router),
+                splitEnd(end).router,
+              ),
             );
         // A reservation is the remaining evidence of a router that has lost its port on the switch.
         for (const { owner } of listReservations(row.external_ids))

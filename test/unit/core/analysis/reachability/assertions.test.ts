@@ -1,10 +1,12 @@
 /** Tests the result of each assertion. Real packets judge them in test/oracle/mutation. */
 import { expect, test } from "vitest";
 import { evaluateAssertions } from "#core/analysis/reachability/assertions";
+import { traceTraffic } from "#core/analysis/trace/trace-traffic";
 import { selectDomains } from "#core/deployment/scope/select-domains";
 import { DeploymentState } from "#core/deployment/state/deployment-state";
 import { parseAssertions } from "#core/model/assertions";
 import { predictAssertionEffects } from "#core/operations/pipeline/assertion-effects";
+import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { buildUnreachable } from "#test/unit/core/deployment/state/dump-fixtures";
 import { addAssertion } from "../doctor/cases/ports.ts";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
@@ -57,6 +59,13 @@ const CASES: readonly [string, Change, object, both: string, fromAz1: string][] 
     "violated satisfied",
     "undecided undecided",
   ],
+  [
+    "a router's UUID",
+    keep,
+    { to: `az2/${labelToUuid("nb", "Logical_Router", "lr2")}` },
+    "invalid invalid",
+    "undecided undecided",
+  ],
   ["a missing router", keep, { to: "az2/blue" }, "invalid invalid", "undecided undecided"],
 ];
 
@@ -75,6 +84,92 @@ test.for(CASES)(
     );
   },
 );
+
+/** Leaves lr1 only a route to 172.16.0.0/24, where lr2 has its public addresses. */
+const routePublic: Change = (fixture) =>
+  setRoutes(fixture, "drop", { ip_prefix: "172.16.0.0/24", nexthop: "169.254.100.2" });
+const addFloatingIp =
+  (external_ip: string): Change =>
+  (fixture) =>
+    routePublic(fixture)
+      .add("az2.nb", "NAT", { _uuid: "nat", type: "dnat_and_snat", external_ip, logical_ip: "10.0.2.10" })
+      .set("az2.nb", "Logical_Router", "lr2", { nat: ["nat"] });
+const addVip: Change = (fixture) =>
+  routePublic(fixture)
+    .add("az2.nb", "Load_Balancer", { name: "lb", vips: { "172.16.0.1:2222": "10.0.2.10:22,10.0.2.11:22" } })
+    .set("az2.nb", "Logical_Router", "lr2", { load_balancer: ["lb"] });
+/** Adds a router behind lr2 whose network has the same prefix as that of lr2. */
+const addTwin: Change = (fixture) =>
+  fixture
+    .add(
+      "az2.nb",
+      "Logical_Router_Port",
+      { name: "down", mac: "aa:aa:aa:aa:03:01", networks: ["100.64.0.1/30"], peer: "up" },
+      { name: "up", mac: "aa:aa:aa:aa:03:02", networks: ["100.64.0.2/30"], peer: "down" },
+      { name: "twin-ls3", mac: "aa:aa:aa:aa:03:03", networks: ["10.0.2.1/24"] },
+    )
+    .add("az2.nb", "Logical_Switch_Port", {
+      name: "ls3-twin",
+      type: "router",
+      addresses: ["router"],
+      options: { "router-port": "twin-ls3" },
+    })
+    .add("az2.nb", "Logical_Switch", { name: "ls3", ports: ["ls3-twin"] })
+    .add("az2.nb", "Logical_Router", { name: "twin", ports: ["up", "twin-ls3"] })
+    .set("az2.nb", "Logical_Router", "lr2", { ports: ["lr2-ts1", "lr2-ls1", "down"] });
+const addDeadEcmpRoute: Change = (fixture) =>
+  setRoutes(
+    fixture,
+    "drop",
+    ...[2, 9].map((n) => ({ ip_prefix: "10.0.2.0/24", nexthop: `169.254.100.${n}` })),
+  );
+const routeOnlyIpv6: Change = (fixture) => {
+  for (const n of [1, 2] as const)
+    fixture
+      .set(`az${n}.nb`, "Logical_Router_Port", `lr${n}-ls1`, {
+        networks: [`10.0.${n}.1/24`, `fd0${n}::1/64`],
+      })
+      .set(`az${n}.nb`, "Logical_Router_Port", `lr${n}-ts1`, {
+        networks: [`169.254.100.${n}/24`, `fd00::${n}/64`],
+      });
+  fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az2", {
+    addresses: ["aa:aa:aa:aa:aa:02 169.254.100.2/24 fd00::2/64"],
+  });
+  return setRoutes(fixture, "drop", { ip_prefix: "fd02::/64", nexthop: "fd00::2" });
+};
+
+test.for<[string, string, Change, object]>([
+  ["a host with a floating IP", "violated", addFloatingIp("172.16.0.1"), { to_prefix: "10.0.2.10" }],
+  ["its neighbor", "satisfied", addFloatingIp("172.16.0.1"), { to_prefix: "10.0.2.11" }],
+  ["a floating IP on the transit subnet", "violated", addFloatingIp("169.254.100.2"), {}],
+  ["a floating IP without a route", "satisfied", addFloatingIp("172.17.0.1"), {}],
+  ["the port of a backend", "violated", addVip, { protocol: "tcp", port: 22 }],
+  ["another port of a backend", "satisfied", addVip, { protocol: "tcp", port: 23 }],
+  ["a backend that gets no request", "satisfied", addVip, { to_prefix: "10.0.2.11" }],
+  [
+    "an address that another router has too",
+    "satisfied",
+    addTwin,
+    { to: "az2/twin", to_prefix: "10.0.2.10" },
+  ],
+  ["the address of another router's backend", "satisfied", (one) => addVip(addTwin(one)), { to: "az2/twin" }],
+  ["one working ECMP route", "violated", addDeadEcmpRoute, {}],
+  ["a path that only IPv6 has", "violated", routeOnlyIpv6, {}],
+])("an unreachable assertion about %s is %s", ([, state, change, assertion]) => {
+  const deployment = build(change, { ...assertion, expect: "unreachable" });
+  const [result] = evaluateAssertions(deployment);
+  expect(result).toMatchObject({ state });
+  const [source, target = "", option] = result?.trace ?? [];
+  if (source === undefined) return;
+  const service = option ? ({ protocol: "tcp", port: Number(option.split("=")[1]) } as const) : null;
+  const { paths } = traceTraffic(deployment, { source, target, service }).forward;
+  expect(paths.map(({ verdict }) => verdict)).toContain("reachable");
+});
+
+test("a VM of another router with the same address does not satisfy a reachable assertion", () => {
+  const deployment = build(addTwin, { to: "az2/twin", to_prefix: "10.0.2.10" });
+  expect(evaluateAssertions(deployment)).toMatchObject([{ state: "violated" }]);
+});
 
 test("an assertion about a zone that cannot be read is unknown", () => {
   const { dumps } = addAssertion(createDeploymentWithVms(), {});
