@@ -22,6 +22,7 @@ test.for(SAMPLES)(
     const results: MutationResult[] = [];
     for await (const result of runMutations(testbed, seeds)) results.push(result);
     expect(results.filter(isMiss).map(formatResult)).toEqual([]);
+    expect(results.some(({ assertions }) => assertions.decided > 0)).toBe(true);
     // A change to the catalog changes the mutations of the seeds. The sample must still lose flows.
     expect(results.map(({ outcome }) => outcome)).toContain("reported");
     expect(results.filter(({ isFound }) => isFound === false).map(formatResult)).toEqual([]);

@@ -12,6 +12,8 @@ import {
   listBrokenPaths,
   listNewlyBrokenPaths,
 } from "./judge.ts";
+import type { AssertionJudgement } from "./judge-assertions.ts";
+import { judgeAssertions } from "./judge-assertions.ts";
 import type { ZoneViewResult } from "./judge-zone-views.ts";
 import { judgeZoneViews } from "./judge-zone-views.ts";
 import type { MutationContext, MutationInstance } from "./mutation.ts";
@@ -42,6 +44,7 @@ export interface MutationResult extends ZoneViewResult {
   readonly unknownFlows: number;
   /** The evidence for an outcome other than `harmless` and `reported`. */
   readonly detail: string;
+  readonly assertions: AssertionJudgement;
 }
 
 /** Consecutive seeds share a deployment, because a deployment costs as much as several mutations. */
@@ -104,6 +107,7 @@ async function runMutation(
   const after = await testbed.readDeploymentState();
   // The oracle does not wait for ARP, so it loses the first packet to a next hop that has no static entry.
   const failed = await testbed.findLost(await testbed.findLost(testbed.flows));
+  const working = testbed.flows.filter((flow) => !failed.includes(flow));
   // The regular flows can miss a loss that affects only one direction, protocol or ECMP route.
   const broken = failed.length > 0 ? [] : listNewlyBrokenPaths(before, after);
   const tested = broken
@@ -113,6 +117,14 @@ async function runMutation(
   const extraFlows = tested.flatMap(({ flows }) => flows);
   const unaffected = new Set((await testbed.send(extraFlows)).map(({ flow }) => flow));
   await testbed.undo(mutation);
+  const restored = await testbed.restoreFlows(failed);
+  const assertions = judgeAssertions({
+    before: before.deployment,
+    after,
+    hosts: testbed.deployment.hosts,
+    working,
+    lost: mutation.kind === "vm-port" ? [] : (restored ?? []),
+  });
 
   const finish = (
     outcome: MutationResult["outcome"],
@@ -122,11 +134,11 @@ async function runMutation(
   ) => ({
     outcome,
     detail,
+    assertions,
     lostFlows: lost.length,
     unknownFlows,
     ...judgeZoneViews(before.deployment, after, mutation, lost),
   });
-  const restored = await testbed.restoreFlows(failed);
   if (restored === null || (restored.length === 0 && failed.length > 0)) return finish("discarded");
   const lost = [...restored, ...(await testbed.send(extraFlows.filter((flow) => !unaffected.has(flow))))];
   if (lost.length === 0) {
@@ -189,8 +201,8 @@ function createPathFlows(
 }
 
 /** Checks whether a result violates a requirement. */
-export function isMiss({ outcome, falseClaims }: MutationResult): boolean {
-  return OUTCOMES[outcome].startsWith("MISS") || falseClaims.length > 0;
+export function isMiss({ outcome, falseClaims, assertions }: MutationResult): boolean {
+  return OUTCOMES[outcome].startsWith("MISS") || falseClaims.length > 0 || assertions.wrong.length > 0;
 }
 
 /** Returns the share of lost flows whose path is reported as unknown. */
@@ -206,8 +218,15 @@ export function formatResult({
   description,
   detail,
   falseClaims,
+  assertions,
 }: MutationResult): string {
-  return [`seed ${seed}: ${outcome}: ${setting}`, description, detail, ...falseClaims].join("\n  ");
+  return [
+    `seed ${seed}: ${outcome}: ${setting}`,
+    description,
+    detail,
+    ...falseClaims,
+    ...assertions.wrong,
+  ].join("\n  ");
 }
 
 /** Formats the number of mutations with each outcome. */
@@ -222,6 +241,7 @@ export function formatSummary(results: readonly MutationResult[]): string {
       return `${String(count).padStart(6)} ${name.padEnd(13)} ${text}`;
     }),
     `the mutated zone alone finds ${faults.length - missed.length} of ${faults.length} faults; missed seeds: ${missed.join(", ") || "none"}`,
+    `${results.reduce((total, one) => total + one.assertions.decided, 0)} generated assertions are decided`,
   ].join("\n");
 }
 

@@ -1,0 +1,119 @@
+/** Generates assertions about the flows of a mutation, and compares their results with the real packets. */
+import type { AssertionResult } from "#core/analysis/reachability/assertions";
+import { evaluateAssertions } from "#core/analysis/reachability/assertions";
+import { traceTraffic } from "#core/analysis/trace/trace-traffic";
+import { findRoutingDomain } from "#core/deployment/routing-domains";
+import { DeploymentState, getTable } from "#core/deployment/state/deployment-state";
+import type { Assertion } from "#core/model/assertions";
+import { ASSERTIONS_KEY_PREFIX, describeAssertion } from "#core/model/assertions";
+import { listRouterPorts, SCHEMAS } from "#core/model/index";
+import type { PacketHost } from "#test/harness/packets/packet-oracle";
+import type { FlowEnd, WorkingFlow } from "./mutation-testbed.ts";
+
+/** The states before and after a mutation, and the flows that it has kept and lost. */
+interface Observation {
+  readonly before: DeploymentState;
+  readonly after: DeploymentState;
+  readonly hosts: readonly PacketHost[];
+  readonly working: readonly WorkingFlow[];
+  readonly lost: readonly WorkingFlow[];
+}
+
+export interface AssertionJudgement {
+  /** The number of assertions that are satisfied or violated. */
+  readonly decided: number;
+  /** The results that a real packet refutes. */
+  readonly wrong: readonly string[];
+}
+
+interface AssertionCase {
+  readonly transitSwitch: string;
+  readonly assertion: Assertion;
+  readonly refutedState: "satisfied" | "violated";
+}
+
+export function judgeAssertions(observation: Observation): AssertionJudgement {
+  const { after, working, lost } = observation;
+  const cases = [...working, ...lost].flatMap((flow) => generateCases(observation, flow));
+  const unique = new Map(cases.map((one) => [describeAssertion(one.assertion), one]));
+  const results = evaluateAssertions(storeAssertions(after, [...unique.values()]));
+  return {
+    decided: results.filter(({ state }) => state === "satisfied" || state === "violated").length,
+    wrong: results
+      .filter(({ assertion, state }) => unique.get(describeAssertion(assertion))?.refutedState === state)
+      .filter((result) => !hasFailingBranch(after, result))
+      .map(({ key, state, reason }) => `${key} is wrongly ${state}${reason ? `: ${reason}` : ""}`),
+  };
+}
+
+function generateCases(observation: Observation, one: WorkingFlow): AssertionCase[] {
+  const { flow, client, server } = one;
+  const [source, target] = [findRouter(observation, client), findRouter(observation, server)];
+  if (source === null || target === null) return [];
+  const create = (assertion: Assertion, refutedState: AssertionCase["refutedState"]) => ({
+    transitSwitch: source.transitSwitch,
+    assertion,
+    refutedState,
+  });
+  const routers = { from: source.end, to: target.end, protocol: flow.protocol };
+  const hosts = { ...routers, from_prefix: client.addresses[0], to_prefix: server.addresses[0] };
+  // NAT or a load balancer can also change the port, and shows nothing about requests to the host's own address.
+  const isDirect = flow.to === hosts.to_prefix;
+  const port = isDirect ? flow.port : undefined;
+  const expectBoth = (expect: Assertion["expect"]) =>
+    [routers, hosts].map((ends) => create({ ...ends, port, expect }, "satisfied"));
+  if (observation.lost.includes(one)) return isDirect ? expectBoth("reachable") : [];
+  return [
+    ...expectBoth("unreachable"),
+    ...(isDirect ? [create({ ...hosts, port, expect: "reachable" }, "violated")] : []),
+  ];
+}
+
+/** Finds the default gateway of a VM, and a transit switch of its domain. */
+function findRouter({ before, hosts }: Observation, { zone, addresses: [address = ""] }: FlowEnd) {
+  const host = hosts.find((one) => one.zone === zone && one.addresses.includes(address));
+  const view = before.zones.get(zone)?.view;
+  if (!view || !host?.chassis) return null;
+  const router = [...view.nb.Logical_Router].find((one) =>
+    listRouterPorts(view, one).some(({ mac }) => mac === host.gatewayMac),
+  );
+  const domain = router && findRoutingDomain(before, { kind: "router", zone, uuid: router._uuid });
+  const transitSwitch = domain?.transitSwitches[0];
+  return transitSwitch === undefined ? null : { end: `${zone}/${router?.name}`, transitSwitch };
+}
+
+/** A flow takes only one ECMP route, so it does not refute a violation on another one. */
+function hasFailingBranch(deployment: DeploymentState, { assertion, trace }: AssertionResult): boolean {
+  const [source, target] = trace ?? [];
+  if (source === undefined || target === undefined) return false;
+  const { protocol = "icmp", port = 0 } = assertion;
+  const service = protocol === "icmp" ? null : { protocol, port };
+  const traced = traceTraffic(deployment, { source, target, service });
+  return [traced.forward, traced.return].some(
+    ({ paths }) => traced.verdict !== "unreachable" && paths.some(({ verdict }) => verdict === "unreachable"),
+  );
+}
+
+/** Returns a copy of a state with the assertions in IC-NB. They do not affect forwarding. */
+function storeAssertions({ dumps, rows }: DeploymentState, cases: readonly AssertionCase[]): DeploymentState {
+  const listIds = (name: unknown) =>
+    cases
+      .filter(({ transitSwitch }) => transitSwitch === name)
+      .map(({ assertion }, i) => [`${ASSERTIONS_KEY_PREFIX}${i}`, JSON.stringify([assertion])] as const);
+  const tables = Object.keys(SCHEMAS.icNb.tables)
+    .map((name) => getTable(rows.icNb, name))
+    .filter(({ exists }) => exists)
+    .map((table) => [
+      table.name,
+      Array.from(table, (row) =>
+        table.encode(
+          table.name === "Transit_Switch" ? { ...row, external_ids: new Map(listIds(row.name)) } : row,
+        ),
+      ),
+    ]);
+  const changed = new DeploymentState({
+    ...dumps,
+    icNb: { ...dumps.icNb, tables: Object.fromEntries(tables) },
+  });
+  return new DeploymentState(dumps, { ...rows, icNb: changed.rows.icNb });
+}
