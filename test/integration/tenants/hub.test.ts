@@ -79,6 +79,14 @@ describe("tenants behind a hub", { timeout: 120_000 }, () => {
     expect(listed).not.toMatch(/red.*blue/);
   });
 
+  test("route explain names the filter on the hub, not the other tenant's private switch", async () => {
+    await nbctl(1, "set Logical_Router_Port hub-ts-hub options:ic-route-filter-learn=10.9.0.0/24");
+    for (const prefix of ["10.2.1.0/24", "10.2.2.0/24"])
+      await pollOutput(`route explain ${prefix} --to az1/hub`).toContain("by az1/hub: allow-list");
+    await nbctl(1, "remove Logical_Router_Port hub-ts-hub options ic-route-filter-learn");
+    await pollOutput("reachability --switch ts-hub").toContain("No broken paths: 8 reachable");
+  });
+
   test.each(["ts-blue", "ts-hub"])("a disabled port on %s counts only against that switch", async (name) => {
     await nbctl(2, `lrp-set-enabled blue-${name} disabled`);
     expect((await run("status")).stdout).toContain(`1 of 4 transit switches has failed: ${name}.`);

@@ -151,14 +151,15 @@ function describeRejection({ paths, routers }: RouteExplanation): string {
   // Consider only routers that have not learned the route at all. A router may reject the route on one
   // transit switch but learn it on another switch.
   const missing = new Set(routers.filter(({ state }) => state === "rejected").map(formatRouterName));
-  for (const path of paths)
-    for (const learnResult of path.learnResults)
-      if (
-        learnResult.state === "rejected" &&
-        !prefersDynamicRoute(learnResult) &&
-        missing.has(formatRouterName(learnResult))
-      )
-        return `from ${formatRouterName(path)} is not ${learnResult.learned === null ? "learned" : "usable"} by ${formatRouterName(learnResult)}: ${formatCause(listFailedRules(learnResult.checks)[0] ?? {})}`;
+  const rejections = paths
+    .flatMap((path) => path.learnResults.map((to) => ({ path, to, cause: listFailedRules(to.checks)[0] })))
+    .filter(
+      ({ to }) => to.state === "rejected" && !prefersDynamicRoute(to) && missing.has(formatRouterName(to)),
+    );
+  // Behind a hub, the route is also on private switches that the router is not meant to use.
+  const shown = rejections.find(({ cause }) => cause?.reason !== "no-transit-port") ?? rejections[0];
+  if (shown !== undefined)
+    return `from ${formatRouterName(shown.path)} is not ${shown.to.learned === null ? "learned" : "usable"} by ${formatRouterName(shown.to)}: ${formatCause(shown.cause ?? {})}`;
   // Report the path on which the route passed the most rules, because the user is most likely asking about
   // that path.
   const stopped = paths.filter(({ advertised }) => advertised === null);

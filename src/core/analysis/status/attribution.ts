@@ -16,6 +16,7 @@ import { groupByKeys } from "#core/util/group-by";
 import type { DoctorProblem } from "../doctor/index.ts";
 import type { DoctorReport } from "../doctor/run-checks.ts";
 import { getCheck } from "../doctor/run-checks.ts";
+import { countAssertions, evaluateAssertions } from "../reachability/assertions.ts";
 
 /** A finding, with the routing domains that its rows belong to. */
 export interface AttributedProblem {
@@ -129,8 +130,11 @@ export function omitOtherTenants(deployment: DeploymentState, report: DoctorRepo
       ({ isTenantFault, transits }) => !isTenantFault || transits.length === 0 || transits.some(isSelected),
     )
     .map(({ problem }) => problem);
+  const own =
+    report.assertions && evaluateAssertions(deployment).filter((one) => isSelected(one.transitSwitch.name));
   return {
     ...report,
+    ...(own && { assertions: countAssertions(own) }),
     problems,
     skipped: report.skipped.filter(({ transit }) => transit === undefined || isSelected(transit)),
   };

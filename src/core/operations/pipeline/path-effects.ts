@@ -70,7 +70,9 @@ export function predictPathEffects(
   const connectedRouters = connected
     .filter(({ before }) => before !== "connected")
     .map(({ routers }) => routers.map(({ label }) => label))
-    .sort((a, b) => compareNatural(a.join(), b.join()));
+    .sort((a, b) => compareNatural(a.join(), b.join()))
+    // All routers of a peer have the same label.
+    .filter((pair, index, sorted) => pair.join() !== sorted[index - 1]?.join());
   return {
     connected,
     paths: summarizeReachabilityChanges(changes).map(({ effect, text, changes: own }) => ({
