@@ -23,7 +23,9 @@ test("a lost zone affects only its own tenants, and none after it is decommissio
   for (const command of ["status --switch=ts1", "export --switch=ts1", "status az2 --switch=ts2", "status"])
     expect(await run(`${command} ${LOST}`), command).toMatchObject({ status: 1 });
 
-  expect(await run(`az decommission az2 --yes --allow=unreachable-zone=az2 ${LOST}`)).toMatchObject({ status: 0 });
+  expect(await run(`az decommission az2 --yes --allow=unreachable-zone=az2 ${LOST}`)).toMatchObject({
+    status: 0,
+  });
   for (const options of ["", ` ${LOST}`]) {
     expect(await run(`status${options}`)).toMatchObject(ignored);
     expect(await run(`doctor --fail-on=warning${options}`)).toMatchObject({

@@ -72,8 +72,8 @@ test("a fault and a filter affect only their own tenant, live and in a snapshot"
   const { nb, sb } = sandbox.azs.get("az1") ?? {};
   const env = { ...sandbox.env, OVN_IC_CONFIG: "/dev/null", OVN_NB_DB: nb, OVN_SB_DB: sb };
   expect(await runProgram([...OVN_IC_COMMAND, "reachability"], { ...process.env, ...env })).toMatchObject({
-    status: 1,
-    stdout: expect.stringMatching(/^Reachability unknown: 2 unknown\.\n.* Not read: zone az2\.\n/),
+    status: 0,
+    stdout: expect.stringMatching(/^No broken paths: 4 working up to a peer\.\nNot checked: .* peer az2;/),
   });
 
   await nbctl("az1", "set", "Logical_Router", "lr1", "options:ic-route-deny-learn=10.0.2.0/24");

@@ -36,8 +36,10 @@ test("route shows where a route is filtered, and its fix lets the route through"
   ];
   for (const args of questions) {
     const live = await runOvnIc(sandbox, ...args);
-const stored = await runProgram([...OVN_IC_COMMAND, ...args, "--from", file], { PATH: process.env["PATH"] });
-expect({ ...stored, stdout: stored.stdout.replaceAll(` --from=${file}`, "") }).toEqual(live);
+    const stored = await runProgram([...OVN_IC_COMMAND, ...args, "--from", file], {
+      PATH: process.env["PATH"],
+    });
+    expect({ ...stored, stdout: stored.stdout.replaceAll(` --from=${file}`, "") }).toEqual(live);
     if (args.includes("--json")) parseJsonOutput(live.stdout);
   }
 

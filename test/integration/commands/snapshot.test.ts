@@ -21,7 +21,9 @@ test("a snapshot gives the same output as live databases and is readable only by
     const stored = await runProgram([...OVN_IC_COMMAND, "status", "--from", file, ...args], {
       PATH: process.env["PATH"],
     });
-    expect({ ...stored, stdout: stored.stdout.replaceAll(` --from=${file}`, "") }, args.join(" ")).toEqual(live);
+    expect({ ...stored, stdout: stored.stdout.replaceAll(` --from=${file}`, "") }, args.join(" ")).toEqual(
+      live,
+    );
   }
   expect(parseJsonOutput((await runOvnIc(sandbox, "status", "-v", "--json")).stdout)).toMatchObject({
     version: 1,

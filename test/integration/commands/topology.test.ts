@@ -22,7 +22,8 @@ describe("six zones on five transit switches", () => {
       const live = await runTopology("--format", format);
       expect(live).toMatchObject({ status: 0, stderr: "" });
       // The HTML output includes the time at which the databases were read.
-      const withoutData = (text: string) => text.replace(/(octet-stream">)[^<]*/, "$1").replace(/ --from=.*/, "");
+      const withoutData = (text: string) =>
+        text.replace(/(octet-stream">)[^<]*/, "$1").replace(/ --from=.*/, "");
       expect(withoutData((await runTopologyFromSnapshot("--format", format)).stdout)).toBe(
         withoutData(live.stdout),
       );

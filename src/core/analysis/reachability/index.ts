@@ -1,7 +1,6 @@
 /** Computes which networks can reach each other across zones. */
 
 export {
-  describeAllPaths,
   describeCause,
   describePathSet,
   summarizeReachabilityChanges,
