@@ -4,7 +4,7 @@ import type { DomainSelector } from "#core/deployment/state/deployment-scope";
 import type { IcTableSelection } from "#core/operations/pipeline/index";
 import { ChangeSession, listWaivedZones } from "#core/operations/pipeline/index";
 import { setUpV8 } from "#platform/v8-tuning";
-import { getConnections, renewConnections } from "../databases/connections.ts";
+import { getConnections } from "../databases/connections.ts";
 import { resolveDeploymentEndpoints } from "../databases/endpoints.ts";
 import { CommandError } from "../index.ts";
 import { showReadProgress } from "../progress.ts";
@@ -48,6 +48,5 @@ export async function withChangeSession<T>(
     throw error instanceof OvsdbError ? new CommandError(error.message) : error;
   } finally {
     await session.close();
-    renewConnections();
   }
 }

@@ -7,7 +7,6 @@ import { DEFAULT_TIMEOUT_MS } from "#core/connection/pool/timeouts";
 import { toTimeoutMs } from "../seconds.ts";
 
 let current: PoolLimits | null = null;
-let poolOptions: ConstructorParameters<typeof ConnectionPool>[0];
 
 /** Gives a command one pool, which is closed when the command ends. */
 export function manageConnections(command: Command): Command {
@@ -19,15 +18,9 @@ export function manageConnections(command: Command): Command {
       }>();
       const timeout = seconds === undefined ? DEFAULT_TIMEOUT_MS : toTimeoutMs(seconds);
       const measuresSilence = action.getOptionValueSource("timeout") !== "cli";
-      poolOptions = { timeout, maxMessageSize, measuresSilence };
-      current = { pool: new ConnectionPool(poolOptions), timeout };
+      current = { pool: new ConnectionPool({ timeout, maxMessageSize, measuresSilence }), timeout };
     })
     .hook("postAction", () => current?.pool.close());
-}
-
-/** Replaces the pool that a change session has closed, for a command that reads again. */
-export function renewConnections(): void {
-  current &&= { ...current, pool: new ConnectionPool(poolOptions) };
 }
 
 /** Like `getConnections`, for reads that can also open connections of their own. */

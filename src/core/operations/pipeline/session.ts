@@ -65,22 +65,19 @@ export class ChangeSession {
   readonly timeout: number;
   /** @internal */
   readonly pool: ConnectionPool;
+  readonly #ownsPool: boolean;
   #isClosed = false;
 
   /** Use `openSession`. */
   private constructor(
     endpoints: DeploymentEndpoints,
-    {
-      timeout,
-      maxMessageSize,
-      pool = new ConnectionPool({ timeout, maxMessageSize }),
-      icTables,
-      domains,
-    }: SessionSettings,
+    { timeout, maxMessageSize, pool: shared, icTables, domains }: SessionSettings,
   ) {
     this.endpoints = icTables === undefined ? endpoints : { ...endpoints, zones: [] };
     this.timeout = timeout;
+    const pool = shared ?? new ConnectionPool({ timeout, maxMessageSize });
     this.pool = pool;
+    this.#ownsPool = shared === undefined;
     // Do not retry the first connection: an interactive command should fail at once.
     const clients = pool.connect(this.endpoints);
     this.domains =
@@ -140,9 +137,10 @@ export class ChangeSession {
   }
 
   /** Closes all connections. Later operations on the session throw a `ProblemError`. */
-  close(): Promise<void> {
+  async close(): Promise<void> {
     this.#isClosed = true;
-    return this.pool.close();
+    if (this.#ownsPool) await this.pool.close();
+    else for (const database of this.watcher.follower.databases) database.close();
   }
 
   /**
