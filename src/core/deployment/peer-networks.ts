@@ -39,7 +39,7 @@ export function listPeerNetworks(deployment: DeploymentState, domain: RoutingDom
     const owner = (route ?? port)?.availability_zone;
     const origin = route === undefined || isAggregateRoute(route) ? null : route.origin;
     const zone = owner === undefined ? undefined : findZoneByUuid(deployment, owner);
-    if (zone === undefined || !isPeer(zone)) return;
+    if (zone === undefined || !isPeer(zone) || isOfReadableRouter(deployment, port)) return;
     const key = networkKey(prefix);
     const known = found.get(joinKey(zone.name, key)) ?? { zone: zone.name, key, origin, ports: [] };
     const isNew = port !== undefined && !known.ports.includes(port);
@@ -86,7 +86,13 @@ function listPolicyRoutes({ nb }: ZoneView, { policies }: LogicalRouter) {
   });
 }
 
-/** Finds the port in IC-SB that has an IP address on a transit switch. */
+/** A renamed zone can leave its earlier registration behind, which looks like a peer. */
+function isOfReadableRouter({ zones }: DeploymentState, port: PortBinding | undefined): boolean {
+  const router = port?.external_ids.get("router-id") ?? "";
+  return [...zones.values()].some(({ view }) => view?.nb.Logical_Router.get(router) !== undefined);
+}
+
+/** @internal Finds the port in IC-SB that has an IP address on a transit switch. */
 export function findPortByAddress(
   { ic }: DeploymentState,
   transit: string,
