@@ -26,6 +26,7 @@ export const controllerNotRunning: ZoneCheck = {
         restartControllerFix(name),
         {
           zone: name,
+          host: "the host of the cron job",
           argv: ["ovn-icctl", "sync", "--cron"],
           condition: "the zone runs sync from cron; also add --cron to that job",
         },
