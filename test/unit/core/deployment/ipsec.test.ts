@@ -43,6 +43,6 @@ test("the setting of a zone that was not read is unknown, and causes only a note
   ]);
   expect(listGateways(new DeploymentState(dumps))).toMatchObject({
     gateways: [{ ipsec: true }, { ipsec: null }],
-    ports: [{ state: "no-failover" }, { state: "unknown" }],
+    ports: [{ state: "no-failover" }, { state: "peer" }],
   });
 });
