@@ -20,11 +20,14 @@ import { describeCause } from "./descriptions.ts";
 import { decodeAddress, encodePrefix } from "./packets/encoding.ts";
 
 /**
+ * The states of an assertion, from worst to best.
+ *
  * - `unknown`: a database was not read, a setting is not simulated, or an end has no network.
  * - `undecided`: the result depends on a peer.
  * - `invalid`: a zone or router does not exist.
  */
 export const ASSERTION_STATES = ["violated", "invalid", "unknown", "undecided", "satisfied"] as const;
+/** The result of an assertion. `ASSERTION_STATES` describes the values. */
 type AssertionState = (typeof ASSERTION_STATES)[number];
 
 /** The number of assertions in each state. */
