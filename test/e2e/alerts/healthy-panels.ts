@@ -21,7 +21,15 @@ export const HEALTHY_PANELS = {
   Tunnels: { down: 0, unknown: 0 },
   Zones: { az1: 0, az2: 0 },
   Monitors: { current: 2 },
-  Paths: { reachable: 12, broken: 0, "partly-broken": 0, unknown: 0, blocked: 0, "not-connected": 0 },
+  Paths: {
+    reachable: 12,
+    peer: 0,
+    broken: 0,
+    "partly-broken": 0,
+    unknown: 0,
+    blocked: 0,
+    "not-connected": 0,
+  },
   // The last minute can include a fault, or a moment in which a standby has claimed a new port.
   "Probe loss": expect.objectContaining({ "az1-gw1 to az2-gw1": FRACTION, "az2-gw1 to az1-gw1": FRACTION }),
   "Affected tenants": {},
