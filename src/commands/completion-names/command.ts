@@ -3,7 +3,7 @@
 import { Command } from "commander";
 import type { NameKind } from "#core/connection/databases/read-names";
 import { readNames } from "#core/connection/databases/read-names";
-import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/deployment/endpoints";
+import type { DeploymentEndpoints } from "#core/deployment/endpoints";
 import { toPrintable } from "#core/util/printable";
 import type { EndpointOptions } from "../shared/databases/endpoints.ts";
 import { addEndpointOptions, resolveDeploymentEndpoints } from "../shared/databases/endpoints.ts";
@@ -22,10 +22,10 @@ const NAME_SOURCES: Readonly<
   "zones-and-routers": (endpoints, emit) =>
     Promise.all([emitZoneNames(endpoints, emit), emitZoneResourceNames(endpoints, emit, ["router"])]),
   "trace-endpoints": (endpoints, emit) => emitZoneResourceNames(endpoints, emit, ["router", "switchPort"]),
-  switches: async ({ icNb }, emit) => emit(await readDirectly("transitSwitch", icNb)),
-  gateways: async ({ icSb }, emit) => emit(await readDirectly("gateway", icSb)),
-  prefixes: async ({ icSb }, emit) => emit(await readDirectly("prefix", icSb)),
-  ports: async ({ icSb }, emit) => emit(await readDirectly("transitPort", icSb)),
+  switches: async ({ icNb }, emit) => emit(await readNames("transitSwitch", icNb)),
+  gateways: async ({ icSb }, emit) => emit(await readNames("gateway", icSb)),
+  prefixes: async ({ icSb }, emit) => emit(await readNames("prefix", icSb)),
+  ports: async ({ icSb }, emit) => emit(await readNames("transitPort", icSb)),
 };
 
 export function completionNamesCommand(): Command {
@@ -51,11 +51,6 @@ export function completionNamesCommand(): Command {
   );
 }
 
-/** Skips a database behind a command, because pressing Tab must not run a program from the config file. */
-async function readDirectly(kind: NameKind, endpoint: DatabaseEndpoint): Promise<string[]> {
-  return endpoint.commands === undefined ? readNames(kind, endpoint) : [];
-}
-
 /** Emits the names of rows in each zone's NB as ZONE/NAME. */
 async function emitZoneResourceNames(
   { zones }: DeploymentEndpoints,
@@ -65,8 +60,8 @@ async function emitZoneResourceNames(
   await Promise.all(
     zones.map(async ({ name, nb }) => {
       if (nb === null) return;
-      const names = (await Promise.all(kinds.map((kind) => readDirectly(kind, nb)))).flat();
-      const zone = name ?? (await readDirectly("localZone", nb))[0] ?? "";
+      const names = (await Promise.all(kinds.map((kind) => readNames(kind, nb)))).flat();
+      const zone = name ?? (await readNames("localZone", nb))[0] ?? "";
       emit(names.map((resource) => `${zone}/${resource}`));
     }),
   );
@@ -74,5 +69,5 @@ async function emitZoneResourceNames(
 
 async function emitZoneNames({ icSb, zones }: DeploymentEndpoints, emit: EmitNames): Promise<void> {
   emit(zones.flatMap(({ name }) => name ?? []));
-  emit(await readDirectly("registeredZone", icSb));
+  emit(await readNames("registeredZone", icSb));
 }

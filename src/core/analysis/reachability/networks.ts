@@ -197,6 +197,7 @@ function listNetworks(
     .flatMap(({ view, router }) => router.nat.flatMap((uuid) => view.nb.NAT.get(uuid) ?? []))
     .flatMap(({ external_ip }) => parseVip(external_ip) ?? [])
     .map((prefix) => ({ prefix }));
+  const connected = own.filter(isConnected);
   const ofPeers = listPeerNetworks(domain.deployment, domain.domain).flatMap((peer): NetworkState[] => {
     const { zone, key, origin } = peer;
     const prefix = parseNetwork(key);
@@ -207,8 +208,8 @@ function listNetworks(
     const leadsBack =
       origin === "static" &&
       prefix.length > 0 &&
-      [...services, ...translated].some(isCovered) &&
-      !own.filter(isConnected).some(isCovered);
+      (services.some(isCovered) || translated.some(isCovered)) &&
+      !connected.some(isCovered);
     if (leadsBack) space.setRole(key, "reserved");
     return leadsBack ? [] : [{ domain, zone, owner: null, peer, prefix, key, kind, services: [] }];
   });

@@ -48,11 +48,6 @@ const MAX_RETAINED_SETS = 1_000_000;
 /** Selects the domains to evaluate. A domain that is selected in one state is evaluated in all. */
 export type DomainFilter = (domain: DomainState) => boolean;
 
-/** Traces the same requests in each state of a deployment. */
-export function probePaths(deployments: readonly DeploymentState[]): ProbedPaths[] {
-  return probePairs(deployments).flatMap(({ paths }) => paths);
-}
-
 /** Evaluates one state. The verdicts and the simulation of failovers share the result. */
 export const getProbedPairs = memoizeByRow((deployment: DeploymentState) => probePairs([deployment]));
 
@@ -68,7 +63,7 @@ export function comparePairWith(
   ]).paths;
 }
 
-/** Like `probePaths`, but keeps the paths of each pair of groups together. */
+/** Traces the same requests in each state of a deployment. */
 export function probePairs(
   deployments: readonly DeploymentState[],
   isSelected: DomainFilter = () => true,

@@ -15,7 +15,7 @@ import type {
 } from "./paths.ts";
 import { getCauseKey, PATH_VERDICTS } from "./paths.ts";
 import type { DomainFilter, ProbedPaths } from "./probed-paths.ts";
-import { getProbedPairs, probePairs, probePaths } from "./probed-paths.ts";
+import { getProbedPairs, probePairs } from "./probed-paths.ts";
 import type { ProbeResult } from "./probes.ts";
 import { getResultKey } from "./probes.ts";
 import type { RouterPair } from "./router-pairs.ts";
@@ -58,7 +58,8 @@ const getReachability = memoizeByRow((state: DeploymentState): Reachability => {
  * const lost = compareReachability(yesterday, today).filter(({ effect }) => effect === "lost");
  */
 export function compareReachability(before: DeploymentState, after: DeploymentState): ReachabilityChange[] {
-  return probePaths([before.withOptionalIc(), after.withOptionalIc()]).flatMap(comparePaths);
+  const pairs = probePairs([before.withOptionalIc(), after.withOptionalIc()]);
+  return pairs.flatMap(({ paths }) => paths.flatMap(comparePaths));
 }
 
 /** Paths that are broken in a later state, with only the causes that the earlier state does not have. */

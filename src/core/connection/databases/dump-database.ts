@@ -18,7 +18,6 @@ import { assessDatabase } from "#core/deployment/liveness/database-liveness";
 import type { DumpResult } from "#core/deployment/state/database-dump";
 import { isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { IncrementalLoader } from "#core/deployment/state/incremental-loader";
-import { encodeLookup } from "#core/deployment/state/row-lookups";
 import type { DatabaseSelection } from "#core/deployment/state/table-selection";
 import { toRowSelection } from "#core/deployment/state/table-selection";
 import type { DatabaseName } from "#core/model/index";
@@ -190,11 +189,17 @@ function buildSelects(
   const described = Object.keys(schema.tables[table]?.columns ?? {});
   const known = described.filter((name) => has?.has(name) && (columns === true || columns.includes(name)));
   const select = { op: "select", table, columns: distinct === true ? known : ["_uuid", ...known] };
-  const wantedRows = where?.values.map((value) => ({ column: where.column, value }));
-  if (wantedRows === undefined) return [{ ...select, where: [] }];
-  return wantedRows
-    .filter(({ column }) => column === "_uuid" || has?.has(column))
-    .map((lookup) => ({ ...select, where: [encodeLookup(lookup, has?.get(lookup.column))] }));
+  if (where === undefined) return [{ ...select, where: [] }];
+  const { column, values } = where;
+  if (column !== "_uuid" && !has?.has(column)) return [];
+  return values.map((value) => ({ ...select, where: [toSelectCondition(column, value, has?.get(column))] }));
+}
+
+/** Builds the condition (RFC 7047 §5.1) that selects the rows with a value in a column. */
+function toSelectCondition(column: string, value: string, schema: ColumnSchema | undefined): JsonValue {
+  const isUuid = column === "_uuid" || schema?.key.type === "uuid";
+  // ovsdb-server finds a row without a table scan only for `_uuid ==`.
+  return [column, schema?.kind === "set" ? "includes" : "==", isUuid ? ["uuid", value] : value];
 }
 
 function findRows(reply: JsonValue | undefined, index: number): readonly JsonValue[] | undefined {

@@ -1,6 +1,7 @@
 /** Reads the names in one table without loading the rest of the database. */
-import type { OvsdbClient, TlsOptions } from "ovsdb-client-ts";
+import type { OvsdbClient } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts";
+import type { DatabaseEndpoint } from "#core/deployment/endpoints";
 import { isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { Schemas } from "#core/model/index";
 import { dumpDatabase } from "./dump-database.ts";
@@ -20,14 +21,16 @@ const NAME_COLUMNS = {
 export type NameKind = keyof typeof NAME_COLUMNS;
 
 /**
- * Reads the names of one kind of object. Returns an empty list if the database is unreadable.
+ * Reads the names of one kind of object. Returns an empty list if the database is unreadable or behind a command.
  *
  * @param endpoint the database that holds this kind of object
  */
 export async function readNames(
   kind: NameKind,
-  { remotes, tls }: { readonly remotes: string; readonly tls: TlsOptions },
+  { remotes, tls, commands }: DatabaseEndpoint,
 ): Promise<string[]> {
+  // Shell completion must not run a program from the config file.
+  if (commands !== undefined) return [];
   const [database, table, column] = NAME_COLUMNS[kind];
   const dump = await dumpDatabase(database, remotes, { tls, selection: { [table]: [column] } });
   const rows = isDatabaseDump(dump) ? (dump.tables[table] ?? []) : [];

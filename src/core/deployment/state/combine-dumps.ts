@@ -1,12 +1,12 @@
 /** Combines snapshots that were taken in different zones of one deployment. */
 
 import { isDeepStrictEqual } from "node:util";
+import { IC_GLOBAL_TABLES } from "#core/model/index";
 import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
 import type { DeploymentDumps } from "./deployment-state.ts";
 import { getJsonMember } from "./dump-codec.ts";
 
-const GLOBAL_TABLES = { icNb: "IC_NB_Global", icSb: "IC_SB_Global" } as const;
 const IC_DATABASES = ["icNb", "icSb"] as const;
 
 /** The columns that probes, connections and the choice of a server change. */
@@ -20,7 +20,7 @@ function readFirstRow(dump: DumpResult, table: string, column: string) {
 export function isSameDeployment(a: DeploymentDumps, b: DeploymentDumps): boolean {
   return IC_DATABASES.some((database) => {
     const [one, other] = [a, b].map((dumps) =>
-      readFirstRow(dumps[database], GLOBAL_TABLES[database], "_uuid"),
+      readFirstRow(dumps[database], IC_GLOBAL_TABLES[database], "_uuid"),
     );
     return one !== undefined && isDeepStrictEqual(one, other);
   });

@@ -1,5 +1,5 @@
 /** Selects rows by the value of one column, in a form that a server and an in-memory table can both evaluate. */
-import type { AnyRow, ColumnSchema, Condition, JsonValue, ReplicaTable, Where } from "ovsdb-client-ts";
+import type { AnyRow, Condition, ReplicaTable, Where } from "ovsdb-client-ts";
 import { parseConstantSchema } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
@@ -27,14 +27,6 @@ export function findMatchingRows(table: ReplicaTable, { column, key, value }: Ro
   if (key === undefined) return table.index([column]).find(value);
   const getEntry = ({ [column]: map }: AnyRow) => (map instanceof Map ? map.get(key) : undefined);
   return table.indexBy(`${column}:${key}`, getEntry).find(value);
-}
-
-/** Converts a lookup to a condition of a `select` operation (RFC 7047 §5.1). */
-export function encodeLookup({ column, key, value }: RowLookup, schema: ColumnSchema | undefined): JsonValue {
-  if (key !== undefined) return [column, "includes", ["map", [[key, value]]]];
-  const isUuid = column === "_uuid" || schema?.key.type === "uuid";
-  // ovsdb-server finds a row without a table scan only for `_uuid ==`.
-  return [column, schema?.kind === "set" ? "includes" : "==", isUuid ? ["uuid", value] : value];
 }
 
 /** Converts the lookups of a table to a monitor condition. Without lookups, the condition selects all rows. */

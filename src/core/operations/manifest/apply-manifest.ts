@@ -177,10 +177,11 @@ function findOtherOwners(
 
 /** Reports manifests that have only a name and own no objects, because a wrong name would silently prune nothing. */
 function findUnusedNames(deployment: DeploymentState, manifests: readonly Manifest[]): Problem[] {
-  const owners = listAllOwners(deployment);
+  let owners: ReadonlySet<string> | undefined;
   return manifests.flatMap((manifest) => {
     const { version: _version, name, ...sections } = manifest;
     if (name === undefined || Object.values(sections).some((section) => section !== undefined)) return [];
+    owners ??= listAllOwners(deployment);
     if (owners.has(name)) return [];
     return {
       zone: null,
