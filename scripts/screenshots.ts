@@ -11,14 +11,6 @@ import { DEMO_ZONES, getZoneEnv, startDemoDeployment } from "#test/harness/zones
 // This script runs as a bundle in dist/run.
 const root = join(import.meta.dirname, "../..");
 
-/** `height` is that of the viewport, in CSS pixels. `table` selects one table by its text, instead of the viewport. */
-const SCREENSHOTS = [
-  { name: "overview", hash: "", colorScheme: "light", height: 980, table: null },
-  { name: "paths", hash: "", colorScheme: "light", height: 980, table: "To mad1" },
-  { name: "route", hash: "#/route/10.6.16.0%2F24", colorScheme: "light", height: 1300, table: null },
-  { name: "zone", hash: "#/zone/mad1", colorScheme: "dark", height: 1030, table: null },
-] as const;
-
 /** How many times to check, once per second, whether all controllers have started. */
 const MAX_STARTUP_CHECKS = 60;
 
@@ -45,14 +37,12 @@ try {
   writeFileSync(file, page);
   const browser = await startBrowser();
   try {
-    for (const { name, hash, colorScheme, height, table } of SCREENSHOTS) {
-      const viewport = { width: 1440, height };
-      const view = await browser.newPage({ viewport, colorScheme, deviceScaleFactor: 1.25 });
-      await openTopology(view, file, hash);
-      const path = join(root, `docs/topology-${name}.png`);
-      await (table === null ? view : view.locator("table", { hasText: table })).screenshot({ path });
-      console.log(path);
-    }
+    const viewport = { width: 1440, height: 980 };
+    const view = await browser.newPage({ viewport, colorScheme: "light", deviceScaleFactor: 1.25 });
+    await openTopology(view, file);
+    const path = join(root, "docs/topology-overview.png");
+    await view.screenshot({ path });
+    console.log(path);
   } finally {
     await browser.close();
   }

@@ -1,5 +1,5 @@
 # Alert rules for OVN Interconnection, for Prometheus 2.42 or later. prometheus.yml shows the jobs and labels that they need.
-# Page on the severity `critical`. docs/runbook.md explains each alert, and how to make the runbook links absolute.
+# Page on the severity `critical`. docs/runbook.md explains each alert, and docs/monitoring.md the setup.
 groups:
   # Symptoms. `for` outlasts a normal failover, and `keep_firing_for` outlasts a failed scrape or a restart of an exporter.
   # Several monitors report the same deployment, so their values are combined with `max` or `min`, never with `sum`.

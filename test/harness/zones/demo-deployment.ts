@@ -1,6 +1,6 @@
 /**
  * A realistic deployment: six zones on five transit switches, with a few misconfigurations. Used by the topology
- * tests and the images in docs/.
+ * tests and the image in docs/.
  */
 import { execFile } from "node:child_process";
 import { join } from "node:path";

@@ -12,6 +12,7 @@ const PAGES = [
   "operations",
   "gateways",
   "multi-tenant",
+  "monitoring",
   "troubleshooting",
   "migration",
   "scripting",
