@@ -60,7 +60,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     prepare: () => getController()?.stop(),
     undo: async () => {
       await getController()?.start();
-      await deployment.runLocally("wait", "az1");
+      await deployment.runLocally("wait", "--zone=az1");
     },
   },
 };

@@ -225,7 +225,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "zone {{ $labels.az }} cannot be fully checked: run ovn-icctl status {{ $labels.az }}"
+          summary: "zone {{ $labels.az }} cannot be fully checked: run ovn-icctl status --zone {{ $labels.az }}"
           runbook_url: docs/runbook.md#ovniczoneunknown
 
       # Each failed scrape restarts the `for` period of the other alerts, so intermittent failures count too.

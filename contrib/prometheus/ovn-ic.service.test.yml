@@ -489,5 +489,5 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, az: az3 }
             exp_annotations:
-              summary: "zone az3 cannot be fully checked: run ovn-icctl status az3"
+              summary: "zone az3 cannot be fully checked: run ovn-icctl status --zone az3"
               runbook_url: docs/runbook.md#ovniczoneunknown

@@ -277,7 +277,7 @@ _ovn_ic_value() {
   case $option in
     ${remotes}) _ovn_ic_offer "unix: tcp: ssl:" ;;
     ${files}) _ovn_ic_files -f ;;
-    --dir | --ovn-root | --schemas | --env | --stop) _ovn_ic_files -d ;;
+    --dir | --ovn-root | --schema-dir | --env | --stop) _ovn_ic_files -d ;;
     --controller) _ovn_ic_offer "none c builtin" ;;
     --check | --skip | --explain) _ovn_ic_offer "${checks}" ;;
 ${[...new Map(named)].map(([option, offer]) => `    ${option}) ${offer} ;;`).join("\n")}

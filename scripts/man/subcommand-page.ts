@@ -2,7 +2,6 @@
  * Generates the manual page of an `ovn-icctl` subcommand from its manual.mdoc. Directives:
  * - `@head`: the header, NAME and SYNOPSIS,
  * - `@options`: the options of the command and its subcommands,
- * - `@exit-statuses`: the exit status table,
  * - `@monitor-metrics`: the metrics of `ovn-icctl monitor`,
  * - `@checks`: the checks of `ovn-icctl doctor`.
  */
@@ -15,7 +14,6 @@ import type { MdocTemplate } from "./blocks.ts";
 import {
   escapeText,
   formatDescriptionList,
-  formatExitStatuses,
   formatOptionList,
   formatSynopsis,
   formatTagList,
@@ -35,7 +33,6 @@ export function formatSubcommandPage(command: Command, blocks: MdocTemplate): st
       ...formatSynopsis(command, "ovn-icctl"),
     ],
     "@options": () => [".Sh OPTIONS", ...formatCommandOptions(command)],
-    "@exit-statuses": formatExitStatuses,
     "@monitor-metrics": () => formatDescriptionList("Cm", { ...MONITOR_METRICS, ...COMMON_METRICS }),
     "@faults": () =>
       formatDescriptionList(

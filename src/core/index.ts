@@ -54,7 +54,7 @@ export { drainGateway, undrainGateway } from "./operations/gateway/drain.ts";
 export type { AddressAllocation } from "./operations/ipam/address-pool.ts";
 export type { ReservationResult, ReservationSpec } from "./operations/ipam/reservations.ts";
 export { listAllocations, releaseAddresses, reserveAddresses } from "./operations/ipam/reservations.ts";
-export type { ApplyManifestOptions, ApplyManifestResult } from "./operations/manifest/apply-manifest.ts";
+export type { ApplyManifestOptions } from "./operations/manifest/apply-manifest.ts";
 export { applyManifest } from "./operations/manifest/apply-manifest.ts";
 export { exportManifest } from "./operations/manifest/export.ts";
 export type { Manifest } from "./operations/manifest/manifest.ts";

@@ -99,7 +99,7 @@ export function findInstallation(root?: string, schemas?: string): OvnInstallati
     programs: findFiles(PROGRAM_NAMES, programDirs, constants.X_OK),
     schemas: findFiles(
       Object.keys(SCHEMA_PACKAGES) as OvnSchemaFile[],
-      schemas === undefined ? schemaDirs : [requireDirectory("--schemas", schemas)],
+      schemas === undefined ? schemaDirs : [requireDirectory("--schema-dir", schemas)],
       constants.R_OK,
     ),
   };

@@ -266,7 +266,7 @@ describe.each(RELEASES)("gateway ping --watch on OVN %s", (release) => {
 });
 
 it.each([
-  [["--watch", "az2"], "--watch probes all zones"],
+  [["--watch", "--zone=az2"], "cannot be used with option '--zone"],
   [["--watch", "--mtu"], "cannot be used with"],
   [["--metrics-listen=0"], "require --watch"],
   [["--watch"], "cannot connect to Open vSwitch"],

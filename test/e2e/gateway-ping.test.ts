@@ -141,7 +141,7 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
   });
 
   it("reports a working tunnel as healthy for IPv4 and IPv6, and removes its flows", async () => {
-    const { stdout, stderr, status } = await runPing("az2");
+    const { stdout, stderr, status } = await runPing("--zone=az2");
     expect(stdout.split("\n")).toEqual([
       "All 2 paths from gw1 are healthy.",
       "",
@@ -527,7 +527,7 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
   scenario("works without IC-SB unless zones are named", null, async () => {
     const missing = "--ic-sb-db=unix:/nonexistent";
     expect(await runPingJson(missing)).toMatchObject({ status: 0, paths: [{ zone: null }, { zone: null }] });
-    expect(await runPing("az2", missing)).toMatchObject({
+    expect(await runPing("--zone=az2", missing)).toMatchObject({
       status: 1,
       stderr: expect.stringContaining("without IC-SB"),
     });
@@ -535,8 +535,8 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
 
   scenario("exits 1 with the reason if it cannot test anything", null, async () => {
     const failure = (text: string) => ({ status: 1, stdout: "", stderr: expect.stringContaining(text) });
-    expect(await runPing("az9")).toEqual(failure('unknown zone "az9"'));
-    expect(await runPing("az1")).toEqual(failure("nothing to test"));
+    expect(await runPing("--zone=az9")).toEqual(failure('unknown zone "az9"'));
+    expect(await runPing("--zone=az1")).toEqual(failure("nothing to test"));
     const directory = createTempDirectory();
     expect(await runProgram(pingCommand(), { ...env, OVS_RUNDIR: directory })).toEqual(
       failure("cannot connect to Open vSwitch"),

@@ -7,8 +7,8 @@ test("--timeout accepts no limit, fractional milliseconds and several months", a
   const { env } = await startTwoSyncedZones();
   const inZone = { ...process.env, ...env, OVN_NB_DB: env.OVN_NB_DB_az1, OVN_SB_DB: env.OVN_SB_DB_az1 };
   for (const line of [
-    "az list --timeout=0",
-    "az list --timeout=9999999",
+    "route list --timeout=0",
+    "route list --timeout=9999999",
     "az drain az1 --dry-run --force --timeout=9999999",
     "wait --route=10.0.2.0/24@az1 --timeout=9999999",
     "sync --timeout=64.1",

@@ -10,14 +10,13 @@ import type { WriteOptions } from "../shared/change/options.ts";
 import { addQueryOptions, addWriteOptions } from "../shared/change/options.ts";
 import { runInSession } from "../shared/change/run-change.ts";
 import { runSubcommand } from "../shared/output.ts";
-import { checkSafeToRemove, printZones } from "./queries.ts";
+import { checkSafeToRemove } from "./safe-to-remove.ts";
 
 export function azCommand(): Command {
   const zoneCommand = (name: string, description: string) =>
     new Command(name).description(description).argument("<ZONE>", "Zone name");
   const change = (...args: Parameters<typeof runInSession>) =>
     runSubcommand(args[0], () => runInSession(...args));
-  const list = new Command("list").description("List the zones with their gateway, port and route counts");
   const safe = zoneCommand("safe-to-remove", "Check whether other zones depend on a zone; exit 2 if they do");
   const drain = zoneCommand("drain", "Withdraw a zone's routes from all other zones");
   const undrain = zoneCommand("undrain", "Advertise a drained zone's routes again");
@@ -28,9 +27,6 @@ export function azCommand(): Command {
     .argument("<FORMER>", "Name registered in IC-SB")
     .argument("<ZONE>", "Current name of the zone");
 
-  addQueryOptions(list).action((options: WriteOptions) =>
-    runSubcommand("az list", () => printZones(options)),
-  );
   addQueryOptions(safe.option("-v, --verbose", "Show every dependency, even if there are many")).action(
     (zone: string, options: WriteOptions) =>
       runSubcommand("az safe-to-remove", () => checkSafeToRemove(zone, options)),
@@ -52,6 +48,6 @@ export function azCommand(): Command {
   );
 
   const az = new Command("az");
-  for (const command of [list, safe, drain, undrain, decommission, rename, adopt]) az.addCommand(command);
+  for (const command of [drain, undrain, safe, decommission, rename, adopt]) az.addCommand(command);
   return az;
 }

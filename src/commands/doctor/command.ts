@@ -4,7 +4,7 @@ import { planUpgrade } from "#core/analysis/compatibility/upgrade-plan";
 import type { DoctorCheck, DoctorReport } from "#core/analysis/doctor/index";
 import { DOCTOR_CHECKS } from "#core/analysis/doctor/index";
 import type { WriteOptions } from "../shared/change/options.ts";
-import { addPlanOptions } from "../shared/change/options.ts";
+import { addDryRunOptions, addPlanOptions } from "../shared/change/options.ts";
 import { selectPalette } from "../shared/colours.ts";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
@@ -43,8 +43,12 @@ const FIX_ONLY_OPTIONS = ["dryRun", "force", "allow", "commands", "out", "overwr
 
 export function doctorCommand(): Command {
   const command = new Command("doctor")
-    .option("--check <CHECK,...>", "Run only these checks (codes, names or groups)", parseChecks)
-    .option("--skip <CHECK,...>", "Skip these checks", parseChecks)
+    .option(
+      "--check <CHECKS>",
+      "Run only these checks (codes, names or groups); repeatable, comma-separated",
+      parseChecks,
+    )
+    .option("--skip <CHECKS>", "Skip these checks", parseChecks)
     .addOption(
       new Option("--explain <CHECK>", "Show the documentation of a check")
         .argParser(parseCheck)
@@ -59,15 +63,13 @@ export function doctorCommand(): Command {
         .conflicts(["explain", "fix", "switch", "router"]),
     )
     .option("--fix", "Ask for confirmation, then apply only the safe fixes")
-    .option("--dry-run", "With --fix, print the planned changes without writing; exit 2 if there are any")
-    .option("-y, --yes", "Do not ask for confirmation");
-  addPlanOptions(command)
     .option("-v, --verbose", "Show every finding, without truncating long lists")
     .option("--json", "Print JSON")
     .addOption(failOnOption());
   addDeploymentOptions(addScopeOptions(command)).action((options: Options) =>
     runSubcommand("doctor", () => doctor(options)),
   );
+  addPlanOptions(addDryRunOptions(command.optionsGroup("Options for --fix:")));
   for (const subcommand of muteCommands()) command.addCommand(subcommand);
   // Commander accepts the options of `doctor` for its subcommands, which have no JSON output.
   return command.hook("preSubcommand", (_, subcommand) => {

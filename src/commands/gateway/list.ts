@@ -12,7 +12,7 @@ import { addDeploymentOptions, readDeployment } from "../shared/databases/read-d
 import { addScopeOptions } from "../shared/databases/scope-options.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { writeEscaped } from "../shared/index.ts";
-import { collectNames } from "../shared/names.ts";
+import { zoneOption } from "../shared/names.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import { decideExitStatus, failOnOption, print, printJson, runSubcommand } from "../shared/output.ts";
 import { formatGatewayList } from "./list-format.ts";
@@ -28,7 +28,7 @@ interface GatewayListOptions extends DeploymentOptions {
 export function gatewayListCommand(): Command {
   const command = new Command("list")
     .description("List the gateways, their transit ports and whether the ports can fail over")
-    .option("--zone <ZONES>", "Only these zones; repeatable, comma-separated", collectNames)
+    .addOption(zoneOption("Only these zones"))
     .option("-v, --verbose", "List every transit port, even if there are many")
     .option("--json", "Print JSON")
     .addOption(failOnOption());

@@ -6,7 +6,7 @@ import { formatHintLines } from "#core/util/problem";
 import { extractTlsOptions } from "../shared/connection-options.ts";
 import { resolveDeploymentEndpoints } from "../shared/databases/endpoints.ts";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
-import { CommandError, writeEscaped } from "../shared/index.ts";
+import { writeEscaped } from "../shared/index.ts";
 import { serveExporter } from "../shared/metrics/exporter.ts";
 import type { MetricsOptions } from "../shared/metrics/options.ts";
 import { EXIT_STATUS } from "../shared/output.ts";
@@ -21,11 +21,7 @@ const WATCHER_SUMMARIES = {
 };
 
 /** Runs `gateway ping --watch` until a signal arrives, and returns the exit status. */
-export async function runPingWatch(
-  zones: readonly string[],
-  options: DeploymentOptions & MetricsOptions,
-): Promise<number> {
-  if (zones.length > 0) throw new CommandError("--watch probes all zones; omit the zone names");
+export async function runPingWatch(options: DeploymentOptions & MetricsOptions): Promise<number> {
   const { metricsListen, metricsHost, maxMessageSize } = options;
   const { icSb } = resolveDeploymentEndpoints(options, process.env);
   const watcher = new TunnelWatcher(await readLocalGateway(toTimeoutMs(options.timeout)));

@@ -10,12 +10,14 @@ import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
 import type { MetricsOptions } from "../shared/metrics/options.ts";
 import { addMetricsOptions } from "../shared/metrics/options.ts";
+import { zoneOption } from "../shared/names.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 import { toTimeoutMs } from "../shared/seconds.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
 import { formatPingReport } from "./ping-format.ts";
 
 interface PingOptions extends DeploymentOptions, MetricsOptions {
+  readonly zone?: readonly string[];
   readonly watch?: boolean;
   readonly mtu?: boolean;
   readonly json?: boolean;
@@ -25,24 +27,28 @@ interface PingOptions extends DeploymentOptions, MetricsOptions {
 export function pingCommand(): Command {
   const command = new Command("ping")
     .description("Test the tunnels from this gateway to other zones with real packets")
-    .argument("[ZONE...]", "Remote zones to test (default: all)")
+    .addOption(zoneOption("Only the tunnels to these zones"))
     .option("--mtu", "Measure the path MTU and compare it with gateway_mtu")
     .option("--json", "Print JSON")
     .addOption(
-      new Option("--watch", "Probe each tunnel once per second, and log changes").conflicts(["mtu", "json"]),
+      new Option("--watch", "Probe each tunnel once per second, and log changes").conflicts([
+        "zone",
+        "mtu",
+        "json",
+      ]),
     );
   addMetricsOptions(command);
-  return addDeploymentOptions(command, true).action((zones: string[], options: PingOptions) =>
+  return addDeploymentOptions(command, true).action((options: PingOptions) =>
     runSubcommand("gateway ping", async () => {
-      if (options.watch === true) return (await import("./ping-watch.ts")).runPingWatch(zones, options);
+      if (options.watch === true) return (await import("./ping-watch.ts")).runPingWatch(options);
       if (options.metricsListen !== undefined || options.metricsHost !== undefined)
         throw new CommandError("--metrics-listen and --metrics-host require --watch");
-      return runPing(zones, options);
+      return runPing(options);
     }),
   );
 }
 
-async function runPing(zones: readonly string[], options: PingOptions): Promise<number> {
+async function runPing(options: PingOptions): Promise<number> {
   const abort = new AbortController();
   // Signals are caught only while temporary flows exist. Until then, they terminate the process.
   let signals: TerminationSignals | undefined;
@@ -61,7 +67,7 @@ async function runPing(zones: readonly string[], options: PingOptions): Promise<
   let report: PingReport;
   try {
     report = await pingRemoteGateways(resolveDeploymentEndpoints(options, process.env).icSb, {
-      zones,
+      zones: options.zone,
       testsMtu: options.mtu,
       sbTls: extractTlsOptions(options),
       timeout: toTimeoutMs(options.timeout),

@@ -21,7 +21,7 @@ export function formatMainHelp(): string {
     return `${group}:\n${formatColumns(rows, width)}`;
   });
   return [
-    "Usage: ovn-icctl COMMAND [options]\n",
+    "Usage: ovn-icctl COMMAND [options]\n       ovn-icctl --version\n",
     "Inspect, troubleshoot and configure OVN Interconnection.\n",
     ...groups,
     `Exit status:\n${formatColumns(EXIT_STATUS_HELP, 5)}`,

@@ -49,7 +49,7 @@ function configureSubcommand(command: Command, path: string): Command {
   for (const child of command.commands) configureSubcommand(child, `${path} ${child.name()}`);
   configureErrors(command, `ovn-icctl ${path}`);
   addHelpFooter(command, path);
-  return command.helpOption("-h, --help", "Show this help").helpCommand(false);
+  return command.optionsGroup("Options:").helpOption("-h, --help", "Show this help").helpCommand(false);
 }
 
 function configureErrors(command: Command, name: string): void {

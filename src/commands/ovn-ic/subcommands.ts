@@ -42,10 +42,6 @@ export const SUBCOMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, 
       description: "Save, show, compare and restore database snapshots",
       load: async () => (await import("../snapshot/command.ts")).snapshotCommand(),
     },
-    version: {
-      description: "Print the version",
-      load: async () => (await import("../version/command.ts")).versionCommand(),
-    },
   },
   Troubleshoot: {
     doctor: {
@@ -79,7 +75,7 @@ export const SUBCOMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, 
       load: async () => (await import("../apply/command.ts")).applyCommand(),
     },
     az: {
-      description: "Manage availability zones",
+      description: "Drain, remove and rename availability zones",
       load: async () => (await import("../az/command.ts")).azCommand(),
     },
     gateway: {

@@ -1,4 +1,4 @@
-import { Command, Option } from "commander";
+import { Command, InvalidArgumentError, Option } from "commander";
 import type { RouteState } from "#core/analysis/explain/index";
 import { listRoutes, ROUTE_STATES, ROUTE_TABLES } from "#core/analysis/explain/index";
 import { findRoutingDomain } from "#core/deployment/routing-domains";
@@ -16,7 +16,7 @@ import { describePeers } from "../shared/format/coverage.ts";
 import { formatTruncatedNames } from "../shared/format/route-explanation.ts";
 import { formatFollowUp } from "../shared/format/selection.ts";
 import { writeEscaped } from "../shared/index.ts";
-import { collectNames } from "../shared/names.ts";
+import { collectNames, zoneOption } from "../shared/names.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
   EXIT_STATUS,
@@ -40,12 +40,22 @@ interface RouteListOptions extends DeploymentOptions {
 
 const ORIGINS = ["static", "connected", "loadbalancer", "connected-dynamic"];
 
+function choiceListOption(flags: string, description: string, choices: readonly string[]): Option {
+  return new Option(flags, `${description}; repeatable, comma-separated`)
+    .choices(choices)
+    .argParser((text, previous?: string[]) => {
+      const names = collectNames(text, previous);
+      if (names.every((name) => choices.includes(name))) return names;
+      throw new InvalidArgumentError(`Allowed choices are ${choices.join(", ")}.`);
+    });
+}
+
 export function routeListCommand(): Command {
   const command = new Command("list")
     .description("List the routes of all zones, including filtered routes")
-    .addOption(new Option("--state <STATE...>", "Only routes in these states").choices(ROUTE_STATES))
-    .option("--zone <ZONES>", "Only these zones; repeatable, comma-separated", collectNames)
-    .addOption(new Option("--origin <ORIGIN...>", "Only routes of these origins").choices(ORIGINS))
+    .addOption(choiceListOption("--state <STATES>", "Only routes in these states", ROUTE_STATES))
+    .addOption(zoneOption("Only these zones"))
+    .addOption(choiceListOption("--origin <ORIGINS>", "Only routes of these origins", ORIGINS))
     .option(
       "--prefix <PREFIXES>",
       "Only routes within these prefixes; repeatable, comma-separated",

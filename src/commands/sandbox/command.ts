@@ -49,7 +49,7 @@ interface SandboxCommandOptions {
   example?: true | PlatformName | "tenants";
   northd: boolean;
   ovnRoot?: string;
-  schemas?: string;
+  schemaDir?: string;
   keep?: boolean;
   json?: boolean;
   env?: string;
@@ -72,8 +72,8 @@ export function sandboxCommand(): Command {
     .option("--dir <DIR>", "New or empty directory to use (default: a temporary one)")
     .option("--zone <ZONES>", "Zones to create; repeatable, comma-separated (default: az1,az2)", collectNames)
     .option(
-      "--controller <[AZ=]none|c|builtin>",
-      "Controller for all zones, or for zone AZ: `c` (OVN's ovn-ic) or `builtin` (this package's controller); repeatable (default: none)",
+      "--controller <[ZONE=]none|c|builtin>",
+      "Controller for all zones, or for ZONE: `c` (OVN's ovn-ic) or `builtin` (this package's controller); repeatable (default: none)",
       parseController,
     )
     .option("--routes", "Enable route advertisement and learning in every zone")
@@ -86,7 +86,7 @@ export function sandboxCommand(): Command {
     )
     .addOption(new Option("--no-northd", "Do not run ovn-northd").conflicts("example"))
     .option("--ovn-root <DIR>", "Use the OVN installed under this prefix or root directory")
-    .option("--schemas <DIR>", "Directory of the .ovsschema files")
+    .option("--schema-dir <DIR>", "Directory of the .ovsschema files")
     .option("--keep", "Leave the sandbox running in the background")
     .option("--json", "Print JSON instead of shell commands")
     .addOption(new Option("--env <DIR>", "Print the environment of a running sandbox").conflicts("stop"))
@@ -182,7 +182,7 @@ function buildSandboxOptions(
   const maxZones = options.example === true ? MAX_EXAMPLE_ZONES : MAX_LAYOUT_ZONES;
   if (example && azs.length > maxZones)
     throw new Error(`--example supports at most ${maxZones} zones, got ${azs.length}`);
-  const { dir, northd, ovnRoot, schemas, keep, rbac } = options;
+  const { dir, northd, ovnRoot, schemaDir, keep, rbac } = options;
   const routes = example || options.routes;
   const onUnexpectedEnd = (process: SandboxProcess) => {
     if (!signal.aborted) printNotice(`${process.name} (pid ${process.pid}) exited; see ${process.log}`);
@@ -197,7 +197,7 @@ function buildSandboxOptions(
     routes,
     rbac,
     ovnRoot,
-    schemas,
+    schemas: schemaDir,
     keep,
     ovnIc,
     signal,

@@ -28,9 +28,10 @@ export function createEndpointOptions(): Option[] {
       "--config <FILE>",
       "Config file (default: $OVN_IC_CONFIG, ~/.config/ovn-ic/config.toml or /etc/ovn/ovn-ic.toml)",
     ),
-    new Option("--az <NAME,nb=REMOTES,sb=REMOTES>", "Define a zone's databases; repeatable").argParser(
-      (value: string, previous: readonly string[] = []) => [...previous, value],
-    ),
+    new Option(
+      "--az <NAME,nb=REMOTES,sb=REMOTES>",
+      "A zone's NB and SB, as in the config file; repeatable",
+    ).argParser((value: string, previous: readonly string[] = []) => [...previous, value]),
     new Option("--ic-nb-db <REMOTES>", "IC-NB (default: the config file, $OVN_IC_NB_DB or the local socket)"),
     new Option("--ic-sb-db <REMOTES>", "IC-SB (default: the config file, $OVN_IC_SB_DB or the local socket)"),
     ...sorted.map(tlsOption),

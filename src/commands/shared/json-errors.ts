@@ -27,9 +27,7 @@ export function recordFailure(kind: CommandFailure["kind"], error: unknown): voi
 /** Checks whether the arguments request JSON. Unlike the parser, this function also works on invalid arguments. */
 export function requestsJson(words: readonly string[]): boolean {
   const options = words.includes("--") ? words.slice(0, words.indexOf("--")) : words;
-  return options.some(
-    (word, i) => word === "--json" || [word, `${word}=${options[i + 1]}`].includes("--format=json"),
-  );
+  return options.includes("--json");
 }
 
 /**

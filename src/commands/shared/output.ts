@@ -20,7 +20,7 @@ export const EXIT_STATUS = {
   appliedWithProblems: 6,
 } as const;
 
-/** The table of exit statuses shown in `--help` and in the manual pages. */
+/** The table of exit statuses shown in `--help` and in ovn-icctl(8). */
 export const EXIT_STATUS_HELP: readonly (readonly [status: string, meaning: string])[] = [
   ["0", "Success"],
   ["1", "Error, or an incomplete result because a database could not be read"],

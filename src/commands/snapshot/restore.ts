@@ -8,7 +8,7 @@ import { collectNames } from "../shared/names.ts";
 import { runSubcommand } from "../shared/output.ts";
 
 interface RestoreCommandOptions extends WriteOptions {
-  readonly only?: readonly string[];
+  readonly table?: readonly string[];
   readonly except?: readonly string[];
 }
 
@@ -16,7 +16,7 @@ export function restoreCommand(): Command {
   const command = new Command("restore")
     .description("Restore the IC databases from a snapshot")
     .argument("<FILE>", "Snapshot file")
-    .option("--only <TABLES>", "Restore only these tables; repeatable, comma-separated", collectNames)
+    .option("--table <TABLES>", "Restore only these tables; repeatable, comma-separated", collectNames)
     .option("--except <ZONES>", "Do not restore these zones; repeatable, comma-separated", collectNames);
   return addWriteOptions(command).action((file: string, options: RestoreCommandOptions) =>
     runSubcommand("snapshot restore", () => runRestore(file, options)),
@@ -24,7 +24,7 @@ export function restoreCommand(): Command {
 }
 
 async function runRestore(file: string, options: RestoreCommandOptions): Promise<number> {
-  const { only, except } = options;
+  const { table: only, except } = options;
   const restore = prepareRestore(await readDumpFile(file), { name: file, only, except });
   return runInSession("snapshot restore", options, (session, run) => restoreSnapshot(session, restore, run));
 }

@@ -17,6 +17,7 @@ import { decideExitStatus } from "../shared/output.ts";
 import { formatStatus } from "./format.ts";
 
 export interface StatusCommandOptions extends DeploymentOptions {
+  readonly zone?: readonly string[];
   readonly json?: boolean;
   readonly verbose?: boolean;
   readonly probe?: boolean;
@@ -33,14 +34,12 @@ interface StatusOutput {
 }
 
 /**
- * Reads the databases and computes the status of the named zones, or of all zones if `names` is empty.
+ * Reads the databases and computes the status of the selected zones, by default all.
  *
  * @throws CommandError if an option or a file is invalid
  */
-export async function collectStatus(
-  names: readonly string[],
-  options: StatusCommandOptions,
-): Promise<StatusOutput> {
+export async function collectStatus(options: StatusCommandOptions): Promise<StatusOutput> {
+  const { zone: names = [] } = options;
   const isDetailed = options.verbose === true || names.length > 0;
   const selection = { checks: DOCTOR_CHECKS, mutes: readMutes(getMuteFilePath(options.config, process.env)) };
   const liveness = options.probe === true ? "increment" : "passive";

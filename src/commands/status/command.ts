@@ -7,6 +7,7 @@ import { addScopeOptions } from "../shared/databases/scope-options.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
+import { zoneOption } from "../shared/names.ts";
 import { EXIT_STATUS, failOnOption, print, printJson, runSubcommand } from "../shared/output.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
 import type { StatusCommandOptions } from "./collect.ts";
@@ -14,7 +15,7 @@ import { collectStatus } from "./collect.ts";
 
 export function statusCommand(): Command {
   const command = new Command("status")
-    .argument("[ZONE...]", "Show only these zones, with all stages")
+    .addOption(zoneOption("Only these zones, with all stages"))
     .option(
       "-v, --verbose",
       "Show the stages, components and versions of every zone, and every tenant with a fault",
@@ -23,23 +24,20 @@ export function statusCommand(): Command {
     .option("--watch", "Refresh the output after each change, until interrupted")
     .option("--json", "Print JSON")
     .addOption(failOnOption());
-  return addDeploymentOptions(addScopeOptions(command)).action(
-    (zones: readonly string[], options: StatusCommandOptions) =>
-      runSubcommand("status", () =>
-        options.watch === true ? watchStatus(zones, options) : runStatus(zones, options),
-      ),
+  return addDeploymentOptions(addScopeOptions(command)).action((options: StatusCommandOptions) =>
+    runSubcommand("status", () => (options.watch === true ? watchStatus(options) : runStatus(options))),
   );
 }
 
-async function runStatus(names: readonly string[], options: StatusCommandOptions): Promise<number> {
+async function runStatus(options: StatusCommandOptions): Promise<number> {
   if (options.probe === true && options.from !== undefined)
     throw new CommandError("--probe cannot be used with --from");
-  const { shown, text, dumps, exitStatus } = await collectStatus(names, options);
+  const { shown, text, dumps, exitStatus } = await collectStatus(options);
   if (options.json === true) printJson("status", shown);
   else print(text);
   for (const database of shown.unreachable)
     writeEscaped(2, `ovn-icctl status: ${toPrintable(describeUnreachable(database))}\n`);
-  const zones = dumps.zones.filter(({ name }) => names.length === 0 || name === null || names.includes(name));
+  const zones = dumps.zones.filter(({ name }) => name === null || (options.zone?.includes(name) ?? true));
   return reportUnreadableZones("status", { zones }, exitStatus);
 }
 
@@ -52,7 +50,7 @@ const MAX_POLL_DUTY_CYCLE = 0.1;
 /** Moves the cursor to the top left and clears the screen. */
 const CLEAR_SCREEN = "\u001b[H\u001b[J";
 
-async function watchStatus(names: readonly string[], options: StatusCommandOptions): Promise<number> {
+async function watchStatus(options: StatusCommandOptions): Promise<number> {
   if (options.from !== undefined) throw new CommandError("--watch cannot be used with --from");
   // Periodic writes would make ovn-northd and OVN's controllers recompute.
   if (options.probe === true) throw new CommandError("--probe cannot be used with --watch");
@@ -60,7 +58,7 @@ async function watchStatus(names: readonly string[], options: StatusCommandOptio
   new TerminationSignals().onSignal = () => process.exit(EXIT_STATUS.ok);
   for (let last = ""; ; ) {
     const began = process.cpuUsage();
-    const { shown, text } = await collectStatus(names, options);
+    const { shown, text } = await collectStatus(options);
     if (text !== last) {
       const next = process.stdout.isTTY ? `${CLEAR_SCREEN}${text}` : `${last === "" ? "" : "\n"}${text}`;
       // As with `tail -f`, a closed pipe is not detected until the next write.

@@ -13,11 +13,11 @@ import { addScopeOptions, toDomainSelector } from "../shared/databases/scope-opt
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
 import { diagnoseWithMutes } from "../shared/mute-file.ts";
-import { collectNames } from "../shared/names.ts";
+import { zoneOption } from "../shared/names.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 
-const FORMATS = ["tree", "dot", "mermaid", "svg", "json", "html"] as const;
-type Format = (typeof FORMATS)[number];
+const FORMATS = ["tree", "dot", "mermaid", "svg", "html"] as const;
+type Format = (typeof FORMATS)[number] | "json";
 
 interface TopologyOptions extends DeploymentOptions {
   readonly format: Format;
@@ -31,13 +31,9 @@ export function topologyCommand(): Command {
   const command = new Command("topology")
     .addOption(new Option("--format <FORMAT>", "Output format").choices(FORMATS).default("tree"))
     .option("-v, --verbose", "Show every transit switch and router in the tree, even if there are many")
-    .option("--json", "Print JSON (same as --format=json)")
-    .option(
-      "--zone <ZONES>",
-      "Only transit switches and routers attached to these zones; repeatable, comma-separated",
-      collectNames,
-    )
-    .option("--compare <FILE>", "Highlight changes since a snapshot (html and json only)");
+    .addOption(new Option("--json", "Print JSON").conflicts("format"))
+    .addOption(zoneOption("Only transit switches and routers attached to these zones"))
+    .option("--compare <FILE>", "Highlight changes since a snapshot (with --format html or --json)");
   return addDeploymentOptions(addScopeOptions(command)).action((options: TopologyOptions) =>
     runSubcommand("topology", () => topology(options)),
   );
@@ -47,7 +43,7 @@ async function topology(options: TopologyOptions): Promise<number> {
   const { zone, compare: earlier } = options;
   const format = options.json === true ? "json" : options.format;
   if (earlier !== undefined && format !== "html" && format !== "json")
-    throw new CommandError("--compare requires --format html or json", {
+    throw new CommandError("--compare requires --format html or --json", {
       hints: ["use `ovn-icctl snapshot diff` for text output"],
     });
   if (format === "html" && process.stdout.isTTY)

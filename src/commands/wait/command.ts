@@ -1,4 +1,4 @@
-import { Command, Option } from "commander";
+import { Command } from "commander";
 import { explainRoute, findBlockingOption, resolveRouterSelector } from "#core/analysis/explain/index";
 import type { AwaitedRoute } from "#core/analysis/status/wait";
 import { buildWaitConditions, waitForConditions } from "#core/analysis/status/wait";
@@ -11,51 +11,50 @@ import { addEndpointOptions, resolveDeploymentEndpoints } from "../shared/databa
 import { readDeploymentForPrefix } from "../shared/databases/read-prefix.ts";
 import { formatCause } from "../shared/format/route-explanation.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
-import { collectNames } from "../shared/names.ts";
+import { collectNames, zoneOption } from "../shared/names.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 import { parseSeconds, toTimeoutMs } from "../shared/seconds.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
 
 interface WaitCommandOptions extends EndpointOptions {
+  readonly zone?: readonly string[];
   readonly all?: boolean;
-  readonly except: readonly string[];
-  readonly route: readonly string[];
-  readonly port: readonly string[];
-  readonly gone: readonly string[];
+  readonly except?: readonly string[];
+  readonly route?: readonly string[];
+  readonly port?: readonly string[];
+  readonly gone?: readonly string[];
   readonly any?: boolean;
   readonly timeout: number;
   readonly json?: boolean;
 }
 
 export function waitCommand(): Command {
-  const collect = (value: string, previous: readonly string[]) => [...previous, value];
-  const repeatable = (flags: string, description: string, parse = collect) =>
-    new Option(flags, description).argParser(parse).default([], "none");
+  const collect = (value: string, previous: readonly string[] = []) => [...previous, value];
   const command = new Command("wait")
-    .argument("[ZONE...]", "Wait until these zones' controller, ovn-northd and gateways respond")
+    .addOption(zoneOption("Wait until these zones' controller, ovn-northd and gateways respond"))
     .option("--all", "Wait for all registered zones")
-    .addOption(repeatable("--except <ZONES>", "With --all, skip these zones", collectNames))
-    .addOption(
-      repeatable(
-        "--route <PREFIX@ZONE[/ROUTER]>",
-        "Wait until the zone or router has the route in its flows",
-      ),
+    .option("--except <ZONES>", "With --all, skip these zones", collectNames)
+    .option(
+      "--route <PREFIX@ZONE[/ROUTER]>",
+      "Wait until the zone or router has the route in its flows; repeatable",
+      collect,
     )
-    .addOption(repeatable("--port <SWITCH-PORT>", "Wait until the transit port is bound to a gateway"))
-    .addOption(repeatable("--gone <ZONES>", "Wait until these zones are removed", collectNames))
+    .option("--port <SWITCH-PORT>", "Wait until the transit port is bound to a gateway; repeatable", collect)
+    .option("--gone <ZONES>", "Wait until these zones are removed", collectNames)
     .option("--any", "Succeed as soon as one condition is met")
     .option("--timeout <SECONDS>", "Time limit; 0 disables it", parseSeconds, 60)
     .option("--json", "Print JSON");
-  return addEndpointOptions(command).action(async (zones: readonly string[], options: WaitCommandOptions) => {
-    await runSubcommand("wait", () => runWait(zones, options));
+  return addEndpointOptions(command).action(async (options: WaitCommandOptions) => {
+    await runSubcommand("wait", () => runWait(options));
     // Exit immediately, because `findUnsatisfiableReason` may still be waiting for a server that never
     // replies.
     process.exit();
   });
 }
 
-async function runWait(zones: readonly string[], options: WaitCommandOptions): Promise<number> {
-  if (options.except.length > 0 && options.all !== true) throw new CommandError("--except requires --all");
+async function runWait(options: WaitCommandOptions): Promise<number> {
+  const { zone: zones = [], except = [], route: routes = [], port: ports = [], gone = [] } = options;
+  if (except.length > 0 && options.all !== true) throw new CommandError("--except requires --all");
   const endpoints = resolveDeploymentEndpoints(options, process.env);
   const { pool } = getConnections();
   const signals = new TerminationSignals();
@@ -67,14 +66,14 @@ async function runWait(zones: readonly string[], options: WaitCommandOptions): P
     };
     const targets = {
       zones,
-      allZonesExcept: options.all === true ? options.except : null,
-      routes: options.route.map(parseRouteOption),
-      ports: options.port,
-      removedZones: options.gone,
+      allZonesExcept: options.all === true ? except : null,
+      routes: routes.map(parseRouteOption),
+      ports,
+      removedZones: gone,
     };
     const goals = await buildWaitConditions(endpoints, pool, targets, limits);
     if (goals.length === 0)
-      throw new CommandError("nothing to wait for: name a zone, or use --all, --route, --port or --gone");
+      throw new CommandError("nothing to wait for: use --zone, --all, --route, --port or --gone");
     const end = await waitForConditions(goals, {
       ...limits,
       any: options.any === true,
@@ -122,7 +121,7 @@ function parseRouteOption(text: string): AwaitedRoute {
  * null if no route is blocked.
  */
 async function findUnsatisfiableReason(options: WaitCommandOptions): Promise<string | null> {
-  for (const route of options.route) {
+  for (const route of options.route ?? []) {
     const { prefix, zone, router } = parseRouteOption(route);
     const { deployment, knownPrefixes } = await readDeploymentForPrefix(prefix, options, router !== null);
     const to = resolveRouterSelector(deployment, { zone, router });

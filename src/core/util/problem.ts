@@ -5,7 +5,7 @@ import type { Severity } from "./severity.ts";
 /**
  * Advice for the operator: a sentence, or a command with an optional introduction.
  *
- * @example const hint: Hint = { text: "list the zones", argv: ["ovn-icctl", "az", "list"] };
+ * @example const hint: Hint = { text: "list the zones", argv: ["ovn-icctl", "status"] };
  */
 export type Hint = string | { readonly text?: string; readonly argv: readonly string[] };
 
@@ -68,7 +68,7 @@ export interface ProblemErrorOptions extends ErrorOptions {
  * An expected failure, as opposed to a bug. The message is meant for the operator and contains no advice. Code
  * that wraps the error in another one must pass `hints` on.
  *
- * @example throw new ProblemError('unknown zone "az9"', { hints: [{ argv: ["ovn-icctl", "az", "list"] }] });
+ * @example throw new ProblemError('unknown zone "az9"', { hints: [{ argv: ["ovn-icctl", "status"] }] });
  */
 export class ProblemError extends Error {
   /** The next things to check or to do, in order. `formatHint` converts each to text. */

@@ -60,7 +60,7 @@ export async function runStatusUnderChurn({
     timeout: 30,
     failOn: "warning",
   } as const;
-  await waitUntil(async () => (await collectStatus([], options)).exitStatus === 0, "the zones are healthy");
+  await waitUntil(async () => (await collectStatus(options)).exitStatus === 0, "the zones are healthy");
 
   const countLostLocks = async () => {
     let count = 0;
@@ -77,7 +77,7 @@ export async function runStatusUnderChurn({
       const isLeaderChange = ++started % runsPerLeaderChange === 0;
       const cluster = isLeaderChange ? [...clusters.values()][leaderChanges++ % clusters.size] : undefined;
       const [{ shown, text, exitStatus, report }] = await Promise.all([
-        collectStatus([], options),
+        collectStatus(options),
         cluster && transferLeadership(cluster),
       ]);
       const states = [shown.ic, ...shown.zones].map(({ state }) => state);

@@ -35,7 +35,11 @@ test("a manifest replaces only its own assertions, does not adopt their switch, 
       assertions,
     });
     writeFileSync(file, stdout);
-    expect(await run("apply", file, "--check")).toEqual({ status: 0, stdout: "", stderr: "" });
+    expect(await run("apply", file, "--dry-run")).toEqual({
+      status: 0,
+      stdout: "No changes.\n",
+      stderr: expect.stringMatching(/^(warning: .* not owned by any manifest.*\n +hint: .*\n)?$/),
+    });
   };
   expect(await apply({ a: declare("ts-t1", { assertions: [reach(1)] }) }, "--adopt")).toMatchObject(SUCCESS);
   expect(await apply({ b: declare("ts-t1", { assertions: [web] }) }, "--prune", "--zone=az1")).toMatchObject({
@@ -75,7 +79,7 @@ test("only the owner can share a transit switch, and existing ports stay when it
   expect(await apply({ owner: shared, guest: owner + guest })).toMatchObject(SUCCESS);
   expect((await run("export", "--switch=hub")).stdout).toContain("  hub:\n    shared: true\nzones:");
   expect(await apply({ owner, guest }, "--prune")).toMatchObject(SUCCESS);
-  expect(await apply({ guest }, "--check")).toMatchObject(SUCCESS);
+  expect(await apply({ guest }, "--dry-run")).toMatchObject(SUCCESS);
   expect(await apply({ guest: shared + attach("vpc-t3", "hub") })).toMatchObject(refused);
   expect(await apply({ guest: shared })).toMatchObject(refusal("cannot share hub"));
 });

@@ -64,13 +64,16 @@ test("apply creates a manifest's resources, detects drift and prunes removed ent
     expect.arrayContaining([["lsp-ts2-az1-lr1"], ["lsp-ts2-az2-lr1"]]),
   );
   expect(await selectRows(sandbox, "az2.nb", "Gateway_Chassis", "chassis_name")).toEqual([["gw2"]]);
-  const check = () => runOvnIc(sandbox, "apply", file, "--check");
-  expect(await check()).toEqual({ stdout: "", stderr: "", status: 0 });
+  const check = () => runOvnIc(sandbox, "apply", file, "--dry-run");
+  expect(await check()).toEqual({ stdout: "No changes.\n", stderr: "", status: 0 });
   const older = join(createTempDirectory(), "older.yaml");
   writeFileSync(older, "version: 1\ntransit_switches: { ts3: }\n");
   const stderr =
     "warning: transit switch ts2 and 2 ports are no longer in the manifest\n    hint: use --prune to delete them\n";
-  expect(await runOvnIc(sandbox, "apply", older, "--check")).toEqual({ stdout: "", stderr, status: 2 });
+  expect(await runOvnIc(sandbox, "apply", older, "--dry-run", "--prune")).toMatchObject({
+    stdout: expect.stringContaining("- Transit_Switch ts2"),
+    status: 2,
+  });
   expect(await runOvnIc(sandbox, "apply", older, "--yes")).toEqual({
     stdout: "No changes.\n",
     stderr,
@@ -109,7 +112,11 @@ zones: { az1: { ha_chassis_groups: { edge: { gw1: 5 } }, routers: { lr1: { trans
   });
   expect(await runOvnIc(sandbox, "detach", "az1/own", "ts2", "--yes")).toMatchObject({ status: 0 });
   expect(await apply(nothing, "--prune", "--yes")).toMatchObject({ status: 0, stderr: "" });
-  expect(await apply(nothing, "--prune", "--check")).toEqual({ stdout: "", stderr: "", status: 0 });
+  expect(await apply(nothing, "--prune", "--dry-run")).toEqual({
+    stdout: "No changes.\n",
+    stderr: "",
+    status: 0,
+  });
   expect(await selectRows(sandbox, "az1.nb", "HA_Chassis_Group", "name")).toEqual([]);
 });
 
@@ -119,9 +126,9 @@ test("export prints the current state, and manifest errors include their locatio
   const exported = await runOvnIc(sandbox, "export");
   const file = join(directory, "all.yaml");
   writeFileSync(file, exported.stdout);
-  expect(await runOvnIc(sandbox, "apply", file, "--check")).toEqual({
-    stdout: "",
-    stderr: "",
+  expect(await runOvnIc(sandbox, "apply", file, "--dry-run")).toEqual({
+    stdout: "No changes.\n",
+    stderr: expect.stringMatching(/^warning: .* not owned by any manifest.*\n +hint: .*\n$/),
     status: 0,
   });
   const wrong = join(directory, "wrong.yaml");
@@ -151,8 +158,8 @@ test("of two concurrent applies, only one makes changes", async () => {
     "ts5",
     "ts6",
   ]);
-  expect(await runOvnIc(sandbox, "apply", file, "--check")).toEqual({
-    stdout: "",
+  expect(await runOvnIc(sandbox, "apply", file, "--dry-run")).toEqual({
+    stdout: "No changes.\n",
     stderr: "",
     status: 0,
   });
@@ -163,16 +170,22 @@ test("removing a filter from the manifest restores the routes without --prune", 
   const filtered = "zones: { az1: { options: { ic-route-denylist: [10.0.2.0/24, 192.0.2.0/24] } } }";
   expect(await apply(filtered, "--yes")).toMatchObject({ status: 0 });
   expect(await listLearnedRoutes(sandbox, "az1")).toEqual([]);
-  expect(await apply("name: other", "--prune", "--check")).toEqual({ stdout: "", stderr: "", status: 0 });
+  expect(await apply("name: other", "--prune", "--dry-run")).toEqual({
+    stdout: "No changes.\n",
+    stderr: expect.stringMatching(/^warning: manifest "other" owns no .*\n +hint: .*\n$/),
+    status: 0,
+  });
   expect(await apply("", "--yes")).toMatchObject({ status: 0 });
   expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
 
   await nbctl("az1", "set", "Logical_Router_Port", "lr1-ts1", "options:ic-route-tag=manual");
   const port = (options: string) =>
     `zones: { az1: { options: { ic-route-adv: true, ic-route-learn: true }, routers: { lr1: { transit_switches: { ts1: { gateway_chassis: {}, options: ${options} } } } } } }`;
-  expect(await apply(port("{}"), "--check")).toEqual({
-    stdout: "",
-    stderr: "warning: az1: ic-route-tag=manual on port lr1-ts1 is not in the manifest\n",
+  expect(await apply(port("{}"), "--dry-run")).toEqual({
+    stdout: "No changes.\n",
+    stderr: expect.stringMatching(
+      /^warning: az1: ic-route-tag=manual on port lr1-ts1 is not in the manifest\nwarning: .* not owned by any manifest/,
+    ),
     status: 0,
   });
   expect(await apply(port("{ ic-route-tag: 010, 010: 5 }"), "--yes")).toMatchObject({ status: 0 });

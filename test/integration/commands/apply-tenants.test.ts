@@ -60,7 +60,7 @@ test("pruning removes a tenant and its filter only after --adopt, and changes no
   expect(await apply(tenant, "--adopt", "--yes")).toMatchObject({
     status: 0,
     stdout: expect.stringContaining('adopted by manifest "t1"'),
-    stderr: "",
+    stderr: expect.stringMatching(/^warning: .* not owned by any manifest.*\n +hint: .*\n$/),
   });
   expect(await exportAll()).toEqual(before);
   expect(await apply(tenant, "--adopt", "--dry-run")).toEqual({
@@ -72,7 +72,6 @@ test("pruning removes a tenant and its filter only after --adopt, and changes no
     'warning: manifest "typo" owns no transit switches or ports to prune\n' +
       "    hint: check its name; the owner of an object is in external_ids:ovn-ic-apply\n",
   );
-  expect(await apply({ name: "typo" }, "--prune", "--check")).toEqual({ status: 0, stdout: "", stderr: "" });
   expect(await apply({ name: "t1" }, "--prune", "--yes")).toMatchObject({ status: 0, stderr: "" });
   const isOfTenant = (key: string) => key === "ts-t1" || key === "vpc-t1";
   expect(await exportAll()).toEqual(
@@ -142,7 +141,7 @@ test("omitted addresses are allocated around declared and reserved ones, and rel
       },
     },
   });
-  expect(await apply([green, blue], "--check")).toEqual({ status: 0, stdout: "", stderr: "" });
+  expect(await apply([green, blue], "--dry-run")).toEqual({ status: 0, stdout: "No changes.\n", stderr: "" });
   expect((await runOvnIc(sandbox, "ipam", "next", "shared")).stdout).toContain("169.254.7.4/24");
   expect(await apply({ name: "green" }, "--prune", "--yes")).toMatchObject({ status: 0, stderr: "" });
   const reservations = await icNbctl("get Transit_Switch shared external_ids");
@@ -226,7 +225,7 @@ test("an HA chassis group is adopted or changed only if no other tenant uses it"
   expect(await nbctl("az1", "ha-chassis-group-list")).toBe("");
 });
 
-test("--check of a tenant ignores the zone's options, and the filters and drains of other tenants", async () => {
+test("--dry-run of a tenant ignores the zone's options, and the filters and drains of other tenants", async () => {
   const { apply, nbctl } = await openDeployment();
   await nbctl("az1", "set Logical_Router vpc-t6 options:ic-route-filter-adv=10.1.0.0/16");
   // Tenant 7 has no port on the drained gateway, but the priorities of the other tenants do not reflect the drain.
@@ -234,6 +233,6 @@ test("--check of a tenant ignores the zone's options, and the filters and drains
   await nbctl("az1", "set NB_Global . options:ovn-ic-drained-gateway-az1-gw2=true");
   const withOption = describeTenant(7, { options: { "ic-route-adv": true }, ...attach("vpc-t7", "ts-t7") });
   for (const tenant of [describeTenant(7), withOption])
-    expect(await apply(tenant, "--check")).toEqual({ status: 0, stdout: "", stderr: "" });
+    expect(await apply(tenant, "--dry-run")).toEqual({ status: 0, stdout: "No changes.\n", stderr: "" });
   await nbctl("az1", "remove NB_Global . options ovn-ic-drained-gateway-az1-gw2");
 });

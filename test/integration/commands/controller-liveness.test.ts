@@ -60,7 +60,7 @@ test("a stopped controller of this project is reported until it is muted, and is
 
   const { OVN_IC_NB_DB, OVN_IC_SB_DB } = sandbox.env;
   const env = { OVN_IC_NB_DB, OVN_IC_SB_DB, OVN_RUNDIR: createTempDirectory(), HOME: "/nonexistent" };
-  expect(await runProgram([...OVN_IC_COMMAND, "wait", "az1", "--timeout=0"], env)).toMatchObject({
+  expect(await runProgram([...OVN_IC_COMMAND, "wait", "--zone=az1", "--timeout=0"], env)).toMatchObject({
     status: 1,
     stderr: expect.stringContaining("cannot check zone az1: its SB is not configured"),
   });
@@ -71,7 +71,7 @@ test("a cron zone is healthy after a probe, and a change that waits for its next
   await az1.close();
   expect(await runSyncCommand(sandbox, "--once", "--cron")).toMatchObject({ status: 0 });
   const readZone = async (...args: string[]) =>
-    parseJsonOutput((await runOvnIc(sandbox, "status", "az1", "--json", ...args)).stdout);
+    parseJsonOutput((await runOvnIc(sandbox, "status", "--zone=az1", "--json", ...args)).stdout);
   const northd = { state: "working", evidence: "response" };
   expect(await readZone("--probe")).toMatchObject({
     zones: [{ liveness: { activeController: "cron", northd } }],

@@ -6,10 +6,8 @@ import { describe, expect, test } from "vitest";
 import { EXAMPLES } from "#commands/ovn-ic/examples";
 import { createProgram } from "#commands/ovn-ic/program";
 import { loadCommanderSubcommands, SUBCOMMANDS } from "#commands/ovn-ic/subcommands";
-import { parseJsonOutput } from "#test/harness/json-output";
 import {
   createTempDirectory,
-  OVN_IC_COMMAND,
   OVN_ICCTL_COMMAND,
   ROOT,
   runOvnIc,
@@ -50,12 +48,8 @@ describe("help", () => {
     for (const { option } of OPTIONS) if (option.hidden) expect(stdout).toContain(option.flags);
   });
 
-  test("version works under both program names", async () => {
-    const { stdout } = await run("--version");
-    expect(stdout).toMatch(/^ovn-icctl \d/);
-    expect((await run("version")).stdout).toBe(stdout);
-    expect((await runProgram([...OVN_IC_COMMAND, "version"])).stdout).toBe(stdout);
-    parseJsonOutput((await run("version", "--json")).stdout);
+  test("--version prints the program name and the version", async () => {
+    expect((await run("--version")).stdout).toMatch(/^ovn-icctl \d/);
   });
 
   test.each(COMMANDS)("%s has a summary, two valid examples and a manual page", async (path, command) => {
@@ -80,11 +74,23 @@ describe("help", () => {
 
 describe("options", () => {
   test("an option has the same short form and placeholder in every subcommand", () => {
-    const flags = [...new Set(OPTIONS.map(({ option }) => option.flags))];
+    // A plural placeholder marks a list of the same kind of value.
+    const flags = [...new Set(OPTIONS.map(({ option }) => option.flags.replace(/S>$/, ">")))];
     const names = flags.map((text) => /--[\w-]+/.exec(text)?.[0]);
-    // `--check` is the only option name with two meanings: `apply --check` tests for drift, and `doctor
-    // --check` selects checks.
-    expect(names.filter((name, i) => names.indexOf(name) !== i)).toEqual(["--check"]);
+    expect(names.filter((name, i) => names.indexOf(name) !== i)).toEqual([]);
+  });
+
+  test("only the az subcommands take a zone as an argument instead of --zone", () => {
+    for (const [path, { registeredArguments }] of COMMANDS)
+      if (registeredArguments.some((argument) => argument.name() === "ZONE")) expect(path).toMatch(/^az /);
+  });
+
+  test("route list --state accepts commas and rejects an unknown state", async () => {
+    await parse(["route", "list", "--state=learned,filtered"]);
+    expect(await run("route", "list", "--state=learned,lost")).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("Allowed choices are advertised, "),
+    });
   });
 
   test.each([
@@ -113,7 +119,7 @@ describe("exit status", () => {
   test("an unknown zone or router exits 1 with a suggestion", async () => {
     const sandbox = await startTwoSyncedZones();
     for (const [line, suggestion] of [
-      ["status azz1", "az1"],
+      ["status --zone azz1", "az1"],
       ["topology --zone az2,azz1", "az1"],
       ["route list --zone azz1", "az1"],
       ["gateway list --zone azz1", "az1"],
@@ -148,7 +154,6 @@ describe("exit status", () => {
       "route explain 10.0.1.0/24 --fail-on=never",
       "trace az1/lr1 az1/lr1 --fail-on=never",
       "export",
-      "az list",
       `snapshot diff ${file}`,
       `snapshot save ${file} --overwrite`,
       `gather ${file} --overwrite`,

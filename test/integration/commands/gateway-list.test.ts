@@ -53,7 +53,7 @@ gwb in zone az1
     gateways: expect.arrayContaining([expect.objectContaining({ name: "gwa", drain: "reverted" })]),
     ports: [{ name: "lr1-ts1", active: "gwb", standby: ["gwa"], state: "no-failover" }],
   });
-  expect(parseJsonOutput((await runOvnIc(sandbox, "status", "az1", "--json")).stdout)).toMatchObject({
+  expect(parseJsonOutput((await runOvnIc(sandbox, "status", "--zone=az1", "--json")).stdout)).toMatchObject({
     zones: [{ drainedGateways: [{ name: "gwa", state: "reverted", ports: ["lr1-ts1"] }] }],
   });
 

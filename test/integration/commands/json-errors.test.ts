@@ -45,7 +45,7 @@ test.each([
   ["doctor --explain IC0414 --json", "doctor", "usage", "cannot be used with option '--json'"],
   ["doctor unmute IC0414 --json", "doctor unmute", "usage", "unknown option '--json'"],
   ["sandbox --json -- true", "sandbox", "failed", "--json cannot be used with a COMMAND"],
-  ["topology --format json --from /missing", "topology", "failed", "/missing"],
+  ["topology --json --from /missing", "topology", "failed", "/missing"],
   ["detach az1/lr1 ts1 --ic-nb-db=unix:/missing --json", "detach", "failed", "cannot read OVN_IC_Northbound"],
 ])("%s reports the error on both outputs", async (line, command, kind, message) => {
   const { stdout, stderr, status } = await run(line);

@@ -20,7 +20,12 @@ test("a lost zone affects only its own tenants, and none after it is decommissio
   for (const command of ["status", "doctor", "reachability", "gateway list", "topology", "export"])
     expect(await run(`${command} --switch=ts2 ${LOST}`), command).toMatchObject(ignored);
   expect(await run(`route list --switch=ts2 ${LOST}`)).toMatchObject({ status: 0 });
-  for (const command of ["status --switch=ts1", "export --switch=ts1", "status az2 --switch=ts2", "status"])
+  for (const command of [
+    "status --switch=ts1",
+    "export --switch=ts1",
+    "status --zone=az2 --switch=ts2",
+    "status",
+  ])
     expect(await run(`${command} ${LOST}`), command).toMatchObject({ status: 1 });
 
   expect(await run(`az decommission az2 --yes --allow=unreachable-zone=az2 ${LOST}`)).toMatchObject({

@@ -52,7 +52,7 @@ test("a terminal shows the progress of a read while a server hangs", async () =>
   const server = sandbox.processes.get("ic-sb");
   server?.kill("SIGSTOP");
   onTestFinished(() => void server?.kill("SIGCONT"));
-  const command = `stty cols 80; ${programShellCommand("ovn-ic")} az list --timeout=0`;
+  const command = `stty cols 80; ${programShellCommand("ovn-ic")} export --timeout=0`;
   const terminal = spawn("script", ["-qefc", command, "/dev/null"], {
     env: { ...process.env, ...sandbox.env },
   });
@@ -65,7 +65,7 @@ test("a terminal shows the progress of a read while a server hangs", async () =>
   await waitUntil(async () => /Reading the databases \(\d+ s\)/.test(output), "the progress line appears");
   server?.kill("SIGCONT");
   await closed;
-  expect(output).toContain(" s)\r\u001b[KZONE");
+  expect(output).toContain(" s)\r\u001b[Kversion: 1");
 }, 30_000);
 
 test("terminal output is coloured, and control characters in names are escaped", async () => {

@@ -21,7 +21,7 @@ test("status reports an unreadable database and gives no verdict on its zone", a
   const sandbox = await startTwoSyncedZones();
   await sandbox.run("ovn-ic-sbctl", ["set", "Port_Binding", "ts1-az2", "gateway=gw2"]);
   await sandbox.processes.get("az2/sb")?.stop();
-  const zone = await runOvnIc(sandbox, "status", "az2");
+  const zone = await runOvnIc(sandbox, "status", "--zone=az2");
   expect(zone.status).toBe(1);
   expect(zone.stdout).toMatch(
     /^Zone az2 could not be fully checked\.$[\s\S]*^az2 +databases +unknown +SB: .*$/m,
@@ -104,7 +104,7 @@ test("no zone is reported healthy while an IC database is unreachable", async ()
 const getEmptyZone = shareSandbox({ azs: ["az1"], northd: false });
 
 test.each<[what: string, args: string[], said: RegExp]>([
-  ["an unknown zone", ["status", "az9"], /unknown zone "az9"\nhint: did you mean "az1"/],
+  ["an unknown zone", ["status", "--zone=az9"], /unknown zone "az9"\nhint: did you mean "az1"/],
   ["a zone without databases", ["status", "--az", "az1"], /--az az1: missing databases; expected NAME,nb=/],
   ["an invalid remote", ["status", "--az", "az1,nb=nix"], /nix/],
   [

@@ -31,10 +31,10 @@ describe("six zones on five transit switches", () => {
   );
 
   it("JSON output matches its schema, also when compared with an earlier snapshot", async () => {
-    const { stdout } = await runTopologyFromSnapshot("--format=json");
+    const { stdout } = await runTopologyFromSnapshot("--json");
     expect(parseJsonOutput(stdout)).toMatchObject({ command: "topology", unavailable: [] });
     const compared = parseJsonOutput(
-      (await runTopologyFromSnapshot("--format=json", "--compare", demoDeployment.snapshot)).stdout,
+      (await runTopologyFromSnapshot("--json", "--compare", demoDeployment.snapshot)).stdout,
     );
     expect(compared).toMatchObject({ changes: { differences: [], unknown: [] } });
   });

@@ -19,15 +19,15 @@ test("wait returns immediately for a met condition and exits 4 naming an unmet o
   await settled();
   const there = await runOvnIc(
     sandbox,
-    ...["wait", "--all", "az1", "--route", "10.0.2.0/24@az1/lr1", "--port", "ts1-az1", "--gone=az9"],
+    ...["wait", "--all", "--zone=az1", "--route", "10.0.2.0/24@az1/lr1", "--port", "ts1-az1", "--gone=az9"],
   );
   expect(there).toMatchObject({ status: 0, stderr: "" });
   expect(there.stdout).toMatch(
     /^Ready after \d\.\d s:\n {2}zone az1: the controller and ovn-northd responded; 1 gateway not tested\n {2}zone az2: /,
   );
   const [json, late] = await Promise.all([
-    runOvnIc(sandbox, "wait", "az1", "--gone=az2", "--timeout=2", "--json"),
-    runOvnIc(sandbox, "wait", "az9", "--gone=az2", "--route=10.9.9.0/24@az2", "--timeout=0.5"),
+    runOvnIc(sandbox, "wait", "--zone=az1", "--gone=az2", "--timeout=2", "--json"),
+    runOvnIc(sandbox, "wait", "--zone=az9", "--gone=az2", "--route=10.9.9.0/24@az2", "--timeout=0.5"),
   ]);
   expect(parseJsonOutput(json.stdout)).toMatchObject({
     met: false,
@@ -41,7 +41,7 @@ test("wait returns immediately for a met condition and exits 4 naming an unmet o
     "ovn-icctl wait: zone az2 is still registered",
     "ovn-icctl wait: zone az9 is not registered",
   ]);
-  expect(await runOvnIc(sandbox, "wait", "--any", "az9", "az1")).toMatchObject({ status: 0 });
+  expect(await runOvnIc(sandbox, "wait", "--any", "--zone=az9,az1")).toMatchObject({ status: 0 });
 });
 
 /** Starts `wait` without a time limit. */
@@ -91,7 +91,7 @@ test("wait exits 4 for a zone and for a route in NB while ovn-northd is stopped"
     sandbox,
     "wait",
     "--any",
-    "az1",
+    "--zone=az1",
     "--route=10.0.2.0/24@az1",
     "--timeout=2",
   );
@@ -113,7 +113,7 @@ test("a zone that runs from cron is ready when no changes are pending", async ()
   await az1.close();
   await nbctl("az1", "set", "NB_Global", ".", `external_ids:${CONTROLLER_STATUS_KEYS.mode}=cron`);
   await nbctl("az1", "lr-route-add", "lr1", "172.16.0.0/16", "10.0.1.9");
-  const waiting = startWait(sandbox, "az1");
+  const waiting = startWait(sandbox, "--zone=az1");
   await waiting.waitForReport("zone az1 runs sync from cron, and has 1 pending change\n");
   await runOvnIc(sandbox, "sync", "--zone=az1");
   expect(await waiting.ended).toEqual([0, null]);
@@ -185,10 +185,10 @@ test("wait stops if the route becomes filtered later", async () => {
 test("wait reports an unreadable database without a verdict", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   await sandbox.processes.get("ic-sb")?.stop();
-  const result = await runOvnIc(sandbox, "wait", "az1", "--timeout=1.5");
+  const result = await runOvnIc(sandbox, "wait", "--zone=az1", "--timeout=1.5");
   expect(result.status).toBe(1);
   expect(result.stderr).toMatch(/^ovn-icctl wait: OVN_IC_Southbound: .*\n/m);
-  const soon = await runOvnIc(sandbox, "wait", "az1", "--timeout=0.3");
+  const soon = await runOvnIc(sandbox, "wait", "--zone=az1", "--timeout=0.3");
   expect(soon.stderr).toMatch(/^ovn-icctl wait: OVN_IC_Southbound: .*\n$/);
   const all = await runOvnIc(sandbox, "wait", "--all", "--timeout=0.5");
   expect(all).toMatchObject({
@@ -200,7 +200,7 @@ test("wait reports an unreadable database without a verdict", async () => {
 const getEmptyZone = shareSandbox({ azs: ["az1"], northd: false });
 
 test.each<[what: string, args: string[], said: RegExp]>([
-  ["nothing", [], /nothing to wait for: name a zone, or use --all/],
+  ["nothing", [], /nothing to wait for: use --zone, --all/],
   ["a route without a zone", ["--route=10.0.0.0/8"], /--route 10\.0\.0\.0\/8: expected PREFIX@ZONE/],
   ["a route in an unknown zone", ["--route=10.0.0.0/8@az9"], /unknown zone "az9"\nhint: .*--az az9,nb=/],
   [

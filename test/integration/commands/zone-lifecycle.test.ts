@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { SCHEMAS } from "#core/model/index";
 import type { Sandbox } from "#sandbox/index";
+import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { waitUntil } from "#test/harness/wait";
@@ -78,7 +79,7 @@ test("draining, restoring and decommissioning a zone leaves no trace in other zo
     "    hint: after decommissioning, remove it from the config file or the --az option, and from any manifests\n";
   expect(await az("decommission", "az2", "--yes")).toMatchObject({ status: 0, stderr });
   expect(await listReservationOwners(sandbox)).toEqual(["az20/lr1"]);
-  expect((await az("list")).stdout).toMatch(/^ZONE.*\naz1 .*\naz2 +0 +0 +0 +not registered\n$/);
+  expect(await sandbox.run("ovn-ic-sbctl", ["show"])).not.toContain("az2");
   const again = { status: 0, stdout: "No changes.\n" };
   expect(await az("decommission", "az2", "--yes")).toEqual({ ...again, stderr });
   expect(await az("decommission", "az22", "--yes")).toEqual({
@@ -169,7 +170,6 @@ test("drain, list and status report a drain that another client reverts", async 
     status: 6,
     stderr: expect.stringContaining("another client reverted it:\n  az2: not drained"),
   });
-  expect((await az("list")).stdout).toMatch(/\naz2 .* drain reverted by another client\n$/);
   expect((await runOvnIc(sandbox, "status")).stdout).toContain("drain reverted");
   await nbctl("az2", "lr-add", "ovn-cluster");
   expect(await az("drain", "az2", "--yes")).toMatchObject({
@@ -177,7 +177,9 @@ test("drain, list and status report a drain that another client reverts", async 
     stderr: expect.stringContaining("warning: az2: kube-ovn rewrites ic-route-adv every second"),
   });
   expect(await getOption()).toBe('"false"\n');
-  expect((await az("list")).stdout).toMatch(/\naz2 +1 +1 +0 +drained\n$/);
+  expect(parseJsonOutput((await runOvnIc(sandbox, "status", "--zone=az2", "--json")).stdout)).toMatchObject({
+    zones: [{ mode: "drained" }],
+  });
   expect(await az("undrain", "az2", "--yes")).toMatchObject({ status: 0 });
   expect(await getOption()).toBe('"true"\n');
 });
@@ -301,7 +303,6 @@ test("zone commands report unreachable databases without guessing their contents
   const { sandbox } = await startTwoZones();
   const away = "--ic-sb-db=unix:/nonexistent";
   for (const args of [
-    ["az", "list"],
     ["az", "safe-to-remove", "az1"],
     ["snapshot", "restore", "/dev/null"],
   ])

@@ -107,7 +107,7 @@ test.each([
   [{ controllers: new Map([["az3", "c"]]) }, '--controller az3=c: unknown zone "az3"'],
   [{ controllers: new Map([["az1", "builtin"]]) }, "ovnIc"],
   [{ ovnRoot: "/nonexistent" }, "--ovn-root /nonexistent: no such directory"],
-  [{ schemas: "/nonexistent" }, "--schemas /nonexistent: no such directory"],
+  [{ schemas: "/nonexistent" }, "--schema-dir /nonexistent: no such directory"],
   [{ dir: `/tmp/${"x".repeat(90)}` }, "path is 15 bytes too long for unix sockets"],
   [{ dir: "/tmp/a,b" }, "OVSDB remotes cannot contain commas"],
   [{ dir: "/proc/nowhere" }, "--dir /proc/nowhere: no such file or directory"],

@@ -192,11 +192,10 @@ export function defineLayoutTests(release: OvnRelease): void {
         await checkReachability(deployment);
         await runWithoutAlarm("route", "list", "--fail-on=warning");
         await runWithoutAlarm("topology");
-        await runWithoutAlarm("az", "list");
         await runWithoutAlarm("wait", "--all", "--timeout=20");
         const manifest = deployment.getPath("manifest.yaml");
         writeFileSync(manifest, await runWithoutAlarm("export"));
-        await runWithoutAlarm("apply", manifest, "--check");
+        await runWithoutAlarm("apply", manifest, "--dry-run");
       });
 
       if (!process.env.OVSDB_TEST_FULL && controller !== QUICK_FAULT_CONTROLLERS[release]) return;

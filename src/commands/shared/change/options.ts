@@ -27,18 +27,20 @@ export interface WriteOptions extends QueryOptions {
 
 /** Adds the options of `WriteOptions`. */
 export function addWriteOptions(command: Command): Command {
-  return addConfirmOptions(
-    addPlanOptions(command).option("-v, --verbose", "Show all rows, effects and problems of a large change"),
-  );
+  addConfirmOptions(command).option("-v, --verbose", "Show all rows, effects and problems of a large change");
+  return addPlanOptions(command.optionsGroup("Plan options:"));
 }
 
 /** Adds `--dry-run`, `--yes` and the options of `QueryOptions`. */
 export function addConfirmOptions(command: Command): Command {
-  return addQueryOptions(
-    command
-      .option("--dry-run", "Print the planned changes without writing; exit 2 if there are any")
-      .option("-y, --yes", "Do not ask for confirmation"),
-  );
+  return addQueryOptions(addDryRunOptions(command), "connecting and for changes to take effect");
+}
+
+/** Adds `--dry-run` and `--yes`. */
+export function addDryRunOptions(command: Command): Command {
+  return command
+    .option("--dry-run", "Print the planned changes without writing; exit 2 if there are any")
+    .option("-y, --yes", "Do not ask for confirmation");
 }
 
 /** Adds the options for reviewing, saving and force-applying a plan. */
@@ -46,7 +48,7 @@ export function addPlanOptions(command: Command): Command {
   return command
     .option(
       "--allow <REASON>",
-      "Waive a finding's code, join-domains or unreachable-zone=NAME; repeatable",
+      "Accept one reason for a refusal: a finding's code, join-domains or unreachable-zone=NAME; repeatable",
       collectNames,
     )
     .option("--force", "Apply the changes even if validation fails")
@@ -57,15 +59,10 @@ export function addPlanOptions(command: Command): Command {
 }
 
 /** Adds the options of `QueryOptions`. */
-export function addQueryOptions(command: Command): Command {
+export function addQueryOptions(command: Command, timeoutSubject = "each server response"): Command {
   return addEndpointOptions(
     command
       .option("--json", "Print JSON")
-      .option(
-        "--timeout <SECONDS>",
-        "Time limit for connecting and for changes to take effect; 0 disables it",
-        parseSeconds,
-        30,
-      ),
+      .option("--timeout <SECONDS>", `Time limit for ${timeoutSubject}; 0 disables it`, parseSeconds, 30),
   );
 }

@@ -18,5 +18,7 @@ export function formatFailedComponents(failed: readonly ZoneComponent[], palette
 
 /** Returns a "Next:" line for each zone that has a failed component. */
 export function suggestStatusCommands(failed: readonly ZoneComponent[]): string[] {
-  return [...new Set(failed.map(({ zone }) => `Next: ${shellQuote(["ovn-icctl", "status", zone])}`))];
+  return [
+    ...new Set(failed.map(({ zone }) => `Next: ${shellQuote(["ovn-icctl", "status", "--zone", zone])}`)),
+  ];
 }

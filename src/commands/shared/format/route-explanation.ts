@@ -251,7 +251,7 @@ export function suggestRouteCommands(found: RouteExplanation, selection: Selecti
       if (stop?.fix !== undefined) return [`Next, in ${toPrintable(zone)}: ${shellQuote(stop.fix.command)}`];
       if (stop === undefined) return [];
       const isUpToZone = PARTICIPATION_RULES.includes(stop.rule) && stop.rule !== "controller";
-      if (isUpToZone) return suggest("status", zone);
+      if (isUpToZone) return suggest("status", "--zone", zone);
       return stop.rule === "controller" || DOCTOR_REASONS.has(stop.reason ?? "") ? suggest("doctor") : [];
     }),
   );

@@ -96,7 +96,7 @@ async function selectTargets(
     pool.splitSignal.throwIfAborted();
     if (zones.length > 0)
       throw new ProblemError(`cannot select zones without IC-SB: ${error.message}`, {
-        hints: ["pass --ic-sb-db, or omit the zones to test all of them"],
+        hints: ["pass --ic-sb-db, or omit --zone to test all zones"],
       });
     reporter?.onIcSbUnreadable?.(error.message);
   }
@@ -116,7 +116,7 @@ async function selectTargets(
     );
   for (const zone of zones) {
     if (!directory?.zones.includes(zone))
-      throw new ProblemError(`unknown zone "${zone}"`, { hints: ["run `ovn-icctl az list`"] });
+      throw new ProblemError(`unknown zone "${zone}"`, { hints: ["run `ovn-icctl status`"] });
     if (!targets.some((target) => target.zone === zone))
       throw new ProblemError(
         `nothing to test: zone ${zone} has no remote port on the transit switches of ${gateway.name}, and transit routers are not tested`,

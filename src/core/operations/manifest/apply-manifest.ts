@@ -46,25 +46,16 @@ export interface ApplyManifestOptions extends ChangeOptions {
   readonly prune?: boolean | undefined;
   /** Makes the manifest the owner of the existing objects that it lists and that have no owner. Default: false. */
   readonly adopt?: boolean | undefined;
-  /** Warns about the objects that `adopt` would take over. Default: true. */
-  readonly reportUnowned?: boolean | undefined;
-  /** Warns about route options that are set in a zone but that no manifest lists. Default: false. */
-  readonly reportUnmanaged?: boolean | undefined;
   /** Warns about the other manifests that own objects or keys in the databases. Default: false. */
   readonly reportOtherOwners?: boolean | undefined;
   /** Returns the source of a manifest's entry for error messages, such as `red.yaml:4:3`. Default: none is named. */
   readonly locate?: ((manifest: string, ...path: string[]) => string) | undefined;
 }
 
-/** The outcome of `applyManifest`. */
-export interface ApplyManifestResult extends ChangeResult {
-  /** True if `prune` would delete objects. A warning of the plan lists them. */
-  readonly hasObsoleteObjects: boolean;
-}
-
 /**
  * Makes the databases match one or more manifests in a single change, like `ovn-icctl apply`. A manifest's shape is
- * not checked; validate untrusted input against `json-schema/interconnection.json` first.
+ * not checked; validate untrusted input against `json-schema/interconnection.json` first. A dry run also warns about
+ * route options that no manifest lists.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
  * @throws ProblemError if the manifest names an unknown zone, router or transit switch, or a zone cannot be read
@@ -75,18 +66,11 @@ export async function applyManifest(
   session: ChangeSession,
   manifest: Manifest | readonly Manifest[],
   options: ApplyManifestOptions = {},
-): Promise<ApplyManifestResult> {
+): Promise<ChangeResult> {
   const manifests = [manifest].flat();
-  let hasObsoleteObjects = false;
-  const build = () => {
-    const request = buildRequest(session, manifests, options);
-    hasObsoleteObjects = request.hasObsoleteObjects;
-    return request;
-  };
   try {
     requireDistinctNames(manifests);
-    const result = await applyChange(session, build, options);
-    return { ...result, hasObsoleteObjects };
+    return await applyChange(session, () => buildRequest(session, manifests, options), options);
   } catch (error) {
     if (!(error instanceof ManifestError) || options.locate === undefined) throw error;
     throw new ProblemError(`${options.locate(...error.location)}: ${error.message}`, { hints: error.hints });
@@ -97,8 +81,8 @@ function buildRequest(
   session: ChangeSession,
   shared: readonly Manifest[],
   options: ApplyManifestOptions,
-): ChangeRequest & { readonly hasObsoleteObjects: boolean } {
-  const { prune = false, adopt = false, reportUnmanaged = false, reportUnowned = true } = options;
+): ChangeRequest {
+  const { prune = false, adopt = false } = options;
   const deployment = session.deployment();
   const { zones: selected } = options;
   const manifests = selected ? shared.map((manifest) => omitOtherZones(manifest, selected)) : shared;
@@ -125,7 +109,8 @@ function buildRequest(
     const request = { zone, specs, attachments, prune, defaultGateways: suggestGateways(view) };
     requireKnownReferences(manifests, request, view);
     errors.push(findAttachmentErrors(request, view));
-    warnings.push((reportUnmanaged ? findUnmanagedOptions : findDrainWarnings)(request, view));
+    warnings.push(findDrainWarnings(request, view));
+    if (options.dryRun) warnings.push(findUnmanagedOptions(request, view));
     const addsPort = attachments.some((attachment) => findExistingPort(view, attachment) === undefined);
     (addsPort ? portAdditions : filterChanges).push(request);
   }
@@ -137,8 +122,8 @@ function buildRequest(
   const deletions = prune ? [...zones.map(planChassisGroupPrune), planIcPrune(retained)] : [];
   const obsolete = prune ? [] : findObsoleteObjects(session, retained, zones);
   const adoption = adopt ? planAdoption(deployment, claims, zones) : null;
-  warnings.push(adoption?.warnings ?? (reportUnowned ? findUnownedObjects(claims) : []));
-  if (prune && reportUnowned) warnings.push(findUnusedNames(deployment, manifests));
+  warnings.push(adoption?.warnings ?? findUnownedObjects(claims));
+  if (prune) warnings.push(findUnusedNames(deployment, manifests));
   if (options.reportOtherOwners) warnings.push(findOtherOwners(deployment, manifests, selected));
   return {
     edits: [icEdit, ...zones.map(planZoneApply), ...(adoption?.edits ?? []), ...deletions],
@@ -149,7 +134,6 @@ function buildRequest(
     warnings: [...warnings.flat(), ...obsolete],
     scopes: manifests.flatMap((manifest) => listScopes(manifest, prune)),
     detachments: prune ? manifests.flatMap(listPossibleDetachments) : [],
-    hasObsoleteObjects: obsolete.length > 0,
   };
 }
 

@@ -211,7 +211,7 @@ export async function decommissionZone(
     const undrained = isDown && dependents.advertised > 0 ? [{ zone, text }] : [];
     // An unknown name is not an error, because an interrupted run may have removed the zone already.
     const closest = findClosestMatch(zone, deployment.zones.keys());
-    const hint = closest === undefined ? { argv: ["ovn-icctl", "az", "list"] } : `did you mean "${closest}"?`;
+    const hint = closest === undefined ? { argv: ["ovn-icctl", "status"] } : `did you mean "${closest}"?`;
     const reminder = {
       zone,
       text: "the zone is still configured",
@@ -337,7 +337,7 @@ export async function adoptZone(
   };
   if (former === name)
     throw new ProblemError("the old and new names are the same", {
-      hints: [{ argv: ["ovn-icctl", "az", "list"] }],
+      hints: [{ argv: ["ovn-icctl", "status"] }],
     });
   const checkController = createControllerCheck(session, former, options);
   const buildRequest = async (): Promise<ChangeRequest> => {

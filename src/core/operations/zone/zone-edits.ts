@@ -51,7 +51,7 @@ export function setZoneName(txn: NbTransaction, name: string, registered: Iterab
   for (const { _uuid, name: now } of txn.rows("NB_Global")) {
     if (now === name) continue;
     if ([...registered].some((zone) => zone.name === name))
-      throw new PreconditionError(`zone name ${name} is already in use; see ovn-icctl az list`);
+      throw new PreconditionError(`zone name ${name} is already in use; see ovn-icctl status`);
     txn.update("NB_Global", _uuid, { name });
   }
 }
@@ -86,7 +86,7 @@ export function adoptZoneRow(txn: IcSbTransaction, former: string, name: string)
  */
 export function renameZoneRow(txn: IcSbTransaction, former: string, name: string): void {
   if ([former, name].every((one) => [...txn.find("Availability_Zone", "name", one)].length > 0))
-    throw new PreconditionError(`zone name ${name} is already in use; see ovn-icctl az list`);
+    throw new PreconditionError(`zone name ${name} is already in use; see ovn-icctl status`);
   adoptZoneRow(txn, former, name);
 }
 

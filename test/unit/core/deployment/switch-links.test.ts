@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { listGateways } from "#core/analysis/status/gateways";
 import { DeploymentState } from "#core/deployment/state/deployment-state";
 import { findDrainErrors } from "#core/operations/gateway/drain-checks";
-import { checkZoneRemoval } from "#core/operations/zone/queries";
+import { checkZoneRemoval } from "#core/operations/zone/removal-check";
 import type { FixtureMutation } from "../analysis/doctor/cases/mutations.ts";
 import { DeploymentFixture } from "../analysis/doctor/deployment-fixture.ts";
 import { addLeafSwitch } from "../analysis/doctor/leaf-switch.ts";

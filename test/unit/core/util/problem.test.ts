@@ -11,7 +11,7 @@ import {
 
 test.each<[string, Hint, string]>([
   ["a sentence", "choose another port", "choose another port"],
-  ["a command", { argv: ["ovn-icctl", "az", "list"] }, "ovn-icctl az list"],
+  ["a command", { argv: ["ovn-icctl", "status"] }, "ovn-icctl status"],
   [
     "a command with a space in an argument",
     { argv: ["ovn-nbctl", "lr-add", "a b"] },

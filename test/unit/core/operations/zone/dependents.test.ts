@@ -5,7 +5,7 @@ import {
   findZoneDependents,
   listBackendRenameCommands,
 } from "#core/operations/zone/dependents";
-import { checkZoneRemoval } from "#core/operations/zone/queries";
+import { checkZoneRemoval } from "#core/operations/zone/removal-check";
 import { toDeploymentState } from "#test/harness/memory/dumps";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 import { addOtherTenantPort } from "#test/unit/core/analysis/doctor/cases/mutations";

@@ -1,8 +1,5 @@
-// The read-only `az` subcommands.
-
-import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import { isZoneDown } from "#core/operations/zone/controller-check";
-import { checkZoneRemoval, listZones } from "#core/operations/zone/queries";
+import { checkZoneRemoval } from "#core/operations/zone/removal-check";
 import { requireKnownNames } from "#core/util/known-names";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { QueryOptions } from "../shared/change/options.ts";
@@ -10,41 +7,8 @@ import { selectPalette } from "../shared/colours.ts";
 import { readDeployment } from "../shared/databases/read-deployment.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { shortenLines } from "../shared/format/shorten.ts";
-import { formatTextTable } from "../shared/format/table.ts";
 import { CommandError } from "../shared/index.ts";
 import { EXIT_STATUS, print, printJson } from "../shared/output.ts";
-
-/** @throws CommandError if IC-SB is unavailable */
-async function readZones(options: QueryOptions): Promise<DeploymentState> {
-  const deployment = await readDeployment(options, process.env);
-  if (!deployment.isAvailable("icSb"))
-    throw new CommandError("cannot read OVN_IC_Southbound", { hints: [{ argv: ["ovn-icctl", "status"] }] });
-  return deployment;
-}
-
-export async function printZones(options: QueryOptions): Promise<number> {
-  const deployment = await readZones(options);
-  const listed = listZones(deployment);
-  if (options.json === true) printJson("az list", { zones: listed });
-  else if (listed.length === 0) print("No zones found.\n\nNext: ovn-icctl doctor\n");
-  else {
-    const rows = listed.map(({ name, registered, gateways, ports, routes, drained, drainReverted }) => [
-      name,
-      String(gateways),
-      String(ports),
-      String(routes),
-      registered ? describeDrain(routes, drained, drainReverted) : "not registered",
-    ]);
-    print(formatTextTable(["ZONE", "GATEWAYS", "PORTS", "ROUTES", ""], rows));
-  }
-  return reportUnreadableZones("az list", deployment.dumps, EXIT_STATUS.ok);
-}
-
-function describeDrain(routes: number, drained: boolean | null, reverted: boolean | null): string {
-  if (reverted) return "drain reverted by another client";
-  if (!drained) return "";
-  return routes > 0 ? "drain pending" : "drained";
-}
 
 const MAX_LISTED_REASONS = 20;
 
@@ -52,7 +16,9 @@ export async function checkSafeToRemove(
   name: string,
   options: QueryOptions & { readonly verbose?: boolean },
 ): Promise<number> {
-  const deployment = await readZones(options);
+  const deployment = await readDeployment(options, process.env);
+  if (!deployment.isAvailable("icSb"))
+    throw new CommandError("cannot read OVN_IC_Southbound", { hints: [{ argv: ["ovn-icctl", "status"] }] });
   requireKnownNames("zone", [name], deployment.zones.keys());
   const { safe, reasons, unknown, faults, isRegistered, advertisesRoutes } = checkZoneRemoval(
     deployment,

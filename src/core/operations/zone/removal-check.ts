@@ -1,9 +1,6 @@
-// The read-only questions that precede the removal of a zone.
-
 import { describeZoneComponent, listFailedComponents } from "#core/deployment/liveness/zone-components";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import { listConnectedZones } from "#core/deployment/transit-ports";
-import { isDrained, isDrainReverted } from "#core/model/index";
 import {
   describeDependents,
   describeLayer2Dependents,
@@ -11,40 +8,6 @@ import {
   findZoneDependents,
 } from "./dependents.ts";
 import { findZonePaths } from "./zone-paths.ts";
-
-/** A zone with the numbers of its rows in IC-SB. */
-export interface ZoneSummary {
-  readonly name: string;
-  readonly registered: boolean;
-  readonly gateways: number;
-  readonly ports: number;
-  readonly routes: number;
-  /** Null if the zone's databases were not read. */
-  readonly drained: boolean | null;
-  /** Whether another client has reverted a drain; null if the zone's databases were not read. */
-  readonly drainReverted: boolean | null;
-}
-
-/**
- * Lists the registered and the configured zones, sorted by name.
- *
- * @example const drained = listZones(deployment).filter((zone) => zone.drained);
- */
-export function listZones({ ic, zones }: DeploymentState): ZoneSummary[] {
-  return [...zones.values()].map(({ name, row, view }) => {
-    const count = (rows: Iterable<{ readonly availability_zone: string }>) =>
-      [...rows].filter(({ availability_zone }) => availability_zone === row?._uuid).length;
-    return {
-      name,
-      registered: row !== undefined,
-      gateways: count(ic.icSb.Gateway),
-      ports: count(ic.icSb.Port_Binding),
-      routes: row === undefined ? 0 : ic.icSbIndexes.routeByZone.count(row._uuid),
-      drained: view === null ? null : isDrained(view.options),
-      drainReverted: view === null ? null : isDrainReverted(view.options),
-    };
-  });
-}
 
 /** Whether other zones depend on a zone. */
 export interface ZoneRemovalCheck {
