@@ -60,7 +60,7 @@ test("pruning removes a tenant and its filter only after --adopt, and changes no
   expect(await apply(tenant, "--adopt", "--yes")).toMatchObject({
     status: 0,
     stdout: expect.stringContaining('adopted by manifest "t1"'),
-    stderr: expect.stringMatching(/^warning: .* not owned by any manifest.*\n +hint: .*\n$/),
+    stderr: "",
   });
   expect(await exportAll()).toEqual(before);
   expect(await apply(tenant, "--adopt", "--dry-run")).toEqual({
@@ -233,6 +233,10 @@ test("--dry-run of a tenant ignores the zone's options, and the filters and drai
   await nbctl("az1", "set NB_Global . options:ovn-ic-drained-gateway-az1-gw2=true");
   const withOption = describeTenant(7, { options: { "ic-route-adv": true }, ...attach("vpc-t7", "ts-t7") });
   for (const tenant of [describeTenant(7), withOption])
-    expect(await apply(tenant, "--dry-run")).toEqual({ status: 0, stdout: "No changes.\n", stderr: "" });
+    expect(await apply(tenant, "--dry-run")).toEqual({
+      status: 0,
+      stdout: "No changes.\n",
+      stderr: expect.stringMatching(/^warning: .* not owned by any manifest.*\n +hint: .*\n$/),
+    });
   await nbctl("az1", "remove NB_Global . options ovn-ic-drained-gateway-az1-gw2");
 });

@@ -45,8 +45,11 @@ async function runWithoutAlarm(...args: string[]): Promise<string> {
   const { status, stdout, stderr } = await (args[0] === "wait"
     ? runProgram([...OVN_ICCTL_COMMAND, ...args])
     : runIcctl(args));
-  // OVN's controller gives no evidence before 24.03, and `wait` reports that.
-  const errors = stderr.replace(/^ovn-icctl wait: warning: .* gives no other evidence .*\n/gm, "");
+  const errors = stderr
+    // OVN's controller gives no evidence before 24.03, and `wait` reports that.
+    .replace(/^ovn-icctl wait: warning: .* gives no other evidence .*\n/gm, "")
+    // An exported manifest owns nothing until it is applied with --adopt.
+    .replace(/^warning: .* not owned by any manifest.*\n +hint: .*\n/m, "");
   const alarm = ALARM.exec(stdout)?.[0];
   expect
     .soft({ status, stderr: errors, alarm }, `${args.join(" ")}\n${stdout}`)
