@@ -10,6 +10,7 @@
 import { execFileSync } from "node:child_process";
 import type { Server } from "ovsdb-client-ts/testing";
 import { SHOW_SIZES, startLarge, startManySwitches, startSmall } from "./ctl/databases.ts";
+import type { CtlBenchResult } from "./ctl/scenarios.ts";
 import {
   benchLargeDatabase,
   benchManyCommands,
@@ -18,7 +19,8 @@ import {
   benchSingleCommands,
   findUpstreamProgram,
 } from "./ctl/scenarios.ts";
-import { formatCtlTable } from "./results/report.ts";
+import type { MetricRow } from "./sync/report.ts";
+import { formatTable, NATIVE_VARIANT_NAME, NODE_VARIANT_NAME } from "./sync/report.ts";
 
 const { words, schemas } = findUpstreamProgram("ovn-ic-nbctl");
 
@@ -32,6 +34,22 @@ async function withServer<R>(
   } finally {
     await server.stop();
   }
+}
+
+/** Formats the results of the ctl benchmark as a Markdown table. */
+function formatCtlTable(results: readonly CtlBenchResult[]): string {
+  const rows = results.map(
+    ({ what, unit, nodejs, native, upstream, emptyNode }): MetricRow => ({
+      metric: what,
+      unit,
+      cells: [nodejs, native, upstream, emptyNode].map((summary) =>
+        summary === null
+          ? null
+          : { median: summary.median, least: summary.from, greatest: summary.to, count: 2 },
+      ),
+    }),
+  );
+  return formatTable([NODE_VARIANT_NAME, NATIVE_VARIANT_NAME, "OVN", "node -e 0"], rows);
 }
 
 const results = [

@@ -7,19 +7,28 @@
  *
  * `--quick` measures only the cold start, and runs each checkout only once: as its executable if that is built.
  * `--nice` runs the zones' processes at the lowest priority, which approximates dedicated CPUs for the IC-SB
- * server and its relays. `--full` measures 4, 16 and 50 zones and writes bench/DEPLOYMENT.md, in about 20 minutes.
+ * server and its relays. `--full` measures 4, 16 and 50 zones, in about 20 minutes.
  */
-import { statSync, writeFileSync } from "node:fs";
+import { statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { runDeployment } from "./deployment/session.ts";
-import type { DeploymentResult } from "./results/deployment.ts";
-import { formatDeploymentReport, formatDeploymentTable, renderDeploymentPlot } from "./results/deployment.ts";
 import type { ControllerVariant } from "./sync/controller-process.ts";
 import { findNativeVariants, nodeVariant, variantFromPath, withRelays } from "./sync/controller-process.ts";
-import { describeMachine, summarize } from "./sync/report.ts";
+import type { MetricRow } from "./sync/report.ts";
+import { describeMachine, formatTable, summarize } from "./sync/report.ts";
 import type { SessionResult } from "./sync/session.ts";
 import { findUpstreamDirectories } from "./upstream.ts";
+
+/** The benchmark results for one deployment size (number of zones). */
+interface DeploymentResult {
+  readonly zones: number;
+  /** The number of routes per zone. */
+  readonly routes: number;
+  readonly names: readonly string[];
+  readonly rows: readonly MetricRow[];
+  readonly faults: readonly string[];
+}
 
 const { values } = parseArgs({
   options: {
@@ -48,10 +57,6 @@ if (values.full) {
   await measure(4, all);
   await measure(16, all);
   await measure(50, [...ownControllers, ...withRelayVariants(5)]);
-  // The path is relative to dist/run, because the benchmark is bundled into that directory before it runs.
-  const directory = join(import.meta.dirname, "../../bench");
-  writeFileSync(join(directory, "DEPLOYMENT.md"), formatDeploymentReport(results, machine));
-  writeFileSync(join(directory, "deployment.svg"), renderDeploymentPlot(results));
 } else {
   const all = [
     ...(values.quick ? ownControllers.slice(-1) : ownControllers),
@@ -98,4 +103,9 @@ async function measure(zones: number, variants: readonly ControllerVariant[]): P
   const result = { zones, routes, names: variants.map(({ name }) => name), rows: summarize(runs), faults };
   results.push(result);
   if (!values.json) console.log(`\n${formatDeploymentTable(result)}`);
+}
+
+function formatDeploymentTable({ zones, routes, names, rows, faults }: DeploymentResult): string {
+  const title = `## ${zones} zones, ${routes} routes each`;
+  return [title, formatTable(names, rows), ...faults.map((fault) => `**Error:** ${fault}`)].join("\n\n");
 }

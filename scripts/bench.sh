@@ -24,6 +24,11 @@ done
 if [[ ${#names[@]} -eq 0 ]]; then
   names=(all)
 fi
+# The report names one commit, so it must not measure an executable from an earlier build.
+if [[ " ${names[*]} " == *" all "* ]]; then
+  scripts/setup.sh --check --native
+  node scripts/build/native.mjs >&2
+fi
 for name in "${names[@]}"; do
   printf '== %s\n' "$name"
   node scripts/run-ts.mjs "bench/$name.ts" ${options[@]+"${options[@]}"}

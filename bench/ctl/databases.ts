@@ -45,7 +45,7 @@ export async function startManySwitches(schemas: string) {
  * Starts a server with the database of a large deployment. The database includes routes, although `show` does
  * not print them.
  */
-export async function startLarge(schemas: string, size: ShowSize) {
+export async function startLarge(schemas: string, size: ShowSize, routes: number = SIZES.routes) {
   const server = await startStandalone({ schema: `${schemas}/ovn-ic-sb.ovsschema` });
   const zones = Array.from({ length: ZONE_COUNT }, (_, zone) => `az${zone}`);
   await populateDatabase(server.remote, "OVN_IC_Southbound", function* () {
@@ -55,7 +55,9 @@ export async function startLarge(schemas: string, size: ShowSize) {
   const rows = await client.select("Availability_Zone", { columns: ["name"] });
   await client.close();
   const uuids = zones.map((name) => rows.find((row) => row.name === name)?._uuid ?? "");
-  await populateDatabase(server.remote, "OVN_IC_Southbound", () => generateSouthboundWrites(uuids, size));
+  await populateDatabase(server.remote, "OVN_IC_Southbound", () =>
+    generateSouthboundWrites(uuids, size, routes),
+  );
   return server;
 }
 
@@ -64,6 +66,7 @@ type Write = (txn: Transaction<OvsSchema>) => unknown;
 function* generateSouthboundWrites(
   zones: readonly string[],
   { gatewaysPerZone, portsPerZone }: ShowSize,
+  routes: number,
 ): Generator<Write> {
   for (const [zone, availability_zone] of zones.entries()) {
     for (let n = 0; n < gatewaysPerZone; n++) {
@@ -84,7 +87,7 @@ function* generateSouthboundWrites(
       yield (txn) => txn.insert("Port_Binding", { ...row, availability_zone });
     }
   }
-  for (let n = 0; n < SIZES.routes; n++) {
+  for (let n = 0; n < routes; n++) {
     const availability_zone = zones[n % zones.length] ?? "";
     const ip_prefix = `10.${n >> 16}.${(n >> 8) & 255}.${n & 255}/32`;
     const row = { transit_switch: `ts${n % 7}`, ip_prefix, nexthop: "169.254.0.1", origin: "connected" };

@@ -30,7 +30,13 @@ delete environment.NODE_EXTRA_CA_CERTS;
  *
  * @throws Error if the program fails.
  */
-function timeCommand({ name, command, input, environment: more, exitStatus = 0 }: CommandUnderTest): number {
+export function timeCommand({
+  name,
+  command,
+  input,
+  environment: more,
+  exitStatus = 0,
+}: CommandUnderTest): number {
   const [program = "", ...args] = command;
   const begin = performance.now();
   const { status, stderr } = spawnSync(program, args, {

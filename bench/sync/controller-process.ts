@@ -119,7 +119,8 @@ function controlSocket(directory: string): string {
   return join(directory, "ovn-ic.ctl");
 }
 
-function runOnce(program = "", ...args: readonly string[]): string {
+/** Runs a program, and returns the first line of its output. */
+export function runOnce(program = "", ...args: readonly string[]): string {
   return execFileSync(program, args, { encoding: "utf8" }).split("\n")[0] ?? "";
 }
 

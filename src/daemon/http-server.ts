@@ -7,7 +7,7 @@
  * therefore cannot block health probes or exhaust memory.
  *
  * node:http is not used because it parses all pipelined requests in a chunk (about 1500) before the
- * application can intervene (bench/NOTES.md).
+ * application can intervene. With 500 abusive clients, it grew by 388 MiB and missed every health probe.
  */
 
 import { once } from "node:events";

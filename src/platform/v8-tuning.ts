@@ -1,5 +1,5 @@
 /**
- * V8 tuning for controllers and for commands that load large databases (measurements: bench/NOTES.md).
+ * V8 tuning for controllers and for commands that load large databases.
  *
  * By default, V8 runs a full garbage collection only after the heap has grown to several times its previous
  * size. With 100,000 routes, this default doubles peak memory and saves only 5% of the run time.
