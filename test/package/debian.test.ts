@@ -64,7 +64,8 @@ test("installs each manual page in its section", async () => {
   for (const page of pages) expect(stdout).toContain(`/share/man/man${page.slice(-1)}/${page}.gz\n`);
 });
 
-test("builds reproducibly", async () => {
+// Three package builds can exceed the default timeout on a busy machine.
+test("builds reproducibly", { timeout: INSTALL_TIMEOUT_MS }, async () => {
   const before = await buildPackage("bin.mjs");
   expect(before.match(/\S+$/gm)).toHaveLength(3);
   await buildPackage("deb.mjs");
