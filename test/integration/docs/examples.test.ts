@@ -18,7 +18,7 @@ const PAGES = [
   "scripting",
 ].map((name) => `docs/${name}.md`);
 
-test.each(PAGES)("%s", { timeout: 600_000 }, async (page) => {
+test.each(["README.md", ...PAGES])("%s", { timeout: 600_000 }, async (page) => {
   const path = join(import.meta.dirname, "../../..", page);
   await expect(await runPageExamples(await readFile(path, "utf8"))).toMatchFileSnapshot(path);
 });

@@ -24,9 +24,14 @@ const PAGES = [
   ),
 ].filter((path) => path.endsWith(".md"));
 
+/** Reads a page without its code blocks, in which a shell comment would look like a heading. */
+function readProse(page: string): string {
+  return readFileSync(page, "utf8").replace(/^```.*?^```/gms, "");
+}
+
 /** Returns the heading anchors of a page, as GitHub generates them. */
 function listAnchors(page: string): Set<string> {
-  const headings = readFileSync(page, "utf8").matchAll(/^#+ (.+)$/gm);
+  const headings = readProse(page).matchAll(/^#+ (.+)$/gm);
   return new Set(
     [...headings].map(([, text = ""]) =>
       text
@@ -38,7 +43,7 @@ function listAnchors(page: string): Set<string> {
 }
 
 test.each(PAGES)("%s", (page) => {
-  const text = readFileSync(join(ROOT, page), "utf8").replace(/^```.*?^```/gms, "");
+  const text = readProse(join(ROOT, page));
   const dead = [...text.matchAll(/\]\(([^)\s]+)\)/g)].flatMap(([, link = ""]) => {
     if (/^[a-z]+:/.test(link)) return [];
     const [path = "", anchor] = link.split("#");
@@ -47,4 +52,12 @@ test.each(PAGES)("%s", (page) => {
     return isThere ? [] : [`${link} (${relative(ROOT, file)})`];
   });
   expect(dead).toEqual([]);
+});
+
+test("the index lists every guide", () => {
+  const index = readProse(join(ROOT, "docs/README.md"));
+  const guides = readdirSync(join(ROOT, "docs")).filter(
+    (name) => name.endsWith(".md") && name !== "README.md",
+  );
+  expect(guides.filter((name) => !index.includes(`](${name})`))).toEqual([]);
 });

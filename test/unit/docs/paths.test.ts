@@ -6,15 +6,15 @@ import { describe, expect, test } from "vitest";
 
 const ROOT = join(import.meta.dirname, "../../..");
 
-const PAGES = ["CONTRIBUTING.md", "docs/architecture.md", "docs/build.md", "test/harness/README.md"];
+const PAGES = ["CONTRIBUTING.md", "docs/architecture.md", "test/harness/README.md"];
 
 /** Generated paths that are not committed. */
-const GENERATED_PATHS = new Set(["docs/api", "packages/ovsdb-client-ts/dist"]);
+const GENERATED_PATHS = new Set(["docs/api"]);
 
 const ROOT_PATH_PATTERN =
-  /(?<![\w/.-])(?:\.ci|bench|bin|completion|contrib|docs|findings|man|packages|scripts|src|test)\/[\w./*-]*[\w*]/g;
+  /(?<![\w/.-])(?:\.ci|bench|bin|completion|contrib|docs|findings|json-schema|man|packages|scripts|src|test)\/[\w./*-]*[\w*]/g;
 const FILE_PATTERN = /(?<![\w/.*-])[\w./*-]+\.(?:ts|mjs|cjs|mdoc|md|jsonc?|sh)(?![\w-])/g;
-const LINK_PATTERN = /\]\(([^):]+)\)/g;
+const LINK_PATTERN = /\]\(([^):#]+)[)#]/g;
 
 /** Lists a directory recursively. */
 function listPaths(directory: string): string[] {
@@ -78,11 +78,14 @@ test("detects missing paths", () => {
   ]);
 });
 
-test.each(["src", "src/core", "packages/ovsdb-client-ts/src"])(
-  "docs/architecture.md lists every directory of %s",
-  (parent) => {
-    const text = readFileSync(join(ROOT, "docs/architecture.md"), "utf8");
-    for (const entry of readdirSync(join(ROOT, parent), { withFileTypes: true }))
-      if (entry.isDirectory()) expect(text).toContain(`${parent}/${entry.name}`);
-  },
-);
+test.each(["src", "src/core", "packages"])("docs/architecture.md lists every directory of %s", (parent) => {
+  const text = readFileSync(join(ROOT, "docs/architecture.md"), "utf8");
+  for (const entry of readdirSync(join(ROOT, parent), { withFileTypes: true }))
+    if (entry.isDirectory()) expect(text).toContain(`${parent}/${entry.name}`);
+});
+
+test.each(["README.md", ...PAGES])("%s mentions only existing npm scripts", (page) => {
+  const { scripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+  const names = readFileSync(join(ROOT, page), "utf8").match(/(?<=npm run )[\w:]+/g) ?? [];
+  expect(names.filter((name) => !(name in scripts))).toEqual([]);
+});
