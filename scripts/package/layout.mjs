@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
   copyFileSync,
+  cpSync,
   createReadStream,
   linkSync,
   mkdirSync,
@@ -34,7 +35,7 @@ export const epoch = Number(
 
 /**
  * Recreates the `prefix` directory and installs the executable, manual pages, completion scripts, systemd
- * units and licenses there.
+ * units, guides and licenses there.
  */
 export function layOut(prefix) {
   rmSync(prefix, { recursive: true, force: true });
@@ -68,7 +69,12 @@ export function layOut(prefix) {
   // In /usr/local, ovn-ic.service would silently override the distribution's unit of the same name.
   for (const name of readdirSync(join(root, "contrib/systemd")))
     if (name !== "ovn-ic.service") copy(`contrib/systemd/${name}`, `lib/systemd/system/${name}`);
-  for (const name of ["LICENSE", "CHANGELOG.md"]) copy(name, `share/doc/ovn-ic-tools/${name}`);
+  for (const name of ["LICENSE", "CHANGELOG.md", "SECURITY.md", "contrib", "docs", "json-schema"])
+    cpSync(join(root, name), place(`share/doc/ovn-ic-tools/${name}`), {
+      recursive: true,
+      // The API reference exists only after `npm run docs`, and these packages have no library.
+      filter: (source) => source !== join(root, "docs/api"),
+    });
   const licenses = [
     "dist/THIRD-PARTY-LICENSES.txt",
     "scripts/build/licenses/bun.txt",

@@ -64,6 +64,11 @@ test("installs each manual page in its section", async () => {
   for (const page of pages) expect(stdout).toContain(`/share/man/man${page.slice(-1)}/${page}.gz\n`);
 });
 
+test("installs the guides uncompressed", async () => {
+  const { stdout } = await execute("dpkg-deb", ["--contents", versions.first]);
+  expect(stdout).toContain("/usr/share/doc/ovn-ic-tools/docs/tutorial.md\n");
+});
+
 // Three package builds can exceed the default timeout on a busy machine.
 test("builds reproducibly", { timeout: INSTALL_TIMEOUT_MS }, async () => {
   const before = await buildPackage("bin.mjs");
@@ -354,7 +359,7 @@ describe.each(["bookworm", "sid"] as const)("on Debian %s", (suite) => {
     const wrapper = `#!/bin/sh\nexec ${file}.distrib --no-leader-only "$@"\n`;
     await machine.run("dpkg-divert", "--local", "--rename", "--add", file);
     writeFileSync(machine.path(file), wrapper, { mode: 0o755 });
-    await expect(machine.run("ovn-ic-tools", "use")).rejects.toThrow("the names stay as they were");
+    await expect(machine.run("ovn-ic-tools", "use")).rejects.toThrow("nothing was changed");
     expect(await version()).toBe(cVersion);
     await machine.run("dpkg", "--purge", "ovn-ic-tools");
     expect(readFileSync(machine.path(file), "utf8")).toBe(wrapper);
