@@ -1,5 +1,5 @@
 # Two instances of `ovn-icctl monitor`, each of which reports on all zones. Set the image name and the
-# remotes; see docs/kubernetes.md.
+# remotes; see docs/installation.md.
 apiVersion: v1
 kind: ConfigMap
 metadata:

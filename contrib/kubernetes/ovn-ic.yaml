@@ -1,5 +1,5 @@
 # Active and standby controllers for a Kubernetes cluster that forms one OVN availability zone. Set the image
-# name, the zone label and the remotes; see docs/kubernetes.md. Do not use this file with kube-ovn.
+# name, the zone label and the remotes; see docs/installation.md. Do not use this file with kube-ovn.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

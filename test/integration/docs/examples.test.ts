@@ -14,7 +14,7 @@ const PAGES = [
   "multi-tenant",
   "monitoring",
   "troubleshooting",
-  "migration",
+  "installation",
   "scripting",
 ].map((name) => `docs/${name}.md`);
 

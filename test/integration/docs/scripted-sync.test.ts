@@ -1,4 +1,4 @@
-// Runs the commands from docs/scripted-sync.md and contrib/systemd against a sandbox.
+// Runs the commands from docs/scripting.md and contrib/systemd against a sandbox.
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
@@ -19,7 +19,7 @@ function runScheduled(sandbox: Sandbox, line: string) {
 }
 
 test.each([
-  ["the crontab line", extract("docs/scripted-sync.md", /^(?:\* ){5}(.*)$/m)],
+  ["the crontab line", extract("docs/scripting.md", /^(?:\* ){5}(.*)$/m)],
   ["the systemd service", extract("contrib/systemd/ovn-ic-sync.service", /^ExecStart=(.*)$/m)],
 ])("%s syncs one zone silently, and exits 3 while a daemon is active", async (_, line) => {
   const sandbox = await startTestSandbox({ northd: false });
