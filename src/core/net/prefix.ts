@@ -368,6 +368,19 @@ const LOOPBACK = parseNetworks("127.0.0.0/8", "::1/128");
 const MULTICAST = parseNetworks("224.0.0.0/4", "ff00::/8");
 const NON_HOST_NETWORKS = parseNetworks("0.0.0.0/8", "255.255.255.255/32", "::/96");
 
+const PRIVATE_NETWORKS = parseNetworks(
+  "10.0.0.0/8",
+  "172.16.0.0/12",
+  "192.168.0.0/16",
+  "100.64.0.0/10",
+  "fc00::/7",
+);
+
+/** Checks whether a prefix is within a private or shared range (RFC 1918, RFC 6598, RFC 4193). */
+export function isPrivate(prefix: Prefix): boolean {
+  return PRIVATE_NETWORKS.some((network) => prefixContains(network, prefix));
+}
+
 function parseNetworks(...texts: string[]): readonly Prefix[] {
   return texts.flatMap((text) => parsePrefix(text) ?? []);
 }

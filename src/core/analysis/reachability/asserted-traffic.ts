@@ -5,7 +5,7 @@ import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import type { Assertion } from "#core/model/assertions";
 import { joinKey, memoizeByRow } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
-import { formatPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
+import { formatPrefix, isPrivate, parsePrefix, prefixContains } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import type { Lookup } from "../trace/lookups.ts";
@@ -86,6 +86,22 @@ export function traceAssertedTraffic(
   );
   if (assertion.expect === "reachable" || to.router === null) return direct;
   return direct.concat(destinations.flatMap((one) => traceTranslations(deployment, assertion, sources, one)));
+}
+
+/** Checks whether a prefix is private, and selects no network of an end other than a default route. */
+export function isUnroutedPrivatePrefix(
+  deployment: DeploymentState,
+  domain: RoutingDomain,
+  end: AssertedEnd,
+  text: string | undefined,
+): boolean {
+  const prefix = parsePrefix(text ?? "");
+  if (prefix === null || !isPrivate(prefix)) return false;
+  return (getGroupIndex(deployment).byEnd.get(getEndKey(domain, end)) ?? [])
+    .flatMap(({ ends }) => ends)
+    .flatMap(({ states: [state] }) => state?.prefix ?? [])
+    .filter((network) => prefixContains(network, prefix) || prefixContains(prefix, network))
+    .every(({ length }) => length === 0);
 }
 
 /** NAT or a load balancer of any router can deliver requests to a network to which the source has no route. */

@@ -15,7 +15,7 @@ import { findTraceEndpoints } from "../trace/endpoints.ts";
 import { getEdgeNetworks } from "../trace/network-endpoints.ts";
 import { tracePacket } from "../trace/trace.ts";
 import type { AssertedEnd, AssertedRequests } from "./asserted-traffic.ts";
-import { traceAssertedTraffic } from "./asserted-traffic.ts";
+import { isUnroutedPrivatePrefix, traceAssertedTraffic } from "./asserted-traffic.ts";
 import { describeCause } from "./descriptions.ts";
 import { decodeAddress, encodePrefix } from "./packets/encoding.ts";
 
@@ -116,6 +116,8 @@ function evaluateAssertion(
   const outcomes = requests.map(mustReach ? decideReachable : decideUnreachable);
   const worst =
     ASSERTION_STATES.flatMap((state) => outcomes.find((one) => one.state === state) ?? [])[0] ?? UNDECIDED;
+  if (mustReach && worst.state === "satisfied")
+    return confirmRoutes(deployment, domain, assertion, { from, to });
   if (peers.length === 0 || worst.state === "satisfied") return worst;
   // Without a prefix, the networks of a peer can also be those of its other routers.
   const isExact = (peers[0] === from ? assertion.from_prefix : assertion.to_prefix) !== undefined;
@@ -164,6 +166,27 @@ function decideReachable({ result: { causes, works, usesPeer }, trace }: Asserte
   const unknown = causes.find(({ verdict }) => verdict === "unknown");
   if (unknown !== undefined) return { state: "unknown", reason: describeCause(unknown) };
   return works && !usesPeer && causes.length === 0 ? SATISFIED : UNDECIDED;
+}
+
+/**
+ * A path ends at a next hop. A default route also takes the traffic to a private network whose route was withdrawn,
+ * so a working path to its next hop does not show that this network is reachable.
+ */
+function confirmRoutes(
+  deployment: DeploymentState,
+  domain: RoutingDomain,
+  assertion: Assertion,
+  ends: Readonly<Record<"from" | "to", AssertedEnd>>,
+): AssertionOutcome {
+  for (const side of ["to", "from"] as const) {
+    const prefix = assertion[`${side}_prefix`];
+    if (isUnroutedPrivatePrefix(deployment, domain, ends[side], prefix))
+      return {
+        state: "unknown",
+        reason: `${assertion[side]} advertises only a default route for the private prefix ${prefix}`,
+      };
+  }
+  return SATISFIED;
 }
 
 function decideUnreachable({ result: { delivery, causes }, trace }: AssertedRequests): AssertionOutcome {

@@ -11,7 +11,7 @@ import { buildUnreachable } from "#test/unit/core/deployment/state/dump-fixtures
 import { addAssertion } from "../doctor/cases/ports.ts";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
-import { addAcl, addPolicy, setRoutes } from "./fixtures.ts";
+import { addAcl, addPolicy, addRoutedNetworks, setRoutes } from "./fixtures.ts";
 
 type Change = (fixture: DeploymentFixture) => DeploymentFixture;
 
@@ -170,6 +170,24 @@ test("a VM of another router with the same address does not satisfy a reachable 
   const deployment = build(addTwin, { to: "az2/twin", to_prefix: "10.0.2.10" });
   expect(evaluateAssertions(deployment)).toMatchObject([{ state: "violated" }]);
 });
+
+test.for<[object, string]>([
+  [{ to_prefix: "10.5.0.10" }, "satisfied"],
+  [{ to_prefix: "10.4.0.0/14" }, "satisfied"],
+  [{ to_prefix: "198.51.100.0/24" }, "satisfied"],
+  [{ to_prefix: "0.0.0.0/0" }, "satisfied"],
+  [{ to_prefix: "10.6.0.10" }, "unknown"],
+  [{ from: "az2/lr2", to: "az1/lr1", from_prefix: "10.6.0.10" }, "unknown"],
+])(
+  "with a default route and a route to 10.5.0.0/24, the reachable assertion %j is %s",
+  ([assertion, state]) => {
+    const deployment = build(
+      (fixture) => addRoutedNetworks(fixture, ["0.0.0.0/0", "10.5.0.0/24"]),
+      assertion,
+    );
+    expect(evaluateAssertions(deployment)).toMatchObject([{ state }]);
+  },
+);
 
 test("an assertion about a zone that cannot be read is unknown", () => {
   const { dumps } = addAssertion(createDeploymentWithVms(), {});
