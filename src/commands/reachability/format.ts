@@ -9,6 +9,7 @@ import type {
 import { describeCause, PATH_VERDICTS } from "#core/analysis/reachability/index";
 import type { PathGroup } from "#core/analysis/reachability/paths";
 import { countAllPaths } from "#core/analysis/reachability/summary";
+import { formatVerdict, VERDICT_ORDER } from "#core/analysis/topology/path-verdicts";
 import type { UnavailableDatabase } from "#core/deployment/state/deployment-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
@@ -108,23 +109,14 @@ function formatZoneTable({ counts, zonePairs }: ReachabilityReport, palette: Ter
 
 /** Lists the destination zones by their worst verdict. Paths that are stopped by intent count only if all are. */
 function describeDestinations(pairs: readonly ZonePairPaths[]): string {
-  const order = [
-    "broken",
-    "partly-broken",
-    "unknown",
-    "reachable",
-    "peer",
-    "blocked",
-    "not-connected",
-  ] as const;
-  const byVerdict = groupByKeys(pairs, ({ counts }) => [order.find((verdict) => counts[verdict] > 0)]);
-  return order
-    .flatMap((verdict) => {
-      const zones = byVerdict.get(verdict)?.map(({ to }) => to);
-      if (zones === undefined) return [];
-      return `${verdict === "peer" ? "local part works" : formatVerdict(verdict)}: ${formatTruncatedNames(zones)}`;
-    })
-    .join("; ");
+  const byVerdict = groupByKeys(pairs, ({ counts }) => [
+    VERDICT_ORDER.find((verdict) => counts[verdict] > 0),
+  ]);
+  return VERDICT_ORDER.flatMap((verdict) => {
+    const zones = byVerdict.get(verdict)?.map(({ to }) => to);
+    if (zones === undefined) return [];
+    return `${verdict === "peer" ? "local part works" : formatVerdict(verdict)}: ${formatTruncatedNames(zones)}`;
+  }).join("; ");
 }
 
 function formatCauseLines(cause: CausePaths, options: PathListOptions, palette: TerminalPalette): string[] {
@@ -145,10 +137,6 @@ function formatWorkingPaths({ working = [] }: ReachabilityReport, palette: Termi
     `${palette.heading(`${formatCountedNoun(countAllPaths(sets), "path")} ${title}`)}:`,
     ...sets.map((set) => `  ${toPrintable(describeAllPaths(set))}`),
   ]);
-}
-
-function formatVerdict(verdict: PathVerdict): string {
-  return verdict.replace("-", " ");
 }
 
 function sumCounts(counts: PathCounts, verdicts: readonly PathVerdict[]): number {

@@ -94,3 +94,8 @@ export const DATA_PLANE_COLUMNS: Readonly<Record<TableKey, readonly string[] | "
 
 /** The name of the SB lock that is held by a zone's active controller. */
 export const ZONE_LOCK = "ovn_ic";
+
+/** The name of an IC database. */
+export type IcDatabaseName = "icNb" | "icSb";
+
+export const IC_DATABASES: readonly IcDatabaseName[] = ["icNb", "icSb"];

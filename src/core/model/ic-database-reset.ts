@@ -6,6 +6,7 @@
  * database.
  */
 import { summarizeNames } from "../util/summarize-names.ts";
+import type { IcDatabaseName } from "./databases.ts";
 import type { Diagnostic } from "./diagnostic.ts";
 import { memoizePerPass } from "./memoize.ts";
 import { TRANSIT_ROUTERS_FEATURE, TRANSIT_SWITCH_PORTS_FEATURE } from "./schema-features.ts";
@@ -15,9 +16,6 @@ import type { ZoneView } from "./zone-view.ts";
 /** The `NB_Global.external_ids` keys that store the UUIDs of IC_NB_Global and IC_SB_Global. */
 export const IC_NB_UUID_KEY = "interconn-nb";
 export const IC_SB_UUID_KEY = "interconn-sb";
-
-/** The name of an IC database. */
-export type IcDatabaseName = "icNb" | "icSb";
 
 /** For each IC database, the table whose only row identifies the database. */
 export const IC_GLOBAL_TABLES = { icNb: "IC_NB_Global", icSb: "IC_SB_Global" } as const;

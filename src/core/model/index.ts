@@ -14,11 +14,12 @@ export {
 } from "./address-reservations.ts";
 export { configLag } from "./config-lag.ts";
 export type { CountedTable, RowSource } from "./counted-tables.ts";
-export type { DatabaseName, RowOf, Schemas, TableKey, TableOf } from "./databases.ts";
+export type { DatabaseName, IcDatabaseName, RowOf, Schemas, TableKey, TableOf } from "./databases.ts";
 export {
   DATA_PLANE_COLUMNS,
   DATABASE_LABELS,
   DATABASE_NAMES,
+  IC_DATABASES,
   SCHEMAS,
   SERVER_CONFIG_TABLES,
   ZONE_LOCK,
@@ -58,7 +59,7 @@ export {
   parsePortGroupSetName,
 } from "./generated-address-sets.ts";
 export type { GraceSubject } from "./grace-timers.ts";
-export type { IcDatabaseName, OrphanedResources } from "./ic-database-reset.ts";
+export type { OrphanedResources } from "./ic-database-reset.ts";
 export {
   describeClusterSplit,
   describeIcSbReset,

@@ -1,6 +1,7 @@
 /** Shows the verdicts of the paths between zones. */
 
 import type { PathVerdict, Topology, TopologyDestination } from "#core/analysis/topology/model";
+import { formatVerdict, VERDICT_ORDER } from "#core/analysis/topology/path-verdicts";
 import { groupByKeys } from "#core/util/group-by";
 import type { VerdictCounts } from "../model/paths.ts";
 import { countVerdicts } from "../model/paths.ts";
@@ -9,17 +10,6 @@ import { h, icon } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
 import { renderLink } from "./link.ts";
 import { renderHtmlTable } from "./table.ts";
-
-/** The verdicts, in the order in which they represent a pair of zones. */
-const VERDICTS: readonly PathVerdict[] = [
-  "broken",
-  "partly-broken",
-  "unknown",
-  "reachable",
-  "peer",
-  "blocked",
-  "not-connected",
-];
 
 const VERDICT_STYLES: Readonly<Record<PathVerdict, readonly [icon: IconName, className: string]>> = {
   broken: ["failed", "broken"],
@@ -36,7 +26,7 @@ const MAX_LABELLED_ZONES = 8;
 
 /** Returns a phrase for each verdict, such as `2 paths partly broken`. */
 export function describeVerdicts(counts: VerdictCounts): string[] {
-  return VERDICTS.filter((verdict) => counts.has(verdict)).map(
+  return VERDICT_ORDER.filter((verdict) => counts.has(verdict)).map(
     (verdict) => `${formatQuantity(counts.get(verdict) ?? 0, "path")} ${formatVerdict(verdict)}`,
   );
 }
@@ -53,7 +43,7 @@ export function renderReachabilityMatrix({ zones, destinations }: Topology): HTM
   if (rows.length === 0) return null;
   const renderCell = (from: string, to: string) => {
     const counts = countVerdicts(byZone.get(to) ?? [], from);
-    const verdicts = VERDICTS.filter((verdict) => counts.has(verdict));
+    const verdicts = VERDICT_ORDER.filter((verdict) => counts.has(verdict));
     if (columns.length <= MAX_LABELLED_ZONES)
       return verdicts.map((verdict) =>
         h("div", {}, renderVerdict(verdict, `${counts.get(verdict)} ${formatVerdict(verdict)}`)),
@@ -77,7 +67,7 @@ export function renderPathTable(
 ): HTMLElement | null {
   const rows = destinations
     .flatMap((destination) => destination.sources.map((source) => ({ source, destination })))
-    .sort((a, b) => VERDICTS.indexOf(a.source.verdict) - VERDICTS.indexOf(b.source.verdict));
+    .sort((a, b) => VERDICT_ORDER.indexOf(a.source.verdict) - VERDICT_ORDER.indexOf(b.source.verdict));
   if (rows.length === 0) return null;
   return renderHtmlTable(`Reachability of ${network}`, rows, [
     {
@@ -99,10 +89,6 @@ export function renderPathTable(
 function renderVerdict(verdict: PathVerdict, label: string): HTMLElement {
   const [name, className] = VERDICT_STYLES[verdict];
   return h("span", { class: `state ${className}` }, icon(name), label);
-}
-
-function formatVerdict(verdict: PathVerdict): string {
-  return verdict.replace("-", " ");
 }
 
 function formatNetworks(first: string, count: number): string {

@@ -11,8 +11,8 @@ import {
 } from "#client/test/fixtures/index";
 import { SCHEMAS } from "#core/model/databases";
 import type { Diagnostic } from "#core/model/diagnostic";
-import type { IcDatabaseName } from "#core/model/ic-database-reset";
 import { getIcDatabaseIdentity, IC_GLOBAL_TABLES } from "#core/model/ic-database-reset";
+import type { IcDatabaseName } from "#core/model/index";
 import type { ControllerConfig } from "#core/sync/controller/options";
 import type { Sandbox } from "#sandbox/index";
 import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";

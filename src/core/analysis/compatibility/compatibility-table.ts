@@ -12,7 +12,14 @@ import {
 } from "#core/deployment/releases";
 import type { DeploymentState, ZoneState } from "#core/deployment/state/deployment-state";
 import type { ZoneView } from "#core/model/index";
-import { isTrue, joinKey, listAttachedRouters, nbGlobalRef, switchRef } from "#core/model/index";
+import {
+  IC_DATABASES,
+  isTrue,
+  joinKey,
+  listAttachedRouters,
+  nbGlobalRef,
+  switchRef,
+} from "#core/model/index";
 import type { Route } from "#core/schema/ic-sb";
 import {
   countDatapaths,
@@ -95,7 +102,7 @@ const checkIcSbSchema: CompatibilityRule = (zone, release, { deployment, mix, li
   const { controller } = zone.liveness;
   const isUnresponsive = controller.state === "not-working" && controller.cause === "unresponsive";
   // The installed schemas would remove the tables and columns of RBAC.
-  const convertible = deployment.ic.hasRbac ? [] : (["icNb", "icSb"] as const);
+  const convertible = deployment.ic.hasRbac ? [] : IC_DATABASES;
   const effect = rejectsAll
     ? "cannot publish routes, ports or gateway failovers"
     : "cannot add a transit port, and publishes no routes or gateway failovers after it has tried to";

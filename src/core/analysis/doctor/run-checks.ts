@@ -9,6 +9,7 @@ import {
   listPeerZones,
   withMemoization,
 } from "#core/deployment/state/deployment-state";
+import { IC_DATABASES } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { SEVERITIES } from "#core/util/severity";
 import { omitIgnoredOptions } from "../explain/index.ts";
@@ -71,8 +72,6 @@ export interface DoctorReport {
   /** Absent if there are no assertions, or if the paths were not evaluated. */
   readonly assertions?: AssertionCounts | undefined;
 }
-
-const IC_DATABASES = ["icNb", "icSb"] as const;
 
 /** Returns the first of the given IC databases that is unavailable. */
 function findUnreachableIcDatabase(

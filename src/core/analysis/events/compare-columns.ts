@@ -5,7 +5,7 @@ import { isJsonObject, parseConstantSchema, stringifyJson } from "ovsdb-client-t
 import type { DatabaseDump } from "#core/deployment/state/database-dump";
 import { isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { DeploymentDumps } from "#core/deployment/state/deployment-state";
-import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
+import { IC_DATABASES, SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 
 /** The result of `compareOtherColumns`. Each entry has the form `DATABASE TABLE.COLUMN`. */
 interface ColumnComparison {
@@ -17,7 +17,7 @@ interface ColumnComparison {
 /** Compares the undeclared columns, the listeners and the TLS settings. Rows are identified by name, not by UUID. */
 export function compareOtherColumns(before: DeploymentDumps, now: DeploymentDumps): ColumnComparison {
   const [changed, unknown]: [string[], string[]] = [[], []];
-  for (const database of ["icNb", "icSb"] as const) {
+  for (const database of IC_DATABASES) {
     const dumps = [before[database], now[database]];
     if (!dumps.every(isDatabaseDump)) continue;
     const columns = new Map(dumps.flatMap(listOtherColumns).map((pair) => [pair.join("."), pair]));

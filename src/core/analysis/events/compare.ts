@@ -1,7 +1,7 @@
 /** Compares two deployment states in terms of resources, such as routes and gateways, instead of rows. */
 
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
-import { groupByKeys } from "#core/model/index";
+import { groupByKeys, IC_DATABASES } from "#core/model/index";
 import type { Resource, ResourceKind, ResourceKindName } from "./resources.ts";
 import { findResourceTables, RESOURCE_KINDS } from "./resources.ts";
 
@@ -47,9 +47,9 @@ export function compareDeployments(before: DeploymentState, now: DeploymentState
       ),
     ),
     unknown: [
-      ...(["icNb", "icSb"] as const)
-        .filter((database) => before.isAvailable(database) !== now.isAvailable(database))
-        .map((database) => (database === "icNb" ? "OVN_IC_Northbound" : "OVN_IC_Southbound")),
+      ...IC_DATABASES.filter((database) => before.isAvailable(database) !== now.isAvailable(database)).map(
+        (database) => (database === "icNb" ? "OVN_IC_Northbound" : "OVN_IC_Southbound"),
+      ),
       ...zones
         .filter((zone) => isRead(before, zone) !== isRead(now, zone))
         .map((zone) => `the databases of zone ${zone}`),

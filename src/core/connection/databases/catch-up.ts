@@ -3,7 +3,7 @@
 import type { OvsdbClient, Replica } from "ovsdb-client-ts";
 import { OvsdbError, TimeoutError } from "ovsdb-client-ts";
 import type { DatabaseServers } from "../pool/database-servers.ts";
-import { isLeader } from "../pool/server-connection.ts";
+import { isFollower, isLeader } from "../pool/server-connection.ts";
 
 const POLL_INTERVAL_MS = 20;
 
@@ -22,16 +22,16 @@ export async function catchUp(
 ): Promise<void> {
   const deadline = Date.now() + timeout;
   const remaining = () => ({ timeout: Math.max(1, deadline - Date.now()) });
-  const isFollower = () => client.session.model === "clustered" && !isLeader(client.session.status);
   let leaderIndex: Promise<number> | undefined;
   for (;;) {
     try {
       await replica.synced(remaining());
       const index = Number(client.session.status?.index ?? 0);
-      if (isFollower()) leaderIndex ??= readLeaderIndex(servers, timeout / 2);
+      if (isFollower(client.session.status)) leaderIndex ??= readLeaderIndex(servers, timeout / 2);
       await client.sync(remaining());
       // The reply follows the update in which a leader reports that it has stepped down.
-      if (leaderIndex === undefined ? !isFollower() : index >= (await leaderIndex)) return;
+      if (leaderIndex === undefined ? !isFollower(client.session.status) : index >= (await leaderIndex))
+        return;
     } catch (error) {
       // The client reconnects after a leader change or a restart of the server.
       if (!(error instanceof OvsdbError) || error instanceof TimeoutError || Date.now() >= deadline)

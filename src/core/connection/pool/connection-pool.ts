@@ -12,11 +12,8 @@ import type { DatabaseName } from "#core/util/default-remotes";
 import { checkForSplit } from "./cluster-guard.ts";
 import type { ProbeLimits } from "./database-servers.ts";
 import { DatabaseServers } from "./database-servers.ts";
-import { listRemotes, ServerConnection } from "./server-connection.ts";
+import { listRemotes, MAX_MESSAGE_BYTES, ServerConnection } from "./server-connection.ts";
 import { DEFAULT_TIMEOUT_MS, getResponseTimeout, readUntilSilent } from "./timeouts.ts";
-
-/** The default limit on the size of a reply. The limit is large enough for a table of 400,000 routes. */
-const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
 
 /** The limits of the connections to a deployment. */
 export interface ConnectionLimits {

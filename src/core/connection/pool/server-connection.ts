@@ -20,6 +20,12 @@ import type { DatabaseName } from "#core/model/index";
 import { IC_GLOBAL_TABLES } from "#core/model/index";
 import { PROBE_SCHEMAS } from "./probe-schemas.ts";
 
+/**
+ * The default limit on the size of a message, which is enough for a table of 400,000 routes. It prevents excessive
+ * memory use if a server is faulty. After parsing, a message takes up several times its original size.
+ */
+export const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
+
 /** How long a response shows that a server is alive. Successive stages of a command then share one response. */
 const MAX_RESPONSE_AGE_MS = 500;
 /** The round trips of the TCP, TLS and OVSDB handshakes. */
@@ -138,8 +144,7 @@ export class ServerConnection {
   async #ping(): Promise<OvsdbClient | null> {
     try {
       await this.#client?.session.request("echo", [], { timeout: this.#options.timeout, wait: true });
-      const isFollower = this.#status?.model === "clustered" && !isLeader(this.#status);
-      if (!isFollower || !this.#options.leavesFollower) return this.#client;
+      if (!isFollower(this.#status ?? null) || !this.#options.leavesFollower) return this.#client;
       // The server replies in order, so no request of another stage is still pending.
       void this.#client?.close();
       return null;
@@ -213,6 +218,10 @@ export function isLeader(status: DatabaseStatus | null): boolean {
     status === null ||
     (status.connected && (status.model === "clustered" ? status.leader : status.model !== "relay"))
   );
+}
+
+export function isFollower(status: DatabaseStatus | null): boolean {
+  return status?.model === "clustered" && !isLeader(status);
 }
 
 /** Returns the first row of a `select` reply, null for an empty reply, or undefined after an error. */

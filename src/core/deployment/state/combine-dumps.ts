@@ -1,13 +1,11 @@
 /** Combines snapshots that were taken in different zones of one deployment. */
 
 import { isDeepStrictEqual } from "node:util";
-import { IC_GLOBAL_TABLES } from "#core/model/index";
+import { IC_DATABASES, IC_GLOBAL_TABLES } from "#core/model/index";
 import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
 import type { DeploymentDumps } from "./deployment-state.ts";
 import { getJsonMember } from "./dump-codec.ts";
-
-const IC_DATABASES = ["icNb", "icSb"] as const;
 
 /** The columns that probes, connections and the choice of a server change. */
 const VOLATILE_COLUMNS = new Set(["_version", "nb_ic_cfg", "sb_ic_cfg", "status", "is_connected"]);

@@ -18,7 +18,7 @@ import { DeploymentState, isPeer } from "#core/deployment/state/deployment-state
 import type { TableSelection } from "#core/deployment/state/table-selection";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
-import { SCHEMAS } from "#core/model/index";
+import { IC_DATABASES, SCHEMAS } from "#core/model/index";
 import type { Hint } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 
@@ -102,7 +102,7 @@ export class ChangeSession {
       pool.splitSignal.throwIfAborted();
       if (settings.isIcOptional === true) return session;
       // No change can be validated without both IC databases.
-      for (const database of ["icNb", "icSb"] as const) {
+      for (const database of IC_DATABASES) {
         if (session.watcher.follower.find(database, null).getReplica(database) !== null) continue;
         const error = await findDatabaseError(pool.getServers(database, endpoints[database]), timeout);
         if (error !== null) throw error;

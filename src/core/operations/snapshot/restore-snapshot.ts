@@ -8,7 +8,8 @@ import type { DeploymentDumps } from "#core/deployment/state/deployment-state";
 import { DeploymentState } from "#core/deployment/state/deployment-state";
 import { hasRedactedValues } from "#core/deployment/state/redact";
 import type { CompleteEdit, DatabaseEdit } from "#core/model/database-edit";
-import { DATABASE_LABELS, SCHEMAS } from "#core/model/index";
+import type { IcDatabaseName } from "#core/model/index";
+import { DATABASE_LABELS, IC_DATABASES, SCHEMAS } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { requireKnownNames } from "#core/util/known-names";
 import { shellQuote } from "#core/util/printable";
@@ -26,11 +27,9 @@ import {
   listUnrestorablePorts,
   listUnsupportedData,
 } from "./restore-checks.ts";
-import type { IcDatabaseName, SavedDatabase } from "./saved-database.ts";
+import type { SavedDatabase } from "./saved-database.ts";
 import { loadSavedDatabase, mergeSchemas } from "./saved-database.ts";
 import { ACCESS_TABLES, listRbacSteps, NO_ACCESS_CHANGES, planAccess } from "./server-access.ts";
-
-const IC_DATABASES: readonly IcDatabaseName[] = ["icNb", "icSb"];
 
 /** Selects the parts of a snapshot to restore. */
 export interface RestoreSpec {

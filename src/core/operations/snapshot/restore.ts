@@ -18,11 +18,10 @@ import type {
   Uuid,
 } from "ovsdb-client-ts";
 import { makeMap, parseConstantSchema, stringifyJson } from "ovsdb-client-ts";
-import { isOwnedByZone, SCHEMAS, ZONE_OWNED_TABLES } from "#core/model/index";
+import { IC_GLOBAL_TABLES, isOwnedByZone, SCHEMAS, ZONE_OWNED_TABLES } from "#core/model/index";
 import { OWNER_COLUMN, RBAC_ENABLED_OPTION } from "#core/model/rbac/index";
 import { isDefaultValue } from "../pipeline/index.ts";
 import type { SavedDatabase } from "./saved-database.ts";
-import { GLOBAL_TABLES } from "./saved-database.ts";
 import { ACCESS_TABLES } from "./server-access.ts";
 
 /** The rows to restore, and the properties of the server that receives them. */
@@ -194,7 +193,7 @@ class Restorer {
 
   #deleteNewerRows({ name }: CommonTable): void {
     // The sequence number in the global row must not decrease.
-    if (name === GLOBAL_TABLES.icNb) return;
+    if (name === IC_GLOBAL_TABLES.icNb) return;
     const saved = [...this.#source.saved.rows.table(name)];
     const kept = new Set(saved.map(({ _uuid }) => this.#uuidMap.get(_uuid)));
     for (const { _uuid } of [...this.#txn.rows(name)]) if (!kept.has(_uuid)) this.#txn.delete(name, _uuid);
@@ -208,7 +207,7 @@ class Restorer {
     const isInserted = this.#txn.isInserted(uuid);
     if (!isInserted && !isReverted) return;
     const columns = isInserted ? table.columns : this.#listRevertedColumns(table, row, now);
-    const isGlobal = table.name === GLOBAL_TABLES[this.#source.saved.database];
+    const isGlobal = table.name === IC_GLOBAL_TABLES[this.#source.saved.database];
     const values = columns.flatMap((column): (readonly [string, Datum])[] => {
       const { name, key, min } = column;
       if (isGlobal && ACCESS_TABLES.has(key.refTable ?? "")) return [];
@@ -219,7 +218,7 @@ class Restorer {
       // is restored, it is also incremented, so that the controllers treat it as a new request.
       const isSequence = typeof value === "number" && name.endsWith("_ic_cfg");
       if (isSequence && Number(now[name]) >= value) return [];
-      const isRequest = isSequence && table.name === GLOBAL_TABLES.icNb && name === "nb_ic_cfg";
+      const isRequest = isSequence && table.name === IC_GLOBAL_TABLES.icNb && name === "nb_ic_cfg";
       return [[name, isRequest ? value + 1 : value]];
     });
     if (values.length > 0) this.#txn.update(table.name, uuid, Object.fromEntries(values));
@@ -228,7 +227,7 @@ class Restorer {
   /** Lists the columns of an existing row that get their saved values. */
   #listRevertedColumns({ name, columns }: CommonTable, row: AnyRow, now: AnyRow): readonly ColumnSchema[] {
     if (this.#source.saved.database === "icNb") return columns;
-    if (name === GLOBAL_TABLES.icSb) return columns.filter((column) => column.name !== "nb_ic_cfg");
+    if (name === IC_GLOBAL_TABLES.icSb) return columns.filter((column) => column.name !== "nb_ic_cfg");
     // A controller that recreates a row sets only the columns that it supports, and an earlier restore has set only
     // the columns that the server had at that time.
     const declared = parseConstantSchema(SCHEMAS.icSb).tables.get(name)?.columns;
@@ -265,7 +264,7 @@ class Restorer {
   /** Adds the restored listeners and TLS settings to the global row, and records there that RBAC is enabled. */
   #linkAccessRows(): void {
     const { saved, accessRows } = this.#source;
-    const table = this.#tables.find(({ name }) => name === GLOBAL_TABLES[saved.database]);
+    const table = this.#tables.find(({ name }) => name === IC_GLOBAL_TABLES[saved.database]);
     if (table === undefined || accessRows.size === 0) return;
     const [[row], [now]] = [saved.rows.table(table.name), this.#txn.rows(table.name)];
     if (row === undefined || now === undefined) return;

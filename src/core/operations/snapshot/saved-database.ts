@@ -4,14 +4,9 @@ import type { DatabaseSchema, MemoryDatabase, OvsColumn, OvsSchema } from "ovsdb
 import { isJsonObject, parseConstantSchema } from "ovsdb-client-ts";
 import type { DatabaseDump } from "#core/deployment/state/database-dump";
 import { loadDump } from "#core/deployment/state/database-dump";
+import type { IcDatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import { requireSchema } from "../rbac/schema-file.ts";
-
-/** The name of IC-NB or IC-SB. */
-export type IcDatabaseName = "icNb" | "icSb";
-
-/** The table that has the single global row of each IC database. */
-export const GLOBAL_TABLES = { icNb: "IC_NB_Global", icSb: "IC_SB_Global" } as const;
 
 /** An IC database in a snapshot. */
 export interface SavedDatabase {

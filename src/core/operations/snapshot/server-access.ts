@@ -2,13 +2,13 @@
 // the restore may be connected through them, and they may have been adapted to another host.
 
 import type { AnyRow, Atom, CopySource, DatabaseSchema, Datum, OvsSchema, Uuid } from "ovsdb-client-ts";
-import { DATABASE_LABELS, SERVER_CONFIG_TABLES } from "#core/model/index";
+import type { IcDatabaseName } from "#core/model/index";
+import { DATABASE_LABELS, IC_DATABASES, IC_GLOBAL_TABLES, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { RBAC_ENABLED_OPTION, ZONE_ROLE } from "#core/model/rbac/index";
 import type { Problem } from "#core/util/problem";
 import { isDefaultValue } from "../pipeline/index.ts";
 import { parseListener } from "../rbac/probe-listener.ts";
-import type { IcDatabaseName, SavedDatabase } from "./saved-database.ts";
-import { GLOBAL_TABLES } from "./saved-database.ts";
+import type { SavedDatabase } from "./saved-database.ts";
 
 /** The tables that `rbac enable` adds. */
 export const RBAC_TABLES: readonly string[] = ["RBAC_Role", "RBAC_Permission"];
@@ -81,7 +81,7 @@ export function planAccess(
   const savedRestricted = listSaved("Connection").filter(isRestricted);
   const hadRbac =
     savedRestricted.length > 0 ||
-    listSaved(GLOBAL_TABLES[saved.database]).some(({ options }) => hasMarker(options));
+    listSaved(IC_GLOBAL_TABLES[saved.database]).some(({ options }) => hasMarker(options));
   const describeRbacFault = () => {
     if (!supportsRbac) return "its schema lacks the RBAC tables";
     const hasPermissions = ({ permissions }: AnyRow) => !isDefaultValue(permissions ?? null);
@@ -115,7 +115,7 @@ export function planAccess(
 
 /** Returns the manual step that enables RBAC again, unless the restore does so in both databases. */
 export function listRbacSteps(plans: Readonly<Record<IcDatabaseName, AccessPlan>>): Problem[] {
-  const faults = (["icNb", "icSb"] as const).flatMap((database) => {
+  const faults = IC_DATABASES.flatMap((database) => {
     const { rbacFault } = plans[database];
     return rbacFault === null ? [] : `${DATABASE_LABELS[database]}: ${rbacFault}`;
   });
@@ -158,7 +158,7 @@ function describeSkippedListener(database: IcDatabaseName, listener: AnyRow): Pr
   const argv = [
     database === "icNb" ? "ovn-ic-nbctl" : "ovn-ic-sbctl",
     ...["--", "--id=@listener", "create", "Connection", ...settings],
-    ...["--", "add", GLOBAL_TABLES[database], ".", "connections", "@listener"],
+    ...["--", "add", IC_GLOBAL_TABLES[database], ".", "connections", "@listener"],
   ];
   const reason = isTls(listener) ? "it may have been closed on purpose" : "it is not a TLS listener";
   return {

@@ -11,6 +11,7 @@ import type {
   Transaction,
 } from "ovsdb-client-ts";
 import { OvsdbClient, ProtocolError, parseRemotes, UnsuitableServerError } from "ovsdb-client-ts";
+import { MAX_MESSAGE_BYTES } from "#core/connection/pool/server-connection";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { DATA_PLANE_COLUMNS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { icNb } from "#core/schema/ic-nb";
@@ -21,12 +22,6 @@ import type { MonitorCondition } from "../plan/index.ts";
 import { listConditionalTables } from "../plan/index.ts";
 import { InitialSyncLock } from "./initial-sync-lock.ts";
 import type { ControllerConnectOptions } from "./options.ts";
-
-/**
- * The maximum size of a message. The limit prevents excessive memory use if a server is faulty. After
- * parsing, a message takes up several times its original size.
- */
-export const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
 
 /**
  * The delay between connection attempts, in milliseconds. The maximum is lower than OVN's 8 seconds, because

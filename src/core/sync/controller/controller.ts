@@ -14,6 +14,7 @@ import {
   describeNameMismatch,
   describeOrphans,
   findMissingFeatures,
+  IC_DATABASES,
   isIcDatabaseReplaced,
   isRbacEnabled,
   SCHEMAS,
@@ -159,7 +160,7 @@ export class Controller {
       handlesGatewayFailover: failover !== undefined,
       isUsable: (name) => this.#isUsable(name),
       listForeignDatabases: () =>
-        (["icNb", "icSb"] as const).filter(
+        IC_DATABASES.filter(
           (name) => this.connections[name].replica.complete && isIcDatabaseReplaced(this.view, name),
         ),
       describeCertificateProblem: () =>
@@ -169,13 +170,13 @@ export class Controller {
       onHandover: (message) => options.onHandover?.(message),
     });
     this.#clusterSelectors = new Map(
-      (["icNb", "icSb"] as const).map((name) => [
+      IC_DATABASES.map((name) => [
         name,
         new ClusterSelector(name, this.connections, this.view, options, () => this.#updateState()),
       ]),
     );
     this.#roleProbes = new Map(
-      (["icNb", "icSb"] as const).map((name) => [
+      IC_DATABASES.map((name) => [
         name,
         new RoleProbe(this.connections[name].client.session, SCHEMAS[name].name, () => this.#scheduleTick()),
       ]),

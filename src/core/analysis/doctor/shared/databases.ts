@@ -5,7 +5,7 @@ import type { ProbeReport, ServerState } from "#core/deployment/liveness/server-
 import type { DumpResult } from "#core/deployment/state/database-dump";
 import { isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { AnyRowSource, DeploymentState } from "#core/deployment/state/deployment-state";
-import { SCHEMAS } from "#core/model/index";
+import { IC_DATABASES, SCHEMAS } from "#core/model/index";
 import type { Fix } from "#core/util/problem";
 
 export interface ConfiguredDatabase {
@@ -17,7 +17,7 @@ export interface ConfiguredDatabase {
 
 /** Yields every configured database. */
 export function* listDatabases({ dumps, rows, zones }: DeploymentState): Generator<ConfiguredDatabase> {
-  for (const name of ["icNb", "icSb"] as const) yield { zone: null, reading: dumps[name], rows: rows[name] };
+  for (const name of IC_DATABASES) yield { zone: null, reading: dumps[name], rows: rows[name] };
   for (const { name: zone, dumps: own, rows: found } of zones.values())
     if (own !== null && found !== null)
       for (const name of ["nb", "sb"] as const) yield { zone, reading: own[name], rows: found[name] };

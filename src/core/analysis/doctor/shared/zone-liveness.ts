@@ -3,6 +3,7 @@ import type { ComponentLiveness } from "#core/deployment/liveness/liveness";
 import type { DeploymentState, ZoneState } from "#core/deployment/state/deployment-state";
 import { getDatabaseLiveness } from "#core/deployment/state/deployment-state";
 import type { RowRef } from "#core/model/index";
+import { IC_DATABASES } from "#core/model/index";
 
 /** Returns the reason to skip a check of `component` if its state is unknown, and otherwise null. */
 export function skipIfUnknown(component: string, liveness: ComponentLiveness): string | null {
@@ -16,9 +17,7 @@ export function holdsZoneLock({ liveness: { activeController } }: ZoneState): bo
 
 /** Returns whether an IC database is not working, so that no controller can apply changes. */
 export function hasFailedIcDatabase(deployment: DeploymentState): boolean {
-  return (["icNb", "icSb"] as const).some(
-    (name) => getDatabaseLiveness(deployment, name).liveness.state === "not-working",
-  );
+  return IC_DATABASES.some((name) => getDatabaseLiveness(deployment, name).liveness.state === "not-working");
 }
 
 /** Returns the zone's Availability_Zone row, or no row if the zone is not registered. */

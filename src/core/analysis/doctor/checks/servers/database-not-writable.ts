@@ -1,6 +1,7 @@
 import type { DeploymentCheck } from "#core/analysis/doctor/framework/check";
 import { createDatabaseFinding } from "#core/analysis/doctor/shared/databases";
 import { createLagId } from "#core/deployment/faults";
+import { IC_DATABASES } from "#core/model/index";
 
 /** Reports a failed write test. The test runs only on request, so the check is silent otherwise. */
 export const databaseNotWritable: DeploymentCheck = {
@@ -11,7 +12,7 @@ export const databaseNotWritable: DeploymentCheck = {
   title: "an IC database cannot commit transactions",
   requires: [],
   *find({ dumps, zones }) {
-    for (const database of ["icNb", "icSb"] as const) {
+    for (const database of IC_DATABASES) {
       const probed = dumps.liveness?.[database];
       if (probed?.writeTest === "failed")
         yield {

@@ -1,7 +1,7 @@
 import type { DeploymentCheck } from "#core/analysis/doctor/framework/check";
 import { ENABLE_RBAC_FIX } from "#core/analysis/doctor/shared/rbac";
 import { isDatabaseDump } from "#core/deployment/state/database-dump";
-import { describeLostRbac } from "#core/model/index";
+import { describeLostRbac, IC_DATABASES } from "#core/model/index";
 
 export const rbacNotEnforced: DeploymentCheck = {
   code: "IC0913",
@@ -11,7 +11,7 @@ export const rbacNotEnforced: DeploymentCheck = {
   title: "RBAC was enabled, but an IC database no longer enforces it",
   requires: [],
   *find({ ic, dumps }) {
-    for (const database of ["icNb", "icSb"] as const) {
+    for (const database of IC_DATABASES) {
       const dump = dumps[database];
       const text = isDatabaseDump(dump) ? describeLostRbac(ic, database, dump.hasZoneRole) : null;
       if (text !== null) yield { zone: null, text, rows: [], key: database, fix: [ENABLE_RBAC_FIX] };
