@@ -1,12 +1,14 @@
 /** Generates assertions about the flows of a mutation, and compares their results with the real packets. */
 import type { AssertionResult } from "#core/analysis/reachability/assertions";
 import { evaluateAssertions } from "#core/analysis/reachability/assertions";
+import { createNetworkEndpoint } from "#core/analysis/trace/network-endpoints";
 import { traceTraffic } from "#core/analysis/trace/trace-traffic";
 import { findRoutingDomain } from "#core/deployment/routing-domains";
 import { DeploymentState, getTable } from "#core/deployment/state/deployment-state";
 import type { Assertion } from "#core/model/assertions";
 import { ASSERTIONS_KEY_PREFIX, describeAssertion } from "#core/model/assertions";
 import { listRouterPorts, SCHEMAS } from "#core/model/index";
+import { parseAddress } from "#core/net/prefix";
 import type { PacketHost } from "#test/harness/packets/packet-oracle";
 import type { FlowEnd, WorkingFlow } from "./mutation-testbed.ts";
 
@@ -62,11 +64,29 @@ function generateCases(observation: Observation, one: WorkingFlow): AssertionCas
   const port = isDirect ? flow.port : undefined;
   const expectBoth = (expect: Assertion["expect"]) =>
     [routers, hosts].map((ends) => create({ ...ends, port, expect }, "satisfied"));
-  if (observation.lost.includes(one)) return isDirect ? expectBoth("reachable") : [];
+  if (observation.lost.includes(one)) {
+    if (!isDirect) return [];
+    // An end without a prefix covers only the networks that its router still has.
+    const isWithdrawn =
+      hasRoute(observation.before, target.end, flow.to) && !hasRoute(observation.after, target.end, flow.to);
+    return isWithdrawn
+      ? [create({ ...hosts, port, expect: "reachable" }, "satisfied")]
+      : expectBoth("reachable");
+  }
   return [
     ...expectBoth("unreachable"),
     ...(isDirect ? [create({ ...hosts, port, expect: "reachable" }, "violated")] : []),
   ];
+}
+
+/** Checks whether a router has a route to an address behind a next hop, other than a default route. */
+function hasRoute({ zones }: DeploymentState, end: string, text: string): boolean {
+  const [zone = "", name] = end.split("/");
+  const [view, address] = [zones.get(zone)?.view, parseAddress(text)];
+  const router = view && [...view.nb.Logical_Router].find((one) => one.name === name);
+  if (!view || !router || address === null) return false;
+  const { network } = createNetworkEndpoint(zone, view, router, address).target;
+  return network?.kind === "routed" && network.prefix.length > 0;
 }
 
 /** Finds the default gateway of a VM, and a transit switch of its domain. */
