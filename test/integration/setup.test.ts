@@ -6,7 +6,7 @@ import { createTempDirectory, ROOT } from "../harness/programs/ic-daemon.ts";
 
 function makeCheckout(): string {
   const directory = createTempDirectory();
-  for (const path of ["package.json", "package-lock.json", "scripts"])
+  for (const path of ["package.json", "package-lock.json", "bin", "scripts"])
     cpSync(join(ROOT, path), join(directory, path), { recursive: true });
   return directory;
 }
@@ -21,6 +21,14 @@ test.each(["lint", "build", "build:native", "docs", "bench", "check:package"])(
     expect(existsSync(join(cwd, "node_modules"))).toBe(false);
   },
 );
+
+test("a program in an unbuilt checkout prints a hint instead of a stack trace", () => {
+  const checkout = makeCheckout();
+  expect(spawnSync(join(checkout, "bin/ovn-icctl"), { encoding: "utf8" })).toMatchObject({
+    status: 1,
+    stderr: `ovn-icctl: cannot start: the programs are not built\nhint: run "npm run build" in ${checkout}\n`,
+  });
+});
 
 test("the demo requires only Open vSwitch and OVN programs", () => {
   const cwd = makeCheckout();

@@ -1,0 +1,16 @@
+// Enables the compile cache of Node.js 22.8 and later in the user's cache directory. The default location is
+// under /tmp, where another user could plant bytecode for root to run.
+const { HOME, XDG_CACHE_HOME } = process.env;
+const cacheHome = XDG_CACHE_HOME || (HOME && `${HOME}/.cache`);
+if (cacheHome?.startsWith("/")) require("node:module").enableCompileCache?.(`${cacheHome}/ovn-ic-tools`);
+
+/** Runs the program in dist/NAME. */
+module.exports = (name) =>
+  import(`../dist/${name}/main.mjs`).catch((error) => {
+    const { basename, dirname } = require("node:path");
+    const root = dirname(__dirname);
+    if (require("node:fs").existsSync(`${root}/dist/${name}/main.mjs`)) throw error;
+    console.error(`${basename(process.argv[1])}: cannot start: the programs are not built`);
+    console.error(`hint: run "npm run build" in ${root}`);
+    process.exitCode = 1;
+  });
