@@ -18,10 +18,11 @@ function others() {
  * @param {number} since start of the build, in milliseconds since the epoch
  * @param {string[]} inputs module paths relative to the repository
  * @param {string[]} outputs files in dist
+ * @param {string[]} libraries directories of the bundled packages that the sources import directly
  */
-export function rememberBuild(since, inputs, outputs) {
+export function rememberBuild(since, inputs, outputs, libraries) {
   const files = inputs.filter((path) => existsSync(join(root, path)));
-  writeFileSync(list, JSON.stringify({ node: process.version, since, files, outputs }));
+  writeFileSync(list, JSON.stringify({ node: process.version, since, files, outputs, libraries }));
 }
 
 /** @returns {boolean} */

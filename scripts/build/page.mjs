@@ -12,7 +12,7 @@ const BROWSERS = ["chrome111", "firefox113", "safari16.4"];
 
 /**
  * @param define compile-time constants
- * @returns the script and stylesheet, and their input files
+ * @returns the script and stylesheet, and the inputs from esbuild's metafile
  */
 export async function buildPage(define) {
   const { outputFiles, metafile } = await build({
@@ -35,6 +35,6 @@ export async function buildPage(define) {
   const textOf = (ending) => outputFiles.find(({ path }) => path.endsWith(ending))?.text.trim();
   return {
     parts: { script: textOf(".js"), style: textOf(".css") },
-    inputs: Object.keys(metafile.inputs),
+    inputs: metafile.inputs,
   };
 }

@@ -48,24 +48,27 @@ function replaceFile(path, text) {
 
 /** The separately licensed components that are included in each package. */
 const WITHIN = {
-  "node_modules/@hpcc-js/wasm-graphviz": [
+  "@hpcc-js/wasm-graphviz": [
     { name: "Graphviz", license: "EPL-1.0", file: "graphviz.txt" },
     { name: "Expat", license: "MIT", file: "expat.txt" },
   ],
 };
 
+/** Lists the directories of the installed packages that contain the given modules. */
+function listPackages(paths) {
+  const directories = paths.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []);
+  return [...new Set(directories)].sort();
+}
+
 /** Collects the licenses of the bundled packages. These licenses must be distributed with the code. */
 function licensesOf(inputs) {
-  const packages = new Set(inputs.map((path) => /^node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0]));
-  packages.delete(undefined);
-  return [...packages]
-    .sort()
+  return listPackages(inputs)
     .flatMap((path) => {
       const { name, version, license } = JSON.parse(readFileSync(join(root, path, "package.json"), "utf8"));
       const file = readdirSync(join(root, path)).find((entry) => /^licen[cs]e/i.test(entry));
       if (file === undefined) throw new Error(`${path} is bundled, but has no license file`);
       const own = `${name} ${version} (${license})\n\n${readFileSync(join(root, path, file), "utf8").trim()}\n`;
-      const inner = (WITHIN[path] ?? []).map((one) => {
+      const inner = (WITHIN[name] ?? []).map((one) => {
         const text = readFileSync(join(import.meta.dirname, "licenses", one.file), "utf8").trim();
         return `${one.name}, in ${name} (${one.license})\n\n${text}\n`;
       });
@@ -118,7 +121,7 @@ async function buildProgram(name, entry, define) {
   }
   const code = outputFiles.filter(({ path }) => path.endsWith(".mjs"));
   const bytes = code.reduce((sum, { contents }) => sum + contents.length, 0);
-  return { name, bytes, outputs, inputs: Object.keys(metafile.inputs) };
+  return { name, bytes, outputs, inputs: metafile.inputs };
 }
 
 /** Builds all programs. @returns the name and the size in bytes of each program */
@@ -129,9 +132,13 @@ export async function buildPrograms() {
   const built = await Promise.all(
     Object.entries(programs).map(([name, entry]) => buildProgram(name, entry, define)),
   );
-  const inputs = [...page.inputs, ...built.flatMap((program) => program.inputs)];
+  const modules = [page, ...built].flatMap((bundle) => Object.entries(bundle.inputs));
+  const inputs = modules.map(([path]) => path);
+  const directImports = modules
+    .filter(([path]) => !path.includes("node_modules/"))
+    .flatMap(([, { imports }]) => imports.map(({ path }) => path));
   const outputs = built.flatMap((program) => program.outputs);
   replaceFile(join(dist, "THIRD-PARTY-LICENSES.txt"), licensesOf(inputs));
-  rememberBuild(since, inputs, outputs);
+  rememberBuild(since, inputs, outputs, listPackages(directImports));
   return built.map(({ name, bytes }) => ({ name, bytes }));
 }

@@ -1,4 +1,4 @@
-// Packs a fresh checkout and installs the tarballs without a registry.
+// Packs a fresh checkout and installs the tarballs without network access.
 
 import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -9,6 +9,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { DOCTOR_CHECKS, getCheckGroup } from "#core/analysis/doctor/index";
 import { startSandbox } from "#sandbox/index";
 import { copyCheckout } from "../harness/programs/checkout.ts";
+import { startNpmRegistry } from "../harness/programs/npm-registry.ts";
 import { claimGatewayPorts } from "../harness/zones/gateway-claims.ts";
 import { addRouter, createTestController, settle } from "../harness/zones/zones.ts";
 
@@ -53,6 +54,11 @@ async function packUncached(path: string): Promise<PackedTarball> {
   if (packed === undefined) throw new Error(`npm pack printed no package: ${stdout}`);
   const { filename, files } = packed;
   return { tarball: join(directory, filename), files: files.map((file) => file.path) };
+}
+
+async function install(cwd: string, ...args: string[]): Promise<void> {
+  const source = [`--registry=${await startNpmRegistry()}`, `--cache=${join(directory, "cache")}`];
+  await run("npm", ["install", "--no-audit", "--noproxy=127.0.0.1", ...source, ...args], { cwd });
 }
 
 /** Files whose names change with the layout of the sources, keyed by the line that stands for them. */
@@ -110,12 +116,12 @@ async function compile(project: string): Promise<void> {
 
 describe("ovn-ic-tools", () => {
   test(
-    "installs globally, offline, and every program says its version",
+    "installs globally, and every program prints its version",
     async () => {
       const { tarball, files } = await pack(".");
       await expectFileList(".", "ovn-ic-tools", TOOLS_FILE_GROUPS);
       const prefix = join(directory, "prefix");
-      await run("npm", ["install", "--global", "--offline", "--prefix", prefix, tarball], { cwd: directory });
+      await install(directory, "--global", "--prefix", prefix, tarball);
 
       for (const program of Object.keys(manifest.bin)) {
         const { stdout } = await run(join(prefix, "bin", program), ["--version"], { cwd: directory });
@@ -216,7 +222,7 @@ test(
     mkdirSync(project);
     writeFileSync(join(project, "package.json"), JSON.stringify({ private: true, type: "module" }));
     const both = [(await pack(".")).tarball, (await pack("packages/ovsdb-client-ts")).tarball];
-    await run("npm", ["install", "--offline", ...both], { cwd: project });
+    await install(project, ...both);
     for (const [i, code] of codes.entries()) writeFileSync(join(project, `example${i}.ts`), code);
     await compile(project);
 
