@@ -1,4 +1,4 @@
-/** Divides the test files between `npm test` (the fast tier) and `npm run test:remainder`. */
+/** Divides the test files between `npm test` (the fast tier) and `scripts/test.sh remainder`. */
 import { existsSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 
@@ -21,7 +21,6 @@ const FAST_TIER = [
   "test/integration/commands/controller-liveness.test.ts",
   "test/integration/commands/doctor-routing.test.ts",
   "test/integration/commands/gateway-list.test.ts",
-  "test/integration/commands/rbac.test.ts",
   "test/integration/commands/route.test.ts",
   "test/integration/commands/snapshot.test.ts",
   "test/integration/commands/trace.test.ts",
@@ -44,6 +43,9 @@ const FAST_TIER = [
   "test/integration/sync/two-zones.test.ts",
   "test/integration/web/live-updates.test.ts",
 ];
+
+/** The files in the directories above that are too slow for the fast tier. */
+const TOO_SLOW = ["test/unit/core/analysis/monitoring/incremental-health.test.ts"];
 
 /**
  * The files that run in both tiers: on the stable OVN releases in the fast tier, and on the others in the
@@ -72,9 +74,12 @@ export function listFilesOutsideTier(tier: string): string[] {
   if (tier === "all") return [];
   if (tier !== "fast" && tier !== "remainder")
     throw new RangeError(`unknown test tier "${tier}": expected fast, remainder or all`);
-  const missing = [...FAST_TIER, ...SPLIT_BY_RELEASE].find((path) => !existsSync(join(ROOT, path)));
+  const missing = [...FAST_TIER, ...TOO_SLOW, ...SPLIT_BY_RELEASE].find(
+    (path) => !existsSync(join(ROOT, path)),
+  );
   if (missing !== undefined) throw new RangeError(`test/tiers.ts lists ${missing}, which does not exist`);
-  const isFast = (file: string) => FAST_TIER.some((path) => file === path || file.startsWith(`${path}/`));
+  const isFast = (file: string) =>
+    !TOO_SLOW.includes(file) && FAST_TIER.some((path) => file === path || file.startsWith(`${path}/`));
   return TEST_DIRECTORIES.flatMap(listTestFiles).filter(
     (file) => !isSplitByRelease(file) && isFast(file) !== (tier === "fast"),
   );
