@@ -1,4 +1,4 @@
-// Import rules, checked by `npm run lint`. An import that no rule allows is an error, so a new directory
+// Import rules, checked by `npm run check`. An import that no rule allows is an error, so a new directory
 // must be added here.
 
 /**

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# `npm run check:package`: checks both published packages with publint and "Are the types wrong?", and runs
+# Checks both published packages with publint and "Are the types wrong?", and runs
 # the examples in the client's README with Bun and Deno.
 #
 # These tools are large, so `npm run setup -- --tools` installs them separately, in tools/package.

@@ -7,7 +7,7 @@
 // exit status, or a missing report. Exits with status 1 if there is any failure.
 import { existsSync, readFileSync } from "node:fs";
 
-const SLOWEST_FILE_COUNT = 10;
+const SLOWEST_FILE_COUNT = 3;
 
 const [path = "", status = "0", ...checks] = process.argv.slice(2);
 const hasReport = existsSync(path);
@@ -24,7 +24,7 @@ if (times.length > 0) {
 
 if ((status !== "0" || !hasReport) && failures.length === 0)
   failures.push("vitest failed, and names no test: see above");
-failures.unshift(...checks.map((check) => `npm test: ${check} failed`));
+failures.unshift(...checks.map((check) => `${check} failed`));
 
 if (failures.length > 0) console.log(["== failures", ...failures].join("\n"));
 console.log(`${passed} passed, ${failures.length} failed${skipped > 0 ? `, ${skipped} skipped` : ""}`);

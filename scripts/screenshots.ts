@@ -1,5 +1,7 @@
-// `npm run screenshots`: takes screenshots of the `ovn-icctl topology` web UI for docs/. The script uses real
+// Takes screenshots of the `ovn-icctl topology` web UI for docs/. The script uses real
 // database servers. To reproduce the committed images, install Debian's fonts-inter package.
+//
+//   npm run build && node scripts/run-ts.mjs scripts/screenshots.ts
 import { execFileSync, spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

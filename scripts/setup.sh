@@ -5,7 +5,7 @@
 #   scripts/setup.sh --npm       only Node.js packages: enough to build, lint and check types
 #   scripts/setup.sh --demo      Node.js packages and the OVN packages for the demo
 #   scripts/setup.sh --native    Node.js packages and Bun, to build the executable (for ARCH=arm64 or x64, if set)
-#   scripts/setup.sh --tools     Node.js packages and the tools for `npm run docs` and `npm run check:package`
+#   scripts/setup.sh --tools     Node.js packages and the tools for `npm run docs` and `scripts/check-package.sh`
 #   scripts/setup.sh --guest     Node.js packages and QEMU, for the kernel test in `npm run test:long`
 #   scripts/setup.sh --package   everything needed to build and test the Debian package and the Kubernetes files
 #

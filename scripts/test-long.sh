@@ -1,9 +1,14 @@
 #!/usr/bin/env bash
 # `npm run test:long`: runs the randomized tests with more cases than `npm run test:all`, the comparisons with
-# OVN on all four releases, and the files `*.long.test.ts`. Arguments are passed to vitest.
+# OVN on all four releases, and the files `*.long.test.ts`.
+#
+#   test-long.sh [PATH...] [VITEST-OPTION...]
+#
+# Paths select a part of these files, and the environment overrides each count:
+#
+#   OVSDB_TEST_WALKS=30 npm run test:long -- test/oracle/sync
 set -euo pipefail
 cd "$(dirname "$0")/.."
-export PATH="$PWD/node_modules/.bin:$PATH:/usr/sbin:/sbin"
 
 counts=(
   OVSDB_TEST_WALKS=300
@@ -21,11 +26,33 @@ counts=(
   OVSDB_TEST_ALL_RBAC=1
 )
 export OVSDB_TEST_RELEASES=${OVSDB_TEST_RELEASES:-23.03.1,25.03.0,sid,experimental}
+for count in "${counts[@]}"; do
+  [[ -v ${count%=*} ]] || export "${count?}"
+done
 
-scripts/setup.sh
-scripts/setup.sh --guest
-# Select the test files that read one of these variables.
-mapfile -t files < <(printf 'env.%s\n' "${counts[@]%=*}" | grep -rlF -e 'selectReleases(' -f - --include='*.test.ts' test packages/*/test)
-mapfile -t -O "${#files[@]}" files < <(find test -name '*.long.test.ts')
+paths=()
+while [[ $# -gt 0 && $1 != -* ]]; do
+  paths+=("$1")
+  shift
+done
+((${#paths[@]} > 0)) || paths=(test packages/*/test)
+
+# Lists the long files in a path, and the files that read one of the variables.
+list_files() {
+  find "$1" -name '*.long.test.ts'
+  printf 'env.%s\n' "${counts[@]%=*}" | grep -rlF -e 'selectReleases(' -f - --include='*.test.ts' "$1"
+}
+
+files=()
+for path in "${paths[@]}"; do
+  mapfile -t found < <(list_files "$path")
+  if ((${#found[@]} == 0)); then
+    echo "test:long: no long tests in $path" >&2
+    exit 1
+  fi
+  files+=("${found[@]}")
+done
+
+[[ ${files[*]} != *kernel* ]] || scripts/setup.sh --guest
 echo "test:long: OVSDB_TEST_SEED=${OVSDB_TEST_SEED:-1}"
-env "${counts[@]}" vitest run --testTimeout=600000 "${files[@]}" "$@"
+exec scripts/test.sh long --testTimeout=600000 "${files[@]}" "$@"

@@ -1,10 +1,17 @@
 #!/usr/bin/env bash
-# Runs setup, the build and one tier of tests (see test/tiers.ts).
+# Prepares and runs one suite of tests.
 #
-#   test.sh fast|all|remainder [VITEST-ARGUMENT...]
+#   test.sh SUITE [VITEST-ARGUMENT...]
 #
-# `npm test` (fast) and `npm run test:all` also run lint, type checks, import rules and dead code detection. A path
-# selects its tests whatever their tier: `npm test -- test/faults`.
+#   check       the checks (types, lint, import rules, dead code) and the unit tests; installs nothing
+#   fast        the checks and the fast tier (see test/tiers.ts)
+#   remainder   the tests that the fast tier omits
+#   all         the checks and both tiers
+#   long        the files that test-long.sh passes
+#   native      the tests that start programs, on the standalone executable
+#   package     the tests of the Debian package and the Kubernetes files
+#
+# A path selects its tests whatever their tier: `npm test -- test/faults`.
 #
 # A failed check does not stop the tests. The output ends with the failures and `N passed, N failed`, where
 # each failed check counts once. Exits 0 only if nothing failed.
@@ -12,9 +19,10 @@ set -uo pipefail
 cd "$(dirname "$0")/.."
 export PATH="$PWD/node_modules/.bin:$PATH:/usr/sbin:/sbin"
 
-tier=$1
+suite=${1-}
 shift
-export OVSDB_TEST_TIER=$tier
+export OVSDB_TEST_TIER=all
+[[ $suite != fast && $suite != remainder ]] || OVSDB_TEST_TIER=$suite
 for word; do
   [[ $word == -* ]] || OVSDB_TEST_TIER=all
 done
@@ -35,43 +43,73 @@ begin() {
   checks[$1]=$!
 }
 
-# Reports the result of a check.
+# Waits for a check, and prints its output if it failed.
 end() {
-  printf '== %s\n' "$1"
-  wait "${checks[$1]}" || failed+=("$1")
-  cat "$outputs/$1"
+  if wait "${checks[$1]}"; then
+    printf '== %s: passed\n' "$1"
+  else
+    failed+=("$1")
+    printf '== %s: failed\n' "$1"
+    cat "$outputs/$1"
+  fi
 }
 
-# The tests cannot run if either step fails.
+# Runs a step that the tests depend on, and prints its standard output if it fails.
 need() {
-  printf '== %s\n' "$1"
-  "${@:2}" && return
-  printf 'npm test: %s failed\n0 passed, 1 failed\n' "$1"
+  "$@" >"$outputs/step" && return
+  cat "$outputs/step"
+  printf '== failures\n%s failed\n0 passed, 1 failed\n' "$*"
   exit 1
 }
 
-need set-up scripts/setup.sh
-# Fetch the other OVN releases while the first tests run.
-if (($# == 0)); then
-  suites=(trixie)
-  [[ $tier == fast || -n ${OVN_SID_ROOT-} ]] || suites+=(sid)
+# Fetches the other OVN releases while the first tests run.
+prefetch_releases() {
+  local release releases=(trixie)
+  [[ $suite == fast || -n ${OVN_SID_ROOT-} ]] || releases+=(sid)
   mkdir -p .cache
-  for suite in "${suites[@]}"; do
-    flock ".cache/ovn-$suite.lock" scripts/install-ovn.sh "$suite" >/dev/null 2>&1 &
+  for release in "${releases[@]}"; do
+    flock ".cache/ovn-$release.lock" scripts/install-ovn.sh "$release" >/dev/null 2>&1 &
   done
-fi
-need build node scripts/build.mjs
-if [[ $tier != remainder ]]; then
+}
+
+projects=()
+case $suite in
+  check)
+    need scripts/setup.sh --check --npm
+    projects=(--project unit)
+    ;;
+  fast | remainder | all | long)
+    need scripts/setup.sh
+    (($# > 0)) || prefetch_releases
+    need node scripts/build.mjs
+    ;;
+  native)
+    need scripts/setup.sh
+    need scripts/setup.sh --native
+    need node scripts/build.mjs
+    need node scripts/build/native.mjs
+    export OVSDB_TEST_NATIVE=1
+    projects=(--project integration --project 'oracle*' --project faults --project e2e)
+    ;;
+  package)
+    need scripts/setup.sh --package
+    projects=(--project package)
+    ;;
+  *)
+    echo "test.sh: unknown suite \"$suite\": expected check, fast, remainder, all, long, native or package" >&2
+    exit 1
+    ;;
+esac
+if [[ $suite =~ ^(check|fast|all)$ ]]; then
   begin types scripts/check-types.sh
-  begin lint biome ci --colors=off .
+  begin lint biome ci --colors=off --error-on-warnings .
   begin "import rules" depcruise src packages/*/src
   begin "dead code" knip --no-progress
 fi
 
-printf '== tests\n'
-vitest run --reporter=default --reporter=./scripts/outcome-reporter.mjs --outputFile="$report" "$@"
+vitest run --reporter=./scripts/{progress,outcome}-reporter.mjs --outputFile="$report" "${projects[@]}" "$@"
 tests=$?
 for name in "${!checks[@]}"; do end "$name"; done
-[[ ! -e $report ]] || install -D -m 644 "$report" ".cache/test-report-$tier.json"
+[[ ! -e $report ]] || install -D -m 644 "$report" ".cache/test-report-$suite.json"
 
 node scripts/count-tests.mjs "$report" "$tests" "${failed[@]}"

@@ -30,7 +30,7 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
       - run: npm test
-      - run: npm run test:remainder
+      - run: scripts/test.sh remainder
       - run: npm run demo
 
   # The demo uses the system's OVN, so it also runs on newer systems.

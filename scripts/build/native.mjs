@@ -1,11 +1,11 @@
-// `npm run build:native`: builds all programs as one executable, dist/native/ovn-ic. The executable needs
+// Builds all programs as one executable, dist/native/ovn-ic. The executable needs
 // neither Node.js nor koffi. The other programs (ovn-icctl, ovn-ic-nbctl and ovn-ic-sbctl) are symbolic links
 // to the executable.
 //
 // ARCH=arm64 or ARCH=x64 selects the target architecture. The default is the host architecture.
 //
 // `scripts/setup.sh --native` installs Bun into node_modules/.native.
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
@@ -15,6 +15,9 @@ import { BUNDLED, builtIn } from "./programs.mjs";
 const root = join(import.meta.dirname, "../..");
 const tools = join(root, "node_modules/.native");
 const out = join(root, "dist/native");
+
+const setup = spawnSync(join(root, "scripts/setup.sh"), ["--check", "--native"], { stdio: "inherit" });
+if (setup.status !== 0) process.exit(1);
 
 const arch = process.env.ARCH ?? process.arch;
 const bun = join(tools, "bun/node_modules/.bin/bun");

@@ -1,4 +1,4 @@
-// `npm run completion`: writes the generated completion scripts.
+// `npm run generate`: writes the generated completion scripts.
 import { writeFileSync } from "node:fs";
 import { formatCompletions } from "./completions.ts";
 

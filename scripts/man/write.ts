@@ -1,4 +1,4 @@
-// `npm run man`: writes the generated manual pages.
+// `npm run generate`: writes the generated manual pages.
 import { writeFileSync } from "node:fs";
 import { formatManPages } from "./man-pages.ts";
 

@@ -2,7 +2,7 @@
  * Regenerates src/core/schema. To add a table or column, first add a placeholder to the module in
  * src/core/schema. Then import the release schemas with test/harness/schemas/reduce.ts, and run:
  *
- *     node scripts/run-ts.mjs scripts/schema/write.ts && npm run format
+ *     npm run generate
  */
 import { writeFileSync } from "node:fs";
 import { generateSchemaModules } from "./modules.ts";

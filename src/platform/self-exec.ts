@@ -1,6 +1,6 @@
 /**
  * Re-executes this program, because JavaScript runtimes cannot fork. The standalone executable (`npm run
- * build:native`) selects the program by argv[0].
+ * package:bin`) selects the program by argv[0].
  */
 
 /** Arguments for `spawn` and `spawnSync`. */

@@ -26,7 +26,8 @@ const REQUIRED_PROGRAMS = new Map([
  * @throws Error with the name of the missing prerequisite.
  */
 export async function requireNetworking(): Promise<void> {
-  if (process.getuid?.() !== 0) throw new Error("packet tests require root: run `npm run test:e2e` as root");
+  if (process.getuid?.() !== 0)
+    throw new Error("packet tests require root: run `npm test -- test/e2e` as root");
   for (const [program, name] of REQUIRED_PROGRAMS) {
     const found = await runOrThrow(["sh", "-c", `command -v ${program}`]).catch(() => "");
     if (found === "") throw new Error(`${program} is missing: apt-get install ${name}`);

@@ -11,7 +11,7 @@ function makeCheckout(): string {
   return directory;
 }
 
-test.each(["lint", "build", "build:native", "docs", "bench", "check:package"])(
+test.each(["check", "build", "package:bin", "docs", "bench", "generate"])(
   "npm run %s in a fresh checkout installs nothing and prints a hint",
   (script) => {
     const cwd = makeCheckout();

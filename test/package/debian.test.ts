@@ -38,7 +38,8 @@ async function buildPackage(script: string): Promise<string> {
 
 beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), "debian-"));
-  for (const script of ["build", "build:native"]) await execute("npm", ["run", script], { cwd: REPOSITORY });
+  for (const script of ["build.mjs", "build/native.mjs"])
+    await execute(process.execPath, [join(REPOSITORY, "scripts", script)]);
   rmSync(PACKAGES, { recursive: true, force: true });
   await buildPackage("deb.mjs");
   const [name = ""] = readdirSync(PACKAGES).filter((file) => file.endsWith(".deb"));

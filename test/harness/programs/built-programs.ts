@@ -1,6 +1,6 @@
 /**
  * The commands that start the built programs. By default, the commands run the Node.js scripts. If
- * OVSDB_TEST_NATIVE=1 is set, they run the executable built by `npm run build:native`.
+ * OVSDB_TEST_NATIVE=1 is set, they run the executable built by `node scripts/build/native.mjs`.
  */
 import { cpSync } from "node:fs";
 import { join } from "node:path";

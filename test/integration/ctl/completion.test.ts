@@ -7,7 +7,7 @@ import { runProgram } from "#test/harness/programs/ic-daemon";
 import { getCompletions } from "#test/harness/programs/shell-completion";
 import { startTestSandbox } from "#test/harness/zones/zones";
 
-test("completion files match the output of npm run completion", async () => {
+test("completion files match the output of npm run generate", async () => {
   for (const [file, text] of await formatCompletions())
     expect(readFileSync(join(import.meta.dirname, "../../..", file), "utf8"), file).toBe(text);
 });

@@ -19,7 +19,7 @@ describe.each(["ovn-ic-nbctl", "ovn-ic-sbctl"] as const)("%s(8)", (program) => {
   const page = join(root, "man", `${program}.8`);
   const says = (option: string) => output(...programCommand(program), option);
 
-  test("matches the output of npm run man", () => {
+  test("matches the output of npm run generate", () => {
     expect(readFileSync(page, "utf8")).toBe(pages.get(`${program}.8`));
   });
 

@@ -24,7 +24,7 @@ beforeAll(async () => {
     .join("");
 });
 
-test("the ovn-ic pages match npm run man, are valid mdoc and are packaged", async () => {
+test("the ovn-ic pages match npm run generate, are valid mdoc and are packaged", async () => {
   const written = FORMATS.map((name) => [name, readFileSync(join(ROOT, "man", name), "utf8")] as const);
   const pages = [...(await formatManPages(ROOT)), ...written];
   const { man } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));

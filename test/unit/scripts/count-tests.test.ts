@@ -9,7 +9,7 @@ import { ROOT } from "#test/harness/programs/built-programs";
 const run = (script: string, ...words: string[]) =>
   spawnSync(process.execPath, [join(ROOT, script), ...words], { encoding: "utf8" });
 
-test("prints the time per file, snapshot diffs and errors outside tests", () => {
+test("prints progress, the time per file, snapshot diffs and errors outside tests", () => {
   const directory = makeTempDirectory();
   const report = join(directory, "report.json");
   const tests = `
@@ -21,14 +21,20 @@ test("prints the time per file, snapshot diffs and errors outside tests", () => 
     });`;
   writeFileSync(join(directory, "page.md"), "same\nbefore\n");
   writeFileSync(join(directory, "some.test.mjs"), tests);
-  const reporter = [`--reporter=${join(ROOT, "scripts/outcome-reporter.mjs")}`, `--outputFile=${report}`];
-  const { status } = run("node_modules/vitest/vitest.mjs", "run", "--globals", "-r", directory, ...reporter);
+  writeFileSync(join(directory, "passing.test.mjs"), 'test("good", () => {});');
+  const reporters = ["progress", "outcome"].map((name) => `--reporter=${ROOT}/scripts/${name}-reporter.mjs`);
+  const options = ["--globals", "-r", directory, ...reporters, `--outputFile=${report}`];
+  const vitest = run("node_modules/vitest/vitest.mjs", "run", ...options);
+  expect(vitest.stdout).toContain("2 of 2 files\n");
+  expect(vitest.stdout).toContain("some.test.mjs");
+  expect(vitest.stdout).not.toContain("passing.test.mjs");
+  expect(vitest.stderr).toContain("no server");
 
-  const { stdout } = run("scripts/count-tests.mjs", report, String(status));
-  expect(stdout).toMatch(/^== slowest files .*\n +\d+\.\d s {2}some\.test\.mjs\n/);
+  const { stdout } = run("scripts/count-tests.mjs", report, String(vitest.status));
+  expect(stdout).toMatch(/^== slowest files .*\n( +\d+\.\d s {2}(some|passing)\.test\.mjs\n){2}/);
   expect(stdout).toContain("some.test.mjs\n  no server\n");
   expect(stdout).toContain("  - before\n  + now\n");
-  expect(stdout).toMatch(/\n1 passed, 2 failed, 1 skipped\n$/);
+  expect(stdout).toMatch(/\n2 passed, 2 failed, 1 skipped\n$/);
 });
 
 test("counts a missing report and each failed check as failures", () => {
