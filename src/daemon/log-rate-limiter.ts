@@ -5,8 +5,7 @@
  * also includes a summary that must be logged first.
  */
 export type RateLimitDecision =
-  | { readonly shown: false }
-  | { readonly shown: true; readonly droppedSummary: string | null };
+  { readonly shown: false } | { readonly shown: true; readonly droppedSummary: string | null };
 
 /**
  * The maximum number of messages to store for duplicate detection. Messages that are not stored are limited

@@ -46,8 +46,7 @@ export const BUILT_IN_COMMANDS = [
 ] as const;
 
 type Reply =
-  | { readonly result: string; readonly json?: Readonly<Record<string, string>> }
-  | { readonly error: string };
+  { readonly result: string; readonly json?: Readonly<Record<string, string>> } | { readonly error: string };
 
 /**
  * The state of one connection. The command `set-options --format json` changes the connection's reply format.

@@ -11,8 +11,7 @@ import { SCHEMAS } from "./databases.ts";
  * other tables, it contains a reference.
  */
 export type ZoneOwnerColumn =
-  | { readonly availability_zone: Uuid<"Availability_Zone"> }
-  | { readonly source_availability_zone: string };
+  { readonly availability_zone: Uuid<"Availability_Zone"> } | { readonly source_availability_zone: string };
 
 /** An IC-SB table in which each row belongs to one zone. */
 export type ZoneOwnedTable = {

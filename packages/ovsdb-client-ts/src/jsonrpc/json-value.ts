@@ -1,12 +1,6 @@
 /** An immutable JSON value. Integers beyond 2^53−1 are bigints; see json.ts. */
 export type JsonValue =
-  | null
-  | boolean
-  | number
-  | bigint
-  | string
-  | readonly JsonValue[]
-  | { readonly [key: string]: JsonValue };
+  null | boolean | number | bigint | string | readonly JsonValue[] | { readonly [key: string]: JsonValue };
 
 /** A JSON object. A key "__proto__" is an ordinary own property. */
 export type JsonObject = { readonly [key: string]: JsonValue };

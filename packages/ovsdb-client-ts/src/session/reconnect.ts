@@ -24,13 +24,7 @@
 import type { RemoteQueue } from "./remote-queue.ts";
 
 export type ReconnectState =
-  | "void"
-  | "backoff"
-  | "connecting"
-  | "listening"
-  | "active"
-  | "idle"
-  | "reconnect";
+  "void" | "backoff" | "connecting" | "listening" | "active" | "idle" | "reconnect";
 
 /**
  * An action that the caller must perform:

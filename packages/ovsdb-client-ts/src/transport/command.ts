@@ -94,9 +94,7 @@ function createCommandStream(
 }
 
 type StreamSubscription =
-  | ["data", (chunk: Buffer) => void]
-  | ["error", (error: Error) => void]
-  | ["end" | "close", () => void];
+  ["data", (chunk: Buffer) => void] | ["error", (error: Error) => void] | ["end" | "close", () => void];
 
 /** Resolves with an error that describes the command's exit. */
 function waitForExit(child: ChildProcessWithoutNullStreams): Promise<Error> {

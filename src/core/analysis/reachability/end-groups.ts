@@ -50,7 +50,9 @@ export class EndGroup {
     this.family = first.network.prefix.includes(":") ? 6 : 4;
     this.addresses = ends.flatMap(({ addresses }) => addresses);
     this.bounds = this.addresses.reduce((a, b) => ({
+      // biome-ignore lint/complexity/useMathMinMax: the operands are bigints
       first: a.first < b.first ? a.first : b.first,
+      // biome-ignore lint/complexity/useMathMinMax: the operands are bigints
       last: a.last > b.last ? a.last : b.last,
     }));
     this.byTraits = ends.every(({ traits }) => traits === first.traits)

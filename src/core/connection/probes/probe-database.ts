@@ -75,8 +75,7 @@ export async function testDatabaseWrite<D extends IcDatabaseName>(
 }
 
 type WriteResult =
-  | { readonly outcome: "passed" }
-  | { readonly outcome: "failed" | "not-tested"; readonly reason: string };
+  { readonly outcome: "passed" } | { readonly outcome: "failed" | "not-tested"; readonly reason: string };
 
 /** @throws OvsdbError if the connection is lost; LeaderError if the leader changes */
 async function writeAndRevert(session: Session, table: string, timeout: number): Promise<WriteResult> {

@@ -91,8 +91,7 @@ export interface Verification {
  * - `skipped`: the change continues without the lock, because it is forced
  */
 export type LockEvent =
-  | { readonly state: "waiting" | "done" }
-  | { readonly state: "skipped"; readonly reason: string };
+  { readonly state: "waiting" | "done" } | { readonly state: "skipped"; readonly reason: string };
 
 /** Receives the progress of a change. A `ProblemError` that a method throws fails the change. */
 export interface ChangeReporter<Plan extends PreparedPlan = EditPlan> {

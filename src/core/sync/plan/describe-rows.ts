@@ -8,12 +8,7 @@ import type { PlannedTransaction } from "./work-item.ts";
 
 /** A column value as JSON: a set is an array, a map is an object, and a bigint is a decimal string. */
 export type JsonColumn =
-  | string
-  | number
-  | boolean
-  | null
-  | readonly JsonColumn[]
-  | { readonly [key: string]: JsonColumn };
+  string | number | boolean | null | readonly JsonColumn[] | { readonly [key: string]: JsonColumn };
 
 /** The old and new values of a column. `old` is absent if the row is being inserted. */
 export interface ColumnChange {

@@ -50,6 +50,7 @@ function describeSimilar(
 ): Finding {
   const routes = [first, ...others].flatMap((one) => one.routes);
   const networks = (list: readonly TransitRoute[]) => list.map(({ prefix }) => formatPrefix(prefix));
+  // biome-ignore lint/complexity/useMathMinMax: the operands are strings
   const example = networks(first.routes).reduce((a, b) => (a < b ? a : b));
   const causes = first.policy === null ? ["src-ip route", "src-ip routes"] : ["policy", "policies"];
   const more = [
