@@ -8,6 +8,8 @@ import { DetachedDaemon, OVN_IC_COMMAND, ROOT, runOvnIc, runProgram } from "#tes
 import { waitUntil } from "#test/harness/wait";
 import { startTestSandbox } from "#test/harness/zones/zones";
 
+const CRONTAB_PATTERN = /^(?:\* ){5}(.*)$/m;
+
 const extract = (path: string, pattern: RegExp) =>
   pattern.exec(readFileSync(join(ROOT, path), "utf8"))?.[1] ?? "false";
 
@@ -19,7 +21,7 @@ function runScheduled(sandbox: Sandbox, line: string) {
 }
 
 test.each([
-  ["the crontab line", extract("docs/scripting.md", /^(?:\* ){5}(.*)$/m)],
+  ["the crontab line", extract("docs/scripting.md", CRONTAB_PATTERN)],
   ["the systemd service", extract("contrib/systemd/ovn-ic-sync.service", /^ExecStart=(.*)$/m)],
 ])("%s syncs one zone silently, and exits 3 while a daemon is active", async (_, line) => {
   const sandbox = await startTestSandbox({ northd: false });
@@ -34,6 +36,10 @@ test.each([
   await waitUntil(() => daemon.log.some((text) => text.includes("now active")), "the daemon is active");
   expect(await runScheduled(sandbox, line)).toMatchObject({ status: 3 });
   await waitUntil(async () => !(await readIds()).includes("interconn-mode"), "the daemon removes the record");
+});
+
+test("the README shows the same crontab line", () => {
+  expect(extract("README.md", CRONTAB_PATTERN)).toBe(extract("docs/scripting.md", CRONTAB_PATTERN));
 });
 
 test("sync rejects more than one zone", async () => {
