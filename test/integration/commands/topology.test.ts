@@ -76,7 +76,7 @@ describe("six zones on five transit switches", () => {
       stderr: expect.stringMatching(/^ovn-icctl topology: unknown zone "rom1"\nhint: expected one of ams1, /),
     });
     expect((await runTopologyFromSnapshot("--compare", demoDeployment.snapshot)).stderr).toMatch(
-      /--compare requires --format html or json/,
+      /--compare requires --format html or --json/,
     );
   });
 
