@@ -15,7 +15,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-bun_version=1.4.4
+bun_version=1.5.0
 kubernetes_version=1.34
 
 # Each entry is a Debian package and a program or schema file that it provides.
