@@ -6,7 +6,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { DOCTOR_CHECKS, getCheckGroup } from "#core/analysis/doctor/index";
 import { startSandbox } from "#sandbox/index";
 import { copyCheckout } from "../harness/programs/checkout.ts";
 import { startNpmRegistry } from "../harness/programs/npm-registry.ts";
@@ -67,7 +66,6 @@ type FileGroups = Readonly<Record<string, RegExp>>;
 const TOOLS_FILE_GROUPS: FileGroups = {
   "dist/PROGRAM/CHUNK-HASH.{mjs,mjs.map}": /^dist\/ovn-ic(-[ns]bctl)?\/[\w.-]+-[A-Z0-9]{8}\.mjs(\.map)?$/,
   "dist/core/MODULE.{js,d.ts}": /^dist\/core\/(?!index\.)[\w/-]+\.(js|d\.ts)$/,
-  "src/core/analysis/doctor/checks/GROUP/NAME.md": /^src\/core\/analysis\/doctor\/checks\/[\w/-]+\.md$/,
 };
 
 const CLIENT_FILE_GROUPS: FileGroups = {
@@ -147,12 +145,7 @@ describe("ovn-ic-tools", () => {
           link,
         ).toBe(true);
       const sources = /^(src|test|scripts)\/|^(packages|bench)\/.*\.m?[jt]s$/;
-      // The only files packed from src are the help pages for the doctor checks. They are included because
-      // docs/troubleshooting.md links to them.
-      const helpPages = DOCTOR_CHECKS.map(
-        ({ code, name }) => `src/core/analysis/doctor/checks/${getCheckGroup(code)}/${name}.md`,
-      );
-      expect(files.filter((path) => sources.test(path)).sort()).toEqual(helpPages.sort());
+      expect(files.filter((path) => sources.test(path))).toEqual([]);
       const explained = await run(join(prefix, "bin/ovn-ic"), ["doctor", "--explain", "IC0101"]);
       expect(explained.stdout).toMatch(/^IC0101 gateway-missing\n/);
     },
