@@ -27,7 +27,11 @@ export const TENANT_CHANGES: Readonly<Record<string, TenantChange>> = {
   "deny list": ({ router }) => [`set Logical_Router ${router} options:ic-route-deny-learn=10.0.0.0/8`],
   "drop policy": ({ router }) => [`lr-policy-add ${router} 100 ip4.dst==10.0.0.0/8 drop`],
   "overriding route": ({ router }) => [`lr-route-add ${router} 10.2.0.0/25 10.1.0.99`],
-  "SNAT rule": ({ router, subnet }) => [`lr-nat-add ${router} snat 198.51.100.7 ${subnet}`],
+  // lr-nat-add rejects this rule if "shared uplink" has added a second gateway port.
+  "SNAT rule": ({ router, subnet }) => [
+    `--id=@nat create NAT type=snat external_ip=198.51.100.7 logical_ip=${subnet}`,
+    `add Logical_Router ${router} nat @nat`,
+  ],
   "duplicate address": ({ routerPort }) => [
     `set Logical_Router_Port ${routerPort} networks=169.254.100.3/24`,
   ],
