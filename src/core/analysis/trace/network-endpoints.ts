@@ -8,6 +8,7 @@ import {
   findAdjacentRouterPort,
   findAttachedSwitch,
   findTransitRouterOfLink,
+  isExternalPort,
   isOnRouterLink,
   selectOutputPort,
 } from "#core/deployment/next-hops";
@@ -130,8 +131,11 @@ export function hasReachedTarget(
   port: LogicalRouterPort,
   nexthop: Address,
 ): boolean {
-  if (target === null || !isEdge(zone.view, port, nexthop) || isOnRouterLink(zone.view, port)) return false;
+  if (target === null || isOnRouterLink(zone.view, port)) return false;
   const isOnLink = isSameAddress(nexthop, packet.destination);
+  // The address stands for any host on an external network, even if another tenant's router has it.
+  const isTarget = isOnLink && target.network?.port === port && isSameAddress(nexthop, target.address);
+  if (!isEdge(zone.view, port, isTarget && isExternalPort(zone.view, port) ? null : nexthop)) return false;
   // A load balancer or a NAT rule has selected another host.
   if (!isSameAddress(packet.destination, target.address)) return isOnLink;
   const { network } = target;
