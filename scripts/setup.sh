@@ -15,7 +15,8 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-bun_version=1.5.0
+# Bun 1.5.0 makes the executable much larger, and omits the section by which src/sandbox/installation.ts recognizes it.
+bun_version=1.4.4
 kubernetes_version=1.34
 
 # Each entry is a Debian package and a program or schema file that it provides.
