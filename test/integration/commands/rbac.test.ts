@@ -282,6 +282,9 @@ test.each(RUN_ALL ? OLDER_SCHEMAS : [])(
     for (const table of ["Gateway", "Encap", "Route"])
       expect(await sb.select(table)).toMatchObject([{ [OWNER_COLUMN]: "az1" }]);
     expect([await registerZone("az2"), await registerZone("client")]).toEqual(["permission error", "uuid"]);
+    // A server reports a closed connection for up to five seconds, and --force does not wait for that.
+    for (const { select } of [nb, sb])
+      await expectEventually(async () => (await select("Connection"))[0]?.["is_connected"], false);
     expect(await rbac("disable", "--yes", "--force")).toMatchObject(VERIFIED);
     for (const { hasStockSchema } of [nb, sb]) expect(await hasStockSchema()).toBe(true);
   },
