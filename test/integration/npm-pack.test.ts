@@ -25,8 +25,8 @@ beforeAll(() => {
   directory = mkdtempSync(join(tmpdir(), "pack-"));
   checkout = join(directory, "checkout");
   copyCheckout(checkout);
-});
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+}, PACK_TIMEOUT_MS);
+afterAll(() => rmSync(directory, { recursive: true, force: true }), PACK_TIMEOUT_MS);
 
 interface PackedTarball {
   readonly tarball: string;
