@@ -3,6 +3,7 @@ import type { TlsOptions } from "ovsdb-client-ts";
 import type { TlsOptionName } from "./index.ts";
 import { setTlsOption, TLS_OPTIONS } from "./index.ts";
 import { parseMebibytesToBytes } from "./mebibytes.ts";
+import { collectValues } from "./names.ts";
 
 /**
  * The placeholder and the description of each TLS option, in the order in which `--help` lists the options.
@@ -31,7 +32,7 @@ export function createEndpointOptions(): Option[] {
     new Option(
       "--az <NAME,nb=REMOTES,sb=REMOTES>",
       "A zone's NB and SB, as in the config file; repeatable",
-    ).argParser((value: string, previous: readonly string[] = []) => [...previous, value]),
+    ).argParser(collectValues),
     new Option("--ic-nb-db <REMOTES>", "IC-NB (default: the config file, $OVN_IC_NB_DB or the local socket)"),
     new Option("--ic-sb-db <REMOTES>", "IC-SB (default: the config file, $OVN_IC_SB_DB or the local socket)"),
     ...sorted.map(tlsOption),

@@ -1,5 +1,10 @@
 import { InvalidArgumentError, Option } from "commander";
 
+/** Parses a repeatable option whose values may contain commas. */
+export function collectValues(value: string, previous: readonly string[] = []): string[] {
+  return [...previous, value];
+}
+
 /** Parses an option that is repeatable and accepts comma-separated names. */
 export function collectNames(text: string, previous: readonly string[] = []): string[] {
   const names = text.split(",");
@@ -7,7 +12,7 @@ export function collectNames(text: string, previous: readonly string[] = []): st
   return [...previous, ...names];
 }
 
-/** Creates `--zone`, the option that selects zones in every subcommand. */
+/** Creates `--zone` for a subcommand that selects any number of existing zones. */
 export function zoneOption(description: string): Option {
   return new Option("--zone <ZONES>", `${description}; repeatable, comma-separated`).argParser(collectNames);
 }

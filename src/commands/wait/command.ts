@@ -11,7 +11,7 @@ import { addEndpointOptions, resolveDeploymentEndpoints } from "../shared/databa
 import { readDeploymentForPrefix } from "../shared/databases/read-prefix.ts";
 import { formatCause } from "../shared/format/route-explanation.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
-import { collectNames, zoneOption } from "../shared/names.ts";
+import { collectNames, collectValues, zoneOption } from "../shared/names.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 import { parseSeconds, toTimeoutMs } from "../shared/seconds.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
@@ -29,7 +29,6 @@ interface WaitCommandOptions extends EndpointOptions {
 }
 
 export function waitCommand(): Command {
-  const collect = (value: string, previous: readonly string[] = []) => [...previous, value];
   const command = new Command("wait")
     .addOption(zoneOption("Wait until these zones' controller, ovn-northd and gateways respond"))
     .option("--all", "Wait for all registered zones")
@@ -37,9 +36,13 @@ export function waitCommand(): Command {
     .option(
       "--route <PREFIX@ZONE[/ROUTER]>",
       "Wait until the zone or router has the route in its flows; repeatable",
-      collect,
+      collectValues,
     )
-    .option("--port <SWITCH-PORT>", "Wait until the transit port is bound to a gateway; repeatable", collect)
+    .option(
+      "--port <SWITCH-PORT>",
+      "Wait until the transit port is bound to a gateway; repeatable",
+      collectValues,
+    )
     .option("--gone <ZONES>", "Wait until these zones are removed", collectNames)
     .option("--any", "Succeed as soon as one condition is met")
     .option("--timeout <SECONDS>", "Time limit; 0 disables it", parseSeconds, 60)

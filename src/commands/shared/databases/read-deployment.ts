@@ -19,6 +19,7 @@ import type { Environment } from "#core/util/default-remotes";
 import { ProblemError } from "#core/util/problem";
 import { setUpV8 } from "#platform/v8-tuning";
 import { CommandError } from "../index.ts";
+import { collectValues } from "../names.ts";
 import { showReadProgress } from "../progress.ts";
 import { parseSeconds } from "../seconds.ts";
 import { getConnections, getReadLimits } from "./connections.ts";
@@ -48,7 +49,7 @@ export function addDeploymentOptions(command: Command, live = false): Command {
     command.option(
       "--from <FILE>",
       "Read a snapshot instead of the live databases; repeatable",
-      (file: string, previous: readonly string[] = []) => [...previous, file],
+      collectValues,
     );
   command.addOption(
     new Option("--timeout <SECONDS>", "Time limit for each read; 0 disables it")

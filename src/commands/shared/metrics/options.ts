@@ -1,6 +1,7 @@
 /** The options of a service that exports metrics. */
 import type { Command } from "commander";
 import { CommandError } from "../index.ts";
+import { collectValues } from "../names.ts";
 
 /** The values of the options that `addMetricsOptions` adds. */
 export interface MetricsOptions {
@@ -13,11 +14,7 @@ export interface MetricsOptions {
 export function addMetricsOptions(command: Command, defaultAddress?: string): Command {
   return command
     .option("--metrics-listen <ADDRESS>", "Serve /metrics, /healthz and /readyz on [IP:]PORT", defaultAddress)
-    .option(
-      "--metrics-host <NAME>",
-      "Also accept NAME in the HTTP Host header; repeatable",
-      (name, names: readonly string[] = []) => [...names, name],
-    );
+    .option("--metrics-host <NAME>", "Also accept NAME in the HTTP Host header; repeatable", collectValues);
 }
 
 /**
