@@ -15,7 +15,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-# Bun 1.5.0 makes the executable much larger, and omits the section by which src/sandbox/installation.ts recognizes it.
+# Bun 1.5.0 makes the executable much larger (171 MiB instead of 121 MiB).
 bun_version=1.4.4
 kubernetes_version=1.34
 

@@ -9,6 +9,7 @@ files=(
   test/integration/ctl/process.test.ts
   test/integration/ctl/tls.test.ts
   test/integration/daemon/startup.test.ts
+  test/integration/sandbox/sandbox.test.ts
   test/integration/sync/command.test.ts
 )
 

@@ -4,14 +4,11 @@
 
 import {
   accessSync,
-  closeSync,
   constants,
   existsSync,
-  fstatSync,
   mkdirSync,
-  openSync,
   readdirSync,
-  readSync,
+  readFileSync,
   statSync,
   symlinkSync,
   writeFileSync,
@@ -147,22 +144,16 @@ function findFiles<Name extends string>(
   return found;
 }
 
+/** The standalone executable contains this text because it includes this module. */
+const EXECUTABLE_MARKER = "standalone executable of ovn-ic-tools";
+
 /**
- * Returns whether an executable belongs to this package rather than to OVN. The check is needed because this
- * package's programs may come first in PATH. This package's programs are recognized by a Node.js shebang
- * line, or by the section name `.bun` near the end of the file.
+ * Returns whether a program belongs to this package rather than to OVN. The check is needed because this
+ * package's programs may come first in PATH.
  */
 function isOwnProgram(path: string): boolean {
-  const head = Buffer.alloc(64);
-  const tail = Buffer.alloc(4096);
-  const file = openSync(path, "r");
-  try {
-    readSync(file, head);
-    readSync(file, tail, 0, tail.length, Math.max(0, fstatSync(file).size - tail.length));
-  } finally {
-    closeSync(file);
-  }
-  return /^#!.*\bnode\b/.test(head.toString("latin1")) || tail.includes("\0.bun\0");
+  const content = readFileSync(path);
+  return /^#!.*\bnode\b/.test(content.toString("latin1", 0, 64)) || content.includes(EXECUTABLE_MARKER);
 }
 
 function isAccessibleFile(path: string, mode: number): boolean {

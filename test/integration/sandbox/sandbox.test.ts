@@ -1,10 +1,11 @@
-import { mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { formatError } from "#core/util/problem";
 import type { Sandbox, SandboxOptions } from "#sandbox/index";
 import { identifyProcess, startSandbox } from "#sandbox/index";
 import { findInstallation } from "#sandbox/installation";
+import { BIN_DIRECTORY } from "#test/harness/programs/built-programs";
 import { createTestDirectory, findProcessesUnder } from "../sandbox-helpers.ts";
 
 async function start(options: SandboxOptions = {}): Promise<Sandbox> {
@@ -228,13 +229,10 @@ test("finds OVN's ovn-ic when this project's script or executable shadows it", (
   const ours = join(ovnRoot, "bin/ovn-ic");
   mkdirSync(join(ovnRoot, "bin"));
   const found = () => findInstallation(ovnRoot).programs.get("ovn-ic");
-  for (const text of ["#!/usr/bin/env node\n", "\u007fELF\0.text\0.bun\0.data\0"]) {
-    writeFileSync(ours, text, { mode: 0o755 });
-    expect(found()).toBeUndefined();
-    symlinkSync("/usr/bin/ovn-ic", theirs);
-    expect(found()).toBe(theirs);
-    rmSync(theirs);
-  }
+  symlinkSync(join(BIN_DIRECTORY, "ovn-ic"), ours);
+  expect(found()).toBeUndefined();
+  symlinkSync("/usr/bin/ovn-ic", theirs);
+  expect(found()).toBe(theirs);
 });
 
 test("runs programs from another system root with its loader and their original names", async () => {
