@@ -1,7 +1,7 @@
 import { cpSync, symlinkSync } from "node:fs";
 import { basename, join } from "node:path";
+import { ROOT } from "./built-programs.ts";
 
-const ROOT = join(import.meta.dirname, "../../..");
 const EXCLUDED_NAMES = new Set(["node_modules", "dist", ".git", ".cache", "api"]);
 
 /**

@@ -5,8 +5,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { basename, dirname, join } from "node:path";
 import { onTestFinished } from "vitest";
-
-const ROOT = join(import.meta.dirname, "../../..");
+import { ROOT } from "./built-programs.ts";
 
 const readJson = (...path: string[]) => JSON.parse(readFileSync(join(ROOT, ...path), "utf8"));
 
