@@ -33,6 +33,20 @@ export const epoch = Number(
     execFileSync("git", ["log", "-1", "--format=%ct"], { cwd: root, encoding: "utf8" }),
 );
 
+/** The documents keep their paths in the repository, so that the links in the guides resolve. */
+const DOCUMENTS = [
+  "CHANGELOG.md",
+  "CONTRIBUTING.md",
+  "LICENSE",
+  "SECURITY.md",
+  "bench/README.md",
+  "bench/RESULTS.md",
+  "contrib",
+  "docs",
+  "json-schema",
+  "packages/ovsdb-client-ts/README.md",
+];
+
 /**
  * Recreates the `prefix` directory and installs the executable, manual pages, completion scripts, systemd
  * units, guides and licenses there.
@@ -69,7 +83,7 @@ export function layOut(prefix) {
   // In /usr/local, ovn-ic.service would silently override the distribution's unit of the same name.
   for (const name of readdirSync(join(root, "contrib/systemd")))
     if (name !== "ovn-ic.service") copy(`contrib/systemd/${name}`, `lib/systemd/system/${name}`);
-  for (const name of ["LICENSE", "CHANGELOG.md", "SECURITY.md", "contrib", "docs", "json-schema"])
+  for (const name of DOCUMENTS)
     cpSync(join(root, name), place(`share/doc/ovn-ic-tools/${name}`), {
       recursive: true,
       // The API reference exists only after `npm run docs`, and these packages have no library.

@@ -65,9 +65,15 @@ test("installs each manual page in its section", async () => {
   for (const page of pages) expect(stdout).toContain(`/share/man/man${page.slice(-1)}/${page}.gz\n`);
 });
 
-test("installs the guides uncompressed", async () => {
+test("installs the guides, and every file that they link to, uncompressed", async () => {
   const { stdout } = await execute("dpkg-deb", ["--contents", versions.first]);
-  expect(stdout).toContain("/usr/share/doc/ovn-ic-tools/docs/tutorial.md\n");
+  const installed = new Set(stdout.match(/(?<=\/usr\/share\/doc\/ovn-ic-tools\/).*[^/\n]/g));
+  const guides = readdirSync(join(REPOSITORY, "docs")).filter((name) => name.endsWith(".md"));
+  const links = guides.flatMap(
+    (name) => readFileSync(join(REPOSITORY, "docs", name), "utf8").match(/(?<=\]\()[^):#]+(?=[)#])/g) ?? [],
+  );
+  expect(links).toContain("../bench/RESULTS.md");
+  expect([...guides, ...links].filter((path) => !installed.has(join("docs", path)))).toEqual([]);
 });
 
 // Three package builds can exceed the default timeout on a busy machine.
