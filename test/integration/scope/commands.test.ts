@@ -43,6 +43,13 @@ describe.sequential("16 tenants", () => {
     });
   });
 
+  test("status of an unused transit switch describes it and the zones in one sentence", async () => {
+    await run("nbctl", "ts-add", "unused");
+    const { stdout } = await run("status", "--switch=unused");
+    await run("nbctl", "ts-del", "unused");
+    expect(stdout).toMatch(/^unused is healthy; all \d zones have no transit ports/);
+  });
+
   test("status of an unattached router does not report its zone as unattached", async () => {
     await nbctl("az1", "lr-add spare");
     const { stdout } = await run("status", "--router=spare");

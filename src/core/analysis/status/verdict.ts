@@ -93,8 +93,10 @@ function describeZones({ zones }: DeploymentStatus, isSelected: boolean, namesTe
       .join(", ");
     const phrase = selectPhrase(phrases, own);
     // "All zones are healthy" must not open the verdict of a deployment that has a fault.
-    if (own.length === zones.length && (group !== "healthy" || !namesTenants))
-      return `${own.length === 1 ? `Zone ${names}` : `All ${own.length} zones`} ${phrase}`;
+    if (own.length === zones.length && (group !== "healthy" || !namesTenants)) {
+      const [zone, all] = isSelected && namesTenants ? ["zone", "all"] : ["Zone", "All"];
+      return `${own.length === 1 ? `${zone} ${names}` : `${all} ${own.length} zones`} ${phrase}`;
+    }
     const isCounted =
       (group === "healthy" && !zones.some(({ mode }) => mode === "peer")) || own.length > MAX_NAMED_ZONES;
     return `${isCounted ? formatCountedNoun(own.length, "zone") : names} ${phrase}`;
