@@ -77,6 +77,17 @@ test("wait checks a peer only through IC-SB", async () => {
   });
 });
 
+test("wait reports the controller of a peer as unknown after it has stopped", async () => {
+  const { sandbox, az2 } = await startTwoZones();
+  const wait = () => runIn(sandbox, "az1", "wait", "--zone=az2");
+  expect(await wait()).toMatchObject({ status: 0, stdout: containing("its controller responded") });
+  await az2.close();
+  expect(await wait()).toMatchObject({
+    status: 0,
+    stdout: containing("the state of its controller is unknown (run ovn-icctl status --probe)"),
+  });
+});
+
 test("a peer is not a fault for the listing commands, export and monitor, but its unbound port is", async () => {
   const { sandbox, nbctl, sbctl, settled } = await startTwoZones();
   for (const n of [1, 2]) {

@@ -156,11 +156,12 @@ export class ZoneReadiness implements ZoneResults {
     const deployment = await probeLiveness({ ...this.#endpoints, zones: [] }, options);
     for (const peer of peers) {
       const controller = deployment.zones.find(({ zone }) => zone === peer.name)?.controller;
-      const result: WaitResult =
-        controller?.state === "not-working"
-          ? { state: "missing", text: `the controller of peer ${peer.name} ${controller.text}` }
-          : { state: "reached", text: `peer ${peer.name} is registered; its NB and SB were not checked` };
-      this.#publish(peer, judgeDatabases(deployment) ?? result);
+      const evidence =
+        controller?.state === "working"
+          ? "its controller responded"
+          : "the state of its controller is unknown (run ovn-icctl status --probe)";
+      const text = `peer ${peer.name} is registered; its NB and SB were not checked; ${evidence}`;
+      this.#publish(peer, judgeDatabases(deployment) ?? { state: "reached", text });
     }
   }
 
