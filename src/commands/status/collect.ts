@@ -48,7 +48,8 @@ export async function collectStatus(options: StatusCommandOptions): Promise<Stat
   const muted = mutes.reduce((sum, { problems }) => sum + problems, 0);
   const isShown = (zone: string | null) => names.length === 0 || zone === null || names.includes(zone);
   const all = deriveStatus(deployment, report);
-  const problems = report.problems.filter(({ zone }) => isShown(zone));
+  // A zone loses its traffic regardless of which end of a path is at fault.
+  const problems = report.problems.filter(({ zone, paths }) => isShown(zone) || paths?.zones.some(isShown));
   const { transits, detachedRouters } =
     names.length === 0 ? all : deriveStatus(deployment, { ...report, problems });
   const isIgnored = (zone: string) => deployment.zones.get(zone)?.dumps?.ignored !== undefined;
@@ -65,6 +66,7 @@ export async function collectStatus(options: StatusCommandOptions): Promise<Stat
     names.some(isIgnored) || report.skipped.some(({ zone, failed }) => failed && isShown(zone));
   if (!isIncomplete && summarizeStatus(shown).state === "unknown") severities.push("warning");
   const advice = problems.filter((one) => one.severity === "warning" && getProblemState(one) === "healthy");
+  const zonesAtFault = new Set(problems.flatMap(({ zone }) => zone ?? []));
   const palette = await selectPalette(process.stdout, process.env);
   return {
     shown,
@@ -80,6 +82,7 @@ export async function collectStatus(options: StatusCommandOptions): Promise<Stat
         live: options.from === undefined,
         muted,
         advice: advice.length,
+        otherZonesAtFault: [...zonesAtFault].filter((zone) => !isShown(zone)),
       },
       palette,
     ),

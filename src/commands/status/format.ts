@@ -38,6 +38,8 @@ interface FormatOptions {
   readonly muted: number;
   /** The number of warnings that do not change a state. Default: 0. */
   readonly advice?: number;
+  /** The zones that are not shown, but whose faults break paths of the zones that are. Default: none. */
+  readonly otherZonesAtFault?: readonly string[];
 }
 
 /** The maximum number of problems that are printed with a fix, and of commands in such a fix. */
@@ -46,7 +48,15 @@ const MAX_LISTED = 3;
 /** Formats the verdict, a table of zones and the suggested next commands. */
 export function formatStatus(
   status: DeploymentStatus,
-  { verbose, listsAllTenants, selection = {}, live, muted, advice = 0 }: FormatOptions,
+  {
+    verbose,
+    listsAllTenants,
+    selection = {},
+    live,
+    muted,
+    advice = 0,
+    otherZonesAtFault = [],
+  }: FormatOptions,
   palette: TerminalPalette,
 ): string {
   const { zones, ic, paths, unreachable } = status;
@@ -60,6 +70,7 @@ export function formatStatus(
   const faults = listTenantFaults(status);
   if (faults.length > 0) parts.push(formatTenantTable(faults, listsAllTenants, palette));
   const untested = unreachable.length === 0 ? describeUntested(zones) : null;
+  const atFault = toPrintable(otherZonesAtFault.join(", "));
   const notes = [
     ...zones.flatMap(({ zone, drainedGateways }) =>
       (drainedGateways ?? []).map(({ name, state }) =>
@@ -69,6 +80,7 @@ export function formatStatus(
     ...(unreachable.length === 0 ? [`${icLabel}: ${toPrintable(ic.text)}.`] : []),
     ...describeIcServers(ic),
     ...(unreachable.length === 0 ? [describePathCounts(paths, selection)] : []),
+    ...(atFault === "" ? [] : [`Paths are broken by a problem in ${atFault}; see ${doctor}.`]),
     ...describeAssertionCounts(status.assertions),
     ...describePeers(zones.flatMap(({ zone, mode }) => (mode === "peer" ? zone : []))),
     ...(untested === null ? [] : [untested]),

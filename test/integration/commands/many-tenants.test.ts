@@ -81,6 +81,13 @@ describe("faults", { timeout: TIMEOUT_MS }, () => {
     expect((await runShort("topology")).text).toMatch(/^.*\n\nts-t42 {2}FAILED\n/);
   });
 
+  test("--zone lists a tenant whose paths are broken by a fault in the other zone", async () => {
+    expect(await run("status --zone=az1")).toMatchObject({
+      status: 2,
+      text: expect.stringMatching(/^ts-t42 +FAILED /m),
+    });
+  });
+
   test("--switch names the selected switch, and keeps it in the suggested commands", async () => {
     const healthy = await run("status --switch=ts-t1");
     expect(healthy).toMatchObject({

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { programShellCommand } from "#test/harness/programs/built-programs";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { shareSandbox } from "#test/harness/zones/shared-sandbox";
-import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones";
+import { startTestSandbox, startTwoSyncedZones, startTwoZones, syncOnce } from "#test/harness/zones/zones";
 
 test("status of a new sandbox shows no registered zones and the next step", async () => {
   const sandbox = await startTestSandbox();
@@ -19,12 +19,16 @@ test("status of a new sandbox shows no registered zones and the next step", asyn
 
 test("status reports an unreadable database and gives no verdict on its zone", async () => {
   const sandbox = await startTwoSyncedZones();
-  await sandbox.run("ovn-ic-sbctl", ["set", "Port_Binding", "ts1-az2", "gateway=gw2"]);
+  for (const n of [1, 2]) {
+    await sandbox.run("ovn-nbctl", ["--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", `gw${n}`], `az${n}`);
+    await sandbox.run("ovn-sbctl", ["lsp-bind", "cr-lr1-ts1", `gw${n}`], `az${n}`);
+  }
+  for (const zone of ["az1", "az2", "az1"]) await syncOnce(sandbox, zone);
   await sandbox.processes.get("az2/sb")?.stop();
   const zone = await runOvnIc(sandbox, "status", "--zone=az2");
   expect(zone.status).toBe(1);
   expect(zone.stdout).toMatch(
-    /^Zone az2 could not be fully checked\.$[\s\S]*^az2 +databases +unknown +SB: .*$/m,
+    /^Zone az2 could not be fully checked; 1 path is unknown\.$[\s\S]*^az2 +databases +unknown +SB: .*$/m,
   );
   await sandbox.processes.get("ic-sb")?.stop();
   const global = await runOvnIc(sandbox, "status", "--fail-on=never");
@@ -40,6 +44,24 @@ test("status reports an unreadable database and gives no verdict on its zone", a
   const file = join(createTempDirectory(), "away.snap");
   await runOvnIc(sandbox, "snapshot", "save", file);
   expect((await runOvnIc(sandbox, "status", "--from", file)).stdout).not.toContain("Next:");
+});
+
+test("status --zone fails for a fault of another zone only if it breaks the zone's paths", async () => {
+  const { sandbox, az2, nbctl, sbctl, settled } = await startTwoZones();
+  for (const n of [1, 2]) {
+    await nbctl(`az${n}`, "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", `gw${n}`);
+    await sbctl(`az${n}`, "lsp-bind", "cr-lr1-ts1", `gw${n}`);
+  }
+  await settled();
+  await az2.close();
+  expect(await runOvnIc(sandbox, "status", "--zone=az2")).toMatchObject({ status: 2 });
+  expect(await runOvnIc(sandbox, "status", "--zone=az1")).toMatchObject({ status: 0 });
+
+  await nbctl("az2", "--wait=sb", "lrp-set-enabled", "lr1-ts1", "disabled");
+  const { status, stdout } = await runOvnIc(sandbox, "status", "--zone=az1");
+  expect(stdout).toMatch(/^Zone az1 is affected\.\n/);
+  expect(status).toBe(2);
+  expect(stdout).toContain("Paths are broken by a problem in az2; see ovn-icctl doctor.\n");
 });
 
 test("a fresh deployment gets no note and no next step", async () => {
