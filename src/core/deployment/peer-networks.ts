@@ -47,7 +47,11 @@ export function listPeerNetworks(deployment: DeploymentState, domain: RoutingDom
   };
   for (const transit of domain.transitSwitches)
     for (const route of routeBySwitch.find(transit))
-      add(route.ip_prefix, findPortByAddress(deployment, transit, route.nexthop), route);
+      add(
+        route.ip_prefix,
+        findPortByAddress(deployment, transit, route.nexthop, route.availability_zone),
+        route,
+      );
   for (const { view, router } of getDomainRows(deployment, [domain]).listRouters()) {
     for (const [prefix, port] of listStaticTransitRoutes(view, router)) add(prefix, port);
     for (const { name, networks, options } of listRouterPorts(view, router))
@@ -92,14 +96,23 @@ function isOfReadableRouter({ zones }: DeploymentState, port: PortBinding | unde
   return [...zones.values()].some(({ view }) => view?.nb.Logical_Router.get(router) !== undefined);
 }
 
-/** @internal Finds the port in IC-SB that has an IP address on a transit switch. */
+/**
+ * @internal Finds the port in IC-SB that has an IP address on a transit switch.
+ * @param expectedZone the UUID of the zone whose port is preferred if several ports have the address
+ */
 export function findPortByAddress(
   { ic }: DeploymentState,
   transit: string,
   address: string,
+  expectedZone: string | undefined,
 ): PortBinding | undefined {
   const key = hostKey(address) ?? "";
-  return ic.icSbIndexes.portBySwitch.find(transit).find((port) => getPortAddresses(port).includes(key));
+  const ports = ic.icSbIndexes.portBySwitch.find(transit);
+  const hasAddress = (port: PortBinding) => getPortAddresses(port).includes(key);
+  return (
+    ports.find((port) => port.availability_zone === expectedZone && hasAddress(port)) ??
+    ports.find(hasAddress)
+  );
 }
 
 const getPortAddresses = memoizeByRow(({ address }: PortBinding) => hostKeys([address]));

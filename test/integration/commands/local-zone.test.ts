@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { Sandbox } from "#sandbox/index";
+import { parseJsonOutput } from "#test/harness/json-output";
 import {
   createTempDirectory,
   OVN_ICCTL_COMMAND,
@@ -86,6 +87,23 @@ test("wait reports the controller of a peer as unknown after it has stopped", as
     status: 0,
     stdout: containing("the state of its controller is unknown (run ovn-icctl status --probe)"),
   });
+});
+
+test("a transit address that a peer also uses is reported as a duplicate, and not as a missing route", async () => {
+  const { sandbox, nbctl, sbctl, settled } = await startTwoZones();
+  for (const n of [1, 2]) {
+    await nbctl(`az${n}`, "set", "Logical_Router_Port", "lr1-ts1", "networks=169.254.100.1/24");
+    await nbctl(`az${n}`, "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", `gw${n}`);
+    await sbctl(`az${n}`, "lsp-bind", "cr-lr1-ts1", `gw${n}`);
+  }
+  await settled();
+  // The order of the ports in IC-SB is random, so each zone reads them.
+  for (const zone of ["az1", "az2"]) {
+    const { stdout } = await runIn(sandbox, zone, "doctor");
+    expect(stdout.match(/^error \w+/gm), stdout).toEqual(["error IC0408"]);
+    const status = parseJsonOutput((await runIn(sandbox, zone, "status", "--json")).stdout);
+    expect(status).toMatchObject({ paths: { peer: 2, broken: 0 } });
+  }
 });
 
 test("a peer is not a fault for the listing commands, export and monitor, but its unbound port is", async () => {

@@ -108,17 +108,18 @@ function findLongestMatch<T>(address: Address, find: (key: string) => readonly T
 
 function selectByAdvertisement(
   deployment: DeploymentState,
-  { packet }: TraceState,
+  { packet, zone }: TraceState,
   { transit_switch: transit }: PortBinding,
 ): string[] {
-  const findPort = (address: string) => findPortByAddress(deployment, transit, address)?.logical_port;
-  const onLink = findPort(formatAddress(packet.destination));
+  const findPort = (address: string, owner: string | undefined) =>
+    findPortByAddress(deployment, transit, address, owner)?.logical_port;
+  const onLink = findPort(formatAddress(packet.destination), zone.row?._uuid);
   if (onLink !== undefined) return [onLink];
   const routes = findLongestMatch(
     packet.destination,
     (key) => groupOwnRoutes(deployment).get(joinKey(transit, key)) ?? [],
   );
-  return [...new Set(routes.flatMap(({ nexthop }) => findPort(nexthop) ?? []))];
+  return [...new Set(routes.flatMap((route) => findPort(route.nexthop, route.availability_zone) ?? []))];
 }
 
 /** A reply returns through the port of its request. A request goes to the router that has the best route for it. */
