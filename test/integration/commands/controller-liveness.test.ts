@@ -66,6 +66,15 @@ test("a stopped controller of this project is reported until it is muted, and is
   });
 }, 60_000);
 
+test("the sync command that doctor suggests for a cron job finds the zone in the config file", async () => {
+  const { sandbox, az2 } = await startTwoZones();
+  await az2.close();
+  const diagnose = () => runOvnIc(sandbox, "doctor", "--check=IC0215");
+  const [, suggested = ""] = /^ +ovn-icctl (sync .*?) +#/m.exec((await diagnose()).stdout) ?? [];
+  expect(await runOvnIc(sandbox, ...suggested.split(" "))).toMatchObject({ status: 0 });
+  expect(await diagnose()).toMatchObject({ status: 0 });
+});
+
 test("a cron zone is healthy after a probe, and a change that waits for its next run is only a warning", async () => {
   const { sandbox, az1, nbctl } = await startTwoZones({}, { schemas: writeNewestSchemas() });
   await az1.close();

@@ -109,9 +109,9 @@ export function restartControllerFix(zone: string): Fix {
   return { zone, argv, host: CONTROLLER_HOST };
 }
 
-/** Builds a command that shows the state of a zone's controller. */
+/** Builds a command that shows the state of a zone's controller. It has a timeout, because the controller may be frozen. */
 export function controllerStatusFix(zone: string): Fix {
-  return { zone, argv: ["ovn-appctl", "-t", "ovn-ic", "status"], host: CONTROLLER_HOST };
+  return { zone, argv: ["ovn-appctl", "--timeout=5", "-t", "ovn-ic", "status"], host: CONTROLLER_HOST };
 }
 
 /** Reconciles a zone once. */

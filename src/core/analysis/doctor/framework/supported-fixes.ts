@@ -1,4 +1,4 @@
-import { holdsZoneLock } from "#core/analysis/doctor/shared/zone-liveness";
+import { holdsZoneLock, listCronJobOptions } from "#core/analysis/doctor/shared/zone-liveness";
 import { addCondition, controllerStatusFix, isSyncOnceFix } from "#core/analysis/fixes/fixes";
 import {
   detectController,
@@ -18,9 +18,8 @@ export function selectSupportedFixes({ zones }: DeploymentState, fixes: readonly
     const zone = zones.get(fix.zone ?? "");
     if (zone !== undefined && isSyncOnceFix(fix) && holdsZoneLock(zone))
       return controllerStatusFix(zone.name);
-    // Without this option, `sync` ignores the config file.
-    if (isSyncOnceFix(fix) && zone?.liveness.activeController === "cron" && zone.dumps?.name != null)
-      return { ...fix, argv: [...fix.argv, "--zone", zone.dumps.name] };
+    if (isSyncOnceFix(fix) && zone?.liveness.activeController === "cron")
+      return { ...fix, argv: [...fix.argv, ...listCronJobOptions(zone)] };
     const view = zone?.view ?? null;
     const [, verb, table = "", , setting = ""] = fix.argv;
     const option = /^options:([^=]+)=/.exec(setting)?.[1];

@@ -15,6 +15,11 @@ export function holdsZoneLock({ liveness: { activeController } }: ZoneState): bo
   return activeController !== null && activeController !== "cron";
 }
 
+/** Lists the options with which a cron job selects a zone. Without `--zone`, `sync` ignores the config file. */
+export function listCronJobOptions({ dumps }: ZoneState): string[] {
+  return dumps?.name == null ? [] : ["--zone", dumps.name];
+}
+
 /** Returns whether an IC database is not working, so that no controller can apply changes. */
 export function hasFailedIcDatabase(deployment: DeploymentState): boolean {
   return IC_DATABASES.some((name) => getDatabaseLiveness(deployment, name).liveness.state === "not-working");

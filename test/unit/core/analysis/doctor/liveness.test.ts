@@ -29,8 +29,8 @@ test("an impaired controller is reported once, with its reason", () => {
 });
 
 test.each([
-  ["ovn", "ovn-appctl -t ovn-ic status"],
-  ["ovn-ic-tools", "ovn-appctl -t ovn-ic status"],
+  ["ovn", "ovn-appctl --timeout=5 -t ovn-ic status"],
+  ["ovn-ic-tools", "ovn-appctl --timeout=5 -t ovn-ic status"],
   ["cron", "ovn-icctl sync --once --zone az1"],
 ] as const)("the fix for a pending change with the controller %s is %s", (activeController, command) => {
   const [problem] = diagnose(withPendingRoute().setLiveness("az1", { activeController }));

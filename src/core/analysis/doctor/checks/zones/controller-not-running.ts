@@ -1,5 +1,5 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
-import { listZoneRows, skipIfUnknown } from "#core/analysis/doctor/shared/zone-liveness";
+import { listCronJobOptions, listZoneRows, skipIfUnknown } from "#core/analysis/doctor/shared/zone-liveness";
 import { restartControllerFix } from "#core/analysis/fixes/fixes";
 import { createLagId } from "#core/deployment/faults";
 
@@ -27,7 +27,7 @@ export const controllerNotRunning: ZoneCheck = {
         {
           zone: name,
           host: "the host of the cron job",
-          argv: ["ovn-icctl", "sync", "--cron"],
+          argv: ["ovn-icctl", "sync", "--cron", ...listCronJobOptions(zone)],
           condition: "the zone runs sync from cron; also add --cron to that job",
         },
       ],

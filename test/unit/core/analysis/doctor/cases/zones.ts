@@ -182,14 +182,14 @@ export const ZONE_CASES: readonly CheckCase[] = [
   [
     "IC0205",
     (fixture) => fixture.setLiveness("az1", { controller: { ...UNRESPONSIVE, cause: "impaired" } }),
-    ["az1: ovn-appctl -t ovn-ic status"],
+    ["az1: ovn-appctl --timeout=5 -t ovn-ic status"],
     // The sequence number in the dump may be on its way, so only the probe decides.
     (fixture) => fixture.set("ic.nb", "IC_NB_Global", "", { nb_ic_cfg: 2 }),
   ],
   [
     "IC0215",
     (fixture) => fixture.stopController("az1"),
-    ["az1: /usr/share/ovn/scripts/ovn-ctl restart_ic", "az1: ovn-icctl sync --cron ?"],
+    ["az1: /usr/share/ovn/scripts/ovn-ctl restart_ic", "az1: ovn-icctl sync --cron --zone az1 ?"],
     (fixture) => fixture.liveness.delete("az1"),
   ],
   [
