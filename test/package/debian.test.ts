@@ -3,7 +3,7 @@
 import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
@@ -65,15 +65,19 @@ test("installs each manual page in its section", async () => {
   for (const page of pages) expect(stdout).toContain(`/share/man/man${page.slice(-1)}/${page}.gz\n`);
 });
 
-test("installs the guides, and every file that they link to, uncompressed", async () => {
+test("installs the guides, and every file that an installed document links to, uncompressed", async () => {
   const { stdout } = await execute("dpkg-deb", ["--contents", versions.first]);
   const installed = new Set(stdout.match(/(?<=\/usr\/share\/doc\/ovn-ic-tools\/).*[^/\n]/g));
-  const guides = readdirSync(join(REPOSITORY, "docs")).filter((name) => name.endsWith(".md"));
-  const links = guides.flatMap(
-    (name) => readFileSync(join(REPOSITORY, "docs", name), "utf8").match(/(?<=\]\()[^):#]+(?=[)#])/g) ?? [],
-  );
-  expect(links).toContain("../bench/RESULTS.md");
-  expect([...guides, ...links].filter((path) => !installed.has(join("docs", path)))).toEqual([]);
+  const isMarkdown = (path: string) => path.endsWith(".md");
+  const guides = readdirSync(join(REPOSITORY, "docs"))
+    .filter(isMarkdown)
+    .map((name) => join("docs", name));
+  const targets = [...installed].filter(isMarkdown).flatMap((path) => {
+    const links = readFileSync(join(REPOSITORY, path), "utf8").match(/(?<=\]\()[^):#]+(?=[)#])/g) ?? [];
+    return links.map((link) => join(dirname(path), link));
+  });
+  expect(targets).toEqual(expect.arrayContaining(["bench/RESULTS.md", "contrib/systemd"]));
+  expect([...guides, ...targets].filter((path) => !installed.has(path))).toEqual([]);
 });
 
 // Three package builds can exceed the default timeout on a busy machine.
