@@ -200,6 +200,12 @@ export async function listAdvertisedRoutes(sandbox: Sandbox, zone?: string): Pro
     .map(([prefix, nexthop, origin]) => `${prefix} ${nexthop} ${origin}`);
 }
 
+/** Makes a chassis the gateway of a zone's port lr1-ts1, and claims the port as ovn-controller does. */
+export async function setGateway(sandbox: Sandbox, zone: string, chassis: string): Promise<void> {
+  await sandbox.run("ovn-nbctl", ["--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", chassis], zone);
+  await sandbox.run("ovn-sbctl", ["lsp-bind", "cr-lr1-ts1", chassis], zone);
+}
+
 /** Starts two zones attached to ts1 with in-process controllers, and waits until they settle. */
 export async function startTwoZones(
   options: Partial<ControllerConfig> = {},

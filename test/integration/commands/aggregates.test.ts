@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { PathImpact } from "#core/operations/pipeline/index";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
-import { listLearnedRoutes, startTwoZones } from "#test/harness/zones/zones";
+import { listLearnedRoutes, setGateway, startTwoZones } from "#test/harness/zones/zones";
 
 const SPECIFICS = [0, 1, 2, 3].map((n) => `10.1.${n}.0/24`);
 const LISTED = "10.1.0.0/24, 10.1.1.0/24, 10.1.2.0/24, ...";
@@ -17,8 +17,7 @@ async function startDeployment() {
     await nbctl(zone, ...line.split(" "));
     await settled();
   };
-  for (const n of [1, 2]) await nbctl(`az${n}`, "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", `gw${n}`);
-  for (const n of [1, 2]) await zones.sbctl(`az${n}`, "lsp-bind", "cr-lr1-ts1", `gw${n}`);
+  for (const n of [1, 2]) await setGateway(sandbox, `az${n}`, `gw${n}`);
   await change("az1", SPECIFICS.map((prefix) => `lr-route-add lr1 ${prefix} 10.0.1.9`).join(" -- "));
   const run = (line: string) => runOvnIc(sandbox, ...line.split(" "));
   return { ...zones, change, run };

@@ -7,16 +7,21 @@ import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, ROOT, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { claimGatewayPorts, followGatewayPriorities } from "#test/harness/zones/gateway-claims";
-import { attachToSwitch, listLearnedRoutes, selectRows, startTwoZones } from "#test/harness/zones/zones";
+import {
+  attachToSwitch,
+  listLearnedRoutes,
+  selectRows,
+  setGateway,
+  startTwoZones,
+} from "#test/harness/zones/zones";
 
 const NO_CHANGES = { stdout: "No changes.\n", stderr: "", status: 0 };
 
 /** Starts two connected zones whose transit ports are bound to gateways. */
 async function startDeployment() {
   const zones = await startTwoZones();
-  const { sandbox, nbctl, settled } = zones;
-  for (const n of [1, 2]) await nbctl(`az${n}`, "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", `gw${n}`);
-  for (const n of [1, 2]) await zones.sbctl(`az${n}`, "lsp-bind", "cr-lr1-ts1", `gw${n}`);
+  const { sandbox, settled } = zones;
+  for (const n of [1, 2]) await setGateway(sandbox, `az${n}`, `gw${n}`);
   await settled();
   const run = (line: string) => runOvnIc(sandbox, ...line.split(" "));
   return { ...zones, run };

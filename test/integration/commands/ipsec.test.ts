@@ -2,18 +2,21 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
-import { addRouter, createTestController, settle, startTwoZones } from "#test/harness/zones/zones";
+import {
+  addRouter,
+  createTestController,
+  setGateway,
+  settle,
+  startTwoZones,
+} from "#test/harness/zones/zones";
 
 test("IPsec in only some connected zones is an error, and attach refuses to connect such zones", async () => {
-  const { sandbox, az1, az2, nbctl, sbctl } = await startTwoZones({}, { azs: ["az1", "az2", "az3"] });
+  const { sandbox, az1, az2, nbctl } = await startTwoZones({}, { azs: ["az1", "az2", "az3"] });
   const run = (command: string, ...args: string[]) => runOvnIc(sandbox, ...command.split(" "), ...args);
   const az3 = createTestController(sandbox, "az3");
   az3.start();
   await addRouter(sandbox, "az3", 3);
-  for (const n of [1, 2]) {
-    await nbctl(`az${n}`, "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", `gw${n}`);
-    await sbctl(`az${n}`, "lsp-bind", "cr-lr1-ts1", `gw${n}`);
-  }
+  for (const n of [1, 2]) await setGateway(sandbox, `az${n}`, `gw${n}`);
   await settle(sandbox, az1, az2, az3);
   const snapshot = join(createTempDirectory(), "before.snap");
   await run("snapshot save", snapshot);

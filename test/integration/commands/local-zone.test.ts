@@ -12,7 +12,7 @@ import {
 } from "#test/harness/programs/ic-daemon";
 import { startMonitor } from "#test/harness/programs/monitor";
 import { waitUntil } from "#test/harness/wait";
-import { startTwoZones } from "#test/harness/zones/zones";
+import { setGateway, startTwoZones } from "#test/harness/zones/zones";
 
 function getNodeEnv({ env, azs }: Sandbox, zone: string): NodeJS.ProcessEnv {
   return {
@@ -90,11 +90,10 @@ test("wait reports the controller of a peer as unknown after it has stopped", as
 });
 
 test("a transit address that a peer also uses is reported as a duplicate, and not as a missing route", async () => {
-  const { sandbox, nbctl, sbctl, settled } = await startTwoZones();
+  const { sandbox, nbctl, settled } = await startTwoZones();
   for (const n of [1, 2]) {
     await nbctl(`az${n}`, "set", "Logical_Router_Port", "lr1-ts1", "networks=169.254.100.1/24");
-    await nbctl(`az${n}`, "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", `gw${n}`);
-    await sbctl(`az${n}`, "lsp-bind", "cr-lr1-ts1", `gw${n}`);
+    await setGateway(sandbox, `az${n}`, `gw${n}`);
   }
   await settled();
   // The order of the ports in IC-SB is random, so each zone reads them.
@@ -107,11 +106,8 @@ test("a transit address that a peer also uses is reported as a duplicate, and no
 });
 
 test("a peer is not a fault for the listing commands, export and monitor, but its unbound port is", async () => {
-  const { sandbox, nbctl, sbctl, settled } = await startTwoZones();
-  for (const n of [1, 2]) {
-    await nbctl(`az${n}`, "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", `gw${n}`);
-    await sbctl(`az${n}`, "lsp-bind", "cr-lr1-ts1", `gw${n}`);
-  }
+  const { sandbox, sbctl, settled } = await startTwoZones();
+  for (const n of [1, 2]) await setGateway(sandbox, `az${n}`, `gw${n}`);
   await settled();
   const run = (line: string) => runIn(sandbox, "az1", ...line.split(" "));
   const stdout = containing("Not checked: the NB and SB of peer az2");

@@ -2,18 +2,15 @@
 import { expect, test } from "vitest";
 import { runOvnIc } from "#test/harness/programs/ic-daemon";
 import { startMonitor } from "#test/harness/programs/monitor";
-import { startTwoZones } from "#test/harness/zones/zones";
+import { setGateway, startTwoZones } from "#test/harness/zones/zones";
 
 const LOST = "--az=az2,nb=unix:/none/nb,sb=unix:/none/sb";
 
 test("a lost zone affects only its own tenants, and none after it is decommissioned", async () => {
-  const { sandbox, az2, settled, nbctl, sbctl } = await startTwoZones();
+  const { sandbox, az2, settled } = await startTwoZones();
   const run = (line: string) => runOvnIc(sandbox, ...line.split(" "));
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
-  for (const n of [1, 2]) {
-    await nbctl(`az${n}`, "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", `gw${n}`);
-    await sbctl(`az${n}`, "lsp-bind", "cr-lr1-ts1", `gw${n}`);
-  }
+  for (const n of [1, 2]) await setGateway(sandbox, `az${n}`, `gw${n}`);
   await settled();
   await az2.close();
   const ignored = { status: 0, stderr: expect.stringContaining("warning: ignoring zone az2") };

@@ -10,15 +10,18 @@ import {
   runOvnIc,
   runProgram,
 } from "#test/harness/programs/ic-daemon";
-import { listLearnedRoutes, selectRows, startTwoZones, syncOnce } from "#test/harness/zones/zones";
+import {
+  listLearnedRoutes,
+  selectRows,
+  setGateway,
+  startTwoZones,
+  syncOnce,
+} from "#test/harness/zones/zones";
 
 async function startDeployment() {
   const zones = await startTwoZones();
-  const { sandbox, nbctl, sbctl, settled } = zones;
-  for (const n of [1, 2]) {
-    await nbctl(`az${n}`, "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", `gw${n}`);
-    await sbctl(`az${n}`, "lsp-bind", "cr-lr1-ts1", `gw${n}`);
-  }
+  const { sandbox, settled } = zones;
+  for (const n of [1, 2]) await setGateway(sandbox, `az${n}`, `gw${n}`);
   await settled();
   const run = (line: string) => runOvnIc(sandbox, ...line.split(" "));
   const runIn = (zone: string, line: string) => {

@@ -4,7 +4,13 @@ import { expect, test } from "vitest";
 import { programShellCommand } from "#test/harness/programs/built-programs";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { shareSandbox } from "#test/harness/zones/shared-sandbox";
-import { startTestSandbox, startTwoSyncedZones, startTwoZones, syncOnce } from "#test/harness/zones/zones";
+import {
+  setGateway,
+  startTestSandbox,
+  startTwoSyncedZones,
+  startTwoZones,
+  syncOnce,
+} from "#test/harness/zones/zones";
 
 test("status of a new sandbox shows no registered zones and the next step", async () => {
   const sandbox = await startTestSandbox();
@@ -19,10 +25,7 @@ test("status of a new sandbox shows no registered zones and the next step", asyn
 
 test("status reports an unreadable database and gives no verdict on its zone", async () => {
   const sandbox = await startTwoSyncedZones();
-  for (const n of [1, 2]) {
-    await sandbox.run("ovn-nbctl", ["--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", `gw${n}`], `az${n}`);
-    await sandbox.run("ovn-sbctl", ["lsp-bind", "cr-lr1-ts1", `gw${n}`], `az${n}`);
-  }
+  for (const n of [1, 2]) await setGateway(sandbox, `az${n}`, `gw${n}`);
   for (const zone of ["az1", "az2", "az1"]) await syncOnce(sandbox, zone);
   await sandbox.processes.get("az2/sb")?.stop();
   const zone = await runOvnIc(sandbox, "status", "--zone=az2");
@@ -47,11 +50,8 @@ test("status reports an unreadable database and gives no verdict on its zone", a
 });
 
 test("status --zone fails for a fault of another zone only if it breaks the zone's paths", async () => {
-  const { sandbox, az2, nbctl, sbctl, settled } = await startTwoZones();
-  for (const n of [1, 2]) {
-    await nbctl(`az${n}`, "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", `gw${n}`);
-    await sbctl(`az${n}`, "lsp-bind", "cr-lr1-ts1", `gw${n}`);
-  }
+  const { sandbox, az2, nbctl, settled } = await startTwoZones();
+  for (const n of [1, 2]) await setGateway(sandbox, `az${n}`, `gw${n}`);
   await settled();
   await az2.close();
   expect(await runOvnIc(sandbox, "status", "--zone=az2")).toMatchObject({ status: 2 });

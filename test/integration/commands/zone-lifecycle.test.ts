@@ -11,6 +11,7 @@ import {
   listAdvertisedRoutes,
   listLearnedRoutes,
   selectRows,
+  setGateway,
   startTwoZones,
   writeDatabase,
 } from "#test/harness/zones/zones";
@@ -151,9 +152,8 @@ test("a zone is in use while another zone has a static route or policy with a ne
 });
 
 test("drain, list and status report a drain that another client reverts", async () => {
-  const { sandbox, nbctl, sbctl, settled } = await startTwoZones();
-  await nbctl("az2", "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", "gw2");
-  await sbctl("az2", "lsp-bind", "cr-lr1-ts1", "gw2");
+  const { sandbox, nbctl, settled } = await startTwoZones();
+  await setGateway(sandbox, "az2", "gw2");
   await settled();
   const az = (...args: string[]) => runOvnIc(sandbox, "az", ...args);
   const getOption = () => nbctl("az2", "get", "NB_Global", ".", "options:ic-route-adv");

@@ -16,6 +16,7 @@ import {
   attachToSwitch,
   createTestController,
   selectRows,
+  setGateway,
   settle,
   startTestSandbox,
 } from "#test/harness/zones/zones";
@@ -175,8 +176,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await addRouter(sandbox, "az2", 2);
     await settle(sandbox, az2);
     await attachToSwitch(sandbox, "az2", 2);
-    await sandbox.run("ovn-nbctl", ["--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", "gw2"], "az2");
-    await sandbox.run("ovn-sbctl", ["lsp-bind", "cr-lr1-ts1", "gw2"], "az2");
+    await setGateway(sandbox, "az2", "gw2");
     await settle(sandbox, az2);
     const northd = sandbox.processes.get("az1/northd");
     // The pass writes the zone's own rows first. Their presence shows that the pass has started.

@@ -6,7 +6,7 @@ import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { runSyncCommand } from "#test/harness/programs/sync-command";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
-import { addRouter, attachToSwitch, startTestSandbox, syncOnce } from "#test/harness/zones/zones";
+import { addRouter, attachToSwitch, setGateway, startTestSandbox, syncOnce } from "#test/harness/zones/zones";
 
 /** Lists one entry per row write, in a stable order. */
 function toSortedRowKeys(written: readonly RowDescription[]): string[] {
@@ -54,8 +54,7 @@ describe("a dry run lists every write", { timeout: 2 * WAIT_TIMEOUT_MS }, () => 
 
     await syncOnce(sandbox, "az2");
     await Promise.all([attachToSwitch(sandbox, "az1", 1), attachToSwitch(sandbox, "az2", 2)]);
-    await sandbox.run("ovn-nbctl", ["--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", "gw2"], "az2");
-    await sandbox.run("ovn-sbctl", ["lsp-bind", "cr-lr1-ts1", "gw2"], "az2");
+    await setGateway(sandbox, "az2", "gw2");
     await syncOnce(sandbox, "az2");
     const joined = await applyAndCompareWithPlan(sandbox);
     expect(toSortedRowKeys(joined)).toContain(

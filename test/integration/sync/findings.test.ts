@@ -7,7 +7,7 @@ import type { Sandbox } from "#sandbox/index";
 import { DetachedDaemon, OVN_IC_COMMAND } from "#test/harness/programs/ic-daemon";
 import { runSyncCommand } from "#test/harness/programs/sync-command";
 import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
-import { listLearnedRoutes, startTwoSyncedZones, syncOnce } from "#test/harness/zones/zones";
+import { listLearnedRoutes, setGateway, startTwoSyncedZones, syncOnce } from "#test/harness/zones/zones";
 
 /** Creates two healthy zones, each with a router on ts1 and a claimed gateway port. */
 async function startHealthyZones(): Promise<Sandbox> {
@@ -19,12 +19,6 @@ async function startHealthyZones(): Promise<Sandbox> {
     await setGateway(sandbox, zone, gateway);
   for (const zone of ["az1", "az2", "az1"]) await syncOnce(sandbox, zone);
   return sandbox;
-}
-
-/** Assigns a gateway chassis to a zone's port on ts1 and claims the port. */
-async function setGateway(sandbox: Sandbox, zone: string, chassis: string): Promise<void> {
-  await sandbox.run("ovn-nbctl", ["--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", chassis], zone);
-  await sandbox.run("ovn-sbctl", ["lsp-bind", "cr-lr1-ts1", chassis], zone);
 }
 
 /** Misconfigurations, each with its expected message and its fix. */

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
-import { selectRows, startTwoZones } from "#test/harness/zones/zones";
+import { selectRows, setGateway, startTwoZones } from "#test/harness/zones/zones";
 
 describe("ports on transit switches", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("are advertised with address, router and gateway, and become remote ports in other zones", async () => {
@@ -23,8 +23,7 @@ describe("ports on transit switches", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await binding()).toEqual(["ts1-az1", "ts1", address, "", key, { "router-id": router?.[0] }]);
     expect(await remote()).toEqual(["ts1-az1", "remote", address, { "requested-tnl-key": String(key) }]);
 
-    await sandbox.run("ovn-nbctl", ["--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", "gw1"], "az1");
-    await sbctl("az1", "lsp-bind", "cr-lr1-ts1", "gw1");
+    await setGateway(sandbox, "az1", "gw1");
     await settled();
     expect((await binding())?.[3]).toBe("gw1");
     const chassis = await selectRows(sandbox, "az2.sb", "Chassis", "name,_uuid");
@@ -56,8 +55,7 @@ describe("ports on transit switches", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
         "add Chassis gw1 encaps @e",
       ),
     );
-    await nbctl("az1", "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", "gw1");
-    await sbctl("az1", "lsp-bind", "cr-lr1-ts1", "gw1");
+    await setGateway(sandbox, "az1", "gw1");
     await settled();
     const chosen = () => {
       const binding = az1.view.icSbIndexes.portByName.get("ts1-az1");
