@@ -8,6 +8,7 @@ import type {
 import { HEALTH_STATES } from "#core/analysis/status/status";
 import { listTenantFaults, summarizeStatus } from "#core/analysis/status/verdict";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { compareNatural } from "#core/util/natural-order";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
 import type { TerminalPalette, TextStyle } from "../shared/colours.ts";
@@ -70,7 +71,7 @@ export function formatStatus(
   const faults = listTenantFaults(status);
   if (faults.length > 0) parts.push(formatTenantTable(faults, listsAllTenants, palette));
   const untested = unreachable.length === 0 ? describeUntested(zones) : null;
-  const atFault = toPrintable(otherZonesAtFault.join(", "));
+  const atFault = toPrintable(otherZonesAtFault.toSorted(compareNatural).join(", "));
   const notes = [
     ...zones.flatMap(({ zone, drainedGateways }) =>
       (drainedGateways ?? []).map(({ name, state }) =>

@@ -55,6 +55,14 @@ test("two connected zones are healthy", async () => {
   );
 });
 
+test("other zones at fault are listed in natural order", async () => {
+  const palette = await selectPalette({ isTTY: false }, {});
+  const options = { verbose: true, live: true, muted: 0, otherZonesAtFault: ["az10", "az9", "az3"] };
+  expect(formatStatus(getStatus(new DeploymentFixture().dumps), options, palette)).toContain(
+    "Paths are broken by a problem in az3, az9, az10;",
+  );
+});
+
 test("a stopped controller fails its zone, is shown before its stale rows, and survives a snapshot", async () => {
   const fixture = new DeploymentFixture()
     .set("az2.nb", "Logical_Router", "lr2", { ports: ["lr2-ts1"] })
