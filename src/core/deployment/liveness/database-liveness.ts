@@ -89,7 +89,7 @@ function findFault(
   if (facts.hasQuorum === false)
     return impaired(
       `has no quorum: ${disconnected.join(", ")} ${disconnected.length === 1 ? "is" : "are"} disconnected from the cluster`,
-      "list the members with ovs-appctl -t CONTROL_SOCKET cluster/status DATABASE, then start or reconnect the missing ones",
+      "list the members with ovs-appctl --timeout=5 -t CONTROL_SOCKET cluster/status DATABASE, then start or reconnect the missing ones",
       "check the log of each server: a member that cannot write its file stays disconnected until it is restarted",
     );
   if (missing.length + disconnected.length < servers.length) return null;

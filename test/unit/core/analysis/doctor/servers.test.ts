@@ -177,7 +177,7 @@ test.each([
 ])("suggests only cluster/status for an unreachable member of a cluster %s a quorum", (_, change) => {
   const fixes = findProblems(change).flatMap(({ code, fix }) => (code === "IC0907" ? fix : []));
   expect(fixes.map(({ argv }) => argv.join(" "))).toEqual([
-    "ovs-appctl -t CONTROL_SOCKET cluster/status OVN_IC_Southbound",
+    "ovs-appctl --timeout=5 -t CONTROL_SOCKET cluster/status OVN_IC_Southbound",
   ]);
 });
 

@@ -49,7 +49,7 @@ export const serverUnreachable: DeploymentCheck = {
 function clusterStatusFix({ reading: { database } }: ConfiguredDatabase): Fix {
   return {
     zone: null,
-    argv: ["ovs-appctl", "-t", "CONTROL_SOCKET", "cluster/status", SCHEMAS[database].name],
+    argv: ["ovs-appctl", "--timeout=5", "-t", "CONTROL_SOCKET", "cluster/status", SCHEMAS[database].name],
     placeholders: ["CONTROL_SOCKET"],
     host: "a remaining server",
   };
