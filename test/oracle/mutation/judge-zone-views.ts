@@ -2,6 +2,7 @@
 import { DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
 import type { PathNetwork } from "#core/analysis/reachability/index";
 import { analyzeReachability, isBroken } from "#core/analysis/reachability/index";
+import type { PathCause } from "#core/analysis/reachability/paths";
 import { getCauseKey } from "#core/analysis/reachability/paths";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import { memoizeByRow } from "#core/model/index";
@@ -31,7 +32,7 @@ export function judgeZoneViews(
   if (lost.length > 0) blamed.add(mutated ?? null);
   const falseClaims = getViews(after).flatMap((view) =>
     [
-      ...listUnsupportedPaths(view, after, lost),
+      ...listUnsupportedPaths(view, after, before, lost),
       ...listErrors(view)
         .filter(({ zone }) => !blamed.has(zone))
         .map(({ zone, code, text }) => `error ${code} in ${zone}: ${text}`),
@@ -46,6 +47,7 @@ export function judgeZoneViews(
 function listUnsupportedPaths(
   view: DeploymentState,
   whole: DeploymentState,
+  wholeBefore: DeploymentState,
   lost: readonly WorkingFlow[],
 ): string[] {
   const claims = analyzeReachability(view)
@@ -70,9 +72,17 @@ function listUnsupportedPaths(
   return claims.flatMap(({ sources, destinations, verdict, verdicts, isSupported, causes: [cause] }) => {
     // A real fault also breaks the paths that the peer blocks, and those of its networks without VMs.
     const isReal = cause !== undefined && confirmed.has(getCauseKey(cause)) && !verdicts.has("reachable");
-    if (isSupported || isReal) return [];
+    // A mutation can hide an earlier fault on every path except those from a peer's networks without VMs.
+    const isHidden = cause !== undefined && verdicts.size === 0 && hasFault(wholeBefore, cause);
+    if (isSupported || isReal || isHidden) return [];
     return `${sources[0]?.prefix} > ${destinations[0]?.prefix} is ${verdict} instead of [${[...verdicts].join()}] (${cause?.text})`;
   });
+}
+
+function hasFault(deployment: DeploymentState, cause: PathCause): boolean {
+  return analyzeReachability(deployment).groups.some(({ causes }) =>
+    causes.some((one) => isBroken(one.verdict) && getCauseKey(one) === getCauseKey(cause)),
+  );
 }
 
 /** A peer's network can be an aggregate, or belong to a zone behind the peer. */
