@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import type { Mute } from "#core/analysis/doctor/index";
-import type { MonitorReport } from "#core/analysis/monitoring/health-monitor";
 import { HealthMonitor } from "#core/analysis/monitoring/health-monitor";
+import type { MonitorReport } from "#core/analysis/monitoring/monitor-report";
 import { toPrintable } from "#core/util/printable";
 import { setUpV8 } from "#platform/v8-tuning";
 import { getConnections } from "../shared/databases/connections.ts";

@@ -1,12 +1,12 @@
 /** Converts the results of a `HealthMonitor` to Prometheus metrics. */
 import { DOCTOR_CHECKS } from "#core/analysis/doctor/index";
 import { listCertificates } from "#core/analysis/doctor/shared/certificates";
-import type { MonitorReport } from "#core/analysis/monitoring/health-monitor";
 import {
   listComponentStates,
   listDatabaseStates,
   listZoneStates,
 } from "#core/analysis/monitoring/infrastructure";
+import type { MonitorReport } from "#core/analysis/monitoring/monitor-report";
 import { PATH_VERDICTS } from "#core/analysis/reachability/index";
 import { HEALTH_STATES } from "#core/analysis/status/status";
 import { listPeerZones, listUnavailableDatabases } from "#core/deployment/state/deployment-state";

@@ -1,6 +1,7 @@
 /** Logs the errors that appear and disappear, because the metrics do not include their text. */
-import type { MonitorReport } from "#core/analysis/monitoring/health-monitor";
+
 import { listDatabaseStates } from "#core/analysis/monitoring/infrastructure";
+import type { MonitorReport } from "#core/analysis/monitoring/monitor-report";
 import { isPeer } from "#core/deployment/state/deployment-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
 

@@ -1,6 +1,7 @@
 /** Serves the web UI from the results of a `HealthMonitor`. The topology is built only while a client needs it. */
 import type { Socket } from "node:net";
-import type { HealthMonitor, MonitorReport } from "#core/analysis/monitoring/health-monitor";
+import type { HealthMonitor } from "#core/analysis/monitoring/health-monitor";
+import type { MonitorReport } from "#core/analysis/monitoring/monitor-report";
 import { buildMonitorTopology } from "#core/analysis/monitoring/monitor-topology";
 import type { Topology } from "#core/analysis/topology/index";
 import { formatError } from "#core/util/problem";

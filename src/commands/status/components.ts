@@ -1,7 +1,7 @@
 // The output of `status` about the liveness of each zone's processes.
 
 import type { ZoneStatus } from "#core/analysis/status/status";
-import type { ComponentLiveness } from "#core/deployment/liveness/liveness";
+import type { ComponentLiveness } from "#core/deployment/liveness/component-liveness";
 import type { TerminalPalette } from "../shared/colours.ts";
 import { isPassive, nameController } from "../shared/format/coverage.ts";
 import { formatTextTable } from "../shared/format/table.ts";

@@ -3,13 +3,13 @@
 
 import type { DatabaseName, Diagnostic } from "#core/model/index";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
-import type { Impact } from "#core/operations/pipeline/index";
+import type { Impact } from "#core/operations/pipeline/impact";
 import type { RowCounts, RowDescription, WorkItemProblem } from "#core/sync/plan/index";
 import { countRows } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
-import { formatDatabaseDiffs, formatPlanSummary } from "../shared/format/plan.ts";
+import { formatDatabaseDiffs, formatImpact, formatPlanSummary } from "../shared/format/plan.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
 import { printError } from "../shared/output.ts";
 
@@ -92,7 +92,7 @@ export function formatSyncPlan(
     };
     return diff.rows.length === 0 ? [] : diff;
   });
-  return `${[...formatDatabaseDiffs(diffs, palette, verbose), ...formatPlanSummary(rows, { impact }, palette, verbose)].join("\n")}\n`;
+  return `${[...formatDatabaseDiffs(diffs, palette, verbose), ...formatPlanSummary(rows, formatImpact(impact, palette, verbose))].join("\n")}\n`;
 }
 
 function sumRowCounts(rows: readonly RowDescription[]): RowCounts {

@@ -7,8 +7,9 @@ import { parsePrefix } from "#core/net/prefix";
 import { toPrintable } from "#core/util/printable";
 import { getConnections } from "../shared/databases/connections.ts";
 import type { EndpointOptions } from "../shared/databases/endpoints.ts";
-import { addEndpointOptions, resolveDeploymentEndpoints } from "../shared/databases/endpoints.ts";
+import { resolveDeploymentEndpoints } from "../shared/databases/endpoints.ts";
 import { readDeploymentForPrefix } from "../shared/databases/read-prefix.ts";
+import { addZoneEndpointOptions } from "../shared/databases/zone-endpoint-options.ts";
 import { formatCause } from "../shared/format/route-explanation.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
 import { collectNames, collectValues, zoneOption } from "../shared/names.ts";
@@ -47,7 +48,7 @@ export function waitCommand(): Command {
     .option("--any", "Succeed as soon as one condition is met")
     .option("--timeout <SECONDS>", "Time limit; 0 disables it", parseSeconds, 60)
     .option("--json", "Print JSON");
-  return addEndpointOptions(command).action(async (options: WaitCommandOptions) => {
+  return addZoneEndpointOptions(command).action(async (options: WaitCommandOptions) => {
     await runSubcommand("wait", () => runWait(options));
     // Exit immediately, because `findUnsatisfiableReason` may still be waiting for a server that never
     // replies.

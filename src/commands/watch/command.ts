@@ -13,9 +13,10 @@ import { requireKnownNames } from "#core/util/known-names";
 import { selectPalette } from "../shared/colours.ts";
 import { getConnections } from "../shared/databases/connections.ts";
 import type { EndpointOptions } from "../shared/databases/endpoints.ts";
-import { addEndpointOptions, resolveDeploymentEndpoints } from "../shared/databases/endpoints.ts";
+import { resolveDeploymentEndpoints } from "../shared/databases/endpoints.ts";
 import { OutageEventSource } from "../shared/databases/outage-events.ts";
 import { readDeployment } from "../shared/databases/read-deployment.ts";
+import { addZoneEndpointOptions } from "../shared/databases/zone-endpoint-options.ts";
 import { writeEscaped } from "../shared/index.ts";
 import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
@@ -28,7 +29,7 @@ interface WatchOptions extends EndpointOptions, EventPrinterOptions {
 
 export function watchCommand(): Command {
   const command = new Command("watch").option("--compare <FILE>", "First show the changes since a snapshot");
-  return addEndpointOptions(addEventPrinterOptions(command)).action((options: WatchOptions) =>
+  return addZoneEndpointOptions(addEventPrinterOptions(command)).action((options: WatchOptions) =>
     runSubcommand("watch", () => runWatch(options)),
   );
 }

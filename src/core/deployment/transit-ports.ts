@@ -7,6 +7,7 @@
 import type { Uuid } from "ovsdb-client-ts";
 import type { ZoneView } from "../model/index.ts";
 import { listRouterPorts } from "../model/index.ts";
+import { findMarkedTransitSwitch, isOnTransitSwitch } from "../model/transit-ports.ts";
 import type { TransitRouterPort, TransitSwitchPort } from "../schema/ic-nb.ts";
 import type { PortBinding } from "../schema/ic-sb.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitchPort } from "../schema/nb.ts";
@@ -57,19 +58,6 @@ export interface ResolvedTransitPort {
    * ports, and if the zone was not read, this is the same chassis as `published`.
    */
   readonly active: string | null;
-}
-
-/** Returns the transit switch that is connected to a router port in NB, or undefined if there is none. */
-export function findTransitSwitchOfRouterPort(view: ZoneView, port: LogicalRouterPort): string | undefined {
-  return view.nbIndexes.switchPortByRouterPort
-    .find(port.name)
-    .map((switchPort) => findMarkedTransitSwitch(view, switchPort))
-    .find((name) => name !== undefined);
-}
-
-/** Checks whether NB connects a router port to a transit switch. The port need not be registered in IC-SB. */
-export function isOnTransitSwitch(view: ZoneView, port: LogicalRouterPort | null | undefined): boolean {
-  return port != null && findTransitSwitchOfRouterPort(view, port) !== undefined;
 }
 
 /** Returns the ports that connect a router to a transit switch or to a transit router. */
@@ -184,10 +172,6 @@ type PortRows = Omit<
 /** The rows of a transit port in the NB of its own zone. */
 interface LocalEnd extends Pick<ResolvedTransitPort, "transit" | "switchPort" | "routerPort"> {
   readonly isOnTransitRouter: boolean;
-}
-
-function findMarkedTransitSwitch({ nbIndexes }: ZoneView, port: LogicalSwitchPort): string | undefined {
-  return nbIndexes.switchByPort.get(port._uuid)?.other_config.get("interconn-ts");
 }
 
 /** Returns undefined if the zone has no such port, or only its copy of another zone's port. */

@@ -230,3 +230,23 @@ export function listTransitSwitchPorts(view: ZoneView, transitSwitch: string): L
     .find(transitSwitch)
     .flatMap(({ ports }) => ports.flatMap((uuid) => view.nb.Logical_Switch_Port.get(uuid) ?? []));
 }
+
+/** Returns the transit switch that is connected to a router port in NB, or undefined if there is none. */
+export function findTransitSwitchOfRouterPort(view: ZoneView, port: LogicalRouterPort): string | undefined {
+  return view.nbIndexes.switchPortByRouterPort
+    .find(port.name)
+    .map((switchPort) => findMarkedTransitSwitch(view, switchPort))
+    .find((name) => name !== undefined);
+}
+
+/** Checks whether NB connects a router port to a transit switch. The port need not be registered in IC-SB. */
+export function isOnTransitSwitch(view: ZoneView, port: LogicalRouterPort | null | undefined): boolean {
+  return port != null && findTransitSwitchOfRouterPort(view, port) !== undefined;
+}
+
+export function findMarkedTransitSwitch(
+  { nbIndexes }: ZoneView,
+  port: LogicalSwitchPort,
+): string | undefined {
+  return nbIndexes.switchByPort.get(port._uuid)?.other_config.get("interconn-ts");
+}

@@ -1,6 +1,7 @@
 /** Runs one random sequence of write commands, and checks the flows after each command. */
 
-import type { Impact, PathImpact } from "#core/operations/pipeline/index";
+import type { Impact } from "#core/operations/pipeline/impact";
+import type { PathImpact } from "#core/operations/pipeline/index";
 import type { ProblemJson } from "#core/util/problem";
 import type { PlatformName } from "#sandbox/layouts/index";
 import { diffRows } from "#test/harness/databases/normalize";

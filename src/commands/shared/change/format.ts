@@ -16,6 +16,7 @@ import { formatTransaction } from "../format/shell-command.ts";
 import { putDistinctFirst, shortenList } from "../format/shorten.ts";
 import { buildCtlCommandLine } from "./ctl-command-line.ts";
 import type { WriteOptions } from "./options.ts";
+import { formatPlanEffects } from "./plan-effects.ts";
 
 /** The number of errors or warnings up to which all are shown, and the number of lines for more of them. */
 const PROBLEM_LIMITS = { maxItems: 10, maxLines: 6 };
@@ -81,9 +82,7 @@ export function formatPlan(
       : formatDatabaseDiffs(diffs, palette, verbose)),
     ...formatPlanSummary(
       steps.flatMap(({ rows }) => rows),
-      plan,
-      palette,
-      verbose,
+      formatPlanEffects(plan, palette, verbose),
     ),
   ];
   return `${lines.join("\n")}\n`;

@@ -3,7 +3,7 @@
 import type { Command } from "commander";
 import { Option } from "commander";
 import type { EndpointOptions } from "../databases/endpoints.ts";
-import { addEndpointOptions } from "../databases/endpoints.ts";
+import { addZoneEndpointOptions } from "../databases/zone-endpoint-options.ts";
 import { collectNames } from "../names.ts";
 import { parseSeconds } from "../seconds.ts";
 
@@ -60,7 +60,7 @@ export function addPlanOptions(command: Command): Command {
 
 /** Adds the options of `QueryOptions`. */
 export function addQueryOptions(command: Command, timeoutSubject = "each server response"): Command {
-  return addEndpointOptions(
+  return addZoneEndpointOptions(
     command
       .option("--json", "Print JSON")
       .option("--timeout <SECONDS>", `Time limit for ${timeoutSubject}; 0 disables it`, parseSeconds, 30),

@@ -10,7 +10,7 @@ import { getDefaultRemote, getRunDirectory } from "#core/util/default-remotes";
 import { createEndpointOptions, extractTlsOptions } from "../connection-options.ts";
 import { CommandError } from "../index.ts";
 import { findZoneHeaderLine, getDefaultConfigPath, loadConfig } from "./config-file.ts";
-import { getConnections, manageConnections } from "./connections.ts";
+import { manageConnections } from "./connections.ts";
 
 export interface EndpointOptions {
   readonly az?: readonly string[];
@@ -26,28 +26,7 @@ export interface EndpointOptions {
  */
 export function addEndpointOptions(command: Command): Command {
   for (const option of createEndpointOptions()) command.addOption(option.hideHelp());
-  return manageConnections(command).hook("preAction", (_, action) => keepLocalZone(action, process.env));
-}
-
-/** `sync` uses `--az` to select its only zone, and completion must not wait for a server. */
-const COMMANDS_WITHOUT_LOCAL_ZONE = ["sync", "completion-names"];
-
-/** Adds the local zone to `--az` if it belongs to the same deployment, and would be used without that option. */
-async function keepLocalZone(command: Command, environment: Environment): Promise<void> {
-  const { az, ...options } = command.opts<EndpointOptions>();
-  if (az === undefined || "from" in options || COMMANDS_WITHOUT_LOCAL_ZONE.includes(command.name())) return;
-  try {
-    const [local] = resolveDeploymentEndpoints(options, environment).zones;
-    if (local?.name !== null || local.nb === null || local.sb === null) return;
-    const endpoints = resolveDeploymentEndpoints({ ...options, az }, environment);
-    const { identifyUnlistedZone } = await import("#core/connection/databases/zone-name");
-    const name = await identifyUnlistedZone(local.nb, endpoints, getConnections());
-    if (name !== null)
-      command.setOptionValue("az", [`${name},nb=${local.nb.remotes},sb=${local.sb.remotes}`, ...az]);
-  } catch (error) {
-    // The command itself reports invalid options.
-    if (!(error instanceof CommandError || error instanceof ConnectionError)) throw error;
-  }
+  return manageConnections(command);
 }
 
 /**

@@ -25,9 +25,10 @@ import { parseSeconds } from "../seconds.ts";
 import { getConnections, getReadLimits } from "./connections.ts";
 import { readDumpFiles } from "./dump-files.ts";
 import type { EndpointOptions } from "./endpoints.ts";
-import { addEndpointOptions, resolveDeploymentEndpoints } from "./endpoints.ts";
+import { resolveDeploymentEndpoints } from "./endpoints.ts";
 import type { ScopeOptions } from "./scope-options.ts";
 import { toDomainSelector } from "./scope-options.ts";
+import { addZoneEndpointOptions } from "./zone-endpoint-options.ts";
 
 export interface DeploymentOptions extends EndpointOptions, ScopeOptions {
   readonly from?: readonly string[];
@@ -56,7 +57,7 @@ export function addDeploymentOptions(command: Command, live = false): Command {
       .argParser(parseSeconds)
       .default(30, "30 s of silence"),
   );
-  return addEndpointOptions(command);
+  return addZoneEndpointOptions(command);
 }
 
 /**

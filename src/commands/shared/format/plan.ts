@@ -1,15 +1,12 @@
 // The `+ ~ -` diff that all commands use for planned row changes.
 
-import { countAllPaths } from "#core/analysis/reachability/index";
-import type { DomainJoin, Impact, PathImpact } from "#core/operations/pipeline/index";
+import type { Impact } from "#core/operations/pipeline/impact";
 import type { ColumnChange, JsonColumn, RowDescription } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { toPrintable } from "#core/util/printable";
-import type { Problem } from "#core/util/problem";
 import { formatNameList } from "#core/util/summarize-names";
 import type { TerminalPalette } from "../colours.ts";
-import { formatPathLines } from "./paths.ts";
 import { shortenList } from "./shorten.ts";
 
 /** The changed rows of one database. */
@@ -27,6 +24,7 @@ const ACTION_SIGNS = { insert: "+", update: "~", delete: "-" } as const;
 
 /** The number of rows up to which a plan is shown in full. */
 const MAX_PLAN_ROWS = 40;
+
 /** The number of lines that the rows of a larger plan share. */
 const MAX_PLAN_LINES = 18;
 
@@ -79,40 +77,9 @@ export function formatDatabaseName({ zone, database }: Pick<DatabaseDiff, "zone"
   return zone === null ? database : `${toPrintable(zone)} ${database}`;
 }
 
-/** The predicted effects of a plan. */
-interface PlanEffects {
-  readonly domainJoins?: readonly DomainJoin[];
-  readonly impact: readonly Impact[];
-  /** Omitted if only one zone was simulated, so that no paths were traced. */
-  readonly paths?: readonly PathImpact[];
-  /** The zones whose impact could not be determined. */
-  readonly unknownZones?: readonly string[];
-  /** The reasons to refuse the plan, which include a failed simulation. */
-  readonly errors?: readonly Problem[];
-}
-
-/** Formats the totals and the impact of a plan. */
-export function formatPlanSummary(
-  rows: readonly RowDescription[],
-  { domainJoins = [], impact, paths, unknownZones = [], errors = [] }: PlanEffects,
-  palette: TerminalPalette,
-  verbose = false,
-): string[] {
+/** Formats the totals of a plan, followed by the lines that describe its effects. */
+export function formatPlanSummary(rows: readonly RowDescription[], effects: readonly string[]): string[] {
   const count = (action: RowDescription["action"]) => rows.filter((row) => row.action === action).length;
-  // Routes that an aggregate replaces would otherwise look like an outage.
-  const isHarmlessLoss =
-    unknownZones.length + errors.length === 0 &&
-    impact.some(({ kind, effect }) => kind === "learned-route" && effect === "removed") &&
-    paths?.every(({ effect }) => effect !== "lost" && effect !== "unknown") === true;
-  const effects = [
-    ...domainJoins.map(({ text }) => `  ${palette.failed(toPrintable(text))}`),
-    ...formatImpact(impact, palette, verbose),
-    ...formatPathImpacts(paths ?? [], palette, verbose),
-    ...(isHarmlessLoss ? ["  no reachable path is lost"] : []),
-    ...(unknownZones.length > 0
-      ? [`  ${palette.warning(`not simulated in ${toPrintable(unknownZones.join(", "))}`)}`]
-      : []),
-  ];
   return [
     `Plan: ${count("insert")} to add, ${count("update")} to change, ${count("delete")} to delete.`,
     effects.length === 0 ? "Impact: no routes, gateways or NAT rules change." : "Impact:",
@@ -120,13 +87,10 @@ export function formatPlanSummary(
   ];
 }
 
-const MAX_IMPACT_ITEMS = 3;
+export const MAX_IMPACT_ITEMS = 3;
 
 /** The number of effects up to which each has its own line, and the number of lines for more effects. */
 const IMPACT_LIMITS = { maxItems: 20, maxLines: 8 };
-
-/** The same limits for the effects on paths. A drain has a separate cause in every zone. */
-const PATH_IMPACT_LIMITS = { maxItems: 10, maxLines: 6 };
 
 /**
  * Formats each effect of a plan as an indented line. The line lists the first few affected prefixes or names. In a
@@ -159,40 +123,6 @@ export function formatImpact(impact: readonly Impact[], palette: TerminalPalette
     describeOmitted: (omitted) =>
       `  ... and ${formatCountedNoun(omitted.flat().length, "more effect")} (use -v)`,
   }).flat();
-}
-
-/** Formats the most severe effects on paths. A loss is followed by its first few paths, and a gain by its routers. */
-function formatPathImpacts(
-  paths: readonly PathImpact[],
-  palette: TerminalPalette,
-  verbose: boolean,
-): string[] {
-  return shortenList(paths, {
-    verbose,
-    ...PATH_IMPACT_LIMITS,
-    format: ({ effect, text, sets, connectedRouters = [] }) => {
-      const style =
-        effect === "lost" ? palette.delete : effect === "gained" ? palette.insert : palette.update;
-      const examples = effect === "lost" ? formatPathLines(sets, null, { verbose }) : [];
-      const pairs = shortenList(connectedRouters, {
-        verbose,
-        maxItems: MAX_IMPACT_ITEMS,
-        maxLines: MAX_IMPACT_ITEMS,
-        format: (pair) => [`  connects ${toPrintable(pair.join(" and "))}`],
-        describeOmitted: ({ length }) => `  ... and ${formatCountedNoun(length, "more pair")} (use -v)`,
-      });
-      return [palette.wrap(style(toPrintable(text)), 4), ...examples, ...pairs.flat()];
-    },
-    describeOmitted: (omitted) => {
-      const countPaths = (some: readonly PathImpact[]) => countAllPaths(some.flatMap(({ sets }) => sets));
-      const counts = [...groupByKeys(omitted, ({ effect }) => [effect])].map(
-        ([effect, own]) => `${countPaths(own)} ${effect.replace("-", " ")}`,
-      );
-      return `... and ${formatCountedNoun(countPaths(omitted), "more path")}: ${counts.join(", ")} (use -v)`;
-    },
-  })
-    .flat()
-    .map((line) => `  ${line}`);
 }
 
 /** Formats a row change as `+ Logical_Switch ts1`. */

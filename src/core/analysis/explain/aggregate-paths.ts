@@ -1,6 +1,6 @@
 /** Traces, router by router, the path of traffic to a network that is within an aggregate. */
 
-import { findReceivingPort } from "#core/deployment/next-hops";
+import { findReceivingPort } from "#core/deployment/neighbors";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import type { ZoneView } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";

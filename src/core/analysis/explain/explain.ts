@@ -28,7 +28,6 @@ import {
   listUnavailableDatabases,
   withMemoization,
 } from "#core/deployment/state/deployment-state";
-import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { RowRef } from "#core/model/index";
 import {
   findRoutersByStaticRoute,
@@ -39,6 +38,7 @@ import {
   networkKey,
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
+import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { parseAddress } from "#core/net/prefix";
 import type { HeldRoute } from "#core/sync/reconcilers/index";
 import { listHeldRoutes } from "#core/sync/reconcilers/index";

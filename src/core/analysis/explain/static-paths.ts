@@ -1,7 +1,7 @@
 /** Finds the routers that reach a network in another zone through a manually added route. */
 
 import type { DomainRows } from "#core/deployment/domain-rows";
-import { findReceivingPort } from "#core/deployment/next-hops";
+import { findReceivingPort } from "#core/deployment/neighbors";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import type { RowRef } from "#core/model/index";
 import { formatAddress, parsePrefix, prefixContains } from "#core/net/prefix";

@@ -5,8 +5,8 @@
  */
 
 import { isUuid } from "ovsdb-client-ts";
-import type { FaultZone } from "#core/deployment/port-faults";
 import { detectController, hasBehavior, supportsOption } from "#core/deployment/releases";
+import type { FaultZone } from "#core/deployment/router-link-faults";
 import type { LoadedZone } from "#core/deployment/state/deployment-state";
 import type { DatabaseName, RowRef, ZoneView } from "#core/model/index";
 import {

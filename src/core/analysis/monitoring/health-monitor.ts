@@ -10,8 +10,8 @@ import type { DeploymentEndpoints } from "#core/deployment/endpoints";
 import { markIgnoredZones } from "#core/deployment/scope/ignored-zones";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import type { Mute } from "../doctor/index.ts";
-import type { HealthSummary } from "./health-summary.ts";
 import { IncrementalHealth } from "./incremental-health.ts";
+import type { MonitorReport } from "./monitor-report.ts";
 
 /** The settings of a `HealthMonitor`. Durations are in milliseconds. */
 interface HealthMonitorOptions extends ConnectionLimits {
@@ -21,24 +21,15 @@ interface HealthMonitorOptions extends ConnectionLimits {
   readonly readMutes: () => readonly Mute[];
 }
 
-/** The latest results of a `HealthMonitor`. */
-export interface MonitorReport {
-  /** The state of the databases and components. Its rows are live. */
-  readonly deployment: DeploymentState;
-  readonly health: HealthSummary;
-  /** False at the start, and after a database was lost or has returned, until all domains are evaluated. */
-  readonly isComplete: boolean;
-  /** The results include all changes up to this time, in milliseconds since the epoch; 0 before the first analysis. */
-  readonly analyzedAt: number;
-  readonly evaluations: number;
-}
-
 /** How long to wait after a change, so that one evaluation covers the reactions of the controllers. */
 const BATCH_WINDOW_MS = 200;
+
 /** The pause between two time slices of the evaluation. */
 const YIELD_MS = 5;
+
 /** The servers' status and certificates are read with every Nth liveness analysis, and whenever a database changes state. */
 const INTERVALS_PER_SERVER_PROBE = 6;
+
 /**
  * An evaluation blocks the event loop, and could make a probe miss a response. While a probe runs, an evaluation
  * may therefore take only this share of the time for which the probe has been waiting.

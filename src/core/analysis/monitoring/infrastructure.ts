@@ -1,5 +1,7 @@
 /** Derives the states of the zones, components and databases from the results of a `HealthMonitor`. */
-import type { ComponentLiveness, DatabaseLiveness } from "#core/deployment/liveness/liveness";
+
+import type { ComponentLiveness } from "#core/deployment/liveness/component-liveness";
+import type { DatabaseLiveness } from "#core/deployment/liveness/database-liveness";
 import type { ZoneComponent } from "#core/deployment/liveness/zone-components";
 import { listZoneComponents } from "#core/deployment/liveness/zone-components";
 import { isDatabaseDump } from "#core/deployment/state/database-dump";
@@ -7,7 +9,7 @@ import type { DeploymentState, ZoneState } from "#core/deployment/state/deployme
 import { SCHEMAS } from "#core/model/index";
 import { assessServers, listDatabases } from "../doctor/shared/databases.ts";
 import type { HealthState } from "../status/status.ts";
-import type { MonitorReport } from "./health-monitor.ts";
+import type { MonitorReport } from "./monitor-report.ts";
 
 type LivenessState = ComponentLiveness["state"];
 

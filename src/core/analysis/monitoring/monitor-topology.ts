@@ -5,8 +5,8 @@ import { countByVerdict } from "../reachability/summary.ts";
 import { deriveStatus } from "../status/status.ts";
 import type { Topology } from "../topology/index.ts";
 import { assembleTopology } from "../topology/index.ts";
-import type { MonitorReport } from "./health-monitor.ts";
 import { listComponentStates, listZoneStates } from "./infrastructure.ts";
+import type { MonitorReport } from "./monitor-report.ts";
 
 const INCOMPLETE_ANALYSIS = {
   zone: null,

@@ -1,8 +1,8 @@
 /** Decides whether an obstacle stops traffic by intent or because of a fault. */
 
 import { createFaultId, createLagId } from "#core/deployment/faults";
-import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import { isLearnedRoute, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
+import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { formatPrefix, parsePrefix } from "#core/net/prefix";
 import { describeRejection } from "#core/sync/reconcilers/index";
 import type { RoutePath } from "../explain/explain.ts";

@@ -4,7 +4,7 @@ import { isExternalPort, isOnPortNetwork } from "#core/deployment/next-hops";
 import type { PeerNetwork } from "#core/deployment/peer-networks";
 import { listPeerNetworks } from "#core/deployment/peer-networks";
 import { isPeer } from "#core/deployment/state/deployment-state";
-import { findZoneByUuid, isOnTransitSwitch } from "#core/deployment/transit-ports";
+import { findZoneByUuid } from "#core/deployment/transit-ports";
 import {
   groupByKeys,
   joinKey,
@@ -14,6 +14,7 @@ import {
   networkKey,
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
+import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { hostKey } from "#core/net/port-addresses";
 import type { Prefix } from "#core/net/prefix";
 import {

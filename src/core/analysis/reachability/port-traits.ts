@@ -2,9 +2,9 @@
 
 import { findAttachedSwitch } from "#core/deployment/next-hops";
 import { listSwitchPorts, receivesRouterMac } from "#core/deployment/switch-ports";
-import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import { memoizePerPass } from "#core/model/index";
+import { isOnTransitSwitch } from "#core/model/transit-ports";
 import type { ACL, LogicalRouter, LogicalRouterPort, LogicalSwitch } from "#core/schema/nb";
 import { listPolicies } from "../routing/router-decision.ts";
 import { listSwitchAcls, tracksConnections } from "../trace/acls.ts";

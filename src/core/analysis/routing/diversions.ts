@@ -1,8 +1,8 @@
 /** Finds the policies and src-ip routes that prevent local hosts from reaching other zones. */
 import { findAdjacentRouterPort, listPolicyNexthops } from "#core/deployment/next-hops";
-import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { isLearnedRoute, listStaticRoutes } from "#core/model/index";
+import { isOnTransitSwitch } from "#core/model/transit-ports";
 import type { Address, Prefix } from "#core/net/prefix";
 import { formatAddress, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";

@@ -2,9 +2,9 @@
 
 import { findRedirectBinding } from "#core/deployment/chassis";
 import { isOnRouterLink } from "#core/deployment/next-hops";
-import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import { listRouterPorts } from "#core/model/index";
+import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { hostKeys } from "#core/net/port-addresses";
 import type { Address, Prefix } from "#core/net/prefix";
 import {

@@ -4,9 +4,9 @@
  */
 
 import { findOutputPort } from "#core/deployment/next-hops";
-import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import { listOwnStaticRoutes, listStaticRoutes } from "#core/model/index";
+import { isOnTransitSwitch } from "#core/model/transit-ports";
 import type { Address, Prefix } from "#core/net/prefix";
 import { clearHostBits, parseRoutePrefix } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";

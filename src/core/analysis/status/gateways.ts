@@ -11,15 +11,15 @@ import { listGatewayDrains } from "#core/deployment/gateway-drains";
 import type { PortGateways } from "#core/deployment/gateways";
 import { listOtherGateways, predictFailover, resolvePortGateways } from "#core/deployment/gateways";
 import { listIpsecMismatches } from "#core/deployment/ipsec";
-import type { ComponentLiveness } from "#core/deployment/liveness/liveness";
+import type { ComponentLiveness } from "#core/deployment/liveness/component-liveness";
 import {
   describeZoneComponent,
   listFailedComponents,
   listZoneComponents,
 } from "#core/deployment/liveness/zone-components";
 import { listOutdatedCopies, listUnpublishedChanges } from "#core/deployment/port-copies";
-import type { FaultZone } from "#core/deployment/port-faults";
 import { listDisabledFaults, listPortFaults } from "#core/deployment/port-faults";
+import type { FaultZone } from "#core/deployment/router-link-faults";
 import type { DeploymentState, ZoneState } from "#core/deployment/state/deployment-state";
 import { listPeerZones } from "#core/deployment/state/deployment-state";
 import type { ResolvedTransitPort } from "#core/deployment/transit-ports";

@@ -2,7 +2,7 @@
 import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
 import { waitForLogicalFlows } from "#core/connection/probes/sequence-numbers";
 import type { DatabaseEndpoint } from "#core/deployment/endpoints";
-import type { ComponentLiveness } from "#core/deployment/liveness/liveness";
+import type { ComponentLiveness } from "#core/deployment/liveness/component-liveness";
 import { describeZoneComponent } from "#core/deployment/liveness/zone-components";
 import type { WaitCondition, WaitResult } from "./wait-conditions.ts";
 

@@ -6,7 +6,8 @@
 import { hasTransit } from "#core/deployment/domain-rows";
 import type { DrainedGateway } from "#core/deployment/gateway-drains";
 import { listGatewayDrains } from "#core/deployment/gateway-drains";
-import type { DatabaseLiveness, ZoneLiveness } from "#core/deployment/liveness/liveness";
+import type { DatabaseLiveness } from "#core/deployment/liveness/database-liveness";
+import type { ZoneLiveness } from "#core/deployment/liveness/liveness";
 import type { RoutingDomain } from "#core/deployment/routing-domains";
 import { listRoutingDomains } from "#core/deployment/routing-domains";
 import type { UnreachableDatabase } from "#core/deployment/state/database-dump";

@@ -3,7 +3,6 @@
 import type { PeerNetwork } from "#core/deployment/peer-networks";
 import type { DeploymentState, ZoneState } from "#core/deployment/state/deployment-state";
 import { findPeerRouterPort, findPortsByAddressKey, listPortAddresses } from "#core/deployment/switch-ports";
-import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
   findRoutersByName,
@@ -13,6 +12,7 @@ import {
   routerRef,
   switchPortRef,
 } from "#core/model/index";
+import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { hostKeys } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, parseAddress } from "#core/net/prefix";

@@ -6,9 +6,9 @@
 import type { FaultKind } from "#core/deployment/faults";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import { findPortSwitch, hasLocalnetPort } from "#core/deployment/switch-ports";
-import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { listRouterPorts, memoizeByRow } from "#core/model/index";
+import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { formatAddress, isSameAddress, parsePrefix } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
 import type { RouteExplanation } from "../explain/index.ts";

@@ -13,7 +13,6 @@ import {
   selectOutputPort,
 } from "#core/deployment/next-hops";
 import { listSwitchPorts } from "#core/deployment/switch-ports";
-import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import {
   listDynamicRoutes,
@@ -24,6 +23,7 @@ import {
   routerRef,
   switchRef,
 } from "#core/model/index";
+import { isOnTransitSwitch } from "#core/model/transit-ports";
 import type { Address } from "#core/net/prefix";
 import {
   clearHostBits,

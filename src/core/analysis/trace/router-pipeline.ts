@@ -7,8 +7,9 @@ import {
   hasAdjacentPort,
   isExternalPort,
 } from "#core/deployment/next-hops";
-import { findGatewayFault, listDisabledFaults } from "#core/deployment/port-faults";
+import { listDisabledFaults } from "#core/deployment/port-faults";
 import { hasBehavior } from "#core/deployment/releases";
+import { findGatewayFault } from "#core/deployment/router-link-faults";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import { findPortSwitch, hasLocalnetPort } from "#core/deployment/switch-ports";
 import type { RowRef, ZoneView } from "#core/model/index";

@@ -2,11 +2,13 @@
 
 import { findBoundChassis, findRedirectBinding, findRedirectChassis } from "#core/deployment/chassis";
 import { createLagId } from "#core/deployment/faults";
-import type { Neighbor } from "#core/deployment/next-hops";
-import { isOnPortNetwork, resolveNeighbor } from "#core/deployment/next-hops";
+import type { Neighbor } from "#core/deployment/neighbors";
+import { resolveNeighbor } from "#core/deployment/neighbors";
+import { isOnPortNetwork } from "#core/deployment/next-hops";
 import { listMissingPortCauses } from "#core/deployment/port-copies";
-import { createDisabledFault, findRouterLinkFault } from "#core/deployment/port-faults";
+import { createDisabledFault } from "#core/deployment/port-faults";
 import { hasBehavior } from "#core/deployment/releases";
+import { findRouterLinkFault } from "#core/deployment/router-link-faults";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import { findUnregisteredVmPort } from "#core/deployment/switch-links";
 import {
@@ -18,9 +20,9 @@ import {
   listSwitchPorts,
   receivesRouterMac,
 } from "#core/deployment/switch-ports";
-import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import { memoizePerPass, routerPortRef, switchPortRef, switchRef } from "#core/model/index";
+import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { hostKey, parsePortAddresses } from "#core/net/port-addresses";
 import type { Address, Prefix } from "#core/net/prefix";
 import {

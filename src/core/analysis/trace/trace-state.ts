@@ -4,8 +4,8 @@
  */
 
 import { listGatewayChassis } from "#core/deployment/chassis";
-import type { PortFault } from "#core/deployment/port-faults";
-import { GATEWAY_FAULT_KINDS } from "#core/deployment/port-faults";
+import type { PortFault } from "#core/deployment/router-link-faults";
+import { GATEWAY_FAULT_KINDS } from "#core/deployment/router-link-faults";
 import type { ZoneState } from "#core/deployment/state/deployment-state";
 import { toTunnelFault } from "#core/deployment/tunnel-faults";
 import type { TunnelProblem } from "#core/deployment/tunnels";

@@ -1,8 +1,8 @@
 /** Makes a trace's verdict unknown when the path depends on a setting that the simulation does not cover. */
 
 import type { Fault, FaultKind } from "#core/deployment/faults";
-import { GATEWAY_FAULT_KINDS } from "#core/deployment/port-faults";
 import { isNewerThanTable } from "#core/deployment/releases";
+import { GATEWAY_FAULT_KINDS } from "#core/deployment/router-link-faults";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import { findPeerRouterPort, listSwitchPorts } from "#core/deployment/switch-ports";
 import { listInterconnectionPorts } from "#core/deployment/transit-ports";

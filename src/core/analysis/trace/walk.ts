@@ -1,9 +1,10 @@
 /** Follows a packet through switches and routers along every possible path. */
 
 import { findBoundChassis, getPinnedChassis } from "#core/deployment/chassis";
-import { findPortAddressFor, isOnPortNetwork, resolveNeighbor } from "#core/deployment/next-hops";
-import type { PortFault } from "#core/deployment/port-faults";
+import { resolveNeighbor } from "#core/deployment/neighbors";
+import { findPortAddressFor, isOnPortNetwork } from "#core/deployment/next-hops";
 import { findIncompleteLinkFault } from "#core/deployment/port-faults";
+import type { PortFault } from "#core/deployment/router-link-faults";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import { findOriginalPort, findUnregisteredVmPort, walkLinkedSwitches } from "#core/deployment/switch-links";
 import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/deployment/switch-ports";

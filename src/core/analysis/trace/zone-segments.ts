@@ -1,7 +1,7 @@
 /** Splits a packet's path into one segment per zone. Each segment can be cross-checked with ovn-trace(8). */
 
 import type { FaultKind } from "#core/deployment/faults";
-import { GATEWAY_FAULT_KINDS } from "#core/deployment/port-faults";
+import { GATEWAY_FAULT_KINDS } from "#core/deployment/router-link-faults";
 import { findPeerRouterPort } from "#core/deployment/switch-ports";
 import type { ZoneView } from "#core/model/index";
 import { memoizePerPass } from "#core/model/index";

@@ -1,11 +1,7 @@
 /** Probes the interconnection controller of one zone. */
 
-import type {
-  ActiveController,
-  ComponentLiveness,
-  LivenessCause,
-  ZoneLiveness,
-} from "#core/deployment/liveness/liveness";
+import type { ComponentLiveness, LivenessCause } from "#core/deployment/liveness/component-liveness";
+import type { ActiveController, ZoneLiveness } from "#core/deployment/liveness/liveness";
 import { CONTROLLER_BEHAVIORS } from "#core/deployment/release-table";
 import { getNorthdVersion, getRelease, versionHasBehavior } from "#core/deployment/releases";
 import { configLag, ZONE_LOCK } from "#core/model/index";

@@ -1,6 +1,7 @@
 /** Probes the processes that turn a zone's NB into flows: ovn-northd, and ovn-controller on each gateway. */
 
-import type { ComponentLiveness, ZoneLiveness } from "#core/deployment/liveness/liveness";
+import type { ComponentLiveness } from "#core/deployment/liveness/component-liveness";
+import type { ZoneLiveness } from "#core/deployment/liveness/liveness";
 import { isTrue } from "#core/model/index";
 import type { ProbeLimits } from "../pool/database-servers.ts";
 import type { LeaderClient } from "./leader-client.ts";

@@ -2,8 +2,8 @@
 import { randomUUID } from "node:crypto";
 import type { JsonObject, JsonValue, Session } from "ovsdb-client-ts";
 import { isJsonObject, TimeoutError } from "ovsdb-client-ts";
+import type { DatabaseLiveness } from "#core/deployment/liveness/database-liveness";
 import { assessDatabase } from "#core/deployment/liveness/database-liveness";
-import type { DatabaseLiveness } from "#core/deployment/liveness/liveness";
 import type { IcDatabaseName } from "#core/model/index";
 import { IC_GLOBAL_TABLES } from "#core/model/index";
 import type { DatabaseServers, ProbeLimits } from "../pool/database-servers.ts";

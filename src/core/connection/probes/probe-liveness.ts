@@ -1,5 +1,6 @@
 import type { DeploymentEndpoints, ZoneEndpoints } from "#core/deployment/endpoints";
-import type { DatabaseLiveness, DeploymentLiveness, ZoneLiveness } from "#core/deployment/liveness/liveness";
+import type { DatabaseLiveness } from "#core/deployment/liveness/database-liveness";
+import type { DeploymentLiveness, ZoneLiveness } from "#core/deployment/liveness/liveness";
 import type { IcDatabaseName } from "#core/model/index";
 import { DATABASE_LABELS } from "#core/model/index";
 import type { ConnectionLimits, ConnectionPool } from "../pool/connection-pool.ts";

@@ -2,7 +2,7 @@
 import type { OvsdbClient, OvsSchema } from "ovsdb-client-ts";
 import { isJsonObject, OvsdbError } from "ovsdb-client-ts";
 import type { DatabaseEndpoint } from "#core/deployment/endpoints";
-import type { ComponentLiveness } from "#core/deployment/liveness/liveness";
+import type { ComponentLiveness } from "#core/deployment/liveness/component-liveness";
 import type { PoolLimits } from "../pool/connection-pool.ts";
 import type { ProbeLimits } from "../pool/database-servers.ts";
 import { LeaderClient, LeaderError } from "./leader-client.ts";

@@ -1,6 +1,6 @@
 /** Repeats an observation until its result is final, so that a short delay is not reported as a fault. */
 import { setTimeout as delay } from "node:timers/promises";
-import type { ComponentLiveness } from "#core/deployment/liveness/liveness";
+import type { ComponentLiveness } from "#core/deployment/liveness/component-liveness";
 import type { DatabaseName } from "#core/util/default-remotes";
 import type { ProbeLimits } from "../pool/database-servers.ts";
 import type { LeaderClient } from "./leader-client.ts";

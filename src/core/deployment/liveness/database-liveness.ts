@@ -5,8 +5,9 @@
  * derived from these counts: each member reports whether it is in contact with a majority.
  */
 import { formatCountedNoun } from "#core/util/counted-noun";
+import type { ServerGroup } from "./cluster-split.ts";
 import { describeSplit, groupServers, SPLIT_HINTS } from "./cluster-split.ts";
-import type { ComponentLiveness, DatabaseLiveness, MemberState } from "./liveness.ts";
+import type { ComponentLiveness } from "./component-liveness.ts";
 import type { ProbedServer } from "./server-status.ts";
 
 type DatabaseFacts = Omit<DatabaseLiveness, "liveness" | "hints">;
@@ -116,4 +117,32 @@ function describeAvailableDatabase(
   return working(
     `has ${up} of ${formatCountedNoun(total, "configured member")} up and tolerates ${tolerance}`,
   );
+}
+
+/**
+ * The state of a configured server. `disconnected` is a member without contact to a majority, or a relay without
+ * contact to its source. `up` is any other server that responds and is not a cluster member.
+ */
+export type MemberState = "leader" | "follower" | "up" | "disconnected" | "unreachable";
+
+/** The liveness of a database, and the facts that it is derived from. */
+export interface DatabaseLiveness {
+  readonly liveness: ComponentLiveness;
+  /** The next things to do if the database is not working, in order. */
+  readonly hints: readonly string[];
+  /** `standalone`, `clustered` or `relay` (ovsdb(7), "Service Models"); null if no server reports it. */
+  readonly model: string | null;
+  /** Whether a member is in contact with a majority. Null unless the servers form one cluster. */
+  readonly hasQuorum: boolean | null;
+  /** The configured servers. Members that are missing from the remotes cannot be detected. */
+  readonly members: readonly { readonly remote: string; readonly state: MemberState }[];
+  /**
+   * How many more servers may fail before writes stop, provided that the remotes list exactly the members. Null
+   * if the database is not working, or if only relays respond.
+   */
+  readonly toleratedFailures: number | null;
+  /** The responding servers, grouped by their database. More than one group is a split. */
+  readonly clusters: readonly ServerGroup[];
+  /** The result of a real write, which is made only on request and only if the client may write. */
+  readonly writeTest: "passed" | "failed" | "not-tested";
 }

@@ -1,30 +1,6 @@
 /** The result of the liveness analysis: whether each process that must pass on a change is working. */
-import type { ServerGroup } from "./cluster-split.ts";
-
-/**
- * The state of one process or database.
- *
- * - `working`: with `response` evidence, it responded during the probe. With `passive` evidence, it holds its
- *   lock and has acknowledged all earlier sequence numbers, but could be frozen.
- * - `not-working`: `text` is the cause.
- * - `unknown`: `text` is the reason, and `hint` states what is needed to find out. With `isUntestable`, the
- *   probe itself succeeded, but the component offers no evidence, so another probe would have the same result.
- *
- * `text` is a phrase that follows the name of the component, as in "ovn-northd is not running".
- */
-export type ComponentLiveness =
-  | { readonly state: "working"; readonly evidence: "response" | "passive"; readonly text: string }
-  | { readonly state: "not-working"; readonly cause: LivenessCause; readonly text: string }
-  | { readonly state: "unknown"; readonly text: string; readonly hint: string; readonly isUntestable?: true };
-
-/**
- * Why a component is not working.
- *
- * - `stopped`: no process holds its lock. It has exited, is paused, or cannot reach the zone's SB.
- * - `unresponsive`: it did not respond to a challenge or acknowledge a sequence number in time.
- * - `impaired`: it runs, but cannot do its work.
- */
-export type LivenessCause = "stopped" | "unresponsive" | "impaired";
+import type { ComponentLiveness } from "./component-liveness.ts";
+import type { DatabaseLiveness } from "./database-liveness.ts";
 
 /**
  * The program that synchronizes a zone now: this project's controller, OVN's controller, or
@@ -43,34 +19,6 @@ export interface ZoneLiveness {
   readonly northd: ComponentLiveness;
   /** The `ovn-controller` of each interconnection gateway in the zone's SB, sorted by chassis name. */
   readonly gateways: readonly { readonly name: string; readonly liveness: ComponentLiveness }[];
-}
-
-/**
- * The state of a configured server. `disconnected` is a member without contact to a majority, or a relay without
- * contact to its source. `up` is any other server that responds and is not a cluster member.
- */
-export type MemberState = "leader" | "follower" | "up" | "disconnected" | "unreachable";
-
-/** The liveness of a database, and the facts that it is derived from. */
-export interface DatabaseLiveness {
-  readonly liveness: ComponentLiveness;
-  /** The next things to do if the database is not working, in order. */
-  readonly hints: readonly string[];
-  /** `standalone`, `clustered` or `relay` (ovsdb(7), "Service Models"); null if no server reports it. */
-  readonly model: string | null;
-  /** Whether a member is in contact with a majority. Null unless the servers form one cluster. */
-  readonly hasQuorum: boolean | null;
-  /** The configured servers. Members that are missing from the remotes cannot be detected. */
-  readonly members: readonly { readonly remote: string; readonly state: MemberState }[];
-  /**
-   * How many more servers may fail before writes stop, provided that the remotes list exactly the members. Null
-   * if the database is not working, or if only relays respond.
-   */
-  readonly toleratedFailures: number | null;
-  /** The responding servers, grouped by their database. More than one group is a split. */
-  readonly clusters: readonly ServerGroup[];
-  /** The result of a real write, which is made only on request and only if the client may write. */
-  readonly writeTest: "passed" | "failed" | "not-tested";
 }
 
 /** The liveness of a deployment at one time. It consists of JSON values only. */

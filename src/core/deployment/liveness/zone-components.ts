@@ -1,5 +1,7 @@
 /** Lists the components of a zone uniformly, and names them in messages. */
-import type { ComponentLiveness, ZoneLiveness } from "./liveness.ts";
+
+import type { ComponentLiveness } from "./component-liveness.ts";
+import type { ZoneLiveness } from "./liveness.ts";
 
 /** A process of a zone, and its state. */
 export interface ZoneComponent {

@@ -2,12 +2,9 @@
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { isJsonObject, parseJson } from "ovsdb-client-ts";
 import { DATABASE_NAMES } from "#core/model/index";
-import type {
-  ComponentLiveness,
-  DatabaseLiveness,
-  DeploymentLiveness,
-  ZoneLiveness,
-} from "../liveness/liveness.ts";
+import type { ComponentLiveness } from "../liveness/component-liveness.ts";
+import type { DatabaseLiveness } from "../liveness/database-liveness.ts";
+import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
 import type {
   CertificateFile,
   CertificateInfo,

@@ -14,18 +14,18 @@ import {
   resolvePortGateways,
 } from "#core/deployment/gateways";
 import { listOutdatedCopies, listUnpublishedChanges } from "#core/deployment/port-copies";
-import { findGatewayFault } from "#core/deployment/port-faults";
+import { findGatewayFault } from "#core/deployment/router-link-faults";
 import type { DeploymentState, LoadedZone, ZoneState } from "#core/deployment/state/deployment-state";
 import { isPeer } from "#core/deployment/state/deployment-state";
 import {
   findConnectedRouterPort,
-  findTransitSwitchOfRouterPort,
   listAttachedZones,
   listDeclaredPorts,
   listZoneTransitPorts,
 } from "#core/deployment/transit-ports";
 import type { GatewayPriority, ZoneView } from "#core/model/index";
 import { hasGatewayDrainRecord, listRouterPorts } from "#core/model/index";
+import { findTransitSwitchOfRouterPort } from "#core/model/transit-ports";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";

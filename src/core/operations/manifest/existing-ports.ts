@@ -1,7 +1,8 @@
 /** Finds the rows of the attachments that a manifest declares. */
-import { findTransitSwitchOfRouterPort } from "#core/deployment/transit-ports";
+
 import type { ZoneView } from "#core/model/index";
 import { listRouterPorts } from "#core/model/index";
+import { findTransitSwitchOfRouterPort } from "#core/model/transit-ports";
 import type {
   GatewayChassis,
   HAChassis,

@@ -1,7 +1,6 @@
 /** Validates the ports and addresses that a change adds to transit switches. */
 
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
-import { findTransitSwitchOfRouterPort } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import {
   formatReservationKey,
@@ -11,6 +10,7 @@ import {
   listRouterPorts,
   memoizeByRow,
 } from "#core/model/index";
+import { findTransitSwitchOfRouterPort } from "#core/model/transit-ports";
 import { hostKey } from "#core/net/port-addresses";
 import { isBroadcast, parsePrefix, prefixesOverlap } from "#core/net/prefix";
 import type { TransitSwitch } from "#core/schema/ic-nb";

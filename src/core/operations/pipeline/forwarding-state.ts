@@ -12,10 +12,9 @@ import {
   resolveNextHop,
   selectOutputPort,
 } from "#core/deployment/next-hops";
-import type { DeploymentState } from "#core/deployment/state/deployment-state";
-import { findTransitSwitchOfRouterPort } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import { isLearnedRoute, joinKey, listNatPorts, listRouterPorts, networkKey } from "#core/model/index";
+import { findTransitSwitchOfRouterPort } from "#core/model/transit-ports";
 import { hostKeys } from "#core/net/port-addresses";
 import { parseNexthop } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
@@ -79,21 +78,13 @@ export function getEntryKey(entry: ForwardingEntry, ...identity: readonly string
   return joinKey(entry.kind, entry.name, entry.transitSwitch ?? "", ...identity, entry.nexthop ?? "");
 }
 
-/** Lists the entries of the IC databases and of all zones that were read. */
-export function summarizeForwarding(deployment: DeploymentState): ForwardingState {
-  const zones = [...deployment.zones.values()].flatMap(({ name, view }) =>
-    view === null ? [] : { name, id: deployment.getConfigIndex(name), view },
-  );
-  return summarizeViews(deployment.ic, zones);
-}
-
 /** Lists the entries of the IC databases and of one zone. */
 export function summarizeZoneForwarding(view: ZoneView): ForwardingState {
   return summarizeViews(view, [{ name: view.identity.name, id: 0, view }]);
 }
 
 /** @param zones each `id` identifies a zone even if the zone is renamed */
-function summarizeViews(
+export function summarizeViews(
   ic: ZoneView,
   zones: readonly { readonly name: string; readonly id: number; readonly view: ZoneView }[],
 ): ForwardingState {

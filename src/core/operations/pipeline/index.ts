@@ -2,13 +2,11 @@
 
 export { applyChange, applyUndo } from "./apply-change.ts";
 export type { ChangeRequest, ChangeScope, Detachment } from "./change.ts";
+export { summarizeForwarding } from "./deployment-forwarding.ts";
 export { isDefaultValue } from "./describe-edit.ts";
 export type { DomainJoin } from "./domain-joins.ts";
 export type { ChangeDriver } from "./execute-change.ts";
 export { executeChange, UnknownOutcomeError } from "./execute-change.ts";
-export { summarizeForwarding } from "./forwarding-state.ts";
-export type { Impact } from "./impact.ts";
-export { computeZoneImpact } from "./impact.ts";
 export type { PathImpact } from "./path-effects.ts";
 export { planChange } from "./plan-change.ts";
 export { probeComponents } from "./probe-components.ts";

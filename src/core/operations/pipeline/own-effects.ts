@@ -11,9 +11,9 @@ import type { DatabaseEdit } from "#core/model/database-edit";
 import { ConflictError, PreconditionError } from "#core/model/database-edit";
 import { joinKey } from "#core/model/index";
 import type { RowDescription } from "#core/sync/plan/index";
+import { summarizeForwarding } from "./deployment-forwarding.ts";
 import { describeEdit } from "./describe-edit.ts";
 import type { ForwardingDiff, ForwardingEntry, ForwardingState } from "./forwarding-state.ts";
-import { summarizeForwarding } from "./forwarding-state.ts";
 import { SimulatedDeployment } from "./simulated-deployment.ts";
 
 /** The parts of a prediction that identify the effects of a change. */

@@ -2,7 +2,7 @@
 
 import type { LivenessOptions } from "#core/connection/probes/probe-liveness";
 import { probeLiveness } from "#core/connection/probes/probe-liveness";
-import type { ComponentLiveness } from "#core/deployment/liveness/liveness";
+import type { ComponentLiveness } from "#core/deployment/liveness/component-liveness";
 import { joinKey } from "#core/model/index";
 import type { Problem } from "#core/util/problem";
 import type { Component, InvolvedComponent, LocatedComponent } from "./change.ts";

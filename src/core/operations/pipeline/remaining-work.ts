@@ -13,8 +13,9 @@ import type { ChangePlan, ChangeRequest, ChangeScope, Component } from "./change
 import { classifyComponents } from "./components.ts";
 import type { ControllerWork, ControllerWrite } from "./controller-writes.ts";
 import { omitUnusedCopies, subtractWrites } from "./controller-writes.ts";
+import { summarizeForwarding } from "./deployment-forwarding.ts";
 import type { ForwardingEntry, ForwardingState } from "./forwarding-state.ts";
-import { diffForwarding, getEntryKey, summarizeForwarding } from "./forwarding-state.ts";
+import { diffForwarding, getEntryKey } from "./forwarding-state.ts";
 import { SimulatedDeployment } from "./simulated-deployment.ts";
 
 /** Returns the work within the request's scopes that the controllers and gateways have not done yet. */

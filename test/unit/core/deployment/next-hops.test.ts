@@ -1,11 +1,10 @@
 import { expect, test } from "vitest";
+import { findReceivingPort, resolveNeighbor } from "#core/deployment/neighbors";
 import {
   findAdjacentRouterPort,
   findAdvertisingPort,
   findOutputPort,
-  findReceivingPort,
   hasAdjacentPort,
-  resolveNeighbor,
   resolveRouteNextHop,
 } from "#core/deployment/next-hops";
 import type { DeploymentDumps } from "#core/deployment/state/deployment-state";

@@ -1,6 +1,6 @@
 import type { Finding } from "#core/analysis/fixes/finding";
+import type { DatabaseLiveness } from "#core/deployment/liveness/database-liveness";
 import { assessDatabase } from "#core/deployment/liveness/database-liveness";
-import type { DatabaseLiveness } from "#core/deployment/liveness/liveness";
 import type { ProbeReport, ServerState } from "#core/deployment/liveness/server-status";
 import type { DumpResult } from "#core/deployment/state/database-dump";
 import { isDatabaseDump } from "#core/deployment/state/database-dump";

@@ -1,4 +1,5 @@
-import { findOutputPort, resolveNeighbor } from "#core/deployment/next-hops";
+import { resolveNeighbor } from "#core/deployment/neighbors";
+import { findOutputPort } from "#core/deployment/next-hops";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import { findPortSwitch } from "#core/deployment/switch-ports";
 import type { ZoneView } from "#core/model/index";

@@ -1,6 +1,6 @@
 /** Detects NB rows that ovn-northd has not yet translated to the SB. */
 
-import { isGatewayBindingPending } from "#core/deployment/port-faults";
+import { isGatewayBindingPending } from "#core/deployment/router-link-faults";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { routerPortRef, routerRef, switchRef } from "#core/model/index";
 

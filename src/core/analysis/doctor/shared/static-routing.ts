@@ -4,9 +4,9 @@ import { resolveRerouteNexthops } from "#core/analysis/routing/router-decision";
 import { listTransitRoutes } from "#core/analysis/routing/transit-routes";
 import { findOutputPort } from "#core/deployment/next-hops";
 import type { DeploymentState, LoadedZone } from "#core/deployment/state/deployment-state";
-import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { ReasonCode, ZoneView } from "#core/model/index";
 import { isDrained, listAttachedTransitSwitches, listOwnStaticRoutes } from "#core/model/index";
+import { isOnTransitSwitch } from "#core/model/transit-ports";
 import type { LogicalRouter } from "#core/schema/nb";
 
 /** Checks whether a zone has a manually added route or a reroute policy whose next hop is on a transit switch. */

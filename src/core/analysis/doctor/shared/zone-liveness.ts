@@ -1,5 +1,5 @@
 /** Helpers for the checks that report the results of the liveness analysis. */
-import type { ComponentLiveness } from "#core/deployment/liveness/liveness";
+import type { ComponentLiveness } from "#core/deployment/liveness/component-liveness";
 import type { DeploymentState, ZoneState } from "#core/deployment/state/deployment-state";
 import { getDatabaseLiveness } from "#core/deployment/state/deployment-state";
 import type { RowRef } from "#core/model/index";

@@ -1,4 +1,4 @@
-import { findGatewayFault, findRouterLinkFault } from "#core/deployment/port-faults";
+import { findGatewayFault, findRouterLinkFault } from "#core/deployment/router-link-faults";
 import { findPeerRouterPort } from "#core/deployment/switch-ports";
 import type { ZoneView } from "#core/model/index";
 import { switchPortRef } from "#core/model/index";

@@ -7,9 +7,9 @@ import {
   suggestFreeAddress,
 } from "#core/analysis/doctor/shared/transit-addresses";
 import type { DeploymentState, LoadedZone } from "#core/deployment/state/deployment-state";
-import { findTransitSwitchOfRouterPort } from "#core/deployment/transit-ports";
 import type { Diagnostic } from "#core/model/index";
 import { networkKey, routerPortRef } from "#core/model/index";
+import { findTransitSwitchOfRouterPort } from "#core/model/transit-ports";
 import { hostKey } from "#core/net/port-addresses";
 import { formatPrefix } from "#core/net/prefix";
 import type { Fix } from "#core/util/problem";

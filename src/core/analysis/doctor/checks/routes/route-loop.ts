@@ -9,7 +9,7 @@ import {
   listTransitRoutes,
 } from "#core/analysis/routing/transit-routes";
 import { createFaultId } from "#core/deployment/faults";
-import { findReceivingPort } from "#core/deployment/next-hops";
+import { findReceivingPort } from "#core/deployment/neighbors";
 import type { DeploymentState } from "#core/deployment/state/deployment-state";
 import type { ZoneView } from "#core/model/index";
 import { getLearnedRouteSource, isLearnedRoute, staticRouteRef } from "#core/model/index";

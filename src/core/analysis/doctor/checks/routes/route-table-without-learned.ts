@@ -10,9 +10,9 @@ import {
 } from "#core/analysis/routing/transit-routes";
 import { createFaultId } from "#core/deployment/faults";
 import { detectNorthdRelease } from "#core/deployment/releases";
-import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import { networkKey, routerPortRef, routerRef } from "#core/model/index";
+import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { formatPrefix } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
 

@@ -1,0 +1,24 @@
+/**
+ * The state of one process or database.
+ *
+ * - `working`: with `response` evidence, it responded during the probe. With `passive` evidence, it holds its
+ *   lock and has acknowledged all earlier sequence numbers, but could be frozen.
+ * - `not-working`: `text` is the cause.
+ * - `unknown`: `text` is the reason, and `hint` states what is needed to find out. With `isUntestable`, the
+ *   probe itself succeeded, but the component offers no evidence, so another probe would have the same result.
+ *
+ * `text` is a phrase that follows the name of the component, as in "ovn-northd is not running".
+ */
+export type ComponentLiveness =
+  | { readonly state: "working"; readonly evidence: "response" | "passive"; readonly text: string }
+  | { readonly state: "not-working"; readonly cause: LivenessCause; readonly text: string }
+  | { readonly state: "unknown"; readonly text: string; readonly hint: string; readonly isUntestable?: true };
+
+/**
+ * Why a component is not working.
+ *
+ * - `stopped`: no process holds its lock. It has exited, is paused, or cannot reach the zone's SB.
+ * - `unresponsive`: it did not respond to a challenge or acknowledge a sequence number in time.
+ * - `impaired`: it runs, but cannot do its work.
+ */
+export type LivenessCause = "stopped" | "unresponsive" | "impaired";
