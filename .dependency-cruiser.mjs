@@ -104,10 +104,10 @@ export default {
     { from: { pathNot: "^src/web/" }, to: { dependencyTypes: ["core"] } },
   ],
   forbidden: [
-    ...ordered("src/core/deployment", [["liveness"], ["state"]]),
+    ...ordered("src/deployment", [["liveness"], ["state"]]),
     ...ordered("src/core/connection", [["pool"], ["probes"], ["databases"]]),
     ...ordered("src/core/sync", [["plan"], ["reconcilers", "scheduler", "simulation"], ["controller"]]),
-    ...ordered("src/core/analysis", [
+    ...ordered("src/analysis", [
       ["routing", "fixes", "ping"],
       ["explain", "faults"],
       ["trace", "events", "compatibility"],
@@ -117,7 +117,7 @@ export default {
       ["topology"],
       ["monitoring"],
     ]),
-    ...ordered("src/core/operations", [
+    ...ordered("src/operations", [
       ["pipeline"],
       ["ipam", "gateway", "zone", "rbac", "repair"],
       ["attach", "snapshot"],

@@ -45,7 +45,7 @@ const FAST_TIER = [
 ];
 
 /** The files in the directories above that are too slow for the fast tier. */
-const TOO_SLOW = ["test/unit/core/analysis/monitoring/incremental-health.test.ts"];
+const TOO_SLOW = ["test/unit/analysis/monitoring/incremental-health.test.ts"];
 
 /**
  * The files that run in both tiers: on the stable OVN releases in the fast tier, and on the others in the

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
-import { ECHO_REQUEST_BYTES } from "#core/analysis/ping/prober";
+import { ECHO_REQUEST_BYTES } from "#ping/prober";
 import type { CleanUp } from "#test/e2e/zones";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { UNDERLAY_PORT } from "#test/harness/packets/dummy-chassis";

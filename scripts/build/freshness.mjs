@@ -7,7 +7,7 @@ const list = join(root, "dist/built-of.json");
 
 /** Lists the build inputs that are not imported by any module. */
 function others() {
-  const directories = ["scripts/build", "src/core/analysis/doctor/checks"];
+  const directories = ["scripts/build", "src/analysis/doctor/checks"];
   const files = directories.flatMap((one) =>
     readdirSync(join(root, one), { recursive: true }).map((name) => join(one, name)),
   );

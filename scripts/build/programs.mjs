@@ -21,7 +21,7 @@ const programs = {
  */
 export function builtIn() {
   const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-  const checks = join(root, "src/core/analysis/doctor/checks");
+  const checks = join(root, "src/analysis/doctor/checks");
   // The title of a help page is "# CODE NAME".
   const texts = readdirSync(checks, { recursive: true })
     .filter((path) => path.endsWith(".md"))

@@ -3,13 +3,13 @@
  * reads row names from the databases, using a short timeout. The script never writes to a database.
  */
 import type { Command as CommanderCommand } from "commander";
+import { CHECK_GROUPS, DOCTOR_CHECKS } from "#analysis/doctor/index";
 import type { Command as CtlCommand, Program } from "#commands/ctl/command/index";
 import { EXTENSION_OPTIONS, getGlobalOptions } from "#commands/ctl/command-line/index";
 import { DAEMON_OPTIONS } from "#commands/daemon/options";
 import { nbctl } from "#commands/nbctl/program";
 import { loadCommanderSubcommands, SUBCOMMANDS } from "#commands/ovn-ic/subcommands";
 import { sbctl } from "#commands/sbctl/program";
-import { CHECK_GROUPS, DOCTOR_CHECKS } from "#core/analysis/doctor/index";
 import { RECONCILERS } from "#core/sync/reconcilers/index";
 
 /**

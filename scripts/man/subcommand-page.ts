@@ -6,10 +6,10 @@
  * - `@checks`: the checks of `ovn-icctl doctor`.
  */
 import type { Command } from "commander";
-import { MONITOR_METRICS } from "#commands/monitor/metrics";
+import { DOCTOR_CHECKS } from "#analysis/doctor/index";
+import { FAULT_CATALOG } from "#analysis/faults/catalog";
+import { MONITOR_METRICS } from "#commands/icctl/monitor/metrics";
 import { COMMON_METRICS } from "#commands/shared/metrics/exporter";
-import { DOCTOR_CHECKS } from "#core/analysis/doctor/index";
-import { FAULT_CATALOG } from "#core/analysis/faults/catalog";
 import type { MdocTemplate } from "./blocks.ts";
 import {
   escapeText,

@@ -2,9 +2,9 @@
  * Public library functions that run the built-in reconcilers and checks. The reconcilers and the checks themselves
  * are not part of the public API.
  */
-import type { DoctorReport } from "./analysis/doctor/index.ts";
-import { DOCTOR_CHECKS, runChecks } from "./analysis/doctor/index.ts";
-import type { DeploymentState } from "./deployment/state/deployment-state.ts";
+import type { DoctorReport } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ControllerConnectOptions, ControllerOptions } from "./sync/controller/index.ts";
 import { Controller } from "./sync/controller/index.ts";
 import { CONTROLLER_RULES, SIMULATION_RULES } from "./sync/reconcilers/index.ts";

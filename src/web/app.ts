@@ -3,7 +3,7 @@
  * topology can be replaced at any time.
  */
 
-import type { ActivityEntry, Topology } from "#core/analysis/topology/model";
+import type { ActivityEntry, Topology } from "#analysis/topology/model";
 import { EventLog } from "./components/event-log.ts";
 import { renderLink } from "./components/link.ts";
 import { withdrawZoneStates } from "./components/liveness.ts";

@@ -1,8 +1,8 @@
 /** Applies server-sent events to a live page. */
 
-import type { PatchOperation } from "#core/analysis/topology/json-patch";
-import { applyPatch } from "#core/analysis/topology/json-patch";
-import type { ActivityEntry, Topology } from "#core/analysis/topology/model";
+import type { PatchOperation } from "#analysis/topology/json-patch";
+import { applyPatch } from "#analysis/topology/json-patch";
+import type { ActivityEntry, Topology } from "#analysis/topology/model";
 import type { WebApp } from "./app.ts";
 import { readLiveEventId } from "./model/embedded-data.ts";
 

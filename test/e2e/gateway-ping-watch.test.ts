@@ -4,7 +4,7 @@
  */
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { startProxy } from "#client/test/fixtures/proxy";
-import { PING_METRICS } from "#commands/gateway/ping-metrics";
+import { PING_METRICS } from "#commands/icctl/gateway/ping-metrics";
 import type { DummyChassis } from "../harness/packets/dummy-chassis.ts";
 import { PacketOracle } from "../harness/packets/packet-oracle.ts";
 import { ProbeUnderlay } from "../harness/packets/probe-underlay.ts";

@@ -8,7 +8,7 @@ import { once } from "node:events";
 import { chmodSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import type { PingReport } from "#core/analysis/ping/report";
+import type { PingReport } from "#ping/report";
 import type { Sandbox } from "#sandbox/index";
 import { connectRouter } from "#sandbox/layouts/commands";
 import { joinCtlCommands } from "../harness/command-line.ts";

@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { beforeAll, expect, it } from "vitest";
-import type { PingReport } from "#core/analysis/ping/report";
+import type { PingReport } from "#ping/report";
 import { parseJsonOutput } from "../harness/json-output.ts";
 import { ROOT } from "../harness/programs/built-programs.ts";
 import { runOrThrow } from "../harness/programs/process.ts";

@@ -2,6 +2,7 @@
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { computeStatus } from "#analysis/status/status";
 import type { Certificates, Cluster, Server } from "#client/test/fixtures/index";
 import {
   makeCertificates,
@@ -11,10 +12,9 @@ import {
   startCluster,
   startStandalone,
 } from "#client/test/fixtures/index";
-import { computeStatus } from "#core/analysis/status/status";
-import type { LivenessMode } from "#core/connection/databases/dump-deployment";
-import { dumpDeployment } from "#core/connection/databases/dump-deployment";
-import { DeploymentState } from "#core/deployment/state/deployment-state";
+import type { LivenessMode } from "#deployment/databases/dump-deployment";
+import { dumpDeployment } from "#deployment/databases/dump-deployment";
+import { DeploymentState } from "#deployment/state/deployment-state";
 import { getSchemaPath } from "../harness/faults/controller-under-test.ts";
 import type { FaultDatabaseId } from "../harness/faults/fault-deployment.ts";
 import { FaultTestbed } from "../harness/faults/fault-testbed.ts";

@@ -2,9 +2,9 @@
  * Collects the rule evaluations that the `route` subcommand reports for all routes in a deployment. Tests use
  * these evaluations to check that every route is either installed or rejected by a rule.
  */
-import type { FailedRule, RouteExplanation, RuleResult } from "#core/analysis/explain/index";
-import { explainRoute, findNextFailedRule, listFailedRules, listRoutes } from "#core/analysis/explain/index";
-import type { DeploymentState } from "#core/deployment/state/deployment-state";
+import type { FailedRule, RouteExplanation, RuleResult } from "#analysis/explain/index";
+import { explainRoute, findNextFailedRule, listFailedRules, listRoutes } from "#analysis/explain/index";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 
 export interface RouteEvaluation {
   /** A readable, unique name. */

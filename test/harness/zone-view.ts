@@ -1,9 +1,9 @@
 /** Compares the view of one zone, for which the other zones are peers, with the view of all zones. */
 import { expect } from "vitest";
-import { DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
-import { analyzeReachability, isBroken } from "#core/analysis/reachability/index";
-import { deriveStatus } from "#core/analysis/status/status";
-import { DeploymentState } from "#core/deployment/state/deployment-state";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { analyzeReachability, isBroken } from "#analysis/reachability/index";
+import { deriveStatus } from "#analysis/status/status";
+import { DeploymentState } from "#deployment/state/deployment-state";
 
 /** Returns one state for each configured zone, without the NB and SB of the other zones. */
 export function listZoneViews({ dumps, rows }: DeploymentState): DeploymentState[] {

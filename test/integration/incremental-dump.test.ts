@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { dumpDeployment } from "#core/connection/databases/dump-deployment";
-import type { DeploymentRows } from "#core/deployment/state/deployment-state";
-import { iterateDumps, loadDeploymentRows } from "#core/deployment/state/deployment-state";
-import { IncrementalLoader } from "#core/deployment/state/incremental-loader";
 import { nb } from "#core/schema/nb";
+import { dumpDeployment } from "#deployment/databases/dump-deployment";
+import type { DeploymentRows } from "#deployment/state/deployment-state";
+import { iterateDumps, loadDeploymentRows } from "#deployment/state/deployment-state";
+import { IncrementalLoader } from "#deployment/state/incremental-loader";
 import { startTestSandbox, writeDatabase } from "#test/harness/zones/zones";
 
 const ROWS_PER_TABLE = 5000;

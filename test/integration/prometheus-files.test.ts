@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { METRICS } from "#commands/daemon/metrics";
-import { PING_METRICS } from "#commands/gateway/ping-metrics";
-import { MONITOR_METRICS } from "#commands/monitor/metrics";
+import { PING_METRICS } from "#commands/icctl/gateway/ping-metrics";
+import { MONITOR_METRICS } from "#commands/icctl/monitor/metrics";
 import { createTempDirectory, ROOT } from "#test/harness/programs/ic-daemon";
 import { runOrThrow } from "#test/harness/programs/process";
 

@@ -16,79 +16,79 @@ export const SUBCOMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, 
   Inspect: {
     status: {
       description: "Show the health of each availability zone",
-      load: async () => (await import("../status/command.ts")).statusCommand(),
+      load: async () => (await import("../icctl/status/command.ts")).statusCommand(),
     },
     topology: {
       description: "Show how zones, routers and transit switches are connected",
-      load: async () => (await import("../topology/command.ts")).topologyCommand(),
+      load: async () => (await import("../icctl/topology/command.ts")).topologyCommand(),
     },
     route: {
       description: "List and explain routes",
-      load: async () => (await import("../route/command.ts")).routeCommand(),
+      load: async () => (await import("../icctl/route/command.ts")).routeCommand(),
     },
     watch: {
       description: "Stream changes in all zones, with their causes",
-      load: async () => (await import("../watch/command.ts")).watchCommand(),
+      load: async () => (await import("../icctl/watch/command.ts")).watchCommand(),
     },
     monitor: {
       description: "Serve the health of all zones as Prometheus metrics and a web UI",
-      load: async () => (await import("../monitor/command.ts")).monitorCommand(),
+      load: async () => (await import("../icctl/monitor/command.ts")).monitorCommand(),
     },
     export: {
       description: "Print the current configuration as a manifest",
-      load: async () => (await import("../export/command.ts")).exportCommand(),
+      load: async () => (await import("../icctl/export/command.ts")).exportCommand(),
     },
     snapshot: {
       description: "Save, show, compare and restore database snapshots",
-      load: async () => (await import("../snapshot/command.ts")).snapshotCommand(),
+      load: async () => (await import("../icctl/snapshot/command.ts")).snapshotCommand(),
     },
   },
   Troubleshoot: {
     doctor: {
       description: "Find configuration problems and suggest fixes",
-      load: async () => (await import("../doctor/command.ts")).doctorCommand(),
+      load: async () => (await import("../icctl/doctor/command.ts")).doctorCommand(),
     },
     reachability: {
       description: "Check every path between zones",
-      load: async () => (await import("../reachability/command.ts")).reachabilityCommand(),
+      load: async () => (await import("../icctl/reachability/command.ts")).reachabilityCommand(),
     },
     trace: {
       description: "Trace a request and its reply across zones",
-      load: async () => (await import("../trace/command.ts")).traceCommand(),
+      load: async () => (await import("../icctl/trace/command.ts")).traceCommand(),
     },
     gather: {
       description: "Collect a support bundle",
-      load: async () => (await import("../gather/command.ts")).gatherCommand(),
+      load: async () => (await import("../icctl/gather/command.ts")).gatherCommand(),
     },
   },
   Change: {
     attach: {
       description: "Attach a router to a transit switch",
-      load: async () => (await import("../attach/command.ts")).attachCommand(),
+      load: async () => (await import("../icctl/attach/command.ts")).attachCommand(),
     },
     detach: {
       description: "Detach a router from a transit switch",
-      load: async () => (await import("../detach/command.ts")).detachCommand(),
+      load: async () => (await import("../icctl/detach/command.ts")).detachCommand(),
     },
     apply: {
       description: "Apply a manifest to the databases",
-      load: async () => (await import("../apply/command.ts")).applyCommand(),
+      load: async () => (await import("../icctl/apply/command.ts")).applyCommand(),
     },
     az: {
       description: "Drain, remove and rename availability zones",
-      load: async () => (await import("../az/command.ts")).azCommand(),
+      load: async () => (await import("../icctl/az/command.ts")).azCommand(),
     },
     gateway: {
       description: "List, drain and test interconnection gateways",
-      load: async () => (await import("../gateway/command.ts")).gatewayCommand(),
+      load: async () => (await import("../icctl/gateway/command.ts")).gatewayCommand(),
     },
     ipam: {
       description: "Manage the IP addresses of transit switches",
-      load: async () => (await import("../ipam/command.ts")).ipamCommand(),
+      load: async () => (await import("../icctl/ipam/command.ts")).ipamCommand(),
     },
     rbac: {
       description: "Restrict each zone to its own rows in the IC databases",
-      load: async () => (await import("../rbac/command.ts")).rbacCommand(),
+      load: async () => (await import("../icctl/rbac/command.ts")).rbacCommand(),
     },
     nbctl: {
       description: "Query and edit IC-NB (like ovn-ic-nbctl)",
@@ -106,11 +106,11 @@ export const SUBCOMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, 
     },
     wait: {
       description: "Wait for zones, routes or ports to become ready",
-      load: async () => (await import("../wait/command.ts")).waitCommand(),
+      load: async () => (await import("../icctl/wait/command.ts")).waitCommand(),
     },
     sandbox: {
       description: "Run a test deployment on this machine",
-      load: async () => (await import("../sandbox/command.ts")).sandboxCommand(),
+      load: async () => (await import("../icctl/sandbox/command.ts")).sandboxCommand(),
     },
   },
 };
@@ -124,7 +124,7 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = Object.fromEntr
 const HIDDEN_SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
   "completion-names": {
     description: "List names for shell completion",
-    load: async () => (await import("../completion-names/command.ts")).completionNamesCommand(),
+    load: async () => (await import("../icctl/completion-names/command.ts")).completionNamesCommand(),
   },
 };
 

@@ -1,12 +1,12 @@
 import type { Command } from "commander";
 import { ConnectionError } from "ovsdb-client-ts";
-import { checkForSplit } from "#core/connection/pool/cluster-guard";
+import { checkForSplit } from "#core/connection/cluster-guard";
 import { summarizeMissingDatapaths } from "#core/model/index";
-import type { Impact } from "#core/operations/pipeline/impact";
-import { computeZoneImpact } from "#core/operations/pipeline/impact";
 import { Controller } from "#core/sync/controller/index";
 import type { ControllerConfig } from "#core/sync/controller/options";
 import { waitForPortBindings } from "#core/sync/controller/wait-for-northd";
+import type { Impact } from "#core/sync/impact/impact";
+import { computeZoneImpact } from "#core/sync/impact/impact";
 import { describeProblem } from "#core/sync/plan/index";
 import { CONTROLLER_RULES, SIMULATION_RULES } from "#core/sync/reconcilers/index";
 import { simulate } from "#core/sync/simulation/index";

@@ -3,7 +3,7 @@
 
 import type { DatabaseName, Diagnostic } from "#core/model/index";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
-import type { Impact } from "#core/operations/pipeline/impact";
+import type { Impact } from "#core/sync/impact/impact";
 import type { RowCounts, RowDescription, WorkItemProblem } from "#core/sync/plan/index";
 import { countRows } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";

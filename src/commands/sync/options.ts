@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { Command, Option } from "commander";
-import { readZoneName, requireMatchingLabel } from "#core/connection/databases/zone-name";
-import type { DatabaseEndpoint, DeploymentEndpoints, ZoneEndpoints } from "#core/deployment/endpoints";
+import type { DatabaseEndpoint, DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoints";
+import { readZoneName, requireMatchingLabel } from "#core/connection/zone-name";
 import type { ControllerConnectOptions } from "#core/sync/controller/index";
 import { getDefaultRemote } from "#core/util/default-remotes";
 import { requireKnownNames } from "#core/util/known-names";

@@ -1,4 +1,4 @@
-import type { DoctorProblem } from "#core/analysis/topology/model";
+import type { DoctorProblem } from "#analysis/topology/model";
 import { shellQuote } from "#core/util/printable";
 import { h } from "../util/dom.ts";
 

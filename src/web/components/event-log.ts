@@ -1,5 +1,5 @@
 /** The event log, which is shown on a page that receives live topology updates. */
-import type { ActivityEntry } from "#core/analysis/topology/model";
+import type { ActivityEntry } from "#analysis/topology/model";
 import { h } from "../util/dom.ts";
 
 /**

@@ -1,5 +1,5 @@
 /** Renders doctor findings with their suggested fixes and help pages. */
-import type { DoctorProblem } from "#core/analysis/topology/model";
+import type { DoctorProblem } from "#analysis/topology/model";
 import { groupByKeys } from "#core/util/group-by";
 import { h, icon } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";

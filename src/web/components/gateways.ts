@@ -1,5 +1,5 @@
 /** Shows the role of each gateway in a zone. */
-import type { TopologyGateway, TopologyZone } from "#core/analysis/topology/model";
+import type { TopologyGateway, TopologyZone } from "#analysis/topology/model";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { isPresent } from "../model/topology-index.ts";
 import { h } from "../util/dom.ts";

@@ -1,5 +1,5 @@
 /** Links and badges. */
-import type { TopologyChangeKind, TopologyElement } from "#core/analysis/topology/model";
+import type { TopologyChangeKind, TopologyElement } from "#analysis/topology/model";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import type { ViewLocation } from "../model/view-location.ts";
 import { formatLocationHash } from "../model/view-location.ts";

@@ -1,5 +1,5 @@
 /** Shows whether the controller, ovn-northd and the gateways of zones are working. */
-import type { Topology, TopologyZone } from "#core/analysis/topology/model";
+import type { Topology, TopologyZone } from "#analysis/topology/model";
 import { h, icon } from "../util/dom.ts";
 import { renderLink } from "./link.ts";
 import { renderHtmlTable } from "./table.ts";

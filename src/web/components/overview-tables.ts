@@ -3,8 +3,8 @@
  * matrix is drawn on a canvas.
  */
 
-import type { TopologyZone, TransitDatapath } from "#core/analysis/topology/model";
-import { isPortBound } from "#core/analysis/topology/port-gateways";
+import type { TopologyZone, TransitDatapath } from "#analysis/topology/model";
+import { isPortBound } from "#analysis/topology/port-gateways";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { getTransitLocation, isPresent } from "../model/topology-index.ts";
 import { h, icon } from "../util/dom.ts";

@@ -1,4 +1,4 @@
-import { formatPortGateway } from "#core/analysis/topology/port-gateways";
+import { formatPortGateway } from "#analysis/topology/port-gateways";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName, getPortLocation, getTransitLocation } from "../model/topology-index.ts";
 import { h } from "../util/dom.ts";

@@ -1,7 +1,7 @@
 /** Shows the verdicts of the paths between zones. */
 
-import type { PathVerdict, Topology, TopologyDestination } from "#core/analysis/topology/model";
-import { formatVerdict, VERDICT_ORDER } from "#core/analysis/topology/path-verdicts";
+import type { PathVerdict, Topology, TopologyDestination } from "#analysis/topology/model";
+import { formatVerdict, VERDICT_ORDER } from "#analysis/topology/path-verdicts";
 import { groupByKeys } from "#core/util/group-by";
 import type { VerdictCounts } from "../model/paths.ts";
 import { countVerdicts } from "../model/paths.ts";

@@ -1,5 +1,5 @@
 /** Tables of outgoing and incoming routes. */
-import type { RouteState, TransitRoute } from "#core/analysis/topology/model";
+import type { RouteState, TransitRoute } from "#analysis/topology/model";
 import type { IncomingRoute, TopologyIndex } from "../model/topology-index.ts";
 import { normalizePrefix } from "../model/topology-index.ts";
 import type { Child, IconName } from "../util/dom.ts";

@@ -1,4 +1,4 @@
-import type { RuleResult } from "#core/analysis/topology/model";
+import type { RuleResult } from "#analysis/topology/model";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { h, icon } from "../util/dom.ts";
 import { renderCommand } from "./command.ts";

@@ -3,8 +3,8 @@
  * zone.
  */
 
-import type { TopologyZone, TransitDatapath } from "#core/analysis/topology/model";
-import { describeActiveGateway, describeStandbyGateways } from "#core/analysis/topology/port-gateways";
+import type { TopologyZone, TransitDatapath } from "#analysis/topology/model";
+import { describeActiveGateway, describeStandbyGateways } from "#analysis/topology/port-gateways";
 import type { Diagram } from "../draw/diagram.ts";
 import { renderMarkerIcon } from "../draw/markers.ts";
 import { renderMatrixSvg } from "../draw/matrix-svg.ts";

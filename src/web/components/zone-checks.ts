@@ -1,5 +1,5 @@
 /** Renders the results of a zone's status checks. */
-import type { TopologyZone } from "#core/analysis/topology/model";
+import type { TopologyZone } from "#analysis/topology/model";
 import { h, icon } from "../util/dom.ts";
 import { renderCommand } from "./command.ts";
 

@@ -3,7 +3,7 @@
  * painted.
  */
 
-import { describeActiveGateway, describeStandbyGateways } from "#core/analysis/topology/port-gateways";
+import { describeActiveGateway, describeStandbyGateways } from "#analysis/topology/port-gateways";
 import type { MatrixCell } from "../model/matrix-cells.ts";
 import { buildMatrixRow, getCellLocation } from "../model/matrix-cells.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";

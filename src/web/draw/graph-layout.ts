@@ -2,7 +2,7 @@ import {
   describeActiveGateway,
   describeStandbyGateways,
   isPortBound,
-} from "#core/analysis/topology/port-gateways";
+} from "#analysis/topology/port-gateways";
 import type { LinkStatus } from "../model/link-status.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName, getPortLocation, getTransitLocation } from "../model/topology-index.ts";

@@ -1,5 +1,5 @@
 /** Computes the positions and sizes of the matrix's cells and its sticky row and column headers. */
-import type { TopologyElement } from "#core/analysis/topology/model";
+import type { TopologyElement } from "#analysis/topology/model";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { isPresent } from "../model/topology-index.ts";
 import { MARKER_RADIUS_PX } from "./markers.ts";

@@ -1,5 +1,5 @@
 /** Renders the matrix of zones and transit switches as SVG. */
-import type { TransitDatapath } from "#core/analysis/topology/model";
+import type { TransitDatapath } from "#analysis/topology/model";
 import { buildMatrixRow } from "../model/matrix-cells.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { s } from "../util/dom.ts";

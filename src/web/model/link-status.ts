@@ -1,7 +1,7 @@
 /** The states of the links in a diagram. */
 
-import type { TopologySource } from "#core/analysis/topology/model";
-import { isPortBound } from "#core/analysis/topology/port-gateways";
+import type { TopologySource } from "#analysis/topology/model";
+import { isPortBound } from "#analysis/topology/port-gateways";
 import type { AttachedPort, TopologyIndex } from "./topology-index.ts";
 
 /**

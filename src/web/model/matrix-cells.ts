@@ -1,7 +1,7 @@
 /** The cells of the overview matrix, which shows zones and transit switches. */
 
-import type { TopologyChangeKind, TopologyPort, TransitDatapath } from "#core/analysis/topology/model";
-import { isPortBound } from "#core/analysis/topology/port-gateways";
+import type { TopologyChangeKind, TopologyPort, TransitDatapath } from "#analysis/topology/model";
+import { isPortBound } from "#analysis/topology/port-gateways";
 import type { TopologyIndex } from "./topology-index.ts";
 import { getPortLocation, getTransitLocation, isPresent } from "./topology-index.ts";
 import type { ViewLocation } from "./view-location.ts";

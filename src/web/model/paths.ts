@@ -1,6 +1,6 @@
 /** Selects and counts the paths of a topology. The verdicts come from the reachability analysis. */
 
-import type { PathVerdict, Topology, TopologyDestination, TransitRoute } from "#core/analysis/topology/model";
+import type { PathVerdict, Topology, TopologyDestination, TransitRoute } from "#analysis/topology/model";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
 
 /** The number of paths that have each verdict. */

@@ -9,7 +9,7 @@ import type {
   TopologyZone,
   TransitDatapath,
   TransitRoute,
-} from "#core/analysis/topology/model";
+} from "#analysis/topology/model";
 import { clearHostBits, formatPrefix, parsePrefix } from "#core/net/prefix";
 import { groupByKeys } from "#core/util/group-by";
 import type { ViewLocation } from "./view-location.ts";

@@ -1,4 +1,4 @@
-import type { ResourceDiff } from "#core/analysis/topology/model";
+import type { ResourceDiff } from "#analysis/topology/model";
 import { renderChangeBadge } from "../components/link.ts";
 import type { HtmlTableColumn } from "../components/table.ts";
 import { renderHtmlTable } from "../components/table.ts";

@@ -1,4 +1,4 @@
-import type { TransitRoute } from "#core/analysis/topology/model";
+import type { TransitRoute } from "#analysis/topology/model";
 import { renderChangeBadge } from "../components/link.ts";
 import { describeVerdicts, renderPathTable } from "../components/reachability.ts";
 import { renderOutgoingRoutes, renderRouteState } from "../components/route-table.ts";

@@ -1,4 +1,4 @@
-import type { TransitDatapath } from "#core/analysis/topology/model";
+import type { TransitDatapath } from "#analysis/topology/model";
 import { renderFindings } from "../components/findings.ts";
 import { renderChangeBadge } from "../components/link.ts";
 import { renderPortTable } from "../components/port-table.ts";

@@ -1,6 +1,6 @@
 /** The content of one view. */
 
-import type { HealthState } from "#core/analysis/topology/model";
+import type { HealthState } from "#analysis/topology/model";
 import type { Diagram } from "../draw/diagram.ts";
 import { h } from "../util/dom.ts";
 

@@ -1,7 +1,7 @@
 /** Runs the commands of the liveness table, and extracts the components that their messages name. */
 
-import type { ComponentLiveness } from "#core/deployment/liveness/component-liveness";
-import type { ZoneLiveness } from "#core/deployment/liveness/liveness";
+import type { ComponentLiveness } from "#core/connection/component-liveness";
+import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import { parseJsonOutput } from "#test/harness/json-output";
 import type { Component } from "#test/harness/liveness/component-faults";
 import type { LivenessTestbed } from "#test/harness/liveness/liveness-testbed";

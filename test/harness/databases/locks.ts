@@ -1,6 +1,6 @@
 import { Session } from "ovsdb-client-ts";
-import { isLockHeld } from "#core/connection/probes/lock-probes";
 import { SCHEMAS } from "#core/model/index";
+import { isLockHeld } from "#deployment/probes/lock-probes";
 import { WAIT_TIMEOUT_MS } from "../wait.ts";
 
 /** Checks on a new connection whether a process holds a lock in an SB. */

@@ -4,7 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Cluster } from "ovsdb-client-ts/testing";
 import { startCluster } from "ovsdb-client-ts/testing";
 import { onTestFinished } from "vitest";
-import { collectStatus } from "#commands/status/collect";
+import { collectStatus } from "#commands/icctl/status/collect";
 import { joinCtlCommands } from "../command-line.ts";
 import { getSchemaPath } from "../faults/controller-under-test.ts";
 import { DaemonInstance } from "../faults/daemon-instance.ts";

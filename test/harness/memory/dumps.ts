@@ -2,8 +2,8 @@
 import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
 import { parseJson } from "ovsdb-client-ts";
 import { encodeDatum } from "#client/src/wire/datum";
-import type { DatabaseDump } from "#core/deployment/state/database-dump";
-import { DeploymentState as Insight } from "#core/deployment/state/deployment-state";
+import type { DatabaseDump } from "#deployment/state/database-dump";
+import { DeploymentState as Insight } from "#deployment/state/deployment-state";
 import type { FixtureDatabase } from "./fixture-database.ts";
 import type { MemoryZone } from "./memory-zone.ts";
 

@@ -1,4 +1,4 @@
-import { ECHO_REQUEST_BYTES, PROBE_DSCP } from "#core/analysis/ping/prober";
+import { ECHO_REQUEST_BYTES, PROBE_DSCP } from "#ping/prober";
 import type { DummyChassis } from "./dummy-chassis.ts";
 import { UNDERLAY_PORT } from "./dummy-chassis.ts";
 import { getDestinationMac } from "./frames.ts";

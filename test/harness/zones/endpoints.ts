@@ -1,4 +1,4 @@
-import type { DeploymentEndpoints } from "#core/deployment/endpoints";
+import type { DeploymentEndpoints } from "#core/connection/endpoints";
 import type { Sandbox } from "#sandbox/index";
 
 /** Returns the endpoints of all databases of a sandbox that does not use TLS. */

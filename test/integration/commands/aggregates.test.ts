@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { PathImpact } from "#core/operations/pipeline/index";
+import type { PathImpact } from "#operations/pipeline/index";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { listLearnedRoutes, setGateway, startTwoZones } from "#test/harness/zones/zones";
 

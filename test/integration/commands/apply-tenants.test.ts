@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { Manifest, ZoneManifest } from "#core/operations/manifest/index";
+import type { Manifest, ZoneManifest } from "#operations/manifest/index";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { followGatewayPriorities } from "#test/harness/zones/gateway-claims";
 import { shareTenants } from "#test/harness/zones/tenants";

@@ -400,5 +400,5 @@ test("only the pipeline commits an edit", () => {
     cwd: ROOT,
     encoding: "utf8",
   });
-  expect(files).toBe("src/core/operations/pipeline/commit-steps.ts\n");
+  expect(files).toBe("src/operations/pipeline/commit-steps.ts\n");
 });

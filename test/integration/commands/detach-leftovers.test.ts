@@ -3,8 +3,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { detachRouter } from "#core/operations/attach/detach-router";
-import { ChangeSession } from "#core/operations/pipeline/index";
+import { detachRouter } from "#operations/attach/detach-router";
+import { ChangeSession } from "#operations/pipeline/index";
 import type { Lab } from "#test/harness/lab/lab";
 import { startLab } from "#test/harness/lab/releases";
 import {

@@ -4,12 +4,12 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
-import { DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
-import { dumpDatabase } from "#core/connection/databases/dump-database";
-import type { DatabaseEndpoint } from "#core/deployment/endpoints";
-import { DeploymentState } from "#core/deployment/state/deployment-state";
+import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import type { DatabaseName } from "#core/model/index";
+import { dumpDatabase } from "#deployment/databases/dump-database";
+import { DeploymentState } from "#deployment/state/deployment-state";
 import { readSandboxLayout } from "#sandbox/directory";
 import { DatabaseClients } from "#test/harness/databases/database-clients";
 import { expectEventually } from "#test/harness/wait";

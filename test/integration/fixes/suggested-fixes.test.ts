@@ -1,13 +1,13 @@
 // Runs the suggested commands of the doctor test cases on real servers, next to a tenant with the same addresses.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
-import type { PathSet } from "#core/analysis/reachability/index";
-import { analyzeReachability, compareReachability } from "#core/analysis/reachability/index";
-import { DeploymentState } from "#core/deployment/state/deployment-state";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import type { PathSet } from "#analysis/reachability/index";
+import { analyzeReachability, compareReachability } from "#analysis/reachability/index";
+import { DeploymentState } from "#deployment/state/deployment-state";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
-import { CASES } from "#test/unit/core/analysis/doctor/cases/all";
-import type { FixtureMutation } from "#test/unit/core/analysis/doctor/cases/mutations";
-import { DeploymentFixture } from "#test/unit/core/analysis/doctor/deployment-fixture";
+import { CASES } from "#test/unit/analysis/doctor/cases/all";
+import type { FixtureMutation } from "#test/unit/analysis/doctor/cases/mutations";
+import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
 import { addBystander, addNetwork, BYSTANDER, BYSTANDER_PATHS } from "./bystander.ts";
 import {
   CHECKS_WITHOUT_RUNNABLE_FIX,

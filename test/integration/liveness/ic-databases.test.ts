@@ -1,13 +1,13 @@
 // Tests how the commands report IC databases that are split, have no quorum, or are electing a leader.
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { computeStatus } from "#analysis/status/status";
 import { NO_ELECTIONS, startCluster, startStandalone, transact } from "#client/test/fixtures/index";
-import { computeStatus } from "#core/analysis/status/status";
-import { dumpDeployment } from "#core/connection/databases/dump-deployment";
-import { ConnectionPool } from "#core/connection/pool/connection-pool";
-import { probeLiveness } from "#core/connection/probes/probe-liveness";
-import { DeploymentState } from "#core/deployment/state/deployment-state";
+import { ConnectionPool } from "#core/connection/connection-pool";
 import { SCHEMAS } from "#core/model/index";
+import { dumpDeployment } from "#deployment/databases/dump-deployment";
+import { probeLiveness } from "#deployment/probes/probe-liveness";
+import { DeploymentState } from "#deployment/state/deployment-state";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";

@@ -1,9 +1,9 @@
 // A cluster behind one address, such as a Kubernetes service that follows the leader.
 import { startCluster } from "ovsdb-client-ts/testing";
 import { expect, onTestFinished, test } from "vitest";
-import { ConnectionPool } from "#core/connection/pool/connection-pool";
-import { acquireWriterLock } from "#core/operations/pipeline/writer-lock";
+import { ConnectionPool } from "#core/connection/connection-pool";
 import { icNb } from "#core/schema/ic-nb";
+import { acquireWriterLock } from "#operations/pipeline/writer-lock";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { WideAreaNetwork } from "#test/harness/wan/wide-area-network";
 

@@ -1,9 +1,9 @@
 // The time limits of reads over a slow link.
 import { startStandalone } from "ovsdb-client-ts/testing";
 import { expect, onTestFinished, test } from "vitest";
-import { dumpServers } from "#core/connection/databases/dump-database";
-import { ConnectionPool } from "#core/connection/pool/connection-pool";
+import { ConnectionPool } from "#core/connection/connection-pool";
 import { icNb } from "#core/schema/ic-nb";
+import { dumpServers } from "#deployment/databases/dump-database";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { WideAreaNetwork } from "#test/harness/wan/wide-area-network";
 

@@ -2,20 +2,20 @@
 // same answers as reading everything. OVSDB_TEST_SCOPE_ROUNDS sets the number of rounds.
 
 import { describe, expect, test } from "vitest";
-import { DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
-import { explainRoute } from "#core/analysis/explain/index";
-import { analyzeReachability } from "#core/analysis/reachability/index";
-import { traceTraffic } from "#core/analysis/trace/index";
-import { dumpDeployment } from "#core/connection/databases/dump-deployment";
-import { readDomains } from "#core/connection/databases/read-domains";
-import { selectDomains } from "#core/deployment/scope/select-domains";
-import type { DomainSelector } from "#core/deployment/state/deployment-scope";
-import { DeploymentState, getTable } from "#core/deployment/state/deployment-state";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { explainRoute } from "#analysis/explain/index";
+import { analyzeReachability } from "#analysis/reachability/index";
+import { traceTraffic } from "#analysis/trace/index";
 import { SCHEMAS } from "#core/model/index";
-import { attachRouter } from "#core/operations/attach/attach-router";
-import { detachRouter } from "#core/operations/attach/detach-router";
-import type { ChangeResult } from "#core/operations/pipeline/index";
-import { ChangeError, ChangeSession } from "#core/operations/pipeline/index";
+import { dumpDeployment } from "#deployment/databases/dump-deployment";
+import { readDomains } from "#deployment/databases/read-domains";
+import { selectDomains } from "#deployment/scope/select-domains";
+import type { DomainSelector } from "#deployment/state/deployment-scope";
+import { DeploymentState, getTable } from "#deployment/state/deployment-state";
+import { attachRouter } from "#operations/attach/attach-router";
+import { detachRouter } from "#operations/attach/detach-router";
+import type { ChangeResult } from "#operations/pipeline/index";
+import { ChangeError, ChangeSession } from "#operations/pipeline/index";
 import { joinCtlCommands } from "#sandbox/command-line";
 import type { Sandbox } from "#sandbox/index";
 import { describeTenant } from "#sandbox/layouts/tenants";

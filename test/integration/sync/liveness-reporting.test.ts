@@ -8,9 +8,7 @@ import { join } from "node:path";
 import { Session } from "ovsdb-client-ts";
 import { makeCertificates } from "ovsdb-client-ts/testing";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
-import { probeLiveness } from "#core/connection/probes/probe-liveness";
-import type { LivenessCause } from "#core/deployment/liveness/component-liveness";
-import type { ZoneLiveness } from "#core/deployment/liveness/liveness";
+import type { LivenessCause } from "#core/connection/component-liveness";
 import type { DatabaseName } from "#core/model/databases";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/databases";
 import type { ChallengeLocks } from "#core/model/liveness-protocol";
@@ -20,6 +18,8 @@ import {
   SB_CHALLENGE_LOCKS,
 } from "#core/model/liveness-protocol";
 import type { ControllerConfig } from "#core/sync/controller/options";
+import type { ZoneLiveness } from "#deployment/liveness/liveness";
+import { probeLiveness } from "#deployment/probes/probe-liveness";
 import type { Sandbox, SandboxOptions } from "#sandbox/index";
 import { switchToBackupMode } from "#test/harness/databases/backup-mode";
 import { getDatabaseFile } from "#test/harness/databases/database-clients";

@@ -1,7 +1,7 @@
 /** Decides whether a plan's impact report predicted that a flow would break. */
 import { BlockList, isIP } from "node:net";
-import type { Impact } from "#core/operations/pipeline/impact";
-import type { PathImpact } from "#core/operations/pipeline/index";
+import type { Impact } from "#core/sync/impact/impact";
+import type { PathImpact } from "#operations/pipeline/index";
 import type { Flow, FlowPath, Leg } from "./flows.ts";
 
 /** A flow that worked before a command, but fails or has a different source address afterwards. */

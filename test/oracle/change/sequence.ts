@@ -1,8 +1,8 @@
 /** Runs one random sequence of write commands, and checks the flows after each command. */
 
-import type { Impact } from "#core/operations/pipeline/impact";
-import type { PathImpact } from "#core/operations/pipeline/index";
+import type { Impact } from "#core/sync/impact/impact";
 import type { ProblemJson } from "#core/util/problem";
+import type { PathImpact } from "#operations/pipeline/index";
 import type { PlatformName } from "#sandbox/layouts/index";
 import { diffRows } from "#test/harness/databases/normalize";
 import { Choices } from "./choices.ts";

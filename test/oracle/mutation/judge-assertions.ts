@@ -1,14 +1,14 @@
 /** Generates assertions about the flows of a mutation, and compares their results with the real packets. */
-import type { AssertionResult } from "#core/analysis/reachability/assertions";
-import { evaluateAssertions } from "#core/analysis/reachability/assertions";
-import { createNetworkEndpoint } from "#core/analysis/trace/network-endpoints";
-import { traceTraffic } from "#core/analysis/trace/trace-traffic";
-import { findRoutingDomain } from "#core/deployment/routing-domains";
-import { DeploymentState, getTable } from "#core/deployment/state/deployment-state";
+import type { AssertionResult } from "#analysis/reachability/assertions";
+import { evaluateAssertions } from "#analysis/reachability/assertions";
+import { createNetworkEndpoint } from "#analysis/trace/network-endpoints";
+import { traceTraffic } from "#analysis/trace/trace-traffic";
 import type { Assertion } from "#core/model/assertions";
 import { ASSERTIONS_KEY_PREFIX, describeAssertion } from "#core/model/assertions";
 import { listRouterPorts, SCHEMAS } from "#core/model/index";
 import { parseAddress } from "#core/net/prefix";
+import { findRoutingDomain } from "#deployment/routing-domains";
+import { DeploymentState, getTable } from "#deployment/state/deployment-state";
 import type { PacketHost } from "#test/harness/packets/packet-oracle";
 import type { FlowEnd, WorkingFlow } from "./mutation-testbed.ts";
 

@@ -1,10 +1,10 @@
 /** Compares the findings for a pair of mutations with the findings for each mutation alone. */
-import type { DoctorProblem } from "#core/analysis/doctor/index";
-import { applyMutes } from "#core/analysis/doctor/mutes";
-import { DOCTOR_CHECKS, inspectDeployment } from "#core/analysis/doctor/run-checks";
-import { deriveStatus } from "#core/analysis/status/status";
-import type { DeploymentState } from "#core/deployment/state/deployment-state";
+import type { DoctorProblem } from "#analysis/doctor/index";
+import { applyMutes } from "#analysis/doctor/mutes";
+import { DOCTOR_CHECKS, inspectDeployment } from "#analysis/doctor/run-checks";
+import { deriveStatus } from "#analysis/status/status";
 import { memoizeByRow } from "#core/model/index";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { MutationPair, PairMember } from "./run-pairs.ts";
 import { formatPaths } from "./run-pairs.ts";
 import { UUID_PATTERN } from "./saved-rows.ts";

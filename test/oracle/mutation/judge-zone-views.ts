@@ -1,12 +1,12 @@
 /** Judges a mutation from the view of each zone alone, for which the other zones are peers. */
-import { DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
-import type { PathNetwork } from "#core/analysis/reachability/index";
-import { analyzeReachability, isBroken } from "#core/analysis/reachability/index";
-import type { PathCause } from "#core/analysis/reachability/paths";
-import { getCauseKey } from "#core/analysis/reachability/paths";
-import type { DeploymentState } from "#core/deployment/state/deployment-state";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import type { PathNetwork } from "#analysis/reachability/index";
+import { analyzeReachability, isBroken } from "#analysis/reachability/index";
+import type { PathCause } from "#analysis/reachability/paths";
+import { getCauseKey } from "#analysis/reachability/paths";
 import { memoizeByRow } from "#core/model/index";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listZoneViews } from "#test/harness/zone-view";
 import { hasFlow, hasStatusError, listBrokenPaths } from "./judge.ts";
 import type { MutationInstance } from "./mutation.ts";

@@ -1,12 +1,12 @@
 /** Compares the reachability analysis and the checks with the flows that a mutation has lost. */
-import { DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
-import type { PathNetwork } from "#core/analysis/reachability/index";
-import { analyzeReachability, compareReachability, isBroken } from "#core/analysis/reachability/index";
-import type { PathSet } from "#core/analysis/reachability/paths";
-import { deriveStatus } from "#core/analysis/status/status";
-import type { DeploymentState } from "#core/deployment/state/deployment-state";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import type { PathNetwork } from "#analysis/reachability/index";
+import { analyzeReachability, compareReachability, isBroken } from "#analysis/reachability/index";
+import type { PathSet } from "#analysis/reachability/paths";
+import { deriveStatus } from "#analysis/status/status";
 import { memoizeByRow } from "#core/model/index";
 import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { FlowEnd, WorkingFlow } from "./mutation-testbed.ts";
 
 /** A path that is broken or partly broken. */

@@ -1,5 +1,5 @@
 /** Applies mutations to a running deployment, and finds out with real packets which flows they lose. */
-import type { DeploymentState } from "#core/deployment/state/deployment-state";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import { DatabaseClients } from "#test/harness/databases/database-clients";
 import type { DatabaseId } from "#test/harness/databases/names";
 import { getSandboxRemotes } from "#test/harness/databases/names";

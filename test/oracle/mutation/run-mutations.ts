@@ -1,5 +1,5 @@
 /** Runs the mutations of a range of seeds, and summarizes the outcomes. */
-import type { PathNetwork } from "#core/analysis/reachability/index";
+import type { PathNetwork } from "#analysis/reachability/index";
 import type { PacketFlow } from "#test/harness/packets/packet-oracle";
 import { createRandom, pickRandom } from "#test/harness/random";
 import { MUTATIONS } from "./catalog.ts";

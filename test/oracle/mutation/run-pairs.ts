@@ -1,7 +1,7 @@
 /** Finds mutations that lose real packets, and applies those that break different paths in pairs. */
-import { analyzeReachability, compareReachability } from "#core/analysis/reachability/index";
-import type { PathSet } from "#core/analysis/reachability/paths";
-import type { DeploymentState } from "#core/deployment/state/deployment-state";
+import { analyzeReachability, compareReachability } from "#analysis/reachability/index";
+import type { PathSet } from "#analysis/reachability/paths";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { Baseline } from "./judge.ts";
 import { formatPath, hasFlow, listBrokenPaths, listNewlyBrokenPaths } from "./judge.ts";
 import type { MutationInstance } from "./mutation.ts";

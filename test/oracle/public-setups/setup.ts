@@ -1,6 +1,6 @@
 /** The description of a published deployment, and the commands that such descriptions share. */
 import { createHash } from "node:crypto";
-import type { FaultKind } from "#core/deployment/faults";
+import type { FaultKind } from "#core/model/faults";
 import type { PacketDeployment, PacketFlow, PacketHost } from "#test/harness/packets/packet-oracle";
 
 /** A router's connection to a switch. The router port is named `ZONE-ROUTER-SWITCH`. */

@@ -1,8 +1,8 @@
 /** Compares `tracePacket` with the packet oracle. */
 import { expect } from "vitest";
-import type { PacketPath, TraceResult } from "#core/analysis/trace/index";
-import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#core/analysis/trace/index";
-import type { DeploymentState } from "#core/deployment/state/deployment-state";
+import type { PacketPath, TraceResult } from "#analysis/trace/index";
+import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#analysis/trace/index";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PacketHeader } from "#test/harness/packets/frames";
 import type {
   FlowOutcome,

@@ -1,11 +1,11 @@
 /** Tests the analyses on routers that use BGP, with a real ovn-northd. The test writes the SB Learned_Route rows. */
 import { beforeAll, beforeEach, expect, test } from "vitest";
-import { formatRouteExplanation } from "#commands/route/format";
+import { DOCTOR_CHECKS, getCheckGroup, runChecks } from "#analysis/doctor/index";
+import { explainRoute } from "#analysis/explain/index";
+import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#analysis/trace/index";
+import { formatRouteExplanation } from "#commands/icctl/route/format";
+import { formatRouteVerdict } from "#commands/icctl/shared/format/route-explanation";
 import { PLAIN_PALETTE } from "#commands/shared/colours";
-import { formatRouteVerdict } from "#commands/shared/format/route-explanation";
-import { DOCTOR_CHECKS, getCheckGroup, runChecks } from "#core/analysis/doctor/index";
-import { explainRoute } from "#core/analysis/explain/index";
-import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#core/analysis/trace/index";
 import type { Lab } from "#test/harness/lab/lab";
 import { startLab } from "#test/harness/lab/releases";
 import { ATTACHED_TOPOLOGY, dynamicRouteCommands } from "#test/harness/lab/topology";

@@ -1,7 +1,7 @@
 /** Compares `trace` with real packets for tunnels, transit routers and layer 2 across zones. */
 import { beforeAll, expect, it } from "vitest";
-import { analyzeReachability } from "#core/analysis/reachability/index";
-import { TRACE_TABLES } from "#core/analysis/trace/index";
+import { analyzeReachability } from "#analysis/reachability/index";
+import { TRACE_TABLES } from "#analysis/trace/index";
 import type { PacketHost } from "#test/harness/packets/packet-oracle";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import { createHost, transitCommands, twoZoneDeployment } from "#test/harness/packets/topology";

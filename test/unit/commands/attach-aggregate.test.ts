@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { parseAggregateList } from "#commands/attach/options";
-import { findRouterAggregateWarnings } from "#core/operations/attach/attach-checks";
+import { parseAggregateList } from "#commands/icctl/attach/options";
 import { toProblemJson } from "#core/util/problem";
+import { findRouterAggregateWarnings } from "#operations/attach/attach-checks";
 
 test.each([
   ["10.1.0.0/33", "the prefix length must be at most 32"],

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { formatReachability } from "#commands/reachability/format";
+import type { PathGroup } from "#analysis/reachability/index";
+import { summarizeReachability } from "#analysis/reachability/index";
+import { formatReachability } from "#commands/icctl/reachability/format";
 import { PLAIN_PALETTE } from "#commands/shared/colours";
-import type { PathGroup } from "#core/analysis/reachability/index";
-import { summarizeReachability } from "#core/analysis/reachability/index";
 
 const ZONES = Array.from({ length: 50 }, (_, i) => `az${i + 1}`);
 

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
-import { buildTopology } from "#core/analysis/topology/index";
-import { DeploymentState } from "#core/deployment/state/deployment-state";
+import { buildTopology } from "#analysis/topology/index";
 import { diagnoseDeployment } from "#core/library";
+import { DeploymentState } from "#deployment/state/deployment-state";
 import { createLinkStatusLookup } from "#web/model/link-status";
 import { countVerdicts, findDestinations } from "#web/model/paths";
 import { TopologyIndex } from "#web/model/topology-index";
-import type { DeploymentFixture } from "../core/analysis/doctor/deployment-fixture.ts";
-import { addPolicy } from "../core/analysis/reachability/fixtures.ts";
-import { createDeploymentWithVms } from "../core/analysis/trace/fixtures.ts";
+import type { DeploymentFixture } from "../analysis/doctor/deployment-fixture.ts";
+import { addPolicy } from "../analysis/reachability/fixtures.ts";
+import { createDeploymentWithVms } from "../analysis/trace/fixtures.ts";
 
 /** Returns the verdicts of the paths to a prefix of az1, and the states of the links of az1 and az2. */
 function describePaths(fixture: DeploymentFixture, network = "10.0.1.0/24") {

@@ -4,7 +4,7 @@
  */
 
 import { CommandError, readOptions } from "#commands/shared/index";
-import type { DatabaseEndpoint } from "#core/deployment/endpoints";
+import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import type { DatabaseName, Environment } from "#core/util/default-remotes";
 import type { Command, CommandOptions } from "../command/index.ts";
 import type { CommandOption, GlobalOption } from "./options.ts";

@@ -5,7 +5,7 @@ import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import type { TlsOptions } from "ovsdb-client-ts";
 import { parse, TomlError } from "smol-toml";
-import type { DatabaseEndpoint } from "#core/deployment/endpoints";
+import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import type { Environment } from "#core/util/default-remotes";
 import { describeErrno, getErrno } from "#core/util/system-error";
 import { CommandError, resolveTlsPaths, setTlsOption, TLS_OPTIONS } from "../index.ts";

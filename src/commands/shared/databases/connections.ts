@@ -1,9 +1,9 @@
 // The connections of the running command.
 
 import type { Command } from "commander";
-import type { ConnectionLimits, PoolLimits } from "#core/connection/pool/connection-pool";
-import { ConnectionPool } from "#core/connection/pool/connection-pool";
-import { DEFAULT_TIMEOUT_MS } from "#core/connection/pool/timeouts";
+import type { ConnectionLimits, PoolLimits } from "#core/connection/connection-pool";
+import { ConnectionPool } from "#core/connection/connection-pool";
+import { DEFAULT_TIMEOUT_MS } from "#core/connection/timeouts";
 import { toTimeoutMs } from "../seconds.ts";
 
 let current: PoolLimits | null = null;

@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import { ConnectionError, parseRemotes } from "ovsdb-client-ts";
-import type { DatabaseEndpoint, DeploymentEndpoints, ZoneEndpoints } from "#core/deployment/endpoints";
+import type { DatabaseEndpoint, DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoints";
 import type { DatabaseName } from "#core/model/index";
 import type { Environment } from "#core/util/default-remotes";
 import { getDefaultRemote, getRunDirectory } from "#core/util/default-remotes";

@@ -1,6 +1,6 @@
 // The `+ ~ -` diff that all commands use for planned row changes.
 
-import type { Impact } from "#core/operations/pipeline/impact";
+import type { Impact } from "#core/sync/impact/impact";
 import type { ColumnChange, JsonColumn, RowDescription } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";

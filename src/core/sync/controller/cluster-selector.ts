@@ -12,8 +12,8 @@
  */
 
 import { setTimeout as delay } from "node:timers/promises";
-import { listRemotes, ServerConnection } from "#core/connection/pool/server-connection";
-import type { ServerState } from "#core/deployment/liveness/server-status";
+import { listRemotes, ServerConnection } from "#core/connection/server-connection";
+import type { ServerState } from "#core/connection/server-status";
 import type { IcDatabaseName, ZoneView } from "#core/model/index";
 import { describeClusterSplit, getIcDatabaseIdentity } from "#core/model/index";
 import type { DatabaseConnections } from "./connections.ts";

@@ -11,7 +11,7 @@ import type {
   Transaction,
 } from "ovsdb-client-ts";
 import { OvsdbClient, ProtocolError, parseRemotes, UnsuitableServerError } from "ovsdb-client-ts";
-import { MAX_MESSAGE_BYTES } from "#core/connection/pool/server-connection";
+import { MAX_MESSAGE_BYTES } from "#core/connection/server-connection";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { DATA_PLANE_COLUMNS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { icNb } from "#core/schema/ic-nb";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { renderMarkdown } from "#commands/icctl/shared/format/markdown";
 import { PLAIN_PALETTE, selectPalette } from "#commands/shared/colours";
-import { renderMarkdown } from "#commands/shared/format/markdown";
 import { formatTextTable } from "#commands/shared/format/table";
 
 const terminal = (columns: number, env: NodeJS.ProcessEnv = { NO_COLOR: "1" }) =>

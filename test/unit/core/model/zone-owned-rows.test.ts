@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { parseSchema } from "ovsdb-client-ts";
 import { expect, it } from "vitest";
-import { RESOURCE_KIND_NAMES, RESOURCE_KINDS } from "#core/analysis/events/resources";
+import { RESOURCE_KIND_NAMES, RESOURCE_KINDS } from "#analysis/events/resources";
 import { ZONE_OWNED_TABLES } from "#core/model/index";
 
 /** The Availability_Zone table, and the root tables whose rows are kept when a zone is deleted. */

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { OvsSchema } from "ovsdb-client-ts";
 import { expect, test } from "vitest";
-import { TRACE_TABLES } from "#core/analysis/trace/index";
+import { TRACE_TABLES } from "#analysis/trace/index";
 import { SCHEMAS } from "#core/model/databases";
 import { COLUMN_CLASSES, classifySetting, listUnsupportedSettings } from "#core/schema/forwarding-settings";
 

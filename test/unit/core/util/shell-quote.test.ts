@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { formatFixLines, formatTransaction } from "#commands/icctl/shared/format/shell-command";
 import { PLAIN_PALETTE } from "#commands/shared/colours";
-import { formatFixLines, formatTransaction } from "#commands/shared/format/shell-command";
 import { shellQuote } from "#core/util/printable";
 
 const NAMES = [

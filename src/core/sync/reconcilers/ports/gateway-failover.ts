@@ -8,7 +8,7 @@
  */
 
 import type { Uuid } from "ovsdb-client-ts";
-import { findRedirectBinding } from "#core/deployment/chassis";
+import { findRedirectBinding } from "#core/model/chassis";
 import type { ZoneView } from "#core/model/index";
 import {
   findRouterIdByDatapath,

@@ -2,7 +2,7 @@
  * Registers ports in IC-SB when the CMS creates them on transit switches, and creates `remote` switch ports
  * for the ports of other zones. Work keys are port names, which are unique in each database.
  */
-import { findRedirectBinding } from "#core/deployment/chassis";
+import { findRedirectBinding } from "#core/model/chassis";
 import type { ChangeBatchContext, ReasonCode, RowChange, RowRef, ZoneView } from "#core/model/index";
 import {
   findContendedTransitSwitch,

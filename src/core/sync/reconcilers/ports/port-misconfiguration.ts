@@ -1,7 +1,7 @@
-import { findGatewayFault, findRouterLinkFault } from "#core/deployment/router-link-faults";
-import { findPeerRouterPort } from "#core/deployment/switch-ports";
 import type { ZoneView } from "#core/model/index";
 import { switchPortRef } from "#core/model/index";
+import { findGatewayFault, findRouterLinkFault } from "#core/model/router-link-faults";
+import { findPeerRouterPort } from "#core/model/switch-ports";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 import type { PortBinding } from "#core/schema/sb";
 import type { Plan } from "#core/sync/plan/index";

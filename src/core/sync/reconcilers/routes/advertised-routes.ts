@@ -4,7 +4,6 @@
  * consists of a transit switch and a canonical prefix, and covers every router that has that prefix.
  */
 import type { Uuid } from "ovsdb-client-ts";
-import { selectOutputPort } from "#core/deployment/next-hops";
 import type { ChangeBatchContext, RowChange, ZoneView } from "#core/model/index";
 import {
   AGGREGATE_OPTION,
@@ -48,6 +47,7 @@ import {
   splitKey,
   symmetricDifference,
 } from "#core/model/index";
+import { selectOutputPort } from "#core/model/next-hops";
 import type { Prefix } from "#core/net/prefix";
 import { parsePrefix } from "#core/net/prefix";
 import { listVipPrefixes } from "#core/net/vips";

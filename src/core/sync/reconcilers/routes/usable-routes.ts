@@ -2,7 +2,7 @@
  * The rules of the option `ic-route-usable-only`, which restricts route exchange to the routes and transit
  * ports that can forward traffic. OVN's ovn-ic has no such option.
  */
-import { DISCARD_NEXTHOP, findDownBfdSession, findOutputPort } from "#core/deployment/next-hops";
+
 import type { GraceSubject, RowChange, RowRef, TransitPort, ZoneView } from "#core/model/index";
 import {
   findLocalRouterIds,
@@ -16,6 +16,7 @@ import {
   switchPortRef,
   USABLE_ONLY_OPTION,
 } from "#core/model/index";
+import { DISCARD_NEXTHOP, findDownBfdSession, findOutputPort } from "#core/model/next-hops";
 import type { Gateway, PortBinding } from "#core/schema/ic-sb";
 import type { LogicalRouterPort, LogicalRouterStaticRoute, LogicalSwitchPort } from "#core/schema/nb";
 import type { Reconciler } from "#core/sync/plan/index";

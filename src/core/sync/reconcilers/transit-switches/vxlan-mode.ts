@@ -1,8 +1,8 @@
 /** Decides whether a transit switch gets the key that limits ovn-northd's datapath tunnel keys. */
 
-import { detectSchemaRelease, versionHasBehavior } from "#core/deployment/releases";
 import type { ZoneView } from "#core/model/index";
 import { memoizePerPass } from "#core/model/index";
+import { detectSchemaRelease, versionHasBehavior } from "#core/model/releases";
 
 /**
  * The key in Logical_Switch.other_config that enables VXLAN mode in ovn-northd 25.03 and later. ovn-northd

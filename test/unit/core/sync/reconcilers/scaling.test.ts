@@ -3,7 +3,7 @@
  * database or the change.
  */
 import { describe, expect, it } from "vitest";
-import { summarizeRoutes } from "#core/analysis/explain/index";
+import { summarizeRoutes } from "#analysis/explain/index";
 import type { Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, ChangeBatch, collectAffectedKeys } from "#core/sync/plan/index";
 import { listAllKeys } from "#core/sync/plan/reconciler";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { explainRoute } from "#core/analysis/explain/index";
+import { explainRoute } from "#analysis/explain/index";
 import { advertisedRouteReconciler } from "#core/sync/reconcilers/routes/advertised-routes";
 import { toDeploymentState } from "#test/harness/memory/dumps";
 import type { FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";

@@ -1,8 +1,8 @@
 /** Asserts that `ovn-icctl route explain` and the reconcilers report the same rejections. */
 
 import { expect } from "vitest";
-import type { RuleResult } from "#core/analysis/explain/index";
-import { explainRoute, listRoutes } from "#core/analysis/explain/index";
+import type { RuleResult } from "#analysis/explain/index";
+import { explainRoute, listRoutes } from "#analysis/explain/index";
 import type { RowRef } from "#core/model/index";
 import { IC_NB_UUID_KEY } from "#core/model/index";
 import { toDeploymentState } from "#test/harness/memory/dumps";

@@ -1,0 +1,267 @@
+/**
+ * The incompatible pairs of releases. `doctor`, the validation of changes and the upgrade plan evaluate the same
+ * table. The versions that have each behavior are in `deployment/release-table.ts`.
+ */
+
+import type { ZoneView } from "#core/model/index";
+import {
+  IC_DATABASES,
+  isTrue,
+  joinKey,
+  listAttachedRouters,
+  nbGlobalRef,
+  switchRef,
+} from "#core/model/index";
+import {
+  detectNorthdRelease,
+  detectSchemaRelease,
+  findNextChange,
+  hasBehavior,
+  lacksRouterId,
+  versionHasBehavior,
+} from "#core/model/releases";
+import type { Route } from "#core/schema/ic-sb";
+import {
+  countDatapaths,
+  evaluateOffers,
+  MAX_VXLAN_DATAPATH_KEYS,
+  VXLAN_MODE_KEY,
+} from "#core/sync/reconcilers/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { formatNameList } from "#core/util/summarize-names";
+import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
+import { removeKeyFix } from "../fixes/automatic-fixes.ts";
+import { convertSchemaFix, setOptionFix, uniqueNameOrUuid } from "../fixes/fixes.ts";
+import type { CompatibilityContext, CompatibilityRule, Incompatibility } from "./incompatibility.ts";
+import type { ZoneRelease } from "./release-mix.ts";
+import { listLearnedSources } from "./release-mix.ts";
+
+const RUN_OWN_CONTROLLER = "run the controller of ovn-ic-tools";
+
+function describeZone({ name }: ZoneState, { description }: ZoneRelease): string {
+  return `zone ${name} (${description})`;
+}
+
+const checkRouterIds: CompatibilityRule = (zone, release, { deployment, mix }) => {
+  const skips = release.has("skips-routes-without-router-id");
+  if (skips === false || release.has("router-id-in-routes") === null) return null;
+  const sources = [...deployment.zones.values()].flatMap((source) => {
+    const older = mix.zones.get(source.name);
+    if (source === zone || older?.has("router-id-in-routes") !== false) return [];
+    const offers = listAcceptedOffers(deployment, zone, source).filter(
+      ({ route }) => skips || lacksRouterId(route),
+    );
+    return offers.length === 0 ? [] : { name: source.name, text: describeZone(source, older), offers };
+  });
+  if (sources.length === 0) return null;
+  const offers = sources.flatMap((source) => source.offers);
+  const harm = offers.some(({ route }) => lacksRouterId(route)) ? "confirmed" : "expected";
+  const fixed = skips && release.version && findNextChange(release.version, "skips-routes-without-router-id");
+  return {
+    harm: skips ? harm : "possible",
+    text:
+      `${describeZone(zone, release)} ${skips ? "ignores" : "may ignore"} the routes of ` +
+      `${formatNameList(sources.map(({ text }) => text))}, because releases before 23.09 do not set external_ids:lr-id`,
+    hint:
+      `${RUN_OWN_CONTROLLER} in ${formatNameList(sources.map(({ name }) => name))}, ` +
+      `or use ${fixed ? `OVN ${fixed}` : "a fixed OVN release"} in ${zone.name}`,
+    uses: offers.map(({ route, router }) => joinKey(router, route.transit_switch, route.nexthop)),
+  };
+};
+
+/**
+ * Lists the routes of `source` that pass the learning rules of the routers in a zone. The rules of a zone that was
+ * not read are unknown, so all routes on its transit switches count.
+ */
+function listAcceptedOffers({ ic }: DeploymentState, { view, row }: ZoneState, source: ZoneState) {
+  const { portByZone, routeByZone } = ic.icSbIndexes;
+  const switches = new Set(portByZone.find(row?._uuid ?? "").map((port) => port.transit_switch));
+  const listRouters = (route: Route): string[] => {
+    if (view === null) return [""];
+    return listAttachedRouters(view, route.transit_switch).filter((uuid) => {
+      const router = view.nb.Logical_Router.get(uuid);
+      const offers = router === undefined ? [] : evaluateOffers(view, router, route);
+      return offers.some(({ evaluations }) => evaluations.every(({ rejection }) => rejection === null));
+    });
+  };
+  return routeByZone
+    .find(source.row?._uuid ?? "")
+    .filter((route) => switches.has(route.transit_switch))
+    .flatMap((route) => listRouters(route).map((router) => ({ route, router })));
+}
+
+const checkIcSbSchema: CompatibilityRule = (zone, release, { deployment, mix, listWrites }) => {
+  const { schemas } = deployment.ic;
+  if (!release.has("requires-nb-ic-uuid") || schemas.has("icSb", "Port_Binding", "nb_ic_uuid")) return null;
+  if (mix.icVersion !== null && versionHasBehavior(mix.icVersion, "requires-nb-ic-uuid")) return null;
+  const rejectsAll = release.has("writes-nb-ic-uuid-in-every-transaction");
+  // The controller of any zone can create a datapath.
+  const rejected = (listWrites?.(zone, "icSb") ?? []).filter(({ table, action }) =>
+    rejectsAll ? table !== "Datapath_Binding" : table === "Port_Binding" && action === "insert",
+  );
+  // The acknowledgment of nb_ic_cfg is rejected like any other write.
+  const { controller } = zone.liveness;
+  const isUnresponsive = controller.state === "not-working" && controller.cause === "unresponsive";
+  // The installed schemas would remove the tables and columns of RBAC.
+  const convertible = deployment.ic.hasRbac ? [] : IC_DATABASES;
+  const effect = rejectsAll
+    ? "cannot publish routes, ports or gateway failovers"
+    : "cannot add a transit port, and publishes no routes or gateway failovers after it has tried to";
+  return {
+    harm: rejected.length > 0 || (rejectsAll && isUnresponsive) ? "confirmed" : "expected",
+    text: `${describeZone(zone, release)} ${effect}, because ${describeIcSchema(deployment)} has no column nb_ic_uuid`,
+    hint: `convert the IC databases to the schemas of OVN 26.03 or later, or ${RUN_OWN_CONTROLLER} in ${zone.name}`,
+    fix: convertible.map((name) => convertSchemaFix(null, name, deployment.dumps[name].remote)),
+    uses: rejected.map(({ table, name }) => joinKey(table, name)),
+  };
+};
+
+function describeIcSchema({ ic }: DeploymentState): string {
+  return `IC-SB schema ${ic.schemas.version("icSb")} (OVN ${detectSchemaRelease(ic, "icSb") ?? "before 24.03"})`;
+}
+
+const checkTransitRouters: CompatibilityRule = (zone, release, { deployment: { ic } }) => {
+  if (!release.has("deletes-transit-router-datapaths") || zone.row === undefined) return null;
+  const routers = [...ic.icNb.Transit_Router];
+  const isDeleted = routers.some(({ _uuid }) => !ic.icSbIndexes.datapathByTransitRouter.has(_uuid));
+  if (routers.length === 0) return null;
+  const names = routers.map(({ name }) => name).sort();
+  return {
+    harm: isDeleted ? "confirmed" : "expected",
+    text:
+      `${describeZone(zone, release)} deletes the IC-SB datapath of each transit router ` +
+      `(${formatNameList(names)}), because transit routers require OVN 26.03 in every zone`,
+    hint: `${RUN_OWN_CONTROLLER} or OVN 26.03 or later in ${zone.name}, or use a transit switch`,
+    uses: [...names, ...[...ic.icNb.Transit_Router_Port].map(({ name }) => name)],
+  };
+};
+
+const checkLoadBalancerRoutes: CompatibilityRule = (zone, release) => {
+  const { name, view } = zone;
+  const { installed = release } = release;
+  const option = "ic-route-learn-lb";
+  if (view === null || installed.has("load-balancer-routes") !== false || isTrue(view.options.get(option)))
+    return null;
+  const { size } = new Set(listLearnedSources(view).filter(({ origin }) => origin === "loadbalancer"));
+  if (size === 0) return null;
+  return {
+    harm: release.has("load-balancer-routes") ? "expected" : "possible",
+    text:
+      `${describeZone(zone, installed)} has learned ${formatCountedNoun(size, "load balancer route")} without ${option}, ` +
+      "but OVN 25.09 or later and ovn-ic-tools delete such routes",
+    hint: `set ${option} before the controller is upgraded or replaced`,
+    fix: [setOptionFix({ name, view }, nbGlobalRef(view), option, "true")],
+  };
+};
+
+const checkSequenceNumbers: CompatibilityRule = (zone, release, { deployment, mix: { icVersion } }) => {
+  const hasNumbers =
+    deployment.ic.schemas.has("icNb", "IC_NB_Global", "nb_ic_cfg") ||
+    (icVersion !== null && versionHasBehavior(icVersion, "sequence-numbers"));
+  if (!hasNumbers || release.has("sequence-numbers") !== false) return null;
+  return {
+    harm: "none",
+    text:
+      `${describeZone(zone, release)} does not acknowledge nb_ic_cfg, which the IC databases have since OVN 24.03, ` +
+      "so ovn-ic-nbctl --wait=sb times out",
+    hint: `omit --wait=sb, or ${RUN_OWN_CONTROLLER} or OVN 24.03 or later in ${zone.name}`,
+  };
+};
+
+/** The fraction of the datapath keys of VXLAN mode from which their limit is reported. */
+export const REPORTED_KEY_USAGE = 0.75;
+
+/** Lists the switches that have `VXLAN_MODE_KEY` although VXLAN mode is off, and the commands that remove the key. */
+export function findUnneededVxlanKeys(zone: string, { nb, vxlanMode }: ZoneView) {
+  const switches = nb.Logical_Switch;
+  const marked = vxlanMode ? [] : [...switches].filter((row) => row.other_config.has(VXLAN_MODE_KEY));
+  return {
+    rows: marked.map(switchRef),
+    fix: marked.map((row) =>
+      removeKeyFix(zone, switchRef(row), VXLAN_MODE_KEY, uniqueNameOrUuid(row, switches)),
+    ),
+  };
+}
+
+/** Describes the effect of `VXLAN_MODE_KEY` after an upgrade. Returns null if the zone is small or already upgraded. */
+export function describeFutureKeyLimit(zone: string, view: ZoneView): { text: string; hint: string } | null {
+  if (hasBehavior(view, "vxlan-key-limits-datapaths")) return null;
+  const used = countDatapaths(view).localKeys;
+  if (used < MAX_VXLAN_DATAPATH_KEYS * REPORTED_KEY_USAGE) return null;
+  return {
+    text:
+      `zone ${zone} (ovn-northd ${detectNorthdRelease(view).release}) has ${used} switches and routers, but ovn-northd 25.03 ` +
+      `or later allows only ${MAX_VXLAN_DATAPATH_KEYS} if a switch has other_config:${VXLAN_MODE_KEY}`,
+    hint: "remove the key before ovn-northd is upgraded",
+  };
+}
+
+/** Reports a planned upgrade that applies the limit. `datapath-keys-limited` covers the installed release. */
+const checkVxlanModeKey: CompatibilityRule = ({ name, view }, { version }) => {
+  if (view === null || version === null || !versionHasBehavior(version, "vxlan-key-limits-datapaths"))
+    return null;
+  const limit = describeFutureKeyLimit(name, view);
+  if (limit === null) return null;
+  const { fix } = findUnneededVxlanKeys(name, view);
+  const harm = countDatapaths(view).localKeys > MAX_VXLAN_DATAPATH_KEYS ? "expected" : "possible";
+  return fix.length === 0 ? null : { ...limit, harm, fix };
+};
+
+/** Reports a new transit switch, or an upgrade, after which OVN's controller limits a zone that is already too large. */
+const checkNewVxlanModeKey: CompatibilityRule = (zone, release, { listWrites }) => {
+  const { view } = zone;
+  if (view === null || view.vxlanMode || release.runsOwnController || !release.has("vxlan-mode")) return null;
+  const used = countDatapaths(view).localKeys;
+  if (used <= MAX_VXLAN_DATAPATH_KEYS) return null;
+  const addsSwitch = listWrites?.(zone, "nb").some(
+    ({ table, action }) => table === "Logical_Switch" && action === "insert",
+  );
+  if (!addsSwitch && release.installed === undefined) return null;
+  return {
+    harm: "possible",
+    text:
+      `${describeZone(zone, release)} sets other_config:${VXLAN_MODE_KEY} on each new transit switch, which limits ` +
+      `the zone to ${MAX_VXLAN_DATAPATH_KEYS} switches and routers, but it has ${used}`,
+    hint: `remove the key from each new transit switch (IC0801), or ${RUN_OWN_CONTROLLER} in ${zone.name}`,
+  };
+};
+
+const COMPATIBILITY_TABLE: Readonly<Record<string, CompatibilityRule>> = {
+  "router-id": checkRouterIds,
+  "ic-sb-schema": checkIcSbSchema,
+  "transit-routers": checkTransitRouters,
+  "load-balancer-routes": checkLoadBalancerRoutes,
+  "sequence-numbers": checkSequenceNumbers,
+  "vxlan-mode-key": checkVxlanModeKey,
+  "new-vxlan-mode-key": checkNewVxlanModeKey,
+};
+
+/** Evaluates the compatibility table for each zone of the mix. */
+export function findIncompatibilities(context: CompatibilityContext): Incompatibility[] {
+  return [...context.deployment.zones.values()].flatMap((zone) => {
+    const release = context.mix.zones.get(zone.name);
+    if (release === undefined) return [];
+    return Object.entries(COMPATIBILITY_TABLE).flatMap(([name, check]) => {
+      const conflict = check(zone, release, context);
+      return conflict === null ? [] : { name, zone: zone.name, fix: [], uses: [], ...conflict };
+    });
+  });
+}
+
+/** Checks whether an incompatibility loses traffic or changes, provided that the inferred releases are right. */
+export function isHarmful({ harm }: Incompatibility): boolean {
+  return harm === "confirmed" || harm === "expected";
+}
+
+/** Returns the incompatibilities that are new, have become harmful, or have a new use. */
+export function subtractIncompatibilities(
+  after: readonly Incompatibility[],
+  before: readonly Incompatibility[],
+): Incompatibility[] {
+  return after.filter((one) => {
+    const known = before.find(({ name, zone }) => name === one.name && zone === one.zone);
+    if (known === undefined || (isHarmful(one) && !isHarmful(known))) return true;
+    const uses = new Set(known.uses);
+    return one.uses.some((use) => !uses.has(use));
+  });
+}

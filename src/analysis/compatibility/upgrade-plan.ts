@@ -1,0 +1,131 @@
+/** Finds an order in which the IC databases and the zones can be upgraded without a harmful mix of releases. */
+import { NEWEST_KNOWN_RELEASE } from "#core/model/release-table";
+import { detectSchemaRelease, getRelease, supportsOption } from "#core/model/releases";
+import { compareNatural } from "#core/util/natural-order";
+import type { Problem } from "#core/util/problem";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { listPeerZones, listUnavailableDatabases, withMemoization } from "#deployment/state/deployment-state";
+import { listIgnoredOptions, omitIgnoredOptions } from "../explain/index.ts";
+import { findIncompatibilities, isHarmful, subtractIncompatibilities } from "./compatibility-table.ts";
+import type { Incompatibility } from "./incompatibility.ts";
+import type { ReleaseMix } from "./release-mix.ts";
+import { detectReleaseMix, upgradeZoneRelease } from "./release-mix.ts";
+
+/** The upgrade of the IC databases or of one zone. */
+export interface UpgradeStep {
+  /** null for the IC databases. */
+  readonly zone: string | null;
+  /** The conflicts that start with this step. Those that lose traffic or changes are errors. */
+  readonly problems: readonly Required<Omit<Problem, "code" | "waiver">>[];
+}
+
+/** The result of `planUpgrade`. See `upgrade` in json-schema/doctor.json. */
+export interface UpgradePlan {
+  readonly target: string;
+  /** `unknown` if `steps` has no known conflict, but `unknown` is not empty. */
+  readonly verdict: "safe" | "unsafe" | "unknown";
+  /** The steps that are safe, in order. */
+  readonly steps: readonly UpgradeStep[];
+  /** The remaining steps, each of which would be harmful as the next one. */
+  readonly blocked: readonly UpgradeStep[];
+  /** The reasons why the evaluation is incomplete. */
+  readonly unknown: readonly string[];
+}
+
+/**
+ * Plans the upgrade of a deployment to an OVN version, such as `25.03.2`. Each zone keeps its kind of controller.
+ *
+ * A step can only be harmful as long as another part is not upgraded yet, so a safe step never blocks a later one.
+ * Taking the first safe step each time therefore finds an order if there is one.
+ */
+export function planUpgrade(rawDeployment: DeploymentState, target: string): UpgradePlan {
+  const deployment = omitIgnoredOptions(rawDeployment);
+  const evaluate = (mix: ReleaseMix) =>
+    withMemoization(deployment, () => findIncompatibilities({ deployment, mix }));
+  let mix = detectReleaseMix(deployment);
+  let known = evaluate(mix);
+  const unknown = [
+    ...listUnknowns(deployment, mix, target),
+    ...describeActivatedOptions(rawDeployment, target),
+  ];
+  const queue = listOutdatedParts(deployment, mix, target);
+  const steps: UpgradeStep[] = [];
+  const blocked: UpgradeStep[] = [];
+  for (let zone = queue.shift(); zone !== undefined; zone = queue.shift()) {
+    const next = applyStep(mix, zone, target);
+    const found = evaluate(next);
+    const added = subtractIncompatibilities(found, known);
+    const step = { zone, problems: added.map(toStepProblem) };
+    if (added.some(isHarmful)) {
+      blocked.push(step);
+      continue;
+    }
+    steps.push(step);
+    [mix, known] = [next, found];
+    for (const retried of blocked.splice(0)) queue.push(retried.zone);
+  }
+  const verdict = unknown.length > 0 ? "unknown" : "safe";
+  return { target, verdict: blocked.length > 0 ? "unsafe" : verdict, steps, blocked, unknown };
+}
+
+/** Lists the IC databases (as null) and the zones that may be older than the target, in the preferred order. */
+function listOutdatedParts(
+  deployment: DeploymentState,
+  { zones }: ReleaseMix,
+  target: string,
+): (string | null)[] {
+  const databases = ["icNb", "icSb"] as const;
+  if (!databases.every((name) => deployment.isAvailable(name))) return [];
+  const isIcOutdated = databases.some(
+    (name) => (detectSchemaRelease(deployment.ic, name) ?? "") < getRelease(target),
+  );
+  const outdated = [...zones].filter(([, { version }]) => compareNatural(version ?? "", target) < 0);
+  return [...(isIcOutdated ? [null] : []), ...outdated.map(([name]) => name)];
+}
+
+function applyStep(mix: ReleaseMix, zone: string | null, target: string): ReleaseMix {
+  if (zone === null) return { ...mix, icVersion: target };
+  const zones = [...mix.zones].map(
+    ([name, release]) => [name, name === zone ? upgradeZoneRelease(release, target) : release] as const,
+  );
+  return { ...mix, zones: new Map(zones) };
+}
+
+function listUnknowns(deployment: DeploymentState, { zones }: ReleaseMix, target: string): string[] {
+  const unread = [
+    ...listUnavailableDatabases(deployment),
+    ...listPeerZones(deployment).map((zone) => ({ zone })),
+  ].map(({ zone }) => `the ${zone === null ? "IC databases" : `databases of zone ${zone}`} were not read`);
+  const undetected = [...zones]
+    .filter(([name, { has }]) => deployment.zones.get(name)?.view && has("transit-routers") === null)
+    .map(([name]) => `the controller of zone ${name} or its release is unknown`);
+  const isTooNew = getRelease(target) > NEWEST_KNOWN_RELEASE;
+  return [
+    ...new Set(unread),
+    ...undetected,
+    ...(isTooNew ? [`the compatibility table ends with OVN ${NEWEST_KNOWN_RELEASE}`] : []),
+  ];
+}
+
+/** An option that is ignored now, such as a filter, can remove routes as soon as the controller supports it. */
+function describeActivatedOptions({ zones }: DeploymentState, target: string): string[] {
+  return [...zones.values()].flatMap(({ name, view }) => {
+    const activated = (view === null ? [] : listIgnoredOptions(view)).filter(({ option, table }) =>
+      supportsOption({ kind: "ovn", release: target }, option, table),
+    );
+    return [...new Set(activated.map(({ option }) => option))].map(
+      (option) => `zone ${name} ignores ${option} now (IC0511), but applies it after the upgrade`,
+    );
+  });
+}
+
+const SEVERITY_BY_HARM = {
+  confirmed: "error",
+  expected: "error",
+  possible: "warning",
+  none: "info",
+} as const;
+
+function toStepProblem({ zone, harm, text, hint, fix }: Incompatibility): UpgradeStep["problems"][number] {
+  return { zone, severity: SEVERITY_BY_HARM[harm], text, hints: [hint], fix };
+}

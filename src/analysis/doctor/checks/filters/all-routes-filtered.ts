@@ -1,0 +1,126 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { usesStaticRouting } from "#analysis/doctor/shared/static-routing";
+import { isRejectionEnforced, suggestRouteFix } from "#analysis/explain/index";
+import type { Finding } from "#analysis/fixes/finding";
+import type { Diagnostic, ReasonCode, RowRef, ZoneView } from "#core/model/index";
+import {
+  isDrained,
+  isLearnedRoute,
+  isRouteReason,
+  listAttachedTransitSwitches,
+  listStaticRoutes,
+  normalizeRouteName,
+  routerRef,
+  toRowRef,
+} from "#core/model/index";
+import { isExternalPort } from "#core/model/next-hops";
+import type { LogicalRouter } from "#core/schema/nb";
+import {
+  DISCARD_WARNINGS,
+  describeUnlearnedRoute,
+  findLearnRejection,
+  isLearningEnabled,
+  listLearningPorts,
+} from "#core/sync/reconcilers/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { groupByKeys } from "#core/util/group-by";
+import { compareNatural } from "#core/util/natural-order";
+import { getDomainRows } from "#deployment/domain-rows";
+import { listRowDomains } from "#deployment/row-domains";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+
+export const allRoutesFiltered: ZoneCheck = {
+  code: "IC0508",
+  name: "all-routes-filtered",
+  severity: "warning",
+  degrades: "no-routes",
+  title: "a filter blocks all routes to a router or from a zone",
+  *findIn(zone, { unadvertised }, deployment) {
+    if (isDrained(zone.view.options)) return;
+    for (const router of zone.view.nb.Logical_Router) yield* findFilteredOffers(zone, router);
+    yield* findFilteredAdvertisements(zone, unadvertised, deployment);
+  },
+};
+
+/** The reasons for which `ic-route-usable-only` withdraws a route that the filters may accept. */
+const UNUSABLE_REASONS: ReadonlySet<ReasonCode> = new Set([
+  "transit-port-disabled",
+  "transit-port-without-gateway",
+  "router-disabled",
+  "bfd-down",
+  "no-output-port",
+  "output-port-disabled",
+]);
+
+function findFilteredOffers(zone: LoadedZone, router: LogicalRouter): Finding[] {
+  const { view } = zone;
+  if (!isLearningEnabled(view) || listStaticRoutes(view, router).some(isLearnedRoute)) return [];
+  const offers = listAttachedTransitSwitches(view, router._uuid)
+    .flatMap((name) => view.icSbIndexes.routeBySwitch.find(name))
+    .filter((route) => !view.isOwnRow(route));
+  if (offers.length === 0 || usesStaticRouting(view, router)) return [];
+  const rejections: Diagnostic[] = [];
+  for (const route of offers)
+    for (const port of listLearningPorts(view, router, route)) {
+      const rejection = findLearnRejection({ view, plan: DISCARD_WARNINGS, port, route, own: [] });
+      if (rejection === null || !isRejectionEnforced(view, rejection.reason)) return [];
+      rejections.push(describeUnlearnedRoute(port, route, rejection));
+    }
+  return reportFilter(zone, rejections, "the router does not learn any routes", routerRef(router));
+}
+
+function findFilteredAdvertisements(
+  zone: LoadedZone,
+  all: readonly Diagnostic[],
+  deployment: DeploymentState,
+): Finding[] {
+  const { view } = zone;
+  if (!all.some((one) => isFiltered(view, one))) return [];
+  // Platforms filter the uplink, which is the only network of a new router.
+  const internal = all.filter(({ subject }) => {
+    const port = view.nb.Logical_Router_Port.get(subject.uuid);
+    return port === undefined || !isExternalPort(view, port);
+  });
+  return [...groupByKeys(internal, ({ subject }) => listRowDomains(deployment, subject))].flatMap(
+    ([domain, own]) =>
+      [...getDomainRows(deployment, [domain]).listRoutes()].some((route) => view.isOwnRow(route))
+        ? []
+        : reportFilter(zone, own, "the zone does not advertise any routes in this routing domain"),
+  );
+}
+
+/** Ignores an allow list that has no valid prefix, because IC0501 reports it. */
+function isFiltered(view: ZoneView, { reason, decidedBy }: Diagnostic): boolean {
+  if (reason === "allow-list") return view.getPrefixList(decidedBy?.value).prefixes.length > 0;
+  return reason === "deny-list" || reason === "tag";
+}
+
+function reportFilter(
+  { name: zone, view }: LoadedZone,
+  rejections: readonly Diagnostic[],
+  effect: string,
+  router?: RowRef,
+): Finding[] {
+  const [first, ...others] = rejections
+    .filter((one) => isFiltered(view, one))
+    .sort((a, b) => compareNatural(a.text, b.text));
+  if (first?.decidedBy === undefined || !isRouteReason(first.reason)) return [];
+  if (rejections.some(({ reason }) => UNUSABLE_REASONS.has(reason))) return [];
+  const { reason, decidedBy, subject } = first;
+  const example = normalizeRouteName(first.text);
+  const [prefix = ""] = example.split(" ");
+  const tag = view.icSb.Route.get(subject.uuid)?.external_ids.get("ic-route-tag");
+  const fix = suggestRouteFix(view, { reason, decidedBy }, { prefix, tag });
+  const more = others.length === 0 ? "" : ` (and ${formatCountedNoun(others.length, "more route")})`;
+  // A zone's filter counts against the tenants that it disconnects.
+  const row = router ?? (decidedBy.table === "NB_Global" ? subject : toRowRef(decidedBy));
+  return [
+    {
+      zone,
+      text: `${example}${more}: blocked by ${decidedBy.option}=${decidedBy.value}, so ${effect}`,
+      rows: [row],
+      key: `${zone} ${row.uuid} ${decidedBy.option}`,
+      fix: fix === null ? [] : [{ zone, argv: fix.command, condition: "the route is needed" }],
+    },
+  ];
+}

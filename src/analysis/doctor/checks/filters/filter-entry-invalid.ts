@@ -1,0 +1,36 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import {
+  ALLOW_LIST_OPTIONS,
+  createFilterFinding,
+  DENY_LIST_OPTIONS,
+  describeFilter,
+  listFilters,
+  replaceInvalidEntriesFix,
+  ZONE_DENY_LIST_OPTIONS,
+} from "#analysis/doctor/shared/prefix-filters";
+
+export const filterEntryInvalid: ZoneCheck = {
+  code: "IC0501",
+  name: "filter-entry-invalid",
+  severity: "error",
+  title: "a prefix list has an invalid entry",
+  *findIn({ name, view }) {
+    for (const filter of listFilters(
+      view,
+      [...ALLOW_LIST_OPTIONS, ...DENY_LIST_OPTIONS],
+      ZONE_DENY_LIST_OPTIONS,
+    )) {
+      const { invalid, prefixes } = filter.list;
+      const blocksAll = prefixes.length === 0 && ALLOW_LIST_OPTIONS.includes(filter.option);
+      if (invalid.length === 0 && !blocksAll) continue;
+      const entries = invalid.map((entry) => JSON.stringify(entry)).join(", ");
+      const text = blocksAll
+        ? `${describeFilter(filter)} has no valid prefix and blocks all routes`
+        : `${describeFilter(filter)}: ${entries} ${invalid.length === 1 ? "is not a valid prefix" : "are not valid prefixes"}`;
+      yield {
+        ...createFilterFinding(name, filter, text, [replaceInvalidEntriesFix({ name, view }, filter)]),
+        severity: blocksAll ? "error" : "warning",
+      };
+    }
+  },
+};

@@ -1,0 +1,46 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import {
+  createFilterFinding,
+  DENY_LIST_OPTIONS,
+  describeFilter,
+  getFilteredRows,
+  isOptionSet,
+  listFilters,
+  ZONE_DENY_LIST_OPTIONS,
+} from "#analysis/doctor/shared/prefix-filters";
+import { removeOptionFix } from "#analysis/fixes/fixes";
+import { isTrue } from "#core/model/index";
+
+/**
+ * Reports filters that have no effect. The check runs only if both route advertising and route learning are
+ * enabled, because otherwise some deny lists are never evaluated.
+ */
+export const filterWithoutEffect: ZoneCheck = {
+  code: "IC0504",
+  name: "filter-without-effect",
+  severity: "info",
+  title: "a deny list matches no routes",
+  needsAllDomains: true,
+  *findIn({ name, view }, { rejections }, deployment) {
+    if (!isTrue(view.options.get("ic-route-learn")) || !isTrue(view.options.get("ic-route-adv"))) return;
+    const hidden = isOptionSet(view, "ic-route-denylist") ? ["ic-route-blacklist"] : [];
+    for (const filter of listFilters(view, DENY_LIST_OPTIONS, ZONE_DENY_LIST_OPTIONS)) {
+      const { subject, option, list } = filter;
+      if (list.prefixes.length === 0 || hidden.includes(option)) continue;
+      const hits = rejections.some(
+        ({ reason, decidedBy }) =>
+          reason === "deny-list" && decidedBy?.uuid === subject.uuid && decidedBy.option === option,
+      );
+      if (
+        hits ||
+        [...getFilteredRows(deployment, subject).listRoutes()].every((route) => view.isOwnRow(route))
+      )
+        continue;
+      const remove = removeOptionFix({ name, view }, subject, option);
+      const text = `${describeFilter(filter)} currently matches no routes`;
+      yield createFilterFinding(name, filter, text, [
+        { ...remove, condition: "the deny list is no longer needed" },
+      ]);
+    }
+  },
+};

@@ -1,0 +1,48 @@
+import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { listIgnoredOptions } from "#analysis/explain/index";
+import { removeOptionFix, setOptionFix } from "#analysis/fixes/fixes";
+import type { OptionRef } from "#core/model/index";
+import { toRowRef } from "#core/model/index";
+import { describeController, detectController, getOptionRelease, hasBehavior } from "#core/model/releases";
+import type { Fix } from "#core/util/problem";
+import type { LoadedZone } from "#deployment/state/deployment-state";
+
+export const optionUnsupported: DeploymentCheck = {
+  code: "IC0511",
+  name: "option-unsupported",
+  severity: "warning",
+  title: "a zone's controller ignores an option that is set",
+  requires: ["icNb", "icSb"],
+  *find(deployment, rawDeployment) {
+    for (const { name, view } of rawDeployment.zones.values()) {
+      if (view === null || deployment.zones.get(name)?.view === null) continue;
+      for (const ignored of listIgnoredOptions(view)) {
+        const { table, uuid, option, value } = ignored;
+        // An empty or false value does not enable the option.
+        if (/^(false|)$/i.test(value)) continue;
+        const since = getOptionRelease(option, table);
+        yield {
+          zone: name,
+          text:
+            `${option}=${value} on ${table} ${ignored.name} has no effect: zone ${name} runs ` +
+            `${describeController(detectController(view))}, and the option requires ovn-ic-tools${since ? ` or OVN ${since}` : ""}`,
+          rows: [toRowRef(ignored)],
+          key: `${uuid} ${option}`,
+          fix: suggestFixes({ name, view }, ignored),
+        };
+      }
+    }
+  },
+};
+
+function suggestFixes(zone: Pick<LoadedZone, "name" | "view">, ignored: OptionRef): Fix[] {
+  const remove = removeOptionFix(zone, ignored, ignored.option);
+  // An IPv6 entry that matches only by prefix length would block unrelated routes.
+  const isMisread = ignored.value.includes(":") && !hasBehavior(zone.view, "ipv6-deny-list-matches-address");
+  if (ignored.option !== "ic-route-denylist" || ignored.table !== "NB_Global" || isMisread)
+    return [{ ...remove, condition: "the option is not needed" }];
+  const entries = `${zone.view.options.get("ic-route-blacklist") ?? ""},${ignored.value}`.split(",");
+  const merged = new Set(entries.map((entry) => entry.trim()).filter((entry) => entry !== ""));
+  const enforce = setOptionFix(zone, ignored, "ic-route-blacklist", [...merged].join());
+  return [{ ...enforce, condition: `all routers of the zone should filter ${ignored.value}` }, remove];
+}

@@ -1,0 +1,53 @@
+import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { chassisSettingFix } from "#analysis/fixes/fixes";
+import { createFaultId } from "#core/model/faults";
+import { icGatewayRef } from "#core/model/index";
+import { listEncapTypes, selectEncapType } from "#deployment/tunnels";
+
+/**
+ * Reports zones whose encapsulation types do not match. Two zones are compared only if they share a transit
+ * switch.
+ */
+export const encapTypeMismatch: DeploymentCheck = {
+  code: "IC0105",
+  name: "encap-type-mismatch",
+  severity: "error",
+  title: "gateways in two zones have no encapsulation type in common",
+  requires: ["icSb"],
+  *find({ ic }) {
+    const { icSb, icSbIndexes } = ic;
+    const zones = [...icSb.Availability_Zone].flatMap(({ _uuid: uuid, name }) => {
+      const gateways = icSbIndexes.gatewayByZone.find(uuid);
+      const types = listEncapTypes(ic, gateways);
+      const switches = new Set(icSbIndexes.portByZone.find(uuid).map((port) => port.transit_switch));
+      const [first] = gateways;
+      return first === undefined || types.length === 0 ? [] : [{ name, first, gateways, types, switches }];
+    });
+    for (const [i, one] of zones.entries()) {
+      for (const other of zones.slice(i + 1)) {
+        const isJoined = [...one.switches].some((name) => other.switches.has(name));
+        if (!isJoined || selectEncapType(one.types, other.types) !== null) continue;
+        // Geneve is preferred. A gateway keeps its types, because its other tunnels use them.
+        const [model, changed] = other.types.includes("geneve") ? [other, one] : [one, other];
+        const wanted = model.types.includes("geneve") ? "geneve" : model.types[0];
+        yield {
+          zone: changed.name,
+          // One change repairs the tunnels to all zones that have the wanted type.
+          key: `${changed.name} ${wanted}`,
+          text:
+            `zones ${one.name} and ${other.name} have no encapsulation type in common: ` +
+            `${one.name} uses ${one.types.join(", ")}; ${other.name} uses ${other.types.join(", ")}`,
+          rows: [changed.first, model.first].map(icGatewayRef),
+          faults: [createFaultId("no-tunnel", null, [one.name, other.name].sort().join(" "))],
+          fix: changed.gateways.map((gateway) =>
+            chassisSettingFix(
+              changed.name,
+              gateway,
+              `ovn-encap-type=${[wanted, ...listEncapTypes(ic, [gateway])].join()}`,
+            ),
+          ),
+        };
+      }
+    }
+  },
+};

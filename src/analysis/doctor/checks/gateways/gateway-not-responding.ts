@@ -1,0 +1,38 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { findActiveGateway } from "#core/model/gateways";
+import { listInterconnectionPorts } from "#deployment/resolved-ports";
+
+export const gatewayNotResponding: ZoneCheck = {
+  code: "IC0108",
+  name: "gateway-not-responding",
+  severity: "error",
+  degrades: "redundancy-lost",
+  title: "ovn-controller on a gateway is not responding",
+  *findIn({ name: zone, view, liveness: { gateways } }) {
+    for (const { name, liveness } of gateways) {
+      const chassis = view.sbIndexes.chassisByName.get(name);
+      if (liveness.state !== "not-working" || chassis === undefined) continue;
+      const [port, ...others] = [...view.nb.Logical_Router]
+        .flatMap((router) => listInterconnectionPorts(view, router))
+        .filter((one) => findActiveGateway(view, one)?.name === name);
+      const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
+      const role =
+        port === undefined
+          ? "it cannot take over a port"
+          : `it is the active gateway of port ${port.name}${more}`;
+      yield {
+        zone,
+        severity: port === undefined ? "warning" : "error",
+        text: `ovn-controller on gateway ${name} ${liveness.text}; ${role}`,
+        rows: [{ database: "sb", table: "Chassis", uuid: chassis._uuid, name }],
+        fix: [
+          {
+            zone,
+            argv: ["/usr/share/ovn/scripts/ovn-ctl", "restart_controller"],
+            host: chassis.hostname || name,
+          },
+        ],
+      };
+    }
+  },
+};

@@ -1,0 +1,39 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { nbctlFix } from "#analysis/fixes/fixes";
+import { nbGlobalRef } from "#core/model/index";
+import { formatNameList } from "#core/util/summarize-names";
+import { listIpsecMismatches } from "#deployment/ipsec";
+import { listConnectedZones } from "#deployment/resolved-ports";
+import { usesIpsec } from "#deployment/tunnels";
+
+/** Reports each pair of zones separately, so that a change that connects another such pair has a new finding. */
+export const ipsecMismatch: ZoneCheck = {
+  code: "IC0109",
+  name: "ipsec-mismatch",
+  severity: "error",
+  title: "only one of two connected zones uses IPsec",
+  *findIn(zone, _planned, deployment) {
+    const { name, view } = zone;
+    const ipsec = usesIpsec(view);
+    const peers = listConnectedZones(deployment, name);
+    const condition = ipsec
+      ? `the tunnels of ${name} need no encryption`
+      : `every chassis of ${name} runs ovs-monitor-ipsec and has a certificate`;
+    for (const { peer, text } of listIpsecMismatches(deployment, zone, peers))
+      yield {
+        zone: name,
+        text: `${text}: traffic between them is lost or unencrypted`,
+        rows: [view, peer.view].map(nbGlobalRef),
+        fix: [{ ...nbctlFix(name, ["set", "NB_Global", ".", `ipsec=${!ipsec}`]), condition }],
+      };
+    const unread = peers.flatMap((peer) => (peer.view === null ? peer.name : []));
+    if (ipsec && unread.length > 0)
+      yield {
+        zone: name,
+        severity: "info",
+        text: `zone ${name} uses IPsec, and the setting is unknown in ${formatNameList(unread)}: NB or SB was not read`,
+        rows: [nbGlobalRef(view)],
+        fix: [],
+      };
+  },
+};

@@ -1,0 +1,31 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { getMaxDatapathKeys } from "#analysis/doctor/shared/tunnel-keys";
+import { nbGlobalRef } from "#core/model/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
+
+export const datapathKeysExhausted: ZoneCheck = {
+  code: "IC0802",
+  leadsTo: "IC0209",
+  name: "datapath-keys-exhausted",
+  severity: "error",
+  degrades: "failure-foreseeable",
+  title: "a zone is running out of datapath tunnel keys",
+  needsAllDomains: true,
+  *findIn({ name, view }) {
+    const keys = getMaxDatapathKeys(view);
+    const used = view.sb.Datapath_Binding.size;
+    if (keys === null || used < keys * 0.9) return;
+    const wanted = view.nb.Logical_Switch.size + view.nb.Logical_Router.size;
+    const without =
+      wanted > used && used >= keys
+        ? `, leaving ${formatCountedNoun(wanted - used, "datapath")} without a key`
+        : "";
+    yield {
+      zone: name,
+      severity: without === "" ? "warning" : "error",
+      text: `zone ${name} uses ${used} of ${keys} datapath tunnel keys${without}`,
+      rows: [nbGlobalRef(view)],
+      fix: [],
+    };
+  },
+};

@@ -1,0 +1,46 @@
+import {
+  describeFutureKeyLimit,
+  findUnneededVxlanKeys,
+  REPORTED_KEY_USAGE,
+} from "#analysis/compatibility/compatibility-table";
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { getMaxDatapathKeys } from "#analysis/doctor/shared/tunnel-keys";
+import { recomputeNorthdFix } from "#analysis/fixes/fixes";
+import { VXLAN_MODE_KEY } from "#core/sync/reconcilers/index";
+
+const VXLAN_DATAPATH_KEY_LIMIT = 4096;
+
+export const datapathKeysLimited: ZoneCheck = {
+  code: "IC0801",
+  name: "datapath-keys-limited",
+  severity: "warning",
+  title: "ovn-northd limits datapath tunnel keys although VXLAN is not in use",
+  needsAllDomains: true,
+  *findIn({ name, view }) {
+    const { rows, fix } = findUnneededVxlanKeys(name, view);
+    if (rows.length === 0) return;
+    const future = describeFutureKeyLimit(name, view);
+    if (future !== null) {
+      yield { zone: name, text: `${future.text}; ${future.hint}`, rows, key: name, fix };
+      return;
+    }
+    const keys = getMaxDatapathKeys(view);
+    if (keys === null || keys >= VXLAN_DATAPATH_KEY_LIMIT) return;
+    // A lower limit on tunnel keys is expected if the zone uses VXLAN between its own chassis.
+    if ([...view.sb.Encap].some(({ type }) => type === "vxlan")) return;
+    const used = view.sb.Datapath_Binding.size;
+    yield {
+      zone: name,
+      // The severity is low because few zones reach the limit on datapath tunnel keys, although the limit applies
+      // to every zone on OVN 25.03. Check IC0802 reports an error when the keys run out.
+      severity: "info",
+      text:
+        `ovn-northd in zone ${name} is limited to ${keys} datapath tunnel keys (${used} in use) because transit switches have ` +
+        `other_config:${VXLAN_MODE_KEY} set (any value triggers the limit)`,
+      rows,
+      key: name,
+      verboseOnly: used < keys * REPORTED_KEY_USAGE,
+      fix: used < keys ? fix : [...fix, recomputeNorthdFix(name)],
+    };
+  },
+};

@@ -1,0 +1,51 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { removeKeyFix } from "#analysis/fixes/automatic-fixes";
+import type { RowRef, ZoneView } from "#core/model/index";
+import { routerPortRef, routerRef, switchPortRef, switchRef } from "#core/model/index";
+
+interface KeyRequest {
+  readonly subject: RowRef;
+  readonly key: string | undefined;
+  /** Largest key that the SB schema allows. */
+  readonly max: number;
+}
+
+/**
+ * Reports requested tunnel keys that are out of range. ovn-northd writes such a key to the SB without
+ * validating it, and the SB server then rejects the whole transaction.
+ */
+export const keyOutOfRange: ZoneCheck = {
+  code: "IC0806",
+  leadsTo: "IC0209",
+  name: "key-out-of-range",
+  severity: "error",
+  title: "a requested tunnel key is out of range and blocks ovn-northd",
+  *findIn({ name: zone, view }) {
+    for (const { subject, key, max } of listKeyRequests(view)) {
+      if (key === undefined || !(Number(key) > max)) continue;
+      const { table, name } = subject;
+      yield {
+        zone,
+        text: `${table} ${name} requests tunnel key ${key}, but the maximum is ${max}: all ovn-northd transactions fail`,
+        rows: [subject],
+        fix: [removeKeyFix(zone, subject, "requested-tnl-key")],
+      };
+    }
+  },
+};
+
+function* listKeyRequests({ nb, schemas }: ZoneView): Generator<KeyRequest> {
+  const option = "requested-tnl-key";
+  const getMaxKey = (table: string) => Number(schemas.columnOf("sb", table, "tunnel_key")?.key.max);
+  const [ofDatapaths, ofPorts] = [getMaxKey("Datapath_Binding"), getMaxKey("Port_Binding")];
+  for (const row of nb.Logical_Switch) {
+    const key = row.other_config.get(option);
+    yield { subject: switchRef(row), key, max: ofDatapaths };
+  }
+  for (const row of nb.Logical_Router)
+    yield { subject: routerRef(row), key: row.options.get(option), max: ofDatapaths };
+  for (const row of nb.Logical_Switch_Port)
+    yield { subject: switchPortRef(row), key: row.options.get(option), max: ofPorts };
+  for (const row of nb.Logical_Router_Port)
+    yield { subject: routerPortRef(row), key: row.options.get(option), max: ofPorts };
+}

@@ -1,0 +1,23 @@
+import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { getDatapathKeyUsage } from "#core/sync/plan/index";
+
+export const transitKeysLow: DeploymentCheck = {
+  code: "IC0807",
+  name: "transit-keys-low",
+  severity: "warning",
+  degrades: "failure-foreseeable",
+  title: "tunnel keys for transit switches and routers are running low",
+  needsAllDomains: true,
+  requires: ["icNb", "icSb"],
+  *find({ ic }) {
+    const { size, used } = getDatapathKeyUsage(ic);
+    if (used < size * 0.9 || used >= size) return;
+    yield {
+      zone: null,
+      text: `${used} of ${size} tunnel keys for transit switches and routers are in use`,
+      rows: [],
+      key: "",
+      fix: [],
+    };
+  },
+};

@@ -1,0 +1,67 @@
+import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { chassisSettingFix, icNbctlFix, syncOnceFix } from "#analysis/fixes/fixes";
+import { createFaultId } from "#core/model/faults";
+import type { ZoneView } from "#core/model/index";
+import type { Gateway } from "#core/schema/ic-sb";
+import {
+  canCarryDatapathKey,
+  listEncapTypes,
+  MAX_VXLAN_DATAPATH_KEY,
+  selectEncapType,
+} from "#deployment/tunnels";
+
+export const vxlanKeyTooLarge: DeploymentCheck = {
+  code: "IC0808",
+  name: "vxlan-key-too-large",
+  severity: "error",
+  title: "the tunnel key of a transit switch or router does not fit into a VXLAN header",
+  requires: ["icNb", "icSb"],
+  *find({ ic }) {
+    const zoneOf = (gateway: Gateway) =>
+      ic.icSb.Availability_Zone.get(gateway.availability_zone)?.name ?? "?";
+    for (const { _uuid: uuid, transit_switch: name, tunnel_key: key } of ic.icSb.Datapath_Binding) {
+      const pair = canCarryDatapathKey("vxlan", Number(key)) ? null : findVxlanPair(ic, name);
+      if (pair === null) continue;
+      const ends = pair.map((gateway) => `${gateway.name} of zone ${zoneOf(gateway)}`).join(" and ");
+      const useGeneve = pair
+        .filter((gateway) => !listEncapTypes(ic, [gateway]).includes("geneve"))
+        .map((gateway) => ({
+          ...chassisSettingFix(zoneOf(gateway), gateway, "ovn-encap-type=geneve,vxlan"),
+          condition: "the network between the zones allows Geneve",
+        }));
+      const useVxlanMode = {
+        ...icNbctlFix("set", "IC_NB_Global", ".", "options:vxlan_mode=true"),
+        condition: "VXLAN is required and every zone's controller supports vxlan_mode",
+      };
+      yield {
+        zone: null,
+        text: `${name} has tunnel key ${key}, but gateways ${ends} have only VXLAN in common, which allows keys up to ${MAX_VXLAN_DATAPATH_KEY}: all traffic between them is lost`,
+        rows: [{ database: "icSb", table: "Datapath_Binding", uuid, name }],
+        key: name,
+        faults: [createFaultId("vxlan-key-range", null, String(key))],
+        fix: ic.vxlanMode ? [syncOnceFix(zoneOf(pair[0]))] : [...useGeneve, useVxlanMode],
+      };
+    }
+  },
+};
+
+/**
+ * Finds two active gateways that have only VXLAN encapsulation in common. The gateways must be on the same
+ * datapath but in different zones.
+ */
+function findVxlanPair(ic: ZoneView, datapath: string): readonly [Gateway, Gateway] | null {
+  const names = new Set(ic.icSbIndexes.portBySwitch.find(datapath).map(({ gateway }) => gateway));
+  const gateways = [...names]
+    .sort()
+    .flatMap((name) => ic.icSbIndexes.gatewayByName.get(name) ?? [])
+    .map((row) => ({ row, types: listEncapTypes(ic, [row]) }))
+    .filter(({ types }) => types.includes("vxlan"));
+  for (const one of gateways) {
+    const other = gateways.find(
+      ({ row, types }) =>
+        row.availability_zone !== one.row.availability_zone && selectEncapType(one.types, types) === "vxlan",
+    );
+    if (other !== undefined) return [one.row, other.row];
+  }
+  return null;
+}

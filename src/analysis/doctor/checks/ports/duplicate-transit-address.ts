@@ -1,0 +1,145 @@
+import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { deleteExtraSwitchPortFix, listExtraSwitchPorts } from "#analysis/doctor/shared/extra-switch-ports";
+import {
+  buildAddressFix,
+  buildNetworkCommands,
+  listOtherPorts,
+  suggestFreeAddress,
+} from "#analysis/doctor/shared/transit-addresses";
+import { quoteCtlValue } from "#analysis/fixes/fixes";
+import type { ZoneView } from "#core/model/index";
+import { groupByKeys, icPortRef, listIncusAllocations, listReservations } from "#core/model/index";
+import { hostKey, hostKeys, isMacKey } from "#core/net/port-addresses";
+import { parsePrefix } from "#core/net/prefix";
+import type { PortBinding } from "#core/schema/ic-sb";
+import type { Fix } from "#core/util/problem";
+import { findConnectedRouterPort } from "#deployment/resolved-ports";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+
+/** Two ports and the addresses they share. */
+interface AddressConflict {
+  readonly first: PortBinding;
+  readonly second: PortBinding;
+  readonly addresses: string[];
+}
+
+export const duplicateTransitAddress: DeploymentCheck = {
+  code: "IC0408",
+  name: "duplicate-transit-address",
+  severity: "error",
+  title: "two ports on a transit switch have the same address",
+  requires: ["icSb"],
+  *find(deployment) {
+    const { icSb, icSbIndexes } = deployment.ic;
+    const nameOf = (port: PortBinding) => icSb.Availability_Zone.get(port.availability_zone)?.name ?? "?";
+    const conflicts = new Map<string, AddressConflict>();
+    for (const address of icSbIndexes.portByAddress.keys()) {
+      // Transit switches can use the same addresses, so sort only the ports that conflict on one switch.
+      const groups = groupByKeys(icSbIndexes.portByAddress.find(address), (port) => [port.transit_switch]);
+      const conflicting = [...groups.values()].filter((ports) => ports.length > 1).flat();
+      const bySwitch = new Map<string, PortBinding>();
+      for (const port of sortByReservation(deployment, conflicting, nameOf)) {
+        const first = bySwitch.get(port.transit_switch) ?? port;
+        bySwitch.set(port.transit_switch, first);
+        if (first === port) continue;
+        const key = `${first._uuid} ${port._uuid}`;
+        const conflict = conflicts.get(key) ?? { first, second: port, addresses: [] };
+        conflicts.set(key, conflict);
+        conflict.addresses.push(String(address));
+      }
+    }
+    for (const { first, second, addresses } of conflicts.values()) {
+      const extra = findExtraSwitchPort(deployment.zones.get(nameOf(second))?.view ?? null, first, second);
+      yield {
+        zone: nameOf(second),
+        text:
+          `ports ${first.logical_port} of zone ${nameOf(first)} and ${second.logical_port} of zone ${nameOf(second)} ` +
+          `on ${second.transit_switch} both have ${addresses.join(" and ")}` +
+          (extra === undefined ? "" : ", because they are connected to the same router port"),
+        rows: [first, second].map(icPortRef),
+        fix: [
+          extra === undefined
+            ? changeAddressFix(deployment, second, nameOf(second), addresses)
+            : deleteExtraSwitchPortFix(nameOf(second), extra),
+        ],
+      };
+    }
+  },
+};
+
+/** Returns the name of the extra switch port if two ports are connected to the same router port. */
+function findExtraSwitchPort(view: ZoneView | null, ...ports: readonly PortBinding[]): string | undefined {
+  const names = ports.map(({ logical_port: name }) => name);
+  const [one, other] = names.map((name) =>
+    view === null ? undefined : findConnectedRouterPort(view, name)?.name,
+  );
+  if (view === null || one === undefined || one !== other) return undefined;
+  return listExtraSwitchPorts(view, one).findLast(({ name }) => names.includes(name))?.name;
+}
+
+/**
+ * Sorts ports that have the same address. The first port in the result should keep the address. If a port's
+ * zone reserved the address, or Incus allocated it to the port, that port comes first. The remaining ports are
+ * sorted by zone and name.
+ */
+function sortByReservation(
+  { ic }: DeploymentState,
+  ports: readonly PortBinding[],
+  zoneOf: (port: PortBinding) => string,
+): PortBinding[] {
+  const rank = (port: PortBinding): string => {
+    const ts = ic.icNbIndexes.transitSwitchByName.get(port.transit_switch);
+    const own = hostKeys([port.address]);
+    const records =
+      ts === undefined
+        ? []
+        : [
+            ...listReservations(ts.external_ids).filter(({ owner }) => owner.startsWith(`${zoneOf(port)}/`)),
+            ...listIncusAllocations(ts).filter(({ owner }) => owner === port.logical_port),
+          ];
+    const isReserved = records.some(({ address }) => own.includes(hostKey(address) ?? ""));
+    return `${isReserved ? 0 : 1} ${zoneOf(port)} ${port.logical_port}`;
+  };
+  return ports.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1));
+}
+
+/**
+ * Builds a command that replaces a port's conflicting addresses with free addresses. If the databases of the
+ * port's zone were not read, the command contains placeholders instead.
+ */
+function changeAddressFix(
+  deployment: DeploymentState,
+  port: PortBinding,
+  zone: string,
+  addresses: readonly string[],
+): Fix {
+  const view = deployment.zones.get(zone)?.view ?? null;
+  const routerPort = view === null ? undefined : findConnectedRouterPort(view, port.logical_port);
+  const record = routerPort?.name ?? "PORT";
+  const networks = routerPort?.networks ?? [];
+  const commands = addresses.flatMap((address) => {
+    if (isMacKey(address)) {
+      const mac = view === null ? "MAC" : suggestFreeMac(view, port.transit_switch, port.logical_port);
+      return [["set", "Logical_Router_Port", record, `mac=${quoteCtlValue(mac)}`]];
+    }
+    const old = networks.find((network) => hostKey(network) === address);
+    const network = parsePrefix(old ?? "");
+    const free = view && network && suggestFreeAddress(view, port, network);
+    return buildNetworkCommands(record, free ?? "ADDRESS", old ?? "OLD_ADDRESS");
+  });
+  return buildAddressFix(zone, commands);
+}
+
+/** Suggests an unused MAC address by changing the last byte of another port's MAC address. */
+function suggestFreeMac(view: ZoneView, transitSwitch: string, port: string): string {
+  const used = hostKeys(listOtherPorts(view, transitSwitch, port).map(({ address }) => address)).filter(
+    isMacKey,
+  );
+  // If no other port has a MAC address, use a locally administered MAC prefix.
+  const head = used[0]?.slice(0, -2) ?? "02:00:00:00:01:";
+  for (let last = 1; last < 256; last++) {
+    const mac = head + last.toString(16).padStart(2, "0");
+    if (!used.includes(mac)) return mac;
+  }
+  return "MAC";
+}

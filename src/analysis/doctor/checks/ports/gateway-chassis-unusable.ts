@@ -1,0 +1,51 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { addCondition } from "#analysis/fixes/fixes";
+import { removeGatewayFix } from "#analysis/fixes/gateway-fixes";
+import { describeUnusableChassis } from "#core/model/chassis";
+import { findActiveGateway, listAssignedGateways } from "#core/model/gateways";
+import type { ZoneView } from "#core/model/index";
+import { isLocalChassis, routerPortRef } from "#core/model/index";
+import type { LogicalRouterPort } from "#core/schema/nb";
+import { listInterconnectionPorts } from "#deployment/resolved-ports";
+
+export const gatewayChassisUnusable: ZoneCheck = {
+  code: "IC0415",
+  name: "gateway-chassis-unusable",
+  severity: "error",
+  dependsOnGateway: true,
+  degrades: "redundancy-lost",
+  title: "a transit port lists a gateway chassis that cannot carry traffic between zones",
+  leadsTo: "IC0404",
+  *findIn(zone) {
+    const { view } = zone;
+    for (const router of view.nb.Logical_Router)
+      for (const port of listInterconnectionPorts(view, router)) {
+        const gateways = listAssignedGateways(view, port);
+        const unusable = gateways.flatMap(({ chassis }) => {
+          const reason = describeUnreportedProblem(view, port, chassis);
+          return reason === null ? [] : { chassis, reason };
+        });
+        for (const { chassis, reason } of unusable) {
+          const condition = `${chassis} will not become an interconnection gateway of this zone`;
+          yield {
+            zone: zone.name,
+            severity: unusable.length === gateways.length ? "error" : "warning",
+            text: `gateway chassis ${chassis} of port ${port.name} on router ${router.name} ${reason}`,
+            rows: [routerPortRef(port)],
+            key: `${port.name} ${chassis}`,
+            fix: [addCondition(removeGatewayFix(zone, port, chassis), condition)],
+          };
+        }
+      }
+  },
+};
+
+/**
+ * Returns the reason why a chassis cannot serve a transit port. Returns null if the chassis is usable or if
+ * check IC0405 already reports the chassis.
+ */
+function describeUnreportedProblem(view: ZoneView, port: LogicalRouterPort, name: string): string | null {
+  const isReported =
+    port.peer === null && isLocalChassis(view, name) && findActiveGateway(view, port)?.name === name;
+  return isReported ? null : describeUnusableChassis(view, name);
+}

@@ -1,0 +1,73 @@
+import { defineDiagnosticCheck } from "#analysis/doctor/framework/diagnostic-check";
+import {
+  buildAddressFix,
+  buildNetworkCommands,
+  findCommonNetwork,
+  listOtherPorts,
+  suggestFreeAddress,
+} from "#analysis/doctor/shared/transit-addresses";
+import type { Diagnostic } from "#core/model/index";
+import { networkKey, routerPortRef } from "#core/model/index";
+import { findTransitSwitchOfRouterPort } from "#core/model/transit-ports";
+import { hostKey } from "#core/net/port-addresses";
+import { formatPrefix } from "#core/net/prefix";
+import type { Fix } from "#core/util/problem";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+
+export const portOutsideNetwork = defineDiagnosticCheck({
+  code: "IC0410",
+  name: "port-outside-network",
+  severity: "error",
+  title: "a router port is not in the same subnet as the other zones' ports",
+  reasons: ["nexthop-not-on-network"],
+  // Report one finding per port instead of one per route, because a single port can affect thousands of
+  // routes.
+  getKey: ({ decidedBy }) => decidedBy?.uuid ?? "",
+  fix: suggestAddress,
+  reassign: reassignToAdvertiser,
+});
+
+/** A port outside the common subnet also makes every other zone reject the routes of its router. */
+function reassignToAdvertiser(
+  diagnostic: Diagnostic,
+  learner: LoadedZone,
+  { zones }: DeploymentState,
+): [Diagnostic, LoadedZone] | null {
+  const route = learner.view.icSb.Route.get(diagnostic.subject.uuid);
+  if (route === undefined || suggestAddress(diagnostic, learner).length > 0) return null;
+  const owner = [...zones.values()].find(({ row }) => row?._uuid === route.availability_zone);
+  if (owner?.view == null) return null;
+  const { view } = owner;
+  const port = view.nbIndexes.routerPortByAddress
+    .find(hostKey(route.nexthop) ?? "")
+    .find((one) => findTransitSwitchOfRouterPort(view, one) === route.transit_switch);
+  if (port === undefined) return null;
+  return [
+    { ...diagnostic, decidedBy: routerPortRef(port) },
+    { ...owner, view },
+  ];
+}
+
+function suggestAddress({ subject, decidedBy }: Diagnostic, { name, view }: LoadedZone): Fix[] {
+  const port = decidedBy?.name ?? "";
+  const [switchPort] = view.nbIndexes.switchPortByRouterPort.find(port);
+  const binding = view.icSbIndexes.portByName.get(switchPort?.name ?? "");
+  const isIpv6 = view.icSb.Route.get(subject.uuid)?.nexthop.includes(":") === true;
+  const network = binding && findCommonNetwork(view, binding.transit_switch, isIpv6 ? 6 : 4);
+  if (binding === undefined || network === undefined)
+    return [buildAddressFix(name, buildNetworkCommands(port, "ADDRESS"))];
+  const own = view.nbIndexes.routerPortByName.get(port)?.networks ?? [];
+  // This port may already be in the same subnet as most ports on the transit switch. In that case, another
+  // zone's port has the wrong address.
+  if (own.some((one) => networkKey(one) === networkKey(formatPrefix(network)))) return [];
+  // Keep the existing address if another port is in the same subnet, because traffic may still depend on
+  // this address.
+  const shared = listOtherPorts(view, binding.transit_switch, binding.logical_port)
+    .flatMap(({ address }) => address.split(" ").slice(1))
+    .map((one) => networkKey(one));
+  const unused = own.filter((one) => one.includes(":") === isIpv6 && !shared.includes(networkKey(one)));
+  const address = suggestFreeAddress(view, binding, network) ?? "ADDRESS";
+  return [
+    buildAddressFix(name, buildNetworkCommands(port, address, unused.length === 1 ? unused[0] : undefined)),
+  ];
+}

@@ -1,0 +1,51 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { removeAggregateFix } from "#analysis/doctor/shared/aggregates";
+import {
+  findIcRoutesOnSwitch,
+  getPortAggregates,
+  groupByKeys,
+  isTrue,
+  listAttachedTransitSwitches,
+  listTransitPorts,
+  toRowRef,
+} from "#core/model/index";
+import { listContributors } from "#core/sync/reconcilers/index";
+
+/** Reports the aggregates that have no contributor on any of the transit ports to which they apply. */
+export const aggregateEmpty: ZoneCheck = {
+  code: "IC0638",
+  name: "aggregate-empty",
+  severity: "warning",
+  title: "an aggregate is not advertised because it contains no route",
+  *findIn({ name: zone, view }) {
+    // Draining a zone also disables this option.
+    if (!isTrue(view.options.get("ic-route-adv"))) return;
+    for (const router of view.nb.Logical_Router) {
+      const configured = listAttachedTransitSwitches(view, router._uuid)
+        .flatMap((name) => listTransitPorts(view, router, name))
+        .flatMap((port) => getPortAggregates(port).aggregates.map((aggregate) => ({ port, aggregate })));
+      for (const [text, uses] of groupByKeys(configured, ({ aggregate }) => [aggregate.text])) {
+        const isUsed = uses.some(
+          ({ port, aggregate }) =>
+            findIcRoutesOnSwitch(view, port.transitSwitch, text).some(
+              (route) => route.external_ids.get("lr-id") === router._uuid,
+            ) || listContributors(view, port, aggregate).length > 0,
+        );
+        const aggregate = uses[0]?.aggregate;
+        if (isUsed || aggregate === undefined) continue;
+        yield {
+          zone,
+          text: `aggregate ${text} is not advertised: it contains no route of ${router.name} that can be advertised`,
+          rows: [toRowRef(aggregate.decidedBy)],
+          key: `${router._uuid} ${text}`,
+          fix: [
+            {
+              ...removeAggregateFix({ name: zone, view }, aggregate),
+              condition: "the aggregate is not needed",
+            },
+          ],
+        };
+      }
+    }
+  },
+};

@@ -1,0 +1,27 @@
+import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { toAssertionFinding } from "#analysis/doctor/shared/assertion-findings";
+import { evaluateAssertions } from "#analysis/reachability/assertions";
+import { listStoredAssertions } from "#core/model/assertions";
+
+export const assertionInvalid: DeploymentCheck = {
+  code: "IC0653",
+  name: "assertion-invalid",
+  severity: "warning",
+  title: "an assertion cannot be read, or names a router that does not exist",
+  requires: ["icNb", "icSb"],
+  *find(deployment) {
+    yield* evaluateAssertions(deployment)
+      .filter(({ state }) => state === "invalid")
+      .map(toAssertionFinding);
+    for (const { _uuid: uuid, name, external_ids } of deployment.ic.icNb.Transit_Switch)
+      for (const { manifest, error } of listStoredAssertions(external_ids))
+        if (error !== null)
+          yield {
+            zone: null,
+            key: `${uuid} ${manifest}`,
+            text: `${name}: the assertions of manifest ${manifest} are invalid: ${error}`,
+            rows: [{ database: "icNb", table: "Transit_Switch", uuid, name }],
+            fix: [],
+          };
+  },
+};

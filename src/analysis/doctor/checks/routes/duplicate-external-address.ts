@@ -1,0 +1,88 @@
+import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import type { Finding } from "#analysis/fixes/finding";
+import type { RowRef } from "#core/model/index";
+import { listLoadBalancers, loadBalancerRef, networkKey } from "#core/model/index";
+import { formatPrefix } from "#core/net/prefix";
+import { parseVip } from "#core/net/vips";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import type { DomainRows, ZoneRouter } from "#deployment/domain-rows";
+import { listTransitDomainRows } from "#deployment/domain-rows";
+
+interface AddressClaim {
+  readonly zone: string;
+  readonly router: string;
+  /** Description of the NAT rule or load balancer. */
+  readonly by: string;
+  readonly row: RowRef;
+}
+
+/** Two zones and the addresses that are in use in both zones. */
+interface ClaimConflict {
+  readonly claims: readonly [AddressClaim, AddressClaim];
+  readonly addresses: string[];
+}
+
+export const duplicateExternalAddress: DeploymentCheck = {
+  code: "IC0621",
+  name: "duplicate-external-address",
+  severity: "info",
+  title: "two zones use the same NAT address or load balancer VIP",
+  requires: [],
+  find: (deployment) => listTransitDomainRows(deployment).flatMap((domain) => [...findConflicts(domain)]),
+};
+
+function* findConflicts(domain: DomainRows): Generator<Finding> {
+  const first = new Map<string, AddressClaim>();
+  const pairs = new Map<string, ClaimConflict>();
+  for (const router of domain.listRouters())
+    for (const [address, claim] of listAddressClaims(router)) {
+      const { zone } = claim;
+      const known = first.get(address) ?? claim;
+      first.set(address, known);
+      if (known.zone === zone) continue;
+      const key = `${known.zone} ${zone}`;
+      const pair = pairs.get(key) ?? { claims: [known, claim], addresses: [] };
+      pairs.set(key, pair);
+      if (!pair.addresses.includes(address)) pair.addresses.push(address);
+    }
+  for (const { claims: answers, addresses } of pairs.values()) {
+    const [one, other] = answers;
+    const more =
+      addresses.length === 1
+        ? ""
+        : ` (and ${formatCountedNoun(addresses.length - 1, "more address", "more addresses")})`;
+    yield {
+      zone: null,
+      text:
+        `zones ${one.zone} (${one.by}) and ${other.zone} (${other.by}) both use ${addresses[0]?.replace(/\/(32|128)$/, "")}${more}: ` +
+        "on a shared network, traffic may reach either zone",
+      rows: answers.map(({ row }) => row),
+      key: answers.map(({ zone, router }) => `${zone}/${router}`).join(" "),
+      fix: [],
+    };
+  }
+}
+
+function* listAddressClaims({
+  zone,
+  view,
+  router,
+}: ZoneRouter): Generator<readonly [address: string, answer: AddressClaim]> {
+  for (const uuid of router.nat) {
+    const nat = view.nb.NAT.get(uuid);
+    if (nat === undefined) continue;
+    const { external_ip: address, type } = nat;
+    const row: RowRef = { database: "nb", table: "NAT", uuid, name: address };
+    yield [networkKey(address), { zone, router: router.name, by: `${type} of router ${router.name}`, row }];
+  }
+  for (const loadBalancer of listLoadBalancers(view, router))
+    for (const key of loadBalancer.vips.keys()) {
+      const vip = parseVip(key);
+      const by = `load balancer ${loadBalancer.name} of router ${router.name}`;
+      if (vip !== null)
+        yield [
+          networkKey(formatPrefix(vip)),
+          { zone, router: router.name, by, row: loadBalancerRef(loadBalancer) },
+        ];
+    }
+}

@@ -1,0 +1,69 @@
+import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import {
+  describeSwitches,
+  getAdvertisedNetworks,
+  getZoneName,
+  hasRouteFromZone,
+  MAX_FINDINGS,
+} from "#analysis/doctor/shared/advertised-networks";
+import type { Finding } from "#analysis/fixes/finding";
+import { findRoutersByStaticRoute, icRouteRef, isAggregateRoute, isDynamicIcRoute } from "#core/model/index";
+import { resolveRouteNextHop } from "#core/model/next-hops";
+import type { Route } from "#core/schema/ic-sb";
+import type { DomainRows } from "#deployment/domain-rows";
+import { listTransitDomainRows } from "#deployment/domain-rows";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+
+export const duplicatePrefix: DeploymentCheck = {
+  code: "IC0608",
+  name: "duplicate-prefix",
+  severity: "warning",
+  title: "multiple zones advertise the same prefix",
+  requires: ["icSb"],
+  find: (deployment) =>
+    listTransitDomainRows(deployment).flatMap((domain) => [...findDuplicates(deployment, domain)]),
+};
+
+function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Generator<Finding> {
+  let found = 0;
+  for (const [network, { routes }] of getAdvertisedNetworks(domain)) {
+    // The check `aggregate-overlaps` reports identical aggregates.
+    if (routes.length < 2 || routes.every(isAggregateRoute)) continue;
+    // Zones that have the same route from their own BGP sessions back each other up.
+    if (routes.every(isDynamicIcRoute)) continue;
+    const [first, ...others] = routes
+      .filter((route) => !leadsToAdvertiser(deployment, route, routes))
+      .sort((a, b) => (getZoneName(deployment, a) < getZoneName(deployment, b) ? -1 : 1));
+    if (first === undefined || others.length === 0 || ++found > MAX_FINDINGS) continue;
+    // If the routes have different origins, include the origins in the message. A static route to another
+    // zone's connected network is usually obsolete.
+    const differ = others.some(({ origin }) => origin !== first.origin);
+    const zones = [first, ...others].map(
+      (route) => `${getZoneName(deployment, route)}${differ ? ` (${route.origin})` : ""}`,
+    );
+    yield {
+      zone: null,
+      text: `zones ${zones.join(" and ")} advertise the same prefix ${network} on ${describeSwitches([first, ...others])}: traffic may reach any of them`,
+      rows: [first, ...others].map(icRouteRef),
+      key: `${network} ${first.transit_switch}`,
+      fix: [],
+    };
+  }
+}
+
+/**
+ * Checks whether an IC-SB route only forwards traffic to another zone that advertises the same network. Such
+ * a route originates from a static route with a next hop in the other zone, so both paths lead to that zone.
+ */
+function leadsToAdvertiser(deployment: DeploymentState, route: Route, routes: readonly Route[]): boolean {
+  if (route.origin !== "static") return false;
+  const view = deployment.zones.get(getZoneName(deployment, route))?.view;
+  const source = view?.nb.Logical_Router_Static_Route.get(route.external_ids.get("nb-id") ?? "");
+  if (view == null || source === undefined) return false;
+  return findRoutersByStaticRoute(view, source).some((router) => {
+    const hop = resolveRouteNextHop(view, router, source);
+    if (hop.kind !== "transit-switch") return false;
+    const zone = hop.binding.availability_zone;
+    return zone !== route.availability_zone && hasRouteFromZone(routes, zone);
+  });
+}

@@ -1,0 +1,39 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { addCondition, denyRouteFixes } from "#analysis/fixes/fixes";
+import {
+  getLearnedRouteSource,
+  isLearnedRoute,
+  isStrict,
+  listDynamicRoutes,
+  networkKey,
+  STATIC_ROUTES_BY_NETWORK,
+} from "#core/model/index";
+
+export const dynamicRouteConflict: ZoneCheck = {
+  code: "IC0614",
+  name: "dynamic-route-conflict",
+  severity: "warning",
+  title: "a prefix is learned from another zone and also from a routing protocol such as BGP",
+  *findIn({ name, view }) {
+    // The controller suppresses a route with the same spelling, and in strict mode any route to the network.
+    if (isStrict(view)) return;
+    for (const router of view.nb.Logical_Router) {
+      const byPrefix = new Map(listDynamicRoutes(view, router).map((route) => [route.ip_prefix, route]));
+      for (const [prefix, dynamic] of byPrefix) {
+        const learned = STATIC_ROUTES_BY_NETWORK.find(view, router, networkKey(prefix)).find(
+          (route) => isLearnedRoute(route) && !byPrefix.has(route.ip_prefix),
+        );
+        if (learned === undefined) continue;
+        const condition = "the router needs no backup route through the other zone";
+        yield {
+          zone: name,
+          text: `router ${router.name} has learned ${networkKey(learned.ip_prefix)} from another zone and ${prefix} from a routing protocol`,
+          rows: [{ database: "sb", table: "Learned_Route", uuid: dynamic._uuid, name: prefix }],
+          fix: denyRouteFixes("learn", name, view, router, getLearnedRouteSource(learned), prefix).map(
+            (command) => addCondition(command, condition),
+          ),
+        };
+      }
+    }
+  },
+};

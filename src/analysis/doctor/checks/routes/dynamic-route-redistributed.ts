@@ -1,0 +1,43 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { getZoneName } from "#analysis/doctor/shared/advertised-networks";
+import { isRedistributed } from "#analysis/explain/index";
+import {
+  getLearnedRouteSource,
+  groupByKeys,
+  hasDynamicRouting,
+  isDynamicIcRoute,
+  listStaticRoutes,
+  networkKey,
+  routerRef,
+} from "#core/model/index";
+import { summarizeNames } from "#core/util/summarize-names";
+
+export const dynamicRouteRedistributed: ZoneCheck = {
+  code: "IC0641",
+  name: "dynamic-route-redistributed",
+  severity: "warning",
+  degrades: "failure-foreseeable",
+  title: "a route can circulate between the zones and a routing protocol such as BGP",
+  *findIn({ name, view }, _planned, deployment) {
+    for (const router of [...view.nb.Logical_Router].filter(hasDynamicRouting)) {
+      const bySourceZone = groupByKeys(listStaticRoutes(view, router), (route) => {
+        const source = view.icSb.Route.get(getLearnedRouteSource(route) ?? "");
+        const isReturned =
+          source !== undefined && isDynamicIcRoute(source) && isRedistributed(view, router, route);
+        return isReturned ? [getZoneName(deployment, source)] : [];
+      });
+      for (const [sourceZone, routes] of bySourceZone) {
+        const prefixes = [...new Set(routes.map((route) => networkKey(route.ip_prefix)))].sort();
+        yield {
+          zone: name,
+          text:
+            `router ${router.name} redistributes ${summarizeNames("route", prefixes)}, which zone ${sourceZone} ` +
+            "has from a routing protocol: such a route can circulate without a source, and its traffic then loops",
+          rows: [routerRef(router)],
+          key: `${router._uuid} ${sourceZone}`,
+          fix: [],
+        };
+      }
+    }
+  },
+};

@@ -1,0 +1,31 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { isLearnedRoute, listStaticRoutes, networkKey, routerRef } from "#core/model/index";
+import { detectNorthdRelease, hasBehavior } from "#core/model/releases";
+import { formatCountedNoun } from "#core/util/counted-noun";
+
+export const ecmpNotUsed: ZoneCheck = {
+  code: "IC0611",
+  name: "ecmp-not-used",
+  severity: "info",
+  title: "a prefix is learned over multiple transit switches, but only one path is used",
+  *findIn({ name, view }) {
+    if (!detectNorthdRelease(view).certain || !hasBehavior(view, "no-ecmp-for-connected-origin")) return;
+    for (const router of view.nb.Logical_Router) {
+      const seen = new Map<string, number>();
+      for (const route of listStaticRoutes(view, router)) {
+        if (route.options.get("origin") !== "connected" || !isLearnedRoute(route)) continue;
+        const key = `${networkKey(route.ip_prefix)} ${route.route_table}`;
+        seen.set(key, (seen.get(key) ?? 0) + 1);
+      }
+      const several = [...seen].flatMap(([key, pathCount]) => (pathCount > 1 ? [key.trim()] : []));
+      const [first] = several;
+      if (first === undefined) continue;
+      yield {
+        zone: name,
+        text: `router ${router.name} has multiple paths to ${formatCountedNoun(several.length, "learned prefix", "learned prefixes")} (e.g. ${first}), but this ovn-northd release uses only one`,
+        rows: [routerRef(router)],
+        fix: [],
+      };
+    }
+  },
+};

@@ -1,0 +1,66 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { selectBestRoute } from "#analysis/explain/index";
+import { addCondition, denyRouteFixes } from "#analysis/fixes/fixes";
+import type { ZoneView } from "#core/model/index";
+import {
+  getLearnedRouteSource,
+  isLearnedRoute,
+  listStaticRoutes,
+  networkKey,
+  routerPortRef,
+  staticRouteRef,
+} from "#core/model/index";
+import type { Prefix } from "#core/net/prefix";
+import { isDefaultRoute, parsePrefix, parseRoutePrefix, prefixContains } from "#core/net/prefix";
+import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
+
+/**
+ * A learned route can divert traffic from a connected network only if the route's prefix is equal to or more
+ * specific than the network's prefix.
+ */
+export const learnedOverConnected: ZoneCheck = {
+  code: "IC0610",
+  name: "learned-over-connected",
+  severity: "error",
+  title: "a learned route overrides a connected network",
+  *findIn({ name, view }) {
+    for (const router of view.nb.Logical_Router) {
+      const connected = router.ports.flatMap((uuid) => {
+        const port = view.nb.Logical_Router_Port.get(uuid);
+        const networks = port?.networks.flatMap((text) => parsePrefix(text) ?? []) ?? [];
+        return port === undefined ? [] : networks.map((network) => ({ port, network }));
+      });
+      if (connected.length === 0) continue;
+      for (const route of listStaticRoutes(view, router)) {
+        const prefix = parseRoutePrefix(route.ip_prefix);
+        const hit = prefix && connected.find(({ network }) => covers(network, prefix));
+        // If a learned route and a connected route have the same prefix, ovn-northd usually prefers the
+        // connected route.
+        if (prefix === null || !hit || !isLearnedRoute(route) || !isBestRoute(view, router, route)) continue;
+        const subject = staticRouteRef(route);
+        yield {
+          zone: name,
+          text: `router ${router.name} learned ${networkKey(route.ip_prefix)} via ${route.nexthop}, which overrides connected network ${hit.port.networks.join(" ")} on port ${hit.port.name}`,
+          rows: [subject, routerPortRef(hit.port)],
+          fix: denyRouteFixes("learn", name, view, router, getLearnedRouteSource(route), route.ip_prefix).map(
+            (fix) => addCondition(fix, "the router does not need to reach these addresses in the other zone"),
+          ),
+        };
+      }
+    }
+  },
+};
+
+/** Returns whether the router prefers this route over its other routes to the same network. */
+function isBestRoute(
+  view: ZoneView,
+  router: LogicalRouter,
+  { _uuid, ip_prefix }: LogicalRouterStaticRoute,
+): boolean {
+  const { candidates } = selectBestRoute(view, router, networkKey(ip_prefix));
+  return candidates.some(({ row, best }) => best && row.uuid === _uuid);
+}
+
+function covers(network: Prefix, prefix: Prefix): boolean {
+  return !isDefaultRoute(prefix) && prefixContains(network, prefix);
+}

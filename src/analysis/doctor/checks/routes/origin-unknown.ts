@@ -1,0 +1,30 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { isLearnedRoute, listStaticRoutes, networkKey, routerRef } from "#core/model/index";
+import { detectNorthdRelease, hasBehavior } from "#core/model/releases";
+import { formatCountedNoun } from "#core/util/counted-noun";
+
+export const originUnknown: ZoneCheck = {
+  code: "IC0615",
+  name: "origin-unknown",
+  severity: "info",
+  title: "ovn-northd treats learned routes with an unsupported origin as static",
+  *findIn({ name, view }) {
+    const { release, certain } = detectNorthdRelease(view);
+    if (!certain || hasBehavior(view, "connected-dynamic-origin")) return;
+    for (const router of view.nb.Logical_Router) {
+      const found = listStaticRoutes(view, router).filter(
+        (route) => route.options.get("origin") === "connected-dynamic" && isLearnedRoute(route),
+      );
+      const [first] = found;
+      if (first === undefined) continue;
+      yield {
+        zone: name,
+        text:
+          `router ${router.name} learned ${formatCountedNoun(found.length, "route")} with origin connected-dynamic (e.g. ${networkKey(first.ip_prefix)}), ` +
+          `which ovn-northd ${release} treats as static`,
+        rows: [routerRef(router)],
+        fix: [],
+      };
+    }
+  },
+};

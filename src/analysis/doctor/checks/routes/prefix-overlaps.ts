@@ -1,0 +1,58 @@
+import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import type { AdvertisedNetwork } from "#analysis/doctor/shared/advertised-networks";
+import {
+  describeSwitches,
+  getAdvertisedNetworks,
+  getZoneName,
+  hasRouteFromZone,
+  MAX_FINDINGS,
+} from "#analysis/doctor/shared/advertised-networks";
+import type { Finding } from "#analysis/fixes/finding";
+import { icRouteRef, isAggregateRoute } from "#core/model/index";
+import { compareAddresses, formatPrefix, prefixContains } from "#core/net/prefix";
+import type { DomainRows } from "#deployment/domain-rows";
+import { listTransitDomainRows } from "#deployment/domain-rows";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+
+export const prefixOverlaps: DeploymentCheck = {
+  code: "IC0609",
+  name: "prefix-overlaps",
+  severity: "info",
+  title: "a zone advertises a subnet of another zone's prefix",
+  requires: ["icSb"],
+  find: (deployment) =>
+    listTransitDomainRows(deployment).flatMap((domain) => [...findOverlaps(deployment, domain)]),
+};
+
+function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generator<Finding> {
+  // In this order, a network precedes its subnets.
+  const sorted = [...getAdvertisedNetworks(domain).values()].sort(
+    (a, b) => compareAddresses(a.prefix, b.prefix) || a.prefix.length - b.prefix.length,
+  );
+  // A stack of the networks that contain the current prefix, with the largest network at the bottom.
+  const open: AdvertisedNetwork[] = [];
+  let found = 0;
+  for (const one of sorted) {
+    for (let last = open.at(-1); last !== undefined; last = open.at(-1)) {
+      if (prefixContains(last.prefix, one.prefix)) break;
+      open.pop();
+    }
+    const outer = open.at(-1);
+    open.push(one);
+    if (outer === undefined) continue;
+    const [large, small] = [outer.routes[0], one.routes[0]];
+    if (large === undefined || small === undefined) continue;
+    // The check `aggregate-overlaps` reports the networks within an aggregate.
+    if (outer.routes.some(isAggregateRoute)) continue;
+    const hasSameZones = one.routes.every((route) => hasRouteFromZone(outer.routes, route.availability_zone));
+    if (hasSameZones || ++found > MAX_FINDINGS) continue;
+    const [network, outerNetwork] = [formatPrefix(one.prefix), formatPrefix(outer.prefix)];
+    yield {
+      zone: null,
+      text: `zone ${getZoneName(deployment, small)} advertises ${network}, a subnet of ${outerNetwork} from zone ${getZoneName(deployment, large)}, on ${describeSwitches([small, large])}`,
+      rows: [small, large].map(icRouteRef),
+      key: `${network} ${outerNetwork} ${small.transit_switch}`,
+      fix: [],
+    };
+  }
+}

@@ -1,0 +1,100 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { denyRouteFixes } from "#analysis/fixes/fixes";
+import type { ForwardingChoice } from "#analysis/routing/route-lookup";
+import { lookupRoutes } from "#analysis/routing/route-lookup";
+import { decideForwarding, PROTOCOL_AND_SOURCE_FIELDS } from "#analysis/routing/router-decision";
+import { buildProbePacket, listProbeAddresses, listTransitRoutes } from "#analysis/routing/transit-routes";
+import { createFaultId } from "#core/model/faults";
+import type { ZoneView } from "#core/model/index";
+import { getLearnedRouteSource, isLearnedRoute, staticRouteRef } from "#core/model/index";
+import type { Address } from "#core/net/prefix";
+import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
+import { findReceivingPort } from "#deployment/neighbors";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+
+/** The route that a router selects for a packet from a transit switch. */
+interface Hop {
+  readonly zone: string;
+  readonly view: ZoneView;
+  readonly choice: ForwardingChoice;
+  readonly route: LogicalRouterStaticRoute;
+}
+
+/**
+ * Finds routing loops between two zones. In such a loop, a static route sends traffic to a router in another
+ * zone, and that router sends the traffic back through a learned or static route to the same network. A
+ * connected route, a more specific route or a policy can break the loop.
+ */
+export const routeLoop: ZoneCheck = {
+  code: "IC0619",
+  leadsTo: "IC0610",
+  name: "route-loop",
+  severity: "error",
+  predictsLoss: true,
+  title: "two zones form a routing loop",
+  *findIn({ name: zone, view }, _planned, deployment) {
+    for (const router of view.nb.Logical_Router)
+      for (const { route, prefix } of listTransitRoutes(view, router, "static")) {
+        const [back] = listProbeAddresses(prefix).flatMap((to) =>
+          listReturnHops(deployment, view, router, route, to),
+        );
+        if (back === undefined) continue;
+        const isLearned = isLearnedRoute(back.route);
+        const cause = isLearned
+          ? `and also advertises it, so zone ${back.zone} routes it back`
+          : `and zone ${back.zone} has a static route back`;
+        yield {
+          zone,
+          text: `routing loop for ${route.ip_prefix}: zone ${zone} routes it to zone ${back.zone} (via ${route.nexthop}) ${cause}`,
+          rows: [staticRouteRef(route)],
+          key: (isLearned ? [route._uuid] : [route._uuid, back.route._uuid].sort()).join(" "),
+          faults: [createFaultId("loop", zone, route._uuid)],
+          fix: isLearned
+            ? denyRouteFixes("adv", zone, view, router, getLearnedRouteSource(back.route), route.ip_prefix)
+            : [],
+        };
+      }
+  },
+};
+
+/**
+ * Lists the routes on the next-hop router that send a packet back to the router where `route` is configured.
+ */
+function listReturnHops(
+  deployment: DeploymentState,
+  view: ZoneView,
+  router: LogicalRouter,
+  { _uuid: uuid, route_table: table }: LogicalRouterStaticRoute,
+  destination: Address,
+): Hop[] {
+  const choice = lookupRoutes(view, router, buildProbePacket(destination), table).find(
+    ({ route }) => route?.row.uuid === uuid,
+  );
+  if (choice === undefined) return [];
+  return listNextHops(deployment, view, choice, destination).filter(
+    (back) =>
+      back.choice.route?.network === choice.route?.network &&
+      listNextHops(deployment, back.view, back.choice, destination).some(({ route }) => route._uuid === uuid),
+  );
+}
+
+/**
+ * Lists the routes that are selected by the next-hop router on a transit switch. A route is omitted if a
+ * policy is certain to override it.
+ */
+function listNextHops(
+  deployment: DeploymentState,
+  from: ZoneView,
+  choice: ForwardingChoice,
+  to: Address,
+): Hop[] {
+  const { zone, router, routerPort: inport } = findReceivingPort(deployment, from, choice) ?? {};
+  if (zone?.view == null || zone.view === from || inport === undefined || router === undefined) return [];
+  const { name, view } = zone;
+  const input = { inport, packet: buildProbePacket(to), unknownFields: PROTOCOL_AND_SOURCE_FIELDS };
+  const { blocker, choices } = decideForwarding(view, router, input);
+  return (blocker?.certain === true ? [] : choices).flatMap((next) => {
+    const route = view.nb.Logical_Router_Static_Route.get(next.route?.row.uuid ?? "");
+    return route === undefined ? [] : [{ zone: name, view, choice: next, route }];
+  });
+}

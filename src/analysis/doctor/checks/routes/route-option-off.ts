@@ -1,0 +1,62 @@
+import { defineRejectedRouteCheck } from "#analysis/doctor/framework/rejected-route-check";
+import {
+  findMissingRoutes,
+  hasStaticTransitRoute,
+  isReachedByStaticRoutes,
+} from "#analysis/doctor/shared/static-routing";
+import { setOptionFix, undrainFix } from "#analysis/fixes/fixes";
+import { isDrained, isTrue, nbGlobalRef } from "#core/model/index";
+import { detectController, supportsOption } from "#core/model/releases";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+
+export const routeOptionOff = defineRejectedRouteCheck({
+  code: "IC0601",
+  name: "route-option-off",
+  severity: "warning",
+  degrades: "no-routes",
+  title: "a zone does not advertise or learn routes because an option is disabled",
+  reasons: ["advertising-off", "learning-off", "default-route-not-allowed", "load-balancer-not-allowed"],
+  shouldReport: ({ decidedBy }, zone, deployment) => mayBeNeeded(decidedBy?.option, zone, deployment),
+  findImpact: ({ reason }, zone, deployment) => {
+    const missing = findMissingRoutes(reason, zone, deployment);
+    return missing && `router ${missing.router} in ${missing.from} has no route to ${missing.to}`;
+  },
+  because: ({ reason, decidedBy }, { view }) => {
+    if (reason === "advertising-off" && isDrained(view.options)) return "the zone is drained";
+    const option = decidedBy?.option ?? "";
+    return supportsOption(detectController(view), option, "NB_Global") === false
+      ? `the zone's controller does not support ${option}`
+      : `${option} is not enabled`;
+  },
+  fix: ({ reason, decidedBy }, zone) => {
+    const fix =
+      reason === "advertising-off" && isDrained(zone.view.options)
+        ? undrainFix(zone.name)
+        : setOptionFix(zone, nbGlobalRef(zone.view), decidedBy?.option ?? "", "true");
+    return [{ ...fix, condition: "the routes are needed" }];
+  },
+});
+
+/** Checks whether the rest of the configuration suggests that a disabled option should be enabled. */
+function mayBeNeeded(option: string | undefined, zone: LoadedZone, deployment: DeploymentState): boolean {
+  switch (option) {
+    case "ic-route-adv":
+      return isDrained(zone.view.options) || !isReachedByStaticRoutes(zone, deployment);
+    case "ic-route-learn":
+      return !hasStaticTransitRoute(zone.view);
+    case "ic-route-adv-default":
+      return isLearnedByPeer("ic-route-learn-default", zone, deployment);
+    case "ic-route-adv-lb":
+      return isLearnedByPeer("ic-route-learn-lb", zone, deployment);
+    default:
+      return option === "ic-route-learn-default" || option === "ic-route-learn-lb";
+  }
+}
+
+/** Checks whether another zone enables both `ic-route-learn` and `option`. */
+function isLearnedByPeer(option: string, zone: LoadedZone, { zones }: DeploymentState): boolean {
+  return [...zones.values()].some(
+    ({ name, view }) =>
+      name !== zone.name && isTrue(view?.options.get("ic-route-learn")) && isTrue(view?.options.get(option)),
+  );
+}

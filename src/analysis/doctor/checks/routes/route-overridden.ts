@@ -1,0 +1,127 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import type { DoctorProblem } from "#analysis/doctor/framework/problem";
+import type { Finding } from "#analysis/fixes/finding";
+import { nbctlFix, uniqueNameOrUuid } from "#analysis/fixes/fixes";
+import type { Diversion } from "#analysis/routing/diversions";
+import { describeDiversion, findDiversions } from "#analysis/routing/diversions";
+import { isKubeOvnGatewayPolicy } from "#analysis/routing/kube-ovn-policies";
+import type { PolicyRule } from "#analysis/routing/router-decision";
+import { listPolicies } from "#analysis/routing/router-decision";
+import type { TransitRoute } from "#analysis/routing/transit-routes";
+import { listTransitRoutes } from "#analysis/routing/transit-routes";
+import { createFaultId } from "#core/model/faults";
+import { groupByKeys, isLearnedRoute, routerRef } from "#core/model/index";
+import { formatPrefix } from "#core/net/prefix";
+import type { LogicalRouter } from "#core/schema/nb";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import type { Fix } from "#core/util/problem";
+import type { LoadedZone } from "#deployment/state/deployment-state";
+
+export const routeOverridden: ZoneCheck = {
+  code: "IC0616",
+  name: "route-overridden",
+  severity: "error",
+  predictsLoss: true,
+  title: "a router policy or src-ip route overrides a route to another zone",
+  *findIn(zone) {
+    for (const router of zone.view.nb.Logical_Router) {
+      const diversions = findDiversions(zone.view, router, listTransitRoutes(zone.view, router));
+      const similar = groupByKeys(diversions, (one) => [
+        [one.effect, one.policy?.action, one.policy?.priority, lacksKubeOvnPolicy(router, one)].join(),
+      ]);
+      for (const [first, ...others] of similar.values())
+        if (first !== undefined) yield describeSimilar(zone, router, first, others);
+    }
+  },
+};
+
+const KUBE_OVN_KEY = "kube-ovn";
+
+/** Checks whether a problem ends when kube-ovn adds its allow policy, a few seconds after a route is learned. */
+export function isAwaitingKubeOvn({ id }: DoctorProblem): boolean {
+  return id.startsWith(`${routeOverridden.code} ${KUBE_OVN_KEY} `);
+}
+
+function describeSimilar(
+  zone: LoadedZone,
+  router: LogicalRouter,
+  first: Diversion,
+  others: readonly Diversion[],
+): Finding {
+  const routes = [first, ...others].flatMap((one) => one.routes);
+  const networks = (list: readonly TransitRoute[]) => list.map(({ prefix }) => formatPrefix(prefix));
+  // biome-ignore lint/complexity/useMathMinMax: the operands are strings
+  const example = networks(first.routes).reduce((a, b) => (a < b ? a : b));
+  const causes = first.policy === null ? ["src-ip route", "src-ip routes"] : ["policy", "policies"];
+  const more = [
+    formatMore(others.length, causes[0], causes[1]),
+    formatMore(new Set(networks(routes)).size - 1, "network", "networks"),
+  ].flat();
+  const rows = [first.row, ...others.map(({ row }) => row), routerRef(router)];
+  const isLost = first.effect === "lost";
+  const kind = lacksKubeOvnPolicy(router, first) ? KUBE_OVN_KEY : first.effect;
+  return {
+    severity: isLost ? "error" : "warning",
+    zone: zone.name,
+    text:
+      `router ${router.name} has a route to ${example} in another zone, but ` +
+      `${describeDiversion(first, "that network")}${more.length === 0 ? "" : ` (and ${more.join(", ")})`}`,
+    rows,
+    key: [kind, zone.name, ...rows.map(({ uuid }) => uuid)].join(" "),
+    faults: [first, ...others].flatMap(({ row }) => [
+      createFaultId("policy-diverts", zone.name, row.uuid),
+      createFaultId("no-neighbour", zone.name, row.uuid),
+    ]),
+    fix: isLost ? suggestExemptions(zone, router, first, routes) : [],
+  };
+}
+
+function formatMore(count: number, singular = "", plural = ""): string[] {
+  return count === 0 ? [] : [formatCountedNoun(count, `more ${singular}`, `more ${plural}`)];
+}
+
+function lacksKubeOvnPolicy(router: LogicalRouter, { policy, effect, routes }: Diversion): boolean {
+  if (effect !== "lost" || policy === null) return false;
+  return isKubeOvnGatewayPolicy(router, policy) && routes.every(({ route }) => isLearnedRoute(route));
+}
+
+/** The maximum number of routes in one fix. If more routes are affected, no fix is suggested. */
+const MAX_ROUTES_PER_FIX = 20;
+
+/** Highest policy priority, per ovn-nb(5). */
+const MAX_POLICY_PRIORITY = 32767;
+
+/**
+ * Suggests policies that restore the flow of traffic to the other zones. A new policy takes precedence over
+ * all lower-priority policies, so nothing is suggested if a lower-priority policy drops packets.
+ */
+function suggestExemptions(
+  { name: zone, view }: LoadedZone,
+  router: LogicalRouter,
+  { policy, nexthops }: Diversion,
+  routes: readonly TransitRoute[],
+): Fix[] {
+  const byNetwork = new Map(routes.map((one) => [formatPrefix(one.prefix), one]));
+  const priority = Number(policy?.priority ?? 0) + 1;
+  const isConflicting = ({ priority: other, action }: PolicyRule) =>
+    Number(other) <= priority && action !== "allow" && (action !== "reroute" || Number(other) === priority);
+  const policies = listPolicies(view, router);
+  // A src-ip route is overridden with a new reroute policy, but any existing policy could take precedence
+  // over the new policy.
+  const conflicts = policy === null ? policies.length > 0 : policies.some(isConflicting);
+  if (nexthops.length === 0 || conflicts) return [];
+  if (byNetwork.size > MAX_ROUTES_PER_FIX || priority > MAX_POLICY_PRIORITY) return [];
+  const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
+  return [...byNetwork]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([network, { prefix, route }]) => ({
+      ...nbctlFix(zone, [
+        "lr-policy-add",
+        record,
+        String(priority),
+        `ip${prefix.family}.dst == ${network}`,
+        ...(policy === null ? ["reroute", route.nexthop] : ["allow"]),
+      ]),
+      condition: `this traffic is allowed to bypass ${nexthops.join(", ")}`,
+    }));
+}

@@ -1,0 +1,142 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { nbctlFix, quoteCtlValue } from "#analysis/fixes/fixes";
+import { lookupRoutes } from "#analysis/routing/route-lookup";
+import { createFaultId } from "#core/model/faults";
+import type { TransitPort, ZoneView } from "#core/model/index";
+import {
+  isDrained,
+  listAttachedTransitSwitches,
+  listNatPorts,
+  listRouterPorts,
+  listTransitPorts,
+  resolveTransitPort,
+  routerRef,
+} from "#core/model/index";
+import { listPolicyNexthops, selectOutputPort } from "#core/model/next-hops";
+import type { Address } from "#core/net/prefix";
+import { formatAddress, parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
+import type { LogicalRouterPort, NAT } from "#core/schema/nb";
+import type { Fix } from "#core/util/problem";
+import { listInterconnectionPorts } from "#deployment/resolved-ports";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+
+/** A router port that belongs to another zone and is on the same transit switch. */
+interface Peer extends TransitPort {
+  readonly view: ZoneView;
+}
+
+export const snatAddressUnroutable: ZoneCheck = {
+  code: "IC0627",
+  name: "snat-address-unroutable",
+  severity: "error",
+  predictsLoss: true,
+  title: "other zones have no route back to a router's SNAT address",
+  *findIn({ name: zone, view }, _planned, deployment) {
+    if (isDrained(view.options)) return;
+    for (const router of view.nb.Logical_Router) {
+      const rules = router.nat.flatMap((uuid) => view.nb.NAT.get(uuid) ?? []).filter(isUnconditionalSnat);
+      if (rules.length === 0) continue;
+      const ports = listRouterPorts(view, router);
+      for (const transitSwitch of listAttachedTransitSwitches(view, router._uuid))
+        for (const own of listTransitPorts(view, router, transitSwitch)) {
+          const peers = listPeers(deployment, own);
+          if (peers === null || peers.length === 0) continue;
+          const isRouted = (address: Address) => peers.some((peer) => mayRouteToTransit(peer, address));
+          for (const rule of rules) {
+            const external = parseAddress(rule.external_ip);
+            if (external === null || !listNatPorts(router, ports, rule).includes(own.routerPort)) continue;
+            if (isRouted(external)) continue;
+            yield {
+              zone,
+              // If the original addresses are not routed either, they may be hidden from other zones on purpose.
+              severity: listSourceAddresses(rule, ports, own.routerPort).some(isRouted) ? "error" : "warning",
+              text:
+                `router ${router.name} translates ${rule.logical_ip} to ${rule.external_ip} on ${transitSwitch}, ` +
+                "but no other zone routes that address back: replies are lost",
+              rows: [
+                { database: "nb", table: "NAT", uuid: rule._uuid, name: rule.external_ip },
+                routerRef(router),
+              ],
+              faults: [createFaultId("no-route", zone, rule._uuid)],
+              fix: useTransitAddressFixes(zone, rule, own.routerPort, external),
+            };
+          }
+        }
+    }
+  },
+};
+
+/** Returns whether a rule translates the source address regardless of the destination. */
+function isUnconditionalSnat(rule: NAT): boolean {
+  return (
+    rule.type !== "dnat" &&
+    rule.match === "" &&
+    rule.allowed_ext_ips === null &&
+    rule.exempted_ext_ips === null
+  );
+}
+
+/**
+ * Returns the other zones' ports on a transit switch. Returns null if the routes are unknown for any of these
+ * ports.
+ */
+function listPeers({ ic, zones }: DeploymentState, { binding, transitSwitch }: TransitPort): Peer[] | null {
+  const peers: Peer[] = [];
+  for (const port of ic.icSbIndexes.portBySwitch.find(transitSwitch)) {
+    if (port.availability_zone === binding.availability_zone) continue;
+    const view = zones.get(ic.icSb.Availability_Zone.get(port.availability_zone)?.name ?? "")?.view ?? null;
+    if (view === null) return null;
+    const peer = resolveTransitPort(view, port);
+    if (peer !== undefined) peers.push({ ...peer, view });
+  }
+  return peers;
+}
+
+function listPortAddresses({ networks }: LogicalRouterPort) {
+  return networks.flatMap((network) => parsePrefix(network) ?? []);
+}
+
+/**
+ * Returns sample addresses that a NAT rule translates: the address in the rule's `logical_ip`, and the
+ * router's own addresses within that network.
+ */
+function listSourceAddresses(
+  rule: NAT,
+  ports: readonly LogicalRouterPort[],
+  transitPort: LogicalRouterPort,
+): Address[] {
+  const network = parsePrefix(rule.logical_ip);
+  if (network === null) return [];
+  const local = ports.filter((port) => port !== transitPort).flatMap(listPortAddresses);
+  return [network, ...local.filter((address) => prefixContains(network, address))];
+}
+
+/** Returns whether a route or a policy can send a packet from any of the peer's ports to a transit port. */
+function mayRouteToTransit({ view, router, routerPort }: Peer, destination: Address): boolean {
+  const transitPorts = listInterconnectionPorts(view, router);
+  const isRerouted = router.policies
+    .flatMap((uuid) => view.nb.Logical_Router_Policy.get(uuid) ?? [])
+    .flatMap(listPolicyNexthops)
+    .some((nexthop) => selectOutputPort([routerPort], { nexthop, output_port: null }) !== undefined);
+  if (isRerouted) return true;
+  return listRouterPorts(view, router).some((inport) => {
+    const source =
+      listPortAddresses(inport).find(({ family }) => family === destination.family) ?? destination;
+    const packet = { source, destination, service: null, isReply: true };
+    return lookupRoutes(view, router, packet, inport.options.get("route_table") ?? "").some(
+      ({ port }) => port !== null && transitPorts.includes(port),
+    );
+  });
+}
+
+function useTransitAddressFixes(
+  zone: string,
+  rule: NAT,
+  port: LogicalRouterPort,
+  { family }: Address,
+): Fix[] {
+  const address = listPortAddresses(port).find((one) => one.family === family);
+  if (rule.type !== "snat" || address === undefined) return [];
+  const argv = ["set", "NAT", rule._uuid, `external_ip=${quoteCtlValue(formatAddress(address))}`];
+  return [{ ...nbctlFix(zone, argv), condition: "the rule is meant only for traffic to other zones" }];
+}

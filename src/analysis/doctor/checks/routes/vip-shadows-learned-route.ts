@@ -1,0 +1,68 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { listActiveAggregates } from "#analysis/doctor/shared/aggregates";
+import { isAggregateDiscard } from "#analysis/routing/aggregate-discards";
+import { lookupCoveringRoutes } from "#analysis/routing/route-lookup";
+import type { ZoneView } from "#core/model/index";
+import {
+  isLearnedRoute,
+  listLoadBalancers,
+  loadBalancerRef,
+  STATIC_ROUTES_BY_NETWORK,
+} from "#core/model/index";
+import { formatSupernet } from "#core/net/prefix";
+import { parseVip } from "#core/net/vips";
+import type { LogicalRouter } from "#core/schema/nb";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+
+/**
+ * Reports load balancer VIPs that are inside a learned network. Load balancing happens before routing, so
+ * traffic to such a VIP does not follow the learned route.
+ */
+export const vipShadowsLearnedRoute: ZoneCheck = {
+  code: "IC0622",
+  name: "vip-shadows-learned-route",
+  severity: "warning",
+  title: "a load balancer VIP is inside another zone's network",
+  *findIn({ name: zone, view }, _planned, deployment) {
+    for (const router of view.nb.Logical_Router)
+      for (const loadBalancer of listLoadBalancers(view, router))
+        for (const key of loadBalancer.vips.keys()) {
+          const learned = findCoveringLearnedNetwork(view, router, key);
+          if (learned === undefined || isInUnusedAggregatePart(deployment, learned, key)) continue;
+          yield {
+            zone,
+            text: `VIP ${key} of load balancer ${loadBalancer.name} on router ${router.name} is in learned network ${learned}: traffic to it never reaches the other zone`,
+            rows: [loadBalancerRef(loadBalancer)],
+            key: `${loadBalancer._uuid} ${router._uuid}`,
+            fix: [],
+          };
+        }
+  },
+};
+
+/** Checks whether a learned network is an aggregate whose router would discard the traffic to a VIP. */
+function isInUnusedAggregatePart(deployment: DeploymentState, network: string, key: string): boolean {
+  const vip = parseVip(key);
+  return listActiveAggregates(deployment).some(
+    ({ view, port, aggregate, route }) =>
+      vip !== null &&
+      aggregate.text === network &&
+      lookupCoveringRoutes(view, port.router, vip, route.route_table).some((one) =>
+        isAggregateDiscard(view, one),
+      ),
+  );
+}
+
+/**
+ * Returns the learned network that contains a VIP. Learned host routes are ignored, because a host route to
+ * the VIP indicates that another zone offers the same service.
+ */
+function findCoveringLearnedNetwork(view: ZoneView, router: LogicalRouter, key: string): string | undefined {
+  const vip = parseVip(key);
+  for (let length = (vip?.length ?? 0) - 1; vip !== null && length > 0; length--) {
+    const network = formatSupernet(vip, length);
+    const found = STATIC_ROUTES_BY_NETWORK.find(view, router, network);
+    if (found.some(isLearnedRoute)) return network;
+  }
+  return undefined;
+}

@@ -1,0 +1,69 @@
+import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import type { ObservedCertificate } from "#analysis/doctor/shared/certificates";
+import { listCertificates } from "#analysis/doctor/shared/certificates";
+import { skipUnlessProbed } from "#analysis/doctor/shared/databases";
+import type { Finding } from "#analysis/fixes/finding";
+import { EXPIRY_WARNING_MS } from "#core/connection/server-status";
+import type { Fix } from "#core/util/problem";
+
+export const certificateInvalid: DeploymentCheck = {
+  code: "IC0904",
+  name: "certificate-invalid",
+  severity: "error",
+  degrades: "failure-foreseeable",
+  title: "a certificate has expired, expires within 30 days, or is not yet valid",
+  requires: [],
+  skipReason: skipUnlessProbed,
+  *find(deployment) {
+    for (const observed of listCertificates(deployment)) {
+      const problem = checkValidity(observed);
+      if (problem === null) continue;
+      const { zone, certificate, source, role } = observed;
+      const isController = role === "controller";
+      const subject = isController
+        ? `the certificate of the controller of zone ${zone}`
+        : `${source}: ${role} certificate ${certificate.subject}`;
+      yield {
+        ...problem,
+        zone,
+        text: `${subject} ${problem.text}`,
+        rows: [],
+        // A certificate that several servers use is reported once. A mute of the warning must not hide the expiry.
+        key: `${isController ? zone : certificate.subject} ${certificate.until} ${problem.severity ?? "error"}`,
+        fix: role === "CA" ? [] : [renewCertificateFix()],
+      };
+    }
+  },
+};
+
+function checkValidity({
+  certificate,
+  observedAt,
+}: ObservedCertificate): Pick<Finding, "text" | "severity"> | null {
+  const { from, until } = certificate;
+  const left = Date.parse(until) - observedAt;
+  if (left < 0) return { text: `expired on ${formatDate(until)}` };
+  if (from !== undefined && observedAt < Date.parse(from))
+    return { text: `is not valid before ${formatDate(from)}; check the system clock` };
+  return left < EXPIRY_WARNING_MS ? { text: `expires on ${formatDate(until)}`, severity: "warning" } : null;
+}
+
+/** Returns the date part of an ISO 8601 timestamp. */
+function formatDate(time: string): string {
+  return time.slice(0, 10);
+}
+
+/**
+ * Builds an `ovs-pki` command that renews a certificate. The command does not apply to certificates that were
+ * issued by a different CA.
+ */
+function renewCertificateFix(): Fix {
+  return {
+    zone: null,
+    // Signing the original request keeps the common name, which identifies the zone under RBAC.
+    argv: ["ovs-pki", "--force", "sign", "NAME", "AUTHORITY"],
+    placeholders: ["NAME", "AUTHORITY"],
+    host: "the CA host",
+    condition: "ovs-pki issued the certificate",
+  };
+}

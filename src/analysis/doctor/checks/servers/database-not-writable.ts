@@ -1,0 +1,24 @@
+import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { createDatabaseFinding } from "#analysis/doctor/shared/databases";
+import { createLagId } from "#core/model/faults";
+import { IC_DATABASES } from "#core/model/index";
+
+/** Reports a failed write test. The test runs only on request, so the check is silent otherwise. */
+export const databaseNotWritable: DeploymentCheck = {
+  code: "IC0914",
+  leadsTo: "IC0209",
+  name: "database-not-writable",
+  severity: "error",
+  title: "an IC database cannot commit transactions",
+  requires: [],
+  *find({ dumps, zones }) {
+    for (const database of IC_DATABASES) {
+      const probed = dumps.liveness?.[database];
+      if (probed?.writeTest === "failed")
+        yield {
+          ...createDatabaseFinding({ zone: null, reading: dumps[database] }, probed.liveness.text),
+          faults: [...zones.keys()].map((zone) => createLagId(zone)),
+        };
+    }
+  },
+};

@@ -1,0 +1,20 @@
+import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { ENABLE_RBAC_FIX } from "#analysis/doctor/shared/rbac";
+import { describeLostRbac, IC_DATABASES } from "#core/model/index";
+import { isDatabaseDump } from "#deployment/state/database-dump";
+
+export const rbacNotEnforced: DeploymentCheck = {
+  code: "IC0913",
+  name: "rbac-not-enforced",
+  severity: "warning",
+  degrades: "failure-foreseeable",
+  title: "RBAC was enabled, but an IC database no longer enforces it",
+  requires: [],
+  *find({ ic, dumps }) {
+    for (const database of IC_DATABASES) {
+      const dump = dumps[database];
+      const text = isDatabaseDump(dump) ? describeLostRbac(ic, database, dump.hasZoneRole) : null;
+      if (text !== null) yield { zone: null, text, rows: [], key: database, fix: [ENABLE_RBAC_FIX] };
+    }
+  },
+};

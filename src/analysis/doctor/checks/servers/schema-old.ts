@@ -1,0 +1,40 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { convertSchemaFix } from "#analysis/fixes/fixes";
+import type { SchemaFeature, ZoneView } from "#core/model/index";
+import { DATABASE_NAMES, findMissingFeatures, isTrue, TRANSIT_ROUTERS_FEATURE } from "#core/model/index";
+import { ADDRESS_SETS_FEATURE, RECONCILERS, SERVICE_MONITORS_FEATURE } from "#core/sync/reconcilers/index";
+
+/** Returns the optional features that are requested in a zone's configuration. */
+function listRequestedFeatures({ options, icNb, sb }: ZoneView): SchemaFeature[] {
+  const sharesAddressSets = ["ic-as-adv", "ic-as-learn"].some((option) => isTrue(options.get(option)));
+  return [
+    ...(sharesAddressSets ? [ADDRESS_SETS_FEATURE] : []),
+    ...([...sb.Service_Monitor].some(({ remote }) => remote) ? [SERVICE_MONITORS_FEATURE] : []),
+    ...(icNb.Transit_Router.size > 0 ? [TRANSIT_ROUTERS_FEATURE] : []),
+  ];
+}
+
+export const schemaOld: ZoneCheck = {
+  code: "IC0901",
+  name: "schema-old",
+  severity: "info",
+  title: "an old database schema disables some features",
+  *findIn({ name, dumps, view }, _planned, deployment) {
+    const lacking = findMissingFeatures(view.schemas, RECONCILERS);
+    const requested = findMissingFeatures(view.schemas, [{ features: listRequestedFeatures(view) }]);
+    for (const database of DATABASE_NAMES) {
+      const features = lacking.filter((one) => one.database === database);
+      if (features.length === 0) continue;
+      const isIc = database === "icNb" || database === "icSb";
+      const dumpResult = isIc ? deployment.dumps[database] : dumps?.[database];
+      yield {
+        zone: isIc ? null : name,
+        text: features.map(({ text }) => text).join("; "),
+        rows: [],
+        key: isIc ? database : `${name} ${database}`,
+        verboseOnly: !requested.some((feature) => feature.database === database),
+        fix: [convertSchemaFix(isIc ? null : name, database, dumpResult?.remote ?? null)],
+      };
+    }
+  },
+};

@@ -1,0 +1,24 @@
+import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { listProbedDatabases, skipUnlessProbed } from "#analysis/doctor/shared/databases";
+
+export const serverNotVerified: DeploymentCheck = {
+  code: "IC0906",
+  name: "server-not-verified",
+  severity: "warning",
+  title: "server certificates are not verified",
+  requires: [],
+  skipReason: skipUnlessProbed,
+  *find(deployment) {
+    for (const { zone, probe } of listProbedDatabases(deployment)) {
+      if (!probe.unverified) continue;
+      const remotes = probe.servers.map(({ remote }) => remote).filter((remote) => remote.startsWith("ssl:"));
+      yield {
+        zone,
+        text: `${remotes.join(", ")}: the server certificate is not verified (--ca-cert=none), so the server can be impersonated`,
+        rows: [],
+        key: remotes.join(),
+        fix: [],
+      };
+    }
+  },
+};

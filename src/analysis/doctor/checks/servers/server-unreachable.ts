@@ -1,0 +1,56 @@
+import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import type { ConfiguredDatabase } from "#analysis/doctor/shared/databases";
+import {
+  assessServers,
+  createServerFinding,
+  listProbedDatabases,
+  skipUnlessProbed,
+} from "#analysis/doctor/shared/databases";
+import { SCHEMAS } from "#core/model/index";
+import type { Fix } from "#core/util/problem";
+
+export const serverUnreachable: DeploymentCheck = {
+  code: "IC0907",
+  name: "server-unreachable",
+  severity: "warning",
+  degrades: "redundancy-lost",
+  title: "some of a database's servers are unreachable",
+  requires: [],
+  skipReason: skipUnlessProbed,
+  *find(deployment) {
+    for (const database of listProbedDatabases(deployment)) {
+      const { servers } = database.probe;
+      const missing = servers.filter(({ reason }) => reason !== null);
+      const left = servers.length - missing.length;
+      // If all servers are down, the other checks already report the database as unreachable.
+      if (missing.length === 0 || left === 0) continue;
+      const { hasQuorum, toleratedFailures } = assessServers(database);
+      const remaining = left === 1 ? "only 1 server remains" : `${left} servers remain`;
+      const hasSpare = hasQuorum === true ? toleratedFailures !== 0 : left > 1;
+      const rest =
+        hasQuorum === false
+          ? "the cluster has no quorum and rejects writes"
+          : `${remaining}${hasSpare ? "" : ", with no redundancy"}`;
+      const reasons = missing.map(({ remote, reason }) => (reason ?? "").replace(`${remote}: `, ""));
+      yield createServerFinding(
+        database,
+        missing.map(({ remote }) => remote),
+        `${missing.length === 1 ? "is" : "are"} unreachable (${[...new Set(reasons)].join("; ")}): ${rest}`,
+        hasQuorum === null ? [] : [clusterStatusFix(database)],
+      );
+    }
+  },
+};
+
+/**
+ * Builds a command that shows the cluster's own view of its members. A server that is slow or unreachable from this
+ * host can be a working member, so the fix must not remove it.
+ */
+function clusterStatusFix({ reading: { database } }: ConfiguredDatabase): Fix {
+  return {
+    zone: null,
+    argv: ["ovs-appctl", "--timeout=5", "-t", "CONTROL_SOCKET", "cluster/status", SCHEMAS[database].name],
+    placeholders: ["CONTROL_SOCKET"],
+    host: "a remaining server",
+  };
+}

@@ -1,0 +1,45 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import type { StaleRowKind } from "#analysis/doctor/framework/stale-rows";
+import { findStaleRows } from "#analysis/doctor/framework/stale-rows";
+import { deleteChassisFix } from "#analysis/fixes/automatic-fixes";
+import { listGatewayChassis } from "#core/model/chassis";
+import type { RowRef } from "#core/model/index";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+
+export const remoteChassisStale: ZoneCheck = {
+  code: "IC0702",
+  name: "remote-chassis-stale",
+  severity: "warning",
+  title: "a remote chassis remains after its gateway was deleted",
+  needsAllDomains: true,
+  awaits: "controller",
+  findIn: (zone, planned, deployment) => findStaleRows(REMOTE_CHASSIS, zone, planned, deployment),
+};
+
+const REMOTE_CHASSIS: StaleRowKind = {
+  table: "Chassis",
+  what: "chassis",
+  why: "left by a deleted remote gateway",
+  filterRows: excludeLiveGateways,
+  remove: ({ uuid }, { name, view }, { zones }) => {
+    const row = view.sb.Chassis.get(uuid);
+    if (row === undefined) return [];
+    const fix = deleteChassisFix(name, row);
+    const bound = [...view.sb.Port_Binding].find(({ chassis }) => chassis === uuid);
+    if (bound !== undefined) return [{ ...fix, condition: `port ${bound.logical_port} no longer uses it` }];
+    const unread = [...zones.values()].find((zone) => zone.view === null);
+    return [unread === undefined ? fix : { ...fix, condition: `it is not a gateway of zone ${unread.name}` }];
+  },
+};
+
+/** Omits chassis that are still gateways in another zone and only need to be registered again. */
+function excludeLiveGateways(
+  rows: readonly RowRef[],
+  { name }: LoadedZone,
+  { zones }: DeploymentState,
+): RowRef[] {
+  const gateways = [...zones.values()].flatMap(({ name: other, view }) =>
+    view === null || other === name ? [] : listGatewayChassis(view).map((chassis) => chassis.name),
+  );
+  return rows.filter((row) => !gateways.includes(row.name));
+}

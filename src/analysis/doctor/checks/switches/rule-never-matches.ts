@@ -1,0 +1,99 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { evaluateMatch } from "#analysis/routing/match-expression";
+import type { LogicalPorts } from "#analysis/routing/packet";
+import { resolveNamedSet } from "#analysis/routing/packet";
+import { listSwitchAcls } from "#analysis/trace/acls";
+import type { RowRef, ZoneView } from "#core/model/index";
+import { switchPortRef, switchRef } from "#core/model/index";
+import { listSwitchPorts } from "#core/model/switch-ports";
+import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+
+/** A rule that a switch applies when a packet enters or leaves through a port. */
+interface PortRule {
+  /** The rule's name in a message, such as `to-lport ACL (ip4)`. */
+  readonly label: string;
+  readonly row: RowRef;
+  /** `both` for a rule that is a setting of one port. */
+  readonly direction: ACL["direction"] | "both";
+  /** Returns whether the rule can match any packet with these ports. */
+  readonly mayMatch: (ports: LogicalPorts) => boolean;
+}
+
+/**
+ * On a transit switch, the sending zone runs the ingress pipeline and the receiving zone runs the egress
+ * pipeline. A zone therefore evaluates a rule only at its own ports.
+ */
+export const ruleNeverMatches: ZoneCheck = {
+  code: "IC0305",
+  name: "rule-never-matches",
+  severity: "warning",
+  title: "an ACL, QoS rule, mirror or port security setting on a transit switch never matches",
+  *findIn({ name: zone, view }) {
+    for (const ls of view.nb.Logical_Switch) {
+      if (!ls.other_config.has("interconn-ts")) continue;
+      const ports = listSwitchPorts(view, ls);
+      for (const rule of [
+        ...listSwitchRules(view, ls),
+        ...ports.flatMap((one) => listPortRules(view, one)),
+      ]) {
+        const reason = explainNoMatch(rule, ports);
+        if (reason === null) continue;
+        const text = `${rule.label} on ${ls.name} never matches: ${reason}`;
+        yield { zone, text, rows: [rule.row, switchRef(ls)], fix: [] };
+      }
+    }
+  },
+};
+
+/** Returns the reason why a rule matches at none of a switch's ports, or null if the rule may match. */
+function explainNoMatch(
+  { direction, mayMatch }: PortRule,
+  ports: readonly LogicalSwitchPort[],
+): string | null {
+  if (direction === "from-lport" && mayMatch({}) && !mayMatch({ outport: "" }))
+    return "the switch selects the outport only after the from-lport rules";
+  const mayMatchAt = ({ name }: Pick<LogicalSwitchPort, "name">) =>
+    mayMatch(direction === "to-lport" ? { outport: name } : { inport: name, outport: "" });
+  // If a rule can match at any port, the rule is not the problem. The zone is simply not attached yet.
+  if (mayMatchAt({ name: "" })) return null;
+  const matching = ports.filter(mayMatchAt);
+  const [first] = matching;
+  if (first === undefined || matching.some(({ type }) => type !== "remote")) return null;
+  return `port ${first.name} belongs to another zone, and a zone applies rules only at its own ports`;
+}
+
+/** Lists the rules that have a match expression. */
+function listSwitchRules(view: ZoneView, ls: LogicalSwitch): PortRule[] {
+  const kinds = [
+    ["ACL", "ACL", listSwitchAcls(view, ls)],
+    ["QoS", "QoS rule", ls.qos_rules.flatMap((uuid) => view.nb.QoS.get(uuid) ?? [])],
+  ] as const;
+  const resolveSet = (name: string) => resolveNamedSet(view, name);
+  return kinds.flatMap(([table, noun, rows]) =>
+    rows.map(({ _uuid: uuid, direction, match }) => ({
+      label: `${direction} ${noun} (${match})`,
+      row: { database: "nb", table, uuid, name: match },
+      direction,
+      mayMatch: (ports) =>
+        evaluateMatch(match, { fields: new Map(Object.entries(ports)), resolveSet }) !== false,
+    })),
+  );
+}
+
+/** The options that limit or guarantee the rate of a port (ovn-nb(5), Logical_Switch_Port). */
+const RATE_OPTIONS = ["qos_min_rate", "qos_max_rate"];
+
+/** Lists the rules that are settings of a port. */
+function listPortRules({ nb }: ZoneView, port: LogicalSwitchPort): PortRule[] {
+  const labels = [
+    ...port.mirror_rules.flatMap((uuid) => nb.Mirror.get(uuid) ?? []).map(({ name }) => `mirror ${name}`),
+    ...RATE_OPTIONS.filter((key) => port.options.has(key)).map((key) => `options:${key}`),
+    ...(port.port_security.length > 0 ? ["port security"] : []),
+  ];
+  return labels.map((label) => ({
+    label,
+    row: switchPortRef(port),
+    direction: "both",
+    mayMatch: ({ inport }) => inport === port.name,
+  }));
+}

@@ -1,0 +1,21 @@
+import { defineDiagnosticCheck } from "#analysis/doctor/framework/diagnostic-check";
+import { nbctlFix } from "#analysis/fixes/fixes";
+
+export const switchClaimedTwice = defineDiagnosticCheck({
+  code: "IC0302",
+  name: "switch-claimed-twice",
+  severity: "error",
+  title: "two logical switches or routers are marked as the same transit switch or router",
+  reasons: ["duplicate-transit-marker"],
+  getSeverity: ({ subject: { table, uuid } }, { view: { nb } }) => {
+    const hasRouterPort = nb.Logical_Switch.get(uuid)?.ports.some(
+      (port) => nb.Logical_Switch_Port.get(port)?.type === "router",
+    );
+    return table === "Logical_Router" || hasRouterPort === true ? "error" : "warning";
+  },
+  fix: ({ subject: { table, uuid } }, { name }) => [
+    table === "Logical_Switch"
+      ? nbctlFix(name, ["remove", table, uuid, "other_config", "interconn-ts"])
+      : nbctlFix(name, ["remove", table, uuid, "options", "interconn-tr"]),
+  ],
+});

@@ -1,0 +1,29 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { nbctlFix, quoteCtlValue } from "#analysis/fixes/fixes";
+import { findSwitchForTransitSwitch, switchRef } from "#core/model/index";
+
+/** If two switches have the same name, the name is ambiguous, so `ovn-nbctl` commands that use it fail. */
+export const switchNameConflict: ZoneCheck = {
+  code: "IC0301",
+  name: "switch-name-conflict",
+  severity: "warning",
+  title: "a local logical switch has the same name as a transit switch",
+  *findIn({ name: zone, view }) {
+    for (const row of view.nb.Logical_Switch) {
+      const { _uuid: uuid, name } = row;
+      if (!view.icNbIndexes.transitSwitchByName.has(name) || row.other_config.has("interconn-ts")) continue;
+      const transit = findSwitchForTransitSwitch(view, name);
+      yield {
+        zone,
+        text: `two logical switches are named ${name}: the transit switch and an unrelated local switch`,
+        rows: [row, ...(transit === undefined ? [] : [transit])].map(switchRef),
+        fix: [
+          {
+            ...nbctlFix(zone, ["set", "Logical_Switch", uuid, `name=${quoteCtlValue(`${zone}-${name}`)}`]),
+            condition: "no CMS refers to the switch by name",
+          },
+        ],
+      };
+    }
+  },
+};

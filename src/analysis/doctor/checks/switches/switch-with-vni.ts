@@ -1,0 +1,36 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { nbctlFix, uniqueNameOrUuid } from "#analysis/fixes/fixes";
+import { switchRef } from "#core/model/index";
+
+/**
+ * Reports transit switches that have a VNI. Such a switch connects the zones twice: at layer 2 and at layer
+ * 3.
+ */
+export const switchWithVni: ZoneCheck = {
+  code: "IC0304",
+  name: "switch-with-vni",
+  severity: "warning",
+  degrades: "failure-foreseeable",
+  title: "a transit switch is also part of an EVPN, which can cause loops",
+  *findIn({ name: zone, view }) {
+    const option = "dynamic-routing-vni";
+    for (const row of view.nb.Logical_Switch) {
+      const vni = row.other_config.get(option);
+      if (vni === undefined || !row.other_config.has("interconn-ts")) continue;
+      yield {
+        zone,
+        text: `transit switch ${row.name} has other_config:${option}=${vni}: EVPN adds a second path between the zones`,
+        rows: [switchRef(row)],
+        fix: [
+          nbctlFix(zone, [
+            "remove",
+            "Logical_Switch",
+            uniqueNameOrUuid(row, view.nb.Logical_Switch),
+            "other_config",
+            option,
+          ]),
+        ],
+      };
+    }
+  },
+};

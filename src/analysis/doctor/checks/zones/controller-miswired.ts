@@ -1,0 +1,28 @@
+import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { detectMiswiredControllers } from "#analysis/doctor/shared/miswired-controllers";
+import { restartControllerFix } from "#analysis/fixes/fixes";
+
+export const controllerMiswired: DeploymentCheck = {
+  code: "IC0213",
+  leadsTo: "IC0205",
+  name: "controller-miswired",
+  severity: "error",
+  title: "a controller uses the NB of one zone and the SB of another",
+  requires: ["icSb"],
+  *find(_deployment, rawDeployment) {
+    for (const { zone, other, gateway } of detectMiswiredControllers(rawDeployment)) {
+      const row = zone.view.icSbIndexes.gatewayByName.get(gateway);
+      yield {
+        zone: zone.name,
+        text:
+          `gateway ${gateway} of zone ${zone.name} is registered under zone ${other.name}: ` +
+          `a controller (ovn-ic) uses the NB of ${other.name} and the SB of ${zone.name}`,
+        rows: [{ database: "icSb", table: "Gateway", uuid: row?._uuid ?? "", name: gateway }],
+        fix: [zone, other].map(({ name }) => ({
+          ...restartControllerFix(name),
+          condition: "--ovnnb-db and --ovnsb-db now point to this zone's databases",
+        })),
+      };
+    }
+  },
+};

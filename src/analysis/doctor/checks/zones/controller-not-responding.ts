@@ -1,0 +1,34 @@
+import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { listZoneRows } from "#analysis/doctor/shared/zone-liveness";
+import { controllerStatusFix, restartControllerFix } from "#analysis/fixes/fixes";
+import { createLagId } from "#core/model/faults";
+import { isPeer } from "#deployment/state/deployment-state";
+
+export const controllerNotResponding: DeploymentCheck = {
+  code: "IC0205",
+  leadsTo: "IC0101",
+  name: "controller-not-responding",
+  severity: "error",
+  title: "a zone's controller is not responding or cannot work",
+  // No controller can respond without the IC databases.
+  requires: ["icNb", "icSb"],
+  *find({ zones }) {
+    for (const zone of zones.values()) {
+      const { name } = zone;
+      const { controller } = zone.liveness;
+      if (controller.state !== "not-working" || controller.cause === "stopped") continue;
+      yield {
+        zone: name,
+        text: `the controller of zone ${name} ${controller.text}`,
+        rows: listZoneRows(zone),
+        // A restart does not repair a certificate or a connection, and a peer may run from cron.
+        faults: [createLagId(name)],
+        fix: [
+          controller.cause === "impaired" || isPeer(zone)
+            ? controllerStatusFix(name)
+            : restartControllerFix(name),
+        ],
+      };
+    }
+  },
+};

@@ -1,0 +1,36 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { listCronJobOptions, listZoneRows, skipIfUnknown } from "#analysis/doctor/shared/zone-liveness";
+import { restartControllerFix } from "#analysis/fixes/fixes";
+import { createLagId } from "#core/model/faults";
+
+export const controllerNotRunning: ZoneCheck = {
+  code: "IC0215",
+  leadsTo: "IC0101",
+  name: "controller-not-running",
+  severity: "error",
+  title: "no controller is running in a zone",
+  // A zone that runs from cron is judged by its pending changes.
+  skipReason: ({ liveness: { activeController, controller } }) =>
+    activeController === "cron" ? null : skipIfUnknown("the controller", controller),
+  *findIn(zone) {
+    const { name, row } = zone;
+    const { controller } = zone.liveness;
+    // Skip an unregistered zone, because check IC0204 reports it.
+    if (row === undefined || controller.state !== "not-working" || controller.cause !== "stopped") return;
+    yield {
+      zone: name,
+      text: `no controller (ovn-ic) is running in zone ${name}`,
+      rows: listZoneRows(zone),
+      faults: [createLagId(name)],
+      fix: [
+        restartControllerFix(name),
+        {
+          zone: name,
+          host: "the host of the cron job",
+          argv: ["ovn-icctl", "sync", "--cron", ...listCronJobOptions(zone)],
+          condition: "the zone runs sync from cron; also add --cron to that job",
+        },
+      ],
+    };
+  },
+};

@@ -1,0 +1,20 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { isDrainReverted, nbGlobalRef } from "#core/model/index";
+
+export const drainReverted: ZoneCheck = {
+  code: "IC0216",
+  name: "drain-reverted",
+  severity: "warning",
+  degrades: "failure-foreseeable",
+  title: "a drained zone advertises routes again",
+  *findIn({ name, view }) {
+    if (!isDrainReverted(view.options)) return;
+    const argv = ["ovn-icctl", "az", "drain", name];
+    yield {
+      zone: name,
+      text: `drain reverted: another client set ic-route-adv=true in zone ${name}`,
+      rows: [nbGlobalRef(view)],
+      fix: [{ zone: null, argv, condition: "the zone should stay drained" }],
+    };
+  },
+};

@@ -1,0 +1,24 @@
+import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { detectForeignIcDatabases } from "#analysis/doctor/shared/foreign-ic-databases";
+import { nbGlobalRef } from "#core/model/index";
+
+export const foreignIcDatabase: DeploymentCheck = {
+  code: "IC0211",
+  leadsTo: "IC0205",
+  name: "foreign-ic-database",
+  severity: "error",
+  title: "an IC database was recreated or belongs to a different OVN-IC deployment",
+  requires: ["icNb", "icSb"],
+  *find(_deployment, rawDeployment) {
+    for (const { zone, database, text, fix } of detectForeignIcDatabases(rawDeployment)) {
+      const { remote } = rawDeployment.dumps[database];
+      const which = database === "icNb" ? "OVN_IC_Northbound" : "OVN_IC_Southbound";
+      yield {
+        zone: zone.name,
+        text: `${which} (${remote ?? "?"}) was recreated or belongs to a different OVN-IC deployment: ${text}`,
+        rows: [nbGlobalRef(zone.view)],
+        fix,
+      };
+    }
+  },
+};

@@ -1,0 +1,26 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { buildBackendZoneArgs, nbctlFix } from "#analysis/fixes/fixes";
+
+/**
+ * A health check runs in the backend's own zone. If that zone does not exist, the backend is not monitored.
+ */
+export const monitorZoneUnknown: ZoneCheck = {
+  code: "IC0208",
+  name: "monitor-zone-unknown",
+  severity: "warning",
+  title: "a load balancer backend is mapped to an unknown zone",
+  *findIn({ name, view }) {
+    for (const monitor of view.sb.Service_Monitor) {
+      const zone = monitor.options.get("az-name");
+      if (!monitor.remote || zone === undefined || view.icSbIndexes.zoneByName.has(zone)) continue;
+      const { _uuid: uuid, ip, port, logical_port: logicalPort } = monitor;
+      const argv = buildBackendZoneArgs(view, monitor, "ZONE");
+      yield {
+        zone: name,
+        text: `backend ${ip} port ${port} is mapped to unknown zone ${zone}: its health check does not run`,
+        rows: [{ database: "sb", table: "Service_Monitor", uuid, name: logicalPort }],
+        fix: argv === null ? [] : [nbctlFix(name, argv, { placeholders: ["ZONE"] })],
+      };
+    }
+  },
+};

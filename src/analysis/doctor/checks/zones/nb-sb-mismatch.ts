@@ -1,0 +1,33 @@
+import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { detectDatabaseMismatches } from "#analysis/doctor/shared/mismatched-databases";
+import { restartNorthdFix } from "#analysis/fixes/fixes";
+import { nbGlobalRef } from "#core/model/index";
+import { isDatabaseDump } from "#deployment/state/database-dump";
+
+export const nbSbMismatch: DeploymentCheck = {
+  code: "IC0210",
+  leadsTo: "IC0205",
+  name: "nb-sb-mismatch",
+  severity: "error",
+  title: "the NB and SB configured for a zone do not belong together",
+  requires: [],
+  *find(_deployment, rawDeployment) {
+    for (const { zone, owner } of detectDatabaseMismatches(rawDeployment)) {
+      const { name, view, dumps } = zone;
+      const where = dumps !== null && isDatabaseDump(dumps.sb) ? ` (${dumps.sb.remote})` : "";
+      const whose =
+        owner === null
+          ? "the SB belongs to another zone, or ovn-northd has been down for a long time"
+          : `the SB belongs to zone ${owner}`;
+      yield {
+        zone: name,
+        text: `the SB configured for zone ${name}${where} does not match its NB: ${whose}`,
+        rows: [nbGlobalRef(view)],
+        fix:
+          owner === null
+            ? [{ ...restartNorthdFix(name), condition: "both databases belong to this zone" }]
+            : [],
+      };
+    }
+  },
+};

@@ -1,0 +1,44 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { getNorthdRowKey } from "#analysis/doctor/framework/pending-changes";
+import { listPendingNorthdRows } from "#analysis/doctor/shared/northd-progress";
+import { skipIfUnknown } from "#analysis/doctor/shared/zone-liveness";
+import { restartNorthdFix } from "#analysis/fixes/fixes";
+import { createLagId } from "#core/model/faults";
+import type { RowRef } from "#core/model/index";
+
+export const northdBehind: ZoneCheck = {
+  code: "IC0209",
+  leadsTo: "IC0101",
+  name: "northd-behind",
+  severity: "error",
+  awaits: "northd",
+  title: "ovn-northd is not working, or has not processed changes in the NB",
+  skipReason: ({ liveness, view }) =>
+    listPendingNorthdRows(view).length > 0 ? null : skipIfUnknown("ovn-northd", liveness.northd),
+  *findIn({ name: zone, liveness: { northd } }, { northdRows: missing }) {
+    const rows = describeRows(missing);
+    const finding = {
+      zone,
+      rows: missing.slice(0, 1),
+      fix: [restartNorthdFix(zone)],
+      key: zone,
+      faults: [createLagId(zone, "northd")],
+    };
+    if (northd.state === "not-working") {
+      const effect = rows === null ? "" : `, and has not processed ${rows}`;
+      yield { ...finding, text: `ovn-northd of zone ${zone} ${northd.text}${effect}` };
+    } else if (rows !== null)
+      yield {
+        ...finding,
+        pending: missing.map(getNorthdRowKey),
+        text: `ovn-northd has not processed ${rows}: it is stopped, hung or lagging`,
+      };
+  },
+};
+
+function describeRows([first, ...others]: readonly RowRef[]): string | null {
+  if (first === undefined) return null;
+  const kind =
+    { Logical_Switch: "switch", Logical_Router: "router" }[first.table] ?? "the gateway chassis of port";
+  return `${kind} ${first.name}${others.length === 0 ? "" : ` (and ${others.length} more)`}`;
+}

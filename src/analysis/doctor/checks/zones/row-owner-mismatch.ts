@@ -1,0 +1,30 @@
+import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { MAX_OWNER_FINDING_ROWS, ownedRowRef, summarizeRows } from "#analysis/doctor/shared/rbac";
+import { icSbctlFix } from "#analysis/fixes/fixes";
+import { describeMisownership, joinKey, listMisownedRows } from "#core/model/index";
+import { groupByKeys } from "#core/util/group-by";
+
+export const rowOwnerMismatch: DeploymentCheck = {
+  code: "IC0218",
+  name: "row-owner-mismatch",
+  severity: "error",
+  title: "an IC-SB row refers to a zone other than its RBAC owner",
+  requires: ["icSb"],
+  *find({ ic }) {
+    for (const [key, group] of groupByKeys(listMisownedRows(ic), ({ owner, zone }) => [
+      joinKey(owner, zone),
+    ])) {
+      const { owner = "", zone = "" } = group[0] ?? {};
+      const all = group.map(({ table, row }) => ownedRowRef(table, row));
+      const rows = all.slice(0, MAX_OWNER_FINDING_ROWS);
+      const problem = describeMisownership(owner, zone);
+      yield {
+        zone: null,
+        text: `${owner} has published ${summarizeRows(all)} ${problem}: such rows are ignored, except by OVN's controller`,
+        rows,
+        key,
+        fix: rows.map(({ table, uuid }) => icSbctlFix("--if-exists", "destroy", table, uuid)),
+      };
+    }
+  },
+};

@@ -1,0 +1,42 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import {
+  ENABLE_RBAC_FIX,
+  isControllerRestricted,
+  MAX_OWNER_FINDING_ROWS,
+  ownedRowRef,
+  summarizeRows,
+} from "#analysis/doctor/shared/rbac";
+import { createLagId } from "#core/model/faults";
+import { isOwnedByZone, ZONE_OWNED_TABLES } from "#core/model/index";
+import { OWNER_COLUMN } from "#core/model/rbac/index";
+
+export const rowOwnerMissing: ZoneCheck = {
+  code: "IC0219",
+  leadsTo: "IC0101",
+  name: "row-owner-missing",
+  severity: "error",
+  title: "a restricted controller cannot change its zone's rows, because they have no RBAC owner",
+  *findIn({ name, row: zone, view }) {
+    if (zone === undefined || !isControllerRestricted(view)) return;
+    const encaps = view.icSbIndexes.gatewayByZone
+      .find(zone._uuid)
+      .flatMap((gateway) => gateway.encaps.flatMap((uuid) => view.icSb.Encap.get(uuid) ?? []));
+    const rows = [
+      ...ZONE_OWNED_TABLES.flatMap((table) =>
+        [...view.icSb[table]]
+          .filter((row) => row[OWNER_COLUMN] === "" && isOwnedByZone(row, zone))
+          .map((row) => ownedRowRef(table, row)),
+      ),
+      ...encaps.filter((row) => row[OWNER_COLUMN] === "").map((row) => ownedRowRef("Encap", row)),
+    ];
+    if (rows.length === 0) return;
+    yield {
+      zone: name,
+      text: `the restricted controller of zone ${name} cannot change or delete ${summarizeRows(rows)}: the RBAC owner is not set`,
+      rows: rows.slice(0, MAX_OWNER_FINDING_ROWS),
+      key: name,
+      faults: [createLagId(name)],
+      fix: [ENABLE_RBAC_FIX],
+    };
+  },
+};

@@ -1,0 +1,39 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { isTransitSwitchMissingLocally } from "#analysis/doctor/shared/lost-transit-switches";
+import { attachFix, syncOnceFix } from "#analysis/fixes/fixes";
+import { isBindingOfPort } from "#analysis/fixes/former-switches";
+import { icPortRef, listRouterPorts } from "#core/model/index";
+import type { PortBinding } from "#core/schema/ic-sb";
+import type { Fix } from "#core/util/problem";
+import type { LoadedZone } from "#deployment/state/deployment-state";
+
+export const transitSwitchMissing: ZoneCheck = {
+  code: "IC0212",
+  name: "transit-switch-missing",
+  severity: "error",
+  awaits: "controller",
+  title: "a transit switch is missing from the NB of a zone that has a port on it",
+  *findIn(loaded) {
+    const { name: zone, view } = loaded;
+    if (view.zone === null) return;
+    for (const port of view.icSbIndexes.portByZone.find(view.zone)) {
+      const { transit_switch: transitSwitch, logical_port: name } = port;
+      if (!isTransitSwitchMissingLocally(view, transitSwitch)) continue;
+      yield {
+        zone,
+        text: `transit switch ${transitSwitch} (with port ${name}) is missing from zone ${zone}: the logical switch was deleted, or the controller uses different IC databases`,
+        rows: [icPortRef(port)],
+        fix: [syncOnceFix(zone), ...reattachFixes(loaded, port)],
+      };
+    }
+  },
+};
+
+/** Reattaches the router. If the router port still exists, the port is reused. */
+function reattachFixes(zone: LoadedZone, binding: PortBinding): Fix[] {
+  const { view } = zone;
+  const router = view.nb.Logical_Router.get(binding.external_ids.get("router-id") ?? "");
+  if (router === undefined) return [];
+  const port = listRouterPorts(view, router).find((one) => isBindingOfPort(view, binding, one));
+  return [attachFix(zone, router, port, binding.transit_switch)];
+}

@@ -1,0 +1,20 @@
+import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+
+export const zoneEmpty: DeploymentCheck = {
+  code: "IC0207",
+  name: "zone-empty",
+  severity: "warning",
+  title: "a registered zone has no gateways, ports or routes",
+  requires: ["icSb"],
+  *find({ ic, zones }) {
+    for (const { name, row, view } of zones.values()) {
+      if (row === undefined || view !== null || ic.zoneOwnsRows(row._uuid)) continue;
+      yield {
+        zone: null,
+        text: `zone ${name} is registered but has no gateways, ports or routes; it may be new, removed or renamed`,
+        rows: [{ database: "icSb", table: "Availability_Zone", uuid: row._uuid, name }],
+        fix: [],
+      };
+    }
+  },
+};

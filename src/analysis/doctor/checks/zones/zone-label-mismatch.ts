@@ -1,0 +1,25 @@
+import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+
+export const zoneLabelMismatch: DeploymentCheck = {
+  code: "IC0214",
+  name: "zone-label-mismatch",
+  severity: "warning",
+  title: "a zone is configured under a name that differs from its NB_Global.name",
+  requires: [],
+  *find({ zones }) {
+    for (const { name, dumps, rows } of zones.values()) {
+      const [global] = rows?.nb.table("NB_Global") ?? [];
+      const label = dumps?.name ?? null;
+      // IC0201 and IC0202 report a zone whose NB_Global.name is empty or belongs to another zone.
+      if (label === null || label === name || global?.name !== name) continue;
+      yield {
+        zone: name,
+        text:
+          `zone ${name} (${dumps?.nb.remote}) is configured as ${label}, so commands refuse to modify it: ` +
+          `change ${label} to ${name} in the config file or the --az option, or correct the remotes`,
+        rows: [{ database: "nb", table: "NB_Global", uuid: global._uuid, name }],
+        fix: [],
+      };
+    }
+  },
+};

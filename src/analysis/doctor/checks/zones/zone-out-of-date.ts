@@ -1,0 +1,52 @@
+import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { getChangeKey, isSignificantChange } from "#analysis/doctor/framework/pending-changes";
+import { isStaleRowDeletion } from "#analysis/doctor/framework/stale-rows";
+import type { PlannedRowChange } from "#analysis/doctor/framework/zone-dry-run";
+import { listUnregisteredGateways } from "#analysis/doctor/shared/gateways";
+import { isControllerRestricted } from "#analysis/doctor/shared/rbac";
+import { hasFailedIcDatabase, listZoneRows } from "#analysis/doctor/shared/zone-liveness";
+import { syncOnceFix } from "#analysis/fixes/fixes";
+import { createLagId } from "#core/model/faults";
+import { formatCountedNoun } from "#core/util/counted-noun";
+
+export const zoneOutOfDate: ZoneCheck = {
+  code: "IC0206",
+  name: "zone-out-of-date",
+  severity: "error",
+  awaits: "controller",
+  title: "a zone has pending changes that its controller has not applied",
+  *findIn(zone, { changes, diagnostics }, deployment) {
+    const { name, row } = zone;
+    const { controller } = zone.liveness;
+    // Skip problems that are reported by other checks: stale rows, failed components, and changes that
+    // the server rejects because of a duplicate encap IP (IC0103).
+    const isTaken = diagnostics.some(({ reason }) => reason === "encap-ip-taken");
+    const isRefused = ({ table }: PlannedRowChange) => isTaken && (table === "Encap" || table === "Gateway");
+    // A restricted controller never holds the IC-SB lock.
+    const ownChanges = isControllerRestricted(zone.view)
+      ? changes.filter(({ needsLeader }) => !needsLeader)
+      : changes;
+    const pending = ownChanges.filter(
+      (change) => isSignificantChange(change) && !isStaleRowDeletion(change) && !isRefused(change),
+    );
+    const [first] = pending;
+    if (row === undefined || first === undefined) return;
+    if (controller.state === "not-working" && controller.cause !== "stopped") return;
+    if (hasFailedIcDatabase(deployment)) return;
+    // Skip a zone whose gateways are not registered, because check IC0107 already reports an error for such a
+    // zone.
+    if (listUnregisteredGateways(zone).length > 0) return;
+    const what = `${first.action} ${first.table} ${first.name} (${first.why})`;
+    const more = pending.length === 1 ? "" : `, and ${pending.length - 1} more`;
+    yield {
+      zone: name,
+      // One observation does not show for how long a change has been pending.
+      severity: "warning",
+      pending: pending.map((change) => getChangeKey(name, change)),
+      text: `the controller of zone ${name} has ${formatCountedNoun(pending.length, "pending change")}: ${what}${more}`,
+      rows: listZoneRows(zone),
+      faults: [createLagId(name)],
+      fix: [syncOnceFix(name)],
+    };
+  },
+};

@@ -1,0 +1,100 @@
+import type { Finding } from "#analysis/fixes/finding";
+import type { Severity } from "#core/util/severity";
+import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
+import type { ZoneDryRun } from "./zone-dry-run.ts";
+
+/**
+ * The groups of checks, in the order of their codes: `IC01xx` is `gateways`, `IC02xx` is `zones`, and so on.
+ */
+export const CHECK_GROUPS = [
+  "gateways",
+  "zones",
+  "switches",
+  "ports",
+  "filters",
+  "routes",
+  "stale",
+  "keys",
+  "servers",
+] as const;
+
+/** The subject of a doctor check, which is derived from its code. */
+export type CheckGroup = (typeof CHECK_GROUPS)[number];
+
+/** The code of a doctor check, such as `IC0408`. */
+export type CheckCode = `IC0${number}`;
+
+export function getCheckGroup(code: CheckCode): CheckGroup {
+  const group = CHECK_GROUPS[Number(code.slice(2, 4)) - 1];
+  if (group === undefined) throw new RangeError(`check code ${code} does not belong to a group`);
+  return group;
+}
+
+/** The reason why a warning makes a zone or a tenant `degraded`. */
+export type Degradation = "redundancy-lost" | "failure-foreseeable" | "no-routes" | "paths-waiting";
+
+/** The description of a check. A check's code and name are public, so never change or reuse them. */
+export interface CheckMetadata {
+  readonly code: CheckCode;
+  readonly name: string;
+  /**
+   * The highest severity that the check reports; a finding can set a lower one. Unintended loss of traffic is
+   * always an error.
+   */
+  readonly severity: Severity;
+  /** Why the check's warnings degrade the state. Without a reason they are advice, and leave it healthy. */
+  readonly degrades?: Degradation;
+  /** One-line description of the problem. */
+  readonly title: string;
+  /**
+   * The code of a check that reports a possible symptom of this problem. If there are several such checks,
+   * use the lowest code. The report uses this field to list a cause before its symptom.
+   */
+  readonly leadsTo?: CheckCode;
+  /**
+   * The component of a zone that clears the findings when it applies a pending change. `ProblemTracker` waits for
+   * it, and raises a finding to an error if it remains. Only a `ZoneCheck` may set this field.
+   */
+  readonly awaits?: "controller" | "northd";
+  /**
+   * Whether a finding is an error only because it predicts lost traffic between zones. It is lowered to a warning if
+   * the paths of its router or zone were evaluated, and none is broken, blocked or unknown.
+   */
+  readonly predictsLoss?: true;
+  /** Whether the failure of a gateway causes a finding for each router port that is assigned to it. */
+  readonly dependsOnGateway?: true;
+  /** Whether the check counts the rows of all routing domains. It is skipped if only some domains are selected. */
+  readonly needsAllDomains?: true;
+}
+
+/** A check that runs once, on the IC databases and all loaded zones. */
+export interface DeploymentCheck extends CheckMetadata {
+  /** IC databases that the check needs. The check is skipped if any of them is unreachable. */
+  readonly requires: readonly ("icNb" | "icSb")[];
+  /**
+   * Returns a reason to skip the check, or null if the check should run. Use this function for conditions
+   * that cannot be expressed in `requires`.
+   */
+  readonly skipReason?: (deployment: DeploymentState) => string | null;
+  /**
+   * Returns the check's findings. `deployment` omits the databases of inconsistent zones (see
+   * `findInconsistentZones`). It also omits the options that a zone's controller ignores. `rawDeployment` includes
+   * those databases and options.
+   */
+  readonly find: (deployment: DeploymentState, rawDeployment: DeploymentState) => Iterable<Finding>;
+}
+
+/** A check that runs once for each loaded zone. */
+export interface ZoneCheck extends CheckMetadata {
+  /** Returns a reason to skip the check in a zone, or null if the check should run. */
+  readonly skipReason?: (zone: LoadedZone) => string | null;
+  /** Returns the findings that the IC databases show for a zone whose own databases were not read. */
+  readonly findInUnread?: (zone: ZoneState, deployment: DeploymentState) => Iterable<Finding>;
+  readonly findIn: (zone: LoadedZone, planned: ZoneDryRun, deployment: DeploymentState) => Iterable<Finding>;
+}
+
+export type DoctorCheck = DeploymentCheck | ZoneCheck;
+
+export function isDeploymentCheck(check: DoctorCheck): check is DeploymentCheck {
+  return "find" in check;
+}

@@ -1,0 +1,71 @@
+/** Builds doctor checks from reconciler diagnostics. Each check adds a severity and a suggested fix. */
+
+import type { FaultId } from "#core/model/faults";
+import { createFaultId, createLagId, createMissingGatewayId } from "#core/model/faults";
+import type { Diagnostic, ReasonCode } from "#core/model/index";
+import { toRowRef } from "#core/model/index";
+import { FORMER_ZONE_REASON, UNNAMED_ZONE_REASON } from "#core/sync/reconcilers/index";
+import type { Fix } from "#core/util/problem";
+import type { Severity } from "#core/util/severity";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+import type { CheckMetadata, ZoneCheck } from "./check.ts";
+
+interface DiagnosticCheckSpec extends CheckMetadata {
+  /** The diagnostic reasons that are reported by this check. */
+  readonly reasons: readonly ReasonCode[];
+  readonly fix: (diagnostic: Diagnostic, zone: LoadedZone, deployment: DeploymentState) => readonly Fix[];
+  /**
+   * Rewrites the diagnostic's message for the doctor report. The original message is worded from the point of
+   * view of a single zone.
+   */
+  readonly formatMessage?: (fact: string, diagnostic: Diagnostic, zone: LoadedZone) => string;
+  /** See `Finding.severity`. */
+  readonly getSeverity?: (diagnostic: Diagnostic, zone: LoadedZone) => Severity;
+  /** See `Finding.key`. */
+  readonly getKey?: (diagnostic: Diagnostic) => string;
+  /** Restates a diagnostic that another zone must repair. The other functions receive the result. */
+  readonly reassign?: (
+    diagnostic: Diagnostic,
+    zone: LoadedZone,
+    deployment: DeploymentState,
+  ) => readonly [Diagnostic, LoadedZone] | null;
+}
+
+export function defineDiagnosticCheck({
+  reasons,
+  fix,
+  formatMessage,
+  getSeverity,
+  getKey: keyOf,
+  reassign,
+  ...about
+}: DiagnosticCheckSpec): ZoneCheck {
+  return {
+    ...about,
+    *findIn(observer, { diagnostics }, deployment) {
+      for (const observed of diagnostics) {
+        if (!reasons.includes(observed.reason)) continue;
+        const [diagnostic, zone] = reassign?.(observed, observer, deployment) ?? [observed, observer];
+        const { subject, decidedBy, text, summary: fact = text } = diagnostic;
+        yield {
+          zone: zone.name,
+          text: formatMessage?.(fact, diagnostic, zone) ?? fact,
+          severity: getSeverity?.(diagnostic, zone) ?? about.severity,
+          rows: decidedBy === undefined ? [subject] : [subject, toRowRef(decidedBy)],
+          fix: fix(diagnostic, zone, deployment),
+          faults: listFaults(observer.name, observed),
+          ...(keyOf === undefined ? {} : { key: keyOf(diagnostic) }),
+        };
+      }
+    },
+  };
+}
+
+/** A rejection is a fault of its deciding row. It also explains a missing gateway, or a zone that is not updated. */
+function listFaults(zone: string, { reason, subject, decidedBy = subject }: Diagnostic): FaultId[] {
+  const faults = [createFaultId(reason, zone, decidedBy.uuid)];
+  if (subject.table === "Gateway" || subject.table === "Chassis")
+    faults.push(createMissingGatewayId(subject.name));
+  if (reason === UNNAMED_ZONE_REASON || reason === FORMER_ZONE_REASON) faults.push(createLagId(zone));
+  return faults;
+}

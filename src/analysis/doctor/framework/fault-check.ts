@@ -1,0 +1,59 @@
+/** Reports the faults of `core/deployment`, each under the check that the fault catalog names. */
+
+import { getFaultCode, suggestFaultFixes } from "#analysis/faults/catalog";
+import type { Finding } from "#analysis/fixes/finding";
+import type { Fault } from "#core/model/faults";
+import { getFaultId } from "#core/model/faults";
+import type { ZoneView } from "#core/model/index";
+import { findTransitSwitchOfPort, memoizePerPass, toRowRef } from "#core/model/index";
+import type { PortFault } from "#core/model/router-link-faults";
+import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/port-copies";
+import { listPortFaults } from "#deployment/port-faults";
+import { findZoneByUuid } from "#deployment/resolved-ports";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+import type { CheckMetadata, ZoneCheck } from "./check.ts";
+
+interface FaultCheckSpec extends CheckMetadata, Pick<ZoneCheck, "findInUnread"> {
+  /** Returns the members of a finding that differ from those of its fault. */
+  readonly refine?: (fault: PortFault, zone: LoadedZone) => Partial<Finding>;
+}
+
+/**
+ * Defines a check for the faults of transit ports, which are reported even if no path uses the port. `assessPaths`
+ * adds the faults of the same kinds that only a path reveals.
+ */
+export function defineFaultCheck({ refine, ...about }: FaultCheckSpec): ZoneCheck {
+  return {
+    ...about,
+    findIn: (zone, _planned, deployment) =>
+      listZoneFaults(zone.view, zone, deployment)
+        .filter(({ cause }) => getFaultCode(cause) === about.code)
+        .map((fault) => ({ ...toFinding(deployment, fault), ...refine?.(fault, zone) })),
+  };
+}
+
+export function toFinding(deployment: DeploymentState, fault: Fault): Finding {
+  const { zone, text, row } = fault;
+  const id = getFaultId(fault);
+  const rows = row === undefined ? [] : [toRowRef(row)];
+  return { zone, text, rows, key: id, faults: [id], fix: suggestFaultFixes(deployment, fault) };
+}
+
+/** Omits the effects of other faults, because their own checks report those. */
+const listZoneFaults = memoizePerPass((view: ZoneView, zone: LoadedZone, deployment: DeploymentState) => {
+  if (view.zone === null) return [];
+  const { switchPortByType } = view.nbIndexes;
+  const { portByZone, portBySwitch } = view.icSbIndexes;
+  const local = [...switchPortByType.find("router"), ...switchPortByType.find("switch")]
+    .filter((port) => findTransitSwitchOfPort(view, port) !== undefined)
+    .flatMap((port) => listPortFaults(zone, port));
+  const outdated = [...new Set(portByZone.find(view.zone).map((port) => port.transit_switch))]
+    .map((transit) => portBySwitch.find(transit))
+    .flatMap((ports) => (ports.every((port) => port.availability_zone === view.zone) ? [] : ports))
+    .flatMap(({ logical_port: name, availability_zone: owner }) =>
+      owner === view.zone
+        ? listUnpublishedChanges(zone, name)
+        : listOutdatedCopies(zone, findZoneByUuid(deployment, owner), name),
+    );
+  return [...local, ...outdated].filter((fault) => fault.zone === zone.name && fault.causedBy === undefined);
+});

@@ -1,0 +1,212 @@
+/**
+ * Filters out the planned changes that a zone's OVN release would not make. Such changes are made only by
+ * this project's controller or by a newer OVN release.
+ */
+import { isRejectionEnforced } from "#analysis/explain/index";
+import { isAggregateDiscardRow } from "#analysis/routing/aggregate-discards";
+import type { ZoneView } from "#core/model/index";
+import {
+  findIcRoutesOnSwitch,
+  findRoutersByStaticRoute,
+  getLearnedRouteSource,
+  getZoneFilter,
+  listTransitPorts,
+  networkKey,
+} from "#core/model/index";
+import type { ControllerBehavior } from "#core/model/releases";
+import { hasBehavior, hasLinkLocalNexthop } from "#core/model/releases";
+import { parsePrefix } from "#core/net/prefix";
+import type { Route } from "#core/schema/ic-sb";
+import type { LogicalSwitchPort } from "#core/schema/nb";
+import type { RowDescription } from "#core/sync/plan/index";
+import { evaluateOffers } from "#core/sync/reconcilers/index";
+
+type Change = Omit<RowDescription, "database">;
+
+/** A kind of database change that a controller makes only if it has a certain behavior. */
+interface Difference {
+  readonly behavior: ControllerBehavior;
+  readonly matches: (change: Change, view: ZoneView) => boolean;
+}
+
+const isPlannedBy =
+  (reconciler: string) =>
+  ({ why }: Change) =>
+    why?.startsWith(`${reconciler}:`) === true;
+
+const DIFFERENCES: readonly Difference[] = [
+  { behavior: "service-monitors", matches: isPlannedBy("service-monitors") },
+  { behavior: "transit-routers", matches: isPlannedBy("transit-routers") },
+  { behavior: "transit-routers", matches: isPlannedBy("transit-router-ports") },
+  { behavior: "transit-switch-ports", matches: isPlannedBy("transit-switch-ports") },
+  { behavior: "sequence-numbers", matches: isPlannedBy("sequence-numbers") },
+  { behavior: "ipv6-deny-list-matches-address", matches: isBlockedByIpv6DenyList },
+  { behavior: "advertises-on-every-port", matches: isSecondAdvertisement },
+  { behavior: "advertises-discard-routes", matches: isDiscardAdvertisement },
+  {
+    behavior: "connected-routes-in-route-tables",
+    matches: ({ table, action, columns }) =>
+      table === "Route" &&
+      action === "insert" &&
+      columns.origin?.new === "connected" &&
+      Boolean(columns.route_table?.new),
+  },
+  { behavior: "deletes-duplicate-learned-routes", matches: isMaintainedLearnedRoute },
+  // The check `route-invalid` reports the routes of these two entries.
+  { behavior: "withdraws-link-local-routes", matches: isWithdrawalOf(hasLinkLocalNexthop) },
+  {
+    behavior: "withdraws-invalid-routes",
+    matches: isWithdrawalOf(({ ip_prefix }) => parsePrefix(ip_prefix) === null),
+  },
+  { behavior: "withholds-aggregate-discard-routes", matches: isAdvertisedAggregateDiscard },
+  {
+    behavior: "ipv4-mapped-prefixes",
+    matches: ({ action, name }) => action === "insert" && name.startsWith("::ffff:"),
+  },
+  {
+    behavior: "router-id-in-routes",
+    matches: ({ table, action, columns }) =>
+      table === "Route" &&
+      action === "update" &&
+      Object.keys(columns).every((column) => column === "external_ids:lr-id"),
+  },
+  { behavior: "updates-all-columns", matches: isUnmaintainedUpdate },
+  {
+    behavior: "registers-port-without-router-port",
+    matches: isRegistrationOf(({ type, options }) => type === "router" && !options.has("router-port")),
+  },
+  { behavior: "registers-switch-ports", matches: isRegistrationOf(({ type }) => type === "switch") },
+];
+
+/** The stale rows that OVN's controller leaves behind. They are reported, but waiting does not remove them. */
+const LEFTOVERS: readonly Difference[] = [
+  { behavior: "withdraws-routes-of-deleted-ports", matches: isRouteOfDeletedPort },
+  { behavior: "deletes-routes-of-detached-router", matches: isRouteOfDetachedRouter },
+  {
+    behavior: "deletes-aggregate-discard-routes",
+    matches: ({ uuid }, view) => isAggregateDiscardRow(view, { uuid: uuid ?? "" }),
+  },
+  { behavior: "deletes-transit-router-port-bindings", matches: isPortOfExistingTransitRouter },
+];
+
+/** Returns the changes that the zone's own controller would also make. */
+export function omitOvnDifferences<C extends Change>(view: ZoneView, changes: readonly C[]): readonly C[] {
+  const differences = DIFFERENCES.filter(({ behavior }) => !hasBehavior(view, behavior));
+  return changes.filter((change) => !differences.some(({ matches }) => matches(change, view)));
+}
+
+/** Returns whether a change deletes a stale row that the zone's own controller leaves behind. */
+export function isOvnLeftover(view: ZoneView, change: Change): boolean {
+  if (change.action !== "delete") return false;
+  return LEFTOVERS.some(({ behavior, matches }) => !hasBehavior(view, behavior) && matches(change, view));
+}
+
+/** Matches an advertised route on a transit switch on which its zone has no port. */
+function isRouteOfDeletedPort({ uuid }: Change, view: ZoneView): boolean {
+  const route = view.icSb.Route.get(uuid ?? "");
+  if (route === undefined) return false;
+  return !view.icSbIndexes.portBySwitch.find(route.transit_switch).some((port) => view.isOwnRow(port));
+}
+
+/** Matches a learned route of a router that has no transit port with an address. */
+function isRouteOfDetachedRouter({ uuid }: Change, view: ZoneView): boolean {
+  const route = view.nb.Logical_Router_Static_Route.get(uuid ?? "");
+  if (route === undefined) return false;
+  return findRoutersByStaticRoute(view, route)
+    .flatMap((router) => view.icSbIndexes.portByRouter.find(router._uuid))
+    .every(({ address }) => address === "");
+}
+
+function isPortOfExistingTransitRouter({ uuid }: Change, { icNb, icSb }: ZoneView): boolean {
+  return icNb.Transit_Router.get(icSb.Port_Binding.get(uuid ?? "")?.nb_ic_uuid ?? "") !== undefined;
+}
+
+/**
+ * Matches the deletion of a learned route if the route is still advertised and is accepted by the zone's
+ * controller. Also matches the deletion of duplicates of such a route.
+ */
+function isMaintainedLearnedRoute({ table, action, uuid }: Change, view: ZoneView): boolean {
+  if (table !== "Logical_Router_Static_Route" || action !== "delete") return false;
+  const row = view.nb.Logical_Router_Static_Route.get(uuid ?? "");
+  const source = row && view.icSb.Route.get(getLearnedRouteSource(row) ?? "");
+  if (row === undefined || source?.ip_prefix !== row.ip_prefix || source.nexthop !== row.nexthop)
+    return false;
+  return findRoutersByStaticRoute(view, row)
+    .flatMap((router) => evaluateOffers(view, router, source))
+    .some(({ evaluations }) =>
+      evaluations.every(
+        ({ rejection }) => rejection === null || !isRejectionEnforced(view, rejection.reason),
+      ),
+    );
+}
+
+/** Matches the deletion of certain routes from IC-SB. */
+function isWithdrawalOf(isSelected: (route: Route) => boolean): Difference["matches"] {
+  return ({ table, action, uuid }, view) => {
+    const route = table === "Route" && action === "delete" ? view.icSb.Route.get(uuid ?? "") : undefined;
+    return route !== undefined && isSelected(route);
+  };
+}
+
+/** The columns that OVN's controller does not update in an existing row. */
+const UNMAINTAINED_COLUMNS =
+  /^(options:(override-connected|requested-encap-ip|ic-encap-ip)|other_config:ic-vxlan_mode|source_availability_zone)$/;
+
+function isUnmaintainedUpdate(change: Change): boolean {
+  const isRouterPort = isPlannedBy("transit-router-ports")(change);
+  return (
+    change.action === "update" &&
+    Object.keys(change.columns).every(
+      (column) => UNMAINTAINED_COLUMNS.test(column) || (isRouterPort && column === "address"),
+    )
+  );
+}
+
+/** Matches the registration of certain switch ports in IC-SB. */
+function isRegistrationOf(isSelected: (port: LogicalSwitchPort) => boolean): Difference["matches"] {
+  return ({ table, action, name }, view) => {
+    if (table !== "Port_Binding" || action !== "insert") return false;
+    const port = view.nbIndexes.switchPortByName.get(name);
+    return port !== undefined && isSelected(port);
+  };
+}
+
+/**
+ * Matches a new IPv6 route if its prefix is at least as long as the prefix of an IPv6 deny list entry. Old
+ * OVN releases compare only the prefix lengths.
+ */
+function isBlockedByIpv6DenyList({ action, columns }: Change, view: ZoneView): boolean {
+  const prefix = action === "insert" ? parsePrefix(String(columns.ip_prefix?.new)) : null;
+  if (prefix?.family !== 6) return false;
+  const { prefixes } = getZoneFilter(view, "ic-route-blacklist").list;
+  return prefixes.some(({ family, length }) => family === 6 && length <= prefix.length);
+}
+
+/**
+ * Matches a duplicate advertisement: the router has several ports on one transit switch, and the route is
+ * already advertised on that switch.
+ */
+function isSecondAdvertisement({ table, action, columns }: Change, view: ZoneView): boolean {
+  if (table !== "Route" || action !== "insert") return false;
+  const [prefix, transitSwitch] = [String(columns.ip_prefix?.new), String(columns.transit_switch?.new)];
+  const router = view.nb.Logical_Router.get(getExternalId(columns, "lr-id"));
+  if (router === undefined || listTransitPorts(view, router, transitSwitch).length < 2) return false;
+  return findIcRoutesOnSwitch(view, transitSwitch, networkKey(prefix)).some((route) => view.isOwnRow(route));
+}
+
+function isDiscardAdvertisement({ table, action, columns }: Change, view: ZoneView): boolean {
+  if (table !== "Route" || action !== "insert") return false;
+  return view.nb.Logical_Router_Static_Route.get(getExternalId(columns, "nb-id"))?.nexthop === "discard";
+}
+
+/** Matches the deletion of a route that OVN advertises for the discard route of a former aggregate. */
+function isAdvertisedAggregateDiscard({ table, action, uuid }: Change, view: ZoneView): boolean {
+  const route = table === "Route" && action === "delete" ? view.icSb.Route.get(uuid ?? "") : undefined;
+  return isAggregateDiscardRow(view, { uuid: route?.external_ids.get("nb-id") ?? "" });
+}
+
+function getExternalId(columns: Change["columns"], key: string): string {
+  const ids = columns.external_ids?.new;
+  const pairs = typeof ids === "object" && ids !== null ? Object.entries(ids) : [];
+  return String(pairs.find(([name]) => name === key)?.[1] ?? "");
+}

@@ -1,0 +1,124 @@
+/** Combines the findings of the checks with the reachability analysis, which decides whether traffic is lost. */
+
+import { getFaultCode } from "#analysis/faults/catalog";
+import { describePathSet } from "#analysis/reachability/descriptions";
+import { analyzeReachability } from "#analysis/reachability/index";
+import type { PathCause, PathGroup, PathNetwork, PathSet } from "#analysis/reachability/paths";
+import { isBroken } from "#analysis/reachability/paths";
+import { countAllPaths, sortPathSets } from "#analysis/reachability/summary";
+import type { Fault, FaultId } from "#core/model/faults";
+import { getFaultId } from "#core/model/faults";
+import { memoizeByRow } from "#core/model/index";
+import { groupByKeys } from "#core/util/group-by";
+import { listRouterDomains } from "#deployment/domain-rows";
+import type { RoutingDomain } from "#deployment/routing-domains";
+import { listRowDomains } from "#deployment/row-domains";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { DoctorCheck } from "./check.ts";
+import { toFinding } from "./fault-check.ts";
+import type { Detection, DoctorProblem } from "./problem.ts";
+import { toProblem } from "./problem.ts";
+
+interface PathAssessment {
+  /** The given detections with their paths, followed by the faults that no check has reported. */
+  readonly detections: readonly Detection[];
+  readonly groups: readonly PathGroup[];
+  readonly pathsByProblem: ReadonlyMap<string, readonly PathSet[]>;
+}
+
+/**
+ * Assigns each broken path to the problem that has the identity of its fault, or else of that fault's cause.
+ *
+ * @param found if several have the same fault, the first one gets the paths
+ */
+export function assessPaths(
+  deployment: DeploymentState,
+  getCheck: (code: string | null) => DoctorCheck,
+  found: readonly Detection[],
+): PathAssessment {
+  const { groups } = analyzeReachability(deployment);
+  const reported = groupByKeys(found, ({ faults }) => faults);
+  const added = new Map<FaultId, Detection>();
+  const findDetection = (fault: Fault & Pick<PathCause, "fix">) => {
+    const id = getFaultId(fault);
+    const [known = added.get(id)] = [id, ...(fault.causedBy ?? [])].flatMap((one) => reported.get(one) ?? []);
+    if (known !== undefined) return known;
+    const check = getCheck(getFaultCode(fault.cause));
+    const finding = { ...toFinding(deployment, fault), ...(fault.fix && { fix: [fault.fix] }) };
+    const detection = { problem: toProblem(check, finding), faults: [id], pending: [] };
+    added.set(id, detection);
+    return detection;
+  };
+  const stops = sortPathSets(groups.filter(({ verdict }) => isBroken(verdict))).flatMap((group) =>
+    group.causes
+      .filter(isFault)
+      .map((cause) => ({ group, trace: cause.trace, detection: findDetection(cause) })),
+  );
+  // These findings get no paths, because a blocked path is not an outage.
+  for (const cause of groups.flatMap(({ causes }) => causes).filter(isDroppedReply)) findDetection(cause);
+  const stopsByDetection = groupByKeys(stops, ({ detection }) => [detection]);
+  const pathsByProblem = new Map<string, PathGroup[]>();
+  const detections = [...found, ...added.values()].map((detection) => {
+    const own = stopsByDetection.get(detection) ?? [];
+    if (own[0] === undefined) return detection;
+    const sets = [...new Set(own.map(({ group }) => group))];
+    pathsByProblem.set(detection.problem.id, sets);
+    const paths = {
+      count: countAllPaths(sets),
+      zones: [...new Set(sets.flatMap(listEnds).map(({ zone }) => zone))].sort(),
+      transits: [...new Set(sets.flatMap(({ transits }) => transits))].sort(),
+      example: describePathSet(own[0].group),
+      trace: own[0].trace ?? [],
+    };
+    return { ...detection, problem: { ...detection.problem, paths } };
+  });
+  return { detections, groups, pathsByProblem };
+}
+
+function isFault(cause: PathCause): cause is PathCause & Fault {
+  return cause.verdict === "broken";
+}
+
+function isDroppedReply(cause: PathCause): cause is PathCause & Fault {
+  return cause.verdict === "blocked" && cause.cause === "stateless-acl";
+}
+
+const getGroupDomains = memoizeByRow((deployment: DeploymentState) =>
+  memoizeByRow((set: PathSet) =>
+    listEnds(set).flatMap(({ zone, router }) =>
+      router === null ? [] : listRouterDomains(deployment, zone, router),
+    ),
+  ),
+);
+
+/** Checks whether two lists have a common domain. An empty list stands for an object such as a zone or a gateway. */
+function mayShareDomain(a: readonly RoutingDomain[], b: readonly RoutingDomain[]): boolean {
+  return a.length === 0 || b.length === 0 || a.some((domain) => b.includes(domain));
+}
+
+/**
+ * Checks whether the paths of a problem's router, or else of its zone, are known to work. A blocked path refutes
+ * nothing, because a check can show that a drop policy or a filter stops more traffic than intended.
+ */
+export function isLossRefuted(deployment: DeploymentState, { zone, rows }: DoctorProblem): boolean {
+  const { groups: all, unreadZones } = analyzeReachability(deployment);
+  // The paths that start in a zone that was not read are not evaluated.
+  if (unreadZones.length > 0) return false;
+  const domains = rows.flatMap((row) => listRowDomains(deployment, row));
+  const groups = all.filter((group) => mayShareDomain(domains, getGroupDomains(deployment)(group)));
+  const router = zone === null ? undefined : rows.find(({ table }) => table === "Logical_Router")?.name;
+  const isOwn = (end: PathNetwork) =>
+    end.zone === (zone ?? end.zone) && end.router === (router ?? end.router);
+  const own = groups.filter(
+    (group) => listEnds(group).some(isOwn) || group.causes.some((cause) => cause.zone === zone),
+  );
+  return (
+    own.some(({ verdict }) => verdict === "reachable" || verdict === "peer") &&
+    own.every(({ verdict }) => verdict === "reachable" || verdict === "peer" || verdict === "not-connected")
+  );
+}
+
+/** Returns one source and one destination, which represent the zones and routers of a set. */
+function listEnds({ sources, destinations }: PathSet): PathNetwork[] {
+  return [...sources.slice(0, 1), ...destinations.slice(0, 1)];
+}

@@ -1,0 +1,53 @@
+import type { Finding } from "#analysis/fixes/finding";
+import type { FaultId } from "#core/model/faults";
+import type { RowRef } from "#core/model/index";
+import type { Fix, Problem } from "#core/util/problem";
+import type { Severity } from "#core/util/severity";
+import type { CheckCode, CheckGroup, Degradation, DoctorCheck } from "./check.ts";
+import { getCheckGroup } from "./check.ts";
+
+/** A problem with the check that reported it, and with the rows involved. */
+export interface DoctorProblem extends Problem {
+  /** Identifier that is stable across runs and independent of the message text. */
+  readonly id: string;
+  readonly code: CheckCode;
+  readonly name: string;
+  readonly group: CheckGroup;
+  readonly severity: Severity;
+  /** Why a warning degrades its zone or tenant. Absent for errors and for advice. */
+  readonly degrades?: Degradation;
+  /** Rows involved, starting with the cause. */
+  readonly rows: readonly RowRef[];
+  readonly fix: readonly Fix[];
+  /** Absent if the problem breaks no path between zones. */
+  readonly paths?: BrokenPaths;
+}
+
+/** The paths that one problem breaks. */
+export interface BrokenPaths {
+  readonly count: number;
+  /** The zones at the ends of the paths, sorted. */
+  readonly zones: readonly string[];
+  /** The transit switches and routers of the paths, sorted. See `PathGroup.transits`. */
+  readonly transits: readonly string[];
+  /** @example "az1/lr1 10.0.1.0/24 to az2/lr2 10.0.2.0/24" */
+  readonly example: string;
+  /** The arguments of the `ovn-icctl trace` command that shows the example. */
+  readonly trace: readonly string[];
+}
+
+/** A problem, and the evidence that decides its severity and its paths. */
+export interface Detection {
+  readonly problem: DoctorProblem;
+  /** See `Finding.faults`. */
+  readonly faults: readonly FaultId[];
+  /** The keys of the changes that would clear the problem. Changes that wait for a failed component are omitted. */
+  readonly pending: readonly string[];
+}
+
+/** Adds the identity and the default severity of a check to one of its findings. */
+export function toProblem({ code, name, severity }: DoctorCheck, found: Finding): DoctorProblem {
+  const { key, verboseOnly: _verboseOnly, pending: _pending, faults: _faults, ...finding } = found;
+  const id = `${code} ${key ?? [finding.zone ?? "", ...finding.rows.map(({ uuid }) => uuid)].join(" ")}`;
+  return { id, code, name, group: getCheckGroup(code), severity, ...finding };
+}

@@ -1,0 +1,58 @@
+/** Decides the severity and the state of a problem. No other code changes the severity that a check has declared. */
+
+import type { Severity } from "#core/util/severity";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { DoctorCheck } from "./check.ts";
+import { isLossRefuted } from "./path-assessment.ts";
+import type { Detection, DoctorProblem } from "./problem.ts";
+
+/** Returns the severity of a problem and, for a warning that is more than advice, why it degrades the state. */
+export function assessProblem(
+  deployment: DeploymentState,
+  check: DoctorCheck,
+  detection: Detection,
+  isOverdue: boolean,
+): Pick<DoctorProblem, "severity" | "degrades"> {
+  const severity =
+    !isOverdue && waitsForCron(deployment, check, detection)
+      ? "warning"
+      : decideSeverity(deployment, check, detection, isOverdue);
+  const degrades = detection.problem.paths === undefined ? check.degrades : "paths-waiting";
+  return severity === "warning" && degrades !== undefined ? { severity, degrades } : { severity };
+}
+
+/** Returns the state that an assessed problem gives to the zone or tenant that can repair it. */
+export function getProblemState({ severity, degrades }: DoctorProblem): "failed" | "degraded" | "healthy" {
+  if (severity === "error") return "failed";
+  return degrades === undefined ? "healthy" : "degraded";
+}
+
+/** Checks whether the next `sync` from cron clears a problem. */
+export function waitsForCron(
+  { zones }: DeploymentState,
+  { awaits }: DoctorCheck,
+  { problem, pending }: Detection,
+): boolean {
+  const controller = zones.get(problem.zone ?? "")?.liveness.activeController;
+  return awaits === "controller" && controller === "cron" && pending.length > 0;
+}
+
+/**
+ * Returns the severity of a detected problem.
+ *
+ * - A change that is on its way keeps its declared severity, even if paths wait for it, until it is overdue.
+ * - Any other problem that breaks a path is an error.
+ * - A predicted loss is only a warning if the paths are known to work.
+ */
+function decideSeverity(
+  deployment: DeploymentState,
+  check: DoctorCheck,
+  { problem, pending }: Detection,
+  isOverdue: boolean,
+): Severity {
+  const { severity, paths } = problem;
+  if (pending.length > 0) return isOverdue ? "error" : severity;
+  if (paths !== undefined) return "error";
+  const isPrediction = severity === "error" && check.predictsLoss === true;
+  return isPrediction && isLossRefuted(deployment, problem) ? "warning" : severity;
+}

@@ -1,0 +1,92 @@
+import type { Finding } from "#analysis/fixes/finding";
+import { syncOnceFix } from "#analysis/fixes/fixes";
+import { createLagId } from "#core/model/faults";
+import type { DatabaseName, RowRef } from "#core/model/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import type { Fix } from "#core/util/problem";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+import { isOvnLeftover } from "./ovn-differences.ts";
+import { getChangeKey } from "./pending-changes.ts";
+import type { PlannedRowChange, ZoneDryRun } from "./zone-dry-run.ts";
+
+/** The tables that are checked for stale rows, and the database that contains each table. */
+const STALE_ROW_TABLES = {
+  Logical_Router: "nb",
+  Logical_Router_Static_Route: "nb",
+  Logical_Switch: "nb",
+  Chassis: "sb",
+  Datapath_Binding: "icSb",
+  Gateway: "icSb",
+  Port_Binding: "icSb",
+  Route: "icSb",
+} as const satisfies Record<string, DatabaseName>;
+
+/** The rows of one table that share a finding. */
+export interface StaleRowKind {
+  readonly table: keyof typeof STALE_ROW_TABLES;
+  /** Singular noun for a row, e.g. `learned route`. */
+  readonly what: string;
+  /**
+   * A phrase that explains why the row is stale. In the message, the phrase follows the noun given in `what`.
+   * The phrase must be grammatical whether that noun is singular or plural.
+   */
+  readonly why: string;
+  /**
+   * True if the rows do not belong to any zone. Such rows are deleted by the controller that holds the IC-SB
+   * lock.
+   */
+  readonly isShared?: boolean;
+  /** Selects the rows to report. Default: all. */
+  readonly filterRows?: (rows: readonly RowRef[], zone: LoadedZone, deployment: DeploymentState) => RowRef[];
+  /** Returns the commands that delete a row. */
+  readonly remove: (row: RowRef, zone: LoadedZone, deployment: DeploymentState) => readonly Fix[];
+}
+
+/** Returns whether a change deletes a row that one of the stale-row checks already reports. */
+export function isStaleRowDeletion({ database, table, action }: PlannedRowChange): boolean {
+  const databases: Readonly<Record<string, DatabaseName>> = STALE_ROW_TABLES;
+  return action === "delete" && databases[table] === database;
+}
+
+/**
+ * If more rows than this are stale, the suggested fix is a single `sync --once` instead of one command per
+ * row.
+ */
+const MAX_LISTED_ROWS = 20;
+
+/** Reports the stale rows of one kind. A row is stale if the zone's controller would delete it. */
+export function* findStaleRows(
+  { table, what, why, isShared = false, filterRows, remove }: StaleRowKind,
+  zone: LoadedZone,
+  { changes }: ZoneDryRun,
+  deployment: DeploymentState,
+): Iterable<Finding> {
+  const database = STALE_ROW_TABLES[table];
+  const deletions = changes.filter(
+    (change) => change.action === "delete" && change.database === database && change.table === table,
+  );
+  const all = deletions.map(({ uuid, name }): RowRef => ({ database, table, uuid: uuid ?? "", name }));
+  const rows = all.length > 0 && filterRows !== undefined ? filterRows(all, zone, deployment) : all;
+  if (rows.length === 0) return;
+  const stale = new Set(rows.map(({ uuid }) => uuid));
+  const own = deletions.filter(({ uuid }) => stale.has(uuid ?? ""));
+  const names = rows.slice(0, 3).map(({ name }) => name);
+  const more = rows.length > names.length ? ` and ${rows.length - names.length} more` : "";
+  const several = what.endsWith("switch") ? `${what}es` : what === "chassis" ? what : `${what}s`;
+  // Waiting cannot clear the finding if the controller leaves one of the rows behind.
+  const pending = own.some((one) => isOvnLeftover(zone.view, one))
+    ? []
+    : own.map((one) => getChangeKey(zone.name, one));
+  yield {
+    zone: isShared ? null : zone.name,
+    text: `${isShared ? "IC-SB" : `zone ${zone.name}`} has ${formatCountedNoun(rows.length, what, several)} ${why}: ${names.join(", ")}${more}`,
+    rows: rows.slice(0, MAX_LISTED_ROWS),
+    key: isShared ? table : `${zone.name} ${table}`,
+    pending,
+    faults: pending.length === 0 ? [] : [createLagId(zone.name)],
+    fix:
+      rows.length > MAX_LISTED_ROWS
+        ? [syncOnceFix(zone.name)]
+        : rows.flatMap((row) => remove(row, zone, deployment)),
+  };
+}

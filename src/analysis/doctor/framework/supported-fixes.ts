@@ -1,0 +1,34 @@
+import { addCondition, controllerStatusFix, isSyncOnceFix } from "#analysis/fixes/fixes";
+import { detectController, getNorthdVersion, getOptionRelease, supportsOption } from "#core/model/releases";
+import type { Fix } from "#core/util/problem";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { holdsZoneLock, listCronJobOptions } from "../shared/zone-liveness.ts";
+
+/**
+ * Omits a fix if it sets an option that the zone's controller ignores. Adds a condition to the fix if it is
+ * uncertain whether the controller supports the option. Replaces `sync --once` in a zone whose lock is taken.
+ */
+export function selectSupportedFixes({ zones }: DeploymentState, fixes: readonly Fix[]): Fix[] {
+  return fixes.flatMap((fix) => {
+    const zone = zones.get(fix.zone ?? "");
+    if (zone !== undefined && isSyncOnceFix(fix) && holdsZoneLock(zone))
+      return controllerStatusFix(zone.name);
+    if (isSyncOnceFix(fix) && zone?.liveness.activeController === "cron")
+      return { ...fix, argv: [...fix.argv, ...listCronJobOptions(zone)] };
+    const view = zone?.view ?? null;
+    const [, verb, table = "", , setting = ""] = fix.argv;
+    const option = /^options:([^=]+)=/.exec(setting)?.[1];
+    if (view === null || verb !== "set" || option === undefined) return fix;
+    const controller = detectController(view);
+    const isSupported = supportsOption(controller, option, table);
+    if (isSupported === false) return [];
+    const since = getOptionRelease(option, table);
+    // OVN's controller may have taken over a zone without changing any row.
+    const mayBeIgnored =
+      typeof since === "string" &&
+      supportsOption({ kind: "ovn", release: getNorthdVersion(view) }, option, table) === false;
+    if (isSupported && !mayBeIgnored) return fix;
+    const required = `the zone's controller is ovn-ic-tools${since ? ` or OVN ${since} or later` : ""}`;
+    return addCondition(fix, required);
+  });
+}

@@ -1,0 +1,24 @@
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { detectForeignIcDatabases } from "./shared/foreign-ic-databases.ts";
+import { detectDatabaseMismatches } from "./shared/mismatched-databases.ts";
+import { detectMiswiredControllers } from "./shared/miswired-controllers.ts";
+
+/**
+ * Returns the zones that are configured with mismatched databases, and the reason for each mismatch. These
+ * zones are not checked, because the checks would report valid rows as stale and suggest deleting them.
+ */
+export function findInconsistentZones(deployment: DeploymentState): ReadonlyMap<string, string> {
+  return new Map([
+    ...detectMiswiredControllers(deployment).flatMap(({ zone, other }) =>
+      [zone, other].map(
+        ({ name }) => [name, "a controller uses the databases of two different zones (IC0213)"] as const,
+      ),
+    ),
+    ...detectForeignIcDatabases(deployment).map(
+      ({ zone }) => [zone.name, "the IC databases do not match the zone (IC0211)"] as const,
+    ),
+    ...detectDatabaseMismatches(deployment).map(
+      ({ zone }) => [zone.name, "the NB and SB belong to different zones (IC0210)"] as const,
+    ),
+  ]);
+}

@@ -1,0 +1,165 @@
+/**
+ * Separates faults from changes that are on their way. The databases are not read atomically, and a change needs
+ * time to propagate, so one observation of a healthy deployment can contain findings.
+ */
+
+import { groupByKeys, joinKey } from "#core/model/index";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isBroken, summarizeReachability } from "../reachability/index.ts";
+import type { PathGroup, PathNetwork, PathSet } from "../reachability/paths.ts";
+import { brokenPath } from "./checks/routes/broken-path.ts";
+import type { DoctorCheck } from "./framework/check.ts";
+import { getCronAllowance } from "./framework/pending-changes.ts";
+import type { DoctorProblem } from "./framework/problem.ts";
+import type { DoctorReport, InspectOptions } from "./run-checks.ts";
+import { inspectDeployment } from "./run-checks.ts";
+
+/** The confirmed results of one observation. */
+interface TrackedReport {
+  readonly report: DoctorReport;
+  /** Whether the check `broken-path` ran. */
+  readonly reportsPaths: boolean;
+  /** The paths. A broken path is `unknown` until it is confirmed. */
+  readonly groups: readonly PathGroup[];
+  readonly pathsByProblem: ReadonlyMap<string, readonly PathSet[]>;
+  /** The keys of the changes that are pending, but not yet overdue. A run from cron is not awaited. */
+  readonly awaited: ReadonlySet<string>;
+  /** The keys of the changes that have been pending for the whole timeout, by problem ID. */
+  readonly overdue: ReadonlyMap<string, readonly string[]>;
+  /** When the result can change although no row does, on the caller's clock; `Infinity` if it cannot. */
+  readonly expiresAt: number;
+}
+
+/** The options of a `ProblemTracker`. */
+export interface TrackerOptions extends Pick<InspectOptions, "verbose" | "withoutPaths"> {
+  /** Returns the problems that the caller will show; by default all. The changes of the others are not awaited. */
+  readonly selectShown?: (report: DoctorReport) => readonly DoctorProblem[];
+}
+
+/** The delay of the observation that confirms a new problem. */
+const CONFIRMATION_DELAY_MS = 500;
+
+/**
+ * Confirms problems in a series of observations. A pending change is reported when it is overdue. While any change
+ * is on its way, another problem or a broken path is reported only if the previous observation also had it.
+ */
+export class ProblemTracker {
+  readonly #timeout: number;
+  readonly #options: TrackerOptions;
+  /** When each pending change was first observed, and when it becomes overdue. */
+  #pendingSince = new Map<string, number>();
+  #deadlines = new Map<string, number>();
+  #earlierFaults: ReadonlySet<string> = new Set();
+  #wasBroken = createPathMatcher([]);
+
+  /** @param timeout how long a change may be pending, in milliseconds */
+  constructor(timeout: number, options: TrackerOptions = {}) {
+    this.#timeout = timeout;
+    this.#options = options;
+  }
+
+  /** Returns the warnings and errors that the caller would show. */
+  listShown(report: DoctorReport): DoctorProblem[] {
+    const shown = this.#options.selectShown?.(report) ?? report.problems;
+    return shown.filter(({ severity }) => severity !== "info");
+  }
+
+  /** Runs the checks on a state that is not older than the time `now`, in milliseconds. */
+  observe(deployment: DeploymentState, checks: readonly DoctorCheck[], now: number): TrackedReport {
+    const expired = new Set([...this.#deadlines].flatMap(([key, deadline]) => (deadline <= now ? key : [])));
+    const { report, pending, scheduled, reportsPaths, groups, pathsByProblem } = inspectDeployment(
+      deployment,
+      checks,
+      {
+        ...this.#options,
+        overdue: { keys: expired, timeout: this.#timeout },
+      },
+    );
+    const shown = this.listShown(report).filter(({ id }) => pending.has(id));
+    const changes = new Map(shown.map(({ id }) => [id, pending.get(id) ?? []]));
+    const allowances = new Map(
+      shown.map(({ id, zone }) => [id, scheduled.has(id) ? getCronAllowance(deployment, zone) : 0]),
+    );
+    const { overdue, nextDeadline } = this.#trackChanges(changes, allowances, expired, now);
+    for (const id of scheduled) changes.delete(id);
+    const awaited = new Set([...changes.values()].flat().filter((key) => !expired.has(key)));
+    const isSettled = awaited.size === 0;
+
+    const faults = report.problems.filter(({ id }) => !changes.has(id) || overdue.has(id));
+    // A path is compared by its ends, because its cause can move to another zone.
+    const isRepeated = (fault: DoctorProblem) =>
+      pathsByProblem.get(fault.id)?.some(this.#wasBroken) ||
+      (fault.code !== brokenPath.code && this.#earlierFaults.has(getFaultKey(fault)));
+    const problems = faults.filter((fault) => isSettled || overdue.has(fault.id) || isRepeated(fault));
+    const listPaths = ({ id }: DoctorProblem) => pathsByProblem.get(id) ?? [];
+    this.#earlierFaults = new Set(faults.map(getFaultKey));
+    this.#wasBroken = createPathMatcher(faults.flatMap(listPaths));
+
+    const confirmedGroups = isSettled ? groups : markUnconfirmedPaths(groups, problems.flatMap(listPaths));
+    const paths =
+      isSettled || report.paths === null
+        ? report.paths
+        : summarizeReachability({ groups: confirmedGroups }).counts;
+    return {
+      report: { ...report, problems, paths },
+      reportsPaths,
+      groups: confirmedGroups,
+      pathsByProblem,
+      awaited,
+      overdue,
+      expiresAt:
+        problems.length < faults.length ? Math.min(nextDeadline, now + CONFIRMATION_DELAY_MS) : nextDeadline,
+    };
+  }
+
+  /** @param allowances the time that is added to the timeout, by problem ID */
+  #trackChanges(
+    changes: ReadonlyMap<string, readonly string[]>,
+    allowances: ReadonlyMap<string, number>,
+    expired: ReadonlySet<string>,
+    now: number,
+  ) {
+    const earlier = this.#pendingSince;
+    this.#pendingSince = new Map();
+    this.#deadlines = new Map();
+    let nextDeadline = Number.POSITIVE_INFINITY;
+    for (const [id, keys] of changes)
+      for (const key of keys) {
+        const since = earlier.get(key) ?? now;
+        const deadline = since + this.#timeout + (allowances.get(id) ?? 0);
+        this.#pendingSince.set(key, since);
+        this.#deadlines.set(key, deadline);
+        if (!expired.has(key)) nextDeadline = Math.min(nextDeadline, deadline);
+      }
+    const overdue = [...changes].map(([id, keys]) => [id, keys.filter((key) => expired.has(key))] as const);
+    return { overdue: new Map(overdue.filter(([, keys]) => keys.length > 0)), nextDeadline };
+  }
+}
+
+/** The rows of a finding can change with the routes, so a problem is recognized by its check and zone. */
+function getFaultKey({ code, zone }: DoctorProblem): string {
+  return joinKey(code, zone ?? "");
+}
+
+function markUnconfirmedPaths(groups: readonly PathGroup[], confirmed: readonly PathSet[]): PathGroup[] {
+  const isConfirmed = createPathMatcher(confirmed);
+  return groups.map((group) =>
+    isBroken(group.verdict) && !isConfirmed(group) ? { ...group, verdict: "unknown", causes: [] } : group,
+  );
+}
+
+/** Returns a function that checks whether a set has a path in common with one of `sets`. */
+export function createPathMatcher(sets: readonly PathSet[]): (set: PathSet) => boolean {
+  const getRouters = ({ sources: [from], destinations: [to] }: PathSet) =>
+    JSON.stringify([from?.zone, from?.router, to?.zone, to?.router]);
+  const setsByRouters = groupByKeys(sets, (set) => [getRouters(set)]);
+  return (set) =>
+    (setsByRouters.get(getRouters(set)) ?? []).some(
+      (other) => sharePrefix(set.sources, other.sources) && sharePrefix(set.destinations, other.destinations),
+    );
+}
+
+function sharePrefix(a: readonly PathNetwork[], b: readonly PathNetwork[]): boolean {
+  const prefixes = new Set(a.map(({ prefix }) => prefix));
+  return b.some(({ prefix }) => prefixes.has(prefix));
+}

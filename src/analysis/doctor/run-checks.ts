@@ -1,0 +1,323 @@
+import { IC_DATABASES } from "#core/model/index";
+import { groupByKeys } from "#core/util/group-by";
+import { SEVERITIES } from "#core/util/severity";
+import { IGNORED_ZONE_REASONS } from "#deployment/scope/ignored-zones";
+import type { UnreachableDatabase } from "#deployment/state/database-dump";
+import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
+import type { LoadedZone, ZoneState } from "#deployment/state/deployment-state";
+import {
+  DeploymentState,
+  isLoaded,
+  isPeer,
+  listPeerZones,
+  withMemoization,
+} from "#deployment/state/deployment-state";
+import { omitIgnoredOptions } from "../explain/index.ts";
+import { requireReviewOfPlaceholders } from "../fixes/automatic-fixes.ts";
+import type { Finding } from "../fixes/finding.ts";
+import type { AssertionCounts, AssertionResult } from "../reachability/assertions.ts";
+import { countAssertions, describeAssertionResult, evaluateAssertions } from "../reachability/assertions.ts";
+import type { PathGroup, PathSet } from "../reachability/paths.ts";
+import { analyzeReachability } from "../reachability/reachability.ts";
+import type { PathCounts } from "../reachability/summary.ts";
+import { countByVerdict } from "../reachability/summary.ts";
+import type { CheckCode, DoctorCheck } from "./framework/check.ts";
+import { isDeploymentCheck } from "./framework/check.ts";
+import { assessPaths } from "./framework/path-assessment.ts";
+import type { OverdueChanges } from "./framework/pending-changes.ts";
+import { canMakeProgress, putOverdueFirst } from "./framework/pending-changes.ts";
+import type { Detection, DoctorProblem } from "./framework/problem.ts";
+import { toProblem } from "./framework/problem.ts";
+import { assessProblem, waitsForCron } from "./framework/severity.ts";
+import { selectSupportedFixes } from "./framework/supported-fixes.ts";
+import type { ZoneDryRun } from "./framework/zone-dry-run.ts";
+import { ZoneDryRuns } from "./framework/zone-dry-run.ts";
+import { findInconsistentZones } from "./inconsistent-zones.ts";
+import * as registry from "./registry.ts";
+import { listDuplicateNamePairs } from "./shared/zones.ts";
+
+/** All checks, sorted by code. */
+export const DOCTOR_CHECKS: readonly DoctorCheck[] = Object.values(registry).sort((a, b) =>
+  a.code < b.code ? -1 : 1,
+);
+
+/** A group of checks that were skipped for the same reason. */
+export interface SkippedChecks {
+  /** Affected zone; null for all zones. */
+  readonly zone: string | null;
+  /** The transit switch of an unknown assertion, or a transit switch or router whose paths are all unknown. */
+  readonly transit?: string;
+  readonly reason: string;
+  /**
+   * True if the checks were skipped because a configured database was unreachable or inconsistent. False if
+   * they were skipped because they did not apply.
+   */
+  readonly failed: boolean;
+  readonly checks: readonly CheckCode[];
+}
+
+/** The findings of the checks, and the checks that ran or were skipped. */
+export interface DoctorReport {
+  /** Deduplicated problems, most severe first. */
+  readonly problems: readonly DoctorProblem[];
+  readonly checks: readonly CheckCode[];
+  readonly skipped: readonly SkippedChecks[];
+  /** The zones that are not configured. Only their rows in IC-SB were checked. */
+  readonly peers: readonly string[];
+  /**
+   * The number of paths between zones with each verdict. Null if the check `broken-path` did not run, or if it found no
+   * path and an attached zone was not read.
+   */
+  readonly paths: PathCounts | null;
+  /** Absent if there are no assertions, or if the paths were not evaluated. */
+  readonly assertions?: AssertionCounts | undefined;
+}
+
+/** Returns the first of the given IC databases that is unavailable. */
+function findUnreachableIcDatabase(
+  { dumps }: DeploymentState,
+  names: readonly (typeof IC_DATABASES)[number][],
+): UnreachableDatabase | undefined {
+  return names.map((name) => dumps[name]).find((one): one is UnreachableDatabase => !isDatabaseDump(one));
+}
+
+/**
+ * Reports the problems of `checks`. The other checks run too, so that the selection changes neither the severity nor
+ * the paths of a problem. If the data for a check is unavailable, the check is reported as skipped.
+ */
+export function runChecks(
+  deployment: DeploymentState,
+  checks: readonly DoctorCheck[],
+  options: InspectOptions = {},
+): DoctorReport {
+  return inspectDeployment(deployment, checks, options).report;
+}
+
+/** A report, and the pending changes that cause some of its problems. */
+interface Inspection {
+  readonly report: DoctorReport;
+  /** The keys of the changes, by problem ID. Changes that wait for a failed component are omitted. */
+  readonly pending: ReadonlyMap<string, readonly string[]>;
+  /** The IDs of the problems that the next `sync` from cron clears. */
+  readonly scheduled: ReadonlySet<string>;
+  /** Whether the check `broken-path` ran. */
+  readonly reportsPaths: boolean;
+  /** The verdicts of all paths. */
+  readonly groups: readonly PathGroup[];
+  /** The paths that each problem breaks, by problem ID. */
+  readonly pathsByProblem: ReadonlyMap<string, readonly PathSet[]>;
+}
+
+export interface InspectOptions {
+  readonly verbose?: boolean;
+  /** Runs only the given checks, for a caller that evaluates the paths separately. */
+  readonly withoutPaths?: boolean;
+  readonly overdue?: OverdueChanges;
+  /** The dry runs that the caller has already made on this state. */
+  readonly dryRuns?: ZoneDryRuns | undefined;
+}
+
+/** Like `runChecks`, but also returns the pending changes. */
+export function inspectDeployment(
+  rawDeployment: DeploymentState,
+  checks: readonly DoctorCheck[],
+  { verbose, withoutPaths, overdue, dryRuns = new ZoneDryRuns() }: InspectOptions,
+): Inspection {
+  const inconsistent = findInconsistentZones(rawDeployment);
+  const names = new Set(inconsistent.keys());
+  const deployment = omitIgnoredOptions(
+    names.size === 0 ? rawDeployment : new DeploymentState(rawDeployment.dumps, rawDeployment.rows, names),
+  );
+  const found = new Map<string, Detection>();
+  const collect = (check: DoctorCheck, findings: Iterable<Finding>, canClear = false) => {
+    for (const finding of findings) {
+      const problem = toProblem(check, finding);
+      if (deployment.zones.get(problem.zone ?? "")?.dumps?.ignored && check !== registry.zoneNotRegistered)
+        continue;
+      if (finding.verboseOnly === true && !verbose) continue;
+      const pending = canClear ? (finding.pending ?? [problem.id]) : [];
+      const known = found.get(problem.id) ?? { problem, pending, faults: [] };
+      found.set(problem.id, { ...known, faults: [...new Set([...known.faults, ...(finding.faults ?? [])])] });
+    }
+  };
+  const skipped = new Map<string, SkippedChecks & { readonly checks: CheckCode[] }>();
+  const selected = new Set(checks.map(({ code }) => code));
+  const skip = ({ code }: DoctorCheck, zone: string | null, reason: string, failed: boolean) => {
+    if (!selected.has(code)) return;
+    const key = `${zone ?? ""}\n${reason}`;
+    const known = skipped.get(key) ?? { zone, reason, failed, checks: [] };
+    skipped.set(key, known);
+    if (!known.checks.includes(code)) known.checks.push(code);
+  };
+  const planned = new Map<ZoneState, ZoneDryRun>();
+  const getZonePlan = (zone: LoadedZone) => {
+    const known = planned.get(zone) ?? putOverdueFirst(zone.name, dryRuns.get(zone.view), overdue);
+    planned.set(zone, known);
+    return known;
+  };
+  // Skip zones that have the same name. Otherwise, each zone's checks would report the other zone's rows as
+  // stale.
+  const shared = new Set(
+    [...listDuplicateNamePairs(deployment)].flatMap((pair) => pair.map(({ name }) => name)),
+  );
+  const peers = listPeerZones(deployment);
+  const runCheck = (check: DoctorCheck) => {
+    // Both IC databases are required for per-zone checks and for paths.
+    const away = findUnreachableIcDatabase(
+      deployment,
+      isDeploymentCheck(check) ? check.requires : IC_DATABASES,
+    );
+    if (away !== undefined) skip(check, null, describeUnreachable(away), true);
+    else if (check.needsAllDomains === true && deployment.scope !== null)
+      skip(check, null, SCOPE_REASON, false);
+    else if (isDeploymentCheck(check)) {
+      const reason = check.skipReason?.(deployment) ?? null;
+      if (reason === null) collect(check, check.find(deployment, rawDeployment));
+      else skip(check, null, reason, false);
+    } else
+      for (const zone of deployment.zones.values()) {
+        const inconsistency = inconsistent.get(zone.name);
+        if (inconsistency !== undefined) skip(check, zone.name, inconsistency, true);
+        else if (shared.has(zone.name)) skip(check, zone.name, DUPLICATE_NAME_REASON, true);
+        else if (isLoaded(zone)) {
+          const reason = check.skipReason?.(zone) ?? null;
+          if (reason !== null) skip(check, zone.name, reason, false);
+          else
+            collect(
+              check,
+              check.findIn(zone, getZonePlan(zone), deployment),
+              canMakeProgress(deployment, zone, check.awaits),
+            );
+        } else {
+          if (!peers.includes(zone.name)) skip(check, zone.name, ...describeNotLoaded(zone));
+          collect(check, check.findInUnread?.(zone, deployment) ?? []);
+        }
+      }
+  };
+  const hasPaths = !withoutPaths && findUnreachableIcDatabase(deployment, IC_DATABASES) === undefined;
+  return withMemoization(deployment, () => {
+    (hasPaths ? DOCTOR_CHECKS : checks).forEach(runCheck);
+    const sorted = [...found.values()].sort((a, b) => compareProblems(a.problem, b.problem));
+    const { detections, groups, pathsByProblem } = hasPaths
+      ? assessPaths(deployment, getCheck, sorted)
+      : { detections: sorted, groups: [], pathsByProblem: new Map() };
+    const reportsPaths = hasPaths && selected.has(registry.brokenPath.code);
+    const canCount =
+      reportsPaths && (groups.length > 0 || analyzeReachability(deployment).unreadZones.length === 0);
+    const assertions = hasPaths ? evaluateAssertions(deployment) : [];
+    const report = {
+      problems: detections
+        .filter(({ problem }) => selected.has(problem.code))
+        .map((detection) => completeProblem(deployment, detection, overdue))
+        .sort(compareProblems),
+      checks: [...selected],
+      peers,
+      skipped: [
+        ...skipped.values(),
+        ...(reportsPaths ? listUnknownDomains(deployment, groups) : []),
+        ...listUnknownAssertions(assertions, selected),
+      ],
+      paths: canCount ? countByVerdict(groups) : null,
+      ...(assertions.length > 0 && { assertions: countAssertions(assertions) }),
+    };
+    const waiting = detections.filter((one) => one.pending.length > 0);
+    const forCron = waiting.filter((one) => waitsForCron(deployment, getCheck(one.problem.code), one));
+    const scheduled = new Set(forCron.map(({ problem }) => problem.id));
+    const pending = new Map(waiting.map((one) => [one.problem.id, one.pending]));
+    return { report, pending, scheduled, reportsPaths, groups, pathsByProblem };
+  });
+}
+
+function completeProblem(
+  deployment: DeploymentState,
+  detection: Detection,
+  overdue: OverdueChanges | undefined,
+): DoctorProblem {
+  const { problem, pending } = detection;
+  const isOverdue = overdue !== undefined && pending.some((key) => overdue.keys.has(key));
+  const delay = isOverdue ? ` (unchanged after ${Number((overdue.timeout / 1000).toFixed(1))} s)` : "";
+  const cronDelay = isOverdue ? "; the sync from cron is overdue" : "; waiting for the next sync from cron";
+  const check = getCheck(problem.code);
+  return {
+    ...problem,
+    ...assessProblem(deployment, check, detection, isOverdue),
+    text: problem.text + (waitsForCron(deployment, check, detection) ? cronDelay : delay),
+    fix: selectSupportedFixes(deployment, problem.fix).map(requireReviewOfPlaceholders),
+  };
+}
+
+const CHECK_BY_CODE = new Map<string | null, DoctorCheck>(DOCTOR_CHECKS.map((check) => [check.code, check]));
+
+/** Returns the check that has a code, or else `broken-path`. */
+export function getCheck(code: string | null): DoctorCheck {
+  return CHECK_BY_CODE.get(code) ?? registry.brokenPath;
+}
+
+/** Returns an entry for each zone of each transit datapath whose paths between readable zones are all unknown. */
+function listUnknownDomains({ zones }: DeploymentState, groups: readonly PathGroup[]): SkippedChecks[] {
+  const checks = [registry.brokenPath.code];
+  const listZones = ({ sources, destinations }: PathGroup) =>
+    [sources[0]?.zone ?? "", destinations[0]?.zone ?? ""].filter((zone) => !isPeer(zones.get(zone)));
+  const readable = groups.filter((group) => listZones(group).every((zone) => zones.get(zone)?.view != null));
+  return [...groupByKeys(readable, ({ transits }) => transits)].flatMap(([transit, own]) => {
+    if (own.some(({ verdict }) => verdict !== "unknown")) return [];
+    const reason = `no path over ${transit} can be evaluated: ${own[0]?.causes[0]?.text}`;
+    return [...new Set(own.flatMap(listZones))].map((zone) => ({
+      zone,
+      transit,
+      reason,
+      failed: false,
+      checks,
+    }));
+  });
+}
+
+/** Returns the check that reports a violation of an assertion. */
+export function getAssertionCheck({ assertion }: AssertionResult): DoctorCheck {
+  return assertion.expect === "reachable" ? registry.requiredPathMissing : registry.forbiddenPathOpen;
+}
+
+function listUnknownAssertions(
+  results: readonly AssertionResult[],
+  selected: ReadonlySet<CheckCode>,
+): SkippedChecks[] {
+  return results.flatMap((result) => {
+    const [{ state, zone, transitSwitch }, { code }] = [result, getAssertionCheck(result)];
+    if (state !== "unknown" || !selected.has(code)) return [];
+    return {
+      zone,
+      transit: transitSwitch.name,
+      reason: describeAssertionResult(result),
+      failed: false,
+      checks: [code],
+    };
+  });
+}
+
+const SCOPE_REASON = "only some routing domains are selected";
+
+const DUPLICATE_NAME_REASON =
+  "another deployment has the same zone name (IC0202), so the owner of its IC-SB rows cannot be determined";
+
+function describeNotLoaded({ dumps }: ZoneState): [reason: string, failed: boolean] {
+  if (dumps === null) return ["its databases are not configured", false];
+  if (dumps.ignored) return [IGNORED_ZONE_REASONS[dumps.ignored], false];
+  const away = [dumps.nb, dumps.sb].find((one): one is UnreachableDatabase => !isDatabaseDump(one));
+  return [away === undefined ? "" : describeUnreachable(away), true];
+}
+
+/** Orders problems by severity. Within one severity, a cause comes before its effects. */
+export function compareProblems(a: DoctorProblem, b: DoctorProblem): number {
+  const bySeverity = SEVERITIES.indexOf(b.severity) - SEVERITIES.indexOf(a.severity);
+  if (bySeverity !== 0) return bySeverity;
+  const [first, second] = [getSortPosition(a.code), getSortPosition(b.code)];
+  if (first.at !== second.at) return first.at < second.at ? -1 : 1;
+  if (first.steps !== second.steps) return second.steps - first.steps;
+  const [one, other] = [a, b].map(({ code, zone, text }) => `${code} ${zone ?? ""} ${text}`);
+  return (one ?? "") < (other ?? "") ? -1 : 1;
+}
+
+function getSortPosition(code: CheckCode, steps = 0): { readonly at: CheckCode; readonly steps: number } {
+  const effect = getCheck(code).leadsTo;
+  return effect === undefined ? { at: code, steps } : getSortPosition(effect, steps + 1);
+}

@@ -1,0 +1,51 @@
+import { memoizeByRow, networkKey } from "#core/model/index";
+import type { Prefix } from "#core/net/prefix";
+import { clearHostBits, isDefaultRoute, parseRoutePrefix } from "#core/net/prefix";
+import type { Route } from "#core/schema/ic-sb";
+import type { DomainRows } from "#deployment/domain-rows";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+
+/** The maximum number of prefixes that are reported by one check in one routing domain. */
+export const MAX_FINDINGS = 20;
+
+/** An advertised network, with one route for each zone that advertises the network. */
+export interface AdvertisedNetwork {
+  readonly prefix: Prefix;
+  readonly routes: readonly Route[];
+}
+
+/**
+ * Returns the networks that are advertised in a routing domain, indexed by network key. Default routes are omitted,
+ * because any zone may advertise them.
+ */
+export const getAdvertisedNetworks = memoizeByRow(
+  (domain: DomainRows): ReadonlyMap<string, AdvertisedNetwork> => {
+    const networks = new Map<string, { prefix: Prefix; routes: Route[] }>();
+    for (const route of domain.listRoutes()) {
+      const key = networkKey(route.ip_prefix);
+      const known = networks.get(key);
+      if (known !== undefined) {
+        if (!hasRouteFromZone(known.routes, route.availability_zone)) known.routes.push(route);
+        continue;
+      }
+      const prefix = parseRoutePrefix(route.ip_prefix);
+      if (prefix === null || isDefaultRoute(prefix)) continue;
+      networks.set(key, { prefix: clearHostBits(prefix), routes: [route] });
+    }
+    return networks;
+  },
+);
+
+/** Checks whether any of the routes belongs to the zone with the given UUID. */
+export function hasRouteFromZone(routes: readonly Route[], zone: string): boolean {
+  return routes.some((route) => route.availability_zone === zone);
+}
+
+export function getZoneName({ ic }: DeploymentState, { availability_zone: zone }: Route): string {
+  return ic.icSb.Availability_Zone.get(zone)?.name ?? "?";
+}
+
+/** Names the transit switches of some routes. They distinguish the findings of tenants with the same prefixes. */
+export function describeSwitches(routes: readonly Route[]): string {
+  return [...new Set(routes.map((route) => route.transit_switch))].sort().join(" and ");
+}

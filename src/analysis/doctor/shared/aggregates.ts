@@ -1,0 +1,125 @@
+/** Lists the route aggregates that are in effect, and each router's routes within those aggregates. */
+
+import type { LearnResult } from "#analysis/explain/index";
+import { evaluateLearning } from "#analysis/explain/index";
+import { removeOptionFix, setOptionFix } from "#analysis/fixes/fixes";
+import type { Aggregate, TransitPort, ZoneView } from "#core/model/index";
+import {
+  AGGREGATE_OPTION,
+  findIcRoutesOnSwitch,
+  getPortAggregates,
+  groupByKeys,
+  listAttachedTransitSwitches,
+  listDynamicRoutes,
+  listRouterPorts,
+  listTransitPorts,
+  memoizeByRow,
+  networkKey,
+} from "#core/model/index";
+import type { Prefix } from "#core/net/prefix";
+import { clearHostBits, parseRoutePrefix, prefixContains } from "#core/net/prefix";
+import { findContainingPrefix, findOutermostPrefixes } from "#core/net/prefix-list";
+import type { Route } from "#core/schema/ic-sb";
+import type { LogicalRouter } from "#core/schema/nb";
+import type { Fix } from "#core/util/problem";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+
+/** An aggregate that a readable zone advertises on one transit port. */
+export interface ActiveAggregate {
+  readonly zone: string;
+  readonly view: ZoneView;
+  readonly port: TransitPort;
+  readonly aggregate: Aggregate;
+  /** The IC-SB route to the aggregate's prefix. It may be an ordinary route that replaces the aggregate. */
+  readonly route: Route;
+}
+
+/** Lists the configured aggregates that have a route in IC-SB. */
+export const listActiveAggregates = memoizeByRow(({ zones }: DeploymentState): ActiveAggregate[] =>
+  [...zones.values()].flatMap(({ name: zone, view }) =>
+    view === null
+      ? []
+      : [...view.nb.Logical_Router]
+          .flatMap((router) =>
+            listAttachedTransitSwitches(view, router._uuid).flatMap((name) =>
+              listTransitPorts(view, router, name),
+            ),
+          )
+          .flatMap((port) =>
+            getPortAggregates(port).aggregates.flatMap((aggregate) =>
+              findIcRoutesOnSwitch(view, port.transitSwitch, aggregate.text)
+                .filter((route) => route.external_ids.get("lr-id") === port.router._uuid)
+                .map((route) => ({ zone, view, port, aggregate, route })),
+            ),
+          ),
+  ),
+);
+
+/** Creates the command that removes an aggregate from its option. The option's other entries are kept. */
+export function removeAggregateFix(
+  zone: Pick<LoadedZone, "name" | "view">,
+  { text, decidedBy }: Aggregate,
+): Fix {
+  const kept = (decidedBy.value ?? "")
+    .split(",")
+    .map((entry) => entry.trim())
+    .filter((entry) => entry !== "" && networkKey(entry) !== text);
+  return kept.length === 0
+    ? removeOptionFix(zone, decidedBy, AGGREGATE_OPTION)
+    : setOptionFix(zone, decidedBy, AGGREGATE_OPTION, kept.join());
+}
+
+/** A router that could learn an aggregate. */
+export interface AggregatePeer {
+  readonly zone: string;
+  readonly view: ZoneView;
+  readonly router: LogicalRouter;
+  /** The result of the learning rules on each of the router's ports on the transit switch. */
+  readonly results: readonly LearnResult[];
+}
+
+/** Lists the routers in readable zones that could learn an IC-SB route. */
+export function listPeers(deployment: DeploymentState, route: Route): AggregatePeer[] {
+  return [...deployment.zones.values()].flatMap((zone) => {
+    const { name, view } = zone;
+    if (view === null) return [];
+    const { routerPortByName, routerByPort } = view.nbIndexes;
+    const byRouter = groupByKeys(evaluateLearning(deployment, zone, route, true, null), ({ port }) => {
+      const router = routerByPort.get(routerPortByName.get(port ?? "")?._uuid ?? "");
+      return router === undefined ? [] : [router];
+    });
+    return [...byRouter].map(([router, results]) => ({ zone: name, view, router, results }));
+  });
+}
+
+/**
+ * Creates a function that lists a router's destinations that are more specific than an active aggregate. Each
+ * router's routes are read only once. The result covers all route tables.
+ */
+export function createSubnetLookup(
+  deployment: DeploymentState,
+): (view: ZoneView, router: LogicalRouter, aggregate: Prefix) => Prefix[] {
+  const outermost = findOutermostPrefixes(listActiveAggregates(deployment).map(({ aggregate }) => aggregate));
+  const cache = new Map<LogicalRouter, ReadonlyMap<Prefix, readonly Prefix[]>>();
+  return (view, router, aggregate) => {
+    const groups =
+      cache.get(router) ??
+      groupByKeys(listDestinations(view, router), (prefix) => {
+        const outer = findContainingPrefix(outermost, prefix);
+        return outer === undefined ? [] : [outer];
+      });
+    cache.set(router, groups);
+    return (groups.get(findContainingPrefix(outermost, aggregate) ?? aggregate) ?? [])
+      .filter((prefix) => prefix.length > aggregate.length && prefixContains(aggregate, prefix))
+      .map(clearHostBits);
+  };
+}
+
+function listDestinations(view: ZoneView, router: LogicalRouter): Prefix[] {
+  const routes = router.static_routes.flatMap((uuid) => view.nb.Logical_Router_Static_Route.get(uuid) ?? []);
+  return [
+    ...listRouterPorts(view, router).flatMap(({ networks }) => networks),
+    ...routes.filter(({ policy }) => policy !== "src-ip").map(({ ip_prefix: text }) => text),
+    ...listDynamicRoutes(view, router).map(({ ip_prefix: text }) => text),
+  ].flatMap((text) => parseRoutePrefix(text) ?? []);
+}

@@ -1,0 +1,18 @@
+import type { Finding } from "#analysis/fixes/finding";
+import type { AssertionResult } from "#analysis/reachability/assertions";
+import { describeAssertionResult, evaluateAssertions } from "#analysis/reachability/assertions";
+import type { Assertion } from "#core/model/assertions";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+
+/** Lists the violated assertions of one kind. */
+export function findViolations(deployment: DeploymentState, expect: Assertion["expect"]): Finding[] {
+  return evaluateAssertions(deployment)
+    .filter(({ state, assertion }) => state === "violated" && assertion.expect === expect)
+    .map(toAssertionFinding);
+}
+
+export function toAssertionFinding(result: AssertionResult): Finding {
+  const { zone, key, transitSwitch, trace } = result;
+  const fix = trace ? [{ zone: null, argv: ["ovn-icctl", "trace", ...trace] }] : [];
+  return { zone, key, text: describeAssertionResult(result), rows: [transitSwitch], fix };
+}

@@ -1,0 +1,80 @@
+import type { Finding } from "#analysis/fixes/finding";
+import { setOptionFix } from "#analysis/fixes/fixes";
+import type { PrefixFilter, RowRef, ZoneView } from "#core/model/index";
+import { createPrefixFilter, getZoneFilter, routerPortRef, routerRef, toRowRef } from "#core/model/index";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import type { Fix } from "#core/util/problem";
+import type { DomainRows } from "#deployment/domain-rows";
+import { getAllDomainRows, getDomainRows } from "#deployment/domain-rows";
+import { listRowDomains } from "#deployment/row-domains";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+
+export const ALLOW_LIST_OPTIONS = ["ic-route-filter-adv", "ic-route-filter-learn"];
+
+export const DENY_LIST_OPTIONS = ["ic-route-deny-adv", "ic-route-deny-learn"];
+
+export const ZONE_DENY_LIST_OPTIONS = ["ic-route-denylist", "ic-route-blacklist", "ic-route-deny-learn"];
+
+export function getRouterFilter(view: ZoneView, row: LogicalRouter, option: string): PrefixFilter {
+  return createPrefixFilter(view, routerRef(row), option, row.options.get(option));
+}
+
+export function getPortFilter(view: ZoneView, row: LogicalRouterPort, option: string): PrefixFilter {
+  return createPrefixFilter(view, routerPortRef(row), option, row.options.get(option));
+}
+
+/**
+ * Yields the prefix filters that are set in a zone. `zoneWide` lists the options to look up in NB_Global.
+ * `options` lists the options to look up in routers and router ports.
+ */
+export function* listFilters(
+  view: ZoneView,
+  options: readonly string[],
+  zoneWide: readonly string[] = [],
+): Generator<PrefixFilter> {
+  const all = [
+    ...zoneWide.map((option) => getZoneFilter(view, option)),
+    ...[...view.nb.Logical_Router].flatMap((row) =>
+      options.map((option) => getRouterFilter(view, row, option)),
+    ),
+    ...[...view.nb.Logical_Router_Port].flatMap((row) =>
+      options.map((option) => getPortFilter(view, row, option)),
+    ),
+  ];
+  for (const filter of all) if (filter.list.exists) yield filter;
+}
+
+/** Builds a command that rewrites a prefix filter. Each invalid entry is replaced with a placeholder. */
+export function replaceInvalidEntriesFix(
+  zone: Pick<LoadedZone, "name" | "view">,
+  { subject, option, value, list }: PrefixFilter,
+): Fix {
+  const bad = new Set(list.invalid);
+  const entries = value.split(",").map((entry) => (bad.has(entry.trimStart()) ? "PREFIX" : entry.trim()));
+  return { ...setOptionFix(zone, subject, option, entries.join(",")), placeholders: ["PREFIX"] };
+}
+
+/** Returns the rows that a filter can affect: all rows for NB_Global, and otherwise those of its routing domain. */
+export function getFilteredRows(deployment: DeploymentState, subject: RowRef): DomainRows {
+  return subject.table === "NB_Global"
+    ? getAllDomainRows(deployment)
+    : getDomainRows(deployment, listRowDomains(deployment, subject));
+}
+
+export function describeFilter({ subject, option, value }: PrefixFilter): string {
+  return `${option}=${value} on ${subject.table === "NB_Global" ? subject.table : subject.name}`;
+}
+
+export function createFilterFinding(
+  zone: string,
+  filter: PrefixFilter,
+  text: string,
+  fix: readonly Fix[],
+): Finding {
+  const { subject, option } = filter;
+  return { zone, text, rows: [toRowRef(subject)], key: `${subject.uuid} ${option}`, fix };
+}
+
+export function isOptionSet(view: ZoneView, option: string): boolean {
+  return (view.options.get(option) ?? "") !== "";
+}

@@ -1,0 +1,69 @@
+/** Detects zones that use static routes instead of advertising and learning routes. */
+
+import { resolveRerouteNexthops } from "#analysis/routing/router-decision";
+import { listTransitRoutes } from "#analysis/routing/transit-routes";
+import type { ReasonCode, ZoneView } from "#core/model/index";
+import { isDrained, listAttachedTransitSwitches, listOwnStaticRoutes } from "#core/model/index";
+import { findOutputPort } from "#core/model/next-hops";
+import { isOnTransitSwitch } from "#core/model/transit-ports";
+import type { LogicalRouter } from "#core/schema/nb";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+
+/** Checks whether a zone has a manually added route or a reroute policy whose next hop is on a transit switch. */
+export function hasStaticTransitRoute(view: ZoneView): boolean {
+  return [...view.nb.Logical_Router].some((router) => usesStaticRouting(view, router));
+}
+
+export function usesStaticRouting(view: ZoneView, router: LogicalRouter): boolean {
+  return (
+    listOwnStaticRoutes(view, router).some((route) =>
+      isOnTransitSwitch(view, findOutputPort(view, router, route)),
+    ) || hasTransitReroutePolicy(view, router)
+  );
+}
+
+function hasTransitReroutePolicy(view: ZoneView, router: LogicalRouter): boolean {
+  return router.policies
+    .flatMap((uuid) => view.nb.Logical_Router_Policy.get(uuid) ?? [])
+    .flatMap((policy) => (policy.action === "reroute" ? resolveRerouteNexthops(view, router, policy) : []))
+    .some(({ port }) => isOnTransitSwitch(view, port));
+}
+
+/**
+ * Checks whether all neighbors of `zone` use static routes. A neighbor is a readable zone that shares a
+ * transit switch with `zone`. If there are no neighbors, checks whether `zone` itself uses static routes.
+ */
+export function isReachedByStaticRoutes(zone: LoadedZone, { zones }: DeploymentState): boolean {
+  const listSwitches = (view: ZoneView) =>
+    [...view.nb.Logical_Router].flatMap(({ _uuid }) => listAttachedTransitSwitches(view, _uuid));
+  const own = new Set(listSwitches(zone.view));
+  const peers = [...zones.values()]
+    .flatMap(({ name, view }) => (view === null || name === zone.name ? [] : [view]))
+    .filter((view) => listSwitches(view).some((name) => own.has(name)));
+  return (peers.length > 0 ? peers : [zone.view]).every(hasStaticTransitRoute);
+}
+
+/** Finds a router that has no route to another zone, because `zone` does not advertise or does not learn routes. */
+export function findMissingRoutes(reason: ReasonCode, zone: LoadedZone, deployment: DeploymentState) {
+  const isLearning = reason === "learning-off";
+  if (!isLearning && (reason !== "advertising-off" || isDrained(zone.view.options))) return null;
+  const { routeByZone, portByZone } = deployment.ic.icSbIndexes;
+  for (const peer of deployment.zones.values()) {
+    const [from, to] = isLearning ? [zone, peer] : [peer, zone];
+    if (peer.name === zone.name || from.view === null || to.row === undefined) continue;
+    const rows = (isLearning ? routeByZone : portByZone).find(to.row._uuid);
+    const router = findRouterWithoutFallback(from.view, new Set(rows.map((row) => row.transit_switch)));
+    if (router !== undefined) return { router: router.name, from: from.name, to: to.name };
+  }
+  return null;
+}
+
+/** Finds a router on one of the transit switches that has neither static routing nor a learned default route. */
+function findRouterWithoutFallback(view: ZoneView, switches: ReadonlySet<string>): LogicalRouter | undefined {
+  return [...view.nb.Logical_Router].find(
+    (router) =>
+      listAttachedTransitSwitches(view, router._uuid).some((name) => switches.has(name)) &&
+      !usesStaticRouting(view, router) &&
+      ![...listTransitRoutes(view, router)].some(({ prefix }) => prefix.length === 0),
+  );
+}

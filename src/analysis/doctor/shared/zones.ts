@@ -1,0 +1,38 @@
+import { nbctlFix, quoteCtlValue } from "#analysis/fixes/fixes";
+import { findFormerZone } from "#core/sync/reconcilers/index";
+import type { Fix } from "#core/util/problem";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+
+/**
+ * Builds a command that sets `NB_Global.name` to `name`. If `name` is null or belongs to another zone, the
+ * command contains a placeholder instead.
+ */
+export function renameZoneFix({ name: zone, view }: LoadedZone, name: string | null): Fix {
+  const owner = name === null ? undefined : view.icSbIndexes.zoneByName.get(name);
+  const isFree = owner === undefined || view.listOwnGatewaysByZone().has(owner._uuid);
+  return name !== null && isFree
+    ? nbctlFix(zone, ["set", "NB_Global", ".", `name=${quoteCtlValue(name)}`])
+    : nbctlFix(zone, ["set", "NB_Global", ".", "name=NAME"], { placeholders: ["NAME"] });
+}
+
+/** Yields pairs of deployments that have the same zone name. */
+export function* listDuplicateNamePairs({
+  zones,
+}: DeploymentState): Generator<readonly [LoadedZone, LoadedZone]> {
+  const zonesByName = new Map<string, LoadedZone>();
+  for (const zone of zones.values()) {
+    const { view } = zone;
+    const nbGlobal = view?.nb.NB_Global.first();
+    if (view === null || nbGlobal === undefined || nbGlobal.name === "") continue;
+    const first = zonesByName.get(nbGlobal.name);
+    if (first === undefined) {
+      zonesByName.set(nbGlobal.name, { ...zone, view });
+      continue;
+    }
+    // Skip the pair if both zones use the same NB database through different remotes.
+    if (first.view.nb.NB_Global.first()?._uuid === nbGlobal._uuid) continue;
+    // Skip the pair if either zone was renamed, because check IC0203 reports the rename.
+    if ([view, first.view].some((one) => findFormerZone(one) !== null)) continue;
+    yield [first, { ...zone, view }];
+  }
+}

@@ -1,0 +1,129 @@
+/** Compares two deployment states in terms of resources, such as routes and gateways, instead of rows. */
+
+import { groupByKeys, IC_DATABASES } from "#core/model/index";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { Resource, ResourceKind, ResourceKindName } from "./resources.ts";
+import { findResourceTables, RESOURCE_KINDS } from "./resources.ts";
+
+export interface ResourceChange extends Pick<Resource, "name" | "transitSwitch" | "prefix" | "router"> {
+  /**
+   * The old and new values. An added resource has no `old` value, and a removed resource has no `new` value.
+   */
+  readonly old?: string;
+  readonly new?: string;
+}
+
+/**
+ * A group of resources that have the same kind, the same zone and the same type of change (added, removed or
+ * changed).
+ */
+export interface ResourceDiff {
+  readonly kind: ResourceKindName;
+  readonly zone: string | null;
+  readonly change: "added" | "removed" | "changed";
+  readonly resources: readonly ResourceChange[];
+}
+
+export interface DeploymentComparison {
+  readonly differences: readonly ResourceDiff[];
+  /** The databases that were not compared because they are available in only one of the two states. */
+  readonly unknown: readonly string[];
+}
+
+/** @example compareDeployments(new DeploymentState(before), new DeploymentState(now)).differences.length === 0 */
+export function compareDeployments(before: DeploymentState, now: DeploymentState): DeploymentComparison {
+  const known = (deployment: DeploymentState, { database }: ResourceKind) =>
+    database === "nb" || database === "sb" || deployment.isAvailable(database);
+  const zones = [...new Set([...before.zones.keys(), ...now.zones.keys()])];
+  const isRead = (deployment: DeploymentState, zone: string) =>
+    (deployment.zones.get(zone)?.view ?? null) !== null;
+  const inBoth = new Set(zones.filter((zone) => isRead(before, zone) && isRead(now, zone)));
+  return {
+    differences: RESOURCE_KINDS.filter((kind) => known(before, kind) && known(now, kind)).flatMap((kind) =>
+      diffResources(
+        kind.name,
+        [...listResources(kind, before, inBoth)],
+        [...listResources(kind, now, inBoth)],
+      ),
+    ),
+    unknown: [
+      ...IC_DATABASES.filter((database) => before.isAvailable(database) !== now.isAvailable(database)).map(
+        (database) => (database === "icNb" ? "OVN_IC_Northbound" : "OVN_IC_Southbound"),
+      ),
+      ...zones
+        .filter((zone) => isRead(before, zone) !== isRead(now, zone))
+        .map((zone) => `the databases of zone ${zone}`),
+    ],
+  };
+}
+
+function* listResources(
+  kind: ResourceKind,
+  deployment: DeploymentState,
+  zones: ReadonlySet<string>,
+): Generator<Resource> {
+  for (const { rows, zone } of findResourceTables(kind, deployment))
+    if (zone === null || zones.has(zone.name))
+      for (const row of rows) yield* kind.toResources(row, deployment, zone);
+}
+
+/** Compares resources of one kind, in order of zone and name. The names do not have to be unique. */
+export function diffResources(
+  kind: ResourceKindName,
+  before: readonly Resource[],
+  now: readonly Resource[],
+): ResourceDiff[] {
+  const old = groupByKeys(before, ({ zone }) => [zone]);
+  const current = groupByKeys(now, ({ zone }) => [zone]);
+  const zones = [...new Set([...old.keys(), ...current.keys()])].sort((a, b) =>
+    compareStrings(a ?? "", b ?? ""),
+  );
+  return zones.flatMap((zone) => {
+    const unequal = pairResources(old.get(zone) ?? [], current.get(zone) ?? [], byNameAndValue);
+    const { gone, come, pairs } = pairResources(unequal.gone, unequal.come, byName);
+    const all = {
+      added: come.map((resource) => toResourceChange(resource, null, resource)),
+      removed: gone.map((resource) => toResourceChange(resource, resource, null)),
+      changed: pairs.map(([former, resource]) => toResourceChange(resource, former, resource)),
+    };
+    return (["added", "removed", "changed"] as const).flatMap((change): ResourceDiff[] =>
+      all[change].length === 0 ? [] : [{ kind, zone, change, resources: all[change] }],
+    );
+  });
+}
+
+const compareStrings = (a: string, b: string) => (a === b ? 0 : a < b ? -1 : 1);
+const byName = (a: Resource, b: Resource) => compareStrings(a.name, b.name);
+const byNameAndValue = (a: Resource, b: Resource) => byName(a, b) || compareStrings(a.value, b.value);
+
+/**
+ * Matches each old resource with a new resource that is equal according to the comparator `by`. Returns the
+ * matched pairs and the unmatched resources, all in sorted order.
+ */
+function pairResources(before: readonly Resource[], now: readonly Resource[], by: typeof byName) {
+  const [gone, come, pairs]: [Resource[], Resource[], [Resource, Resource][]] = [[], [], []];
+  const formers = before.toSorted(by);
+  let at = 0;
+  for (const resource of now.toSorted(by)) {
+    let former = formers[at];
+    for (; former !== undefined && by(former, resource) < 0; former = formers[++at]) gone.push(former);
+    if (former === undefined || by(former, resource) > 0) come.push(resource);
+    else {
+      pairs.push([former, resource]);
+      at++;
+    }
+  }
+  return { gone: gone.concat(formers.slice(at)), come, pairs };
+}
+
+function toResourceChange(
+  { zone: _zone, value: _value, ...facts }: Resource,
+  old: Resource | null,
+  now: Resource | null,
+): ResourceChange {
+  return {
+    ...facts,
+    ...(old === null ? {} : { old: old.value }),
+    ...(now === null ? {} : { new: now.value }),
+  };
+}

@@ -1,0 +1,251 @@
+/**
+ * Maps rows to user-level resources such as gateways and learned routes. Resources are identified by name,
+ * because a restored database has different UUIDs.
+ */
+import type { AnyRow, OvsSchema, ReplicaTable, Uuid } from "ovsdb-client-ts";
+import type { DatabaseName, RowOf, TableOf, ZoneOwnedTable, ZoneOwnerColumn } from "#core/model/index";
+import {
+  findRoutersByStaticRoute,
+  isAggregateRoute,
+  isLearnedRoute,
+  SCHEMAS,
+  ZONE_OWNED_TABLES,
+} from "#core/model/index";
+import { OWNER_COLUMN } from "#core/model/rbac/index";
+import type { AnyRowSource, DeploymentState, ZoneState } from "#deployment/state/deployment-state";
+import { getTable } from "#deployment/state/deployment-state";
+import type { TableSelection } from "#deployment/state/table-selection";
+import { ROUTE_TABLES } from "../explain/index.ts";
+
+/** An object that is reported when it is added, removed or changed. */
+export interface Resource {
+  /** The owning zone; null for a global resource. */
+  readonly zone: string | null;
+  /** Identifies the resource within its zone and kind. */
+  readonly name: string;
+  /** The part of the resource that can change without affecting the resource's name. */
+  readonly value: string;
+  readonly transitSwitch?: string;
+  readonly prefix?: string;
+  readonly router?: string;
+}
+
+/** Converts a table name to lower-case words. For example, `Address_Set` becomes `address set`. */
+type ToWords<T extends string> = T extends `${infer First}_${infer Rest}`
+  ? `${Lowercase<First>} ${ToWords<Rest>}`
+  : Lowercase<T>;
+
+/**
+ * The `kind` of a difference or event. The value "database" means that a database became reachable or
+ * unreachable.
+ */
+export type ResourceKindName =
+  | "zone"
+  | "transit switch"
+  | "transit router"
+  | "port"
+  | "advertised route"
+  | ToWords<Exclude<ZoneOwnedTable, "Port_Binding" | "Route">>
+  | "option"
+  | "router option"
+  | "learned route"
+  | "database";
+
+/** The tables that are read to report changes and to explain withdrawn routes. */
+export const CHANGE_TABLES: TableSelection = {
+  ...ROUTE_TABLES,
+  icNb: { Transit_Switch: ["name"], Transit_Router: ["name"] },
+  icSb: { ...ROUTE_TABLES.icSb, ...Object.fromEntries(ZONE_OWNED_TABLES.map((table) => [table, true])) },
+};
+
+export interface ResourceKind {
+  readonly name: ResourceKindName;
+  /** The source database. Resources in NB and SB are known only for zones whose databases were read. */
+  readonly database: DatabaseName;
+  readonly table: string;
+  /** Extracts the resources of a row. `zone` is null for a row of an IC database. */
+  readonly toResources: (
+    row: AnyRow,
+    deployment: DeploymentState,
+    zone: ZoneState | null,
+  ) => readonly Resource[];
+  /**
+   * A child table that also affects these resources, and a function that finds the parent rows of each child
+   * row.
+   */
+  readonly children?: {
+    readonly table: string;
+    readonly findParents: (part: Uuid, deployment: DeploymentState) => Iterable<Uuid>;
+  };
+}
+
+function defineKind<D extends DatabaseName, T extends TableOf<D>>(
+  name: ResourceKindName,
+  database: D,
+  table: T,
+  extract: (
+    row: RowOf<D, T>,
+    deployment: DeploymentState,
+    zone: string | null,
+  ) => readonly Omit<Resource, "zone">[],
+): ResourceKind {
+  return {
+    name,
+    database,
+    table,
+    toResources: (row, deployment, zone) => {
+      // The cast is safe because the caller passes only rows of `table`.
+      const found = extract(row as unknown as RowOf<D, T>, deployment, zone?.name ?? null);
+      return found.map((resource) => ({ zone: zone?.name ?? null, ...resource }));
+    },
+  };
+}
+
+const toNamedResource = ({ name }: { readonly name: string }) => [{ name, value: "" }];
+
+const toOptionResources = (options: ReadonlyMap<string, string>, prefix = "") =>
+  [...options].map(([name, value]) => ({ name: `${prefix}${name}`, value }));
+
+/** Defines the resource kind for a table whose rows belong to zones. Each row is one resource. */
+function defineOwnedKind<T extends ZoneOwnedTable>(
+  name: ResourceKindName,
+  table: T,
+  describe: (row: RowOf<"icSb", T>, deployment: DeploymentState) => Omit<Resource, "zone">,
+): ResourceKind {
+  return defineKind(name, "icSb", table, (row, deployment) => {
+    const owned: object = row;
+    // Every `ZoneOwnedTable` has an owner column, but TypeScript cannot infer that for the generic type `T`.
+    return [{ zone: getOwnerName(deployment, owned as ZoneOwnerColumn), ...describe(row, deployment) }];
+  });
+}
+
+function getOwnerName({ ic }: DeploymentState, row: ZoneOwnerColumn): string {
+  if ("source_availability_zone" in row) return row.source_availability_zone;
+  return ic.icSb.Availability_Zone.get(row.availability_zone)?.name ?? "?";
+}
+
+/**
+ * The manually defined resource kinds. They are used for some zone-owned tables, because `defineDefaultKind`
+ * would produce hard-to-read output for those tables.
+ */
+const CUSTOM_OWNED_KINDS: readonly ResourceKind[] = [
+  {
+    ...defineOwnedKind("gateway", "Gateway", ({ name, encaps }, deployment) => {
+      const endpoints = encaps.flatMap((uuid) => {
+        const encap = deployment.ic.icSb.Encap.get(uuid);
+        return encap === undefined ? [] : [`${encap.type} ${encap.ip}`];
+      });
+      return { name, value: endpoints.sort().join(", ") };
+    }),
+    children: {
+      table: "Encap",
+      findParents: (encap, { ic }) => ic.icSbIndexes.gatewayByEncap.find(encap).map(({ _uuid }) => _uuid),
+    },
+  },
+  defineOwnedKind("port", "Port_Binding", ({ logical_port, transit_switch: transitSwitch, gateway }) => ({
+    name: `${logical_port} on ${transitSwitch}`,
+    value: gateway === "" ? "no gateway" : gateway,
+    transitSwitch,
+  })),
+  defineOwnedKind("advertised route", "Route", (route) => {
+    const { ip_prefix: prefix, nexthop, transit_switch: transitSwitch, route_table } = route;
+    const table = route_table === "" ? "" : ` (table ${route_table})`;
+    const value = isAggregateRoute(route) ? "aggregate" : "";
+    return { name: `${prefix} via ${nexthop} on ${transitSwitch}${table}`, value, prefix, transitSwitch };
+  }),
+  defineOwnedKind("service monitor", "Service_Monitor", (monitor) => {
+    const { protocol, ip, port, logical_port, target_availability_zone: target, status } = monitor;
+    return {
+      name: `${ip} ${protocol ?? "tcp"}/${port} on ${logical_port} in ${target}`,
+      value: status ?? "unknown",
+    };
+  }),
+];
+
+/**
+ * Derives a resource kind from a table's schema. The columns of the unique index form the resource's name,
+ * and the other columns form its value. Map columns are omitted. References are omitted too, because a
+ * restored database has different UUIDs.
+ */
+function defineDefaultKind(table: ZoneOwnedTable): ResourceKind {
+  const { columns, indexes }: OvsSchema["tables"][string] = SCHEMAS.icSb.tables[table];
+  const shown = Object.entries(columns).flatMap(([column, { type }]) =>
+    ["source_availability_zone", OWNER_COLUMN].includes(column) || /"uuid"|"value"/.test(JSON.stringify(type))
+      ? []
+      : [column],
+  );
+  const isKey = (column: string) => indexes?.[0]?.includes(column) ?? true;
+  const [keyColumns, valueColumns] = [shown.filter(isKey), shown.filter((column) => !isKey(column))];
+  const name = table.toLowerCase().replaceAll("_", " ") as ResourceKindName;
+  return defineOwnedKind(name, table, (row: Readonly<Record<string, unknown>>) => ({
+    name: keyColumns.flatMap((column) => row[column] ?? []).join(" "),
+    value: valueColumns.flatMap((column) => row[column] ?? []).join(", "),
+  }));
+}
+
+const ZONE_OWNED_KINDS = ZONE_OWNED_TABLES.map(
+  (table) => CUSTOM_OWNED_KINDS.find((kind) => kind.table === table) ?? defineDefaultKind(table),
+);
+
+/** All resource kinds, ordered so that causes are reported before their effects. */
+export const RESOURCE_KINDS: readonly ResourceKind[] = [
+  defineKind("option", "nb", "NB_Global", ({ options, ipsec }) => [
+    ...toOptionResources(options),
+    ...(ipsec ? [{ name: "ipsec", value: "true" }] : []),
+  ]),
+  defineKind("router option", "nb", "Logical_Router", ({ name: router, options }) =>
+    toOptionResources(options, `${router} `).map((resource) => ({ ...resource, router })),
+  ),
+  defineKind("zone", "icSb", "Availability_Zone", toNamedResource),
+  defineKind("transit switch", "icNb", "Transit_Switch", ({ name }) => [
+    { name, value: "", transitSwitch: name },
+  ]),
+  defineKind("transit router", "icNb", "Transit_Router", toNamedResource),
+  ...ZONE_OWNED_KINDS,
+  defineKind("learned route", "nb", "Logical_Router_Static_Route", (route, deployment, zone) => {
+    const view = zone === null ? null : deployment.zones.get(zone)?.view;
+    if (!view || !isLearnedRoute(route)) return [];
+    const { ip_prefix: prefix, nexthop } = route;
+    return findRoutersByStaticRoute(view, route).map(({ name: router }) => ({
+      name: `${prefix} via ${nexthop} in ${router}`,
+      value: "",
+      prefix,
+      router,
+    }));
+  }),
+];
+
+/** Returns the next hop in the name of a `learned route` resource. */
+export function getLearnedRouteNexthop({ name }: { readonly name: string }): string {
+  return name.split(" ")[2] ?? "";
+}
+
+/** All values of `ResourceKindName`. */
+export const RESOURCE_KIND_NAMES: readonly ResourceKindName[] = [
+  ...RESOURCE_KINDS.map(({ name }) => name),
+  "database",
+];
+
+/** A table that contains resources of one kind. */
+export interface ResourceTable {
+  readonly rows: ReplicaTable;
+  /** null for an IC database. */
+  readonly zone: ZoneState | null;
+  /** Index into `DeploymentDumps.zones`; null for an IC database. */
+  readonly index: number | null;
+}
+
+export function findResourceTables(
+  { database, table }: Pick<ResourceKind, "database" | "table">,
+  deployment: DeploymentState,
+): ResourceTable[] {
+  const { dumps, rows, zones } = deployment;
+  const find = (source: AnyRowSource) => getTable(source, table);
+  if (database === "icNb" || database === "icSb")
+    return [{ rows: find(rows[database]), zone: null, index: null }];
+  const zonesByDumps = new Map([...zones.values()].map((zone) => [zone.dumps, zone]));
+  return rows.zones.flatMap((own, index) => {
+    const zone = zonesByDumps.get(dumps.zones[index] ?? null);
+    return zone === undefined ? [] : [{ rows: find(own[database]), zone, index }];
+  });
+}

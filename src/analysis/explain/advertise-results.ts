@@ -1,0 +1,256 @@
+/** Evaluates whether a zone advertises a prefix to IC-SB on each transit switch. */
+
+import type { RowRef, ZoneView } from "#core/model/index";
+import {
+  findCoveringAggregate,
+  findIcRoutesOnSwitch,
+  icRouteRef,
+  isAggregateRoute,
+  isTransitPort,
+  memoizePerPass,
+  nbGlobalRef,
+  networkKey,
+  prefixKey,
+  routerPortRef,
+} from "#core/model/index";
+import { parsePrefix } from "#core/net/prefix";
+import type { Route } from "#core/schema/ic-sb";
+import type { LogicalRouter } from "#core/schema/nb";
+import type { EvaluatedCandidate, RouteRejection, RuleEvaluation } from "#core/sync/reconcilers/index";
+import { evaluateCandidates, listAdvertisablePrefixes } from "#core/sync/reconcilers/index";
+import { groupByKeys } from "#core/util/group-by";
+import type { DomainRows } from "#deployment/domain-rows";
+import { getAllDomainRows } from "#deployment/domain-rows";
+import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
+import type { RuleResult } from "./rule-results.ts";
+import { buildRuleResults, evaluateControllerRule } from "./rule-results.ts";
+import { listTransitLinks } from "./transit-links.ts";
+
+/** The evaluation of the advertising rules for one route of one router. */
+export interface AdvertiseResult {
+  readonly zone: string;
+  /** null if the zone's databases are unavailable or the router no longer exists. */
+  readonly router: string | null;
+  /** The prefix as stored, including any host bits. */
+  readonly prefix: string;
+  /** `static`, `connected`, `loadbalancer` or `connected-dynamic`; null if no rule was evaluated. */
+  readonly origin: string | null;
+  /** The source row of the route. */
+  readonly source: RowRef;
+  readonly transitSwitch: string | null;
+  /** Empty if the zone's databases are unavailable. */
+  readonly checks: readonly RuleResult[];
+  /** The Route row in IC-SB; null if the route is not advertised. */
+  readonly advertised: RowRef | null;
+  /** Present if the route is an aggregate. */
+  readonly isAggregate?: true;
+  /** The aggregate that is advertised instead of the route. Absent unless the route is suppressed. */
+  readonly suppressedBy?: string;
+}
+
+/**
+ * The result of the advertising rules, together with the route's IC-SB row. If the route is not advertised,
+ * `route` is the row that advertising would create, or null if no such row can be built.
+ */
+export interface AdvertisedCandidate {
+  readonly advertisement: AdvertiseResult;
+  readonly route: Route | null;
+}
+
+/**
+ * Evaluates the zone's routes to a network. The result includes IC-SB routes whose source row no longer
+ * exists.
+ *
+ * @param network null for all networks
+ * @param domain the routers and routes to evaluate; default: all
+ */
+export function evaluateAdvertising(
+  deployment: DeploymentState,
+  zone: ZoneState,
+  network: string | null,
+  domain: DomainRows = getAllDomainRows(deployment),
+): AdvertisedCandidate[] {
+  const { view, row } = zone;
+  // Look up routes under two Availability_Zone rows. One row owns the zone's routes, and the other row has
+  // the zone's name. These rows can differ if the zone was renamed or its name is a duplicate.
+  const owners = [...new Set([view?.zone, row?._uuid])].flatMap((owner) => owner ?? []);
+  const rows = [...domain.listRoutes(network ?? undefined)].filter((route) =>
+    owners.includes(route.availability_zone),
+  );
+  if (view === null) return rows.map((route) => createSourcelessResult(zone, route, []));
+  const found = domain.listRouters(zone.name).flatMap(({ router }) => {
+    const { all, byNetwork } = indexAdvertisablePrefixes(view, router);
+    const texts = network === null ? all : (byNetwork.get(network) ?? []);
+    return texts.length === 0 && network !== null
+      ? evaluateTransitNetwork(zone, view, router, network)
+      : evaluateRouterAdvertising(zone, view, router, texts);
+  });
+  const matched = found.map((candidate) => attachExistingRoute(view, candidate));
+  return [...matched, ...listSourcelessRoutes(zone, view, rows, matched)];
+}
+
+const indexAdvertisablePrefixes = memoizePerPass((view: ZoneView, router: LogicalRouter) => {
+  const all = [...new Set(listAdvertisablePrefixes(view, router))];
+  return { all, byNetwork: groupByKeys(all, (text) => [networkKey(text)]) };
+});
+
+/**
+ * Adds the existing IC-SB row to a candidate route that has no valid next hop. The row can exist because
+ * OVN's controller advertises an IPv6 prefix even if the transit port has no IPv6 address.
+ */
+function attachExistingRoute(view: ZoneView, candidate: AdvertisedCandidate): AdvertisedCandidate {
+  const { advertisement } = candidate;
+  const { transitSwitch, prefix, source } = advertisement;
+  if (candidate.route !== null || transitSwitch === null) return candidate;
+  const route = findIcRoutesOnSwitch(view, transitSwitch, networkKey(prefix)).find(
+    (one) => view.isOwnRow(one) && one.external_ids.get("nb-id") === source.uuid,
+  );
+  if (route === undefined) return candidate;
+  return { advertisement: { ...advertisement, advertised: icRouteRef(route) }, route };
+}
+
+/** Lists the IC-SB routes that have no source row in the zone or belong to another Availability_Zone row. */
+function listSourcelessRoutes(
+  zone: ZoneState,
+  view: ZoneView,
+  rows: readonly Route[],
+  found: readonly AdvertisedCandidate[],
+): AdvertisedCandidate[] {
+  const known = new Set(found.flatMap(({ advertisement }) => advertisement.advertised?.uuid ?? []));
+  const left = rows.filter(({ _uuid }) => !known.has(_uuid));
+  const nothing: RuleEvaluation[] = [{ rule: "source", rejection: { reason: "no-source" } }];
+  return left.map((route) => {
+    const evaluations = route.availability_zone === view.zone ? nothing : [];
+    return createSourcelessResult(
+      zone,
+      route,
+      buildRuleResults(view, evaluations, { prefix: route.ip_prefix }),
+    );
+  });
+}
+
+/** Creates the result for an IC-SB route whose source is unknown. */
+function createSourcelessResult(
+  { name }: ZoneState,
+  route: Route,
+  checks: readonly RuleResult[],
+): AdvertisedCandidate {
+  const subject = icRouteRef(route);
+  const { ip_prefix: prefix, origin, transit_switch: transitSwitch } = route;
+  const advertisement: AdvertiseResult = {
+    zone: name,
+    router: null,
+    prefix,
+    origin,
+    source: subject,
+    transitSwitch,
+    checks,
+    advertised: subject,
+    ...(isAggregateRoute(route) ? { isAggregate: true } : {}),
+  };
+  return { advertisement, route };
+}
+
+/**
+ * Evaluates the advertising rules for a router's prefixes on each of its transit switches. The prefixes must
+ * be in canonical form.
+ */
+function evaluateRouterAdvertising(
+  zone: ZoneState,
+  view: ZoneView,
+  router: LogicalRouter,
+  texts: readonly string[],
+): AdvertisedCandidate[] {
+  if (texts.length === 0) return [];
+  return listTransitLinks(view, router).flatMap(({ transitSwitch, drop: rejection }) => {
+    if (rejection !== null)
+      return texts.map((text) => createRejectedResult(zone, view, router, text, transitSwitch, rejection));
+    if (transitSwitch === null) return [];
+    return texts.flatMap((text) =>
+      evaluateCandidates(view, transitSwitch, text)
+        .filter(({ candidate }) => candidate.port.router === router)
+        .map((evaluated) => createCandidateResult(zone, view, router, text, evaluated)),
+    );
+  });
+}
+
+function createCandidateResult(
+  { name }: ZoneState,
+  view: ZoneView,
+  router: LogicalRouter,
+  prefix: string,
+  { candidate, evaluations, route, written }: EvaluatedCandidate,
+): AdvertisedCandidate {
+  const { source, origin, port } = candidate;
+  const all = [evaluateRegistration(view), { rule: "transit-port", rejection: null }, ...evaluations];
+  const last = evaluateControllerRule(all, written, "not-advertised-yet", view);
+  const checks = buildRuleResults(view, [...all, last], { prefix });
+  const isSuppressed = !written && checks.find(({ state }) => state === "rejected")?.reason === "aggregated";
+  const parsed = isSuppressed ? parsePrefix(prefix) : null;
+  const suppressedBy = parsed === null ? undefined : findCoveringAggregate(port, parsed)?.text;
+  const advertisement: AdvertiseResult = {
+    zone: name,
+    router: router.name,
+    prefix,
+    origin,
+    source,
+    transitSwitch: port.transitSwitch,
+    checks,
+    advertised: written && route !== null ? icRouteRef(route) : null,
+    ...(candidate.kind === "aggregate" ? { isAggregate: true } : {}),
+    ...(suppressedBy === undefined ? {} : { suppressedBy }),
+  };
+  return { advertisement, route };
+}
+
+function createRejectedResult(
+  { name }: ZoneState,
+  view: ZoneView,
+  router: LogicalRouter,
+  prefix: string,
+  transitSwitch: string | null,
+  rejection: RouteRejection,
+): AdvertisedCandidate {
+  const checks = buildRuleResults(view, [evaluateRegistration(view), { rule: "transit-port", rejection }], {
+    prefix,
+  });
+  const source: RowRef = { database: "nb", table: "Logical_Router", uuid: router._uuid, name: router.name };
+  const advertisement: AdvertiseResult = {
+    zone: name,
+    router: router.name,
+    prefix,
+    origin: null,
+    source,
+    transitSwitch,
+    checks,
+    advertised: null,
+  };
+  return { advertisement, route: null };
+}
+
+/**
+ * Builds the rejection for the network of a transit port. That network is directly connected in every zone,
+ * so it is never advertised.
+ */
+function evaluateTransitNetwork(
+  zone: ZoneState,
+  view: ZoneView,
+  router: LogicalRouter,
+  network: string,
+): AdvertisedCandidate[] {
+  const port = router.ports
+    .flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? [])
+    .find((one) => one.networks.some((text) => networkKey(text) === network));
+  if (port === undefined || !isTransitPort(view, router, port)) return [];
+  const text = port.networks.find((one) => networkKey(one) === network) ?? network;
+  const rejection: RouteRejection = { reason: "transit-network", decidedBy: routerPortRef(port) };
+  const { advertisement } = createRejectedResult(zone, view, router, prefixKey(text), null, rejection);
+  return [{ advertisement: { ...advertisement, source: routerPortRef(port) }, route: null }];
+}
+
+/** Checks that the zone is registered in IC-SB. */
+export function evaluateRegistration(view: ZoneView): RuleEvaluation {
+  const rejection: RouteRejection | null =
+    view.zone === null ? { reason: "zone-not-registered", decidedBy: nbGlobalRef(view) } : null;
+  return { rule: "registered", rejection };
+}

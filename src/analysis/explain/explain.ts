@@ -1,0 +1,444 @@
+/**
+ * Explains how a route propagates. The explanation starts at the route's source row and covers the
+ * advertising rules, followed by the learning rules of each router that could learn the route.
+ */
+
+import type { RowRef } from "#core/model/index";
+import {
+  findRoutersByStaticRoute,
+  groupByKeys,
+  isLearnedRoute,
+  joinKey,
+  memoizeByRow,
+  networkKey,
+  STATIC_ROUTES_BY_NETWORK,
+} from "#core/model/index";
+import { findOutputPort } from "#core/model/next-hops";
+import { detectController } from "#core/model/releases";
+import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { parseAddress } from "#core/net/prefix";
+import type { HeldRoute } from "#core/sync/reconcilers/index";
+import { listHeldRoutes } from "#core/sync/reconcilers/index";
+import { getOrCreate } from "#core/util/maps";
+import type { DomainRows } from "#deployment/domain-rows";
+import {
+  getAllDomainRows,
+  getDomainRows,
+  getSwitchDomainRows,
+  hasTransit,
+  listRouterDomains,
+} from "#deployment/domain-rows";
+import type { ZoneComponent } from "#deployment/liveness/zone-components";
+import { listFailedComponents } from "#deployment/liveness/zone-components";
+import type { RoutingDomain } from "#deployment/routing-domains";
+import { findRoutingDomain } from "#deployment/routing-domains";
+import { listRowDomains } from "#deployment/row-domains";
+import type { DeploymentState, UnavailableDatabase, ZoneState } from "#deployment/state/deployment-state";
+import { listPeerZones, listUnavailableDatabases, withMemoization } from "#deployment/state/deployment-state";
+import type { BestRouteSelection } from "../routing/best-route.ts";
+import { selectBestRoute } from "../routing/best-route.ts";
+import type { AdvertisedCandidate, AdvertiseResult } from "./advertise-results.ts";
+import { evaluateAdvertising } from "./advertise-results.ts";
+import type { RelatedAggregate } from "./aggregates.ts";
+import { checkLongestMatch, evaluateSuppressingAggregates, findRelatedAggregate } from "./aggregates.ts";
+import { omitIgnoredOptions } from "./ignored-options.ts";
+import type { LearnResult, LearnState, RouterSelector } from "./learn-results.ts";
+import { evaluateLearning, matchesSelector, prefersDynamicRoute } from "./learn-results.ts";
+import type { NearbyPrefix } from "./prefix-lookup.ts";
+import {
+  createLazyNetworks,
+  findNearbyPrefixes,
+  listRoutePrefixes,
+  resolveQueryNetwork,
+} from "./prefix-lookup.ts";
+import type { Redistribution } from "./redistribution.ts";
+import { findRedistribution } from "./redistribution.ts";
+import type { RouteOverride } from "./route-overrides.ts";
+import { findRouteOverrides, findSubnets } from "./route-overrides.ts";
+import type { StaticPath } from "./static-paths.ts";
+import { listStaticPaths } from "./static-paths.ts";
+
+/**
+ * The overall result of explaining a route.
+ *
+ * - `learned`: every eligible router in the available zones learned the route, or uses the aggregate that
+ *   suppresses the route.
+ * - `static`: the route is not exchanged, but every router that lacks it has a static route instead.
+ * - `advertised`: the route is advertised, but no other router is eligible to learn it.
+ * - `not-found`: no zone has the route, or only the discard route of an aggregate matches.
+ * - `unknown`: a required database is unavailable.
+ *
+ * A router that has the prefix from a routing protocol is not eligible.
+ */
+export type RouteVerdict = "learned" | "static" | "advertised" | "rejected" | "not-found" | "unknown";
+
+/**
+ * The prefix to explain. The query can also specify the advertising routers (`from`) and the learning routers
+ * (`to`). A query that names routers or a transit switch considers only their routing domains.
+ */
+export interface RouteQuery {
+  /** A prefix or an address. */
+  readonly text: string;
+  readonly from: RouterSelector | null;
+  readonly to: RouterSelector | null;
+  /** Restricts the query to one transit switch. */
+  readonly over?: string;
+  /** @internal A port that is expected to be in the network. Its routing domain is considered as well. */
+  readonly owner?: RowRef | null;
+}
+
+/** The propagation of a route from one source row over one transit switch. */
+export interface RoutePath extends AdvertiseResult {
+  readonly learnResults: readonly LearnResult[];
+}
+
+/** The result of `explainRoute`. */
+export interface RouteExplanation {
+  readonly query: string;
+  /** The network that is being explained; null if no network contains the queried address. */
+  readonly prefix: string | null;
+  readonly verdict: RouteVerdict;
+  /** The paths of the route, followed by the paths of the aggregates that suppress the route. */
+  readonly paths: readonly RoutePath[];
+  /** null if no aggregate affects the result. */
+  readonly aggregate: RelatedAggregate | null;
+  /**
+   * One outcome for each router. If the route can reach a router over several paths, the most successful
+   * result is used.
+   */
+  readonly routers: readonly RouterOutcome[];
+  /** The routers that reach the network through a static route over a transit switch. */
+  readonly staticPaths: readonly StaticPath[];
+  /** The routes to the network that are deleted only after their replacements exist (make-before-break). */
+  readonly held: readonly (HeldRoute & { readonly zone: string })[];
+  /**
+   * Known prefixes that overlap the queried prefix. They are listed only if no zone has the queried prefix
+   * itself.
+   */
+  readonly nearby: readonly NearbyPrefix[];
+  /** The router of `to`, if no path was found because its routing domain has no transit switch or transit router. */
+  readonly unattached: RouterSelector | null;
+  /** The controllers and ovn-northd that are not working, in the zones that advertise or could learn the route. */
+  readonly failedComponents: readonly ZoneComponent[];
+  /** The databases that are unavailable. If there are any, the explanation may be incomplete. */
+  readonly unavailable: readonly UnavailableDatabase[];
+}
+
+/** Whether a router learns a prefix, and which route the router uses for that prefix. */
+export interface RouterOutcome {
+  readonly zone: string;
+  readonly router: string | null;
+  readonly state: LearnState;
+  /** The router's route selection for the network; null if the zone's databases are unavailable. */
+  readonly bestRoute: BestRouteSelection | null;
+  /** The routes and policies that divert traffic from the learned route. */
+  readonly overrides: readonly RouteOverride[];
+  /** null if the router does not use dynamic routing. */
+  readonly redistribution: Redistribution | null;
+}
+
+/**
+ * Explains how a prefix is advertised and learned, and which rules reject the prefix. This is the equivalent
+ * of `ovn-icctl route explain`.
+ *
+ * @param allPrefixes the prefixes of all routes, if `rawDeployment` contains only the rows for this query
+ * @example explainRoute(deployment, { text: "10.0.1.0/24", from: null, to: null }).verdict; // "learned"
+ */
+export function explainRoute(
+  rawDeployment: DeploymentState,
+  query: RouteQuery,
+  allPrefixes?: ReadonlySet<string>,
+): RouteExplanation {
+  const { text, from } = query;
+  const deployment = omitIgnoredOptions(rawDeployment);
+  return withMemoization(deployment, () => {
+    const selected = listQueryDomains(deployment, query);
+    const domain = selected.length === 0 ? getAllDomainRows(deployment) : getDomainRows(deployment, selected);
+    // `allPrefixes` includes those of other domains.
+    const written = selected.length === 0 ? allPrefixes : undefined;
+    const networks = createLazyNetworks(domain, written);
+    // The rules would reject every route if they were evaluated against an IC database that was not read.
+    const hasIc = deployment.isAvailable("icNb") && deployment.isAvailable("icSb");
+    const zones = [...deployment.zones.values()].filter(({ view }) => hasIc || view === null);
+    const { network, offers } = getOrCreate(getOfferCache(domain), text, () => {
+      const network = resolveQueryNetwork(networks, text);
+      const evaluate = (zone: ZoneState) => evaluateAdvertising(deployment, zone, network, domain);
+      return { network, offers: network === null ? [] : zones.flatMap(evaluate) };
+    });
+    const ownPaths = buildRoutePaths(deployment, offers, query);
+    const paths =
+      network === null ? [] : [...ownPaths, ...buildAggregatePaths(deployment, ownPaths, network, query)];
+    // Skip the search for more specific routes if the query is an address, because an address already
+    // resolves to its longest matching prefix.
+    const parts =
+      network === null || parseAddress(text) !== null
+        ? new Set<string>()
+        : findSubnets(written ?? listRoutePrefixes(domain), network);
+    const results =
+      offers.length === 0 && network !== null
+        ? listLeftoverLearners(domain, network, query.to)
+        : selectBestLearnResults(paths);
+    const routers = network === null ? [] : buildRouterOutcomes(deployment, network, results, parts);
+    const unavailable = listUnavailableDatabases(deployment);
+    const verdict = computeVerdict(
+      paths,
+      listPeerZones(deployment),
+      unavailable.some(({ zone }) => zone === null || matchesSelector(from, zone, null)),
+    );
+    const owners = paths.filter((path) => !isTransitRoute(deployment, path));
+    const staticPaths =
+      network === null
+        ? []
+        : listStaticPaths(
+            deployment,
+            domain,
+            network,
+            new Set(owners.map(({ zone }) => zone)),
+            query.to,
+            parts,
+          );
+    // If `from` selects only the static route, the user is asking why the static route is not advertised.
+    const isStatic =
+      verdict === "rejected" &&
+      staticPaths.length > 0 &&
+      (from === null || owners.length > 0) &&
+      routers.every(
+        ({ zone, router, state }) =>
+          state === "learned" ||
+          [...owners, ...staticPaths].some((one) => one.zone === zone && one.router === router),
+      );
+    const nearby = paths.length > 0 || network === null ? [] : findNearbyPrefixes(networks, network);
+    const hasSubnets = nearby.some(({ relation }) => relation === "more-specific");
+    // If `from` excludes every zone that has the network, no aggregate is relevant.
+    const isExcluded = ownPaths.length === 0 && offers.length > 0;
+    const aggregate = isExcluded
+      ? null
+      : findRelatedAggregate(deployment, domain, text, ownPaths, hasSubnets);
+    const isDiscarded = aggregate?.relation === "unused" && verdict !== "unknown";
+    const unattached = verdict === "not-found" && isUnattached(deployment, query.to) ? query.to : null;
+    const involved = new Set([...paths, ...routers, ...staticPaths].map(({ zone }) => zone));
+    return {
+      query: text,
+      prefix: network,
+      verdict: isDiscarded ? "not-found" : isStatic ? "static" : unattached === null ? verdict : "rejected",
+      paths,
+      aggregate,
+      // The overrides apply to other parts of the aggregate, not to the unused addresses.
+      routers: isDiscarded ? routers.map((router) => ({ ...router, overrides: [] })) : routers,
+      staticPaths,
+      held: network === null || !hasIc ? [] : findHeldRoutes(deployment, domain, network, query),
+      nearby,
+      unattached,
+      failedComponents: [...deployment.zones.values()]
+        .filter(({ name }) => involved.has(name))
+        .flatMap(listFailedComponents)
+        .filter(({ kind }) => kind !== "gateway"),
+      unavailable,
+    };
+  });
+}
+
+/** The advertising side of each query. It is the same for all routers that lack a route. */
+const getOfferCache = memoizeByRow(
+  (_: DomainRows) => new Map<string, { network: string | null; offers: readonly AdvertisedCandidate[] }>(),
+);
+
+/**
+ * Lists the routing domains of the objects that a query names. The list is empty if it names none, or if the router
+ * of `to` is in a zone that was not read and no other object is named.
+ */
+function listQueryDomains(
+  deployment: DeploymentState,
+  { from, to, over, owner }: RouteQuery,
+): RoutingDomain[] {
+  const transit =
+    over === undefined ? null : findRoutingDomain(deployment, { kind: "transit-switch", name: over });
+  return [
+    ...[from, to].flatMap((selector) => listSelectorDomains(deployment, selector)),
+    ...(transit === null ? [] : [transit]),
+    ...(owner == null ? [] : listRowDomains(deployment, owner)),
+  ];
+}
+
+function listSelectorDomains(deployment: DeploymentState, selector: RouterSelector | null): RoutingDomain[] {
+  return selector?.router == null ? [] : listRouterDomains(deployment, selector.zone, selector.router);
+}
+
+function isUnattached(deployment: DeploymentState, selector: RouterSelector | null): boolean {
+  const domains = listSelectorDomains(deployment, selector);
+  return domains.length > 0 && !domains.some(hasTransit);
+}
+
+/** Lists the selected routes that wait for a replacement. OVN's controller never waits. */
+function findHeldRoutes(
+  { zones }: DeploymentState,
+  domain: DomainRows,
+  network: string,
+  { from, to }: RouteQuery,
+): RouteExplanation["held"] {
+  return [...zones.values()].flatMap(({ name: zone, view }) =>
+    view === null || detectController(view).kind === "ovn"
+      ? []
+      : listHeldRoutes(
+          view,
+          network,
+          [...domain.listRoutes(network)],
+          domain
+            .listRouters(zone)
+            .map(({ router }) => router)
+            .filter(({ name }) => matchesSelector(to, zone, name)),
+        )
+          .filter(({ router }) => router !== null || matchesSelector(from, zone, null))
+          .map((route) => ({ zone, ...route })),
+  );
+}
+
+/** Checks whether a path starts at a static route that leads to another zone. */
+function isTransitRoute({ zones }: DeploymentState, { zone, source }: RoutePath): boolean {
+  const view = zones.get(zone)?.view ?? null;
+  const route = view?.nb.Logical_Router_Static_Route.get(source.uuid);
+  if (view === null || route === undefined) return false;
+  return findRoutersByStaticRoute(view, route).some((router) =>
+    isOnTransitSwitch(view, findOutputPort(view, router, route)),
+  );
+}
+
+/** An explanation without the per-router outcomes. */
+export type RouteSummary = Pick<RouteExplanation, "query" | "verdict" | "paths">;
+
+/**
+ * Summarizes the propagation of all networks that a router could advertise on one transit switch. Calling
+ * `explainRoute` for each network would take quadratic time, so use this function instead.
+ */
+export function summarizeRoutes(
+  rawDeployment: DeploymentState,
+  from: RouterSelector,
+  over: string,
+): RouteSummary[] {
+  const deployment = omitIgnoredOptions(rawDeployment);
+  const zone = deployment.zones.get(from.zone);
+  if (zone === undefined) return [];
+  return withMemoization(deployment, () => {
+    const own = evaluateAdvertising(deployment, zone, null, getSwitchDomainRows(deployment, over)).filter(
+      ({ advertisement }) => advertisement.router === from.router,
+    );
+    const networks = groupByKeys(buildRoutePaths(deployment, own, { from, to: null, over }), ({ prefix }) => [
+      networkKey(prefix),
+    ]);
+    return [...networks].map(([query, paths]) => ({
+      query,
+      paths,
+      verdict: computeVerdict(paths, listPeerZones(deployment), false),
+    }));
+  });
+}
+
+function buildRoutePaths(
+  deployment: DeploymentState,
+  offers: readonly AdvertisedCandidate[],
+  { from, to, over }: Omit<RouteQuery, "text">,
+): RoutePath[] {
+  return offers
+    .filter(
+      ({ advertisement: { zone, router, transitSwitch } }) =>
+        matchesSelector(from, zone, router) && (over === undefined || transitSwitch === over),
+    )
+    .map(({ advertisement, route }) => ({
+      ...advertisement,
+      learnResults:
+        route === null || advertisement.suppressedBy !== undefined
+          ? []
+          : [...deployment.zones.values()].flatMap((zone) =>
+              evaluateLearning(deployment, zone, route, advertisement.advertised !== null, to),
+            ),
+    }));
+}
+
+/** Builds the paths of the aggregates that carry the traffic for `network` instead of the suppressed paths. */
+function buildAggregatePaths(
+  deployment: DeploymentState,
+  paths: readonly RoutePath[],
+  network: string,
+  query: RouteQuery,
+): RoutePath[] {
+  return evaluateSuppressingAggregates(deployment, paths).flatMap((offer) => {
+    const { route } = offer;
+    return buildRoutePaths(deployment, [offer], query).map((path) => ({
+      ...path,
+      learnResults:
+        route === null
+          ? []
+          : path.learnResults.map((one) => checkLongestMatch(deployment, one, network, route)),
+    }));
+  });
+}
+
+const LEARN_STATE_ORDER: readonly LearnState[] = ["learned", "unknown", "rejected", "not-reached"];
+
+/** Returns the best result for each router. */
+function selectBestLearnResults(paths: readonly RoutePath[]): LearnResult[] {
+  const best = new Map<string, LearnResult>();
+  for (const learnResult of paths.flatMap(({ learnResults }) => learnResults)) {
+    const key = joinKey(learnResult.zone, learnResult.router ?? "");
+    const known = best.get(key);
+    if (
+      known === undefined ||
+      LEARN_STATE_ORDER.indexOf(learnResult.state) < LEARN_STATE_ORDER.indexOf(known.state)
+    )
+      best.set(key, learnResult);
+  }
+  return [...best.values()];
+}
+
+type RouterState = Pick<LearnResult, "zone" | "router" | "state" | "learned">;
+
+/**
+ * Lists the routers that still have a learned route to a network even though no zone advertises the network.
+ */
+function listLeftoverLearners(domain: DomainRows, network: string, to: RouterSelector | null): RouterState[] {
+  return domain
+    .listRouters()
+    .filter(({ zone, router }) => matchesSelector(to, zone, router.name))
+    .filter(({ view, router }) => STATIC_ROUTES_BY_NETWORK.find(view, router, network).some(isLearnedRoute))
+    .map(({ zone, router }) => ({ zone, router: router.name, state: "not-reached", learned: null }));
+}
+
+function buildRouterOutcomes(
+  { zones }: DeploymentState,
+  network: string,
+  results: readonly RouterState[],
+  parts: ReadonlySet<string>,
+): RouterOutcome[] {
+  return results.map(({ zone, router: name, state, learned }): RouterOutcome => {
+    // If the router learned an aggregate, the route's prefix is less specific than the network.
+    const routed = learned === null ? network : networkKey(learned.name);
+    const view = zones.get(zone)?.view ?? null;
+    const router = name === null ? undefined : view?.nb.Logical_Router.index("name").find(name)[0];
+    const isKnown = view !== null && router !== undefined;
+    return {
+      zone,
+      router: name,
+      state,
+      bestRoute: isKnown ? selectBestRoute(view, router, routed) : null,
+      overrides:
+        isKnown && state === "learned" ? findRouteOverrides(view, router, network, parts, routed) : [],
+      redistribution: isKnown ? findRedistribution(view, router, routed) : null,
+    };
+  });
+}
+
+function computeVerdict(
+  paths: readonly RoutePath[],
+  peers: readonly string[],
+  isPartlyUnavailable: boolean,
+): RouteVerdict {
+  if (paths.length === 0) return isPartlyUnavailable ? "unknown" : "not-found";
+  const results = selectBestLearnResults(paths).filter(
+    (result) => !prefersDynamicRoute(result) && !peers.includes(result.zone),
+  );
+  const states = new Set(results.map(({ state }) => state));
+  if (states.has("rejected") || states.has("not-reached")) return "rejected";
+  if (states.has("learned")) return "learned";
+  if (states.has("unknown")) return "unknown";
+  return paths.some(({ advertised }) => advertised !== null) ? "advertised" : "rejected";
+}

@@ -1,0 +1,212 @@
+/** Evaluates whether the routers of other zones learn an IC-SB route. */
+
+import type { RowRef, ZoneView } from "#core/model/index";
+import {
+  findRoutersByStaticRoute,
+  getLearnedRouteSource,
+  listAttachedRouters,
+  networkKey,
+  routerRef,
+  STATIC_ROUTES_BY_NETWORK,
+  staticRouteRef,
+} from "#core/model/index";
+import { findDownBfdSession } from "#core/model/next-hops";
+import { hasBehavior, lacksRouterId } from "#core/model/releases";
+import type { Route } from "#core/schema/ic-sb";
+import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
+import type { RuleEvaluation } from "#core/sync/reconcilers/index";
+import { evaluateOffers } from "#core/sync/reconcilers/index";
+import { getSwitchDomainRows, hasTransit } from "#deployment/domain-rows";
+import { findRoutingDomain } from "#deployment/routing-domains";
+import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
+import { evaluateRegistration } from "./advertise-results.ts";
+import { omitIneffectiveRejections, UNUSABLE_ROUTE_REASONS } from "./controller-rules.ts";
+import type { RejectedRoute } from "./route-fixes.ts";
+import type { RuleResult } from "./rule-results.ts";
+import { buildRuleResults, evaluateControllerRule, listFailedRules } from "./rule-results.ts";
+import { listTransitLinks } from "./transit-links.ts";
+
+/**
+ * Whether a router learns a route. `learned` means that the router has a usable copy of the route, even if a
+ * rule rejects the route. `not-reached` means that the route is not advertised, and `unknown` means
+ * that the zone's databases are unavailable.
+ */
+export type LearnState = "learned" | "rejected" | "not-reached" | "unknown";
+
+/** The evaluation of the learning rules for one route at one router. */
+export interface LearnResult {
+  readonly zone: string;
+  /** null if the zone's databases are unavailable. */
+  readonly router: string | null;
+  /** The router port through which the route is learned. */
+  readonly port: string | null;
+  readonly state: LearnState;
+  readonly checks: readonly RuleResult[];
+  /** The learned static route in the zone's NB. */
+  readonly learned: RowRef | null;
+}
+
+/**
+ * Checks whether a router rejects a route only because it has the prefix from a routing protocol. This is not a
+ * fault: the router learns the route as soon as the dynamic route is withdrawn.
+ */
+export function prefersDynamicRoute({ state, checks }: LearnResult): boolean {
+  return state === "rejected" && listFailedRules(checks)[0]?.reason === "dynamic-route-wins";
+}
+
+/** Selects a zone, or one router in it. */
+export interface RouterSelector {
+  readonly zone: string;
+  readonly router: string | null;
+}
+
+export function matchesSelector(
+  selector: RouterSelector | null,
+  zone: string,
+  router: string | null,
+): boolean {
+  if (selector === null) return true;
+  return (
+    selector.zone === zone && (selector.router === null || router === null || selector.router === router)
+  );
+}
+
+/**
+ * Evaluates a route at each router of a zone.
+ *
+ * @param written false if the route is hypothetical, i.e. not in IC-SB
+ * @param to the routers to evaluate; null for all routers on the route's transit switch
+ */
+export function evaluateLearning(
+  deployment: DeploymentState,
+  zone: ZoneState,
+  route: Route,
+  written: boolean,
+  to: RouterSelector | null,
+): LearnResult[] {
+  const { view, name } = zone;
+  if (!matchesSelector(to, name, null)) return [];
+  if (view === null) {
+    const ports = deployment.ic.icSbIndexes.portBySwitch.find(route.transit_switch);
+    const isThere = ports.some((port) => port.availability_zone === zone.row?._uuid);
+    const isOwn = route.availability_zone === zone.row?._uuid;
+    if (isOwn || (!isThere && to === null)) return [];
+    return [{ zone: name, router: null, port: null, state: "unknown", checks: [], learned: null }];
+  }
+  // Omit the advertising router unless it was selected by name.
+  const isSelected = (router: LogicalRouter) =>
+    matchesSelector(to, name, router.name) &&
+    ((to?.router ?? null) !== null || !isAdvertisedBy(view, router, route));
+  const found = listAttachedRouters(view, route.transit_switch)
+    .flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? [])
+    .filter(isSelected)
+    .flatMap((router) => evaluateLearningAtRouter(view, name, router, route, written));
+  if (found.length > 0 || to === null) return found;
+  return listUnattachedCandidates(deployment, { ...zone, view }, route, to.router)
+    .filter(isSelected)
+    .map((router) => createUnattachedResult(view, name, router, route, written));
+}
+
+/**
+ * Lists the routers that may be meant to learn a route, although none of them is on its transit switch. Without a
+ * name, these are the routers in the route's domain, or else the routers that are in no other tenant's domain.
+ */
+function listUnattachedCandidates(
+  deployment: DeploymentState,
+  { name: zone, view }: LoadedZone,
+  route: Route,
+  name: string | null,
+): readonly LogicalRouter[] {
+  if (name !== null) return view.nb.Logical_Router.index("name").find(name);
+  const own = getSwitchDomainRows(deployment, route.transit_switch).listRouters(zone);
+  if (own.length > 0) return own.map(({ router }) => router);
+  return [...view.nb.Logical_Router].filter(({ _uuid: uuid }) => {
+    const domain = findRoutingDomain(deployment, { kind: "router", zone, uuid });
+    return domain === null || !hasTransit(domain);
+  });
+}
+
+/** Checks whether a router advertises a route. OVN before 23.09 records only the route's source row. */
+function isAdvertisedBy(view: ZoneView, router: LogicalRouter, route: Route): boolean {
+  const { external_ids: ids } = route;
+  if (ids.has("lr-id")) return ids.get("lr-id") === router._uuid;
+  const source = ids.get("nb-id") ?? "";
+  return (
+    route.availability_zone === view.zone &&
+    (view.nbIndexes.routerByPort.get(source) === router ||
+      findRoutersByStaticRoute(view, { _uuid: source }).includes(router))
+  );
+}
+
+function evaluateLearningAtRouter(
+  view: ZoneView,
+  zone: string,
+  router: LogicalRouter,
+  route: Route,
+  written: boolean,
+): LearnResult[] {
+  const row = STATIC_ROUTES_BY_NETWORK.find(view, router, networkKey(route.ip_prefix)).find(
+    (one) => getLearnedRouteSource(one) === route._uuid,
+  );
+  const learned: RowRef | null = row === undefined ? null : staticRouteRef(row);
+  const isIgnored = lacksRouterId(route) && hasBehavior(view, "skips-routes-without-router-id");
+  const missing = isIgnored ? "router-id-missing" : "not-learned-yet";
+  return evaluateOffers(view, router, route).map(({ port, evaluations }) => {
+    const effective = learned === null ? evaluations : omitIneffectiveRejections(view, evaluations);
+    const all = [evaluateRegistration(view), { rule: "transit-port", rejection: null }, ...effective];
+    const last = evaluateControllerRule(all, !written || learned !== null, missing, view);
+    const checks = buildRuleResults(
+      view,
+      [...all, last, ...evaluateBfd(view, row)],
+      toRejectedRoute(view, route),
+      written,
+    );
+    const isUsable =
+      learned !== null && !listFailedRules(checks).some(({ reason }) => UNUSABLE_ROUTE_REASONS.has(reason));
+    const state = !written ? "not-reached" : isUsable ? "learned" : "rejected";
+    return { zone, router: router.name, port: port.routerPort.name, state, checks, learned };
+  });
+}
+
+/** Returns a failed rule if a learned route is not in the flows because of its BFD session. */
+function evaluateBfd(view: ZoneView, learned: LogicalRouterStaticRoute | undefined): RuleEvaluation[] {
+  const session = learned && findDownBfdSession(view, learned);
+  if (session === undefined) return [];
+  const decidedBy = { database: "nb", table: "BFD", uuid: session._uuid, name: session.dst_ip } as const;
+  return [{ rule: "bfd", rejection: { reason: "learned-route-bfd-down", decidedBy } }];
+}
+
+/** Creates the result for a selected router that is not attached to the route's transit switch. */
+function createUnattachedResult(
+  view: ZoneView,
+  zone: string,
+  router: LogicalRouter,
+  route: Route,
+  written: boolean,
+): LearnResult {
+  const link = listTransitLinks(view, router).find(
+    ({ transitSwitch }) => transitSwitch === route.transit_switch,
+  );
+  const rejection = link?.drop ?? { reason: "no-transit-port", decidedBy: routerRef(router) };
+  const checks = buildRuleResults(
+    view,
+    [evaluateRegistration(view), { rule: "transit-port", rejection }],
+    toRejectedRoute(view, route),
+    written,
+  );
+  return {
+    zone,
+    router: router.name,
+    port: null,
+    state: written ? "rejected" : "not-reached",
+    checks,
+    learned: null,
+  };
+}
+
+function toRejectedRoute(
+  view: ZoneView,
+  { ip_prefix: prefix, availability_zone: zone, external_ids: ids }: Route,
+): RejectedRoute {
+  return { prefix, routes: view.icSbIndexes.routeByZone.count(zone), tag: ids.get("ic-route-tag") };
+}

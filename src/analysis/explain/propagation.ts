@@ -1,0 +1,40 @@
+import type { Route } from "#core/schema/ic-sb";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { AdvertiseResult } from "./advertise-results.ts";
+import { evaluateAdvertising } from "./advertise-results.ts";
+import type { LearnResult } from "./learn-results.ts";
+import { evaluateLearning } from "./learn-results.ts";
+
+/** A router's route on one transit switch, and the result at each router that could learn it. */
+export interface RoutePropagation {
+  readonly advertisement: AdvertiseResult;
+  readonly transitSwitch: string;
+  /**
+   * The route's IC-SB row. If the route is not advertised, this is the row that advertising would create, or
+   * null if no such row can be built.
+   */
+  readonly route: Route | null;
+  /** The result at each router, in the zones whose databases are available. */
+  readonly learnResults: readonly LearnResult[];
+}
+
+/**
+ * Yields the propagation of every route. The caller should iterate inside `withMemoization`, because many
+ * routes share the same intermediate results.
+ */
+export function* listRoutePropagations(deployment: DeploymentState): Generator<RoutePropagation> {
+  const zones = [...deployment.zones.values()];
+  const read = zones.filter(({ view }) => view !== null);
+  for (const owner of zones) {
+    for (const { advertisement, route } of evaluateAdvertising(deployment, owner, null)) {
+      const { transitSwitch, advertised } = advertisement;
+      // Skip routers that are not attached to any transit switch.
+      if (transitSwitch === null) continue;
+      const isOffered = advertised !== null && route !== null;
+      const learnResults = isOffered
+        ? read.flatMap((zone) => evaluateLearning(deployment, zone, route, true, null))
+        : [];
+      yield { advertisement, transitSwitch, route, learnResults };
+    }
+  }
+}

@@ -1,0 +1,168 @@
+/** The fixes of the fault catalog that depend on other rows than the subject. */
+
+import { findRedirectChassis, listGatewayChassis } from "#core/model/chassis";
+import { findPreferredGateway, listAssignedGateways, resolvePortGateways } from "#core/model/gateways";
+import type { RowRef } from "#core/model/index";
+import { hasGatewayChassis, listLoadBalancers, listTransitPorts, routerRef } from "#core/model/index";
+import { findPeerSwitchPort } from "#core/model/switch-ports";
+import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
+import type { LogicalRouterPort } from "#core/schema/nb";
+import type { Fix } from "#core/util/problem";
+import type { LoadedZone } from "#deployment/state/deployment-state";
+import { assignFirstGatewayFix } from "../fixes/automatic-fixes.ts";
+import {
+  addCondition,
+  chassisSettingFix,
+  denyRouteFixes,
+  nbctlFix,
+  quoteCtlValue,
+  removeOptionFix,
+  uniqueNameOrUuid,
+} from "../fixes/fixes.ts";
+import { findFormerSwitch } from "../fixes/former-switches.ts";
+import {
+  addGatewayFix,
+  findEvidentGateway,
+  listUnassignedGateways,
+  replaceGatewaysFixes,
+  requestChassisFix,
+  translatesAddresses,
+} from "../fixes/gateway-fixes.ts";
+import { FORCED_SNAT_OPTION, skipsLoadBalancerReplies } from "../routing/forced-snat.ts";
+
+/** Gives a router port its first gateway. */
+export function assignGatewayFixes(zone: LoadedZone, port: LogicalRouterPort): Fix[] {
+  return [buildAutomaticFix(zone, port) ?? addGatewayFix(zone, port)];
+}
+
+/**
+ * Returns null if assigning a gateway could affect traffic that currently works. Two kinds of traffic are at
+ * risk. The first is traffic that the router translates. The second is traffic to this zone's other ports on
+ * the transit switch, because such traffic does not pass through a gateway yet.
+ */
+function buildAutomaticFix(zone: LoadedZone, port: LogicalRouterPort): Fix | null {
+  const { nb, nbIndexes } = zone.view;
+  const router = nbIndexes.routerByPort.get(port._uuid);
+  const chassis = findEvidentGateway(zone, port);
+  if (router === undefined || chassis === undefined) return null;
+  if (hasGatewayChassis(port) || translatesAddresses(router)) return null;
+  const localPorts = nbIndexes.switchPortByRouterPort
+    .find(port.name)
+    .flatMap(({ _uuid }) => nbIndexes.switchByPort.get(_uuid)?.ports ?? [])
+    .filter((uuid) => nb.Logical_Switch_Port.get(uuid)?.type !== "remote");
+  return localPorts.length === 1 ? assignFirstGatewayFix(zone.name, router, port, chassis) : null;
+}
+
+/** Starts the preferred gateway of a port that no chassis has claimed, or adds another gateway. */
+export function claimPortFixes(zone: LoadedZone, port: LogicalRouterPort): Fix[] {
+  const { view, name } = zone;
+  const preferred = findPreferredGateway(resolvePortGateways(view, port));
+  const assigned = preferred && view.sbIndexes.chassisByName.get(preferred.chassis);
+  if (assigned === undefined) return [addGatewayFix(zone, port)];
+  const start = {
+    zone: name,
+    argv: ["/usr/share/ovn/scripts/ovn-ctl", "start_controller"],
+    host: assigned.hostname || assigned.name,
+    condition: "ovn-controller is stopped",
+  };
+  return listUnassignedGateways(zone, port).length === 0
+    ? [start]
+    : [start, addCondition(addGatewayFix(zone, port), `${assigned.name} cannot be recovered`)];
+}
+
+/** Makes the chassis of a port an interconnection gateway, or moves the port to one. */
+export function useIcGatewayFixes(zone: LoadedZone, port: LogicalRouterPort): Fix[] {
+  const chassis = findRedirectChassis(zone.view, port.name);
+  if (chassis === undefined) return [];
+  const enable = chassisSettingFix(zone.name, chassis, "ovn-is-interconn=true");
+  const assigned = listAssignedGateways(zone.view, port).map((one) => one.chassis);
+  const gateways = listGatewayChassis(zone.view);
+  if (!assigned.includes(chassis.name) || gateways.length === 0) return [enable];
+  const condition = "the port should move to another gateway instead";
+  const hasStandby = gateways.some(({ name }) => assigned.includes(name));
+  return [
+    { ...enable, condition: `${chassis.name} should be an interconnection gateway` },
+    ...replaceGatewaysFixes(zone, port, [chassis.name], hasStandby).map((fix) =>
+      addCondition(fix, condition),
+    ),
+  ];
+}
+
+/** Makes a gateway router distributed, unless its NAT rules or load balancers depend on its chassis. */
+export function unpinRouterFixes(zone: LoadedZone, port: LogicalRouterPort): Fix[] {
+  const { nb, nbIndexes } = zone.view;
+  const router = nbIndexes.routerByPort.get(port._uuid);
+  if (router === undefined || translatesAddresses(router)) return [];
+  const record = uniqueNameOrUuid(router, nb.Logical_Router);
+  const unpin = nbctlFix(zone.name, ["remove", "Logical_Router", record, "options", "chassis"]);
+  const commands =
+    listAssignedGateways(zone.view, port).length > 0 ? [unpin] : [unpin, addGatewayFix(zone, port)];
+  return commands.map((fix) => ({ ...fix, condition: "the router does not have to run on one chassis" }));
+}
+
+/**
+ * Suggests a command that connects the switch port to a router port. The command names a port only if it is the
+ * only unconnected one that was attached to this transit switch. Any other port may belong to another tenant.
+ */
+export function setRouterPortFixes({ name, view }: LoadedZone, subject: RowRef): Fix[] {
+  if (view.nb.Logical_Switch_Port.get(subject.uuid)?.type !== "router") return [];
+  const transitSwitch = view.nbIndexes.switchByPort.get(subject.uuid)?.other_config.get("interconn-ts");
+  const isFree = (port: string) => !view.nbIndexes.switchPortByRouterPort.has(port);
+  const [free, ...others] = [...view.nb.Logical_Router_Port].filter(
+    (port) =>
+      port.peer === null &&
+      isFree(port.name) &&
+      transitSwitch !== undefined &&
+      findFormerSwitch(view, port) === transitSwitch,
+  );
+  const sure = free !== undefined && others.length === 0 ? free.name : undefined;
+  const argv = [
+    "set",
+    "Logical_Switch_Port",
+    subject.name,
+    `options:router-port=${quoteCtlValue(sure ?? "ROUTER_PORT")}`,
+  ];
+  return [nbctlFix(name, argv, sure === undefined ? { placeholders: ["ROUTER_PORT"] } : {})];
+}
+
+/** Connects a port of type `switch` to a peer, or else pins it to a gateway. */
+export function repairSwitchLinkFixes({ name: zone, view }: LoadedZone, { uuid, name }: RowRef): Fix[] {
+  const port = view.nb.Logical_Switch_Port.get(uuid);
+  if (port === undefined || findPeerSwitchPort(view, port) !== undefined)
+    return [requestChassisFix(zone, name)];
+  const link = (from: string, to: string) => ["lsp-set-type", from, "switch", `peer=${to}`];
+  return [nbctlFix(zone, [...link(name, "PORT"), "--", ...link("PORT", name)], { placeholders: ["PORT"] })];
+}
+
+/** Enables a switch port, a router port or a router. */
+export function enableRowFixes({ name: zone, view }: LoadedZone, { table, uuid, name }: RowRef): Fix[] {
+  const argv =
+    table === "Logical_Router"
+      ? ["set", table, uniqueNameOrUuid({ _uuid: uuid, name }, view.nb.Logical_Router), "enabled=true"]
+      : [table === "Logical_Router_Port" ? "lrp-set-enabled" : "lsp-set-enabled", name, "enabled"];
+  return [{ ...nbctlFix(zone, argv), condition: "the port or router was disabled by mistake" }];
+}
+
+/**
+ * Stops advertising the uplink network of a NAT rule. Other zones then reach its external address through the uplink,
+ * where the rule translates both directions.
+ */
+export function withdrawUplinkFixes({ name: zone, view }: LoadedZone, { uuid }: RowRef): Fix[] {
+  const address = parseAddress(view.nb.NAT.get(uuid)?.external_ip ?? "");
+  const router = view.nb.Logical_Router.index("nat").get(uuid);
+  if (address === null || router === undefined) return [];
+  return view.icSbIndexes.routeByZone.find(view.zone ?? "").flatMap((route) => {
+    const prefix = route.origin === "connected" ? parsePrefix(route.ip_prefix) : null;
+    if (prefix === null || !prefixContains(prefix, address)) return [];
+    if (listTransitPorts(view, router, route.transit_switch).length === 0) return [];
+    return denyRouteFixes("adv", zone, view, router, route._uuid, route.ip_prefix);
+  });
+}
+
+/** Removes the option that stops the routers of a load balancer from translating its replies. */
+export function removeForcedSnatFixes(zone: LoadedZone, { uuid }: RowRef): Fix[] {
+  return [...zone.view.nb.Logical_Router]
+    .filter(skipsLoadBalancerReplies)
+    .filter((router) => listLoadBalancers(zone.view, router).some(({ _uuid }) => _uuid === uuid))
+    .map((router) => removeOptionFix(zone, routerRef(router), FORCED_SNAT_OPTION));
+}

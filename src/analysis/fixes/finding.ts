@@ -1,0 +1,30 @@
+import type { FaultId } from "#core/model/faults";
+import type { RowRef } from "#core/model/index";
+import type { Fix, Problem } from "#core/util/problem";
+
+/**
+ * A problem as a check reports it. The check supplies the code and the default severity, and its help page takes the
+ * place of hints.
+ */
+export interface Finding extends Omit<Problem, "code" | "hints"> {
+  /** Rows involved, starting with the cause. */
+  readonly rows: readonly RowRef[];
+  readonly fix: readonly Fix[];
+  /** The faults that the finding reports. It is listed with the paths that stop at one of them, or at its effect. */
+  readonly faults?: readonly FaultId[];
+  /**
+   * The deduplication key. Findings with the same key are merged, so that a problem is reported only once
+   * even if it is visible from several zones. By default, the key consists of the zone and the UUIDs of the
+   * affected rows.
+   */
+  readonly key?: string;
+  /**
+   * The keys of the pending changes that cause the finding, if its check sets `awaits`. By default, the finding
+   * counts as one change. An empty list means that waiting does not help.
+   */
+  readonly pending?: readonly string[];
+  /**
+   * Whether the problem is reported only in verbose mode. This is true for problems that have no effect yet.
+   */
+  readonly verboseOnly?: boolean;
+}

@@ -1,0 +1,325 @@
+/**
+ * Builders for the commands in suggested fixes. A command names an object only if a row links the object to the
+ * finding, or if no other object can have that role. An equal address is not a link, because tenants reuse
+ * addresses. Otherwise the command has a placeholder.
+ */
+
+import { isUuid } from "ovsdb-client-ts";
+import type { DatabaseName, RowRef, ZoneView } from "#core/model/index";
+import {
+  findRoutersByStaticRoute,
+  listTransitPorts,
+  NO_DYNAMIC_LEARNING_OPTION,
+  nbGlobalRef,
+  networkKey,
+  routerPortRef,
+} from "#core/model/index";
+import { detectController, hasBehavior, supportsOption } from "#core/model/releases";
+import type { FaultZone } from "#core/model/router-link-faults";
+import { hostKey } from "#core/net/port-addresses";
+import { isDefaultRoute, parseRoutePrefix, prefixContains } from "#core/net/prefix";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import type { Chassis, ServiceMonitor } from "#core/schema/sb";
+import type { Fix } from "#core/util/problem";
+import type { LoadedZone } from "#deployment/state/deployment-state";
+
+type FixOptions = Pick<Fix, "placeholders">;
+
+/** Adds a condition to a command, and keeps the condition that the command already has. */
+export function addCondition(fix: Fix, condition: string): Fix {
+  return { ...fix, condition: fix.condition === undefined ? condition : `${fix.condition} and ${condition}` };
+}
+
+/** Builds an `ovn-nbctl` command for a zone. */
+export function nbctlFix(zone: string, argv: readonly string[], options: FixOptions = {}): Fix {
+  return { zone, argv: ["ovn-nbctl", ...argv], ...options };
+}
+
+/** Builds an `ovn-sbctl` command for a zone. */
+export function sbctlFix(zone: string, ...argv: readonly string[]): Fix {
+  return { zone, argv: ["ovn-sbctl", ...argv] };
+}
+
+export function icNbctlFix(...argv: readonly string[]): Fix {
+  return { zone: null, argv: ["ovn-ic-nbctl", ...argv] };
+}
+
+export function icSbctlFix(...argv: readonly string[]): Fix {
+  return { zone: null, argv: ["ovn-ic-sbctl", ...argv] };
+}
+
+/**
+ * Builds a command that sets a key in the Open vSwitch `external_ids` column on a chassis. The command must
+ * be run on that chassis.
+ */
+export function chassisSettingFix(
+  zone: string,
+  { name, hostname }: Pick<Chassis, "name" | "hostname">,
+  setting: string,
+  options: FixOptions = {},
+): Fix {
+  const argv = ["ovs-vsctl", "set", "Open_vSwitch", ".", `external_ids:${setting}`];
+  return { zone, argv, host: hostname || name || "the gateway", ...options };
+}
+
+/** Returns the name and hostname of a chassis. The hostname is empty if the zone's SB has no such chassis. */
+export function getChassisHost({ view }: LoadedZone, name: string) {
+  return view.sbIndexes.chassisByName.get(name) ?? { name, hostname: "" };
+}
+
+/** Builds a command that shows the settings of a chassis, including those of its tunnels. */
+export function showChassisSettingsFix(zone: LoadedZone, name: string): Fix {
+  const argv = ["ovs-vsctl", "get", "Open_vSwitch", ".", "external_ids"];
+  return { zone: zone.name, argv, host: getChassisHost(zone, name).hostname || name };
+}
+
+/** Builds a command that shows a row. */
+export function showRowFix(zone: string | null, { database, table, uuid, name }: RowRef): Fix {
+  const program = { nb: "ovn-nbctl", sb: "ovn-sbctl", icNb: "ovn-ic-nbctl", icSb: "ovn-ic-sbctl" }[database];
+  if (table === "Logical_Switch" || table === "Logical_Router")
+    return { zone, argv: [program, "show", uuid] };
+  const hasUniqueName = table === "Logical_Switch_Port" || table === "Logical_Router_Port";
+  const argv = [program, "list", table, hasUniqueName && isPlainName(name) ? name : uuid];
+  return { zone: database === "nb" || database === "sb" ? zone : null, argv };
+}
+
+const NORTHD_HOST = "the ovn-northd host";
+const CONTROLLER_HOST = "the ovn-ic host";
+
+/**
+ * Builds a command that restarts ovn-northd. Unlike `ovn-ctl start_northd`, a restart also replaces a hung
+ * process. The option `--ovn-manage-ovsdb=no` prevents `ovn-ctl` from stopping the zone's databases.
+ */
+export function restartNorthdFix(zone: string): Fix {
+  const argv = ["/usr/share/ovn/scripts/ovn-ctl", "--ovn-manage-ovsdb=no", "restart_northd"];
+  return { zone, argv, host: NORTHD_HOST };
+}
+
+/** Forces a full recompute in ovn-northd. */
+export function recomputeNorthdFix(zone: string): Fix {
+  return { zone, argv: ["ovn-appctl", "-t", "ovn-northd", "inc-engine/recompute"], host: NORTHD_HOST };
+}
+
+/**
+ * Builds a command that restarts a zone's controller. `ovn-ctl` uses the name `ovn-ic` for both this
+ * project's controller and the upstream OVN daemon.
+ */
+export function restartControllerFix(zone: string): Fix {
+  const argv = ["/usr/share/ovn/scripts/ovn-ctl", "restart_ic"];
+  return { zone, argv, host: CONTROLLER_HOST };
+}
+
+/** Builds a command that shows the state of a zone's controller. It has a timeout, because the controller may be frozen. */
+export function controllerStatusFix(zone: string): Fix {
+  return { zone, argv: ["ovn-appctl", "--timeout=5", "-t", "ovn-ic", "status"], host: CONTROLLER_HOST };
+}
+
+/** Reconciles a zone once. */
+export function syncOnceFix(zone: string): Fix {
+  return { zone, argv: ["ovn-icctl", "sync", "--once"] };
+}
+
+/** Returns whether a fix was built by `syncOnceFix`. */
+export function isSyncOnceFix({ argv }: Fix): boolean {
+  return argv.join(" ") === "ovn-icctl sync --once";
+}
+
+/**
+ * Attaches a router to a transit switch.
+ *
+ * @param port the existing router port to reuse, if any
+ */
+export function attachFix(
+  { name: zone, view }: FaultZone,
+  router: LogicalRouter,
+  port: LogicalRouterPort | undefined,
+  transitSwitch: string,
+): Fix {
+  const options = port === undefined ? [] : ["--router-port", port.name];
+  const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
+  return { zone, argv: ["ovn-icctl", "attach", "--yes", ...options, record, transitSwitch] };
+}
+
+const SCHEMA_FILES: Readonly<Record<DatabaseName, string>> = {
+  nb: "ovn-nb.ovsschema",
+  sb: "ovn-sb.ovsschema",
+  icNb: "ovn-ic-nb.ovsschema",
+  icSb: "ovn-ic-sb.ovsschema",
+};
+
+/** Converts a database to the installed schema. `remote` is null if it is unknown. */
+export function convertSchemaFix(zone: string | null, database: DatabaseName, remote: string | null): Fix {
+  return {
+    zone,
+    argv: ["ovsdb-client", "convert", remote ?? "REMOTE", `/usr/share/ovn/${SCHEMA_FILES[database]}`],
+    ...(remote === null && { placeholders: ["REMOTE"] }),
+    condition: "a newer OVN release is installed on this host",
+  };
+}
+
+/** Resumes route advertisement in a drained zone. */
+export function undrainFix(zone: string): Fix {
+  return { zone: null, argv: ["ovn-icctl", "az", "undrain", zone] };
+}
+
+/** Sets an option of a row in a zone's northbound database. */
+export function setOptionFix(zone: FaultZone, row: RowRef, option: string, value: string): Fix {
+  return nbctlFix(zone.name, [
+    "set",
+    ...formatRecordArgs(zone, row),
+    `options:${option}=${quoteCtlValue(value)}`,
+  ]);
+}
+
+/** Builds the command that stops a router from learning routes from a routing protocol at one port. */
+export function disableDynamicLearningFix(zone: FaultZone, port: LogicalRouterPort): Fix {
+  return setOptionFix(zone, routerPortRef(port), NO_DYNAMIC_LEARNING_OPTION, "true");
+}
+
+export function removeOptionFix(zone: FaultZone, row: RowRef, option: string): Fix {
+  return nbctlFix(zone.name, ["remove", ...formatRecordArgs(zone, row), "options", option]);
+}
+
+/**
+ * Returns the table and record arguments that identify a row in an `ovn-nbctl` command. A port can always be
+ * identified by its name, but several routers can have the same name.
+ */
+function formatRecordArgs({ view }: FaultZone, { table, uuid, name }: RowRef): string[] {
+  if (table === "NB_Global") return [table, "."];
+  if (table === "Logical_Router")
+    return [table, uniqueNameOrUuid({ _uuid: uuid, name }, view.nb.Logical_Router)];
+  return [table, isPlainName(name) ? name : uuid];
+}
+
+/** Returns the name of a router or switch if it is unambiguous, otherwise its UUID. */
+export function uniqueNameOrUuid(
+  { _uuid: uuid, name }: { readonly _uuid: string; readonly name: string },
+  all: Iterable<{ readonly name: string }>,
+): string {
+  let matches = 0;
+  for (const one of all) if (one.name === name) matches++;
+  return matches === 1 && isPlainName(name) ? name : uuid;
+}
+
+/**
+ * Returns true if a name is safe to use as an argument, because it looks like neither a UUID nor a
+ * command-line option.
+ */
+function isPlainName(name: string): boolean {
+  return /^[A-Za-z_][\w.:-]*$/.test(name) && !isUuid(name);
+}
+
+/**
+ * Builds the command that removes a static route from its router. Returns an empty list if several routers
+ * share the route.
+ */
+export function removeRouteFixes(
+  zone: string,
+  view: ZoneView,
+  uuid: string,
+  options: Pick<Fix, "condition"> = {},
+): Fix[] {
+  const [router, ...others] = findRoutersByStaticRoute(view, { _uuid: uuid });
+  if (router === undefined || others.length > 0) return [];
+  const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
+  return [{ ...nbctlFix(zone, ["remove", "Logical_Router", record, "static_routes", uuid]), ...options }];
+}
+
+/**
+ * Builds the commands that block an IC-SB route. The commands add the route's prefix to the deny list of each
+ * router port on the route's transit switch. If the controller does not support per-port lists, the commands
+ * use the zone's deny list.
+ * A deny list entry also blocks all longer prefixes within it. A default route is therefore blocked with a
+ * dedicated option. For any other route, no command is returned if the entry would also block a more specific
+ * route in the same direction (advertised or learned).
+ */
+export function denyRouteFixes(
+  direction: "adv" | "learn",
+  zone: string,
+  view: ZoneView,
+  router: LogicalRouter,
+  icRoute: string | undefined,
+  prefix: string,
+): Fix[] {
+  const transitSwitch = view.icSb.Route.get(icRoute ?? "")?.transit_switch;
+  if (transitSwitch === undefined) return [];
+  const network = parseRoutePrefix(prefix);
+  if (network === null) return [];
+  if (isDefaultRoute(network)) {
+    const fix = setOptionFix(
+      { name: zone, view },
+      nbGlobalRef(view),
+      `ic-route-${direction}-default`,
+      "false",
+    );
+    const verb = direction === "adv" ? "advertise" : "learn";
+    return [{ ...fix, condition: `no router in the zone needs to ${verb} a default route` }];
+  }
+  const blocksOtherRoute = [...view.icSb.Route].some((route) => {
+    const isOwn = route.availability_zone === view.zone;
+    if (route.transit_switch !== transitSwitch || isOwn !== (direction === "adv")) return false;
+    const other = parseRoutePrefix(route.ip_prefix);
+    return other !== null && other.length > network.length && prefixContains(network, other);
+  });
+  if (blocksOtherRoute) return [];
+  const option = `ic-route-deny-${direction}`;
+  if (supportsOption(detectController(view), option, "Logical_Router_Port") === false)
+    return denyInZoneFixes({ name: zone, view }, networkKey(prefix));
+  return listTransitPorts(view, router, transitSwitch).map(({ routerPort }) => {
+    const denied = routerPort.options.get(option);
+    const all = denied ? `${denied},${networkKey(prefix)}` : networkKey(prefix);
+    return setOptionFix({ name: zone, view }, routerPortRef(routerPort), option, all);
+  });
+}
+
+/** Builds the command that stops a zone from both advertising and learning a network and its subnets. */
+function denyInZoneFixes(zone: FaultZone, network: string): Fix[] {
+  const { view } = zone;
+  // An IPv6 entry that matches only by prefix length would block unrelated routes.
+  if (network.includes(":") && !hasBehavior(view, "ipv6-deny-list-matches-address")) return [];
+  const option = view.options.get("ic-route-denylist") ? "ic-route-denylist" : "ic-route-blacklist";
+  const denied = view.options.get(option);
+  const fix = setOptionFix(zone, nbGlobalRef(view), option, denied ? `${denied},${network}` : network);
+  return [{ ...fix, condition: `the zone does not need to advertise or learn routes within ${network}` }];
+}
+
+/**
+ * Quotes a value for OVN utilities such as `ovn-nbctl`. A plain word is left unquoted. This function does not
+ * apply shell quoting.
+ */
+export function quoteCtlValue(value: string): string {
+  return /^[\w./-]+$/.test(value) ? value : JSON.stringify(value);
+}
+
+/**
+ * Builds a command that changes the next hop of a static route. The command contains a placeholder for the
+ * new address.
+ */
+export function changeNexthopFix(zone: string, route: string): Fix {
+  return nbctlFix(zone, ["set", "Logical_Router_Static_Route", route, "nexthop=ADDRESS"], {
+    placeholders: ["ADDRESS"],
+  });
+}
+
+/**
+ * Builds the `ovn-nbctl` arguments that map a monitored backend to a zone, in each load balancer that maps the
+ * backend to the monitor's logical port.
+ *
+ * @returns null if no load balancer has such a mapping
+ */
+export function buildBackendZoneArgs(
+  { nb }: ZoneView,
+  { ip, logical_port: logicalPort }: ServiceMonitor,
+  zone: string,
+): string[] | null {
+  const commands = [...nb.Load_Balancer].flatMap(({ _uuid, ip_port_mappings: mappings }) =>
+    [...mappings].flatMap(([backend, value]) => {
+      // The value is PORT:SOURCE:ZONE. IPv6 addresses are in brackets (ovn-nb(5), ip_port_mappings).
+      const [, port, source] = /^([^:]+):(\[.*\]|[^:]+)/.exec(value) ?? [];
+      if (port !== logicalPort || hostKey(backend.replace(/[[\]]/g, "")) !== hostKey(ip)) return [];
+      const mapping = `${quoteCtlValue(backend)}=${quoteCtlValue(`${port}:${source}:${zone}`)}`;
+      return ["--", "set", "Load_Balancer", _uuid, `ip_port_mappings:${mapping}`];
+    }),
+  );
+  return commands.length === 0 ? null : commands.slice(1);
+}

@@ -1,0 +1,82 @@
+/** Finds the transit switch to which a disconnected router port was attached. */
+
+import type { ZoneView } from "#core/model/index";
+import {
+  getLearnedRouteSource,
+  listAttachedTransitSwitches,
+  listDeclaredSubnets,
+  listReservations,
+  listStaticRoutes,
+} from "#core/model/index";
+import { isOnPortNetwork } from "#core/model/next-hops";
+import { hostKey, hostKeys } from "#core/net/port-addresses";
+import { parseAddress } from "#core/net/prefix";
+import type { PortBinding } from "#core/schema/ic-sb";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import { listImpliedSwitchNames } from "#deployment/port-naming";
+
+/**
+ * Returns the existing transit switch that the rows link to a disconnected router port. The links are the port's
+ * former row in IC-SB, the reservation of its address, the routes that it has learned, and its name. Returns
+ * undefined if there is no link, or if the links lead to several switches.
+ */
+export function findFormerSwitch(view: ZoneView, port: LogicalRouterPort): string | undefined {
+  const router = view.nbIndexes.routerByPort.get(port._uuid);
+  if (router === undefined) return undefined;
+  const bindings = view.icSbIndexes.portByRouter.find(router._uuid);
+  const names = new Set([
+    ...bindings.filter((one) => isBindingOfPort(view, one, port)).map((one) => one.transit_switch),
+    ...listReservingSwitches(view, router, port),
+    ...listSwitchesOfLearnedRoutes(view, router, port),
+    ...listSwitchesInPortName(view, router, port),
+  ]);
+  const [only, ...others] = [...names].filter((name) => view.icNbIndexes.transitSwitchByName.has(name));
+  return others.length === 0 ? only : undefined;
+}
+
+/**
+ * Checks whether an IC-SB port of a router has all addresses of one of that router's ports. The MAC address is not
+ * sufficient, because Incus uses one for all ports of a router.
+ */
+export function isBindingOfPort(view: ZoneView, binding: PortBinding, port: LogicalRouterPort): boolean {
+  const registered = hostKeys([binding.address]);
+  return (
+    view.isOwnRow(binding) && hostKeys([port.mac, ...port.networks]).every((key) => registered.includes(key))
+  );
+}
+
+function listReservingSwitches(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort): string[] {
+  // A reservation has the name of its router, which need not be unique.
+  if ([...view.nb.Logical_Router].some((other) => other !== router && other.name === router.name)) return [];
+  const addresses = hostKeys(port.networks);
+  const isOwn = ({ address, owner }: { address: string; owner: string }) =>
+    owner === `${view.identity.name}/${router.name}` && addresses.includes(hostKey(address) ?? "");
+  return [...view.icNb.Transit_Switch]
+    .filter(({ external_ids: ids }) => listReservations(ids).some(isOwn))
+    .map(({ name }) => name);
+}
+
+function listSwitchesOfLearnedRoutes(
+  view: ZoneView,
+  router: LogicalRouter,
+  port: LogicalRouterPort,
+): string[] {
+  const attached = listAttachedTransitSwitches(view, router._uuid);
+  return listStaticRoutes(view, router).flatMap((route) => {
+    const source = view.icSb.Route.get(getLearnedRouteSource(route) ?? "");
+    const nexthop = parseAddress(route.nexthop);
+    if (source === undefined || nexthop === null || attached.includes(source.transit_switch)) return [];
+    return isOnPortNetwork(port, nexthop) ? source.transit_switch : [];
+  });
+}
+
+/** Lists the switches that a port is named after. A switch whose subnets are known must also have the port's subnet. */
+function listSwitchesInPortName(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort): string[] {
+  return listImpliedSwitchNames(port.name, [router.name, view.identity.name ?? ""]).flatMap((name) => {
+    const row = view.icNbIndexes.transitSwitchByName.get(name);
+    if (row === undefined) return [];
+    const used = hostKeys(view.icSbIndexes.portBySwitch.find(row.name).map(({ address }) => address));
+    const known = [...listDeclaredSubnets(row), ...used.flatMap((key) => parseAddress(key) ?? [])];
+    return known.length === 0 || known.some((address) => isOnPortNetwork(port, address)) ? row.name : [];
+  });
+}

@@ -1,0 +1,172 @@
+/** The results of `status`, `doctor` and `gateway list` for a part of a deployment, in a form that can be merged. */
+
+import { joinKey } from "#core/model/index";
+import { groupByKeys } from "#core/util/group-by";
+import { SEVERITIES } from "#core/util/severity";
+import { findRoutingDomain } from "#deployment/routing-domains";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { DoctorProblem, DoctorReport, Mute, ProblemTracker } from "../doctor/index.ts";
+import { applyMutes, getProblemState } from "../doctor/index.ts";
+import { createPathMatcher } from "../doctor/problem-tracker.ts";
+import type { PathCounts, PathGroup } from "../reachability/index.ts";
+import { isBroken } from "../reachability/index.ts";
+import { countByVerdict } from "../reachability/summary.ts";
+import type { ListedTransitPort } from "../status/gateways.ts";
+import { listGateways } from "../status/gateways.ts";
+import type { TenantStatus, ZoneStatus } from "../status/status.ts";
+import { deriveStatus, HEALTH_STATES, isDoubtful, listUsedZones } from "../status/status.ts";
+
+interface TenantSummary extends TenantStatus {
+  /** The zones on which the state depends. */
+  readonly zones: readonly string[];
+}
+
+/** The health of some or all routing domains. It does not refer to the rows from which it was computed. */
+export interface HealthSummary {
+  readonly zones: readonly Pick<ZoneStatus, "zone" | "state" | "code">[];
+  /** Whether the IC databases have an error or were not read. */
+  readonly isIcDoubtful: boolean;
+  /** All transit switches and transit routers, and the detached routers that have a fault. */
+  readonly tenants: readonly TenantSummary[];
+  /** The paths by the first of their `transits`, so that each path counts once. */
+  readonly paths: readonly {
+    readonly transit: string;
+    readonly counts: PathCounts;
+    readonly groups: readonly PathGroup[];
+  }[];
+  readonly ports: readonly Pick<ListedTransitPort, "zone" | "name" | "state">[];
+  /** The confirmed findings that are not muted. */
+  readonly problems: readonly DoctorProblem[];
+  readonly skipped: DoctorReport["skipped"];
+  /** The changes that a controller or ovn-northd has not applied in time, although it appears to work. */
+  readonly overdueChanges: readonly { readonly zone: string | null; readonly key: string }[];
+}
+
+/**
+ * Summarizes an observation of `deployment`. If the paths were not evaluated, the result has only the findings and the
+ * states that they cause.
+ *
+ * @param unscoped the state from which `deployment` was selected
+ */
+export function summarizeHealth(
+  deployment: DeploymentState,
+  unscoped: DeploymentState,
+  { report, reportsPaths, groups, pathsByProblem, overdue }: ReturnType<ProblemTracker["observe"]>,
+  mutes: readonly Mute[],
+): HealthSummary {
+  const { diagnosis } = applyMutes(report, mutes, new Date());
+  const { problems } = diagnosis;
+  const { zones, ic, transits, detachedRouters } = deriveStatus(deployment, diagnosis, unscoped);
+  // The paths of a muted problem, and those that wait for cron, must not raise an alert.
+  const failures = problems.filter((problem) => getProblemState(problem) === "failed");
+  const hasFailed = createPathMatcher(failures.flatMap(({ id }) => pathsByProblem.get(id) ?? []));
+  const isKnown = ({ code }: Pick<ZoneStatus, "code">) => reportsPaths || code !== undefined;
+  const listZones = ({ kind, name }: TenantStatus) => {
+    const domain = kind === "router" ? null : findRoutingDomain(deployment, { kind, name });
+    return domain === null ? [] : listUsedZones(domain);
+  };
+  return {
+    zones: zones.filter(isKnown).map(({ zone, state, code }) => ({ zone, state, ...(code && { code }) })),
+    isIcDoubtful: isDoubtful(ic),
+    tenants: [...transits, ...detachedRouters]
+      .filter(isKnown)
+      .map((one) => ({ ...one, zones: listZones(one) })),
+    paths: [...groupByKeys(groups, ({ transits }) => transits.slice(0, 1))].map(([transit, own]) => ({
+      transit,
+      counts: countByVerdict(own.filter((group) => !isBroken(group.verdict) || hasFailed(group))),
+      groups: own,
+    })),
+    ports: reportsPaths
+      ? listGateways(deployment).ports.map(({ zone, name, state }) => ({ zone, name, state }))
+      : [],
+    problems,
+    skipped: report.skipped,
+    overdueChanges: problems.flatMap(({ id, zone }) => overdue.get(id)?.map((key) => ({ zone, key })) ?? []),
+  };
+}
+
+/** Keeps the objects of a summary whose evidence is no longer valid, and makes their states unknown. */
+export function toUnknownHealth({ tenants, paths, ports }: HealthSummary): HealthSummary {
+  return {
+    ...mergeHealth([]),
+    tenants: tenants.filter(({ kind }) => kind !== "router").map(toUnknownTenant),
+    paths: paths.map(({ transit, counts, groups }) => ({
+      transit,
+      counts: { ...countByVerdict([]), unknown: Object.values(counts).reduce((a, b) => a + b) },
+      groups: groups.map((group) => ({ ...group, verdict: "unknown", causes: [], crossings: [] })),
+    })),
+    ports: ports.map((port) => ({ ...port, state: "unknown" })),
+  };
+}
+
+function toUnknownTenant({ kind, name, zones }: TenantSummary): TenantSummary {
+  return {
+    kind,
+    name,
+    zones,
+    state: "unknown",
+    text: "a zone or database has failed or was not checked",
+    cause: "zone",
+  };
+}
+
+/** Merges summaries. An object that several of them contain counts once, with its worst state. */
+export function mergeHealth(parts: readonly HealthSummary[]): HealthSummary {
+  const merge = <T>(
+    select: (part: HealthSummary) => readonly T[],
+    getKey: (item: T) => string,
+    getRank: (item: T) => number = () => 0,
+  ): T[] => {
+    const worst = new Map<string, T>();
+    for (const part of parts)
+      for (const item of select(part)) {
+        const key = getKey(item);
+        const known = worst.get(key);
+        if (known === undefined || getRank(item) < getRank(known)) worst.set(key, item);
+      }
+    return [...worst.values()];
+  };
+  const byState = ({ state }: Pick<ZoneStatus, "state">) => HEALTH_STATES.indexOf(state);
+  const bySeverity = ({ severity }: DoctorProblem) => -SEVERITIES.indexOf(severity);
+  const getId = ({ id }: DoctorProblem) => id;
+  const zones = merge(
+    (part) => part.zones,
+    ({ zone }) => zone,
+    byState,
+  );
+  // The evidence of a zone's failure can be in one part only, such as a change that ovn-northd does not apply.
+  const doubtfulZones = new Set(zones.filter(isDoubtful).map(({ zone }) => zone));
+  const isIcDoubtful = parts.some((part) => part.isIcDoubtful);
+  const becomesUnknown = (tenant: TenantSummary) =>
+    tenant.state !== "failed" &&
+    tenant.cause !== "tenant" &&
+    (isIcDoubtful || tenant.zones.some((zone) => doubtfulZones.has(zone)));
+  return {
+    zones,
+    isIcDoubtful,
+    tenants: merge(
+      ({ tenants }) => tenants,
+      ({ kind, name }) => joinKey(kind, name),
+      byState,
+    ).map((tenant) => (becomesUnknown(tenant) ? toUnknownTenant(tenant) : tenant)),
+    paths: merge(
+      ({ paths }) => paths,
+      ({ transit }) => transit,
+      ({ counts }) => counts.reachable + counts.peer,
+    ),
+    ports: merge(
+      ({ ports }) => ports,
+      ({ zone, name }) => joinKey(zone ?? "", name),
+      ({ state }) => Number(state === "redundant"),
+    ),
+    problems: merge(({ problems }) => problems, getId, bySeverity),
+    skipped: merge(
+      ({ skipped }) => skipped,
+      ({ zone, reason, checks }) => joinKey(zone ?? "", reason, checks.join()),
+    ),
+    overdueChanges: merge(
+      ({ overdueChanges }) => overdueChanges,
+      ({ key }) => key,
+    ),
+  };
+}

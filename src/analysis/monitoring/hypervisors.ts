@@ -1,0 +1,42 @@
+/**
+ * Determines which routing domains depend on a hypervisor. A `ReadSet` cannot, because each analysis reads all chassis
+ * to find the gateways.
+ */
+import type { AnyRow, Change } from "ovsdb-client-ts";
+import { isTrue } from "#core/model/index";
+import type { DatabaseId } from "#deployment/databases/deployment-monitor";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+
+/** Lists the names or UUIDs of all gateways, of the chassis to which some rows refer, and of their Encap rows. */
+export function listUsedChassis({ ic, zones }: DeploymentState, rows: Iterable<AnyRow>): Set<unknown> {
+  const used = new Set<unknown>(Array.from(ic.icSb.Gateway, ({ name }) => name));
+  for (const { chassis, chassis_name: name, gateway, options } of rows) {
+    for (const reference of [chassis, name, gateway]) used.add(reference);
+    if (!(options instanceof Map)) continue;
+    used.add(options.get("chassis"));
+    for (const requested of options.get("requested-chassis")?.split(",") ?? []) used.add(requested);
+  }
+  // An unset column must not match an unset hostname.
+  for (const unset of [undefined, null, ""]) used.delete(unset);
+  for (const zone of zones.values())
+    for (const row of zone.rows?.sb.table("Chassis") ?? [])
+      if (isUsed(used, row)) for (const uuid of row.encaps) used.add(uuid);
+  return used;
+}
+
+/** Checks whether a change concerns only a chassis that is neither a gateway nor in the result of `listUsedChassis`. */
+export function isUnusedHypervisorChange(
+  used: ReadonlySet<unknown>,
+  { database }: DatabaseId,
+  change: Change,
+): boolean {
+  if (database !== "sb" || (change.table !== "Chassis" && change.table !== "Encap")) return false;
+  return [change.old, change.new].every((row) => row === null || !isUsed(used, row));
+}
+
+function isUsed(used: ReadonlySet<unknown>, row: AnyRow): boolean {
+  const { _uuid, name, hostname, other_config: config } = row;
+  const isGateway =
+    config instanceof Map && ["is-interconn", "is-remote"].some((key) => isTrue(config.get(key)));
+  return isGateway || [_uuid, name, hostname].some((key) => used.has(key));
+}

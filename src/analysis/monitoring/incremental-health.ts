@@ -1,0 +1,281 @@
+/** Keeps the health of a changing deployment up to date by evaluating only the routing domains that have changed. */
+import { isDeepStrictEqual } from "node:util";
+import type { Change } from "ovsdb-client-ts";
+import type { DatabaseId } from "#deployment/databases/deployment-monitor";
+import { exceedsSharedLimit } from "#deployment/scope/select-domains";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { Mute } from "../doctor/index.ts";
+import { DOCTOR_CHECKS, omitExpiredMutes } from "../doctor/index.ts";
+import type { HealthSummary } from "./health-summary.ts";
+import { mergeHealth, toUnknownHealth } from "./health-summary.ts";
+import type { DomainSeeds } from "./shard.ts";
+import { listSeeds, Shard } from "./shard.ts";
+import type { SharedInputs } from "./shared-inputs.ts";
+import { describeSharedInputs } from "./shared-inputs.ts";
+
+/** A deployment with fewer transit switches and routers of any kind is evaluated as a whole. */
+const MIN_SEEDS_TO_SHARD = 48;
+/** Larger shards spread the fixed cost of the checks over more domains, but make a single change more expensive. */
+const MAX_SEEDS_PER_SHARD = { switches: 4, routers: 16 } as const;
+/** A change that affects more shards is not specific to a tenant, and gives them no priority. */
+const MAX_URGENT_SHARDS = 4;
+/** After this time, `evaluate` starts no further shard, so that the caller can serve its connections. */
+const TIME_SLICE_MS = 100;
+
+/** The pause between two evaluations of a shard, as a multiple of their CPU time. */
+const PAUSE_FACTOR = 2;
+/** The same for the checks that count all domains. They are expensive, and one domain rarely changes their result. */
+const COUNTING_PAUSE_FACTORS = { likelyChanged: 20, otherwise: 200 } as const;
+
+const COUNTING_CHECKS = DOCTOR_CHECKS.filter(({ needsAllDomains }) => needsAllDomains === true);
+
+/** Only the liveness analysis evaluates these columns. */
+const SEQUENCE_COLUMNS = new Set(["nb_ic_cfg", "sb_ic_cfg"]);
+
+/**
+ * Divides a deployment into shards, and decides which of them to evaluate next. It has no connections and no timers.
+ * All times are in milliseconds, on the clock of `performance.now`.
+ */
+export class IncrementalHealth {
+  /** How often the analyses have run on a shard. */
+  evaluations = 0;
+  readonly #timeout: number;
+  readonly #minSeedsToShard: number;
+  #shards: Shard[] = [];
+  /** The checks that the shards skip: all without an IC database, and otherwise those that count all domains. */
+  #remainder: Shard | null = null;
+  #mode: "whole" | "sharded" | "without-ic" | null = null;
+  #inputs: SharedInputs | null = null;
+  /** When the shared inputs changed, or earlier if some results were already outdated. */
+  #inputsChangedAt = 0;
+  #needsAssignment = true;
+  /**
+   * The shard that evaluates a change of a hypervisor on behalf of the shards that do not use it. All shards have the
+   * same findings about the hypervisor itself, so the others are outdated only if the findings of this one change.
+   */
+  #representative: Shard | null = null;
+  #merged: HealthSummary | null = null;
+
+  /** @param timeout how long a change may be pending */
+  constructor(timeout: number, minSeedsToShard = MIN_SEEDS_TO_SHARD) {
+    this.#timeout = timeout;
+    this.#minSeedsToShard = minSeedsToShard;
+  }
+
+  /** The latest results. Those that were computed while other databases could be read are `unknown`. */
+  get health(): HealthSummary {
+    this.#merged ??= mergeHealth(
+      [...this.#shards, this.#remainder].flatMap((shard) => {
+        if (shard?.result == null) return [];
+        const { health, inputs } = shard.result;
+        return inputs.readable === this.#inputs?.readable ? health : toUnknownHealth(health);
+      }),
+    );
+    return this.#merged;
+  }
+
+  /** Whether every routing domain has a result for the databases that can be read now. */
+  get isComplete(): boolean {
+    const isKnown = ({ result }: Shard) => result?.inputs.readable === this.#inputs?.readable;
+    return this.#inputs !== null && this.#listActive().every(isKnown);
+  }
+
+  /** When the first result of a domain became outdated; `Infinity` if all are current. */
+  get outdatedSince(): number {
+    const shards = this.#listActive().filter((shard) => !this.#isCounting(shard));
+    return findEarliest(shards.map((shard) => this.#getChangeTime(shard)));
+  }
+
+  /** When `evaluate` has work to do if nothing else changes. */
+  get dueAt(): number {
+    return this.#needsAssignment
+      ? 0
+      : findEarliest(this.#listActive().map((shard) => this.#getDueTime(shard)));
+  }
+
+  /** Invalidates the results that a change can affect. */
+  markChanged(database: DatabaseId, change: Change): void {
+    if (isHeartbeat(change)) return;
+    this.#needsAssignment = true;
+    this.#remainder?.markChanged(database, change);
+    const affected = this.#shards.filter((shard) => !shard.isOtherHypervisor(database, change));
+    if (affected.length < this.#shards.length) {
+      this.#representative ??= this.#shards[0] ?? null;
+      this.#representative?.markSharedChange();
+    }
+    const owners = affected.filter((shard) => shard.markChanged(database, change) === "key");
+    if (owners.length <= MAX_URGENT_SHARDS) for (const shard of owners) shard.isUrgent = true;
+  }
+
+  /**
+   * Evaluates some of the shards that are due. Call it after any change, and again at `dueAt`.
+   *
+   * @param maxDuration postpones the shards whose last evaluation took longer
+   */
+  evaluate(
+    deployment: DeploymentState,
+    mutes: readonly Mute[],
+    maxDuration = Number.POSITIVE_INFINITY,
+  ): void {
+    const inputs = describeSharedInputs(deployment, omitExpiredMutes(mutes, new Date()));
+    if (inputs.key !== this.#inputs?.key) {
+      this.#inputsChangedAt = Math.min(performance.now(), this.outdatedSince);
+      this.#inputs = inputs;
+      this.#needsAssignment = true;
+      this.#merged = null;
+    }
+    if (this.#needsAssignment) this.#assign(deployment);
+    const [now, wasComplete] = [performance.now(), this.isComplete];
+    const due = this.#listActive().filter(
+      (shard) => this.#getDueTime(shard) <= now && shard.duration <= maxDuration,
+    );
+    // The oldest result is next in any case, so that a stream of urgent changes does not starve the others.
+    const [oldest, ...others] = due.sort((a, b) => a.finishedAt - b.finishedAt || 0);
+    others.sort((a, b) => Number(b.isUrgent) - Number(a.isUrgent));
+    for (const [i, shard] of (oldest === undefined ? [] : [oldest, ...others]).entries()) {
+      if (i > 1 && performance.now() - now > TIME_SLICE_MS) break;
+      this.#evaluateShard(shard, deployment, inputs);
+    }
+    this.#needsAssignment ||= !wasComplete && this.isComplete;
+    if (this.#needsAssignment) this.#assign(deployment);
+  }
+
+  #evaluateShard(shard: Shard, deployment: DeploymentState, inputs: SharedInputs): void {
+    const { seeds, members, result } = shard;
+    if (!shard.evaluate(deployment, inputs)) return;
+    this.evaluations++;
+    this.#merged = null;
+    // An assignment visits all domains. Routers are assigned last, so at first only further switches require one.
+    this.#needsAssignment ||=
+      result === null && seeds?.routers.length === 0
+        ? shard.members.switches.length > seeds.switches.length
+        : !isDeepStrictEqual(shard.members, members);
+    if (shard !== this.#representative) return;
+    if (isDeepStrictEqual(shard.result?.health.problems, result?.health.problems))
+      this.#representative = null;
+    else this.#invalidateRepresented();
+  }
+
+  #invalidateRepresented(): void {
+    for (const shard of this.#shards) if (shard !== this.#representative) shard.markSharedChange();
+    this.#representative = null;
+  }
+
+  #listActive(): Shard[] {
+    // Without an IC database, the shards only preserve the names of the objects whose state is unknown.
+    const shards = this.#mode === "without-ic" ? [] : this.#shards;
+    return this.#remainder === null ? shards : [...shards, this.#remainder];
+  }
+
+  #isCounting(shard: Shard): boolean {
+    return shard === this.#remainder && this.#mode === "sharded";
+  }
+
+  #getChangeTime({ changedAt, finishedAt, result }: Shard): number {
+    const hasOtherInputs = result !== null && result.inputs.key !== this.#inputs?.key;
+    return hasOtherInputs ? Math.min(changedAt, Math.max(finishedAt, this.#inputsChangedAt)) : changedAt;
+  }
+
+  #getDueTime(shard: Shard): number {
+    const { expiresAt, finishedAt, cpuTime } = shard;
+    const outdatedAt = Math.min(this.#getChangeTime(shard), expiresAt);
+    return Math.max(outdatedAt, finishedAt + cpuTime * this.#getPauseFactor(shard));
+  }
+
+  #getPauseFactor(shard: Shard): number {
+    const { result, hasSharedChange, expiresAt } = shard;
+    if (!this.#isCounting(shard) || result?.inputs.key !== this.#inputs?.key) return PAUSE_FACTOR;
+    const hasError = result?.health.problems.some(({ severity }) => severity === "error");
+    const isLikelyChanged = hasSharedChange || hasError || Number.isFinite(expiresAt);
+    return COUNTING_PAUSE_FACTORS[isLikelyChanged ? "likelyChanged" : "otherwise"];
+  }
+
+  /** Ensures that each routing domain belongs to a shard. */
+  #assign(deployment: DeploymentState): void {
+    this.#needsAssignment = false;
+    const seeds = listSeeds(deployment);
+    const mode = this.#selectMode(deployment, seeds);
+    if (mode !== this.#mode) {
+      this.#mode = mode;
+      this.#merged = null;
+      const checks = mode === "sharded" ? COUNTING_CHECKS : DOCTOR_CHECKS;
+      this.#remainder = mode === "whole" ? null : new Shard(null, this.#timeout, checks);
+      if (mode === "whole")
+        this.#shards = [this.#shards.find((one) => one.seeds === null) ?? new Shard(null, this.#timeout)];
+    }
+    if (mode !== "sharded") return;
+    const { switches, routers } = this.#pruneSeeds(seeds);
+    if (this.#representative && !this.#shards.includes(this.#representative)) this.#invalidateRepresented();
+    this.#addSeeds("switches", switches);
+    // Most routers belong to the domain of a transit switch, which only an evaluation reveals.
+    const hasAllMembers = this.#shards.every(
+      ({ result }) => result?.inputs.readable === this.#inputs?.readable,
+    );
+    if (hasAllMembers) this.#addSeeds("routers", routers);
+  }
+
+  #selectMode(deployment: DeploymentState, seeds: DomainSeeds) {
+    if (!deployment.isAvailable("icNb") || !deployment.isAvailable("icSb")) return "without-ic";
+    // A change of the mode discards the results, so a deployment that shrinks stays sharded.
+    const isLarge = countSeeds(seeds) >= (this.#mode === "sharded" ? 1 : this.#minSeedsToShard);
+    return isLarge && !exceedsSharedLimit(deployment) ? "sharded" : "whole";
+  }
+
+  /** Removes the seeds that were deleted or that an earlier shard reaches. Returns the seeds that no shard has. */
+  #pruneSeeds(all: DomainSeeds): Record<keyof DomainSeeds, ReadonlySet<string>> {
+    const free = { switches: new Set(all.switches), routers: new Set(all.routers) };
+    const take = ({ switches, routers }: DomainSeeds): DomainSeeds => ({
+      switches: switches.filter((seed) => free.switches.delete(seed)),
+      routers: routers.filter((seed) => free.routers.delete(seed)),
+    });
+    this.#shards = this.#shards.filter((shard) => {
+      if (shard.seeds === null) return false;
+      const kept = take(shard.seeds);
+      if (countSeeds(kept) < countSeeds(shard.seeds)) {
+        shard.seeds = kept;
+        shard.invalidate();
+        this.#merged = null;
+      }
+      if (countSeeds(kept) > 0) take(shard.members);
+      return countSeeds(kept) > 0;
+    });
+    return free;
+  }
+
+  #addSeeds(kind: keyof DomainSeeds, added: ReadonlySet<string>): void {
+    const hasRoom = ({ seeds }: Shard) =>
+      seeds !== null && seeds[kind].length > 0 && seeds[kind].length < MAX_SEEDS_PER_SHARD[kind];
+    for (const seed of added) {
+      const shard = this.#shards.findLast(hasRoom);
+      const seeds = shard?.seeds ?? { switches: [], routers: [] };
+      const extended = { ...seeds, [kind]: [...seeds[kind], seed] };
+      if (shard === undefined) this.#shards.push(new Shard(extended, this.#timeout));
+      else {
+        shard.seeds = extended;
+        shard.invalidate();
+      }
+    }
+  }
+}
+
+function findEarliest(times: readonly number[]): number {
+  return times.reduce((a, b) => Math.min(a, b), Number.POSITIVE_INFINITY);
+}
+
+function countSeeds({ switches, routers }: DomainSeeds): number {
+  return switches.length + routers.length;
+}
+
+/** Checks whether a change is one of the periodic writes to global rows, which would invalidate every shard. */
+function isHeartbeat({ table, old, new: row, changed }: Change): boolean {
+  // Neutron records the time of each liveness check of its agents in NB_Global.
+  const listOtherIds = (ids: unknown) =>
+    JSON.stringify(
+      ids instanceof Map && [...ids].filter(([key]) => !String(key).startsWith("neutron:")).sort(),
+    );
+  return [...changed].every((column) =>
+    table === "NB_Global" && column === "external_ids"
+      ? listOtherIds(old?.[column]) === listOtherIds(row?.[column])
+      : SEQUENCE_COLUMNS.has(column),
+  );
+}

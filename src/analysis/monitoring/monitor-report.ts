@@ -1,0 +1,14 @@
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { HealthSummary } from "./health-summary.ts";
+
+/** The latest results of a `HealthMonitor`. */
+export interface MonitorReport {
+  /** The state of the databases and components. Its rows are live. */
+  readonly deployment: DeploymentState;
+  readonly health: HealthSummary;
+  /** False at the start, and after a database was lost or has returned, until all domains are evaluated. */
+  readonly isComplete: boolean;
+  /** The results include all changes up to this time, in milliseconds since the epoch; 0 before the first analysis. */
+  readonly analyzedAt: number;
+  readonly evaluations: number;
+}

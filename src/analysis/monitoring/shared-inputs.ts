@@ -1,0 +1,49 @@
+/** The inputs of the analyses other than rows. All routing domains depend on them. */
+import { listZoneComponents } from "#deployment/liveness/zone-components";
+import { isDatabaseDump } from "#deployment/state/database-dump";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { Mute } from "../doctor/index.ts";
+import { listCertificates } from "../doctor/shared/certificates.ts";
+import { assessServers, listDatabases } from "../doctor/shared/databases.ts";
+
+/** The mutes, and keys that are equal if the other inputs lead to the same states. */
+export interface SharedInputs {
+  readonly mutes: readonly Mute[];
+  /** Identifies the databases that can be read. */
+  readonly readable: string;
+  /** Also covers the mutes, schemas, liveness and certificates, but no sequence number and no choice of a leader. */
+  readonly key: string;
+}
+
+const DAY_MS = 86_400_000;
+
+/** Describes the shared inputs of a state. */
+export function describeSharedInputs(deployment: DeploymentState, mutes: readonly Mute[]): SharedInputs {
+  const databases = [...listDatabases(deployment)];
+  const readable = databases.map(({ reading }) => isDatabaseDump(reading)).join();
+  const servers = databases.map((database) => {
+    const { reading, rows } = database;
+    const members = reading.probe?.servers.map(
+      ({ state }) =>
+        state && [
+          state.connected,
+          state.cid,
+          state.schemaVersion,
+          (state.index ?? 0) < (reading.probe?.index ?? 0),
+        ],
+    );
+    const schema = isDatabaseDump(reading) && [reading.schema.version, reading.schema.cksum];
+    return [schema, rows.serverSchema?.version, assessServers(database).liveness.state, members];
+  });
+  const components = [...deployment.zones.values()].map((zone) => [
+    zone.name,
+    zone.dumps?.ignored,
+    zone.liveness.activeController,
+    listZoneComponents(zone).map(({ chassis, liveness }) => [chassis, { ...liveness, text: "", hint: "" }]),
+  ]);
+  const certificates = listCertificates(deployment).map(({ certificate: { from, until }, observedAt }) => [
+    from !== undefined && Date.parse(from) > observedAt,
+    Math.floor((Date.parse(until) - observedAt) / DAY_MS),
+  ]);
+  return { mutes, readable, key: JSON.stringify([readable, servers, components, certificates, mutes]) };
+}

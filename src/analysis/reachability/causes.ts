@@ -1,0 +1,198 @@
+/** Decides whether an obstacle stops traffic by intent or because of a fault. */
+
+import { createFaultId, createLagId } from "#core/model/faults";
+import { isLearnedRoute, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
+import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { formatPrefix, parsePrefix } from "#core/net/prefix";
+import { describeRejection } from "#core/sync/reconcilers/index";
+import type { RoutePath } from "../explain/explain.ts";
+import type { FailedRule, RouteExplanation } from "../explain/index.ts";
+import { listFailedRules, ROUTE_REJECTIONS } from "../explain/index.ts";
+import { FAULT_CATALOG } from "../faults/catalog.ts";
+import { showRowFix } from "../fixes/fixes.ts";
+import { isAggregateDiscardRow } from "../routing/aggregate-discards.ts";
+import { lookupCoveringRoutes } from "../routing/route-lookup.ts";
+import type { TraceObstacle } from "../trace/index.ts";
+import { explainMissingRoute } from "../trace/missed-routes.ts";
+import { getEdgeNetworks } from "../trace/network-endpoints.ts";
+import type { TraceResult } from "../trace/trace.ts";
+import type { LocatedNetwork } from "./networks.ts";
+import { isOnlyAdvertised } from "./networks.ts";
+import type { PathCause } from "./paths.ts";
+import { hasStrandedHosts } from "./stranded-hosts.ts";
+
+type CauseVerdict = PathCause["verdict"];
+
+/** The rule in the zone `zone` that rejects the route of the zone `origin`. */
+type RouteRejection = FailedRule & { readonly origin: string; readonly zone: string };
+
+type Classification = CauseVerdict | RouteRejection;
+
+/**
+ * Adds the verdict to an obstacle. If a rule rejects a missing route, the row that decides the rule becomes the subject.
+ * @param target the network to which the packet was sent
+ * @param isTranslated whether NAT or a load balancer has replaced the address in `target` with another one
+ */
+export function assessObstacle(
+  obstacle: TraceObstacle,
+  target: LocatedNetwork,
+  isTranslated: boolean,
+): Omit<PathCause, "trace"> {
+  const found = classifyObstacle(obstacle, target, isTranslated);
+  const { certain: _certain, after: _after, explanation, fix, ...fault } = obstacle;
+  const verdict = getVerdict(found);
+  const assessed = {
+    verdict,
+    ...fault,
+    ...(fix && (verdict === "broken" || verdict === "unknown" || fault.cause === "stateless-acl") && { fix }),
+  };
+  if (verdict === "broken" && (fault.cause === "discard-route" || fault.cause === "not-advertised"))
+    assessed.cause = "no-route";
+  if (typeof found === "string") return assessed;
+  const { reason, decidedBy, origin, zone } = found;
+  const rejection = `the route of ${origin} is ${describeRejection(found)}`;
+  const text = `${fault.text}; ${rejection}`;
+  if (verdict !== "broken")
+    return decidedBy?.option === undefined ? assessed : { ...assessed, text, row: decidedBy };
+  const { awaits } = ROUTE_REJECTIONS[reason];
+  const explain = { zone: null, argv: ["ovn-icctl", "route", "explain", explanation?.prefix ?? target.key] };
+  if (awaits !== undefined) return { ...assessed, fix: explain, causedBy: [createLagId(zone, awaits)] };
+  if (decidedBy === undefined) return { ...assessed, text, fix: explain };
+  return {
+    ...assessed,
+    zone,
+    text: zone === fault.zone ? text : `${rejection}, so in ${fault.zone}, ${fault.text}`,
+    row: decidedBy,
+    fix: found.fix === undefined ? explain : { zone, argv: found.fix.command },
+    causedBy: [createFaultId(reason, zone, decidedBy.uuid)],
+  };
+}
+
+/** Assesses an obstacle of a reply. If SNAT has given the client an address without a route, the rule is the fault. */
+export function assessReplyObstacle(
+  obstacle: TraceObstacle,
+  client: LocatedNetwork,
+  traced: TraceResult,
+): Omit<PathCause, "trace"> {
+  const address = obstacle.explanation?.query ?? traced.return.destination;
+  const snat = traced.forward.paths
+    .flatMap(({ steps }) => steps)
+    .findLast((step) => step.kind === "nat" && step.side === "source" && step.to === address);
+  const assessed = assessObstacle(obstacle, client, snat !== undefined);
+  if (snat === undefined || obstacle.cause !== "no-route" || !obstacle.certain) return assessed;
+  const isCausedBySnat =
+    obstacle.explanation?.prefix === null ||
+    (assessed.verdict === "not-connected" && routesToClient(obstacle, client));
+  if (!isCausedBySnat) return assessed;
+  const { zone, row } = snat;
+  const text = `NAT rule ${row.name} translates the source of the request, and in ${obstacle.zone}, ${obstacle.text}`;
+  return { verdict: "broken", cause: "no-route", zone, row, text, fix: showRowFix(zone, row) };
+}
+
+/** Checks whether the router that lacks a route has one to any network of the client's router. */
+function routesToClient({ zone, row }: TraceObstacle, { domain, owner }: LocatedNetwork): boolean {
+  const holder = domain.routers.find((one) => one.zone === zone && one.router._uuid === row?.uuid);
+  if (holder === undefined || owner === null) return false;
+  return [...getEdgeNetworks(owner.view, owner.router).values()].some(({ prefix }) =>
+    lookupCoveringRoutes(holder.view, holder.router, prefix, "").some(({ port }) =>
+      isOnTransitSwitch(holder.view, port),
+    ),
+  );
+}
+
+function getVerdict(found: Classification): CauseVerdict {
+  return typeof found === "string" ? found : ROUTE_REJECTIONS[found.reason].verdict;
+}
+
+function classifyObstacle(
+  obstacle: TraceObstacle,
+  target: LocatedNetwork,
+  isTranslated: boolean,
+): Classification {
+  const { cause, certain, row, explanation } = obstacle;
+  if (cause === "not-advertised") {
+    const paths = explanation?.paths.map((path) => ({ ...path, learnResults: [] })) ?? [];
+    return selectClassification(listRouteRejections(paths));
+  }
+  if (!certain) return "unknown";
+  switch (cause) {
+    case "discard-route":
+      return classifyDiscard(obstacle, target);
+    case "no-route":
+      // A rule translates to an address that no zone has a network for.
+      if (isTranslated && explanation?.prefix === null) return "broken";
+      if (explanation !== undefined)
+        return classifyMissingRoute(obstacle.zone, row?.uuid, explanation, target);
+      // The row is the router only if it has the route in another table than the one that the port uses.
+      return row?.table === "Logical_Router" ? "not-connected" : "broken";
+    case "no-neighbour":
+      return !isTranslated && obstacle.zone === target.zone && isOnlyAdvertised(target)
+        ? "not-connected"
+        : "broken";
+    case "no-switch-port":
+      return isHostless(obstacle, target) ? "not-connected" : "broken";
+    default:
+      return FAULT_CATALOG[cause].verdict;
+  }
+}
+
+/** The discard route of an aggregate matches only because a more specific route is missing. */
+function classifyDiscard({ zone, row }: TraceObstacle, target: LocatedNetwork): Classification {
+  const { deployment, routers } = target.domain;
+  const holder = routers.find(
+    (one) => one.zone === zone && one.router.static_routes.some((uuid) => uuid === row?.uuid),
+  );
+  if (holder === undefined || !isAggregateDiscardRow(holder.view, row)) return "blocked";
+  // The unused part of an aggregate does not belong to a less specific network, such as a default route.
+  if ((parsePrefix(row?.name ?? "")?.length ?? 0) > target.prefix.length) return "blocked";
+  const explanation = explainMissingRoute(
+    deployment,
+    holder.zone,
+    holder.router.name,
+    formatPrefix(target.prefix),
+  );
+  return classifyMissingRoute(zone, holder.router._uuid, explanation, target);
+}
+
+function classifyMissingRoute(
+  zone: string | null,
+  routerUuid: string | undefined,
+  { prefix, paths }: RouteExplanation,
+  { domain }: LocatedNetwork,
+): Classification {
+  const holder = domain.routers.find((one) => one.zone === zone && one.router._uuid === routerUuid);
+  if (holder === undefined || prefix === null) return "not-connected";
+  const configured = STATIC_ROUTES_BY_NETWORK.find(holder.view, holder.router, prefix);
+  // The router has a row for the network, but ovn-northd ignores it.
+  const ignored = configured.filter(({ policy, route_table: table }) => policy !== "src-ip" && table === "");
+  if (!ignored.every(isLearnedRoute)) return "broken";
+  const found = selectClassification(listRouteRejections(paths));
+  return ignored.length > 0 && getVerdict(found) !== "broken" ? "broken" : found;
+}
+
+function listRouteRejections(paths: readonly RoutePath[]): Classification[] {
+  return paths.flatMap((path) => {
+    const listRejections = ({ zone, checks }: Pick<RoutePath, "zone" | "checks">) =>
+      listFailedRules(checks).map((rule) => ({ ...rule, zone, origin: path.zone }));
+    return (path.learnResults.length === 0 ? [[]] : path.learnResults.map(listRejections))
+      .map((learning) => [...listRejections(path), ...learning])
+      .filter((rules) => !rules.some(({ reason }) => reason === "aggregated"))
+      .map(
+        (rules): Classification =>
+          rules.find((rule) => getVerdict(rule) !== "broken") ?? rules[0] ?? "broken",
+      );
+  });
+}
+
+function selectClassification(candidates: readonly Classification[]): Classification {
+  const find = (verdict: CauseVerdict) => candidates.find((one) => getVerdict(one) === verdict);
+  return find("broken") ?? find("blocked") ?? candidates[0] ?? "not-connected";
+}
+
+/** Checks whether a packet has reached the port of its network, which has neither a switch nor hosts. */
+function isHostless({ zone, row }: TraceObstacle, { owner }: LocatedNetwork): boolean {
+  if (owner?.zone !== zone) return false;
+  const port = owner.view.nb.Logical_Router_Port.get(row?.uuid ?? "");
+  if (port === undefined || port.peer !== null) return false;
+  return owner.router.ports.includes(port._uuid) && !hasStrandedHosts(owner.view, port);
+}

@@ -1,0 +1,70 @@
+/** Selects the routing domains that span zones, and matches them across several states of a deployment. */
+
+import { joinKey } from "#core/model/index";
+import type { ZoneRouter } from "#deployment/domain-rows";
+import { getDomainRows, hasTransit } from "#deployment/domain-rows";
+import type { RoutingDomain } from "#deployment/routing-domains";
+import { listRoutingDomains } from "#deployment/routing-domains";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { uniqueNameOrUuid } from "../fixes/fixes.ts";
+
+/** A router of a domain, with the names that identify it. */
+export interface DomainRouter extends ZoneRouter {
+  /** The name with which a command selects the router: its own name if that is unique, or else its UUID. */
+  readonly record: string;
+  /** Identifies the router within its zone in all states, even if it was renamed or recreated. */
+  readonly key: string;
+}
+
+/** A routing domain in one state of the deployment. */
+export interface DomainState {
+  /** The position of `deployment` among the analyzed states. */
+  readonly index: number;
+  readonly deployment: DeploymentState;
+  readonly domain: RoutingDomain;
+  readonly routers: readonly DomainRouter[];
+}
+
+/** Groups the domains that share a router or a transit switch in different states. A change can join or split domains. */
+export function groupDomains(deployments: readonly DeploymentState[]): DomainState[][] {
+  const groups = new Map<string, DomainState[]>();
+  const getKeys = ({ domain, routers }: DomainState) => [
+    ...domain.routers.map(({ zone, uuid }) => joinKey(zone, uuid)),
+    ...routers.map(({ zone, key }) => joinKey(zone, key)),
+    ...domain.transitRouters,
+    ...domain.transitSwitches,
+  ];
+  for (const state of deployments.flatMap(listDomainStates)) {
+    const related = new Set(getKeys(state).map((key) => groups.get(key) ?? []));
+    const group = [...[...related].flat(), state];
+    for (const key of group.flatMap(getKeys)) groups.set(key, group);
+  }
+  return [...new Set(groups.values())];
+}
+
+function listDomainStates(
+  deployment: DeploymentState,
+  index: number,
+  deployments: readonly DeploymentState[],
+): DomainState[] {
+  const identify = (one: ZoneRouter) => identifyRouter(deployments, one);
+  return listRoutingDomains(deployment)
+    .filter(hasTransit)
+    .map((domain) => ({
+      index,
+      deployment,
+      domain,
+      routers: getDomainRows(deployment, [domain]).listRouters().map(identify),
+    }));
+}
+
+function identifyRouter(
+  deployments: readonly DeploymentState[],
+  { zone, view, router }: ZoneRouter,
+): DomainRouter {
+  const isKept = deployments.every(
+    ({ zones }) => zones.get(zone)?.view?.nb.Logical_Router.get(router._uuid) !== undefined,
+  );
+  const record = uniqueNameOrUuid(router, view.nb.Logical_Router.index("name").find(router.name));
+  return { zone, view, router, record, key: isKept ? router._uuid : record };
+}

@@ -1,0 +1,103 @@
+/** Groups the ends of paths, so that the analysis runs once for each pair of groups. */
+
+import { networkKey } from "#core/model/index";
+import { groupByKeys } from "#core/util/group-by";
+import type { RoutingDomainMember } from "#deployment/routing-domains";
+import type { DomainState } from "./domains.ts";
+import { listHostEnds } from "./hosts.ts";
+import type { LocatedNetwork, PathEnd } from "./networks.ts";
+import { listNetworkEnds } from "./networks.ts";
+import type { Interval } from "./packets/packet-space.ts";
+import { Partition } from "./packets/partition.ts";
+import type { PathNetwork } from "./paths.ts";
+
+/** The router at one end of a path. */
+export type PathRouter = Extract<RoutingDomainMember, { kind: "router" }> & {
+  /** `ZONE/ROUTER`, or only the zone for a router of a peer. */
+  readonly label: string;
+};
+
+/** The ends of one router or switch that have the same kind and address family, and exist in the same states. */
+export class EndGroup {
+  readonly ends: readonly PathEnd[];
+  readonly networks: readonly PathNetwork[];
+  /** The states of any one end. */
+  readonly states: PathEnd["states"];
+  readonly zone: string;
+  /** null for VMs, or if the router is not known. */
+  readonly router: PathRouter | null;
+  readonly family: 4 | 6;
+  readonly addresses: readonly Interval[];
+  /** The lowest and the highest address. */
+  readonly bounds: Interval;
+  /** The addresses by `PathEnd.traits`; null if all ends have the same traits. */
+  readonly byTraits: Partition | null;
+  readonly #byEnd: Partition<PathEnd | null>;
+
+  constructor(first: PathEnd, ends: readonly PathEnd[]) {
+    const partition = <L>(getLabel: (end: PathEnd) => L) =>
+      new Partition<L | null>(
+        ends.flatMap((end) =>
+          end.addresses.map(({ first, last }) => ({ first, last, label: getLabel(end) })),
+        ),
+        null,
+      );
+    this.ends = ends;
+    this.networks = ends.map(({ network }) => network);
+    this.states = first.states;
+    this.zone = first.network.zone;
+    this.router = findRouter(first.states.findLast((state) => state !== undefined));
+    this.family = first.network.prefix.includes(":") ? 6 : 4;
+    this.addresses = ends.flatMap(({ addresses }) => addresses);
+    this.bounds = this.addresses.reduce((a, b) => ({
+      // biome-ignore lint/complexity/useMathMinMax: the operands are bigints
+      first: a.first < b.first ? a.first : b.first,
+      // biome-ignore lint/complexity/useMathMinMax: the operands are bigints
+      last: a.last > b.last ? a.last : b.last,
+    }));
+    this.byTraits = ends.every(({ traits }) => traits === first.traits)
+      ? null
+      : partition(({ traits }) => traits);
+    this.#byEnd = partition((end) => end);
+  }
+
+  /** Returns the end that has an address, or null. */
+  findEnd(address: bigint): PathEnd | null {
+    return this.#byEnd.find(address).label;
+  }
+}
+
+function findRouter(network: LocatedNetwork | undefined): PathRouter | null {
+  if (network === undefined) return null;
+  const { zone, owner, peer } = network;
+  const uuid = owner?.router._uuid ?? peer?.ports[0]?.external_ids.get("router-id");
+  return uuid === undefined
+    ? null
+    : { kind: "router", zone, uuid, label: owner ? `${zone}/${owner.record}` : zone };
+}
+
+export function listEndGroups(domains: readonly DomainState[]): EndGroup[] {
+  const hosts = listHostEnds(domains);
+  const gateways = new Set(
+    hosts.flatMap(({ states }) =>
+      states.flatMap((state) => state?.host?.gateway?.networks.map(networkKey) ?? []),
+    ),
+  );
+  const describe = ({ zone, owner, peer, host, kind, localZones, prefix, key }: LocatedNetwork) =>
+    // The network of a VM's gateway has no routed path to that VM, unlike the other networks of its router.
+    [
+      zone,
+      owner?.key ?? peer?.ports[0]?.external_ids.get("router-id"),
+      host?.ls._uuid,
+      host?.link,
+      kind,
+      localZones,
+      prefix.family,
+      owner === null && prefix.length === 0,
+      gateways.has(key) && key,
+    ].join();
+  const groups = groupByKeys([...listNetworkEnds(domains), ...hosts], ({ states }) => [
+    states.map((state) => state && describe(state)).join(";"),
+  ]);
+  return [...groups.values()].flatMap((ends) => (ends[0] === undefined ? [] : new EndGroup(ends[0], ends)));
+}

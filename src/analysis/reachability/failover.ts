@@ -1,0 +1,143 @@
+/** Determines whether paths survive when transit ports move to their standby gateways. */
+import { findRedirectBinding } from "#core/model/chassis";
+import { joinKey } from "#core/model/index";
+import { copyDatabase } from "#core/sync/simulation/index";
+import { groupByKeys } from "#core/util/group-by";
+import type { ResolvedTransitPort } from "#deployment/resolved-ports";
+import { DeploymentState, withMemoization } from "#deployment/state/deployment-state";
+import { areGatewaysInterchangeable } from "./gateway-dependencies.ts";
+import type { PathCause } from "./paths.ts";
+import { countPaths } from "./paths.ts";
+import type { ProbedPair, ProbedPaths } from "./probed-paths.ts";
+import { comparePairWith, getProbedPairs, traceInStates } from "./probed-paths.ts";
+import type { ProbeResult } from "./probes.ts";
+import { isUnknown, listNewFaults } from "./reachability.ts";
+
+/** The move of a transit port's router port from its active gateway to a standby. */
+export interface PortFailover {
+  readonly port: ResolvedTransitPort;
+  readonly active: string;
+  readonly standby: string;
+}
+
+/** The paths that become broken in a failover. If no path breaks, the paths that become unknown. */
+export interface FailoverLoss {
+  readonly pathCount: number;
+  /** The cause for the first of the paths. */
+  readonly cause: PathCause;
+}
+
+/**
+ * Simulates the loss of each active gateway, which moves all of its ports at once. Only the paths that use these
+ * ports are traced again, and only if the standby differs from the active gateway in a way that can affect them.
+ * The result omits the failovers that all paths survive.
+ */
+export function findFailoverLosses(
+  deployment: DeploymentState,
+  failovers: readonly PortFailover[],
+): Map<PortFailover, FailoverLoss> {
+  // Each probe locates its endpoints in the current state, also when it is traced again.
+  return withMemoization(deployment, () => simulateFailovers(deployment, failovers));
+}
+
+function simulateFailovers(deployment: DeploymentState, failovers: readonly PortFailover[]) {
+  const losses = new Map<PortFailover, FailoverLoss>();
+  const doubtful = new Set(
+    failovers.filter(
+      ({ port, active, standby }) => !areGatewaysInterchangeable(deployment, port, [active, standby]),
+    ),
+  );
+  if (doubtful.size === 0) return losses;
+  const pathsByKey = groupByKeys(getProbedPairs(deployment), ({ paths }) => [
+    ...new Set(paths.flatMap(listUsageKeys)),
+  ]);
+  const byGateway = groupByKeys(failovers, ({ port, active }) => [joinKey(port.zone?.name ?? "", active)]);
+  for (const moves of byGateway.values()) {
+    const listPaths = ({ port: { name, zone, router } }: PortFailover) =>
+      new Set(
+        [name, joinKey(zone?.name ?? "", router?.name ?? "")].flatMap((key) => pathsByKey.get(key) ?? []),
+      );
+    const traced = moves.filter((move) => doubtful.has(move));
+    const used = new Set(traced.flatMap((move) => [...listPaths(move)]));
+    if (used.size === 0) continue;
+    const moved = bindToStandbys(deployment, moves);
+    const causes = withMemoization(
+      moved,
+      () => new Map([...used].map((pair) => [pair, listLosses(pair, deployment, moved)])),
+    );
+    for (const move of traced) {
+      const affected = [...listPaths(move)].flatMap((pair) => causes.get(pair) ?? []);
+      const broken = affected.filter(({ cause }) => cause.verdict === "broken");
+      const worst = broken.length > 0 ? broken : affected;
+      const pathCount = worst.reduce((sum, loss) => sum + loss.pathCount, 0);
+      if (worst[0] !== undefined) losses.set(move, { pathCount, cause: worst[0].cause });
+    }
+  }
+  return losses;
+}
+
+/** Lists the transit ports that a set of paths uses. The ports of an unknown path are represented by its routers. */
+function listUsageKeys({ sources, destinations, results: [results] }: ProbedPaths): string[] {
+  const routers = [sources[0], destinations[0]].map((end) => joinKey(end?.zone ?? "", end?.router ?? ""));
+  const keys = (results ?? []).flatMap((result) => [
+    ...[...result.crossings.values()].flatMap(({ from, to }) => [from.port, to.port]),
+    ...(isUnknown(result) ? routers : []),
+  ]);
+  return [...new Set(keys)];
+}
+
+function listLosses(pair: ProbedPair, deployment: DeploymentState, moved: DeploymentState): FailoverLoss[] {
+  // Nearly all paths survive, which the known requests show without another classification.
+  const isAffected = pair.classes.some(({ result, probes }) =>
+    probes.some((probe) => findNewCause(result, traceInStates(probe, [[0, moved]]).result)),
+  );
+  return (isAffected ? comparePairWith(pair, deployment, moved) : []).flatMap((paths) => {
+    const cause = findNewCause(paths.results[0] ?? [], paths.results[1] ?? []);
+    return cause === undefined ? [] : { cause, pathCount: countPaths(paths) };
+  });
+}
+
+function findNewCause(
+  before: readonly (ProbeResult | null)[],
+  after: readonly (ProbeResult | null)[],
+): PathCause | undefined {
+  const causes = after.flatMap((now, i) => {
+    const old = before[i];
+    if (old == null || now === null) return [];
+    const unknown = isUnknown(old) ? [] : now.causes.filter(({ verdict }) => verdict === "unknown");
+    return [...listNewFaults(old, now), ...unknown];
+  });
+  return causes.find(({ verdict }) => verdict === "broken") ?? causes[0];
+}
+
+/** Returns a copy of a state in which all databases bind the ports to their standbys. */
+function bindToStandbys(deployment: DeploymentState, moves: readonly PortFailover[]): DeploymentState {
+  const icSb = copyDatabase("icSb", deployment.rows.icSb);
+  // Other zones bind a transit router port to its own chassis, whichever gateway its peer uses.
+  const published = moves.filter(({ port }) => port.kind !== "Transit_Router_Port");
+  icSb.change(
+    published.flatMap(({ port: { binding }, standby }) =>
+      binding === undefined
+        ? []
+        : { table: "Port_Binding", uuid: binding._uuid, row: { ...binding, gateway: standby } },
+    ),
+  );
+  const zones = [...deployment.rows.zones];
+  for (const zone of deployment.zones.values()) {
+    const { view, rows } = zone;
+    if (view === null || rows === null) continue;
+    const edits = moves.flatMap((move) => {
+      const { port, standby } = move;
+      const remote = published.includes(move) ? view.sbIndexes.portByName.get(port.name) : undefined;
+      const binding = port.zone === zone ? findRedirectBinding(view, port.routerPort?.name ?? "") : remote;
+      if (binding === undefined) return [];
+      const chassis = view.sbIndexes.chassisByName.get(standby)?._uuid ?? null;
+      return { table: "Port_Binding", uuid: binding._uuid, row: { ...binding, chassis, encap: null } };
+    });
+    if (edits.length === 0) continue;
+    const sb = copyDatabase("sb", rows.sb);
+    sb.change(edits);
+    zones[deployment.getConfigIndex(zone.name)] = { nb: rows.nb, sb };
+  }
+  return new DeploymentState(deployment.dumps, { icNb: deployment.rows.icNb, icSb, zones });
+}

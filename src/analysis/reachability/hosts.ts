@@ -1,0 +1,113 @@
+/**
+ * Finds the ends of layer 2 paths. A switch has no prefix, so each address of a running
+ * VM is an end.
+ */
+import { findBoundChassis } from "#core/model/chassis";
+import { groupByKeys, joinKey } from "#core/model/index";
+import { findPeerRouterPort, listPortAddresses, listSwitchPorts } from "#core/model/switch-ports";
+import type { Address } from "#core/net/prefix";
+import {
+  compareAddresses,
+  formatPrefix,
+  isLinkLocal,
+  parseNetwork,
+  parsePrefix,
+  prefixContains,
+} from "#core/net/prefix";
+import { getChassisClass } from "../trace/network-endpoints.ts";
+import type { ZoneSwitch } from "./broadcast-domains.ts";
+import { listBroadcastDomains } from "./broadcast-domains.ts";
+import type { DomainState } from "./domains.ts";
+import type { Host, LocatedNetwork, PathEnd } from "./networks.ts";
+import { encodePrefix } from "./packets/encoding.ts";
+
+/** Lists the VM addresses in the broadcast domains of a group of routing domains. */
+export function listHostEnds(domains: readonly DomainState[]): PathEnd[] {
+  const all = domains.flatMap((domain) =>
+    listBroadcastDomains(domain).flatMap((switches) => listHosts(domain, switches)),
+  );
+  const byAddress = groupByKeys(all, ({ zone, host, key }) => [joinKey(zone, host.port.name, key)]);
+  return [...byAddress.values()].flatMap((own) => {
+    const states: LocatedNetwork[] = [];
+    for (const state of own) states[state.domain.index] = state;
+    return own.slice(-1).map(({ zone, host, key, prefix }) => ({
+      network: { zone, router: null, switch: host.ls.name, prefix: key },
+      states,
+      addresses: [encodePrefix(prefix)],
+      traits: own.map(({ chassisClass }) => chassisClass).join(),
+    }));
+  });
+}
+
+interface LocatedHost extends LocatedNetwork {
+  readonly host: Host;
+  readonly chassisClass: string;
+}
+
+function listHosts(domain: DomainState, switches: readonly ZoneSwitch[]): LocatedHost[] {
+  const getLink = createLinkLookup(switches);
+  const all = switches.flatMap(listVmAddresses).sort((a, b) => compareAddresses(a.prefix, b.prefix));
+  const byAddress = groupByKeys(all, ({ key }) => [key]);
+  return all.map(({ zone, prefix, key, chassisClass, ...vm }) => {
+    const host = { ...vm, ...getLink(prefix) };
+    const others = (byAddress.get(key) ?? []).filter((other) => other.zone !== zone);
+    const localZones = [...new Set(others.map((other) => other.zone))].sort();
+    return {
+      domain,
+      zone,
+      owner: null,
+      host,
+      prefix,
+      key,
+      kind: "host",
+      services: [],
+      localZones,
+      chassisClass,
+    };
+  });
+}
+
+/** Lists the addresses of the VMs that are running on a switch. */
+function listVmAddresses({ zone, view, ls }: ZoneSwitch) {
+  return listSwitchPorts(view, ls).flatMap((port) => {
+    const chassis = port.type === "" && port.enabled !== false && findBoundChassis(view, port.name);
+    if (!chassis) return [];
+    const chassisClass = getChassisClass(view, chassis);
+    return listPortAddresses(port)
+      .flatMap((text) => parsePrefix(text) ?? [])
+      .map((prefix) => ({ zone, ls, port, chassisClass, prefix, key: formatPrefix(prefix) }))
+      .filter(({ prefix }) => !isLinkLocal(prefix));
+  });
+}
+
+/** The routers of a broadcast domain define its subnets. All other addresses of one family are on-link, as in `trace`. */
+function createLinkLookup(
+  switches: readonly ZoneSwitch[],
+): (address: Address) => Pick<Host, "link" | "gateway"> {
+  const subnets = switches
+    .flatMap(({ view, ls }) =>
+      listSwitchPorts(view, ls).flatMap((port) => findPeerRouterPort(view, port) ?? []),
+    )
+    .flatMap((port) =>
+      port.networks.flatMap((text) => parseNetwork(text) ?? []).map((prefix) => ({ prefix, port })),
+    );
+  return (address) => {
+    const [subnet, ...others] = subnets.filter(({ prefix }) => prefixContains(prefix, address));
+    return {
+      link: joinKey(
+        switches[0]?.ls._uuid ?? "",
+        subnet ? formatPrefix(subnet.prefix) : `IPv${address.family}`,
+      ),
+      gateway: others.length === 0 ? subnet?.port : undefined,
+    };
+  };
+}
+
+/** Checks whether a network is another network of VMs on the router that is a VM's gateway. */
+export function isBehindGateway({ host, prefix }: LocatedNetwork, network: LocatedNetwork): boolean {
+  if (host?.gateway === undefined || network.kind !== "connected") return false;
+  return (
+    network.owner?.router.ports.includes(host.gateway._uuid) === true &&
+    !prefixContains(network.prefix, prefix)
+  );
+}

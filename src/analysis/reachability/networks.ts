@@ -1,0 +1,339 @@
+/** Finds the ends of the paths in a group of routing domains, and sorts them into classes. */
+
+import {
+  groupByKeys,
+  joinKey,
+  listLoadBalancers,
+  listOwnStaticRoutes,
+  listRouterPorts,
+  networkKey,
+  STATIC_ROUTES_BY_NETWORK,
+} from "#core/model/index";
+import { isExternalPort, isOnPortNetwork } from "#core/model/next-hops";
+import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { hostKey } from "#core/net/port-addresses";
+import type { Prefix } from "#core/net/prefix";
+import {
+  formatPrefix,
+  formatSupernet,
+  isLinkLocal,
+  isLoopback,
+  isMulticast,
+  parseAddress,
+  parseNetwork,
+  prefixContains,
+} from "#core/net/prefix";
+import { parseVip, parseVipPort } from "#core/net/vips";
+import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import { getOrCreate } from "#core/util/maps";
+import type { PeerNetwork } from "#deployment/peer-networks";
+import { listPeerNetworks } from "#deployment/peer-networks";
+import { findZoneByUuid } from "#deployment/resolved-ports";
+import { isPeer } from "#deployment/state/deployment-state";
+import type { TraceService } from "../routing/packet.ts";
+import { findIntendedPort, getEdgeNetworks } from "../trace/network-endpoints.ts";
+import { getRouterAddresses } from "../trace/router-pipeline.ts";
+import { AddressSpace } from "./address-space.ts";
+import type { DomainRouter, DomainState } from "./domains.ts";
+import type { Interval } from "./packets/packet-space.ts";
+import type { PathNetwork } from "./paths.ts";
+import { describePort } from "./port-traits.ts";
+
+/** A network in one state of the deployment. */
+export interface NetworkState {
+  readonly domain: DomainState;
+  readonly zone: string;
+  /** null for a host, or if the zone was not read. */
+  readonly owner: DomainRouter | null;
+  /** Set for the kind `host`. */
+  readonly host?: Host;
+  readonly peer?: PeerNetwork;
+  readonly prefix: Prefix;
+  /** The canonical text of `prefix`. */
+  readonly key: string;
+  /**
+   * - `connected`: a network of VMs. Apart from the networks of peers, only this kind is the source of routed paths.
+   * - `external`: a connected physical network.
+   * - `routed`: the destination of a route that leaves OVN's routers, or of a route of a zone that was not read.
+   * - `service`: a VIP or a DNAT address.
+   * - `host`: an address of a VM, which is the source and the destination of layer 2 paths.
+   */
+  readonly kind: "connected" | "external" | "routed" | "service" | "host";
+  /** The protocols and ports that a VIP accepts; empty if it accepts all. */
+  readonly services: readonly TraceService[];
+}
+
+/** The VM that is an end of layer 2 paths. */
+export interface Host {
+  readonly ls: LogicalSwitch;
+  readonly port: LogicalSwitchPort;
+  /** Equal for the addresses of one state that are on-link for each other. */
+  readonly link: string;
+  /** The port of the only router on the VM's subnet, which can be in another zone. */
+  readonly gateway: LogicalRouterPort | undefined;
+}
+
+/** A network with the zones that use the same prefix locally, so that they cannot route to this network. */
+export interface LocatedNetwork extends NetworkState {
+  readonly localZones: readonly string[];
+}
+
+/** An end of paths, in all states of the deployment. */
+export interface PathEnd {
+  readonly network: PathNetwork;
+  /** An entry is undefined if the network does not exist in that state. */
+  readonly states: readonly (LocatedNetwork | undefined)[];
+  /** The addresses that a host or a service can have, in ascending order. */
+  readonly addresses: readonly Interval[];
+  /** Equal for the ends that are attached alike, so that only the lookups of their addresses can distinguish them. */
+  readonly traits: string;
+}
+
+/** Lists the networks of a group of domains that have a host address. The list is empty if none can be a source. */
+export function listNetworkEnds(domains: readonly DomainState[]): PathEnd[] {
+  const own = domains.map((domain) => domain.routers.flatMap((owner) => listOwnNetworks(domain, owner)));
+  const isShared = domains.some(({ domain, routers }) => routers.length > 0 && domain.unreadZones.length > 0);
+  if (!isShared && !own.flat().some(isSource)) return [];
+  const space = new AddressSpace();
+  const networks = new Map<string, (LocatedNetwork | undefined)[]>();
+  const readZones = new Set(domains.flatMap(({ routers }) => routers.map(({ zone }) => zone)));
+  for (const [i, domain] of domains.entries())
+    for (const network of listNetworks(domain, own[i] ?? [], space)) {
+      // The state in which the zone was read has the same network, with its router.
+      if (network.owner === null && readZones.has(network.zone)) continue;
+      getOrCreate(networks, joinKey(network.zone, network.owner?.key ?? "", network.key), () => [])[
+        domain.index
+      ] = network;
+      space.setRole(network.key, "network");
+    }
+  return [...networks.values()].flatMap((states) => {
+    const latest = states.findLast((state) => state !== undefined);
+    const addresses = latest === undefined ? [] : space.listHostAddresses(latest.key);
+    if (latest === undefined || addresses.length === 0) return [];
+    const network = { zone: latest.zone, router: latest.owner?.router.name ?? null, prefix: latest.key };
+    return {
+      network,
+      states,
+      addresses,
+      traits: states.map((state) => state && describeAttachment(state)).join(),
+    };
+  });
+}
+
+/** Checks whether paths start at a network. IC-SB does not show which routes of a peer lead to VMs. */
+export function isSource({ kind, peer, prefix }: NetworkState): boolean {
+  return kind === "connected" || kind === "host" || (peer !== undefined && prefix.length > 0);
+}
+
+function describeAttachment(network: NetworkState): string {
+  const { owner, kind, key, peer } = network;
+  if (peer !== undefined) return peer.ports.map((port) => port.logical_port).join();
+  // The ports of two services differ.
+  if (kind === "service") return key;
+  const port = owner && getEdgeNetworks(owner.view, owner.router).get(key)?.port;
+  const traits = owner && port ? describePort(owner.view, port) : "";
+  return kind === "routed" && isOnlyAdvertised(network) ? `advertised ${traits}` : traits;
+}
+
+/**
+ * Checks whether a network exists only to be advertised. Its route has the router's own address as the next hop, and
+ * is a summary of the router's networks, or a host route such as Incus writes for a network forward.
+ */
+export function isOnlyAdvertised({ owner, prefix, key }: NetworkState): boolean {
+  if (owner === null || prefix.length === 0) return false;
+  const { view, router } = owner;
+  const addresses = getRouterAddresses(view, router);
+  const routes = STATIC_ROUTES_BY_NETWORK.find(view, router, key);
+  if (!routes.some(({ nexthop }) => addresses.has(hostKey(nexthop) ?? ""))) return false;
+  return (
+    prefix.length === prefix.words.length * 32 ||
+    [...getEdgeNetworks(view, router)].some(
+      ([other, one]) => other !== key && prefixContains(prefix, one.prefix),
+    )
+  );
+}
+
+/** Reserves the addresses that no host can have: those on transit links, and those for which a router answers. */
+function reserveRouterAddresses({ view, router }: DomainRouter, space: AddressSpace): void {
+  const ports = listRouterPorts(view, router);
+  for (const network of ports.flatMap(({ networks }) => networks))
+    for (const prefix of [network, network.replace(/\/.*/, "")]) space.setRole(prefix, "reserved");
+  for (const { external_ip: text } of router.nat.flatMap((uuid) => view.nb.NAT.get(uuid) ?? [])) {
+    const external = parseAddress(text);
+    if (external !== null && ports.some((port) => isOnPortNetwork(port, external)))
+      space.setRole(text, "reserved");
+  }
+}
+
+/** Returns a function that checks whether a VIP is in a VM network of another zone, and takes the traffic of a host there. */
+function createShadowTest(own: readonly NetworkState[]): (service: NetworkState) => boolean {
+  const connected = own.filter(({ kind }) => kind === "connected");
+  const byKey = groupByKeys(connected, ({ key }) => [key]);
+  const lengths = [...new Set(connected.map(({ prefix }) => prefix.length))];
+  return ({ zone, prefix }) =>
+    lengths.some((length) => byKey.get(formatSupernet(prefix, length))?.every((one) => one.zone !== zone));
+}
+
+/** Lists the connected networks, and the other networks that are advertised or that another zone routes to. */
+function listNetworks(
+  domain: DomainState,
+  own: readonly NetworkState[],
+  space: AddressSpace,
+): LocatedNetwork[] {
+  for (const owner of domain.routers) reserveRouterAddresses(owner, space);
+  const external = own.filter(({ kind }) => kind === "external");
+  const services = domain.routers.flatMap((owner) => listServices(domain, owner));
+  const isShadowing = createShadowTest(own);
+  for (const service of services) if (!isShadowing(service)) space.setRole(service.key, "reserved");
+  for (const { key } of own) space.setRole(key, "local");
+  // A floating IP or a VIP is reached through an uplink that the zones share, unless it has a route of its own.
+  const internal = services.filter(({ zone, owner, prefix, key }) => {
+    if (!external.some((one) => one.zone !== zone && prefixContains(one.prefix, prefix))) return true;
+    return owner !== null && getEdgeNetworks(owner.view, owner.router).get(key)?.kind === "routed";
+  });
+  const advertised = groupAdvertisedPrefixes(domain);
+  const isOffered = createOfferTest(domain, advertised);
+  const ownKeys = new Set([...own, ...internal].map(({ key }) => key));
+  const translated = domain.routers
+    .flatMap(({ view, router }) => router.nat.flatMap((uuid) => view.nb.NAT.get(uuid) ?? []))
+    .flatMap(({ external_ip }) => parseVip(external_ip) ?? [])
+    .map((prefix) => ({ prefix }));
+  const connected = own.filter(isConnected);
+  const ofPeers = listPeerNetworks(domain.deployment, domain.domain).flatMap((peer): NetworkState[] => {
+    const { zone, key, origin } = peer;
+    const prefix = parseNetwork(key);
+    const kind = origin === "connected" ? "connected" : "routed";
+    // A peer can advertise its route back to a network of the configured zones, or to the range of their VIPs.
+    if (prefix === null || (kind === "routed" && ownKeys.has(key))) return [];
+    const isCovered = (network: { prefix: Prefix }) => prefixContains(prefix, network.prefix);
+    const leadsBack =
+      origin === "static" &&
+      prefix.length > 0 &&
+      (services.some(isCovered) || translated.some(isCovered)) &&
+      !connected.some(isCovered);
+    if (leadsBack) space.setRole(key, "reserved");
+    return leadsBack ? [] : [{ domain, zone, owner: null, peer, prefix, key, kind, services: [] }];
+  });
+  const byPrefix = groupByKeys([...own, ...internal, ...ofPeers], ({ key }) => [key]);
+  return [...own, ...internal]
+    .filter((network) => isConnected(network) || isOffered(network))
+    .concat(ofPeers, listUnreadNetworks(domain, advertised))
+    .filter(({ prefix }) => !isLinkLocal(prefix) && !isLoopback(prefix) && !isMulticast(prefix))
+    .map((network) => {
+      // A route to another zone's connected network is a diversion, not a network of its own.
+      const local = byPrefix
+        .get(network.key)
+        ?.filter((other) => other.zone !== network.zone && (isConnected(other) || !isConnected(network)));
+      const localZones = local === undefined ? [] : [...new Set(local.map(({ zone }) => zone))].sort();
+      return Object.assign(network, { localZones });
+    });
+}
+
+/** Checks whether a network is on a port of its router. */
+export function isConnected({ kind }: NetworkState): boolean {
+  return kind === "connected" || kind === "external";
+}
+
+function listOwnNetworks(domain: DomainState, owner: DomainRouter): NetworkState[] {
+  const { zone, view, router } = owner;
+  return [...getEdgeNetworks(view, router)].map(([key, { kind, prefix, port }]) => ({
+    domain,
+    zone,
+    owner,
+    prefix,
+    key,
+    kind: kind === "connected" && isExternalPort(view, port) ? "external" : kind,
+    services: [],
+  }));
+}
+
+function listServices(domain: DomainState, owner: DomainRouter): NetworkState[] {
+  const { zone, view, router } = owner;
+  const vips = listLoadBalancers(view, router).flatMap(({ vips, protocol }) =>
+    [...vips.keys()].map((vip) => ({ text: vip, port: parseVipPort(vip), protocol: protocol ?? "tcp" })),
+  );
+  const translated = router.nat
+    .flatMap((uuid) => view.nb.NAT.get(uuid) ?? [])
+    .map(({ type, external_ip: text }) => ({ text, port: null, protocol: type === "snat" ? null : "tcp" }));
+  const byAddress = groupByKeys([...vips, ...translated], ({ text }) => {
+    const prefix = parseVip(text);
+    return prefix === null ? [] : [formatPrefix(prefix)];
+  });
+  // A router answers for its own addresses, whether or not it also translates them.
+  for (const { networks } of listRouterPorts(view, router))
+    for (const network of networks) byAddress.delete(networkKey(network.replace(/\/.*/, "")));
+  return [...byAddress].flatMap(([key, entries]): NetworkState[] => {
+    const prefix = parseNetwork(key);
+    const usable = entries.filter(({ protocol }) => protocol === "tcp" || protocol === "udp");
+    if (prefix === null || usable.length === 0) return [];
+    const services = usable.flatMap(({ port, protocol }): TraceService[] =>
+      port === null ? [] : [{ protocol: protocol === "udp" ? "udp" : "tcp", port }],
+    );
+    return [
+      {
+        domain,
+        zone,
+        owner,
+        prefix,
+        key,
+        kind: "service",
+        services: services.length < usable.length ? [] : services,
+      },
+    ];
+  });
+}
+
+/** The canonical prefixes that each zone advertises in a domain. */
+type AdvertisedPrefixes = ReadonlyMap<string, ReadonlySet<string>>;
+
+function groupAdvertisedPrefixes({ deployment, domain }: DomainState): AdvertisedPrefixes {
+  const routes = domain.transitSwitches.flatMap((name) => deployment.ic.icSbIndexes.routeBySwitch.find(name));
+  return new Map(
+    [...groupByKeys(routes, (route) => [route.availability_zone])].flatMap(([uuid, own]) => {
+      const zone = findZoneByUuid(deployment, uuid);
+      return zone === undefined
+        ? []
+        : [[zone.name, new Set(own.map((route) => networkKey(route.ip_prefix)))]];
+    }),
+  );
+}
+
+/** Lists the advertised routes of the configured zones that were not read. */
+function listUnreadNetworks(domain: DomainState, advertised: AdvertisedPrefixes): NetworkState[] {
+  const networks: NetworkState[] = [];
+  for (const zone of domain.deployment.zones.values())
+    for (const key of zone.view === null && !isPeer(zone) ? (advertised.get(zone.name) ?? []) : []) {
+      const prefix = parseNetwork(key);
+      if (prefix !== null)
+        networks.push({ domain, zone: zone.name, owner: null, prefix, key, kind: "routed", services: [] });
+    }
+  return networks;
+}
+
+/**
+ * Returns a function that checks whether a network is within a route that its zone advertises, or within a static
+ * route from another zone. A default route counts only for a default route.
+ */
+function createOfferTest(
+  domain: DomainState,
+  advertised: AdvertisedPrefixes,
+): (network: NetworkState) => boolean {
+  const routed = groupByKeys(
+    domain.routers.flatMap(({ zone, view, router }) =>
+      listOwnStaticRoutes(view, router)
+        .filter((route) =>
+          isOnTransitSwitch(view, findIntendedPort(view, listRouterPorts(view, router), route)),
+        )
+        .map((route) => ({ zone, route })),
+    ),
+    ({ route }) => (route.policy === "src-ip" ? [] : [networkKey(route.ip_prefix)]),
+  );
+  return ({ zone, prefix }) => {
+    for (let { length } = prefix; length >= Math.min(prefix.length, 1); length--) {
+      const key = formatSupernet(prefix, length);
+      if (advertised.get(zone)?.has(key) || routed.get(key)?.some((route) => route.zone !== zone))
+        return true;
+    }
+    return false;
+  };
+}

@@ -1,0 +1,134 @@
+/** The results of the reachability analysis. */
+
+import type { FaultKind } from "#core/model/faults";
+import { joinKey } from "#core/model/index";
+import type { Fix } from "#core/util/problem";
+import type { TraceObstacle } from "../trace/steps.ts";
+
+/** All values of `PathVerdict`, from the most to the least severe. */
+export const PATH_VERDICTS = [
+  "broken",
+  "partly-broken",
+  "unknown",
+  "blocked",
+  "not-connected",
+  "peer",
+  "reachable",
+] as const;
+
+/**
+ * The result for the traffic from one network to another, including the replies.
+ *
+ * - `reachable`: every branch works.
+ * - `peer`: every branch works in the configured zones. The rest of the path is in a peer, and is not evaluated.
+ * - `blocked`: all or some traffic is stopped by something whose purpose is to block: a route filter, a drop
+ *   policy, an ACL, a discard route or a drain.
+ * - `not-connected`: one side is not configured to route to the other, or several zones use the network locally.
+ * - `broken`, `partly-broken`: the traffic is stopped by anything else, on all or on some branches.
+ * - `unknown`: the result depends on a setting that is not simulated, or on a database that was not read.
+ */
+export type PathVerdict = (typeof PATH_VERDICTS)[number];
+
+/** One end of a path. */
+export interface PathNetwork {
+  readonly zone: string;
+  /** null for a layer 2 path, or if the zone was not read, so that only its advertised route is known. */
+  readonly router: string | null;
+  /** The switch of the VM at the end of a layer 2 path; absent for a routed path. */
+  readonly switch?: string;
+  /** The network without host bits, such as `10.0.1.0/24`. For a layer 2 path, one address of a VM. */
+  readonly prefix: string;
+}
+
+/** The reason why some traffic of a path is not known to arrive. */
+export interface PathCause extends Pick<TraceObstacle, "zone" | "text" | "row" | "causedBy"> {
+  readonly verdict: Exclude<PathVerdict, "reachable" | "peer" | "partly-broken">;
+  /** The obstacle that `trace` reports, or a reason why no packet was traced. */
+  readonly cause: FaultKind | "shared-network" | "no-path";
+  readonly fix?: Fix;
+  /** The arguments of the `ovn-icctl trace` command that reproduces the obstacle; null if nothing was traced. */
+  readonly trace: readonly string[] | null;
+}
+
+/** Networks that the routers treat alike. Each source and each destination form one path. */
+export interface PathSet {
+  readonly sources: readonly PathNetwork[];
+  readonly destinations: readonly PathNetwork[];
+}
+
+/** The verdict of a set of paths. */
+export interface PathGroup extends PathSet {
+  /**
+   * The transit switches and routers that the paths count against: those that both ends are attached to, or else
+   * those of either end. A shared one is omitted if the ends have a private one in common.
+   */
+  readonly transits: readonly string[];
+  readonly verdict: PathVerdict;
+  /** The causes of the verdict, followed by the less severe causes. Empty if the paths are reachable. */
+  readonly causes: readonly PathCause[];
+  /** The gateways and transit switches that the working traffic uses. */
+  readonly crossings: readonly PathCrossing[];
+}
+
+/** The passage of a request or a reply from one zone to another. */
+export interface PathCrossing {
+  /** The name of the transit switch or transit router. */
+  readonly transit: string;
+  readonly from: CrossingEnd;
+  readonly to: CrossingEnd;
+}
+
+/** One end of a `PathCrossing`. */
+export interface CrossingEnd {
+  readonly zone: string;
+  /** The port on the transit switch or transit router. */
+  readonly port: string;
+  /** null if the chassis is not known. */
+  readonly gateway: string | null;
+}
+
+/** The result of `analyzeReachability`. */
+export interface Reachability {
+  readonly groups: readonly PathGroup[];
+  /** The zones that are connected but were not read, except for peers. The paths that start in them are not known. */
+  readonly unreadZones: readonly string[];
+}
+
+/**
+ * The effect of a change on a set of paths.
+ *
+ * - `lost`, `gained`: some traffic has stopped or started working.
+ * - `redundancy-lost`: all traffic still works, but over fewer gateways or transit switches.
+ * - `moved`: all traffic still works, and uses another gateway or transit switch.
+ * - `unknown`: traffic may have been lost. The verdict is unknown before or after the change, or the routes of a
+ *   path with a failing branch have changed.
+ */
+export type ReachabilityEffect = "lost" | "unknown" | "redundancy-lost" | "moved" | "gained";
+
+/** A difference between two states. */
+export interface ReachabilityChange extends PathSet {
+  readonly effect: ReachabilityEffect;
+  /** null if a network does not exist in that state, or if the networks are in different routing domains. */
+  readonly before: PathVerdict | null;
+  readonly after: PathVerdict | null;
+  /** For `lost` and `unknown`, the causes that stop the affected traffic, or that may stop it. */
+  readonly causes: readonly PathCause[];
+  /** The crossings that the working traffic no longer uses, and those that it has started to use. */
+  readonly removedCrossings: readonly PathCrossing[];
+  readonly addedCrossings: readonly PathCrossing[];
+}
+
+/** Returns the number of paths in a set. */
+export function countPaths({ sources, destinations }: PathSet): number {
+  return sources.length * destinations.length;
+}
+
+/** Checks whether a verdict means that traffic is lost because of a fault. */
+export function isBroken(verdict: PathVerdict | null): boolean {
+  return verdict === "broken" || verdict === "partly-broken";
+}
+
+/** Returns a key that is equal for the causes that one row produces, even if their texts name different addresses. */
+export function getCauseKey({ verdict, cause, zone, row, text, causedBy = [] }: PathCause): string {
+  return joinKey(verdict, cause, zone ?? "", row?.uuid ?? text, ...causedBy);
+}

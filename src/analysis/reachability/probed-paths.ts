@@ -1,0 +1,200 @@
+/** Evaluates the traffic between all groups of ends, and merges the paths that have the same results. */
+
+import { memoizeByRow } from "#core/model/index";
+import { groupByKeys } from "#core/util/group-by";
+import { getOrCreate } from "#core/util/maps";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isPeer, listUnavailableDatabases, withMemoization } from "#deployment/state/deployment-state";
+import { listNearestTransits, listTransits, preferPrivate } from "#deployment/tenant-transits";
+import type { Lookup } from "../trace/lookups.ts";
+import type { DomainState } from "./domains.ts";
+import { groupDomains } from "./domains.ts";
+import type { EndGroup } from "./end-groups.ts";
+import { listEndGroups } from "./end-groups.ts";
+import { isBehindGateway } from "./hosts.ts";
+import type { LocatedNetwork, PathEnd } from "./networks.ts";
+import { isSource } from "./networks.ts";
+import type { PacketField, PacketSet, PacketSpace } from "./packets/packet-space.ts";
+import { NO_PACKETS } from "./packets/packet-space.ts";
+import { SetTree } from "./packets/set-tree.ts";
+import type { PathGroup, PathNetwork } from "./paths.ts";
+import type { ProbeResult } from "./probes.ts";
+import { createFailure, getResultKey, runProbe } from "./probes.ts";
+import type { Probe, TracedRequest, TrafficClass } from "./traffic-classes.ts";
+import { TrafficClassifier } from "./traffic-classes.ts";
+
+/** A set of paths. Each state has a result for each class of their traffic, or null if it lacks the paths. */
+export interface ProbedPaths extends Pick<PathGroup, "sources" | "destinations" | "transits"> {
+  readonly results: readonly (readonly ProbeResult[] | null)[];
+}
+
+/** The paths between two groups of ends. */
+export interface ProbedPair {
+  readonly transits: readonly string[];
+  readonly from: EndGroup;
+  readonly to: EndGroup;
+  readonly paths: readonly ProbedPaths[];
+  /** The requests that were traced, with their result in each state. */
+  readonly classes: readonly Omit<TrafficClass<StateResults>, "packets">[];
+}
+
+type StateResults = readonly (ProbeResult | null)[];
+
+/** A state to evaluate, with the position of its ends in `PathEnd.states`. */
+type IndexedState = readonly [index: number, deployment: DeploymentState];
+
+/** The number of packet sets after which they are released. It limits the memory for a domain with many routers. */
+const MAX_RETAINED_SETS = 1_000_000;
+
+/** Selects the domains to evaluate. A domain that is selected in one state is evaluated in all. */
+export type DomainFilter = (domain: DomainState) => boolean;
+
+/** Evaluates one state. The verdicts and the simulation of failovers share the result. */
+export const getProbedPairs = memoizeByRow((deployment: DeploymentState) => probePairs([deployment]));
+
+/** Evaluates a pair of `getProbedPairs` in its state, and in a copy that differs only in its port bindings. */
+export function comparePairWith(
+  pair: ProbedPair,
+  deployment: DeploymentState,
+  moved: DeploymentState,
+): readonly ProbedPaths[] {
+  return probePair(new TrafficClassifier(pair.from.family), pair, [
+    [0, deployment],
+    [0, moved],
+  ]).paths;
+}
+
+/** Traces the same requests in each state of a deployment. */
+export function probePairs(
+  deployments: readonly DeploymentState[],
+  isSelected: DomainFilter = () => true,
+): ProbedPair[] {
+  const probeAll = () =>
+    groupDomains(deployments)
+      .filter((domains) => domains.some(isSelected))
+      .flatMap((domains) => probeDomains(domains, [...deployments.entries()]));
+  return deployments.reduce((inner, deployment) => () => withMemoization(deployment, inner), probeAll)();
+}
+
+function probeDomains(domains: readonly DomainState[], states: readonly IndexedState[]): ProbedPair[] {
+  return [...groupByKeys(listEndGroups(domains), ({ family }) => [family])].flatMap(([family, groups]) => {
+    let classifier = new TrafficClassifier(family);
+    const sources = groups.filter((from) => from.states.some((state) => state && isSource(state)));
+    return sources.flatMap((from) =>
+      groups
+        .filter(
+          (to) => to.zone !== from.zone && states.some(([i]) => findPathEnds(from.states[i], to.states[i])),
+        )
+        .map((to) => {
+          if (classifier.space.size > MAX_RETAINED_SETS) classifier = new TrafficClassifier(family);
+          return probePair(classifier, { transits: listPathTransits(from, to), from, to }, states);
+        }),
+    );
+  });
+}
+
+function listPathTransits(from: EndGroup, to: EndGroup): readonly string[] {
+  const state = from.states.findLast((one) => one !== undefined)?.domain;
+  if (state === undefined) return [];
+  const listOwn = ({ router, states }: EndGroup) => {
+    const ofHost = states[state.index]?.host?.ls.other_config.get("interconn-ts");
+    if (ofHost !== undefined) return [ofHost];
+    return router === null ? listTransits(state.domain) : listNearestTransits(state.deployment, router);
+  };
+  const [near, far] = [listOwn(from), listOwn(to)];
+  const common = near.filter((name) => far.includes(name));
+  return common.length > 0 ? preferPrivate(state.deployment, common) : [...near, ...far];
+}
+
+function probePair(
+  classifier: TrafficClassifier,
+  { transits, from, to }: Pick<ProbedPair, "transits" | "from" | "to">,
+  states: readonly IndexedState[],
+): ProbedPair {
+  const classes = classifier.classify(from, to, (probe) => traceInStates(probe, states));
+  const paths = groupPaths(classifier.space, from, to, classes).map(({ sources, destinations, own }) => ({
+    transits,
+    sources,
+    destinations,
+    results: states.map((_, i) => (own[0]?.result[i] ? own.flatMap(({ result }) => result[i] ?? []) : null)),
+  }));
+  return { transits, from, to, paths, classes: classes.map(({ result, probes }) => ({ result, probes })) };
+}
+
+/** Traces a request in each state. The result is null in a state that lacks its path. */
+export function traceInStates(probe: Probe, states: readonly IndexedState[]): TracedRequest<StateResults> {
+  const lookups: { domain: DomainState; lookups: Lookup[] }[] = [];
+  const result = states.map(([i, deployment]) => {
+    const ends = findPathEnds(probe.from.states[i], probe.to.states[i]);
+    if (ends === null) return findUnreadDatabase(deployment, probe);
+    const own = { domain: ends[0].domain, lookups: [] };
+    lookups.push(own);
+    return runProbe(deployment, ...ends, probe, own.lookups);
+  });
+  return { result, lookups, getKey: () => result.map((one) => one && getResultKey(one)).join() };
+}
+
+/** Groups the paths whose traffic consists of the same classes. */
+function groupPaths<R>(
+  space: PacketSpace,
+  from: EndGroup,
+  to: EndGroup,
+  classes: readonly TrafficClass<R>[],
+) {
+  if (classes.length === 1) return [{ sources: from.networks, destinations: to.networks, own: classes }];
+  const group = (ends: readonly PathEnd[], field: PacketField, sets: readonly TrafficClass<R>[]) => {
+    const groups = new Map<string, { networks: PathNetwork[]; rest: TrafficClass<R>[] }>();
+    const tree = new SetTree(
+      space,
+      sets.map(({ packets }, position) => ({ packets, position })),
+    );
+    for (const { network, addresses } of ends) {
+      const project = (set: PacketSet) => space.project(set, field, addresses);
+      const own = tree.filter((set) => project(set) !== NO_PACKETS);
+      const key = own
+        .map(({ packets, position }) =>
+          field === "client" ? `${position} ${project(packets).id}` : position,
+        )
+        .join();
+      const listRest = () =>
+        own
+          .flatMap(({ position }) => sets[position] ?? [])
+          .map((one) => ({ ...one, packets: project(one.packets) }));
+      getOrCreate(groups, key, () => ({ networks: [], rest: listRest() })).networks.push(network);
+    }
+    return [...groups.values()];
+  };
+  return group(from.ends, "client", classes).flatMap(({ networks: sources, rest }) =>
+    group(to.ends, "server", rest).map(({ networks: destinations, rest: own }) => ({
+      sources,
+      destinations,
+      own,
+    })),
+  );
+}
+
+/** Returns two networks if they form a path in their state, and null otherwise. */
+function findPathEnds(
+  source: LocatedNetwork | undefined,
+  destination: LocatedNetwork | undefined,
+): [LocatedNetwork, LocatedNetwork] | null {
+  if (source === undefined || source.domain !== destination?.domain) return null;
+  if (source.peer !== undefined && destination.owner === null) return null;
+  const isPath =
+    source.host?.link === destination.host?.link ||
+    isBehindGateway(source, destination) ||
+    isBehindGateway(destination, source);
+  return isPath ? [source, destination] : null;
+}
+
+/** Returns a result if a path may be missing from a state only because a database was not read. */
+function findUnreadDatabase(deployment: DeploymentState, { from, to }: Probe): ProbeResult | null {
+  // The end of a zone that was read in another state has no counterpart among the networks of a peer.
+  const isUnread = ({ network: { zone }, states }: PathEnd) =>
+    listUnavailableDatabases(deployment).some((one) => one.zone === zone) ||
+    (isPeer(deployment.zones.get(zone)) && !states.some((state) => state?.peer));
+  const zone = [from, to].find(isUnread)?.network.zone;
+  if (zone === undefined && deployment.isAvailable("icSb")) return null;
+  const text = zone === undefined ? "IC-SB was not read" : `the databases of zone ${zone} were not read`;
+  return createFailure({ verdict: "unknown", cause: "zone-unavailable", zone: null, text, trace: null });
+}

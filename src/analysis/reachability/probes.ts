@@ -1,0 +1,257 @@
+/** Traces one request and its replies, and selects the causes of the result. */
+
+import { joinKey, switchPortRef } from "#core/model/index";
+import type { Address } from "#core/net/prefix";
+import { formatAddress } from "#core/net/prefix";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { PacketPath, TraceEndpoint, TraceService, TraceStep } from "../trace/index.ts";
+import { tracePacket } from "../trace/index.ts";
+import type { Lookup } from "../trace/lookups.ts";
+import { createNetworkEndpoint } from "../trace/network-endpoints.ts";
+import { assessObstacle, assessReplyObstacle } from "./causes.ts";
+import type { LocatedNetwork } from "./networks.ts";
+import { isConnected } from "./networks.ts";
+import type { PathCause, PathCrossing } from "./paths.ts";
+import { getCauseKey } from "./paths.ts";
+import type { Probe } from "./traffic-classes.ts";
+
+/** The result of one request and its replies. */
+export interface ProbeResult {
+  /** Whether any branch delivers the request and its reply. */
+  readonly works: boolean;
+  /** Whether any branch delivers the request, regardless of the reply. Absent if that was not evaluated. */
+  readonly delivery?: Delivery;
+  /** Whether a working branch is partly in a peer. */
+  readonly usesPeer?: boolean;
+  /** The causes of the branches that fail or may fail. */
+  readonly causes: readonly PathCause[];
+  /** The crossings of the branches that work, by a key that identifies the crossing. */
+  readonly crossings: ReadonlyMap<string, PathCrossing>;
+  /** If only some branches work, a key for the routes of all branches, which decide the branch of each flow. */
+  readonly routes?: string;
+  /** If a branch is unknown, a key for the next hops of all branches. Other next hops can lose the traffic. */
+  readonly nexthops?: string;
+}
+
+/** `peer` means that the result depends only on a peer. */
+const DELIVERIES = ["delivered", "unknown", "peer", "stopped"] as const;
+type Delivery = (typeof DELIVERIES)[number];
+
+/** @param cause the decisive cause of the branch; null if it works */
+function getDelivery(
+  { verdict, steps, obstacles }: PacketPath,
+  cause: PathCause | null | undefined,
+): Delivery {
+  if (obstacles[0]?.cause === "not-advertised") return "peer";
+  if (cause && cause.verdict !== "unknown") return "stopped";
+  const staysInZone = !steps.some(({ kind }) => kind === "transit");
+  if (staysInZone && obstacles.every((one) => one.cause === "leaves-ovn")) return "stopped";
+  if (cause) return "unknown";
+  return verdict === "peer" ? "peer" : "delivered";
+}
+
+/** Checks whether a branch ends at another backend, or at the same address on the network of another router. */
+function reachesOtherHost({ steps }: PacketPath, network: LocatedNetwork, host: Address): boolean {
+  const end = steps.findLast(({ kind }) => kind === "delivery")?.row;
+  if (end === undefined) return false;
+  const own = locate(network, host).at?.row;
+  const isTranslated = steps.some((step) => "to" in step && step.to === formatAddress(host));
+  return !isTranslated || (end.table === own?.table && end.uuid !== own.uuid);
+}
+
+function getServiceKey(service: TraceService | null): string {
+  return service === null ? "ICMP" : `${service.protocol.toUpperCase()} port ${service.port}`;
+}
+
+/** Returns a cause if a VIP accepts a probe's protocol and port only in another state. */
+function findClosedPort(network: LocatedNetwork, probe: Probe): PathCause | null {
+  const { services } = network;
+  const key = getServiceKey(probe.service);
+  const isAccepted = services.length === 0 || services.some((one) => getServiceKey(one) === key);
+  return isAccepted ? null : describeClosedPort(network, probe);
+}
+
+function describeClosedPort({ zone, prefix }: LocatedNetwork, { service }: Probe): PathCause {
+  const text = `${formatAddress(prefix)} does not accept ${getServiceKey(service)}`;
+  return { verdict: "not-connected", cause: "no-service", zone, text, trace: null };
+}
+
+export function createFailure(...causes: readonly PathCause[]): ProbeResult {
+  return { works: false, causes, crossings: new Map() };
+}
+
+/**
+ * Returns a cause if the source's zone cannot route to a network because that zone uses the prefix itself, or
+ * because the prefix is connected in several zones, as uplink and join networks are.
+ */
+function findSharedNetwork({ zone }: LocatedNetwork, network: LocatedNetwork): PathCause | null {
+  const { localZones, key } = network;
+  if (isConnected(network) ? localZones.length === 0 : !localZones.includes(zone)) return null;
+  const text = `zones ${[network.zone, ...localZones].sort().join(", ")} use ${key} locally`;
+  return { verdict: "not-connected", cause: "shared-network", zone: null, text, trace: null };
+}
+
+/**
+ * @param lookups receives the lookups on which the result depends
+ * @param host restricts `delivery` to the branches that translate the request to this host
+ */
+export function runProbe(
+  deployment: DeploymentState,
+  source: LocatedNetwork,
+  destination: LocatedNetwork,
+  probe: Probe,
+  lookups: Lookup[] = [],
+  host?: Address,
+): ProbeResult {
+  const skipped = findSharedNetwork(source, destination) ?? findClosedPort(destination, probe);
+  if (skipped !== null) return createFailure(skipped);
+  const [from, to] = [locate(source, probe.source), locate(destination, probe.destination)];
+  const traced = tracePacket(deployment, from, to, probe.service, lookups);
+  if (traced === null) return createFailure();
+  const getArguments = () => formatTraceArguments(source, destination, probe);
+  const branches = traced.forward.paths.map((path) => {
+    const isTranslated = path.steps.some(isDestinationTranslation);
+    const assessed = path.obstacles.map((obstacle) => assessObstacle(obstacle, destination, isTranslated));
+    const found = findCauses(assessed, getArguments);
+    // A request that no rule translates continues to the service's network, where no host has the address.
+    const isClosed = found[0] === null && destination.kind === "service" && !isTranslated;
+    return isClosed ? [describeClosedPort(destination, probe)] : found;
+  });
+  const requests = branches.flat();
+  const deliveries = traced.forward.paths.map((path, i) =>
+    host && reachesOtherHost(path, destination, host) ? "stopped" : getDelivery(path, branches[i]?.[0]),
+  );
+  const replies = traced.return.paths
+    .map(({ obstacles }) => obstacles.map((obstacle) => assessReplyObstacle(obstacle, source, traced)))
+    .flatMap((assessed) => findCauses(assessed, getArguments));
+  const causes = selectCauses(requests, replies);
+  const works = requests.includes(null) && replies.includes(null);
+  // The replies to a shared network return only if the request is translated.
+  const shared = causes.length === 0 ? null : findSharedNetwork(destination, source);
+  if (shared !== null) return createFailure(shared);
+  const paths = [...traced.forward.paths, ...traced.return.paths];
+  const working = works ? paths.filter(({ obstacles }) => obstacles.length === 0) : [];
+  return {
+    works,
+    delivery: DELIVERIES.find((one) => deliveries.includes(one)),
+    usesPeer: working.some(({ verdict }) => verdict === "peer"),
+    causes,
+    crossings: new Map(working.flatMap(listCrossings).map((one) => [getCrossingKey(one), one])),
+    ...(works && causes.length > 0 && { routes: paths.map(getRoutesKey).sort().join() }),
+    ...(causes.some(({ verdict }) => verdict === "unknown") && { nexthops: getNexthopsKey(paths) }),
+  };
+}
+
+function getNexthopsKey(paths: readonly PacketPath[]): string {
+  const nexthops = paths
+    .flatMap(({ steps }) => steps)
+    .flatMap((step) => (step.kind === "router" && step.route?.kind !== "connected" ? step.nexthop : []));
+  return [...new Set(nexthops)].sort().join();
+}
+
+function getRoutesKey({ steps }: PacketPath): string {
+  return steps
+    .flatMap((step) =>
+      step.kind === "router"
+        ? `${step.route?.network} ${step.route?.kind === "connected" ? "" : step.nexthop}`
+        : [],
+    )
+    .join(" ");
+}
+
+function isDestinationTranslation(step: TraceStep): boolean {
+  return step.kind === "load-balancer" || (step.kind === "nat" && step.side === "destination");
+}
+
+/** Selects the causes that affect traffic. Each list has a null entry for each branch that works. */
+function selectCauses(
+  requests: readonly (PathCause | null)[],
+  replies: readonly (PathCause | null)[],
+): PathCause[] {
+  const [forward, back] = [requests.filter((one) => one !== null), replies.filter((one) => one !== null)];
+  // A fault loses no traffic if the configuration stops the traffic anyway.
+  if (
+    back.length === replies.length &&
+    back.length > 0 &&
+    back.every(isIntended) &&
+    !forward.some(isIntended)
+  )
+    return back;
+  const mayArrive = requests.some((cause) => cause === null || cause.verdict === "unknown");
+  // A reply cannot start in a zone that was not read, which the request's cause already reports.
+  return mayArrive ? [...forward, ...back.filter(({ cause }) => cause !== "address-unknown")] : forward;
+}
+
+function isIntended({ verdict }: Pick<PathCause, "verdict">): boolean {
+  return verdict === "blocked" || verdict === "not-connected";
+}
+
+/** Returns the obstacle that decides the verdict of a branch and any wrong route behind it, or null if it works. */
+function findCauses(
+  all: readonly Omit<PathCause, "trace">[],
+  getArguments: () => string[],
+): (PathCause | null)[] {
+  const found = all.find(isIntended) ?? all.find(({ verdict }) => verdict === "broken") ?? all[0];
+  if (found === undefined) return [null];
+  // Most later obstacles can be effects of the first. A wrong route cannot, unless the packet was diverted to it.
+  const isOnCourse =
+    found.verdict === "broken" &&
+    !all.some(({ cause }) => cause === "no-route" || cause === "policy-diverts");
+  const routes = all.filter(
+    (one) => one !== found && one.verdict === "broken" && one.row?.table === "Logical_Router_Static_Route",
+  );
+  return [found, ...(isOnCourse ? routes : [])].map((one) => ({ ...one, trace: getArguments() }));
+}
+
+function locate({ zone, owner, host, peer }: LocatedNetwork, address: Address): TraceEndpoint {
+  if (host !== undefined)
+    return { at: { zone, row: switchPortRef(host.port) }, addresses: [address], isAnyHost: true };
+  if (owner === null) return { at: null, addresses: [address], peer };
+  return createNetworkEndpoint(owner.zone, owner.view, owner.router, address);
+}
+
+export function formatTraceArguments(
+  from: LocatedNetwork,
+  to: LocatedNetwork,
+  { source, destination, service }: Probe,
+): string[] {
+  const format = ({ zone, owner, host }: LocatedNetwork, address: Address) => {
+    // Other tenants can use the same address.
+    const scope = host?.port.name ?? owner?.record;
+    return `${zone}/${formatAddress(address)}${scope === undefined ? "" : `%${scope}`}`;
+  };
+  return [
+    format(from, source),
+    format(to, destination),
+    ...(service === null ? [] : [`--${service.protocol}=${service.port}`]),
+  ];
+}
+
+function listCrossings({ steps }: PacketPath): PathCrossing[] {
+  return steps.flatMap((step, i) => {
+    if (step.kind !== "transit") return [];
+    const next = steps[i + 1];
+    const tunnel = next?.kind === "tunnel" ? next : undefined;
+    return {
+      transit: step.row.name,
+      from: { zone: step.zone, port: step.from, gateway: tunnel?.from.chassis ?? null },
+      to: { zone: step.to, port: step.port, gateway: tunnel?.to.chassis ?? null },
+    };
+  });
+}
+
+function getCrossingKey({ transit, from, to }: PathCrossing): string {
+  return joinKey(transit, ...[from, to].flatMap(({ zone, port, gateway }) => [zone, port, gateway ?? ""]));
+}
+
+/** Returns a key that is equal for equivalent results. */
+export function getResultKey({ works, delivery, causes, crossings, routes, nexthops }: ProbeResult): string {
+  return JSON.stringify([
+    works,
+    delivery,
+    [...new Set(causes.map(getCauseKey))].sort(),
+    [...crossings.keys()].sort(),
+    routes,
+    nexthops,
+  ]);
+}

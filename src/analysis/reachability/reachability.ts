@@ -1,0 +1,242 @@
+/** Computes which networks can reach each other across zones, and how two states differ. */
+
+import { memoizeByRow } from "#core/model/index";
+import { listRoutingDomains } from "#deployment/routing-domains";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { listPeerZones } from "#deployment/state/deployment-state";
+import { dependsOnMovedPort } from "./gateway-dependencies.ts";
+import type {
+  PathCause,
+  PathCrossing,
+  PathGroup,
+  PathVerdict,
+  Reachability,
+  ReachabilityChange,
+  ReachabilityEffect,
+} from "./paths.ts";
+import { getCauseKey, PATH_VERDICTS } from "./paths.ts";
+import type { DomainFilter, ProbedPaths } from "./probed-paths.ts";
+import { getProbedPairs, probePairs } from "./probed-paths.ts";
+import type { ProbeResult } from "./probes.ts";
+import { getResultKey } from "./probes.ts";
+import type { RouterPair } from "./router-pairs.ts";
+import { listConnectedRouters } from "./router-pairs.ts";
+
+/**
+ * Evaluates every path between two zones of a routing domain with the pipeline of `ovn-icctl trace`. No packets are
+ * sent. The cost follows the number of address classes that the routers distinguish, not the number of paths.
+ *
+ * @example
+ * const broken = analyzeReachability(deployment).groups.filter(({ verdict }) => verdict === "broken");
+ */
+export function analyzeReachability(deployment: DeploymentState): Reachability {
+  return getReachability(deployment);
+}
+
+/** The checks and the topology of one state share the result. */
+const getReachability = memoizeByRow((state: DeploymentState): Reachability => {
+  const deployment = state.withOptionalIc();
+  const groups = getProbedPairs(deployment)
+    .flatMap(({ paths }) => paths)
+    .map(({ transits, sources, destinations, results: [results] }) => ({
+      transits,
+      sources,
+      destinations,
+      verdict: getVerdict(results ?? []),
+      causes: listCauses(results ?? []),
+      crossings: [...collectCrossings(results ?? []).values()],
+    }));
+  const unread = new Set(listRoutingDomains(deployment).flatMap(({ unreadZones }) => unreadZones));
+  for (const peer of listPeerZones(deployment)) unread.delete(peer);
+  return { groups, unreadZones: [...unread].sort() };
+});
+
+/**
+ * Lists the paths whose traffic differs between two states of a deployment. Both states are evaluated with the same
+ * packets, so a loss is found even if it affects only a part of a network, or one protocol.
+ *
+ * @example
+ * const lost = compareReachability(yesterday, today).filter(({ effect }) => effect === "lost");
+ */
+export function compareReachability(before: DeploymentState, after: DeploymentState): ReachabilityChange[] {
+  const pairs = probePairs([before.withOptionalIc(), after.withOptionalIc()]);
+  return pairs.flatMap(({ paths }) => paths.flatMap(comparePaths));
+}
+
+/** Paths that are broken in a later state, with only the causes that the earlier state does not have. */
+export interface NewlyBrokenPaths extends PathGroup {
+  /** Whether the affected traffic worked, or may have worked, in the earlier state. */
+  readonly wasUsed: boolean;
+}
+
+/**
+ * Like `compareReachability`, but also lists the paths that become broken or partly broken. These include the paths
+ * that are new, and therefore lose no traffic. An unknown path is omitted if the change does not alter its trace.
+ *
+ * @param onlyMovesPorts whether the states differ only in the priorities and bindings of gateway ports
+ */
+export function predictReachability(
+  before: DeploymentState,
+  after: DeploymentState,
+  onlyMovesPorts = false,
+): {
+  readonly changes: ReachabilityChange[];
+  readonly broken: NewlyBrokenPaths[];
+  readonly connected: RouterPair[];
+} {
+  const isSelected: DomainFilter = (domain) => !onlyMovesPorts || dependsOnMovedPort(domain, after);
+  const pairs = probePairs([before.withOptionalIc(), after.withOptionalIc()], isSelected);
+  const probed = pairs.flatMap(({ paths }) => paths).filter(mayDiffer);
+  return {
+    changes: probed.flatMap(comparePaths),
+    broken: probed.flatMap(findNewlyBrokenPaths),
+    connected: listConnectedRouters(pairs),
+  };
+}
+
+/** Checks whether the probes have different results in two states, or were not traced to their end. */
+function mayDiffer({ results: [before, after] }: ProbedPaths): boolean {
+  if (after?.some(({ causes }) => causes.some(({ cause }) => cause === "too-many-paths"))) return true;
+  return before?.map(getResultKey).join() !== after?.map(getResultKey).join();
+}
+
+function findNewlyBrokenPaths({
+  transits,
+  sources,
+  destinations,
+  results: [before, after],
+}: ProbedPaths): NewlyBrokenPaths[] {
+  const affected = (after ?? []).flatMap((now, i) => {
+    const old = before?.[i] ?? NO_PATH;
+    const causes = listNewFaults(old, now);
+    return causes.length === 0 ? [] : { ...now, causes, wasUsed: old.works || isUnknown(old) };
+  });
+  if (affected.length === 0) return [];
+  return [
+    {
+      transits,
+      sources,
+      destinations,
+      verdict: getVerdict(after ?? []),
+      causes: listCauses(affected),
+      crossings: [...collectCrossings(after ?? []).values()],
+      wasUsed: affected.some(({ wasUsed }) => wasUsed),
+    },
+  ];
+}
+
+/** Lists the faults of a probe, unless it was already broken and loses no further traffic to a new fault. */
+export function listNewFaults(old: ProbeResult, now: ProbeResult): PathCause[] {
+  const listFaults = ({ causes }: ProbeResult) => causes.filter(({ verdict }) => verdict === "broken");
+  const known = new Set(listFaults(old).map(getCauseKey));
+  if (known.size > 0 && compareProbe(old, now) !== "lost") return [];
+  return listFaults(now).filter((cause) => !known.has(getCauseKey(cause)));
+}
+
+const NO_PATH: ProbeResult = {
+  works: false,
+  crossings: new Map(),
+  causes: [
+    {
+      verdict: "not-connected",
+      cause: "no-path",
+      zone: null,
+      text: "a network or a VM was removed, withdrawn or detached",
+      trace: null,
+    },
+  ],
+};
+
+/** All values of `ReachabilityEffect`, from the most to the least severe. */
+export const EFFECTS_BY_SEVERITY: readonly ReachabilityEffect[] = [
+  "lost",
+  "unknown",
+  "redundancy-lost",
+  "moved",
+  "gained",
+];
+
+function comparePaths({
+  sources,
+  destinations,
+  results: [before = null, after = null],
+}: ProbedPaths): ReachabilityChange[] {
+  const probes = (before ?? after ?? []).map((_, i) => {
+    const [old, now] = [before?.[i] ?? NO_PATH, after?.[i] ?? NO_PATH];
+    return { old, now, effect: compareProbe(old, now) };
+  });
+  const effect = EFFECTS_BY_SEVERITY.find((one) => probes.some((probe) => probe.effect === one));
+  if (effect === undefined) return [];
+  const affected = probes.filter((probe) => probe.effect === effect);
+  const [old, now] = [affected.map((probe) => probe.old), affected.map((probe) => probe.now)];
+  const [oldCrossings, newCrossings] = [collectCrossings(old), collectCrossings(now)];
+  const unknown = [...now, ...old].filter(isUnknown);
+  const causes =
+    effect === "unknown"
+      ? listCauses(unknown.length > 0 ? unknown : now)
+      : effect === "lost"
+        ? listCauses(now)
+        : [];
+  return [
+    {
+      sources,
+      destinations,
+      effect,
+      before: before && getVerdict(before),
+      after: after && getVerdict(after),
+      causes,
+      removedCrossings: subtractCrossings(oldCrossings, newCrossings),
+      addedCrossings: subtractCrossings(newCrossings, oldCrossings),
+    },
+  ];
+}
+
+function compareProbe(old: ProbeResult, now: ProbeResult): ReachabilityEffect | null {
+  const removed = subtractCrossings(old.crossings, now.crossings).length > 0;
+  const added = subtractCrossings(now.crossings, old.crossings).length > 0;
+  if (old.works && hasCertainFailure(now) && (!hasCertainFailure(old) || (removed && !isUnknown(now))))
+    return "lost";
+  if (isUnknown(old) || isUnknown(now)) return "unknown";
+  if (now.works && (!old.works || (hasCertainFailure(old) && (added || !hasCertainFailure(now)))))
+    return "gained";
+  // Other routes can move a flow to a branch that has been failing all along.
+  if (old.routes !== undefined && now.routes !== undefined && old.routes !== now.routes) return "unknown";
+  return added ? "moved" : removed ? "redundancy-lost" : null;
+}
+
+/** Checks whether any branch of a probe has an unknown result. */
+export function isUnknown({ causes }: ProbeResult): boolean {
+  return causes.some(({ verdict }) => verdict === "unknown");
+}
+
+function hasCertainFailure({ causes }: ProbeResult): boolean {
+  return causes.some(({ verdict }) => verdict !== "unknown");
+}
+
+function getVerdict(results: readonly ProbeResult[]): PathVerdict {
+  const [worst] = listCauses(results);
+  if (worst === undefined) return results.some(({ usesPeer }) => usesPeer) ? "peer" : "reachable";
+  return worst.verdict === "broken" && results.some(({ works }) => works) ? "partly-broken" : worst.verdict;
+}
+
+/** Lists the distinct causes, the most severe first. */
+function listCauses(results: readonly ProbeResult[]): PathCause[] {
+  const distinct = new Map<string, PathCause>();
+  for (const cause of results.flatMap(({ causes }) => causes)) {
+    const key = getCauseKey(cause);
+    if (!distinct.has(key)) distinct.set(key, cause);
+  }
+  return [...distinct.values()].sort(
+    (a, b) => PATH_VERDICTS.indexOf(a.verdict) - PATH_VERDICTS.indexOf(b.verdict),
+  );
+}
+
+type Crossings = ReadonlyMap<string, PathCrossing>;
+
+function collectCrossings(results: readonly ProbeResult[]): Crossings {
+  return new Map(results.flatMap(({ crossings }) => [...crossings]));
+}
+
+function subtractCrossings(from: Crossings, other: Crossings): PathCrossing[] {
+  return [...from].flatMap(([key, crossing]) => (other.has(key) ? [] : crossing));
+}

@@ -1,0 +1,16 @@
+/** Describes the effect of forced SNAT on a distributed router, for which OVN does not implement it. */
+
+import { isGatewayRouter } from "#core/model/chassis";
+import { parsePrefix } from "#core/net/prefix";
+import type { LogicalRouter } from "#core/schema/nb";
+
+export const FORCED_SNAT_OPTION = "lb_force_snat_ip";
+
+/**
+ * Checks whether a router leaves the replies of its load balancers untranslated (lr_out_undnat, observed in 23.03.1
+ * and 26.03.1). A distributed router ignores the value `router_ip`.
+ */
+export function skipsLoadBalancerReplies(router: LogicalRouter): boolean {
+  const [first = ""] = router.options.get(FORCED_SNAT_OPTION)?.split(" ") ?? [];
+  return !isGatewayRouter(router) && parsePrefix(first) !== null;
+}

@@ -1,0 +1,217 @@
+/** Looks up routes with the same precedence rules as ovn-northd. */
+
+import type { ZoneView } from "#core/model/index";
+import {
+  listDynamicRoutes,
+  listRouterPorts,
+  listStaticRoutes,
+  memoizePerPass,
+  networkKey,
+  STATIC_ROUTES_BY_NETWORK,
+  staticRouteRef,
+} from "#core/model/index";
+import { DISCARD_NEXTHOP, findOutputPort } from "#core/model/next-hops";
+import { hasBehavior } from "#core/model/releases";
+import type { Address, Prefix } from "#core/net/prefix";
+import { formatSupernet, parseNexthop, parseRoutePrefix } from "#core/net/prefix";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import { compareNatural } from "#core/util/natural-order";
+import type { CompetingRoute } from "./best-route.ts";
+import { selectBestRoute } from "./best-route.ts";
+import { isKubeOvnRouter } from "./kube-ovn-policies.ts";
+import type { TracePacket } from "./packet.ts";
+
+/** The route with which a router forwards a packet. */
+export interface ChosenRoute extends Pick<CompetingRoute, "kind" | "row" | "tie"> {
+  readonly network: string;
+}
+
+/** One way in which a router can forward a packet. */
+export interface ForwardingChoice {
+  /** null for a discard route. */
+  readonly port: LogicalRouterPort | null;
+  readonly nexthop: Address;
+  /** null if a policy chose the next hop. */
+  readonly route: ChosenRoute | null;
+}
+
+/** Looks up the best routes for a packet. Returns several for a tie (see `ChosenRoute`), and none if no route matches. */
+export function lookupRoutes(
+  view: ZoneView,
+  router: LogicalRouter,
+  { source, destination }: TracePacket,
+  table: string,
+): ForwardingChoice[] {
+  const cache = getLookupCache(view, router, table);
+  const byDestination = lookupDestination(view, router, destination, table);
+  const lookupSource = (length: number) =>
+    lookupSourceRoutes(view, router, formatSupernet(source, length), destination, table);
+  const { length } = findLongestMatch(cache.bySource, source, cache.lengths.source, lookupSource);
+  // The src-ip routes are looked up again, because the cached choices can be for another destination.
+  const isBySource = length >= 0 && length >= getMinSourceLength(view, router, destination, table);
+  return (isBySource ? lookupSource(length) : byDestination.choices).toSorted(compareChoices);
+}
+
+/** Returns the prefix length that a src-ip route needs to take precedence over the best route to a destination. */
+export function getMinSourceLength(
+  view: ZoneView,
+  router: LogicalRouter,
+  destination: Address,
+  table: string,
+): number {
+  const { length } = lookupDestination(view, router, destination, table);
+  // kube-ovn patches ovn-northd so that a src-ip route takes precedence only over a default route.
+  if (isKubeOvnRouter(router)) return length > 0 ? Number.POSITIVE_INFINITY : 0;
+  // At the same prefix length, src-ip routes have lower priority than dst-ip routes.
+  return length + 1;
+}
+
+function lookupDestination(
+  view: ZoneView,
+  router: LogicalRouter,
+  destination: Address,
+  table: string,
+): LongestMatch {
+  const { byDestination, lengths } = getLookupCache(view, router, table);
+  return findLongestMatch(byDestination, destination, lengths.destination, (length) =>
+    lookupExactRoutes(view, router, destination, length, table),
+  );
+}
+
+/** Orders tied routes by their values. A simulation gives its rows random UUIDs, which must not affect a plan. */
+function compareChoices(a: ForwardingChoice, b: ForwardingChoice): number {
+  const getKey = ({ port, nexthop, route }: ForwardingChoice) =>
+    `${route?.kind} ${nexthop.words.join()} ${port?.name}`;
+  return compareNatural(getKey(a), getKey(b));
+}
+
+/** The routes with the longest prefix that contains an address. The length is -1 if no route matches. */
+interface LongestMatch {
+  readonly length: number;
+  readonly choices: readonly ForwardingChoice[];
+}
+
+const NO_MATCH: LongestMatch = { length: -1, choices: [] };
+
+/** The matches in one route table, by address. The reachability analysis looks up each address many times. */
+const getLookupCache = memoizePerPass((view: ZoneView, router: LogicalRouter, _table: string) => ({
+  lengths: listPrefixLengths(view, router),
+  byDestination: new Map<string, LongestMatch>(),
+  bySource: new Map<string, LongestMatch>(),
+}));
+
+/** All prefix lengths, the longest first. */
+const ALL_LENGTHS = Array.from({ length: 129 }, (_, i) => 128 - i);
+/** With more routes, trying every prefix length is faster than finding the lengths that are in use. */
+const MAX_SCANNED_ROUTES = 1000;
+
+/** Lists the prefix lengths at which a router can have a route, the longest first. */
+function listPrefixLengths(view: ZoneView, router: LogicalRouter) {
+  const dynamic = listDynamicRoutes(view, router);
+  if (router.static_routes.length + router.ports.length + dynamic.length > MAX_SCANNED_ROUTES)
+    return { source: ALL_LENGTHS, destination: ALL_LENGTHS };
+  const toLengths = (prefixes: readonly string[]) =>
+    [...new Set(prefixes.map((text) => parseRoutePrefix(text)?.length ?? 0))].sort((a, b) => b - a);
+  const routes = listStaticRoutes(view, router);
+  return {
+    source: toLengths(routes.filter(({ policy }) => policy === "src-ip").map((route) => route.ip_prefix)),
+    destination: toLengths([
+      ...[...routes, ...dynamic].map((route) => route.ip_prefix),
+      ...listRouterPorts(view, router).flatMap(({ networks }) => networks),
+    ]),
+  };
+}
+
+function findLongestMatch(
+  cache: Map<string, LongestMatch>,
+  { words }: Address,
+  lengths: readonly number[],
+  lookup: (length: number) => ForwardingChoice[],
+): LongestMatch {
+  if (lengths.length === 0) return NO_MATCH;
+  const key = words.join();
+  const cached = cache.get(key);
+  if (cached !== undefined) return cached;
+  let match = NO_MATCH;
+  for (const length of lengths) {
+    if (match !== NO_MATCH) break;
+    if (length > words.length * 32) continue;
+    const choices = lookup(length);
+    if (choices.length > 0) match = { length, choices };
+  }
+  cache.set(key, match);
+  return match;
+}
+
+export const hasRouteTable = memoizePerPass((view: ZoneView, router: LogicalRouter, table: string) =>
+  listStaticRoutes(view, router).some((route) => route.route_table === table),
+);
+
+/** Checks whether `table` is in use and `other` is another named table, so that their routes differ by intent. */
+export function isSeparateTable(
+  view: ZoneView,
+  router: LogicalRouter,
+  table: string,
+  other: string,
+): boolean {
+  return table !== "" && other !== "" && other !== table && hasRouteTable(view, router, table);
+}
+
+/** Looks up the best of the routes that contain all of `prefix`. Ignores src-ip routes. */
+export function lookupCoveringRoutes(
+  view: ZoneView,
+  router: LogicalRouter,
+  prefix: Prefix,
+  table: string,
+): ForwardingChoice[] {
+  for (let { length } = prefix; length >= 0; length--) {
+    const chosen = lookupExactRoutes(view, router, prefix, length, table);
+    if (chosen.length > 0) return chosen;
+  }
+  return [];
+}
+
+/** Looks up the best of the routes to `destination` that have the given prefix length. */
+function lookupExactRoutes(
+  view: ZoneView,
+  router: LogicalRouter,
+  destination: Address,
+  length: number,
+  table: string,
+): ForwardingChoice[] {
+  const network = formatSupernet(destination, length);
+  return selectBestRoute(view, router, network, table)
+    .candidates.filter(({ best }) => best)
+    .map(({ kind, row, nexthop, port, tie }) => ({
+      port: port === null ? null : (view.nbIndexes.routerPortByName.get(port) ?? null),
+      nexthop: (nexthop === null ? null : parseNexthop(nexthop)) ?? destination,
+      route: { kind, row, network, tie },
+    }));
+}
+
+function lookupSourceRoutes(
+  view: ZoneView,
+  router: LogicalRouter,
+  network: string,
+  destination: Address,
+  table: string,
+): ForwardingChoice[] {
+  const isInTable = (name: string) =>
+    name === table || (name === "" && hasBehavior(view, "source-route-in-all-tables"));
+  const usable = STATIC_ROUTES_BY_NETWORK.find(view, router, network)
+    .filter((route) => route.policy === "src-ip" && isInTable(route.route_table))
+    .flatMap((route) => {
+      const [port, nexthop] =
+        route.nexthop === DISCARD_NEXTHOP
+          ? [null, destination]
+          : [findOutputPort(view, router, route), parseNexthop(route.nexthop)];
+      if (port === undefined || nexthop === null) return [];
+      return [{ port, nexthop, row: staticRouteRef(route) }];
+    });
+  const tie = usable.length > 1 ? "ecmp" : null;
+  return usable.map(({ port, nexthop, row }) => ({
+    port,
+    nexthop,
+    route: { kind: "static", row, network: networkKey(row.name), tie },
+  }));
+}

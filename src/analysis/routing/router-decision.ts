@@ -1,0 +1,171 @@
+/** A router's forwarding decision: the route lookup, followed by the router's policies. */
+
+import type { RowRef, ZoneView } from "#core/model/index";
+import { listRouterPorts, memoizeByRow, memoizePerPass } from "#core/model/index";
+import { listPolicyNexthops, selectOutputPort } from "#core/model/next-hops";
+import { isSameAddress, parseNexthop } from "#core/net/prefix";
+import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
+import type { LogicalRouter, LogicalRouterPolicy, LogicalRouterPort } from "#core/schema/nb";
+import type { MatchContext } from "./match-expression.ts";
+import { evaluateMatch } from "./match-expression.ts";
+import type { MatchRule, MatchRuleOutcome } from "./match-rules.ts";
+import { compileRule, evaluateMatchRules, sortRules } from "./match-rules.ts";
+import type { LogicalPorts, TracePacket } from "./packet.ts";
+import { buildMatchContext } from "./packet.ts";
+import type { ForwardingChoice } from "./route-lookup.ts";
+import { lookupRoutes } from "./route-lookup.ts";
+
+/** A router policy in the form that `evaluateMatchRules` accepts. */
+export type PolicyRule = LogicalRouterPolicy & MatchRule & { readonly row: RowRef };
+
+/** A packet that enters a router. */
+export interface RouterInput {
+  /** null if the router itself sends the packet, or if `unknownFields` includes the ingress port. */
+  readonly inport: LogicalRouterPort | null;
+  readonly packet: TracePacket;
+  /** The match fields to treat as unknown. The decision then covers every value of these fields. */
+  readonly unknownFields?: RegExp;
+}
+
+/** The match fields that depend on the protocol, for `RouterInput.unknownFields`. */
+export const PROTOCOL_FIELDS = /^(?:ip\.proto|icmp|tcp|udp|sctp)/;
+
+/** The match fields that depend on the protocol or the source address. */
+export const PROTOCOL_AND_SOURCE_FIELDS = new RegExp(`${PROTOCOL_FIELDS.source}|^ip[46]\\.src|^inport`);
+
+/** The match fields that can differ between the packets that a router sends to one host, and to one other router. */
+const VARYING_FIELDS = {
+  host: new RegExp(`${PROTOCOL_FIELDS.source}|^ip[46]\\.src`),
+  router: new RegExp(`${PROTOCOL_FIELDS.source}|^ip[46]\\.(?:src|dst)`),
+};
+
+/** The effect of a router's policies on a packet. */
+interface PolicyDecision extends MatchRuleOutcome<PolicyRule> {
+  /** The router forwards the packet to these next hops unless `blocker` applies. */
+  readonly choices: readonly ForwardingChoice[];
+}
+
+/** The result of `decideForwarding`. */
+export interface RouterDecision extends PolicyDecision {
+  /** The result of the route lookup, before policies. */
+  readonly routes: readonly ForwardingChoice[];
+}
+
+/** Looks up a packet's routes in the route table of the ingress port, and then applies the policies. */
+export function decideForwarding(view: ZoneView, router: LogicalRouter, input: RouterInput): RouterDecision {
+  const routes = lookupRoutes(view, router, input.packet, getRouteTable(input.inport));
+  // If a packet has no route or matches a discard route, the route lookup drops the packet, so no policy
+  // applies.
+  return routes.some(({ port }) => port !== null)
+    ? { routes, ...evaluatePolicies(view, router, input, routes) }
+    : { routes, choices: routes, matched: null, blocker: null };
+}
+
+/** Returns the name of the route table for packets that enter through a port. */
+export function getRouteTable(port: LogicalRouterPort | null): string {
+  return port?.options.get("route_table") ?? "";
+}
+
+/** Applies a router's policies (ovn-nb(5), Logical_Router_Policy) to the result of the route lookup. */
+export function evaluatePolicies(
+  view: ZoneView,
+  router: LogicalRouter,
+  input: RouterInput,
+  routes: readonly ForwardingChoice[],
+): PolicyDecision {
+  const context = buildPolicyContext(view, input, routes);
+  const { matched, blocker } = evaluateMatchRules(listPolicies(view, router), context);
+  if (blocker === null && matched?.action === "jump")
+    return { matched, blocker: { rule: matched, certain: false }, choices: routes };
+  const rerouted = matched?.action === "reroute" ? resolveRerouteNexthops(view, router, matched) : [];
+  return { matched, blocker, choices: rerouted.length > 0 ? rerouted : routes };
+}
+
+/** Returns the ports that a policy can test. */
+export function getPolicyPorts(
+  inport: LogicalRouterPort | null,
+  routes: readonly ForwardingChoice[],
+): LogicalPorts {
+  const outport = routes.length === 1 ? routes[0]?.port?.name : undefined;
+  // A packet sent by the router itself does not match any port name.
+  return { inport: inport?.name ?? "", ...(outport === undefined ? {} : { outport }) };
+}
+
+function buildPolicyContext(
+  view: ZoneView,
+  { inport, packet, unknownFields }: RouterInput,
+  routes: readonly ForwardingChoice[],
+): MatchContext {
+  const context = buildMatchContext(view, packet, getPolicyPorts(inport, routes));
+  const fields = {
+    get: (name: string) => (unknownFields?.test(name) ? undefined : context.fields.get(name)),
+  };
+  return { ...context, fields };
+}
+
+/** Checks whether a policy sets `pkt.mark` on the packets that it forwards. */
+export function setsPacketMark({ action, options }: LogicalRouterPolicy): boolean {
+  return action !== "drop" && Number(options.get("pkt_mark")) > 0;
+}
+
+/** Finds a policy that may mark any packet with the ingress port, address family and next hop of the given packet. */
+export function findMarkingPolicy(
+  view: ZoneView,
+  router: LogicalRouter,
+  input: RouterInput,
+  choices: readonly ForwardingChoice[],
+): PolicyRule | undefined {
+  const isChosen = ({ nexthop }: Pick<ForwardingChoice, "nexthop">) =>
+    choices.some((one) => isSameAddress(one.nexthop, nexthop));
+  return listMarkingPolicies(view, router).find((policy) => {
+    const isReroute = policy.action === "reroute";
+    if (isReroute && !resolveRerouteNexthops(view, router, policy).some(isChosen)) return false;
+    const isLastHop = !isReroute && isChosen({ nexthop: input.packet.destination });
+    const anyPacket = { ...input, unknownFields: VARYING_FIELDS[isLastHop ? "host" : "router"] };
+    // Before it is rerouted, a packet can have any output port.
+    const context = buildPolicyContext(view, anyPacket, isReroute ? [] : choices);
+    return evaluateMatch(policy.parsed, context) !== false;
+  });
+}
+
+const listMarkingPolicies = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
+  listPolicies(view, router).filter(setsPacketMark),
+);
+
+/** Lists a router's policies, except those in a chain. A chain applies only after a jump. */
+export const listPolicies = memoizePerPass(({ nb }: ZoneView, router: LogicalRouter) =>
+  sortRules(
+    router.policies
+      .flatMap((uuid) => nb.Logical_Router_Policy.get(uuid) ?? [])
+      .filter(({ chain }) => (chain ?? "") === "")
+      .map(toPolicyRule),
+  ),
+);
+
+const toPolicyRule = memoizeByRow((policy: LogicalRouterPolicy): PolicyRule => {
+  const { _uuid: uuid, priority, match } = policy;
+  const row: RowRef = { database: "nb", table: "Logical_Router_Policy", uuid, name: `${priority} ${match}` };
+  const settings = [
+    listPolicyNexthops(policy),
+    [...policy.options],
+    listUnsupportedSettings(row.table, policy),
+  ];
+  return { ...compileRule(match, policy.action, settings), ...policy, place: -Number(priority), row };
+});
+
+/**
+ * Lists the policy next hops that are on one of the router's networks. ovn-northd ignores a policy that has
+ * no such next hop.
+ */
+export function resolveRerouteNexthops(
+  view: ZoneView,
+  router: LogicalRouter,
+  policy: LogicalRouterPolicy,
+): ForwardingChoice[] {
+  const ports = listRouterPorts(view, router);
+  return listPolicyNexthops(policy).flatMap((text) => {
+    const address = parseNexthop(text);
+    const port = selectOutputPort(ports, { nexthop: text, output_port: null });
+    return address === null || port === undefined ? [] : [{ port, nexthop: address, route: null }];
+  });
+}

@@ -1,0 +1,373 @@
+/** Lists the gateways of all zones, and determines whether each transit port can fail over. */
+
+import type { ComponentLiveness } from "#core/connection/component-liveness";
+import {
+  describeUnusableChassis,
+  describeUnusableGateway,
+  listGatewayChassis,
+  NOT_REGISTERED,
+} from "#core/model/chassis";
+import type { PortGateways } from "#core/model/gateways";
+import { listOtherGateways, predictFailover, resolvePortGateways } from "#core/model/gateways";
+import { hasGatewayChassis } from "#core/model/index";
+import type { FaultZone } from "#core/model/router-link-faults";
+import type { PortBinding } from "#core/schema/ic-sb";
+import type { LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import type { Severity } from "#core/util/severity";
+import type { GatewayDrainState } from "#deployment/gateway-drains";
+import { listGatewayDrains } from "#deployment/gateway-drains";
+import { listIpsecMismatches } from "#deployment/ipsec";
+import {
+  describeZoneComponent,
+  listFailedComponents,
+  listZoneComponents,
+} from "#deployment/liveness/zone-components";
+import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/port-copies";
+import { listDisabledFaults, listPortFaults } from "#deployment/port-faults";
+import type { ResolvedTransitPort } from "#deployment/resolved-ports";
+import { listAttachedZones, listDeclaredPorts, listZoneTransitPorts } from "#deployment/resolved-ports";
+import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
+import { listPeerZones } from "#deployment/state/deployment-state";
+import { findPortTunnelFault } from "#deployment/tunnel-faults";
+import { usesIpsec } from "#deployment/tunnels";
+import type { FailoverLoss, PortFailover } from "../reachability/index.ts";
+import { describeCause, findFailoverLosses } from "../reachability/index.ts";
+
+/** A chassis that is an interconnection gateway, is assigned to a transit port, or is drained. */
+export interface ListedGateway {
+  readonly zone: string;
+  readonly name: string;
+  /** The value is null if neither IC-SB nor the zone's SB has a hostname for the chassis. */
+  readonly hostname: string | null;
+  readonly encaps: readonly { readonly type: string; readonly ip: string }[];
+  /** Whether the gateway's tunnels are configured for IPsec; null if the zone's databases were not read. */
+  readonly ipsec: boolean | null;
+  /** Why the chassis cannot carry traffic between zones, such as "is not registered in IC-SB". */
+  readonly problem: string | null;
+  readonly drain: GatewayDrainState | "none" | "unknown";
+  /** The state of the gateway's `ovn-controller`; null if the probe did not find the gateway in the zone's SB. */
+  readonly liveness: ComponentLiveness | null;
+}
+
+/** A port through which a zone is connected to a transit switch or a transit router. */
+export interface ListedTransitPort {
+  /** The value is null for a transit router port that no zone has bound. */
+  readonly zone: string | null;
+  /**
+   * The name of the corresponding router port, if there is one and NB was read. Otherwise, the port's name in
+   * IC-SB.
+   */
+  readonly name: string;
+  /** The name of the transit switch or transit router. */
+  readonly transit: string;
+  /** The chassis to which the port is bound. This is not always the chassis with the highest priority. */
+  readonly active: string | null;
+  /** The port's other chassis, highest priority first. The value is null if the zone's NB was not read. */
+  readonly standby: readonly string[] | null;
+  /**
+   * `redundant` means that the port and its paths survive the loss of any one gateway, and `no-failover` means
+   * that they do not survive the loss of the active gateway. `down` means that other zones cannot reach the port now,
+   * or that the `ovn-controller` of its active gateway is not working. `peer` is a bound port of a zone that is not
+   * configured.
+   */
+  readonly state: "redundant" | "no-failover" | "down" | "unknown" | "peer";
+  /** The reason for the state. For a redundant port, the text names the gateway that would take over. */
+  readonly text: string;
+}
+
+/** The result of `listGateways`. The lists are sorted by zone and name. */
+export interface GatewayList {
+  readonly gateways: readonly ListedGateway[];
+  readonly ports: readonly ListedTransitPort[];
+  /** The controllers and ovn-northd instances that are not working. Each text names its zone. */
+  readonly faults: readonly { readonly zone: string; readonly text: string }[];
+}
+
+/** A listed port, with the move to its standby if the gateways and processes allow a failover. */
+interface AssessedPort {
+  readonly row: ListedTransitPort;
+  readonly failover: PortFailover | null;
+}
+
+type PortVerdict = Pick<ListedTransitPort, "state" | "text">;
+
+/**
+ * Lists the gateways and transit ports of all zones. Uses IC-SB for zones whose databases were not read.
+ * The paths are traced, so `deployment` needs the same tables as `tracePacket`.
+ *
+ * @example for (const { name, active, state } of listGateways(deployment).ports) console.log(name, active, state);
+ */
+export function listGateways(deployment: DeploymentState): GatewayList {
+  const assessed = [...deployment.zones.values()].map((zone) => ({
+    zone,
+    all: listZonePorts(deployment, zone),
+  }));
+  const losses = findFailoverLosses(
+    deployment,
+    assessed.flatMap(({ all }) => all.flatMap(({ failover }) => failover ?? [])),
+  );
+  const zones = assessed.map(({ zone, all }) => {
+    const ports = all
+      .map(({ row, failover }) => ({ ...row, ...(failover && judgePaths(failover, losses.get(failover))) }))
+      .sort((a, b) => (a.name < b.name ? -1 : 1));
+    return { gateways: listZoneGateways(deployment, zone, ports), ports };
+  });
+  return {
+    gateways: zones.flatMap(({ gateways }) => gateways),
+    ports: [...zones.flatMap(({ ports }) => ports), ...listUnboundTransitRouterPorts(deployment)],
+    faults: [...deployment.zones.values()]
+      .flatMap(listFailedComponents)
+      .filter(({ kind }) => kind !== "gateway")
+      .map((component) => ({ zone: component.zone, text: describeZoneComponent(component) })),
+  };
+}
+
+/** Returns the severity of the worst state in a list, or null if there is no problem. */
+export function findGatewaySeverity({ gateways, ports, faults }: GatewayList): Severity | null {
+  if (ports.some(({ state }) => state === "down")) return "error";
+  const hasWarning =
+    faults.length > 0 ||
+    ports.some(({ state }) => state !== "redundant" && state !== "peer") ||
+    gateways.some(({ drain, liveness }) =>
+      drain === "none" ? liveness?.state === "not-working" : drain !== "drained" && drain !== "unknown",
+    );
+  return hasWarning ? "warning" : null;
+}
+
+function listZonePorts(deployment: DeploymentState, zone: ZoneState): AssessedPort[] {
+  // Several switch ports can be connected to one router port, which is listed once.
+  const listed = new Map<string, AssessedPort>();
+  for (const port of listZoneTransitPorts(deployment, zone))
+    for (const row of [describeRouterPort(zone, port), describeRegisteredPort(deployment, zone, port)]) {
+      if (row === null || listed.has(row.name)) continue;
+      const own = { ...row, ...judgeActiveGateway(zone, row) };
+      const judged = { ...own, ...judgeAttachedZones(deployment, port, own) };
+      listed.set(row.name, {
+        row: judged,
+        failover: judged.state === "redundant" ? findFailover(port) : null,
+      });
+    }
+  return [...listed.values()];
+}
+
+function findFailover(port: ResolvedTransitPort): PortFailover | null {
+  if (port.zone?.view == null || port.routerPort === undefined) return null;
+  const gateways = resolvePortGateways(port.zone.view, port.routerPort);
+  const { active } = gateways;
+  const { standby } = predictFailover(gateways);
+  return active === null || standby === undefined ? null : { port, active, standby: standby.chassis };
+}
+
+/** Returns null if all paths survive a failover. */
+function judgePaths({ standby }: PortFailover, loss: FailoverLoss | undefined): PortVerdict | null {
+  if (loss === undefined) return null;
+  const isCertain = loss.cause.verdict === "broken";
+  const paths = `${formatCountedNoun(loss.pathCount, "path")} ${isCertain ? "would" : "may"} be broken`;
+  return {
+    state: isCertain ? "no-failover" : "unknown",
+    text: `${paths} on ${standby}: ${describeCause(loss.cause)}`,
+  };
+}
+
+function findGatewayLiveness({ liveness }: ZoneState, chassis: string | null): ComponentLiveness | null {
+  return liveness.gateways.find(({ name }) => name === chassis)?.liveness ?? null;
+}
+
+/** Returns null unless the `ovn-controller` of a port's active gateway has failed. */
+function judgeActiveGateway(zone: ZoneState, { active, state }: ListedTransitPort): PortVerdict | null {
+  const liveness = findGatewayLiveness(zone, active);
+  if (state === "down" || liveness?.state !== "not-working") return null;
+  return { state: "down", text: `ovn-controller on ${active} ${liveness.text}` };
+}
+
+/**
+ * Checks whether the zones on a port's transit switch can reach the port's active gateway, and would switch to the
+ * new gateway after a failover. Returns null if these zones do not affect the port's state.
+ */
+function judgeAttachedZones(
+  deployment: DeploymentState,
+  { zone: own, binding }: ResolvedTransitPort,
+  { name, state }: ListedTransitPort,
+): PortVerdict | null {
+  if (binding === undefined || state === "down") return null;
+  const port = binding.logical_port;
+  // Other zones do not depend on the gateways of a transit router port's peer.
+  if (binding.type === "transit-router-port" && name !== port) return null;
+  const zones = listAttachedZones(deployment, binding.transit_switch);
+  for (const zone of zones) {
+    if (zone === own || zone.view === null) continue;
+    const faults = listOutdatedCopies({ name: zone.name, view: zone.view }, own, port);
+    const fault = faults.find(({ cause }) => cause !== "remote-port-missing");
+    if (fault !== undefined) return { state: "down", text: fault.reason };
+  }
+  const mismatch =
+    own && (findPortTunnelFault(deployment, own, binding) ?? listIpsecMismatches(deployment, own, zones)[0]);
+  if (mismatch !== undefined) return { state: "down", text: mismatch.text };
+  return state === "redundant" ? judgeFailoverComponents(zones) : null;
+}
+
+/** Checks the processes that pass a failover on to the given zones. Returns null if all of them are working. */
+function judgeFailoverComponents(zones: readonly ZoneState[]): PortVerdict | null {
+  const components = zones.flatMap(listZoneComponents);
+  const controllers = components.filter(({ kind }) => kind === "controller");
+  const cron = zones.find(({ liveness }) => liveness.activeController === "cron");
+  const absent = controllers.find(
+    ({ zone, liveness }) => liveness.state === "not-working" || zone === cron?.name,
+  );
+  if (absent !== undefined) return { state: "no-failover", text: describeZoneComponent(absent) };
+  // Whether a failover needs ovn-northd depends on the controller and its release.
+  const doubtful =
+    controllers.find(({ liveness }) => liveness.state === "unknown") ??
+    components.find(({ kind, liveness }) => kind === "northd" && liveness.state === "not-working");
+  return doubtful === undefined ? null : { state: "unknown", text: describeZoneComponent(doubtful) };
+}
+
+function listZoneGateways(
+  deployment: DeploymentState,
+  state: ZoneState,
+  ports: readonly ListedTransitPort[],
+): ListedGateway[] {
+  const { name: zone, row, view } = state;
+  const { ic } = deployment;
+  const registered = ic.icSbIndexes.gatewayByZone.find(row?._uuid ?? "");
+  const drained = view === null ? [] : listGatewayDrains(deployment, view);
+  const names = new Set([
+    ...[...registered, ...drained, ...(view === null ? [] : listGatewayChassis(view))].map(
+      ({ name }) => name,
+    ),
+    ...ports.flatMap(({ active, standby }) => [...(active === null ? [] : [active]), ...(standby ?? [])]),
+  ]);
+  return [...names].sort().map((name) => {
+    const gateway = registered.find((one) => one.name === name);
+    const chassis = view?.sbIndexes.chassisByName.get(name);
+    const encaps =
+      gateway?.encaps.flatMap((uuid) => ic.icSb.Encap.get(uuid) ?? []) ??
+      chassis?.encaps.flatMap((uuid) => view?.sb.Encap.get(uuid) ?? []) ??
+      [];
+    return {
+      zone,
+      name,
+      hostname: (gateway ?? chassis)?.hostname || null,
+      encaps: encaps
+        .map(({ type, ip }) => ({ type, ip }))
+        .sort((a, b) => (`${a.type} ${a.ip}` < `${b.type} ${b.ip}` ? -1 : 1)),
+      ipsec: view && usesIpsec(view),
+      problem: view === null ? (gateway ? null : NOT_REGISTERED) : describeUnusableGateway(view, name),
+      drain: view === null ? "unknown" : (drained.find((one) => one.name === name)?.state ?? "none"),
+      liveness: findGatewayLiveness(state, name),
+    };
+  });
+}
+
+/** Describes the router port behind a transit port. Returns null if there is none, or if it needs no gateway. */
+function describeRouterPort(
+  state: ZoneState,
+  { kind, transit, switchPort, routerPort }: ResolvedTransitPort,
+): ListedTransitPort | null {
+  const { name: zone, view } = state;
+  if (view === null || routerPort === undefined) return null;
+  const gateways = resolvePortGateways(view, routerPort);
+  // The peer of a transit router port does not need a gateway of its own.
+  if (kind === "Transit_Router_Port" && gateways.pinnedTo === null && !hasGatewayChassis(routerPort))
+    return null;
+  const outage = describeOutage({ name: zone, view }, routerPort, switchPort, gateways.active);
+  return {
+    zone,
+    name: routerPort.name,
+    transit,
+    active: gateways.active,
+    standby: listOtherGateways(gateways).map(({ chassis }) => chassis),
+    ...(outage === null ? judgeFailover(state, gateways) : { state: "down", text: outage }),
+  };
+}
+
+/** Returns why other zones cannot reach a router port through its gateway, or null if they can. */
+function describeOutage(
+  zone: FaultZone,
+  port: LogicalRouterPort,
+  switchPort: LogicalSwitchPort | undefined,
+  active: string | null,
+): string | null {
+  const isOnSwitch = port.peer === null && switchPort !== undefined;
+  const [fault] = isOnSwitch ? listPortFaults(zone, switchPort) : listDisabledFaults(zone, port);
+  if (fault !== undefined) return fault.reason;
+  if (active === null) return "not claimed by any gateway chassis";
+  const problem = describeUnusableGateway(zone.view, active);
+  if (problem !== null) return `${active} ${problem}`;
+  return isOnSwitch ? (listUnpublishedChanges(zone, switchPort.name)[0]?.reason ?? null) : null;
+}
+
+function judgeFailover(zone: ZoneState, gateways: PortGateways): PortVerdict {
+  if (gateways.pinnedTo !== null)
+    return { state: "no-failover", text: "the router is pinned with options:chassis" };
+  const { standby, obstacle } = predictFailover(gateways);
+  if (obstacle !== undefined)
+    return { state: "no-failover", text: `${obstacle.chassis} ${obstacle.problem ?? "is drained"}` };
+  if (standby === undefined) return { state: "no-failover", text: "no standby gateway" };
+  const liveness = findGatewayLiveness(zone, standby.chassis);
+  const text = `ovn-controller on ${standby.chassis} ${liveness?.text}`;
+  if (liveness?.state === "not-working") return { state: "no-failover", text };
+  if (liveness?.state === "unknown" && liveness.isUntestable !== true) return { state: "unknown", text };
+  return { state: "redundant", text: `can fail over to ${standby.chassis}` };
+}
+
+/**
+ * Describes a port in IC-SB that `describeRouterPort` does not cover: a transit router port, a switch port
+ * without a router, or any port of a zone whose databases were not read.
+ */
+function describeRegisteredPort(
+  deployment: DeploymentState,
+  { name: zone, view }: ZoneState,
+  port: ResolvedTransitPort,
+): ListedTransitPort | null {
+  const { name, kind, transit, binding, published: active } = port;
+  const isOnSwitch = kind !== "Transit_Router_Port";
+  if (binding === undefined) return null;
+  // The port is also listed if the zone has registered a name that its NB has as a remote port.
+  const type = view?.nbIndexes.switchPortByName.get(name)?.type;
+  if (view !== null && isOnSwitch && (type === undefined || type === "router")) return null;
+  const standby = view === null && isOnSwitch ? null : [];
+  const [fault] =
+    view && port.switchPort?.type === "switch" ? listPortFaults({ name: zone, view }, port.switchPort) : [];
+  const verdict: PortVerdict =
+    fault === undefined
+      ? judgeBinding(deployment, { name: zone, view }, binding, active)
+      : { state: "down", text: fault.reason };
+  return { zone, name, transit, active, standby, ...verdict };
+}
+
+function judgeBinding(
+  deployment: DeploymentState,
+  { name, view }: Pick<ZoneState, "name" | "view">,
+  binding: PortBinding,
+  active: string | null,
+): PortVerdict {
+  if (!deployment.isAvailable("icNb")) return { state: "unknown", text: "IC-NB was not read" };
+  if (active === null) return { state: "down", text: "not claimed by any gateway chassis" };
+  if (deployment.ic.icSbIndexes.gatewayByName.get(active)?.availability_zone !== binding.availability_zone)
+    return { state: "down", text: `${active} ${NOT_REGISTERED}` };
+  if (listPeerZones(deployment).includes(name))
+    return { state: "peer", text: "failover depends on the peer" };
+  if (view === null) return { state: "unknown", text: "the zone's NB or SB was not read" };
+  const problem = describeUnusableChassis(view, active);
+  return problem === null
+    ? { state: "no-failover", text: "the port is pinned to one chassis" }
+    : { state: "down", text: `${active} ${problem}` };
+}
+
+function listUnboundTransitRouterPorts(deployment: DeploymentState): ListedTransitPort[] {
+  if (!deployment.isAvailable("icSb")) return [];
+  return listDeclaredPorts(deployment)
+    .filter(({ kind, binding }) => kind === "Transit_Router_Port" && binding === undefined)
+    .sort((a, b) => (a.name < b.name ? -1 : 1))
+    .map(({ name, transit }) => ({
+      zone: null,
+      name,
+      transit,
+      active: null,
+      standby: [],
+      state: "down",
+      text: "not bound in any zone",
+    }));
+}

@@ -1,0 +1,106 @@
+/** Assigns each `doctor` check to a `status` stage, and describes the stages that have no problems. */
+
+import { findRoutersByStaticRoute, isAggregateRoute, isDrained, isLearnedRoute } from "#core/model/index";
+import { resolveRouteNextHop } from "#core/model/next-hops";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import type { ZoneLiveness } from "#deployment/liveness/liveness";
+import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
+import { isPeer, listPeerZones } from "#deployment/state/deployment-state";
+import { usesIpsec } from "#deployment/tunnels";
+import { DOCTOR_CHECKS, getCheckGroup } from "../doctor/index.ts";
+
+export const STATUS_STAGES = ["databases", "controller", "gateways", "ports", "routes"] as const;
+
+/** A part of a zone for which health is reported separately. */
+export type StatusStage = "databases" | "controller" | "gateways" | "ports" | "routes";
+
+/** Whether a zone is meant to carry traffic between zones. A drained or unattached zone can be healthy. */
+export type ZoneMode = "active" | "drained" | "unattached" | "peer";
+
+const STAGE_BY_GROUP: Readonly<Record<ReturnType<typeof getCheckGroup>, StatusStage>> = {
+  servers: "databases",
+  zones: "controller",
+  stale: "controller",
+  gateways: "gateways",
+  switches: "ports",
+  ports: "ports",
+  keys: "ports",
+  filters: "routes",
+  routes: "routes",
+};
+
+/** The checks whose stage differs from the stage of their group. */
+const STAGE_BY_CHECK: Readonly<Record<string, StatusStage>> = {
+  "northd-behind": "databases",
+  "nb-sb-mismatch": "databases",
+  "foreign-ic-database": "databases",
+  "transit-switch-missing": "databases",
+  "zone-label-mismatch": "databases",
+  "drain-reverted": "routes",
+  "gateway-drain-incomplete": "gateways",
+};
+
+const STAGE_BY_CODE = new Map<string, StatusStage>(
+  DOCTOR_CHECKS.map(({ code, name }) => [code, STAGE_BY_CHECK[name] ?? STAGE_BY_GROUP[getCheckGroup(code)]]),
+);
+
+/** Returns the stage under which a check's findings are shown. */
+export function getStageOfCheck(code: string): StatusStage | undefined {
+  return STAGE_BY_CODE.get(code);
+}
+
+/** Returns a zone's mode. The mode is `active` if the zone's databases cannot be read. */
+export function getZoneMode(deployment: DeploymentState, zone: ZoneState): ZoneMode {
+  const [{ ic }, { row, view }] = [deployment, zone];
+  if (listPeerZones(deployment).includes(zone.name)) return "peer";
+  if (view === null || row === undefined) return "active";
+  if (isDrained(view.options)) return "drained";
+  return ic.icSbIndexes.portByZone.has(row._uuid) ? "active" : "unattached";
+}
+
+/** Describes a stage in which all checks ran and found no problem. */
+export function describeStage(deployment: DeploymentState, zone: ZoneState, stage: StatusStage): string {
+  const { gatewayByZone, portByZone, routeByZone } = deployment.ic.icSbIndexes;
+  const uuid = zone.row?._uuid ?? "";
+  switch (stage) {
+    case "databases":
+      return isPeer(zone) ? "NB and SB not configured" : "NB and SB reachable";
+    case "controller":
+      return describeController(zone.liveness);
+    case "gateways":
+      return (
+        formatCountedNoun(gatewayByZone.count(uuid), "gateway") +
+        (zone.view && usesIpsec(zone.view) ? " with IPsec" : "")
+      );
+    case "ports":
+      return formatCountedNoun(portByZone.count(uuid), "port");
+    case "routes": {
+      const learned = [...(zone.view?.nb.Logical_Router_Static_Route ?? [])].filter(isLearnedRoute).length;
+      const [advertised, manual] = [routeByZone.count(uuid), countStaticTransitRoutes(zone)];
+      if (manual > 0 && advertised + learned === 0) return formatCountedNoun(manual, "static route");
+      const aggregates = routeByZone.find(uuid).filter(isAggregateRoute).length;
+      const including = aggregates === 0 ? "" : ` (${formatCountedNoun(aggregates, "aggregate")})`;
+      const exchanged = `${formatCountedNoun(advertised, "route")} advertised${including}${isPeer(zone) ? "" : `, ${learned} learned`}`;
+      return manual === 0 ? exchanged : `${exchanged}, ${manual} static`;
+    }
+  }
+}
+
+/** @internal Counts a zone's manually configured routes that use another zone's transit port as the next hop. */
+export function countStaticTransitRoutes({ view }: ZoneState): number {
+  if (view === null) return 0;
+  const routes = [...view.nb.Logical_Router_Static_Route].filter((route) => !isLearnedRoute(route));
+  return routes.filter((route) =>
+    findRoutersByStaticRoute(view, route).some((router) => {
+      const hop = resolveRouteNextHop(view, router, route);
+      return hop.kind === "transit-switch" && hop.binding.availability_zone !== view.zone;
+    }),
+  ).length;
+}
+
+function describeController({ activeController, controller }: ZoneLiveness): string {
+  if (controller.state === "not-working")
+    return `${controller.cause === "stopped" ? "not running" : "not working"} (muted)`;
+  if (activeController === "cron") return "runs from cron";
+  return controller.state === "unknown" && activeController === null ? "no evidence" : "running";
+}

@@ -1,0 +1,354 @@
+/**
+ * Derives the status of each zone and tenant from the `doctor` findings, so that a deployment never appears
+ * healthier than the findings indicate.
+ */
+
+import type { DatabaseLiveness } from "#core/connection/database-liveness";
+import { SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { groupByKeys } from "#core/util/group-by";
+import { compareNatural } from "#core/util/natural-order";
+import type { Fix } from "#core/util/problem";
+import { hasTransit } from "#deployment/domain-rows";
+import type { DrainedGateway } from "#deployment/gateway-drains";
+import { listGatewayDrains } from "#deployment/gateway-drains";
+import type { ZoneLiveness } from "#deployment/liveness/liveness";
+import type { RoutingDomain } from "#deployment/routing-domains";
+import { listRoutingDomains } from "#deployment/routing-domains";
+import type { UnreachableDatabase } from "#deployment/state/database-dump";
+import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
+import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
+import { getDatabaseLiveness } from "#deployment/state/deployment-state";
+import type { Degradation, DoctorReport } from "../doctor/index.ts";
+import { DOCTOR_CHECKS, getProblemState, runChecks } from "../doctor/index.ts";
+import type { AssertionCounts } from "../reachability/assertions.ts";
+import type { PathCounts } from "../reachability/summary.ts";
+import type { AttributedProblem } from "./attribution.ts";
+import { attributeProblems, hasTenants } from "./attribution.ts";
+import type { StatusStage, ZoneMode } from "./stages.ts";
+import { describeStage, getStageOfCheck, getZoneMode, STATUS_STAGES } from "./stages.ts";
+import type { ZoneVersions } from "./versions.ts";
+import { detectVersions } from "./versions.ts";
+
+/**
+ * - `failed`: traffic that is configured to flow is lost, or changes cannot propagate.
+ * - `unknown`: no failure was found, but some checks could not run, or no path of a routing domain can be evaluated.
+ * - `degraded`: see `Degradation`.
+ * - `healthy`: none of these. `doctor` may still have advice.
+ * - `peer`: the zone is not configured, or only such zones use the tenant, and IC-SB shows no fault.
+ */
+export type HealthState = "healthy" | "degraded" | "failed" | "unknown" | "peer";
+
+/** A health state and the main reason for it. */
+export interface Health {
+  readonly state: HealthState;
+  /** Set if the state is `degraded`. */
+  readonly reason?: Degradation;
+  /** Describes the first problem, or summarizes the configuration if there is no problem. */
+  readonly text: string;
+  /** The code of the `doctor` check that found the problem. */
+  readonly code?: string;
+  /** The commands that fix the problem. */
+  readonly fix?: readonly Fix[];
+}
+
+/** The health of one part of a zone. */
+export interface StageResult extends Health {
+  readonly stage: StatusStage;
+}
+
+/** The health of one zone. It equals the health of the zone's worst stage. */
+export interface ZoneStatus extends Health {
+  readonly zone: string;
+  readonly mode: ZoneMode;
+  /** Set if the zone is healthy, but a problem of another zone or of the IC databases breaks its paths. */
+  readonly isAffected?: true;
+  /** The value is null if the zone's databases were not read. */
+  readonly drainedGateways: readonly DrainedGateway[] | null;
+  readonly steps: readonly StageResult[];
+  readonly versions: ZoneVersions;
+  /** Whether the controller, ovn-northd and the gateways are working, regardless of muted findings. */
+  readonly liveness: Omit<ZoneLiveness, "zone" | "configIndex">;
+}
+
+/** The health of a transit switch, a transit router or a detached router. */
+export interface TenantStatus extends Health {
+  readonly kind: "transit-switch" | "transit-router" | "router";
+  /** The name of a detached router has the form ZONE/ROUTER. */
+  readonly name: string;
+  /**
+   * `tenant` means that the fault is in a tenant's own rows, and does not count against a zone. `zone` means that
+   * the state follows from that of a zone or of the IC databases, as it always does in a deployment with one
+   * tenant. The value is null if the state is `healthy`.
+   */
+  readonly cause: "tenant" | "zone" | null;
+}
+
+/** The problems that belong to no zone, and a summary of the IC databases. */
+export interface IcStatus extends Health {
+  readonly transitSwitches: number;
+  readonly transitRouters: number;
+  readonly routes: number;
+  /** The sequence number that zones must acknowledge, or null if the schemas have no sequence number. */
+  readonly nbIcCfg: number | null;
+  /** The quorum and the members of each database. */
+  readonly databases: Readonly<Record<"icNb" | "icSb", DatabaseLiveness>>;
+}
+
+/** The result of `computeStatus`. */
+export interface DeploymentStatus {
+  readonly zones: readonly ZoneStatus[];
+  readonly ic: IcStatus;
+  /** All transit switches and transit routers. */
+  readonly transits: readonly TenantStatus[];
+  /** The routers that have a fault of their own, and no connection to a transit switch or transit router. */
+  readonly detachedRouters: readonly TenantStatus[];
+  /** The number of paths between all zones with each verdict; null if the paths could not be evaluated. */
+  readonly paths: PathCounts | null;
+  /** Absent if there are no assertions. */
+  readonly assertions?: AssertionCounts;
+  /** The IC databases that could not be read. */
+  readonly unreachable: readonly UnreachableDatabase[];
+}
+
+/**
+ * Runs all checks of `ovn-icctl doctor` and summarizes them for each zone, like `ovn-icctl status`. No
+ * findings are muted.
+ * @example for (const { zone, state } of computeStatus(deployment).zones) console.log(zone, state);
+ */
+export function computeStatus(deployment: DeploymentState): DeploymentStatus {
+  return deriveStatus(deployment, runChecks(deployment, DOCTOR_CHECKS));
+}
+
+/**
+ * @internal Summarizes a report, which must come from running all checks on `deployment`.
+ * @param unscoped the state from which `deployment` was selected, if the caller has it
+ */
+export function deriveStatus(
+  deployment: DeploymentState,
+  {
+    problems,
+    skipped,
+    paths,
+    assertions,
+  }: Pick<DoctorReport, "problems" | "skipped" | "paths" | "assertions">,
+  unscoped = deployment,
+): DeploymentStatus {
+  const { icNb, icSb } = deployment.ic;
+  const faults = problems.filter((problem) => getProblemState(problem) !== "healthy");
+  const attributed = attributeProblems(deployment, faults, unscoped);
+  const breaking = groupByKeys(attributed, ({ problem, isTenantFault }) =>
+    isTenantFault ? [] : (problem.paths?.zones ?? []),
+  );
+  const byZone = groupByKeys(attributed, ({ problem: { zone }, isTenantFault }) =>
+    isTenantFault ? [] : [zone !== null && deployment.zones.has(zone) ? zone : null],
+  );
+  const getFindings = (zone: string | null) => (byZone.get(zone) ?? []).map(toHealth);
+  const unreachable = [deployment.dumps.icNb, deployment.dumps.icSb].flatMap((dump) =>
+    isDatabaseDump(dump) ? [] : [{ database: dump.database, remote: dump.remote, reason: dump.reason }],
+  );
+  const transits = [
+    formatCountedNoun(icNb.Transit_Switch.size, "transit switch", "transit switches"),
+    formatCountedNoun(icNb.Transit_Router.size, "transit router"),
+    formatCountedNoun(icSb.Route.size, "route"),
+  ];
+  const icResults = [...getFindings(null), ...unreachable.map((dump) => unknown(describeUnreachable(dump)))];
+  const icHealth = findWorst(icResults) ?? { state: "healthy", text: transits.join(", ") };
+  // Like a finding, a domain with unknown paths counts against its zones only if it is not one of several tenants.
+  const isTenantGap = skipped.some(({ transit }) => transit !== undefined) && hasTenants(deployment);
+  const gaps = groupByKeys(skipped, ({ transit }) => [isTenantGap ? transit : undefined]);
+  const zones = [...deployment.zones.values()].map((zone) =>
+    markIfAffected(
+      deriveZoneStatus(deployment, zone, getFindings(zone.name), gaps.get(undefined) ?? []),
+      breaking.get(zone.name) ?? [],
+    ),
+  );
+  const byDomain = groupByKeys(attributed, ({ domains }) => domains);
+  const byTransit = groupByKeys(attributed, (one) => one.transits);
+  const tenants = listRoutingDomains(deployment).flatMap((domain) => {
+    const shared = { zones, ic: icHealth, used: listUsedZones(domain) };
+    return listTenants(domain).map(({ kind, name }) => {
+      const findings = kind === "router" ? byDomain.get(domain) : byTransit.get(name);
+      return { kind, name, ...deriveTenantHealth(findings ?? [], gaps.get(name) ?? [], shared) };
+    });
+  });
+  return {
+    zones,
+    ic: {
+      ...icHealth,
+      transitSwitches: icNb.Transit_Switch.size,
+      transitRouters: icNb.Transit_Router.size,
+      routes: icSb.Route.size,
+      nbIcCfg: deployment.ic.supports(SEQUENCE_NUMBERS_FEATURE)
+        ? Number(icNb.IC_NB_Global.first()?.nb_ic_cfg ?? 0)
+        : null,
+      databases: {
+        icNb: getDatabaseLiveness(deployment, "icNb"),
+        icSb: getDatabaseLiveness(deployment, "icSb"),
+      },
+    },
+    transits: tenants.filter(({ kind }) => kind !== "router"),
+    detachedRouters: tenants.filter(({ kind, cause }) => kind === "router" && cause === "tenant"),
+    paths,
+    ...(assertions && { assertions }),
+    unreachable,
+  };
+}
+
+/**
+ * All states, from worst to best. A zone whose state is unknown may have failed, so `unknown` is worse than
+ * `degraded`.
+ */
+export const HEALTH_STATES: readonly HealthState[] = ["failed", "unknown", "degraded", "healthy", "peer"];
+
+const MODE_TEXTS: Readonly<Record<ZoneMode, string | null>> = {
+  active: null,
+  peer: null,
+  drained: "drained: advertises no routes until it is undrained",
+  unattached: "not attached to a transit switch",
+};
+
+function deriveZoneStatus(
+  deployment: DeploymentState,
+  zone: ZoneState,
+  findings: readonly Health[],
+  skipped: DoctorReport["skipped"],
+): ZoneStatus {
+  const gaps = skipped.filter((one) => one.zone === zone.name || (one.zone === null && one.failed));
+  const mode = getZoneMode(deployment, zone);
+  const normal = mode === "peer" ? "peer" : "healthy";
+  const steps = STATUS_STAGES.map((stage): StageResult => {
+    const isInStage = (code: string | undefined) => code !== undefined && getStageOfCheck(code) === stage;
+    const results: Health[] = [
+      ...findings.filter(({ code }) => isInStage(code)),
+      ...gaps.filter(({ checks }) => checks.some(isInStage)).map(({ reason }) => unknown(reason)),
+    ];
+    if (zone.row === undefined && stage !== "databases") results.push(unknown("the zone is not registered"));
+    return {
+      stage,
+      ...(findWorst(results) ?? { state: normal, text: describeStage(deployment, zone, stage) }),
+    };
+  });
+  // The zone can be attached to transit switches outside of the selected routing domains.
+  const modeText =
+    mode === "unattached" && deployment.scope != null
+      ? "no transit ports in the selected routing domains"
+      : MODE_TEXTS[mode];
+  const summary = steps.filter(({ stage }) => stage !== "databases" && stage !== "controller");
+  // The findings come first, because `doctor` lists a cause before its effects.
+  const health = findWorst([
+    ...findings,
+    ...steps.flatMap(({ state, text, code }) =>
+      state === normal || code !== undefined ? [] : [{ state, text }],
+    ),
+  ]) ?? { state: normal, text: modeText ?? summary.map(({ text }) => text).join(", ") };
+  const drainedGateways = zone.view === null ? null : listGatewayDrains(deployment, zone.view);
+  const { activeController, controller, northd, gateways } = zone.liveness;
+  const liveness = { activeController, controller, northd, gateways };
+  return {
+    zone: zone.name,
+    ...health,
+    mode,
+    drainedGateways,
+    steps,
+    versions: detectVersions(zone),
+    liveness,
+  };
+}
+
+/**
+ * @internal Checks whether the state of a zone or of the IC databases makes that of their tenants `unknown`. The
+ * findings of a failed component do not name every domain that it affects.
+ */
+export function isDoubtful({ state }: Pick<Health, "state">): boolean {
+  return state === "failed" || state === "unknown";
+}
+
+/** @internal Lists the zones on which the state of a domain depends. */
+export function listUsedZones({ routers, switches, unreadZones }: RoutingDomain): string[] {
+  return [...new Set([...[...routers, ...switches].map(({ zone }) => zone), ...unreadZones])];
+}
+
+interface SharedStatus {
+  readonly zones: readonly ZoneStatus[];
+  readonly ic: Health;
+  /** The zones of the tenant's routing domain. */
+  readonly used: readonly string[];
+}
+
+/** Lists the transit datapaths of a domain, or its first router if it has none. */
+function listTenants(domain: RoutingDomain): Pick<TenantStatus, "kind" | "name">[] {
+  const { transitSwitches, transitRouters, routers } = domain;
+  if (!hasTransit(domain))
+    return routers
+      .slice(0, 1)
+      .map(({ zone, name, uuid }) => ({ kind: "router", name: `${zone}/${name || uuid}` }));
+  return [
+    ...transitSwitches.map((name) => ({ kind: "transit-switch", name }) as const),
+    ...transitRouters.map((name) => ({ kind: "transit-router", name }) as const),
+  ];
+}
+
+function deriveTenantHealth(
+  findings: readonly AttributedProblem[],
+  gaps: DoctorReport["skipped"],
+  { zones, ic, used }: SharedStatus,
+): Omit<TenantStatus, "kind" | "name"> {
+  const doubts = [
+    ...zones
+      .filter((one) => isDoubtful(one) && used.includes(one.zone))
+      .map(
+        ({ zone, state }) =>
+          `zone ${zone} ${state === "failed" ? "has failed" : "could not be fully checked"}`,
+      ),
+    ...(isDoubtful(ic) ? ["the IC databases have an error or were not read"] : []),
+  ];
+  const ownGaps = doubts.length > 0 ? [] : gaps;
+  const own = findWorst([
+    ...findings.filter(({ isTenantFault }) => isTenantFault).map(toHealth),
+    ...ownGaps.map(({ reason }) => unknown(reason)),
+  ]);
+  const inherited = findWorst([
+    ...findings.filter(({ isTenantFault }) => !isTenantFault).map(toHealth),
+    ...doubts.map(unknown),
+  ]);
+  let health: Omit<TenantStatus, "kind" | "name"> = {
+    state: "healthy",
+    text: "no problems found",
+    cause: null,
+  };
+  const isOfPeer = (name: string) => zones.some(({ zone, mode }) => zone === name && mode === "peer");
+  if (used.length > 0 && used.every(isOfPeer))
+    health = { state: "peer", text: "only peers use it", cause: null };
+  if (inherited !== undefined) health = { ...inherited, cause: "zone" };
+  if (own !== undefined && (own.state === "failed" || inherited?.state !== "failed"))
+    health = { ...own, cause: "tenant" };
+  return health;
+}
+
+/**
+ * Returns the result with the worst state. If several results have that state, the first one is returned. The
+ * number of other findings is appended to the result's text.
+ */
+function findWorst(results: readonly Health[]): Health | undefined {
+  const [worst] = HEALTH_STATES.flatMap((state) => results.find((one) => one.state === state) ?? []);
+  const others = results.filter((one) => one !== worst && one.code !== undefined).length;
+  if (worst === undefined || others === 0) return worst;
+  return { ...worst, text: `${worst.text} (and ${formatCountedNoun(others, "more problem")})` };
+}
+
+function markIfAffected(status: ZoneStatus, faults: readonly AttributedProblem[]): ZoneStatus {
+  if (status.state !== "healthy" || faults.length === 0) return status;
+  const owners = new Set(faults.map(({ problem }) => problem.zone ?? "the IC databases"));
+  const names = [...owners].sort(compareNatural).join(", ");
+  return { ...status, isAffected: true, text: `paths are broken by a problem in ${names}` };
+}
+
+function toHealth({ problem }: AttributedProblem): Health {
+  const { degrades: reason, text, code, fix } = problem;
+  return { state: getProblemState(problem), ...(reason && { reason }), text, code, fix };
+}
+
+function unknown(text: string): Health {
+  return { state: "unknown", text };
+}

@@ -1,0 +1,31 @@
+import { describeController, detectController, getNorthdVersion } from "#core/model/releases";
+import type { DumpResult } from "#deployment/state/database-dump";
+import { isDatabaseDump } from "#deployment/state/database-dump";
+import type { ZoneState } from "#deployment/state/deployment-state";
+
+/** A zone's software versions. A value is null if it is unknown. */
+export interface ZoneVersions {
+  /** The active controller, or else the one that last wrote the zone's rows, such as `OVN's ovn-ic 23.03.1`. */
+  readonly controller: string | null;
+  /** The release that ovn-northd reports, such as `23.03.1`. */
+  readonly northd: string | null;
+  readonly nbSchema: string | null;
+  readonly sbSchema: string | null;
+}
+
+/** Reads the versions from a zone's databases. */
+export function detectVersions(zone: ZoneState): ZoneVersions {
+  const { view, dumps } = zone;
+  const controller = view === null ? null : detectController(view);
+  return {
+    controller: controller === null || controller.kind === "unknown" ? null : describeController(controller),
+    northd: view === null ? null : getNorthdVersion(view),
+    nbSchema: getSchemaVersion(dumps?.nb),
+    sbSchema: getSchemaVersion(dumps?.sb),
+  };
+}
+
+function getSchemaVersion(dump: DumpResult | undefined): string | null {
+  const version = dump !== undefined && isDatabaseDump(dump) ? dump.schema.version : null;
+  return typeof version === "string" ? version : null;
+}

@@ -1,0 +1,139 @@
+import { hasGatewayDrainRecord } from "#core/model/index";
+import { compareNatural } from "#core/util/natural-order";
+import { listZoneComponents } from "#deployment/liveness/zone-components";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isPeer, iterateDumps, listUnavailableDatabases } from "#deployment/state/deployment-state";
+import { usesIpsec } from "#deployment/tunnels";
+import type { DoctorProblem, DoctorReport } from "../doctor/index.ts";
+import type { PathGroup } from "../reachability/index.ts";
+import { analyzeReachability } from "../reachability/index.ts";
+import type { DeploymentStatus, ZoneStatus } from "../status/status.ts";
+import { deriveStatus, HEALTH_STATES } from "../status/status.ts";
+import { listTenantFaults, summarizeStatus } from "../status/verdict.ts";
+import { buildDestinations } from "./destinations.ts";
+import { orderMatrix } from "./matrix-order.ts";
+import type { Topology, TopologyGateway, TopologyZone, TransitDatapath, TransitRoute } from "./model.ts";
+import { ProblemIndex } from "./problem-index.ts";
+import { buildTransitRoutes } from "./routes.ts";
+import { buildTransits } from "./transits.ts";
+
+/** Builds the topology of a deployment. `report` must come from `runChecks` on the same deployment state. */
+export function buildTopology(deployment: DeploymentState, report: DoctorReport): Topology {
+  const status = deriveStatus(deployment, report);
+  return assembleTopology(deployment, status, report.problems, analyzeReachability(deployment).groups);
+}
+
+/** @internal Builds a topology from the results of an analysis. It decides no state, severity or path verdict. */
+export function assembleTopology(
+  deployment: DeploymentState,
+  status: DeploymentStatus,
+  problems: readonly DoctorProblem[],
+  paths: readonly PathGroup[],
+): Topology {
+  const problemIndex = new ProblemIndex(problems);
+  const zones = status.zones.map((zone) => buildZone(deployment, zone, problemIndex));
+  const faults = new Map(
+    listTenantFaults(status).map(({ kind, name, state, text }) => [`${kind} ${name}`, { state, text }]),
+  );
+  const transits = buildTransits(deployment, problemIndex).map((transit) => {
+    const fault = faults.get(`transit-${transit.kind} ${transit.name}`);
+    return fault === undefined ? transit : { ...transit, fault };
+  });
+  const { routes, ruleChains } = buildTransitRoutes(deployment, transits);
+  const timestamps = [...iterateDumps(deployment.dumps)].map(([, dump]) => dump.timestamp).sort();
+  return {
+    timestamp: timestamps.at(-1) ?? null,
+    verdict: summarizeStatus(status),
+    ...arrangeTopology(zones, transits),
+    ruleChains,
+    routes: routes.toSorted(byPrefix),
+    destinations: buildDestinations(paths),
+    problems,
+    unavailable: listUnavailableDatabases(deployment),
+  };
+}
+
+function buildZone(
+  deployment: DeploymentState,
+  { zone: name, state, steps }: ZoneStatus,
+  problemIndex: ProblemIndex,
+): TopologyZone {
+  const { icSb, icSbIndexes } = deployment.ic;
+  const zone = deployment.zones.get(name);
+  const { row, view } = zone ?? {};
+  const rows = row === undefined ? [] : [...icSbIndexes.gatewayByZone.find(row._uuid)];
+  const suffix = view && usesIpsec(view) ? " with IPsec" : "";
+  const gateways = rows.map(({ name, hostname, encaps }): TopologyGateway => {
+    const tunnels = encaps.flatMap((uuid) => icSb.Encap.get(uuid) ?? []);
+    return {
+      name,
+      hostname,
+      tunnels: tunnels.map(({ type, ip }) => `${type} ${ip}${suffix}`).sort(),
+      drained: view == null ? null : hasGatewayDrainRecord(view, name),
+    };
+  });
+  return {
+    name,
+    loaded: view != null,
+    ...(isPeer(zone) && { peer: true }),
+    state,
+    steps,
+    components: zone === undefined ? [] : listZoneComponents(zone),
+    gateways: gateways.sort((a, b) => byName(a, b)),
+    problems: problemIndex.forZone(name, row?._uuid, ...rows.map(({ _uuid }) => _uuid)),
+  };
+}
+
+function byName(a: { readonly name: string }, b: { readonly name: string }): number {
+  return compareNatural(a.name, b.name);
+}
+
+/** Gives routes a stable order. Rows arrive in UUID order, which differs between databases. */
+function byPrefix(a: TransitRoute, b: TransitRoute): number {
+  return (
+    compareNatural(a.prefix, b.prefix) ||
+    compareNatural(a.zone, b.zone) ||
+    compareNatural(a.transitSwitch, b.transitSwitch)
+  );
+}
+
+/**
+ * Sorts zones, transit switches and transit routers by name, and then reorders them so that connected
+ * elements are next to each other. Transit datapaths with a fault of their own come first.
+ */
+function arrangeTopology(
+  zones: readonly TopologyZone[],
+  transits: readonly TransitDatapath[],
+): Pick<Topology, "zones" | "transits"> {
+  const columns = zones.toSorted(byName);
+  const rows = transits.toSorted(byName);
+  const positions = new Map(columns.map(({ name }, position) => [name, position]));
+  const marks = rows.flatMap(({ ports }, row) =>
+    [...new Set(ports.map(({ zone }) => positions.get(zone)))].flatMap((column) =>
+      column === undefined ? [] : [[row, column] as const],
+    ),
+  );
+  const order = orderMatrix(rows.length, columns.length, marks);
+  const getRank = (position: number) => HEALTH_STATES.indexOf(rows[position]?.fault?.state ?? "healthy");
+  return {
+    zones: order.columns.flatMap((position) => columns[position] ?? []),
+    transits: order.rows
+      .toSorted((a, b) => getRank(a) - getRank(b))
+      .flatMap((position) => {
+        const transit = rows[position];
+        return transit === undefined
+          ? []
+          : [{ ...transit, ports: sortPortsByZone(transit, order.columns, positions) }];
+      }),
+  };
+}
+
+function sortPortsByZone(
+  { ports }: TransitDatapath,
+  order: readonly number[],
+  positions: ReadonlyMap<string, number>,
+): TransitDatapath["ports"] {
+  const ranks = new Map(order.map((column, rank) => [column, rank]));
+  const rankOf = (zone: string) => ranks.get(positions.get(zone) ?? -1) ?? order.length;
+  return ports.toSorted((a, b) => rankOf(a.zone) - rankOf(b.zone) || byName(a, b));
+}

@@ -1,0 +1,181 @@
+/** The interconnection topology as self-contained JSON data, which can be rendered without a database. */
+
+import type { ZoneComponent } from "#deployment/liveness/zone-components";
+import type { DoctorProblem } from "../doctor/index.ts";
+import type { ResourceDiff } from "../events/index.ts";
+import type { RouteState, RuleResult } from "../explain/index.ts";
+import type { PathNetwork, PathVerdict } from "../reachability/paths.ts";
+import type { HealthState, StageResult } from "../status/status.ts";
+import type { DeploymentVerdict } from "../status/verdict.ts";
+
+/** How an element differs from an earlier topology. */
+export type TopologyChangeKind = "added" | "removed" | "changed";
+
+/** The members that all elements of a `Topology` have. */
+export interface TopologyElement {
+  /** Indexes into `Topology.problems`. */
+  readonly problems: readonly number[];
+  readonly change?: TopologyChangeKind;
+}
+
+/** An interconnection gateway of a zone. */
+export interface TopologyGateway {
+  readonly name: string;
+  readonly hostname: string;
+  /** @example "geneve 10.255.0.1" */
+  readonly tunnels: readonly string[];
+  /** Whether the gateway is drained; null if the zone's databases are unavailable. */
+  readonly drained: boolean | null;
+}
+
+/** A chassis that hosts a port or can take the port over. */
+export interface PortGateway extends Pick<TopologyGateway, "name" | "drained"> {
+  /**
+   * Whether the other zones can use the chassis. For the active gateway, IC-SB must bind the port to the
+   * chassis. For a standby gateway, IC-SB must list the chassis as a gateway.
+   */
+  readonly published: boolean;
+}
+
+/** A zone, with its health and its gateways. */
+export interface TopologyZone extends TopologyElement {
+  readonly name: string;
+  /** Whether the zone's databases were read. Learned routes are known only if they were. */
+  readonly loaded: boolean;
+  /** Set if the zone is not configured, so that only its rows in IC-SB are known. */
+  readonly peer?: true;
+  readonly state: HealthState;
+  /** The zone's stages; see `computeStatus`. */
+  readonly steps: readonly StageResult[];
+  /** The states of the controller, ovn-northd and the gateways. */
+  readonly components: readonly ZoneComponent[];
+  readonly gateways: readonly TopologyGateway[];
+}
+
+/** A zone's port on a transit switch or transit router. */
+export interface TopologyPort extends TopologyElement {
+  /** The port's unique name in IC-SB. */
+  readonly name: string;
+  readonly zone: string;
+  /** The attached router's name, or its UUID if the zone's databases are unavailable. */
+  readonly router: string | null;
+  /** The router port that is connected to this port. */
+  readonly routerPort: string | null;
+  readonly mac: string | null;
+  /** @example ["169.254.100.1/24"] */
+  readonly addresses: readonly string[];
+  readonly key: number;
+  /** The chassis to which other zones send the port's traffic; null if there is none. */
+  readonly gateway: string | null;
+  /**
+   * The chassis that has claimed the port in the zone's SB; null if the port is unbound. If the zone's
+   * databases are unavailable, this is the same chassis as `gateway`.
+   */
+  readonly active: PortGateway | null;
+  /** The port's other gateways, highest priority first; null if the zone's databases are unavailable. */
+  readonly standby: readonly PortGateway[] | null;
+}
+
+/** A transit switch or a transit router. */
+export interface TransitDatapath extends TopologyElement {
+  readonly kind: "switch" | "router";
+  readonly name: string;
+  readonly key: number | null;
+  readonly ports: readonly TopologyPort[];
+  /** Present if the routing domain has a fault of its own, as opposed to the fault of a zone. */
+  readonly fault?: { readonly state: HealthState; readonly text: string };
+}
+
+/** A group of routers that have the same result for a route. */
+export interface LearnOutcome {
+  readonly state: RouteState;
+  readonly ruleChain: number;
+  /** The names of the routers' transit switch ports. */
+  readonly ports: readonly string[];
+}
+
+/** A router's route on one transit switch, whether or not it is advertised. */
+export interface TransitRoute {
+  readonly prefix: string;
+  readonly origin: string | null;
+  readonly zone: string;
+  readonly router: string | null;
+  readonly transitSwitch: string;
+  /**
+   * The transit switch port that is the route's next hop; null if the router has no port on the transit
+   * switch.
+   */
+  readonly port: string | null;
+  readonly state: RouteState;
+  /** Present if the route is an aggregate. */
+  readonly isAggregate?: true;
+  /** The aggregate that is advertised instead of an `aggregated` route. */
+  readonly suppressedBy?: string;
+  /** Index into `Topology.ruleChains`; null if the zone's databases are unavailable. */
+  readonly ruleChain: number | null;
+  /** The results at the receiving routers, in the zones whose databases are available. */
+  readonly outcomes: readonly LearnOutcome[];
+  readonly change?: TopologyChangeKind;
+}
+
+/** An ordered list of rule evaluation results. Routes that have the same results share one list. */
+export interface RuleChain {
+  readonly checks: readonly RuleResult[];
+  /** The rule that would reject the route after the first rejection is fixed. */
+  readonly next?: string;
+}
+
+/** Networks of one router that the routers treat alike, with the paths that end there. */
+export interface TopologyDestination extends Omit<PathNetwork, "prefix"> {
+  readonly prefixes: readonly string[];
+  readonly sources: readonly TopologySource[];
+}
+
+/** Networks of one router whose paths to a destination have the same verdict. `prefix` is the first of them. */
+export interface TopologySource extends PathNetwork {
+  readonly networkCount: number;
+  readonly verdict: PathVerdict;
+  /** A description of the most severe cause; null if the paths are reachable. */
+  readonly cause: string | null;
+  /** The transit ports through which working requests and replies leave their zones. */
+  readonly sendingPorts: readonly string[];
+  /** The transit ports through which they enter other zones. */
+  readonly receivingPorts: readonly string[];
+}
+
+/** The differences from an earlier topology. */
+export interface TopologyChanges {
+  /** The timestamp of the earlier topology. */
+  readonly since: string | null;
+  readonly differences: readonly ResourceDiff[];
+  readonly unknown: readonly string[];
+}
+
+/** The zones, transit switches, transit routers and routes of a deployment. See json-schema/topology.json. */
+export interface Topology {
+  /** Time of the latest dump, ISO 8601; null if no database was read. */
+  readonly timestamp: string | null;
+  /** The health of the whole deployment. Filters do not change it. */
+  readonly verdict: DeploymentVerdict;
+  /** Zones and transit datapaths are ordered so that connected elements are next to each other. */
+  readonly zones: readonly TopologyZone[];
+  readonly transits: readonly TransitDatapath[];
+  readonly routes: readonly TransitRoute[];
+  readonly ruleChains: readonly RuleChain[];
+  /** The result of `analyzeReachability`. */
+  readonly destinations: readonly TopologyDestination[];
+  readonly problems: readonly DoctorProblem[];
+  /** The databases that are missing from the topology. */
+  readonly unavailable: readonly { readonly zone: string | null; readonly reason: string }[];
+  /** @internal Set only by `overlayTopologies`. */
+  readonly changes?: TopologyChanges;
+}
+
+export type { DoctorProblem, HealthState, PathVerdict, ResourceDiff, RouteState, RuleResult, StageResult };
+
+/** An entry of the event log. */
+export interface ActivityEntry {
+  /** ISO 8601, UTC. */
+  readonly at: string;
+  readonly text: string;
+}

@@ -1,0 +1,115 @@
+/** Builds the topology's routes, including the ports that advertise and learn each route. */
+
+import { joinKey } from "#core/model/index";
+import { findAdvertisingPort } from "#core/model/next-hops";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { withMemoization } from "#deployment/state/deployment-state";
+import type { LearnResult, RuleResult } from "../explain/index.ts";
+import {
+  findNextFailedRule,
+  getRouteState,
+  listFailedRules,
+  listRoutePropagations,
+} from "../explain/index.ts";
+import type { LearnOutcome, RuleChain, TopologyPort, TransitDatapath, TransitRoute } from "./model.ts";
+
+export interface TopologyRoutes {
+  readonly routes: readonly TransitRoute[];
+  readonly ruleChains: readonly RuleChain[];
+}
+
+export function buildTransitRoutes(
+  deployment: DeploymentState,
+  transits: readonly TransitDatapath[],
+): TopologyRoutes {
+  const ruleChains = new RuleChainTable();
+  const ports = new PortFinder(transits);
+  const routes = withMemoization(deployment, () => {
+    const found: TransitRoute[] = [];
+    for (const { advertisement, transitSwitch, route, learnResults } of listRoutePropagations(deployment)) {
+      const { prefix, origin, zone, router, checks, isAggregate, suppressedBy } = advertisement;
+      found.push({
+        prefix,
+        origin,
+        zone,
+        router: router ?? route?.external_ids.get("lr-id") ?? null,
+        transitSwitch,
+        port:
+          (route && findAdvertisingPort(deployment.ic, route)?.logical_port) ??
+          ports.findRouterPort(transitSwitch, zone, router),
+        state: getRouteState(advertisement),
+        ...(isAggregate === undefined ? {} : { isAggregate }),
+        ...(suppressedBy === undefined ? {} : { suppressedBy }),
+        ruleChain: deployment.zones.get(zone)?.view == null ? null : ruleChains.intern(checks),
+        outcomes: groupLearnOutcomes(learnResults, ruleChains, (learnResult) =>
+          ports.findLearningPort(transitSwitch, learnResult),
+        ),
+      });
+    }
+    return found;
+  });
+  return { routes, ruleChains: ruleChains.all };
+}
+
+/** Groups the ports that have the same state and rule chain. */
+function groupLearnOutcomes(
+  learnResults: readonly LearnResult[],
+  ruleChains: RuleChainTable,
+  portOf: (learnResult: LearnResult) => string | undefined,
+): LearnOutcome[] {
+  const outcomes = new Map<string, LearnOutcome & { readonly ports: string[] }>();
+  for (const learnResult of learnResults) {
+    const port = portOf(learnResult);
+    if (port === undefined) continue;
+    const [state, ruleChain] = [getRouteState(learnResult), ruleChains.intern(learnResult.checks)];
+    const key = `${state} ${ruleChain}`;
+    const known = outcomes.get(key);
+    if (known === undefined) outcomes.set(key, { state, ruleChain, ports: [port] });
+    else known.ports.push(port);
+  }
+  return [...outcomes.values()];
+}
+
+/** Deduplicated rule chains, referenced by index. */
+class RuleChainTable {
+  readonly all: RuleChain[] = [];
+  readonly #indexes = new Map<string, number>();
+
+  intern(checks: readonly RuleResult[]): number {
+    const key = JSON.stringify(checks);
+    const known = this.#indexes.get(key);
+    if (known !== undefined) return known;
+    const index = this.all.length;
+    const [first] = listFailedRules(checks);
+    const next = first === undefined ? undefined : findNextFailedRule(checks, first)?.rule;
+    this.all.push({ checks, ...(next === undefined ? {} : { next }) });
+    this.#indexes.set(key, index);
+    return index;
+  }
+}
+
+/** Finds transit switch ports by router or router port. */
+class PortFinder {
+  readonly #byRouter = new Map<string, string>();
+  readonly #byRouterPort = new Map<string, string>();
+
+  constructor(transits: readonly TransitDatapath[]) {
+    for (const { kind, name, ports } of transits)
+      if (kind === "switch") for (const port of ports) this.#add(name, port);
+  }
+
+  #add(transitSwitch: string, { name, zone, router, routerPort }: TopologyPort): void {
+    const ofRouter = joinKey(transitSwitch, zone, router ?? "");
+    if (!this.#byRouter.has(ofRouter)) this.#byRouter.set(ofRouter, name);
+    this.#byRouterPort.set(joinKey(transitSwitch, zone, routerPort ?? ""), name);
+  }
+
+  /** Finds any port of a router, for a route that is not advertised or whose next hop belongs to no port. */
+  findRouterPort(transitSwitch: string, zone: string, router: string | null): string | null {
+    return this.#byRouter.get(joinKey(transitSwitch, zone, router ?? "")) ?? null;
+  }
+
+  findLearningPort(transitSwitch: string, { zone, port }: LearnResult): string | undefined {
+    return this.#byRouterPort.get(joinKey(transitSwitch, zone, port ?? ""));
+  }
+}

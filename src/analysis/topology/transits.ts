@@ -1,0 +1,106 @@
+import { listOtherGateways, resolvePortGateways } from "#core/model/gateways";
+import type { ZoneView } from "#core/model/index";
+import { hasGatewayDrainRecord } from "#core/model/index";
+import type { PortBinding } from "#core/schema/ic-sb";
+import type { ResolvedTransitPort } from "#deployment/resolved-ports";
+import { resolveRegisteredPort } from "#deployment/resolved-ports";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { PortGateway, TopologyPort, TransitDatapath } from "./model.ts";
+import type { ProblemIndex } from "./problem-index.ts";
+
+/**
+ * Builds the transit switches, the transit routers and their ports. Objects that exist only in IC-SB are
+ * included.
+ */
+export function buildTransits(deployment: DeploymentState, problemIndex: ProblemIndex): TransitDatapath[] {
+  const { icNb, icSb, icNbIndexes, icSbIndexes } = deployment.ic;
+  const ports = new Map<string, TopologyPort[]>();
+  for (const binding of icSb.Port_Binding) {
+    const resolved = resolveRegisteredPort(deployment, binding);
+    const key = transitKey(resolved.kind === "Transit_Router_Port" ? "router" : "switch", resolved.transit);
+    const port = buildPort(resolved, binding, problemIndex);
+    const known = ports.get(key);
+    if (known === undefined) ports.set(key, [port]);
+    else known.push(port);
+  }
+  const views = [...deployment.zones.values()].flatMap(({ view }) => view ?? []);
+  const make = (kind: TransitDatapath["kind"], name: string): TransitDatapath => {
+    const row = (kind === "switch" ? icNbIndexes.transitSwitchByName : icNbIndexes.transitRouterByName).get(
+      name,
+    );
+    const [datapath] =
+      kind === "switch"
+        ? icSbIndexes.datapathBySwitch.find(name)
+        : icSbIndexes.datapathByTransitRouter.find(row?._uuid ?? "");
+    const own = views.flatMap((view) => findLocalDatapathUuids(view, kind, name));
+    return {
+      kind,
+      name,
+      key: datapath === undefined ? null : Number(datapath.tunnel_key),
+      ports: ports.get(transitKey(kind, name)) ?? [],
+      problems: problemIndex.forRows(row?._uuid, datapath?._uuid, ...own),
+    };
+  };
+  const keys = new Set([
+    ...[...icNb.Transit_Switch].map(({ name }) => transitKey("switch", name)),
+    ...[...icNb.Transit_Router].map(({ name }) => transitKey("router", name)),
+    ...ports.keys(),
+  ]);
+  return [...keys].map((key) => make(key.startsWith("s") ? "switch" : "router", key.slice(1)));
+}
+
+/**
+ * Returns the map key for a transit switch or transit router. The key includes the kind, because a switch and
+ * a router may have the same name.
+ */
+function transitKey(kind: TransitDatapath["kind"], name: string): string {
+  return `${kind === "switch" ? "s" : "r"}${name}`;
+}
+
+/** Finds the logical switches or routers that represent a transit datapath in a zone's NB. */
+function findLocalDatapathUuids(
+  { nbIndexes }: ZoneView,
+  kind: TransitDatapath["kind"],
+  name: string,
+): string[] {
+  const rows = kind === "switch" ? nbIndexes.switchByTransitSwitch : nbIndexes.routerByTransitRouter;
+  return [...rows.find(name)].map(({ _uuid }) => _uuid);
+}
+
+function buildPort(
+  port: ResolvedTransitPort,
+  binding: PortBinding,
+  problemIndex: ProblemIndex,
+): TopologyPort {
+  const { name, zone, mac, addresses, published, active } = port;
+  const view = zone?.view ?? null;
+  // The routers behind declared ports exchange no routes, so the diagrams omit them.
+  const behind = port.kind === "router" ? port : undefined;
+  const describe = (chassis: string, isPublished: boolean): PortGateway => ({
+    name: chassis,
+    drained: view === null ? null : hasGatewayDrainRecord(view, chassis),
+    published: isPublished,
+  });
+  const others =
+    view && behind?.routerPort ? listOtherGateways(resolvePortGateways(view, behind.routerPort)) : [];
+  return {
+    name,
+    zone: zone?.name ?? "",
+    router: behind?.router?.name ?? behind?.routerId ?? null,
+    routerPort: behind?.routerPort?.name ?? null,
+    mac,
+    addresses,
+    key: Number(binding.tunnel_key),
+    gateway: published,
+    active: active === null ? null : describe(active, active === published),
+    standby:
+      view && others.map(({ chassis }) => describe(chassis, view.icSbIndexes.gatewayByName.has(chassis))),
+    problems: problemIndex.forRows(
+      binding._uuid,
+      port.declaration?._uuid,
+      view?.nbIndexes.switchPortByName.get(name)?._uuid,
+      behind?.routerPort?._uuid,
+      behind?.router?._uuid,
+    ),
+  };
+}

@@ -1,0 +1,131 @@
+/** Simulates the connection tracking of stateful ACLs, which runs at VM ports and at selected router ports. */
+
+import type { ZoneView } from "#core/model/index";
+import { hasGatewayChassis, isTrue, listLoadBalancers, switchPortRef } from "#core/model/index";
+import { hasBehavior } from "#core/model/releases";
+import { findPeerRouterPort } from "#core/model/switch-ports";
+import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import { setOptionFix } from "../fixes/fixes.ts";
+import { reversePacket } from "../routing/packet.ts";
+import type { AclStage } from "./acls.ts";
+import { isStateless, listSwitchAcls, tracksConnections } from "./acls.ts";
+import { commitConnection, isTrackedReply } from "./connections.ts";
+import { recordLookup } from "./lookups.ts";
+import type { TraceObstacle } from "./steps.ts";
+import type { TraceState } from "./trace-state.ts";
+import { addObstacle, updateTrace } from "./trace-state.ts";
+import { reportUnsupported } from "./unsupported-settings.ts";
+
+const ROUTER_PORT_ACL_OPTION = "enable_router_port_acl";
+
+/**
+ * Returns whether a packet is allowed because connection tracking recognizes it as a reply. If the packet
+ * leaves the switch through a port that does not track connections, the state from its ingress port applies.
+ * @param from the ingress port; used only in the `to-lport` stage
+ */
+export function isEstablishedReply(
+  trail: TraceState,
+  ls: LogicalSwitch,
+  stage: AclStage,
+  port: LogicalSwitchPort,
+  from?: LogicalSwitchPort,
+): boolean {
+  const { packet, zone } = trail;
+  const { view } = zone;
+  if (!packet.isReply || !tracksConnections(view, ls)) return false;
+  if (port.type !== "" && !hasRouterPortAcls(view, port))
+    return stage === "to-lport" && from !== undefined && isEstablishedReply(trail, ls, "from-lport", from);
+  if (isStateless(trail, ls, getDirection(stage), port)) return false;
+  // A reply always passes the VM port of its request, but it can take a different router port.
+  if (port.type !== "" && trail.isHypothetical !== true)
+    return isTrackedReply(trail, getAclTable(trail, port));
+  const request = updateTrace(trail, { packet: reversePacket(packet) });
+  return !isStateless(request, ls, stage === "to-lport" ? "from-lport" : "to-lport", port);
+}
+
+/**
+ * Tracks a packet at a router port with `options:enable_router_port_acl`. A SYN-ACK or an ICMP echo reply
+ * without a connection is invalid, and the switch drops it before it evaluates any ACL (ls_in_acl_eval).
+ */
+export function trackAtRouterPort(
+  trail: TraceState,
+  ls: LogicalSwitch,
+  stage: AclStage,
+  port: LogicalSwitchPort,
+): TraceState {
+  const { packet, zone } = trail;
+  const { view } = zone;
+  if (!hasRouterPortAcls(view, port) || !tracksConnections(view, ls)) return trail;
+  const row = { ...switchPortRef(port), option: ROUTER_PORT_ACL_OPTION, value: "true" };
+  const condition = findUnsupportedCondition(view, ls, port);
+  if (condition !== undefined) {
+    const text = `trace does not simulate options:${ROUTER_PORT_ACL_OPTION} of port ${port.name} ${condition}`;
+    return reportUnsupported(trail, row, text);
+  }
+  if (isStateless(trail, ls, getDirection(stage), port)) return trail;
+  if (!packet.isReply) return commitConnection(trail, getAclTable(trail, port));
+  if (isEstablishedReply(trail, ls, stage, port)) return trail;
+  // ovn-trace(8) treats every reply as established.
+  const untracked = updateTrace(trail, { openSegment: null });
+  recordLookup(trail, { kind: "protocol" });
+  if (trail.canCreateConnection) return untracked;
+  const text = `stateful ACLs on ${ls.name} drop the reply, because port ${port.name} did not track the request`;
+  return addObstacle(untracked, { cause: "untracked-reply", text, row });
+}
+
+/**
+ * Explains the drop of a reply whose request an ACL of the same switch has allowed. Returns null for any other packet.
+ * @param drop the description of the drop
+ */
+export function explainDroppedReply(
+  { zone, requestSteps }: TraceState,
+  ls: LogicalSwitch,
+  port: LogicalSwitchPort,
+  drop: string,
+): Pick<TraceObstacle, "cause" | "text" | "fix"> | null {
+  const { view } = zone;
+  const allowed = requestSteps
+    .filter((step) => step.kind === "acl")
+    .filter((step) => step.zone === zone.name && step.action.startsWith("allow"))
+    .findLast(({ row }) => listSwitchAcls(view, ls).some(({ _uuid }) => _uuid === row.uuid));
+  if (allowed === undefined) return null;
+  const canTrack =
+    allowed.action === "allow-related" &&
+    !hasRouterPortAcls(view, port) &&
+    findUnsupportedCondition(view, ls, port) === undefined;
+  return {
+    cause: "stateless-acl",
+    text: `an ACL allows the request (${allowed.row.name}), but the reply is not tracked, and is ${drop}`,
+    ...(canTrack && { fix: setOptionFix(zone, switchPortRef(port), ROUTER_PORT_ACL_OPTION, "true") }),
+  };
+}
+
+function hasRouterPortAcls(view: ZoneView, { type, options }: LogicalSwitchPort): boolean {
+  return (
+    type === "router" &&
+    isTrue(options.get(ROUTER_PORT_ACL_OPTION)) &&
+    !hasBehavior(view, "ignores-router-port-acl")
+  );
+}
+
+/** Describes why connection tracking at a router port cannot be simulated. */
+function findUnsupportedCondition(
+  view: ZoneView,
+  ls: LogicalSwitch,
+  port: LogicalSwitchPort,
+): string | undefined {
+  if (!hasBehavior(view, "router-port-acl")) return "with this ovn-northd";
+  const routerPort = findPeerRouterPort(view, port);
+  if (routerPort === undefined || !hasGatewayChassis(routerPort)) return "without a distributed gateway port";
+  if (listLoadBalancers(view, ls).length > 0) return "on a switch with a load balancer";
+  return view.options.get("use_ct_inv_match") === "false" ? "with use_ct_inv_match=false" : undefined;
+}
+
+/** Returns the name of a router port's connection table, which exists only on the active gateway. */
+function getAclTable({ zone }: TraceState, port: LogicalSwitchPort): string {
+  return `${zone.name} ${port._uuid} acl`;
+}
+
+function getDirection(stage: AclStage): ACL["direction"] {
+  return stage === "to-lport" ? stage : "from-lport";
+}

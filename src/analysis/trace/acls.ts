@@ -1,0 +1,143 @@
+/** Evaluates the ACLs of a logical switch. */
+
+import type { ZoneView } from "#core/model/index";
+import { isTrue, listLoadBalancers, memoizeByRow, memoizePerPass, zoneOptionRef } from "#core/model/index";
+import { hasBehavior } from "#core/model/releases";
+import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
+import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { MatchRule, MatchRuleOutcome } from "../routing/match-rules.ts";
+import { compileRule, sortRules } from "../routing/match-rules.ts";
+import type { LookupContext } from "./lookups.ts";
+import { lookupRules } from "./lookups.ts";
+
+/** An ACL pipeline stage. `after-lb` is the ingress stage that follows load balancing. */
+export type AclStage = "from-lport" | "after-lb" | "to-lport";
+
+function getAclStage({ direction, options }: ACL): AclStage {
+  if (direction === "to-lport") return direction;
+  return isTrue(options.get("apply-after-lb")) ? "after-lb" : "from-lport";
+}
+
+interface AclRule extends MatchRule {
+  readonly tier: number;
+}
+
+/**
+ * Evaluates the ACLs of one pipeline stage for a packet that is not part of an established connection.
+ * @param port the ingress port or, in the `to-lport` stage, the egress port
+ * @param from the ingress port; used only in the `to-lport` stage
+ */
+export function evaluateAcls(
+  trail: LookupContext,
+  ls: LogicalSwitch,
+  stage: AclStage,
+  port: LogicalSwitchPort,
+  from?: LogicalSwitchPort,
+): MatchRuleOutcome<AclRule> {
+  const { view } = trail.zone;
+  // The switch selects the egress port after the ingress ACLs.
+  const ports =
+    stage === "to-lport"
+      ? { outport: port.name, ...(from && { inport: from.name }) }
+      : { inport: port.name, outport: "" };
+  for (let rules = listStageRules(view, ls, stage); ; ) {
+    const result = lookupRules(trail, rules, ports);
+    const { matched, blocker } = result;
+    if (matched?.action !== "pass" || blocker !== null) return result;
+    // The `pass` action continues the evaluation with the next tier.
+    rules = listLaterTiers(view, rules, String(matched.tier));
+  }
+}
+
+const listStageRules = memoizePerPass((view: ZoneView, ls: LogicalSwitch, stage: AclStage) => {
+  const all = listSwitchAcls(view, ls);
+  const own = all.filter((acl) => getAclStage(acl) === stage).map(toAclRule);
+  return sortRules([...own, ...buildDefaultDropRules(view, ls, stage, all.length > 0)]);
+});
+
+const listLaterTiers = memoizePerPass((_view: ZoneView, rules: readonly AclRule[], passed: string) =>
+  rules.filter(({ tier }) => tier > Number(passed)),
+);
+
+/** Whether a switch tracks connections at its VM ports. */
+export const tracksConnections = memoizePerPass(
+  (view: ZoneView, ls: LogicalSwitch): boolean =>
+    listSwitchAcls(view, ls).some(({ action }) => action === "allow-related") ||
+    listLoadBalancers(view, ls).length > 0,
+);
+
+/**
+ * Whether an `allow-stateless` ACL makes the packet bypass connection tracking at a port. Such a packet
+ * also bypasses load balancers (ovn-nb(5)).
+ */
+export function isStateless(
+  trail: LookupContext,
+  ls: LogicalSwitch,
+  direction: ACL["direction"],
+  { name }: LogicalSwitchPort,
+): boolean {
+  const rules = listStatelessRules(trail.zone.view, ls, direction);
+  return (
+    lookupRules(trail, rules, direction === "to-lport" ? { outport: name } : { inport: name }).matched !==
+    null
+  );
+}
+
+const listStatelessRules = memoizePerPass((view: ZoneView, ls: LogicalSwitch, direction: ACL["direction"]) =>
+  sortRules(
+    listSwitchAcls(view, ls)
+      .filter((acl) => acl.action === "allow-stateless" && acl.direction === direction)
+      .map(toAclRule),
+  ),
+);
+
+/**
+ * Lists the ACLs that apply to a switch. These include the ACLs of every port group that contains one of the
+ * switch's ports.
+ */
+export const listSwitchAcls = memoizePerPass(({ nb }: ZoneView, ls: LogicalSwitch): readonly ACL[] => {
+  const index = nb.Port_Group.indexBy("port with ACLs", ({ acls, ports }) =>
+    acls.length > 0 ? ports : undefined,
+  );
+  const groups = new Set(ls.ports.flatMap((uuid) => index.find(uuid)));
+  const uuids = new Set([...ls.acls, ...[...groups].flatMap(({ acls }) => acls)]);
+  return [...uuids].flatMap((uuid) => nb.ACL.get(uuid) ?? []);
+});
+
+const toAclRule = memoizeByRow((acl: ACL): AclRule => {
+  const { _uuid: uuid, name, match, action, tier, priority } = acl;
+  const row = { database: "nb", table: "ACL", uuid, name: name ?? match } as const;
+  const place = (Number(tier) + 1) * PRIORITIES_PER_TIER - Number(priority);
+  const settings = [Number(tier), listUnsupportedSettings(row.table, acl)];
+  return { ...compileRule(match, action, settings), tier: Number(tier), place, row };
+});
+
+/** A value above the maximum ACL priority, so that the priority ranges of different tiers do not overlap. */
+const PRIORITIES_PER_TIER = 0x8000;
+
+/**
+ * Builds the implicit drop rule that options:default_acl_drop adds to every stage. The rule normally does not
+ * apply to a switch without ACLs. Before OVN 23.06, it does apply if the switch has a load balancer.
+ */
+function buildDefaultDropRules(
+  view: ZoneView,
+  ls: LogicalSwitch,
+  stage: AclStage,
+  hasAcls: boolean,
+): AclRule[] {
+  const option = "default_acl_drop";
+  if (!isTrue(view.options.get(option))) return [];
+  const isOld =
+    hasBehavior(view, "default-acl-drop-without-acls") &&
+    listLoadBalancers(view, ls).some(({ vips }) => vips.size > 0);
+  if (!hasAcls && (!isOld || stage === "after-lb")) return [];
+  const last = Number.POSITIVE_INFINITY;
+  return [
+    {
+      ...compileRule(hasAcls ? "1" : "ip", "drop", [option]),
+      tier: last,
+      place: last,
+      row: zoneOptionRef(view, option),
+    },
+  ];
+}

@@ -1,0 +1,60 @@
+/** Applies the liveness analysis to the paths of a trace. */
+
+import { memoizeByRow } from "#core/model/index";
+import type { ZoneComponent } from "#deployment/liveness/zone-components";
+import { describeZoneComponent, listFailedComponents } from "#deployment/liveness/zone-components";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { TraceObstacle, TraceStep } from "./steps.ts";
+
+/**
+ * Lists the failed controllers and ovn-northd of the zones on a path, and the failed gateways that it crosses.
+ *
+ * @param ends the zones of the endpoints, which count even if the packet is dropped before its first step there
+ */
+export function listFailedComponentsOnPath(
+  deployment: DeploymentState,
+  steps: readonly TraceStep[],
+  ends: readonly string[] = [],
+): ZoneComponent[] {
+  const failed = getFailedComponents(deployment);
+  if (failed.length === 0) return [];
+  const zones = new Set([
+    ...ends,
+    ...steps.flatMap((step) => (step.kind === "transit" ? [step.zone, step.to] : step.zone)),
+  ]);
+  return failed.filter(
+    (one) => zones.has(one.zone) && (one.chassis === null || findDependentStep(steps, one) >= 0),
+  );
+}
+
+const getFailedComponents = memoizeByRow(({ zones }: DeploymentState) =>
+  [...zones.values()].flatMap(listFailedComponents),
+);
+
+/**
+ * Returns an obstacle for each failed ovn-northd and gateway on a path. None is certain, because the flows that
+ * were installed before the failure may still forward the packet. A failed controller is not an obstacle: the
+ * trace reads the rows that the controller has left.
+ */
+export function listComponentObstacles(
+  deployment: DeploymentState,
+  steps: readonly TraceStep[],
+): TraceObstacle[] {
+  return listFailedComponentsOnPath(deployment, steps).flatMap((component): TraceObstacle[] => {
+    const { kind, zone } = component;
+    const after = findDependentStep(steps, component);
+    if (kind === "controller" || after < 0) return [];
+    return [
+      { cause: `${kind}-not-working`, certain: false, zone, after, text: describeZoneComponent(component) },
+    ];
+  });
+}
+
+/** Returns the index of the first step in a component's zone, or on its chassis if it is a gateway; -1 if none. */
+function findDependentStep(steps: readonly TraceStep[], { zone, chassis }: ZoneComponent): number {
+  return steps.findIndex((step) => {
+    if (chassis === null) return step.zone === zone;
+    if (step.kind === "tunnel") return step.from.chassis === chassis || step.to.chassis === chassis;
+    return (step.kind === "port" || step.kind === "delivery") && step.chassis === chassis;
+  });
+}

@@ -1,0 +1,55 @@
+/**
+ * The tables in which a trace has looked up its packet. Any packet that has the same result in all of them has the same
+ * trace, so a stage that depends on an address, a protocol or a port must record a lookup.
+ */
+
+import type { LogicalRouter, LogicalRouterPort, LogicalSwitch } from "#core/schema/nb";
+import type { Chassis } from "#core/schema/sb";
+import type { LoadedZone } from "#deployment/state/deployment-state";
+import type { MatchRule, MatchRuleOutcome } from "../routing/match-rules.ts";
+import { evaluateMatchRules } from "../routing/match-rules.ts";
+import type { LogicalPorts, TracePacket } from "../routing/packet.ts";
+import { buildMatchContext } from "../routing/packet.ts";
+
+export type LookupTable =
+  | { readonly kind: "routes"; readonly router: LogicalRouter; readonly routeTable: string }
+  /** The routes that the zones advertise, and their filters. They decide why a route is missing. */
+  | { readonly kind: "advertisements" }
+  /** A route or policy names the destination as its next hop, which must forward the packets for any other address. */
+  | { readonly kind: "nexthop" }
+  | { readonly kind: "nat"; readonly router: LogicalRouter; readonly port: LogicalRouterPort }
+  | { readonly kind: "load-balancers"; readonly owner: LogicalRouter | LogicalSwitch }
+  /** ACLs, policies or the conditions of a NAT rule. The list must be the same object in each lookup. */
+  | { readonly kind: "rules"; readonly rules: readonly MatchRule[]; readonly ports: LogicalPorts }
+  /** Connection tracking and routers treat ICMP, TCP and UDP differently. */
+  | { readonly kind: "protocol" }
+  /** The packet leaves the zone for a transit port. Both zones depend on this lookup. */
+  | { readonly kind: "crossing"; readonly port: string; readonly chassis: Chassis | null };
+
+export interface Lookup {
+  readonly table: LookupTable;
+  readonly zone: LoadedZone;
+  /** The packet at the time of the lookup. */
+  readonly packet: TracePacket;
+}
+
+/** The part of a trace's state that a lookup needs. */
+export interface LookupContext extends Omit<Lookup, "table"> {
+  /** The lookups of all branches of the request and its reply. */
+  readonly lookups: Lookup[];
+}
+
+export function recordLookup({ lookups, zone, packet }: LookupContext, table: LookupTable): void {
+  lookups.push({ table, zone, packet });
+}
+
+/** Evaluates a list of rules for the packet of a trace, and records the lookup. */
+export function lookupRules<R extends MatchRule>(
+  trail: LookupContext,
+  rules: readonly R[],
+  ports: LogicalPorts,
+): MatchRuleOutcome<R> {
+  if (rules.length === 0) return { matched: null, blocker: null };
+  recordLookup(trail, { kind: "rules", rules, ports });
+  return evaluateMatchRules(rules, buildMatchContext(trail.zone.view, trail.packet, ports));
+}

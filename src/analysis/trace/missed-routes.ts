@@ -1,0 +1,187 @@
+/**
+ * Explains why a packet for another zone is not sent to a transit switch. A router with a default route never
+ * reports a missing route. It sends the packet to its uplink instead.
+ */
+
+import type { FaultKind } from "#core/model/faults";
+import type { RowRef, ZoneView } from "#core/model/index";
+import { listRouterPorts, memoizeByRow } from "#core/model/index";
+import { findPortSwitch, hasLocalnetPort } from "#core/model/switch-ports";
+import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { formatAddress, isSameAddress, parsePrefix } from "#core/net/prefix";
+import type { LogicalRouter } from "#core/schema/nb";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { RouteExplanation } from "../explain/index.ts";
+import { explainRoute } from "../explain/index.ts";
+import { isSeparateTable, lookupCoveringRoutes, lookupRoutes } from "../routing/route-lookup.ts";
+import type { TraceEndpoint } from "./endpoints.ts";
+import type { TraceObstacle, TraceStep } from "./steps.ts";
+import type { TraceState } from "./trace-state.ts";
+
+type RouterStep = Extract<TraceStep, { kind: "router" }>;
+
+/** The causes that leave open where a route was meant to lead. */
+const DEAD_END_CAUSES: readonly FaultKind[] = ["no-switch-port", "no-router", "no-neighbour"];
+
+/**
+ * Returns the problems found on a completed path. If a less specific route or a policy diverted a packet that
+ * was addressed to another zone, the result also includes this diversion as a problem.
+ */
+export function addMissedRoute(
+  deployment: DeploymentState,
+  trail: TraceState,
+  to: TraceEndpoint,
+): TraceObstacle[] {
+  const missed =
+    trail.deliveredTo === null ? findMissedRoute(deployment, trail, to) : findReturnToPeer(trail, to);
+  if (missed === null) return [...trail.obstacles];
+  return [missed, ...trail.obstacles].sort((a, b) => a.after - b.after);
+}
+
+/** Finds the route that sends a peer's packet for a configured zone to a peer again. The peer's handling is not visible. */
+function findReturnToPeer(
+  { steps, packet, deliveredTo }: TraceState,
+  to: TraceEndpoint,
+): TraceObstacle | null {
+  const [first] = steps;
+  if (deliveredTo?.database !== "icSb" || first?.kind !== "transit") return null;
+  const step = steps.findLast((one) => one.kind === "router");
+  if (step === undefined || step.zone !== to.at?.zone) return null;
+  if (!to.addresses.some((address) => isSameAddress(address, packet.destination))) return null;
+  const text = `router ${step.row.name} sends the packet for ${formatAddress(packet.destination)} back to a peer, via ${step.nexthop}`;
+  return {
+    cause: "loop",
+    zone: step.zone,
+    after: steps.length,
+    certain: false,
+    text,
+    row: step.route?.row ?? step.row,
+  };
+}
+
+function findMissedRoute(
+  deployment: DeploymentState,
+  trail: TraceState,
+  to: TraceEndpoint,
+): TraceObstacle | null {
+  const { steps, packet } = trail;
+  const { name: zone, view } = trail.zone;
+  const step = findDivertingStep(trail);
+  const router = step && view.nb.Logical_Router.get(step.row.uuid);
+  if (step === undefined || router === undefined) return null;
+  const isAddressed = to.addresses.some((address) => isSameAddress(address, packet.destination));
+  const target = isAddressed ? to.at : null;
+  if (target?.zone === zone) return null;
+  const destination = formatAddress(packet.destination);
+  const explanation = explainMissingRoute(deployment, zone, router.name, destination, trail.addressee);
+  const { prefix, paths } = explanation;
+  const owner = target?.zone ?? paths.find((path) => path.zone !== zone)?.zone;
+  if (prefix === null || owner === undefined) return null;
+
+  const table = view.nbIndexes.routerPortByName.get(step.from ?? "")?.options.get("route_table") ?? "";
+  const [best] = lookupRoutes(view, router, packet, table);
+  // After SNAT, the packet no longer matches the src-ip route that it has taken.
+  const route = best?.route ?? step.route;
+  if (route === null) return null;
+  const index = steps.indexOf(step);
+  const certain =
+    target === null
+      ? isAddressed && to.peer !== undefined
+      : !isOnPhysicalNetwork(deployment, target, destination);
+  const isExpected = !isForOtherTables(deployment, explanation, { view, router, table });
+  const common = { zone, after: index + 1, certain, ...(isExpected && { explanation }) };
+  const policy = step.route === null ? steps[index - 1]?.row : undefined;
+  const usesAggregate = route.kind === "learned" && route.network === explanation.aggregate?.prefix;
+  // The best route can be a src-ip route, whose prefix length is unrelated to the destination.
+  const host = { ...packet.destination, length: packet.destination.words.length * 32 };
+  const covering = lookupCoveringRoutes(view, router, host, table)[0]?.route?.network;
+  if (!usesAggregate && getPrefixLength(covering ?? "") < getPrefixLength(prefix)) {
+    const rule = policy === undefined ? `route ${route.network}` : "a reroute policy";
+    const where = table === "" ? "" : ` in route table ${table}`;
+    const text = `router ${router.name} has no route to ${prefix} of zone ${owner}${where}, so ${rule} sends the packet to ${step.nexthop}`;
+    return { ...common, cause: "no-route", text, row: step.row };
+  }
+  if (policy === undefined || best?.port == null || !isOnTransitSwitch(view, best.port)) return null;
+  const text = `a policy on router ${router.name} overrides the route to ${prefix} of zone ${owner} and sends the packet to ${step.nexthop}: ${policy.name}`;
+  return { ...common, cause: "policy-diverts", text, row: policy };
+}
+
+/** Checks whether the zones offer a route only for other named route tables, so that `table` is not meant to learn it. */
+export function isForOtherTables(
+  { zones }: DeploymentState,
+  { paths }: RouteExplanation,
+  { view, router, table }: { view: ZoneView; router: LogicalRouter; table: string },
+): boolean {
+  const tables = paths.map(
+    ({ zone, source }) =>
+      (zones.get(zone)?.view?.nb.Logical_Router_Static_Route ?? view.icSb.Route).get(source.uuid)
+        ?.route_table ?? "",
+  );
+  return tables.length > 0 && tables.every((other) => isSeparateTable(view, router, table, other));
+}
+
+/**
+ * Finds the router that should have sent the packet to a transit switch. Only routers in the path's last zone
+ * are considered. The result is the last router that has a transit port. If no router has a transit port, the
+ * result is the last router on the path, unless its route ends nowhere. Returns undefined if the packet was sent to a transit switch, or if
+ * a router dropped the packet because it had no route.
+ */
+function findDivertingStep({ steps, obstacles, zone: { view } }: TraceState): RouterStep | undefined {
+  const routed = steps
+    .slice(steps.findLastIndex(({ kind }) => kind === "transit") + 1)
+    .filter((step) => step.kind === "router");
+  const last = routed.at(-1);
+  const port = view.nbIndexes.routerPortByName.get(last?.port ?? "");
+  if (port === undefined || isOnTransitSwitch(view, port)) return undefined;
+  if (obstacles.some(({ cause }) => cause === "no-route")) return undefined;
+  const attached = routed.findLast(({ row }) => hasTransitPort(view, view.nb.Logical_Router.get(row.uuid)));
+  // A router without a transit port learns no routes. Its default route may well lead to one that does.
+  return attached ?? (obstacles.some(({ cause }) => DEAD_END_CAUSES.includes(cause)) ? undefined : last);
+}
+
+function hasTransitPort(view: ZoneView, router: LogicalRouter | undefined): boolean {
+  return router !== undefined && listRouterPorts(view, router).some((port) => isOnTransitSwitch(view, port));
+}
+
+/** Whether an endpoint is on a switch with a localnet port, and may therefore be reachable through an uplink. */
+function isOnPhysicalNetwork(
+  deployment: DeploymentState,
+  { zone, row }: NonNullable<TraceEndpoint["at"]>,
+  address: string,
+): boolean {
+  const view = deployment.zones.get(zone)?.view;
+  if (view == null) return false;
+  const routerPorts = view.nbIndexes.routerPortByAddress.find(address);
+  const own = view.nb.Logical_Switch_Port.get(row.uuid);
+  const ports = own
+    ? [own]
+    : routerPorts.flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.find(name));
+  return ports.flatMap((port) => findPortSwitch(view, port) ?? []).some((ls) => hasLocalnetPort(view, ls));
+}
+
+function getPrefixLength(network: string): number {
+  return parsePrefix(network)?.length ?? 0;
+}
+
+/** Caches route explanations, because many packet paths can fail due to the same missing route. */
+const explanationCache = memoizeByRow((_: DeploymentState) => new Map<string, RouteExplanation>());
+
+/**
+ * Explains why a router has not learned a route to an address.
+ *
+ * @param owner the port that has the address. It is the only evidence of a route in another routing domain.
+ */
+export function explainMissingRoute(
+  deployment: DeploymentState,
+  zone: string,
+  router: string,
+  text: string,
+  owner: RowRef | null = null,
+): RouteExplanation {
+  const key = `${zone} ${router} ${text} ${owner?.uuid}`;
+  const known =
+    explanationCache(deployment).get(key) ??
+    explainRoute(deployment, { text, from: null, to: { zone, router }, owner });
+  explanationCache(deployment).set(key, known);
+  return known;
+}

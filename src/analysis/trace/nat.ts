@@ -1,0 +1,245 @@
+/**
+ * Simulates a router's NAT and load balancer stages. The functions follow the logical flows of ovn-northd
+ * 23.03 and of current releases. Where they differ, the result for the releases in between is unknown. The
+ * comments use the stage names that `ovn-sbctl lflow-list` prints.
+ */
+
+import { findRedirectChassis, isGatewayRouter } from "#core/model/chassis";
+import type { RowRef, ZoneView } from "#core/model/index";
+import { hasGatewayChassis, listRouterPorts, memoizePerPass, routerRef } from "#core/model/index";
+import type { Behavior } from "#core/model/releases";
+import { detectNorthdRelease, hasBehavior } from "#core/model/releases";
+import { isSameAddress } from "#core/net/prefix";
+import type { SettingScope } from "#core/schema/forwarding-settings";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import { skipsLoadBalancerReplies } from "../routing/forced-snat.ts";
+import {
+  applyConnection,
+  commitConnection,
+  findConnection,
+  getConnectionTable,
+  isTrackedReply,
+  translatePacket,
+} from "./connections.ts";
+import type { VipMatch } from "./load-balancers.ts";
+import {
+  checkBackendTraffic,
+  checkTemplates,
+  findMatchingVip,
+  isFromBackend,
+  selectBackends,
+} from "./load-balancers.ts";
+import type { NatRule } from "./nat-rules.ts";
+import { lookupNatRules, selectNatRule } from "./nat-rules.ts";
+import type { TraceState } from "./trace-state.ts";
+import { recirculate, updateTrace } from "./trace-state.ts";
+import { checkDatapathSettings, checkSettings, reportUnsupported } from "./unsupported-settings.ts";
+
+/**
+ * Translates a packet that enters a router (lr_in_unsnat, lr_in_dnat). Returns one state per backend if a
+ * load balancer applies.
+ * @param isHairpin whether the router sent the packet back to itself
+ */
+export function translateOnIngress(
+  before: TraceState,
+  router: LogicalRouter,
+  port: LogicalRouterPort,
+  isHairpin: boolean,
+): TraceState[] {
+  const { view } = before.zone;
+  const isSnatAddress = lookupNatRules(before, router, port, "external", "destination").some(hasStatefulSnat);
+  const snatKind = sharesConnectionTable(view, router) && !isHairpin ? "dnat" : "snat";
+  const restored = checkTemplates(
+    isSnatAddress
+      ? applyConnection(checkTranslation(before, router), getConnectionTable(before, router._uuid, snatKind))
+      : before,
+    router,
+  );
+  const table = getConnectionTable(restored, router._uuid, "dnat");
+  const vip = findMatchingVip(restored, router);
+  if (vip !== null && hostsLoadBalancers(restored, router)) {
+    const checked = checkTranslation(restored, router, "gateway-router-vip");
+    return selectBackends(checkGatewayPortCount(checked, router, vip), table, vip);
+  }
+  const candidates = lookupNatRules(restored, router, port, "external", "destination").filter(
+    ({ nat }) => nat.type !== "snat",
+  );
+  // ovn-trace(8) does not take the packet's chassis into account, so it would apply a load balancer that the
+  // real packet bypasses.
+  const unbalanced = vip === null ? restored : updateTrace(restored, { openSegment: null });
+  const { trail, rule } = selectNatRule(unbalanced, candidates, "destination", { inport: port.name });
+  if (rule === undefined) return [trail];
+  const translation = { row: rule.row, packet: { ...trail.packet, destination: rule.logical } };
+  const checked = checkTranslation(trail, router, "gateway-router-dnat");
+  return [
+    rule.isStateless ? translatePacket(checked, translation) : commitConnection(checked, table, translation),
+  ];
+}
+
+/** Checks the settings that apply only to the connections that a router translates. */
+function checkTranslation(trail: TraceState, router: LogicalRouter, gatewayScope?: SettingScope): TraceState {
+  const row = routerRef(router);
+  const checked = checkDatapathSettings(trail, row, router, "translated");
+  return gatewayScope !== undefined && isGatewayRouter(router)
+    ? checkSettings(checked, row, router, gatewayScope)
+    : checked;
+}
+
+/**
+ * Translates a packet that leaves a router, after routing and policies (lr_out_undnat, lr_out_snat).
+ * @param from the ingress port; null if the router is the source
+ */
+export function translateOnEgress(
+  before: TraceState,
+  router: LogicalRouter,
+  from: LogicalRouterPort | null,
+  port: LogicalRouterPort,
+): TraceState {
+  const { view } = before.zone;
+  const dnatTable = getConnectionTable(before, router._uuid, "dnat");
+  const snatTable = getConnectionTable(before, router._uuid, "snat");
+  const restored = reverseDnat(checkBackendTraffic(before, router), router, from, port);
+  const candidates = lookupNatRules(restored, router, port, "logical", "source").filter(
+    ({ nat }) => nat.type !== "dnat",
+  );
+  const ports = { outport: port.name, ...(from === null ? {} : { inport: from.name }) };
+  const { trail: selected, rule } = selectNatRule(restored, candidates, "source", ports);
+  if (rule === undefined) return trackInboundConnection(selected, router, from);
+  const trail = checkTranslation(selected, router);
+  const translation = { row: rule.row, packet: { ...trail.packet, source: rule.external } };
+  if (rule.isStateless) return translatePacket(trail, translation);
+  if (sharesConnectionTable(view, router)) {
+    // If a packet also undergoes DNAT in this router, it uses the separate SNAT table
+    // (lr_out_chk_dnat_local).
+    const isBalanced =
+      !trail.packet.isReply && findConnection(trail, dnatTable)?.row?.table === "Load_Balancer";
+    const isSeparate = isBalanced || hasNatAddress(trail, router, port);
+    return commitConnection(trail, isSeparate ? snatTable : dnatTable, translation);
+  }
+  const replyTable = [dnatTable, snatTable].find((table) => isTrackedReply(trail, table));
+  if (replyTable === undefined) return commitConnection(trail, snatTable, translation);
+  // Only newer releases track an untranslated connection on a distributed router. An ICMP echo reply is not
+  // translated in any release.
+  const dependsOnRelease =
+    !isGatewayRouter(router) &&
+    trail.packet.service !== null &&
+    findConnection(trail, replyTable)?.row === null;
+  const text = `NAT rule ${rule.row.name} may translate the reply`;
+  const behavior = replyTable === dnatTable ? "nat-tracks-inbound-to-floating-ip" : "nat-tracks-inbound";
+  return recirculate(dependsOnRelease ? requireBehavior(trail, behavior, rule.row, text) : trail);
+}
+
+/** Whether the packet's destination matches a NAT rule on a distributed gateway port. */
+export function hasNatAddress(
+  trail: TraceState,
+  router: LogicalRouter,
+  port: LogicalRouterPort | null,
+): boolean {
+  return (
+    !isGatewayRouter(router) && lookupNatRules(trail, router, port, "external", "destination").length > 0
+  );
+}
+
+/** Restores the source address of a reply whose request underwent DNAT or load balancing (lr_out_undnat). */
+function reverseDnat(
+  trail: TraceState,
+  router: LogicalRouter,
+  from: LogicalRouterPort | null,
+  port: LogicalRouterPort,
+): TraceState {
+  const { packet, zone } = trail;
+  const table = getConnectionTable(trail, router._uuid, "dnat");
+  // A gateway router tracks every connection, so that it can exempt replies from SNAT.
+  if (isGatewayRouter(router)) return commitConnection(trail, table);
+  const isBackend = isFromBackend(trail, router);
+  const row = findConnection(trail, table)?.row;
+  if (row?.table === "Load_Balancer" && skipsLoadBalancerReplies(router)) return trail;
+  const isDnatTarget = lookupNatRules(trail, router, port, "logical", "source").some(
+    ({ nat, logical, isStateless }) =>
+      nat.type !== "snat" && !isStateless && isSameAddress(logical, packet.source),
+  );
+  if (isDnatTarget || (isBackend && servesLoadBalancers(zone.view, router, port)))
+    return applyConnection(trail, table);
+  if (!row || !isBackend || from === null || !hasGatewayChassis(from) || isOldRelease(zone.view))
+    return trail;
+  const text = `load balancer ${row.name} may not translate a reply that enters through ${from.name}`;
+  return applyConnection(requireBehavior(trail, "load-balancer-on-all-gateway-ports", row, text), table);
+}
+
+/**
+ * Tracks a connection that enters through a distributed gateway port, if its destination is an SNAT rule's
+ * logical address. The connection tracking entry exempts the replies from SNAT (lr_out_post_snat).
+ */
+function trackInboundConnection(
+  trail: TraceState,
+  router: LogicalRouter,
+  from: LogicalRouterPort | null,
+): TraceState {
+  if (isGatewayRouter(router) || isOldRelease(trail.zone.view)) return trail;
+  const rules = lookupNatRules(trail, router, from, "logical", "destination").filter(hasStatefulSnat);
+  if (rules.length === 0) return trail;
+  const kind = rules.some(({ nat }) => nat.type === "dnat_and_snat") ? "dnat" : "snat";
+  return commitConnection(trail, getConnectionTable(trail, router._uuid, kind));
+}
+
+/**
+ * Whether the router's load balancers apply on the packet's current chassis, regardless of the ingress port.
+ */
+function hostsLoadBalancers({ zone: { view }, chassis }: TraceState, router: LogicalRouter): boolean {
+  return (
+    isGatewayRouter(router) ||
+    listLoadBalancerPorts(view, router).some(
+      (port) => chassis === null || findRedirectChassis(view, port.name)?.name === chassis.name,
+    )
+  );
+}
+
+/** Reports that a load balancer may work at only one gateway port in releases between 23.03 and 25.03. */
+function checkGatewayPortCount(trail: TraceState, router: LogicalRouter, { row }: VipMatch): TraceState {
+  const names = listLoadBalancerPorts(trail.zone.view, router).map(({ name }) => name);
+  if (isGatewayRouter(router) || names.length < 2) return trail;
+  const text = `load balancer ${row.name} may work on only one of the gateway ports ${names.sort().join(", ")}`;
+  return requireBehavior(trail, "load-balancer-on-all-gateway-ports", row, text);
+}
+
+/**
+ * Marks the trace result as unknown, unless the zone's OVN release is known to generate the newer logical
+ * flows.
+ */
+function requireBehavior(trail: TraceState, behavior: Behavior, row: RowRef, text: string): TraceState {
+  if (hasBehavior(trail.zone.view, behavior)) return trail;
+  const { release, certain } = detectNorthdRelease(trail.zone.view);
+  return reportUnsupported(
+    trail,
+    row,
+    `${text} with ${certain ? `ovn-northd ${release}` : "this ovn-northd"}`,
+  );
+}
+
+/**
+ * Lists the gateway ports at which a router's load balancers apply. ovn-northd 23.03 uses only the port with
+ * the lowest UUID.
+ */
+export const listLoadBalancerPorts = memoizePerPass(
+  (view: ZoneView, router: LogicalRouter): readonly LogicalRouterPort[] => {
+    const ports = listRouterPorts(view, router).filter(hasGatewayChassis);
+    return isOldRelease(view) ? ports.sort((a, b) => (a._uuid < b._uuid ? -1 : 1)).slice(0, 1) : ports;
+  },
+);
+
+function servesLoadBalancers(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort): boolean {
+  return listLoadBalancerPorts(view, router).some(({ _uuid }) => _uuid === port._uuid);
+}
+
+/** Whether SNAT normally stores its connections in the router's DNAT table. */
+function sharesConnectionTable(view: ZoneView, router: LogicalRouter): boolean {
+  return !isGatewayRouter(router) && isOldRelease(view);
+}
+
+function isOldRelease(view: ZoneView): boolean {
+  return hasBehavior(view, "nat-shares-connection-table");
+}
+
+function hasStatefulSnat({ nat, isStateless }: NatRule): boolean {
+  return nat.type !== "dnat" && !isStateless;
+}

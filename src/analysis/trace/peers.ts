@@ -1,0 +1,194 @@
+/**
+ * Starts the trace of a packet that a peer sends. The peer is assumed to use the routes and ports in IC-SB, and to
+ * mirror the static routes that lead to it.
+ */
+
+import type { ZoneView } from "#core/model/index";
+import { joinKey, memoizeByRow, networkKey, routerRef, switchRef } from "#core/model/index";
+import { findPortSwitch } from "#core/model/switch-ports";
+import { isOnTransitSwitch } from "#core/model/transit-ports";
+import type { Address } from "#core/net/prefix";
+import { formatAddress, formatSupernet, parsePrefix } from "#core/net/prefix";
+import type { PortBinding, Route } from "#core/schema/ic-sb";
+import { groupByKeys } from "#core/util/group-by";
+import type { PeerNetwork } from "#deployment/peer-networks";
+import { findPortByAddress, listPeerNetworks, listStaticTransitRoutes } from "#deployment/peer-networks";
+import { listUnpublishedChanges } from "#deployment/port-copies";
+import { listPortFaults } from "#deployment/port-faults";
+import { findConnectedRouterPort, findPortOwner } from "#deployment/resolved-ports";
+import { listRowDomains } from "#deployment/row-domains";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
+import { explainRoute } from "../explain/explain.ts";
+import { lookupRoutes } from "../routing/route-lookup.ts";
+import type { TraceEndpoint } from "./endpoints.ts";
+import { recordLookup } from "./lookups.ts";
+import { leaveSwitchPort } from "./switch-pipeline.ts";
+import type { NextStage, TraceState } from "./trace-state.ts";
+import { addFaults, addObstacle, addSteps, endTrace, enterZone, updateTrace } from "./trace-state.ts";
+import { checkTunnelKeys } from "./zone-crossing.ts";
+import { getPortMac } from "./zone-segments.ts";
+
+/** The transit ports from which a peer can send a packet. */
+export type PeerOrigin = Pick<PeerNetwork, "zone" | "ports">;
+
+/** Locates an address in a peer, by the longest prefix in the routing domain of the trace's other end. */
+export function locateInPeer(
+  deployment: DeploymentState,
+  endpoint: TraceEndpoint,
+  other: TraceEndpoint,
+): TraceEndpoint {
+  const [address] = endpoint.addresses;
+  if (endpoint.at !== null || other.at === null || address === undefined) return endpoint;
+  const networks = groupByKeys(
+    listRowDomains(deployment, other.at.row).flatMap((domain) => listPeerNetworks(deployment, domain)),
+    ({ key, zone }) => ((endpoint.unreadZone ?? (key.endsWith("/0") ? null : zone)) === zone ? [key] : []),
+  );
+  const [peer] = findLongestMatch(address, (key) => networks.get(key) ?? []);
+  return peer === undefined ? endpoint : { at: null, addresses: [address], peer };
+}
+
+/** @param trail a state in the zone to which the packet is addressed */
+export function startFromPeer(
+  deployment: DeploymentState,
+  trail: TraceState,
+  origin: PeerOrigin,
+): NextStage[] {
+  const { view } = trail.zone;
+  const onRouters = origin.ports.flatMap(({ logical_port: name }): NextStage[] => {
+    const port = view.nbIndexes.routerPortByName.get(name);
+    const router = port?.options.has("interconn-tr")
+      ? view.nbIndexes.routerByPort.get(port._uuid)
+      : undefined;
+    if (port === undefined || router === undefined) return [];
+    const step = { zone: origin.zone, row: routerRef(router), from: name, port: name, to: trail.zone.name };
+    return [{ to: "router", trail: addSteps(trail, { kind: "transit", ...step }), port }];
+  });
+  if (onRouters.length > 0) return onRouters;
+  recordLookup(trail, { kind: "advertisements" });
+  const siblings = origin.ports.flatMap((port) => listSiblingPorts(deployment, port));
+  for (const select of [selectByAdvertisement, selectByStaticRoute])
+    for (const senders of [origin.ports, siblings]) {
+      const stages = senders.flatMap((sender) =>
+        select(deployment, trail, sender).flatMap((port) =>
+          receive(deployment, trail, origin.zone, sender, port),
+        ),
+      );
+      if (stages.length > 0) return stages;
+    }
+  return endTrace(reportUnadvertised(deployment, trail, origin));
+}
+
+/** Lists the ports of the same router on all transit switches. */
+function listSiblingPorts({ ic }: DeploymentState, port: PortBinding): PortBinding[] {
+  const router = port.external_ids.get("router-id");
+  return router === undefined ? [] : (groupPortsByRouter(ic).get(router) ?? []);
+}
+
+const groupPortsByRouter = memoizeByRow(({ icSb }: ZoneView) =>
+  groupByKeys([...icSb.Port_Binding], (port) => [port.external_ids.get("router-id")]),
+);
+
+/** The routes of the readable zones, by transit switch and prefix. */
+const groupOwnRoutes = memoizeByRow(({ ic, zones }: DeploymentState) =>
+  groupByKeys(
+    [...zones.values()].flatMap(({ view, row }) =>
+      view && row ? ic.icSbIndexes.routeByZone.find(row._uuid) : [],
+    ),
+    (route: Route) => [joinKey(route.transit_switch, networkKey(route.ip_prefix))],
+  ),
+);
+
+function findLongestMatch<T>(address: Address, find: (key: string) => readonly T[]): readonly T[] {
+  for (let length = address.words.length * 32; length >= 0; length--) {
+    const found = find(formatSupernet(address, length));
+    if (found.length > 0) return found;
+  }
+  return [];
+}
+
+function selectByAdvertisement(
+  deployment: DeploymentState,
+  { packet, zone }: TraceState,
+  { transit_switch: transit }: PortBinding,
+): string[] {
+  const findPort = (address: string, owner: string | undefined) =>
+    findPortByAddress(deployment, transit, address, owner)?.logical_port;
+  const onLink = findPort(formatAddress(packet.destination), zone.row?._uuid);
+  if (onLink !== undefined) return [onLink];
+  const routes = findLongestMatch(
+    packet.destination,
+    (key) => groupOwnRoutes(deployment).get(joinKey(transit, key)) ?? [],
+  );
+  return [...new Set(routes.flatMap((route) => findPort(route.nexthop, route.availability_zone) ?? []))];
+}
+
+/** A reply returns through the port of its request. A request goes to the router that has the best route for it. */
+function selectByStaticRoute(_: DeploymentState, trail: TraceState, sender: PortBinding): string[] {
+  const { zone, packet, requestSteps } = trail;
+  const crossing = requestSteps.findLast((step) => step.kind === "transit");
+  if (crossing !== undefined) {
+    const isLearned = requestSteps.findLast((step) => step.kind === "router")?.route?.kind === "learned";
+    return isLearned ? [] : [crossing.from];
+  }
+  const { view } = zone;
+  const candidates = view.icSbIndexes.portBySwitch
+    .find(sender.transit_switch)
+    .flatMap(({ logical_port: name }) => {
+      const router = view.nbIndexes.routerByPort.get(findConnectedRouterPort(view, name)?._uuid ?? "");
+      if (!router || !listStaticTransitRoutes(view, router).some(([, port]) => port._uuid === sender._uuid))
+        return [];
+      recordLookup(trail, { kind: "routes", router, routeTable: "" });
+      const [best] = lookupRoutes(view, router, packet, "");
+      return best?.port && isOnTransitSwitch(view, best.port)
+        ? []
+        : { name, length: parsePrefix(best?.route?.network ?? "")?.length ?? 0 };
+    });
+  return candidates
+    .sort((a, b) => b.length - a.length)
+    .slice(0, 1)
+    .map(({ name }) => name);
+}
+
+/** Passes a packet from a peer's port to the port `name` of a readable zone. */
+function receive(
+  deployment: DeploymentState,
+  before: TraceState,
+  peer: string,
+  sender: PortBinding,
+  name: string,
+): NextStage[] {
+  const zone = findPortOwner(deployment, name);
+  const port = zone?.view?.nbIndexes.switchPortByName.get(name);
+  if (zone === undefined || !isLoaded(zone) || port === undefined) return [];
+  const { view } = zone;
+  const ls = findPortSwitch(view, port);
+  if (ls === undefined) return [];
+  const chassis =
+    view.sbIndexes.chassisByName.get(view.icSbIndexes.portByName.get(name)?.gateway ?? "") ?? null;
+  const step = { zone: peer, row: switchRef(ls), from: sender.logical_port, port: name, to: zone.name };
+  const arrived = addSteps(updateTrace(before, { zone, chassis }), { kind: "transit", ...step });
+  recordLookup(arrived, { kind: "crossing", port: `${step.from} ${name}`, chassis });
+  const fault = listPortFaults(zone, port).at(-1) ?? listUnpublishedChanges(zone, name)[0];
+  const checked = fault === undefined ? checkTunnelKeys(arrived, null, name) : addFaults(arrived, fault);
+  const remote = view.nbIndexes.switchPortByName.get(step.from);
+  const entered = enterZone(checked, step.from, remote && getPortMac(view, remote), getPortMac(view, port));
+  return leaveSwitchPort(entered, ls, port, before.packet.destination, remote);
+}
+
+function reportUnadvertised(
+  deployment: DeploymentState,
+  trail: TraceState,
+  { zone, ports }: PeerOrigin,
+): TraceState {
+  const address = formatAddress(trail.packet.destination);
+  const from = { zone: trail.zone.name, router: null };
+  const explanation = explainRoute(deployment, {
+    text: address,
+    from,
+    to: null,
+    over: ports[0]?.transit_switch ?? "",
+  });
+  const text = `no route to ${explanation.prefix ?? address} is advertised, so peer ${zone} needs a static route`;
+  return addObstacle(trail, { cause: "not-advertised", text, explanation, certain: false });
+}

@@ -1,0 +1,375 @@
+/** Simulates the logical router pipeline. */
+
+import { findRedirectBinding, findRedirectChassis, getPinnedChassis } from "#core/model/chassis";
+import type { RowRef, ZoneView } from "#core/model/index";
+import {
+  listRouterPorts,
+  listStaticRoutes,
+  memoizePerPass,
+  routerPortRef,
+  routerRef,
+} from "#core/model/index";
+import {
+  findAttachedSwitch,
+  findDownBfdSession,
+  hasAdjacentPort,
+  isExternalPort,
+} from "#core/model/next-hops";
+import { hasBehavior } from "#core/model/releases";
+import { findGatewayFault } from "#core/model/router-link-faults";
+import { findPortSwitch, hasLocalnetPort } from "#core/model/switch-ports";
+import { hostKeys } from "#core/net/port-addresses";
+import type { Address } from "#core/net/prefix";
+import { formatAddress, isSameAddress, parseNexthop, parsePrefix, prefixContains } from "#core/net/prefix";
+import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "#core/schema/nb";
+import type { Chassis } from "#core/schema/sb";
+import { compareNatural } from "#core/util/natural-order";
+import { listDisabledFaults } from "#deployment/port-faults";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { nbctlFix, removeOptionFix } from "../fixes/fixes.ts";
+import { isAggregateDiscard } from "../routing/aggregate-discards.ts";
+import type { ForwardingChoice } from "../routing/route-lookup.ts";
+import { hasRouteTable, lookupRoutes } from "../routing/route-lookup.ts";
+import { findMatchingVip } from "./load-balancers.ts";
+import { recordLookup } from "./lookups.ts";
+import { explainMissingRoute, isForOtherTables } from "./missed-routes.ts";
+import { hasNatAddress, listLoadBalancerPorts, translateOnEgress, translateOnIngress } from "./nat.ts";
+import { applyPolicies } from "./router-policies.ts";
+import type { NextStage, TraceState } from "./trace-state.ts";
+import { addFaults, addObstacle, addSteps, endTrace, moveToChassis, updateTrace } from "./trace-state.ts";
+import { checkSettings, reportUnsupported } from "./unsupported-settings.ts";
+import { crossTransitRouter } from "./zone-crossing.ts";
+
+/** The number of routers that a packet can traverse with the usual TTL of 64. */
+const MAX_ROUTER_HOPS = 63;
+
+export function traverseRouter(
+  deployment: DeploymentState,
+  { trail, port, isHairpin = false }: Extract<NextStage, { to: "router" }>,
+): NextStage[] {
+  const { view } = trail.zone;
+  const router = view.nbIndexes.routerByPort.get(port._uuid);
+  if (router === undefined)
+    return endTrace(
+      addObstacle(trail, { cause: "no-router", text: `port ${port.name} does not belong to a router` }),
+    );
+  const home = view.sbIndexes.chassisByName.get(getPinnedChassis(router) ?? "");
+  const entered = checkRouterPort(trail, router, port);
+  const chassis = home ?? findRedirectChassis(view, port.name);
+  const here = chassis === undefined ? entered : moveToChassis(entered, chassis, undefined);
+  if (!isHairpin && isRouterAddress(view, router, here.packet.source) && !hasVisited(here, router))
+    return endTrace(reportOwnSource(here, router));
+  // When a router is pinged at its own address, it replies without first applying NAT to the ICMP echo
+  // request.
+  const isPing = isEchoRequest(here) && isRouterAddress(view, router, here.packet.destination);
+  return (isPing ? [here] : translateOnIngress(here, router, port, isHairpin)).flatMap((one) =>
+    routePacket(deployment, one, router, port),
+  );
+}
+
+/**
+ * Simulates how a logical router processes a packet, and returns the possible next stages of the trace.
+ * @param port the ingress port; null if the router itself sends the packet
+ */
+export function routePacket(
+  deployment: DeploymentState,
+  trail: TraceState,
+  router: LogicalRouter,
+  port: LogicalRouterPort | null,
+): NextStage[] {
+  const { packet, zone } = trail;
+  const { view, name } = zone;
+  const row = routerRef(router);
+  const destination = formatAddress(packet.destination);
+  if (isForRouter(trail, router, port)) {
+    if (packet.service !== null && !packet.isReply) {
+      const text = `${destination} is an address of router ${router.name}, which does not accept ${packet.service.protocol.toUpperCase()}`;
+      const checked =
+        port === null ? trail : checkSettings(trail, routerPortRef(port), port, "router-service");
+      return endTrace(addObstacle(checked, { cause: "no-service", text, row }));
+    }
+    const step = { kind: "delivery", zone: name, row, chassis: trail.chassis?.name ?? null } as const;
+    return endTrace(updateTrace(addSteps(trail, step), { deliveredTo: row, requestPort: port }));
+  }
+  const visitKey = `${router._uuid} ${port?._uuid} ${destination}`;
+  if (trail.visited.includes(visitKey)) return endTrace(reportLoop(trail, router, visitKey));
+  if (trail.visited.length === MAX_ROUTER_HOPS)
+    return endTrace(
+      addObstacle(trail, { cause: "hop-limit", text: `TTL exceeded after ${MAX_ROUTER_HOPS} routers`, row }),
+    );
+  const now: TraceState = updateTrace(trail, { visited: [...trail.visited, visitKey] });
+  const table = port?.options.get("route_table") ?? "";
+  recordLookup(now, { kind: "routes", router, routeTable: table });
+  const choices = lookupRoutes(view, router, packet, table);
+  if (choices.length === 0) {
+    const skipped = reportSkippedLoadBalancer(now, router);
+    if (skipped !== null) return endTrace(skipped);
+    const bfdDown = findBfdDownRoute(view, router, packet.destination);
+    if (bfdDown !== undefined)
+      return endTrace(addObstacle(now, createBfdDownObstacle(name, router, bfdDown)));
+    const explanation = explainMissingRoute(deployment, name, router.name, destination, now.addressee);
+    const isInMainTable = table !== "" && lookupRoutes(view, router, packet, "").length > 0;
+    if (isInMainTable || isForOtherTables(deployment, explanation, { view, router, table }))
+      return endTrace(
+        addObstacle(now, {
+          cause: "no-route",
+          text: `router ${router.name} has no route to ${destination} in route table ${table}, which port ${port?.name} uses`,
+          // A table without any route is a mistake in the port's option, and not a decision about this destination.
+          row: port === null || hasRouteTable(view, router, table) ? row : routerPortRef(port),
+        }),
+      );
+    const text = `router ${router.name} has no route to ${destination}`;
+    return endTrace(addObstacle(now, { cause: "no-route", text, row, explanation }));
+  }
+  const { trail: afterPolicies, legs: chosen } = applyPolicies(now, router, port, choices);
+  return chosen.flatMap((choice) => forwardToNexthop(deployment, afterPolicies, router, port, choice));
+}
+
+/** Records a loop. Its subject is the most specific static route in the loop, wherever the packet has entered it. */
+function reportLoop(trail: TraceState, router: LogicalRouter, visitKey: string): TraceState {
+  const hops = trail.steps.filter((step) => step.kind === "router").slice(trail.visited.indexOf(visitKey));
+  const getLength = ({ name }: RowRef) => parsePrefix(name)?.length ?? 0;
+  const [subject = { row: routerRef(router) }] = hops
+    .flatMap(({ zone, route }) => (route?.kind === "static" ? { zone, row: route.row } : []))
+    .sort(
+      (a, b) =>
+        getLength(b.row) - getLength(a.row) || compareNatural(a.zone + a.row.uuid, b.zone + b.row.uuid),
+    );
+  return addObstacle(trail, { cause: "loop", text: `routing loop at router ${router.name}`, ...subject });
+}
+
+const listBfdDownRoutes = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
+  listStaticRoutes(view, router).filter((route) => findDownBfdSession(view, route) !== undefined),
+);
+
+/** Finds a matching static route that ovn-northd ignores because its BFD session is down. */
+function findBfdDownRoute(
+  view: ZoneView,
+  router: LogicalRouter,
+  destination: Address,
+  minLength = 0,
+): LogicalRouterStaticRoute | undefined {
+  return listBfdDownRoutes(view, router).find((route) => {
+    const prefix = parsePrefix(route.ip_prefix);
+    return prefix !== null && prefix.length >= minLength && prefixContains(prefix, destination);
+  });
+}
+
+function createBfdDownObstacle(
+  zone: string,
+  router: LogicalRouter,
+  { _uuid: uuid, ip_prefix: name, nexthop }: LogicalRouterStaticRoute,
+): Parameters<typeof addObstacle>[1] {
+  return {
+    cause: "no-route",
+    text: `router ${router.name} ignores its route to ${name}: the BFD session with ${nexthop} is down`,
+    row: { database: "nb", table: "Logical_Router_Static_Route", uuid, name },
+    fix: {
+      ...nbctlFix(zone, ["clear", "Logical_Router_Static_Route", uuid, "bfd"]),
+      condition: "the next hop does not run BFD",
+    },
+  };
+}
+
+function forwardToNexthop(
+  deployment: DeploymentState,
+  trail: TraceState,
+  router: LogicalRouter,
+  from: LogicalRouterPort | null,
+  choice: ForwardingChoice,
+): NextStage[] {
+  const { port, nexthop, route: taken } = choice;
+  const { view, name: zone } = trail.zone;
+  const row = routerRef(router);
+  if (port === null) {
+    const aggregate = isAggregateDiscard(view, choice) ? parsePrefix(taken?.network ?? "") : null;
+    const bfdDown =
+      aggregate && findBfdDownRoute(view, router, trail.packet.destination, aggregate.length + 1);
+    if (bfdDown) return endTrace(addObstacle(trail, createBfdDownObstacle(zone, router, bfdDown)));
+    const text = aggregate
+      ? `dropped by the discard route of aggregate ${taken?.network}: router ${router.name} has no more specific route to ${formatAddress(trail.packet.destination)}`
+      : `dropped by discard route ${taken?.network} on router ${router.name}`;
+    return endTrace(addObstacle(trail, { cause: "discard-route", text, row: taken?.row ?? row }));
+  }
+  const configured = taken && view.nb.Logical_Router_Static_Route.get(taken.row.uuid)?.nexthop;
+  if (isSameAddress(nexthop, trail.packet.destination) && (taken === null || parseNexthop(configured ?? "")))
+    recordLookup(trail, { kind: "nexthop" });
+  const mtu = Number(port.options.get("gateway_mtu")) || null;
+  const sent = addSteps(checkRouteSettings(trail, taken), {
+    kind: "router",
+    zone,
+    row,
+    from: from?.name ?? null,
+    route: taken,
+    nexthop: formatAddress(nexthop),
+    port: port.name,
+    mtu,
+  });
+  const there = redirectToGateway(checkRouterPort(sent, router, port), port);
+  const skipped = isSameAddress(nexthop, there.packet.destination)
+    ? reportSkippedLoadBalancer(sent, router)
+    : null;
+  if (skipped !== null && !hasAdjacentPort(view, port, nexthop)) return endTrace(skipped);
+  const isHairpin = hasNatAddress(there, router, port);
+  if (isHairpin && from?._uuid === port._uuid) {
+    const text = `router ${router.name} has no NAT rule or connection that translates this packet to ${formatAddress(there.packet.destination)}`;
+    return endTrace(
+      addObstacle(updateTrace(there, { openSegment: null }), { cause: "not-translated", text, row }),
+    );
+  }
+  const translated = translateOnEgress(there, router, from, port);
+  // If a packet is addressed to one of the egress port's NAT addresses, the packet re-enters the router
+  // through that port.
+  if (isHairpin) return [{ to: "router", trail: translated, port, isHairpin }];
+  const isReturnedWithNat = from?._uuid === port._uuid && translated.steps.length > there.steps.length;
+  const checked = isReturnedWithNat ? reportNatOnIngressPort(translated, router, port) : translated;
+  return leaveRouterPort(deployment, checked, router, port, nexthop);
+}
+
+/**
+ * Makes the verdict unknown for a packet that is translated as it leaves through its ingress port. With OVN
+ * 26.03.1, identical deployments sometimes delivered such a packet and sometimes lost it. The cause is not known.
+ */
+function reportNatOnIngressPort(
+  trail: TraceState,
+  router: LogicalRouter,
+  port: LogicalRouterPort,
+): TraceState {
+  if (!hasBehavior(trail.zone.view, "nat-on-ingress-port-unreliable")) return trail;
+  const text = `router ${router.name} translates the packet and returns it through port ${port.name}, which may lose it`;
+  return addObstacle(trail, { cause: "unsupported", text, row: routerRef(router), certain: false });
+}
+
+/** Checks the settings of the route and of the policy that determined the next hop. */
+function checkRouteSettings(trail: TraceState, route: ForwardingChoice["route"]): TraceState {
+  const { nb } = trail.zone.view;
+  const last = trail.steps.at(-1);
+  const checked =
+    last?.kind === "policy"
+      ? checkSettings(trail, last.row, nb.Logical_Router_Policy.get(last.row.uuid))
+      : trail;
+  return route === null
+    ? checked
+    : checkSettings(checked, route.row, nb.Logical_Router_Static_Route.get(route.row.uuid));
+}
+
+function leaveRouterPort(
+  deployment: DeploymentState,
+  trail: TraceState,
+  router: LogicalRouter,
+  port: LogicalRouterPort,
+  nexthop: Address,
+): NextStage[] {
+  const { view } = trail.zone;
+  const peer = view.nbIndexes.routerPortByName.get(port.peer ?? "");
+  if (peer !== undefined) return [{ to: "router", trail, port: peer }];
+  for (const switchPort of view.nbIndexes.switchPortByRouterPort.find(port.name)) {
+    const ls = switchPort.type === "router" ? findPortSwitch(view, switchPort) : undefined;
+    if (ls !== undefined) return [{ to: "switch", trail, ls, port: switchPort, nexthop }];
+  }
+  const crossed = crossTransitRouter(deployment, trail, router, port);
+  if (crossed?.port !== undefined)
+    return leaveRouterPort(deployment, crossed.trail, router, crossed.port, nexthop);
+  if (crossed !== null) return endTrace(crossed.trail);
+  const text = `port ${port.name} of router ${router.name} is not connected to a switch`;
+  return endTrace(addObstacle(trail, { cause: "no-switch-port", text, row: routerPortRef(port) }));
+}
+
+/** Moves the packet to the gateway chassis if it leaves through a distributed gateway port. */
+function redirectToGateway(trail: TraceState, port: LogicalRouterPort): TraceState {
+  const { view } = trail.zone;
+  const binding = findRedirectBinding(view, port.name);
+  if (binding === undefined) return trail;
+  const chassis = findRedirectChassis(view, port.name);
+  return chassis === undefined
+    ? updateTrace(addFaults(trail, findGatewayFault(trail.zone, port)), { chassis: null })
+    : moveToChassis(checkBridgedRedirect(trail, port, chassis), chassis, binding);
+}
+
+/**
+ * Checks a port with `options:redirect-type=bridged`. Other chassis reach its gateway through the localnet port of
+ * its switch instead of a tunnel, and drop the packet if the switch has none (observed in 23.03.1 and 26.03.1).
+ */
+function checkBridgedRedirect(trail: TraceState, port: LogicalRouterPort, gateway: Chassis): TraceState {
+  const { chassis, zone } = trail;
+  if (port.options.get("redirect-type") !== "bridged" || chassis?._uuid === gateway._uuid) return trail;
+  const row = routerPortRef(port);
+  const ls = findAttachedSwitch(zone.view, port);
+  if (chassis === null || ls === undefined || hasLocalnetPort(zone.view, ls))
+    return reportUnsupported(
+      trail,
+      row,
+      `trace does not simulate options:redirect-type=bridged of ${row.table} ${row.name}`,
+    );
+  const text =
+    `router port ${port.name} has options:redirect-type=bridged, ` +
+    `and switch ${ls.name} has no localnet port to reach chassis ${gateway.name} from ${chassis.name}`;
+  const fix = removeOptionFix(zone, row, "redirect-type");
+  // ovn-trace(8) does not take the packet's chassis into account.
+  return addObstacle(updateTrace(trail, { openSegment: null }), {
+    cause: "no-localnet-port",
+    text,
+    row,
+    fix,
+  });
+}
+
+function isRouterAddress(view: ZoneView, router: LogicalRouter, address: Address): boolean {
+  return getRouterAddresses(view, router).has(formatAddress(address));
+}
+
+export const getRouterAddresses = memoizePerPass(
+  (view: ZoneView, router: LogicalRouter) =>
+    new Set(hostKeys(listRouterPorts(view, router).flatMap(({ networks }) => networks))),
+);
+
+function isEchoRequest({ packet }: TraceState): boolean {
+  return packet.service === null && !packet.isReply;
+}
+
+function hasVisited({ visited }: TraceState, router: LogicalRouter): boolean {
+  return visited.some((key) => key.startsWith(router._uuid));
+}
+
+/**
+ * Whether a router accepts a packet as the final recipient. If the destination is also a NAT address of
+ * another port, the router forwards the packet to that port for translation.
+ */
+function isForRouter(trail: TraceState, router: LogicalRouter, port: LogicalRouterPort | null): boolean {
+  const { view } = trail.zone;
+  if (!isRouterAddress(view, router, trail.packet.destination)) return false;
+  recordLookup(trail, { kind: "protocol" });
+  if (port === null || isEchoRequest(trail) || hasNatAddress(trail, router, port)) return true;
+  return !listRouterPorts(view, router).some((other) => hasNatAddress(trail, router, other));
+}
+
+function reportOwnSource(trail: TraceState, router: LogicalRouter): TraceState {
+  const text = `router ${router.name} drops packets from its own address ${formatAddress(trail.packet.source)}`;
+  return addObstacle(trail, { cause: "duplicate-address", text, row: routerRef(router) });
+}
+
+/**
+ * Explains why a request to one of the router's VIPs has not been translated. Returns null if the packet is
+ * not a request to a VIP.
+ */
+function reportSkippedLoadBalancer(trail: TraceState, router: LogicalRouter): TraceState | null {
+  const vip = findMatchingVip(trail, router);
+  if (vip === null || trail.connections.some(({ row }) => row?.uuid === vip.row.uuid)) return null;
+  const ports = listLoadBalancerPorts(trail.zone.view, router).map(({ name }) => name);
+  const place = ports.length === 1 ? `the gateway chassis of port ${ports[0]}` : "a gateway chassis";
+  const text =
+    `load balancer ${vip.row.name} applies only on ${place} of router ${router.name}, ` +
+    `but the packet enters the router on ${trail.chassis?.name ?? "another chassis"}`;
+  return addObstacle(trail, { cause: "not-translated", text, row: vip.row });
+}
+
+function checkRouterPort(trail: TraceState, router: LogicalRouter, port: LogicalRouterPort): TraceState {
+  const faults = listDisabledFaults(trail.zone, port);
+  if (faults.length > 0) return addFaults(trail, ...faults);
+  const { view } = trail.zone;
+  const row = routerPortRef(port);
+  const checked = checkSettings(checkSettings(trail, routerRef(router), router), row, port);
+  return port.options.size > 0 && isExternalPort(view, port)
+    ? checkSettings(checked, row, port, "localnet")
+    : checked;
+}

@@ -1,0 +1,495 @@
+/** Simulates the logical switch pipeline. */
+
+import { findBoundChassis, findRedirectBinding, findRedirectChassis } from "#core/model/chassis";
+import { createLagId } from "#core/model/faults";
+import type { ZoneView } from "#core/model/index";
+import { memoizePerPass, routerPortRef, switchPortRef, switchRef } from "#core/model/index";
+import { isOnPortNetwork } from "#core/model/next-hops";
+import { hasBehavior } from "#core/model/releases";
+import { findRouterLinkFault } from "#core/model/router-link-faults";
+import {
+  findPeerRouterPort,
+  findPeerSwitchPort,
+  findPortSwitch,
+  hasLocalnetPort,
+  listPortAddresses,
+  listSwitchPorts,
+  receivesRouterMac,
+} from "#core/model/switch-ports";
+import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { hostKey, parsePortAddresses } from "#core/net/port-addresses";
+import type { Address, Prefix } from "#core/net/prefix";
+import {
+  clearHostBits,
+  formatAddress,
+  formatPrefix,
+  isLinkLocalNexthop,
+  isSameAddress,
+  prefixContains,
+} from "#core/net/prefix";
+import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { Neighbor } from "#deployment/neighbors";
+import { resolveNeighbor } from "#deployment/neighbors";
+import { listMissingPortCauses } from "#deployment/port-copies";
+import { createDisabledFault } from "#deployment/port-faults";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { findUnregisteredVmPort } from "#deployment/switch-links";
+import { changeNexthopFix, disableDynamicLearningFix } from "../fixes/fixes.ts";
+import { explainDroppedReply, isEstablishedReply, trackAtRouterPort } from "./acl-connections.ts";
+import type { AclStage } from "./acls.ts";
+import { evaluateAcls, isStateless, tracksConnections } from "./acls.ts";
+import { applyConnection, commitConnection, getConnectionTable, isTrackedReply } from "./connections.ts";
+import type { VipMatch } from "./load-balancers.ts";
+import { checkTemplates, findMatchingVip, selectBackends } from "./load-balancers.ts";
+import { ANY_HOST_PORT, hasReachedTarget, listHostChassis } from "./network-endpoints.ts";
+import type { TraceObstacle } from "./steps.ts";
+import type { NextStage, TraceState } from "./trace-state.ts";
+import {
+  addFaults,
+  addObstacle,
+  addSteps,
+  endTrace,
+  moveToChassis,
+  updateTrace,
+  usesUserspaceDatapath,
+} from "./trace-state.ts";
+import { checkDatapathSettings, checkProxySettings, checkSettings } from "./unsupported-settings.ts";
+import { checkBridgeMapping, checkPhysicalCrossing, findUplinkPort } from "./uplinks.ts";
+import { crossTransitSwitch } from "./zone-crossing.ts";
+
+/** Processes a packet that enters a switch through `port` and is addressed to `nexthop`. */
+export function traverseSwitch(
+  deployment: DeploymentState,
+  { trail, ls, port, nexthop }: Extract<NextStage, { to: "switch" }>,
+): NextStage[] {
+  const entered = applyPortFilters(checkSwitchPort(trail, ls, port), ls, "from-lport", port);
+  const isTracked = port.type === "" && !isStateless(trail, ls, "from-lport", port);
+  const vip = isTracked ? findMatchingVip(entered, ls) : null;
+  const balanced =
+    vip === null
+      ? [isTracked ? checkTemplates(entered, ls) : entered]
+      : selectBackends(entered, getConnectionTable(entered, port._uuid, "dnat"), vip);
+  return balanced.flatMap((one) => {
+    const allowed = applyPortFilters(one, ls, "after-lb", port);
+    const returned = translateHairpin(allowed, port, vip, entered.packet.destination);
+    return returned === null
+      ? forwardOnSwitch(deployment, allowed, ls, port, nexthop)
+      : leaveSwitchPort(returned, ls, port, returned.packet.destination, port);
+  });
+}
+
+/**
+ * Translates a hairpin packet, which travels between a backend and the backend's own VIP (ls_in_nat_hairpin).
+ * The switch sends such a packet back to the sender, and changes a request's source address to the VIP.
+ * Returns null if the packet is not a hairpin packet.
+ */
+function translateHairpin(
+  before: TraceState,
+  port: LogicalSwitchPort,
+  vip: VipMatch | null,
+  vipAddress: Address,
+): TraceState | null {
+  const { packet } = before;
+  const table = getConnectionTable(before, port._uuid, "snat");
+  // ovn-trace(8) does not detect these packets.
+  const trail = updateTrace(before, { openSegment: null });
+  if (isTrackedReply(trail, table)) return applyConnection(trail, table);
+  if (vip === null || !isSameAddress(packet.source, packet.destination)) return null;
+  const checked = checkSettings(trail, vip.row, vip.loadBalancer, "hairpin");
+  return commitConnection(checked, table, { row: vip.row, packet: { ...packet, source: vipAddress } });
+}
+
+/** Forwards the packet to the port that has the next hop address. */
+function forwardOnSwitch(
+  deployment: DeploymentState,
+  entered: TraceState,
+  ls: LogicalSwitch,
+  port: LogicalSwitchPort,
+  nexthop: Address,
+): NextStage[] {
+  const { view } = entered.zone;
+  const gateway = findPeerRouterPort(view, port);
+  if (gateway !== undefined && hasReachedTarget(entered, gateway, nexthop))
+    return deliverToNetwork(deployment, entered, { ls, port, nexthop }, gateway);
+  const neighbor = resolveNeighbor(
+    deployment,
+    view,
+    ls,
+    nexthop,
+    !isSameAddress(nexthop, entered.packet.destination),
+  );
+  const uplink = neighbor.state === "unknown" ? findUplinkPort(view, ls) : undefined;
+  if (uplink !== undefined)
+    return leaveSwitchPort(checkBridgeMapping(entered, uplink), ls, uplink, nexthop, port);
+  if (neighbor.state !== "found")
+    return endTrace(reportUnknownNeighbor(deployment, entered, ls, nexthop, neighbor));
+  const out = neighbor.port;
+  if (out.type === "router" && out._uuid === port._uuid)
+    return endTrace(reportOwnNexthop(entered, ls, nexthop));
+  if (out.type !== "remote") return leaveSwitchPort(entered, ls, out, nexthop, port);
+  // If this zone's copy of the remote port does not list the next hop address, the address must be resolved
+  // with ARP. ovn-trace(8) does not simulate ARP. Therefore, do not record this zone's part of the path for
+  // comparison with ovn-trace.
+  const isKnown = listPortAddresses(out).includes(formatAddress(nexthop));
+  // The sending zone drops the packet if its copy of the port is disabled (ls_in_l2_lkup).
+  const known = checkSwitchPort(isKnown ? entered : updateTrace(entered, { openSegment: null }), ls, out);
+  const { trail: crossed, port: there } = crossTransitSwitch(deployment, known, ls, port, out);
+  const other = there === null ? undefined : findPortSwitch(crossed.zone.view, there);
+  // The egress pipeline runs in the zone that owns the port.
+  return there === null || other === undefined
+    ? endTrace(crossed)
+    : leaveSwitchPort(crossed, other, there, nexthop, findRemoteIngressPort(crossed, port));
+}
+
+/**
+ * Finds the receiving zone's copy of the port through which a packet entered a transit switch. A VXLAN header
+ * does not carry the ingress port (ovn-architecture(7)).
+ */
+function findRemoteIngressPort(
+  { steps, zone }: TraceState,
+  { name }: LogicalSwitchPort,
+): LogicalSwitchPort | undefined {
+  const last = steps.at(-1);
+  const port = zone.view.nbIndexes.switchPortByName.get(name);
+  return port?.type === "remote" && !(last?.kind === "tunnel" && last.type === "vxlan") ? port : undefined;
+}
+
+/**
+ * Delivers the packet to a host on the switch, once for each class of chassis. If a route, a NAT rule or a load
+ * balancer has selected a specific host, that host must exist.
+ */
+function deliverToNetwork(
+  deployment: DeploymentState,
+  before: TraceState,
+  { ls, port: from, nexthop }: Pick<Extract<NextStage, { to: "switch" }>, "ls" | "port" | "nexthop">,
+  gateway: LogicalRouterPort,
+): NextStage[] {
+  const { view, name: zone } = before.zone;
+  const { target, packet } = before;
+  const row = switchRef(ls);
+  // On a switch that has no VM yet, a missing host is not an outage.
+  const isAnyHost = (target !== null && isSameAddress(nexthop, target.address)) || !hasVmPort(view, ls);
+  const neighbor = isAnyHost ? undefined : resolveNeighbor(deployment, view, ls, nexthop);
+  // A device on a physical network is assumed to exist, unless its address is outside the port's networks.
+  const isPlausible = isOnPortNetwork(gateway, nexthop) || isLinkLocalNexthop(nexthop);
+  if (neighbor?.state === "absent" || (neighbor?.state === "unknown" && !isPlausible))
+    return endTrace(reportUnknownNeighbor(deployment, before, ls, nexthop, neighbor));
+  if (neighbor?.state === "found" && neighbor.port._uuid === from._uuid)
+    return endTrace(reportOwnNexthop(before, ls, nexthop));
+  const host = neighbor?.state === "found" && neighbor.port.type === "" ? neighbor.port : undefined;
+  const isForwarder = host !== undefined && !isSameAddress(nexthop, packet.destination);
+  const trail = isForwarder ? checkForwardingHost(before, ls, host) : before;
+  // ovn-trace(8) cannot deliver a packet to a host that has no port.
+  const left = applyPortFilters(
+    updateTrace(trail, { openSegment: null }),
+    ls,
+    "to-lport",
+    ANY_HOST_PORT,
+    from,
+  );
+  const known =
+    (host && findBoundChassis(view, host.name)) ?? (target?.zone === zone ? target.chassis : undefined);
+  return (known === undefined ? listHostChassis(view, ls) : [known]).flatMap((chassis) => {
+    const moved =
+      chassis === null
+        ? updateTrace(left, { chassis })
+        : moveToChassis(checkPhysicalCrossing(left, ls, chassis), chassis, undefined);
+    const there = applyConnection(moved, getConnectionTable(moved, ANY_HOST_PORT._uuid, "dnat"));
+    const arrived = addSteps(there, { kind: "delivery", zone, row, chassis: chassis?.name ?? null });
+    return endTrace(updateTrace(arrived, { deliveredTo: row, requestPort: gateway }));
+  });
+}
+
+const hasVmPort = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
+  listSwitchPorts(view, ls).some(({ type }) => type === ""),
+);
+
+/** Checks the port of a VM that is a next hop. A whole network depends on it, unlike on other VM ports. */
+function checkForwardingHost(trail: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
+  const checked = applyPortSecurity(checkSwitchPort(trail, ls, port), port, trail.packet.destination);
+  return findBoundChassis(trail.zone.view, port.name) === undefined
+    ? reportUnboundPort(checked, port)
+    : checked;
+}
+
+/** Checks that the switch has a flow for the MAC of a router port. In another zone, the sender does this lookup. */
+function checkRouterMac(
+  trail: TraceState,
+  port: LogicalSwitchPort,
+  routerPort: LogicalRouterPort,
+): TraceState {
+  if (receivesRouterMac(port, routerPort) || hasBehavior(trail.zone.view, "router-mac-without-address"))
+    return trail;
+  return addObstacle(trail, {
+    cause: "router-mac-missing",
+    text: `the addresses of port ${port.name} do not include MAC ${routerPort.mac} of router port ${routerPort.name}`,
+    row: switchPortRef(port),
+  });
+}
+
+/** Runs the egress pipeline of a port. */
+export function leaveSwitchPort(
+  trail: TraceState,
+  ls: LogicalSwitch,
+  port: LogicalSwitchPort,
+  nexthop: Address,
+  from?: LogicalSwitchPort,
+): NextStage[] {
+  const { view, name: zone } = trail.zone;
+  const left = applyPortFilters(checkSwitchPort(trail, ls, port), ls, "to-lport", port, from);
+  const routerPort = findPeerRouterPort(view, port);
+  if (routerPort !== undefined) {
+    const found =
+      from === undefined || from.type === "remote" ? left : checkRouterMac(left, port, routerPort);
+    const checked =
+      from?.type === "" || from?.type === "switch" ? checkGatewayAccess(found, ls, port, routerPort) : found;
+    return [{ to: "router", trail: checked, port: routerPort }];
+  }
+  const row = switchPortRef(port);
+  const peer = findPeerSwitchPort(view, port);
+  const linked = peer && findPortSwitch(view, peer);
+  if (peer !== undefined && linked !== undefined) {
+    const step = { kind: "switch", zone, row: switchRef(linked), from: port.name, port: peer.name } as const;
+    // ovn-trace(8) does not simulate the ARP request and the MAC learning that select this port.
+    return [
+      {
+        to: "switch",
+        trail: addSteps(updateTrace(left, { openSegment: null }), step),
+        ls: linked,
+        port: peer,
+        nexthop,
+      },
+    ];
+  }
+  if (port.type === "router") return endTrace(addFaults(left, findRouterLinkFault(trail.zone, port)));
+  if (port.type !== "" || !isSameAddress(nexthop, left.packet.destination))
+    return endTrace(
+      addObstacle(left, {
+        cause: "leaves-ovn",
+        text: `leaves OVN through port ${port.name} on ${ls.name}, so delivery depends on the device behind it`,
+        row,
+        certain: false,
+      }),
+    );
+  const binding = view.sbIndexes.portByName.get(port.name);
+  const chassis = findBoundChassis(view, port.name);
+  const moved =
+    chassis === undefined
+      ? reportUnboundPort(left, port)
+      : moveToChassis(checkPhysicalCrossing(left, ls, chassis), chassis, binding);
+  const there = isStateless(moved, ls, "to-lport", port)
+    ? moved
+    : applyConnection(moved, getConnectionTable(moved, port._uuid, "dnat"));
+  const arrived = addSteps(checkRecirculation(there, ls), {
+    kind: "delivery",
+    zone,
+    row,
+    chassis: chassis?.name ?? null,
+  });
+  return endTrace(updateTrace(arrived, { deliveredTo: row }));
+}
+
+/**
+ * Checks that a VM can reach a distributed gateway port. Such a port accepts packets only on its gateway
+ * chassis. A packet from another chassis needs either a localnet port or a chassis redirect port on the
+ * switch.
+ */
+function checkGatewayAccess(
+  trail: TraceState,
+  ls: LogicalSwitch,
+  port: LogicalSwitchPort,
+  routerPort: LogicalRouterPort,
+): TraceState {
+  const { chassis, zone } = trail;
+  const gateway = findRedirectChassis(zone.view, routerPort.name);
+  if (chassis === null || gateway === undefined || gateway._uuid === chassis._uuid) return trail;
+  if (findRedirectBinding(zone.view, port.name) !== undefined) return trail;
+  if (hasLocalnetPort(zone.view, ls)) return checkPhysicalCrossing(trail, ls, gateway, true);
+  const text =
+    `router port ${routerPort.name} accepts packets only on chassis ${gateway.name}, ` +
+    `and switch ${ls.name} has no localnet port to reach that chassis from ${chassis.name}`;
+  // ovn-trace(8) does not take the packet's chassis into account, so it would report the packet as delivered.
+  return addObstacle(updateTrace(trail, { openSegment: null }), {
+    cause: "no-localnet-port",
+    text,
+    row: switchRef(ls),
+  });
+}
+
+/**
+ * Reports that a userspace datapath may drop the packet. Each connection tracking lookup recirculates the
+ * packet, and the userspace datapath limits the number of recirculations. In releases after 23.03, a packet
+ * can exceed the limit if a single chassis applies SNAT, DNAT and stateful ACLs to the packet.
+ */
+function checkRecirculation(trail: TraceState, ls: LogicalSwitch): TraceState {
+  const { chassis, steps, zone } = trail;
+  const isAtRisk =
+    chassis !== null &&
+    usesUserspaceDatapath(chassis) &&
+    steps.filter(({ kind }) => kind === "nat").length > 1 &&
+    !steps.some(({ kind }) => kind === "tunnel") &&
+    tracksConnections(zone.view, ls) &&
+    hasBehavior(zone.view, "nat-may-exceed-recirculation-limit");
+  if (!isAtRisk) return trail;
+  const text = `NAT and connection tracking on ${ls.name} may exceed the recirculation limit of the userspace datapath on chassis ${chassis.name}`;
+  return addObstacle(trail, { cause: "unsupported", text, row: switchRef(ls), certain: false });
+}
+
+/** Records in the trace that a VM port is not bound to a chassis. */
+export function reportUnboundPort(trail: TraceState, port: LogicalSwitchPort): TraceState {
+  const { view, name: zone } = trail.zone;
+  if (!view.sbIndexes.portByName.has(port.name))
+    return addObstacle(trail, {
+      cause: "no-southbound-port-binding",
+      text: `port ${port.name} has no Port_Binding in SB: check that ovn-northd is running`,
+      row: switchPortRef(port),
+      causedBy: [createLagId(zone, "northd")],
+    });
+  const text = `port ${port.name} is not bound to a chassis`;
+  return addObstacle(trail, { cause: "port-not-bound", text, row: switchPortRef(port) });
+}
+
+function checkSwitchPort(trail: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
+  if (port.enabled !== false) {
+    const checked = checkSettings(checkSettings(trail, switchRef(ls), ls), switchPortRef(port), port);
+    return tracksConnections(trail.zone.view, ls)
+      ? checkDatapathSettings(checked, switchRef(ls), ls, "stateful-switch")
+      : checked;
+  }
+  return addFaults(trail, createDisabledFault(trail.zone, "port-disabled", switchPortRef(port)));
+}
+
+/** Applies port security and ACLs. */
+export function applyPortFilters(
+  trail: TraceState,
+  ls: LogicalSwitch,
+  side: AclStage,
+  port: LogicalSwitchPort,
+  from?: LogicalSwitchPort,
+): TraceState {
+  const { packet, zone } = trail;
+  const own = side === "to-lport" ? packet.destination : packet.source;
+  const filtered = trail.isAnyHost && port.type === "" ? ANY_HOST_PORT : port;
+  const secured = trackAtRouterPort(applyPortSecurity(trail, filtered, own), ls, side, port);
+  if (isEstablishedReply(secured, ls, side, port, from)) return secured;
+  const { matched, blocker } = evaluateAcls(trail, ls, side, filtered, from);
+  if (blocker !== null) {
+    const { rule, certain } = blocker;
+    const subject =
+      packet.isArp === true ? `ARP of ${port === ANY_HOST_PORT ? "hosts" : `port ${port.name}`} ` : "";
+    const verb = certain ? "dropped" : "may be dropped";
+    const text =
+      rule.row.table === "ACL"
+        ? `${subject}${verb} by an ACL on ${ls.name}: ${rule.match}`
+        : `${subject}${verb} by default_acl_drop in zone ${zone.name}: ` +
+          `no ${side === "after-lb" ? "apply-after-lb " : ""}ACL on ${ls.name} allows it`;
+    const cause = packet.isArp === true ? "arp-dropped" : "acl";
+    const stateless = cause === "acl" && certain ? explainDroppedReply(trail, ls, port, text) : null;
+    return addObstacle(secured, { cause, text, row: rule.row, certain, ...stateless });
+  }
+  if (matched === null || packet.isArp === true) return secured;
+  const checked = checkSettings(secured, matched.row, zone.view.nb.ACL.get(matched.row.uuid));
+  return addSteps(checked, { kind: "acl", zone: zone.name, row: matched.row, action: matched.action });
+}
+
+function applyPortSecurity(trail: TraceState, port: LogicalSwitchPort, address: Address): TraceState {
+  if (isAllowedByPortSecurity(port, address)) return trail;
+  const option = { option: "port_security", value: port.port_security.join(", ") };
+  const row = { ...switchPortRef(port), ...option };
+  const text = `port security on ${port.name} does not allow ${formatAddress(address)} (allowed: ${option.value})`;
+  return addObstacle(trail, { cause: "port-security", text, row });
+}
+
+/** Records in the trace that the next hop address does not belong to any known port on the switch. */
+function reportUnknownNeighbor(
+  deployment: DeploymentState,
+  before: TraceState,
+  ls: LogicalSwitch,
+  nexthop: Address,
+  neighbor: Neighbor,
+): TraceState {
+  const trail = checkProxySettings(before, ls);
+  const fact = `no port on switch ${ls.name} has address ${formatAddress(nexthop)}`;
+  const row = switchRef(ls);
+  if (neighbor.state !== "unknown") {
+    const hidden = findUnregisteredVmPort(deployment, trail.zone.view, ls, nexthop);
+    if (hidden !== undefined) {
+      const text = `port ${hidden.port.name} of zone ${hidden.zone} is a VM port on transit switch ${hidden.transit}, and such ports are not copied to other zones`;
+      return addObstacle(trail, {
+        cause: "no-neighbour",
+        zone: hidden.zone,
+        text,
+        row: switchPortRef(hidden.port),
+      });
+    }
+    const causedBy = listMissingPortCauses(deployment, trail.zone, ls, nexthop);
+    const subject = findNexthopSubject(trail, ls, nexthop);
+    return addObstacle(trail, {
+      cause: "no-neighbour",
+      text: fact,
+      ...subject,
+      ...(causedBy.length > 0 && { causedBy }),
+    });
+  }
+  const text = `${fact}, but it may be reachable through port ${neighbor.via.name}`;
+  return addObstacle(trail, { cause: "neighbour-unknown", text, row, certain: false });
+}
+
+/**
+ * Records that a router sent a packet to one of its own addresses. A switch never sends such a packet back to
+ * the router.
+ */
+function reportOwnNexthop(trail: TraceState, ls: LogicalSwitch, nexthop: Address): TraceState {
+  const text = `next hop ${formatAddress(nexthop)} on switch ${ls.name} is an address of the sending router`;
+  return addObstacle(trail, { cause: "no-neighbour", text, ...findNexthopSubject(trail, ls, nexthop) });
+}
+
+/** Returns the rule that has chosen a next hop, with its fix, or else the switch that lacks the next hop. */
+function findNexthopSubject(
+  { steps, zone }: TraceState,
+  ls: LogicalSwitch,
+  nexthop: Address,
+): Pick<TraceObstacle, "row" | "fix"> {
+  const address = formatAddress(nexthop);
+  const sent = steps.findLast((step) => step.kind === "router");
+  if (sent?.nexthop !== address || sent.zone !== zone.name) return { row: switchRef(ls) };
+  const { route } = sent;
+  if (route?.kind === "static") return { row: route.row, fix: changeNexthopFix(zone.name, route.row.uuid) };
+  const port = zone.view.nbIndexes.routerPortByName.get(sent.port);
+  if (route?.kind === "dynamic" && port !== undefined && isOnTransitSwitch(zone.view, port))
+    return { row: routerPortRef(port), fix: disableDynamicLearningFix(zone, port) };
+  // Only `output_port` makes a learned route use a port that is not on the network of its next hop.
+  const isOffLink = port !== undefined && !isOnPortNetwork(port, nexthop) && !isLinkLocalNexthop(nexthop);
+  if (route?.kind === "dynamic" || (route?.kind === "learned" && isOffLink)) return { row: route.row };
+  const rule = steps.findLast((step) =>
+    route === null
+      ? step.kind === "policy"
+      : step.kind === "nat" && step.zone === zone.name && step.to === address,
+  );
+  return { row: rule?.row ?? switchRef(ls) };
+}
+
+/** Whether a port's security settings allow an address. See ovn-nb(5), Logical_Switch_Port.port_security. */
+function isAllowedByPortSecurity(port: LogicalSwitchPort, address: Address): boolean {
+  // ovn-controller does not enforce the settings of a port that links two datapaths (observed in 23.03.1 and 26.03.1).
+  if (port.port_security.length === 0 || port.type === "router" || port.type === "switch") return true;
+  const [own, allowed] = [port.addresses, port.port_security].map((texts) =>
+    texts.flatMap((text) => parsePortAddresses(text) ?? []),
+  );
+  if (allowed === undefined || allowed.length === 0) return true;
+  const macs = (own ?? []).map(({ mac }) => hostKey(mac));
+  return allowed.some(({ mac, ipv4, ipv6 }) => {
+    const all = [...ipv4, ...ipv6];
+    const isOwn = macs.length === 0 || macs.includes(hostKey(mac));
+    return isOwn && (all.length === 0 || all.some((prefix) => entryCoversAddress(prefix, address)));
+  });
+}
+
+/**
+ * Whether a port security entry allows an address. An entry without host bits allows its whole subnet, and an
+ * entry with host bits allows only its own address.
+ */
+function entryCoversAddress(prefix: Prefix, address: Address): boolean {
+  const isNetwork = formatPrefix(clearHostBits(prefix)) === formatPrefix(prefix);
+  return isNetwork ? prefixContains(prefix, address) : isSameAddress(prefix, address);
+}

@@ -1,0 +1,321 @@
+/**
+ * The state of a packet along one path. The state is immutable, so that several paths can continue from the
+ * same state.
+ */
+
+import { listGatewayChassis } from "#core/model/chassis";
+import type { RowRef } from "#core/model/index";
+import type { PortFault } from "#core/model/router-link-faults";
+import { GATEWAY_FAULT_KINDS } from "#core/model/router-link-faults";
+import type { Address, Prefix } from "#core/net/prefix";
+import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { Chassis, PortBinding } from "#core/schema/sb";
+import type { ZoneState } from "#deployment/state/deployment-state";
+import { toTunnelFault } from "#deployment/tunnel-faults";
+import type { TunnelProblem } from "#deployment/tunnels";
+import { getTunnelKeys, resolveTunnelBetween } from "#deployment/tunnels";
+import type { TracePacket } from "../routing/packet.ts";
+import type { LookupContext } from "./lookups.ts";
+import type { TraceObstacle, TraceStep } from "./steps.ts";
+import type { OpenZoneSegment, ZoneSegment } from "./zone-segments.ts";
+import { buildMicroflow, closeSegment } from "./zone-segments.ts";
+
+/** An entry in a connection tracking table. */
+export interface TrackedConnection {
+  readonly table: string;
+  /** The packet that created the entry, before and after translation. */
+  readonly original: TracePacket;
+  readonly translated: TracePacket;
+  /** The NAT rule or load balancer; null if the connection is not translated. */
+  readonly row: RowRef | null;
+}
+
+/** A network at which packets leave OVN's routers. */
+export interface EdgeNetwork {
+  /** A `routed` network is behind a next hop that is not a logical router, such as a VM or a physical router. */
+  readonly kind: "connected" | "routed";
+  /** The network, without host bits. */
+  readonly prefix: Prefix;
+  readonly port: LogicalRouterPort;
+}
+
+/** An address that stands for any host on a network. */
+export interface NetworkTarget {
+  readonly zone: string;
+  readonly address: Address;
+  /** null if the address is on no edge network of the router. */
+  readonly network: EdgeNetwork | null;
+  /** The chassis of the host, if it is known from the request. */
+  readonly chassis?: Chassis | null;
+}
+
+/** A policy that sets `pkt.mark`, and its relation to the traced packet. */
+interface PacketMark {
+  readonly policy: RowRef;
+  /**
+   * - `own`: the policy has marked this packet
+   * - `other`: the policy can mark other packets that take the same path, which has no effect on this packet yet
+   * - `shared`: this packet may share a datapath flow with those packets (see `recirculate`)
+   */
+  readonly kind: "own" | "other" | "shared";
+}
+
+export interface TraceState extends LookupContext {
+  /** The current chassis; null if unknown. */
+  readonly chassis: Chassis | null;
+  readonly steps: readonly TraceStep[];
+  readonly obstacles: readonly TraceObstacle[];
+  /**
+   * The connections that this packet created. For a reply, the list also includes the connections that the
+   * request created.
+   */
+  readonly connections: readonly TrackedConnection[];
+  /**
+   * False for a TCP SYN-ACK and an ICMP echo reply. Connection tracking does not create an entry for these
+   * packets, so stateful NAT leaves them unchanged unless an entry exists.
+   */
+  readonly canCreateConnection: boolean;
+  /** Whether the path so far depends on a setting that the simulation does not cover. */
+  readonly isGuess: boolean;
+  /** Whether this is the reply to a request that was not delivered, so that `connections` is incomplete. */
+  readonly isHypothetical: boolean;
+  /** For a reply, the steps of its request. */
+  readonly requestSteps: readonly TraceStep[];
+  /** Whether port security and the ACLs for specific ports are ignored at VM ports. */
+  readonly isAnyHost: boolean;
+  /** The mark on the current chassis. A tunnel does not carry it. */
+  readonly mark: PacketMark | null;
+  /** The completed per-zone segments of the path. */
+  readonly segments: readonly ZoneSegment[];
+  readonly openSegment: OpenZoneSegment | null;
+  /** The routers visited so far, for loop detection. */
+  readonly visited: readonly string[];
+  /** The port or router that received the packet, the switch of a network, or the IC-SB row of a peer's port. */
+  readonly deliveredTo: RowRef | null;
+  /**
+   * The ingress port of a request packet whose destination is the router itself. The router converts the
+   * request into the reply, so policies and route tables also treat this port as the ingress port of the
+   * reply. For a packet that starts or ends at a network, this is the router port of that network.
+   */
+  readonly requestPort: LogicalRouterPort | null;
+  /** The network at which the trace ends; null if it continues to a port. */
+  readonly target: NetworkTarget | null;
+  /** The port or router to which the packet is addressed; null if it is unknown, and for a network. */
+  readonly addressee: RowRef | null;
+}
+
+/** Where a packet goes next. */
+export type NextStage =
+  | {
+      readonly to: "switch";
+      readonly trail: TraceState;
+      readonly ls: LogicalSwitch;
+      /** The ingress port. */
+      readonly port: LogicalSwitchPort;
+      readonly nexthop: Address;
+    }
+  | {
+      readonly to: "router";
+      readonly trail: TraceState;
+      readonly port: LogicalRouterPort;
+      /** Whether the router sent the packet back to itself. */
+      readonly isHairpin?: boolean;
+    }
+  | { readonly to: "end"; readonly trail: TraceState };
+
+/**
+ * Returns a copy of a state with some properties changed. The properties are listed because V8 copies an object with
+ * spread syntax slowly once it has seen several copies of copies, and a trace consists mostly of such copies.
+ */
+export function updateTrace(trail: TraceState, changes: Partial<TraceState>): TraceState {
+  const copy: TraceState = {
+    zone: trail.zone,
+    packet: trail.packet,
+    lookups: trail.lookups,
+    chassis: trail.chassis,
+    steps: trail.steps,
+    obstacles: trail.obstacles,
+    connections: trail.connections,
+    canCreateConnection: trail.canCreateConnection,
+    isGuess: trail.isGuess,
+    isHypothetical: trail.isHypothetical,
+    requestSteps: trail.requestSteps,
+    isAnyHost: trail.isAnyHost,
+    mark: trail.mark,
+    segments: trail.segments,
+    openSegment: trail.openSegment,
+    visited: trail.visited,
+    deliveredTo: trail.deliveredTo,
+    requestPort: trail.requestPort,
+    target: trail.target,
+    addressee: trail.addressee,
+  };
+  return Object.assign(copy, changes);
+}
+
+export function endTrace(trail: TraceState): NextStage[] {
+  return [{ to: "end", trail }];
+}
+
+export function addSteps(trail: TraceState, ...steps: readonly TraceStep[]): TraceState {
+  return updateTrace(trail, { steps: [...trail.steps, ...steps] });
+}
+
+/** Lists the steps in which NAT or a load balancer changed an address. */
+export function listTranslationSteps({ steps }: TraceState): TraceStep[] {
+  return steps.filter(({ kind }) => kind === "nat" || kind === "load-balancer");
+}
+
+/**
+ * Records a problem that may prevent delivery of the packet. By default, the problem is attributed to the
+ * current zone. Recording a problem does not end the trace.
+ */
+export function addObstacle(
+  trail: TraceState,
+  obstacle: Omit<TraceObstacle, "certain" | "zone" | "after"> &
+    Partial<Pick<TraceObstacle, "certain" | "zone">>,
+): TraceState {
+  const { openSegment, obstacles, steps } = trail;
+  const certain = obstacle.certain !== false && !trail.isGuess;
+  const met = { zone: trail.zone.name, ...obstacle, after: steps.length, certain };
+  const isKnown = obstacles.some(({ cause, row }) => cause === met.cause && row?.uuid === met.row?.uuid);
+  return {
+    ...trail,
+    obstacles: isKnown ? obstacles : [...obstacles, met],
+    openSegment: openSegment && { ...openSegment, obstacles: [...openSegment.obstacles, met] },
+  };
+}
+
+/** Records the faults that a detector in `core/deployment` has returned. */
+export function addFaults(trail: TraceState, ...faults: readonly (PortFault | null)[]): TraceState {
+  return faults
+    .filter((fault) => fault !== null)
+    .reduce((now, { reason: _reason, ...fault }) => addObstacle(now, fault), trail);
+}
+
+/**
+ * Starts recording the packet's path through one zone. The recording begins at a switch port.
+ * @param from the source MAC address, if it is known
+ */
+export function enterZone(
+  trail: TraceState,
+  port: string,
+  from: string | undefined,
+  to: string | undefined,
+): TraceState {
+  const { zone, packet } = trail;
+  const microflow = buildMicroflow(packet, port, from, to);
+  if (microflow === null) return trail;
+  const begun = { zone: zone.name, microflow, isReply: packet.isReply, obstacles: [] };
+  return updateTrace(trail, { openSegment: { ...begun, rewritten: listTranslationSteps(trail).length } });
+}
+
+/**
+ * Stops recording the part of the path that lies within the current zone.
+ * @param port the egress port; null if the packet does not reach an egress port
+ */
+export function leaveZone(trail: TraceState, port: string | null): TraceState {
+  const { openSegment, segments } = trail;
+  if (openSegment === null) return trail;
+  const ended = closeSegment(openSegment, listTranslationSteps(trail).length, port);
+  return updateTrace(trail, { openSegment: null, segments: [...segments, ended] });
+}
+
+/**
+ * Moves the packet to a chassis. If the packet is on a different chassis, adds a tunnel step, or the reason why
+ * there is no tunnel.
+ *
+ * @param chassis a row in the SB of the current zone
+ * @param binding the port to which the packet is sent, for the tunnel keys
+ * @param receiver the zone of `chassis`; default: the current zone
+ */
+export function moveToChassis(
+  trail: TraceState,
+  chassis: Chassis,
+  binding: PortBinding | undefined,
+  receiver: ZoneState = trail.zone,
+): TraceState {
+  const { zone, chassis: from } = trail;
+  const there = updateTrace(trail, { chassis });
+  if (from === null ? receiver.name === zone.name : from._uuid === chassis._uuid) return there;
+  const row: RowRef = { database: "sb", table: "Chassis", uuid: chassis._uuid, name: chassis.name };
+  const keys = getTunnelKeys(zone.view, binding);
+  const resolveFrom = ({ name }: Chassis) =>
+    resolveTunnelBetween(zone.view, receiver, {
+      zone: zone.name,
+      from: name,
+      to: chassis.name,
+      ...(keys.datapathKey !== null && { datapathKey: keys.datapathKey }),
+    });
+  const report = (sender: Chassis, problem: TunnelProblem, isCertain = true) => {
+    if (problem.reason === "not-gateway" && hasGatewayObstacle(trail)) return there;
+    const fault = toTunnelFault(zone.view, { zone, chassis: sender }, { zone: receiver, chassis }, problem);
+    // IPsec has an effect only on a chassis that runs ovs-monitor-ipsec, which no database shows.
+    return addObstacle(there, { ...fault, certain: isCertain && problem.reason !== "ipsec-mismatch" });
+  };
+  if (from === null) {
+    if (hasGatewayObstacle(trail)) return there;
+    const gateways = listGatewayChassis(zone.view);
+    const text = `zone ${zone.name} has no interconnection gateway with a tunnel to ${chassis.name}`;
+    if (gateways.length === 0) return addObstacle(there, { cause: "no-tunnel", text, row });
+    const failed = gateways.flatMap((sender) => {
+      const result = resolveFrom(sender);
+      return result.state === "unusable" ? { sender, problem: result.problem } : [];
+    });
+    // A packet from an unknown chassis is certainly lost only if no gateway has a tunnel to the receiver.
+    return failed[0] ? report(failed[0].sender, failed[0].problem, failed.length === gateways.length) : there;
+  }
+  const result = resolveFrom(from);
+  if (result.state === "unusable") return report(from, result.problem);
+  const { type, ipsec, endpoints } = result.tunnel;
+  const listAddresses = (end: "from" | "to") => [...new Set(endpoints.map((pair) => pair[end]))];
+  return addSteps(checkPacketMark(there, from), {
+    kind: "tunnel",
+    zone: zone.name,
+    row,
+    type,
+    ipsec,
+    from: { chassis: from.name, addresses: listAddresses("from") },
+    to: { chassis: chassis.name, addresses: listAddresses("to") },
+    overhead: endpoints.reduce((largest, { overhead }) => Math.max(largest, overhead), 0),
+    ...keys,
+  });
+}
+
+/**
+ * Records a pass through connection tracking. The datapath flow for the rest of the pipeline matches neither the
+ * mark nor the fields that a policy has tested, so a cached drop of a marked packet also applies to unmarked packets.
+ */
+export function recirculate(trail: TraceState): TraceState {
+  const { mark } = trail;
+  return mark?.kind === "other" ? updateTrace(trail, { mark: { ...mark, kind: "shared" } }) : trail;
+}
+
+/**
+ * Checks a marked packet that enters a tunnel. The userspace datapath uses only the underlay routes that have the
+ * same mark (ovs-vswitchd(8), `ovs/route/add`), and no database lists these routes.
+ */
+function checkPacketMark(trail: TraceState, sender: Chassis): TraceState {
+  const { mark } = trail;
+  if (mark === null) return trail;
+  const cleared = updateTrace(trail, { mark: null });
+  if (mark.kind === "other" || !usesUserspaceDatapath(sender)) return cleared;
+  const datapath = `the userspace datapath on chassis ${sender.name}`;
+  const text =
+    mark.kind === "own"
+      ? `a policy sets pkt_mark, and ${datapath} drops the packet unless it has a tunnel route for that mark`
+      : `a policy sets pkt_mark on other packets, and after NAT ${datapath} may drop this packet too, unless it has a tunnel route for that mark`;
+  return addObstacle(cleared, { cause: "no-tunnel", text, row: mark.policy, certain: false });
+}
+
+/** Checks whether a chassis forwards packets in ovs-vswitchd, as with DPDK, instead of in the kernel. */
+export function usesUserspaceDatapath({ other_config: config }: Chassis): boolean {
+  return ["netdev", "dummy"].includes(config.get("datapath-type") ?? "");
+}
+
+/** Checks whether an obstacle explains why a packet tries to leave its zone from a chassis that is not a gateway. */
+function hasGatewayObstacle({ obstacles, zone }: TraceState): boolean {
+  return obstacles.some(
+    (one) => one.zone === zone.name && GATEWAY_FAULT_KINDS.some((kind) => kind === one.cause),
+  );
+}

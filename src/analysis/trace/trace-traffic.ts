@@ -1,0 +1,119 @@
+import { parseAddress } from "#core/net/prefix";
+import { requireKnownNames } from "#core/util/known-names";
+import { toPrintable } from "#core/util/printable";
+import { ProblemError } from "#core/util/problem";
+import { listRowDomains } from "#deployment/row-domains";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
+import type { TraceService } from "../routing/packet.ts";
+import type { TraceEndpoint } from "./endpoints.ts";
+import { findTraceEndpoints } from "./endpoints.ts";
+import { locateInPeer } from "./peers.ts";
+import type { TraceResult } from "./trace.ts";
+import { tracePacket } from "./trace.ts";
+
+/** The traffic to trace. */
+export interface TraceQuery {
+  /** A port, a router or an IP address, optionally prefixed with `ZONE/`. */
+  readonly source: string;
+  /** The destination, in the same form as `source`. An address is resolved in the routing domain of the source. */
+  readonly target: string;
+  /** The TCP or UDP port. Default: an ICMP echo request. */
+  readonly service?: TraceService | null;
+}
+
+/**
+ * Simulates a request and its reply across zones, like `ovn-icctl trace`. No packets are sent.
+ *
+ * @throws ProblemError if an endpoint is unknown or ambiguous, or if the endpoints have no common address family
+ * @example const { verdict } = traceTraffic(deployment, { source: "az1/vm1", target: "10.0.2.5" });
+ */
+export function traceTraffic(
+  state: DeploymentState,
+  { source, target, service = null }: TraceQuery,
+): TraceResult {
+  const deployment = state.withOptionalIc();
+  const [sources, targets] = [findTraceEndpoints(deployment, source), findTraceEndpoints(deployment, target)];
+  // Several tenants can have the source address, in which case a unique target determines the domain.
+  const near =
+    sources.length > 1 && targets.length === 1 ? selectInDomainOf(deployment, sources, targets[0]) : [];
+  const from = requireTraceEndpoint(deployment, source, near.length > 0 ? near : sources);
+  const to = requireTraceEndpoint(deployment, target, resolveTarget(deployment, target, targets, from));
+  const found = tracePacket(
+    deployment,
+    locateInPeer(deployment, from, to),
+    locateInPeer(deployment, to, from),
+    service,
+  );
+  if (found === null)
+    throw new ProblemError(
+      `${toPrintable(source)} and ${toPrintable(target)} have no address family in common`,
+    );
+  return found;
+}
+
+/** Restricts the matches of a target address to the source's routing domain. A name can select any domain. */
+function resolveTarget(
+  deployment: DeploymentState,
+  text: string,
+  matches: readonly TraceEndpoint[],
+  source: TraceEndpoint,
+): readonly TraceEndpoint[] {
+  const address = parseAddress(text.slice(text.lastIndexOf("/") + 1));
+  if (address === null || matches.every(({ at }) => at === null)) return matches;
+  const own = selectInDomainOf(deployment, matches, source);
+  return own.length > 0 ? own : [{ at: null, addresses: [address], foreignMatches: matches.length }];
+}
+
+/**
+ * Selects the endpoints that share a routing domain with `other`, or else those that are in no domain, such as a VM
+ * whose switch has lost its router. Returns all endpoints if `other` is in no domain.
+ */
+function selectInDomainOf(
+  deployment: DeploymentState,
+  endpoints: readonly TraceEndpoint[],
+  other: TraceEndpoint | undefined,
+): readonly TraceEndpoint[] {
+  const listDomains = (one: TraceEndpoint | undefined) =>
+    one?.at ? listRowDomains(deployment, one.at.row) : [];
+  const domains = new Set(listDomains(other));
+  if (domains.size === 0) return endpoints;
+  const own = endpoints.filter((one) => listDomains(one).some((domain) => domains.has(domain)));
+  return own.length > 0 ? own : endpoints.filter((one) => listDomains(one).length === 0);
+}
+
+/** @throws ProblemError unless `text` has exactly one match */
+function requireTraceEndpoint(
+  deployment: DeploymentState,
+  text: string,
+  matches: readonly TraceEndpoint[],
+): TraceEndpoint {
+  const [first, ...others] = matches;
+  if (first === undefined) {
+    const zone = /^([^/]+)\/\D/.exec(text)?.[1];
+    if (zone !== undefined && deployment.isAvailable("icSb"))
+      requireKnownNames("zone", [zone], deployment.zones.keys());
+    const unavailable = listUnavailableDatabases(deployment).map(
+      ({ zone, reason }) => `${zone ?? "IC databases"} (${reason})`,
+    );
+    throw new ProblemError(
+      toPrintable(
+        unavailable.length === 0
+          ? `unknown port or router "${text}"`
+          : `cannot locate ${text}: cannot read ${unavailable.join(", ")}`,
+      ),
+      {
+        hints:
+          listPeerZones(deployment).length === 0
+            ? []
+            : ["the names in a peer are not visible; use an IP address"],
+      },
+    );
+  }
+  if (others.length > 0) {
+    const names = [first, ...others].map(({ at }) => `${at?.zone}/${at?.row.name} (${at?.row.table})`);
+    throw new ProblemError(toPrintable(`${text} is ambiguous: it matches ${names.join(", ")}`));
+  }
+  if (first.addresses.length === 0) throw new ProblemError(`${toPrintable(text)} has no IP address`);
+  return first;
+}

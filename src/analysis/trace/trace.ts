@@ -1,0 +1,426 @@
+/** Simulates a request and its reply, using the database contents of all zones. No packets are sent. */
+
+import type { DatabaseName, RowRef } from "#core/model/index";
+import type { Address } from "#core/net/prefix";
+import { formatAddress, isSameAddress } from "#core/net/prefix";
+import type { LogicalRouterPort } from "#core/schema/nb";
+import type { ZoneComponent } from "#deployment/liveness/zone-components";
+import type { DeploymentState, UnavailableDatabase } from "#deployment/state/deployment-state";
+import { isPeer, listUnavailableDatabases } from "#deployment/state/deployment-state";
+import type { DatabaseSelection } from "#deployment/state/table-selection";
+import { ROUTE_TABLES } from "../explain/index.ts";
+import { suggestFaultFixes } from "../faults/catalog.ts";
+import type { TracePacket, TraceService } from "../routing/packet.ts";
+import { reversePacket } from "../routing/packet.ts";
+import type { TraceEndpoint } from "./endpoints.ts";
+import { listComponentObstacles, listFailedComponentsOnPath } from "./failed-components.ts";
+import type { Lookup } from "./lookups.ts";
+import { recordLookup } from "./lookups.ts";
+import { addMissedRoute } from "./missed-routes.ts";
+import type { PeerOrigin } from "./peers.ts";
+import { checkReplyAddresses } from "./replies.ts";
+import type { TraceObstacle, TraceStep } from "./steps.ts";
+import type { NetworkTarget, TraceState } from "./trace-state.ts";
+import { updateTrace } from "./trace-state.ts";
+import { isolatesRouter } from "./unsupported-settings.ts";
+import { walkPaths } from "./walk.ts";
+import type { ZoneSegment } from "./zone-segments.ts";
+
+/**
+ * The possible results of a trace. `ambiguous` means that only some paths reach the destination. `unknown`
+ * means that the required information is unavailable or is not stored in the databases. `external` means that
+ * the request leaves OVN for an address that no known port has; its delivery and the reply are not traced. `peer`
+ * means that the part in the configured zones works, and that the rest is in a peer.
+ */
+export const TRACE_VERDICTS = [
+  "reachable",
+  "unreachable",
+  "ambiguous",
+  "unknown",
+  "external",
+  "peer",
+] as const;
+/** The result of a trace. `TRACE_VERDICTS` describes the values. */
+export type TraceVerdict = (typeof TRACE_VERDICTS)[number];
+
+/** One path that a packet can take. With ECMP or load balancers, a packet can have several paths. */
+export interface PacketPath {
+  readonly verdict: Exclude<TraceVerdict, "ambiguous">;
+  readonly steps: readonly TraceStep[];
+  /**
+   * The problems on the path, in the order in which the packet encounters them. A later problem matters only
+   * after the earlier problems are fixed.
+   */
+  readonly obstacles: readonly TraceObstacle[];
+  /** @internal The per-zone results, for cross-checking with ovn-trace(8). */
+  readonly segments: readonly ZoneSegment[];
+}
+
+/** All paths of a request or of a reply. */
+export interface TraceDirection {
+  readonly verdict: TraceVerdict;
+  readonly source: string;
+  readonly destination: string;
+  readonly paths: readonly PacketPath[];
+}
+
+/** The paths of a request and of its reply. */
+export interface TraceResult {
+  /** The worse of two verdicts: the request's verdict and the reply's verdict. */
+  readonly verdict: TraceVerdict;
+  readonly from: RowRef | null;
+  readonly to: RowRef | null;
+  /** The number of ports in other routing domains that have the target address. 0 unless `to` is null. */
+  readonly foreignMatches: number;
+  readonly forward: TraceDirection;
+  /** The trace of the reply. The reply is traced even if the request is not delivered. */
+  readonly return: TraceDirection;
+  /** The components on the paths that are not working. */
+  readonly failedComponents: readonly ZoneComponent[];
+  readonly unavailable: readonly UnavailableDatabase[];
+}
+
+/**
+ * Traces a request and its reply. Returns null if the endpoints have no address family in common.
+ * @param lookups receives the lookups on which the result depends
+ */
+export function tracePacket(
+  deployment: DeploymentState,
+  from: TraceEndpoint,
+  to: TraceEndpoint,
+  service: TraceService | null,
+  lookups: Lookup[] = [],
+): TraceResult | null {
+  const pair = pickAddressPair(from.addresses, to.addresses);
+  if (pair === null) return null;
+  const [source, destination] = pair;
+  const packet: TracePacket = { source, destination, service, isReply: false };
+  const isAnyHost = from.isAnyHost === true || to.isAnyHost === true;
+  const there = traceFrom(deployment, findOrigin(from, to), {
+    packet,
+    lookups,
+    isAnyHost,
+    canCreateConnection: true,
+    target: to.target ?? null,
+    addressee: getAddressee(to),
+  });
+  const deliveries = listDistinctDeliveries(there);
+  const replies = deliveries.map((trail) => reversePacket(trail.packet));
+  const back =
+    deliveries.length === 0
+      ? traceFrom(deployment, findOrigin(to, from), {
+          packet: reversePacket(packet),
+          lookups,
+          isAnyHost,
+          isHypothetical: true,
+          isGuess: there.some(({ isGuess }) => isGuess),
+          target: from.target ?? null,
+          addressee: getAddressee(from),
+        })
+      : deliveries.flatMap((request) =>
+          traceReplies(deployment, request, reversePacket(packet), locateClient(deployment, from, request)),
+        );
+  const forward = summarizeDirection(packet, buildPacketPaths(deployment, there, from, to));
+  const backward = summarizeDirection(
+    replies[0] ?? reversePacket(packet),
+    buildPacketPaths(deployment, back, deliveries.length > 0 ? null : to, from),
+  );
+  return {
+    verdict:
+      forward.verdict === "external" && deliveries.length === 0
+        ? "external"
+        : worstVerdict(forward.verdict, backward.verdict),
+    from: from.at?.row ?? null,
+    to: to.at?.row ?? null,
+    foreignMatches: to.foreignMatches ?? 0,
+    forward,
+    return: backward,
+    failedComponents: listFailedComponentsOnPath(
+      deployment,
+      [...there, ...back].flatMap(({ steps }) => steps),
+      [from, to].flatMap(({ at }) => at?.zone ?? []),
+    ),
+    unavailable: listUnavailableDatabases(deployment),
+  };
+}
+
+/** The start of a trace. `zone` is a readable zone: for a packet from a peer, that of its destination. */
+interface TraceOrigin {
+  readonly zone: string;
+  readonly row: RowRef | PeerOrigin;
+  readonly requestPort?: LogicalRouterPort | undefined;
+}
+
+function findOrigin({ at, peer, target }: TraceEndpoint, other: TraceEndpoint): TraceOrigin | null {
+  if (at !== null) return { ...at, requestPort: target?.network?.port };
+  return peer === undefined || other.at === null ? null : { zone: other.at.zone, row: peer };
+}
+
+/** Returns the peer to whose port a packet was sent, or null. */
+function findReceivingPeer({ deliveredTo: row, zone, steps }: TraceState): PeerOrigin | null {
+  const port = row?.database === "icSb" ? zone.view.icSb.Port_Binding.get(row.uuid) : undefined;
+  return port === undefined
+    ? null
+    : { zone: steps.findLast((step) => step.kind === "transit")?.to ?? "", ports: [port] };
+}
+
+function getAddressee({ at, target }: TraceEndpoint): RowRef | null {
+  return target === undefined ? (at?.row ?? null) : null;
+}
+
+/** Picks the first source and destination addresses of the same family. */
+function pickAddressPair(from: readonly Address[], to: readonly Address[]): [Address, Address] | null {
+  for (const source of from) {
+    const destination = to.find(({ family }) => family === source.family);
+    if (destination !== undefined) return [source, destination];
+  }
+  return null;
+}
+
+/**
+ * Traces the replies to a delivered request. A TCP server sends a SYN-ACK and then data. The data is traced
+ * separately, because stateful NAT can translate the data packets even when the SYN-ACK is not translated.
+ * @param expected the reply that the client accepts
+ */
+function traceReplies(
+  deployment: DeploymentState,
+  request: TraceState,
+  expected: TracePacket,
+  target: NetworkTarget | null,
+): TraceState[] {
+  const { zone, deliveredTo: row, chassis, connections, isGuess, isAnyHost, requestPort } = request;
+  const packet = reversePacket(request.packet);
+  const send = (canCreateConnection: boolean) =>
+    traceFrom(deployment, row && { zone: zone.name, row: findReceivingPeer(request) ?? row }, {
+      packet,
+      lookups: request.lookups,
+      requestSteps: request.steps,
+      chassis,
+      connections,
+      isGuess,
+      isAnyHost,
+      requestPort,
+      target,
+      canCreateConnection,
+    }).map((reply) => checkReplyAddresses(reply, expected, request));
+  const first = send(packet.service?.protocol === "udp");
+  if (packet.service?.protocol !== "tcp") return first;
+  const data = send(true);
+  const countDropped = (trails: readonly TraceState[]) =>
+    trails.filter(({ obstacles }) => obstacles.some(({ certain }) => certain)).length;
+  const countDoubtful = (trails: readonly TraceState[]) =>
+    trails.filter(({ obstacles }) => obstacles.length > 0).length;
+  const isDataWorse =
+    (countDropped(data) - countDropped(first) || countDoubtful(data) - countDoubtful(first)) > 0;
+  return isDataWorse ? data : first;
+}
+
+/** Returns the network to which a reply must return, with the chassis that sent the request. */
+function locateClient(
+  { zones }: DeploymentState,
+  { target }: TraceEndpoint,
+  { steps }: TraceState,
+): NetworkTarget | null {
+  const [first] = steps;
+  if (target === undefined || first?.kind !== "port") return target ?? null;
+  return {
+    ...target,
+    chassis: zones.get(target.zone)?.view?.sbIndexes.chassisByName.get(first.chassis ?? "") ?? null,
+  };
+}
+
+function traceFrom(
+  deployment: DeploymentState,
+  from: TraceOrigin | null,
+  start: Pick<TraceState, "packet" | "lookups"> & Partial<TraceState>,
+): TraceState[] {
+  const zone = deployment.zones.get(from?.zone ?? "");
+  if (from === null || zone === undefined || zone.view === null) return [];
+  const trail: TraceState = {
+    zone: { ...zone, view: zone.view },
+    chassis: null,
+    steps: [],
+    obstacles: [],
+    connections: [],
+    canCreateConnection: false,
+    isGuess: false,
+    isHypothetical: false,
+    requestSteps: [],
+    isAnyHost: false,
+    mark: null,
+    segments: [],
+    openSegment: null,
+    visited: [],
+    deliveredTo: null,
+    requestPort: from.requestPort ?? null,
+    target: null,
+    addressee: null,
+    packet: start.packet,
+    lookups: start.lookups,
+  };
+  return walkPaths(deployment, updateTrace(trail, start), from.row);
+}
+
+/**
+ * Lists the paths on which the request was delivered. If several paths would produce the same reply, only the
+ * first is kept.
+ */
+function listDistinctDeliveries(trails: readonly TraceState[]): TraceState[] {
+  const found = new Map<string, TraceState>();
+  for (const trail of trails) {
+    const { deliveredTo, packet, connections, isGuess } = trail;
+    if (deliveredTo === null) continue;
+    const key = [
+      deliveredTo.uuid,
+      trail.requestPort?.name,
+      formatAddress(packet.source),
+      formatAddress(packet.destination),
+      packet.service?.port,
+      isGuess,
+      trail.target === null ? "" : trail.chassis?.name,
+      ...connections.map(({ table }) => table),
+    ].join();
+    if (!found.has(key)) found.set(key, trail);
+  }
+  return [...found.values()];
+}
+
+/**
+ * Converts the final trace states to packet paths.
+ * @param from the source endpoint; null for the paths of a reply, which start where the request was delivered
+ */
+function buildPacketPaths(
+  deployment: DeploymentState,
+  trails: readonly TraceState[],
+  from: TraceEndpoint | null,
+  to: TraceEndpoint,
+): PacketPath[] {
+  if (from !== null && findOrigin(from, to) === null) {
+    const text = "no known port has the source address";
+    return [
+      toPacketPath({ steps: [], segments: [] }, [
+        { cause: "address-unknown", certain: false, zone: null, after: 0, text },
+      ]),
+    ];
+  }
+  const finish = (trail: TraceState, obstacles: readonly TraceObstacle[]) => {
+    const mustCross = !trail.packet.isReply && (to.at ?? to.peer ?? from?.at)?.zone !== from?.at?.zone;
+    const found = obstacles.map((met) => {
+      const isUnavoidable = trail.isGuess && mustCross && isolatesRouter(deployment, met);
+      const obstacle = isUnavoidable ? { ...met, certain: true } : met;
+      const fix = obstacle.fix ?? suggestFaultFixes(deployment, obstacle)[0];
+      return fix === undefined ? obstacle : { ...obstacle, fix };
+    });
+    if (trail.deliveredTo === null) recordLookup(trail, { kind: "advertisements" });
+    const failed = listComponentObstacles(deployment, trail.steps);
+    const path = toPacketPath(
+      trail,
+      failed.length === 0 ? found : [...found, ...failed].sort((a, b) => a.after - b.after),
+    );
+    const isExternal =
+      to.at === null &&
+      to.peer === undefined &&
+      !trail.packet.isReply &&
+      path.obstacles.length === 1 &&
+      found[0]?.cause === "leaves-ovn";
+    const usesPeer =
+      findReceivingPeer(trail) !== null || isPeer(deployment.zones.get(trail.steps[0]?.zone ?? ""));
+    if (usesPeer && path.verdict === "reachable") return { ...path, verdict: "peer" as const };
+    return isExternal ? { ...path, verdict: "external" as const } : path;
+  };
+  return trails.map((trail) => {
+    const { steps, obstacles, deliveredTo } = trail;
+    const isMismatch = obstacles.some(({ cause }) => cause === "reply-mismatch");
+    if (deliveredTo === null || isMismatch || isDeliveredTo(trail, to))
+      return finish(trail, addMissedRoute(deployment, trail, to));
+    const text = `delivered to ${deliveredTo.name} in zone ${trail.zone.name}, which has the same address as the destination`;
+    const other = {
+      cause: "duplicate-address",
+      certain: !trail.isGuess,
+      zone: trail.zone.name,
+      after: steps.length,
+      text,
+      row: deliveredTo,
+    } as const;
+    return finish(trail, [...obstacles, other]);
+  });
+}
+
+/** Whether the packet reached the endpoint. Delivery to a router counts as delivery to any of its ports. */
+function isDeliveredTo({ zone, deliveredTo, packet }: TraceState, { at, target }: TraceEndpoint): boolean {
+  if (at === null || deliveredTo === null || deliveredTo.database === "icSb") return true;
+  // Another router of the zone can have a network with the same prefix.
+  if (target?.network?.kind === "connected" && deliveredTo.table === "Logical_Switch_Port") {
+    const members: readonly string[] = zone.view.nb.Logical_Switch.get(at.row.uuid)?.ports ?? [];
+    if (isSameAddress(packet.destination, target.address)) return members.includes(deliveredTo.uuid);
+  }
+  if (target !== undefined) return deliveredTo.table === "Logical_Switch" || at.zone === zone.name;
+  const ports: readonly string[] = zone.view.nb.Logical_Router.get(deliveredTo.uuid)?.ports ?? [];
+  return at.zone === zone.name && [deliveredTo.uuid, ...ports].includes(at.row.uuid);
+}
+
+function toPacketPath(
+  { steps, segments }: Pick<PacketPath, "steps" | "segments">,
+  obstacles: readonly TraceObstacle[],
+): PacketPath {
+  const isCertain = obstacles.some(({ certain }) => certain);
+  const verdict = isCertain ? "unreachable" : obstacles.length > 0 ? "unknown" : "reachable";
+  return { verdict, steps, obstacles, segments };
+}
+
+function summarizeDirection(
+  { source, destination }: TracePacket,
+  paths: readonly PacketPath[],
+): TraceDirection {
+  const verdicts = new Set(paths.map(({ verdict }) => verdict));
+  const isForwarded = verdicts.has("reachable") || verdicts.has("external") || verdicts.has("peer");
+  const verdict =
+    verdicts.has("unreachable") && verdicts.size > 1
+      ? isForwarded
+        ? "ambiguous"
+        : "unknown"
+      : worstVerdict(...verdicts);
+  return { verdict, source: formatAddress(source), destination: formatAddress(destination), paths };
+}
+
+const VERDICTS_WORST_FIRST: readonly TraceVerdict[] = [
+  "unreachable",
+  "ambiguous",
+  "unknown",
+  "external",
+  "peer",
+  "reachable",
+];
+
+function worstVerdict(...verdicts: readonly TraceVerdict[]): TraceVerdict {
+  return VERDICTS_WORST_FIRST.find((verdict) => verdicts.includes(verdict)) ?? "unknown";
+}
+
+/**
+ * The tables that `tracePacket` needs. These are the tables for routes, plus the tables that configure packet
+ * filtering and rewriting.
+ */
+export const TRACE_TABLES: Readonly<Record<DatabaseName, DatabaseSelection>> = {
+  ...ROUTE_TABLES,
+  icNb: {
+    IC_NB_Global: true,
+    Transit_Switch: true,
+    Transit_Switch_Port: true,
+    Transit_Router: true,
+    Transit_Router_Port: true,
+  },
+  nb: {
+    ...ROUTE_TABLES.nb,
+    Logical_Switch_Port: true,
+    Logical_Router_Policy: true,
+    Gateway_Chassis: true,
+    HA_Chassis_Group: true,
+    HA_Chassis: true,
+    NAT: true,
+    Address_Set: ["name"],
+    ACL: true,
+    Load_Balancer_Health_Check: true,
+    Port_Group: true,
+  },
+  sb: { ...ROUTE_TABLES.sb, Port_Binding: true, Service_Monitor: true },
+};

@@ -1,0 +1,87 @@
+/** Makes a trace's verdict unknown when the path depends on a setting that the simulation does not cover. */
+
+import type { Fault, FaultKind } from "#core/model/faults";
+import type { DecidingRow, RowRef, ZoneView } from "#core/model/index";
+import { memoizePerPass, nbGlobalRef, switchPortRef, switchRef } from "#core/model/index";
+import { isNewerThanTable } from "#core/model/releases";
+import { GATEWAY_FAULT_KINDS } from "#core/model/router-link-faults";
+import { findPeerRouterPort, listSwitchPorts } from "#core/model/switch-ports";
+import type { SettingScope } from "#core/schema/forwarding-settings";
+import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
+import type { LogicalSwitch } from "#core/schema/nb";
+import { listInterconnectionPorts } from "#deployment/resolved-ports";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { TraceState } from "./trace-state.ts";
+import { addObstacle } from "./trace-state.ts";
+
+/**
+ * Records that the rest of the path is uncertain. Any problem found later on the path is also treated as
+ * uncertain.
+ */
+export function reportUnsupported(trail: TraceState, row: DecidingRow, text: string): TraceState {
+  return { ...addObstacle(trail, { cause: "unsupported", text, row, certain: false }), isGuess: true };
+}
+
+const listSettings = memoizePerPass((view: ZoneView, contents: object, table: string) =>
+  listUnsupportedSettings(table, contents).filter(({ isKnown }) => isKnown || isNewerThanTable(view)),
+);
+
+/**
+ * Checks the columns and options of an NB row on the packet's path.
+ * @param contents the row that `row` refers to
+ * @param scope the condition that the caller has established for the packet
+ */
+export function checkSettings(
+  trail: TraceState,
+  row: RowRef,
+  contents: object | undefined,
+  scope: SettingScope = "row",
+): TraceState {
+  if (contents === undefined) return trail;
+  return listSettings(trail.zone.view, contents, row.table).reduce((now, setting) => {
+    if (setting.scope !== scope) return now;
+    const text = `trace does not simulate ${setting.text} of ${row.table} ${row.name}`;
+    return setting.preservesRequest && !now.packet.isReply
+      ? addObstacle(now, { cause: "unsupported", text, row, certain: false })
+      : reportUnsupported(now, row, text);
+  }, trail);
+}
+
+/** Checks the settings of a router or switch, and those of its zone. */
+export function checkDatapathSettings(
+  trail: TraceState,
+  row: RowRef,
+  contents: object,
+  scope: SettingScope,
+): TraceState {
+  const { view } = trail.zone;
+  const inZone = checkSettings(trail, nbGlobalRef(view), view.nb.NB_Global.first(), scope);
+  return checkSettings(inZone, row, contents, scope);
+}
+
+/** Checks the settings with which a switch can resolve an address that none of its ports has. */
+export function checkProxySettings(trail: TraceState, ls: LogicalSwitch): TraceState {
+  return listSwitchPorts(trail.zone.view, ls)
+    .filter(({ type }) => type === "router")
+    .reduce(
+      (now, port) => checkSettings(now, switchPortRef(port), port, "unresolved-nexthop"),
+      checkSettings(trail, switchRef(ls), ls, "unresolved-nexthop"),
+    );
+}
+
+const UNUSABLE_PORT_KINDS: readonly FaultKind[] = [
+  ...GATEWAY_FAULT_KINDS,
+  "port-disabled",
+  "router-port-disabled",
+];
+
+/** Checks whether a fault stops a router's only port to other zones, so that no setting can bypass it. */
+export function isolatesRouter({ zones }: DeploymentState, { cause, zone, row }: Fault): boolean {
+  const view = zones.get(zone ?? "")?.view;
+  if (!view || row === undefined || !UNUSABLE_PORT_KINDS.includes(cause)) return false;
+  const link = view.nb.Logical_Switch_Port.get(row.uuid);
+  const uuid = (link && findPeerRouterPort(view, link)?._uuid) ?? row.uuid;
+  const router = view.nbIndexes.routerByPort.get(uuid);
+  const ports = router === undefined ? [] : listInterconnectionPorts(view, router);
+  return ports.length === 1 && ports[0]?._uuid === uuid;
+}

@@ -1,0 +1,76 @@
+/** Follows a packet as far as the localnet port that connects a switch to a physical network. */
+
+import type { ZoneView } from "#core/model/index";
+import { memoizePerPass, switchPortRef } from "#core/model/index";
+import { hasLocalnetPort, listSwitchPorts } from "#core/model/switch-ports";
+import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { Chassis } from "#core/schema/sb";
+import type { TraceState } from "./trace-state.ts";
+import { addObstacle, updateTrace } from "./trace-state.ts";
+
+/**
+ * Finds the localnet port that receives all packets for addresses that no port of the switch has. Returns
+ * undefined if the switch has no such port, or if another port may receive these packets too.
+ */
+export const findUplinkPort = memoizePerPass(
+  (view: ZoneView, ls: LogicalSwitch): LogicalSwitchPort | undefined => {
+    const [port, ...others] = listSwitchPorts(view, ls).filter(
+      ({ type, addresses }) => type === "remote" || addresses.includes("unknown"),
+    );
+    return port?.type === "localnet" && others.length === 0 ? port : undefined;
+  },
+);
+
+/** Checks that a chassis is connected to the physical network of a localnet port. The default is the packet's chassis. */
+export function checkBridgeMapping(
+  trail: TraceState,
+  port: LogicalSwitchPort,
+  chassis = trail.chassis,
+): TraceState {
+  if (chassis === null || hasBridgeMapping(chassis, port)) return trail;
+  const network = port.options.get("network_name") ?? "";
+  const text = `ovn-bridge-mappings of chassis ${chassis.name} lacks network "${network}" of localnet port ${port.name}`;
+  // ovn-trace(8) does not take the packet's chassis into account.
+  return addObstacle(updateTrace(trail, { openSegment: null }), {
+    cause: "no-bridge-mapping",
+    text,
+    row: switchPortRef(port),
+  });
+}
+
+/**
+ * Checks a packet that a switch sends to another chassis. A chassis that is connected to the switch's physical
+ * network uses that network instead of a tunnel, so the receiver must be connected too (observed in 23.03.1).
+ *
+ * @param isRequired whether a tunnel cannot replace the physical network, as for a packet to a gateway port
+ */
+export function checkPhysicalCrossing(
+  trail: TraceState,
+  ls: LogicalSwitch,
+  receiver: Chassis,
+  isRequired = false,
+): TraceState {
+  const { chassis: sender, zone } = trail;
+  if (sender === null || sender._uuid === receiver._uuid) return trail;
+  const ports = listLocalnetPorts(zone.view, ls);
+  const [first] = ports;
+  if (first === undefined) return trail;
+  const isConnected = (chassis: Chassis) => ports.some((port) => hasBridgeMapping(chassis, port));
+  if (!isConnected(sender)) return isRequired ? checkBridgeMapping(trail, first) : trail;
+  return isConnected(receiver) ? trail : checkBridgeMapping(trail, first, receiver);
+}
+
+const listLocalnetPorts = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
+  hasLocalnetPort(view, ls) ? listSwitchPorts(view, ls).filter(({ type }) => type === "localnet") : [],
+);
+
+/** A chassis that does not publish its mappings is assumed to have the mapping. */
+function hasBridgeMapping({ other_config: config }: Chassis, { options }: LogicalSwitchPort): boolean {
+  const prefix = `${options.get("network_name") ?? ""}:`;
+  return (
+    config
+      .get("ovn-bridge-mappings")
+      ?.split(",")
+      .some((mapping) => mapping.startsWith(prefix)) ?? true
+  );
+}

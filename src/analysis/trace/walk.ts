@@ -1,0 +1,195 @@
+/** Follows a packet through switches and routers along every possible path. */
+
+import { findBoundChassis, getPinnedChassis } from "#core/model/chassis";
+import type { RowRef, ZoneView } from "#core/model/index";
+import { switchPortRef, switchRef } from "#core/model/index";
+import { findPortAddressFor, isOnPortNetwork } from "#core/model/next-hops";
+import type { PortFault } from "#core/model/router-link-faults";
+import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/model/switch-ports";
+import type { Address } from "#core/net/prefix";
+import { parseNexthop } from "#core/net/prefix";
+import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import { resolveNeighbor } from "#deployment/neighbors";
+import { findIncompleteLinkFault } from "#deployment/port-faults";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { findOriginalPort, findUnregisteredVmPort, walkLinkedSwitches } from "#deployment/switch-links";
+import { reversePacket } from "../routing/packet.ts";
+import { ANY_HOST_PORT, listHostChassis } from "./network-endpoints.ts";
+import type { PeerOrigin } from "./peers.ts";
+import { startFromPeer } from "./peers.ts";
+import { routePacket, traverseRouter } from "./router-pipeline.ts";
+import { applyPortFilters, reportUnboundPort, traverseSwitch } from "./switch-pipeline.ts";
+import type { NextStage, TraceState } from "./trace-state.ts";
+import {
+  addFaults,
+  addObstacle,
+  addSteps,
+  endTrace,
+  enterZone,
+  leaveZone,
+  updateTrace,
+} from "./trace-state.ts";
+import { checkProxySettings } from "./unsupported-settings.ts";
+import { getPortMac } from "./zone-segments.ts";
+
+/**
+ * The maximum number of paths to trace. A limit is needed because each router with ECMP routes multiplies the
+ * number of paths.
+ */
+const MAX_PATHS = 500;
+
+/**
+ * Follows a packet along every possible path, and returns the final state of each path.
+ * @param origin a peer, or the source port, router or switch in `trail.zone`
+ */
+export function walkPaths(
+  deployment: DeploymentState,
+  trail: TraceState,
+  origin: RowRef | PeerOrigin,
+): TraceState[] {
+  const ended: TraceState[] = [];
+  const open = (
+    "ports" in origin ? startFromPeer(deployment, trail, origin) : startWalk(deployment, trail, origin)
+  ).reverse();
+  for (let one = open.pop(); one !== undefined; one = open.pop()) {
+    if (one.to === "end") ended.push(leaveZone(one.trail, getDeliveryPort(one.trail)));
+    else if (ended.length === MAX_PATHS) {
+      const text = `more than ${MAX_PATHS} paths: the rest were not traced`;
+      return [...ended, addObstacle(one.trail, { cause: "too-many-paths", text, certain: false })];
+    } else {
+      const stages = one.to === "switch" ? traverseSwitch(deployment, one) : traverseRouter(deployment, one);
+      for (const stage of stages.reverse()) open.push(stage);
+    }
+  }
+  return ended;
+}
+
+/**
+ * Returns the switch port that received the packet. Returns null if a router received the packet. In that
+ * case, ovn-trace(8) goes on to trace the router's reply, so the output port from ovn-trace cannot be used
+ * for comparison.
+ */
+function getDeliveryPort({ deliveredTo }: TraceState): string | null {
+  return deliveredTo?.table === "Logical_Switch_Port" ? deliveredTo.name : null;
+}
+
+function startWalk(deployment: DeploymentState, trail: TraceState, { table, uuid }: RowRef): NextStage[] {
+  const { nb, nbIndexes, sbIndexes } = trail.zone.view;
+  const port = table === "Logical_Switch_Port" ? nb.Logical_Switch_Port.get(uuid) : undefined;
+  if (port !== undefined) return startFromVm(deployment, trail, port);
+  const ls = table === "Logical_Switch" ? nb.Logical_Switch.get(uuid) : undefined;
+  if (ls !== undefined && trail.requestPort !== null) return startFromNetwork(trail, ls, trail.requestPort);
+  const router = nb.Logical_Router.get(uuid) ?? nbIndexes.routerByPort.get(uuid);
+  if (router === undefined) return [];
+  const home = sbIndexes.chassisByName.get(getPinnedChassis(router) ?? "");
+  return routePacket(
+    deployment,
+    updateTrace(trail, { chassis: home ?? trail.chassis }),
+    router,
+    trail.requestPort,
+  );
+}
+
+/** Sends the packet from a host on a switch to its router, once from each class of chassis. */
+function startFromNetwork(trail: TraceState, ls: LogicalSwitch, gateway: LogicalRouterPort): NextStage[] {
+  const { view, name: zone } = trail.zone;
+  const [first] = gateway.networks.flatMap((text) => parseNexthop(text) ?? []);
+  const nexthop = findPortAddressFor(gateway, trail.packet.source) ?? first;
+  return (trail.chassis === null ? listHostChassis(view, ls) : [trail.chassis]).map((chassis) => {
+    const step = {
+      kind: "port",
+      zone,
+      row: switchRef(ls),
+      switch: ls.name,
+      chassis: chassis?.name ?? null,
+    } as const;
+    const begun = checkArp(addSteps(updateTrace(trail, { chassis }), step), ls, ANY_HOST_PORT);
+    return nexthop === undefined
+      ? { to: "router", trail: begun, port: gateway }
+      : { to: "switch", trail: begun, ls, port: ANY_HOST_PORT, nexthop };
+  });
+}
+
+function startFromVm(deployment: DeploymentState, trail: TraceState, port: LogicalSwitchPort): NextStage[] {
+  const { view, name: zone } = trail.zone;
+  const ls = findPortSwitch(view, port);
+  if (ls === undefined) return [];
+  const chassis = findBoundChassis(view, port.name) ?? null;
+  const row = switchPortRef(port);
+  const step = { kind: "port", zone, row, switch: ls.name, chassis: chassis?.name ?? null } as const;
+  const begun = addSteps(updateTrace(trail, { chassis }), step);
+  const ready = chassis === null ? reportUnboundPort(begun, port) : begun;
+  const hops = findFirstHops(deployment, ready, ls);
+  if (hops.length > 0)
+    return hops.map((nexthop) => {
+      const receiver = resolveNeighbor(deployment, view, ls, nexthop);
+      const mac = receiver.state === "found" ? getPortMac(view, receiver.port) : undefined;
+      const entered = enterZone(ready, port.name, getPortMac(view, port), mac);
+      return { to: "switch", trail: checkArp(entered, ls, port), ls, port, nexthop };
+    });
+  const link = findIncompleteLinkFault(trail.zone, ls) ?? findAddresseeLinkFault(deployment, trail);
+  if (link !== null) return endTrace(addFaults(ready, link));
+  const text = `no router on switch ${ls.name} has a port in the subnet of ${port.name}, and the destination is not on that switch or a linked one`;
+  return endTrace(addObstacle(checkProxySettings(ready, ls), { cause: "no-router", text, row }));
+}
+
+function findAddresseeLinkFault({ zones }: DeploymentState, { addressee }: TraceState): PortFault | null {
+  for (const { name, view } of zones.values()) {
+    const port = view?.nb.Logical_Switch_Port.get(addressee?.uuid ?? "");
+    if (view === null || port === undefined) continue;
+    const ls = findPortSwitch(view, port);
+    if (ls !== undefined) return findIncompleteLinkFault({ name, view }, ls);
+  }
+  return null;
+}
+
+/** Checks that ACLs allow the ARP request and reply. IPv6 neighbor discovery is always allowed. */
+function checkArp(trail: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
+  const { packet } = trail;
+  if (packet.source.family === 6) return trail;
+  const arpRequest = { ...packet, isArp: true };
+  const afterRequest = applyPortFilters(updateTrace(trail, { packet: arpRequest }), ls, "from-lport", port);
+  const afterReply = applyPortFilters(
+    updateTrace(afterRequest, { packet: reversePacket(arpRequest) }),
+    ls,
+    "to-lport",
+    port,
+  );
+  return updateTrace(afterReply, { packet });
+}
+
+/**
+ * Finds the first hops for a packet that a host sends. If the destination is on-link, the first hop is the
+ * destination itself. Otherwise, the first hops are the routers in the host's subnet.
+ */
+function findFirstHops(
+  deployment: DeploymentState,
+  { zone: { view }, packet }: TraceState,
+  ls: LogicalSwitch,
+): Address[] {
+  const { source, destination } = packet;
+  const near = findSubnetRouterPorts(deployment, view, ls, source);
+  const isNear =
+    near.length === 0 &&
+    (resolveNeighbor(deployment, view, ls, destination).state === "found" ||
+      findUnregisteredVmPort(deployment, view, ls, destination) !== undefined);
+  if (isNear || near.some((port) => isOnPortNetwork(port, destination))) return [destination];
+  return near.flatMap((port) => findPortAddressFor(port, source) ?? []);
+}
+
+/** Finds the router ports in a host's subnet, on the nearest linked switch that has any. */
+function findSubnetRouterPorts(
+  deployment: DeploymentState,
+  view: ZoneView,
+  ls: LogicalSwitch,
+  host: Address,
+): LogicalRouterPort[] {
+  for (const linked of walkLinkedSwitches(deployment, view, ls)) {
+    const ports = listSwitchPorts(linked.view, linked.ls)
+      .flatMap((port) => findOriginalPort(deployment, linked.view, port) ?? [])
+      .flatMap((own) => findPeerRouterPort(own.view, own.port) ?? [])
+      .filter((port) => isOnPortNetwork(port, host));
+    if (ports.length > 0) return ports;
+  }
+  return [];
+}

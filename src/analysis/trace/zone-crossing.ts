@@ -1,0 +1,248 @@
+/** Forwards a packet to another zone over a transit switch or transit router. */
+
+import { findBoundChassis, isIcGateway } from "#core/model/chassis";
+import type { FaultKind } from "#core/model/faults";
+import { createLagId } from "#core/model/faults";
+import type { RowRef } from "#core/model/index";
+import { icPortRef, routerPortRef, routerRef, switchPortRef, switchRef } from "#core/model/index";
+import type { PortFault } from "#core/model/router-link-faults";
+import { findGatewayFault } from "#core/model/router-link-faults";
+import { findPeerRouterPort, findPortSwitch } from "#core/model/switch-ports";
+import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { Chassis } from "#core/schema/sb";
+import { describeMissingDatapath, findDatapathLocality } from "#deployment/local-datapaths";
+import { findTunnelKeyFault, listOutdatedCopies } from "#deployment/port-copies";
+import { findSwitchLinkFault, listPortFaults } from "#deployment/port-faults";
+import { findPortOwner } from "#deployment/resolved-ports";
+import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
+import { isLoaded, isPeer, listUnavailableDatabases } from "#deployment/state/deployment-state";
+import { recordLookup } from "./lookups.ts";
+import type { TraceState } from "./trace-state.ts";
+import {
+  addFaults,
+  addObstacle,
+  addSteps,
+  enterZone,
+  leaveZone,
+  moveToChassis,
+  updateTrace,
+} from "./trace-state.ts";
+import { getPortMac } from "./zone-segments.ts";
+
+/**
+ * The trace state after the packet is sent to another zone, and the ingress port in that zone. The port is
+ * null if the packet did not arrive.
+ */
+export interface ZoneCrossing {
+  readonly trail: TraceState;
+  readonly port: LogicalSwitchPort | null;
+}
+
+/**
+ * Forwards a packet over a transit switch to the zone that owns a remote port.
+ * @param port the remote port in the sending zone's NB
+ */
+export function crossTransitSwitch(
+  deployment: DeploymentState,
+  before: TraceState,
+  ls: LogicalSwitch,
+  from: LogicalSwitchPort,
+  port: LogicalSwitchPort,
+): ZoneCrossing {
+  const trail = leaveZone(checkDuplicateMac(before, from, port), port.name);
+  const { name: zone, view } = trail.zone;
+  const { name } = port;
+  recordLookup(trail, { kind: "crossing", port: `${from.name} ${name}`, chassis: trail.chassis });
+  const owner = findPortOwner(deployment, name);
+  const lost = (now: TraceState): ZoneCrossing => ({ trail: now, port: null });
+  if (owner === undefined && !deployment.isAvailable("icSb"))
+    return lost(reportUnavailableOwner(trail, switchPortRef(port)));
+  if (owner === undefined)
+    return lost(
+      addObstacle(trail, {
+        cause: "remote-port-missing",
+        text: `remote port ${name} on ${ls.name} no longer belongs to any zone`,
+        row: switchPortRef(port),
+        causedBy: [createLagId(zone)],
+      }),
+    );
+  const row = switchRef(ls);
+  const entered = addSteps(trail, {
+    kind: "transit",
+    zone,
+    row,
+    from: from.name,
+    port: name,
+    to: owner.name,
+  });
+  const routerPort = findPeerRouterPort(view, from);
+  const ready =
+    routerPort === undefined || (trail.chassis !== null && isIcGateway(trail.chassis))
+      ? entered
+      : addFaults(entered, findGatewayFault(trail.zone, routerPort));
+  const binding = view.sbIndexes.portByName.get(name);
+  const gateway = findBoundChassis(view, name);
+  const sent = gateway === undefined ? ready : moveToChassis(ready, gateway, binding, owner);
+  if (!isLoaded(owner)) {
+    if (gateway === undefined)
+      return lost(endInUnreadZone(deployment, reportUnboundRemotePort(sent, owner, port), name));
+    const [outdated] = listOutdatedCopies(trail.zone, owner, name);
+    const checked = outdated === undefined ? checkTunnelKeys(sent, null, name) : addFaults(ready, outdated);
+    return lost(endInUnreadZone(deployment, checked, name));
+  }
+  const there = owner.view.nbIndexes.switchPortByName.get(name);
+  if (there === undefined || there.type === "remote")
+    return lost(
+      addObstacle(sent, {
+        cause: "remote-port-missing",
+        text: `zone ${zone} still sends traffic to port ${name}, which no longer exists in zone ${owner.name}`,
+        row: switchPortRef(port),
+        causedBy: [createLagId(owner.name)],
+      }),
+    );
+  const outdated = listOutdatedCopies(trail.zone, owner, name);
+  const findOutdated = (kind: FaultKind) => outdated.find(({ cause }) => cause === kind) ?? null;
+  const own = gateway === undefined || sent.obstacles !== ready.obstacles ? listPortFaults(owner, there) : [];
+  const misdirected =
+    findOutdated("gateway-mismatch") ?? own.find(({ cause }) => cause === "gateway-not-interconn") ?? null;
+  // A missing tunnel to an outdated or unusable gateway is not a fault of its own.
+  const tunneled = misdirected === null ? sent : updateTrace(sent, { obstacles: ready.obstacles });
+  const arrived =
+    gateway === undefined
+      ? reportUnboundRemotePort(sent, owner, port, own)
+      : addFaults(checkTunnelKeys(tunneled, owner, name), misdirected);
+  const chassis = gateway && owner.view.sbIndexes.chassisByName.get(gateway.name);
+  const unusable = findSwitchLinkFault(owner, there);
+  const received =
+    there.type === "switch" && unusable === null
+      ? checkReceiverFlows(arrived, owner, findPortSwitch(owner.view, there), chassis, switchPortRef(there))
+      : addFaults(arrived, unusable);
+  const moved = updateTrace(received, { zone: owner, chassis: chassis ?? null });
+  const come = enterZone(moved, from.name, getPortMac(view, from), getPortMac(view, port));
+  // The receiving zone drops a packet that has the wrong MAC.
+  return { trail: addFaults(come, findOutdated("mac-mismatch")), port: there };
+}
+
+/** Ends a trace at a port of a zone that was not read. For a peer, this completes the visible part of the path. */
+function endInUnreadZone(deployment: DeploymentState, trail: TraceState, port: string): TraceState {
+  const [owner, binding] = [findPortOwner(deployment, port), deployment.ic.icSbIndexes.portByName.get(port)];
+  if (isPeer(owner) && binding !== undefined) return updateTrace(trail, { deliveredTo: icPortRef(binding) });
+  const zone = owner?.name ?? null;
+  const reason = listUnavailableDatabases(deployment).find((one) => one.zone === zone)?.reason ?? "";
+  const text = `cannot read the databases of zone ${zone}: ${reason}`;
+  return addObstacle(trail, { cause: "zone-unavailable", text, certain: false, zone });
+}
+
+/**
+ * Moves the packet to the zone that owns a transit router port. `port` is undefined if the trace ends there.
+ * @returns null if the port belongs to the current zone, or if the port cannot be found in another zone's
+ * databases.
+ */
+export function crossTransitRouter(
+  deployment: DeploymentState,
+  trail: TraceState,
+  router: LogicalRouter,
+  own: LogicalRouterPort,
+): { readonly trail: TraceState; readonly port?: LogicalRouterPort } | null {
+  const { name: zone, view } = trail.zone;
+  const { name, options } = own;
+  const owner = options.has("interconn-tr") ? findPortOwner(deployment, name) : undefined;
+  if (owner === undefined && options.has("interconn-tr") && !deployment.isAvailable("icSb"))
+    return { trail: reportUnavailableOwner(trail, routerPortRef(own)) };
+  if (owner === undefined || owner.name === zone) return null;
+  const port = owner.view?.nbIndexes.routerPortByName.get(name);
+  if (port === undefined && isLoaded(owner)) return null;
+  recordLookup(trail, { kind: "crossing", port: name, chassis: trail.chassis });
+  const row = routerRef(router);
+  const entered = addSteps(trail, { kind: "transit", zone, row, from: name, port: name, to: owner.name });
+  const binding = view.sbIndexes.portByName.get(name);
+  const gateway = findBoundChassis(view, name);
+  const text = `zone ${zone} has no chassis for port ${name} of zone ${owner.name}`;
+  const sent =
+    gateway === undefined
+      ? addObstacle(entered, { cause: "port-not-bound", text, row, certain: false })
+      : checkTunnelKeys(
+          moveToChassis(entered, gateway, binding, owner),
+          isLoaded(owner) ? owner : null,
+          name,
+        );
+  if (port === undefined || !isLoaded(owner))
+    return { trail: endInUnreadZone(deployment, updateTrace(sent, { openSegment: null }), name) };
+  const chassis = gateway && owner.view.sbIndexes.chassisByName.get(gateway.name);
+  const copy = owner.view.nbIndexes.routerByPort.get(port._uuid);
+  const arrived = checkReceiverFlows(sent, owner, copy, chassis, routerPortRef(port));
+  // Do not record the path within the new zone for comparison with ovn-trace(8), because ovn-trace cannot
+  // start a trace inside a router.
+  return { trail: updateTrace(arrived, { zone: owner, chassis: chassis ?? null, openSegment: null }), port };
+}
+
+/** Records in the trace that the path continues in a zone that could not be identified or read. */
+function reportUnavailableOwner(trail: TraceState, row: RowRef): TraceState {
+  const text = `cannot find the other end of port ${row.name} in the readable databases`;
+  return addObstacle(trail, { cause: "zone-unavailable", text, row, certain: false });
+}
+
+/**
+ * Records why a remote port is not bound to a chassis.
+ * @param faults the faults of the port in its own zone
+ */
+function reportUnboundRemotePort(
+  trail: TraceState,
+  owner: ZoneState,
+  port: LogicalSwitchPort,
+  faults: readonly PortFault[] = [],
+): TraceState {
+  const fault = faults.at(-1) ?? listOutdatedCopies(trail.zone, owner, port.name)[0];
+  if (fault !== undefined) return addFaults(trail, fault);
+  const known = trail.zone.view.icSbIndexes.portByName.get(port.name);
+  const row: RowRef = known === undefined ? switchPortRef(port) : icPortRef(known);
+  const text = `port ${port.name} is not bound to a gateway, as seen from zone ${trail.zone.name}`;
+  return addObstacle(trail, {
+    cause: "port-not-bound",
+    zone: owner.name,
+    text,
+    row,
+    causedBy: [createLagId(owner.name)],
+  });
+}
+
+/**
+ * Checks that the chassis to which a port is pinned has flows for the port's transit switch or transit router.
+ * The result is uncertain if no chassis has them, because it then depends on where the first VM starts.
+ */
+function checkReceiverFlows(
+  trail: TraceState,
+  owner: LoadedZone,
+  datapath: LogicalSwitch | LogicalRouter | undefined,
+  chassis: Chassis | undefined,
+  row: RowRef,
+): TraceState {
+  if (datapath === undefined || chassis === undefined) return trail;
+  const locality = findDatapathLocality(owner.view, datapath, chassis.name);
+  if (locality === "local") return trail;
+  const text = describeMissingDatapath(chassis.name, datapath.name);
+  const certain = locality === "elsewhere";
+  return addObstacle(trail, { cause: "datapath-not-local", text, row, certain, zone: owner.name });
+}
+
+/** @param owner the other zone; null if it was not read */
+export function checkTunnelKeys(trail: TraceState, owner: LoadedZone | null, port: string): TraceState {
+  const fault = findTunnelKeyFault(trail.zone, owner, port);
+  return fault === null ? trail : addObstacle(trail, fault);
+}
+
+/**
+ * Checks whether two ports share a MAC address. If they do, the switch may deliver the packet to either port,
+ * so the packet may even return to the sender.
+ */
+function checkDuplicateMac(trail: TraceState, from: LogicalSwitchPort, port: LogicalSwitchPort): TraceState {
+  const { view } = trail.zone;
+  const mac = getPortMac(view, from);
+  if (mac === undefined || mac !== getPortMac(view, port)) return trail;
+  return addObstacle(trail, {
+    cause: "duplicate-mac",
+    text: `ports ${from.name} and ${port.name} have the same MAC ${mac}: either may receive the packet`,
+    row: switchPortRef(port),
+    certain: false,
+  });
+}

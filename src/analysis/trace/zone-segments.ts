@@ -1,0 +1,93 @@
+/** Splits a packet's path into one segment per zone. Each segment can be cross-checked with ovn-trace(8). */
+
+import type { FaultKind } from "#core/model/faults";
+import type { ZoneView } from "#core/model/index";
+import { memoizePerPass } from "#core/model/index";
+import { GATEWAY_FAULT_KINDS } from "#core/model/router-link-faults";
+import { findPeerRouterPort } from "#core/model/switch-ports";
+import { hostKeys, isMacKey } from "#core/net/port-addresses";
+import { formatAddress } from "#core/net/prefix";
+import type { LogicalSwitchPort } from "#core/schema/nb";
+import type { TracePacket } from "../routing/packet.ts";
+import { ICMP_ECHO_TYPES } from "../routing/packet.ts";
+import type { TraceObstacle } from "./steps.ts";
+
+export interface ZoneSegment {
+  readonly zone: string;
+  /** The packet on entry to the zone, as an ovn-trace(8) microflow. */
+  readonly microflow: string;
+  readonly isReply: boolean;
+  /**
+   * The switch port where the packet leaves the zone or is delivered; null if the packet does not reach such
+   * a port.
+   */
+  readonly port: string | null;
+  /**
+   * False if the databases do not contain enough information to determine the result, or if ovn-trace(8)
+   * cannot reproduce the result.
+   */
+  readonly certain: boolean;
+}
+
+/** A segment that is still being traced. */
+export interface OpenZoneSegment extends Pick<ZoneSegment, "zone" | "microflow" | "isReply"> {
+  /**
+   * The problems found in this segment of the path. A problem is included even if it also occurred in an
+   * earlier segment.
+   */
+  readonly obstacles: readonly TraceObstacle[];
+  readonly rewritten: number;
+}
+
+/** Builds an ovn-trace(8) microflow. Returns null if either MAC is unknown. */
+export function buildMicroflow(
+  { source, destination, service, isReply }: TracePacket,
+  port: string,
+  from: string | undefined,
+  to: string | undefined,
+): string | null {
+  if (from === undefined || to === undefined) return null;
+  const { family } = source;
+  const what =
+    service === null
+      ? [`icmp${family}.type==${ICMP_ECHO_TYPES[family][isReply ? 1 : 0]}`]
+      : [`${service.protocol}.${isReply ? "src" : "dst"}==${service.port}`];
+  return [
+    `inport==${JSON.stringify(port)}`,
+    `eth.src==${from}`,
+    `eth.dst==${to}`,
+    `ip${family}.src==${formatAddress(source)}`,
+    `ip${family}.dst==${formatAddress(destination)}`,
+    "ip.ttl==64",
+    ...what,
+  ].join(" && ");
+}
+
+/** Returns the MAC of the host or router that is connected to a switch port. */
+export const getPortMac = memoizePerPass((view: ZoneView, port: LogicalSwitchPort): string | undefined =>
+  hostKeys([findPeerRouterPort(view, port)?.mac ?? "", ...port.addresses]).find(isMacKey),
+);
+
+/**
+ * The causes of failure that are not visible in logical flows, because they depend on chassis or on other
+ * zones.
+ */
+const NON_LOGICAL_FLOW_CAUSES: readonly FaultKind[] = [
+  "arp-dropped",
+  "port-not-bound",
+  ...GATEWAY_FAULT_KINDS,
+  "no-tunnel",
+  "vxlan-key-range",
+  // A loop between zones is not visible within one zone, because each zone forwards the packet normally.
+  "loop",
+];
+
+export function closeSegment(open: OpenZoneSegment, rewritten: number, port: string | null): ZoneSegment {
+  const { zone, microflow, isReply } = open;
+  const own = open.obstacles.filter(({ cause }) => !NON_LOGICAL_FLOW_CAUSES.includes(cause));
+  const isStopped = own.some(({ certain }) => certain);
+  // ovn-trace(8) cannot reproduce the reverse translation that connection tracking applies to a reply.
+  const isReverseTranslated = isReply && rewritten > open.rewritten;
+  const certain = !isReverseTranslated && own.every((one) => one.certain) && (isStopped || port !== null);
+  return { zone, microflow, isReply, port: isStopped ? null : port, certain };
+}

@@ -1,0 +1,73 @@
+import { Command } from "commander";
+import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
+import { attachRouter } from "#operations/attach/attach-router";
+import { addWriteOptions } from "../shared/change/options.ts";
+import { parseRouterArgument } from "../shared/change/router-argument.ts";
+import { runOperation } from "../shared/change/run-change.ts";
+import { withChangeSession } from "../shared/change/with-session.ts";
+import type { AttachOptions } from "./options.ts";
+import {
+  parseAddresses,
+  parseAggregateList,
+  parseGateway,
+  parseMac,
+  parseRouteFilter,
+  toAttachSettings,
+} from "./options.ts";
+import { reportRoutePropagation } from "./route-propagation.ts";
+
+export function attachCommand(): Command {
+  const command = new Command("attach")
+    .argument("<[ZONE/]ROUTER>", "Logical router, or a logical switch if TS is a transit router")
+    .argument("<TS>", "Transit switch, or transit router (OVN 26.03)")
+    .option(
+      "--address <CIDRS>",
+      "Port addresses (default: keep the existing addresses, or use the next free ones)",
+      parseAddresses,
+    )
+    .option("--mac <MAC>", "Port MAC address (default: derived from the IP address)", parseMac)
+    .option(
+      "--gateway <CHASSIS[:PRIORITY]>",
+      "Gateway chassis; repeatable (default: all of the zone's IC gateways)",
+      parseGateway,
+    )
+    .option(
+      "--advertise <PREFIXES>",
+      "Advertise only these prefixes on this switch; `all` removes the filter",
+      parseRouteFilter,
+    )
+    .option(
+      "--learn <PREFIXES>",
+      "Learn only these prefixes from this switch; `all` removes the filter",
+      parseRouteFilter,
+    )
+    .option(
+      "--aggregate <PREFIXES>",
+      "Advertise these aggregates instead of their more specific routes; `none` removes them",
+      parseAggregateList,
+    )
+    .option("--tag <TAG>", "Tag for advertised routes (ic-route-tag); `none` removes it")
+    .option("--router-port <NAME>", "Router port name (default: lrp-ROUTER-TS; ic-ROUTER-TS for Neutron)")
+    .option("--switch-port <NAME>", "Switch port name (default: lsp-TS-ZONE-ROUTER)")
+    .option("--no-routes", "Do not enable ic-route-adv and ic-route-learn in the zone")
+    .option("--wait", "Also wait until the routes are usable, and report how each one propagated");
+  return addWriteOptions(command).action((router: string, ts: string, options: AttachOptions) =>
+    runSubcommand("attach", () => runAttach(router, ts, options)),
+  );
+}
+
+function runAttach(target: string, transit: string, options: AttachOptions): Promise<number> {
+  return withChangeSession(
+    options,
+    async (session) => {
+      const spec = { ...parseRouterArgument(session, target), transit, ...toAttachSettings(options) };
+      const { result, exitStatus } = await runOperation("attach", options, (run) =>
+        attachRouter(session, spec, run),
+      );
+      if (exitStatus !== EXIT_STATUS.ok || options.dryRun === true || options.wait !== true)
+        return exitStatus;
+      return reportRoutePropagation(session, { zone: result.zone, router: result.router }, transit, options);
+    },
+    { domains: { switches: [transit], routers: [target] } },
+  );
+}

@@ -1,0 +1,35 @@
+import { Command } from "commander";
+import { runSubcommand } from "#commands/shared/output";
+import { detachRouter } from "#operations/attach/detach-router";
+import type { WriteOptions } from "../shared/change/options.ts";
+import { addWriteOptions } from "../shared/change/options.ts";
+import { parseRouterArgument } from "../shared/change/router-argument.ts";
+import { runInSession } from "../shared/change/run-change.ts";
+
+interface DetachOptions extends WriteOptions {
+  readonly routerPort?: string;
+}
+
+export function detachCommand(): Command {
+  const command = new Command("detach")
+    .argument("<[ZONE/]ROUTER>", "Logical router, or a logical switch if TS is a transit router")
+    .argument("<TS>", "Transit switch or transit router")
+    .option(
+      "--router-port <NAME>",
+      "Remove only this router port (default: all of the router's ports on TS)",
+    );
+  return addWriteOptions(command).action((router: string, ts: string, options: DetachOptions) =>
+    runSubcommand("detach", () => runDetach(router, ts, options)),
+  );
+}
+
+function runDetach(target: string, transit: string, options: DetachOptions): Promise<number> {
+  const { routerPort } = options;
+  return runInSession(
+    "detach",
+    options,
+    (session, run) =>
+      detachRouter(session, { ...parseRouterArgument(session, target), transit, routerPort }, run),
+    { domains: { switches: [transit], routers: [target] } },
+  );
+}

@@ -1,0 +1,139 @@
+import { Command, Option } from "commander";
+import type { UpgradePlan } from "#analysis/compatibility/upgrade-plan";
+import { planUpgrade } from "#analysis/compatibility/upgrade-plan";
+import type { DoctorCheck, DoctorReport } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS } from "#analysis/doctor/index";
+import { selectPalette } from "#commands/shared/colours";
+import { CommandError } from "#commands/shared/index";
+import type { FailOnSeverity } from "#commands/shared/output";
+import {
+  decideExitStatus,
+  EXIT_STATUS,
+  failOnOption,
+  print,
+  printJson,
+  runSubcommand,
+} from "#commands/shared/output";
+import type { WriteOptions } from "../shared/change/options.ts";
+import { addDryRunOptions, addPlanOptions } from "../shared/change/options.ts";
+import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
+import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
+import { addScopeOptions, toDomainSelector } from "../shared/databases/scope-options.ts";
+import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
+import { readAndDiagnose } from "../shared/diagnose.ts";
+import { describeUntested } from "../shared/format/coverage.ts";
+import { getMuteFilePath, readMutes } from "../shared/mute-file.ts";
+import type { FixResult } from "./fix.ts";
+import { formatDiagnosis, formatManualCount } from "./format.ts";
+import { muteCommands } from "./mute-command.ts";
+import { parseCheck, parseChecks } from "./parse-checks.ts";
+import { formatUpgradePlan, parseOvnVersion } from "./upgrade.ts";
+
+interface Options extends DeploymentOptions, WriteOptions {
+  readonly check?: readonly DoctorCheck[];
+  readonly skip?: readonly DoctorCheck[];
+  readonly explain?: DoctorCheck;
+  readonly upgradeTo?: string;
+  readonly fix?: boolean;
+  readonly verbose?: boolean;
+  readonly failOn: FailOnSeverity;
+}
+
+const FIX_ONLY_OPTIONS = ["dryRun", "force", "allow", "commands", "out", "overwrite", "plan"] as const;
+
+export function doctorCommand(): Command {
+  const command = new Command("doctor")
+    .option(
+      "--check <CHECKS>",
+      "Run only these checks (codes, names or groups); repeatable, comma-separated",
+      parseChecks,
+    )
+    .option("--skip <CHECKS>", "Skip these checks", parseChecks)
+    .addOption(
+      new Option("--explain <CHECK>", "Show the documentation of a check")
+        .argParser(parseCheck)
+        .conflicts("json"),
+    )
+    .addOption(
+      new Option(
+        "--upgrade-to <VERSION>",
+        "Also print a safe order for an upgrade to this OVN version; exit 2 if there is none",
+      )
+        .argParser(parseOvnVersion)
+        .conflicts(["explain", "fix", "switch", "router"]),
+    )
+    .option("--fix", "Ask for confirmation, then apply only the safe fixes")
+    .option("-v, --verbose", "Show every finding, without truncating long lists")
+    .option("--json", "Print JSON")
+    .addOption(failOnOption());
+  addDeploymentOptions(addScopeOptions(command)).action((options: Options) =>
+    runSubcommand("doctor", () => doctor(options)),
+  );
+  addPlanOptions(addDryRunOptions(command.optionsGroup("Options for --fix:")));
+  for (const subcommand of muteCommands()) command.addCommand(subcommand);
+  // Commander accepts the options of `doctor` for its subcommands, which have no JSON output.
+  return command.hook("preSubcommand", (_, subcommand) => {
+    if (command.opts<Options>().json === true) subcommand.error("error: unknown option '--json'");
+  });
+}
+
+async function doctor(options: Options): Promise<number> {
+  const misplaced = FIX_ONLY_OPTIONS.find((name) => options[name] !== undefined);
+  if (misplaced !== undefined && options.fix !== true)
+    throw new CommandError(`--${misplaced.replace(/[A-Z]/g, "-$&").toLowerCase()} requires --fix`);
+  if (options.explain !== undefined) {
+    const { renderMarkdown } = await import("../shared/format/markdown.ts");
+    const page = readCheckDocumentation(options.explain.code);
+    print(renderMarkdown(page, await selectPalette(process.stdout, process.env)));
+    return EXIT_STATUS.ok;
+  }
+  const fixed = options.fix === true ? await fix(options) : undefined;
+  const { deployment, diagnosis, mutes } = await readAndDiagnose(options, selectChecks(options));
+  const upgrade = options.upgradeTo === undefined ? undefined : planUpgrade(deployment, options.upgradeTo);
+  if (options.json === true)
+    printJson("doctor", { ...diagnosis, mutes, upgrade, ...(fixed && { change: fixed.change }) });
+  else {
+    const palette = await selectPalette(process.stdout, process.env);
+    const untested = describeUntested([...deployment.zones.values()]);
+    if (upgrade !== undefined) print(formatUpgradePlan(upgrade, palette));
+    print(formatDiagnosis(diagnosis, mutes, palette, options.verbose === true, untested, options));
+    if (fixed !== undefined) print(formatManualCount(diagnosis));
+  }
+  const status = reportUnreadableZones(
+    "doctor",
+    deployment.dumps,
+    exitStatus(diagnosis, options.failOn, upgrade),
+  );
+  return fixed?.exitStatus || status;
+}
+
+/** Returns the help page of a check. The build embeds the pages. */
+function readCheckDocumentation(code: string): string {
+  const pages: unknown = JSON.parse(__OVN_IC_DOCTOR_PAGES__);
+  const page = new Map(Object.entries(pages ?? {})).get(code);
+  return typeof page === "string" ? page : "";
+}
+
+/** Returns the selected checks, and the mute rules for them. */
+function selectChecks({ check = DOCTOR_CHECKS, skip = [], config, verbose = false }: Options) {
+  const checks = check.filter((one) => !skip.includes(one));
+  const mutes = readMutes(getMuteFilePath(config, process.env));
+  return { checks, mutes: mutes.filter(({ code }) => checks.some((one) => one.code === code)), verbose };
+}
+
+async function fix(options: Options): Promise<FixResult> {
+  if (options.from !== undefined) throw new CommandError("--fix cannot be used with --from");
+  const { runFixes } = await import("./fix.ts");
+  return runFixes({ ...selectChecks(options), domains: toDomainSelector(options) }, options);
+}
+
+function exitStatus(
+  { problems, skipped }: DoctorReport,
+  failOn: FailOnSeverity,
+  upgrade?: UpgradePlan,
+): number {
+  if (upgrade?.verdict === "unsafe") return EXIT_STATUS.findings;
+  const severities = problems.map(({ severity }) => severity);
+  const isIncomplete = upgrade?.verdict === "unknown" || skipped.some(({ failed }) => failed);
+  return decideExitStatus(severities, isIncomplete, failOn);
+}

@@ -1,0 +1,63 @@
+// `doctor --fix`: shows the automatic fixes and their result.
+
+import type { DoctorProblem } from "#analysis/doctor/index";
+import { shortenLines } from "#commands/shared/format/shorten";
+import { writeEscaped } from "#commands/shared/index";
+import { formatJsonOutput } from "#commands/shared/json-output";
+import { EXIT_STATUS, print } from "#commands/shared/output";
+import { toPrintable } from "#core/util/printable";
+import { formatError, ProblemError } from "#core/util/problem";
+import type { RepairSpec } from "#operations/repair/apply-fixes";
+import { applyFixes } from "#operations/repair/apply-fixes";
+import type { WriteOptions } from "../shared/change/options.ts";
+import { runOperation } from "../shared/change/run-change.ts";
+import { withChangeSession } from "../shared/change/with-session.ts";
+
+const MAX_LISTED_FINDINGS = 10;
+
+export interface FixResult {
+  /** The JSON output of the change pipeline. */
+  readonly change: object;
+  readonly exitStatus: number;
+}
+
+/**
+ * Applies the automatic fixes, and prints the progress.
+ *
+ * @throws ProblemError if the change cannot be planned
+ */
+export function runFixes(spec: RepairSpec, options: WriteOptions): Promise<FixResult> {
+  return withChangeSession(options, async (session) => {
+    let change: object | undefined;
+    let shown = "";
+    const onFindings = (findings: readonly DoctorProblem[]) => {
+      const lines = findings.map(({ code, text }) => `${code} ${toPrintable(text)}`);
+      const list = shortenLines(lines, {
+        verbose: options.verbose,
+        maxItems: MAX_LISTED_FINDINGS,
+        noun: "findings",
+      })
+        .map((line) => `  ${line}\n`)
+        .join("");
+      if (options.json !== true && list !== shown && list !== "") print(`Findings to fix:\n${list}\n`);
+      shown = list;
+    };
+    const onResult = (result: object) => {
+      change = JSON.parse(formatJsonOutput("doctor", result));
+    };
+    const exitStatus = await runOperation("doctor", { ...options, omit: "unchanged", onResult }, (run) =>
+      applyFixes(session, spec, { ...run, onFindings }),
+    ).then(
+      ({ result, exitStatus }) =>
+        exitStatus || (result.skipped.length > 0 ? EXIT_STATUS.unknown : exitStatus),
+      (error: unknown) => {
+        // Report the findings even if the change failed, because part of the change may have been written.
+        if (!(error instanceof ProblemError) || change === undefined) throw error;
+        writeEscaped(2, `ovn-icctl doctor: ${formatError(error)}\n`);
+        return EXIT_STATUS.unknown;
+      },
+    );
+    if (options.json !== true && shown !== "") print("\n");
+    return { change: change ?? {}, exitStatus };
+  });
+}

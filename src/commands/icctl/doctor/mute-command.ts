@@ -1,0 +1,87 @@
+import { Command, InvalidArgumentError } from "commander";
+import type { DoctorCheck, Mute } from "#analysis/doctor/index";
+import { runChecks } from "#analysis/doctor/index";
+import { loadConfig } from "#commands/shared/databases/config-file";
+import { CommandError, writeEscaped } from "#commands/shared/index";
+import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { toPrintable } from "#core/util/printable";
+import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
+import { addDeploymentOptions, readDeployment } from "../shared/databases/read-deployment.ts";
+import { getMuteFilePath, readMutes, writeMuteFile } from "../shared/mute-file.ts";
+import { parseCheck } from "./parse-checks.ts";
+
+interface MuteTarget {
+  readonly check: DoctorCheck;
+  readonly row: string | null;
+}
+
+interface MuteOptions extends DeploymentOptions {
+  readonly for?: number;
+}
+
+export function muteCommands(): readonly Command[] {
+  const mute = new Command("mute")
+    .description("Hide the current findings of a check")
+    .argument("<CHECK[=ROW]>", "Code or name of a check; ROW is a row's name or UUID", parseMuteTarget)
+    .option("--for <DURATION>", "Expire the mute after this time, e.g. 30m, 2h or 7d", parseDurationMs);
+  const unmute = new Command("unmute")
+    .description("Show muted findings again")
+    .argument("<CHECK[=ROW]>", "The same argument that was passed to `doctor mute`", parseMuteTarget)
+    .option("--config <FILE>", "Config file; mutes are stored in the same directory");
+  // Use `optsWithGlobals`. If this subcommand and its parent `doctor` both define an option, such as
+  // --config, Commander stores the value on the parent.
+  return [
+    addDeploymentOptions(mute).action((target: MuteTarget) =>
+      runSubcommand("doctor mute", () => muteProblem(target, mute.optsWithGlobals<MuteOptions>())),
+    ),
+    unmute.action((target: MuteTarget) =>
+      runSubcommand("doctor unmute", async () => unmuteProblem(target, unmute.optsWithGlobals())),
+    ),
+  ];
+}
+
+async function muteProblem({ check, row }: MuteTarget, options: MuteOptions): Promise<number> {
+  const file = getMuteFilePath(options.config, process.env);
+  const others = readMutes(file).filter((one) => one.code !== check.code || one.row !== row);
+  const { problems } = runChecks(await readDeployment(options, process.env), [check]);
+  const ids = problems
+    .filter(({ rows }) => row === null || rows.some(({ uuid, name }) => uuid === row || name === row))
+    .map(({ id }) => id);
+  if (ids.length === 0) {
+    const finding = row === null ? check.code : `${check.code} for ${row}`;
+    throw new CommandError(`nothing to mute: no current finding matches ${toPrintable(finding)}`);
+  }
+  const until = options.for === undefined ? null : new Date(Date.now() + options.for).toISOString();
+  const mute: Mute = { code: check.code, row, until, ids };
+  writeMuteFile(file, [...others, mute]);
+  const end = until === null ? "" : ` until ${until}`;
+  writeEscaped(1, `${check.code} ${check.name}: ${formatCountedNoun(ids.length, "problem")} muted${end}\n`);
+  return EXIT_STATUS.ok;
+}
+
+function unmuteProblem({ check, row }: MuteTarget, { config }: Pick<DeploymentOptions, "config">): number {
+  // Fail if the config path is misspelled. Otherwise the mute file in another directory could be used.
+  loadConfig(config, process.env);
+  const file = getMuteFilePath(config, process.env);
+  const mutes = readMutes(file);
+  const left = mutes.filter((one) => one.code !== check.code || one.row !== row);
+  if (left.length === mutes.length) throw new CommandError(`no matching mute for ${check.code} in ${file}`);
+  writeMuteFile(file, left);
+  return EXIT_STATUS.ok;
+}
+
+function parseMuteTarget(text: string): MuteTarget {
+  const [, check = "", row] = /^([^=]*)(?:=(.*))?$/s.exec(text) ?? [];
+  return { check: parseCheck(check), row: row === undefined || row === "" ? null : row };
+}
+
+const SECONDS_PER_UNIT: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
+
+function parseDurationMs(text: string): number {
+  const [, number, unit = ""] = /^([0-9]{1,6})([smhd])$/.exec(text) ?? [];
+  const seconds = SECONDS_PER_UNIT[unit];
+  if (number === undefined || seconds === undefined)
+    throw new InvalidArgumentError("Expected a number followed by s, m, h or d.");
+  return Number(number) * seconds * 1000;
+}

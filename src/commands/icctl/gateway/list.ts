@@ -1,0 +1,69 @@
+import { Command } from "commander";
+import type { GatewayList } from "#analysis/status/gateways";
+import { findGatewaySeverity, listGateways } from "#analysis/status/gateways";
+import { TRACE_TABLES } from "#analysis/trace/index";
+import { selectPalette } from "#commands/shared/colours";
+import { writeEscaped } from "#commands/shared/index";
+import { zoneOption } from "#commands/shared/names";
+import type { FailOnSeverity } from "#commands/shared/output";
+import { decideExitStatus, failOnOption, print, printJson, runSubcommand } from "#commands/shared/output";
+import { requireKnownNames } from "#core/util/known-names";
+import { toPrintable } from "#core/util/printable";
+import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
+import { listUnavailableDatabases } from "#deployment/state/deployment-state";
+import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
+import { addDeploymentOptions, readDeployment } from "../shared/databases/read-deployment.ts";
+import { addScopeOptions } from "../shared/databases/scope-options.ts";
+import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
+import { formatGatewayList } from "./list-format.ts";
+
+interface GatewayListOptions extends DeploymentOptions {
+  readonly zone?: readonly string[];
+  readonly verbose?: boolean;
+  readonly json?: boolean;
+  readonly failOn: FailOnSeverity;
+}
+
+/** Creates the `gateway list` command. */
+export function gatewayListCommand(): Command {
+  const command = new Command("list")
+    .description("List the gateways, their transit ports and whether the ports can fail over")
+    .addOption(zoneOption("Only these zones"))
+    .option("-v, --verbose", "List every transit port, even if there are many")
+    .option("--json", "Print JSON")
+    .addOption(failOnOption());
+  return addDeploymentOptions(addScopeOptions(command)).action((options: GatewayListOptions) =>
+    runSubcommand("gateway list", () => runGatewayList(options)),
+  );
+}
+
+async function runGatewayList(options: GatewayListOptions): Promise<number> {
+  const deployment = await readDeployment({ ...options, liveness: "passive" }, process.env, TRACE_TABLES);
+  if (deployment.isAvailable("icSb")) requireKnownNames("zone", options.zone, deployment.zones.keys());
+  const isSelected = (zone: string | null) => options.zone?.some((name) => name === zone) ?? true;
+  const all = listGateways(deployment);
+  const list: GatewayList = {
+    gateways: all.gateways.filter(({ zone }) => isSelected(zone)),
+    ports: all.ports.filter(({ zone }) => isSelected(zone)),
+    faults: all.faults.filter(({ zone }) => isSelected(zone)),
+  };
+  const unavailable = listUnavailableDatabases(deployment).filter(
+    ({ zone }) => zone === null || isSelected(zone),
+  );
+  if (options.json === true) printJson("gateway list", { ...list, unavailable });
+  else print(formatGatewayList(list, unavailable, await selectPalette(process.stdout, process.env), options));
+
+  const unreachable = [deployment.dumps.icNb, deployment.dumps.icSb].flatMap((dump) =>
+    isDatabaseDump(dump) ? [] : dump,
+  );
+  for (const dump of unreachable)
+    writeEscaped(2, `ovn-icctl gateway list: ${toPrintable(describeUnreachable(dump))}\n`);
+  const severity = findGatewaySeverity(list);
+  const status = decideExitStatus(
+    severity === null ? [] : [severity],
+    unreachable.length > 0,
+    options.failOn,
+  );
+  const zones = deployment.dumps.zones.filter(({ name }) => name === null || isSelected(name));
+  return reportUnreadableZones("gateway list", { zones }, status);
+}

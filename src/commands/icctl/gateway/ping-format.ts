@@ -1,0 +1,76 @@
+import type { TerminalPalette } from "#commands/shared/colours";
+import { formatTextTable } from "#commands/shared/format/table";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { toPrintable } from "#core/util/printable";
+import { formatHintLines } from "#core/util/problem";
+import { PING_VERDICTS } from "#ping/diagnose";
+import type { PingReport } from "#ping/report";
+
+/** Formats the summary, the table and the problems. Paths with the same problem share one explanation. */
+export function formatPingReport(report: PingReport, palette: TerminalPalette): string {
+  const { paths } = report;
+  const hasMtu = paths.some(({ pathMtu }) => pathMtu !== undefined);
+  const hasIpsec = paths.some(({ tunnel }) => tunnel?.ipsec);
+  const head = [
+    "ZONE",
+    "GATEWAY",
+    "ENDPOINT",
+    ...(hasIpsec ? ["IPSEC"] : []),
+    "FROM",
+    "TO",
+    "SENT",
+    "RECEIVED",
+    ...(hasMtu ? ["MTU"] : []),
+    "VERDICT",
+  ];
+  const rows = paths.map((path) =>
+    [
+      path.zone,
+      path.gateway,
+      path.tunnel?.remoteIp,
+      ...(hasIpsec ? [path.tunnel?.ipsec ? "configured" : null] : []),
+      path.localPort,
+      path.destination ?? path.remotePort,
+      path.sent,
+      path.received,
+      ...(hasMtu ? [path.pathMtu] : []),
+      path.verdict,
+    ].map((cell) => String(cell ?? "-")),
+  );
+  const problems = paths.flatMap(({ localPort, remotePort, reason, hints }) => {
+    if (reason === null) return [];
+    const lines = [`${localPort} to ${remotePort}: ${reason}`, ...formatHintLines(hints, "  ")];
+    return `${lines.map((line) => toPrintable(line)).join("\n")}\n`;
+  });
+  return [
+    `${formatSummary(report)}\n`,
+    formatTextTable(head, rows, palette),
+    ...new Set(problems),
+    formatScope(report),
+  ].join("\n");
+}
+
+function formatScope({ gateway, untestedZones }: PingReport): string {
+  const zones = (untestedZones ?? []).map((zone) =>
+    toPrintable(`Not tested: zone ${zone} shares no transit switch with the active ports of ${gateway}.`),
+  );
+  return [...zones, "Not tested: routes, policies, NAT and transit routers. Run `ovn-icctl doctor`.\n"].join(
+    "\n",
+  );
+}
+
+function formatSummary({ gateway, verdict, paths }: PingReport): string {
+  const from = `from ${toPrintable(gateway)}`;
+  if (verdict === "healthy")
+    return paths.length === 1
+      ? `The path ${from} is healthy.`
+      : `All ${paths.length} paths ${from} are healthy.`;
+  const count = (wanted: string) => paths.filter((path) => path.verdict === wanted).length;
+  const state = verdict === "failed" ? verdict : `${count(verdict) === 1 ? "is" : "are"} ${verdict}`;
+  const others = PING_VERDICTS.filter(
+    (other) => other !== verdict && other !== "healthy" && count(other) > 0,
+  );
+  const rest =
+    others.length === 0 ? "" : ` (${others.map((other) => `${count(other)} ${other}`).join(", ")})`;
+  return `${count(verdict)} of ${formatCountedNoun(paths.length, "path")} ${from} ${state}${rest}.`;
+}

@@ -1,0 +1,105 @@
+import { Command } from "commander";
+import type { Mute } from "#analysis/doctor/index";
+import type { MonitorReport } from "#analysis/monitoring/monitor-report";
+import { getConnections } from "#commands/shared/databases/connections";
+import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
+import { CommandError, writeEscaped } from "#commands/shared/index";
+import { serveExporter } from "#commands/shared/metrics/exporter";
+import type { MetricsOptions } from "#commands/shared/metrics/options";
+import { addMetricsOptions } from "#commands/shared/metrics/options";
+import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
+import { parseSeconds, toTimeoutMs } from "#commands/shared/seconds";
+import { TerminationSignals } from "#commands/shared/termination-signals";
+import { toPrintable } from "#core/util/printable";
+import { setUpV8 } from "#platform/v8-tuning";
+import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
+import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
+import { getMuteFilePath, readMutes } from "../shared/mute-file.ts";
+import { HealthMonitor } from "./health-monitor.ts";
+import { createMonitorExporter } from "./metrics.ts";
+import { createTransitionLog } from "./transition-log.ts";
+import { WebUi } from "./web-ui.ts";
+
+interface MonitorOptions extends DeploymentOptions, MetricsOptions {
+  readonly metricsListen: string;
+  readonly httpTokenFile?: string;
+  readonly interval: number;
+}
+
+/** Creates `monitor`. */
+export function monitorCommand(): Command {
+  const command = addMetricsOptions(new Command("monitor"), "127.0.0.1:9477")
+    .option("--http-token-file <FILE>", "Require the token in FILE for the web UI")
+    .option(
+      "--interval <SECONDS>",
+      "Pause between liveness probes; changed rows are analyzed at once",
+      parseSeconds,
+      10,
+    );
+  return addDeploymentOptions(command, true).action((options: MonitorOptions) =>
+    runSubcommand("monitor", () => runMonitor(options)),
+  );
+}
+
+async function runMonitor(options: MonitorOptions): Promise<number> {
+  if (options.interval === 0) throw new CommandError("invalid --interval: expected more than 0 seconds");
+  setUpV8();
+  const monitor = new HealthMonitor(resolveDeploymentEndpoints(options, process.env), {
+    ...getConnections(),
+    interval: toTimeoutMs(options.interval),
+    readMutes: followMuteFile(getMuteFilePath(options.config, process.env)),
+  });
+  const signals = new TerminationSignals();
+  try {
+    const webUi = new WebUi(monitor, options.metricsListen, options.httpTokenFile);
+    await serve(monitor, webUi, options, signals.abortSignal).finally(() => webUi.close());
+    return EXIT_STATUS.ok;
+  } finally {
+    signals.release();
+    await monitor.close();
+  }
+}
+
+async function serve(
+  monitor: HealthMonitor,
+  webUi: WebUi,
+  { metricsListen, metricsHost }: MonitorOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  const exporter = createMonitorExporter(() => monitor.report);
+  const server = await serveExporter(exporter, metricsListen, metricsHost, (request, socket) =>
+    webUi.handleRequest(request, socket),
+  );
+  log(`metrics at http://${server.address}/metrics`);
+  if (webUi.isEnabled) log(`web UI at http://${server.address}/`);
+  const logTransitions = createTransitionLog((line) => {
+    log(line);
+    webUi.addEvent(line);
+  });
+  const onUpdate = (report: MonitorReport) => {
+    logTransitions(report);
+    webUi.update(report);
+  };
+  await monitor.run(signal, onUpdate).finally(() => server.close());
+}
+
+function log(line: string): void {
+  writeEscaped(2, `ovn-icctl monitor: ${toPrintable(line)}\n`);
+}
+
+/** Returns a reader of the mutes. An invalid file must not stop the monitoring, so it mutes nothing. */
+function followMuteFile(path: string): () => readonly Mute[] {
+  let lastError: string | null = null;
+  return () => {
+    try {
+      const mutes = readMutes(path);
+      lastError = null;
+      return mutes;
+    } catch (error) {
+      if (!(error instanceof CommandError)) throw error;
+      if (error.message !== lastError) log(`no findings are muted: ${error.message}`);
+      lastError = error.message;
+      return [];
+    }
+  };
+}

@@ -1,0 +1,186 @@
+/** Follows a live deployment: replicates its databases, probes its components, and keeps its health up to date. */
+import { onAbort } from "ovsdb-client-ts";
+import type { Mute } from "#analysis/doctor/index";
+import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
+import type { MonitorReport } from "#analysis/monitoring/monitor-report";
+import type { ConnectionLimits } from "#core/connection/connection-pool";
+import { ConnectionPool } from "#core/connection/connection-pool";
+import type { DeploymentEndpoints } from "#core/connection/endpoints";
+import { getResponseTimeout } from "#core/connection/timeouts";
+import { DeploymentMonitor } from "#deployment/databases/deployment-monitor";
+import { interruptibleSleep } from "#deployment/databases/deployment-watcher";
+import { probeLiveness } from "#deployment/probes/probe-liveness";
+import { markIgnoredZones } from "#deployment/scope/ignored-zones";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+
+/** The settings of a `HealthMonitor`. Durations are in milliseconds. */
+interface HealthMonitorOptions extends ConnectionLimits {
+  /** The pause between two runs of the liveness analysis. */
+  readonly interval: number;
+  /** Returns the current mutes. It is called once per interval. */
+  readonly readMutes: () => readonly Mute[];
+}
+
+/** How long to wait after a change, so that one evaluation covers the reactions of the controllers. */
+const BATCH_WINDOW_MS = 200;
+
+/** The pause between two time slices of the evaluation. */
+const YIELD_MS = 5;
+
+/** The servers' status and certificates are read with every Nth liveness analysis, and whenever a database changes state. */
+const INTERVALS_PER_SERVER_PROBE = 6;
+
+/**
+ * An evaluation blocks the event loop, and could make a probe miss a response. While a probe runs, an evaluation
+ * may therefore take only this share of the time for which the probe has been waiting.
+ */
+const MAX_SHARE_OF_PROBE_TIME = 0.2;
+
+/**
+ * Writes nothing to any database.
+ *
+ * @example await new HealthMonitor(endpoints, options).run(signal, ({ health }) => console.log(health.zones));
+ */
+export class HealthMonitor {
+  readonly #endpoints: DeploymentEndpoints;
+  readonly #options: HealthMonitorOptions;
+  readonly #pool: ConnectionPool;
+  readonly #replicas: DeploymentMonitor;
+  readonly #incremental: IncrementalHealth;
+  #report: MonitorReport;
+  #mutes: readonly Mute[] = [];
+  /** The start of the running probe, and the end of the last one, on the clock of `performance.now`. */
+  #probingSince: number | null = null;
+  #probedAt = 0;
+  #analyzedAt = { monotonic: 0, epoch: 0 };
+  /** Whether a database has connected or disconnected since the start of the last probe. */
+  #hasStateChange = true;
+  #wakeProbes = () => {};
+  #wakeEvaluation = () => {};
+
+  /** Starts to connect. The caller must call `close`. */
+  constructor(endpoints: DeploymentEndpoints, options: HealthMonitorOptions) {
+    this.#endpoints = endpoints;
+    this.#options = options;
+    const responseTimeout = getResponseTimeout(options.timeout);
+    this.#incremental = new IncrementalHealth(responseTimeout);
+    this.#pool = options.pool ?? new ConnectionPool(options);
+    // Without inactivity probes, the replica of a frozen server on a Unix socket would appear to be current.
+    const clients = this.#pool.openAll(endpoints, { retry: true, probeInterval: responseTimeout });
+    const onStateChange = () => {
+      this.#hasStateChange = true;
+      this.#wakeProbes();
+      this.#wakeEvaluation();
+    };
+    this.#replicas = new DeploymentMonitor(clients, {
+      rowChanged: (database, change) => {
+        this.#incremental.markChanged(database, change);
+        this.#wakeEvaluation();
+      },
+      loaded: onStateChange,
+      stateChanged: onStateChange,
+    });
+    this.#report = this.#buildReport(this.#replicas.currentDeployment());
+  }
+
+  /** The results of the last evaluation. */
+  get report(): MonitorReport {
+    return this.#report;
+  }
+
+  /** For how many milliseconds the event loop may be blocked now without disturbing a probe. */
+  get maxBlockingMs(): number {
+    return (performance.now() - (this.#probingSince ?? Number.NEGATIVE_INFINITY)) * MAX_SHARE_OF_PROBE_TIME;
+  }
+
+  /** Makes `run` call `onUpdate` soon, even if nothing has changed. It has no effect during that call. */
+  requestUpdate(): void {
+    this.#wakeEvaluation();
+  }
+
+  /** Runs until `signal` is aborted. `onUpdate` is called whenever the results may have changed. */
+  async run(signal: AbortSignal, onUpdate: (report: MonitorReport) => void): Promise<void> {
+    // A request to a frozen server ends only when its connection closes.
+    onAbort(signal, () => void this.close());
+    await this.#waitForReplicas(signal);
+    await this.#probe(signal, true);
+    await Promise.all([this.#runProbes(signal), this.#runEvaluations(signal, onUpdate)]);
+  }
+
+  /** Closes the connections. */
+  close(): Promise<void> {
+    return this.#pool.close();
+  }
+
+  #buildReport(deployment: DeploymentState): MonitorReport {
+    const { health, isComplete, evaluations } = this.#incremental;
+    return { deployment, health, isComplete, analyzedAt: this.#analyzedAt.epoch, evaluations };
+  }
+
+  /** Avoids evaluating all domains again for each database that arrives. */
+  async #waitForReplicas(signal: AbortSignal): Promise<void> {
+    const deadline = performance.now() + this.#options.timeout;
+    const isLoading = () =>
+      this.#replicas.databases.some(
+        (one) => one.isConfigured && one.unavailableReason !== null && one.connectionError === null,
+      );
+    while (isLoading() && !signal.aborted && performance.now() < deadline)
+      await interruptibleSleep(BATCH_WINDOW_MS, signal);
+  }
+
+  async #runProbes(signal: AbortSignal): Promise<void> {
+    for (let count = 1; !signal.aborted; count++) {
+      if (!this.#hasStateChange)
+        await interruptibleSleep(this.#options.interval, signal, (wake) => {
+          this.#wakeProbes = wake;
+        });
+      // A flapping database must not keep a probe running at all times, which would postpone long evaluations.
+      await interruptibleSleep(2 * BATCH_WINDOW_MS, signal);
+      await this.#probe(signal, count % INTERVALS_PER_SERVER_PROBE === 0);
+    }
+  }
+
+  async #probe(signal: AbortSignal, includesServers: boolean): Promise<void> {
+    if (signal.aborted) return;
+    const [replicas, { timeout }, hasStateChange] = [this.#replicas, this.#options, this.#hasStateChange];
+    this.#hasStateChange = false;
+    this.#probingSince = performance.now();
+    const liveness = await probeLiveness(this.#endpoints, { pool: this.#pool, timeout, signal });
+    if (signal.aborted) return;
+    const [before, now] = [replicas.liveness, liveness].map((one) => JSON.stringify([one?.icNb, one?.icSb]));
+    if (includesServers || hasStateChange || before !== now)
+      await replicas.refreshProbes(this.#endpoints, this.#pool, {
+        timeout: getResponseTimeout(timeout),
+        signal,
+      });
+    replicas.liveness = liveness;
+    this.#mutes = this.#options.readMutes();
+    this.#probingSince = null;
+    this.#probedAt = performance.now();
+    this.#wakeEvaluation();
+  }
+
+  /** Converts each time only once, because an alert treats any change of the result as progress. */
+  #advanceAnalysisTime(monotonic: number): void {
+    if (monotonic > this.#analyzedAt.monotonic)
+      this.#analyzedAt = { monotonic, epoch: Date.now() - (performance.now() - monotonic) };
+  }
+
+  async #runEvaluations(signal: AbortSignal, onUpdate: (report: MonitorReport) => void): Promise<void> {
+    const incremental = this.#incremental;
+    while (!signal.aborted) {
+      const deployment = markIgnoredZones(this.#replicas.currentDeployment());
+      incremental.evaluate(deployment, this.#mutes, this.maxBlockingMs);
+      const wait = Math.min(incremental.dueAt - performance.now(), this.#options.interval);
+      if (incremental.isComplete)
+        this.#advanceAnalysisTime(Math.min(this.#probedAt, incremental.outdatedSince));
+      this.#report = this.#buildReport(deployment);
+      onUpdate(this.#report);
+      if (wait > 0)
+        await interruptibleSleep(wait, signal, (wake) => {
+          this.#wakeEvaluation = wake;
+        });
+      await interruptibleSleep(wait > 0 || this.#probingSince !== null ? BATCH_WINDOW_MS : YIELD_MS, signal);
+    }
+  }
+}

@@ -1,0 +1,182 @@
+/** Converts the results of a `HealthMonitor` to Prometheus metrics. */
+import { DOCTOR_CHECKS } from "#analysis/doctor/index";
+import { listCertificates } from "#analysis/doctor/shared/certificates";
+import { listComponentStates, listDatabaseStates, listZoneStates } from "#analysis/monitoring/infrastructure";
+import type { MonitorReport } from "#analysis/monitoring/monitor-report";
+import { PATH_VERDICTS } from "#analysis/reachability/index";
+import { HEALTH_STATES } from "#analysis/status/status";
+import type { BoundedMetrics } from "#commands/shared/metrics/bounded-metrics";
+import { countByState } from "#commands/shared/metrics/bounded-metrics";
+import type { Exporter } from "#commands/shared/metrics/exporter";
+import { groupByKeys } from "#core/util/group-by";
+import { listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
+
+/** The name and help text of each metric. The manual page is also generated from these entries. */
+export const MONITOR_METRICS = {
+  ovn_ic_zone_state: "1 for the current state of each zone (az): healthy, degraded, failed, unknown or peer.",
+  ovn_ic_peer: "1 for each zone (az) that is not configured, even while IC-SB shows that it has failed.",
+  ovn_ic_component_state:
+    "1 for the current state of each controller, northd and gateway (az, component, chassis): working, not-working or unknown.",
+  ovn_ic_database_state:
+    "1 for the current state of each database (az, database): working, not-working (no quorum, or split) or unknown.",
+  ovn_ic_database_members: "Number of configured servers, by az, database and state.",
+  ovn_ic_database_tolerated_failures:
+    "Number of further members that a working cluster can lose, by az and database.",
+  ovn_ic_certificate_expiry_timestamp_seconds:
+    "Expiry time of each certificate (az, role, subject), in seconds since the Unix epoch.",
+  ovn_ic_paths: "Number of paths between zones, by verdict.",
+  ovn_ic_transit_paths:
+    "Number of broken, partly-broken and unknown paths, by transit_switch and verdict. Absent while zero.",
+  ovn_ic_violated_assertions:
+    "Number of violated assertions, by transit_switch and expect: reachable or unreachable. Absent while zero.",
+  ovn_ic_transits: "Number of transit switches and transit routers, by state.",
+  ovn_ic_tenant_fault:
+    "1 for each failed or degraded transit switch, transit router or detached router (kind, name, state, cause), with its first finding (code, check).",
+  ovn_ic_transit_ports:
+    "Number of transit ports, by az and state: redundant, no-failover, down, unknown or peer.",
+  ovn_ic_doctor_findings: "Number of findings, by az, code, check and severity. Absent while zero.",
+  ovn_ic_overdue_changes:
+    "Number of changes that a running controller, a cron job or ovn-northd has not applied in time, by az.",
+  ovn_ic_analysis_timestamp_seconds:
+    "Time up to which all changes are analyzed, in seconds since the Unix epoch. Zero before the first analysis.",
+  ovn_ic_analysis_evaluations_total: "Number of times that a group of routing domains was analyzed.",
+} as const;
+
+type MonitorSeries = BoundedMetrics<keyof typeof MONITOR_METRICS>;
+
+const LIVENESS_STATES = ["working", "not-working", "unknown"] as const;
+const MEMBER_STATES = ["leader", "follower", "up", "disconnected", "unreachable"] as const;
+const PORT_STATES = ["redundant", "no-failover", "down", "unknown", "peer"] as const;
+const FAULTY_VERDICTS = ["broken", "partly-broken", "unknown"] as const;
+const ASSERTION_CODES = { reachable: "IC0651", unreachable: "IC0652" } as const;
+
+const CHECK_NAMES = new Map<string, string>(DOCTOR_CHECKS.map(({ code, name }) => [code, name]));
+
+/** Creates the exporter of `ovn-icctl monitor`. It is ready when the first analysis is complete. */
+export function createMonitorExporter(read: () => MonitorReport): Exporter<keyof typeof MONITOR_METRICS> {
+  return {
+    help: MONITOR_METRICS,
+    register(series) {
+      registerInfrastructureMetrics(series, read);
+      registerTenantMetrics(series, read);
+      series.gauge("ovn_ic_analysis_timestamp_seconds", [], () => [
+        [{}, Math.round(read().analyzedAt) / 1000],
+      ]);
+      series.counter("ovn_ic_analysis_evaluations_total", [], () => [[{}, read().evaluations]]);
+    },
+    checkReadiness: () => (read().analyzedAt === 0 ? "the first analysis is not complete" : null),
+  };
+}
+
+function registerInfrastructureMetrics(series: MonitorSeries, read: () => MonitorReport): void {
+  series.gauge("ovn_ic_zone_state", ["az", "state"], () =>
+    listZoneStates(read()).flatMap((one) => countByState({ az: one.zone }, HEALTH_STATES, [one])),
+  );
+  series.gauge("ovn_ic_peer", ["az"], () =>
+    listPeerZones(read().deployment).map((az) => [{ az }, 1] as const),
+  );
+  series.gauge("ovn_ic_component_state", ["az", "component", "chassis", "state"], () =>
+    listComponentStates(read().deployment).flatMap((one) =>
+      countByState({ az: one.zone, component: one.kind, chassis: one.chassis ?? "" }, LIVENESS_STATES, [
+        one.liveness,
+      ]),
+    ),
+  );
+  const listDatabases = () =>
+    listDatabaseStates(read().deployment).map((one) => ({
+      ...one,
+      labels: { az: one.zone ?? "", database: one.name },
+    }));
+  series.gauge("ovn_ic_database_state", ["az", "database", "state"], () =>
+    listDatabases().flatMap((one) => countByState(one.labels, LIVENESS_STATES, [one])),
+  );
+  series.gauge("ovn_ic_database_members", ["az", "database", "state"], () =>
+    listDatabases().flatMap(({ labels, members }) => countByState(labels, MEMBER_STATES, members)),
+  );
+  series.gauge("ovn_ic_database_tolerated_failures", ["az", "database"], () =>
+    listDatabases().flatMap(({ labels, toleratedFailures: count }) =>
+      count === null ? [] : [[labels, count] as const],
+    ),
+  );
+  series.gauge("ovn_ic_certificate_expiry_timestamp_seconds", ["az", "role", "subject"], () => {
+    const samples = listCertificates(read().deployment).map(
+      ({ zone, role, certificate: { subject, until } }) =>
+        [{ az: zone ?? "", role, subject }, Date.parse(until) / 1000] as const,
+    );
+    // Several servers can present a subject. The last entry of a map wins, which is the earliest expiry.
+    samples.sort(([, a], [, b]) => b - a);
+    return new Map(samples.map((sample) => [JSON.stringify(sample[0]), sample])).values();
+  });
+}
+
+function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport): void {
+  // A count of zero would claim that nothing is broken.
+  const ifEvaluated = <T>(samples: T[]) => {
+    const { deployment, health, analyzedAt } = read();
+    const hasIc = deployment.isAvailable("icNb") && deployment.isAvailable("icSb");
+    return analyzedAt > 0 && (hasIc || health.paths.length > 0) ? samples : [];
+  };
+  const listZones = () => [...read().deployment.zones.keys()];
+  const canCountPaths = ({ deployment, health }: MonitorReport) =>
+    health.paths.length > 0 || listUnavailableDatabases(deployment).length === 0;
+  series.gauge("ovn_ic_paths", ["verdict"], () =>
+    ifEvaluated(
+      (canCountPaths(read()) ? PATH_VERDICTS : []).map(
+        (verdict) =>
+          [{ verdict }, read().health.paths.reduce((sum, { counts }) => sum + counts[verdict], 0)] as const,
+      ),
+    ),
+  );
+  series.gauge("ovn_ic_transit_paths", ["transit_switch", "verdict"], () =>
+    FAULTY_VERDICTS.flatMap((verdict) =>
+      read()
+        .health.paths.filter(({ counts }) => counts[verdict] > 0)
+        .map(({ transit, counts }) => [{ transit_switch: transit, verdict }, counts[verdict]] as const),
+    ),
+  );
+  series.gauge("ovn_ic_violated_assertions", ["transit_switch", "expect"], () =>
+    Object.entries(ASSERTION_CODES).flatMap(([expect, code]) => {
+      const rows = read().health.problems.flatMap((problem) => (problem.code === code ? problem.rows : []));
+      return countByLabels(rows.map(({ name }) => ({ transit_switch: name, expect })));
+    }),
+  );
+  series.gauge("ovn_ic_transits", ["state"], () => {
+    const transits = read().health.tenants.filter(({ kind }) => kind !== "router");
+    return ifEvaluated(countByState({}, HEALTH_STATES, transits));
+  });
+  series.gauge("ovn_ic_tenant_fault", ["kind", "name", "state", "cause", "code", "check"], () =>
+    read()
+      .health.tenants.filter(({ state }) => state === "failed" || state === "degraded")
+      .map(
+        ({ kind, name, state, cause, code = "" }) =>
+          [{ kind, name, state, cause: cause ?? "", code, check: CHECK_NAMES.get(code) ?? "" }, 1] as const,
+      ),
+  );
+  series.gauge("ovn_ic_transit_ports", ["az", "state"], () =>
+    [...groupByKeys(read().health.ports, ({ zone }) => [zone ?? ""])].flatMap(([az, ports]) =>
+      countByState({ az }, PORT_STATES, ports),
+    ),
+  );
+  series.gauge("ovn_ic_doctor_findings", ["az", "code", "check", "severity"], () => {
+    const labels = read().health.problems.map(({ zone, code, name, severity }) => ({
+      az: zone ?? "",
+      code,
+      check: name,
+      severity,
+    }));
+    return countByLabels(labels);
+  });
+  series.gauge("ovn_ic_overdue_changes", ["az"], () => {
+    const changes = groupByKeys(read().health.overdueChanges, ({ zone }) => [zone ?? ""]);
+    const zones = new Set([
+      ...listZones().filter((zone) => read().deployment.zones.get(zone)?.view),
+      ...changes.keys(),
+    ]);
+    return ifEvaluated([...zones].map((az) => [{ az }, changes.get(az)?.length ?? 0] as const));
+  });
+}
+
+function countByLabels<L>(labels: readonly L[]): (readonly [L, number])[] {
+  const groups = groupByKeys(labels, (one) => [JSON.stringify(one)]);
+  return [...groups.values()].flatMap((all) => all.slice(0, 1).map((one) => [one, all.length] as const));
+}

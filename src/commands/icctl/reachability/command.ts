@@ -1,0 +1,61 @@
+import { Command } from "commander";
+import { analyzeReachability, summarizeReachability } from "#analysis/reachability/index";
+import type { PathGroup } from "#analysis/reachability/paths";
+import { sortPathSets } from "#analysis/reachability/summary";
+import { selectPalette } from "#commands/shared/colours";
+import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
+import { listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
+import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
+import { addDeploymentOptions, readDeployment } from "../shared/databases/read-deployment.ts";
+import { addScopeOptions } from "../shared/databases/scope-options.ts";
+import { reportUnreadableIcDatabases, reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
+import type { ReachabilityReport } from "./format.ts";
+import { formatReachability } from "./format.ts";
+
+interface ReachabilityOptions extends DeploymentOptions {
+  readonly verbose?: boolean;
+  readonly json?: boolean;
+}
+
+export function reachabilityCommand(): Command {
+  const command = new Command("reachability")
+    .option("-v, --verbose", "List the reachable paths, and the causes of all others")
+    .option("--json", "Print JSON");
+  return addDeploymentOptions(addScopeOptions(command)).action((options: ReachabilityOptions) =>
+    runSubcommand("reachability", () => runReachability(options)),
+  );
+}
+
+async function runReachability(options: ReachabilityOptions): Promise<number> {
+  const deployment = await readDeployment(options, process.env);
+  const { groups, unreadZones } = analyzeReachability(deployment);
+  const summary = summarizeReachability({ groups });
+  reportUnreadableIcDatabases("reachability", deployment.dumps);
+  // A zone that is registered but attached to nothing has no paths, so its databases are not needed.
+  const unavailable = listUnavailableDatabases(deployment).filter(
+    ({ zone }) => zone === null || unreadZones.includes(zone) || deployment.zones.get(zone)?.dumps !== null,
+  );
+  const { broken, "partly-broken": partlyBroken, unknown } = summary.counts;
+  const isIncomplete = unknown > 0 || unreadZones.length + unavailable.length > 0;
+  const verdict = broken + partlyBroken > 0 ? "broken" : isIncomplete ? "unknown" : "healthy";
+  const report: ReachabilityReport = {
+    verdict,
+    ...summary,
+    unavailable,
+    peers: listPeerZones(deployment),
+    ...(options.verbose === true && { working: listWorkingPaths(groups) }),
+  };
+  if (options.json === true) printJson("reachability", report);
+  else print(formatReachability(report, options, await selectPalette(process.stdout, process.env)));
+  const status = { broken: EXIT_STATUS.findings, unknown: EXIT_STATUS.unknown, healthy: EXIT_STATUS.ok };
+  return reportUnreadableZones("reachability", deployment.dumps, status[verdict]);
+}
+
+function listWorkingPaths(groups: readonly PathGroup[]): ReachabilityReport["working"] {
+  const working = groups.filter(({ causes, crossings }) => causes.length === 0 || crossings.length > 0);
+  return sortPathSets(working).map(({ verdict, sources, destinations }) => ({
+    verdict,
+    sources,
+    destinations,
+  }));
+}

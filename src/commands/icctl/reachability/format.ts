@@ -1,0 +1,144 @@
+import { describeAllPaths } from "#analysis/reachability/descriptions";
+import type {
+  CausePaths,
+  PathCounts,
+  PathVerdict,
+  ReachabilitySummary,
+  ZonePairPaths,
+} from "#analysis/reachability/index";
+import { describeCause, PATH_VERDICTS } from "#analysis/reachability/index";
+import type { PathGroup } from "#analysis/reachability/paths";
+import { countAllPaths } from "#analysis/reachability/summary";
+import { formatVerdict, VERDICT_ORDER } from "#analysis/topology/path-verdicts";
+import type { TerminalPalette } from "#commands/shared/colours";
+import { formatTextTable } from "#commands/shared/format/table";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { groupByKeys } from "#core/util/group-by";
+import { toPrintable } from "#core/util/printable";
+import { summarizeNames } from "#core/util/summarize-names";
+import type { UnavailableDatabase } from "#deployment/state/deployment-state";
+import { describePeers, nameVerdict } from "../shared/format/coverage.ts";
+import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
+import type { PathListOptions } from "../shared/format/paths.ts";
+import { formatPathLines, truncateCauses } from "../shared/format/paths.ts";
+import { formatTruncatedNames } from "../shared/format/route-explanation.ts";
+import type { SelectionOptions } from "../shared/format/selection.ts";
+import { describeSelection } from "../shared/format/selection.ts";
+
+/** The result of the command. See json-schema/reachability.json. */
+export interface ReachabilityReport extends ReachabilitySummary {
+  readonly verdict: "healthy" | "broken" | "unknown";
+  readonly unavailable: readonly UnavailableDatabase[];
+  readonly peers: readonly string[];
+  /** With `--verbose`, the paths on which any traffic works. */
+  readonly working?: readonly Pick<PathGroup, "verdict" | "sources" | "destinations">[];
+}
+
+/** The verdicts in the order of the columns. */
+const COLUMNS: readonly PathVerdict[] = ["reachable", ...PATH_VERDICTS.filter((one) => one !== "reachable")];
+
+/** Formats the verdict, one row for each zone, and the causes. */
+export function formatReachability(
+  report: ReachabilityReport,
+  options: PathListOptions & SelectionOptions,
+  palette: TerminalPalette,
+): string {
+  const { verdict, counts, zonePairs, causes } = report;
+  const style = { healthy: palette.healthy, broken: palette.failed, unknown: palette.warning }[verdict];
+  const relevant = causes.filter(
+    (cause) => options.verbose === true || cause.verdict === "broken" || cause.verdict === "unknown",
+  );
+  const notes = [
+    ...(relevant.length < causes.length ? ["Use -v to see why paths are blocked or not connected."] : []),
+    ...(verdict !== "broken" && counts.reachable + counts.peer > 0 ? [UNDERLAY_NOTE] : []),
+  ];
+  return [
+    [
+      palette.wrap(style(formatHeadline(report))),
+      ...describeSelection(options),
+      ...describePeers(report.peers),
+      ...formatUnreadDatabases(report, palette),
+    ],
+    zonePairs.length === 0 ? [] : [formatZoneTable(report, palette).trimEnd()],
+    ...truncateCauses(relevant, options, (cause) => formatCauseLines(cause, options, palette)),
+    ...formatWorkingPaths(report, palette),
+    notes.map((note) => palette.wrap(note)),
+  ]
+    .flatMap((lines) => (lines.length === 0 ? [] : `${lines.join("\n")}\n`))
+    .join("\n");
+}
+
+function formatHeadline({ verdict, counts }: ReachabilityReport): string {
+  const total = sumCounts(counts, COLUMNS);
+  const details = COLUMNS.filter((one) => counts[one] > 0)
+    .map((one) => `${counts[one]} ${nameVerdict(one)}`)
+    .join(", ");
+  if (verdict === "broken") {
+    const broken = sumCounts(counts, ["broken", "partly-broken"]);
+    const state = counts["partly-broken"] === 0 ? "" : counts.broken === 0 ? "partly " : "broken or partly ";
+    return `${broken} of ${formatCountedNoun(total, "path")} ${broken === 1 ? "is" : "are"} ${state}broken.`;
+  }
+  if (verdict === "unknown") return `Reachability unknown: ${details || "no path could be evaluated"}.`;
+  if (total === 0) return "No paths between zones.";
+  if (counts.reachable < total) return `No broken paths: ${details}.`;
+  return total === 1 ? "The only path is reachable." : `All ${total} paths are reachable.`;
+}
+
+function formatUnreadDatabases({ unavailable }: ReachabilityReport, palette: TerminalPalette): string[] {
+  const names = [
+    ...(unavailable.some(({ zone }) => zone === null) ? ["an IC database"] : []),
+    ...summarizeNames("zone", [...new Set(unavailable.flatMap(({ zone }) => zone ?? []))]),
+  ];
+  if (names.length === 0) return [];
+  return [palette.wrap(toPrintable(`Paths may be missing. Not read: ${names.join("; ")}.`))];
+}
+
+/** Has one row for each source zone, because a row or a cell for each pair is unreadable with many zones. */
+function formatZoneTable({ counts, zonePairs }: ReachabilityReport, palette: TerminalPalette): string {
+  const columns = COLUMNS.filter(
+    (verdict) => (verdict === "reachable" && counts.peer === 0) || counts[verdict] > 0,
+  );
+  const rows = [...groupByKeys(zonePairs, ({ from }) => [from])].map(([zone, pairs]) => [
+    zone,
+    ...columns.map((verdict) => String(pairs.reduce((sum, pair) => sum + pair.counts[verdict], 0))),
+    describeDestinations(pairs),
+  ]);
+  const titles = columns.map((verdict) => formatVerdict(verdict).toUpperCase());
+  return formatTextTable(["FROM", ...titles, "TO"], rows, palette);
+}
+
+/** Lists the destination zones by their worst verdict. Paths that are stopped by intent count only if all are. */
+function describeDestinations(pairs: readonly ZonePairPaths[]): string {
+  const byVerdict = groupByKeys(pairs, ({ counts }) => [
+    VERDICT_ORDER.find((verdict) => counts[verdict] > 0),
+  ]);
+  return VERDICT_ORDER.flatMap((verdict) => {
+    const zones = byVerdict.get(verdict)?.map(({ to }) => to);
+    if (zones === undefined) return [];
+    return `${verdict === "peer" ? "local part works" : formatVerdict(verdict)}: ${formatTruncatedNames(zones)}`;
+  }).join("; ");
+}
+
+function formatCauseLines(cause: CausePaths, options: PathListOptions, palette: TerminalPalette): string[] {
+  const title = `${formatCountedNoun(cause.pathCount, "path")} ${formatVerdict(cause.verdict)}`;
+  const style = cause.verdict === "broken" ? palette.failed : palette.heading;
+  return [
+    palette.wrap(`${style(title)}: ${toPrintable(describeCause(cause))}`),
+    ...formatPathLines(cause.paths, cause.trace, options),
+  ];
+}
+
+/** An audit needs every network, and also the paths on which only some traffic works. */
+function formatWorkingPaths({ working = [] }: ReachabilityReport, palette: TerminalPalette): string[][] {
+  const byTitle = groupByKeys(working, ({ verdict }) => [
+    verdict === "reachable" || verdict === "peer" ? nameVerdict(verdict) : "reachable for some traffic",
+  ]);
+  return [...byTitle].map(([title, sets]) => [
+    `${palette.heading(`${formatCountedNoun(countAllPaths(sets), "path")} ${title}`)}:`,
+    ...sets.map((set) => `  ${toPrintable(describeAllPaths(set))}`),
+  ]);
+}
+
+function sumCounts(counts: PathCounts, verdicts: readonly PathVerdict[]): number {
+  return verdicts.reduce((sum, verdict) => sum + counts[verdict], 0);
+}

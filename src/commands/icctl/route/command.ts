@@ -1,0 +1,107 @@
+import { Command, InvalidArgumentError } from "commander";
+import type { RouteExplanation, RouterSelector } from "#analysis/explain/index";
+import { explainRoute, requireRouterSelector } from "#analysis/explain/index";
+import { selectPalette } from "#commands/shared/colours";
+import { CommandError } from "#commands/shared/index";
+import type { FailOnSeverity } from "#commands/shared/output";
+import {
+  EXIT_STATUS,
+  failOnOption,
+  meetsFailThreshold,
+  print,
+  printJson,
+  runSubcommand,
+} from "#commands/shared/output";
+import { parsePrefix } from "#core/net/prefix";
+import { toPrintable } from "#core/util/printable";
+import { createNameAnnotator } from "#deployment/neutron-names";
+import { listPeerZones } from "#deployment/state/deployment-state";
+import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
+import { addDeploymentOptions, readNamedDomains } from "../shared/databases/read-deployment.ts";
+import type { PrefixDeploymentState } from "../shared/databases/read-prefix.ts";
+import { readDeploymentForPrefix } from "../shared/databases/read-prefix.ts";
+import { addScopeOptions } from "../shared/databases/scope-options.ts";
+import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
+import { describePeers } from "../shared/format/coverage.ts";
+import { formatRouteExplanation } from "./format.ts";
+import { routeListCommand } from "./list.ts";
+
+interface ExplainOptions extends DeploymentOptions {
+  readonly source?: RouterSelector;
+  readonly to?: RouterSelector;
+  readonly verbose?: boolean;
+  readonly json?: boolean;
+  readonly failOn: FailOnSeverity;
+}
+
+export function routeCommand(): Command {
+  const explain = new Command("explain")
+    .description("Explain why a route is or is not advertised and learned")
+    .argument("<PREFIX|IP>", "Prefix, or an address to look up by longest prefix match")
+    .option("--source <ZONE[/ROUTER]>", "Only routes from this zone or router", parseZoneRouter)
+    .option("--to <ZONE[/ROUTER]>", "Only routes to this zone or router", parseZoneRouter)
+    .option("-v, --verbose", "Show every rule evaluation")
+    .option("--json", "Print JSON")
+    .addOption(failOnOption());
+  return new Command("route")
+    .addCommand(
+      addDeploymentOptions(addScopeOptions(explain)).action((text: string, options: ExplainOptions) =>
+        runSubcommand("route explain", () => runRouteExplain(text, options)),
+      ),
+    )
+    .addCommand(routeListCommand());
+}
+
+/** Parses ZONE or ZONE/ROUTER, splitting at the first slash. */
+function parseZoneRouter(text: string): RouterSelector {
+  const slash = text.indexOf("/");
+  const location =
+    slash < 0 ? { zone: text, router: null } : { zone: text.slice(0, slash), router: text.slice(slash + 1) };
+  if (location.zone === "" || location.router === "")
+    throw new InvalidArgumentError("Expected ZONE or ZONE/ROUTER.");
+  return location;
+}
+
+/** Reads the routing domain of the `--to` router if there is one, and otherwise the routes related to a prefix. */
+async function readRoutes(text: string, options: ExplainOptions): Promise<PrefixDeploymentState> {
+  const routers = [options.to, options.source].flatMap((one) =>
+    one?.router ? `${one.zone}/${one.router}` : [],
+  );
+  const deployment = options.to?.router ? await readNamedDomains({ routers }, options, process.env) : null;
+  return deployment === null ? readDeploymentForPrefix(text, options, routers.length > 0) : { deployment };
+}
+
+async function runRouteExplain(text: string, options: ExplainOptions): Promise<number> {
+  const { deployment, knownPrefixes } = await readRoutes(text, { ...options, liveness: "passive" });
+  const source = options.source ? requireRouterSelector(deployment, options.source) : null;
+  const to = options.to ? requireRouterSelector(deployment, options.to) : null;
+  const found: RouteExplanation = explainRoute(deployment, { text, from: source, to }, knownPrefixes);
+  // A database row can contain an invalid prefix, and the user may ask about that prefix. Therefore, reject
+  // an invalid prefix only if it does not appear in any row.
+  if (found.paths.length === 0 && parsePrefix(text) === null)
+    throw new CommandError(`${toPrintable(text)} is not a valid prefix or IP address`);
+  if (options.json === true) printJson("route explain", found);
+  else {
+    const palette = await selectPalette(process.stdout, process.env);
+    print(
+      formatRouteExplanation(
+        found,
+        options.verbose === true,
+        palette,
+        createNameAnnotator(deployment),
+        options,
+      ),
+    );
+    for (const line of describePeers(listPeerZones(deployment))) print(`\n${palette.wrap(line)}\n`);
+  }
+  const isWrong = found.verdict === "rejected" || found.verdict === "not-found";
+  const hasFindings =
+    (isWrong && meetsFailThreshold("error", options.failOn)) ||
+    (found.failedComponents.length > 0 && meetsFailThreshold("warning", options.failOn));
+  const status = hasFindings ? EXIT_STATUS.findings : EXIT_STATUS.ok;
+  return reportUnreadableZones(
+    "route explain",
+    deployment.dumps,
+    found.verdict === "unknown" ? EXIT_STATUS.unknown : status,
+  );
+}

@@ -1,0 +1,201 @@
+// Text and JSON output for commands that modify databases.
+
+import type { TerminalPalette, TextStyle } from "#commands/shared/colours";
+import type { DatabaseDiff } from "#commands/shared/format/plan";
+import {
+  formatDatabaseDiffs,
+  formatDatabaseName,
+  formatImpact,
+  formatPlanSummary,
+} from "#commands/shared/format/plan";
+import { putDistinctFirst, shortenList } from "#commands/shared/format/shorten";
+import { SCHEMAS } from "#core/model/index";
+import type { RowDescription } from "#core/sync/plan/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { toPrintable } from "#core/util/printable";
+import type { Problem } from "#core/util/problem";
+import { formatHint, formatHintLines, toProblemJson } from "#core/util/problem";
+import { summarizeNames } from "#core/util/summarize-names";
+import { CREATOR_KEY, isOwnershipKey } from "#operations/manifest/ownership";
+import type { ChangeResult, EditPlan, EditStep, Verification } from "#operations/pipeline/index";
+import { formatTransaction } from "../format/shell-command.ts";
+import { buildCtlCommandLine } from "./ctl-command-line.ts";
+import type { WriteOptions } from "./options.ts";
+import { formatPlanEffects } from "./plan-effects.ts";
+
+/** The number of errors or warnings up to which all are shown, and the number of lines for more of them. */
+const PROBLEM_LIMITS = { maxItems: 10, maxLines: 6 };
+
+/** A step of a plan, as it is shown and saved. */
+interface StepReport extends DatabaseDiff {
+  /** The equivalent ctl command line. */
+  readonly argv: readonly string[];
+}
+
+function describeDiff({ zone, database, remote, rows }: EditStep): DatabaseDiff {
+  return { zone, database: SCHEMAS[database].name, endpoint: remote, rows };
+}
+
+function describeStep(step: EditStep): StepReport {
+  return { ...describeDiff(step), argv: buildCtlCommandLine(step.database, step.simulated) };
+}
+
+/** Returns the body of the JSON output, which is also the format of a saved plan. */
+export function describeResult({ status, plan, steps, verification }: ChangeResult): object {
+  const { digest, domainJoins, impact, paths, unknownZones, errors, warnings } = plan;
+  return {
+    status,
+    digest,
+    steps: steps.map(({ step, written }) => ({ ...describeStep(step), written })),
+    domainJoins,
+    impact,
+    paths,
+    unknownZones,
+    errors: errors.map(toProblemJson),
+    warnings: warnings.map(toProblemJson),
+    verification:
+      verification === null
+        ? undefined
+        : { ...verification, problems: verification.problems.map(toProblemJson) },
+  };
+}
+
+/** Lists the databases that an unfinished change has and has not modified. */
+export function formatWrittenDatabases({ steps }: ChangeResult): string {
+  if (steps.every(({ written }) => written === false)) return "Nothing was written.";
+  return Object.entries({ Written: true, "Possibly written": null, "Not written": false })
+    .flatMap(([label, state]) => {
+      const names = steps.flatMap(({ step, written }) =>
+        written === state ? formatDatabaseName(describeDiff(step)) : [],
+      );
+      return names.length === 0 ? [] : `${label}: ${[...new Set(names)].join(", ")}`;
+    })
+    .join("\n");
+}
+
+/** Formats the changed rows, their totals and the impact. With `commands`, shows commands instead of rows. */
+export function formatPlan(
+  plan: EditPlan,
+  palette: TerminalPalette,
+  { commands = false, verbose = false }: Pick<WriteOptions, "commands" | "verbose">,
+): string {
+  const { steps } = plan;
+  const diffs = steps.map((step) => ({ ...describeDiff(step), rows: step.rows.map(hideOwnershipRecords) }));
+  const lines = [
+    ...(commands
+      ? steps.flatMap((step) => [formatTransaction(describeStep(step)), ""])
+      : formatDatabaseDiffs(diffs, palette, verbose)),
+    ...formatPlanSummary(
+      steps.flatMap(({ rows }) => rows),
+      formatPlanEffects(plan, palette, verbose),
+    ),
+  ];
+  return `${lines.join("\n")}\n`;
+}
+
+/**
+ * Hides the ownership keys that `apply` writes, and shows a note instead. The keys are still shown with
+ * `--json` and `--commands`.
+ */
+function hideOwnershipRecords(row: RowDescription): RowDescription {
+  const all = Object.entries(row.columns);
+  const visible = all.filter(([column]) => !isOwnershipKey(column.slice(column.indexOf(":") + 1)));
+  if (visible.length === all.length) return row;
+  const adopter = all.find(([column]) => column.endsWith(`:${CREATOR_KEY}`))?.[1];
+  const why =
+    adopter !== undefined && "new" in adopter
+      ? `adopted by manifest "${adopter.new}"`
+      : `the manifest's ownership records ${visible.length === 0 ? "change" : "also change"}`;
+  return { ...row, columns: Object.fromEntries(visible), why };
+}
+
+/** Formats problems as `error: az1: text (IC0408)`, each followed by its hints. */
+export function formatProblems(
+  label: "error" | "warning",
+  problems: readonly Problem[],
+  palette: TerminalPalette,
+  verbose: boolean | undefined,
+): string {
+  const style: TextStyle = label === "error" ? palette.failed : palette.warning;
+  return formatProblemList(`${style(`${label}:`)} `, label, problems, palette, verbose);
+}
+
+function formatProblemList(
+  prefix: string,
+  noun: string,
+  problems: readonly Problem[],
+  palette: TerminalPalette,
+  verbose: boolean | undefined,
+): string {
+  // Problems without a code are alike if they differ only in the words that can be names or numbers.
+  const getKind = ({ code, text }: Problem) => code ?? text.replace(/\S*[\d_-]\S*/g, "");
+  const isLong = verbose !== true && problems.length > PROBLEM_LIMITS.maxItems;
+  return shortenList(isLong ? putDistinctFirst(problems, getKind) : problems, {
+    verbose,
+    ...PROBLEM_LIMITS,
+    format: (problem) => formatProblem(prefix, problem, palette),
+    describeOmitted: ({ length }) => `... and ${formatCountedNoun(length, `more ${noun}`)} (use -v)`,
+  })
+    .flat()
+    .map((line) => `${line}\n`)
+    .join("");
+}
+
+function formatProblem(
+  prefix: string,
+  { zone, text, code, hints = [] }: Problem,
+  palette: TerminalPalette,
+): string[] {
+  const line = `${zone === null ? "" : `${zone}: `}${text}${code === undefined ? "" : ` (${code})`}`;
+  const printableHints = hints.map((hint) => toPrintable(formatHint(hint)));
+  return [
+    palette.wrap(prefix + toPrintable(line, Number.POSITIVE_INFINITY), 4),
+    ...formatHintLines(printableHints, "    "),
+  ];
+}
+
+const VERDICTS = {
+  verified: "Applied and verified",
+  unverified: "Applied, but not fully verified",
+  scheduled: "Applied, and waiting for the next sync from cron",
+  pending: "Applied, but not in effect yet",
+  failed: "Applied, but new errors have appeared",
+  incomplete: "Applied, but manual steps remain",
+  reverted: "Applied, but another client reverted it",
+  "rolled-back": "Rolled back, because the change did not take effect in time",
+} as const;
+
+/**
+ * Formats the verification result. If the change has been verified, the output lists only the effects that
+ * were not in the plan.
+ */
+export function formatVerification(
+  { result, impact, problems, peers = [], notes = [] }: Verification,
+  { status, plan }: ChangeResult,
+  palette: TerminalPalette,
+  verbose = false,
+): string {
+  // The last plan is also empty if an earlier attempt has written everything.
+  const isUnchanged = status === "unchanged";
+  if (isUnchanged && problems.length === 0) return "";
+  const earlier = `An earlier change is not fully ${result === "unverified" ? "verified" : "in effect"}`;
+  const unchanged = result === "failed" ? "The configured ports have errors" : earlier;
+  const verdict = isUnchanged ? unchanged : VERDICTS[result];
+  const isWarning = result === "unverified" || result === "scheduled";
+  const style = result === "verified" ? palette.healthy : isWarning ? palette.warning : palette.failed;
+  const planned = new Set(plan.impact.map((effect) => JSON.stringify(effect)));
+  const isInEffect = result === "verified" || result === "unverified" || result === "incomplete";
+  const shown = isInEffect ? impact.filter((effect) => !planned.has(JSON.stringify(effect))) : impact;
+  const heading = isInEffect ? "Observed, but not planned:" : "Observed:";
+  const observed = shown.length === 0 ? [] : [heading, ...formatImpact(shown, palette, verbose)];
+  return [
+    `${style(`${verdict}${problems.length === 0 ? "." : ":"}`)}\n`,
+    formatProblemList("  ", "problem", problems, palette, verbose),
+    ...summarizeNames("peer", peers).map((names) => `Not checked: the NB and SB of ${toPrintable(names)}.\n`),
+    ...notes.map((note) => `${toPrintable(note, Number.POSITIVE_INFINITY)}\n`),
+    ...observed.map((line) => `${line}\n`),
+    ...(result === "pending" || result === "failed" || result === "rolled-back"
+      ? ["Next: ovn-icctl doctor\n"]
+      : []),
+  ].join("");
+}

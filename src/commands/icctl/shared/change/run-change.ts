@@ -1,0 +1,133 @@
+// Connects an operation of the core to the terminal: options, saved plans, output and exit status.
+
+import { selectPalette } from "#commands/shared/colours";
+import { CommandError, writeEscaped } from "#commands/shared/index";
+import { formatJsonOutput } from "#commands/shared/json-output";
+import { EXIT_STATUS, print, printError, printJson } from "#commands/shared/output";
+import { ProblemError } from "#core/util/problem";
+import type { ChangeOptions, ChangeResult, ChangeSession, Verification } from "#operations/pipeline/index";
+import { ChangeError } from "#operations/pipeline/index";
+import { checkOverwrite, writeFileAtomically } from "../files.ts";
+import { describeResult, formatVerification, formatWrittenDatabases } from "./format.ts";
+import { readPlanDigest } from "./plan-file.ts";
+import type { ReportOptions } from "./terminal-reporter.ts";
+import { TerminalReporter } from "./terminal-reporter.ts";
+import type { SessionPart } from "./with-session.ts";
+import { withChangeSession } from "./with-session.ts";
+
+export interface RunChangeOptions extends ReportOptions {
+  /**
+   * A callback that receives the JSON output. If the callback is set, the output is not printed. Commands use
+   * this callback to embed the output in their own JSON document.
+   */
+  readonly onResult?: (result: object) => void;
+}
+
+const VERIFICATION_EXIT_STATUS: Readonly<Record<Verification["result"], number>> = {
+  verified: EXIT_STATUS.ok,
+  unverified: EXIT_STATUS.ok,
+  scheduled: EXIT_STATUS.ok,
+  pending: EXIT_STATUS.timeout,
+  failed: EXIT_STATUS.appliedWithProblems,
+  reverted: EXIT_STATUS.appliedWithProblems,
+  "rolled-back": EXIT_STATUS.timeout,
+  incomplete: EXIT_STATUS.appliedWithProblems,
+};
+
+/**
+ * Runs an operation, and prints its plan and its result.
+ *
+ * @param command the subcommand's name, for messages and JSON output
+ * @throws ProblemError if the change is refused or a transaction fails
+ * @example const { exitStatus } = await runOperation("detach", options, (run) => detachRouter(session, spec, run));
+ */
+export async function runOperation<Result extends ChangeResult>(
+  command: string,
+  options: RunChangeOptions,
+  operation: (options: ChangeOptions) => Promise<Result>,
+): Promise<{ readonly result: Result; readonly exitStatus: number }> {
+  const { force, allow, dryRun = false, out, overwrite = false, plan: planFile } = options;
+  if (out !== undefined && !dryRun) throw new CommandError("--out requires --dry-run");
+  if (out !== undefined) checkOverwrite(out, overwrite);
+  const expectedDigest = planFile === undefined ? undefined : readPlanDigest(planFile, command);
+  const reporter = new TerminalReporter(command, options);
+  try {
+    const run = { force, allow, dryRun, expectedDigest, reporter, signal: reporter.abortSignal };
+    const result = await operation(run).finally(() => reporter.end());
+    if (out !== undefined) savePlan(out, command, result);
+    await printResult(result, options);
+    reportJson(command, result, options);
+    return { result, exitStatus: reporter.signalExitStatus ?? getExitStatus(result) };
+  } catch (error) {
+    if (!(error instanceof ChangeError)) throw error;
+    const result: ChangeResult = error.result;
+    reportJson(command, result, options);
+    const isOutdated = expectedDigest !== undefined && expectedDigest !== result.plan.digest;
+    throw describeFailure(isOutdated ? createOutdatedPlanError(planFile) : error, result);
+  }
+}
+
+/** Opens a session, runs an operation in it as `runOperation` does, and returns the exit status. */
+export function runInSession(
+  command: string,
+  options: RunChangeOptions,
+  operation: (session: ChangeSession, options: ChangeOptions) => Promise<ChangeResult>,
+  part?: SessionPart,
+): Promise<number> {
+  return withChangeSession(
+    options,
+    async (session) => (await runOperation(command, options, (run) => operation(session, run))).exitStatus,
+    part,
+  );
+}
+
+function getExitStatus({ status, verification }: ChangeResult): number {
+  if (verification !== null) return VERIFICATION_EXIT_STATUS[verification.result];
+  return status === "planned" ? EXIT_STATUS.findings : EXIT_STATUS.ok;
+}
+
+/** @throws ChangeError if the file cannot be written */
+function savePlan(file: string, command: string, result: ChangeResult): void {
+  try {
+    writeFileAtomically(file, formatJsonOutput(command, describeResult(result)));
+  } catch (error) {
+    throw error instanceof ProblemError ? new ChangeError(error, { ...result, status: "failed" }) : error;
+  }
+  writeEscaped(
+    2,
+    `Saved the plan to ${file}. To apply it, repeat the command with --plan instead of --dry-run --out.\n`,
+  );
+}
+
+async function printResult(result: ChangeResult, options: RunChangeOptions): Promise<void> {
+  const { dryRun = false, json = false, omit } = options;
+  const { verification } = result;
+  if (verification === null) {
+    if (!dryRun) printError(`${formatWrittenDatabases(result)}\n`);
+    return;
+  }
+  const isVerified = verification.result === "verified";
+  if (isVerified && (json || omit === "all")) return;
+  const palette = await selectPalette(isVerified ? process.stdout : process.stderr, process.env);
+  (isVerified ? print : printError)(formatVerification(verification, result, palette, options.verbose));
+}
+
+function reportJson(command: string, result: ChangeResult, { json, omit, onResult }: RunChangeOptions): void {
+  if (onResult !== undefined) onResult(describeResult(result));
+  else if (json === true && omit !== "all") printJson(command, describeResult(result));
+}
+
+function createOutdatedPlanError(file: string | undefined): ProblemError {
+  return new CommandError(
+    `saved plan ${file} does not match the current plan: the databases or the arguments have changed`,
+    { hints: ["create a new plan with --dry-run --out FILE"] },
+  );
+}
+
+/** Returns an error that also states which databases were modified. */
+function describeFailure({ message, hints }: ProblemError, result: ChangeResult): CommandError {
+  const isStarted = result.steps.some(({ written }) => written !== false);
+  return new CommandError(`${message}\n${formatWrittenDatabases(result)}`, {
+    hints: isStarted ? [...hints, "run the command again to apply the remaining changes"] : hints,
+  });
+}

@@ -1,0 +1,106 @@
+// Shows the progress of a change on the terminal, and asks for confirmation.
+
+import { selectPalette } from "#commands/shared/colours";
+import { writeEscaped } from "#commands/shared/index";
+import { print, printError } from "#commands/shared/output";
+import { ProgressLine } from "#commands/shared/progress";
+import { TerminationSignals } from "#commands/shared/termination-signals";
+import { toPrintable } from "#core/util/printable";
+import type { ChangeReporter, EditPlan, LockEvent } from "#operations/pipeline/index";
+import { promptConfirmation } from "../confirm.ts";
+import { formatPlan, formatProblems } from "./format.ts";
+import { LockNotices } from "./lock-notices.ts";
+import type { WriteOptions } from "./options.ts";
+
+export interface ReportOptions extends WriteOptions {
+  /**
+   * Selects which output to omit. This setting is for commands that print their own output. The value
+   * `unchanged` omits the "No changes." message, and the value `all` omits the plan and the result. Warnings
+   * and errors are always printed.
+   */
+  readonly omit?: "unchanged" | "all";
+}
+
+/** Asks on the terminal whether to apply the plan that has just been shown. */
+export function confirmChanges(): Promise<boolean> {
+  return promptConfirmation("Apply these changes?", "cannot prompt without a terminal; use --yes");
+}
+
+/** Prints plans, and shows a progress line during verification. Call `end` before printing the result. */
+export class TerminalReporter implements ChangeReporter {
+  readonly confirm?: () => Promise<boolean>;
+  readonly #command: string;
+  readonly #lockNotices: LockNotices;
+  readonly #options: ReportOptions;
+  readonly #abort = new AbortController();
+  /** Signals are caught only during verification. Until then, they terminate the process. */
+  #signals: TerminationSignals | null = null;
+  #progress: ProgressLine | null = null;
+  #status = "";
+  #hasWritten = false;
+
+  constructor(command: string, options: ReportOptions) {
+    this.#command = command;
+    this.#lockNotices = new LockNotices(command);
+    this.#options = options;
+    if (options.yes !== true) this.confirm = confirmChanges;
+  }
+
+  /** Aborted when a termination signal interrupts the verification. */
+  get abortSignal(): AbortSignal {
+    return this.#abort.signal;
+  }
+
+  /** The exit status for the signal that has interrupted the verification, or null. */
+  get signalExitStatus(): number | null {
+    return this.#signals?.firstSignal === undefined ? null : this.#signals.exitStatus;
+  }
+
+  onLock(event: LockEvent): void {
+    this.#lockNotices.report(event);
+  }
+
+  async onPlan(plan: EditPlan): Promise<void> {
+    const { dryRun = false, yes = false, json = false, omit, verbose } = this.#options;
+    // If there is no prompt, omit the manual steps here, because they are printed with the result shortly
+    // afterwards.
+    const manualSteps = dryRun || !yes ? plan.manualSteps : [];
+    const [stdout, stderr] = await Promise.all([
+      selectPalette(process.stdout, process.env),
+      selectPalette(process.stderr, process.env),
+    ]);
+    if (!json && omit !== "all" && plan.steps.length > 0) print(formatPlan(plan, stdout, this.#options));
+    if (!json && omit === undefined && plan.steps.length === 0)
+      print(this.#hasWritten ? "No further changes.\n" : "No changes.\n");
+    printError(
+      formatProblems("warning", plan.warnings, stderr, verbose) +
+        formatProblems("warning", manualSteps, stderr, verbose) +
+        formatProblems("error", plan.errors, stderr, verbose),
+    );
+  }
+
+  onCommitted(): void {
+    this.#hasWritten = true;
+  }
+
+  onReplan(): void {
+    if (this.#options.omit !== "all")
+      writeEscaped(
+        2,
+        `ovn-icctl ${this.#command}: the databases may have changed concurrently; replanning\n`,
+      );
+  }
+
+  onVerifying(awaited: string | null): void {
+    this.#status = awaited === null ? "Verifying" : `Waiting: ${toPrintable(awaited)}`;
+    this.#progress ??= new ProgressLine(process.stderr, true, () => this.#status);
+    this.#signals ??= new TerminationSignals();
+    this.#signals.onSignal = () => this.#abort.abort();
+  }
+
+  /** Erases the progress line, and stops catching signals. */
+  end(): void {
+    this.#progress?.end();
+    this.#signals?.release();
+  }
+}

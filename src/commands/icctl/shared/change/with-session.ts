@@ -1,0 +1,52 @@
+import { OvsdbError } from "ovsdb-client-ts";
+import { getConnections } from "#commands/shared/databases/connections";
+import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
+import { CommandError } from "#commands/shared/index";
+import { showReadProgress } from "#commands/shared/progress";
+import { hasManyDomains } from "#deployment/databases/read-domains";
+import type { DomainSelector } from "#deployment/state/deployment-scope";
+import type { IcTableSelection } from "#operations/pipeline/index";
+import { ChangeSession, listWaivedZones } from "#operations/pipeline/index";
+import { setUpV8 } from "#platform/v8-tuning";
+import type { WriteOptions } from "./options.ts";
+
+/** The part of a deployment that a command needs. */
+export interface SessionPart {
+  /** Only these tables of the IC databases, and no zone databases. */
+  readonly icTables?: IcTableSelection;
+  /** Only these routing domains. A small deployment is read in full nevertheless. */
+  readonly domains?: DomainSelector;
+  /** Whether the command can work without the IC databases. */
+  readonly isIcOptional?: boolean;
+}
+
+/**
+ * Connects to the databases that the options select, runs `work` and disconnects.
+ *
+ * @param part what `work` needs; default: everything
+ * @throws ProblemError if the options are invalid or an IC database cannot be read. An `OvsdbError` is
+ * converted to a `CommandError`.
+ */
+export async function withChangeSession<T>(
+  options: WriteOptions,
+  work: (session: ChangeSession) => Promise<T>,
+  { domains, ...part }: SessionPart = {},
+): Promise<T> {
+  setUpV8();
+  const endpoints = resolveDeploymentEndpoints(options, process.env);
+  const opening = ChangeSession.open(endpoints, {
+    ...getConnections(),
+    waivedZones: listWaivedZones(options.allow),
+    ...part,
+    domains:
+      domains !== undefined && (await hasManyDomains(endpoints, getConnections())) ? domains : undefined,
+  });
+  const session = await showReadProgress(opening);
+  try {
+    return await work(session);
+  } catch (error) {
+    throw error instanceof OvsdbError ? new CommandError(error.message) : error;
+  } finally {
+    await session.close();
+  }
+}

@@ -1,0 +1,17 @@
+import { createInterface } from "node:readline/promises";
+import { CommandError } from "#commands/shared/index";
+
+/**
+ * Asks a yes/no question on the terminal. Any answer other than "y" or "yes" means no.
+ *
+ * @throws CommandError with `noTerminalMessage` if standard input is not a terminal
+ */
+export async function promptConfirmation(question: string, noTerminalMessage: string): Promise<boolean> {
+  if (!process.stdin.isTTY) throw new CommandError(noTerminalMessage);
+  const terminal = createInterface({ input: process.stdin, output: process.stderr });
+  try {
+    return /^y(es)?$/i.test((await terminal.question(`${question} [y/N] `)).trim());
+  } finally {
+    terminal.close();
+  }
+}

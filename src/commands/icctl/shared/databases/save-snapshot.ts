@@ -1,0 +1,81 @@
+import { existsSync, statSync } from "node:fs";
+import { CommandError, writeEscaped } from "#commands/shared/index";
+import { EXIT_STATUS, print } from "#commands/shared/output";
+import { toPrintable } from "#core/util/printable";
+import type { DumpResult } from "#deployment/state/database-dump";
+import { isDatabaseDump } from "#deployment/state/database-dump";
+import type { DeploymentDumps } from "#deployment/state/deployment-state";
+import { iterateDumps } from "#deployment/state/deployment-state";
+import type { SnapshotReports } from "#deployment/state/snapshot";
+import { writeSnapshot } from "#deployment/state/snapshot";
+import { checkOverwrite, writeFileAtomically } from "../files.ts";
+import type { DeploymentOptions } from "./read-deployment.ts";
+import { readDatabases } from "./read-deployment.ts";
+
+export interface SaveSnapshotOptions extends DeploymentOptions {
+  readonly overwrite?: boolean;
+}
+
+/** The data that is stored in a snapshot file. */
+export interface SnapshotContents {
+  readonly dumps: DeploymentDumps;
+  readonly reports?: SnapshotReports;
+}
+
+/**
+ * Saves all readable databases to a file, atomically. If a configured database is unreadable, an existing file
+ * is not replaced.
+ *
+ * @param command the subcommand's name, for messages
+ * @param prepare returns the dumps and the additional reports to store; by default, the unchanged dumps
+ * @returns the exit status: 1 if a database is missing from the snapshot
+ */
+export async function saveSnapshot(
+  command: string,
+  file: string,
+  options: SaveSnapshotOptions,
+  prepare?: (dumps: DeploymentDumps) => Promise<SnapshotContents>,
+): Promise<number> {
+  checkOverwrite(file, options.overwrite === true);
+  const dumps = await readDatabases({ ...options, complete: true }, process.env);
+  const unreachable = flattenDumps(dumps).filter(([, dump]) => !isDatabaseDump(dump));
+  for (const [zone, dump] of unreachable) {
+    if (!isDatabaseDump(dump))
+      writeEscaped(
+        2,
+        `ovn-icctl ${command}: cannot read ${formatDatabaseName(zone, dump)}: ${toPrintable(dump.reason)}\n`,
+      );
+  }
+  const successfulDumps = [...iterateDumps(dumps)];
+  if (successfulDumps.length === 0) throw new CommandError("cannot read any database; no file was written");
+  if (unreachable.some(([, { remote }]) => remote !== null) && hasContents(file))
+    throw new CommandError(`${file} was not replaced: the new snapshot is incomplete`, {
+      hints: ["save it under another name"],
+    });
+  const { dumps: stored, reports }: SnapshotContents = (await prepare?.(dumps)) ?? { dumps };
+  const bytes = await writeSnapshot(stored, new Date().toISOString(), reports);
+  writeFileAtomically(file, bytes);
+  const also = reports === undefined ? "" : `, reports ${[...reports.keys()].join(", ")}`;
+  print(
+    `${toPrintable(file)}: ${successfulDumps.length} databases${also}, ${Math.ceil(bytes.length / 1024)} KiB\n`,
+  );
+  return unreachable.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown;
+}
+
+function hasContents(file: string): boolean {
+  return existsSync(file) && statSync(file).size > 0;
+}
+
+export function flattenDumps({
+  icNb,
+  icSb,
+  zones,
+}: DeploymentDumps): (readonly [string | null, DumpResult])[] {
+  const own = zones.flatMap(({ name, nb, sb }) => [[name, nb] as const, [name, sb] as const]);
+  return [[null, icNb], [null, icSb], ...own];
+}
+
+function formatDatabaseName(zone: string | null, { database }: DumpResult): string {
+  const name = { icNb: "IC-NB", icSb: "IC-SB", nb: "the NB", sb: "the SB" }[database];
+  return zone === null ? name : `${name} of zone ${toPrintable(zone)}`;
+}

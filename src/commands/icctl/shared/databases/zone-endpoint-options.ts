@@ -1,0 +1,30 @@
+import type { Command } from "commander";
+import { ConnectionError } from "ovsdb-client-ts";
+import { getConnections } from "#commands/shared/databases/connections";
+import type { EndpointOptions } from "#commands/shared/databases/endpoints";
+import { addEndpointOptions, resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
+import { CommandError } from "#commands/shared/index";
+import type { Environment } from "#core/util/default-remotes";
+
+/** Like `addEndpointOptions`, for a command that reads all zones. `--az` adds to the local zone. */
+export function addZoneEndpointOptions(command: Command): Command {
+  return addEndpointOptions(command).hook("preAction", (_, action) => keepLocalZone(action, process.env));
+}
+
+/** Adds the local zone to `--az` if it belongs to the same deployment, and would be used without that option. */
+async function keepLocalZone(command: Command, environment: Environment): Promise<void> {
+  const { az, ...options } = command.opts<EndpointOptions>();
+  if (az === undefined || "from" in options) return;
+  try {
+    const [local] = resolveDeploymentEndpoints(options, environment).zones;
+    if (local?.name !== null || local.nb === null || local.sb === null) return;
+    const endpoints = resolveDeploymentEndpoints({ ...options, az }, environment);
+    const { identifyUnlistedZone } = await import("#deployment/databases/unlisted-zone");
+    const name = await identifyUnlistedZone(local.nb, endpoints, getConnections());
+    if (name !== null)
+      command.setOptionValue("az", [`${name},nb=${local.nb.remotes},sb=${local.sb.remotes}`, ...az]);
+  } catch (error) {
+    // The command itself reports invalid options.
+    if (!(error instanceof CommandError || error instanceof ConnectionError)) throw error;
+  }
+}

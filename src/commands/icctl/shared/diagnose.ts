@@ -1,0 +1,51 @@
+// Reads the databases and runs the checks, for `status` and `doctor`.
+
+import type { DoctorCheck, DoctorReport, Mute, MuteState } from "#analysis/doctor/index";
+import { applyMutes, confirmProblems, runChecks } from "#analysis/doctor/index";
+import { omitOtherTenants } from "#analysis/status/attribution";
+import { toTimeoutMs } from "#commands/shared/seconds";
+import { getResponseTimeout } from "#core/connection/timeouts";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentOptions } from "./databases/read-deployment.ts";
+import { readDeployment } from "./databases/read-deployment.ts";
+
+interface CheckSelection {
+  readonly checks: readonly DoctorCheck[];
+  readonly mutes: readonly Mute[];
+  readonly verbose?: boolean;
+}
+
+interface MutedDiagnosis {
+  readonly deployment: DeploymentState;
+  /** The report without the muted problems. */
+  readonly diagnosis: DoctorReport;
+  readonly mutes: readonly MuteState[];
+}
+
+/**
+ * Reads the databases, runs the checks and hides the muted findings. In live databases, changes that are on their
+ * way are not reported.
+ *
+ * @throws CommandError in the same cases as `readDeployment`
+ */
+export async function readAndDiagnose(
+  given: DeploymentOptions,
+  { checks, mutes, verbose = false }: CheckSelection,
+): Promise<MutedDiagnosis> {
+  const options = { ...given, diagnosesSplit: true };
+  const hideMuted = (report: DoctorReport) => applyMutes(report, mutes, new Date());
+  const first = await readDeployment(options, process.env);
+  if (options.from !== undefined)
+    return {
+      deployment: first,
+      ...hideMuted(omitOtherTenants(first, runChecks(first, checks, { verbose }))),
+    };
+  const { deployment, report } = await confirmProblems(first, {
+    checks,
+    verbose,
+    timeout: getResponseTimeout(toTimeoutMs(options.timeout)),
+    readAgain: (before) => readDeployment(options, process.env, undefined, before),
+    selectShown: (one) => hideMuted(one).diagnosis.problems,
+  });
+  return { deployment, ...hideMuted(omitOtherTenants(deployment, report)) };
+}

@@ -1,0 +1,64 @@
+import { findRoutersByName, joinKey } from "#core/model/index";
+import type { RoutingDomainMember } from "#deployment/routing-domains";
+import { findRoutingDomain } from "#deployment/routing-domains";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+
+/**
+ * The transit switches, transit routers and logical routers in the routing domains of some named objects. A member
+ * stays in the set after it has left the domain, so that its removal and its return are reported.
+ */
+export class DomainMembers {
+  readonly #switches: readonly string[];
+  readonly #routers: readonly string[];
+  readonly #transitNames: Set<string>;
+  readonly #routerKeys = new Set<string>();
+
+  /** @param routers in the form `[ZONE/]ROUTER`. The named objects need not exist yet. */
+  constructor(switches: readonly string[] = [], routers: readonly string[] = []) {
+    this.#switches = switches;
+    this.#routers = routers;
+    this.#transitNames = new Set(switches);
+  }
+
+  /** Whether no object is named. */
+  get isEmpty(): boolean {
+    return this.#switches.length + this.#routers.length === 0;
+  }
+
+  /** Adds the members that the domains have in `deployment`. */
+  update(deployment: DeploymentState): void {
+    for (const start of this.#listNamedObjects(deployment)) {
+      const domain = findRoutingDomain(deployment, start);
+      if (domain === null) continue;
+      for (const name of [...domain.transitSwitches, ...domain.transitRouters]) this.#transitNames.add(name);
+      for (const { zone, name } of domain.routers) this.#routerKeys.add(joinKey(zone, name ?? ""));
+    }
+  }
+
+  /** Checks whether any of the named objects exists in `deployment`. */
+  existsIn(deployment: DeploymentState): boolean {
+    return [...this.#listNamedObjects(deployment)].some(
+      (start) => findRoutingDomain(deployment, start) !== null,
+    );
+  }
+
+  hasTransit(name: string): boolean {
+    return this.#transitNames.has(name);
+  }
+
+  hasRouter(zone: string, name: string): boolean {
+    // Each zone's copy of a transit router has the name of the transit router.
+    return this.#routerKeys.has(joinKey(zone, name)) || this.#transitNames.has(name);
+  }
+
+  *#listNamedObjects({ zones }: DeploymentState): Generator<RoutingDomainMember> {
+    for (const name of this.#switches)
+      for (const kind of ["transit-switch", "transit-router"] as const) yield { kind, name };
+    for (const text of this.#routers)
+      for (const { name: zone, view } of zones.values()) {
+        const name = text.startsWith(`${zone}/`) ? text.slice(zone.length + 1) : text;
+        for (const { _uuid: uuid } of findRoutersByName(view?.nb.Logical_Router ?? [], name))
+          yield { kind: "router", zone, uuid };
+      }
+  }
+}

@@ -1,0 +1,145 @@
+import type { Command } from "commander";
+import { InvalidArgumentError } from "commander";
+import type { ChangeEvent, ExplainedChange } from "#analysis/events/index";
+import { RESOURCE_KIND_NAMES } from "#analysis/events/index";
+import type { Prefix } from "#core/net/prefix";
+import { parsePrefix, prefixContains } from "#core/net/prefix";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { DomainMembers } from "./domain-members.ts";
+
+/**
+ * A filter that accepts a value if it matches `include` and does not match `exclude`. An empty `include` list
+ * matches every value.
+ */
+interface IncludeExclude<T> {
+  readonly include: readonly T[];
+  readonly exclude: readonly T[];
+}
+
+export interface EventFilterOptions {
+  readonly zone?: IncludeExclude<string>;
+  readonly switch?: IncludeExclude<string>;
+  readonly router?: IncludeExclude<string>;
+  readonly prefix?: IncludeExclude<Prefix>;
+  readonly kind?: IncludeExclude<string>;
+}
+
+export function addEventFilterOptions(command: Command): Command {
+  return command
+    .option(
+      "--zone <ZONES>",
+      "Only these zones; repeatable, comma-separated; !ZONE excludes a zone",
+      createFilterParser(String),
+    )
+    .option(
+      "--switch <SWITCHES>",
+      "Only the routing domains of these transit switches or transit routers; !SWITCH excludes a domain",
+      createFilterParser(String),
+    )
+    .option(
+      "--router <[ZONE/]ROUTERS>",
+      "Only the routing domains of these logical routers; !ROUTER excludes a domain",
+      createFilterParser(String),
+    )
+    .option(
+      "--prefix <PREFIXES>",
+      "Only routes within these prefixes; !PREFIX excludes a prefix",
+      createFilterParser(parsePrefixArgument),
+    )
+    .option(
+      "--kind <KINDS>",
+      `Only these kinds of change; !KIND excludes a kind; one of ${KINDS.join(", ")}`,
+      createFilterParser(parseKindArgument),
+    );
+}
+
+/** The resource kinds as spelled on the command line. */
+const KINDS: readonly string[] = RESOURCE_KIND_NAMES.map((name) => name.replaceAll(" ", "-"));
+
+function parseKindArgument(text: string): string {
+  if (!KINDS.includes(text)) throw new InvalidArgumentError(`Expected one of ${KINDS.join(", ")}.`);
+  return text.replaceAll("-", " ");
+}
+
+/** Parses an option value as an IP prefix. */
+export function parsePrefixArgument(text: string): Prefix {
+  const prefix = parsePrefix(text);
+  if (prefix === null) throw new InvalidArgumentError(`${text} is not a valid prefix (e.g. 10.0.0.0/8).`);
+  return prefix;
+}
+
+function createFilterParser<T>(
+  parse: (text: string) => T,
+): (text: string, before?: IncludeExclude<T>) => IncludeExclude<T> {
+  return (text, before = { include: [], exclude: [] }) => {
+    const words = text.split(",").filter((word) => word !== "");
+    const [exclude, include] = [true, false].map((negated) =>
+      words.filter((word) => word.startsWith("!") === negated).map((word) => parse(word.replace("!", ""))),
+    );
+    return {
+      include: [...before.include, ...(include ?? [])],
+      exclude: [...before.exclude, ...(exclude ?? [])],
+    };
+  };
+}
+
+/** Selects the events and resources that match the filter options. */
+export class EventFilter {
+  readonly #options: EventFilterOptions;
+  readonly #included: DomainMembers;
+  readonly #excluded: DomainMembers;
+
+  constructor(options: EventFilterOptions) {
+    this.#options = options;
+    this.#included = new DomainMembers(options.switch?.include, options.router?.include);
+    this.#excluded = new DomainMembers(options.switch?.exclude, options.router?.exclude);
+  }
+
+  /** Resolves the selected routing domains in another state. */
+  updateDomains(deployment: DeploymentState): void {
+    for (const members of [this.#included, this.#excluded]) members.update(deployment);
+  }
+
+  /** Describes each object that `--switch` or `--router` selects but that `deployment` lacks. */
+  listMissingObjects(deployment: DeploymentState): string[] {
+    const { switch: switches, router: routers } = this.#options;
+    return [
+      ...(switches?.include ?? [])
+        .filter((name) => !new DomainMembers([name]).existsIn(deployment))
+        .map((name) => `transit switch or transit router "${name}"`),
+      ...(routers?.include ?? [])
+        .filter((name) => !new DomainMembers([], [name]).existsIn(deployment))
+        .map((name) => `router "${name}"`),
+    ];
+  }
+
+  /** Filters the resources of an event. Returns null if no resource matches the filters. */
+  apply(event: ChangeEvent): ChangeEvent | null {
+    const { zone, kind } = this.#options;
+    const isWanted =
+      matchesFilter(kind, (value) => value === event.kind) &&
+      matchesFilter(zone, (value) => value === event.zone);
+    const resources = isWanted ? event.resources.filter((resource) => this.#matches(event, resource)) : [];
+    return resources.length === 0 ? null : { ...event, resources };
+  }
+
+  #matches({ kind, zone }: ChangeEvent, { name, router, transitSwitch, prefix }: ExplainedChange): boolean {
+    const network = prefix === undefined ? null : parsePrefix(prefix);
+    const transit = kind === "transit router" ? name : transitSwitch;
+    const isIn = (members: DomainMembers) =>
+      (transit !== undefined && members.hasTransit(transit)) ||
+      (router !== undefined && members.hasRouter(zone ?? "", router));
+    return (
+      (this.#included.isEmpty || isIn(this.#included)) &&
+      !isIn(this.#excluded) &&
+      matchesFilter(this.#options.prefix, (value) => network !== null && prefixContains(value, network))
+    );
+  }
+}
+
+function matchesFilter<T>(
+  { include, exclude }: IncludeExclude<T> = { include: [], exclude: [] },
+  matches: (value: T) => boolean,
+): boolean {
+  return (include.length === 0 || include.some(matches)) && !exclude.some(matches);
+}

@@ -1,0 +1,83 @@
+// The lines in which `status` and `doctor` state the evidence for their verdict.
+
+import type { AssertionCounts } from "#analysis/reachability/assertions";
+import { ASSERTION_STATES } from "#analysis/reachability/assertions";
+import type { PathCounts } from "#analysis/reachability/index";
+import { PATH_VERDICTS } from "#analysis/reachability/index";
+import type { PathVerdict } from "#analysis/reachability/paths";
+import type { ZoneStatus } from "#analysis/status/status";
+import type { ComponentLiveness } from "#core/connection/component-liveness";
+import { toPrintable } from "#core/util/printable";
+import { summarizeNames } from "#core/util/summarize-names";
+import type { ActiveController } from "#deployment/liveness/liveness";
+import type { SelectionOptions } from "./selection.ts";
+import { formatFollowUp } from "./selection.ts";
+
+/**
+ * Returns a sentence with the number of paths that have each verdict.
+ *
+ * @example describePathCounts(counts); // "Paths between zones: 2 unknown, 4 reachable; see ovn-icctl reachability."
+ */
+export function describePathCounts(counts: PathCounts | null, selection: SelectionOptions = {}): string {
+  if (counts === null) return "Paths between zones: unknown.";
+  const parts = PATH_VERDICTS.filter((verdict) => counts[verdict] > 0).map(
+    (verdict) => `${counts[verdict]} ${nameVerdict(verdict)}`,
+  );
+  const needsAttention = counts.broken + counts["partly-broken"] + counts.unknown > 0;
+  return `Paths between zones: ${parts.join(", ") || "none"}${needsAttention ? `; see ${formatFollowUp(["reachability"], selection)}` : ""}.`;
+}
+
+/**
+ * Returns a sentence that lists the components that could have failed without affecting the verdict, or null if
+ * all components were tested.
+ */
+export function describeUntested(zones: readonly Pick<ZoneStatus, "liveness">[]): string | null {
+  const all = zones.map(({ liveness }) => liveness);
+  const gateways = all.flatMap((zone) => zone.gateways.map(({ liveness }) => liveness));
+  const names = [
+    ...(all.some(({ controller }) => isPassive(controller)) ? [nameController("ovn")] : []),
+    ...(all.some(({ northd }) => isPassive(northd)) ? ["ovn-northd"] : []),
+  ];
+  const canProbe = names.length > 0 || gateways.some(isPassive);
+  if (gateways.some((gateway) => isPassive(gateway) || gateway.state === "unknown")) names.push("gateways");
+  const isSilentPeer = ({ activeController, controller, northd }: ZoneStatus["liveness"]) =>
+    activeController !== "cron" &&
+    northd.state === "unknown" &&
+    controller.state === "unknown" &&
+    controller.isUntestable;
+  if (all.some(isSilentPeer)) names.push("the controllers of peers that did not respond");
+  if (names.length === 0) return null;
+  return `Not tested: ${names.join(", ")}; ${canProbe ? "run ovn-icctl status --probe" : "see ovn-icctl status -v"}.`;
+}
+
+/** Returns a sentence with the number of assertions in each state, if there are any. */
+export function describeAssertionCounts(counts: AssertionCounts | undefined): string[] {
+  const parts = ASSERTION_STATES.flatMap((state) =>
+    counts?.[state]
+      ? `${counts[state]} ${state === "undecided" ? "undecided without a peer's databases" : state}`
+      : [],
+  );
+  return parts.length === 0 ? [] : [`Assertions: ${parts.join(", ")}.`];
+}
+
+/** Returns the phrase that follows a number of paths. */
+export function nameVerdict(verdict: PathVerdict): string {
+  return verdict === "peer" ? "working up to a peer" : verdict.replace("-", " ");
+}
+
+/** Returns the sentence about the part of the deployment that a command did not see, if there is one. */
+export function describePeers(peers: readonly string[]): string[] {
+  return summarizeNames("peer", peers).map((names) =>
+    toPrintable(`Not checked: the NB and SB of ${names}; only IC-SB was used.`),
+  );
+}
+
+/** Returns the name of a zone's active controller. */
+export function nameController(active: ActiveController): string {
+  return active === "ovn" ? "OVN's ovn-ic" : "controller";
+}
+
+/** Checks whether a component counts as working although it did not have to respond. */
+export function isPassive(liveness: ComponentLiveness): boolean {
+  return liveness.state === "working" && liveness.evidence === "passive";
+}

@@ -1,0 +1,58 @@
+import type { ResourceDiff, ResourceKindName } from "#analysis/events/index";
+import type { TerminalPalette, TextStyle } from "#commands/shared/colours";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { toPrintable } from "#core/util/printable";
+
+type ChangedResource = ResourceDiff["resources"][number];
+
+/** The words that describe changes to one kind of resource. */
+interface ChangeLabels {
+  readonly one: string;
+  readonly several?: string;
+  readonly added: string;
+  readonly removed: string;
+}
+
+const CHANGE_LABELS: Readonly<Partial<Record<ResourceKindName, ChangeLabels>>> = {
+  zone: { one: "zone", added: "registered", removed: "removed" },
+  "transit switch": {
+    one: "transit switch",
+    several: "transit switches",
+    added: "added",
+    removed: "removed",
+  },
+  "advertised route": { one: "route", added: "advertised", removed: "withdrawn" },
+  option: { one: "option", added: "set", removed: "unset" },
+  "router option": { one: "option", added: "set", removed: "unset" },
+  database: { one: "database", added: "available again", removed: "unavailable" },
+};
+
+/**
+ * Describes a change. If one resource changed, the description includes the resource's name. If several
+ * resources changed, the description includes a count ("14 routes withdrawn").
+ */
+export function formatDifference({ kind, zone, change, resources }: ResourceDiff): string {
+  const words = CHANGE_LABELS[kind] ?? { one: kind, added: "added", removed: "removed" };
+  const [first] = resources;
+  const zonePrefix = zone === null ? "" : `${toPrintable(zone)}: `;
+  if (first === undefined) return zonePrefix;
+  if (resources.length === 1)
+    return `${zonePrefix}${words.one} ${formatChangedResource(first, change === "changed" ? "" : words[change])}`;
+  const many = formatCountedNoun(resources.length, words.one, words.several);
+  return `${zonePrefix}${many} ${change === "changed" ? "changed" : words[change]}`;
+}
+
+/** Returns the colour of added, changed or removed resources. */
+export function getChangeStyle(
+  { change }: Pick<ResourceDiff, "change">,
+  palette: TerminalPalette,
+): TextStyle {
+  return { added: palette.insert, changed: palette.update, removed: palette.delete }[change];
+}
+
+/** Formats a resource's name with its old and new value. */
+export function formatChangedResource({ name, old, new: now }: ChangedResource, predicate = ""): string {
+  const value =
+    old !== undefined && now !== undefined ? `: ${old} -> ${now}` : old || now ? ` (${old || now})` : "";
+  return toPrintable(`${name}${value}${predicate === "" ? "" : ` ${predicate}`}`);
+}

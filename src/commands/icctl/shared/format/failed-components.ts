@@ -1,0 +1,24 @@
+import type { TerminalPalette } from "#commands/shared/colours";
+import { shellQuote, toPrintable } from "#core/util/printable";
+import type { ZoneComponent } from "#deployment/liveness/zone-components";
+import { describeZoneComponent } from "#deployment/liveness/zone-components";
+
+/** How a failed component limits a result that was derived from the databases. */
+const CONSEQUENCES: Readonly<Record<ZoneComponent["kind"], string>> = {
+  controller: "The zone does not advertise, learn or withdraw routes, or follow a failover.",
+  northd: "The zone's logical flows may differ from its NB.",
+  gateway: "The gateway may not forward packets.",
+};
+
+/** Formats one warning line for each failed component. The lines follow the verdict that they qualify. */
+export function formatFailedComponents(failed: readonly ZoneComponent[], palette: TerminalPalette): string {
+  const lines = failed.map((one) => `Warning: ${describeZoneComponent(one)}. ${CONSEQUENCES[one.kind]}`);
+  return lines.map((line) => `${palette.wrap(palette.warning(toPrintable(line)))}\n`).join("");
+}
+
+/** Returns a "Next:" line for each zone that has a failed component. */
+export function suggestStatusCommands(failed: readonly ZoneComponent[]): string[] {
+  return [
+    ...new Set(failed.map(({ zone }) => `Next: ${shellQuote(["ovn-icctl", "status", "--zone", zone])}`)),
+  ];
+}

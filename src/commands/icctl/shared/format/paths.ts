@@ -1,0 +1,51 @@
+/** Lists the paths of a cause or of a change, for `reachability` and `snapshot diff`. */
+
+import type { PathSet } from "#analysis/reachability/index";
+import { countAllPaths, describePathSet } from "#analysis/reachability/index";
+import { shortenList } from "#commands/shared/format/shorten";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { shellQuote, toPrintable } from "#core/util/printable";
+
+const MAX_LISTED_SETS = 3;
+/** The number of causes up to which all are shown, and the number of lines for more of them. */
+const CAUSE_LIMITS = { maxItems: 10, maxLines: 30 };
+
+export interface PathListOptions {
+  /** Lists all causes and all sets of paths. */
+  readonly verbose?: boolean | undefined;
+  /** The snapshots that the `trace` command must read. */
+  readonly from?: readonly string[] | undefined;
+}
+
+/**
+ * Formats an indented line for each set of paths, followed by the `trace` command.
+ * @param trace the arguments of the command, or null to omit the command
+ */
+export function formatPathLines(
+  sets: readonly PathSet[],
+  trace: readonly string[] | null,
+  { verbose, from }: PathListOptions,
+): string[] {
+  const shown = verbose === true ? sets : sets.slice(0, MAX_LISTED_SETS);
+  const more = countAllPaths(sets.slice(shown.length));
+  const source = from?.map((file) => `--from=${file}`) ?? [];
+  return [
+    ...shown.map((set) => toPrintable(describePathSet(set))),
+    ...(more === 0 ? [] : [`and ${formatCountedNoun(more, "more path")}`]),
+    ...(trace === null ? [] : [`Next: ${shellQuote(["ovn-icctl", "trace", ...trace, ...source])}`]),
+  ].map((line) => `  ${line}`);
+}
+
+/** Returns the lines of each of the first causes, followed by the number of omitted causes. */
+export function truncateCauses<T>(
+  causes: readonly T[],
+  { verbose }: PathListOptions,
+  format: (cause: T) => string[],
+): (readonly string[])[] {
+  return shortenList(causes, {
+    verbose,
+    ...CAUSE_LIMITS,
+    format,
+    describeOmitted: ({ length }) => `${formatCountedNoun(length, "more cause")} not shown (use -v).`,
+  });
+}

@@ -1,0 +1,259 @@
+// Formats the verdicts, causes and suggested commands for a route. This module is shared by `route`, `trace`,
+// `wait` and other subcommands.
+
+import type { ChangeCause } from "#analysis/events/index";
+import type { RouteExplanation, RoutePath, RouterOutcome } from "#analysis/explain/index";
+import { listFailedRules, PARTICIPATION_RULES, prefersDynamicRoute } from "#analysis/explain/index";
+import { networkKey } from "#core/model/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { shellQuote, toPrintable } from "#core/util/printable";
+import { formatNameList, MAX_LISTED_NAMES } from "#core/util/summarize-names";
+import type { SelectionOptions } from "./selection.ts";
+import { formatFollowUp } from "./selection.ts";
+
+/** Summarizes a route explanation, starting with the verdict. */
+export function formatRouteVerdict(found: RouteExplanation): string {
+  return describeVerdict(found) + describeHeldRoutes(found);
+}
+
+/** Reports the routes that wait for a replacement. */
+function describeHeldRoutes({ held }: RouteExplanation): string {
+  const [first] = held;
+  if (first === undefined) return "";
+  const names = formatTruncatedNames([...new Set(held.map(formatRouterName))]);
+  return ` The route stays in ${names} while it waits for its replacement ${toPrintable(first.replacement)}.`;
+}
+
+function describeVerdict(found: RouteExplanation): string {
+  const { query, prefix, verdict, aggregate, paths, unattached } = found;
+  if (unattached !== null)
+    return `${toPrintable(`${formatRouterName(unattached)} cannot learn ${query}`)}: the router is not connected to a transit switch.${describeLeftoverRoutes(found.routers)}`;
+  if (prefix === null && verdict !== "unknown") return `No known prefix covers ${toPrintable(query)}.`;
+  const what = toPrintable(prefix === null || query === prefix ? query : `${query} (${prefix})`);
+  if (aggregate === null || verdict === "unknown") return describeOutcome(what, found);
+  const name = `aggregate ${aggregate.prefix}`;
+  const owner = toPrintable(formatRouterName(aggregate));
+  switch (aggregate.relation) {
+    case "unused":
+      return `${toPrintable(query)} is in an unused part of ${name}: its discard route on ${owner} drops the traffic.`;
+    case "covered":
+      return `${describeOutcome(what, found)} Routers that learn ${name} still send the traffic to ${owner}.`;
+    case "aggregate": {
+      const { length } = aggregate.contributors;
+      const size = length === 0 ? "" : ` of ${formatCountedNoun(length, "route")}`;
+      return `${describeOutcome(what, found)} It is an aggregate${size}.`;
+    }
+    case "suppressed": {
+      if (verdict === "static") return describeOutcome(what, found);
+      const isOwn = (path: RoutePath) => networkKey(path.prefix) === prefix;
+      if (paths.some((path) => isOwn(path) && path.advertised !== null))
+        return `${describeOutcome(what, found)} On some paths, ${name} replaces it.`;
+      const state = verdict === "learned" ? "reachable through" : "suppressed by";
+      const aggregatePaths = paths.filter((path) => !isOwn(path));
+      return `${what} is ${state} ${name}. ${describeOutcome("The aggregate", { ...found, paths: aggregatePaths })}`;
+    }
+  }
+}
+
+/** Describes where a route is advertised and learned. `what` is the subject of the sentence. */
+function describeOutcome(what: string, found: RouteExplanation): string {
+  const { verdict, routers, unavailable } = found;
+  const learners = routers.filter(({ state }) => state === "learned").map(formatRouterName);
+  switch (verdict) {
+    case "learned":
+      return `${what} is learned by ${formatTruncatedNames(learners)}${formatUnusedRouteSuffix(routers)}.${describeStaleRoute(found)}${describeBackups(found)}`;
+    case "static": {
+      const names = [...new Set(found.staticPaths.map(formatRouterName))];
+      const some = learners.length === 0 ? "" : ` It is learned by ${formatTruncatedNames(learners)}.`;
+      const isDiverted = found.staticPaths.some(({ overrides }) => overrides.length > 0);
+      return `${what} has a static route on ${formatTruncatedNames(names)}${isDiverted ? ", but some traffic does not follow it" : ""}.${some}`;
+    }
+    case "advertised": {
+      const advertisers = formatTruncatedNames([...new Set(found.paths.map(formatRouterName))]);
+      const backups = describeBackups(found);
+      const isAlone = backups === "" && found.paths.every(({ learnResults }) => learnResults.length === 0);
+      return `${what} is advertised by ${advertisers}${isAlone ? ", but there is no other router to learn it" : ""}.${backups}`;
+    }
+    case "not-found":
+      return routers.length === 0
+        ? `${what} was not found on any router or in IC-SB.`
+        : `${what} is not advertised by any zone.${describeLeftoverRoutes(routers)}`;
+    case "unknown": {
+      const [first] = unavailable;
+      const reason = first === undefined ? "" : ` (${first.zone ?? "IC"}: ${first.reason})`;
+      return `${what}: status unknown, cannot read all required databases${toPrintable(reason)}.`;
+    }
+    case "rejected": {
+      const some = learners.length === 0 ? "" : ` It is learned by ${formatTruncatedNames(learners)}.`;
+      return `${what} ${toPrintable(describeRejection(found))}.${some}${describeLeftoverRoutes(routers)}`;
+    }
+  }
+}
+
+/** Reports the routers that would learn the route if they lost their route from a routing protocol. */
+function describeBackups({ paths }: RouteExplanation): string {
+  const results = paths.flatMap(({ learnResults }) => learnResults).filter(prefersDynamicRoute);
+  const names = [...new Set(results.map(formatRouterName))].sort();
+  return names.length === 0 ? "" : ` It is the backup for a dynamic route on ${formatTruncatedNames(names)}.`;
+}
+
+/** Reports a route that is rejected by a rule but is still advertised or learned. */
+function describeStaleRoute({ paths, held }: RouteExplanation): string {
+  const steps = paths.flatMap((path) => [
+    ...(path.advertised === null ? [] : [path]),
+    ...path.learnResults.filter(({ state }) => state === "learned"),
+  ]);
+  // A router with several ports learns a route if at least one of the ports accepts the route.
+  const accepting = new Set(
+    steps.filter(({ checks }) => listFailedRules(checks).length === 0).map(formatRouterName),
+  );
+  const isHeld = (step: (typeof steps)[number]) =>
+    held.some(
+      ({ zone, router }) => zone === step.zone && router === ("advertised" in step ? null : step.router),
+    );
+  const stale = steps.find((step) => !accepting.has(formatRouterName(step)) && !isHeld(step));
+  if (stale === undefined) return "";
+  const cause = formatCause(listFailedRules(stale.checks)[0] ?? {});
+  return toPrintable(` The controller of ${stale.zone} has not removed the route yet: ${cause}.`);
+}
+
+/** The explanation of routes whose `tie` is `unspecified`. */
+export const UNSPECIFIED_ROUTE_NOTE = "no ECMP: one unspecified route of equal priority takes all traffic";
+
+/** Reports the routers that still have a learned copy of a route that is not being advertised. */
+function describeLeftoverRoutes(routers: readonly RouterOutcome[]): string {
+  const names = routers
+    .filter(
+      ({ state, bestRoute }) =>
+        state === "not-reached" && bestRoute?.candidates.some(({ kind }) => kind === "learned"),
+    )
+    .map(formatRouterName);
+  return names.length === 0 ? "" : ` A learned route to it remains on ${formatTruncatedNames(names)}.`;
+}
+
+/** Lists the routers that have learned the route but do not use it to forward traffic. */
+function formatUnusedRouteSuffix(routers: readonly RouterOutcome[]): string {
+  const isUnused = ({ bestRoute }: RouterOutcome) => {
+    const learned = bestRoute?.candidates.filter(({ kind }) => kind === "learned") ?? [];
+    return learned.length > 0 && learned.every(({ best }) => !best);
+  };
+  const unused = routers.filter(isUnused);
+  const partly = routers.filter((router) => !isUnused(router) && router.overrides.length > 0);
+  const isOnly = routers.filter(({ state }) => state === "learned").length === 1;
+  const formatClause = (some: readonly RouterOutcome[], what: string) =>
+    some.length === 0
+      ? ""
+      : `, ${isOnly ? "which" : `but ${formatTruncatedNames(some.map(formatRouterName))}`} ${isOnly || some.length === 1 ? "forwards" : "forward"} ${what} on another path`;
+  return formatClause(unused, "the traffic") + formatClause(partly, "some traffic");
+}
+
+function describeRejection({ paths, routers }: RouteExplanation): string {
+  // Consider only routers that have not learned the route at all. A router may reject the route on one
+  // transit switch but learn it on another switch.
+  const missing = new Set(routers.filter(({ state }) => state === "rejected").map(formatRouterName));
+  const rejections = paths
+    .flatMap((path) => path.learnResults.map((to) => ({ path, to, cause: listFailedRules(to.checks)[0] })))
+    .filter(
+      ({ to }) => to.state === "rejected" && !prefersDynamicRoute(to) && missing.has(formatRouterName(to)),
+    );
+  // Behind a hub, the route is also on private switches that the router is not meant to use.
+  const shown = rejections.find(({ cause }) => cause?.reason !== "no-transit-port") ?? rejections[0];
+  if (shown !== undefined)
+    return `from ${formatRouterName(shown.path)} is not ${shown.to.learned === null ? "learned" : "usable"} by ${formatRouterName(shown.to)}: ${formatCause(shown.cause ?? {})}`;
+  // Report the path on which the route passed the most rules, because the user is most likely asking about
+  // that path.
+  const stopped = paths.filter(({ advertised }) => advertised === null);
+  const passed = ({ checks }: RoutePath) => checks.filter(({ state }) => state === "passed").length;
+  const [furthest] = stopped.sort((a, b) => passed(b) - passed(a));
+  if (furthest === undefined) return "is not learned";
+  return `is not advertised by ${formatRouterName(furthest)}: ${formatCause(listFailedRules(furthest.checks)[0] ?? {})}`;
+}
+
+/** Formats a router as ZONE/ROUTER, or as ZONE if the router is unknown. */
+export function formatRouterName({
+  zone,
+  router,
+}: {
+  readonly zone: string;
+  readonly router: string | null;
+}): string {
+  return router === null ? zone : `${zone}/${router}`;
+}
+
+/** Like `formatNameList`, but escapes the names. */
+export function formatTruncatedNames(names: readonly string[]): string {
+  return toPrintable(formatNameList(names));
+}
+
+/**
+ * Formats a reason code. The text also identifies the database row and the option that caused the decision.
+ */
+export function formatCause({ reason = "?", decidedBy }: ChangeCause): string {
+  if (decidedBy === undefined) return reason;
+  const { table, name, uuid, option, value } = decidedBy;
+  if (reason === "option-unsupported") return `${reason} (the zone's controller does not support ${option})`;
+  if (reason === "zone-drained") return `zone ${name} is drained`;
+  if (reason === "own-aggregate-wins" && option !== undefined)
+    return `${reason} (${table} ${name || uuid} has the same aggregate in ${option})`;
+  const set =
+    option === undefined
+      ? ""
+      : value === undefined
+        ? ` has no ${option}`
+        : ` ${option}=${truncateValue(value)}`;
+  return `${reason} (${table} ${name || uuid}${set})`;
+}
+
+/**
+ * Maximum displayed length of an option value, because values such as prefix lists can be long. `--json`
+ * prints values in full.
+ */
+const MAX_VALUE_LENGTH = 60;
+
+function truncateValue(text: string): string {
+  return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}...` : text;
+}
+
+/**
+ * The rejection reasons that cannot be fixed by changing a single option. In these cases, `doctor` suggests a
+ * fix.
+ */
+const DOCTOR_REASONS: ReadonlySet<string> = new Set([
+  "nexthop-not-on-network",
+  "nexthop-is-own-address",
+  "aggregate-overridden",
+  "own-aggregate-wins",
+  "own-static-route-wins",
+  "own-load-balancer-wins",
+  "no-ipv4-address-on-port",
+  "no-ipv6-address-on-port",
+  "transit-port-without-gateway",
+]);
+
+/** Returns the "Next:" lines for a route explanation. */
+export function suggestRouteCommands(found: RouteExplanation, selection: SelectionOptions = {}): string[] {
+  const suggest = (...words: string[]) => [`Next: ${formatFollowUp(words, selection)}`];
+  const { paths, routers, staticPaths, verdict, prefix, aggregate } = found;
+  if (aggregate?.relation === "unused") return suggest("route", "explain", aggregate.prefix);
+  if (found.unattached !== null)
+    return [`Next: ${shellQuote(["ovn-icctl", "attach", formatRouterName(found.unattached), "SWITCH"])}`];
+  const [held] = found.held;
+  if (held !== undefined) return suggest("route", "explain", held.replacement);
+  if (verdict === "not-found" && routers.length > 0) return suggest("doctor");
+  if (verdict === "not-found" || prefix === null) return suggest("route", "list");
+  const overrides = [...routers, ...staticPaths].flatMap((one) => one.overrides);
+  if (verdict !== "rejected" && overrides.some(({ kind }) => kind === "policy" || kind === "source-route"))
+    return suggest("doctor");
+  if (verdict !== "rejected") return [];
+  const steps = paths.flatMap((path) =>
+    [path, ...path.learnResults].flatMap(({ zone, checks }) => {
+      const stop = checks.find(({ state }) => state === "rejected");
+      if (stop?.fix !== undefined) return [`Next, in ${toPrintable(zone)}: ${shellQuote(stop.fix.command)}`];
+      if (stop === undefined) return [];
+      const isUpToZone = PARTICIPATION_RULES.includes(stop.rule) && stop.rule !== "controller";
+      if (isUpToZone) return suggest("status", "--zone", zone);
+      return stop.rule === "controller" || DOCTOR_REASONS.has(stop.reason ?? "") ? suggest("doctor") : [];
+    }),
+  );
+  return [...new Set(steps)].slice(0, MAX_LISTED_NAMES);
+}

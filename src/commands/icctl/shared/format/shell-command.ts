@@ -1,0 +1,45 @@
+import type { TerminalPalette } from "#commands/shared/colours";
+import { PLAIN_PALETTE } from "#commands/shared/colours";
+import { shellQuote, toPrintable } from "#core/util/printable";
+import type { Fix } from "#core/util/problem";
+
+/**
+ * Formats a command so that it can be pasted into a shell. A trailing comment states where to run the
+ * command. A comment on the preceding line states when to run the command.
+ */
+export function formatFixLines(fix: Fix, palette: TerminalPalette): string[] {
+  const command = shellQuote(fix.argv) + formatComment(fix, palette);
+  return fix.condition === undefined
+    ? [command]
+    : [palette.dim(`# if ${toPrintable(fix.condition)}:`), command];
+}
+
+/** Formats a ctl command line with a continuation line for each `--`. */
+export function formatTransaction(fix: Omit<Fix, "condition">): string {
+  const commands: string[][] = [[]];
+  for (const word of fix.argv)
+    if (word === "--") commands.push([]);
+    else commands.at(-1)?.push(word);
+  return commands.map(shellQuote).join(" \\\n    -- ") + formatComment(fix, PLAIN_PALETTE);
+}
+
+/** Returns the phrases that state where to run a command, such as "on gw1" and "in az1". */
+export function listFixLocations({ zone, host }: Fix): string[] {
+  return [
+    ...(host === undefined ? [] : [`on ${quoteInComment(host)}`]),
+    ...(zone === null ? [] : [`in ${quoteInComment(zone)}`]),
+  ];
+}
+
+function formatComment(fix: Fix, palette: TerminalPalette): string {
+  const locations = listFixLocations(fix);
+  return locations.length === 0 ? "" : palette.dim(`  # ${locations.join(", ")}`);
+}
+
+/**
+ * Quotes a name for use in a shell comment. Quoting is needed because interactive zsh treats a comment as
+ * part of the command unless INTERACTIVE_COMMENTS is set.
+ */
+function quoteInComment(name: string): string {
+  return /^[\w .:-]+$/.test(name) ? name : shellQuote([toPrintable(name)]);
+}

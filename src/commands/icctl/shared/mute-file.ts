@@ -1,0 +1,77 @@
+// Reads and writes the list of muted `doctor` findings. The list has its own file, so that the program never
+// has to rewrite the user's config file.
+
+import { mkdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { Mute } from "#analysis/doctor/index";
+import { applyMutes, DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { getDefaultConfigPath } from "#commands/shared/databases/config-file";
+import { CommandError } from "#commands/shared/index";
+import type { Environment } from "#core/util/default-remotes";
+import { describeErrno, getErrno } from "#core/util/system-error";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { writeFileAtomically } from "./files.ts";
+
+/** Returns the path of mutes.json, in the directory of the config file. */
+export function getMuteFilePath(config: string | undefined, environment: Environment): string {
+  return join(dirname(config ?? getDefaultConfigPath(environment)), "mutes.json");
+}
+
+/**
+ * Reads the list of muted findings. Returns an empty list if the file is missing.
+ * @throws CommandError if the file is unreadable or invalid
+ */
+export function readMutes(path: string): Mute[] {
+  let text: string;
+  try {
+    text = readFileSync(path, "utf8");
+  } catch (error) {
+    if (getErrno(error) === "ENOENT") return [];
+    throw new CommandError(`${path}: could not be read (${describeErrno(error)})`);
+  }
+  const list = parseJsonFile(path, text);
+  if (!Array.isArray(list) || !list.every(isMute))
+    throw new CommandError(`${path}: not a valid list of mutes`);
+  return list;
+}
+
+/**
+ * Runs all checks, and hides the muted findings. The config file's location determines which mute list is
+ * used.
+ * @throws CommandError if the mute list is unreadable or invalid
+ */
+export function diagnoseWithMutes(
+  deployment: DeploymentState,
+  config: string | undefined,
+): ReturnType<typeof applyMutes> {
+  const mutes = readMutes(getMuteFilePath(config, process.env));
+  return applyMutes(runChecks(deployment, DOCTOR_CHECKS), mutes, new Date());
+}
+
+/** @throws CommandError on a syntax error */
+function parseJsonFile(path: string, text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch (error) {
+    throw new CommandError(`${path}: ${error instanceof Error ? error.message : error}`);
+  }
+}
+
+function isMute(value: unknown): value is Mute {
+  if (typeof value !== "object" || value === null) return false;
+  const { code, row, until, ids } = { code: 0, row: 0, until: 0, ids: 0, ...value };
+  const isText = (one: unknown) => one === null || typeof one === "string";
+  const isTime = until === null || (typeof until === "string" && !Number.isNaN(Date.parse(until)));
+  const hasIds = Array.isArray(ids) && ids.every((id) => typeof id === "string");
+  return typeof code === "string" && isText(row) && isTime && hasIds;
+}
+
+/** @throws CommandError */
+export function writeMuteFile(path: string, mutes: readonly Mute[]): void {
+  try {
+    mkdirSync(dirname(path), { recursive: true });
+  } catch (error) {
+    throw new CommandError(`${path}: could not be written (${describeErrno(error)})`);
+  }
+  writeFileAtomically(path, `${JSON.stringify(mutes, null, 2)}\n`);
+}

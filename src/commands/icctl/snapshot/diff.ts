@@ -1,0 +1,144 @@
+import { Command } from "commander";
+import type { DeploymentComparison } from "#analysis/events/index";
+import { compareDeployments, compareOtherColumns } from "#analysis/events/index";
+import type { ReachabilityChange } from "#analysis/reachability/index";
+import { compareReachability, summarizeReachabilityChanges } from "#analysis/reachability/index";
+import type { TerminalPalette } from "#commands/shared/colours";
+import { selectPalette } from "#commands/shared/colours";
+import { shortenLines } from "#commands/shared/format/shorten";
+import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
+import { toPrintable } from "#core/util/printable";
+import { selectDomainsInBoth } from "#deployment/scope/select-domains";
+import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
+import {
+  addDeploymentOptions,
+  buildDeploymentState,
+  readDatabases,
+} from "../shared/databases/read-deployment.ts";
+import { addScopeOptions, toDomainSelector } from "../shared/databases/scope-options.ts";
+import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
+import { formatChangedResource, formatDifference, getChangeStyle } from "../shared/format/differences.ts";
+import type { PathListOptions } from "../shared/format/paths.ts";
+import { formatPathLines, truncateCauses } from "../shared/format/paths.ts";
+
+interface DiffOptions extends DeploymentOptions {
+  readonly verbose?: boolean;
+  readonly json?: boolean;
+}
+
+/** The result of the command. See json-schema/snapshot-diff.json. */
+interface SnapshotComparison extends DeploymentComparison {
+  readonly columns: readonly string[];
+  readonly paths: readonly ReachabilityChange[];
+}
+
+export function snapshotDiffCommand(): Command {
+  const command = new Command("diff")
+    .description("Compare a snapshot with another one or with the live databases")
+    .argument("<FILE>", "Earlier snapshot")
+    .argument("[FILE2]", "Later snapshot (default: the live databases)")
+    .option("-v, --verbose", "List all items and paths of each difference")
+    .option("--json", "Print JSON");
+  return addDeploymentOptions(addScopeOptions(command), true).action(
+    (a: string, b: string | undefined, options: DiffOptions) =>
+      runSubcommand("snapshot diff", () => runSnapshotDiff(a, b, options)),
+  );
+}
+
+async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOptions): Promise<number> {
+  const [before, now] = await Promise.all([
+    readDatabases({ ...options, from: [a] }, process.env),
+    readDatabases(b === undefined ? { ...options, complete: true } : { ...options, from: [b] }, process.env),
+  ]);
+  const selector = toDomainSelector(options);
+  const selected = selectDomainsInBoth(
+    { before: buildDeploymentState(before), now: buildDeploymentState(now) },
+    selector,
+  );
+  const deployments = [selected.before, selected.now] as const;
+  const { differences, unknown } = compareDeployments(...deployments);
+  // Listeners and undeclared columns belong to no routing domain.
+  const other = selector === null ? compareOtherColumns(before, now) : { changed: [], unknown: [] };
+  const comparison: SnapshotComparison = {
+    differences,
+    columns: other.changed,
+    unknown: [...unknown, ...other.unknown],
+    paths: compareReachability(...deployments),
+  };
+  if (options.json === true) printJson("snapshot diff", comparison);
+  else {
+    const palette = await selectPalette(process.stdout, process.env);
+    print(
+      formatSnapshotDiff(comparison, { verbose: options.verbose, from: b === undefined ? [] : [b] }, palette),
+    );
+  }
+  return reportUnreadableZones(
+    "snapshot diff",
+    { zones: [...before.zones, ...now.zones] },
+    getExitStatus(comparison),
+  );
+}
+
+function hasDifferences({ differences, columns, paths }: SnapshotComparison): boolean {
+  return differences.length + columns.length > 0 || paths.some(({ effect }) => effect !== "unknown");
+}
+
+function getExitStatus(comparison: SnapshotComparison): number {
+  if (hasDifferences(comparison)) return EXIT_STATUS.findings;
+  // A path that is unknown in both states would otherwise make every comparison fail.
+  const isIncomplete =
+    comparison.unknown.length > 0 || comparison.paths.some(({ before, after }) => before !== after);
+  return isIncomplete ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
+}
+
+const MAX_LISTED_DIFFERENCES = 25;
+
+function formatSnapshotDiff(
+  comparison: SnapshotComparison,
+  options: PathListOptions,
+  palette: TerminalPalette,
+): string {
+  const { differences, columns, unknown, paths } = comparison;
+  const changes = differences.flatMap((difference) => [
+    getChangeStyle(difference, palette)(formatDifference(difference)),
+    ...(options.verbose === true && difference.resources.length > 1
+      ? difference.resources.map((resource) => `  ${formatChangedResource(resource)}`)
+      : []),
+  ]);
+  for (const column of columns) changes.push(`column changed: ${toPrintable(column)}`);
+  const lines = shortenLines(changes, {
+    verbose: options.verbose,
+    maxItems: MAX_LISTED_DIFFERENCES,
+    noun: "differences",
+  });
+  if (!hasDifferences(comparison)) {
+    const scope = unknown.length > 0 ? "databases" : paths.length > 0 ? "rows and paths" : null;
+    lines.push(`No differences${scope === null ? "" : ` in the ${scope} that could be compared`}.`);
+  }
+  for (const what of unknown)
+    lines.push(`Not compared (missing from one of the two sources): ${toPrintable(what)}`);
+  return [lines, formatPathChanges(paths, options, palette)]
+    .flatMap((section) => (section.length === 0 ? [] : `${section.join("\n")}\n`))
+    .join("\n");
+}
+
+/** Formats each effect and its paths. Unknown paths are listed only with `verbose`. */
+function formatPathChanges(
+  paths: readonly ReachabilityChange[],
+  options: PathListOptions,
+  palette: TerminalPalette,
+): string[] {
+  const styles = {
+    lost: palette.delete,
+    unknown: palette.warning,
+    "redundancy-lost": palette.warning,
+    moved: palette.update,
+    gained: palette.insert,
+  };
+  return truncateCauses(summarizeReachabilityChanges(paths), options, ({ effect, text, cause, changes }) => [
+    palette.wrap(styles[effect](toPrintable(text))),
+    ...(effect === "unknown" && options.verbose !== true
+      ? []
+      : formatPathLines(changes, effect === "lost" ? (cause?.trace ?? null) : null, options)),
+  ]).flat();
+}

@@ -1,0 +1,90 @@
+// One run of `status`, without its output.
+
+import type { DoctorReport } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, getProblemState } from "#analysis/doctor/index";
+import { createSelectionTest } from "#analysis/status/attribution";
+import type { DeploymentStatus } from "#analysis/status/status";
+import { deriveStatus } from "#analysis/status/status";
+import { summarizeStatus } from "#analysis/status/verdict";
+import { selectPalette } from "#commands/shared/colours";
+import type { FailOnSeverity } from "#commands/shared/output";
+import { decideExitStatus } from "#commands/shared/output";
+import { requireKnownNames } from "#core/util/known-names";
+import type { DeploymentDumps } from "#deployment/state/deployment-state";
+import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
+import { readAndDiagnose } from "../shared/diagnose.ts";
+import { getMuteFilePath, readMutes } from "../shared/mute-file.ts";
+import { formatStatus } from "./format.ts";
+
+export interface StatusCommandOptions extends DeploymentOptions {
+  readonly zone?: readonly string[];
+  readonly json?: boolean;
+  readonly verbose?: boolean;
+  readonly probe?: boolean;
+  readonly watch?: boolean;
+  readonly failOn: FailOnSeverity;
+}
+
+interface StatusOutput {
+  readonly shown: DeploymentStatus;
+  readonly dumps: DeploymentDumps;
+  readonly report: DoctorReport;
+  readonly text: string;
+  readonly exitStatus: number;
+}
+
+/**
+ * Reads the databases and computes the status of the selected zones, by default all.
+ *
+ * @throws CommandError if an option or a file is invalid
+ */
+export async function collectStatus(options: StatusCommandOptions): Promise<StatusOutput> {
+  const { zone: names = [] } = options;
+  const isDetailed = options.verbose === true || names.length > 0;
+  const selection = { checks: DOCTOR_CHECKS, mutes: readMutes(getMuteFilePath(options.config, process.env)) };
+  const liveness = options.probe === true ? "increment" : "passive";
+  const { deployment, diagnosis: report, mutes } = await readAndDiagnose({ ...options, liveness }, selection);
+  if (deployment.isAvailable("icSb")) requireKnownNames("zone", names, deployment.zones.keys());
+  const muted = mutes.reduce((sum, { problems }) => sum + problems, 0);
+  const isShown = (zone: string | null) => names.length === 0 || zone === null || names.includes(zone);
+  const all = deriveStatus(deployment, report);
+  // A zone loses its traffic regardless of which end of a path is at fault.
+  const problems = report.problems.filter(({ zone, paths }) => isShown(zone) || paths?.zones.some(isShown));
+  const { transits, detachedRouters } =
+    names.length === 0 ? all : deriveStatus(deployment, { ...report, problems });
+  const isIgnored = (zone: string) => deployment.zones.get(zone)?.dumps?.ignored !== undefined;
+  const zones = all.zones.filter(({ zone }) => (names.length === 0 ? !isIgnored(zone) : isShown(zone)));
+  const isSelected = createSelectionTest(deployment);
+  const shown: DeploymentStatus = {
+    ...all,
+    zones,
+    transits: transits.filter(({ name }) => isSelected(name)),
+    detachedRouters,
+  };
+  const severities = problems.map(({ severity }) => severity);
+  const isIncomplete =
+    names.some(isIgnored) || report.skipped.some(({ zone, failed }) => failed && isShown(zone));
+  if (!isIncomplete && summarizeStatus(shown).state === "unknown") severities.push("warning");
+  const advice = problems.filter((one) => one.severity === "warning" && getProblemState(one) === "healthy");
+  const zonesAtFault = new Set(problems.flatMap(({ zone }) => zone ?? []));
+  const palette = await selectPalette(process.stdout, process.env);
+  return {
+    shown,
+    dumps: deployment.dumps,
+    report,
+    exitStatus: decideExitStatus(severities, isIncomplete, options.failOn),
+    text: formatStatus(
+      shown,
+      {
+        verbose: isDetailed,
+        listsAllTenants: options.verbose,
+        selection: options,
+        live: options.from === undefined,
+        muted,
+        advice: advice.length,
+        otherZonesAtFault: [...zonesAtFault].filter((zone) => !isShown(zone)),
+      },
+      palette,
+    ),
+  };
+}

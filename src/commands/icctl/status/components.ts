@@ -1,0 +1,37 @@
+// The output of `status` about the liveness of each zone's processes.
+
+import type { ZoneStatus } from "#analysis/status/status";
+import type { TerminalPalette } from "#commands/shared/colours";
+import { formatTextTable } from "#commands/shared/format/table";
+import type { ComponentLiveness } from "#core/connection/component-liveness";
+import { isPassive, nameController } from "../shared/format/coverage.ts";
+
+const STATE_TEXTS = { working: "working", "not-working": "NOT WORKING", unknown: "unknown" } as const;
+/** The state of a component that shows no sign of a failure, but did not have to respond. */
+const NOT_TESTED = "not tested";
+
+/** Formats a table with a row for each zone's controller, ovn-northd and gateways. */
+export function formatComponentTable(zones: readonly ZoneStatus[], palette: TerminalPalette): string {
+  const rows = zones.flatMap(({ zone, liveness: { activeController, controller, northd, gateways } }) =>
+    [
+      { name: nameController(activeController), liveness: controller },
+      { name: "ovn-northd", liveness: northd },
+      ...gateways.map(({ name, liveness }) => ({ name: `gateway ${name}`, liveness })),
+    ].map(({ name, liveness }, i) => [
+      i === 0 ? zone : "",
+      name,
+      isPassive(liveness) ? NOT_TESTED : STATE_TEXTS[liveness.state],
+      describe(liveness),
+    ]),
+  );
+  const styles = new Map([
+    [STATE_TEXTS.working, palette.healthy],
+    [STATE_TEXTS["not-working"], palette.failed],
+    [STATE_TEXTS.unknown, palette.warning],
+  ]);
+  return formatTextTable(["ZONE", "COMPONENT", "STATE", "DETAILS"], rows, palette, styles);
+}
+
+function describe(liveness: ComponentLiveness): string {
+  return liveness.state === "unknown" ? `${liveness.text}; ${liveness.hint}` : liveness.text;
+}

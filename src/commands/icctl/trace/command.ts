@@ -1,0 +1,122 @@
+import { Command, InvalidArgumentError } from "commander";
+import type { TraceResult, TraceService } from "#analysis/trace/index";
+import { findTraceEndpoints, TRACE_TABLES, traceTraffic } from "#analysis/trace/index";
+import { selectPalette } from "#commands/shared/colours";
+import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
+import { CommandError } from "#commands/shared/index";
+import type { FailOnSeverity } from "#commands/shared/output";
+import {
+  EXIT_STATUS,
+  failOnOption,
+  meetsFailThreshold,
+  print,
+  printJson,
+  runSubcommand,
+} from "#commands/shared/output";
+import { toTimeoutMs } from "#commands/shared/seconds";
+import { parseAddress } from "#core/net/prefix";
+import { createNameAnnotator } from "#deployment/neutron-names";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
+import {
+  addDeploymentOptions,
+  readDeployment,
+  readNamedDomains,
+} from "../shared/databases/read-deployment.ts";
+import { reportUnreadableIcDatabases, reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
+import { formatOvnTraceComparison, formatTrace } from "./format.ts";
+import type { OvnTraceComparison } from "./ovn-trace.ts";
+import { compareWithOvnTrace } from "./ovn-trace.ts";
+
+interface TraceCommandOptions extends DeploymentOptions {
+  readonly tcp?: number;
+  readonly udp?: number;
+  readonly ovnTrace?: boolean;
+  readonly verbose?: boolean;
+  readonly json?: boolean;
+  readonly failOn: FailOnSeverity;
+}
+
+export function traceCommand(): Command {
+  const command = new Command("trace")
+    .argument("<SOURCE>", "Source port, router, IP address or ADDRESS%ROUTER, optionally prefixed with ZONE/")
+    .argument("<TARGET>", "Destination, in the same form as SOURCE")
+    .option("--tcp <PORT>", "Trace TCP to this port instead of ICMP echo", parsePort)
+    .option("--udp <PORT>", "Trace UDP to this port instead of ICMP echo", parsePort)
+    .option("--ovn-trace", "Cross-check with ovn-trace(8) in each zone (reads all logical flows)")
+    .option("-v, --verbose", "Show all paths, and the hops after a drop")
+    .option("--json", "Print JSON")
+    .addOption(failOnOption());
+  return addDeploymentOptions(command).action((from: string, to: string, options: TraceCommandOptions) =>
+    runSubcommand("trace", () => runTrace(from, to, options)),
+  );
+}
+
+function parsePort(text: string): number {
+  const port = Number(text);
+  if (!/^[0-9]+$/.test(text) || port < 1 || port > 65535)
+    throw new InvalidArgumentError("Expected a port from 1 to 65535.");
+  return port;
+}
+
+async function runTrace(source: string, target: string, options: TraceCommandOptions): Promise<number> {
+  const service = parseServiceOptions(options);
+  if (options.ovnTrace === true && options.from !== undefined)
+    throw new CommandError("--ovn-trace cannot be used with --from: snapshots contain no logical flows");
+  const deployment = await readEndpointDomains(source, target, { ...options, liveness: "passive" });
+  const found = traceTraffic(deployment, { source, target, service });
+  const compared = options.ovnTrace === true ? await runOvnTraceComparison(deployment, found, options) : null;
+  if (options.json === true) printJson("trace", { ...found, ovnTrace: compared });
+  else {
+    const palette = await selectPalette(process.stdout, process.env);
+    const annotate = createNameAnnotator(deployment);
+    print(formatTrace(found, { source, target, annotate }, options.verbose === true, palette));
+    if (compared !== null) print(`\n${formatOvnTraceComparison(found, compared, annotate)}`);
+  }
+  const isPartial = reportUnreadableIcDatabases("trace", deployment.dumps);
+  const isUnknown = found.verdict === "unknown" || compared?.some(({ agrees }) => !agrees);
+  const hasFindings =
+    (found.verdict !== "reachable" &&
+      found.verdict !== "external" &&
+      found.verdict !== "peer" &&
+      meetsFailThreshold("error", options.failOn)) ||
+    (found.failedComponents.length > 0 && meetsFailThreshold("warning", options.failOn));
+  const status = hasFindings ? EXIT_STATUS.findings : isPartial ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
+  return reportUnreadableZones("trace", deployment.dumps, isUnknown ? EXIT_STATUS.unknown : status);
+}
+
+/** Reads the routing domains of the endpoints if they can be found by name, and otherwise the whole deployment. */
+async function readEndpointDomains(
+  source: string,
+  target: string,
+  options: DeploymentOptions,
+): Promise<DeploymentState> {
+  // An address cannot be looked up on a server, but the router or port after `%` can.
+  const toNames = (text: string) =>
+    parseAddress(text.replace(/^[^/]+\//, "")) === null ? [text.replace(/[^/%]*%/, "")] : [];
+  const names = [source, target].flatMap(toNames);
+  const domains =
+    toNames(source).length === 0 ? null : await readNamedDomains({ names }, options, process.env);
+  const scoped = domains?.withOptionalIc();
+  const isLocated = (deployment: DeploymentState, text: string) =>
+    findTraceEndpoints(deployment, text).some(({ at }) => at !== null);
+  if (scoped !== undefined && isLocated(scoped, source) && isLocated(scoped, target)) return scoped;
+  return (await readDeployment(options, process.env, TRACE_TABLES, scoped?.dumps)).withOptionalIc();
+}
+
+function runOvnTraceComparison(
+  deployment: DeploymentState,
+  found: TraceResult,
+  options: TraceCommandOptions,
+): Promise<OvnTraceComparison[]> {
+  const { zones } = resolveDeploymentEndpoints(options, process.env);
+  const findSbEndpoint = (name: string) => zones[deployment.getConfigIndex(name)]?.sb ?? null;
+  return compareWithOvnTrace(found, { findSbEndpoint, timeout: toTimeoutMs(options.timeout) });
+}
+
+function parseServiceOptions({ tcp, udp }: TraceCommandOptions): TraceService | null {
+  if (tcp !== undefined && udp !== undefined)
+    throw new CommandError("--tcp and --udp are mutually exclusive");
+  if (tcp !== undefined) return { protocol: "tcp", port: tcp };
+  return udp === undefined ? null : { protocol: "udp", port: udp };
+}

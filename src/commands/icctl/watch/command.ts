@@ -1,0 +1,92 @@
+import { Command } from "commander";
+import type { ChangeEvent } from "#analysis/events/index";
+import { buildChangeEvents, CHANGE_TABLES, ChangeTracker, compareDeployments } from "#analysis/events/index";
+import { selectPalette } from "#commands/shared/colours";
+import { getConnections } from "#commands/shared/databases/connections";
+import type { EndpointOptions } from "#commands/shared/databases/endpoints";
+import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
+import { writeEscaped } from "#commands/shared/index";
+import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
+import { TerminationSignals } from "#commands/shared/termination-signals";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { requireKnownNames } from "#core/util/known-names";
+import { DeploymentWatcher } from "#deployment/databases/deployment-watcher";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { OutageEventSource } from "../shared/databases/outage-events.ts";
+import { readDeployment } from "../shared/databases/read-deployment.ts";
+import { addZoneEndpointOptions } from "../shared/databases/zone-endpoint-options.ts";
+import type { EventPrinterOptions } from "./event-printer.ts";
+import { addEventPrinterOptions, EventPrinter } from "./event-printer.ts";
+
+interface WatchOptions extends EndpointOptions, EventPrinterOptions {
+  readonly compare?: string;
+}
+
+export function watchCommand(): Command {
+  const command = new Command("watch").option("--compare <FILE>", "First show the changes since a snapshot");
+  return addZoneEndpointOptions(addEventPrinterOptions(command)).action((options: WatchOptions) =>
+    runSubcommand("watch", () => runWatch(options)),
+  );
+}
+
+/** The longest wait for a change, because a timer needs a finite delay. */
+const IDLE_INTERVAL_MS = 60_000;
+
+async function runWatch(options: WatchOptions): Promise<number> {
+  const signals = new TerminationSignals();
+  const { pool } = getConnections();
+  try {
+    const endpoints = resolveDeploymentEndpoints(options, process.env);
+    const printer = new EventPrinter(options, await selectPalette(process.stdout, process.env));
+    const watcher = new DeploymentWatcher(pool.openAll(endpoints, { retry: true }), CHANGE_TABLES);
+    const { follower: monitor } = watcher;
+    const { databases } = monitor;
+    const outages = new OutageEventSource(databases);
+    await watcher.ready(AbortSignal.any([signals.abortSignal, pool.splitSignal]));
+    // A later split is reported as an outage.
+    pool.splitSignal.throwIfAborted();
+    const deployment = monitor.deployment();
+    if (deployment.isAvailable("icSb"))
+      requireKnownNames("zone", options.zone?.include, deployment.zones.keys());
+    printer.filter.updateDomains(deployment);
+    const tracker = new ChangeTracker(deployment);
+    const followed = databases.filter(({ unavailableReason }) => unavailableReason === null);
+    writeEscaped(2, `ovn-icctl watch: following ${formatCountedNoun(followed.length, "database")}\n`);
+    for (const missing of printer.filter.listMissingObjects(deployment))
+      writeEscaped(2, `ovn-icctl watch: ${missing} not found; waiting for it to appear\n`);
+    if (!printer.printEvents(await listChangesSince(options, deployment, printer))) return EXIT_STATUS.ok;
+    while (signals.firstSignal === undefined) {
+      const at = new Date().toISOString();
+      if (!printer.printEvents(outages.poll(at, monitor.deployment())) || !printer.printStabilized(at))
+        return EXIT_STATUS.ok;
+      const deadline = Math.min(
+        Date.now() + IDLE_INTERVAL_MS,
+        outages.nextDeadline,
+        printer.nextStableAt ?? Number.POSITIVE_INFINITY,
+      );
+      const batch = await watcher.next(deadline, signals.abortSignal);
+      for (const [database, tables] of batch.touched) tracker.markChanged(database, tables);
+      const now = monitor.deployment();
+      printer.filter.updateDomains(now);
+      const isOutputOpen = printer.printEvents(
+        buildChangeEvents(tracker.takeDifferences(now), now, batch.at),
+      );
+      if (batch.loaded.length > 0) tracker.resetBaseline(now);
+      if (!isOutputOpen) return EXIT_STATUS.ok;
+    }
+    return EXIT_STATUS.ok;
+  } finally {
+    signals.release();
+  }
+}
+
+async function listChangesSince(
+  options: WatchOptions,
+  now: DeploymentState,
+  printer: EventPrinter,
+): Promise<ChangeEvent[]> {
+  if (options.compare === undefined) return [];
+  const before = await readDeployment({ from: [options.compare], timeout: 0 }, process.env);
+  printer.filter.updateDomains(before);
+  return buildChangeEvents(compareDeployments(before, now).differences, now, new Date().toISOString());
+}

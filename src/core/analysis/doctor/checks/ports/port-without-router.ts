@@ -1,8 +1,0 @@
-import { defineFaultCheck } from "#core/analysis/doctor/framework/fault-check";
-
-export const portWithoutRouter = defineFaultCheck({
-  code: "IC0401",
-  name: "port-without-router",
-  severity: "error",
-  title: "a switch port is not connected to a router",
-});

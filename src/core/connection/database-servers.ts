@@ -1,0 +1,167 @@
+/** The control connections to all servers of one database. */
+import { setTimeout as delay } from "node:timers/promises";
+import type { DatabaseStatus, OvsdbClient } from "ovsdb-client-ts";
+import type { DatabaseName } from "../util/default-remotes.ts";
+import { groupServers } from "./cluster-split.ts";
+import type { DatabaseEndpoint } from "./endpoints.ts";
+import type { ServerConnection } from "./server-connection.ts";
+import type { ProbedServer, ServerState } from "./server-status.ts";
+
+/** How long a server may stay silent after a majority has responded, and may lag behind the other members. */
+const GRACE_PERIOD_MS = 1000;
+/** How often the local copies of the servers' status are evaluated while waiting. This sends no request. */
+const POLL_INTERVAL_MS = 10;
+
+/** The limits of a probe. */
+export interface ProbeLimits {
+  /** How long a server or component may take to respond, in milliseconds. */
+  readonly timeout: number;
+  /** Ends all waiting early. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+interface IdentifyOptions extends ProbeLimits {
+  /** A remote that gets the full timeout in any case. */
+  readonly required?: string | undefined;
+  /** Whether to wait for a leader. By default, a member that can serve reads is enough. */
+  readonly needsLeader?: boolean;
+  /** Whether the caller reports unreachable members, so that a distant one must not be mistaken for one. */
+  readonly needsAll?: boolean;
+}
+
+export class DatabaseServers {
+  readonly database: DatabaseName;
+  readonly endpoint: DatabaseEndpoint;
+  readonly connections: readonly ServerConnection[];
+
+  constructor(database: DatabaseName, endpoint: DatabaseEndpoint, connections: readonly ServerConnection[]) {
+    this.database = database;
+    this.endpoint = endpoint;
+    this.connections = connections;
+  }
+
+  get servers(): ProbedServer[] {
+    return this.connections.map(({ result }) => result);
+  }
+
+  /** Contacts all servers in parallel. */
+  refresh(): void {
+    for (const connection of this.connections) void connection.refresh();
+  }
+
+  /**
+   * Returns the status of all servers, after an election in progress has ended. The wait for a silent server counts
+   * from the unanswered request, so that it delays only one stage of a command.
+   */
+  async identify({
+    required,
+    needsLeader = false,
+    needsAll = false,
+    ...limits
+  }: IdentifyOptions): Promise<ProbedServer[]> {
+    const isOverdue = ({ remote, pendingSince }: ServerConnection, now: number) => {
+      const responding = this.connections.filter(({ client }) => client !== null);
+      const isNeeded = remote === required || 2 * responding.length <= this.connections.length;
+      const gracePeriod = this.allowForDistance(needsAll ? limits.timeout / 2 : GRACE_PERIOD_MS);
+      return pendingSince !== null && now >= pendingSince + (isNeeded ? limits.timeout : gracePeriod);
+    };
+    const awaited = new Set(this.connections);
+    for (const connection of awaited) void connection.refresh().then(() => awaited.delete(connection));
+    await this.#waitUntil(
+      (now) => [...awaited].every((one) => one.pendingSince === null || isOverdue(one, now)),
+      limits,
+    );
+    for (const connection of awaited) connection.markSilent();
+    await this.#waitForElection(needsLeader, limits);
+    return this.servers;
+  }
+
+  /** Waits briefly until the members have reached the highest log index among them, and returns it. */
+  async waitForLog(): Promise<number | null> {
+    const indexes = this.#isSplit ? [] : this.#members.flatMap(({ index }) => index ?? []);
+    if (indexes.length === 0) return null;
+    const index = indexes.reduce((a, b) => Math.max(a, b));
+    const isCurrent = (state: ServerState) => state.connected && (state.index ?? 0) >= index;
+    await this.#waitUntil(
+      () => this.#members.every(isCurrent) || !this.#members.some(({ connected }) => connected),
+      { timeout: this.allowForDistance(GRACE_PERIOD_MS) },
+    );
+    return index;
+  }
+
+  /** Returns the client of the first server that responds and is suitable, or null. */
+  async findClient(
+    isSuitable: (status: DatabaseStatus | null) => boolean,
+    limits: ProbeLimits,
+  ): Promise<OvsdbClient | null> {
+    const find = () =>
+      this.connections.find(({ client }) => client?.connected && isSuitable(client.session.status))?.client ??
+      null;
+    // A client is briefly unusable after a schema conversion.
+    const isSettled = ({ pendingSince, client }: ServerConnection, now: number) =>
+      pendingSince === null ? client?.connected !== false : now >= pendingSince + limits.timeout;
+    this.refresh();
+    await this.#waitUntil(
+      (now) => find() !== null || this.connections.every((one) => isSettled(one, now)),
+      limits,
+    );
+    return find();
+  }
+
+  /** Describes why `findClient` has rejected each server. */
+  describeFailure(): string {
+    const describe = ({ remote, client, failure }: ServerConnection) => {
+      const status = client?.session.status;
+      if (!status) return failure;
+      if (status.model === "relay") return `${remote}: relay database server cannot be a leader`;
+      return `${remote}: ${status.model} database server is ${status.connected ? "not cluster leader" : "disconnected from cluster"}`;
+    };
+    return this.connections.map(describe).join("; ");
+  }
+
+  /** Extends a short wait, in milliseconds, by the time that a few requests to the most distant server take. */
+  allowForDistance(milliseconds: number): number {
+    return (
+      milliseconds + Math.round(4 * this.connections.reduce((max, one) => Math.max(max, one.roundTripMs), 0))
+    );
+  }
+
+  /** The states of the responding cluster members. */
+  get #members(): ServerState[] {
+    return this.servers.flatMap(({ state }) => (state?.model === "clustered" ? state : []));
+  }
+
+  get #hasMajority(): boolean {
+    return 2 * this.servers.filter(({ state }) => state !== null).length > this.connections.length;
+  }
+
+  get #isSplit(): boolean {
+    return groupServers(this.servers).length > 1;
+  }
+
+  /**
+   * Waits until the state of a cluster is meaningful. A member reports that it is disconnected after a split vote,
+   * and that it is connected for up to two election timers after its peers have failed (ovsdb-server(5)).
+   *
+   * @param needsLeader whether to wait for a leader. This does not apply to a single remote, which may be a follower.
+   */
+  #waitForElection(needsLeader: boolean, limits: ProbeLimits): Promise<void> {
+    const isUsable = ({ connected, leader }: ServerState) =>
+      connected && (leader || !needsLeader || this.connections.length === 1);
+    return this.#waitUntil(() => {
+      const members = this.#members;
+      if (members.length === 0 || this.#isSplit) return true;
+      return this.#hasMajority ? members.some(isUsable) : members.every(({ connected }) => !connected);
+    }, limits);
+  }
+
+  async #waitUntil(isDone: (now: number) => boolean, { timeout, signal }: ProbeLimits): Promise<void> {
+    const start = performance.now();
+    for (let now = start; !isDone(now) && now < start + timeout && signal?.aborted !== true; ) {
+      // Read the clock first: after a pause of this process, pending replies are read before giving up.
+      now = performance.now();
+      const pending = this.connections.filter(({ pendingSince }) => pendingSince !== null);
+      await Promise.race([delay(POLL_INTERVAL_MS), ...pending.map((connection) => connection.refresh())]);
+    }
+  }
+}

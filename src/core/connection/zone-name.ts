@@ -1,0 +1,42 @@
+// A zone is identified by its NB_Global.name. Its name in the config file or in `--az` is only a label.
+
+import { OvsdbError } from "ovsdb-client-ts";
+import { toPrintable } from "../util/printable.ts";
+import { ProblemError } from "../util/problem.ts";
+import type { PoolLimits } from "./connection-pool.ts";
+import type { DatabaseEndpoint, DeploymentEndpoints } from "./endpoints.ts";
+import { describeRelabeling } from "./endpoints.ts";
+import { isConnected } from "./server-connection.ts";
+
+/** Reads `NB_Global.name` without retrying. Returns "" if the zone has no name, or the error on failure. */
+export async function readZoneName(nb: DatabaseEndpoint, limits: PoolLimits): Promise<string | Error> {
+  const servers = limits.pool.getServers("nb", nb);
+  try {
+    const client = await servers.findClient(isConnected, limits);
+    limits.signal?.throwIfAborted();
+    if (client === null) return new Error(servers.describeFailure());
+    const [global] = await client.select("NB_Global", { columns: ["name"], ...limits });
+    return String(global?.["name"] ?? "");
+  } catch (error) {
+    if (error instanceof OvsdbError) return error;
+    if (limits.signal?.aborted) return new Error("interrupted");
+    throw error;
+  }
+}
+
+/**
+ * Rejects a zone if its configured label differs from the zone name in NB. Such a mismatch may mean that the
+ * remotes were mixed up.
+ *
+ * @param name `NB_Global.name` of the database at `remotes`. A zone without a name is accepted.
+ * @throws ProblemError
+ */
+export function requireMatchingLabel(
+  endpoints: DeploymentEndpoints,
+  { label, name, remotes }: { readonly label: string; readonly name: string; readonly remotes: string },
+): void {
+  if (name === "" || name === label) return;
+  const message = `zone ${label} is configured at ${remotes}, but that database belongs to zone ${name}`;
+  const hint = `correct the remotes, or if the zone was renamed, ${describeRelabeling(endpoints, label, name)}`;
+  throw new ProblemError(toPrintable(message), { hints: [toPrintable(hint)] });
+}

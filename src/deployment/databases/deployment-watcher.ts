@@ -1,0 +1,133 @@
+import type { Uuid } from "ovsdb-client-ts";
+import { onAbort } from "ovsdb-client-ts";
+import type { DeploymentClients } from "#core/connection/connection-pool";
+import type { DeploymentLookups } from "../state/row-lookups.ts";
+import type { TableSelection } from "../state/table-selection.ts";
+import type { ChangedRowIds, MonitoredDatabase } from "./deployment-monitor.ts";
+import { DeploymentMonitor } from "./deployment-monitor.ts";
+
+/** How long to wait after a change. Any further changes during this time are delivered in the same batch. */
+const BATCH_WINDOW_MS = 300;
+
+/** How long to wait at startup for a database that has failed, and for one that may only be distant or large. */
+const INITIAL_LOAD_TIMEOUT_MS = { failed: 3000, pending: 10_000 };
+
+export interface DeploymentChangeBatch {
+  /** The time of the batch, in ISO 8601 format (UTC). */
+  readonly at: string;
+  readonly touched: ReadonlyMap<MonitoredDatabase, ChangedRowIds>;
+  /** The databases that finished their initial load in this batch. */
+  readonly loaded: readonly MonitoredDatabase[];
+}
+
+/** Monitors live databases and delivers their changes in batches. */
+export class DeploymentWatcher {
+  readonly follower: DeploymentMonitor;
+  /** Incremented on every change, for cache invalidation. */
+  version = 0;
+  #touched = new Map<MonitoredDatabase, Map<string, Set<Uuid>>>();
+  #loaded: MonitoredDatabase[] = [];
+  #hasChanges = false;
+  #wake: () => void = () => {};
+
+  /**
+   * @param listsRows whether batches list the changed rows. The list grows until `next` is called, so disable it
+   * for a watcher that can be idle for long.
+   * @param lookups the rows to replicate at first; default: all
+   */
+  constructor(
+    clients: DeploymentClients,
+    selection?: TableSelection,
+    listsRows = true,
+    lookups?: DeploymentLookups,
+  ) {
+    this.follower = new DeploymentMonitor(
+      clients,
+      {
+        rowChanged: (database, { table, uuid }) =>
+          listsRows ? this.#markChanged(database, table, uuid) : this.invalidate(),
+        loaded: (database) => {
+          this.#loaded.push(database);
+          this.invalidate();
+        },
+        stateChanged: () => this.invalidate(),
+      },
+      selection,
+      lookups,
+    );
+  }
+
+  /** Resolves when all configured databases are loaded, or after the timeout. */
+  async ready(signal: AbortSignal): Promise<void> {
+    const start = Date.now();
+    const isAwaited = ({ isConfigured, unavailableReason, connectionError }: MonitoredDatabase) =>
+      isConfigured &&
+      unavailableReason !== null &&
+      Date.now() < start + INITIAL_LOAD_TIMEOUT_MS[connectionError === null ? "pending" : "failed"];
+    while (!signal.aborted && this.follower.databases.some(isAwaited))
+      await this.next(Date.now() + BATCH_WINDOW_MS, signal);
+  }
+
+  /**
+   * Waits for a change, and returns the batch that contains it.
+   *
+   * @param deadline the time at which to stop waiting and return an empty batch, in milliseconds since the
+   * epoch
+   * @param windowMs how long to collect follow-up changes after the first one
+   */
+  async next(
+    deadline: number,
+    signal: AbortSignal,
+    windowMs = BATCH_WINDOW_MS,
+  ): Promise<DeploymentChangeBatch> {
+    if (!this.#hasChanges) await this.#sleep(deadline - Date.now(), signal);
+    if (this.#hasChanges) await interruptibleSleep(windowMs, signal);
+    const batch = { at: new Date().toISOString(), touched: this.#touched, loaded: this.#loaded };
+    this.#touched = new Map();
+    this.#loaded = [];
+    this.#hasChanges = false;
+    return batch;
+  }
+
+  /** Sleeps until a change arrives or the time is up. */
+  #sleep(milliseconds: number, signal: AbortSignal): Promise<void> {
+    return interruptibleSleep(milliseconds, signal, (end) => {
+      this.#wake = end;
+    });
+  }
+
+  /** Signals a change. Call it for a change that did not come from a database. */
+  invalidate(): void {
+    this.version++;
+    this.#hasChanges = true;
+    this.#wake();
+  }
+
+  #markChanged(database: MonitoredDatabase, table: string, uuid: Uuid): void {
+    const tables = this.#touched.get(database) ?? new Map<string, Set<Uuid>>();
+    this.#touched.set(database, tables);
+    const rows = tables.get(table) ?? new Set<Uuid>();
+    tables.set(table, rows);
+    rows.add(uuid);
+    this.invalidate();
+  }
+}
+
+/** Resolves on timeout, on abort, or when the callback passed to `registerWake` is called. */
+export function interruptibleSleep(
+  milliseconds: number,
+  signal: AbortSignal,
+  registerWake: (end: () => void) => void = () => {},
+): Promise<void> {
+  return new Promise((resolve) => {
+    if (signal.aborted) return resolve();
+    const end = () => {
+      clearTimeout(timer);
+      leave();
+      resolve();
+    };
+    const timer = setTimeout(end, Math.max(0, milliseconds));
+    const leave = onAbort(signal, end);
+    registerWake(end);
+  });
+}

@@ -1,0 +1,216 @@
+import type {
+  ColumnSchema,
+  JsonObject,
+  JsonValue,
+  OvsdbClient,
+  OvsSchema,
+  TlsOptions,
+} from "ovsdb-client-ts";
+import {
+  ConnectionError,
+  isJsonObject,
+  OvsdbError,
+  ProtocolError,
+  parseConstantSchema,
+} from "ovsdb-client-ts";
+import { describeSplit, groupServers } from "#core/connection/cluster-split";
+import type { PoolLimits } from "#core/connection/connection-pool";
+import { withPool } from "#core/connection/connection-pool";
+import { assessDatabase } from "#core/connection/database-liveness";
+import type { DatabaseServers, ProbeLimits } from "#core/connection/database-servers";
+import { DEFAULT_TIMEOUT_MS, getResponseTimeout } from "#core/connection/timeouts";
+import type { DatabaseName } from "#core/model/index";
+import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
+import { isZoneRoleInstalled, RBAC_POLICIES, ZONE_ROLE_QUERY } from "#core/model/rbac/index";
+import { probeServers } from "../probes/probe-servers.ts";
+import type { DumpResult } from "../state/database-dump.ts";
+import { isDatabaseDump } from "../state/database-dump.ts";
+import type { IncrementalLoader } from "../state/incremental-loader.ts";
+import type { DatabaseSelection } from "../state/table-selection.ts";
+import { toRowSelection } from "../state/table-selection.ts";
+
+/** Options of `dumpDatabase`. */
+export interface DumpOptions {
+  /** Credentials for `ssl:` remotes. */
+  readonly tls?: TlsOptions;
+  /** Timeout of each request, in milliseconds. Default 30,000. */
+  readonly timeout?: number;
+  /**
+   * The tables and columns to read. By default, all tables used by this package are read. The default also
+   * includes probing the status of each server.
+   */
+  readonly selection?: DatabaseSelection;
+  /**
+   * Reads every table and column of the server's schema, including listeners and TLS settings. Cannot be combined
+   * with `selection`. Default false.
+   */
+  readonly complete?: boolean;
+  /** Maximum size of a reply, in bytes. Default 128 MiB. */
+  readonly maxMessageSize?: number;
+}
+
+interface ServerDumpOptions extends PoolLimits, Pick<DumpOptions, "selection" | "complete"> {
+  /** Reads only the schema and the status of the servers. */
+  readonly omitsRows?: boolean;
+  /** Takes rows from the reply as they arrive. The dump then lacks these rows. */
+  readonly loader?: IncrementalLoader | undefined;
+}
+
+/** How often a dump is tried if the connection is lost while the cluster has a quorum. */
+const MAX_DUMP_ATTEMPTS = 3;
+
+/**
+ * Reads a database in one transaction. Connection and server errors are returned as an `UnreachableDatabase`,
+ * not thrown. An IC database whose remotes belong to different clusters is not read, and counts as unreachable.
+ *
+ * @param remotes comma-separated remotes, as in ovsdb(7), "Connection Methods"
+ * @example const result = await dumpDatabase("icSb", "tcp:192.0.2.1:6646", { timeout: 5000 });
+ */
+export function dumpDatabase(
+  database: DatabaseName,
+  remotes: string,
+  { tls = {}, timeout = DEFAULT_TIMEOUT_MS, ...options }: DumpOptions = {},
+): Promise<DumpResult> {
+  return withPool({ ...options, timeout }, (pool) =>
+    dumpServers(pool.getServers(database, { remotes, tls }), { ...options, pool, timeout }),
+  );
+}
+
+/** @internal Like `dumpDatabase`, on the connections of a pool. */
+export async function dumpServers(group: DatabaseServers, options: ServerDumpOptions): Promise<DumpResult> {
+  const limits = { timeout: getResponseTimeout(options.timeout) };
+  const [result, probe] = await Promise.all([
+    fetchFromAnyServer(group, options, limits),
+    options.selection === undefined ? probeServers(group, limits) : null,
+  ]);
+  if (probe === null) return result;
+  if (!isDatabaseDump(result)) return { ...result, probe };
+  const server = probe.servers.find(({ remote }) => remote === result.remote)?.state ?? null;
+  // Only the full probe waits for a distant server, which may belong to another cluster.
+  return { ...(describeSplitDatabase(group) ?? { ...result, server }), probe };
+}
+
+function describeUnreadable({ database, endpoint, servers }: DatabaseServers, reason: string): DumpResult {
+  const probe = { timestamp: new Date().toISOString(), servers, index: null, files: [], unverified: false };
+  return { database, remote: endpoint.remotes, reason, probe };
+}
+
+function describeSplitDatabase(group: DatabaseServers): DumpResult | null {
+  const clusters = group.database === "icNb" || group.database === "icSb" ? groupServers(group.servers) : [];
+  return clusters.length > 1 ? describeUnreadable(group, describeSplit(clusters)) : null;
+}
+
+async function fetchFromAnyServer(
+  group: DatabaseServers,
+  options: ServerDumpOptions,
+  limits: ProbeLimits,
+): Promise<DumpResult> {
+  const { database, endpoint, connections } = group;
+  for (let attempt = 1; ; attempt++) {
+    const shared = options.pool.open(database, endpoint);
+    // A client that reconnects would wait for an unreachable server until the timeout.
+    const own =
+      shared.session.lastError === null ? null : options.pool.createClient(group, SCHEMAS[database]);
+    // The server may have closed an idle connection while this process was busy.
+    const wasIdle = shared.connected;
+    try {
+      if (connections.length > 1) {
+        await group.identify(limits);
+        await group.waitForLog();
+      }
+      return describeSplitDatabase(group) ?? (await fetchTables(database, own ?? shared, options));
+    } catch (error) {
+      if (!(error instanceof OvsdbError)) throw error;
+      const { hasQuorum, liveness } = assessDatabase(group.servers);
+      if (hasQuorum === false) return describeUnreadable(group, `the cluster ${liveness.text}`);
+      const canRetry = error instanceof ConnectionError && (wasIdle || hasQuorum === true);
+      if (!canRetry || attempt === MAX_DUMP_ATTEMPTS)
+        return { database, remote: endpoint.remotes, reason: error.message };
+    } finally {
+      await own?.close();
+    }
+  }
+}
+
+/** @throws OvsdbError */
+async function fetchTables(
+  database: DatabaseName,
+  client: Pick<OvsdbClient, "ready" | "session" | "serverSchemaJson">,
+  options: ServerDumpOptions,
+): Promise<DumpResult> {
+  const { pool, timeout, selection } = options;
+  const description: OvsSchema = SCHEMAS[database];
+  await client.ready({ timeout });
+  const { session, serverSchemaJson: schema } = client;
+  const timestamp = new Date().toISOString();
+  if (!isJsonObject(schema)) throw new ProtocolError("get_schema: the reply is not a schema");
+  const served = parseConstantSchema(schema).tables;
+  const source = options.complete === true ? (schema as JsonObject & OvsSchema) : description;
+  const names = Object.keys(options.omitsRows ? {} : source.tables).filter(
+    (name) =>
+      served.has(name) &&
+      (options.complete === true || !SERVER_CONFIG_TABLES.has(name)) &&
+      (selection === undefined || Object.hasOwn(selection, name)),
+  );
+  const selects = names.flatMap((name) =>
+    buildSelects(name, source, served.get(name)?.columns, selection?.[name]),
+  );
+  const readsRole = selection === undefined && description.name in RBAC_POLICIES && served.has("RBAC_Role");
+  const operations = readsRole ? [...selects, ...ZONE_ROLE_QUERY] : selects;
+  const removeReader = session.connection?.addPartialMessageReader(({ message: { result } }) => {
+    const arrived = selects.map(({ table }, i) => [table, findRows(result, i) ?? []]);
+    options.loader?.takeRows({ database, schema, tables: Object.fromEntries(arrived) });
+    return false;
+  });
+  const reply = await pool
+    .read(session, timeout, (limits) =>
+      session.request("transact", [description.name, ...operations], limits),
+    )
+    .finally(removeReader);
+  const role = readsRole ? { hasZoneRole: isZoneRoleInstalled(reply) } : {};
+  const readTable = (name: string) =>
+    selects.flatMap(({ table }, i) => (table === name ? extractRows(reply, i, table) : []));
+  const tables = Object.fromEntries(names.map((name) => [name, readTable(name)]));
+  return { database, remote: session.remote ?? "", timestamp, schema, server: null, ...role, tables };
+}
+
+interface SelectOperation extends JsonObject {
+  readonly table: string;
+}
+
+/** Builds one `select` per value, because the conditions of a `select` cannot express OR. */
+function buildSelects(
+  table: string,
+  schema: OvsSchema,
+  has: ReadonlyMap<string, ColumnSchema> | undefined,
+  wanted: DatabaseSelection[string] = true,
+): SelectOperation[] {
+  const { columns, where, distinct } = toRowSelection(wanted);
+  const described = Object.keys(schema.tables[table]?.columns ?? {});
+  const known = described.filter((name) => has?.has(name) && (columns === true || columns.includes(name)));
+  const select = { op: "select", table, columns: distinct === true ? known : ["_uuid", ...known] };
+  if (where === undefined) return [{ ...select, where: [] }];
+  const { column, values } = where;
+  if (column !== "_uuid" && !has?.has(column)) return [];
+  return values.map((value) => ({ ...select, where: [toSelectCondition(column, value, has?.get(column))] }));
+}
+
+/** Builds the condition (RFC 7047 §5.1) that selects the rows with a value in a column. */
+function toSelectCondition(column: string, value: string, schema: ColumnSchema | undefined): JsonValue {
+  const isUuid = column === "_uuid" || schema?.key.type === "uuid";
+  // ovsdb-server finds a row without a table scan only for `_uuid ==`.
+  return [column, schema?.kind === "set" ? "includes" : "==", isUuid ? ["uuid", value] : value];
+}
+
+function findRows(reply: JsonValue | undefined, index: number): readonly JsonValue[] | undefined {
+  const result = Array.isArray(reply) ? reply[index] : undefined;
+  return isJsonObject(result) && Array.isArray(result.rows) ? result.rows : undefined;
+}
+
+function extractRows(reply: JsonValue, index: number, table: string): readonly JsonValue[] {
+  const rows = findRows(reply, index);
+  if (rows !== undefined) return rows;
+  const result = Array.isArray(reply) ? reply[index] : undefined;
+  const details = isJsonObject(result) ? `: ${String(result.error)} ${String(result.details ?? "")}` : "";
+  throw new ProtocolError(`cannot read table ${table}${details}`);
+}

@@ -1,0 +1,114 @@
+/**
+ * Selects the routers and IC-SB routes of routing domains. Tenants use the same addresses, so every comparison of
+ * prefixes or addresses across routers takes its rows from a `DomainRows`, and never from a whole table.
+ */
+import type { ZoneView } from "#core/model/index";
+import { findIcRoutesOnSwitch, memoizeByRow } from "#core/model/index";
+import type { Route } from "#core/schema/ic-sb";
+import type { LogicalRouter } from "#core/schema/nb";
+import { getOrCreate } from "#core/util/maps";
+import type { RoutingDomain } from "./routing-domains.ts";
+import { findRoutingDomain, listRoutingDomains } from "./routing-domains.ts";
+import type { DeploymentState } from "./state/deployment-state.ts";
+
+/** A router of a zone that was read, or that zone's copy of a transit router. */
+export interface ZoneRouter {
+  readonly zone: string;
+  readonly view: ZoneView;
+  readonly router: LogicalRouter;
+}
+
+/** The rows of some routing domains. The cost of each method depends only on the size of these domains. */
+export interface DomainRows {
+  /** Lists the routers of one zone, or of all zones that were read. */
+  listRouters(zone?: string): readonly ZoneRouter[];
+  /** Lists the IC-SB routes to one network, which is given as a `networkKey`, or to all networks. */
+  listRoutes(network?: string): Iterable<Route>;
+}
+
+/** Returns the rows of the union of some domains. The result for a single domain is always the same object. */
+export function getDomainRows(deployment: DeploymentState, domains: readonly RoutingDomain[]): DomainRows {
+  const [first, ...others] = new Set(domains);
+  if (first === undefined || others.length > 0) return collectRows(deployment, [...new Set(domains)]);
+  const cache = getCache(deployment);
+  const rows = cache.get(first) ?? collectRows(deployment, [first]);
+  cache.set(first, rows);
+  return rows;
+}
+
+const getCache = memoizeByRow((_: DeploymentState) => new Map<RoutingDomain, DomainRows>());
+
+/** Returns the rows of the domain of a transit switch. They are empty if the switch does not exist. */
+export function getSwitchDomainRows(deployment: DeploymentState, name: string): DomainRows {
+  const domain = findRoutingDomain(deployment, { kind: "transit-switch", name });
+  return getDomainRows(deployment, domain === null ? [] : [domain]);
+}
+
+/** Lists the domains of the routers with a name. The list is empty if the zone was not read. */
+export function listRouterDomains(deployment: DeploymentState, zone: string, name: string): RoutingDomain[] {
+  const routers = deployment.zones.get(zone)?.view?.nb.Logical_Router.index("name").find(name) ?? [];
+  return routers.flatMap(
+    ({ _uuid: uuid }) => findRoutingDomain(deployment, { kind: "router", zone, uuid }) ?? [],
+  );
+}
+
+/** Checks whether a domain has a transit switch or a transit router. */
+export function hasTransit({ transitSwitches, transitRouters }: RoutingDomain): boolean {
+  return transitSwitches.length + transitRouters.length > 0;
+}
+
+/** Lists the rows of each domain that has a transit switch or a transit router. */
+export function listTransitDomainRows(deployment: DeploymentState): DomainRows[] {
+  return listRoutingDomains(deployment)
+    .filter(hasTransit)
+    .map((domain) => getDomainRows(deployment, [domain]));
+}
+
+/** Returns the rows of all domains, for a query that selects no domain. */
+export const getAllDomainRows = memoizeByRow(
+  ({ ic, zones }: DeploymentState): DomainRows => ({
+    listRouters: (selected) =>
+      [...zones.values()].flatMap(({ name: zone, view }) =>
+        view === null || zone !== (selected ?? zone)
+          ? []
+          : Array.from(view.nb.Logical_Router, (router) => ({ zone, view, router })),
+      ),
+    listRoutes: (network) =>
+      network === undefined ? ic.icSb.Route : ic.icSbIndexes.routeByNetwork.find(network),
+  }),
+);
+
+function collectRows(deployment: DeploymentState, domains: readonly RoutingDomain[]): DomainRows {
+  const { ic } = deployment;
+  const routers = domains.flatMap((domain) => listDomainRouters(deployment, domain));
+  const switches = domains.flatMap(({ transitSwitches }) => transitSwitches);
+  const routesByNetwork = new Map<string, readonly Route[]>();
+  return {
+    listRouters: (zone) => (zone === undefined ? routers : routers.filter((one) => one.zone === zone)),
+    listRoutes: (network) =>
+      network === undefined
+        ? switches.flatMap((name) => ic.icSbIndexes.routeBySwitch.find(name))
+        : getOrCreate(routesByNetwork, network, () =>
+            switches.flatMap((name) => findIcRoutesOnSwitch(ic, name, network)),
+          ),
+  };
+}
+
+function listDomainRouters(
+  { zones }: DeploymentState,
+  { routers, transitRouters }: RoutingDomain,
+): ZoneRouter[] {
+  const own = routers.flatMap(({ zone, uuid }) => {
+    const view = zones.get(zone)?.view ?? null;
+    const router = view?.nb.Logical_Router.get(uuid);
+    return view === null || router === undefined ? [] : { zone, view, router };
+  });
+  const copies = transitRouters.flatMap((name) =>
+    [...zones.values()].flatMap(({ name: zone, view }) =>
+      view === null
+        ? []
+        : view.nbIndexes.routerByTransitRouter.find(name).map((router) => ({ zone, view, router })),
+    ),
+  );
+  return [...own, ...copies];
+}

@@ -1,0 +1,42 @@
+/** The result of the liveness analysis: whether each process that must pass on a change is working. */
+import type { ComponentLiveness } from "#core/connection/component-liveness";
+import type { DatabaseLiveness } from "#core/connection/database-liveness";
+
+/**
+ * The program that synchronizes a zone now: this project's controller, OVN's controller, or
+ * `ovn-icctl sync --once` from cron. Null if no controller is active, or if that is unknown.
+ */
+export type ActiveController = "ovn-ic-tools" | "ovn" | "cron" | null;
+
+/** The liveness of the components of one zone. */
+export interface ZoneLiveness {
+  /** `NB_Global.name`, or else the configured label. Null if the zone has neither. */
+  readonly zone: string | null;
+  /** The position of the zone in `DeploymentEndpoints.zones`; null if its databases are not configured. */
+  readonly configIndex: number | null;
+  readonly activeController: ActiveController;
+  readonly controller: ComponentLiveness;
+  readonly northd: ComponentLiveness;
+  /** The `ovn-controller` of each interconnection gateway in the zone's SB, sorted by chassis name. */
+  readonly gateways: readonly { readonly name: string; readonly liveness: ComponentLiveness }[];
+}
+
+/** The liveness of a deployment at one time. It consists of JSON values only. */
+export interface DeploymentLiveness {
+  /** Whether the sequence numbers were incremented. If so, no process has `passive` evidence. */
+  readonly incremented: boolean;
+  readonly icNb: DatabaseLiveness;
+  readonly icSb: DatabaseLiveness;
+  /** The configured zones, followed by the other registered zones. */
+  readonly zones: readonly ZoneLiveness[];
+}
+
+/** Returns the liveness of a zone whose components were not probed. */
+export function createUnknownZoneLiveness(
+  { zone, configIndex }: Pick<ZoneLiveness, "zone" | "configIndex">,
+  reason: string,
+  hint: string,
+): ZoneLiveness {
+  const unknown = { state: "unknown", text: `was not checked: ${reason}`, hint } as const;
+  return { zone, configIndex, activeController: null, controller: unknown, northd: unknown, gateways: [] };
+}

@@ -1,0 +1,114 @@
+/** Resolves an address to the port that receives its packets, across the zones that were read. */
+
+import type { ZoneView } from "#core/model/index";
+import { listLoadBalancers, memoizePerPass } from "#core/model/index";
+import { findConfiguredPort, resolveNextHop } from "#core/model/next-hops";
+import { findPeerRouterPort, listSwitchPorts } from "#core/model/switch-ports";
+import { hostKeys } from "#core/net/port-addresses";
+import type { Address } from "#core/net/prefix";
+import { formatAddress } from "#core/net/prefix";
+import { listVipPrefixes } from "#core/net/vips";
+import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { ResolvedTransitPort } from "./resolved-ports.ts";
+import { findPortOwner, resolveRegisteredPort } from "./resolved-ports.ts";
+import type { DeploymentState } from "./state/deployment-state.ts";
+import { isPeer } from "./state/deployment-state.ts";
+import { findOriginalPort, walkLinkedSwitches } from "./switch-links.ts";
+
+/** The result of looking up an address on a logical switch. */
+export type Neighbor =
+  | { readonly state: "found"; readonly port: LogicalSwitchPort }
+  /** No port is known to have the address, but `via` can have addresses that are not in the readable databases. */
+  | { readonly state: "unknown"; readonly via: LogicalSwitchPort }
+  | { readonly state: "absent" };
+
+/**
+ * Finds the transit switch port, with its zone and router, that receives a packet from a router.
+ *
+ * @param choice the output port and the next hop; `port` is null for a discard route
+ * @returns undefined unless `resolveNextHop` finds a port on a transit switch
+ */
+export function findReceivingPort(
+  deployment: DeploymentState,
+  view: ZoneView,
+  choice: { readonly port: LogicalRouterPort | null; readonly nexthop: Address },
+): ResolvedTransitPort | undefined {
+  const hop = choice.port && resolveNextHop(view, choice.port, choice.nexthop);
+  return hop?.kind === "transit-switch" ? resolveRegisteredPort(deployment, hop.binding) : undefined;
+}
+
+/**
+ * Finds the port of a zone's logical switch that has an address. This includes the NAT addresses and VIPs of
+ * the attached routers in any zone that was read, because a router answers ARP requests for them. If the address
+ * is on a linked switch, the result is the port that leads there.
+ */
+export function resolveNeighbor(
+  deployment: DeploymentState,
+  view: ZoneView,
+  ls: LogicalSwitch,
+  address: Address,
+  isNextHop = false,
+): Neighbor {
+  const key = formatAddress(address);
+  let opaque: LogicalSwitchPort | undefined;
+  for (const { view: own, ls: linked, via } of walkLinkedSwitches(deployment, view, ls)) {
+    const port =
+      findConfiguredPort(own, linked, key) ??
+      listLinkPorts(own, linked).find((one) => hasNatOrVipAddress(deployment, own, one, key));
+    if (port !== undefined) return { state: "found", port: via ?? port };
+    const candidate = listLinkPorts(own, linked).find(
+      (one) =>
+        mayHaveOtherAddresses(deployment, own, one) && !(isNextHop && isPeerRouterPort(deployment, one)),
+    );
+    opaque ??= candidate && (via ?? candidate);
+  }
+  return opaque === undefined ? { state: "absent" } : { state: "unknown", via: opaque };
+}
+
+/** IC-SB has all addresses of a peer's router, except for NAT addresses and VIPs, which are not used as next hops. */
+function isPeerRouterPort(deployment: DeploymentState, { name }: LogicalSwitchPort): boolean {
+  const binding = deployment.ic.icSbIndexes.portByName.get(name);
+  return binding?.external_ids.has("router-id") === true && isPeer(findPortOwner(deployment, name));
+}
+
+/** Lists the ports that can lead to other addresses than their own. */
+const listLinkPorts = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
+  listSwitchPorts(view, ls).filter(({ type, addresses }) => type !== "" || addresses.includes("unknown")),
+);
+
+/** Checks whether a port can lead to addresses that are not in the readable databases. */
+function mayHaveOtherAddresses(
+  deployment: DeploymentState,
+  view: ZoneView,
+  port: LogicalSwitchPort,
+): boolean {
+  const own = findOriginalPort(deployment, view, port)?.port;
+  if (own === undefined) return (findPortOwner(deployment, port.name)?.view ?? null) === null;
+  return own.type === "" ? own.addresses.includes("unknown") : own.type !== "router" && own.type !== "switch";
+}
+
+/** Checks whether an address is a NAT address or a VIP of the router that is connected to a switch port. */
+function hasNatOrVipAddress(
+  deployment: DeploymentState,
+  view: ZoneView,
+  port: LogicalSwitchPort,
+  key: string,
+): boolean {
+  if (port.type === "remote") {
+    const own = findOriginalPort(deployment, view, port);
+    return own !== undefined && hasNatOrVipAddress(deployment, own.view, own.port, key);
+  }
+  const routerPort = findPeerRouterPort(view, port);
+  const router = routerPort && view.nbIndexes.routerByPort.get(routerPort._uuid);
+  return router !== undefined && getNatAndVipAddresses(view, router).has(key);
+}
+
+const getNatAndVipAddresses = memoizePerPass(
+  (view: ZoneView, router: LogicalRouter) =>
+    new Set(
+      hostKeys([
+        ...router.nat.flatMap((uuid) => view.nb.NAT.get(uuid)?.external_ip ?? []),
+        ...listLoadBalancers(view, router).flatMap(listVipPrefixes),
+      ]),
+    ),
+);

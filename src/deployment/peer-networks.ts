@@ -1,0 +1,118 @@
+/** Determines the networks of peers, from IC-SB and from the routes that lead to their ports. */
+
+import type { ZoneView } from "#core/model/index";
+import {
+  isAggregateRoute,
+  joinKey,
+  listOwnStaticRoutes,
+  listRouterPorts,
+  memoizeByRow,
+  memoizePerPass,
+  networkKey,
+} from "#core/model/index";
+import { listPolicyNexthops, resolveRouteNextHop, selectOutputPort } from "#core/model/next-hops";
+import { hostKey, hostKeys } from "#core/net/port-addresses";
+import type { PortBinding, Route } from "#core/schema/ic-sb";
+import type { LogicalRouter } from "#core/schema/nb";
+import { getDomainRows } from "./domain-rows.ts";
+import { findZoneByUuid } from "./resolved-ports.ts";
+import type { RoutingDomain } from "./routing-domains.ts";
+import type { DeploymentState } from "./state/deployment-state.ts";
+import { isPeer } from "./state/deployment-state.ts";
+
+/** A network behind some transit ports of a peer. */
+export interface PeerNetwork {
+  readonly zone: string;
+  /** The canonical prefix. */
+  readonly key: string;
+  /** The origin of the peer's route in IC-SB; null for an aggregate, or if the network is not advertised. */
+  readonly origin: Route["origin"] | null;
+  readonly ports: readonly PortBinding[];
+}
+
+/** Lists the networks that peers advertise in a routing domain, and those to which a readable zone routes through them. */
+export function listPeerNetworks(deployment: DeploymentState, domain: RoutingDomain): PeerNetwork[] {
+  if (domain.unreadZones.length === 0) return [];
+  const { portByName, routeBySwitch } = deployment.ic.icSbIndexes;
+  const found = new Map<string, PeerNetwork>();
+  const add = (prefix: string, port: PortBinding | undefined, route?: Route) => {
+    const owner = (route ?? port)?.availability_zone;
+    const origin = route === undefined || isAggregateRoute(route) ? null : route.origin;
+    const zone = owner === undefined ? undefined : findZoneByUuid(deployment, owner);
+    if (zone === undefined || !isPeer(zone) || isOfReadableRouter(deployment, port)) return;
+    const key = networkKey(prefix);
+    const known = found.get(joinKey(zone.name, key)) ?? { zone: zone.name, key, origin, ports: [] };
+    const isNew = port !== undefined && !known.ports.includes(port);
+    found.set(joinKey(zone.name, key), isNew ? { ...known, ports: [...known.ports, port] } : known);
+  };
+  for (const transit of domain.transitSwitches)
+    for (const route of routeBySwitch.find(transit))
+      add(
+        route.ip_prefix,
+        findPortByAddress(deployment, transit, route.nexthop, route.availability_zone),
+        route,
+      );
+  for (const { view, router } of getDomainRows(deployment, [domain]).listRouters()) {
+    for (const [prefix, port] of listStaticTransitRoutes(view, router)) add(prefix, port);
+    for (const { name, networks, options } of listRouterPorts(view, router))
+      if (options.has("interconn-tr")) for (const network of networks) add(network, portByName.get(name));
+  }
+  return [...found.values()];
+}
+
+/** Lists the prefix and the next port of each of a router's own routes over a transit switch or transit router port. */
+export const listStaticTransitRoutes = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
+  [...listOwnStaticRoutes(view, router), ...listPolicyRoutes(view, router)].flatMap(
+    (route): [string, PortBinding][] => {
+      const hop = resolveRouteNextHop(view, router, route);
+      const port = router.options.has("interconn-tr")
+        ? selectOutputPort(listRouterPorts(view, router), route)
+        : undefined;
+      const binding =
+        hop.kind === "transit-switch" ? hop.binding : view.icSbIndexes.portByName.get(port?.name ?? "");
+      return binding === undefined || route.policy === "src-ip" ? [] : [[route.ip_prefix, binding]];
+    },
+  ),
+);
+
+/** Lists the reroute policies that match only a destination, as routes. Kube-OVN uses them instead of static routes. */
+function listPolicyRoutes({ nb }: ZoneView, { policies }: LogicalRouter) {
+  return policies.flatMap((uuid) => {
+    const row = nb.Logical_Router_Policy.get(uuid);
+    const prefix = row?.match.match(/^ip[46]\.dst *== *([\w.:/]+)$/)?.[1];
+    if (row?.action !== "reroute" || prefix === undefined) return [];
+    return listPolicyNexthops(row).map((nexthop) => ({
+      ip_prefix: prefix,
+      nexthop,
+      output_port: null,
+      policy: null,
+    }));
+  });
+}
+
+/** A renamed zone can leave its earlier registration behind, which looks like a peer. */
+function isOfReadableRouter({ zones }: DeploymentState, port: PortBinding | undefined): boolean {
+  const router = port?.external_ids.get("router-id") ?? "";
+  return [...zones.values()].some(({ view }) => view?.nb.Logical_Router.get(router) !== undefined);
+}
+
+/**
+ * @internal Finds the port in IC-SB that has an IP address on a transit switch.
+ * @param expectedZone the UUID of the zone whose port is preferred if several ports have the address
+ */
+export function findPortByAddress(
+  { ic }: DeploymentState,
+  transit: string,
+  address: string,
+  expectedZone: string | undefined,
+): PortBinding | undefined {
+  const key = hostKey(address) ?? "";
+  const ports = ic.icSbIndexes.portBySwitch.find(transit);
+  const hasAddress = (port: PortBinding) => getPortAddresses(port).includes(key);
+  return (
+    ports.find((port) => port.availability_zone === expectedZone && hasAddress(port)) ??
+    ports.find(hasAddress)
+  );
+}
+
+const getPortAddresses = memoizeByRow(({ address }: PortBinding) => hostKeys([address]));

@@ -1,0 +1,332 @@
+/** Probes the interconnection controller of one zone. */
+
+import type { ComponentLiveness, LivenessCause } from "#core/connection/component-liveness";
+import type { PoolLimits } from "#core/connection/connection-pool";
+import { configLag, ZONE_LOCK } from "#core/model/index";
+import {
+  CURRENT_PROBLEM_LOCK,
+  getBacklogLock,
+  getIcSbChallengeLocks,
+  getPendingMoveLock,
+  readControllerStatus,
+  SB_CHALLENGE_LOCKS,
+  STANDBY_CHALLENGE_LOCKS,
+} from "#core/model/liveness-protocol";
+import { CONTROLLER_BEHAVIORS } from "#core/model/release-table";
+import { getNorthdVersion, getRelease, versionHasBehavior } from "#core/model/releases";
+import type { ActiveController, ZoneLiveness } from "../liveness/liveness.ts";
+import { identifyController } from "./identify-controllers.ts";
+import type { LeaderClient } from "./leader-client.ts";
+import { LeaderError } from "./leader-client.ts";
+import type { ChallengeState } from "./lock-probes.ts";
+import { Challenge, isLockHeld } from "./lock-probes.ts";
+import { observeStoppedProcess } from "./probe-data-plane.ts";
+import type { SequenceRequest } from "./sequence-numbers.ts";
+import { observeAcknowledgement } from "./sequence-numbers.ts";
+import type { LivenessObservation } from "./settle.ts";
+import { observeLeaderError, settle } from "./settle.ts";
+
+/** How long a probe without an increment waits for a peer, whose silence is not a fault. */
+const PEER_RESPONSE_TIMEOUT_MS = 2000;
+
+/** The work that this project's controller must have finished, in addition to responding. */
+export interface ControllerDemands {
+  /** Whether it must acknowledge `nb_ic_cfg` even while it is busy with route changes. Default: false. */
+  readonly awaitsBacklog?: boolean | undefined;
+  /** The remote gateways to which it must have bound their ports in its zone's SB. Default: none. */
+  readonly awaitedGateways?: readonly string[] | undefined;
+}
+
+/** The inputs of `probeController`. */
+export interface ControllerProbeContext extends ControllerDemands {
+  /** The zone's name; null if it has none. */
+  readonly zone: string | null;
+  readonly nb: LeaderClient<"nb">;
+  readonly sb: LeaderClient<"sb">;
+  readonly icSb: LeaderClient<"icSb">;
+  /** The value of `nb_ic_cfg` to wait for; null if the schemas have none. */
+  readonly request: Promise<SequenceRequest | LeaderError | null>;
+  readonly increment: boolean;
+  readonly isPeer: boolean;
+}
+
+/** Determines which program synchronizes a zone, and whether it is working. */
+export async function probeController(
+  context: ControllerProbeContext,
+  options: PoolLimits,
+): Promise<Pick<ZoneLiveness, "activeController" | "controller">> {
+  const probe = new ControllerProbe(context);
+  const timeout =
+    context.isPeer && !context.increment
+      ? Math.min(options.timeout, options.pool.allowForDistance(PEER_RESPONSE_TIMEOUT_MS))
+      : options.timeout;
+  const controller = await settle([context.nb, context.sb, context.icSb], { ...options, timeout }, () =>
+    probe.observe(),
+  ).finally(() => probe.end());
+  return { activeController: probe.activeController, controller };
+}
+
+class ControllerProbe {
+  activeController: ActiveController = null;
+  readonly #context: ControllerProbeContext;
+  readonly #sbChallenge = new Challenge(SB_CHALLENGE_LOCKS);
+  readonly #standbyChallenge = new Challenge(STANDBY_CHALLENGE_LOCKS);
+  #icSbChallenge: Challenge;
+  #hasRepeatedChallenge = false;
+  /** The state of the challenge in IC-SB during the current observation; null if no responder holds its lock. */
+  #viaIcSb: Promise<ChallengeState | LeaderError | null> = Promise.resolve(null);
+
+  constructor(context: ControllerProbeContext) {
+    this.#context = context;
+    this.#icSbChallenge = new Challenge(getIcSbChallengeLocks(context.zone ?? ""));
+  }
+
+  /** Releases the locks of the challenges. A request to a silent IC-SB may still be pending. */
+  end(): void {
+    this.#sbChallenge.end();
+    this.#standbyChallenge.end();
+    void this.#viaIcSb.then(() => this.#icSbChallenge.end());
+  }
+
+  async observe(): Promise<LivenessObservation> {
+    const { sb } = this.#context;
+    this.activeController = null;
+    this.#viaIcSb = this.#viaIcSb.then(() => this.#challengeInIcSb()).catch(returnLeaderError);
+    const locks = await Promise.all([
+      observeStoppedProcess(sb, ZONE_LOCK),
+      this.#isSbLockHeld(SB_CHALLENGE_LOCKS.request),
+    ]).catch(returnLeaderError);
+    if (locks instanceof LeaderError)
+      return this.#context.isPeer ? this.#observePeer() : this.#observeWithoutSb(locks);
+    const [stopped, hasResponder] = locks;
+    if (stopped !== null) return this.#observeStopped(stopped);
+    if (hasResponder) return this.#observeResponder();
+    const standby = await this.#observeStandby();
+    if (standby !== null) return standby;
+    // An instance may have taken over or exited in the meantime.
+    const holder = await sb.run(({ session }) => identifyController(session, sb.limits));
+    if (holder === null) return this.#observeStopped(pendingFault("stopped", "is not running"));
+    return holder === "ovn" ? this.#observeOvnController() : this.#observeResponder();
+  }
+
+  /** Returns null unless a frozen standby of this project may have been granted the zone lock. */
+  async #observeStandby(): Promise<LivenessObservation | null> {
+    const { sb } = this.#context;
+    if (!(await this.#isSbLockHeld(STANDBY_CHALLENGE_LOCKS.request))) return null;
+    const state = await sb.run(({ session }) => this.#standbyChallenge.poll(session, sb.limits));
+    if (state !== "waiting") return state === "blocked" ? BLOCKED : null;
+    // Only an acknowledgement shows whether the frozen instance still waits behind OVN's controller.
+    const { liveness } = (await this.#observeAcknowledgement()) ?? {};
+    if (liveness?.state === "working" && liveness.evidence === "response") return null;
+    const frozen =
+      "an instance that holds or waits for the zone lock is frozen, overloaded or on a dead host";
+    if (liveness?.state !== "not-working") {
+      const hint = "restart that instance, or run ovs-appctl ovsdb-server/reconnect on the SB server";
+      return { liveness: { state: "unknown", text: `may not be working: ${frozen}`, hint }, isPending: true };
+    }
+    this.activeController = "ovn-ic-tools";
+    return pendingFault("unresponsive", `is not responding: ${frozen}`);
+  }
+
+  #isSbLockHeld(name: string): Promise<boolean> {
+    const { sb } = this.#context;
+    return sb.run(({ session }) => isLockHeld(session, name, sb.limits));
+  }
+
+  async #observeStopped(stopped: LivenessObservation): Promise<LivenessObservation> {
+    if (!(await this.#readStatus()).runsFromCron) return stopped;
+    this.activeController = "cron";
+    const hint = "wait for the next run, or run ovn-icctl sync with the job's --config and --zone options";
+    return { liveness: { state: "unknown", text: "runs only from cron", hint, isUntestable: true } };
+  }
+
+  /** Uses the evidence in IC-SB alone, for a zone whose SB cannot be read. */
+  async #observeWithoutSb(error: LeaderError): Promise<LivenessObservation> {
+    const viaIcSb = await this.#viaIcSb;
+    if (typeof viaIcSb === "string") {
+      this.activeController = "ovn-ic-tools";
+      return (await this.#observeIcSbResponse()) ?? pendingFault("unresponsive", "is not responding");
+    }
+    if (viaIcSb !== null || error.isTransient) return observeLeaderError(error);
+    // An earlier number proves nothing: the zone may run from cron, or run a release that ignores the number.
+    const acknowledgement = this.#context.increment ? await this.#observeAcknowledgement() : null;
+    return acknowledgement ?? observeLeaderError(error);
+  }
+
+  /** Only a missed increment is a fault of a peer, because OVN's controller never responds to a challenge. */
+  async #observePeer(): Promise<LivenessObservation> {
+    const viaIcSb = await this.#viaIcSb;
+    if (typeof viaIcSb === "string") this.activeController = "ovn-ic-tools";
+    const response = await this.#observeIcSbResponse();
+    if (!this.#context.increment)
+      return response?.liveness.state === "working"
+        ? response
+        : { liveness: SILENT_PEER, isPending: viaIcSb !== null };
+    if (viaIcSb !== null) return response ?? pendingFault("unresponsive", "is not responding");
+    const request = await this.#context.request;
+    if (request instanceof LeaderError) return { liveness: observeLeaderError(request).liveness };
+    return (await this.#observeAcknowledgement()) ?? { liveness: UNTESTABLE_PEER };
+  }
+
+  /** Observes this project's controller. */
+  async #observeResponder(): Promise<LivenessObservation> {
+    const { sb } = this.#context;
+    this.activeController = "ovn-ic-tools";
+    const viaIcSb = await this.#observeIcSbResponse().catch(returnLeaderError);
+    if (viaIcSb !== null && !(viaIcSb instanceof LeaderError)) return viaIcSb;
+    const viaSb = await sb.run(({ session }) => this.#sbChallenge.poll(session, sb.limits));
+    if (viaSb === "blocked") return BLOCKED;
+    if (viaSb === "waiting")
+      return pendingFault(
+        "unresponsive",
+        "is not responding: it holds the zone lock, but is frozen or overloaded",
+      );
+    const isCurrent = await this.#isSbLockHeld(CURRENT_PROBLEM_LOCK);
+    const problem = isCurrent ? (await this.#readStatus()).problem : null;
+    if (problem !== null)
+      return { liveness: { state: "not-working", cause: "impaired", text: `is not working: ${problem}` } };
+    if (viaIcSb instanceof LeaderError) return observeLeaderError(viaIcSb);
+    const causes = "it uses another IC-SB, cannot reach NB, or is still loading its databases";
+    return pendingFault("impaired", `is running, but does not respond through IC-SB: ${causes}`);
+  }
+
+  #challengeInIcSb(): Promise<ChallengeState | null> {
+    const { zone, icSb } = this.#context;
+    const { request } = getIcSbChallengeLocks(zone ?? "");
+    return icSb.run(async ({ session }) =>
+      (await isLockHeld(session, request, icSb.limits))
+        ? this.#icSbChallenge.poll(session, icSb.limits)
+        : null,
+    );
+  }
+
+  /** Returns null while the challenge in IC-SB has no response. */
+  async #observeIcSbResponse(): Promise<LivenessObservation | null> {
+    const state = await this.#viaIcSb;
+    if (state instanceof LeaderError) throw state;
+    if (state === null || state === "blocked") return state && BLOCKED;
+    // The response usually arrives during this read.
+    const acknowledgement = await this.#observeAcknowledgement();
+    if (!this.#icSbChallenge.isAnswered) return null;
+    const unfinished = await this.#observeUnfinishedWork(acknowledgement);
+    return (
+      unfinished ?? { liveness: { state: "working", evidence: "response", text: "responded through IC-SB" } }
+    );
+  }
+
+  /** Reads the locks that accompany a response. Returns null if no awaited work remains. */
+  async #observeUnfinishedWork(
+    acknowledgement: LivenessObservation | null,
+  ): Promise<LivenessObservation | null> {
+    const { icSb, awaitsBacklog, awaitedGateways } = this.#context;
+    const zone = this.#context.zone ?? "";
+    const isHeld = (name: string) => icSb.run(({ session }) => isLockHeld(session, name, icSb.limits));
+    if (awaitedGateways === undefined) {
+      if (acknowledgement?.liveness.state !== "not-working") return null;
+      return awaitsBacklog !== true && (await isHeld(getBacklogLock(zone))) ? null : acknowledgement;
+    }
+    const locks = getIcSbChallengeLocks(zone);
+    const moves = await Promise.all(
+      [null, ...awaitedGateways].map((one) => isHeld(getPendingMoveLock(zone, one))),
+    );
+    // The first response may have been sent to another challenger before the move. An exit releases all locks.
+    if (this.#hasRepeatedChallenge && !moves.includes(true) && (await isHeld(locks.request))) return null;
+    this.#hasRepeatedChallenge = true;
+    this.#icSbChallenge.end();
+    this.#icSbChallenge = new Challenge(locks);
+    return pendingFault("impaired", `has not bound the ports to ${awaitedGateways.join(", ")}`);
+  }
+
+  async #observeOvnController(): Promise<LivenessObservation> {
+    const { increment, request } = this.#context;
+    this.activeController = "ovn";
+    const acknowledgement = await this.#observeAcknowledgement();
+    if (acknowledgement !== null && (increment || acknowledgement.isPending)) return acknowledgement;
+    if (!increment)
+      return { liveness: { state: "working", evidence: "passive", text: "holds the zone lock" } };
+    const requested = await request;
+    if (requested instanceof LeaderError) return { liveness: observeLeaderError(requested).liveness };
+    const release = getRelease(CONTROLLER_BEHAVIORS["sequence-numbers"].since[0]);
+    const text = `holds the zone lock, but OVN's ovn-ic gives no other evidence before ${release}`;
+    const hint = `run the controller of ovn-ic-tools, or upgrade the zone and the IC databases to OVN ${release}`;
+    return { liveness: { state: "unknown", text, hint, isUntestable: true } };
+  }
+
+  /** Returns null if the zone is not registered, or if its controller cannot acknowledge `nb_ic_cfg`. */
+  async #observeAcknowledgement(): Promise<LivenessObservation | null> {
+    const { zone, icSb } = this.#context;
+    const request = await this.#context.request;
+    if (request === null || request instanceof LeaderError) return null;
+    const where = [["name", "==", zone ?? ""]] as const;
+    const [[row], [global]] = await icSb.run(async (client) =>
+      client.has("Availability_Zone", "nb_ic_cfg")
+        ? Promise.all([
+            client.select("Availability_Zone", { where, ...icSb.limits }),
+            client.select("IC_SB_Global", icSb.limits),
+          ])
+        : [[], []],
+    );
+    if (row === undefined) return null;
+    const [ackedByAll, ackedByZone] = [Number(global?.nb_ic_cfg ?? 0), Number(row.nb_ic_cfg)];
+    const lag = configLag({ requested: request.value, ackedByAll, ackedByZone });
+    if (lag > 0 && this.activeController !== "ovn-ic-tools" && (await this.#isOldRelease())) return null;
+    const observed = observeAcknowledgement("nb_ic_cfg", request.value - lag, request);
+    if (!observed.isPending || !this.#context.isPeer || this.activeController !== null) return observed;
+    if (ackedByZone === 0) return { liveness: UNTESTABLE_PEER, isPending: true };
+    return pendingFault(
+      "unresponsive",
+      `${observed.liveness.text}; it may have stopped, or may run from cron`,
+    );
+  }
+
+  /** OVN's controller does not report its release, so the release of the zone's ovn-northd is used. */
+  async #isOldRelease(): Promise<boolean> {
+    const global = await this.#readNbGlobal();
+    const version = global ? getNorthdVersion(global) : null;
+    return version !== null && !versionHasBehavior(version, "sequence-numbers");
+  }
+
+  async #readStatus() {
+    return readControllerStatus((await this.#readNbGlobal())?.external_ids);
+  }
+
+  /** Returns undefined if NB cannot be read, because its contents only refine the result. */
+  async #readNbGlobal() {
+    const { nb } = this.#context;
+    const rows = await nb.run((client) => client.select("NB_Global", nb.limits)).catch(returnLeaderError);
+    return rows instanceof LeaderError ? undefined : rows[0];
+  }
+}
+
+const BLOCKED: LivenessObservation = {
+  liveness: {
+    state: "unknown",
+    text: "was not checked: too many other probes are waiting for it",
+    hint: "run the command again",
+  },
+  isPending: true,
+};
+
+const SILENT_PEER: ComponentLiveness = {
+  state: "unknown",
+  text: "did not respond through IC-SB, which is normal for OVN's ovn-ic",
+  hint: "run ovn-icctl status --probe",
+  isUntestable: true,
+};
+
+const UNTESTABLE_PEER: ComponentLiveness = {
+  state: "unknown",
+  text: "did not respond through IC-SB, and has never acknowledged nb_ic_cfg",
+  hint: "run ovn-icctl status in that zone",
+  isUntestable: true,
+};
+
+function pendingFault(cause: LivenessCause, text: string): LivenessObservation {
+  const liveness: ComponentLiveness = { state: "not-working", cause, text };
+  return { liveness, isPending: true };
+}
+
+function returnLeaderError(error: unknown): LeaderError {
+  if (error instanceof LeaderError) return error;
+  throw error;
+}

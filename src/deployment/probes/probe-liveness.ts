@@ -1,0 +1,149 @@
+import type { ConnectionLimits, ConnectionPool } from "#core/connection/connection-pool";
+import { withPool } from "#core/connection/connection-pool";
+import type { DatabaseLiveness } from "#core/connection/database-liveness";
+import type { DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoints";
+import { getResponseTimeout } from "#core/connection/timeouts";
+import type { IcDatabaseName } from "#core/model/index";
+import { DATABASE_LABELS } from "#core/model/index";
+import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
+import { LeaderClient, LeaderError } from "./leader-client.ts";
+import type { ControllerDemands } from "./probe-controller.ts";
+import { probeController } from "./probe-controller.ts";
+import { probeDataPlane } from "./probe-data-plane.ts";
+import { probeDatabase, testDatabaseWrite } from "./probe-database.ts";
+import { requestSequenceNumber } from "./sequence-numbers.ts";
+import { readFromLeader } from "./settle.ts";
+
+/** The options of the liveness analysis. */
+export interface LivenessOptions extends ConnectionLimits, ControllerDemands {
+  /**
+   * The command's timeout, in milliseconds. A component must respond within a third of it, but gets at least
+   * five seconds or the whole timeout.
+   */
+  readonly timeout: number;
+  /**
+   * Whether to increment `nb_ic_cfg` and each zone's `nb_cfg`, which tests ovn-northd, the gateways and OVN's
+   * controller, and to test a write to each IC database. Default: false, and nothing is written.
+   */
+  readonly increment?: boolean | undefined;
+  /** The names of the zones to probe. Default: all configured and all registered zones. */
+  readonly zones?: readonly string[] | undefined;
+  /** The zones whose controllers are probed; the other controllers are `unknown`. Default: all. */
+  readonly controllers?: readonly string[] | undefined;
+  /** The names of the gateways to probe; the others are omitted. Default: all. */
+  readonly gateways?: readonly string[] | undefined;
+  /** Ends the probe early. The remaining components are then `unknown`. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+const SKIPPED_CONTROLLER: Pick<ZoneLiveness, "activeController" | "controller"> = {
+  activeController: null,
+  controller: { state: "unknown", text: "was not checked", hint: "run ovn-icctl status --probe" },
+};
+
+/**
+ * Probes the IC databases, and the controller, ovn-northd and the gateways of each zone. Resolves as soon as all
+ * have responded. Database errors are reported as `unknown`, not thrown.
+ *
+ * @example const { zones } = await probeLiveness(endpoints, { timeout: 30_000, increment: true });
+ */
+export function probeLiveness(
+  targets: DeploymentEndpoints,
+  options: LivenessOptions,
+): Promise<DeploymentLiveness> {
+  return withPool(options, (pool) => probeDeployment(targets, options, pool));
+}
+
+async function probeDeployment(
+  targets: DeploymentEndpoints,
+  options: LivenessOptions,
+  pool: ConnectionPool,
+): Promise<DeploymentLiveness> {
+  const { increment = false, zones: selected, controllers, gateways, signal } = options;
+  const limits = { timeout: getResponseTimeout(options.timeout), signal, pool };
+  const isSelected = (name: string | null) => selected === undefined || selected.some((one) => one === name);
+  const openIc = <D extends IcDatabaseName>(database: D) => {
+    const servers = pool.getServers(database, targets[database]);
+    const probed = probeDatabase(servers, limits);
+    // A split database has several leaders, and one without quorum would be awaited a second time.
+    const leader = new LeaderClient(database, targets[database], limits, probed.then(getUnusableReason));
+    const result = (selected === undefined ? probeDatabase(servers, limits, true) : probed).then((one) =>
+      increment ? testDatabaseWrite(database, servers, leader, one, limits) : one,
+    );
+    return [leader, result] as const;
+  };
+  const [icNb, icNbResult] = openIc("icNb");
+  const [icSb, icSbResult] = openIc("icSb");
+  const request = readFromLeader(limits, () =>
+    icNb.run((client) =>
+      requestSequenceNumber(client, ["IC_NB_Global", "nb_ic_cfg"], {
+        increment: increment && controllers?.length !== 0,
+        ...limits,
+      }),
+    ),
+  );
+
+  const identify = async ({ name: label, ...own }: ZoneEndpoints, configIndex: number | null) => {
+    const [nb, sb] = [new LeaderClient("nb", own.nb, limits), new LeaderClient("sb", own.sb, limits)];
+    const rows = await readFromLeader(limits, () =>
+      nb.run((client) => client.select("NB_Global", { columns: ["name"], ...limits })),
+    );
+    const zone = (rows instanceof LeaderError ? "" : rows[0]?.name) || label;
+    return { zone, configIndex, nb, sb };
+  };
+  const probeZone = async (identity: ReturnType<typeof identify>): Promise<ZoneLiveness[]> => {
+    const { zone, configIndex, nb, sb } = await identity;
+    if (!isSelected(zone)) return [];
+    const [controller, dataPlane] = await Promise.all([
+      controllers?.includes(zone ?? "") === false
+        ? SKIPPED_CONTROLLER
+        : probeController(
+            { ...options, zone, nb, sb, icSb, request, increment, isPeer: configIndex === null },
+            limits,
+          ),
+      probeDataPlane(nb, sb, increment, { ...limits, gateways }),
+    ]);
+    return [{ zone, configIndex, ...controller, ...dataPlane }];
+  };
+  const configured = targets.zones.flatMap((zone, i) =>
+    zone.name === null || isSelected(zone.name) ? identify(zone, i) : [],
+  );
+  const probeUnconfigured = async () => {
+    const rows = await readFromLeader(limits, () =>
+      icSb.run((client) => client.select("Availability_Zone", { columns: ["name"], ...limits })),
+    );
+    const known = new Set((await Promise.all(configured)).map(({ zone }) => zone));
+    const names =
+      rows instanceof LeaderError ? [] : rows.flatMap(({ name }) => (known.has(name) ? [] : name));
+    return Promise.all(names.sort().map((name) => probeZone(identify({ name, nb: null, sb: null }, null))));
+  };
+
+  const zones = await Promise.all([Promise.all(configured.map(probeZone)), probeUnconfigured()]);
+  const databases = { icNb: await icNbResult, icSb: await icSbResult };
+  const attributed = zones.flat(2).map((zone) => attributeToDatabase(zone, databases));
+  return { incremented: increment, ...databases, zones: attributed };
+}
+
+/** Returns why it is pointless or unsafe to look for the leader of a database, or null. */
+function getUnusableReason({ liveness, members }: DatabaseLiveness): string | null {
+  if (liveness.state === "not-working") return liveness.text;
+  return members.length > 0 && members.every(({ state }) => state === "unreachable")
+    ? "is unreachable"
+    : null;
+}
+
+/** Replaces a fault of a zone's controller with `unknown` if a fault of an IC database explains it. */
+function attributeToDatabase(
+  zone: ZoneLiveness,
+  databases: Pick<DeploymentLiveness, IcDatabaseName>,
+): ZoneLiveness {
+  const { controller, activeController } = zone;
+  const failed = (["icSb", "icNb"] as const).find((name) => databases[name].liveness.state === "not-working");
+  if (failed === undefined || controller.state !== "not-working") return zone;
+  // The zone lock and the challenge in the zone's SB do not depend on the IC databases.
+  const isFrozen = controller.cause === "unresponsive" && activeController === "ovn-ic-tools";
+  if (controller.cause === "stopped" || isFrozen) return zone;
+  const label = DATABASE_LABELS[failed];
+  const text = `was not checked: ${label} ${databases[failed].liveness.text}`;
+  return { ...zone, controller: { state: "unknown", text, hint: `repair ${label} first` } };
+}

@@ -1,0 +1,110 @@
+/**
+ * Probes every server of a database. A client uses only the first suitable server. Without probing, failed
+ * cluster members and expiring certificates would go unnoticed until a failover.
+ */
+import { X509Certificate } from "node:crypto";
+import { readFileSync } from "node:fs";
+import type { Connection, TlsOptions } from "ovsdb-client-ts";
+import { fetchPeerCertificates, getPeerCertificates } from "ovsdb-client-ts";
+import type { DatabaseServers, ProbeLimits } from "#core/connection/database-servers";
+import type { ServerConnection } from "#core/connection/server-connection";
+import { findSchemaVersion, getFirstRow } from "#core/connection/server-connection";
+import type {
+  CertificateFile,
+  CertificateInfo,
+  ProbeReport,
+  ServerState,
+} from "#core/connection/server-status";
+import { EXPIRY_WARNING_MS } from "#core/connection/server-status";
+import { SCHEMAS } from "#core/model/index";
+import type { DatabaseName } from "#core/util/default-remotes";
+
+/** The connections whose certificates have been reported. */
+const reported = new WeakSet<Connection>();
+
+/**
+ * Probes each server of a database, and waits for the end of an election in progress. Server errors are included
+ * in the report, not thrown.
+ */
+export async function probeServers(group: DatabaseServers, limits: ProbeLimits): Promise<ProbeReport> {
+  const { tls } = group.endpoint;
+  const timestamp = new Date().toISOString();
+  await group.identify({ ...limits, needsLeader: true, needsAll: true });
+  const index = await group.waitForLog();
+  const servers = await Promise.all(
+    group.connections.map(async (one) => {
+      const { result } = one;
+      const [state, certificates] = await Promise.all([
+        readReportedState(one, group.database, limits),
+        readServerCertificates(one, tls, limits),
+      ]);
+      return { ...result, state, certificates };
+    }),
+  );
+  const usesTls = servers.some(({ remote }) => remote.startsWith("ssl:"));
+  const files = usesTls ? readCertificateFiles(tls) : [];
+  return { timestamp, servers, index, files, unverified: usesTls && tls.caCert === "none" };
+}
+
+/** Reads the schema version in `_Server`, which a standalone server does not update after a conversion. */
+async function readReportedState(
+  { result: { state }, connection }: ServerConnection,
+  database: DatabaseName,
+  limits: ProbeLimits,
+): Promise<ServerState | null> {
+  if (state === null || state.model === "clustered") return state;
+  const select = {
+    op: "select",
+    table: "Database",
+    where: [["name", "==", SCHEMAS[database].name]],
+    columns: ["schema"],
+  };
+  const reply = await connection?.request("transact", ["_Server", select], limits).catch(() => null);
+  return { ...state, schemaVersion: findSchemaVersion(getFirstRow(reply)?.["schema"]) };
+}
+
+/**
+ * Opens another connection only if the handshake has failed, or if a certificate is due for renewal: an established
+ * connection keeps the old one.
+ */
+async function readServerCertificates(
+  { remote, connection, hasSocketError }: ServerConnection,
+  tls: TlsOptions,
+  { timeout }: ProbeLimits,
+): Promise<CertificateInfo[]> {
+  const known = connection ? getPeerCertificates(connection).map(describeCertificate) : [];
+  const isDue = known.some(({ until }) => Date.parse(until) < Date.now() + EXPIRY_WARNING_MS);
+  const needsHandshake = connection ? isDue && reported.has(connection) : hasSocketError;
+  if (connection) reported.add(connection);
+  if (!needsHandshake) return known;
+  return fetchPeerCertificates(remote, { tls, signal: AbortSignal.timeout(timeout) }).then(
+    (chain) => chain.map(describeCertificate),
+    () => known,
+  );
+}
+
+/** Reads the local certificates. Unreadable files are reported when connecting, not here. */
+function readCertificateFiles({ certificate, caCert, bootstrapCaCert }: TlsOptions): CertificateFile[] {
+  const ca = caCert ?? bootstrapCaCert;
+  const files = [
+    ...(certificate === undefined ? [] : [["certificate", certificate] as const]),
+    ...(ca === undefined || ca === "none" ? [] : [["ca-cert", ca] as const]),
+  ];
+  return files.map(([option, file]) => ({ option, file, certificates: readCertificates(file) }));
+}
+
+function readCertificates(file: string): CertificateInfo[] {
+  try {
+    const text = readFileSync(file, "utf8");
+    const parts = text.match(/-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----/gs) ?? [];
+    return parts.map((part) => describeCertificate(new X509Certificate(part)));
+  } catch {
+    return [];
+  }
+}
+
+function describeCertificate({ subject, validFrom, validTo }: X509Certificate): CertificateInfo {
+  const iso = (time: string) => new Date(time).toISOString();
+  // Node.js separates the attributes of the subject with newlines.
+  return { subject: subject.split("\n").join(", "), from: iso(validFrom), until: iso(validTo) };
+}

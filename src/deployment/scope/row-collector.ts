@@ -1,0 +1,456 @@
+/**
+ * Finds the rows on which the analysis of some routing domains depends.
+ *
+ * The search follows every link that `logical-links.ts` defines, and also the relations by which a fault in one
+ * domain can involve another: equal port names, equal tunnel keys, address reservations and next hops on an external
+ * network. Each router and switch that is found brings its own domain, so the result consists of whole domains.
+ *
+ * Every step is a `RowLookup`. The search therefore also runs on partly read databases, and then reports the
+ * lookups that the servers must evaluate next.
+ */
+
+import type { AnyRow } from "ovsdb-client-ts";
+import { parseConstantSchema } from "ovsdb-client-ts";
+import { listStoredAssertions, splitEnd } from "#core/model/assertions";
+import type { DatabaseName, TableOf } from "#core/model/index";
+import { findRoutersByName, isLearnedRoute, joinKey, listReservations, SCHEMAS } from "#core/model/index";
+import { isOnPortNetwork } from "#core/model/next-hops";
+import { listPortAddresses } from "#core/model/switch-ports";
+import { hostKeys } from "#core/net/port-addresses";
+import { parseAddress } from "#core/net/prefix";
+import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { DatapathBinding } from "#core/schema/sb";
+import { listImpliedSwitchNames } from "../port-naming.ts";
+import type { DomainSelector } from "../state/deployment-scope.ts";
+import type { DeploymentState } from "../state/deployment-state.ts";
+import type { RequestedRowsSource } from "./scoped-database.ts";
+import { isDomainTable, ScopedDatabase } from "./scoped-database.ts";
+
+/** The NB and SB of a configured zone. */
+export interface ScopedZone {
+  readonly name: string;
+  readonly nb: ScopedDatabase<"nb">;
+  readonly sb: ScopedDatabase<"sb">;
+}
+
+const UUID_PATTERN = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+
+/** One search for the rows of the selected routing domains. */
+export class RowCollector {
+  readonly icNb: ScopedDatabase<"icNb">;
+  readonly icSb: ScopedDatabase<"icSb">;
+  /** In the order of `DeploymentDumps.zones`. */
+  readonly zones: readonly ScopedZone[];
+  /** The routers that the assertions of the selected switches name. Selecting them would chain all tenants together. */
+  readonly assertedRouters = new Map<string, readonly LogicalRouter[]>();
+  /** The steps of the search. A queue instead of recursion allows domains of any depth. */
+  readonly #steps = new Map<string, () => void>();
+  /** The steps that read SB. They come last, so that its large tables are scanned as rarely as possible. */
+  readonly #bindingSteps: (() => void)[] = [];
+
+  /** @param requested the rows that `deployment` contains; default: all */
+  constructor(deployment: DeploymentState, selector: DomainSelector, requested?: RequestedRowsSource) {
+    const names = new Map(
+      [...deployment.zones.keys()].map((name) => [deployment.getConfigIndex(name), name]),
+    );
+    this.icNb = new ScopedDatabase("icNb", deployment.rows.icNb, requested?.("icNb", null));
+    this.icSb = new ScopedDatabase("icSb", deployment.rows.icSb, requested?.("icSb", null));
+    this.zones = deployment.rows.zones.map(({ nb, sb }, i) => ({
+      name: names.get(i) ?? "",
+      nb: new ScopedDatabase("nb", nb, requested?.("nb", i)),
+      sb: new ScopedDatabase("sb", sb, requested?.("sb", i)),
+    }));
+    for (const name of selector.switches ?? []) this.#addTransit(name);
+    for (const text of [...(selector.routers ?? []), ...(selector.names ?? [])]) this.#addNamedRouters(text);
+    for (const text of selector.names ?? []) this.#addNamedPorts(text);
+    // Iteration over a Map also visits the entries that are added meanwhile.
+    for (const step of this.#steps.values()) step();
+    if (!this.#isComplete) return;
+    for (const step of this.#bindingSteps) step();
+    if (this.#isComplete) for (const zone of this.zones) addForeignDatapaths(zone);
+  }
+
+  get #isComplete(): boolean {
+    return this.listDatabases().every(({ source }) => source.missing.length === 0);
+  }
+
+  /** Lists all databases. `zone` is an index into `zones`, or null for an IC database. */
+  listDatabases() {
+    return [
+      ...[this.icNb, this.icSb].map((source) => ({ source, zone: null })),
+      ...this.zones.flatMap(({ nb, sb }, zone) => [nb, sb].map((source) => ({ source, zone }))),
+    ];
+  }
+
+  /** Finds the routers that match `[ZONE/]ROUTER`. */
+  findRouters(text: string): (readonly [ScopedZone, LogicalRouter])[] {
+    return this.#splitZone(text).flatMap(([zone, name]) => {
+      const exact = zone.nb.list("Logical_Router", "name", name);
+      const neutron = zone.nb.list("Logical_Router", "external_ids", name, "neutron:router_name");
+      const byUuid = UUID_PATTERN.test(name) ? zone.nb.list("Logical_Router", "_uuid", name) : [];
+      return (exact.length > 0 ? exact : [...neutron, ...byUuid]).map((router) => [zone, router] as const);
+    });
+  }
+
+  /** Lists the meanings of `[ZONE/]NAME`. A name can itself contain a slash. */
+  #splitZone(text: string): (readonly [ScopedZone, string])[] {
+    return this.zones.flatMap((zone) => [
+      ...(text.startsWith(`${zone.name}/`) ? [[zone, text.slice(zone.name.length + 1)] as const] : []),
+      [zone, text] as const,
+    ]);
+  }
+
+  #enqueue(kind: string, name: string, step: () => void): void {
+    const key = joinKey(kind, name);
+    if (!this.#steps.has(key)) this.#steps.set(key, step);
+  }
+
+  #addNamedRouters(text: string): void {
+    for (const [zone, router] of this.findRouters(text)) this.#addRouter(zone, router);
+  }
+
+  #addNamedPorts(text: string): void {
+    for (const [zone, name] of this.#splitZone(text)) {
+      this.#addPortName(name, [zone]);
+      for (const port of zone.nb.list("Logical_Switch_Port", "external_ids", name, "neutron:port_name"))
+        this.#addSwitchOf(zone, port);
+    }
+  }
+
+  #addTransit(name: string): void {
+    this.#enqueue("transit", name, () => {
+      const { icNb, icSb } = this;
+      const datapaths = [...icSb.list("Datapath_Binding", "transit_switch", name)];
+      for (const row of icNb.list("Transit_Switch", "name", name)) {
+        this.#selectWithReferences(icNb, "Transit_Switch", row);
+        for (const port of row.ports.flatMap((uuid) => icNb.list("Transit_Switch_Port", "_uuid", uuid)))
+          for (const one of [port.name, port.peer]) this.#addPortName(one);
+        for (const { from, to } of listStoredAssertions(row.external_ids).flatMap(
+          ({ assertions }) => assertions,
+        ))
+          for (const end of [from, to])
+            this.assertedRouters.set(
+              end,
+              findRoutersByName(
+                this.findRouters(end).map(([, router]) => router),
+                splitEnd(end).router,
+              ),
+            );
+        // A reservation is the remaining evidence of a router that has lost its port on the switch.
+        for (const { owner } of listReservations(row.external_ids))
+          if (owner.includes("/")) this.#addNamedRouters(owner);
+      }
+      for (const row of icNb.list("Transit_Router", "name", name)) {
+        this.#selectWithReferences(icNb, "Transit_Router", row);
+        for (const port of row.ports.flatMap((uuid) => icNb.list("Transit_Router_Port", "_uuid", uuid)))
+          this.#addPortName(port.name);
+        for (const one of icSb.list("Datapath_Binding", "nb_ic_uuid", row._uuid)) datapaths.push(one);
+      }
+      for (const row of datapaths)
+        if (icSb.select("Datapath_Binding", row)) this.#addTunnelKey(row.tunnel_key);
+      for (const row of icSb.list("Route", "transit_switch", name)) icSb.select("Route", row);
+      for (const row of icSb.list("Port_Binding", "transit_switch", name)) {
+        icSb.select("Port_Binding", row);
+        this.#addPortName(row.logical_port);
+        this.#addRouterId(row.external_ids.get("router-id"));
+      }
+      for (const zone of this.zones) {
+        const copies = zone.nb.list("Logical_Switch", "other_config", name, "interconn-ts");
+        for (const row of [...copies, ...zone.nb.list("Logical_Switch", "name", name)])
+          this.#addSwitch(zone, row);
+        for (const row of zone.nb.list("Logical_Router", "options", name, "interconn-tr"))
+          this.#addRouter(zone, row);
+        if (copies.some((copy) => hasNoRouter(zone, copy))) this.#addDetachedRouters(zone, name);
+      }
+    });
+  }
+
+  /**
+   * Adds the routers with a disconnected port that was probably on a transit switch: the port is named after the
+   * switch, or it is the zone's only port in the switch's subnet. This step reads all router ports of the zone.
+   */
+  #addDetachedRouters(zone: ScopedZone, name: string): void {
+    const { nb } = zone;
+    const ports = nb.find("Logical_Router_Port", null) ?? [];
+    const bindings = this.icSb.list("Port_Binding", "transit_switch", name);
+    const peers = hostKeys(bindings.map(({ address }) => address)).flatMap((key) => parseAddress(key) ?? []);
+    const inSubnet = ports.filter((port) => peers.some((peer) => isOnPortNetwork(port, peer)));
+    const only = inSubnet.length === 1 ? inSubnet[0] : undefined;
+    for (const port of ports) {
+      if ((port !== only && !port.name.endsWith(name)) || !isDisconnected(zone, port)) continue;
+      for (const router of nb.list("Logical_Router", "ports", port._uuid))
+        if (port === only || listImpliedSwitchNames(port.name, [router.name, zone.name]).includes(name))
+          this.#addRouter(zone, router);
+    }
+  }
+
+  /** Adds everything that claims the tunnel key of a transit switch or router. */
+  #addTunnelKey(key: number): void {
+    for (const row of this.icSb.list("Datapath_Binding", "tunnel_key", key))
+      this.#addTransit(row.transit_switch);
+    for (const zone of this.zones) {
+      for (const row of zone.nb.list("Logical_Switch", "other_config", String(key), "requested-tnl-key"))
+        this.#addSwitch(zone, row);
+      for (const row of zone.nb.list("Logical_Router", "options", String(key), "requested-tnl-key"))
+        this.#addRouter(zone, row);
+    }
+  }
+
+  /** Adds every port with a name. The name of a transit port must be unique in all databases. */
+  #addPortName(name: string, zones = this.zones): void {
+    if (name === "") return;
+    this.#enqueue("port", name, () => {
+      const { icNb, icSb } = this;
+      for (const row of icSb.list("Port_Binding", "logical_port", name)) this.#addTransit(row.transit_switch);
+      for (const [table, parent] of [
+        ["Transit_Switch_Port", "Transit_Switch"],
+        ["Transit_Router_Port", "Transit_Router"],
+      ] as const)
+        for (const { _uuid } of icNb.list(table, "name", name))
+          for (const row of icNb.list(parent, "ports", _uuid)) this.#addTransit(row.name);
+    });
+    for (const zone of zones)
+      this.#enqueue(`port in ${zone.name}`, name, () => {
+        for (const port of zone.nb.list("Logical_Switch_Port", "name", name)) this.#addSwitchOf(zone, port);
+        for (const port of zone.nb.list("Logical_Router_Port", "name", name)) this.#addRouterOf(zone, port);
+      });
+  }
+
+  /** Adds a router by the UUID under which IC-SB lists its ports. Its zone need not be readable. */
+  #addRouterId(uuid: string | undefined): void {
+    if (uuid === undefined) return;
+    this.#enqueue("router-id", uuid, () => {
+      for (const row of this.icSb.list("Port_Binding", "external_ids", uuid, "router-id"))
+        this.#addTransit(row.transit_switch);
+      for (const zone of UUID_PATTERN.test(uuid) ? this.zones : [])
+        for (const row of zone.nb.list("Logical_Router", "_uuid", uuid)) this.#addRouter(zone, row);
+    });
+  }
+
+  #addRouterOf(zone: ScopedZone, { _uuid }: LogicalRouterPort): void {
+    for (const router of zone.nb.list("Logical_Router", "ports", _uuid)) this.#addRouter(zone, router);
+  }
+
+  #addSwitchOf(zone: ScopedZone, port: LogicalSwitchPort): void {
+    for (const row of zone.nb.list("Logical_Switch", "ports", port._uuid)) this.#addSwitch(zone, row);
+    this.#addSwitchPort(zone, port);
+  }
+
+  #addRouter(zone: ScopedZone, router: LogicalRouter): void {
+    this.#enqueue(`router in ${zone.name}`, router._uuid, () => {
+      const { nb } = zone;
+      this.#selectWithReferences(nb, "Logical_Router", router);
+      this.#addRouterId(router._uuid);
+      this.#addBindings(zone, router, "logical-router");
+      const transit = router.options.get("interconn-tr");
+      if (transit !== undefined) this.#addTransit(transit);
+      for (const port of router.ports.flatMap((uuid) => nb.list("Logical_Router_Port", "_uuid", uuid))) {
+        const peers = [
+          ...(port.peer === null ? [] : nb.list("Logical_Router_Port", "name", port.peer)),
+          ...nb.list("Logical_Router_Port", "peer", port.name),
+        ];
+        for (const peer of peers) this.#addRouterOf(zone, peer);
+        for (const link of nb.list("Logical_Switch_Port", "options", port.name, "router-port")) {
+          this.#addSwitchOf(zone, link);
+          this.#addExternalNextHops(zone, router, port, link);
+        }
+        if (isDisconnected(zone, port) && !port.options.has("requested-chassis"))
+          this.#addStrandedSwitches(zone, port);
+      }
+    });
+  }
+
+  /** Adds the routers that are next hops of a router on an external network. */
+  #addExternalNextHops(
+    zone: ScopedZone,
+    router: LogicalRouter,
+    port: LogicalRouterPort,
+    link: LogicalSwitchPort,
+  ) {
+    const { nb } = zone;
+    const neighbors = nb
+      .list("Logical_Switch", "ports", link._uuid)
+      .flatMap((row) => listExternalPorts(zone, row) ?? [])
+      .flatMap(({ options }) => options.get("router-port") ?? []);
+    if (neighbors.length === 0) return;
+    const nextHops = [
+      ...router.static_routes
+        .flatMap((uuid) => nb.list("Logical_Router_Static_Route", "_uuid", uuid))
+        .flatMap((route) => (isLearnedRoute(route) ? [] : route.nexthop)),
+      ...router.policies
+        .flatMap((uuid) => nb.list("Logical_Router_Policy", "_uuid", uuid))
+        .flatMap(({ nexthop, nexthops }) => [...nexthops, ...(nexthop === null ? [] : [nexthop])]),
+    ];
+    for (const key of new Set(hostKeys(nextHops))) {
+      const address = parseAddress(key);
+      if (address === null || !isOnPortNetwork(port, address)) continue;
+      const natRouterPorts = nb
+        .list("NAT", "external_ip", key)
+        .flatMap(({ _uuid }) => nb.list("Logical_Router", "nat", _uuid))
+        .flatMap(({ ports }) => ports);
+      // A server cannot search `networks` for an address, because the prefix length and the IPv6 notation can vary.
+      for (const other of neighbors.flatMap((name) => nb.list("Logical_Router_Port", "name", name)))
+        if (natRouterPorts.includes(other._uuid) || hostKeys(other.networks).includes(key))
+          this.#addRouterOf(zone, other);
+    }
+  }
+
+  /**
+   * Adds the switches that a router port without a link may have lost: those with no router and with a VM on the
+   * port's network. No row refers to such a switch, so this step reads all switches and ports of the zone.
+   */
+  #addStrandedSwitches(zone: ScopedZone, port: LogicalRouterPort): void {
+    const { nb } = zone;
+    const tables = ["Logical_Switch_Port", "Logical_Router_Port", "Logical_Switch"] as const;
+    if (tables.map((table) => nb.find(table, null)).includes(null)) return;
+    const isRouted = ({ type, options }: LogicalSwitchPort) =>
+      type === "router" &&
+      nb.list("Logical_Router_Port", "name", options.get("router-port") ?? "").length > 0;
+    const isOnNetwork = (text: string) => {
+      const address = parseAddress(text);
+      return address !== null && isOnPortNetwork(port, address);
+    };
+    for (const row of nb.find("Logical_Switch", null) ?? []) {
+      const ports = listPorts(zone, row);
+      if (
+        !ports.some(isRouted) &&
+        ports.some((one) => one.type === "" && listPortAddresses(one).some(isOnNetwork))
+      )
+        this.#addSwitch(zone, row);
+    }
+  }
+
+  #addSwitch(zone: ScopedZone, row: LogicalSwitch): void {
+    this.#enqueue(`switch in ${zone.name}`, row._uuid, () => {
+      this.#selectWithReferences(zone.nb, "Logical_Switch", row);
+      this.#addBindings(zone, row, "logical-switch");
+      const transit = row.other_config.get("interconn-ts");
+      if (transit !== undefined) this.#addTransit(transit);
+      const ports = listPorts(zone, row);
+      // Until all ports are read, it is unknown whether the switch is an external network.
+      if (!hasAllPorts(zone, row)) return;
+      const isExternal = listExternalPorts(zone, row) !== null;
+      for (const port of ports) {
+        if (!isExternal || (port.type !== "router" && port.type !== "switch"))
+          this.#addSwitchPort(zone, port);
+        if (transit !== undefined) this.#addPortName(port.name);
+      }
+    });
+  }
+
+  #addSwitchPort(zone: ScopedZone, port: LogicalSwitchPort): void {
+    const { nb } = zone;
+    if (!nb.select("Logical_Switch_Port", port)) return;
+    for (const group of nb.list("Port_Group", "ports", port._uuid))
+      this.#selectWithReferences(nb, "Port_Group", group);
+    const routerPort = port.options.get("router-port");
+    if (routerPort !== undefined)
+      for (const row of nb.list("Logical_Router_Port", "name", routerPort)) this.#addRouterOf(zone, row);
+    if (port.type !== "switch") return;
+    const peers = [
+      ...(port.peer === null ? [] : nb.list("Logical_Switch_Port", "name", port.peer)),
+      ...nb.list("Logical_Switch_Port", "peer", port.name),
+    ];
+    for (const peer of peers) this.#addSwitchOf(zone, peer);
+  }
+
+  /** Adds the SB rows of a logical switch or router. */
+  #addBindings({ nb, sb }: ScopedZone, owner: LogicalSwitch | LogicalRouter, key: string): void {
+    this.#bindingSteps.push(() => {
+      // An external network also has the ports of other domains.
+      const foreign = new Set(
+        (key === "logical-switch" ? owner.ports : [])
+          .flatMap((uuid) => nb.list("Logical_Switch_Port", "_uuid", uuid))
+          .flatMap((port) => (nb.isSelected("Logical_Switch_Port", port) ? [] : port.name)),
+      );
+      const datapaths = [
+        ...sb.list("Datapath_Binding", "external_ids", owner._uuid, key),
+        ...sb.list("Datapath_Binding", "nb_uuid", owner._uuid),
+      ];
+      for (const datapath of datapaths) {
+        sb.select("Datapath_Binding", datapath);
+        for (const row of sb.list("Learned_Route", "datapath", datapath._uuid))
+          sb.select("Learned_Route", row);
+        for (const row of sb.list("Port_Binding", "datapath", datapath._uuid))
+          if (!foreign.has(row.logical_port)) sb.select("Port_Binding", row);
+      }
+    });
+  }
+
+  /** Adds a monitored backend of a load balancer, which can be in another zone. */
+  #addBackend(port: string): void {
+    this.#enqueue("backend", port, () => {
+      this.#addPortName(port);
+      for (const row of this.icSb.list("Service_Monitor", "logical_port", port))
+        this.icSb.select("Service_Monitor", row);
+      for (const { sb } of this.zones)
+        for (const row of sb.list("Service_Monitor", "logical_port", port)) sb.select("Service_Monitor", row);
+    });
+  }
+
+  /** Selects a row and the rows to which it refers. Switch ports are selected by `#addSwitch` instead. */
+  #selectWithReferences<D extends DatabaseName>(
+    source: ScopedDatabase<D>,
+    table: TableOf<D>,
+    row: AnyRow,
+  ): void {
+    if (!source.select(table, row)) return;
+    const { ip_port_mappings: mappings } = row;
+    // The value of a mapping is PORT:SOURCE_IP[:ZONE] (ovn-nb(5)).
+    if (mappings instanceof Map)
+      for (const text of mappings.values()) this.#addBackend(String(text).replace(/:.*/, ""));
+    for (const { name, key } of parseConstantSchema(SCHEMAS[source.name])
+      .tables.get(table)
+      ?.columns.values() ?? []) {
+      if (
+        key.refTable === null ||
+        key.refTable === "Logical_Switch_Port" ||
+        !isDomainTable(source.name, key.refTable)
+      )
+        continue;
+      // The cast is safe because `isDomainTable` has checked the name.
+      const target = key.refTable as TableOf<D>;
+      for (const uuid of [row[name] ?? []].flat())
+        for (const child of source.list(target, "_uuid", String(uuid)))
+          this.#selectWithReferences(source, target, child);
+    }
+  }
+}
+
+/** Adds the datapaths of an SB that was not generated from the zone's NB, as evidence of the mismatch. */
+function addForeignDatapaths({ nb, sb }: ScopedZone): void {
+  if (sb.hasSelected("Datapath_Binding") || !nb.hasSelected("Logical_Switch")) return;
+  const owners = [nb.find("Logical_Switch", null), nb.find("Logical_Router", null)];
+  const datapaths = sb.find("Datapath_Binding", null) ?? [];
+  const known = new Set<unknown>(owners.flatMap((rows) => rows?.map(({ _uuid }) => _uuid) ?? []));
+  const isOwn = ({ nb_uuid, external_ids }: DatapathBinding) =>
+    [nb_uuid, ...external_ids.values()].some((uuid) => known.has(uuid));
+  if (!datapaths.some(isOwn)) for (const row of datapaths) sb.select("Datapath_Binding", row);
+}
+
+function listPorts({ nb }: ScopedZone, { ports }: LogicalSwitch): LogicalSwitchPort[] {
+  return ports.flatMap((uuid) => nb.list("Logical_Switch_Port", "_uuid", uuid));
+}
+
+function hasAllPorts({ nb }: ScopedZone, { ports }: LogicalSwitch): boolean {
+  return ports.every((value) => nb.find("Logical_Switch_Port", { column: "_uuid", value }) !== null);
+}
+
+/** Checks whether a switch has no router port. Returns false until all of its ports are read. */
+function hasNoRouter(zone: ScopedZone, row: LogicalSwitch): boolean {
+  return listPorts(zone, row).every(({ type }) => type !== "router") && hasAllPorts(zone, row);
+}
+
+/** Checks whether a router port has neither a peer nor a switch port. Returns false until its links are read. */
+function isDisconnected({ nb }: ScopedZone, { name, peer }: LogicalRouterPort): boolean {
+  const links = nb.find("Logical_Switch_Port", { column: "options", key: "router-port", value: name });
+  return peer === null && links?.every(({ type }) => type !== "router") === true;
+}
+
+/** Returns the ports of a switch that is an external network, and otherwise null. */
+function listExternalPorts(zone: ScopedZone, row: LogicalSwitch): LogicalSwitchPort[] | null {
+  const ports = listPorts(zone, row);
+  return !row.other_config.has("interconn-ts") && ports.some(({ type }) => type === "localnet")
+    ? ports
+    : null;
+}

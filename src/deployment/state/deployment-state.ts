@@ -1,0 +1,323 @@
+import type { DatabaseSchema, OvsSchema, ReplicaTable } from "ovsdb-client-ts";
+import { MemoryDatabase } from "ovsdb-client-ts";
+import type { DatabaseLiveness } from "#core/connection/database-liveness";
+import { assessDatabase } from "#core/connection/database-liveness";
+import type { DatabaseName, RowOf, RowSource, Schemas, ZoneSources } from "#core/model/index";
+import { memoizeByRow, SCHEMAS, ZoneView } from "#core/model/index";
+import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
+import { createUnknownZoneLiveness } from "../liveness/liveness.ts";
+import type { DatabaseDump, DumpResult } from "./database-dump.ts";
+import { filterDump, isDatabaseDump, loadDump } from "./database-dump.ts";
+import type { DeploymentScope } from "./deployment-scope.ts";
+import type { IncrementalLoader } from "./incremental-loader.ts";
+import type { TableSelection } from "./table-selection.ts";
+
+/** The dumps of a zone's NB and SB. */
+export interface ZoneDumps {
+  /** The name to use for the zone if NB_Global.name is unavailable, empty or taken by another zone. */
+  readonly name: string | null;
+  readonly nb: DumpResult;
+  readonly sb: DumpResult;
+  /** @internal Why the zone does not affect the result of a command. Set by `markIgnoredZones`. */
+  readonly ignored?: "decommissioned" | "unselected";
+}
+
+/** The dumps of IC-NB, IC-SB and each configured zone's databases. */
+export interface DeploymentDumps {
+  readonly icNb: DumpResult;
+  readonly icSb: DumpResult;
+  readonly zones: readonly ZoneDumps[];
+  /** The result of the liveness analysis, if it ran together with the dumps. */
+  readonly liveness?: DeploymentLiveness | undefined;
+  /** Set if the rows are those of some routing domains only. */
+  readonly scope?: DeploymentScope;
+}
+
+/** One availability zone of a `DeploymentState`. */
+export interface ZoneState {
+  readonly name: string;
+  /** The zone's Availability_Zone row in IC-SB; undefined if the zone is not registered. */
+  readonly row: RowOf<"icSb", "Availability_Zone"> | undefined;
+  /** The zone's dumps without their rows; null if its databases are not configured. */
+  readonly dumps: ZoneDumps | null;
+  /** Whether the controller, ovn-northd and the gateways are working. They are `unknown` if not probed. */
+  readonly liveness: ZoneLiveness;
+  /** @internal The rows of the zone's databases. */
+  readonly rows: DeploymentRows["zones"][number] | null;
+  /**
+   * @internal The four databases that the zone's controller uses. The value is null if any of the four
+   * databases was not read. See `withOptionalIc` for an exception.
+   */
+  readonly view: ZoneView | null;
+}
+
+/** A zone whose NB, SB and IC databases were all read. */
+export type LoadedZone = ZoneState & { readonly view: ZoneView };
+
+/** The rows of each database. `zones` has the same order as `DeploymentDumps.zones`. */
+export interface DeploymentRows extends Pick<ZoneSources, "icNb" | "icSb"> {
+  readonly zones: readonly Pick<ZoneSources, "nb" | "sb">[];
+}
+
+/** The rows of any one database. */
+export type AnyRowSource = DeploymentRows["icNb" | "icSb"] | DeploymentRows["zones"][number]["nb" | "sb"];
+
+/** Returns a table by name. The name must be in the database's schema. */
+export function getTable(rows: AnyRowSource, name: string): ReplicaTable {
+  return (rows as RowSource<OvsSchema>).table(name);
+}
+
+/** The schema used for an unreachable database. It has no tables, so the database appears empty. */
+const EMPTY_SCHEMA: DatabaseSchema = { name: "", version: "", tables: new Map() };
+
+/**
+ * The contents of IC-NB, IC-SB and each configured zone's NB and SB. Unreachable databases are marked as
+ * such.
+ *
+ * @example const deployment = new DeploymentState((await readSnapshot(await readFile(file))).dumps);
+ */
+export class DeploymentState {
+  /**
+   * The dumps without their rows. Each entry has the remote, time and schema of the dump, or the reason why
+   * the database could not be read.
+   */
+  readonly dumps: DeploymentDumps;
+  /** @internal */
+  readonly rows: DeploymentRows;
+  /** @internal A view of the IC databases only. An unavailable database is empty. */
+  readonly ic: ZoneView;
+  /** All zones that are registered or configured, keyed by name and in sorted order. */
+  readonly zones: ReadonlyMap<string, ZoneState>;
+
+  /** @throws ProtocolError or SchemaError if a dump does not match the schema of its database. */
+  constructor(dumps: DeploymentDumps);
+  /**
+   * @internal
+   * @param rows the rows to use instead of the rows in `dumps`
+   * @param excludedZones the zones whose `view` is set to null even though their databases were read
+   * @param requiresIc whether a zone has a `view` only if both IC databases were read; default: true
+   */
+  constructor(
+    dumps: DeploymentDumps,
+    rows: DeploymentRows | undefined,
+    excludedZones?: ReadonlySet<string>,
+    requiresIc?: boolean,
+  );
+  constructor(
+    dumps: DeploymentDumps,
+    rows: DeploymentRows = loadDeploymentRows(dumps),
+    excludedZones: ReadonlySet<string> = new Set(),
+    requiresIc = true,
+  ) {
+    this.dumps = filterDeploymentDumps(dumps, NO_TABLES);
+    this.rows = rows;
+    this.ic = new ZoneView({
+      icNb: rows.icNb,
+      icSb: rows.icSb,
+      nb: createEmptyRowSource("nb"),
+      sb: createEmptyRowSource("sb"),
+    });
+    this.zones = this.#findZones(excludedZones, requiresIc);
+  }
+
+  /**
+   * @internal Returns a state in which each zone with a readable NB and SB has a `view`, even if an IC database
+   * is unavailable. An unavailable database appears empty, so the caller must check `isAvailable` before it
+   * reports a row as missing.
+   */
+  withOptionalIc(): DeploymentState {
+    const isComplete = this.isAvailable("icNb") && this.isAvailable("icSb");
+    return isComplete ? this : new DeploymentState(this.dumps, this.rows, new Set(), false);
+  }
+
+  /** The routing domains to which the state is restricted; null if it contains the whole deployment. */
+  get scope(): DeploymentScope | null {
+    return this.dumps.scope ?? null;
+  }
+
+  /** Whether an IC database was read. */
+  isAvailable(database: "icNb" | "icSb"): boolean {
+    return isDatabaseDump(this.dumps[database]);
+  }
+
+  /** @internal Returns the position of a zone in `dumps.zones`, or -1 if its databases are not configured. */
+  getConfigIndex(zone: string): number {
+    const dumps = this.zones.get(zone)?.dumps ?? null;
+    return dumps === null ? -1 : this.dumps.zones.indexOf(dumps);
+  }
+
+  #findZones(excludedZones: ReadonlySet<string>, requiresIc: boolean): Map<string, ZoneState> {
+    const { icNb, icSb, zones } = this.rows;
+    const found = new Map<string, ZoneState>();
+    for (const [i, { nb, sb }] of zones.entries()) {
+      const dumps = this.dumps.zones[i];
+      if (dumps === undefined) continue;
+      const own = nb.table("NB_Global")[Symbol.iterator]().next().value?.name;
+      // If two zones have the same NB_Global.name, the second one uses its configured name.
+      const name = pickUniqueName([own, dumps.name], found);
+      const ic = requiresIc ? [this.dumps.icNb, this.dumps.icSb] : [];
+      const all = !dumps.ignored && [dumps.nb, dumps.sb, ...ic].every(isDatabaseDump);
+      const view = all && !excludedZones.has(name) ? new ZoneView({ nb, sb, icNb, icSb }) : null;
+      view?.refreshIdentity();
+      const liveness = this.#findLiveness(name, i);
+      if (view !== null && liveness.activeController !== "cron")
+        view.activeController = liveness.activeController;
+      found.set(name, {
+        name,
+        row: this.ic.icSbIndexes.zoneByName.get(name),
+        dumps,
+        liveness,
+        rows: { nb, sb },
+        view,
+      });
+    }
+    for (const row of this.ic.icSb.Availability_Zone)
+      if (!found.has(row.name))
+        found.set(row.name, {
+          name: row.name,
+          row,
+          dumps: null,
+          liveness: this.#findLiveness(row.name, null),
+          rows: null,
+          view: null,
+        });
+    return new Map([...found].sort(([a], [b]) => (a < b ? -1 : 1)));
+  }
+
+  #findLiveness(zone: string, configIndex: number | null): ZoneLiveness {
+    const found = this.dumps.liveness?.zones.find(
+      (one) => one.configIndex === configIndex && (configIndex !== null || one.zone === zone),
+    );
+    const hint = "run the command against the live databases";
+    return found ?? createUnknownZoneLiveness({ zone, configIndex }, "no probe result is available", hint);
+  }
+}
+
+/** Display name of a zone that has neither an NB_Global.name nor a configured name. */
+export const UNNAMED_ZONE = "(no name)";
+
+/**
+ * Returns the first non-empty name that is not already in use. If there is no such name, creates a unique
+ * name by adding a numeric suffix.
+ */
+function pickUniqueName(
+  names: readonly (string | null | undefined)[],
+  taken: ReadonlyMap<string, unknown>,
+): string {
+  const name = names.find((one) => one && !taken.has(one)) || names.find((one) => one) || UNNAMED_ZONE;
+  for (let n = 2; taken.has(name); n++) if (!taken.has(`${name} (${n})`)) return `${name} (${n})`;
+  return name;
+}
+
+/**
+ * Decodes the rows of all dumps.
+ *
+ * @param loader the loader that has already taken some of the rows from the dumps
+ * @throws ProtocolError or SchemaError if a dump does not match the schema of its database.
+ */
+export function loadDeploymentRows(
+  { icNb, icSb, zones }: DeploymentDumps,
+  loader?: IncrementalLoader,
+): DeploymentRows {
+  const load = <D extends DatabaseName>(database: D, dump: DumpResult): RowSource<Schemas[D]> => {
+    if (!isDatabaseDump(dump)) return createEmptyRowSource(database);
+    // The cast is safe because the loader chooses the client schema by the dump's database name.
+    const started = loader?.databases.get(dump.schema) as MemoryDatabase<Schemas[D]> | undefined;
+    return loadDump<Schemas[D]>(SCHEMAS[database], dump, started);
+  };
+  return {
+    icNb: load("icNb", icNb),
+    icSb: load("icSb", icSb),
+    zones: zones.map(({ nb, sb }) => ({ nb: load("nb", nb), sb: load("sb", sb) })),
+  };
+}
+
+/** Creates an empty set of tables to stand in for an unreachable database. */
+export function createEmptyRowSource<D extends DatabaseName>(database: D): RowSource<Schemas[D]> {
+  return new MemoryDatabase<Schemas[D]>(SCHEMAS[database], EMPTY_SCHEMA);
+}
+
+const NO_TABLES: TableSelection = { icNb: {}, icSb: {}, nb: {}, sb: {} };
+
+/** Applies `filterDump` to each database. */
+export function filterDeploymentDumps(dumps: DeploymentDumps, selection: TableSelection): DeploymentDumps {
+  const { icNb, icSb, zones } = dumps;
+  return {
+    ...dumps,
+    icNb: filterDump(icNb, selection.icNb),
+    icSb: filterDump(icSb, selection.icSb),
+    zones: zones.map(({ nb, sb, ...rest }) => ({
+      ...rest,
+      nb: filterDump(nb, selection.nb),
+      sb: filterDump(sb, selection.sb),
+    })),
+  };
+}
+
+/** Yields each successful dump together with its zone name. The zone name is null for the IC databases. */
+export function* iterateDumps({
+  icNb,
+  icSb,
+  zones,
+}: DeploymentDumps): Generator<readonly [string | null, DatabaseDump]> {
+  for (const dumpResult of [icNb, icSb]) if (isDatabaseDump(dumpResult)) yield [null, dumpResult];
+  for (const { name, nb, sb } of zones)
+    for (const dumpResult of [nb, sb]) if (isDatabaseDump(dumpResult)) yield [name, dumpResult];
+}
+
+/**
+ * Runs `work` with memoization enabled in every zone, so that values derived from rows are computed only
+ * once. The rows must not change while `work` runs.
+ */
+export function withMemoization<R>({ zones }: DeploymentState, work: () => R): R {
+  return [...zones.values()].reduce(
+    (inner, { view }) => (view === null ? inner : () => view.passCache.run(inner)),
+    work,
+  )();
+}
+
+/** Returns the liveness of an IC database. It is `unknown` if the servers were not probed. */
+export function getDatabaseLiveness({ dumps }: DeploymentState, database: "icNb" | "icSb"): DatabaseLiveness {
+  const [probed, { probe }] = [dumps.liveness?.[database], dumps[database]];
+  // The dump's probe is the one that `doctor` evaluates, but it includes no write test.
+  if (probed !== undefined && (probe === undefined || dumps.liveness?.incremented === true)) return probed;
+  return assessDatabase(probe?.servers ?? []);
+}
+
+/** A database that is unreachable or not configured. */
+export interface UnavailableDatabase {
+  /** null for an IC database. */
+  readonly zone: string | null;
+  readonly reason: string;
+}
+
+/** Lists the databases whose contents are missing. Those of peers count only if no zone is configured. */
+export function listUnavailableDatabases(deployment: DeploymentState): readonly UnavailableDatabase[] {
+  return getUnavailableDatabases(deployment);
+}
+
+const getUnavailableDatabases = memoizeByRow(({ dumps, zones }: DeploymentState): UnavailableDatabase[] => {
+  const reasonsOf = (zone: string | null, all: readonly DumpResult[]): UnavailableDatabase[] =>
+    all.flatMap((dumpResult) => (isDatabaseDump(dumpResult) ? [] : [{ zone, reason: dumpResult.reason }]));
+  return [
+    ...reasonsOf(null, [dumps.icNb, dumps.icSb]),
+    ...[...zones.values()].flatMap(({ name, dumps: own }) => {
+      if (own !== null) return reasonsOf(name, own.ignored ? [] : [own.nb, own.sb]);
+      return dumps.zones.length > 0 ? [] : { zone: name, reason: "no NB or SB remote configured" };
+    }),
+  ];
+});
+
+/** Checks whether a zone is registered but not configured. This is normal: only the IC databases are shared. */
+export function isPeer(zone: ZoneState | undefined): boolean {
+  return zone?.dumps === null;
+}
+
+/** Lists the names of the peers. The list is empty if no zone is configured, because no part of a path is known then. */
+export function listPeerZones({ dumps, zones }: DeploymentState): string[] {
+  return dumps.zones.length === 0 ? [] : [...zones.values()].filter(isPeer).map(({ name }) => name);
+}
+
+export function isLoaded(zone: ZoneState): zone is LoadedZone {
+  return zone.view !== null;
+}

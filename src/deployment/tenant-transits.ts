@@ -1,0 +1,35 @@
+/** Distinguishes the tenants of one routing domain by their transit switches and transit routers. */
+
+import { memoizeByRow } from "#core/model/index";
+import { isSharedTransit } from "#core/model/shared-transits";
+import type { RoutingDomain, RoutingDomainMember } from "./routing-domains.ts";
+import { divideRoutingDomains, findRoutingDomain } from "./routing-domains.ts";
+import type { DeploymentState } from "./state/deployment-state.ts";
+
+export function listTransits(domain: RoutingDomain | null): string[] {
+  return domain === null ? [] : [...domain.transitSwitches, ...domain.transitRouters];
+}
+
+/** Checks whether the transit switch or router with a name is marked as shared. */
+export function isHub({ ic: { icNbIndexes } }: DeploymentState, name: string): boolean {
+  const row = icNbIndexes.transitSwitchByName.get(name) ?? icNbIndexes.transitRouterByName.get(name);
+  return row !== undefined && isSharedTransit(row);
+}
+
+const getLocalParts = memoizeByRow((deployment: DeploymentState) =>
+  divideRoutingDomains(deployment, () => true),
+);
+
+/**
+ * Lists the transit switches and routers that a router is attached to, directly or through other routers of its zone.
+ * A zone's copy of a transit router has all those of its domain.
+ */
+export function listNearestTransits(deployment: DeploymentState, router: RoutingDomainMember): string[] {
+  return listTransits(getLocalParts(deployment)(router) ?? findRoutingDomain(deployment, router));
+}
+
+/** Omits the hubs, unless the list has nothing else. */
+export function preferPrivate(deployment: DeploymentState, transits: readonly string[]): readonly string[] {
+  const own = transits.filter((name) => !isHub(deployment, name));
+  return own.length > 0 ? own : transits;
+}

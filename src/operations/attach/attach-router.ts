@@ -1,0 +1,63 @@
+import { PreconditionError } from "#core/model/database-edit";
+import { MAX_GATEWAY_PRIORITY } from "#core/model/gateways";
+import { parsePrefix } from "#core/net/prefix";
+import type { ChangeOptions, ChangeSession } from "../pipeline/index.ts";
+import { applyChange } from "../pipeline/index.ts";
+import { requireName, resolveAttachmentContext } from "./attachment-context.ts";
+import { planTransitRouterAttach } from "./plan-transit-router.ts";
+import { planSwitchAttach } from "./plan-transit-switch.ts";
+import type { AttachRouterSpec, RouterChangeResult } from "./router-spec.ts";
+import { isTransitRouter } from "./transit-router-ports.ts";
+
+/**
+ * Attaches a router to a transit switch or transit router, or updates its attachment, like `ovn-icctl attach`.
+ * Reserves the addresses in IC-NB, and creates the ports and their gateway chassis in the zone's NB.
+ *
+ * @throws ChangeError if the plan is refused or cannot be committed
+ * @throws ProblemError if a name is unknown, a setting is invalid or the zone cannot be read
+ * @example const { status } = await attachRouter(session, { zone: "az1", router: "lr1", transit: "ts1" });
+ */
+export async function attachRouter(
+  session: ChangeSession,
+  spec: AttachRouterSpec,
+  options: ChangeOptions = {},
+): Promise<RouterChangeResult> {
+  requireValidSettings(spec);
+  const context = await resolveAttachmentContext(session, spec);
+  const plan = isTransitRouter(context, spec.transit) ? planTransitRouterAttach : planSwitchAttach;
+  const scopes = [{ zone: context.zone, router: context.router, transit: spec.transit }];
+  const result = await applyChange(
+    session,
+    async () => ({ ...(await plan(context, spec.transit, spec)), scopes }),
+    options,
+  );
+  return { ...result, zone: context.zone, router: context.router };
+}
+
+/** Checks for an IP address with a prefix length, such as `169.254.100.1/24`. */
+export function isPortAddress(text: string): boolean {
+  return text.includes("/") && parsePrefix(text) !== null;
+}
+
+/** Checks for a MAC address, such as `0a:00:00:00:00:01`. */
+export function isMacAddress(text: string): boolean {
+  return /^([0-9a-f]{2}:){5}[0-9a-f]{2}$/i.test(text);
+}
+
+function requireValidSettings({ addresses = [], mac, gateways = [], switchPort }: AttachRouterSpec): void {
+  if (switchPort !== undefined) requireName("switch port", switchPort);
+  for (const { chassis, priority } of gateways) {
+    requireName("gateway", chassis);
+    if (!Number.isInteger(priority) || priority < 0 || priority > MAX_GATEWAY_PRIORITY)
+      throw new PreconditionError(
+        `invalid priority ${priority} of gateway ${chassis}: expected an integer from 0 to ${MAX_GATEWAY_PRIORITY}`,
+      );
+  }
+  const invalid = addresses.find((address) => !isPortAddress(address));
+  if (invalid !== undefined)
+    throw new PreconditionError(
+      `invalid address "${invalid}": expected an IP address with a prefix length, e.g. 169.254.100.1/24`,
+    );
+  if (mac !== undefined && !isMacAddress(mac))
+    throw new PreconditionError(`invalid MAC address "${mac}": expected e.g. 0a:00:00:00:00:01`);
+}

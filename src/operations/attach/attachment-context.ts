@@ -1,0 +1,163 @@
+// Database access and address reservations for `attachRouter` and `detachRouter`.
+
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { ConflictError, PreconditionError } from "#core/model/database-edit";
+import { findRoutersByName, formatReservationKey } from "#core/model/index";
+import { formatCreationHint } from "#core/util/known-names";
+import { resolveRouterName } from "#deployment/neutron-names";
+import { requireAddressPool } from "../ipam/reservations.ts";
+import type { ChangeSession, OpenDatabase } from "../pipeline/index.ts";
+import type { RouterAttachment } from "./attach.ts";
+import { ensureLocalSwitch, findAttachment } from "./attach.ts";
+import type { RouterLink } from "./router-spec.ts";
+
+/** A router or switch in a zone, together with the databases that store its attachments. */
+export interface AttachmentContext {
+  readonly session: ChangeSession;
+  readonly zone: string;
+  readonly router: string;
+  readonly nb: OpenDatabase<"nb">;
+  readonly sb: OpenDatabase<"sb"> | null;
+  readonly icNb: OpenDatabase<"icNb">;
+  readonly icSb: OpenDatabase<"icSb">;
+}
+
+/**
+ * Finds a router's zone and its name in NB.
+ *
+ * @param selectZone selects the zone if `link` has none, and the router is in none of several configured zones;
+ * by default, that is an error
+ * @throws ProblemError if the zone is unknown, ambiguous or unreadable
+ */
+export async function resolveAttachmentContext(
+  session: ChangeSession,
+  link: RouterLink,
+  selectZone?: () => string,
+): Promise<AttachmentContext> {
+  requireName("router", link.router);
+  requireName("transit switch or transit router", link.transit);
+  if (link.routerPort !== undefined) requireName("router port", link.routerPort);
+  // The names and networks of transit router ports are chosen among those of all routing domains.
+  if (session.icNb.table("Transit_Router").index(["name"]).count(link.transit) > 0)
+    await session.domains?.addAll();
+  const { router, zone = inferZone(session, router, selectZone) } = link;
+  const nb = session.openZone("nb", zone);
+  const sb = session.deployment().zones.get(zone)?.view ? session.openZone("sb", zone) : null;
+  return {
+    session,
+    zone,
+    router: hasSwitch(nb, router) ? router : resolveRouterName(nb.table("Logical_Router"), router),
+    nb,
+    sb,
+    icNb: session.icNb,
+    icSb: session.icSb,
+  };
+}
+
+/** @throws PreconditionError if the name is empty, or if a JavaScript caller has omitted it */
+export function requireName(subject: string, name: unknown): void {
+  if (typeof name !== "string" || name === "")
+    throw new PreconditionError(`the name of the ${subject} must not be empty`);
+}
+
+function hasSwitch(nb: OpenDatabase<"nb">, name: string): boolean {
+  return [...nb.table("Logical_Switch")].some((row) => row.name === name);
+}
+
+/** Checks whether a zone has a logical router or a logical switch with this name. */
+export function hasRouterOrSwitch(nb: OpenDatabase<"nb">, name: string): boolean {
+  return hasSwitch(nb, name) || findRoutersByName(nb.table("Logical_Router"), name).length > 0;
+}
+
+/**
+ * Selects the zone for a router that was specified without a zone. If only one zone is configured, that zone
+ * is selected. Otherwise, the function looks for a zone that has a router or switch with the given name.
+ *
+ * @throws PreconditionError if no zone or several zones match, or if a zone that could match is unreadable
+ */
+function inferZone(session: ChangeSession, router: string, selectZone?: () => string): string {
+  const zones = [...session.deployment().zones.keys()].filter(
+    (zone) => session.getZoneEndpoints(zone)?.nb != null,
+  );
+  if (zones.length === 1 && zones[0] !== undefined) return zones[0];
+  if (zones.length === 0)
+    throw new PreconditionError("no zone is configured", {
+      hints: ["set OVN_NB_DB, create a config file or pass --az ZONE,nb=REMOTES"],
+    });
+  const [found, ...others] = zones.filter((zone) => hasRouterOrSwitch(session.openZone("nb", zone), router));
+  if (found !== undefined && others.length === 0) return found;
+  if (found === undefined && selectZone !== undefined) return selectZone();
+  if (found === undefined)
+    throw new PreconditionError(`unknown router "${router}"`, {
+      hints: [`searched zones ${zones.join(", ")}`],
+    });
+  throw new PreconditionError(`router ${router} exists in several zones: ${[found, ...others].join(", ")}`, {
+    hints: ["use ZONE/ROUTER"],
+  });
+}
+
+/** Returns the name under which a router reserves addresses. */
+export const getReservationOwner = ({ zone, router }: Pick<AttachmentContext, "zone" | "router">) =>
+  `${zone}/${router}`;
+
+/** A change to the addresses that are reserved for a router's port. */
+export interface ReservationChange {
+  readonly wanted: readonly string[];
+  /** The addresses of the router's other ports on the switch. These addresses stay reserved. */
+  readonly kept: readonly string[];
+  /** The existing switch port. It may already have some of the requested addresses. */
+  readonly port?: string | undefined;
+}
+
+/**
+ * Builds an edit that reserves the requested addresses for the router and releases the router's other
+ * reservations on the transit switch. The edit skips any address that already has another owner. The skipped
+ * addresses are reported during validation.
+ */
+export function buildReservationEdit(
+  context: AttachmentContext,
+  name: string,
+  { wanted, kept, port }: ReservationChange,
+): DatabaseEdit<"icNb"> {
+  const owner = getReservationOwner(context);
+  const ownNames = port === undefined ? [owner] : [owner, port];
+  const { pool: plannedPool } = requireAddressPool(context, name);
+  const original = plannedPool.reservedBy(owner);
+  const free = wanted.filter((address) => plannedPool.findOtherOwner(address, ownNames) === undefined);
+  const rollback: DatabaseEdit<"icNb">["fill"] = (txn) => {
+    const { ts, pool } = requireAddressPool(context, name);
+    for (const address of pool.reservedBy(owner))
+      if (!original.includes(address))
+        txn.removeKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address));
+  };
+  const fill: DatabaseEdit<"icNb">["fill"] = (txn) => {
+    const { ts, pool } = requireAddressPool(context, name);
+    txn.verify("Transit_Switch", ts._uuid, ["external_ids"]);
+    for (const address of pool.reservedBy(owner))
+      if (!wanted.includes(address) && !kept.includes(address))
+        txn.removeKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address));
+    for (const address of free) {
+      const other = pool.findOtherOwner(address, ownNames);
+      if (other !== undefined)
+        throw new ConflictError(`${address} was just allocated to ${other}; run the command again`);
+      txn.setKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address), owner);
+    }
+  };
+  return { database: "icNb", zone: null, fill, rollback };
+}
+
+/**
+ * Finds the router's ports on a transit switch, even if the controller has not created the switch yet.
+ *
+ * @throws PreconditionError if the router does not exist
+ */
+export function readAttachment({ nb, zone, router }: AttachmentContext, ts: string): RouterAttachment {
+  const known = [...nb.table("Logical_Router")].map(({ name }) => name);
+  if (!known.includes(router)) {
+    const hint = formatCreationHint(router, known, ["ovn-nbctl", "lr-add", router]);
+    throw new PreconditionError(`unknown router "${router}" in zone ${zone}`, { hints: [hint] });
+  }
+  const txn = nb.replica.transaction();
+  ensureLocalSwitch(txn, ts);
+  return findAttachment(txn, router, ts);
+}

@@ -1,0 +1,170 @@
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { PreconditionError } from "#core/model/database-edit";
+import { suggestGateways } from "#core/model/gateways";
+import { findLowestFreeAddress } from "#core/net/address-allocation";
+import { clearHostBits, formatPrefix, isSameAddress, parsePrefix } from "#core/net/prefix";
+import type { ChangeRequest } from "../pipeline/index.ts";
+import { findUnusedNetworkAddress } from "./addresses.ts";
+import { findChassisGroupErrors } from "./attach-checks.ts";
+import type { AttachmentContext } from "./attachment-context.ts";
+import { getDefaultPortNames } from "./port-names.ts";
+import type { AttachRouterSpec } from "./router-spec.ts";
+import {
+  addTransitRouterPort,
+  connectRouter,
+  connectSwitch,
+  ensureLocalTransitRouterPort,
+} from "./transit-router.ts";
+import {
+  choosePeerPortName,
+  choosePortForSwitch,
+  findPeeredRouterPort,
+  isLogicalRouter,
+  listTransitRouterPorts,
+  rejectForeignPort,
+} from "./transit-router-ports.ts";
+
+/**
+ * Plans a link from a transit router to a zone's logical switch or logical router.
+ *
+ * @throws PreconditionError if the options are invalid
+ */
+export function planTransitRouterAttach(
+  context: AttachmentContext,
+  tr: string,
+  options: AttachRouterSpec,
+): ChangeRequest {
+  const { advertise, learn, aggregate, tag, awaitsRoutes, gateways = [] } = options;
+  if (
+    [advertise, learn, aggregate, tag].some((candidate) => candidate !== undefined) ||
+    awaitsRoutes === true
+  )
+    throw new PreconditionError(
+      "--advertise, --learn, --aggregate, --tag and --wait require a transit switch: transit routers do not exchange routes",
+    );
+  if (gateways.length > 1) throw new PreconditionError("a transit router port accepts only one --gateway");
+  return isLogicalRouter(context)
+    ? {
+        edits: planRouterLink(context, tr, options),
+        errors: findChassisGroupErrors(context, findPeeredRouterPort(context, tr), options),
+      }
+    : { edits: planSwitchLink(context, tr, options) };
+}
+
+function normalizeSpec({ addresses = [], mac, gateways = [] }: AttachRouterSpec) {
+  return { address: addresses.length > 0 ? addresses : null, mac: mac ?? null, gateway: gateways };
+}
+
+function planSwitchLink(context: AttachmentContext, tr: string, options: AttachRouterSpec): DatabaseEdit[] {
+  const { zone, router: name, nb } = context;
+  const { address, mac, gateway } = normalizeSpec(options);
+  const port = choosePortForSwitch(context, tr, options);
+  rejectForeignPort(context, tr, port, "choose another name with --router-port");
+  const existing = [...nb.table("Logical_Switch_Port")].find(
+    (candidate) => candidate.options.get("router-port") === port,
+  );
+  const switchPort = options.switchPort ?? existing?.name ?? `lsp-${name}-${tr}`;
+  const desired = {
+    transitRouter: tr,
+    name: port,
+    networks: address,
+    isAnyNetwork: false,
+    mac,
+    chassis: gateway[0]?.chassis ?? null,
+    suggested:
+      suggestGateways(context.session.deployment().zones.get(context.zone)?.view ?? null)[0]?.chassis ?? null,
+  };
+  const icEdit: DatabaseEdit<"icNb"> = {
+    database: "icNb",
+    zone: null,
+    fill: (txn) => addTransitRouterPort(txn, desired),
+  };
+  const own: DatabaseEdit<"nb"> = {
+    database: "nb",
+    zone,
+    fill: (txn) => connectSwitch(txn, name, switchPort, port),
+  };
+  return [icEdit, own];
+}
+
+function planRouterLink(context: AttachmentContext, tr: string, options: AttachRouterSpec): DatabaseEdit[] {
+  const { zone, router, nb } = context;
+  const { address, mac, gateway } = normalizeSpec(options);
+  const own = findPeeredRouterPort(context, tr);
+  const peer = choosePeerPortName(context, tr);
+  const hint =
+    own === undefined
+      ? `rename ${router}, because the port is named after its zone and router`
+      : `detach ${router} first`;
+  rejectForeignPort(context, tr, peer, hint);
+  const [row, duplicate] = nb.table("Logical_Router").index(["name"]).find(router);
+  if (row === undefined || duplicate !== undefined)
+    throw new PreconditionError(`expected exactly one router named ${router} in zone ${zone}`);
+  const name = options.routerPort ?? own?.name ?? getDefaultPortNames(zone, row, tr).routerPort;
+  const existing = listTransitRouterPorts(context, tr).find((port) => port.name === peer);
+  // The transit router port may exist without its peer port if an earlier run was interrupted. In that case,
+  // choose addresses in the networks of the existing port.
+  const chosen =
+    own !== undefined
+      ? null
+      : existing === undefined
+        ? [findUnusedNetworkAddress(context)]
+        : existing.networks.map(choosePeerAddress);
+  const networks = address ?? chosen;
+  const chassis = gateway[0]?.chassis ?? null;
+  const home =
+    chassis ??
+    existing?.chassis ??
+    suggestGateways(context.session.deployment().zones.get(context.zone)?.view ?? null)[0]?.chassis ??
+    null;
+  const port = {
+    transitRouter: tr,
+    name: peer,
+    networks: existing === undefined || address !== null ? (networks ?? []).map(choosePeerAddress) : null,
+    isAnyNetwork: address === null,
+    mac: null,
+    chassis,
+    suggested: home,
+  };
+  const link = {
+    router,
+    name,
+    peer,
+    networks,
+    mac,
+    // Traffic enters the zone on the chassis of the transit router port.
+    gateways: chassis === null ? null : [{ chassis, priority: DEFAULT_GATEWAY_PRIORITY }],
+    suggested: home === null ? [] : [{ chassis: home, priority: DEFAULT_GATEWAY_PRIORITY }],
+  };
+  const icEdit: DatabaseEdit<"icNb"> = {
+    database: "icNb",
+    zone: null,
+    fill: (txn) => addTransitRouterPort(txn, port),
+  };
+  const edit: DatabaseEdit<"nb"> = {
+    database: "nb",
+    zone,
+    prerequisite: (txn) => ensureLocalTransitRouterPort(txn, tr, peer),
+    prerequisiteError: `the controller of ${zone} has not created port ${peer} yet; retry after the port is created`,
+    fill: (txn) => connectRouter(txn, link),
+  };
+  return [icEdit, edit];
+}
+
+const DEFAULT_GATEWAY_PRIORITY = 20;
+
+/**
+ * Chooses the peer port's address. The result is the lowest address in the same network as `text`, excluding
+ * `text` itself.
+ *
+ * @throws PreconditionError if the network is too small
+ */
+function choosePeerAddress(text: string): string {
+  const address = parsePrefix(text);
+  const other =
+    address &&
+    findLowestFreeAddress(clearHostBits(address), (candidate) => isSameAddress(candidate, address));
+  if (other === null)
+    throw new PreconditionError(`the network of ${text} has no free address for the transit router`);
+  return formatPrefix(other);
+}

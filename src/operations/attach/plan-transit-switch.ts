@@ -1,0 +1,126 @@
+import { datumEquals } from "ovsdb-client-ts";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { PreconditionError } from "#core/model/database-edit";
+import { GATEWAY_LOAD_TABLES, suggestGateways } from "#core/model/gateways";
+import { AGGREGATE_OPTION } from "#core/model/index";
+import { applyGatewayDrains } from "../gateway/gateway-drain.ts";
+import { requireAddressPool } from "../ipam/reservations.ts";
+import type { ChangeRequest } from "../pipeline/index.ts";
+import { chooseAddresses } from "./addresses.ts";
+import type { AttachmentPorts, AttachmentSpec } from "./attach.ts";
+import { ensureAttachment, ensureLocalSwitch } from "./attach.ts";
+import { findChassisGroupErrors, findRouterAggregateWarnings } from "./attach-checks.ts";
+import type { AttachmentContext } from "./attachment-context.ts";
+import { buildReservationEdit, getReservationOwner, readAttachment } from "./attachment-context.ts";
+import { getDefaultPortNames } from "./port-names.ts";
+import type { AttachRouterSpec } from "./router-spec.ts";
+
+/**
+ * Plans the attachment of a router to a transit switch.
+ *
+ * @throws PreconditionError if the options are invalid
+ */
+export async function planSwitchAttach(
+  context: AttachmentContext,
+  ts: string,
+  options: AttachRouterSpec,
+): Promise<ChangeRequest> {
+  const { zone, nb, session } = context;
+  const { pool } = requireAddressPool(context, ts);
+  const { router, ports: allPorts } = readAttachment(context, ts);
+  const ports = selectPorts(context, ts, allPorts, options);
+  const defaults = getDefaultPortNames(zone, router, ts);
+  const routerPort = ports?.router.name ?? options.routerPort ?? defaults.routerPort;
+  const switchPort = options.switchPort ?? defaults.switchPort;
+  // Port names and the load of the gateways are shared by all routing domains.
+  await session.domains?.addNames([routerPort, switchPort]);
+  await session.domains?.addTables(session.deployment().getConfigIndex(zone), GATEWAY_LOAD_TABLES);
+  // The router port can exist without a switch port, for example after the transit switch was recreated.
+  const existing = nb.table("Logical_Router_Port").index(["name"]).get(routerPort);
+  const { addresses = [], mac = null, gateways = [], routes = true } = options;
+  const networks =
+    addresses.length > 0
+      ? addresses
+      : (existing?.networks ??
+        chooseAddresses(context, pool, { transitSwitch: ts, owner: getReservationOwner(context) }));
+  const isUnchanged = existing !== undefined && datumEquals([...networks].sort(), existing.networks);
+  const desired: AttachmentSpec = {
+    router: router.name,
+    transitSwitch: ts,
+    routerPort,
+    isNamed: ports !== undefined,
+    switchPort,
+    networks: addresses.length === 0 && existing !== undefined ? null : networks,
+    mac,
+    gateways: gateways.length > 0 ? gateways : null,
+    suggested: suggestGateways(session.watcher.follower.deployment().zones.get(zone)?.view ?? null),
+    options: buildRouteOptions(options),
+    routes,
+  };
+  const attachEdit: DatabaseEdit<"nb"> = {
+    database: "nb",
+    zone,
+    // The zone's controller normally creates the logical switch that represents the transit switch.
+    prerequisite: (txn) => ensureLocalSwitch(txn, ts),
+    fill: (txn) => {
+      ensureAttachment(txn, desired);
+      applyGatewayDrains(txn);
+    },
+  };
+  const errors = findChassisGroupErrors(context, existing, options);
+  const warnings = findRouterAggregateWarnings(zone, router, options);
+  if (isUnchanged) return { edits: [attachEdit], errors, warnings };
+  const kept = allPorts.flatMap((other) => (other === ports ? [] : other.router.networks));
+  // Reserve the addresses first, so that a concurrent command cannot allocate them.
+  const reservation = buildReservationEdit(context, ts, { wanted: networks, kept, port: ports?.switch.name });
+  return { edits: [reservation, attachEdit], errors, warnings };
+}
+
+/**
+ * Selects the existing ports that match the options. Returns undefined if the router is not attached.
+ *
+ * @throws PreconditionError if the router is attached through other ports, or if several ports match
+ */
+function selectPorts(
+  { zone, router }: AttachmentContext,
+  ts: string,
+  all: readonly AttachmentPorts[],
+  { routerPort, switchPort }: AttachRouterSpec,
+): AttachmentPorts | undefined {
+  const matches = all.filter(
+    (ports) =>
+      (routerPort ?? ports.router.name) === ports.router.name &&
+      (switchPort ?? ports.switch.name) === ports.switch.name,
+  );
+  const listNames = (list: readonly AttachmentPorts[]) =>
+    [...new Set(list.map((ports) => ports.router.name))].sort();
+  if (listNames(matches).length > 1)
+    throw new PreconditionError(`${router} has several ports on ${ts}: ${listNames(matches).join(", ")}`, {
+      hints: ["select one with --router-port"],
+    });
+  const [first] = all;
+  if (first !== undefined && matches.length === 0)
+    throw new PreconditionError(
+      `the router is already attached with port ${first.router.name} and switch port ${first.switch.name}`,
+      { hints: [{ argv: ["ovn-icctl", "detach", `${zone}/${router}`, ts] }] },
+    );
+  return matches[0];
+}
+
+/** Returns the router port options to set. A null value removes the option. */
+function buildRouteOptions({
+  advertise,
+  learn,
+  aggregate,
+  tag,
+}: AttachRouterSpec): Map<string, string | null> {
+  const join = (prefixes: readonly string[] | undefined) =>
+    prefixes?.length === 0 ? null : prefixes?.join(",");
+  const requested = [
+    ["ic-route-filter-adv", join(advertise)],
+    ["ic-route-filter-learn", join(learn)],
+    [AGGREGATE_OPTION, join(aggregate)],
+    ["ic-route-tag", tag],
+  ] as const;
+  return new Map(requested.flatMap(([option, value]) => (value === undefined ? [] : [[option, value]])));
+}

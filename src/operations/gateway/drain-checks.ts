@@ -1,0 +1,340 @@
+// The checks that `gateway drain` and `gateway undrain` run before and after their transaction.
+
+import { uniqueNameOrUuid } from "#analysis/fixes/fixes";
+import { addGatewayFix, requestChassisFix, translatesAddresses } from "#analysis/fixes/gateway-fixes";
+import { findBoundChassis, findRedirectChassis, getPinnedChassis } from "#core/model/chassis";
+import type { GatewayCandidate, PortGateways } from "#core/model/gateways";
+import {
+  compareGateways,
+  listOtherGateways,
+  listUsableStandbys,
+  predictFailover,
+  rankDrainedGateway,
+  resolvePortGateways,
+} from "#core/model/gateways";
+import type { GatewayPriority, ZoneView } from "#core/model/index";
+import { hasGatewayDrainRecord, listRouterPorts } from "#core/model/index";
+import { findGatewayFault } from "#core/model/router-link-faults";
+import { findTransitSwitchOfRouterPort } from "#core/model/transit-ports";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import { shellQuote } from "#core/util/printable";
+import type { Problem } from "#core/util/problem";
+import { summarizeNames } from "#core/util/summarize-names";
+import { findGatewayUse } from "#deployment/gateway-drains";
+import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/port-copies";
+import {
+  findConnectedRouterPort,
+  listAttachedZones,
+  listDeclaredPorts,
+  listZoneTransitPorts,
+} from "#deployment/resolved-ports";
+import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
+import { isPeer } from "#deployment/state/deployment-state";
+import { getConfiguredPriority, isPriorityOverwritten } from "./gateway-drain.ts";
+
+/** A router port that has a given gateway among its gateway chassis. */
+interface AssignedPort {
+  readonly name: string;
+  readonly row: LogicalRouterPort;
+  readonly router: LogicalRouter;
+  readonly isTransit: boolean;
+  readonly gateways: PortGateways;
+  /** The entry of the given gateway. */
+  readonly own: GatewayCandidate;
+}
+
+/** Returns the router ports that a gateway can host, sorted by name. */
+function listAssignedPorts(view: ZoneView, chassis: string): AssignedPort[] {
+  return [...view.nb.Logical_Router]
+    .flatMap((router) =>
+      listRouterPorts(view, router).flatMap((row) => {
+        const gateways = resolvePortGateways(view, row);
+        const own = gateways.candidates.find((candidate) => candidate.chassis === chassis);
+        if (own === undefined) return [];
+        const isTransit = findTransitSwitchOfRouterPort(view, row) !== undefined;
+        return { name: row.name, row, router, isTransit, gateways, own };
+      }),
+    )
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+function listAssignedTransitPorts(view: ZoneView, chassis: string): AssignedPort[] {
+  return listAssignedPorts(view, chassis).filter(({ isTransit }) => isTransit);
+}
+
+/** Returns the transit switches on which a gateway can host a port. */
+export function listGatewayTransits(view: ZoneView, chassis: string): string[] {
+  const ports = listAssignedTransitPorts(view, chassis);
+  return [...new Set(ports.flatMap(({ row }) => findTransitSwitchOfRouterPort(view, row) ?? []))];
+}
+
+/** Describes the transit ports that are bound to a gateway by a setting other than priorities. */
+function findPinnedPorts(deployment: DeploymentState, zone: ZoneState, chassis: string): Problem[] {
+  const ports = listZoneTransitPorts(deployment, zone);
+  const switchPorts = ports.filter(
+    ({ kind, pinnedTo, active }) =>
+      kind === "switch" && pinnedTo !== null && [pinnedTo, active].includes(chassis),
+  );
+  const routers = ports.flatMap(({ kind, router }) =>
+    kind !== "Transit_Router_Port" && router !== undefined && getPinnedChassis(router) === chassis
+      ? router
+      : [],
+  );
+  const declared = listDeclaredPorts(deployment).filter(
+    ({ declaration }) => declaration?.chassis === chassis,
+  );
+  return [
+    ...[...new Set(routers)].map((router) => ({
+      zone: zone.name,
+      text: `router ${router.name} is pinned to ${chassis} by options:chassis and cannot fail over`,
+      hints: [
+        {
+          argv: [
+            "ovn-nbctl",
+            "set",
+            "Logical_Router",
+            uniqueNameOrUuid(router, zone.view?.nb.Logical_Router ?? []),
+            "options:chassis=CHASSIS",
+          ],
+        },
+      ],
+    })),
+    ...switchPorts.map(({ name }) => ({
+      zone: zone.name,
+      text: `port ${name} is pinned to ${chassis} by options:requested-chassis and cannot fail over`,
+      hints: [{ argv: requestChassisFix(zone.name, name).argv }],
+    })),
+    ...declared.map(({ kind: table, name }) => ({
+      zone: zone.name,
+      text: `${table} ${name} is bound to ${chassis} in IC-NB and cannot fail over`,
+      hints: [{ argv: ["ovn-ic-nbctl", "set", table, name, "chassis=CHASSIS"] }],
+    })),
+  ];
+}
+
+/** Reports the transit ports that no other gateway can take over. */
+export function findDrainErrors(deployment: DeploymentState, zone: LoadedZone, chassis: string): Problem[] {
+  const stranded = listAssignedTransitPorts(zone.view, chassis)
+    .filter(({ gateways }) => listUsableStandbys(gateways, chassis).length === 0)
+    .map(({ name, row, gateways }) => {
+      const drained = listOtherGateways(gateways, chassis).find(({ isDrained }) => isDrained);
+      return {
+        zone: zone.name,
+        text: `port ${name} has no usable standby gateway: a standby must be registered in IC-SB and must not be drained`,
+        hints: [
+          drained === undefined
+            ? { text: "add a standby gateway first", argv: addGatewayFix(zone, row).argv }
+            : { argv: ["ovn-icctl", "gateway", "undrain", drained.chassis] },
+        ],
+      };
+    });
+  return [...stranded, ...findPinnedPorts(deployment, zone, chassis)];
+}
+
+/** Checks whether a gateway, once undrained, should take over a port from the port's active gateway. */
+function outranksActive({ own, gateways: { active, candidates } }: AssignedPort): boolean {
+  if (active === own.chassis) return false;
+  const current = candidates.find(({ chassis }) => chassis === active);
+  if (current === undefined || current.isDrained) return true;
+  return compareGateways(withConfiguredPriority(own), withConfiguredPriority(current)) < 0;
+}
+
+function withConfiguredPriority({ chassis, row }: GatewayCandidate): GatewayPriority {
+  return { chassis, priority: getConfiguredPriority(row) };
+}
+
+/** Returns the transit switch ports that a drain moves off a gateway, or that an undrain moves back to it. */
+export function listMovingPorts({ view }: LoadedZone, chassis: string, isDrain: boolean): string[] {
+  const isMoving = (port: AssignedPort) =>
+    isDrain
+      ? port.gateways.active === chassis && listUsableStandbys(port.gateways, chassis).length > 0
+      : outranksActive(port);
+  return listAssignedTransitPorts(view, chassis)
+    .filter(isMoving)
+    .flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.get(name)?.name ?? []);
+}
+
+/** Returns the transit switch ports that an earlier drain has moved off a gateway. */
+export function listMovedPorts(zone: LoadedZone, chassis: string): string[] {
+  return hasGatewayDrainRecord(zone.view, chassis) ? listMovingPorts(zone, chassis, false) : [];
+}
+
+/** Returns the gateway that each readable zone on a port's transit switch uses for the port, if it has one. */
+export function listPortBindings(
+  deployment: DeploymentState,
+  ports: readonly string[],
+): { readonly zone: string; readonly chassis: string | undefined }[] {
+  return ports.flatMap((port) => {
+    const binding = deployment.ic.icSbIndexes.portByName.get(port);
+    if (binding === undefined) return [];
+    return listAttachedZones(deployment, binding.transit_switch).flatMap(({ name: zone, view }) => {
+      if (view === null) return [];
+      const routerPort = findConnectedRouterPort(view, port);
+      const bound = routerPort ? findRedirectChassis(view, routerPort.name) : findBoundChassis(view, port);
+      return { zone, chassis: bound?.name };
+    });
+  });
+}
+
+/**
+ * Reports the side effects of a drain or undrain: other ports that move or remain on the gateway, and lost
+ * connection state.
+ */
+export function findMoveWarnings(
+  { name: zone, view }: LoadedZone,
+  chassis: string,
+  isDrain: boolean,
+): Problem[] {
+  const ports = listAssignedPorts(view, chassis);
+  const transitRows = new Set(ports.flatMap(({ isTransit, own }) => (isTransit ? own.row._uuid : [])));
+  const willReturn = (port: AssignedPort) => port.own.isDrained && outranksActive(port);
+  const staying = ports.flatMap(({ name, own, gateways }) =>
+    isDrain && gateways.active === chassis && !transitRows.has(own.row._uuid) ? name : [],
+  );
+  const moving = ports.filter(
+    (port) =>
+      transitRows.has(port.own.row._uuid) && (isDrain ? port.gateways.active === chassis : willReturn(port)),
+  );
+  const sharing = moving.flatMap(({ isTransit, name }) => (isTransit ? [] : name));
+  const stateful = new Set(moving.flatMap(({ router }) => (translatesAddresses(router) ? router.name : [])));
+  return [
+    ...summarizeNames("port", sharing).map(
+      (names) => `${names} will also move, because a transit port uses the same HA chassis group`,
+    ),
+    ...summarizeNames("port", staying).map(
+      (names) => `${names} will stay active on ${chassis}, because a drain moves only transit ports`,
+    ),
+    ...summarizeNames("router", [...stateful]).map(
+      (names) =>
+        `NAT and load balancer connections may be reset when the ports of ${names} move, because gateways do not share connection state`,
+    ),
+  ].map((text) => ({ zone, text }));
+}
+
+/** Checks whether a drained gateway no longer has a lower priority than all gateways that are in service. */
+function isDrainReset({ gateways, own }: AssignedPort): boolean {
+  return rankDrainedGateway(gateways, own.chassis) !== "last";
+}
+
+/**
+ * Reports the ports whose priorities another client has set since a gateway was drained.
+ *
+ * @param consequence how the command treats these priorities
+ */
+export function findResetWarnings(
+  { name: zone, view }: LoadedZone,
+  chassis: string,
+  consequence: string,
+): Problem[] {
+  if (!hasGatewayDrainRecord(view, chassis)) return [];
+  const ports = listAssignedTransitPorts(view, chassis)
+    .filter(
+      (port) => isDrainReset(port) || port.gateways.candidates.some(({ row }) => isPriorityOverwritten(row)),
+    )
+    .map(({ name }) => name);
+  return summarizeNames("port", ports).map((names) => ({
+    zone,
+    text: `another client set the gateway priorities of ${names} after ${chassis} was drained; ${consequence}`,
+  }));
+}
+
+/** Returns a problem if another client has raised the priority of a drained gateway again. */
+export function findDrainRevert({ zones }: DeploymentState, zone: string, chassis: string): Problem | null {
+  const view = zones.get(zone)?.view;
+  if (view == null || !hasGatewayDrainRecord(view, chassis)) return null;
+  const ports = listAssignedTransitPorts(view, chassis).filter(isDrainReset);
+  const [names] = summarizeNames(
+    "port",
+    ports.map(({ name }) => name),
+  );
+  if (names === undefined) return null;
+  return {
+    zone,
+    text: `${chassis} is not drained: another client reset the gateway priorities of ${names}`,
+    hints: ["remove the gateway in the platform that manages these ports, such as kube-ovn or Neutron"],
+  };
+}
+
+/** Returns the reason why a drained gateway may still carry traffic between zones, or null if it does not. */
+export function describePendingDrain(
+  deployment: DeploymentState,
+  name: string,
+  chassis: string,
+  waivedZones: readonly string[],
+): string | null {
+  const zone = deployment.zones.get(name);
+  if (zone?.view == null) return describeUnreadableZone(name);
+  const { view } = zone;
+  if (!hasGatewayDrainRecord(view, chassis))
+    return `${chassis} is not marked as drained in the NB of ${name}`;
+  const [pinned] = findPinnedPorts(deployment, zone, chassis);
+  if (pinned !== undefined) return pinned.text;
+  for (const { name: port, router, gateways } of listAssignedTransitPorts(view, chassis)) {
+    if (router.enabled === false) continue;
+    const { active } = gateways;
+    const standby = predictFailover(gateways, chassis).standby?.chassis;
+    if (active === null)
+      return `no standby gateway has claimed port ${port}; to move the port back, run ${shellQuote(["ovn-icctl", "gateway", "undrain", chassis])}`;
+    if (hasGatewayDrainRecord(view, active))
+      return `port ${port} is still active on drained gateway ${active}; ${standby === undefined ? "the port has no standby gateway" : `check that ${standby} is up and runs ovn-controller`}`;
+  }
+  const pending = describePendingMove(deployment, name, chassis, waivedZones);
+  if (pending !== null) return pending;
+  // A port can still be bound to the gateway after the gateway was removed from the port's list.
+  const use = findGatewayUse(deployment, view, chassis);
+  return use === undefined ? null : `${use.zone ?? "IC-SB"} still binds port ${use.port} to ${chassis}`;
+}
+
+/** Returns the reason why an undrained gateway does not carry its transit ports yet, or null if it does. */
+export function describePendingUndrain(
+  deployment: DeploymentState,
+  name: string,
+  chassis: string,
+  waivedZones: readonly string[],
+): string | null {
+  const view = deployment.zones.get(name)?.view;
+  if (view == null) return describeUnreadableZone(name);
+  if (hasGatewayDrainRecord(view, chassis)) return `${chassis} is marked as drained in the NB of ${name}`;
+  const port = listAssignedTransitPorts(view, chassis).find(
+    (one) => one.router.enabled !== false && outranksActive(one),
+  );
+  if (port === undefined) return describePendingMove(deployment, name, chassis, waivedZones);
+  const { active } = port.gateways;
+  const state = active === null ? "has no active gateway" : `is still active on ${active}`;
+  return `${chassis} has not taken back port ${port.name}, which ${state}; check that ${chassis} is up and runs ovn-controller`;
+}
+
+/**
+ * Traces the binding of each transit port of a gateway from the zone's SB through IC-SB to the SB of every
+ * attached zone. Describes the first database that does not show the port's current chassis, or returns null if
+ * all databases agree.
+ */
+function describePendingMove(
+  deployment: DeploymentState,
+  name: string,
+  chassis: string,
+  waivedZones: readonly string[],
+): string | null {
+  const owner = deployment.zones.get(name);
+  const view = owner?.view;
+  if (view == null) return describeUnreadableZone(name);
+  let unreadable: string | undefined;
+  for (const { row, router } of listAssignedTransitPorts(view, chassis)) {
+    if (router.enabled === false) continue;
+    const port = view.nbIndexes.switchPortByRouterPort.get(row.name)?.name ?? "";
+    const fault = findGatewayFault({ name, view }, row) ?? listUnpublishedChanges({ name, view }, port)[0];
+    if (fault !== undefined) return fault.text;
+    for (const other of listAttachedZones(deployment, findTransitSwitchOfRouterPort(view, row) ?? "")) {
+      if (other.view === null && !isPeer(other) && !waivedZones.includes(other.name))
+        unreadable ??= other.name;
+      if (other.view === null || other === owner) continue;
+      const [outdated] = listOutdatedCopies({ name: other.name, view: other.view }, owner, port);
+      if (outdated !== undefined) return outdated.text;
+    }
+  }
+  return unreadable === undefined ? null : describeUnreadableZone(unreadable);
+}
+
+function describeUnreadableZone(zone: string): string {
+  return `the port bindings in ${zone} are unknown, because its databases cannot be read`;
+}

@@ -1,0 +1,129 @@
+/** Makes manifests the owners of existing objects, and reports the objects that they list but do not own. */
+
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { groupByKeys } from "#core/model/index";
+import type { Problem } from "#core/util/problem";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { ZoneRequest } from "./apply-zone.ts";
+import type { Claim } from "./claims.ts";
+import { findRouter, listAttachedPorts } from "./existing-ports.ts";
+import type { AnyTransaction } from "./ownership.ts";
+import { adoptKeys, adoptRow, toAnyTransaction } from "./ownership.ts";
+import type { ObjectNames } from "./validate.ts";
+import { summarizeObjects } from "./validate.ts";
+
+/**
+ * Plans the adoption of the claimed objects and their declared keys, and warns about the objects that cannot be
+ * adopted. Global and zone options are never adopted, because all manifests depend on them. Apply the edits after
+ * those that change keys, so that the earlier values are recorded.
+ */
+export function planAdoption(
+  deployment: DeploymentState,
+  claims: readonly Claim[],
+  requests: readonly ZoneRequest[],
+): { readonly edits: DatabaseEdit[]; readonly warnings: Problem[] } {
+  const { adoptable, obstacles } = classifyClaims(claims);
+  const adopt = (txn: AnyTransaction, zone: string | null): void => {
+    const location = zone === null ? "IC-NB" : `zone ${zone}`;
+    for (const { manifest: owner, row, keyRow = row, keys } of adoptable.filter(
+      (claim) => claim.zone === zone,
+    )) {
+      adoptRow(txn, { ...row, location }, owner);
+      adoptKeys(txn, keyRow, { owner, keys });
+    }
+  };
+  const zoneEdits = requests.map((request): DatabaseEdit => {
+    const routers = listExclusiveRouters(deployment, request, adoptable);
+    const fill = (txn: AnyTransaction): void => {
+      adopt(txn, request.zone);
+      for (const { row, ...declaration } of routers) adoptKeys(txn, row, declaration);
+    };
+    return { database: "nb", zone: request.zone, fill: (txn) => fill(toAnyTransaction(txn)) };
+  });
+  const icEdit: DatabaseEdit = {
+    database: "icNb",
+    zone: null,
+    fill: (txn) => adopt(toAnyTransaction(txn), null),
+  };
+  const warnings = [...obstacles].map(([obstacle, group]) => {
+    const { count, subject } = summarizeClaims(group);
+    return { zone: null, text: `${subject} ${count === 1 ? "is" : "are"} not adopted: ${obstacle}` };
+  });
+  return { edits: [icEdit, ...zoneEdits], warnings };
+}
+
+/** Separates the objects that their manifests own or can adopt from the others, which are grouped by the reason. */
+function classifyClaims(claims: readonly Claim[]) {
+  const adoptable: Claim[] = [];
+  const blocked: { obstacle: string; claim: Claim }[] = [];
+  for (const sameRow of groupByKeys(claims, ({ row }) => [row.uuid]).values()) {
+    const claim = sameRow.find(({ manifest, owner }) => manifest === owner) ?? sameRow[0];
+    if (claim === undefined) continue;
+    const isAmbiguous =
+      claim.owner === undefined && sameRow.some(({ manifest }) => manifest !== claim.manifest);
+    const obstacle = claim.obstacle ?? (isAmbiguous ? "listed in several manifests" : undefined);
+    if (obstacle === undefined) adoptable.push(claim);
+    else blocked.push({ obstacle, claim });
+  }
+  const obstacles = [...groupByKeys(blocked, ({ obstacle }) => [obstacle])].map(
+    ([obstacle, entries]) => [obstacle, entries.map(({ claim }) => claim)] as const,
+  );
+  return { adoptable, obstacles };
+}
+
+/** Lists the routers whose options concern only one manifest, because it owns all of their transit ports. */
+function listExclusiveRouters(
+  deployment: DeploymentState,
+  { zone, specs }: ZoneRequest,
+  adoptable: readonly Claim[],
+) {
+  const view = deployment.zones.get(zone)?.view;
+  if (view == null) return [];
+  const owners = new Map(adoptable.map(({ row, manifest }) => [row.uuid, manifest]));
+  return [...specs].flatMap(([owner, { routers = {} }]) =>
+    Object.entries(routers).flatMap(([name, spec]) => {
+      const router = findRouter(view, name);
+      const ports = listAttachedPorts(view, router);
+      if (router === undefined || ports.some(({ switchPort }) => owners.get(switchPort._uuid) !== owner))
+        return [];
+      return {
+        owner,
+        row: { table: "Logical_Router", uuid: router._uuid },
+        keys: { options: spec?.options },
+      };
+    }),
+  );
+}
+
+function summarizeClaims(claims: readonly Claim[]): ReturnType<typeof summarizeObjects> {
+  const list = (kind: keyof ObjectNames) =>
+    claims.flatMap((claim) => (claim.kind === kind ? claim.name : []));
+  return summarizeObjects({
+    switches: list("switches"),
+    routers: list("routers"),
+    groups: list("groups"),
+    ports: list("ports"),
+  });
+}
+
+/** Reports the listed objects that have no owner and can be adopted. */
+export function findUnownedObjects(claims: readonly Claim[]): Problem[] {
+  const { count, subject } = summarizeClaims(
+    classifyClaims(claims).adoptable.filter(({ owner }) => owner === undefined),
+  );
+  if (count === 0) return [];
+  const [verb, pronoun] = count === 1 ? ["is", "it"] : ["are", "them"];
+  const text = `${subject} ${verb} not owned by any manifest, so --prune will never delete ${pronoun}`;
+  return [{ zone: null, text, hints: [`use --adopt to take ownership of ${pronoun}`] }];
+}
+
+/** Reports changes of unowned HA chassis groups that would also move ports that the manifests do not list. */
+export function findSharedGroupErrors(claims: readonly Claim[]): Problem[] {
+  return claims
+    .filter(({ affectsOtherPorts }) => affectsOtherPorts === true)
+    .map(({ manifest, zone, name }) => ({
+      zone,
+      text: `manifest "${manifest}" would change HA chassis group ${name}, which other ports also use`,
+      hints: ["remove it from ha_chassis_groups; ports can still refer to it"],
+    }));
+}

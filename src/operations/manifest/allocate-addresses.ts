@@ -1,0 +1,197 @@
+/** Allocates the addresses that manifests omit, and keeps the reservations in IC-NB in step with the ports. */
+import type { Transaction } from "ovsdb-client-ts";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { ConflictError } from "#core/model/database-edit";
+import type { Schemas, ZoneView } from "#core/model/index";
+import { formatReservationKey, groupByKeys, listTransitSwitchPorts } from "#core/model/index";
+import { findConnectedRouterPort } from "#deployment/resolved-ports";
+import { chooseAddresses } from "../attach/addresses.ts";
+import { getReservationOwner } from "../attach/attachment-context.ts";
+import { getDefaultPortNames } from "../attach/port-names.ts";
+import { AddressPool } from "../ipam/address-pool.ts";
+import type { ChangeSession } from "../pipeline/index.ts";
+import { listObsoleteIcObjects, planIcApply } from "./apply-ic.ts";
+import type { DesiredAttachment, ZoneRequest } from "./apply-zone.ts";
+import { listDesiredAttachments, listObsoleteAttachments, locateAttachment } from "./apply-zone.ts";
+import { findExistingPort, findRouter, listAttachedPorts } from "./existing-ports.ts";
+import { withLocation } from "./location.ts";
+import type { Manifest } from "./manifest.ts";
+
+type IcNbTransaction = Transaction<Schemas["icNb"]>;
+
+/** Addresses of a router on a transit switch. `owner` is the name under which the router reserves them. */
+interface RouterAddresses {
+  readonly transitSwitch: string;
+  readonly owner: string;
+  readonly addresses: readonly string[];
+}
+
+/**
+ * Gives each new port without `networks` the addresses that `attach` would choose. An existing port keeps its
+ * addresses.
+ *
+ * @param retained the manifests whose transit switches are not pruned
+ * @returns the completed requests, the edit of `planIcApply` with the changes of the reservations, and the planned rows
+ * @throws PreconditionError if a subnet has no free address
+ */
+export function allocateAddresses(
+  session: ChangeSession,
+  manifests: readonly Manifest[],
+  requests: readonly ZoneRequest[],
+  retained: readonly Manifest[],
+): {
+  readonly zones: ZoneRequest[];
+  readonly icEdit: DatabaseEdit<"icNb">;
+  readonly planned: IcNbTransaction;
+} {
+  const edit = planIcApply(manifests);
+  // This transaction is never committed. It shows the switches with the subnets that the manifests give them.
+  const planned = session.icNb.replica.transaction();
+  edit.fill(planned);
+  const allocator = new AddressAllocator(session, planned, manifests);
+  const zones = requests.map((request) => ({
+    ...request,
+    attachments: request.attachments.map((attachment) => allocator.complete(request.zone, attachment)),
+  }));
+  const isPruning = requests.some(({ prune }) => prune);
+  const deleted = new Set(isPruning ? listObsoleteIcObjects(planned, retained).transit_switches : []);
+  const released = requests
+    .flatMap((request) => listReleasedAddresses(session, request))
+    .filter(({ transitSwitch }) => !deleted.has(transitSwitch));
+  const fill = (txn: IcNbTransaction): void => {
+    edit.fill(txn);
+    // A reservation is released before its port is deleted. After an interruption, only the port shows that the
+    // address belonged to the manifest, and the port itself keeps the address from being allocated.
+    for (const entry of released) updateReservations(txn, entry, "release");
+    for (const entry of allocator.allocations) updateReservations(txn, entry, "reserve");
+  };
+  return { zones, icEdit: { ...edit, fill }, planned };
+}
+
+/** Chooses addresses that differ from those of all existing, declared and previously allocated ports. */
+class AddressAllocator {
+  readonly allocations: RouterAddresses[] = [];
+  readonly #session: ChangeSession;
+  readonly #planned: IcNbTransaction;
+  readonly #pools = new Map<string, AddressPool>();
+  /** The declared and allocated addresses, by transit switch and by router. */
+  readonly #bySwitch: Map<string, RouterAddresses[]>;
+  readonly #byRouter: Map<string, RouterAddresses[]>;
+
+  constructor(session: ChangeSession, planned: IcNbTransaction, manifests: readonly Manifest[]) {
+    this.#session = session;
+    this.#planned = planned;
+    // This includes the zones that apply their part later.
+    const sections = manifests.flatMap(({ zones = {} }) => Object.entries(zones));
+    const declared = sections.flatMap(([zone, section]) =>
+      listDesiredAttachments(new Map([["", section ?? {}]])).map(({ router, transitSwitch, spec }) => ({
+        transitSwitch,
+        owner: getReservationOwner({ zone, router }),
+        addresses: spec.networks ?? [],
+      })),
+    );
+    this.#bySwitch = groupByKeys(declared, ({ transitSwitch }) => [transitSwitch]);
+    this.#byRouter = groupByKeys(declared, ({ owner }) => [owner]);
+  }
+
+  /** Returns the attachment, with addresses if it needs any. */
+  complete(zone: string, attachment: DesiredAttachment): DesiredAttachment {
+    const { router, transitSwitch, spec } = attachment;
+    const view = this.#session.deployment().zones.get(zone)?.view;
+    if (spec.networks !== undefined || view == null || hasRouterPort(zone, view, attachment))
+      return attachment;
+    const pool = this.#getPool(transitSwitch);
+    if (pool === undefined) return attachment;
+    const owner = getReservationOwner({ zone, router });
+    const kept = [
+      ...listAttachedPorts(view, findRouter(view, router)).flatMap(({ routerPort }) => routerPort.networks),
+      ...(this.#byRouter.get(owner) ?? []).flatMap(({ addresses }) => addresses),
+    ];
+    const databases = { nb: this.#session.openZone("nb", zone), icNb: this.#session.icNb };
+    const networks = withLocation(locateAttachment(zone, attachment), () =>
+      chooseAddresses(databases, pool, { transitSwitch, owner, kept }),
+    );
+    const allocation = { transitSwitch, owner, addresses: networks };
+    for (const list of [this.allocations, this.#bySwitch.get(transitSwitch), this.#byRouter.get(owner)])
+      list?.push(allocation);
+    pool.markUsed(networks);
+    // The first address on a switch without a subnet determines the network of the next pool.
+    if (pool.networks.length === 0) this.#pools.delete(transitSwitch);
+    return { ...attachment, spec: { ...spec, networks } };
+  }
+
+  #getPool(name: string): AddressPool | undefined {
+    const known = this.#pools.get(name);
+    const [ts] = this.#planned.find("Transit_Switch", "name", name);
+    if (known !== undefined || ts === undefined) return known;
+    const { ic, zones } = this.#session.deployment();
+    // IC-SB lacks the ports of a zone whose controller is behind.
+    const unregistered = [
+      ...[...zones.values()].flatMap(({ view }) => (view === null ? [] : listLocalAddresses(view, name))),
+      ...ts.ports.flatMap((uuid) => this.#planned.get("Transit_Switch_Port", uuid)?.addresses ?? []),
+      ...(this.#bySwitch.get(name) ?? []).flatMap(({ addresses }) => addresses),
+    ].map((address) => ({ address, logical_port: "" }));
+    const pool = new AddressPool(ts, [...ic.icSbIndexes.portBySwitch.find(name), ...unregistered]);
+    this.#pools.set(name, pool);
+    return pool;
+  }
+}
+
+/** The router port can exist without a switch port, for example after the transit switch was recreated. */
+function hasRouterPort(zone: string, view: ZoneView, attachment: DesiredAttachment): boolean {
+  const router = findRouter(view, attachment.router);
+  if (router === undefined) return false;
+  const name =
+    attachment.spec.router_port ?? getDefaultPortNames(zone, router, attachment.transitSwitch).routerPort;
+  return findExistingPort(view, attachment) !== undefined || view.nbIndexes.routerPortByName.has(name);
+}
+
+/** Lists the addresses of a zone's router ports on a transit switch. */
+function listLocalAddresses(view: ZoneView, transitSwitch: string): string[] {
+  return listTransitSwitchPorts(view, transitSwitch).flatMap(
+    ({ name }) => findConnectedRouterPort(view, name)?.networks ?? [],
+  );
+}
+
+/** Lists the addresses of the ports that are pruned, and the addresses that a manifest replaces. */
+function listReleasedAddresses(session: ChangeSession, request: ZoneRequest): RouterAddresses[] {
+  const { zone, attachments, prune } = request;
+  const view = session.deployment().zones.get(zone)?.view;
+  if (view == null) return [];
+  const obsolete = prune
+    ? listObsoleteAttachments(session.openZone("nb", zone).replica.transaction(), request)
+    : [];
+  return [
+    ...obsolete.map(({ router, transitSwitch, port }) => ({
+      transitSwitch,
+      owner: getReservationOwner({ zone, router: router.name }),
+      addresses: port.networks,
+    })),
+    ...attachments.map((attachment) => {
+      const { router, transitSwitch, spec } = attachment;
+      const current = findExistingPort(view, attachment)?.routerPort.networks ?? [];
+      const addresses = current.filter((address) => spec.networks?.includes(address) === false);
+      return { transitSwitch, owner: getReservationOwner({ zone, router }), addresses };
+    }),
+  ];
+}
+
+/** @throws ConflictError if an address to reserve has another owner */
+function updateReservations(
+  txn: IcNbTransaction,
+  { transitSwitch, owner, addresses }: RouterAddresses,
+  action: "reserve" | "release",
+): void {
+  const [ts] = txn.find("Transit_Switch", "name", transitSwitch);
+  if (ts === undefined) return;
+  for (const address of addresses) {
+    const key = formatReservationKey(address);
+    const holder = ts.external_ids.get(key);
+    if (action === "release" && holder !== owner) continue;
+    if ((holder ?? owner) !== owner)
+      throw new ConflictError(`${address} was just allocated to ${holder}; run the command again`);
+    txn.verify("Transit_Switch", ts._uuid, ["external_ids"]);
+    if (action === "release") txn.removeKey("Transit_Switch", ts._uuid, "external_ids", key);
+    else txn.setKey("Transit_Switch", ts._uuid, "external_ids", key, owner);
+  }
+}

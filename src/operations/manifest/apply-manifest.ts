@@ -1,0 +1,222 @@
+import { suggestGateways } from "#core/model/gateways";
+import { groupByKeys } from "#core/util/group-by";
+import { createUnknownNameError } from "#core/util/known-names";
+import { compareNatural } from "#core/util/natural-order";
+import { findClosestMatch } from "#core/util/nearest";
+import { shellQuote } from "#core/util/printable";
+import type { Problem } from "#core/util/problem";
+import { ProblemError } from "#core/util/problem";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type {
+  ChangeOptions,
+  ChangeRequest,
+  ChangeResult,
+  ChangeScope,
+  ChangeSession,
+  Detachment,
+} from "../pipeline/index.ts";
+import { applyChange, listZoneScopes } from "../pipeline/index.ts";
+import { findSharedGroupErrors, findUnownedObjects, planAdoption } from "./adoption.ts";
+import { allocateAddresses } from "./allocate-addresses.ts";
+import { planIcPrune } from "./apply-ic.ts";
+import type { ZoneRequest } from "./apply-zone.ts";
+import { listDesiredAttachments, planChassisGroupPrune, planZoneApply } from "./apply-zone.ts";
+import { listClaims, requireDistinctNames } from "./claims.ts";
+import { findExistingPort } from "./existing-ports.ts";
+import type { LocatedProblem } from "./location.ts";
+import { ManifestError, withLocation } from "./location.ts";
+import type { Manifest } from "./manifest.ts";
+import { getManifestName } from "./manifest.ts";
+import { requireKnownReferences, requireSharedTransits } from "./references.ts";
+import { listAllOwners } from "./tenant-rows.ts";
+import {
+  findAttachmentErrors,
+  findDrainWarnings,
+  findIcErrors,
+  findObsoleteObjects,
+  findUnmanagedOptions,
+} from "./validate.ts";
+import { omitOtherZones, retainSharedRows } from "./zone-part.ts";
+
+/** The options of `applyManifest`. */
+export interface ApplyManifestOptions extends ChangeOptions {
+  /** Changes only IC-NB and these zones, and prunes nothing that another zone uses. Default: all zones. */
+  readonly zones?: readonly string[] | undefined;
+  /** Deletes the objects that the manifest owns but no longer lists. Default: false. */
+  readonly prune?: boolean | undefined;
+  /** Makes the manifest the owner of the existing objects that it lists and that have no owner. Default: false. */
+  readonly adopt?: boolean | undefined;
+  /** Warns about the other manifests that own objects or keys in the databases. Default: false. */
+  readonly reportOtherOwners?: boolean | undefined;
+  /** Returns the source of a manifest's entry for error messages, such as `red.yaml:4:3`. Default: none is named. */
+  readonly locate?: ((manifest: string, ...path: string[]) => string) | undefined;
+}
+
+/**
+ * Makes the databases match one or more manifests in a single change, like `ovn-icctl apply`. A manifest's shape is
+ * not checked; validate untrusted input against `json-schema/interconnection.json` first. A dry run also warns about
+ * route options that no manifest lists.
+ *
+ * @throws ChangeError if the plan is refused or cannot be committed
+ * @throws ProblemError if the manifest names an unknown zone, router or transit switch, or a zone cannot be read
+ * @throws ProblemError if two manifests have the same name or claim the same port
+ * @example await applyManifest(session, { version: 1, transit_switches: { ts1: {} } });
+ */
+export async function applyManifest(
+  session: ChangeSession,
+  manifest: Manifest | readonly Manifest[],
+  options: ApplyManifestOptions = {},
+): Promise<ChangeResult> {
+  const manifests = [manifest].flat();
+  try {
+    requireDistinctNames(manifests);
+    return await applyChange(session, () => buildRequest(session, manifests, options), options);
+  } catch (error) {
+    if (!(error instanceof ManifestError) || options.locate === undefined) throw error;
+    throw new ProblemError(`${options.locate(...error.location)}: ${error.message}`, { hints: error.hints });
+  }
+}
+
+function buildRequest(
+  session: ChangeSession,
+  shared: readonly Manifest[],
+  options: ApplyManifestOptions,
+): ChangeRequest {
+  const { prune = false, adopt = false } = options;
+  const deployment = session.deployment();
+  const { zones: selected } = options;
+  const manifests = selected ? shared.map((manifest) => omitOtherZones(manifest, selected)) : shared;
+  const retained = selected ? retainSharedRows(deployment, shared, selected) : shared;
+  requireReadableZones(session, manifests, selected);
+  const errors = manifests.map((manifest) => findIcErrors(manifest, deployment));
+  const warnings: (Problem | Problem[])[] = [];
+  const filterChanges: ZoneRequest[] = [];
+  const portAdditions: ZoneRequest[] = [];
+  // A zone that a manifest omits may still have keys and rows from an earlier version of the manifest.
+  for (const { name: zone, view, rows } of deployment.zones.values()) {
+    if (rows === null || selected?.includes(zone) === false) continue;
+    if (view === null) {
+      warnings.push({
+        zone,
+        text: "cannot read the zone; settings previously applied from this manifest are left unchanged",
+      });
+      continue;
+    }
+    const specs = new Map(
+      manifests.map((manifest) => [getManifestName(manifest), manifest.zones?.[zone] ?? {}]),
+    );
+    const attachments = listDesiredAttachments(specs);
+    const request = { zone, specs, attachments, prune, defaultGateways: suggestGateways(view) };
+    requireKnownReferences(manifests, request, view);
+    errors.push(findAttachmentErrors(request, view));
+    warnings.push(findDrainWarnings(request, view));
+    if (options.dryRun) warnings.push(findUnmanagedOptions(request, view));
+    const addsPort = attachments.some((attachment) => findExistingPort(view, attachment) === undefined);
+    (addsPort ? portAdditions : filterChanges).push(request);
+  }
+  // Write the filters first, so that they are in effect before routes are learned through the new ports.
+  const requests = [...filterChanges, ...portAdditions];
+  const claims = listClaims(deployment, manifests, requests);
+  const { zones, icEdit, planned } = allocateAddresses(session, shared, requests, retained);
+  requireSharedTransits(deployment, planned, manifests, requests);
+  const deletions = prune ? [...zones.map(planChassisGroupPrune), planIcPrune(retained)] : [];
+  const obsolete = prune ? [] : findObsoleteObjects(session, retained, zones);
+  const adoption = adopt ? planAdoption(deployment, claims, zones) : null;
+  warnings.push(adoption?.warnings ?? findUnownedObjects(claims));
+  if (prune) warnings.push(findUnusedNames(deployment, manifests));
+  if (options.reportOtherOwners) warnings.push(findOtherOwners(deployment, manifests, selected));
+  return {
+    edits: [icEdit, ...zones.map(planZoneApply), ...(adoption?.edits ?? []), ...deletions],
+    errors: [
+      ...errors.flat().map((error) => addSourceHint(error, options)),
+      ...findSharedGroupErrors(claims),
+    ],
+    warnings: [...warnings.flat(), ...obsolete],
+    scopes: manifests.flatMap((manifest) => listScopes(manifest, prune)),
+    detachments: prune ? manifests.flatMap(listPossibleDetachments) : [],
+  };
+}
+
+/** The source is not part of the text, because the digest of a saved plan must not depend on file names. */
+function addSourceHint({ location, ...problem }: LocatedProblem, { locate }: ApplyManifestOptions): Problem {
+  return locate ? { ...problem, hints: [...(problem.hints ?? []), `see ${locate(...location)}`] } : problem;
+}
+
+/** The objects of these owners are never pruned, because their manifests can be in another repository. */
+function findOtherOwners(
+  deployment: DeploymentState,
+  manifests: readonly Manifest[],
+  zones: readonly string[] | undefined,
+): Problem[] {
+  const owners = listAllOwners(deployment);
+  for (const manifest of manifests) owners.delete(getManifestName(manifest));
+  const command = shellQuote(["ovn-icctl", "apply", "--prune", ...(zones ? ["--zone", zones.join()] : [])]);
+  return [...owners].sort(compareNatural).map((name) => ({
+    zone: null,
+    text: `manifest "${name}" owns objects or settings, but has no file here`,
+    // Standard input stays free for the confirmation.
+    hints: [`to remove them: ${command} <(${shellQuote(["echo", JSON.stringify({ version: 1, name })])})`],
+  }));
+}
+
+/** Reports manifests that have only a name and own no objects, because a wrong name would silently prune nothing. */
+function findUnusedNames(deployment: DeploymentState, manifests: readonly Manifest[]): Problem[] {
+  let owners: ReadonlySet<string> | undefined;
+  return manifests.flatMap((manifest) => {
+    const { version: _version, name, ...sections } = manifest;
+    if (name === undefined || Object.values(sections).some((section) => section !== undefined)) return [];
+    owners ??= listAllOwners(deployment);
+    if (owners.has(name)) return [];
+    return {
+      zone: null,
+      text: `manifest "${name}" owns no transit switches or ports to prune`,
+      hints: ["check its name; the owner of an object is in external_ids:ovn-ic-apply"],
+    };
+  });
+}
+
+/** A pruned port leaves no record of its router, so any router may have been on one of the manifest's switches. */
+function listPossibleDetachments({ transit_switches = {}, zones = {} }: Manifest): Detachment[] {
+  return Object.keys(zones).flatMap((zone) =>
+    Object.keys(transit_switches).map((transit) => ({ zone, transit })),
+  );
+}
+
+function listScopes(manifest: Manifest, prune: boolean): ChangeScope[] {
+  const { transit_switches, transit_routers, zones = {} } = manifest;
+  return [
+    ...Object.keys({ ...transit_switches, ...transit_routers }).map((transit) => ({ transit })),
+    ...Object.entries(zones).flatMap(([zone, spec]) => [
+      ...(prune || spec?.options !== undefined ? [{ zone }] : []),
+      ...listDesiredAttachments(new Map([[getManifestName(manifest), spec ?? {}]])).map(
+        ({ router, transitSwitch: transit }) => ({
+          zone,
+          router,
+          transit,
+        }),
+      ),
+    ]),
+  ];
+}
+
+function requireReadableZones(
+  session: ChangeSession,
+  manifests: readonly Manifest[],
+  selected: readonly string[] = [],
+): void {
+  for (const zone of selected) requireReadableZone(session, zone);
+  for (const [zone, [first]] of groupByKeys(manifests, ({ zones = {} }) => Object.keys(zones)))
+    if (first)
+      withLocation([getManifestName(first), "zones", zone], () => requireReadableZone(session, zone));
+}
+
+/** @throws ProblemError if the zone is unknown, or if its NB or SB cannot be read */
+function requireReadableZone(session: ChangeSession, zone: string): void {
+  const names = [...session.deployment().zones.keys()];
+  const isKnown = names.includes(zone) || session.endpoints.zones.some(({ name }) => name === zone);
+  if (!isKnown && findClosestMatch(zone, names) !== undefined)
+    throw createUnknownNameError("zone", zone, names);
+  const readable = listZoneScopes(session.deployment()).map((scope) => scope.zone);
+  const argv = ["--zone", readable.join(",") || "ZONE"];
+  session.requireZone(["nb", "sb"], zone, { text: "to apply only the part of other zones, use", argv });
+}

@@ -1,0 +1,165 @@
+import type { Uuid } from "ovsdb-client-ts";
+import { listStoredAssertions } from "#core/model/assertions";
+import { hasGatewayChassis, isReservationKey } from "#core/model/index";
+import { isSharedTransit } from "#core/model/shared-transits";
+import type { TransitSwitch } from "#core/schema/ic-nb";
+import { compareNatural } from "#core/util/natural-order";
+import { ProblemError } from "#core/util/problem";
+import { listSelectedDomains } from "#deployment/scope/select-domains";
+import type { DomainSelector } from "#deployment/state/deployment-scope";
+import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
+import { UNNAMED_ZONE } from "#deployment/state/deployment-state";
+import { isTransitSettingKey } from "./apply-ic.ts";
+import { listAttachedPorts, listGroupPriorities, listPriorities } from "./existing-ports.ts";
+import type { AttachmentManifest, ChassisPriorities, Manifest, ZoneManifest } from "./manifest.ts";
+import { getUndrainedOptions, isOwnershipKey } from "./ownership.ts";
+import { chooseManifestName, selectTenantRows } from "./tenant-rows.ts";
+
+/** Selects the rows to export. */
+type RowFilter = (row: { readonly _uuid: Uuid }) => boolean;
+
+/**
+ * Exports the current configuration as a manifest, like `ovn-icctl export`. Omits unnamed and unavailable zones.
+ *
+ * With a `selector`, the manifest has a name and describes only the selected routing domains: it omits global and
+ * zone options, and only refers to the HA chassis groups that other ports share.
+ *
+ * @param deployment the whole deployment, because a part of it does not show which rows are shared
+ * @throws ProblemError if IC-NB is unavailable, if a selected name is unknown, or if `deployment` is only a part
+ * @example const manifest = exportManifest(await session.read());
+ */
+export function exportManifest(
+  deployment: DeploymentState,
+  selector: DomainSelector | null = null,
+): Manifest {
+  // Refuse to export if IC-NB is unavailable. The manifest would be incomplete, and `apply --prune` would
+  // later delete everything that is missing from the manifest.
+  if (!deployment.isAvailable("icNb"))
+    throw new ProblemError("cannot read IC-NB", { hints: ["run `ovn-icctl status` for details"] });
+  if (deployment.scope !== null)
+    throw new ProblemError("cannot export a state that contains only some routing domains", {
+      hints: ["pass the whole deployment and a selector"],
+    });
+  if (selector === null) return { version: 1, ...exportRows(deployment, () => true) };
+  const domains = listSelectedDomains(deployment, selector);
+  const rows = selectTenantRows(deployment, domains);
+  const name = chooseManifestName(deployment, domains, rows);
+  return { version: 1, name, ...exportRows(deployment, ({ _uuid }) => rows.has(_uuid)) };
+}
+
+function exportRows({ ic, zones }: DeploymentState, isSelected: RowFilter): Omit<Manifest, "version"> {
+  const { Transit_Switch, Transit_Switch_Port, Transit_Router, Transit_Router_Port, IC_NB_Global } = ic.icNb;
+  const switches = [...Transit_Switch].filter(isSelected).map((row) => {
+    const ports = row.ports.flatMap((uuid) => Transit_Switch_Port.get(uuid) ?? []);
+    const described = ports.map(({ name, type, peer, chassis, addresses, other_config, external_ids }) => {
+      const maps = { other_config: exportMap(other_config), external_ids: exportMap(external_ids) };
+      return [name, omitEmpty({ type, peer, chassis, addresses, ...maps })] as const;
+    });
+    const assertions = listStoredAssertions(row.external_ids)
+      .toSorted((a, b) => compareNatural(a.manifest, b.manifest))
+      .flatMap((stored) => stored.assertions);
+    return [row.name, { ...exportTransit(row, described), ...omitEmpty({ assertions }) }] as const;
+  });
+  const routers = [...Transit_Router].filter(isSelected).map((row) => {
+    const ports = row.ports.flatMap((uuid) => Transit_Router_Port.get(uuid) ?? []);
+    const described = ports.map(
+      ({ name, mac, chassis, networks, other_config }) =>
+        [name, omitEmpty({ mac, chassis, networks, other_config: exportMap(other_config) })] as const,
+    );
+    return [row.name, exportTransit(row, described)] as const;
+  });
+  const readable = [...zones.values()].filter(({ name, view }) => view !== null && name !== UNNAMED_ZONE);
+  const sections = readable.map((zone) => [zone.name, exportZone(zone, isSelected)] as const);
+  const [global] = [...IC_NB_Global].filter(isSelected);
+  return omitEmpty({
+    options: exportMap(global?.options ?? new Map()),
+    transit_switches: toSortedRecord(switches),
+    transit_routers: toSortedRecord(routers),
+    // A tenant's manifest does not depend on the zones in which the tenant has nothing.
+    zones: toSortedRecord(sections.filter(([, section]) => section !== null)),
+  });
+}
+
+function exportTransit<T>(
+  { other_config, external_ids }: Pick<TransitSwitch, "other_config" | "external_ids">,
+  ports: readonly (readonly [string, T])[],
+) {
+  const maps = { other_config: exportMap(other_config), external_ids: exportMap(external_ids) };
+  const sharing = isSharedTransit({ external_ids }) ? { shared: true } : {};
+  return omitEmpty({ ...sharing, ...maps, ports: toSortedRecord(ports) });
+}
+
+const IC_OPTION_PATTERN = /^ic-/;
+
+/** Returns null if no row of the zone is selected. */
+function exportZone({ view }: ZoneState, isSelected: RowFilter): ZoneManifest | null {
+  if (view === null) return null;
+  const groups = new Map<string, ChassisPriorities>();
+  const routers = [...view.nb.Logical_Router].filter(isSelected).flatMap((router) => {
+    const { name, options } = router;
+    const attachments = new Map<string, AttachmentManifest[]>();
+    for (const { transitSwitch, routerPort: port, switchPort } of listAttachedPorts(view, router)) {
+      const group = view.nb.HA_Chassis_Group.get(port.ha_chassis_group ?? "");
+      const gateways = port.gateway_chassis.flatMap((uuid) => view.nb.Gateway_Chassis.get(uuid) ?? []);
+      if (group !== undefined && isSelected(group)) groups.set(group.name, listGroupPriorities(view, group));
+      const attachment = {
+        ...omitEmpty({
+          router_port: port.name,
+          switch_port: switchPort.name,
+          networks: port.networks,
+          mac: port.mac,
+          gateway_chassis: listPriorities(gateways),
+          ha_chassis_group: group?.name ?? "",
+          options: exportMap(port.options),
+        }),
+        // Without an explicit empty value, `apply` would give the port the default gateways.
+        ...(hasGatewayChassis(port) ? {} : { gateway_chassis: {} }),
+      };
+      attachments.set(transitSwitch, [...(attachments.get(transitSwitch) ?? []), attachment]);
+    }
+    const joined = [...attachments].map(([ts, [first = {}, ...more]]) => {
+      return [ts, more.length === 0 ? first : [first, ...more]] as const;
+    });
+    const exported = omitEmpty({
+      options: exportMap(options, IC_OPTION_PATTERN),
+      transit_switches: toSortedRecord(joined),
+    });
+    return Object.keys(exported).length === 0 ? [] : [[name, exported] as const];
+  });
+  const zone = { ha_chassis_groups: toSortedRecord([...groups]), routers: toSortedRecord(routers) };
+  if (![...view.nb.NB_Global].some(isSelected)) return routers.length === 0 ? null : omitEmpty(zone);
+  return omitEmpty({ options: exportMap(getUndrainedOptions(view.options), IC_OPTION_PATTERN), ...zone });
+}
+
+/** Checks whether a key stores a tool's internal state, or a setting that has its own key in a manifest. */
+function isBookkeepingKey(key: string): boolean {
+  return (
+    isOwnershipKey(key) ||
+    isTransitSettingKey(key) ||
+    isReservationKey(key) ||
+    key.startsWith("incus-allocation-")
+  );
+}
+
+/** Exports the entries that match `keys`, except for bookkeeping keys. */
+function exportMap(map: ReadonlyMap<string, string>, keys = /^/): Record<string, string> {
+  return toSortedRecord([...map].filter(([key]) => keys.test(key) && !isBookkeepingKey(key)));
+}
+
+/** Sorts by name. Router names need not be unique, so the content decides between equal names. */
+function toSortedRecord<T>(entries: readonly (readonly [string, T])[]): Record<string, T> {
+  return Object.fromEntries(
+    [...entries].sort(
+      ([a, x], [b, y]) => compareNatural(a, b) || compareNatural(JSON.stringify(x), JSON.stringify(y)),
+    ),
+  );
+}
+
+/** Omits undefined values and empty strings, arrays and objects. */
+function omitEmpty<T extends object>(columns: T): Partial<T> {
+  const isNonEmpty = (value: unknown) =>
+    value !== "" &&
+    value !== undefined &&
+    !(typeof value === "object" && value !== null && Object.keys(value).length === 0);
+  return Object.fromEntries(Object.entries(columns).filter(([, value]) => isNonEmpty(value))) as Partial<T>;
+}

@@ -1,0 +1,133 @@
+/** Checks that manifests refer only to objects that exist, and that their tenants may use. */
+
+import type { Transaction } from "ovsdb-client-ts";
+import type { Schemas, ZoneView } from "#core/model/index";
+import { isSharedTransit } from "#core/model/shared-transits";
+import type { LogicalRouter } from "#core/schema/nb";
+import { groupByKeys } from "#core/util/group-by";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { suggestClosestName } from "../attach/deleted-router.ts";
+import { TRANSIT_KINDS } from "./apply-ic.ts";
+import type { ZoneRequest } from "./apply-zone.ts";
+import { locateAttachment } from "./apply-zone.ts";
+import type { AttachedPort } from "./existing-ports.ts";
+import { findExistingPort, findRouter, listAttachedPorts } from "./existing-ports.ts";
+import type { ManifestLocation } from "./location.ts";
+import { ManifestError } from "./location.ts";
+import type { Manifest } from "./manifest.ts";
+import { getManifestName } from "./manifest.ts";
+import { getCreator } from "./ownership.ts";
+
+/**
+ * A suggestion never names an object of another tenant, because following it would connect the two.
+ *
+ * @throws ManifestError if a zone's sections refer to a nonexistent router or transit switch
+ */
+export function requireKnownReferences(
+  manifests: readonly Manifest[],
+  request: ZoneRequest,
+  view: ZoneView,
+): void {
+  const { zone, specs, attachments } = request;
+  for (const [owner, { routers = {} }] of specs) {
+    const name = Object.keys(routers).find((router) => findRouter(view, router) === undefined);
+    if (name !== undefined)
+      throw new ManifestError(
+        [owner, "zones", zone, "routers", name],
+        `unknown router "${name}" in zone ${zone}`,
+        {
+          hints: suggestClosestName(name, listTenantRouters(owner, request, view)),
+        },
+      );
+  }
+  const declared = groupByKeys(manifests, ({ transit_switches = {} }) => Object.keys(transit_switches));
+  for (const attachment of attachments) {
+    const { owner, router, transitSwitch } = attachment;
+    if (declared.has(transitSwitch) || view.icNbIndexes.transitSwitchByName.has(transitSwitch)) continue;
+    const candidates = [
+      ...[...declared].flatMap(([name, listing]) =>
+        listing.map(getManifestName).includes(owner) ? { name } : [],
+      ),
+      ...listAttachedPorts(view, findRouter(view, router)).map((port) => ({ name: port.transitSwitch })),
+      ...[...view.icNb.Transit_Switch].filter(isSharedTransit),
+    ];
+    throw new ManifestError(locateAttachment(zone, attachment), `unknown transit switch "${transitSwitch}"`, {
+      hints: [
+        ...suggestClosestName(transitSwitch, candidates),
+        "to create it, list it in the top-level transit_switches",
+      ],
+    });
+  }
+}
+
+/** Omits the routers that other manifests list or have attached, and those that are only on other transit switches. */
+function listTenantRouters(
+  owner: string,
+  { specs, attachments }: ZoneRequest,
+  view: ZoneView,
+): LogicalRouter[] {
+  const foreign = new Set(
+    [...specs].flatMap(([name, { routers = {} }]) => (name === owner ? [] : Object.keys(routers))),
+  );
+  const switches = attachments.flatMap((one) => (one.owner === owner ? one.transitSwitch : []));
+  const isOwn = ({ switchPort, transitSwitch }: AttachedPort) => {
+    const creator = getCreator("Logical_Switch_Port", switchPort);
+    if (creator !== undefined) return creator === owner;
+    const row = view.icNbIndexes.transitSwitchByName.get(transitSwitch);
+    return switches.length === 0 || (switches.includes(transitSwitch) && !(row && isSharedTransit(row)));
+  };
+  return [...view.nb.Logical_Router].filter((router) => {
+    const ports = listAttachedPorts(view, router);
+    return ports.length === 0 ? !foreign.has(router.name) : ports.some(isOwn);
+  });
+}
+
+/**
+ * @param planned IC-NB with the changes of the manifests
+ * @throws ManifestError if a manifest shares, or adds a port to, another manifest's private transit switch or router
+ */
+export function requireSharedTransits(
+  { ic, zones }: DeploymentState,
+  planned: Transaction<Schemas["icNb"]>,
+  manifests: readonly Manifest[],
+  requests: readonly ZoneRequest[],
+): void {
+  const check = (
+    location: ManifestLocation,
+    action: string,
+    table: "Transit_Switch" | "Transit_Router",
+    name: string,
+  ) => {
+    const [manifest] = location;
+    const [row] = planned.find(table, "name", name);
+    const owner = row === undefined || isSharedTransit(row) ? undefined : getCreator(table, row);
+    if (owner === undefined || owner === manifest) return;
+    throw new ManifestError(
+      location,
+      `manifest "${manifest}" cannot ${action} ${name}: it is private to manifest "${owner}"`,
+      {
+        hints: [`check the name, or set "shared: true" on ${name} in manifest "${owner}"`],
+      },
+    );
+  };
+  for (const { zone, attachments } of requests) {
+    const view = zones.get(zone)?.view;
+    for (const attachment of attachments.filter((one) => view && !findExistingPort(view, one)))
+      check(locateAttachment(zone, attachment), "attach to", "Transit_Switch", attachment.transitSwitch);
+  }
+  for (const { table, section, portTable } of TRANSIT_KINDS) {
+    const existing = new Set([...ic.icNb[portTable]].map(({ name }) => name));
+    const entries = manifests.flatMap((manifest) =>
+      Object.entries(manifest[section] ?? {}).map(([name, spec]) => ({
+        owner: getManifestName(manifest),
+        name,
+        spec,
+      })),
+    );
+    for (const { owner, name, spec } of entries) {
+      const port = Object.keys(spec?.ports ?? {}).find((one) => !existing.has(one));
+      if (port !== undefined) check([owner, section, name, "ports", port], "attach to", table, name);
+      if (spec?.shared) check([owner, section, name, "shared"], "share", table, name);
+    }
+  }
+}

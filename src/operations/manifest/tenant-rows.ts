@@ -1,0 +1,127 @@
+/** Selects the rows that the manifest of some routing domains describes, and names that manifest. */
+import { createHash } from "node:crypto";
+import type { Uuid } from "ovsdb-client-ts";
+import type { ZoneView } from "#core/model/index";
+import { compareNatural } from "#core/util/natural-order";
+import type { RoutingDomain } from "#deployment/routing-domains";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { TRANSIT_KINDS } from "./apply-ic.ts";
+import { listAttachedPorts } from "./existing-ports.ts";
+import { DEFAULT_MANIFEST_NAME } from "./manifest.ts";
+import { getCreator, listOwners } from "./ownership.ts";
+
+/** The NB tables in which manifests record ownership. */
+const ZONE_TABLES = [
+  "NB_Global",
+  "Logical_Router",
+  "Logical_Router_Port",
+  "Logical_Switch_Port",
+  "HA_Chassis_Group",
+] as const;
+
+function listOwnedTables(deployment: DeploymentState) {
+  const icTables = [
+    "IC_NB_Global",
+    ...TRANSIT_KINDS.flatMap(({ table, portTable }) => [table, portTable]),
+  ] as const;
+  return [
+    ...icTables.map((table) => [table, deployment.ic.icNb[table]] as const),
+    ...[...deployment.zones.values()].flatMap(({ view }) =>
+      view === null ? [] : ZONE_TABLES.map((table) => [table, view.nb[table]] as const),
+    ),
+  ];
+}
+
+/** Returns the names of all manifests that own a row or a key in the readable databases. */
+export function listAllOwners(deployment: DeploymentState): Set<string> {
+  return new Set(
+    listOwnedTables(deployment).flatMap(([table, rows]) =>
+      [...rows].flatMap((row) => listOwners(table, row)),
+    ),
+  );
+}
+
+/** Returns the UUIDs of the rows that concern only the given routing domains. */
+export function selectTenantRows(
+  { ic, zones }: DeploymentState,
+  domains: readonly RoutingDomain[],
+): Set<Uuid> {
+  const transits = domains.flatMap(({ transitSwitches, transitRouters }) => [
+    ...transitSwitches.flatMap((name) => ic.icNbIndexes.transitSwitchByName.get(name) ?? []),
+    ...transitRouters.flatMap((name) => ic.icNbIndexes.transitRouterByName.get(name) ?? []),
+  ]);
+  const routers = domains.flatMap((domain) => domain.routers);
+  return new Set([
+    ...transits.flatMap(({ _uuid, ports }) => [_uuid, ...ports]),
+    ...[...zones.values()].flatMap(({ name, view }) =>
+      view === null
+        ? []
+        : listZoneRows(
+            view,
+            routers.flatMap(({ zone, uuid }) => (zone === name ? uuid : [])),
+          ),
+    ),
+  ]);
+}
+
+function listZoneRows(view: ZoneView, routerUuids: readonly string[]): Uuid[] {
+  const routers = routerUuids.flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? []);
+  const ports = routers.flatMap((router) => listAttachedPorts(view, router));
+  const routerPorts = new Set<Uuid>(ports.map(({ routerPort }) => routerPort._uuid));
+  const sharedGroups = new Set(
+    [...view.nb.Logical_Router_Port].flatMap((port) =>
+      routerPorts.has(port._uuid) ? [] : port.ha_chassis_group,
+    ),
+  );
+  const groups = ports.flatMap(({ routerPort, switchPort }) => {
+    const group = view.nb.HA_Chassis_Group.get(routerPort.ha_chassis_group ?? "");
+    if (group === undefined) return [];
+    const owner = getCreator("HA_Chassis_Group", group);
+    const isOwn =
+      owner === undefined
+        ? !sharedGroups.has(group._uuid)
+        : owner === getCreator("Logical_Switch_Port", switchPort);
+    return isOwn ? group : [];
+  });
+  return [
+    ...routerPorts,
+    ...[...routers, ...groups, ...ports.map(({ switchPort }) => switchPort)].map(({ _uuid }) => _uuid),
+  ];
+}
+
+/**
+ * Returns the name of the manifest that already owns `rows`, or else a name derived from the first transit switch.
+ * The name of a manifest that also owns other rows or keys is never used, because applying the export under that name
+ * would remove them. If several manifests divide the rows, the export cannot replace any of them and gets an unused name.
+ */
+export function chooseManifestName(
+  deployment: DeploymentState,
+  domains: readonly RoutingDomain[],
+  rows: ReadonlySet<Uuid>,
+): string {
+  const [inside, outside] = [new Set<string>(), new Set([DEFAULT_MANIFEST_NAME])];
+  const portOwners = new Set<string>();
+  for (const [table, all] of listOwnedTables(deployment))
+    for (const row of all) {
+      const isInside = rows.has(row._uuid);
+      for (const owner of listOwners(table, row)) (isInside ? inside : outside).add(owner);
+      const creator = isInside && table.endsWith("_Port") ? getCreator(table, row) : undefined;
+      if (creator !== undefined) portOwners.add(creator);
+    }
+  // A tenant can use the transit switch of a shared manifest, but cannot list the ports of that manifest.
+  const [owner, ...others] = [...inside].filter((name) => !outside.has(name) || portOwners.has(name));
+  if (owner !== undefined && others.length === 0 && !outside.has(owner)) return owner;
+  const [first = ""] = [
+    domains.flatMap(({ transitSwitches }) => transitSwitches),
+    domains.flatMap(({ transitRouters }) => transitRouters),
+    domains.flatMap(({ routers }) => routers.flatMap(({ name }) => name ?? [])),
+  ].flatMap((names) => names.sort(compareNatural));
+  const isUsed = (name: string) => inside.has(name) || outside.has(name);
+  let name = first.replace(/[^\w.-]/g, "_");
+  if (name === first && name !== "" && !isUsed(name)) return name;
+  // The suffix keeps names apart that differ only in the replaced characters.
+  const suffix = `-${createHash("sha256").update(first).digest("hex").slice(0, 8)}`;
+  do name += suffix;
+  while (isUsed(name));
+  return name;
+}

@@ -1,0 +1,202 @@
+// Finds errors in a manifest. This module covers only the errors that `doctor` cannot detect in the simulated
+// result.
+
+import type { ZoneView } from "#core/model/index";
+import { groupByKeys, isDrained } from "#core/model/index";
+import { parsePrefix } from "#core/net/prefix";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { findClosestMatch } from "#core/util/nearest";
+import type { Problem } from "#core/util/problem";
+import { summarizeNames } from "#core/util/summarize-names";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { ChangeSession } from "../pipeline/index.ts";
+import { listObsoleteIcObjects } from "./apply-ic.ts";
+import type { ZoneRequest } from "./apply-zone.ts";
+import { listObsoleteAttachments, listObsoleteChassisGroups, locateAttachment } from "./apply-zone.ts";
+import { findExistingPort, findRouter, listAttachedPorts } from "./existing-ports.ts";
+import type { LocatedProblem } from "./location.ts";
+import type { KeyValues, Manifest, ZoneManifest } from "./manifest.ts";
+import { getManifestName } from "./manifest.ts";
+import { ADVERTISE_OPTION, isOwnedOption } from "./ownership.ts";
+
+/** The options of IC_NB_Global, from ovn-ic-nb(5). */
+const IC_GLOBAL_OPTIONS = ["vxlan_mode", "ic_probe_interval"];
+
+/** The transit port options that are not route options. `doctor` does not check them. */
+const PORT_OPTIONS = ["route_table", "gateway_mtu"];
+
+/** Reports new IC-NB keys that look like misspellings, or that belong in a zone. */
+export function findIcErrors(manifest: Manifest, { ic }: DeploymentState): LocatedProblem[] {
+  const owner = getManifestName(manifest);
+  const options = ic.icNb.IC_NB_Global.first()?.options;
+  return [
+    ...findMisspelledKeys(
+      { zone: null, location: [owner, "options"] },
+      "IC_NB_Global",
+      manifest.options,
+      options,
+      IC_GLOBAL_OPTIONS,
+    ),
+    ...listNewKeys(manifest.options, options)
+      .filter((key) => key.startsWith("ic-route-"))
+      .map((key) => ({
+        zone: null,
+        location: [owner, "options", key] as const,
+        text: `option ${key} has no effect on IC_NB_Global`,
+        hints: ["move it to zones.ZONE.options"],
+      })),
+    ...Object.entries(manifest.transit_switches ?? {}).flatMap(([name, spec]) => {
+      const current = ic.icNbIndexes.transitSwitchByName.get(name)?.other_config;
+      const place = { zone: null, location: [owner, "transit_switches", name, "other_config"] } as const;
+      return findMisspelledKeys(place, `Transit_Switch ${name}`, spec?.other_config, current, ["subnet"]);
+    }),
+  ];
+}
+
+/** Reports misspelled port options and invalid addresses. */
+export function findAttachmentErrors({ zone, attachments }: ZoneRequest, view: ZoneView): LocatedProblem[] {
+  return attachments.flatMap((attachment) => {
+    const { router, transitSwitch, spec: port } = attachment;
+    const current = findExistingPort(view, attachment)?.routerPort;
+    const subject = `the port of ${router} on ${transitSwitch}`;
+    const location = locateAttachment(zone, attachment);
+    const invalid = (port.networks ?? []).filter(
+      (network) => parsePrefix(network) === null && !current?.networks.includes(network),
+    );
+    return [
+      ...findMisspelledKeys(
+        { zone, location: [...location, "options"] },
+        subject,
+        port.options,
+        current?.options,
+        PORT_OPTIONS,
+      ),
+      ...invalid.map((network) => ({
+        zone,
+        location,
+        text: `${network} on ${subject} is not a valid address`,
+      })),
+    ];
+  });
+}
+
+function findMisspelledKeys(
+  { zone, location }: Pick<LocatedProblem, "zone" | "location">,
+  subject: string,
+  declared: KeyValues | undefined,
+  current: ReadonlyMap<string, string> | undefined,
+  known: readonly string[],
+): LocatedProblem[] {
+  return listNewKeys(declared, current).flatMap((key) => {
+    const closest = findClosestMatch(key, known);
+    if (closest === undefined || closest === key) return [];
+    const text = `unknown key ${key} on ${subject}`;
+    return { zone, location: [...location, key], text, hints: [`did you mean "${closest}"?`] };
+  });
+}
+
+function listNewKeys(declared: KeyValues = {}, current?: ReadonlyMap<string, string>): string[] {
+  return Object.keys(declared).filter((key) => declared[key] !== null && current?.has(key) !== true);
+}
+
+/**
+ * Reports route options that are set in the database but are neither listed in the manifests nor owned by any
+ * manifest. The function checks the routers and ports that the manifests list. It checks the zone's options only if
+ * a manifest has such options and is not limited to some of the attached routers, as a tenant's manifest is.
+ */
+export function findUnmanagedOptions({ zone, specs, attachments }: ZoneRequest, view: ZoneView): Problem[] {
+  const sections = [...specs.values()];
+  const coversZone = ({ options, routers }: ZoneManifest) =>
+    options !== undefined &&
+    (routers === undefined ||
+      [...view.nb.Logical_Router].every(
+        (router) => Object.hasOwn(routers, router.name) || listAttachedPorts(view, router).length === 0,
+      ));
+  const listKeys = (maps: readonly (KeyValues | undefined)[]) =>
+    maps.flatMap((map) => Object.keys(map ?? {}));
+  const routers = groupByKeys(
+    sections.flatMap((spec) => Object.entries(spec.routers ?? {})),
+    ([name]) => [name],
+  );
+  const rows = [
+    ...(sections.some(coversZone) ? [...view.nb.NB_Global] : []).map((row) => ({
+      subject: "NB_Global",
+      row,
+      declared: listKeys(sections.map(({ options }) => options)),
+    })),
+    ...[...routers].flatMap(([name, entries]) => {
+      const row = findRouter(view, name);
+      const declared = listKeys(entries.map(([, spec]) => spec?.options));
+      return row === undefined ? [] : { subject: `router ${name}`, row, declared };
+    }),
+    ...attachments.flatMap((attachment) => {
+      const row = findExistingPort(view, attachment)?.routerPort;
+      const declared = listKeys([attachment.spec.options]);
+      return row === undefined ? [] : { subject: `port ${row.name}`, row, declared };
+    }),
+  ];
+  const isSetByDrain = (key: string) => key === ADVERTISE_OPTION && isDrained(view.options);
+  return rows.flatMap(({ subject, row, declared }) =>
+    [...row.options]
+      .filter(([key]) => key.startsWith("ic-route-") && !isSetByDrain(key))
+      .filter(([key]) => !declared.includes(key) && !isOwnedOption(row.external_ids, key))
+      .map(([key, value]) => ({ zone, text: `${key}=${value} on ${subject} is not in the manifest` })),
+  );
+}
+
+/** Reports that a zone's `ic-route-adv` does not take effect yet. */
+export function findDrainWarnings({ zone, specs }: ZoneRequest, view: ZoneView): Problem[] {
+  const isListed = [...specs.values()].some(({ options }) => options?.[ADVERTISE_OPTION] !== undefined);
+  if (!isDrained(view.options) || !isListed) return [];
+  const text = `the zone stays drained; the manifest's ${ADVERTISE_OPTION} takes effect after ovn-icctl az undrain`;
+  return [{ zone, text }];
+}
+
+/** The names of the objects that a manifest can own, by kind. */
+export type ObjectNames = Readonly<Record<"switches" | "routers" | "groups" | "ports", readonly string[]>>;
+
+/** Counts objects and describes them in a phrase, such as `transit switch ts1 and 2 ports`. */
+export function summarizeObjects({ switches, routers, groups, ports }: ObjectNames): {
+  count: number;
+  subject: string;
+} {
+  const subject = [
+    ...summarizeNames("transit switch", [...switches].sort(), "transit switches"),
+    ...summarizeNames("transit router", [...routers].sort()),
+    ...summarizeNames("HA chassis group", [...groups].sort()),
+    ...(ports.length === 0 ? [] : [formatCountedNoun(ports.length, "port")]),
+  ].join(" and ");
+  return { count: [switches, routers, groups, ports].flat().length, subject };
+}
+
+/**
+ * Reports objects that belong to the manifests but are no longer listed in them. These objects are deleted
+ * only with `--prune`.
+ */
+export function findObsoleteObjects(
+  session: ChangeSession,
+  manifests: readonly Manifest[],
+  requests: readonly ZoneRequest[],
+): Problem[] {
+  const ic = listObsoleteIcObjects(session.icNb.replica.transaction(), manifests);
+  const zones = requests.map((request) => {
+    const txn = session.openZone("nb", request.zone).replica.transaction();
+    return { ports: listObsoleteAttachments(txn, request), groups: listObsoleteChassisGroups(txn, request) };
+  });
+  const objects = {
+    switches: ic.transit_switches,
+    routers: ic.transit_routers,
+    groups: zones.flatMap(({ groups }) => groups.map(({ name }) => name)),
+    ports: [...ic.ports, ...zones.flatMap(({ ports }) => ports.map(({ port }) => port.name))],
+  };
+  const { count, subject } = summarizeObjects(objects);
+  if (count === 0) return [];
+  const [verb, pronoun] = count === 1 ? ["is", "it"] : ["are", "them"];
+  return [
+    {
+      zone: null,
+      text: `${subject} ${verb} no longer in the manifest`,
+      hints: [`use --prune to delete ${pronoun}`],
+    },
+  ];
+}

@@ -1,0 +1,234 @@
+// The usual kind of change: a list of edits that is simulated in all zones before it is committed.
+
+import { createHash } from "node:crypto";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { isDomainTable } from "#deployment/scope/scoped-database";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { getTable } from "#deployment/state/deployment-state";
+import type { ChangePlan, ChangeRequest } from "./change.ts";
+import { commitStep, rollBackStep } from "./commit-steps.ts";
+import { describeEdit, getRowSignature } from "./describe-edit.ts";
+import { executeChange } from "./execute-change.ts";
+import { listDetachments, planLeftoverRouteRemoval } from "./leftover-routes.ts";
+import { planChange } from "./plan-change.ts";
+import type { Probed } from "./probe-components.ts";
+import { ComponentProbe, describeFault, isBlockingFault } from "./probe-components.ts";
+import { predictRemainingWork } from "./remaining-work.ts";
+import type { ChangeOptions, ChangeResult, EditPlan } from "./run-types.ts";
+import type { ChangeSession } from "./session.ts";
+import { simulateEdit } from "./simulate-edit.ts";
+import type { ExpectedChange } from "./wait-for-outcome.ts";
+import { waitForOutcome } from "./wait-for-outcome.ts";
+import { isWaived, listWaivedZones, requireKnownWaivers } from "./waivers.ts";
+import { acquireWriterLock } from "./writer-lock.ts";
+
+/** Builds the request from the current rows. Called again whenever the databases have changed. */
+export type BuildRequest = () => ChangeRequest | Promise<ChangeRequest>;
+
+/**
+ * Simulates, validates, commits and verifies a list of edits. Each edit is one transaction.
+ *
+ * @throws ChangeError if the plan is refused or a transaction fails
+ * @throws ProblemError if no plan can be made
+ * @example await applyChange(session, () => ({ edits: [edit] }), { dryRun: true });
+ */
+export async function applyChange(
+  session: ChangeSession,
+  buildRequest: BuildRequest,
+  options: ChangeOptions = {},
+): Promise<ChangeResult> {
+  const { timeout = session.timeout, dryRun = false, allow = [], signal, reporter } = options;
+  requireKnownWaivers(session.deployment(), allow);
+  const probe = new ComponentProbe(session, { timeout, increment: !dryRun, signal });
+  // The predictions describe all zones, so they are kept out of the plans that the caller receives.
+  const predictions = new WeakMap<EditPlan, ExpectedChange>();
+  return executeChange<EditPlan>(
+    {
+      canReplan: true,
+      acquireLock: (lockOptions) =>
+        acquireWriterLock(session.endpoints.icNb, { ...lockOptions, timeout, pool: session.pool }),
+      async prepare() {
+        await session.catchUp(timeout);
+        let request = await buildRequest();
+        if (await reachesBeyondScope(session, request)) {
+          await session.domains?.addAll();
+          request = await buildRequest();
+        }
+        const { plan, expected } = await preparePlan(session, request, probe, allow);
+        predictions.set(plan, expected);
+        return plan;
+      },
+      commit: (step, confirmLock) => commitStep(session, step, timeout, confirmLock),
+      rollBack: (step) => rollBackStep(session, step, timeout),
+      async verify(plan) {
+        const prediction = predictions.get(plan);
+        if (prediction === undefined) throw new Error("cannot verify a plan of another change");
+        const expected = prediction.isWritten
+          ? prediction
+          : await prepareRecheck(session, prediction.request, { timeout, signal });
+        return waitForOutcome(session, expected, { timeout, signal, reporter });
+      },
+    },
+    options,
+  );
+}
+
+/**
+ * Commits an undo with only the database that it writes: without simulation, verification or the writer lock. The
+ * edit must therefore verify the values that it reads.
+ *
+ * @param outage why the other databases are not used
+ * @throws ChangeError if the transaction fails
+ */
+export function applyUndo(
+  session: ChangeSession,
+  edit: DatabaseEdit,
+  outage: string,
+  options: ChangeOptions,
+): Promise<ChangeResult> {
+  const { database, zone } = edit;
+  const warnings = [
+    { zone, text: `the change is not validated, and does not take the writer lock: ${outage}` },
+  ];
+  const hints = [{ text: "when the databases are reachable", argv: ["ovn-icctl", "status", "--probe"] }];
+  const problems = [{ zone, text: `the outcome is unverified: ${outage}`, hints }];
+  return executeChange<EditPlan>(
+    {
+      canReplan: true,
+      acquireLock: async () => ({ confirm: async () => {}, release: async () => {} }),
+      async prepare() {
+        const target = session.openTarget(edit);
+        const simulated = await simulateEdit(edit, target);
+        const rows = describeEdit(database, simulated);
+        const steps =
+          rows.length === 0 ? [] : [{ database, zone, remote: target.remote, rows, edit, simulated }];
+        const plan = { ...(await planChange(session.deployment(), { edits: [], warnings })), steps };
+        return { ...plan, manualSteps: [], digest: computePlanDigest(plan, session.deployment()) };
+      },
+      commit: (step, confirmLock) =>
+        commitStep(session, step, options.timeout ?? session.timeout, confirmLock),
+      verify: async () => ({ result: "unverified", impact: [], problems }),
+    },
+    options,
+  );
+}
+
+/** Checks whether an edit changes a row outside the session's routing domains, such as an option of the zone. */
+async function reachesBeyondScope(session: ChangeSession, { edits }: ChangeRequest): Promise<boolean> {
+  const deployment = session.domains?.getState() ?? null;
+  if (deployment === null) return false;
+  for (const edit of edits) {
+    const { database, zone } = edit;
+    const { changes } = await simulateEdit(edit, session.openTarget(edit));
+    const rows =
+      database === "icNb" || database === "icSb"
+        ? deployment.rows[database]
+        : deployment.zones.get(zone ?? "")?.rows?.[database];
+    const isInScope = ({ table, uuid, old }: (typeof changes)[number]) =>
+      isDomainTable(database, table) &&
+      (old === null || (rows && getTable(rows, table).get(uuid)) !== undefined);
+    if (!changes.every(isInScope)) return true;
+  }
+  return false;
+}
+
+async function preparePlan(
+  session: ChangeSession,
+  request: ChangeRequest,
+  probe: ComponentProbe,
+  allow: readonly string[],
+): Promise<{ plan: EditPlan; expected: ExpectedChange }> {
+  // Fail if a zone cannot be read. Otherwise the edit would be simulated on an empty database.
+  for (const { database, zone } of request.edits)
+    if (zone !== null) session.openZone(database === "sb" ? "sb" : "nb", zone);
+  const deployment = session.snapshot();
+  const requested = await planChange(deployment, request);
+  const { outcome } = requested;
+  const detachments = [
+    ...(request.detachments ?? []),
+    ...(outcome ? listDetachments(deployment, outcome.diff) : []),
+  ];
+  // If an earlier run has deleted the ports, the plan consists of the routes that it has left behind.
+  const simulated = outcome
+    ? requested
+    : await planChange(deployment, {
+        edits: planLeftoverRouteRemoval(deployment, detachments),
+        warnings: requested.warnings,
+      });
+  // The digest omits the results of the probe, which differ between a dry run and a real run.
+  const digest = computePlanDigest(simulated, deployment);
+  const steps = simulated.steps.map((step) => {
+    const { database, zone } = step.edit;
+    return { database, zone, remote: session.openTarget(step.edit).remote, ...step };
+  });
+  const lost = listWaivedZones(allow).filter((zone) => deployment.zones.get(zone)?.view === null);
+  const components = simulated.components.filter(({ zone }) => !lost.includes(zone));
+  const faults = await findRequestFaults(probe, { ...simulated, components }, request);
+  const refusals = [...simulated.errors, ...faults.filter(isBlockingFault).map(describeFault)];
+  const errors = refusals.filter((error) => !isWaived(error, allow));
+  const warnings = [
+    ...refusals.filter((error) => isWaived(error, allow)),
+    ...simulated.warnings,
+    ...faults.filter((fault) => !isBlockingFault(fault)).map(describeFault),
+  ];
+  const { domainJoins, impact, paths, unknownZones } = simulated;
+  const { manualSteps = [] } = request;
+  return {
+    plan: { steps, domainJoins, impact, paths, unknownZones, errors, warnings, manualSteps, digest },
+    expected: {
+      ...simulated,
+      components,
+      request: { ...request, detachments },
+      faults,
+      isWritten: outcome !== null,
+    },
+  };
+}
+
+/** Probes the components of a plan. The replaced gateway is probed only if the plan would otherwise be refused. */
+async function findRequestFaults(
+  probe: ComponentProbe,
+  { components }: ChangePlan,
+  { replacedGateway }: ChangeRequest,
+): Promise<Probed[]> {
+  const faults = await probe.findFaults(components);
+  const isWaivable = (fault: Probed) => fault.kind !== "gateway" && isBlockingFault(fault);
+  if (replacedGateway === undefined || !faults.some(isWaivable)) return faults;
+  // A gateway receives the probe through its zone's ovn-northd.
+  if (faults.some(({ kind, zone }) => kind === "northd" && zone === replacedGateway.zone)) return faults;
+  const failed = await probe.findFaults([{ ...replacedGateway, isRequired: true, changesFlows: false }]);
+  return faults.map((fault) =>
+    failed.length > 0 && isWaivable(fault) ? { ...fault, isRequired: false } : fault,
+  );
+}
+
+/** Predicts the outcome of an empty plan. */
+async function prepareRecheck(
+  session: ChangeSession,
+  request: ChangeRequest,
+  options: { readonly timeout: number; readonly signal: AbortSignal | undefined },
+): Promise<ExpectedChange> {
+  const remaining = await predictRemainingWork(session.snapshot(), request);
+  // The wait for the flows increments nb_cfg. This probe only avoids a long wait for a stopped ovn-northd.
+  const faults = await new ComponentProbe(session, options).findFaults(remaining.components);
+  return { ...remaining, request, faults, isWritten: false };
+}
+
+/**
+ * Returns a digest of everything that a reviewer approves: the rows, the impact and the errors. The digest
+ * identifies the deployment by the UUID of the IC_NB_Global row, because the endpoint can vary in a cluster.
+ */
+function computePlanDigest(
+  { steps, domainJoins, impact, paths, errors }: ChangePlan,
+  { ic }: DeploymentState,
+): string {
+  const content = JSON.stringify([
+    ic.icNb.IC_NB_Global.first()?._uuid,
+    steps.map(({ edit, rows }) => [edit.database, edit.zone, rows.map(getRowSignature)]),
+    domainJoins,
+    impact,
+    paths.map(({ effect, sets }) => [effect, sets]),
+    errors.map(({ zone, code, text }) => [zone, code ?? text]),
+  ]);
+  return createHash("sha256").update(content).digest("hex");
+}

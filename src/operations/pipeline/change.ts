@@ -1,0 +1,139 @@
+/** The input and output types of the planner. All write commands use the same planner. */
+
+import type { DatabaseEdit } from "#core/model/database-edit";
+import type { Impact } from "#core/sync/impact/impact";
+import type { RowDescription } from "#core/sync/plan/index";
+import type { Problem } from "#core/util/problem";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { DomainJoin } from "./domain-joins.ts";
+import type { PathImpact } from "./path-effects.ts";
+import type { SimulatedEdit } from "./simulate-edit.ts";
+import type { PredictedOutcome } from "./verify.ts";
+
+/** A process that passes on changes: a zone's controller, its ovn-northd, or ovn-controller on a gateway. */
+export interface Component {
+  readonly zone: string;
+  readonly kind: "controller" | "northd" | "gateway";
+  /** The name of the gateway. */
+  readonly chassis?: string;
+}
+
+/** A component of a configured zone. */
+export interface LocatedComponent extends Component {
+  /** The position of the zone in `DeploymentEndpoints.zones`, which a rename does not change. */
+  readonly configIndex: number;
+}
+
+/** A component that has work to do because of a change. */
+export interface InvolvedComponent extends LocatedComponent {
+  /** Whether the change is refused if the component is not working. */
+  readonly isRequired: boolean;
+  /** Whether the change alters how the component's zone forwards traffic. */
+  readonly changesFlows: boolean;
+}
+
+/**
+ * A part of the deployment that a request configures:
+ * - `zone`: the zone's own rows, and its ports and routes in all other zones
+ * - `transit`: the copies of a transit switch or transit router
+ * - `zone` and `transit`: the removal of ports, and the logical flows of the attached zones
+ * - all three: the attachment of a router, with its errors
+ */
+export interface ChangeScope {
+  readonly zone?: string;
+  readonly transit?: string;
+  readonly router?: string;
+}
+
+/** A connection between a router and a transit switch that a change removes. */
+export interface Detachment {
+  readonly zone: string;
+  readonly transit: string;
+  /** Default: each router of the zone that has no port on the switch. */
+  readonly router?: string;
+  /** The addresses of the deleted port in CIDR notation, if they are known. */
+  readonly addresses?: readonly string[];
+}
+
+/** The change that a command requests. */
+export interface ChangeRequest {
+  /** The transactions, in the order in which they are committed. */
+  readonly edits: readonly DatabaseEdit[];
+  /** Whether the edits only change gateway priorities, so that a domain is unaffected unless one of its ports moves. */
+  readonly changesOnlyPriorities?: boolean;
+  /** Command-specific reasons to refuse the change. `--force` or their `waiver` overrides them. */
+  readonly errors?: readonly Problem[];
+  readonly warnings?: readonly Problem[];
+  /** Problems that remain after the change and that the operator must correct. They cause exit status 2. */
+  readonly manualSteps?: readonly Problem[];
+  /**
+   * The zones whose controllers remain stopped. These controllers are not simulated, and the zones' databases
+   * do not have to be readable.
+   */
+  readonly retiredZones?: readonly string[];
+  /** Whether the edits can destroy rows of other zones, so that an affected peer counts as unreachable. Default: false. */
+  readonly requiresPeers?: boolean;
+  /**
+   * Selects the components whose failure is only a warning, because the change is a repair or causes no loss
+   * without them. Default: none.
+   */
+  readonly isOptional?: (component: Component) => boolean;
+  /**
+   * The gateway that the change takes out of service. If it is not working, a zone that does not follow the change
+   * loses no additional traffic, so no controller or ovn-northd is required.
+   */
+  readonly replacedGateway?: LocatedComponent;
+  /** The zones whose controllers must work after the change, even if they have no rows to write. */
+  readonly awaitedControllers?: readonly string[];
+  /** Whether verification waits until the timeout for a zone that runs from cron. Default: false. */
+  readonly waitsForCron?: boolean;
+  /** The parts that are verified if the plan is empty. Default: the zones of the edits. */
+  readonly scopes?: readonly ChangeScope[];
+  /**
+   * The connections that an interrupted run may have removed. Their leftover routes are deleted, like those of the
+   * ports that `edits` delete. Default: none.
+   */
+  readonly detachments?: readonly Detachment[];
+  /**
+   * Returns the reason why the command's goal has not been reached yet, or null if the goal has been reached.
+   * This function is called even if nothing is written, because an earlier run may have been interrupted
+   * while waiting.
+   */
+  readonly findPendingReason?: (deployment: DeploymentState) => string | null;
+  /**
+   * Returns a problem if another client has overwritten the change. If this function is set, verification
+   * runs for longer, so that it can detect a client that rewrites the settings once per second.
+   */
+  readonly findRevert?: (deployment: DeploymentState) => Problem | null;
+}
+
+/** One transaction of a plan. */
+export interface PlanStep {
+  readonly edit: DatabaseEdit;
+  /** The changed rows, sorted by table and name. Never empty. */
+  readonly rows: readonly RowDescription[];
+  readonly simulated: SimulatedEdit;
+}
+
+/** A validated change and its predicted effects. */
+export interface ChangePlan {
+  /** Edits that change nothing are omitted. */
+  readonly steps: readonly PlanStep[];
+  /** The routing domains that the change connects to each other. */
+  readonly domainJoins: readonly DomainJoin[];
+  /** The routes, gateways and NAT rules that change. */
+  readonly impact: readonly Impact[];
+  /** The difference in reachability, with losses first. */
+  readonly paths: readonly PathImpact[];
+  /**
+   * The zones that the change can affect but that could not be read. The impact on these zones is unknown.
+   */
+  readonly unknownZones: readonly string[];
+  /** Reasons to refuse the change unless it is forced. */
+  readonly errors: readonly Problem[];
+  readonly warnings: readonly Problem[];
+  /** The processes that must pass on the change. They have not been probed. */
+  readonly components: readonly InvolvedComponent[];
+  /** Null if there are no steps. */
+  readonly outcome: PredictedOutcome | null;
+}

@@ -1,0 +1,64 @@
+import type { TlsOptions } from "ovsdb-client-ts";
+import { parseRemotes } from "ovsdb-client-ts";
+import type { DatabaseEndpoint } from "#core/connection/endpoints";
+import { DEFAULT_TIMEOUT_MS } from "#core/connection/timeouts";
+import { ProblemError } from "#core/util/problem";
+import { requireValidTimeout } from "./run-types.ts";
+import { ChangeSession } from "./session.ts";
+
+/** The locations of a deployment's databases. Each is a comma-separated list of remotes, as in ovsdb(7). */
+export interface SessionOptions {
+  /** The remotes of IC-NB. */
+  readonly icNb: string;
+  /** The remotes of IC-SB. */
+  readonly icSb: string;
+  /**
+   * The remotes of each zone's NB and SB, by the zone's `NB_Global.name`. A zone's `tls` replaces the common one.
+   * An omitted zone is a peer: changes are validated against its rows in IC-SB. Default: no zones.
+   */
+  readonly zones?: Readonly<
+    Record<string, { readonly nb: string; readonly sb: string; readonly tls?: TlsOptions }>
+  >;
+  /** Credentials for `ssl:` remotes. */
+  readonly tls?: TlsOptions;
+  /** The time limit for each server response and for verification, in milliseconds. Default: 30,000. */
+  readonly timeout?: number;
+  /** The size limit for a message from a server, in bytes. */
+  readonly maxMessageSize?: number;
+}
+
+/**
+ * Connects to a deployment and loads its databases. The caller must close the session. A lost connection is
+ * reestablished, but operations cannot use a zone that was unreachable when the session was opened.
+ *
+ * @throws ProblemError if an option is missing or invalid, or if an IC database cannot be read
+ * @throws OvsdbError if a remote is invalid
+ * @example const session = await openSession({ icNb, icSb, zones: { az1: { nb, sb } } });
+ */
+export async function openSession(options: SessionOptions): Promise<ChangeSession> {
+  const {
+    icNb,
+    icSb,
+    zones = {},
+    tls: commonTls = {},
+    timeout = DEFAULT_TIMEOUT_MS,
+    maxMessageSize,
+  } = options;
+  requireValidTimeout(timeout);
+  const toEndpoint = (database: string, remotes: unknown, tls = commonTls): DatabaseEndpoint => {
+    if (typeof remotes !== "string") throw new ProblemError(`no remotes are given for ${database}`);
+    // Reject an invalid remote before any connection is open.
+    parseRemotes(remotes);
+    return { remotes, tls };
+  };
+  const endpoints = {
+    icNb: toEndpoint("IC-NB", icNb),
+    icSb: toEndpoint("IC-SB", icSb),
+    zones: Object.entries(zones).map(([name, { nb, sb, tls }]) => ({
+      name,
+      nb: toEndpoint(`the NB of zone ${name}`, nb, tls),
+      sb: toEndpoint(`the SB of zone ${name}`, sb, tls),
+    })),
+  };
+  return ChangeSession.open(endpoints, { timeout, maxMessageSize });
+}

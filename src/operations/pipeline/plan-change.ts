@@ -1,0 +1,218 @@
+import type { DoctorProblem } from "#analysis/doctor/index";
+import { findInconsistentZones } from "#analysis/doctor/index";
+import { diffForwarding } from "#core/sync/impact/forwarding-state";
+import { summarizeImpact } from "#core/sync/impact/impact";
+import { yieldToIo } from "#core/util/event-loop";
+import type { Problem } from "#core/util/problem";
+import { DeploymentState, isPeer } from "#deployment/state/deployment-state";
+import { predictAssertionEffects } from "./assertion-effects.ts";
+import { findAttachmentProblems } from "./attachment-problems.ts";
+import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
+import { classifyComponents, listBusyComponents } from "./components.ts";
+import { omitUnusedCopies, subtractWrites } from "./controller-writes.ts";
+import { summarizeForwarding } from "./deployment-forwarding.ts";
+import { describeEdit } from "./describe-edit.ts";
+import { findDomainJoins } from "./domain-joins.ts";
+import { findProblems, isBlocking, subtractProblems, toChangeProblem } from "./new-problems.ts";
+import { NO_PATH_EFFECTS, predictPathEffects } from "./path-effects.ts";
+import { findReleaseConflicts } from "./release-conflicts.ts";
+import { SimulatedDeployment } from "./simulated-deployment.ts";
+import {
+  createUnreadableZoneError,
+  findDeletedInUseErrors,
+  findDependencyErrors,
+  findDrainedGatewayUses,
+  findMismatchErrors,
+  findOtherIcNbErrors,
+  listAffectedZones,
+} from "./validate.ts";
+
+const NOT_CONVERGING: Problem = {
+  zone: null,
+  text: "the effect of the change is unknown, because the simulated controllers do not converge",
+  hints: [{ argv: ["ovn-icctl", "doctor"] }],
+};
+
+/**
+ * Simulates a change in all zones and validates the result.
+ *
+ * The result is compared with a baseline: the state that the controllers would reach without the change. Work
+ * that a stopped controller has not done yet is therefore not attributed to the change.
+ *
+ * Planning can take longer than a server's inactivity probe, so the function yields to the event loop between its
+ * phases. The writer lock would otherwise be lost in every attempt.
+ *
+ * @param deployment must not change until the result is available
+ * @throws PreconditionError if an edit cannot be applied
+ */
+export async function planChange(deployment: DeploymentState, request: ChangeRequest): Promise<ChangePlan> {
+  const { edits, errors = [], warnings = [], retiredZones = [] } = request;
+  const simulation = new SimulatedDeployment(deployment, retiredZones);
+  const steps: PlanStep[] = [];
+  for (const edit of edits) {
+    const simulated = await simulation.apply(edit);
+    const rows = describeEdit(edit.database, simulated);
+    if (rows.length > 0) steps.push({ edit, rows, simulated });
+  }
+  if (steps.length === 0)
+    return {
+      steps,
+      domainJoins: [],
+      impact: [],
+      paths: [],
+      unknownZones: [],
+      errors: [],
+      warnings,
+      components: [],
+      outcome: null,
+    };
+
+  await yieldToIo();
+  const edited = simulation.getState();
+  const editErrors = [
+    ...findOtherIcNbErrors(deployment, retiredZones),
+    ...findMismatchErrors(edited),
+    ...findDeletedInUseErrors(edited, steps),
+  ];
+  // The simulated states omit the databases of retired zones. The rows in those databases must not be counted
+  // as removed.
+  const remaining =
+    retiredZones.length === 0
+      ? deployment
+      : new DeploymentState(deployment.dumps, deployment.rows, new Set(retiredZones));
+  const current = await inspectState(deployment, remaining);
+  const attachments = findAttachmentProblems(deployment, edited);
+  const directDiff = diffForwarding(current.forwarding, summarizeForwarding(edited));
+
+  const { converged, writes } = await simulation.converge();
+  const after = simulation.getState();
+  const { forwarding, problems } = await inspectState(after);
+  const baseline = await simulateBaseline(deployment, retiredZones, current);
+
+  const { added, removed } = diffForwarding(baseline.forwarding, forwarding);
+  // The baseline does not include stale entries, but those entries may carry traffic until the change deletes
+  // them.
+  const deletedDirectly = [...directDiff.removed].filter(([key]) => !forwarding.has(key));
+  const work = omitUnusedCopies(after, {
+    diff: { added, removed: new Map([...removed, ...deletedDirectly]) },
+    writes: subtractWrites(writes, baseline.writes),
+  });
+  const { diff } = work;
+  // Most checks cannot see a zone that is disconnected from the IC databases. Restoring the IC databases
+  // reveals the zone's existing problems, which must not prevent the recovery.
+  const isIcOnly = steps.every(({ edit }) => edit.zone === null);
+  const recovering = isIcOnly
+    ? [...listDisconnectedZones(deployment), ...listRecreatedZones(deployment, edited)]
+    : [];
+  // The baseline omits the databases of a retired zone, and therefore the paths that it loses.
+  const before = retiredZones.some((name) => deployment.zones.get(name)?.view) ? deployment : baseline.state;
+  const effects = converged
+    ? predictPathEffects(before, after, diff, recovering, request.changesOnlyPriorities)
+    : NO_PATH_EFFECTS;
+  await yieldToIo();
+  const asserted = predictAssertionEffects(before, after);
+  await yieldToIo();
+  const newProblems = subtractProblems(problems, [...baseline.problems, ...current.problems]);
+  const isError = (problem: DoctorProblem) => isBlocking(problem) && !recovering.includes(problem.zone ?? "");
+  const blocking = newProblems.filter(isError);
+  const isWarning = ({ severity }: DoctorProblem) => severity === "warning";
+  const affected = listAffectedZones(deployment, steps, diff);
+  const unknown = affected.filter(({ name, view }) => view === null && !retiredZones.includes(name));
+  const busy = listBusyComponents(steps, work, request.awaitedControllers);
+  // A drained gateway must not prevent the recovery of the IC databases either.
+  const drainedUses = findDrainedGatewayUses(deployment, after, diff);
+  const conflicts = findReleaseConflicts(
+    { current: deployment, baseline: baseline.state, after },
+    work.writes,
+    request,
+  );
+  return {
+    steps,
+    domainJoins: findDomainJoins(baseline.state, after, effects.connected),
+    impact: summarizeImpact(diff, forwarding),
+    paths: effects.paths,
+    unknownZones: unknown.map(({ name }) => name),
+    errors: [
+      ...errors,
+      ...editErrors,
+      ...attachments.errors,
+      ...conflicts.errors,
+      ...(converged ? [] : [NOT_CONVERGING]),
+      ...findDependencyErrors(after, forwarding, diff),
+      ...(isIcOnly ? [] : drainedUses),
+      // Errors are usually caused by invalid values, but doctor lists invalid values last because it reports
+      // them only as warnings.
+      ...[...blocking.filter(isWarning), ...blocking.filter((problem) => !isWarning(problem))].map(
+        (problem) => ({ ...toChangeProblem(problem), waiver: problem.code }),
+      ),
+      ...effects.errors,
+      ...asserted.errors,
+      ...unknown.filter((zone) => request.requiresPeers || !isPeer(zone)).map(createUnreadableZoneError),
+    ],
+    warnings: [
+      ...warnings,
+      ...attachments.warnings,
+      ...conflicts.warnings,
+      ...asserted.warnings,
+      ...(isIcOnly ? drainedUses : []),
+      ...newProblems.filter((problem) => !isError(problem)).map(toChangeProblem),
+    ],
+    components: classifyComponents(deployment, busy, request, {
+      affected: affected.map(({ name }) => name),
+      diff,
+    }),
+    outcome: {
+      steps,
+      before: current.forwarding,
+      after: forwarding,
+      ...work,
+      gatewayPorts: [...diff.removed.values()].flatMap(({ kind, name }) => (kind === "gateway" ? name : [])),
+      knownProblems: [...current.problems, ...problems],
+      configuredRows: new Set(),
+      retiredZones,
+    },
+  };
+}
+
+/** Returns the zones that have no port in IC-SB, or whose rows do not match the IC databases. */
+function listDisconnectedZones(deployment: DeploymentState): string[] {
+  const inconsistent = findInconsistentZones(deployment);
+  return [...deployment.zones.values()].flatMap(({ name, row }) =>
+    row === undefined || !deployment.ic.icSbIndexes.portByZone.has(row._uuid) || inconsistent.has(name)
+      ? name
+      : [],
+  );
+}
+
+/** Returns the zones that a change adds to IC-SB. Unless such a zone is configured, `before` does not list it. */
+function listRecreatedZones(before: DeploymentState, after: DeploymentState): string[] {
+  return [...after.ic.icSb.Availability_Zone].flatMap(({ _uuid, name }) =>
+    before.ic.icSb.Availability_Zone.get(_uuid) === undefined ? name : [],
+  );
+}
+
+/**
+ * Predicts the state that the controllers would reach without the change.
+ *
+ * @param current the inspection of `deployment`, which is reused if the controllers have no work
+ */
+async function simulateBaseline(
+  deployment: DeploymentState,
+  retiredZones: readonly string[],
+  current: Awaited<ReturnType<typeof inspectState>>,
+) {
+  const simulation = new SimulatedDeployment(deployment, retiredZones);
+  const { changed, writes } = await simulation.converge();
+  const state = simulation.getState();
+  return { ...(changed || retiredZones.length > 0 ? await inspectState(state) : current), state, writes };
+}
+
+/** Returns the problems of `deployment` and the forwarding entries of `forwarded`. */
+async function inspectState(deployment: DeploymentState, forwarded = deployment) {
+  await yieldToIo();
+  const forwarding = summarizeForwarding(forwarded);
+  await yieldToIo();
+  const problems = findProblems(deployment);
+  await yieldToIo();
+  return { forwarding, problems };
+}

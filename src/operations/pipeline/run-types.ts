@@ -1,0 +1,198 @@
+/** The options, progress reports and results of a change. All operations share them. */
+
+import type { DatabaseEdit } from "#core/model/database-edit";
+import type { DatabaseName } from "#core/model/index";
+import type { Impact } from "#core/sync/impact/impact";
+import type { RowDescription } from "#core/sync/plan/index";
+import type { Problem } from "#core/util/problem";
+import { getErrorHints, ProblemError } from "#core/util/problem";
+import type { DomainJoin } from "./domain-joins.ts";
+import type { PathImpact } from "./path-effects.ts";
+import type { SimulatedEdit } from "./simulate-edit.ts";
+
+/** A validated list of steps. Steps that have already been applied are omitted. */
+export interface PreparedPlan<Step = unknown> {
+  /** The steps, in the order in which they are committed. */
+  readonly steps: readonly Step[];
+  /** Reasons to refuse the change unless it is forced. An error that `allow` waives is a warning instead. */
+  readonly errors: readonly Problem[];
+  /** Reasons to refuse the change unless `allow` has `join-domains`. */
+  readonly domainJoins?: readonly DomainJoin[];
+  /** Identifies everything that a reviewer approves. Equivalent plans have the same digest. */
+  readonly digest: string;
+}
+
+/** One transaction of an `EditPlan`. */
+export interface EditStep {
+  readonly database: DatabaseName;
+  /** Null for an IC database. */
+  readonly zone: string | null;
+  /** The server that receives the transaction, in OVSDB remote syntax. */
+  readonly remote: string;
+  /** The changed rows, sorted by table and name. Never empty. */
+  readonly rows: readonly RowDescription[];
+  /** @internal */
+  readonly edit: DatabaseEdit;
+  /** @internal */
+  readonly simulated: SimulatedEdit;
+}
+
+/** A plan that changes rows, with the effects that a simulation of all zones predicts. */
+export interface EditPlan extends PreparedPlan<EditStep> {
+  /** The routing domains that the change connects to each other. */
+  readonly domainJoins: readonly DomainJoin[];
+  /** The routes, gateways and NAT rules that change. */
+  readonly impact: readonly Impact[];
+  /** The difference in reachability, with losses first. */
+  readonly paths: readonly PathImpact[];
+  /** The zones that the change can affect but that are peers or could not be read. */
+  readonly unknownZones: readonly string[];
+  readonly warnings: readonly Problem[];
+  /** Problems that remain after the change and that the operator must correct. */
+  readonly manualSteps: readonly Problem[];
+}
+
+/** The state of the live databases after a change. */
+export interface Verification {
+  /**
+   * - `verified`: every predicted change is visible in the databases and the logical flows, and there is no new error
+   * - `unverified`: part of the result cannot be observed, but no traffic is known to be affected
+   * - `scheduled`: the change takes effect with the next runs of `sync` from cron
+   * - `pending`: a predicted change is still missing
+   * - `failed`: an error has appeared that was not predicted, or an empty plan configures a port that has an error
+   * - `reverted`: another client has overwritten the change
+   * - `rolled-back`: a gateway drain did not take effect in time, and the previous priorities were restored
+   * - `incomplete`: the change is in effect, but the plan lists manual steps
+   */
+  readonly result:
+    | "verified"
+    | "unverified"
+    | "scheduled"
+    | "pending"
+    | "failed"
+    | "reverted"
+    | "rolled-back"
+    | "incomplete";
+  /** The observed effects of the change. */
+  readonly impact: readonly Impact[];
+  /** Why the result is not `verified`. */
+  readonly problems: readonly Problem[];
+  /** The affected zones that are not configured, which `result` does not cover. Omitted if empty. */
+  readonly peers?: readonly string[];
+  /** Sentences that qualify the result, such as the confirmation of a peer. */
+  readonly notes?: readonly string[];
+}
+
+/**
+ * The progress of a request for the writer lock, which a change holds from planning to its last commit.
+ *
+ * - `waiting`: another change holds the lock
+ * - `done`: the lock has been acquired, or the change is about to fail
+ * - `skipped`: the change continues without the lock, because it is forced
+ */
+export type LockEvent =
+  { readonly state: "waiting" | "done" } | { readonly state: "skipped"; readonly reason: string };
+
+/** Receives the progress of a change. A `ProblemError` that a method throws fails the change. */
+export interface ChangeReporter<Plan extends PreparedPlan = EditPlan> {
+  /** Called with the progress of each request for the writer lock. A dry run does not request the lock. */
+  onLock?(event: LockEvent): void;
+  /**
+   * Called with each plan, before the plan is refused or confirmed. Unless `confirm` follows, the writer lock is
+   * held during the call, so it must not wait for a user or for another change.
+   */
+  onPlan?(plan: Plan): void | Promise<void>;
+  /**
+   * Approves a plan that has steps. Without this method, every plan is approved. The writer lock is not held during
+   * the call. The plan is computed again under the lock, and is committed only if it is still the same.
+   */
+  confirm?(plan: Plan): boolean | Promise<boolean>;
+  /** Called when a concurrent write or the loss of the writer lock has invalidated the plan. `onPlan` follows. */
+  onReplan?(): void;
+  /** Called after each step has been written. */
+  onCommitted?(step: Plan["steps"][number]): void;
+  /**
+   * Called with null when verification starts, and then whenever the databases change.
+   *
+   * @param awaited the first change that is not visible yet, or null
+   */
+  onVerifying?(awaited: string | null): void;
+}
+
+/** The options of every operation that writes. */
+export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
+  /** Applies the plan even if it has errors, or if the writer lock cannot be acquired. Default: false. */
+  readonly force?: boolean | undefined;
+  /**
+   * The causes of a refusal to waive; see `Problem.waiver`. An unknown reason causes a `ProblemError`. Default: none.
+   *
+   * - a finding's code, such as `IC0408`
+   * - `join-domains`: the plan may join routing domains that each span zones, which `force` does not allow
+   * - `unreachable-zone=NAME`: the plan may affect this zone although it cannot be read
+   */
+  readonly allow?: readonly string[] | undefined;
+  /** Returns the plan without writing. Default: false. */
+  readonly dryRun?: boolean | undefined;
+  /**
+   * The digest of a plan that was approved earlier. Any other plan is refused, and `reporter.confirm` is not
+   * called.
+   */
+  readonly expectedDigest?: string | undefined;
+  /**
+   * The time limit for each earlier holder of the writer lock, for each transaction and for verification, in
+   * milliseconds. Default: that of the session.
+   */
+  readonly timeout?: number | undefined;
+  /**
+   * Cancels the change. Before the first write, the operation throws `signal.reason`. Afterwards, it commits the
+   * remaining steps and returns without waiting for their effects.
+   */
+  readonly signal?: AbortSignal | undefined;
+  /** Receives the progress, and can reject the plan. Default: none. */
+  readonly reporter?: ChangeReporter<Plan> | undefined;
+}
+
+/** The longest delay that a Node.js timer supports. */
+const MAX_TIMER_DELAY_MS = 2 ** 31 - 1;
+
+/** @internal @throws ProblemError if a timeout is given and a timer cannot wait for that many milliseconds */
+export function requireValidTimeout(timeout: number | undefined): void {
+  if (timeout !== undefined && !(Number.isInteger(timeout) && timeout > 0 && timeout <= MAX_TIMER_DELAY_MS))
+    throw new ProblemError(`invalid timeout ${timeout}: expected 1 to ${MAX_TIMER_DELAY_MS} milliseconds`);
+}
+
+/** The outcome of a change. */
+export interface ChangeResult<Plan extends PreparedPlan = EditPlan> {
+  /**
+   * - `unchanged`: there was nothing to write
+   * - `planned`: the plan was not applied, because of `dryRun` or because `reporter.confirm` returned false
+   * - `applied`: all steps were written; `verification` shows whether they are in effect
+   * - `refused`, `failed`: only in a `ChangeError`
+   */
+  readonly status: "unchanged" | "planned" | "applied" | "refused" | "failed";
+  /** The most recent plan. */
+  readonly plan: Plan;
+  /**
+   * The steps that earlier plans have written, followed by the steps of `plan`. `written` is null if the
+   * connection failed during the step.
+   */
+  readonly steps: readonly { readonly step: Plan["steps"][number]; readonly written: boolean | null }[];
+  /** Null unless the whole plan was committed. */
+  readonly verification: Verification | null;
+}
+
+/**
+ * Thrown when a plan is refused or cannot be committed. Repeating the operation applies the remaining steps.
+ *
+ * @example if (error instanceof ChangeError) console.log(error.result.status, error.result.plan.errors);
+ */
+export class ChangeError<Plan extends PreparedPlan = EditPlan> extends ProblemError {
+  /** The plan, and the steps that remain written. */
+  readonly result: ChangeResult<Plan>;
+
+  /** Takes the message and the hints from `cause`. */
+  constructor(cause: Error, result: ChangeResult<Plan>) {
+    super(cause.message, { cause, hints: getErrorHints(cause) });
+    this.result = result;
+  }
+}

@@ -1,0 +1,275 @@
+// The connections used by an operation that modifies databases. Reads and writes for a zone use the same
+// connection.
+
+import type { Replica } from "ovsdb-client-ts";
+import { findDatabaseError } from "#core/connection/cluster-guard";
+import type { ConnectionLimits } from "#core/connection/connection-pool";
+import { ConnectionPool } from "#core/connection/connection-pool";
+import type { DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoints";
+import { createUnconfiguredZoneError } from "#core/connection/endpoints";
+import { requireMatchingLabel } from "#core/connection/zone-name";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
+import { IC_DATABASES, SCHEMAS } from "#core/model/index";
+import type { Hint } from "#core/util/problem";
+import { ProblemError } from "#core/util/problem";
+import { findEndpoint } from "#deployment/databases/deployment-monitor";
+import { DeploymentWatcher } from "#deployment/databases/deployment-watcher";
+import { DomainMonitor } from "#deployment/databases/domain-monitor";
+import { dumpDeployment } from "#deployment/databases/dump-deployment";
+import { identifyControllers } from "#deployment/probes/identify-controllers";
+import type { DomainSelector } from "#deployment/state/deployment-scope";
+import { DeploymentState, isPeer } from "#deployment/state/deployment-state";
+import type { TableSelection } from "#deployment/state/table-selection";
+
+/** How long a database can take to catch up. The writer lock is held meanwhile, so other changes wait too. */
+const MAX_CATCH_UP_MS = 10_000;
+/** How long a waived zone can take to respond, after all other databases have been read. */
+const WAIVED_ZONE_GRACE_MS = 1000;
+
+/** A synchronized replica that an operation reads and writes. */
+export interface OpenDatabase<D extends DatabaseName> extends RowSource<Schemas[D]> {
+  readonly replica: Replica<Schemas[D]>;
+  /** The server that the replica is connected to. */
+  readonly remote: string;
+}
+
+/** The tables to read from the IC databases. */
+export type IcTableSelection = Pick<TableSelection, "icNb" | "icSb">;
+
+interface SessionSettings extends ConnectionLimits {
+  /** If set, only these tables of the IC databases are read, and the zone databases are skipped. */
+  readonly icTables?: IcTableSelection | undefined;
+  /** If set, only these routing domains are read, until a change needs more. Only for `attach` and `detach`. */
+  readonly domains?: DomainSelector | undefined;
+  /** The zones that are read only if they respond promptly. */
+  readonly waivedZones?: readonly string[];
+  /** Whether the session opens even if an IC database cannot be read. Only for an undo. */
+  readonly isIcOptional?: boolean | undefined;
+}
+
+/**
+ * The connections to a deployment: live replicas of the IC databases and of all configured zones that are
+ * reachable. `openSession` creates a session, and every operation takes one.
+ *
+ * @example const status = computeStatus(await session.read());
+ */
+export class ChangeSession {
+  /** @internal */
+  readonly endpoints: DeploymentEndpoints;
+  /** @internal */
+  readonly watcher: DeploymentWatcher;
+  /** @internal Selects the replicated routing domains; null if the session has always replicated everything. */
+  readonly domains: DomainMonitor | null;
+  /** @internal The time limit for each server response, in milliseconds. */
+  readonly timeout: number;
+  /** @internal */
+  readonly pool: ConnectionPool;
+  readonly #ownsPool: boolean;
+  #isClosed = false;
+
+  /** Use `openSession`. */
+  private constructor(
+    endpoints: DeploymentEndpoints,
+    { timeout, maxMessageSize, pool: shared, icTables, domains }: SessionSettings,
+  ) {
+    this.endpoints = icTables === undefined ? endpoints : { ...endpoints, zones: [] };
+    this.timeout = timeout;
+    const pool = shared ?? new ConnectionPool({ timeout, maxMessageSize });
+    this.pool = pool;
+    this.#ownsPool = shared === undefined;
+    // Do not retry the first connection: an interactive command should fail at once.
+    const clients = pool.connect(this.endpoints);
+    this.domains =
+      domains === undefined
+        ? null
+        : new DomainMonitor(clients, domains, { pool, timeout, isForChange: true });
+    this.watcher =
+      this.domains?.watcher ??
+      new DeploymentWatcher(clients, icTables && { ...icTables, nb: {}, sb: {} }, false);
+  }
+
+  /**
+   * @internal Connects to all databases and waits for their contents. Unreachable zones are marked as such.
+   *
+   * @throws ProblemError if an IC database cannot be read or is split
+   */
+  static async open(endpoints: DeploymentEndpoints, settings: SessionSettings): Promise<ChangeSession> {
+    const session = new ChangeSession(endpoints, settings);
+    const { pool, timeout } = session;
+    try {
+      await session.#load(settings.waivedZones ?? []);
+      pool.splitSignal.throwIfAborted();
+      if (settings.isIcOptional === true) return session;
+      // No change can be validated without both IC databases.
+      for (const database of IC_DATABASES) {
+        if (session.watcher.follower.find(database, null).getReplica(database) !== null) continue;
+        const error = await findDatabaseError(pool.getServers(database, endpoints[database]), timeout);
+        if (error !== null) throw error;
+      }
+      await session.domains?.update();
+      void [session.icNb, session.icSb];
+      return session;
+    } catch (error) {
+      await session.close();
+      throw error;
+    }
+  }
+
+  async #load(waivedZones: readonly string[]): Promise<void> {
+    const { pool, timeout } = this;
+    const { databases, zones } = this.watcher.follower;
+    const waived = databases.filter(({ zone }) => waivedZones.includes(zones[zone ?? -1] ?? ""));
+    await Promise.all(databases.filter((one) => !waived.includes(one)).map((one) => one.load(pool, timeout)));
+    await Promise.all(waived.map((one) => one.load(pool, pool.allowForDistance(WAIVED_ZONE_GRACE_MS))));
+    await Promise.all(waived.filter((one) => one.hasResponded).map((one) => one.load(pool, timeout)));
+  }
+
+  /**
+   * Reads all databases, and probes their servers and the zones' controllers. The result is the input of the
+   * analyses, and does not change afterwards. Unreachable databases are marked as such.
+   */
+  async read(): Promise<DeploymentState> {
+    this.#requireOpen();
+    return new DeploymentState(
+      await dumpDeployment(this.endpoints, { timeout: this.timeout, pool: this.pool }),
+    );
+  }
+
+  /** Closes all connections. Later operations on the session throw a `ProblemError`. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    if (this.#ownsPool) await this.pool.close();
+    else for (const database of this.watcher.follower.databases) database.close();
+  }
+
+  /**
+   * @internal Waits until the replicas contain every change that was committed before this call, and identifies the
+   * active controllers. A zone that does not catch up is marked as unreachable.
+   *
+   * @param timeout in milliseconds
+   * @throws ProblemError if an IC database does not catch up
+   */
+  async catchUp(timeout: number): Promise<void> {
+    this.#requireOpen();
+    const { follower } = this.watcher;
+    const isLoaded = (zone: number) => follower.find("sb", zone).getReplica("sb") !== null;
+    const zones = this.endpoints.zones.map(({ name, sb }, i) => ({ name, sb: isLoaded(i) ? sb : null }));
+    [follower.liveness] = await Promise.all([
+      identifyControllers(zones, this.pool, timeout),
+      ...follower.databases.map((monitored) => {
+        const endpoint = findEndpoint(this.endpoints, monitored);
+        const servers = endpoint && this.pool.getServers(monitored.database, endpoint);
+        return (
+          servers && monitored.catchUp(servers, Math.min(timeout, servers.allowForDistance(MAX_CATCH_UP_MS)))
+        );
+      }),
+    ]);
+    await this.domains?.update();
+    void [this.icNb, this.icSb];
+  }
+
+  /** @internal Returns the contents of the replicas. The result is valid until their next change. */
+  deployment(): DeploymentState {
+    this.#requireOpen();
+    return this.domains?.getState() ?? this.watcher.follower.deployment();
+  }
+
+  /** @internal Returns a copy of the replicas' contents, for computations that yield to the event loop. */
+  snapshot(): DeploymentState {
+    this.#requireOpen();
+    return this.domains?.getState() ?? this.watcher.follower.snapshot();
+  }
+
+  /** @internal @throws ProblemError if the database cannot be read */
+  get icNb(): OpenDatabase<"icNb"> {
+    return this.#open("icNb", null);
+  }
+
+  /** @internal @throws ProblemError if the database cannot be read */
+  get icSb(): OpenDatabase<"icSb"> {
+    return this.#open("icSb", null);
+  }
+
+  /**
+   * @internal Returns the NB or SB of the zone whose `NB_Global.name` is `zone`.
+   *
+   * @throws ProblemError if the zone is not configured or the database cannot be read
+   */
+  openZone<D extends "nb" | "sb">(database: D, zone: string): OpenDatabase<D> {
+    const deployment = this.deployment();
+    const index = deployment.getConfigIndex(zone);
+    if (this.endpoints.zones[index]?.[database] != null) return this.#open(database, index);
+    // The zone may have been renamed, and the configuration may still use the old name as the zone's label.
+    for (const name of deployment.zones.keys())
+      if (this.getZoneEndpoints(name)?.name === zone) this.#requireMatchingLabel(name);
+    // A zone that is configured through environment variables has no name until its NB has been read.
+    const local = this.endpoints.zones.findIndex(({ name }) => name === null);
+    if (local >= 0) this.#open("nb", local);
+    if (!isPeer(deployment.zones.get(zone))) throw createUnconfiguredZoneError(zone, this.endpoints.zones);
+    const hints = ["run the command in that zone, or add the zone to the config file"];
+    throw new ProblemError(`zone ${zone} is a peer: its NB and SB are not configured`, { hints });
+  }
+
+  /** @internal @throws ProblemError as `openZone` does, with a hint for proceeding without a registered zone */
+  requireZone(databases: readonly ("nb" | "sb")[], zone: string, hint: Hint): void {
+    try {
+      for (const database of databases) this.openZone(database, zone);
+    } catch (error) {
+      const state = this.deployment().zones.get(zone);
+      if (!(error instanceof ProblemError) || state?.row === undefined) throw error;
+      throw new ProblemError(error.message, { hints: [...error.hints, hint] });
+    }
+  }
+
+  /**
+   * @internal Returns the target database of an edit.
+   *
+   * @throws ProblemError if the database cannot be read, or if its zone is configured under another name
+   */
+  openTarget<D extends DatabaseName>({
+    database,
+    zone,
+  }: Pick<DatabaseEdit<D>, "database" | "zone">): OpenDatabase<D> {
+    if (zone === null) return this.#open(database, null);
+    this.openZone(database === "sb" ? "sb" : "nb", zone);
+    this.#requireMatchingLabel(zone);
+    return this.#open(database, this.deployment().getConfigIndex(zone));
+  }
+
+  /** @internal Returns the configured endpoints of the zone whose `NB_Global.name` is `zone`. */
+  getZoneEndpoints(zone: string): ZoneEndpoints | undefined {
+    return this.endpoints.zones[this.deployment().getConfigIndex(zone)];
+  }
+
+  /**
+   * Rejects a zone if its configured label differs from the zone name in NB. Such a mismatch may mean that
+   * the remotes were mixed up.
+   */
+  #requireMatchingLabel(zone: string): void {
+    const { name: label = null, nb = null } = this.getZoneEndpoints(zone) ?? {};
+    if (label === null) return;
+    const [global] = this.#open("nb", this.deployment().getConfigIndex(zone)).table("NB_Global");
+    requireMatchingLabel(this.endpoints, { label, name: global?.name ?? "", remotes: nb?.remotes ?? "" });
+  }
+
+  /** The replicas of a closed session keep their last rows, which must not be reported as current. */
+  #requireOpen(): void {
+    if (this.#isClosed) throw new ProblemError("the session is closed");
+  }
+
+  #open<D extends DatabaseName>(database: D, zone: number | null): OpenDatabase<D> {
+    this.#requireOpen();
+    const monitored = this.watcher.follower.find(database, zone);
+    const replica = monitored.getReplica(database);
+    if (replica === null) {
+      const reason = monitored.connectionError ?? `no response within ${this.timeout / 1000} s`;
+      const label = zone === null ? null : this.endpoints.zones[zone]?.name;
+      const owner = zone === null ? "" : label == null ? " of the local zone" : ` of zone ${label}`;
+      throw new ProblemError(`cannot read ${SCHEMAS[database].name}${owner}: ${reason}`);
+    }
+    const rows = monitored.rows(database);
+    const remote = monitored.dumpResult.remote ?? "";
+    return { replica, remote, table: (name) => rows.table(name), serverSchema: rows.serverSchema };
+  }
+}

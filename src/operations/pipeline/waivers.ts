@@ -1,0 +1,42 @@
+/** The reasons of `--allow`. Each waives one cause of a refusal. */
+
+import { DOCTOR_CHECKS } from "#analysis/doctor/index";
+import { shellQuote } from "#core/util/printable";
+import type { Problem } from "#core/util/problem";
+import { ProblemError } from "#core/util/problem";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+
+export const JOIN_DOMAINS_WAIVER = "join-domains";
+const ZONE_PREFIX = "unreachable-zone=";
+
+/** Returns the reason that lets a change proceed without a zone. */
+export function getZoneWaiver(zone: string): string {
+  return ZONE_PREFIX + zone;
+}
+
+export function listWaivedZones(allow: readonly string[] = []): string[] {
+  return allow.flatMap((reason) => (reason.startsWith(ZONE_PREFIX) ? reason.slice(ZONE_PREFIX.length) : []));
+}
+
+export function isWaived({ waiver }: Problem, allow: readonly string[]): boolean {
+  return waiver !== undefined && allow.includes(waiver);
+}
+
+/** @throws ProblemError if a reason or its zone is unknown */
+export function requireKnownWaivers({ zones }: DeploymentState, allow: readonly string[]): void {
+  const names = [...zones.keys()];
+  const known = [JOIN_DOMAINS_WAIVER, ...names.map(getZoneWaiver), ...DOCTOR_CHECKS.map(({ code }) => code)];
+  const unknown = allow.find((reason) => !known.includes(reason));
+  if (unknown === undefined) return;
+  const hint = unknown.startsWith(ZONE_PREFIX)
+    ? `the zones are ${names.join(", ")}`
+    : `expected a finding's code, ${JOIN_DOMAINS_WAIVER} or ${getZoneWaiver("NAME")}`;
+  throw new ProblemError(`unknown reason "${unknown}" for --allow`, { hints: [hint] });
+}
+
+/** Returns the narrowest options that override all of the errors. */
+export function formatOverride(errors: readonly Problem[]): string {
+  const waivers = errors.flatMap(({ waiver }) => waiver ?? []);
+  if (waivers.length < errors.length) return "--force";
+  return shellQuote([...new Set(waivers)].flatMap((waiver) => ["--allow", waiver]));
+}

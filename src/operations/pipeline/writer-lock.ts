@@ -1,0 +1,238 @@
+/**
+ * The lock in IC-NB that a change holds from planning to its last commit (RFC 7047 §4.1.8). Two changes can each
+ * be valid alone and cause an outage together, even if they write to different databases.
+ *
+ * The server releases the lock when the process dies. Each member of a cluster has its own locks, so the lock is on
+ * the leader's control connection. A schema conversion keeps the connection open (ovsdb-server(7) §4.1.16).
+ *
+ * The timeout is meant for a holder that is stuck, not for a long queue, but the server does not report that the
+ * queue has advanced. Therefore, each waiting client holds one of the progress locks, and each client that reaches
+ * the front of the queue steals and returns all of them. The `stolen` notification restarts the timeout.
+ */
+
+import { setTimeout as delay } from "node:timers/promises";
+import type { Lock, Session } from "ovsdb-client-ts";
+import { OvsdbError, TimeoutError } from "ovsdb-client-ts";
+import type { ConnectionLimits } from "#core/connection/connection-pool";
+import { ConnectionPool } from "#core/connection/connection-pool";
+import type { DatabaseServers } from "#core/connection/database-servers";
+import type { DatabaseEndpoint } from "#core/connection/endpoints";
+import { isLeader } from "#core/connection/server-connection";
+import { ConflictError } from "#core/model/database-edit";
+import { ProblemError } from "#core/util/problem";
+import { requestAndRelease } from "#deployment/probes/lock-probes";
+
+/** The name of the lock in IC-NB. */
+export const WRITER_LOCK = "ovn_ic_writer";
+
+/** One lock for each waiting client. Further clients wait without noticing any progress. */
+const PROGRESS_LOCKS = Array.from({ length: 64 }, (_, i) => `${WRITER_LOCK}_progress_${i}`);
+
+/** How long to look for the leader. This covers an election, and limits the delay if only followers are listed. */
+const LEADER_WAIT_MS = 10_000;
+const LEADER_POLL_INTERVAL_MS = 200;
+const FORCE_HINT = "with --force, the command continues without the lock after the timeout";
+
+/** Thrown if the writer lock cannot be acquired in time. */
+export class LockUnavailableError extends ProblemError {}
+
+/** Thrown if the writer lock was lost. Another writer may have committed a change since then. */
+export class LockLostError extends ConflictError {}
+
+/** An acquired writer lock. */
+export interface WriterLock {
+  /** @throws LockLostError unless the server confirms that the lock has been held without interruption */
+  confirm(): Promise<void>;
+  release(): Promise<void>;
+}
+
+/** The options of `acquireWriterLock`. */
+export interface WriterLockOptions extends ConnectionLimits {
+  /** The time limit for waiting behind one holder, and for each confirmation, in milliseconds. */
+  readonly timeout: number;
+  readonly signal?: AbortSignal | undefined;
+  /** Whether `timeout` limits the whole wait. Any client can signal that the queue has advanced. */
+  readonly isUrgent?: boolean;
+  /** Called if another client holds the lock. */
+  readonly onWaiting: () => void;
+}
+
+/** The pools on which a change holds or awaits the lock. A concurrent change needs a connection of its own. */
+const poolsInUse = new WeakSet<ConnectionPool>();
+
+/**
+ * Acquires the writer lock. The server grants it in the order of the requests.
+ *
+ * @throws LockUnavailableError if IC-NB has no reachable leader, or if one client holds the lock for the whole timeout
+ * @throws `signal.reason`
+ */
+export async function acquireWriterLock(
+  icNb: DatabaseEndpoint,
+  options: WriterLockOptions,
+): Promise<WriterLock> {
+  const { timeout, signal, pool: shared } = options;
+  const pool = shared === undefined || poolsInUse.has(shared) ? new ConnectionPool(options) : shared;
+  poolsInUse.add(pool);
+  let lock: Lock | undefined;
+  const release = async () => {
+    // The reply is not awaited, because the server may be frozen.
+    void lock?.release();
+    poolsInUse.delete(pool);
+    if (pool !== shared) await pool.close();
+  };
+  const turn = new QueueTurn(options);
+  try {
+    for (;;) {
+      const session = await findLeader(pool.getServers("icNb", icNb), turn.remainingMs, signal);
+      lock = session.lock(WRITER_LOCK);
+      lock.request();
+      try {
+        // The server replies in order, so the reply to the lock request precedes this one.
+        await session.request("echo", [], { timeout: turn.remainingMs, signal });
+        if (!lock.held) await waitInQueue(session, lock, turn, options);
+        return watchLock(session, lock, timeout, release);
+      } catch (error) {
+        if (!(error instanceof OvsdbError)) throw error;
+        if (session.connected) throw describeHolder(session, timeout);
+        if (turn.isOver) throw describeMissingLeader(error.message);
+        await delay(LEADER_POLL_INTERVAL_MS);
+      }
+    }
+  } catch (error) {
+    await release();
+    throw error;
+  }
+}
+
+/** The time for which a client waits behind one holder. */
+class QueueTurn {
+  readonly #timeout: number;
+  #start = performance.now();
+  /** The limit keeps the total wait finite. */
+  #restartsLeft: number;
+
+  constructor({ timeout, isUrgent }: WriterLockOptions) {
+    this.#timeout = timeout;
+    this.#restartsLeft = isUrgent ? 0 : PROGRESS_LOCKS.length;
+  }
+
+  /** At least 1, because a timeout of 0 is unlimited. */
+  get remainingMs(): number {
+    return Math.max(1, this.#start + this.#timeout - performance.now());
+  }
+
+  get isOver(): boolean {
+    return this.remainingMs === 1;
+  }
+
+  restart(): void {
+    if (this.#restartsLeft-- > 0) this.#start = performance.now();
+  }
+}
+
+async function findLeader(servers: DatabaseServers, limit: number, signal?: AbortSignal): Promise<Session> {
+  const deadline = performance.now() + Math.min(limit, servers.allowForDistance(LEADER_WAIT_MS));
+  do {
+    const leader = await servers.findClient(isLeader, { timeout: deadline - performance.now(), signal });
+    signal?.throwIfAborted();
+    if (leader !== null) return leader.session;
+    await delay(LEADER_POLL_INTERVAL_MS);
+  } while (performance.now() < deadline);
+  throw describeMissingLeader(servers.describeFailure());
+}
+
+/** Waits for a lock that another client holds, and then notifies the clients that are still waiting. */
+async function waitInQueue(
+  session: Session,
+  lock: Lock,
+  turn: QueueTurn,
+  options: WriterLockOptions,
+): Promise<void> {
+  const { timeout, signal, isUrgent, onWaiting } = options;
+  const progress = isUrgent ? null : await acquireProgressLock(session, options);
+  // A disconnect also counts, because it resets the queue.
+  const unsubscribe = progress?.onChange((held) => held || turn.restart());
+  onWaiting();
+  try {
+    while (!lock.held)
+      await lock.acquire({ signal, timeout: turn.remainingMs }).catch((error: unknown) => {
+        if (!(error instanceof TimeoutError) || turn.isOver) throw error;
+      });
+  } finally {
+    unsubscribe?.();
+    void progress?.release();
+  }
+  // A failure of these requests is a failure of the connection, which `confirm` reports.
+  for (const name of PROGRESS_LOCKS) requestAndRelease(session, name, "steal", { timeout }).catch(() => {});
+}
+
+/** Returns null if other clients hold all progress locks, or if the connection fails. */
+async function acquireProgressLock(
+  session: Session,
+  { timeout, signal }: WriterLockOptions,
+): Promise<Lock | null> {
+  for (const name of PROGRESS_LOCKS) {
+    const lock = session.lock(name);
+    lock.request();
+    const isConnected = await ping(session, timeout, signal);
+    if (lock.held) return lock;
+    void lock.release();
+    if (!isConnected) break;
+  }
+  return null;
+}
+
+function watchLock(session: Session, lock: Lock, timeout: number, release: () => Promise<void>): WriterLock {
+  // The client regains the lock after a theft, so `held` alone would miss an interruption.
+  let wasLost = !lock.held;
+  const unsubscribe = lock.onChange((held) => {
+    wasLost ||= !held;
+  });
+  return {
+    async confirm() {
+      // A process that was busy or suspended may not have read the notice of the loss yet.
+      if ((await ping(session, timeout)) && !wasLost) return;
+      throw new LockLostError("lost the writer lock in IC-NB", {
+        hints: [
+          "check that IC-NB has a stable leader; in a very large deployment, increase its inactivity probe interval",
+        ],
+      });
+    },
+    release() {
+      unsubscribe();
+      return release();
+    },
+  };
+}
+
+async function ping(session: Session, timeout: number, signal?: AbortSignal): Promise<boolean> {
+  try {
+    await session.request("echo", [], { timeout, signal, wait: true });
+    return true;
+  } catch (error) {
+    if (error instanceof OvsdbError) return false;
+    throw error;
+  }
+}
+
+function describeMissingLeader(reason: string): LockUnavailableError {
+  return new LockUnavailableError(`cannot acquire the writer lock in IC-NB: ${reason}`, {
+    hints: ["the lock needs the leader: list all cluster members as remotes, and no relay", FORCE_HINT],
+  });
+}
+
+function describeHolder(session: Session, timeout: number): LockUnavailableError {
+  return new LockUnavailableError(
+    `cannot acquire the writer lock in IC-NB: another command still holds it after ${timeout / 1000} s`,
+    {
+      hints: [
+        "if that command plans a large change, increase --timeout; if it is suspended, resume or kill it",
+        {
+          text: `to disconnect an unknown holder, run on the server of ${session.remote}`,
+          argv: ["ovn-appctl", "-t", "/var/run/ovn/ovn_ic_nb_db.ctl", "ovsdb-server/reconnect"],
+        },
+        FORCE_HINT,
+      ],
+    },
+  );
+}

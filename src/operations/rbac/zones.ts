@@ -1,0 +1,84 @@
+import { ROUTE_TABLES } from "#analysis/explain/index";
+import { withPool } from "#core/connection/connection-pool";
+import { IC_NB_UUID_KEY } from "#core/model/index";
+import { RBAC_RESTRICTED_OPTION } from "#core/model/rbac/index";
+import { detectController } from "#core/model/releases";
+import { dumpDeployment } from "#deployment/databases/dump-deployment";
+import { identifyControllers } from "#deployment/probes/identify-controllers";
+import type { ZoneState } from "#deployment/state/deployment-state";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import type { TableSelection } from "#deployment/state/table-selection";
+import type { RbacConnection } from "./database.ts";
+
+/** The kind of IC-SB connection that a zone's controller last reported. */
+export interface ZoneAccess {
+  readonly name: string;
+  readonly connection: "restricted" | "unrestricted" | "unknown";
+  /** Why the connection is unknown. */
+  readonly reason?: string;
+}
+
+const GLOBAL_ROWS: TableSelection = { icNb: {}, icSb: {}, nb: { NB_Global: true }, sb: {} };
+
+/** Returns the NB_Global row of a zone, or undefined if its NB was not read or has another name. */
+function getGlobalRow(zone: ZoneState | undefined) {
+  const [global] = zone?.rows?.nb.table("NB_Global") ?? [];
+  return global?.name === zone?.name ? global : undefined;
+}
+
+/** Reads only the NB_Global row of each zone, so that an unresponsive SB does not delay the result. */
+async function readGlobalRows({ endpoints, ...limits }: RbacConnection): Promise<DeploymentState> {
+  const zones = endpoints.zones.map((zone) => ({ ...zone, sb: null }));
+  return new DeploymentState(
+    await dumpDeployment({ ...endpoints, zones }, { ...limits, tables: GLOBAL_ROWS }),
+  );
+}
+
+/**
+ * Reads whether each zone uses this project's controller, keyed by zone name. A zone whose NB cannot be read has no
+ * entry.
+ */
+export async function readOwnerSupport(connection: RbacConnection): Promise<ReadonlyMap<string, boolean>> {
+  const [deployment, { zones }] = await Promise.all([
+    readGlobalRows(connection),
+    withPool(connection, (pool) => identifyControllers(connection.endpoints.zones, pool, connection.timeout)),
+  ]);
+  return new Map(
+    [...deployment.zones.values()].flatMap((zone) => {
+      const hasMarker = getGlobalRow(zone)?.external_ids.has(IC_NB_UUID_KEY);
+      const isOvn = zones[deployment.getConfigIndex(zone.name)]?.activeController === "ovn";
+      return hasMarker === undefined ? [] : [[zone.name, hasMarker && !isOvn]];
+    }),
+  );
+}
+
+/** Reads from the NB of each named zone whether its controller uses a restricted listener. */
+export async function readZoneAccess(
+  names: readonly string[],
+  connection: RbacConnection,
+): Promise<ZoneAccess[]> {
+  const { endpoints, ...limits } = connection;
+  const globals = await readGlobalRows(connection);
+  const reports = names.map((name): ZoneAccess => {
+    const global = getGlobalRow(globals.zones.get(name));
+    const value = global?.options.get(RBAC_RESTRICTED_OPTION);
+    if (value === "true") return { name, connection: "restricted" };
+    if (value === "false") return { name, connection: "unrestricted" };
+    const isConfigured = endpoints.zones.some((zone) => zone.name === name && zone.nb !== null);
+    const unread = isConfigured ? "cannot read its NB" : "its NB is not configured";
+    return {
+      name,
+      connection: "unknown",
+      reason: global === undefined ? unread : "not reported by its controller",
+    };
+  });
+  if (reports.every((report) => report.connection !== "restricted")) return reports;
+  // The report remains in NB after OVN's controller has taken over the zone.
+  const { zones } = new DeploymentState(await dumpDeployment(endpoints, { ...limits, tables: ROUTE_TABLES }));
+  return reports.map((report) => {
+    const view = zones.get(report.name)?.view;
+    return view != null && detectController(view).kind === "ovn"
+      ? { name: report.name, connection: "unknown", reason: "it runs OVN's controller" }
+      : report;
+  });
+}

@@ -1,0 +1,128 @@
+// Applies the automatic fixes of the doctor checks through the change pipeline.
+
+import type { DoctorCheck, DoctorProblem, Mute } from "#analysis/doctor/index";
+import { applyMutes, DOCTOR_CHECKS, getCheckGroup, runChecks } from "#analysis/doctor/index";
+import { listFixEdits } from "#analysis/fixes/automatic-fixes";
+import { omitOtherTenants } from "#analysis/status/attribution";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import type { Problem } from "#core/util/problem";
+import { ProblemError } from "#core/util/problem";
+import { selectDomains } from "#deployment/scope/select-domains";
+import type { DomainSelector } from "#deployment/state/deployment-scope";
+import type { ChangeOptions, ChangeRequest, ChangeResult, ChangeSession } from "../pipeline/index.ts";
+import { applyChange, isWaived, JOIN_DOMAINS_WAIVER, planChange } from "../pipeline/index.ts";
+
+/** Selects the findings to fix. */
+export interface RepairSpec {
+  /** The checks to run. Default: all. */
+  readonly checks?: readonly DoctorCheck[] | undefined;
+  /** The findings that match these rules are not fixed. Default: none. */
+  readonly mutes?: readonly Mute[] | undefined;
+  /** Runs the checks without truncating long lists. Default: false. */
+  readonly verbose?: boolean | undefined;
+  /** Fixes only the findings of these routing domains, and those that concern all domains. Default: all. */
+  readonly domains?: DomainSelector | null | undefined;
+}
+
+/** The options of `applyFixes`. */
+export interface RepairOptions extends ChangeOptions {
+  /** Called before each plan is made, with the findings that the plan fixes. */
+  readonly onFindings?: ((findings: readonly DoctorProblem[]) => void) | undefined;
+}
+
+/** The outcome of `applyFixes`. */
+export interface RepairResult extends ChangeResult {
+  /** The findings whose fixes failed validation. The warnings of the plan have the reasons. */
+  readonly skipped: readonly DoctorProblem[];
+}
+
+/**
+ * Runs the doctor checks and applies their automatic fixes, like `ovn-icctl doctor --fix`. A fix that fails
+ * validation is skipped, and the others are applied.
+ *
+ * @throws ChangeError if the plan is refused or cannot be committed
+ * @example const { plan, skipped } = await applyFixes(session, {}, { dryRun: true });
+ */
+export async function applyFixes(
+  session: ChangeSession,
+  { checks = DOCTOR_CHECKS, mutes = [], verbose = false, domains = null }: RepairSpec = {},
+  options: RepairOptions = {},
+): Promise<RepairResult> {
+  // The server checks need database schemas and probe results, which a session does not read. None of them has
+  // an automatic fix, and neither has a broken path.
+  const rowChecks = checks.filter((check) => getCheckGroup(check.code) !== "servers");
+  let skipped: readonly DoctorProblem[] = [];
+  const buildRequest = async (): Promise<ChangeRequest> => {
+    const deployment = domains === null ? session.deployment() : selectDomains(session.deployment(), domains);
+    const report = runChecks(deployment, rowChecks, { verbose, withoutPaths: true });
+    const { diagnosis } = applyMutes(
+      domains === null ? report : omitOtherTenants(deployment, report),
+      mutes,
+      new Date(),
+    );
+    const fixable = diagnosis.problems.filter(({ fix }) => listFixEdits(fix).length > 0);
+    const refusals = await findRefusals(session, fixable, options);
+    const accepted = fixable.filter((problem) => !refusals.has(problem));
+    skipped = [...refusals.keys()];
+    options.onFindings?.(accepted);
+    return {
+      edits: listEdits(accepted),
+      warnings: [...refusals].flatMap(describeRefusal),
+      isOptional: () => true,
+    };
+  };
+  const result = await applyChange(session, buildRequest, options);
+  return { ...result, skipped };
+}
+
+function listEdits(problems: readonly DoctorProblem[]): DatabaseEdit[] {
+  return problems.flatMap(({ fix }) => listFixEdits(fix));
+}
+
+/**
+ * Returns the problems whose fixes would be refused by the change pipeline. Each entry includes the reason
+ * for the refusal.
+ */
+async function findRefusals(
+  session: ChangeSession,
+  problems: readonly DoctorProblem[],
+  { force, allow = [] }: RepairOptions,
+) {
+  const validate = async (edits: DatabaseEdit[]): Promise<readonly Problem[]> => {
+    try {
+      for (const edit of edits) session.openTarget(edit);
+      const requiresPeers = edits.some(({ zone }) => zone === null);
+      const { errors, domainJoins } = await planChange(session.snapshot(), { edits, requiresPeers });
+      const joins = domainJoins.map(({ text }) => ({
+        zone: null,
+        text: `the fix ${text}`,
+        waiver: JOIN_DOMAINS_WAIVER,
+      }));
+      return [...joins, ...(force ? [] : errors)].filter((error) => !isWaived(error, allow));
+    } catch (error) {
+      if (!(error instanceof ProblemError)) throw error;
+      return [{ zone: null, text: error.message, hints: error.hints }];
+    }
+  };
+  const refusals = new Map<DoctorProblem, readonly Problem[]>();
+  // Each validation simulates all zones. Therefore, validate the fixes one by one only if the combined fixes
+  // fail validation.
+  if ((await validate(listEdits(problems))).length === 0) return refusals;
+  for (const problem of problems) {
+    const reasons = await validate(listEdits([problem]));
+    if (reasons.length > 0) refusals.set(problem, reasons);
+  }
+  return refusals;
+}
+
+function describeRefusal([problem, reasons]: [DoctorProblem, readonly Problem[]]): Problem[] {
+  return reasons.map((reason) => {
+    const location = reason.zone === null || reason.zone === problem.zone ? "" : `in ${reason.zone}, `;
+    const text = `not fixing ${problem.code} (${problem.text}): ${location}${reason.text}`;
+    const override =
+      reason.waiver === undefined
+        ? []
+        : [{ text: "to fix it anyway, add", argv: ["--allow", reason.waiver] }];
+    return { ...reason, zone: problem.zone, text, hints: [...(reason.hints ?? []), ...override] };
+  });
+}

@@ -1,0 +1,88 @@
+/** Extends a wait for a route in NB until ovn-northd has added the route to the logical flows. */
+import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
+import type { ComponentLiveness } from "#core/connection/component-liveness";
+import type { DatabaseEndpoint } from "#core/connection/endpoints";
+import { describeZoneComponent } from "#deployment/liveness/zone-components";
+import { waitForLogicalFlows } from "#deployment/probes/sequence-numbers";
+import type { WaitCondition, WaitResult } from "./wait-conditions.ts";
+
+/** How long ovn-northd may take before the wait reports it. */
+const REPORT_DELAY_MS = 5000;
+/** The pause before `nb_cfg` is incremented again after an error. */
+const RETRY_INTERVAL_MS = 2000;
+
+/** Resolves when ovn-northd has processed all changes that were committed before the call, or on an error. */
+export type FlowBarrier = () => Promise<ComponentLiveness>;
+
+/** Creates a zone's barrier. Calls that arrive while an increment is pending share the next increment. */
+export function createFlowBarrier(
+  nb: DatabaseEndpoint,
+  limits: Parameters<typeof waitForLogicalFlows>[1],
+): FlowBarrier {
+  let running: Promise<unknown> = Promise.resolve();
+  let queued: Promise<ComponentLiveness> | null = null;
+  const start = async () => {
+    await Promise.all([running, nextTurn()]);
+    queued = null;
+    const result = waitForLogicalFlows(nb, limits);
+    running = result;
+    return result;
+  };
+  return () => {
+    queued ??= start();
+    return queued;
+  };
+}
+
+/** Returns a condition that is met when `inNb` is met and the barrier has been passed since then. */
+export function requireLogicalFlows(inNb: WaitCondition, zone: string, barrier: FlowBarrier): WaitCondition {
+  /** The confirmation of the route. It is discarded if the route disappears. */
+  let current: { northd: ComponentLiveness | null; isSlow: boolean } | null = null;
+  const confirm = async (listener: () => void, isSubscribed: () => boolean) => {
+    const own: NonNullable<typeof current> = { northd: null, isSlow: false };
+    const isCurrent = () => current === own && isSubscribed();
+    current = own;
+    setTimeout(() => {
+      own.isSlow = true;
+      if (isCurrent()) listener();
+    }, REPORT_DELAY_MS).unref();
+    while (isCurrent()) {
+      const northd = await barrier();
+      if (!isCurrent()) return;
+      own.northd = northd;
+      listener();
+      if (northd.state === "working") return;
+      await delay(RETRY_INTERVAL_MS, undefined, { ref: false });
+    }
+  };
+  return {
+    name: inNb.name,
+    subscribe(listener) {
+      let isSubscribed = true;
+      const update = () => {
+        if (inNb.evaluate().state !== "reached") current = null;
+        else if (current === null) void confirm(listener, () => isSubscribed);
+      };
+      const unsubscribe = inNb.subscribe(() => {
+        update();
+        listener();
+      });
+      update();
+      return () => {
+        isSubscribed = false;
+        unsubscribe();
+      };
+    },
+    evaluate(): WaitResult {
+      const result = inNb.evaluate();
+      const liveness = current?.northd;
+      if (result.state !== "reached" || liveness?.state === "working") return result;
+      if (liveness?.state === "unknown") {
+        const reason = describeZoneComponent({ zone, kind: "northd", chassis: null, liveness });
+        return { state: "unknown", text: `${result.text}, but ${reason}` };
+      }
+      const text = `${result.text}, but ovn-northd has not confirmed that it is in the logical flows`;
+      return { state: "missing", text, isInProgress: liveness == null && current?.isSlow !== true };
+    },
+  };
+}

@@ -1,0 +1,385 @@
+// The operations on a whole zone. They write to the zone's NB if the zone's controller is
+// expected to act on the change. They write to IC-SB if the controller is gone. When a zone is renamed, its
+// address reservations in IC-NB are updated.
+
+import { describeRelabeling } from "#core/connection/endpoints";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { DRAINED_OPTION, isDrainReverted, isTrue } from "#core/model/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { findClosestMatch } from "#core/util/nearest";
+import { shellQuote } from "#core/util/printable";
+import type { Problem } from "#core/util/problem";
+import { ProblemError } from "#core/util/problem";
+import { summarizeNames } from "#core/util/summarize-names";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { ChangeOptions, ChangeRequest, ChangeResult, ChangeSession } from "../pipeline/index.ts";
+import { applyChange, getZoneWaiver, listTransitScopes, listZoneScopes } from "../pipeline/index.ts";
+import { createControllerCheck, isZoneDown } from "./controller-check.ts";
+import {
+  describeDependents,
+  describeLayer2Dependents,
+  describeNexthopDependents,
+  findZoneDependents,
+  listBackendRenameCommands,
+} from "./dependents.ts";
+import { isControllerResponding, planRouteWithdrawal } from "./lost-zone.ts";
+import {
+  adoptZoneRow,
+  deleteZoneRows,
+  moveZoneReservations,
+  renameZoneRow,
+  setZoneDrained,
+  setZoneName,
+} from "./zone-edits.ts";
+import { findZonePaths } from "./zone-paths.ts";
+
+/** The default name of the router that kube-ovn creates in every zone. */
+const KUBE_OVN_ROUTER = "ovn-cluster";
+const KUBE_OVN_HINT =
+  "set auto-route to false in kube-ovn's ovn-ic-config ConfigMap; this also stops route learning";
+
+/**
+ * Withdraws a zone's routes and waits until those routes have been removed from all other zones, like
+ * `ovn-icctl az drain`. If the zone cannot be read and `options.allow` has `unreachable-zone=ZONE`, deletes its routes
+ * from IC-SB instead. Its controller advertises them again when it returns.
+ *
+ * @throws ChangeError if the plan is refused or cannot be committed
+ * @throws ProblemError if the zone's NB is not configured or cannot be read, and the zone is not waived
+ * @example const { verification } = await drainZone(session, "az2");
+ */
+export async function drainZone(
+  session: ChangeSession,
+  zone: string,
+  options: ChangeOptions = {},
+): Promise<ChangeResult> {
+  const state = session.deployment().zones.get(zone);
+  if (state?.row !== undefined && state.view === null) {
+    const waiver = getZoneWaiver(zone);
+    if (options.allow?.includes(waiver)) return drainLostZone(session, zone, options);
+    session.requireZone(["nb"], zone, { text: "if the site is lost, add", argv: ["--allow", waiver] });
+  }
+  const edit: DatabaseEdit<"nb"> = { database: "nb", zone, fill: (txn) => setZoneDrained(txn) };
+  const buildRequest = (): ChangeRequest => {
+    const routers = [...session.openZone("nb", zone).table("Logical_Router")];
+    const isKubeOvn = routers.some(({ name }) => name === KUBE_OVN_ROUTER);
+    const hint = isKubeOvn ? KUBE_OVN_HINT : "stop the client that sets the option, and drain the zone again";
+    const isReverted = (deployment: DeploymentState) => isDrainReverted(getZoneOptions(deployment, zone));
+    const warnings = findUnmovedTraffic(session.deployment(), zone);
+    if (isKubeOvn)
+      warnings.push({
+        zone,
+        text: "kube-ovn rewrites ic-route-adv every second, which reverts a drain",
+        hints: [hint],
+      });
+    else if (isReverted(session.deployment()))
+      warnings.push({
+        zone,
+        text: "another client reverted an earlier drain by setting ic-route-adv=true",
+      });
+    return {
+      edits: [edit],
+      warnings,
+      // Only the flows of the other zones change, so traffic can be moved away from a zone without ovn-northd.
+      isOptional: (component) => component.zone === zone && component.kind === "northd",
+      scopes: listTransitScopes(session.deployment(), zone),
+      findPendingReason: (deployment) => describeRemainingRoutes(deployment, zone),
+      findRevert: (deployment) =>
+        isReverted(deployment)
+          ? { zone, text: "not drained: ic-route-adv was set to true again", hints: [hint] }
+          : null,
+    };
+  };
+  return applyChange(session, buildRequest, options);
+}
+
+async function drainLostZone(
+  session: ChangeSession,
+  zone: string,
+  options: ChangeOptions,
+): Promise<ChangeResult> {
+  // The probe waits for a silent controller, so it runs before the writer lock is acquired.
+  const isResponding = await isControllerResponding(session, zone, options);
+  const buildRequest = (): ChangeRequest => {
+    const deployment = session.deployment();
+    const { warnings = [], ...request } = planRouteWithdrawal(deployment, zone, isResponding);
+    return {
+      ...request,
+      warnings: [...warnings, ...findUnmovedTraffic(deployment, zone)],
+      scopes: listTransitScopes(deployment, zone),
+      findPendingReason: (live) => describeRemainingRoutes(live, zone),
+    };
+  };
+  return applyChange(session, buildRequest, options);
+}
+
+function findUnmovedTraffic(deployment: DeploymentState, zone: string): Problem[] {
+  const reasons = [
+    ...describeNexthopDependents(deployment, zone),
+    ...describeLayer2Dependents(deployment, zone),
+  ];
+  return reasons.map((reason) => ({ zone: null, text: `a drain does not move all traffic: ${reason}` }));
+}
+
+/**
+ * Restores the advertising setting that a zone had before it was drained, like `ovn-icctl az undrain`.
+ *
+ * @throws ChangeError if the plan is refused or cannot be committed
+ * @throws ProblemError if the zone's NB is not configured or cannot be read
+ * @example await undrainZone(session, "az2");
+ */
+export async function undrainZone(
+  session: ChangeSession,
+  zone: string,
+  options: ChangeOptions = {},
+): Promise<ChangeResult> {
+  const edit: DatabaseEdit<"nb"> = { database: "nb", zone, fill: (txn) => setZoneDrained(txn, true) };
+  const buildRequest = (): ChangeRequest => {
+    const zoneOptions = getZoneOptions(session.deployment(), zone);
+    const willAdvertise = ["ic-route-adv", DRAINED_OPTION].some((key) => isTrue(zoneOptions.get(key)));
+    const text =
+      "the zone will not advertise routes: undrain enables ic-route-adv only if a drain disabled it";
+    const hint = { argv: ["ovn-nbctl", "set", "NB_Global", ".", "options:ic-route-adv=true"] };
+    return {
+      edits: [edit],
+      warnings: willAdvertise ? [] : [{ zone, text, hints: [hint] }],
+      // A zone that does not learn the routes again loses nothing, and must not keep them from the others.
+      isOptional: (component) => component.zone !== zone || component.kind === "northd",
+    };
+  };
+  return applyChange(session, buildRequest, options);
+}
+
+/** Returns `NB_Global.options`. The result is empty if the zone's NB was not read. */
+function getZoneOptions({ zones }: DeploymentState, zone: string): ReadonlyMap<string, string> {
+  const [global] = zones.get(zone)?.rows?.nb.table("NB_Global") ?? [];
+  return global?.options ?? new Map();
+}
+
+function describeRemainingRoutes(deployment: DeploymentState, name: string): string | null {
+  const { advertised, learned, hasStaleRoutes } = findZoneDependents(deployment, name);
+  if (advertised > 0) return `${name} still advertises ${formatCountedNoun(advertised, "route")}`;
+  const [zone] = learned.keys();
+  if (zone !== undefined) return `${zone} still has learned routes`;
+  // While the zone is registered, its ports identify its routes, so a stale route belongs to another zone.
+  return hasStaleRoutes && !deployment.ic.icSbIndexes.zoneByName.has(name)
+    ? "a zone still has learned routes"
+    : null;
+}
+
+function buildReservationMove(zone: string, next: string | null): DatabaseEdit<"icNb"> {
+  return { database: "icNb", zone: null, fill: (txn) => moveZoneReservations(txn, zone, next) };
+}
+
+/**
+ * Deletes a zone's rows from IC-SB and releases the zone's addresses, like `ovn-icctl az decommission`.
+ * Then waits until the zone's routes have been removed from all other zones. The plan has errors if the
+ * zone is in use or its controller may be running. The routes of a zone whose databases are both down cause only a
+ * warning.
+ *
+ * @throws ChangeError if the plan is refused or cannot be committed
+ * @example const { plan } = await decommissionZone(session, "az2", { dryRun: true });
+ */
+export async function decommissionZone(
+  session: ChangeSession,
+  zone: string,
+  options: ChangeOptions = {},
+): Promise<ChangeResult> {
+  const edit: DatabaseEdit<"icSb"> = {
+    database: "icSb",
+    zone: null,
+    fill: (txn) => deleteZoneRows(txn, zone),
+  };
+  const checkController = createControllerCheck(session, zone, options);
+  const buildRequest = async (): Promise<ChangeRequest> => {
+    const { errors, warnings } = await checkController();
+    const deployment = session.deployment();
+    // The pipeline reports the static routes and policies that would lose their next hop.
+    const dependents = findZoneDependents(deployment, zone);
+    const isDown = isZoneDown(deployment, zone);
+    const reasons = describeDependents(
+      isDown ? { ...dependents, learned: new Map() } : dependents,
+      findZonePaths(deployment, zone),
+      zone,
+    ).concat(isDown ? [] : describeLayer2Dependents(deployment, zone));
+    const drain = `run ${shellQuote(["ovn-icctl", "az", "drain", zone])} while the zone's controller is running`;
+    const inUse = {
+      zone,
+      text: `still in use: ${reasons.join("; ")}`,
+      ...(dependents.advertised > 0 && !isDown && { hints: [drain] }),
+    };
+    const text = "the zone was not drained; if its gateways still forward traffic, that traffic will be lost";
+    const undrained = isDown && dependents.advertised > 0 ? [{ zone, text }] : [];
+    // An unknown name is not an error, because an interrupted run may have removed the zone already.
+    const closest = findClosestMatch(zone, deployment.zones.keys());
+    const hint = closest === undefined ? { argv: ["ovn-icctl", "status"] } : `did you mean "${closest}"?`;
+    const reminder = {
+      zone,
+      text: "the zone is still configured",
+      hints: [
+        "after decommissioning, remove it from the config file or the --az option, and from any manifests",
+      ],
+    };
+    const reminders = session.getZoneEndpoints(zone)?.name === zone ? [reminder] : [];
+    return {
+      edits: [edit, buildReservationMove(zone, null)],
+      errors: reasons.length === 0 ? errors : [...errors, inUse],
+      warnings: deployment.zones.has(zone)
+        ? [...warnings, ...undrained, ...reminders]
+        : [{ zone: null, text: `unknown zone "${zone}"`, hints: [hint] }],
+      retiredZones: [zone],
+      requiresPeers: true,
+      // After the removal, IC-SB no longer shows which zones shared a transit switch with this one.
+      scopes: listZoneScopes(deployment).flatMap((other) => listTransitScopes(deployment, other.zone)),
+      // A zone that keeps its copies of the rows loses nothing, and must not keep them in the others.
+      isOptional: () => true,
+      findPendingReason: (live) =>
+        live.ic.icSbIndexes.zoneByName.has(zone)
+          ? `${zone} has registered again: its controller is still running`
+          : describeRemainingRoutes(live, zone),
+    };
+  };
+  return applyChange(session, buildRequest, options);
+}
+
+/**
+ * Changes `NB_Global.name`, and waits until the zone's controller has renamed the zone in IC-SB, like
+ * `ovn-icctl az rename`.
+ *
+ * @throws ChangeError if the plan is refused or cannot be committed
+ * @throws ProblemError if the new name is empty or in use, or the zone's NB cannot be read
+ * @example await renameZone(session, "az2", "london");
+ */
+export async function renameZone(
+  session: ChangeSession,
+  name: string,
+  next: string,
+  options: ChangeOptions = {},
+): Promise<ChangeResult> {
+  if (next === "") throw new ProblemError("the new zone name must not be empty");
+  const buildRequest = (): ChangeRequest => {
+    const deployment = session.deployment();
+    // An interrupted run may have renamed the zone already.
+    const isRenamed =
+      deployment.getConfigIndex(name) < 0 &&
+      deployment.getConfigIndex(next) >= 0 &&
+      ![name, next].every((one) => deployment.ic.icSbIndexes.zoneByName.has(one));
+    const zone = isRenamed ? next : name;
+    const registered = session.icSb.table("Availability_Zone");
+    const edit: DatabaseEdit<"nb"> = {
+      database: "nb",
+      zone,
+      fill: (txn) => setZoneName(txn, next, registered),
+    };
+    if (name === next) return { edits: [edit] };
+    const warnings: Problem[] = listBackendRenameCommands(deployment, name, next).map(([other, argv]) => ({
+      zone: other,
+      text: `a load balancer still refers to ${name}`,
+      hints: [{ argv }],
+    }));
+    if (session.getZoneEndpoints(zone)?.name === name)
+      warnings.push({
+        zone: name,
+        text: `write commands will refuse zone ${next} while it is configured under its old name`,
+        hints: [describeRelabeling(session.endpoints, name, next)],
+      });
+    if (!isRenamed)
+      warnings.push({
+        zone: name,
+        text: "manifests that use the old name will no longer apply",
+        hints: [`change ${name} to ${next} under "zones" in each manifest`],
+      });
+    // A restricted controller cannot rename its zone in IC-SB, and OVN's controller does not update owners.
+    const renameRows: DatabaseEdit<"icSb"> = {
+      database: "icSb",
+      zone: null,
+      fill: (txn) => renameZoneRow(txn, name, next),
+    };
+    const renamesRows =
+      deployment.ic.hasRbac && [name, next].some((one) => deployment.ic.icSbIndexes.zoneByName.has(one));
+    if (deployment.zones.get(zone)?.view?.restricted === true)
+      warnings.push({
+        zone: name,
+        text: `the zone's controller suspends synchronization until its certificate has the name ${next}`,
+        hints: [`restart the controller with a certificate whose common name (CN) is ${next}`],
+      });
+    return {
+      edits: [edit, ...(renamesRows ? [renameRows] : []), buildReservationMove(name, next)],
+      warnings,
+      // A name does not affect traffic, and `az adopt` completes the rename without a controller.
+      isOptional: () => true,
+      scopes: [],
+      findPendingReason: ({ ic: { icSbIndexes } }) =>
+        icSbIndexes.zoneByName.has(next) && !icSbIndexes.zoneByName.has(name)
+          ? null
+          : `the zone is still registered as ${name}; if its controller is stopped, run ${shellQuote(["ovn-icctl", "az", "adopt", name, next])}`,
+    };
+  };
+  return applyChange(session, buildRequest, options);
+}
+
+/**
+ * Moves a zone's IC-SB rows from the zone's former name to its current name, like `ovn-icctl az adopt`.
+ *
+ * @throws ChangeError if the plan is refused or cannot be committed
+ * @throws ProblemError if the two names are the same
+ * @example await adoptZone(session, "az2", "london");
+ */
+export async function adoptZone(
+  session: ChangeSession,
+  former: string,
+  name: string,
+  options: ChangeOptions = {},
+): Promise<ChangeResult> {
+  const edit: DatabaseEdit<"icSb"> = {
+    database: "icSb",
+    zone: null,
+    fill: (txn) => adoptZoneRow(txn, former, name),
+  };
+  if (former === name)
+    throw new ProblemError("the old and new names are the same", {
+      hints: [{ argv: ["ovn-icctl", "status"] }],
+    });
+  const checkController = createControllerCheck(session, former, options);
+  const buildRequest = async (): Promise<ChangeRequest> => {
+    const controller = await checkController();
+    const conflicts = findAdoptionConflicts(session.deployment(), former, name);
+    return {
+      edits: [edit, buildReservationMove(former, name)],
+      errors: [...controller.errors, ...conflicts],
+      warnings: controller.warnings,
+      retiredZones: [former],
+      requiresPeers: true,
+      scopes: [{ zone: name }],
+      isOptional: () => true,
+    };
+  };
+  return applyChange(session, buildRequest, options);
+}
+
+/** Reports any evidence that `former` and `name` are two different zones. */
+function findAdoptionConflicts({ ic, zones }: DeploymentState, former: string, name: string): Problem[] {
+  const conflicts: Problem[] = [];
+  const [global] = zones.get(former)?.rows?.nb.table("NB_Global") ?? [];
+  if (global?.name === former)
+    conflicts.push({
+      zone: former,
+      text: "a configured zone still has this name in its NB",
+      hints: [`to rename that zone, run ${shellQuote(["ovn-icctl", "az", "rename", former, name])}`],
+    });
+  // When a controller restarts under a new name, it registers the new name, but the zone's gateways and ports
+  // remain under the former name. Therefore, if the new name already has gateways or ports, that name belongs
+  // to a different zone.
+  const uuid = zones.get(name)?.row?._uuid;
+  const gateways = [...ic.icSb.Gateway].flatMap((row) => (row.availability_zone === uuid ? row.name : []));
+  const ports = [...ic.icSb.Port_Binding].flatMap((row) =>
+    row.availability_zone === uuid ? row.logical_port : [],
+  );
+  const owned = [...summarizeNames("gateway", gateways.sort()), ...summarizeNames("port", ports.sort())];
+  if (owned.length > 0)
+    conflicts.push({
+      zone: name,
+      text: `already registered with ${owned.join(" and ")}, which would be deleted`,
+      hints: [`to remove ${former} instead, run ${shellQuote(["ovn-icctl", "az", "decommission", former])}`],
+    });
+  return conflicts;
+}

@@ -1,0 +1,79 @@
+/** Drains a zone whose controller can no longer withdraw its routes. */
+
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { normalizeRouteName } from "#core/model/index";
+import type { Route } from "#core/schema/ic-sb";
+import type { Problem } from "#core/util/problem";
+import { probeLiveness } from "#deployment/probes/probe-liveness";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { ChangeOptions, ChangeRequest, ChangeSession } from "../pipeline/index.ts";
+
+const RBAC_WARNING: Problem = {
+  zone: null,
+  text: "with RBAC, withdrawing another zone's routes requires an administrator's credentials",
+  hints: [{ text: "connect to the unrestricted listeners", argv: ["ovn-icctl", "rbac", "status"] }],
+};
+
+/** Checks whether a zone's controller responds to the challenge in IC-SB or, except in a dry run, to `nb_ic_cfg`. */
+export async function isControllerResponding(
+  session: ChangeSession,
+  zone: string,
+  { dryRun, signal, timeout = session.timeout }: ChangeOptions,
+): Promise<boolean> {
+  const { zones } = await probeLiveness(
+    { ...session.endpoints, zones: [] },
+    // With no awaited work, a response to the challenge counts even if nb_ic_cfg is not acknowledged.
+    {
+      pool: session.pool,
+      timeout,
+      signal,
+      increment: !dryRun,
+      zones: [zone],
+      gateways: [],
+      awaitedGateways: [],
+    },
+  );
+  return zones.some(({ controller }) => controller.state === "working");
+}
+
+/** Plans the deletion of a zone's routes from IC-SB. The zone keeps its ports, tunnel keys and addresses. */
+export function planRouteWithdrawal(
+  { ic }: DeploymentState,
+  zone: string,
+  isResponding: boolean,
+): ChangeRequest {
+  const uuid = ic.icSbIndexes.zoneByName.get(zone)?._uuid;
+  const isOwn = (route: Route) => route.availability_zone === uuid;
+  const fill: DatabaseEdit<"icSb">["fill"] = (txn) => {
+    for (const { _uuid } of [...txn.rows("Route")].filter(isOwn)) txn.delete("Route", _uuid);
+  };
+  const routes = [...ic.icSb.Route];
+  const kept = new Set(routes.filter((route) => !isOwn(route)).map(describeDestination));
+  const lost = [...new Set(routes.map(describeDestination))].filter((destination) => !kept.has(destination));
+  const responding = {
+    zone,
+    text: "its controller responds through the IC databases, and would advertise the routes again",
+    hints: [{ text: `run in ${zone}`, argv: ["ovn-icctl", "az", "drain", zone] }],
+  };
+  const silent = {
+    zone,
+    text: "a silent controller does not prove that the zone has stopped forwarding traffic",
+  };
+  return {
+    edits: [{ database: "icSb", zone: null, fill }],
+    errors: isResponding ? [responding] : [],
+    warnings: [
+      ...(isResponding ? [] : [silent]),
+      ...(ic.hasRbac ? [RBAC_WARNING] : []),
+      ...lost.sort().map((destination) => ({ zone, text: `no other zone advertises ${destination}` })),
+    ],
+    retiredZones: [zone],
+    // A zone that keeps the routes loses no more traffic, and must not keep them in the others.
+    isOptional: () => true,
+  };
+}
+
+function describeDestination({ ip_prefix, transit_switch, route_table }: Route): string {
+  const table = route_table === "" ? "" : ` in route table ${route_table}`;
+  return `${normalizeRouteName(ip_prefix)} on ${transit_switch}${table}`;
+}

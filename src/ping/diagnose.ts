@@ -1,0 +1,232 @@
+// Derives a verdict, and the next things to check, from the measurements.
+
+import { addressKey } from "#core/model/keys";
+import { shellQuote } from "#core/util/printable";
+import { canCarryDatapathKey, getTunnelOverhead } from "#deployment/tunnels";
+import type { TunnelHostState } from "./host-state.ts";
+import type { LocalGateway, TunnelPort } from "./local-gateway.ts";
+import type { MtuMeasurement, PingMeasurement } from "./measure.ts";
+import { MAX_TESTED_MTU } from "./path-mtu.ts";
+
+const STANDARD_UNDERLAY_MTU = 1500;
+
+/** The verdicts, from worst to best. */
+export const PING_VERDICTS = ["failed", "degraded", "unknown", "healthy"] as const;
+
+/** The interpretation of one measurement. */
+export interface PingDiagnosis {
+  readonly verdict: (typeof PING_VERDICTS)[number];
+  /** The observed problem, or null if there is none. */
+  readonly reason: string | null;
+  /** The next things to check or to do, in order. */
+  readonly hints: readonly string[];
+}
+
+/** The facts about this gateway that help to explain a measurement. */
+export interface PingContext {
+  readonly gateway: Pick<LocalGateway, "name" | "hasFlowBasedTunnels">;
+  /** The IP addresses of this host, in canonical form. */
+  readonly hostAddresses: readonly string[];
+  /** The state on this host of the tunnels that got no reply. */
+  readonly hostStates: ReadonlyMap<TunnelPort, TunnelHostState>;
+  /** The other zones that have no target, or null if IC-SB is unreadable. */
+  readonly untestedZones: readonly string[] | null;
+  /** The measurements of all targets. */
+  readonly measurements: readonly PingMeasurement[];
+}
+
+const RUN_DOCTOR = "run `ovn-icctl doctor`";
+
+/** Interprets a measurement. Only a target that replied to every request can be healthy. */
+export function diagnosePing(measurement: PingMeasurement, context: PingContext): PingDiagnosis {
+  const { target, tunnel, sent, received, mtu } = measurement;
+  const { remotePort, gateway: remote } = target;
+  const local = context.gateway.name;
+  if (!target.isInSb)
+    return diagnosis(
+      "failed",
+      `port ${remotePort} is in IC-SB but not in this zone's SB`,
+      "check that this zone's ovn-ic and ovn-northd are running",
+      RUN_DOCTOR,
+    );
+  if (remote === null) return diagnosis("failed", `port ${remotePort} is not bound to a gateway`, RUN_DOCTOR);
+  if (tunnel === null && context.gateway.hasFlowBasedTunnels)
+    return diagnosis("unknown", "not tested: flow-based tunnels are not supported");
+  if (tunnel === null)
+    return diagnosis(
+      "failed",
+      `no tunnel port to ${remote}`,
+      `check that ovn-controller is running on ${local}`,
+      `check that ${local} and ${remote} have a common ovn-encap-type and matching ovn-transport-zones`,
+    );
+  if (tunnel.ofport === null)
+    return diagnosis(
+      "failed",
+      `tunnel port ${tunnel.name} is down: ${tunnel.error ?? "the interface was not created"}`,
+      `check the log of ovs-vswitchd on ${local}`,
+    );
+  if (target.addresses === null)
+    return diagnosis(
+      "unknown",
+      `not tested: ${target.local.routerPort.logical_port} and ${remotePort} have no common subnet`,
+      RUN_DOCTOR,
+    );
+  if (sent === 0)
+    return diagnosis(
+      "unknown",
+      `not tested: ofproto/trace shows that a request would not leave through tunnel port ${tunnel.name}`,
+      `check that ovn-controller is running on ${local}, and that no ACL on ${target.local.transitSwitch} drops ICMP`,
+      "otherwise, this OVN release may use an unsupported OpenFlow pipeline",
+    );
+  if (received === null)
+    return diagnosis(
+      "unknown",
+      "cannot count the replies: the temporary flows were removed",
+      "run the command again",
+    );
+  if (received === 0) {
+    const host = context.hostStates.get(tunnel);
+    const facts = host === undefined ? "" : ` (${describeRoute(host, tunnel)}; ${describeIpsec(host)})`;
+    return diagnosis("failed", `no reply${facts}`, ...listNoReplyHints(measurement, tunnel, context));
+  }
+  if (measurement.dropsReplies === true)
+    return diagnosis(
+      "failed",
+      `the tunnel works, but ${local} drops the replies before they reach the router`,
+      `check that ${target.local.routerPort.logical_port} is enabled, and that no ACL on ${target.local.transitSwitch} drops ICMP`,
+      RUN_DOCTOR,
+    );
+  if (received < sent)
+    return diagnosis(
+      "degraded",
+      `${sent - received} of ${sent} packets lost`,
+      `check the underlay between ${tunnel.localIp} and ${tunnel.remoteIp} for congestion and errors`,
+    );
+  return mtu === undefined ? diagnosis("healthy", null) : diagnoseMtu(measurement, mtu, tunnel, context);
+}
+
+function describeRoute({ route }: TunnelHostState, { remoteIp }: TunnelPort): string {
+  if (route.state === "unknown") return `source address unknown: ${route.reason}`;
+  return route.state === "present" ? `source address ${route.source}` : `no route to ${remoteIp}`;
+}
+
+function describeIpsec({ securityAssociation: association }: TunnelHostState): string {
+  switch (association.state) {
+    case "not-configured":
+      return "IPsec not configured";
+    case "unsupported":
+      return "IPsec not supported by the userspace datapath";
+    case "present":
+      return "IPsec security association established";
+    case "absent":
+      return "IPsec security association missing";
+    case "unknown":
+      return `IPsec security association unknown: ${association.reason}`;
+  }
+}
+
+function listNoReplyHints({ target }: PingMeasurement, tunnel: TunnelPort, context: PingContext): string[] {
+  const { gateway, hostAddresses, measurements } = context;
+  const { transitSwitch, switchKey, routerPort, publishedGateway } = target.local;
+  if (publishedGateway !== null && publishedGateway !== gateway.name)
+    return [
+      `other zones do not reply to ${gateway.name}, because IC-SB binds ${routerPort.logical_port} to ${publishedGateway || "no gateway"}`,
+      RUN_DOCTOR,
+    ];
+  const filters = `check that ICMP is not dropped by an ACL on ${transitSwitch} or by a policy on the remote router`;
+  if (!canCarryDatapathKey(tunnel.type, switchKey))
+    return [
+      `the tunnel key of ${transitSwitch} (${switchKey}) is too large for VXLAN; use Geneve on both gateways`,
+    ];
+  if (measurements.some((other) => other.tunnel === tunnel && (other.received ?? 0) > 0))
+    return [`the tunnel works for other addresses; ${filters}`, RUN_DOCTOR];
+  // The address can be missing for a valid reason, such as NAT in the underlay, so the other hints still apply.
+  const addressHints = listEncapIps(tunnel)
+    .filter((ip) => !hostAddresses.includes(ip))
+    .map((ip) => `check external_ids:ovn-encap-ip on ${gateway.name}: ${ip} is not an address of this host`);
+  const hostHints = [...listRouteHints(tunnel, context), ...listIpsecHints(tunnel, context)];
+  if (hostHints.length > 0) return [...addressHints, ...hostHints];
+  // This host shows no fault, which leaves the underlay and the remote zone.
+  return [
+    ...addressHints,
+    formatFirewallHint(tunnel),
+    `check that ${tunnel.chassis} has the address ${tunnel.remoteIp}, and runs ovs-vswitchd and ovn-controller; run \`ovn-icctl gateway ping\` there`,
+    filters,
+    `${RUN_DOCTOR} to check that both zones use the same tunnel keys, MAC addresses and IPsec setting`,
+  ];
+}
+
+function listRouteHints(tunnel: TunnelPort, { gateway, hostAddresses, hostStates }: PingContext): string[] {
+  const route = hostStates.get(tunnel)?.route;
+  if (route?.state === "absent") return [`add a route to ${tunnel.remoteIp} on ${gateway.name}`];
+  const encapIps = listEncapIps(tunnel);
+  if (route?.state !== "present" || encapIps.includes(route.source)) return [];
+  // Behind NAT, the source address is expected to differ.
+  if (!encapIps.some((ip) => hostAddresses.includes(ip))) return [];
+  return [
+    `the route to ${tunnel.remoteIp} selects the source address ${route.source}, but ${tunnel.chassis} accepts only the ovn-encap-ip ${tunnel.localIp}`,
+    `correct the route, or run on ${gateway.name}: ovs-vsctl set Open_vSwitch . external_ids:ovn-set-local-ip=true`,
+  ];
+}
+
+function listIpsecHints(tunnel: TunnelPort, { gateway, hostStates }: PingContext): string[] {
+  if (hostStates.get(tunnel)?.securityAssociation.state !== "absent") return [];
+  return [
+    `${RUN_DOCTOR} to check that both zones enable IPsec`,
+    `check that ovs-monitor-ipsec and the IKE daemon run on ${gateway.name} and ${tunnel.chassis}, and check their logs for rejected certificates`,
+    formatFirewallHint(tunnel),
+  ];
+}
+
+function formatFirewallHint({ ipsec, udpPort, localIp, remoteIp }: TunnelPort): string {
+  const subject = ipsec ? `ESP and UDP ports 500, 4500 and ${udpPort} are` : `UDP port ${udpPort} is`;
+  return `check that ${subject} open in both directions between ${localIp} and ${remoteIp}`;
+}
+
+function listEncapIps({ localIp }: TunnelPort): string[] {
+  return localIp.split(",").map((text) => addressKey(text.trim()));
+}
+
+function diagnoseMtu(
+  { target }: PingMeasurement,
+  { path, answered, gateway }: MtuMeasurement,
+  tunnel: TunnelPort,
+  { measurements }: PingContext,
+): PingDiagnosis {
+  // Without gateway_mtu, VMs are assumed to have the usual MTU: that of a standard underlay minus the headers.
+  const required =
+    gateway ?? STANDARD_UNDERLAY_MTU - getTunnelOverhead(tunnel.type, tunnel.remoteIp, tunnel.ipsec);
+  if (path === null || (answered === null && path < required))
+    return diagnosis(
+      "unknown",
+      "cannot measure the MTU: the replies were inconsistent",
+      "run the command again",
+    );
+  // A sender adapts to an ICMP error, so only packets that get no response are a problem.
+  const limit = answered ?? path;
+  if (limit >= (gateway ?? MAX_TESTED_MTU)) return diagnosis("healthy", null);
+  const port = target.local.routerPort.logical_port;
+  // Suggest the smallest limit, because a single value applies to all remote ports.
+  const smallest = measurements
+    .filter((other) => other.target.local === target.local)
+    .reduce((least, { mtu }) => Math.min(least, mtu?.answered ?? mtu?.path ?? least), limit);
+  const fix = `in this zone, run: ovn-nbctl set Logical_Router_Port ${shellQuote([port])} options:gateway_mtu=${smallest}`;
+  const discovery = limit > path ? `path MTU discovery finds ${path} bytes, but ` : "";
+  const reason = `${discovery}packets larger than ${limit} bytes are dropped, and gateway_mtu of ${port} is ${gateway ?? "not set"}`;
+  if (limit >= required) return diagnosis("healthy", reason, `if a VM has a larger MTU, then ${fix}`);
+  return diagnosis(
+    "degraded",
+    reason,
+    fix,
+    `or increase the underlay MTU between ${tunnel.localIp} and ${tunnel.remoteIp}`,
+    `if the remote port has gateway_mtu, check that no ACL on ${target.local.transitSwitch} drops its ICMP errors`,
+  );
+}
+
+function diagnosis(
+  verdict: PingDiagnosis["verdict"],
+  reason: string | null,
+  ...hints: string[]
+): PingDiagnosis {
+  return { verdict, reason, hints };
+}

@@ -1,0 +1,222 @@
+// Tests each check with rows that must trigger the check, and with similar rows that must not trigger it.
+
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import type { DoctorProblem } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { listFixEdits } from "#analysis/fixes/automatic-fixes";
+import { deriveStatus } from "#analysis/status/status";
+import type { Fix } from "#core/util/problem";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { planChange } from "#operations/pipeline/index";
+import { ROOT } from "#test/harness/programs/ic-daemon";
+import { CASES } from "./cases/all.ts";
+import { addHosts } from "./cases/ports.ts";
+import { DeploymentFixture } from "./deployment-fixture.ts";
+
+const findProblems = (fixture: DeploymentFixture): readonly DoctorProblem[] =>
+  runChecks(new DeploymentState(fixture.dumps), DOCTOR_CHECKS, { verbose: true }).problems;
+
+/** Formats a fix as `az1: ovn-nbctl ...`. Appends `?` if the fix has a placeholder or condition. */
+function formatFix({ zone, argv, placeholders, condition }: Fix): string {
+  return `${zone ?? "ic"}: ${argv.join(" ")}${placeholders === undefined && condition === undefined ? "" : " ?"}`;
+}
+
+test("finds no problems in two healthy zones", () => {
+  expect(findProblems(new DeploymentFixture())).toEqual([]);
+});
+
+test.each(CASES)("%s", (code, wrong, fix, almost) => {
+  const [bad, good] = [new DeploymentFixture(), new DeploymentFixture()];
+  wrong(bad);
+  almost(good);
+  const problems = findProblems(bad).filter((problem) => problem.code === code);
+  expect(problems[0]?.fix.map(formatFix)).toEqual(fix);
+  expect(findProblems(good).filter((problem) => problem.code === code)).toEqual([]);
+});
+
+test("every upper-case word in a command is a placeholder, and such a command has no --yes and no edit", () => {
+  const fixes = CASES.flatMap(([, wrong]) => {
+    const fixture = new DeploymentFixture();
+    wrong(fixture);
+    return findProblems(fixture).flatMap(({ fix }) => fix);
+  });
+  for (const fix of fixes) {
+    const { argv, placeholders = [] } = fix;
+    const words = argv.flatMap((word) => word.match(/(?<![\w-])[A-Z][A-Z_]+(?![\w-])/g) ?? []);
+    expect(new Set(words.filter((word) => word !== "NAT")), formatFix(fix)).toEqual(new Set(placeholders));
+    if (placeholders.length > 0) expect([argv.includes("--yes"), listFixEdits([fix])]).toEqual([false, []]);
+  }
+});
+
+test.each(CASES)("status is not healthier than doctor for %s", (_code, wrong) => {
+  const fixture = new DeploymentFixture();
+  wrong(fixture);
+  const deployment = new DeploymentState(fixture.dumps);
+  const report = runChecks(deployment, DOCTOR_CHECKS);
+  const { zones, ic } = deriveStatus(deployment, report);
+  for (const { zone, severity, code } of report.problems) {
+    const { state } = zones.find((one) => one.zone === zone) ?? ic;
+    if (severity === "error") expect(state, code).toBe("failed");
+    const degrades = DOCTOR_CHECKS.find((check) => check.code === code)?.degrades;
+    if (severity === "warning" && degrades !== undefined) expect(state, code).not.toBe("healthy");
+  }
+});
+
+/** The checks whose fixes `doctor --fix` can apply. See src/analysis/fixes/automatic-fixes.ts for the rules. */
+const AUTOMATIC_CHECKS = "IC0403 IC0409 IC0701 IC0702 IC0704 IC0801 IC0806".split(" ");
+
+const MANUAL_CHECKS = `
+  IC0101 IC0102 IC0103 IC0104 IC0105 IC0106 IC0107 IC0201 IC0202 IC0203 IC0204 IC0205 IC0206 IC0207
+  IC0208 IC0209 IC0210 IC0211 IC0212 IC0213 IC0214 IC0301 IC0302 IC0303 IC0304 IC0401 IC0402 IC0404
+  IC0405 IC0406 IC0407 IC0408 IC0410 IC0411 IC0412 IC0413 IC0414 IC0415 IC0501 IC0503 IC0504
+  IC0505 IC0506 IC0507 IC0508 IC0601 IC0605 IC0606 IC0607 IC0608
+  IC0609 IC0610 IC0611 IC0614 IC0615 IC0616 IC0617 IC0618 IC0619 IC0620 IC0621 IC0622
+  IC0623 IC0624 IC0703 IC0802 IC0803 IC0804 IC0807 IC0901 IC0902 IC0903 IC0904
+  IC0906 IC0907 IC0908 IC0909 IC0910 IC0911 IC0912 IC0914
+  IC0109 IC0305 IC0306 IC0416 IC0417 IC0418 IC0419 IC0627 IC0808
+  IC0215 IC0216 IC0217 IC0218 IC0219 IC0220 IC0913
+  IC0633 IC0634 IC0635 IC0636 IC0638 IC0640 IC0641
+  IC0511 IC0108 IC0650 IC0809
+  IC0651 IC0652 IC0653
+`
+  .trim()
+  .split(/\s+/);
+
+test("every check is classified as automatic or manual", () => {
+  expect([...AUTOMATIC_CHECKS, ...MANUAL_CHECKS].sort()).toEqual(DOCTOR_CHECKS.map(({ code }) => code));
+});
+
+test("only the automatic checks have edits, and each edit passes validation and stays out of JSON", async () => {
+  const automatic = new Set<string>();
+  for (const [caseCode, wrong] of CASES) {
+    const fixture = new DeploymentFixture();
+    wrong(fixture);
+    for (const { code, fix } of findProblems(fixture)) {
+      const edits = listFixEdits(fix);
+      if (edits.length === 0) continue;
+      automatic.add(code);
+      if (code !== caseCode) continue;
+      const { steps, errors } = await planChange(new DeploymentState(fixture.dumps), { edits });
+      expect([steps.length, errors], code).toEqual([edits.length, []]);
+      expect(JSON.stringify(fix)).toBe(JSON.stringify(fix, ["zone", "argv"]));
+    }
+  }
+  expect([...automatic].sort()).toEqual(AUTOMATIC_CHECKS);
+});
+
+test.each([
+  ["name", "gw2", "10.255.0.9"],
+  ["address", "hv1", "10.255.0.2"],
+])("reports a remote gateway with a reserved %s, and the command that releases it", (_, chassis, address) => {
+  const key = `interconn-chassis-${chassis}`;
+  const fixture = new DeploymentFixture();
+  fixture.set("az1.nb", "NB_Global", "az1", {
+    options: { "ic-strict": "true" },
+    external_ids: { [key]: address },
+  });
+  const problems = findProblems(fixture).filter(({ code }) => code === "IC0106");
+  expect(problems.map(({ text }) => text)).toEqual([
+    expect.stringMatching(`^Gateway gw2 of zone az2: .* ovn-nbctl remove NB_Global . external_ids ${key}`),
+  ]);
+});
+
+test("blames an unread zone for its unregistered gateway", () => {
+  const { dumps } = addHosts(new DeploymentFixture())
+    .drop("ic.sb", "Gateway", "gw2")
+    .drop("ic.sb", "Encap", "gw2")
+    .drop("az1.sb", "Chassis", "gw2")
+    .drop("az1.sb", "Encap", "gw2")
+    .set("az1.sb", "Port_Binding", "ts1-az2", { chassis: null });
+  const { problems } = runChecks(
+    new DeploymentState({ ...dumps, zones: dumps.zones.slice(0, 1) }),
+    DOCTOR_CHECKS,
+  );
+  expect(problems.filter(({ paths }) => paths !== undefined)).toMatchObject([
+    { code: "IC0405", zone: "az2" },
+  ]);
+});
+
+test("reports an encapsulation mismatch in the zone that must change", () => {
+  const fixture = new DeploymentFixture().set("ic.sb", "Encap", "gw2", { type: "vxlan" });
+  expect(findProblems(fixture).filter(({ code }) => code === "IC0105")).toMatchObject([{ zone: "az2" }]);
+});
+
+test("reports only one of two ports in different subnets", () => {
+  const fixture = new DeploymentFixture();
+  fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { networks: ["169.254.101.1/24"] });
+  fixture.set("ic.sb", "Port_Binding", "ts1-az1", { address: "aa:aa:aa:aa:aa:01 169.254.101.1/24" });
+  fixture.set("ic.sb", "Route", "az1", { nexthop: "169.254.101.1" });
+  const problems = findProblems(fixture).filter(({ code }) => code === "IC0410");
+  expect(problems.map(({ fix }) => fix.map(formatFix))).toEqual([
+    [
+      "az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks 169.254.100.1/24 -- remove Logical_Router_Port lr1-ts1 networks 169.254.101.1/24",
+    ],
+  ]);
+  expect(problems).toMatchObject([{ zone: "az1" }]);
+});
+
+test("reports an IC-SB route with a link-local next hop as invalid, not as stale", () => {
+  const fixture = new DeploymentFixture();
+  fixture.set("ic.sb", "Route", "az1", { ip_prefix: "fd00:1::1/64", nexthop: "fe80::ff:fe00:1" });
+  const codes = findProblems(fixture).map(({ code }) => code);
+  expect(codes).toContain("IC0607");
+  expect(codes).not.toContain("IC0703");
+});
+
+test("reports a disabled router as disabled, not as missing a gateway", () => {
+  const fixture = new DeploymentFixture();
+  fixture.set("az1.nb", "Logical_Router", "lr1", { enabled: false });
+  fixture.drop("az1.sb", "Port_Binding", "lr1-ts1", "cr-lr1-ts1");
+  fixture.set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" });
+  const ofPorts = findProblems(fixture).filter(({ group }) => group === "ports");
+  expect(ofPorts.map(({ code }) => code)).toEqual(["IC0412"]);
+});
+
+test("suggests removing only the zero-length entry from a deny list", () => {
+  const fixture = new DeploymentFixture();
+  fixture.set("az1.nb", "NB_Global", "az1", { options: { "ic-route-denylist": "0.0.0.0/0, 172.16.0.0/12" } });
+  fixture.set("az2.nb", "Logical_Router_Port", "lr2-ts1", { options: { "ic-route-deny-learn": "::/0" } });
+  const problems = findProblems(fixture).filter(({ code }) => code === "IC0507");
+  expect(problems.map(({ fix }) => fix.map(formatFix))).toEqual([
+    ["az1: ovn-nbctl set NB_Global . options:ic-route-denylist=172.16.0.0/12 ?"],
+    ["az2: ovn-nbctl remove Logical_Router_Port lr2-ts1 options ic-route-deny-learn ?"],
+  ]);
+});
+
+test("describes an invalid prefix, a port without an address and a switch with one zone", () => {
+  const fixture = new DeploymentFixture();
+  fixture.set("az1.nb", "NB_Global", "az1", { options: { "ic-route-denylist": "10.0.3.0/33" } });
+  fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { addresses: [] });
+  fixture.drop("ic.sb", "Port_Binding", "ts1-az2");
+  expect(findProblems(fixture).map(({ text }) => text)).toEqual(
+    expect.arrayContaining([
+      expect.stringMatching(/: "10.0.3.0\/33" is not a valid prefix$/),
+      expect.stringContaining("switch port ts1-az1 has no address, but"),
+      "transit switch ts1 connects only one zone (az1)",
+    ]),
+  );
+});
+
+test("recognizes every route option in the manual page", () => {
+  const page = readFileSync(join(ROOT, "src/commands/daemon/manual.mdoc"), "utf8");
+  const options = [...new Set(page.match(/\bic-route-[a-z0-9-]+/g))];
+  expect(options.length).toBeGreaterThan(10);
+  const fixture = new DeploymentFixture();
+  fixture.set("az1.nb", "Logical_Router", "lr1", {
+    options: Object.fromEntries(options.map((option) => [option, ""])),
+  });
+  // The test sets all options in one row, so doctor reports that some options belong in another table.
+  const problems = findProblems(fixture).filter(({ code }) => code === "IC0506");
+  expect(problems.filter(({ text }) => !/which applies only to|invalid prefix length ""/.test(text))).toEqual(
+    [],
+  );
+});
+
+test("every check has a case, except the server checks in servers.test.ts", () => {
+  const codes = DOCTOR_CHECKS.map(({ code }) => code).filter(
+    (code) => !code.startsWith("IC09") || code === "IC0912",
+  );
+  expect([...new Set(CASES.map(([code]) => code))].sort()).toEqual(codes);
+});

@@ -1,0 +1,348 @@
+/**
+ * A healthy two-zone deployment for the doctor tests to modify. Rows are identified by name, as in
+ * test/harness/memory.
+ */
+
+import { serialize } from "node:v8";
+import type { OvsSchema } from "ovsdb-client-ts";
+import { assessDatabase } from "#core/connection/database-liveness";
+import type { DatabaseName } from "#core/model/index";
+import { SCHEMAS } from "#core/model/index";
+import {
+  extendSchema,
+  RBAC_ENABLED_OPTION,
+  RBAC_POLICIES,
+  RBAC_RESTRICTED_OPTION,
+  reduceSchema,
+} from "#core/model/rbac/index";
+import type { ZoneLiveness } from "#deployment/liveness/liveness";
+import type { DatabaseDump } from "#deployment/state/database-dump";
+import type { DeploymentDumps } from "#deployment/state/deployment-state";
+import type { DatabaseId } from "#test/harness/databases/names";
+import { toDatabaseDump } from "#test/harness/memory/dumps";
+import { FixtureDatabase, labelToUuid } from "#test/harness/memory/fixture-database";
+
+type Row = Readonly<Record<string, unknown>>;
+type Tables = Record<string, Row[]>;
+
+const TRANSIT_TUNNEL_KEY = 16711682;
+
+function buildZoneTables(n: number, other: number): { readonly nb: Tables; readonly sb: Tables } {
+  const [az, gw, remote, lr] = [`az${n}`, `gw${n}`, `gw${other}`, `lr${n}`];
+  const learned = `10.0.${other}.1/24`;
+  const nb: Tables = {
+    NB_Global: [
+      {
+        name: az,
+        external_ids: { "interconn-nb": labelToUuid("icNb", "IC_NB_Global", "IC_NB_Global") },
+        options: { "ic-route-adv": "true", "ic-route-learn": "true", max_tunid: "16711680" },
+      },
+    ],
+    Logical_Switch: [
+      {
+        name: "ts1",
+        ports: ["ts1-az1", "ts1-az2"],
+        other_config: { "interconn-ts": "ts1", "requested-tnl-key": String(TRANSIT_TUNNEL_KEY) },
+      },
+    ],
+    Logical_Switch_Port: [
+      {
+        name: `ts1-${az}`,
+        type: "router",
+        addresses: ["router"],
+        options: { "router-port": `${lr}-ts1`, "requested-tnl-key": String(n) },
+      },
+      {
+        name: `ts1-az${other}`,
+        type: "remote",
+        up: true,
+        addresses: [zonePortAddress(other)],
+        options: { "requested-tnl-key": String(other) },
+      },
+    ],
+    Logical_Router: [{ name: lr, ports: [`${lr}-ts1`, `${lr}-ls1`], static_routes: [learned] }],
+    Logical_Router_Port: [
+      { name: `${lr}-ts1`, mac: zoneMac(n), networks: [`169.254.100.${n}/24`] },
+      { name: `${lr}-ls1`, mac: `aa:aa:aa:aa:0${n}:01`, networks: [`10.0.${n}.1/24`] },
+    ],
+    Logical_Router_Static_Route: [
+      {
+        _uuid: learned,
+        ip_prefix: learned,
+        nexthop: `169.254.100.${other}`,
+        external_ids: { "ic-learned-route": labelToUuid("icSb", "Route", `az${other}`) },
+        options: { origin: "connected" },
+      },
+    ],
+  };
+  const datapathOf = (table: string, name: string, key: number): Row => ({
+    _uuid: name,
+    tunnel_key: key,
+    nb_uuid: labelToUuid("nb", table, name),
+  });
+  const sb: Tables = {
+    Encap: [1, 2].map((one) => ({ _uuid: `gw${one}`, ...tunnel(one), chassis_name: `gw${one}` })),
+    Chassis: [
+      { name: gw, hostname: `host${n}`, encaps: [gw], other_config: { "is-interconn": "true" } },
+      { name: remote, hostname: `host${other}`, encaps: [remote], other_config: { "is-remote": "true" } },
+    ],
+    Datapath_Binding: [
+      datapathOf("Logical_Switch", "ts1", TRANSIT_TUNNEL_KEY),
+      datapathOf("Logical_Router", lr, 1),
+    ],
+    Port_Binding: [
+      buildPortBinding(`ts1-${az}`, "patch", "ts1", n, { options: { peer: `${lr}-ts1` } }),
+      buildPortBinding(`${lr}-ts1`, "patch", lr, 1, { mac: [zonePortAddress(n)] }),
+      buildPortBinding(`cr-${lr}-ts1`, "chassisredirect", lr, 2, { chassis: gw }),
+      buildPortBinding(`ts1-az${other}`, "remote", "ts1", other, { chassis: remote }),
+    ],
+  };
+  return { nb, sb };
+}
+
+const zoneMac = (n: number) => `aa:aa:aa:aa:aa:0${n}`;
+const zonePortAddress = (n: number) => `${zoneMac(n)} 169.254.100.${n}/24`;
+const tunnel = (n: number): Row => ({ type: "geneve", ip: `10.255.0.${n}` });
+
+function buildPortBinding(name: string, type: string, datapath: string, key: number, more: Row): Row {
+  return { logical_port: name, type, datapath, tunnel_key: key, ...more };
+}
+
+function buildIcTables(): { readonly icNb: Tables; readonly icSb: Tables } {
+  const both = [1, 2] as const;
+  const icSb: Tables = {
+    IC_SB_Global: [{ nb_ic_cfg: 1 }],
+    Availability_Zone: both.map((n) => ({ name: `az${n}`, nb_ic_cfg: 1 })),
+    Encap: both.map((n) => ({ _uuid: `gw${n}`, ...tunnel(n), gateway_name: `gw${n}` })),
+    Gateway: both.map((n) => ({
+      name: `gw${n}`,
+      hostname: `host${n}`,
+      availability_zone: `az${n}`,
+      encaps: [`gw${n}`],
+    })),
+    Datapath_Binding: [
+      {
+        transit_switch: "ts1",
+        type: "transit-switch",
+        nb_ic_uuid: labelToUuid("icNb", "Transit_Switch", "ts1"),
+        tunnel_key: TRANSIT_TUNNEL_KEY,
+      },
+    ],
+    Port_Binding: both.map((n) => ({
+      logical_port: `ts1-az${n}`,
+      transit_switch: "ts1",
+      availability_zone: `az${n}`,
+      tunnel_key: n,
+      address: zonePortAddress(n),
+      gateway: `gw${n}`,
+      type: "transit-switch-port",
+      nb_ic_uuid: labelToUuid("icNb", "Transit_Switch", "ts1"),
+      external_ids: { "router-id": labelToUuid("nb", "Logical_Router", `lr${n}`) },
+    })),
+    Route: both.map((n) => ({
+      _uuid: `az${n}`,
+      transit_switch: "ts1",
+      availability_zone: `az${n}`,
+      ip_prefix: `10.0.${n}.1/24`,
+      nexthop: `169.254.100.${n}`,
+      origin: "connected",
+      external_ids: {
+        "lr-id": labelToUuid("nb", "Logical_Router", `lr${n}`),
+        "nb-id": labelToUuid("nb", "Logical_Router_Port", `lr${n}-ls1`),
+      },
+    })),
+  };
+  return {
+    icNb: {
+      IC_NB_Global: [{ nb_ic_cfg: 1, sb_ic_cfg: 1 }],
+      Transit_Switch: [{ name: "ts1" }],
+    },
+    icSb,
+  };
+}
+
+type ZoneComponents = Omit<ZoneLiveness, "zone" | "configIndex">;
+
+export const WORKING = { state: "working", evidence: "response", text: "responded" } as const;
+export const STOPPED = { state: "not-working", cause: "stopped", text: "is not running" } as const;
+export const UNRESPONSIVE = {
+  state: "not-working",
+  cause: "unresponsive",
+  text: "is not responding",
+} as const;
+
+const WORKING_ZONE: ZoneComponents = {
+  activeController: null,
+  controller: WORKING,
+  northd: WORKING,
+  gateways: [],
+};
+
+/** Rows of the two IC databases and each zone's NB and SB. */
+export class DeploymentFixture {
+  readonly #tables: ReadonlyMap<DatabaseId, Tables>;
+  /** The liveness of each zone. Delete an entry to make the state unknown. */
+  readonly liveness = new Map<string, ZoneComponents>([
+    ["az1", WORKING_ZONE],
+    ["az2", WORKING_ZONE],
+  ]);
+
+  #hasRbac = false;
+
+  constructor() {
+    const { icNb, icSb } = buildIcTables();
+    const [az1, az2] = [buildZoneTables(1, 2), buildZoneTables(2, 1)];
+    this.#tables = new Map<DatabaseId, Tables>([
+      ["ic.nb", icNb],
+      ["ic.sb", icSb],
+      ["az1.nb", az1.nb],
+      ["az1.sb", az1.sb],
+      ["az2.nb", az2.nb],
+      ["az2.sb", az2.sb],
+    ]);
+  }
+
+  /** Updates the columns of a row. New map entries are merged into the existing map. */
+  set(database: DatabaseId, table: string, name: string, columns: Row): this {
+    const rows = this.#rows(database, table);
+    const at = rows.findIndex((row) => getRowName(row) === name);
+    const old = rows[at];
+    if (old === undefined) throw new Error(`${database} has no ${table} ${name}`);
+    const merged = Object.entries(columns).map(([column, value]) => {
+      const before = old[column];
+      return [column, isMap(before) && isMap(value) ? omitRemovedKeys({ ...before, ...value }) : value];
+    });
+    rows[at] = { ...old, ...Object.fromEntries(merged) };
+    return this;
+  }
+
+  add(database: DatabaseId, table: string, ...rows: readonly Row[]): this {
+    this.#rows(database, table).push(...rows);
+    return this;
+  }
+
+  /** Checks whether a table has a row with the given name. */
+  has(database: DatabaseId, table: string, name: string): boolean {
+    return this.#rows(database, table).some((row) => getRowName(row) === name);
+  }
+
+  /** Deletes the named rows, or all rows if no name is given. */
+  drop(database: DatabaseId, table: string, ...names: readonly string[]): this {
+    const rows = this.#rows(database, table);
+    const kept = rows.filter((row) => names.length > 0 && !names.includes(String(getRowName(row))));
+    rows.splice(0, rows.length, ...kept);
+    return this;
+  }
+
+  #rows(database: DatabaseId, table: string): Row[] {
+    const tables = this.#tables.get(database) ?? {};
+    const rows = tables[table] ?? [];
+    tables[table] = rows;
+    return rows;
+  }
+
+  /** Sets the liveness of a zone's components. The other components are working. */
+  setLiveness(zone: string, components: Partial<ZoneComponents>): this {
+    this.liveness.set(zone, { ...WORKING_ZONE, ...components });
+    return this;
+  }
+
+  stopController(zone: string): this {
+    return this.setLiveness(zone, { controller: STOPPED });
+  }
+
+  /** Makes a zone look as if it had always run OVN's controller from the given release, such as `23.03.1`. */
+  runOvnController(zone: "az1" | "az2", release: string): this {
+    if (release < "23.09") this.set("ic.sb", "Route", zone, { external_ids: { "lr-id": undefined } });
+    return this.set(`${zone}.nb`, "NB_Global", zone, {
+      external_ids: { "interconn-nb": undefined },
+      options: { northd_internal_version: `${release}-20.27.0-70.6` },
+    });
+  }
+
+  /** Enables RBAC, sets the owner of every row, and restricts the controllers of the given zones. */
+  enableRbac(...restricted: readonly ("az1" | "az2")[]): this {
+    this.#hasRbac = true;
+    const options = { [RBAC_ENABLED_OPTION]: "true" };
+    this.set("ic.nb", "IC_NB_Global", "", { options }).set("ic.sb", "IC_SB_Global", "", { options });
+    for (const n of [1, 2] as const) {
+      const zone = `az${n}` as const;
+      const rows = { Gateway: `gw${n}`, Encap: `gw${n}`, Port_Binding: `ts1-${zone}`, Route: zone };
+      for (const [table, name] of Object.entries(rows)) this.set("ic.sb", table, name, { rbac_owner: zone });
+      this.set(`${zone}.nb`, "NB_Global", zone, {
+        options: { [RBAC_RESTRICTED_OPTION]: String(restricted.includes(zone)) },
+      });
+    }
+    return this;
+  }
+
+  /** The rows as database dumps. */
+  get dumps(): DeploymentDumps {
+    const read = (database: DatabaseId, name: DatabaseName) =>
+      getDump(name, this.#tables.get(database) ?? {}, this.#hasRbac);
+    const names = ["az1", "az2"] as const;
+    return {
+      icNb: read("ic.nb", "icNb"),
+      icSb: read("ic.sb", "icSb"),
+      zones: names.map((name) => ({ name, nb: read(`${name}.nb`, "nb"), sb: read(`${name}.sb`, "sb") })),
+      liveness: {
+        incremented: false,
+        zones: names.flatMap((zone, configIndex) => {
+          const components = this.liveness.get(zone);
+          return components === undefined ? [] : { zone, configIndex, ...components };
+        }),
+        icNb: assessDatabase([]),
+        icSb: assessDatabase([]),
+      },
+    };
+  }
+}
+
+function getRowName(row: Row): unknown {
+  return row["_uuid"] ?? row["name"] ?? row["logical_port"] ?? "";
+}
+
+function isMap(value: unknown): value is Row {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** Merges maps. An undefined value deletes the key. */
+function omitRemovedKeys(map: Row): Row {
+  return Object.fromEntries(Object.entries(map).filter(([, value]) => value !== undefined));
+}
+
+/** Timestamp of the server probes. */
+export const DUMP_TIME = "2026-12-18T00:00:00.000Z";
+
+const SERVER_STATE = {
+  model: "standalone",
+  leader: true,
+  connected: true,
+  cid: null,
+  sid: null,
+  index: null,
+};
+
+/** The dumps of earlier fixtures. Most cases change only one or two of the six databases. */
+const dumpsByRows = new Map<string, DatabaseDump>();
+
+function getDump(database: DatabaseName, given: Tables, hasRbac: boolean): DatabaseDump {
+  const key = serialize([database, given, hasRbac]).toString("latin1");
+  const dump = dumpsByRows.get(key) ?? buildDump(database, given, hasRbac);
+  dumpsByRows.set(key, dump);
+  return dump;
+}
+
+/** Builds the dump that a server with the newest schema would return. */
+function buildDump(database: DatabaseName, given: Tables, hasRbac: boolean): DatabaseDump {
+  const described: OvsSchema = SCHEMAS[database];
+  const isIc = described.name in RBAC_POLICIES;
+  const schema = isIc ? (hasRbac ? extendSchema : reduceSchema)(described) : described;
+  const memory = new FixtureDatabase<OvsSchema>(database, schema);
+  memory.edit(Object.entries(given).flatMap(([table, rows]) => rows.map((row) => ({ insert: table, row }))));
+  const remote = `unix:${database}.sock`;
+  const server = { ...SERVER_STATE, schemaVersion: schema.version };
+  const servers = [{ remote, state: server, reason: null, certificates: [] }];
+  const probe = { timestamp: DUMP_TIME, servers, index: null, files: [], unverified: false };
+  return { ...toDatabaseDump(memory), remote, server, probe };
+}

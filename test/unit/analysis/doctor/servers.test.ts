@@ -1,0 +1,204 @@
+// Tests the server, certificate and schema checks by varying the IC-SB servers.
+import { isJsonObject } from "ovsdb-client-ts";
+import { expect, test } from "vitest";
+import type { DoctorProblem } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { isDatabaseDump } from "#deployment/state/database-dump";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { nextUuid } from "#test/unit/deployment/state/dump-fixtures";
+import { DeploymentFixture, DUMP_TIME } from "./deployment-fixture.ts";
+
+const { icSb, ...others } = new DeploymentFixture().dumps;
+if (!isDatabaseDump(icSb) || icSb.probe === undefined) throw new Error("not captured");
+const { probe } = icSb;
+
+const findProblems = (change: object): readonly DoctorProblem[] =>
+  runChecks(new DeploymentState({ ...others, icSb: { ...icSb, ...change } }), DOCTOR_CHECKS, {
+    verbose: true,
+  }).problems;
+
+const STATE = {
+  model: "clustered",
+  leader: false,
+  connected: true,
+  cid: "c1",
+  sid: "s1",
+  index: 70,
+  schemaVersion: "2.7.0",
+};
+const server = (remote: string, state: object = {}) => ({
+  remote,
+  state: { ...STATE, sid: remote, ...state },
+  reason: null,
+  certificates: [],
+});
+const unreachableServer = (remote: string) => ({
+  remote,
+  state: null,
+  reason: `${remote}: Connection refused`,
+  certificates: [],
+});
+const [a, b, c] = ["tcp:a:6646", "tcp:b:6646", "tcp:c:6646"];
+
+/** Describes a cluster of servers. The database dump comes from the first server. */
+const cluster = (
+  ...servers: readonly (ReturnType<typeof server> | ReturnType<typeof unreachableServer>)[]
+) => ({
+  remote: a,
+  probe: { ...probe, index: 70, servers },
+});
+
+/** Configures a server that presents a certificate. */
+const withCertificate = (from: string, until: string) => {
+  const certificates = [{ subject: "CN=db", from, until }];
+  const servers = ["ssl:a:6646", "ssl:b:6646"].map((remote) => ({ ...server(remote), certificates }));
+  return { probe: { ...probe, index: 70, servers } };
+};
+
+/** Simulates a server with an older schema that has different constraints. */
+const withOldSchema = (rows: Readonly<Record<string, readonly object[]>>) => {
+  const schema = JSON.parse(JSON.stringify(icSb.schema));
+  schema.tables.Encap.columns.type.type.key.enum = ["set", ["geneve", "stt", "vxlan"]];
+  delete schema.tables.Route.indexes;
+  return { schema, tables: { ...icSb.tables, ...rows } };
+};
+const getRows = (table: string) => (icSb.tables[table] ?? []).filter(isJsonObject);
+const [route] = getRows("Route");
+const [encap, ...encaps] = getRows("Encap");
+
+const oldSchema = JSON.parse(JSON.stringify(icSb.schema));
+delete oldSchema.tables.Address_Set;
+
+const CASES: readonly (readonly [code: string, wrong: object, text: string, almost: object])[] = [
+  [
+    "IC0901",
+    { schema: { ...oldSchema, version: "2.4.0" }, probe: undefined, server: null },
+    "address sets are disabled: OVN_IC_Southbound 2.4.0 has no Address_Set",
+    {},
+  ],
+  [
+    "IC0902",
+    cluster(server(a, { model: "relay", cid: null, index: null })),
+    `${a} is a relay and does not share locks with its upstream server, so controllers must not use it`,
+    cluster(server(a)),
+  ],
+  [
+    "IC0903",
+    cluster(server(a, { connected: false }), server(b, { connected: false })),
+    `${a}, ${b} are disconnected from their cluster or relay source: writes are rejected`,
+    cluster(server(a), server(b)),
+  ],
+  [
+    "IC0904",
+    withCertificate("2026-01-01T00:00:00.000Z", "2026-12-17T23:59:59.000Z"),
+    "ssl:a:6646: server certificate CN=db expired on 2026-12-17",
+    withCertificate("2026-01-01T00:00:00.000Z", "2030-01-01T00:00:00.000Z"),
+  ],
+  [
+    "IC0904",
+    withCertificate("2026-01-01T00:00:00.000Z", "2026-12-18T00:00:01.000Z"),
+    "ssl:a:6646: server certificate CN=db expires on 2026-12-18",
+    withCertificate("2026-01-01T00:00:00.000Z", "2030-01-01T00:00:00.000Z"),
+  ],
+  [
+    "IC0904",
+    withCertificate("2026-12-18T00:00:01.000Z", "2030-01-01T00:00:00.000Z"),
+    "ssl:a:6646: server certificate CN=db is not valid before 2026-12-18; check the system clock",
+    withCertificate(DUMP_TIME, "2030-01-01T00:00:00.000Z"),
+  ],
+  [
+    "IC0904",
+    withCertificate("2026-01-01T00:00:00.000Z", "2027-01-16T23:59:59.000Z"),
+    "ssl:a:6646: server certificate CN=db expires on 2027-01-16",
+    withCertificate("2026-01-01T00:00:00.000Z", "2027-01-17T00:00:00.000Z"),
+  ],
+  [
+    "IC0906",
+    { probe: { ...probe, unverified: true, servers: [server("ssl:a:6646")] } },
+    "ssl:a:6646: the server certificate is not verified (--ca-cert=none), so the server can be impersonated",
+    { probe: { ...probe, servers: [server("ssl:a:6646")] } },
+  ],
+  [
+    "IC0907",
+    cluster(server(a), server(b), unreachableServer(c)),
+    `${c} is unreachable (Connection refused): 2 servers remain, with no redundancy`,
+    cluster(server(a), server(b)),
+  ],
+  [
+    "IC0907",
+    cluster(server(a, { connected: false }), unreachableServer(b), unreachableServer(c)),
+    `${b}, ${c} are unreachable (Connection refused): the cluster has no quorum and rejects writes`,
+    // With all servers down, the database is reported as unreachable instead.
+    cluster(unreachableServer(a), unreachableServer(b)),
+  ],
+  [
+    "IC0908",
+    cluster(server(a), server(b, { index: 63 })),
+    `${b} is 7 changes behind the other servers`,
+    cluster(server(a), server(b, { index: 71 })),
+  ],
+  [
+    "IC0909",
+    cluster(server(a), server(b, { cid: "c2" })),
+    `OVN_IC_Southbound is split: the remotes belong to different clusters: ${a} (cluster c1); ${b} (cluster c2)`,
+    cluster(server(a), server(b, { model: "relay", cid: null })),
+  ],
+  [
+    "IC0910",
+    cluster(server(a, { model: "standalone", schemaVersion: "1.1.1" })),
+    `${a} has schema 2.7.0 but reports 1.1.1 to OVN's programs: they ignore new tables and columns until the server restarts`,
+    cluster(server(a, { schemaVersion: null })),
+  ],
+  [
+    "IC0911",
+    withOldSchema({ Encap: [{ ...encap, type: "stt" }, ...encaps] }),
+    "1 row of Encap has type stt: conversion to a newer schema (ovsdb-client convert) will fail",
+    withOldSchema({}),
+  ],
+  [
+    "IC0911",
+    withOldSchema({ Route: [...getRows("Route"), { ...route, _uuid: ["uuid", nextUuid()] }] }),
+    "Route has 1 duplicate row: conversion to a newer schema (ovsdb-client convert) will fail",
+    withOldSchema({
+      Route: [...getRows("Route"), { ...route, _uuid: ["uuid", nextUuid()], nexthop: "169.254.100.7" }],
+    }),
+  ],
+];
+
+test.each(CASES)("%s: %#", (code, wrong, text, almost) => {
+  const of = (change: object) => findProblems(change).filter((problem) => problem.code === code);
+  expect(of(wrong).map((problem) => problem.text.replace("OVN_IC_Southbound: ", ""))).toEqual([text]);
+  expect(of(almost)).toEqual([]);
+});
+
+test.each([
+  ["with", cluster(server(a), server(b), unreachableServer(c))],
+  ["without", cluster(server(a, { connected: false }), unreachableServer(b), unreachableServer(c))],
+])("suggests only cluster/status for an unreachable member of a cluster %s a quorum", (_, change) => {
+  const fixes = findProblems(change).flatMap(({ code, fix }) => (code === "IC0907" ? fix : []));
+  expect(fixes.map(({ argv }) => argv.join(" "))).toEqual([
+    "ovs-appctl --timeout=5 -t CONTROL_SOCKET cluster/status OVN_IC_Southbound",
+  ]);
+});
+
+test("every server check has a case, except those in checks.test.ts, rbac.test.ts and the fault tests", () => {
+  const codes = DOCTOR_CHECKS.map(({ code }) => code).filter((code) => code.startsWith("IC09"));
+  expect([...new Set(CASES.map(([code]) => code)), "IC0912", "IC0913", "IC0914"]).toEqual(codes);
+});
+
+test("skips the server checks for a snapshot without server information", () => {
+  const without = new DeploymentState({ icNb: others.icNb, icSb: { ...icSb, probe: undefined }, zones: [] });
+  const { dumps } = without;
+  const { probe: _, ...icNb } = dumps.icNb;
+  const { skipped } = runChecks(new DeploymentState({ ...dumps, icNb }), DOCTOR_CHECKS);
+  expect(skipped.map(({ reason }) => reason)).toContain("no server information was collected");
+});
+
+test("a certificate that has expired is another problem than the warning about its expiry", () => {
+  const { probe: own } = withCertificate("2026-01-01T00:00:00.000Z", "2026-12-20T00:00:00.000Z");
+  const [warning, error] = [DUMP_TIME, "2026-12-21T00:00:00.000Z"].map((timestamp) =>
+    findProblems({ timestamp, probe: { ...own, timestamp } }).find(({ code }) => code === "IC0904"),
+  );
+  expect([warning?.severity, error?.severity]).toEqual(["warning", "error"]);
+  expect(error?.id).not.toBe(warning?.id);
+});

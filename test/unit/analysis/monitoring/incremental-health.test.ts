@@ -1,0 +1,228 @@
+// Compares the incremental results with those of `doctor` and `status`, for the failing case of each check.
+import type { AnyRow, Change } from "ovsdb-client-ts";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import type { Mute } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, ProblemTracker, runChecks } from "#analysis/doctor/index";
+import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
+import type { MonitorReport } from "#analysis/monitoring/monitor-report";
+import { buildMonitorTopology } from "#analysis/monitoring/monitor-topology";
+import { SCHEMAS } from "#core/model/index";
+import { DeploymentState, getTable } from "#deployment/state/deployment-state";
+import { addChassis } from "#test/unit/deployment/gateway-mutations";
+import { CASES } from "../doctor/cases/all.ts";
+import type { FixtureMutation } from "../doctor/cases/mutations.ts";
+import { addAssertion } from "../doctor/cases/ports.ts";
+import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import { createDeploymentWithVms } from "../trace/fixtures.ts";
+
+const TIMEOUT_MS = 10_000;
+
+beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
+afterEach(() => void vi.useRealTimers());
+
+function buildDeployment(...mutations: FixtureMutation[]): DeploymentState {
+  const fixture = new DeploymentFixture();
+  for (const mutate of mutations) mutate(fixture);
+  return new DeploymentState(fixture.dumps);
+}
+
+function listTables({ rows }: DeploymentState) {
+  const databases = [
+    ...(["icNb", "icSb"] as const).map((database) => ({ database, zone: null, source: rows[database] })),
+    ...rows.zones.flatMap((own, zone) =>
+      (["nb", "sb"] as const).map((database) => ({ database, zone, source: own[database] })),
+    ),
+  ];
+  return databases.flatMap(({ source, ...id }) =>
+    Object.keys(SCHEMAS[id.database].tables).map((name) => ({ id, table: getTable(source, name) })),
+  );
+}
+
+/** Follows a series of states, each of which is sharded. */
+class Follower {
+  readonly incremental = new IncrementalHealth(TIMEOUT_MS, 1);
+  mutes: Mute[] = [];
+  #deployment = buildDeployment();
+
+  constructor() {
+    this.advance(0);
+  }
+
+  /** Reports the rows that differ from the previous state, as a replica would. */
+  change(deployment: DeploymentState): this {
+    const before = listTables(this.#deployment);
+    for (const [i, { id, table }] of listTables(deployment).entries()) {
+      const old = before[i]?.table;
+      const encode = (row: AnyRow | null) =>
+        JSON.stringify(row, (_, value) => (value instanceof Map ? [...value] : value));
+      for (const uuid of new Set([...table, ...(old ?? [])].map(({ _uuid }) => _uuid))) {
+        const rows = { old: old?.get(uuid) ?? null, new: table.get(uuid) ?? null };
+        const change: Change = { table: table.name, uuid, ...rows, changed: new Set(["name"]) };
+        if (encode(rows.old) !== encode(rows.new)) this.incremental.markChanged(id, change);
+      }
+    }
+    this.#deployment = deployment;
+    return this.advance(0);
+  }
+
+  advance(milliseconds: number): this {
+    vi.advanceTimersByTime(milliseconds);
+    do this.incremental.evaluate(this.#deployment, this.mutes);
+    while (this.incremental.dueAt <= performance.now());
+    return this;
+  }
+
+  get report(): MonitorReport {
+    const { health, isComplete, evaluations } = this.incremental;
+    return { deployment: this.#deployment, health, isComplete, evaluations, analyzedAt: 1 };
+  }
+
+  get codes(): string[] {
+    return listCodes(this.incremental.health.problems);
+  }
+}
+
+function listCodes(problems: readonly { code: string; zone: string | null; severity: string }[]): string[] {
+  return [
+    ...new Set(
+      problems.flatMap(({ code, zone, severity }) => (severity === "info" ? [] : `${code} ${zone}`)),
+    ),
+  ].sort();
+}
+
+/** The findings about rows that no router or transit switch leads to. */
+const OUTSIDE_ANY_DOMAIN = /backend 10\.0\.2\.5 |switch ls8:/;
+
+test.each(CASES)(
+  "the fault of %s gives the findings of doctor, and its repair clears them",
+  (_code, mutate) => {
+    const follower = new Follower();
+    const healthy = follower.incremental.health;
+    const faulty = buildDeployment(mutate);
+    const { problems, paths } = runChecks(faulty, DOCTOR_CHECKS);
+    expect(follower.change(faulty).advance(TIMEOUT_MS).codes).toEqual(
+      listCodes(problems.filter(({ text }) => !OUTSIDE_ANY_DOMAIN.test(text))),
+    );
+    const broken = follower.incremental.health.paths.reduce((sum, { counts }) => sum + counts.broken, 0);
+    expect(broken).toBe(paths?.broken ?? 0);
+    expect(follower.change(buildDeployment()).incremental.health).toEqual(healthy);
+  },
+);
+
+const addRouter =
+  (name: string): FixtureMutation =>
+  (fixture) =>
+    fixture.add("az1.nb", "Logical_Router", { name });
+const disablePort: FixtureMutation = (fixture) =>
+  fixture.set("az2.nb", "Logical_Router_Port", "lr2-ts1", { enabled: false });
+
+test("a pending change is reported only after the timeout, and a series of changes never is", () => {
+  const follower = new Follower();
+  for (const name of ["a", "b", "c"])
+    expect(follower.change(buildDeployment(addRouter(name))).advance(TIMEOUT_MS - 1).codes).toEqual([]);
+  expect(follower.advance(1).codes).toEqual(["IC0209 az1"]);
+  expect(follower.incremental.health.overdueChanges).toMatchObject([{ zone: "az1" }]);
+});
+
+test("the topology shows a pending change only when it is overdue", () => {
+  const follower = new Follower().change(buildDeployment(addRouter("a")));
+  const pending = buildMonitorTopology(follower.report);
+  expect([pending.verdict.state, listCodes(pending.problems)]).toEqual(["healthy", []]);
+  const overdue = buildMonitorTopology(follower.advance(TIMEOUT_MS).report);
+  expect([overdue.verdict.state, listCodes(overdue.problems)]).toEqual(["failed", ["IC0209 az1"]]);
+});
+
+test("the topology of an incomplete analysis shows no zone or stage as healthy", () => {
+  const { verdict, zones } = buildMonitorTopology({ ...new Follower().report, isComplete: false });
+  const parts = [verdict, ...zones, ...zones.flatMap(({ steps }) => steps)];
+  expect(new Set(parts.map(({ state }) => state))).toEqual(new Set(["unknown"]));
+});
+
+test("a zone's failure that only one shard shows makes the tenants of the other shards unknown", () => {
+  const follower = new Follower().change(buildDeployment(addRouter("a"))).advance(TIMEOUT_MS);
+  const { zones, tenants } = follower.incremental.health;
+  expect(zones).toMatchObject([{ state: "failed" }, { state: "healthy" }]);
+  expect(tenants).toMatchObject([{ name: "ts1", state: "unknown", cause: "zone" }]);
+  expect(follower.change(buildDeployment()).incremental.health.tenants).toMatchObject([{ state: "healthy" }]);
+});
+
+test("a fault next to a pending change is reported without waiting for that change", () => {
+  const dropRoute: FixtureMutation = (fixture) =>
+    fixture
+      .set("az1.nb", "Logical_Router", "lr1", { static_routes: [] })
+      .drop("az1.nb", "Logical_Router_Static_Route");
+  const follower = new Follower().change(buildDeployment(dropRoute, disablePort));
+  expect(follower.codes).toEqual([]);
+  expect(follower.advance(1000).codes).toContain("IC0412 az2");
+  expect(follower.incremental.health.overdueChanges).toEqual([]);
+});
+
+test("a suspension of the process during an evaluation does not postpone the next one", () => {
+  const hourMs = 3_600_000;
+  const observe = vi.spyOn(ProblemTracker.prototype, "observe");
+  observe.mockImplementationOnce(function (this: ProblemTracker, ...args) {
+    observe.mockRestore();
+    vi.advanceTimersByTime(24 * hourMs);
+    return this.observe(...args);
+  });
+  expect(new Follower().change(buildDeployment(disablePort)).advance(hourMs).codes).toContain("IC0412 az2");
+});
+
+test("a mute hides a finding but no other finding of its check", () => {
+  const follower = new Follower();
+  const ids = runChecks(buildDeployment(disablePort), DOCTOR_CHECKS).problems.map(({ id }) => id);
+  follower.mutes = [{ code: "IC0412", row: null, until: null, ids }];
+  expect(follower.change(buildDeployment(disablePort)).codes).not.toContain("IC0412 az2");
+  const disableOther: FixtureMutation = (fixture) =>
+    fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false });
+  expect(follower.change(buildDeployment(disableOther)).advance(0).codes).toContain("IC0412 az1");
+});
+
+test("a changed assertion is evaluated, and so is the deletion of its router in another domain", () => {
+  const follower = new Follower();
+  const follow = (kind: string, ...mutations: FixtureMutation[]) => {
+    const assertion = { from: "az2/lr2", to: "az1/blue", expect: kind };
+    follower.change(buildDeployment((fixture) => addAssertion(fixture, assertion), ...mutations));
+    return follower.advance(TIMEOUT_MS).codes.filter((code) => code.startsWith("IC065"));
+  };
+  expect(follow("reachable", addRouter("blue"))).toEqual(["IC0651 az2"]);
+  expect(follow("unreachable", addRouter("blue"))).toEqual([]);
+  expect(follow("unreachable")).toEqual(["IC0653 az2"]);
+  expect(follow("unreachable", addRouter("blue"))).toEqual([]);
+});
+
+/** Adds two shards of routers that use no chassis. */
+const addRouters: FixtureMutation = (fixture) =>
+  fixture.add("az2.nb", "Logical_Router", ...Array.from({ length: 32 }, (_, i) => ({ name: `r${i}` })));
+
+test("a change of a hypervisor is evaluated only for the domains that use it", () => {
+  const build = (changed: string | null) =>
+    buildDeployment(createDeploymentWithVms, addRouters, (fixture) => {
+      for (const name of ["hv5", "hv6"]) addChassis(name, "hypervisor")(fixture);
+      if (changed !== null) fixture.set("az1.sb", "Chassis", changed, { transport_zones: ["rack1"] });
+      return fixture.add("az1.nb", "Logical_Router", { name: "pinned", options: { chassis: "hv5" } });
+    });
+  const countEvaluations = (changed: string) => {
+    const follower = new Follower().change(build(null)).advance(TIMEOUT_MS).advance(TIMEOUT_MS);
+    const before = follower.incremental.evaluations;
+    return follower.change(build(changed)).incremental.evaluations - before;
+  };
+  // One shard reports on the hypervisor itself, and the checks that count all domains run too.
+  expect(["hv6", "hv5"].map(countEvaluations)).toEqual([2, 3]);
+});
+
+test("a finding about an unused hypervisor is cleared in all shards", () => {
+  const addUnimportedGateway: FixtureMutation = (fixture) => {
+    addChassis("gw3", "registered")(fixture);
+    return fixture.drop("az2.sb", "Chassis", "gw3").drop("az2.sb", "Encap", "gw3");
+  };
+  const addHypervisor: FixtureMutation = (fixture) =>
+    fixture
+      .add("az2.sb", "Encap", { _uuid: "hv", type: "geneve", ip: "10.255.1.3", chassis_name: "hv" })
+      .add("az2.sb", "Chassis", { name: "hv", encaps: ["hv"] });
+  const follower = new Follower().change(buildDeployment(addRouters, addUnimportedGateway, addHypervisor));
+  expect(follower.advance(TIMEOUT_MS).codes).toContain("IC0103 az2");
+  expect(follower.change(buildDeployment(addRouters, addUnimportedGateway)).codes).not.toContain(
+    "IC0103 az2",
+  );
+});

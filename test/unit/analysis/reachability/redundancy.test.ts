@@ -1,0 +1,76 @@
+/** Tests the paths of two zones that share two transit switches, and the effects of drains. */
+import { expect, test } from "vitest";
+import { analyzeReachability, compareReachability } from "#analysis/reachability/index";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { SimulatedDeployment } from "#operations/pipeline/index";
+import { setZoneDrained } from "#operations/zone/zone-edits";
+import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import { createDeploymentWithVms } from "../trace/fixtures.ts";
+
+/** Attaches both routers to ts2. The simulated controllers add the remote ports and the routes. */
+function createDeploymentWithTwoSwitches(): DeploymentFixture {
+  const fixture = createDeploymentWithVms().add("ic.nb", "Transit_Switch", { name: "ts2" });
+  for (const n of [1, 2] as const) {
+    const [nb, lr, port] = [`az${n}.nb`, `lr${n}`, `lr${n}-ts2`] as const;
+    fixture
+      .add(nb, "Logical_Switch", {
+        name: "ts2",
+        other_config: { "interconn-ts": "ts2" },
+        ports: [`ts2-az${n}`],
+      })
+      .add(nb, "Logical_Switch_Port", {
+        name: `ts2-az${n}`,
+        type: "router",
+        addresses: ["router"],
+        options: { "router-port": port },
+      })
+      .add(nb, "Gateway_Chassis", { name: `${port}-gw`, chassis_name: `gw${n}` })
+      .add(nb, "Logical_Router_Port", {
+        name: port,
+        mac: `aa:aa:aa:aa:bb:0${n}`,
+        networks: [`169.254.101.${n}/24`],
+        gateway_chassis: [`${port}-gw`],
+      })
+      .set(nb, "Logical_Router", lr, { ports: [`${lr}-ts1`, `${lr}-ls1`, port] });
+  }
+  return fixture;
+}
+
+async function settle(
+  { dumps }: DeploymentFixture,
+  ...edits: DatabaseEdit<"nb">[]
+): Promise<DeploymentState> {
+  const simulation = new SimulatedDeployment(new DeploymentState(dumps));
+  for (const edit of edits) await simulation.apply(edit);
+  expect((await simulation.converge()).converged).toBe(true);
+  return simulation.getState();
+}
+
+function listVerdicts(deployment: DeploymentState): string[] {
+  return analyzeReachability(deployment).groups.map(({ verdict }) => verdict);
+}
+
+test("a fault on one of two transit switches makes the paths partly broken", async () => {
+  const healthy = await settle(createDeploymentWithTwoSwitches());
+  expect(listVerdicts(healthy)).toEqual(["reachable", "reachable"]);
+  const faulty = await settle(
+    createDeploymentWithTwoSwitches().set("az2.sb", "Port_Binding", "cr-lr2-ts1", { chassis: null }),
+  );
+  expect(listVerdicts(faulty)).toEqual(["partly-broken", "partly-broken"]);
+  expect(compareReachability(healthy, faulty)).toMatchObject([{ effect: "lost" }, { effect: "lost" }]);
+});
+
+test("the removal of one of two transit switches loses only redundancy", async () => {
+  const change = { effect: "redundancy-lost", after: "reachable", addedCrossings: [] };
+  const [before, after] = [
+    await settle(createDeploymentWithTwoSwitches()),
+    await settle(createDeploymentWithVms()),
+  ];
+  expect(compareReachability(before, after)).toMatchObject([change, change]);
+});
+
+test("the paths of a drained zone are blocked", async () => {
+  const drain: DatabaseEdit<"nb"> = { database: "nb", zone: "az1", fill: (txn) => setZoneDrained(txn) };
+  expect(new Set(listVerdicts(await settle(createDeploymentWithVms(), drain)))).toEqual(new Set(["blocked"]));
+});

@@ -1,0 +1,210 @@
+// Compares the classes of traffic with a trace of every packet, and counts the traces. Other tests compare `trace` with
+// real packets. OVSDB_TEST_RULE_SETS sets the number of random deployments.
+import { expect, test } from "vitest";
+import type { PathEnd } from "#analysis/reachability/networks";
+import { decodeAddress } from "#analysis/reachability/packets/encoding";
+import { getProbedPairs, traceInStates } from "#analysis/reachability/probed-paths";
+import type { ProbeResult } from "#analysis/reachability/probes";
+import { DeploymentState, withMemoization } from "#deployment/state/deployment-state";
+import { createRandom, pickRandom } from "#test/harness/random";
+import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+
+type Row = Readonly<Record<string, unknown>>;
+type ZoneRules = Partial<Record<"policies" | "nat" | "static_routes" | "load_balancer" | "acls", Row[]>>;
+
+const range = (length: number) => Array.from({ length }, (_, i) => i);
+const ROUTER_TABLES = {
+  policies: "Logical_Router_Policy",
+  nat: "NAT",
+  static_routes: "Logical_Router_Static_Route",
+  load_balancer: "Load_Balancer",
+} as const;
+
+/** Gives the router of zone N the networks 10.N.I.0, and a static route to the other zone. */
+function buildDeployment(
+  count: number,
+  length: number,
+  getRules: (zone: 1 | 2) => ZoneRules,
+  isDistinct = false,
+) {
+  const fixture = new DeploymentFixture();
+  let added = 0;
+  for (const n of [1, 2] as const) {
+    const [nb, router] = [`az${n}.nb`, `lr${n}`] as const;
+    const add = (table: string, rows: readonly Row[] = []) =>
+      rows.map((row) => {
+        fixture.add(nb, table, { _uuid: `row${++added}`, ...row });
+        return `row${added}`;
+      });
+    fixture.drop(nb, "Logical_Router_Port", `${router}-ls1`).drop(nb, "Logical_Router_Static_Route");
+    const rules = getRules(n);
+    rules.static_routes = [
+      { ip_prefix: `10.${3 - n}.0.0/16`, nexthop: `169.254.100.${3 - n}` },
+      ...(rules.static_routes ?? []),
+    ];
+    for (const i of range(count))
+      fixture
+        .add(nb, "Logical_Router_Port", {
+          name: `r${i}`,
+          mac: "02:00:00:00:00:01",
+          networks: [`10.${n}.${i}.1/${length}`],
+          options: isDistinct ? { gateway_mtu: `${1000 + i}` } : {},
+        })
+        .add(nb, "Logical_Switch_Port", {
+          name: `s${i}`,
+          type: "router",
+          addresses: ["router"],
+          options: { "router-port": `r${i}` },
+        })
+        .add(nb, "Logical_Switch", {
+          name: `net${i}`,
+          ports: [`s${i}`],
+          acls: i === 2 ? [] : add("ACL", rules.acls),
+        });
+    fixture
+      .add(nb, "Gateway_Chassis", { name: "gateway", chassis_name: `gw${n}` })
+      .set(nb, "Logical_Router_Port", `${router}-ts1`, { gateway_chassis: ["gateway"] })
+      .set(nb, "Logical_Router", router, { ports: [`${router}-ts1`, ...range(count).map((i) => `r${i}`)] });
+    for (const column of ["policies", "nat", "static_routes", "load_balancer"] as const)
+      fixture.set(nb, "Logical_Router", router, { [column]: add(ROUTER_TABLES[column], rules[column]) });
+  }
+  return new DeploymentState(fixture.dumps);
+}
+
+function generateRules(random: () => number, n: number): ZoneRules {
+  const pick = <T>(...values: T[]) => pickRandom(random, values);
+  const some = (create: (i: number) => Row) => range(pick(0, 0, 1, 3)).map(create);
+  const host = (zone = pick(1, 2)) => `10.${zone}.${pick(0, 1, 2)}.${pick(2, 3, 5)}`;
+  const prefix = (zone = pick(1, 2)) =>
+    pick(host(zone), `10.${zone}.${pick(0, 1, 2)}.${pick("0/29", "4/30")}`, `10.${zone}.0.0/23`);
+  const address = () =>
+    `ip4.${pick("src", "dst")} ${pick("==", "==", "!=")} {${prefix()}, ${pick(prefix(), `10.${pick(1, 2)}.9.1`)}}`;
+  const term = () =>
+    pick(address(), address(), pick("tcp", "udp", "icmp4", "tcp.dst == 80", "tcp.src > 80", "pkt.mark == 1"));
+  const match = () => pick(address(), `${term()} && ${term()}`, `(${term()} || ${term()}) && ${address()}`);
+  const nexthop = () => pick(`169.254.100.${3 - n}`, "169.254.100.99");
+  return {
+    acls: some(() => ({
+      direction: pick("from-lport", "to-lport"),
+      priority: pick(1, 2, 3),
+      match: match(),
+      action: pick("drop", "drop", "allow-related", "allow-stateless"),
+    })),
+    policies: some((priority) => ({
+      priority,
+      match: match(),
+      action: pick("drop", "allow", "reroute"),
+      nexthops: [nexthop()],
+    })),
+    static_routes: some(() =>
+      pick<Row>(
+        { ip_prefix: prefix(3 - n), nexthop: pick(nexthop(), "discard") },
+        { ip_prefix: prefix(n), policy: "src-ip", nexthop: nexthop() },
+      ),
+    ),
+    nat: some((i) => ({
+      external_ip: `10.${n}.9.${i + 1}`,
+      ...pick({ type: "snat", logical_ip: prefix(n) }, { type: "dnat_and_snat", logical_ip: host(n) }),
+    })),
+    load_balancer: some((i) => ({
+      name: `lb${i}`,
+      vips: { [`${pick(`10.${n}.8.${i + 1}`, host(3 - n))}:80`]: `${host(n)}:${pick(80, 81)}` },
+    })),
+  };
+}
+
+const SERVICES = [
+  null,
+  ...[9, 80, 81].map((port) => ({ protocol: "tcp", port }) as const),
+  { protocol: "udp", port: 9 } as const,
+];
+
+function listAddresses({ addresses }: PathEnd) {
+  return addresses.flatMap(({ first, last }) =>
+    range(Number(last - first) + 1).map((i) => decodeAddress(4, first + BigInt(i))),
+  );
+}
+
+/** Omits the rows, because one rule stands for all rules that have the same effect. */
+function summarize(results: readonly (ProbeResult | null)[]): string[] {
+  const texts = results.map(
+    (one) =>
+      `${one?.works} ${[...new Set(one?.causes.map(({ verdict, cause, zone }) => `${verdict} ${cause} ${zone}`))].sort()}`,
+  );
+  return [...new Set(texts)].sort();
+}
+
+test.each(range(Number(process.env.OVSDB_TEST_RULE_SETS ?? 3)))(
+  "random rules %i: each path has the same results as all of its packets",
+  (i) => {
+    const random = createRandom(i);
+    const deployment = buildDeployment(3, 29, (zone) => generateRules(random, zone));
+    const traceAll = (from: PathEnd, to: PathEnd) => {
+      const accepted = to.states[0]?.services ?? [];
+      const addresses = listAddresses(from).flatMap((source) =>
+        listAddresses(to).map((destination) => ({ source, destination })),
+      );
+      return (accepted.length > 0 ? accepted : SERVICES).flatMap((service) =>
+        addresses.flatMap((one) => traceInStates({ from, to, service, ...one }, [[0, deployment]]).result),
+      );
+    };
+    expect.hasAssertions();
+    for (const { from, to, paths } of getProbedPairs(deployment))
+      for (const source of from.ends)
+        for (const destination of to.ends) {
+          const own = paths.filter(
+            (one) => one.sources.includes(source.network) && one.destinations.includes(destination.network),
+          );
+          expect(
+            own.map(({ results }) => summarize(results[0] ?? [])),
+            `${source.network.prefix} to ${destination.network.prefix}`,
+          ).toEqual([summarize(withMemoization(deployment, () => traceAll(source, destination)))]);
+        }
+  },
+);
+
+function countTraces(deployment: DeploymentState): number {
+  return getProbedPairs(deployment).flatMap(({ classes }) => classes.flatMap(({ probes }) => probes)).length;
+}
+
+test("50 source policies behind an allow policy need one trace in each direction", () => {
+  const reroute = (n: number) =>
+    range(50).map((i) => ({
+      priority: 1,
+      match: `ip4.src == 10.${n}.0.${i + 2}`,
+      action: "reroute",
+      nexthops: [`10.${n}.0.${i + 100}`],
+    }));
+  const allow = { priority: 2, match: "ip4.dst == 10.0.0.0/8", action: "allow" };
+  expect(countTraces(buildDeployment(1, 24, (n) => ({ policies: [allow, ...reroute(n)] })))).toBe(2);
+});
+
+test("50 allow ACLs for different hosts and ports, and a drop ACL, need two traces in each direction", () => {
+  const allow = (n: number) =>
+    range(50).map((i) => ({
+      direction: "to-lport",
+      priority: 2 + i,
+      match: `ip4.dst == 10.${n}.0.${i + 2} && tcp.dst == ${i + 1}`,
+      action: "allow-related",
+    }));
+  const drop = { direction: "to-lport", priority: 1, match: "ip4", action: "drop" };
+  expect(countTraces(buildDeployment(1, 24, (n) => ({ acls: [...allow(n), drop] })))).toBe(4);
+});
+
+test("30 distinct networks in each zone need 59 traces for the 900 paths of a direction", () => {
+  expect(countTraces(buildDeployment(30, 24, () => ({}), true))).toBe(2 * 59);
+});
+
+test("the number of traces is linear in the floating IPs on the transit ports", () => {
+  const count = (size: number) =>
+    countTraces(
+      buildDeployment(1, 24, (n) => ({
+        nat: range(size).map((i) => ({
+          type: "dnat_and_snat",
+          logical_ip: `10.${n}.0.${i + 2}`,
+          external_ip: `10.${n}.9.${i + 2}`,
+        })),
+      })),
+    );
+  expect(count(4) + count(12)).toBe(2 * count(8));
+});

@@ -1,0 +1,77 @@
+/** Three-valued evaluation of match expressions: true, false, or null for unknown. */
+import { expect, test } from "vitest";
+import type { FieldValue } from "#analysis/routing/match-expression";
+import { evaluateMatch } from "#analysis/routing/match-expression";
+import { parseAddress } from "#core/net/prefix";
+
+const address = (text: string) => {
+  const found = parseAddress(text);
+  if (found === null) throw new Error(text);
+  return found;
+};
+
+const CONTEXT = {
+  fields: new Map<string, FieldValue>([
+    ["ip4", true],
+    ["ip6", false],
+    ["tcp", true],
+    ["udp", false],
+    ["tcp.dst", 80],
+    ["ip4.src", address("10.0.1.10")],
+    ["inport", "vm1"],
+  ]),
+  resolveSet: (name: string) =>
+    new Map([
+      ["$as", ["10.0.1.0/24", "10.9.9.9"]],
+      ["@pg", ["vm1", "vm2"]],
+    ]).get(name),
+};
+
+test.each<[match: string, truth: boolean | null]>([
+  ["1", true],
+  ["ip6 // || ip4", false],
+  ['ip4.src == 10.0.1.0/24// the "web" tier', true],
+  ["ip4 /* && udp */ && tcp", true],
+  ["ip4 // first line\n&& udp", false],
+  ['inport == "vm1//a" || ip4', true],
+  ["ip4 /* not closed", null],
+  ["ip4 && tcp", true],
+  ["ip4 && !tcp", false],
+  ["!udp", false],
+  ["tcp || !udp", false],
+  ["!(!tcp)", true],
+  ["!(ip6 && tcp.dst == 22)", false],
+  ["udp == 0", false],
+  ["udp != 1", false],
+  ['inport != "vm2"', false],
+  ['!(inport != "vm1")', true],
+  ['!(inport == "vm2")', false],
+  ["!(tcp.dst == 22)", true],
+  ["ip.ttl > 10", false],
+  ["udp.dst == 80", false],
+  ["ip6.src == fd00::/8", false],
+  ["tcp.src == 80", null],
+  ["tcp.src == 80 && ip6", false],
+  ["tcp.src == 80 || ip4", true],
+  ["tcp.dst == {22, 80}", true],
+  ["tcp.dst != {22, 80}", false],
+  ["tcp.dst != {22, 443}", true],
+  ["tcp.dst >= 80 && tcp.dst < 100", true],
+  ["ip4.src == 10.0.0.0/8", true],
+  ["ip4.src == 10.0.0.0/255.0.0.0", true],
+  ["ip4.src != 10.0.1.10", false],
+  ["ip4.src == $as", true],
+  ["ip4.src == {$as, 1.2.3.4}", true],
+  ["ip4.src == $gone", null],
+  ["inport == @pg", true],
+  ['inport == "vm1" && (ip6 || (tcp && tcp.dst == 80))', true],
+  ['inport == "vm"', false],
+  ["1 < tcp.dst < 100", null],
+  ["ip4 &&", null],
+  ["(ip4", null],
+  ["ip4) || ip4", null],
+  ["ip4 # tcp", null],
+  ["", null],
+])("%s: %s", (match, truth) => {
+  expect(evaluateMatch(match, CONTEXT)).toBe(truth);
+});

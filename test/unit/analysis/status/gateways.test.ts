@@ -1,0 +1,298 @@
+import { expect, onTestFinished, test, vi } from "vitest";
+import { TrafficClassifier } from "#analysis/reachability/traffic-classes";
+import { findGatewaySeverity, listGateways } from "#analysis/status/gateways";
+import { TRACE_TABLES } from "#analysis/trace/index";
+import { formatGatewayList } from "#commands/icctl/gateway/list-format";
+import { PLAIN_PALETTE } from "#commands/shared/colours";
+import type { ZoneLiveness } from "#deployment/liveness/liveness";
+import {
+  DeploymentState,
+  filterDeploymentDumps,
+  listUnavailableDatabases,
+} from "#deployment/state/deployment-state";
+import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import {
+  addChassis,
+  assign,
+  assignGroup,
+  bind,
+  drain,
+  pinRouter,
+  publish,
+  setEncapType,
+  unbindInAz2,
+} from "#test/unit/deployment/gateway-mutations";
+import { overrideLiveness } from "#test/unit/deployment/override-liveness";
+import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import { createDeploymentWithVms } from "../trace/fixtures.ts";
+
+const tieStandbys: Mutation[] = [
+  addChassis("gw4", "registered"),
+  assign("gw1", "gw3", "gw4"),
+  (fixture) => fixture.set("az1.nb", "Gateway_Chassis", "gw3", { priority: 7 }),
+];
+
+function buildDeployment(...mutations: Mutation[]): DeploymentState {
+  const fixture = new DeploymentFixture();
+  for (const mutate of [addChassis("gw3", "registered"), ...mutations]) mutate(fixture);
+  return new DeploymentState(filterDeploymentDumps(fixture.dumps, TRACE_TABLES));
+}
+
+test.each<[string, Mutation[], string]>([
+  ["a registered standby", [assign("gw1", "gw3")], "redundant: can fail over to gw3"],
+  ["a standby with a higher priority", [assign("gw3", "gw1")], "redundant: can fail over to gw3"],
+  ["an HA chassis group", [assign("gw1"), assignGroup], "redundant: can fail over to gw3"],
+  ["a missing chassis before the standby", [assign("gw1", "gw9", "gw3")], "redundant: can fail over to gw3"],
+  ["two standbys of equal priority", tieStandbys, "redundant: can fail over to gw4"],
+  ["one gateway", [assign("gw1")], "no-failover: no standby gateway"],
+  ["a standby in another zone", [assign("gw1", "gw2")], "no-failover: gw2 belongs to another zone"],
+  ["a drained standby", [assign("gw1", "gw3"), drain("gw3")], "no-failover: gw3 is drained"],
+  [
+    "an unregistered standby",
+    [addChassis("gw4", "unregistered"), assign("gw1", "gw4")],
+    "no-failover: gw4 is not registered in IC-SB",
+  ],
+  [
+    "a hypervisor before the standby",
+    [addChassis("hv5", "hypervisor"), assign("gw1", "hv5", "gw3")],
+    "no-failover: hv5 is not an interconnection gateway",
+  ],
+  [
+    "a gateway without a tunnel to the other zone",
+    [
+      assign("gw1", "gw3"),
+      (fixture) => fixture.set("az1.sb", "Chassis", "gw1", { transport_zones: ["edge"] }),
+    ],
+    "down: chassis gw1 and gw2 have no transport zone in common",
+  ],
+  ["no claim", [assign("gw1", "gw3"), bind(null)], "down: not claimed by any gateway chassis"],
+  ["an unpublished failover", [assign("gw1", "gw3"), bind("gw3")], "down: IC-SB has gw1 instead of gw3"],
+  [
+    "an unregistered active gateway",
+    [addChassis("gw4", "unregistered"), assign("gw4", "gw1"), bind("gw4")],
+    "down: gw4 is not registered in IC-SB",
+  ],
+  [
+    "an outdated binding in another zone",
+    [assign("gw1", "gw3"), bind("gw3"), publish],
+    "down: zone az2 has gw1 instead of gw3",
+  ],
+  ["a gateway router", [assign("gw1", "gw3"), pinRouter], "down: unreachable from other zones"],
+])("reports the state of a port with %s", (_, mutations, expected) => {
+  const [port] = listGateways(buildDeployment(...mutations)).ports;
+  expect(`${port?.state}: ${port?.text}`).toContain(expected);
+});
+
+test.each<[string, string, Mutation[]]>([
+  ["drained", "a standby", [assign("gw3", "gw1"), bind("gw3"), publish, unbindInAz2]],
+  ["still-used", "the binding in IC-SB", [assign("gw3", "gw1"), bind("gw3"), unbindInAz2]],
+  ["still-used", "the binding in another zone", [assign("gw3", "gw1"), bind("gw3"), publish]],
+  ["reverted", "the highest priority", [assign("gw1", "gw3"), bind("gw3")]],
+  ["still-active", "the lowest priority and the binding", [assign("gw3", "gw1")]],
+  ["still-active", "the only chassis", [assign("gw1")]],
+])("the drain state is %s for a gateway with the role: %s", (state, _, mutations) => {
+  expect(listGateways(buildDeployment(drain("gw1"), ...mutations)).gateways[0]).toMatchObject({
+    drain: state,
+  });
+});
+
+const SILENT = { state: "not-working", cause: "unresponsive", text: "is not responding" } as const;
+const UNCHECKED = { state: "unknown", text: "was not checked", hint: "" } as const;
+
+test.each<[string, string, Partial<ZoneLiveness>, string]>([
+  [
+    "a silent active gateway",
+    "az1",
+    { gateways: [{ name: "gw1", liveness: SILENT }] },
+    "down: ovn-controller on gw1 is not responding",
+  ],
+  [
+    "a silent standby",
+    "az1",
+    { gateways: [{ name: "gw3", liveness: SILENT }] },
+    "no-failover: ovn-controller on gw3 is not responding",
+  ],
+  [
+    "an unchecked standby",
+    "az1",
+    { gateways: [{ name: "gw3", liveness: UNCHECKED }] },
+    "unknown: ovn-controller on gw3 was not checked",
+  ],
+  [
+    "a standby without evidence",
+    "az1",
+    { gateways: [{ name: "gw3", liveness: { ...UNCHECKED, isUntestable: true } }] },
+    "redundant: can fail over to gw3",
+  ],
+  [
+    "a frozen controller",
+    "az2",
+    { controller: SILENT },
+    "no-failover: the controller of zone az2 is not responding",
+  ],
+  [
+    "cron",
+    "az2",
+    { activeController: "cron", controller: UNCHECKED },
+    "no-failover: the controller of zone az2 was not checked",
+  ],
+  ["a frozen ovn-northd", "az2", { northd: SILENT }, "unknown: ovn-northd of zone az2 is not responding"],
+])("reports the state of a redundant port with %s in %s", (_, zone, liveness, expected) => {
+  const fixture = new DeploymentFixture();
+  for (const mutate of [addChassis("gw3", "registered"), assign("gw1", "gw3")]) mutate(fixture);
+  const [port] = listGateways(new DeploymentState(overrideLiveness(fixture.dumps, zone, liveness))).ports;
+  expect(`${port?.state}: ${port?.text}`).toBe(expected);
+});
+
+test.each<[string, Mutation[], string]>([
+  ["an equivalent standby", [], "redundant: can fail over to gw3"],
+  [
+    "a standby with another encapsulation",
+    [setEncapType("gw3", "vxlan")],
+    "no-failover: 2 paths would be broken on gw3",
+  ],
+  [
+    "a standby that the other zone has not imported",
+    [(fixture) => fixture.drop("az2.sb", "Chassis", "gw3").drop("az2.sb", "Encap", "gw3")],
+    "no-failover: 2 paths would be broken on gw3",
+  ],
+])("traces the paths of a port with %s", (_, mutations, expected) => {
+  const fixture = createDeploymentWithVms().drop("az1.nb", "Gateway_Chassis");
+  for (const mutate of [addChassis("gw3", "registered"), assign("gw1", "gw3"), ...mutations]) mutate(fixture);
+  const [port] = listGateways(new DeploymentState(filterDeploymentDumps(fixture.dumps, TRACE_TABLES))).ports;
+  expect(`${port?.state}: ${port?.text}`).toContain(expected);
+});
+
+const setChassis =
+  (name: string, columns: Parameters<DeploymentFixture["set"]>[3]): Mutation =>
+  (fixture) =>
+    fixture.set("az1.sb", "Chassis", name, columns);
+const moveVm =
+  (chassis: string): Mutation =>
+  (fixture) =>
+    fixture.set("az1.sb", "Port_Binding", "vm1", { chassis });
+
+test.each<[string, Mutation[], string, boolean]>([
+  ["an equivalent standby", [], "redundant", false],
+  ["a VM on the active gateway", [moveVm("gw1")], "redundant", true],
+  ["a VM on the standby", [moveVm("gw3")], "redundant", true],
+  [
+    "a standby with the userspace datapath",
+    [setChassis("gw3", { other_config: { "is-interconn": "true", "datapath-type": "netdev" } })],
+    "redundant",
+    true,
+  ],
+  [
+    "a hypervisor that reaches only the active gateway",
+    [
+      (fixture) =>
+        fixture
+          .set("az1.sb", "Encap", "hv5", { type: "stt" })
+          .add("az1.sb", "Encap", { _uuid: "stt", type: "stt", ip: "10.255.1.1", chassis_name: "gw1" }),
+      setChassis("gw1", { encaps: ["gw1", "stt"] }),
+    ],
+    "no-failover",
+    true,
+  ],
+  [
+    "an outdated address of the standby in the other zone",
+    [(fixture) => fixture.set("az2.sb", "Encap", "gw3", { ip: "10.255.1.99" })],
+    "no-failover",
+    true,
+  ],
+])("traces a failover only if the gateways can differ: %s", (_, mutations, state, isTraced) => {
+  const fixture = createDeploymentWithVms().drop("az1.nb", "Gateway_Chassis");
+  const chassis = [addChassis("gw3", "registered"), addChassis("hv5", "hypervisor")];
+  for (const mutate of [...chassis, assign("gw1", "gw3"), moveVm("hv5"), ...mutations]) mutate(fixture);
+  const classify = vi.spyOn(TrafficClassifier.prototype, "classify");
+  onTestFinished(() => classify.mockRestore());
+  const [port] = listGateways(new DeploymentState(fixture.dumps)).ports;
+  expect([port?.state, classify.mock.calls.length > 0]).toEqual([state, isTraced]);
+});
+
+test("reports a failed controller and ovn-northd although no port has a standby", () => {
+  const fixture = createDeploymentWithVms().setLiveness("az2", { controller: SILENT, northd: SILENT });
+  const list = listGateways(new DeploymentState(fixture.dumps));
+  expect(formatGatewayList(list, [], PLAIN_PALETTE)).toContain(
+    "The controller of zone az2 is not responding.\novn-northd of zone az2 is not responding.\n",
+  );
+  expect(findGatewaySeverity({ ...list, ports: [] })).toBe("warning");
+});
+
+test("lists a drained gateway that has left SB and IC-SB", () => {
+  expect(listGateways(buildDeployment(drain("gw9"))).gateways).toContainEqual(
+    expect.objectContaining({ name: "gw9", drain: "drained", problem: "does not exist in the zone's SB" }),
+  );
+});
+
+test("a transit router port is pinned if a zone has bound it, and down otherwise", () => {
+  const deployment = buildDeployment((fixture) =>
+    fixture
+      .add(
+        "ic.nb",
+        "Transit_Router_Port",
+        { name: "tr1-a", chassis: "gw3" },
+        { name: "tr1-b", chassis: "gw9" },
+      )
+      .add("ic.nb", "Transit_Router", { name: "tr1", ports: ["tr1-a", "tr1-b"] })
+      .add("ic.sb", "Port_Binding", {
+        logical_port: "tr1-a",
+        type: "transit-router-port",
+        availability_zone: "az1",
+        tunnel_key: 7,
+      }),
+  );
+  expect(listGateways(deployment).ports.filter(({ transit }) => transit === "tr1")).toMatchObject([
+    { name: "tr1-a", zone: "az1", active: "gw3", state: "no-failover" },
+    { name: "tr1-b", zone: null, active: null, state: "down" },
+  ]);
+});
+
+test("a port that a zone has registered in place of another zone is listed as down in both", () => {
+  const deployment = buildDeployment((fixture) =>
+    fixture.set("ic.sb", "Port_Binding", "ts1-az1", { availability_zone: "az2" }),
+  );
+  expect(listGateways(deployment).ports.filter(({ state }) => state === "down")).toMatchObject([
+    { zone: "az1", name: "lr1-ts1", text: "not registered in IC-SB" },
+    { zone: "az2", name: "ts1-az1", text: "gw1 is not registered in IC-SB" },
+  ]);
+});
+
+test("a long reason is wrapped at 80 columns in a pipe", () => {
+  const name = "compute-node-in-rack-17.example.org-4";
+  const list = listGateways(buildDeployment(addChassis(name, "hypervisor"), assign("gw1", name)));
+  const output = formatGatewayList(list, [], PLAIN_PALETTE);
+  expect(output.replace(/\s+/g, " ")).toContain(`no failover (${name} is not an interconnection gateway)`);
+  expect(output.split("\n").filter((line) => line.length > 80)).toEqual([]);
+});
+
+test("a zone that is not configured is listed from IC-SB as a peer", () => {
+  const fixture = new DeploymentFixture();
+  for (const mutate of [addChassis("gw3", "registered"), assign("gw1", "gw3")]) mutate(fixture);
+  const deployment = new DeploymentState({ ...fixture.dumps, zones: fixture.dumps.zones.slice(0, 1) });
+  expect(
+    formatGatewayList(listGateways(deployment), listUnavailableDatabases(deployment), PLAIN_PALETTE),
+  ).toBe(`\
+Failover status is unknown for 1 transit port.
+Not checked: the NB and SB of peer az2; only IC-SB was used.
+
+gw1 in zone az1
+  host     host1
+  encap    geneve 10.255.0.1
+  state    in service
+  active   lr1-ts1 on ts1: failover unknown (the controller of zone az2 was not
+           checked: no probe result is available)
+
+gw3 in zone az1
+  host     unknown
+  encap    geneve 10.255.1.3
+  state    in service
+  standby  lr1-ts1 on ts1 (active gateway: gw1)
+
+gw2 in zone az2
+  host     host2
+  encap    geneve 10.255.0.2
+  state    drain state, IPsec and standby ports unknown
+  active   ts1-az2 on ts1: failover depends on the peer
+`);
+});

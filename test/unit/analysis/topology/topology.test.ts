@@ -1,0 +1,249 @@
+// The topology of a two-zone fixture: ports, routes, findings, overlays and filters.
+import { describe, expect, it, test } from "vitest";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { compareDeployments } from "#analysis/events/index";
+import { listRoutes } from "#analysis/explain/index";
+import type { Topology } from "#analysis/topology/index";
+import {
+  buildTopology,
+  describeActiveGateway,
+  describeStandbyGateways,
+  filterTopology,
+  overlayTopologies,
+} from "#analysis/topology/index";
+import { orderMatrix } from "#analysis/topology/matrix-order";
+import { formatGatewayDrainOption } from "#core/model/index";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+
+const buildDeploymentTopology = (deployment: DeploymentState) =>
+  buildTopology(deployment, runChecks(deployment, DOCTOR_CHECKS));
+const buildFixtureTopology = (fixture: DeploymentFixture) =>
+  buildDeploymentTopology(new DeploymentState(fixture.dumps));
+
+describe("two healthy zones", () => {
+  const deployment = new DeploymentState(new DeploymentFixture().dumps);
+  const topology = buildDeploymentTopology(deployment);
+
+  it("each have a port and a router on the transit switch", () => {
+    expect(topology.problems).toEqual([]);
+    expect(topology.transits).toMatchObject([
+      {
+        kind: "switch",
+        name: "ts1",
+        key: 16711682,
+        ports: [
+          {
+            name: "ts1-az1",
+            zone: "az1",
+            router: "lr1",
+            routerPort: "lr1-ts1",
+            addresses: ["169.254.100.1/24"],
+            gateway: "gw1",
+          },
+          { name: "ts1-az2", zone: "az2", router: "lr2", gateway: "gw2" },
+        ],
+      },
+    ]);
+    expect(topology.zones.map(({ gateways }) => gateways)).toEqual([
+      [{ name: "gw1", hostname: "host1", tunnels: ["geneve 10.255.0.1"], drained: false }],
+      [{ name: "gw2", hostname: "host2", tunnels: ["geneve 10.255.0.2"], drained: false }],
+    ]);
+  });
+
+  it("learn each other's route, consistent with listRoutes", () => {
+    expect(topology.routes.map(({ port, outcomes }) => [port, outcomes])).toEqual([
+      ["ts1-az1", [{ state: "learned", ruleChain: expect.any(Number), ports: ["ts1-az2"] }]],
+      ["ts1-az2", [{ state: "learned", ruleChain: expect.any(Number), ports: ["ts1-az1"] }]],
+    ]);
+    const told = topology.routes.flatMap(({ prefix, state, outcomes }) => [
+      `${prefix} ${state}`,
+      ...outcomes.flatMap((outcome) => outcome.ports.map(() => `${prefix} ${outcome.state}`)),
+    ]);
+    expect(told.sort()).toEqual(
+      listRoutes(deployment)
+        .map(({ prefix, state }) => `${prefix} ${state}`)
+        .sort(),
+    );
+  });
+});
+
+test("links a filtered route to the rule chain that rejects it", () => {
+  const fixture = new DeploymentFixture()
+    .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-denylist": "10.0.1.0/24" } })
+    .drop("az2.nb", "Logical_Router_Static_Route");
+  fixture.set("az2.nb", "Logical_Router", "lr2", { static_routes: [] });
+  const { routes, ruleChains } = buildFixtureTopology(fixture);
+  const [outcome] = routes.find(({ prefix }) => prefix === "10.0.1.1/24")?.outcomes ?? [];
+  expect(outcome).toMatchObject({ state: "filtered", ports: ["ts1-az2"] });
+  expect(
+    ruleChains[outcome?.ruleChain ?? -1]?.checks.find(({ state }) => state === "rejected"),
+  ).toMatchObject({
+    rule: "deny-list",
+    decidedBy: { option: "ic-route-denylist" },
+  });
+});
+
+test("attaches findings to the port that they refer to", () => {
+  const options = { "router-port": "lr1-ts9" };
+  const fixture = new DeploymentFixture().set("az1.nb", "Logical_Switch_Port", "ts1-az1", { options });
+  const { transits, problems } = buildFixtureTopology(fixture);
+  const [port] = transits[0]?.ports ?? [];
+  expect(port?.problems.length).toBeGreaterThan(0);
+  for (const place of port?.problems ?? [])
+    expect(problems[place]?.rows.map(({ name }) => name).join()).toMatch(/az1|lr1/);
+});
+
+test("lists unavailable databases and omits the results that depend on them", () => {
+  const { dumps } = new DeploymentFixture();
+  const [az1, az2] = dumps.zones;
+  if (az1 === undefined || az2 === undefined) throw new Error("expected two zones");
+  const away = { database: "nb", remote: null, reason: "no server" } as const;
+  const { zones, routes, unavailable, transits, verdict } = buildDeploymentTopology(
+    new DeploymentState({ ...dumps, zones: [az1, { ...az2, nb: away }] }),
+  );
+  expect(zones.map(({ name, loaded: read }) => [name, read])).toEqual([
+    ["az1", true],
+    ["az2", false],
+  ]);
+  expect(transits[0]?.ports[1]).toMatchObject({ active: { name: "gw2", drained: null }, standby: null });
+  expect(verdict).toEqual({
+    state: "unknown",
+    text: "az2 could not be fully checked; 1 zone is healthy; 1 path is unknown",
+  });
+  expect(unavailable).toEqual([{ zone: "az2", reason: expect.stringContaining("no server") }]);
+  expect(routes.map(({ ruleChain, outcomes }) => [ruleChain === null, outcomes.length])).toEqual([
+    [false, 0],
+    [true, 1],
+  ]);
+});
+
+describe("the gateways of a port", () => {
+  /** Adds gateway gw3, which has a higher priority than the active gateway gw1. */
+  const addGateway = () =>
+    new DeploymentFixture()
+      .add("az1.sb", "Encap", { _uuid: "gw3", type: "geneve", ip: "10.255.0.3", chassis_name: "gw3" })
+      .add("az1.sb", "Chassis", { name: "gw3", encaps: ["gw3"], other_config: { "is-interconn": "true" } })
+      .add(
+        "az1.nb",
+        "Gateway_Chassis",
+        { name: "low", chassis_name: "gw1", priority: 10 },
+        { name: "high", chassis_name: "gw3", priority: 20 },
+      )
+      .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: ["low", "high"] });
+  const describeGateways = (fixture: DeploymentFixture) => {
+    const port = buildFixtureTopology(fixture).transits[0]?.ports[0];
+    return port && [describeActiveGateway(port), describeStandbyGateways(port)];
+  };
+
+  it("follow the binding instead of the priorities, and mark an unregistered standby", () => {
+    expect(describeGateways(addGateway())).toEqual(["active gw1", "standby gw3 (not in IC-SB)"]);
+  });
+
+  it("include no standby if the router is pinned", () => {
+    const fixture = addGateway()
+      .set("az1.nb", "Logical_Router", "lr1", { options: { chassis: "gw1" } })
+      .drop("az1.sb", "Port_Binding", "cr-lr1-ts1")
+      .set("az1.sb", "Port_Binding", "lr1-ts1", { chassis: "gw1" })
+      .set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" });
+    expect(describeGateways(fixture)).toEqual(["active gw1 (not in IC-SB)", "no standby"]);
+  });
+
+  it("come from IC-NB for a transit router port", () => {
+    const fixture = new DeploymentFixture()
+      .add("ic.nb", "Transit_Router", { name: "tr1", ports: ["tr1-az1"] })
+      .add("ic.nb", "Transit_Router_Port", { name: "tr1-az1", chassis: "gw1" })
+      .add("ic.sb", "Port_Binding", {
+        logical_port: "tr1-az1",
+        transit_switch: "tr1",
+        availability_zone: "az1",
+        tunnel_key: 1,
+        type: "transit-router-port",
+      });
+    const router = buildFixtureTopology(fixture).transits.find(({ kind }) => kind === "router");
+    expect(router?.ports.map(describeActiveGateway)).toEqual(["active gw1"]);
+  });
+
+  it("show a failover that has not reached IC-SB, and a drained gateway", () => {
+    const fixture = addGateway()
+      .set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis: "gw3" })
+      .set("az1.nb", "NB_Global", "az1", { options: { [formatGatewayDrainOption("gw1")]: "{}" } });
+    expect(describeGateways(fixture)).toEqual(["active gw3 (not in IC-SB)", "standby gw1 (drained)"]);
+  });
+});
+
+test.each([
+  [[], "healthy", "All 2 zones are healthy"],
+  [["az1"], "failed", "az1 has failed; 1 zone is healthy"],
+  [["az1", "az2"], "failed", "All 2 zones have failed"],
+])("with the controllers of %j stopped, the verdict is %s: %s", (stopped, state, text) => {
+  const fixture = new DeploymentFixture();
+  for (const zone of stopped) fixture.stopController(zone);
+  expect(buildFixtureTopology(fixture).verdict).toEqual({ state, text });
+});
+
+describe("overlayTopologies", () => {
+  const before = new DeploymentState(new DeploymentFixture().dumps);
+  const compared = (fixture: DeploymentFixture): Topology => {
+    const now = new DeploymentState(fixture.dumps);
+    return overlayTopologies(
+      buildDeploymentTopology(before),
+      buildDeploymentTopology(now),
+      compareDeployments(before, now),
+    );
+  };
+  const marksOf = ({ zones, transits, routes }: Topology) =>
+    [
+      ...zones.map((zone) => [zone.name, zone.change]),
+      ...transits.flatMap(({ name, change, ports }) => [
+        [name, change],
+        ...ports.map((port) => [port.name, port.change]),
+      ]),
+      ...routes.map((route) => [route.prefix, route.change]),
+    ].filter(([, change]) => change !== undefined);
+
+  it("does not mark unchanged elements", () => {
+    const same = compared(new DeploymentFixture());
+    expect(marksOf(same)).toEqual([]);
+    expect(same.changes).toMatchObject({ differences: [] });
+  });
+
+  it("marks added, changed and removed elements, and keeps the removed ones", () => {
+    const fixture = new DeploymentFixture()
+      .add("ic.nb", "Transit_Switch", { name: "ts2" })
+      .drop("ic.sb", "Port_Binding", "ts1-az2")
+      .drop("ic.sb", "Route", "az2")
+      .set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" });
+    const now = compared(fixture);
+    expect(marksOf(now)).toEqual(
+      expect.arrayContaining([
+        ["ts2", "added"],
+        ["ts1-az1", "changed"],
+        ["ts1-az2", "removed"],
+      ]),
+    );
+    for (const { ruleChain, outcomes } of now.routes)
+      for (const place of [ruleChain, ...outcomes.map((outcome) => outcome.ruleChain)])
+        if (place !== null) expect(now.ruleChains[place]).toBeDefined();
+  });
+});
+
+test("filtering by zone keeps its transit switches and their other zones", () => {
+  const fixture = new DeploymentFixture().add("ic.nb", "Transit_Switch", { name: "ts2" });
+  const all = buildFixtureTopology(fixture);
+  expect(filterTopology(all, ["az1"]).transits.map(({ name }) => name)).toEqual(["ts1"]);
+  expect(filterTopology(all, ["az1"]).zones.map(({ name }) => name)).toEqual(["az1", "az2"]);
+  expect(filterTopology(all, ["az9"])).toMatchObject({ zones: [], transits: [], routes: [] });
+});
+
+test("orderMatrix groups similar rows and columns and puts empty rows last", () => {
+  // The even rows and columns form one group, and the odd rows and columns form another.
+  const marks = [0, 1, 2, 3].flatMap((row) =>
+    [0, 1, 2, 3].filter((column) => column % 2 === row % 2).map((column) => [row, column] as const),
+  );
+  const { rows, columns } = orderMatrix(6, 4, marks);
+  expect(rows.slice(0, 4).map((row) => row % 2)).toEqual([0, 0, 1, 1]);
+  expect(columns.map((column) => column % 2)).toEqual([0, 0, 1, 1]);
+  expect(rows.slice(4)).toEqual([4, 5]);
+  expect(orderMatrix(2, 2, [])).toEqual({ rows: [0, 1], columns: [0, 1] });
+});

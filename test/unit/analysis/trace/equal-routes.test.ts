@@ -1,0 +1,37 @@
+/** The difference between ECMP and equal flows, in `trace` and `route explain`. */
+import { expect, test } from "vitest";
+import { explainRoute } from "#analysis/explain/index";
+import { formatRouteExplanation } from "#commands/icctl/route/format";
+import { formatTrace } from "#commands/icctl/trace/format";
+import { PLAIN_PALETTE } from "#commands/shared/colours";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { createDeploymentWithVms, runTrace } from "./fixtures.ts";
+
+const NOTE = "no ECMP: one unspecified route of equal priority takes all traffic";
+const annotate = (text: string) => text;
+
+test.each([
+  ["26.03.1", "connected", "unspecified"],
+  ["26.03.1", "static", "ecmp"],
+  ["23.03.1", "connected", "ecmp"],
+])("with ovn-northd %s, two routes of origin %s have the tie %s", (northd, origin, tie) => {
+  const learned = "10.0.2.1/24";
+  const second = { _uuid: "second", ip_prefix: learned, nexthop: "169.254.100.77", options: { origin } };
+  const { dumps } = createDeploymentWithVms()
+    .set("az1.nb", "NB_Global", "az1", { options: { northd_internal_version: northd } })
+    .set("az1.nb", "Logical_Router_Static_Route", learned, { options: { origin } })
+    .add("az1.nb", "Logical_Router_Static_Route", second)
+    .set("az1.nb", "Logical_Router", "lr1", { static_routes: [learned, "second"] });
+  const trace = runTrace(dumps);
+  expect(trace.forward.paths.map(({ steps }) => steps[1])).toMatchObject([
+    { route: { tie } },
+    { route: { tie } },
+  ]);
+  const traced = formatTrace(trace, { source: "vm1", target: "vm2", annotate }, false, PLAIN_PALETTE);
+  expect(traced).toContain(
+    tie === "ecmp" ? "dropped on some paths" : "one unspecified route takes all traffic",
+  );
+  const explanation = explainRoute(new DeploymentState(dumps), { text: "10.0.2.0/24", from: null, to: null });
+  const explained = formatRouteExplanation(explanation, false, PLAIN_PALETTE, annotate);
+  expect([traced.includes(NOTE), explained.includes(NOTE)]).toEqual([tie !== "ecmp", tie !== "ecmp"]);
+});

@@ -1,0 +1,22 @@
+import { expect, test } from "vitest";
+import type { ZoneLiveness } from "#deployment/liveness/liveness";
+import { overrideLiveness } from "#test/unit/deployment/override-liveness";
+import { createDeploymentWithVms, runTrace, summarizeVerdict } from "./fixtures.ts";
+
+const liveness = { state: "not-working", cause: "unresponsive", text: "is not responding" } as const;
+
+test.each<[string, string, Partial<ZoneLiveness>, string[]]>([
+  ["controller", "reachable -", { controller: liveness }, ["controller"]],
+  ["ovn-northd", "unknown northd-not-working?", { northd: liveness }, ["northd"]],
+  [
+    "gateway on the path",
+    "unknown gateway-not-working?",
+    { gateways: [{ name: "gw2", liveness }] },
+    ["gateway"],
+  ],
+  ["gateway off the path", "reachable -", { gateways: [{ name: "gw9", liveness }] }, []],
+])("a failed %s in the target's zone gives the verdict %s", (_, verdict, states, kinds) => {
+  const found = runTrace(overrideLiveness(createDeploymentWithVms().dumps, "az2", states));
+  expect([found.forward, found.return].map(summarizeVerdict)).toEqual([verdict, verdict]);
+  expect(found.failedComponents.map(({ kind }) => kind)).toEqual(kinds);
+});

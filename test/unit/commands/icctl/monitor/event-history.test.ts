@@ -1,0 +1,21 @@
+import { expect, test } from "vitest";
+import type { Topology } from "#analysis/topology/index";
+import { EventHistory } from "#commands/icctl/monitor/event-history";
+
+function createTopology(text: string): Topology {
+  const lists = { zones: [], transits: [], routes: [], ruleChains: [], destinations: [], problems: [] };
+  return { ...lists, unavailable: [], timestamp: null, verdict: { state: "unknown", text } };
+}
+
+test("a returning client receives the missed patches, unless the topology was freed meanwhile", () => {
+  const history = new EventHistory();
+  const listMissed = (id: string) => history.getEventsSince(id).map(({ name }) => name);
+  history.updateTopology(createTopology("a"));
+  const first = history.id;
+  history.updateTopology(createTopology("b"));
+  expect(listMissed(first)).toEqual(["topology", "current"]);
+  const second = history.id;
+  history.clearTopology();
+  history.updateTopology(createTopology("c"));
+  expect(listMissed(second)).toEqual(["stale"]);
+});

@@ -1,0 +1,70 @@
+// Compares the findings on one routing domain with those on the whole deployment, for the failing case of each check.
+
+import { expect, test } from "vitest";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { selectDomains } from "#deployment/scope/select-domains";
+import type { DomainSelector } from "#deployment/state/deployment-scope";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { CASES } from "#test/unit/analysis/doctor/cases/all";
+import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
+
+const SCOPED_CHECKS = DOCTOR_CHECKS.filter(({ needsAllDomains }) => needsAllDomains !== true);
+
+function listFindings(deployment: DeploymentState): string[] {
+  const { problems } = runChecks(deployment, SCOPED_CHECKS, { verbose: true });
+  return problems.map(({ code, zone, severity, text }) => `${code} ${zone} ${severity} ${text}`);
+}
+
+/** Returns one selector for each transit switch, transit router and logical router, including stale ones. */
+function listSelectors({ ic, zones }: DeploymentState): DomainSelector[] {
+  const views = [...zones.values()].flatMap(({ name, view }) => (view === null ? [] : { name, view }));
+  const switches = [
+    ...[...ic.icNb.Transit_Switch, ...ic.icNb.Transit_Router].map(({ name }) => name),
+    ...[...ic.icSb.Port_Binding, ...ic.icSb.Datapath_Binding].map((row) => row.transit_switch),
+    ...views.flatMap(({ view }) => Array.from(view.nbIndexes.switchByTransitSwitch.keys(), String)),
+  ];
+  const routers = views.flatMap(({ name, view }) =>
+    [...view.nb.Logical_Router].map(({ _uuid }) => `${name}/${_uuid}`),
+  );
+  return [
+    ...[...new Set(switches)].map((name) => ({ switches: [name] })),
+    ...routers.map((text) => ({ routers: [text] })),
+  ];
+}
+
+/** The findings about rows that no router or transit switch leads to: a service monitor and a switch of the cases. */
+const OUTSIDE_ANY_DOMAIN = /^IC0208 .* backend 10\.0\.2\.5 |^IC0209 .* switch ls8:/;
+
+const SCOPED_CASES = CASES.filter(([code]) => SCOPED_CHECKS.some((check) => check.code === code));
+
+test.each(SCOPED_CASES)(
+  "the domains together have the same findings as the deployment for %s",
+  (_code, wrong) => {
+    const fixture = new DeploymentFixture();
+    wrong(fixture);
+    const deployment = new DeploymentState(fixture.dumps);
+    const scoped = listSelectors(deployment).flatMap((selector) =>
+      listFindings(selectDomains(deployment, selector)),
+    );
+    expect([...new Set(scoped)].sort()).toEqual(
+      [...new Set(listFindings(deployment))].filter((text) => !OUTSIDE_ANY_DOMAIN.test(text)).sort(),
+    );
+  },
+);
+
+test("a check that counts all domains is reported as skipped", () => {
+  const deployment = selectDomains(new DeploymentState(new DeploymentFixture().dumps), { switches: ["ts1"] });
+  expect(runChecks(deployment, DOCTOR_CHECKS).skipped).toContainEqual(
+    expect.objectContaining({ failed: false, checks: expect.arrayContaining(["IC0802"]) }),
+  );
+});
+
+test("a domain cannot be selected while the routes of all domains exceed a zone's limit", () => {
+  const select = (limit: number) => {
+    const options = { "ic-route-learn": "true", "ic-max-routes": String(limit) };
+    const fixture = new DeploymentFixture().set("az1.nb", "NB_Global", "az1", { options });
+    return () => selectDomains(new DeploymentState(fixture.dumps), { switches: ["ts1"] });
+  };
+  expect(select(1)).not.toThrow();
+  expect(select(0)).toThrow("the ic-max-routes limit of zone az1 is exceeded");
+});

@@ -1,0 +1,177 @@
+import { expect, test } from "vitest";
+import { ConflictError, PreconditionError } from "#core/model/database-edit";
+import type { ChangeDriver, ChangeOptions, ChangeResult, PreparedPlan } from "#operations/pipeline/index";
+import { ChangeError, executeChange, UnknownOutcomeError } from "#operations/pipeline/index";
+import { LockLostError, LockUnavailableError } from "#operations/pipeline/writer-lock";
+
+type Plan = PreparedPlan<string>;
+
+interface Scenario {
+  readonly options?: ChangeOptions<Plan>;
+  readonly errors?: Plan["errors"];
+  /** The error of the first attempt to commit the second step. */
+  readonly failure?: Error;
+  readonly canReplan?: boolean;
+  readonly lock?: "unavailable" | "lost once" | "always lost";
+  /** Receives "lock" and "unlock". */
+  readonly events?: string[];
+}
+
+/** Runs the steps "reserve" and "attach". Only "reserve" can be rolled back. */
+async function runSteps({
+  options = {},
+  errors = [],
+  failure,
+  canReplan = true,
+  lock,
+  events = [],
+}: Scenario) {
+  let losses = 0;
+  const written = new Set<string>();
+  const failures = failure === undefined ? [] : [failure];
+  const driver: ChangeDriver<Plan> = {
+    canReplan,
+    async acquireLock() {
+      if (lock === "unavailable") throw new LockUnavailableError("the lock is held");
+      events.push("lock");
+      return {
+        async confirm() {
+          if (lock === "always lost" || (lock === "lost once" && losses++ === 0))
+            throw new LockLostError("lost");
+        },
+        release: async () => void events.push("unlock"),
+      };
+    },
+    async prepare() {
+      const steps = ["reserve", "attach"].filter((step) => !written.has(step));
+      return { steps, errors, digest: steps.join() };
+    },
+    async commit(step, confirmLock) {
+      await confirmLock();
+      if (step === "attach" && failures.length > 0) throw failures.shift();
+      written.add(step);
+    },
+    rollBack: async (step) => step === "reserve" && written.delete(step),
+    verify: async () => ({ result: "verified", impact: [], problems: [] }),
+  };
+  const result: ChangeResult<Plan> = await executeChange(driver, options).catch((error: unknown) => {
+    if (!(error instanceof ChangeError)) throw error;
+    return error.result;
+  });
+  expect(result.steps.flatMap((entry) => (entry.written ? entry.step : []))).toEqual([...written]);
+  return [result.status, ...result.steps.map((entry) => entry.written)];
+}
+
+const errors = [{ zone: null, text: "duplicate address" }];
+const conflict = new ConflictError("the database changed");
+const reject = { confirm: () => false };
+
+test.each<[string, Scenario, unknown[]]>([
+  ["a plan without a reporter is applied", {}, ["applied", true, true]],
+  ["a dry run writes nothing", { options: { dryRun: true } }, ["planned", false, false]],
+  ["a declined plan writes nothing", { options: { reporter: reject } }, ["planned", false, false]],
+  ["a plan with an error is refused", { errors }, ["refused", false, false]],
+  ["a forced plan with an error is applied", { errors, options: { force: true } }, ["applied", true, true]],
+  [
+    "a plan with another digest is refused, even if forced",
+    { options: { expectedDigest: "attach", force: true } },
+    ["refused", false, false],
+  ],
+  [
+    "a plan with the expected digest needs no confirmation",
+    { options: { expectedDigest: "reserve,attach", reporter: reject } },
+    ["applied", true, true],
+  ],
+  ["a conflict causes a new plan for the remaining step", { failure: conflict }, ["applied", true, true]],
+  [
+    "a conflict fails a driver that cannot replan",
+    { failure: conflict, canReplan: false },
+    ["failed", false, false],
+  ],
+  [
+    "a conflict fails a plan with an expected digest",
+    { failure: conflict, options: { expectedDigest: "reserve,attach" } },
+    ["failed", false, false],
+  ],
+  [
+    "a rejected step rolls back the earlier step",
+    { failure: new PreconditionError("rejected") },
+    ["failed", false, false],
+  ],
+  [
+    "a step with an unknown outcome keeps the earlier step",
+    { failure: new UnknownOutcomeError("connection lost") },
+    ["failed", true, null],
+  ],
+  [
+    "a lost lock causes a new plan, even with an expected digest",
+    { lock: "lost once", canReplan: false, options: { expectedDigest: "reserve,attach" } },
+    ["applied", true, true],
+  ],
+  ["a lock that is always lost fails the change", { lock: "always lost" }, ["failed", false, false]],
+  [
+    "a forced change survives repeated losses of the lock",
+    { lock: "always lost", options: { force: true } },
+    ["applied", true, true],
+  ],
+  [
+    "a forced change needs no lock",
+    { lock: "unavailable", options: { force: true } },
+    ["applied", true, true],
+  ],
+  ["a dry run needs no lock", { lock: "unavailable", options: { dryRun: true } }, ["planned", false, false]],
+])("%s", async (_title, scenario, expected) => {
+  expect(await runSteps(scenario)).toEqual(expected);
+});
+
+test("a conflict is reported between the two plans", async () => {
+  const events: string[] = [];
+  await runSteps({
+    failure: conflict,
+    options: {
+      reporter: {
+        onPlan: ({ digest }) => void events.push(`plan ${digest}`),
+        onReplan: () => events.push("replan"),
+        onCommitted: (step) => events.push(`committed ${step}`),
+        onVerifying: () => events.push("verifying"),
+      },
+    },
+  });
+  expect(events).toEqual([
+    "plan reserve,attach",
+    "committed reserve",
+    "replan",
+    "plan attach",
+    "committed attach",
+    "verifying",
+  ]);
+});
+
+test.each([
+  ["without a prompt", false, ["lock", "plan", "reserve", "attach", "unlock", "verify"]],
+  ["with a prompt", true, ["plan", "prompt", "lock", "reserve", "attach", "unlock", "verify"]],
+])(
+  "a change %s holds the lock for its commits, but not for verification",
+  async (_title, prompts, expected) => {
+    const events: string[] = [];
+    const reporter = {
+      onPlan: () => void events.push("plan"),
+      ...(prompts && { confirm: () => events.push("prompt") > 0 }),
+      onCommitted: (step: string) => events.push(step),
+      onVerifying: () => events.push("verify"),
+    };
+    await runSteps({ events, options: { reporter } });
+    expect(events).toEqual(expected);
+  },
+);
+
+test("a refused change releases the lock", async () => {
+  const events: string[] = [];
+  await runSteps({ events, errors });
+  expect(events).toEqual(["lock", "unlock"]);
+});
+
+test("a signal that is aborted before the first write rejects with its reason", async () => {
+  const signal = AbortSignal.abort(new Error("cancelled"));
+  await expect(runSteps({ options: { signal } })).rejects.toThrow("cancelled");
+});

@@ -1,0 +1,95 @@
+/** Tests the paths that a plan breaks. ovn-trace judges the plans in test/oracle/change. */
+import { expect, test } from "vitest";
+import { analyzeReachability } from "#analysis/reachability/index";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { setGatewayDrained } from "#operations/gateway/gateway-drain";
+import { planChange } from "#operations/pipeline/index";
+import { SimulatedDeployment } from "#operations/pipeline/simulated-deployment";
+import { setZoneDrained } from "#operations/zone/zone-edits";
+import { addPolicy } from "#test/unit/analysis/reachability/fixtures";
+import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
+import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import { addChassis, assign, setEncapType } from "#test/unit/deployment/gateway-mutations";
+
+const editAz1 = (fill: DatabaseEdit<"nb">["fill"]): DatabaseEdit<"nb"> => ({
+  database: "nb",
+  zone: "az1",
+  fill,
+});
+
+const DRAIN_GATEWAY = editAz1((txn) => setGatewayDrained(txn, "gw1", true));
+const DRAIN_ZONE = editAz1((txn) => setZoneDrained(txn));
+
+/** Adds the port that `detach` has removed to az1's transit switch. */
+const ATTACH = editAz1((txn) => {
+  const port = txn.insert("Logical_Switch_Port", {
+    name: "ts1-az1",
+    type: "router",
+    addresses: ["router"],
+    options: { "router-port": "lr1-ts1" },
+  });
+  for (const { _uuid, name, ports } of txn.rows("Logical_Switch"))
+    if (name === "ts1") txn.update("Logical_Switch", _uuid, { ports: [...ports, port] });
+});
+
+/** Also removes the datapath of the transit switch from az1, so that the simulation must assign its key. */
+const detach: Mutation = (fixture) => {
+  for (const zone of ["az1", "az2"] as const)
+    fixture
+      .drop(`${zone}.nb`, "Logical_Switch_Port", "ts1-az1")
+      .set(`${zone}.nb`, "Logical_Switch", "ts1", { ports: ["ts1-az2"] })
+      .drop(`${zone}.sb`, "Port_Binding", "ts1-az1");
+  fixture
+    .drop("ic.sb", "Port_Binding", "ts1-az1")
+    .drop("az1.sb", "Port_Binding", "ts1-az2")
+    .drop("az1.sb", "Datapath_Binding", "ts1");
+};
+
+const unbindAz2: Mutation = (fixture) =>
+  fixture.set("az2.sb", "Port_Binding", "cr-lr2-ts1", { chassis: null });
+
+function buildDeployment(...mutations: Mutation[]): DeploymentState {
+  const fixture = createDeploymentWithVms().drop("az1.nb", "Gateway_Chassis");
+  for (const mutate of [addChassis("gw3", "registered"), assign("gw1", "gw3"), ...mutations]) mutate(fixture);
+  return new DeploymentState(fixture.dumps);
+}
+
+const VXLAN_STANDBY = setEncapType("gw3", "vxlan");
+
+test.each<[string, boolean, DatabaseEdit<"nb">, Mutation[]]>([
+  ["a drain onto an equivalent gateway", false, DRAIN_GATEWAY, []],
+  ["a drain onto another encapsulation", true, DRAIN_GATEWAY, [VXLAN_STANDBY]],
+  ["a drain while the paths are already broken", false, DRAIN_GATEWAY, [VXLAN_STANDBY, unbindAz2]],
+  ["the drain of a zone", false, DRAIN_ZONE, []],
+  ["an attachment", false, ATTACH, [detach]],
+  ["an attachment with another encapsulation", true, ATTACH, [detach, setEncapType("gw1", "vxlan")]],
+  ["an attachment next to a zone without a gateway", false, ATTACH, [detach, unbindAz2]],
+])("%s is refused for a broken path: %s", async (_, isRefused, edit, mutations) => {
+  const { errors } = await planChange(buildDeployment(...mutations), { edits: [edit] });
+  const texts = errors.map(({ text }) => text).join("\n");
+  expect(texts.includes("would be broken"), texts).toBe(isRefused);
+});
+
+const addUnknownPolicy: Mutation = (fixture) => addPolicy(fixture, { match: "ip4", action: "jump" });
+const ADD_LABEL = editAz1((txn) => {
+  for (const { _uuid } of txn.rows("NB_Global")) txn.setKey("NB_Global", _uuid, "external_ids", "label", "a");
+});
+
+test.each<[string, DatabaseEdit<"nb">, Mutation[], string[]]>([
+  ["the drain of a gateway", DRAIN_GATEWAY, [], ["moved"]],
+  ["the drain of a zone", DRAIN_ZONE, [], ["lost"]],
+  ["an attachment", ATTACH, [detach], ["gained"]],
+  ["an unrelated change next to unknown paths", ADD_LABEL, [addUnknownPolicy], []],
+])("lists the effect of %s on the paths", async (_, edit, mutations, effects) => {
+  const { paths } = await planChange(buildDeployment(...mutations), { edits: [edit] });
+  expect(paths.map(({ effect }) => effect)).toEqual(effects);
+});
+
+test("a simulated attachment has the bindings and tunnel keys that make its paths reachable", async () => {
+  const simulation = new SimulatedDeployment(buildDeployment(detach));
+  await simulation.apply(ATTACH);
+  await simulation.converge();
+  const { groups } = analyzeReachability(simulation.getState());
+  expect(groups.map(({ verdict }) => verdict)).toEqual(["reachable", "reachable"]);
+});

@@ -1,0 +1,99 @@
+import { expect, test } from "vitest";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import {
+  describeNexthopDependents,
+  findZoneDependents,
+  listBackendRenameCommands,
+} from "#operations/zone/dependents";
+import { checkZoneRemoval } from "#operations/zone/removal-check";
+import { toDeploymentState } from "#test/harness/memory/dumps";
+import { MemoryZone } from "#test/harness/memory/memory-zone";
+import { addOtherTenantPort } from "#test/unit/analysis/doctor/cases/mutations";
+import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
+import { addPolicy } from "#test/unit/analysis/reachability/fixtures";
+import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
+
+test("lists load balancers that reference a renamed zone, each with a command to update it", () => {
+  const monitor = { ip: "10.0.2.5", port: 80, logical_port: "vm2", src_ip: "10.0.2.9", remote: true };
+  const deployment = new MemoryZone({
+    nb: {
+      NB_Global: [{ name: "az1" }],
+      Load_Balancer: [
+        {
+          name: "other",
+          vips: { "10.9.0.1:80": "10.0.2.5:80" },
+          ip_port_mappings: { "10.0.2.5": "other-tenant:10.0.2.9:az3" },
+        },
+        {
+          _uuid: "00000000-0000-4000-8000-000000000001",
+          name: "web",
+          vips: { "10.9.0.2:80": "10.0.1.5:80,10.0.2.5:80" },
+          ip_port_mappings: { "10.0.2.5": "vm2:10.0.2.9:az2" },
+        },
+      ],
+    },
+    sb: {
+      Service_Monitor: [
+        { ...monitor, options: { "az-name": "az2" } },
+        { ...monitor, logical_port: "vm3", ip: "10.0.3.5", options: { "az-name": "az3" } },
+      ],
+    },
+    icSb: { Availability_Zone: [{ name: "az1" }, { name: "az2" }] },
+  });
+  const set = ["ovn-nbctl", "set", "Load_Balancer", "00000000-0000-4000-8000-000000000001"];
+  expect(listBackendRenameCommands(toDeploymentState(deployment), "az2", "rome")).toEqual([
+    ["az1", [...set, 'ip_port_mappings:10.0.2.5="vm2:10.0.2.9:rome"']],
+  ]);
+  expect(listBackendRenameCommands(toDeploymentState(deployment), "az4", "rome")).toEqual([]);
+});
+
+test.each([
+  ["the zone's port", "169.254.100.2", { learned: new Map([["az1", 1]]), hasStaleRoutes: false }],
+  [
+    "an address that the zone has on another switch",
+    "169.254.100.9",
+    { learned: new Map(), hasStaleRoutes: true },
+  ],
+])("attributes a withdrawn route via %s", (_title, nexthop, expected) => {
+  const fixture = addOtherTenantPort("169.254.100.9")(new DeploymentFixture())
+    .drop("ic.sb", "Route", "az2")
+    .set("az1.nb", "Logical_Router_Static_Route", "10.0.2.1/24", { nexthop });
+  const { learned, hasStaleRoutes } = findZoneDependents(new DeploymentState(fixture.dumps), "az2");
+  expect({ learned, hasStaleRoutes }).toEqual(expected);
+});
+
+test("a static route whose next hop has a prefix length depends on the zone", () => {
+  const fixture = new DeploymentFixture()
+    .add("az1.nb", "Logical_Router_Static_Route", {
+      _uuid: "own",
+      ip_prefix: "10.9.0.0/16",
+      nexthop: "169.254.100.2/32",
+    })
+    .set("az1.nb", "Logical_Router", "lr1", { static_routes: ["10.0.2.1/24", "own"] });
+  expect(describeNexthopDependents(new DeploymentState(fixture.dumps), "az2")).toEqual([
+    "az1 has static route 10.9.0.0/16 with a next hop in az2",
+  ]);
+});
+
+test.each<[string, (fixture: DeploymentFixture) => DeploymentFixture, string[], string[]]>([
+  ["working paths", (fixture) => fixture, ["az1 has 2 working paths to, from or through az2"], []],
+  [
+    "a route that no zone learns",
+    (fixture) =>
+      fixture
+        .drop("az1.nb", "Logical_Router_Static_Route")
+        .set("az1.nb", "Logical_Router", "lr1", { static_routes: [] })
+        .set("az1.nb", "NB_Global", "az1", { options: { "ic-route-learn": "false" } }),
+    [],
+    [],
+  ],
+  [
+    "unknown paths",
+    (fixture) => addPolicy(fixture, { match: "ip4", action: "jump" }),
+    ["az1 has learned 1 route from az2"],
+    ["az1"],
+  ],
+])("checks the removal of a zone with %s", (_, mutate, reasons, unknown) => {
+  const deployment = new DeploymentState(mutate(createDeploymentWithVms()).dumps);
+  expect(checkZoneRemoval(deployment, "az2")).toMatchObject({ reasons, unknown });
+});
