@@ -65,16 +65,14 @@ export default {
     // import any client module.
     allow(`${CLIENT}/(generate|testing)/`, `${CLIENT}/`),
 
-    ...layered("src/core", [
-      ["util", "net", "schema"],
-      ["model"],
-      ["deployment"],
-      ["connection"],
-      ["sync"],
-      ["analysis"],
-      ["operations"],
-    ]),
+    ...layered("src/core", [["util", "net", "schema"], ["model"], ["connection"], ["sync"]]),
     allow("src/core/", CLIENT_API),
+
+    // The layers that work with all zones. The core and the drop-in programs are complete without them.
+    allow("src/deployment/", "src/(core|deployment)/", CLIENT_API),
+    allow("src/analysis/", "src/(core|deployment|analysis)/", CLIENT_API),
+    allow("src/operations/", "src/(core|deployment|analysis|operations)/", CLIENT_API),
+    allow("src/ping/", "src/(core|deployment|ping)/", CLIENT_API),
 
     allow("src/platform/", "src/(platform|core/util)/", packages("koffi")),
     allow("src/daemon/", "src/(daemon|platform|core/util)/"),
@@ -86,10 +84,12 @@ export default {
     ),
 
     ...layered("src/web", [["util", "model"], ["draw"], ["components"], ["views"]]),
-    allow("src/web/", "src/core/(analysis/topology|net|util)/", packages("cytoscape")),
+    allow("src/web/", "src/(analysis/topology|core/net|core/util)/", packages("cytoscape")),
 
     { from: { path: "^src/commands/([^/]+)/" }, to: { path: "^src/commands/($1|shared)/" } },
-    allow("src/commands/(ovn-ic/|[^/]+$)", "src/commands/"),
+    allow("src/commands/(ovn-ic/|[^/]+$)", "src/commands/(?!icctl/)"),
+    allow("src/commands/ovn-ic/subcommands\\.ts$", "src/commands/icctl/[^/]+/command\\.ts$"),
+    allow("src/commands/icctl/", "src/(deployment|analysis|operations|ping)/"),
     allow("src/commands/(nbctl|sbctl)/", "src/commands/ctl/"),
     allow(
       "src/commands/",
@@ -104,11 +104,37 @@ export default {
     { from: { pathNot: "^src/web/" }, to: { dependencyTypes: ["core"] } },
   ],
   forbidden: [
+    {
+      name: "no-connection-in-facts",
+      comment: "Facts and analyses work on rows that were already read, so they also work on a snapshot.",
+      severity: "error",
+      from: { path: "^src/(deployment|analysis)/", pathNot: "^src/deployment/(databases|probes)/" },
+      to: {
+        path: "^src/(deployment/(databases|probes)|core/connection)/",
+        pathNot:
+          "^src/core/connection/(cluster-split|component-liveness|database-liveness|server-status)\\.ts$",
+      },
+    },
     ...ordered("src/deployment", [["liveness"], ["state"]]),
-    ...ordered("src/core/connection", [["pool"], ["probes"], ["databases"]]),
-    ...ordered("src/core/sync", [["plan"], ["reconcilers", "scheduler", "simulation"], ["controller"]]),
+    {
+      name: "no-upward-import",
+      severity: "error",
+      from: { path: "^src/deployment/probes/" },
+      to: { path: "^src/deployment/databases/" },
+    },
+    {
+      name: "no-import-between-subcommands",
+      severity: "error",
+      from: { path: "^src/commands/icctl/([^/]+)/" },
+      to: { path: "^src/commands/icctl/", pathNot: "^src/commands/icctl/($1|shared)/" },
+    },
+    ...ordered("src/core/sync", [
+      ["plan"],
+      ["reconcilers", "scheduler", "simulation", "impact"],
+      ["controller"],
+    ]),
     ...ordered("src/analysis", [
-      ["routing", "fixes", "ping"],
+      ["routing", "fixes"],
       ["explain", "faults"],
       ["trace", "events", "compatibility"],
       ["reachability"],
@@ -118,14 +144,15 @@ export default {
       ["monitoring"],
     ]),
     ...ordered("src/operations", [
-      ["pipeline"],
+      ["pipeline", "wait"],
       ["ipam", "gateway", "zone", "rbac", "repair"],
       ["attach", "snapshot"],
       ["manifest"],
     ]),
     {
       name: "no-schema-in-commands",
-      comment: "A subcommand calls the core and formats the result. Only the ctl programs work with columns.",
+      comment:
+        "A subcommand calls the library and formats the result. Only the ctl programs work with columns.",
       severity: "error",
       from: { path: "^src/commands/", pathNot: "^src/commands/(ctl|nbctl|sbctl)/" },
       to: { path: "^src/core/schema/" },

@@ -3,10 +3,10 @@
 //   node scripts/build.mjs              libraries and programs
 //   node scripts/build.mjs --programs   only the programs
 //
-// - The TypeScript compiler writes the libraries to packages/ovsdb-client-ts/dist and dist/core.
+// - The TypeScript compiler writes the libraries to packages/ovsdb-client-ts/dist and dist/lib.
 // - build/programs.mjs writes each program to dist/NAME.
 import { execFileSync } from "node:child_process";
-import { rmSync, writeFileSync } from "node:fs";
+import { readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { buildPrograms } from "./build/programs.mjs";
 
@@ -29,11 +29,12 @@ if (!process.argv.includes("--programs")) {
   // Build the OVSDB client first, because the core library's type declarations import the client's
   // declarations.
   buildLibrary("packages/ovsdb-client-ts", "packages/ovsdb-client-ts/dist");
-  buildLibrary("src/core", "dist/core");
-  // Redefine the `#core/*` alias. The root package.json maps the alias to the source files, which are not
+  buildLibrary("tsconfig.lib.json", "dist/lib");
+  // Redefine the aliases, such as `#core/*`. The root package.json maps them to the source files, which are not
   // published.
-  const scope = { type: "module", imports: { "#core/*": "./*.js" } };
-  writeFileSync(join(root, "dist/core/package.json"), JSON.stringify(scope));
+  const aliases = readdirSync(join(root, "dist/lib")).map((name) => [`#${name}/*`, `./${name}/*.js`]);
+  const scope = { type: "module", imports: Object.fromEntries(aliases) };
+  writeFileSync(join(root, "dist/lib/package.json"), JSON.stringify(scope));
 }
 for (const { name, bytes } of await buildPrograms())
   console.log(`dist/${name} ${Math.ceil(bytes / 1024)} kB`);

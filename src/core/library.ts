@@ -1,10 +1,7 @@
 /**
- * Public library functions that run the built-in reconcilers and checks. The reconcilers and the checks themselves
- * are not part of the public API.
+ * Public library functions that run the built-in reconcilers. The reconcilers themselves are not part of the public
+ * API.
  */
-import type { DoctorReport } from "#analysis/doctor/index";
-import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
-import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ControllerConnectOptions, ControllerOptions } from "./sync/controller/index.ts";
 import { Controller } from "./sync/controller/index.ts";
 import { CONTROLLER_RULES, SIMULATION_RULES } from "./sync/reconcilers/index.ts";
@@ -43,13 +40,4 @@ export async function simulateZone(
   } finally {
     await controller.close();
   }
-}
-
-/**
- * Runs all checks of `ovn-icctl doctor`. No findings are muted.
- *
- * @example for (const { code, zone, text } of diagnoseDeployment(deployment).problems) console.log(code, zone, text);
- */
-export function diagnoseDeployment(deployment: DeploymentState): DoctorReport {
-  return runChecks(deployment, DOCTOR_CHECKS);
 }

@@ -1,13 +1,14 @@
-// The operations and analyses of `ovn-ic-tools/core`, called in this process.
+// The operations and analyses of `ovn-ic-tools/deployment`, called in this process.
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import * as core from "#core/index";
+import { ProblemError } from "#core/index";
+import * as library from "#operations/index";
 import type { Sandbox } from "#sandbox/index";
 import { waitUntil } from "#test/harness/wait";
 import { claimGatewayPorts } from "#test/harness/zones/gateway-claims";
 import { listLearnedRoutes, startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
 
-function getSessionOptions({ env, azs }: Sandbox): core.SessionOptions {
+function getSessionOptions({ env, azs }: Sandbox): library.SessionOptions {
   const zones = Object.fromEntries([...azs].map(([name, { nb, sb }]) => [name, { nb, sb }]));
   return { icNb: env["OVN_IC_NB_DB"] ?? "", icSb: env["OVN_IC_SB_DB"] ?? "", zones };
 }
@@ -18,7 +19,7 @@ async function openTwoZones() {
     await claimGatewayPorts(zones.sandbox, `az${n}`, `gw${n}`);
     await zones.nbctl(`az${n}`, "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", `gw${n}`);
   }
-  const session = await core.openSession(getSessionOptions(zones.sandbox));
+  const session = await library.openSession(getSessionOptions(zones.sandbox));
   onTestFinished(() => session.close());
   await zones.settled();
   return { ...zones, session };
@@ -28,16 +29,16 @@ const link = { zone: "az1", router: "lr1", transit: "ts1" };
 
 test("one session detaches a router, attaches it from a reviewed plan and analyses the result", async () => {
   const { sandbox, session, settled } = await openTwoZones();
-  expect(await core.detachRouter(session, link)).toMatchObject({
+  expect(await library.detachRouter(session, link)).toMatchObject({
     status: "applied",
     verification: { result: "verified" },
   });
   expect(await listLearnedRoutes(sandbox, "az2")).toEqual([]);
 
   const spec = { ...link, addresses: ["169.254.100.9/24"] };
-  const preview = await core.attachRouter(session, spec, { dryRun: true });
+  const preview = await library.attachRouter(session, spec, { dryRun: true });
   expect(preview).toMatchObject({ status: "planned", verification: null });
-  const applied = await core.attachRouter(session, spec, { expectedDigest: preview.plan.digest });
+  const applied = await library.attachRouter(session, spec, { expectedDigest: preview.plan.digest });
   expect(applied.steps.map(({ step, written }) => [step.database, written])).toEqual([
     ["icNb", true],
     ["nb", true],
@@ -46,35 +47,39 @@ test("one session detaches a router, attaches it from a reviewed plan and analys
   expect(await listLearnedRoutes(sandbox, "az2")).toHaveLength(1);
 
   const deployment = await session.read();
-  expect(core.diagnoseDeployment(deployment).problems.filter(({ severity }) => severity === "error")).toEqual(
-    [],
+  expect(
+    library.diagnoseDeployment(deployment).problems.filter(({ severity }) => severity === "error"),
+  ).toEqual([]);
+  expect(library.listGateways(deployment).ports.map(({ active }) => active)).toEqual(["gw1", "gw2"]);
+  expect(library.traceTraffic(deployment, { source: "10.0.1.1", target: "10.0.2.1" }).verdict).toBe(
+    "reachable",
   );
-  expect(core.listGateways(deployment).ports.map(({ active }) => active)).toEqual(["gw1", "gw2"]);
-  expect(core.traceTraffic(deployment, { source: "10.0.1.1", target: "10.0.2.1" }).verdict).toBe("reachable");
-  expect(await core.applyManifest(session, core.exportManifest(deployment), { dryRun: true })).toMatchObject({
+  expect(
+    await library.applyManifest(session, library.exportManifest(deployment), { dryRun: true }),
+  ).toMatchObject({
     plan: { impact: [], errors: [] },
   });
 
-  const reservation = await core.reserveAddresses(session, { transitSwitch: "ts1", owner: "vpc7" });
+  const reservation = await library.reserveAddresses(session, { transitSwitch: "ts1", owner: "vpc7" });
   expect(reservation.addresses).toEqual(["169.254.100.1/24"]);
-  await core.releaseAddresses(session, { transitSwitch: "ts1", addressOrOwner: "vpc7" });
-  expect(core.listAllocations(session, "ts1").allocations.map(({ owner }) => owner)).not.toContain("vpc7");
+  await library.releaseAddresses(session, { transitSwitch: "ts1", addressOrOwner: "vpc7" });
+  expect(library.listAllocations(session, "ts1").allocations.map(({ owner }) => owner)).not.toContain("vpc7");
 });
 
 test("a session drains and undrains a zone, and reads the state of RBAC", async () => {
   const { sandbox, session } = await openTwoZones();
-  expect(await core.drainZone(session, "az1")).toMatchObject({ status: "applied" });
+  expect(await library.drainZone(session, "az1")).toMatchObject({ status: "applied" });
   expect(await listLearnedRoutes(sandbox, "az2")).toEqual([]);
-  expect(await core.undrainZone(session, "az1")).toMatchObject({ verification: { result: "verified" } });
+  expect(await library.undrainZone(session, "az1")).toMatchObject({ verification: { result: "verified" } });
   expect(await listLearnedRoutes(sandbox, "az2")).toHaveLength(1);
-  expect(await core.readRbacStatus(session)).toMatchObject({ state: "disabled" });
-  expect(await core.disableRbac(session)).toMatchObject({ status: "unchanged" });
+  expect(await library.readRbacStatus(session)).toMatchObject({ state: "disabled" });
+  expect(await library.disableRbac(session)).toMatchObject({ status: "unchanged" });
 });
 
 test("a refused plan throws a ChangeError, and invalid arguments throw a ProblemError", async () => {
   const { sandbox, session } = await openTwoZones();
-  const refusal = core.attachRouter(session, { ...link, mac: "01:00:00:00:00:01" });
-  await expect(refusal).rejects.toBeInstanceOf(core.ChangeError);
+  const refusal = library.attachRouter(session, { ...link, mac: "01:00:00:00:00:01" });
+  await expect(refusal).rejects.toBeInstanceOf(library.ChangeError);
   await expect(refusal).rejects.toMatchObject({ result: { status: "refused", steps: [{ written: false }] } });
   for (const [change, message] of [
     [{ router: "lr9" }, 'unknown router "lr9"'],
@@ -87,13 +92,13 @@ test("a refused plan throws a ChangeError, and invalid arguments throw a Problem
     [{ gateways: [{ chassis: "gw1", priority: 32768 }] }, "invalid priority 32768"],
     [{ gateways: [{ chassis: "gw1", priority: 1.5 }] }, "invalid priority 1.5"],
   ] as const) {
-    const failure = core.attachRouter(session, { ...link, ...change });
-    await expect(failure).rejects.toBeInstanceOf(core.ProblemError);
+    const failure = library.attachRouter(session, { ...link, ...change });
+    await expect(failure).rejects.toBeInstanceOf(ProblemError);
     await expect(failure).rejects.toThrow(message);
   }
   for (const timeout of [0, -1, Number.NaN, 2 ** 31]) {
-    await expect(core.detachRouter(session, link, { timeout })).rejects.toThrow("invalid timeout");
-    await expect(core.openSession({ ...getSessionOptions(sandbox), timeout })).rejects.toThrow(
+    await expect(library.detachRouter(session, link, { timeout })).rejects.toThrow("invalid timeout");
+    await expect(library.openSession({ ...getSessionOptions(sandbox), timeout })).rejects.toThrow(
       "invalid timeout",
     );
   }
@@ -106,16 +111,18 @@ test("a closed session and a session that fails to open leave no sockets", async
   const countSockets = async () =>
     Number(/sessions:(\d+)/.exec(await sandbox.run("ovs-appctl", ["-t", control, "memory/show"]))?.[1] ?? 0);
   const options = getSessionOptions(sandbox);
-  const session = await core.openSession(options);
+  const session = await library.openSession(options);
   expect(await countSockets()).toBeGreaterThan(0);
   await session.read();
   await session.close();
   await expect(session.read()).rejects.toThrow("the session is closed");
-  await expect(core.detachRouter(session, link, { dryRun: true })).rejects.toThrow("the session is closed");
-  await expect(core.openSession(JSON.parse("{}"))).rejects.toThrow("no remotes are given for IC-NB");
-  await expect(core.openSession({ ...options, icSb: "unix:/nonexistent" })).rejects.toThrow(
+  await expect(library.detachRouter(session, link, { dryRun: true })).rejects.toThrow(
+    "the session is closed",
+  );
+  await expect(library.openSession(JSON.parse("{}"))).rejects.toThrow("no remotes are given for IC-NB");
+  await expect(library.openSession({ ...options, icSb: "unix:/nonexistent" })).rejects.toThrow(
     "cannot read OVN_IC_Southbound",
   );
-  await expect(core.openSession({ ...options, icSb: "nonsense" })).rejects.toThrow("nonsense");
+  await expect(library.openSession({ ...options, icSb: "nonsense" })).rejects.toThrow("nonsense");
   await waitUntil(async () => (await countSockets()) === 0, "IC-NB has no connections");
 });

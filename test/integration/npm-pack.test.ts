@@ -65,7 +65,7 @@ type FileGroups = Readonly<Record<string, RegExp>>;
 
 const TOOLS_FILE_GROUPS: FileGroups = {
   "dist/PROGRAM/CHUNK-HASH.{mjs,mjs.map}": /^dist\/ovn-ic(-[ns]bctl)?\/[\w.-]+-[A-Z0-9]{8}\.mjs(\.map)?$/,
-  "dist/core/MODULE.{js,d.ts}": /^dist\/core\/(?!index\.)[\w/-]+\.(js|d\.ts)$/,
+  "dist/lib/MODULE.{js,d.ts}": /^dist\/lib\/(?!(core|operations)\/index\.)[\w/-]+\.(js|d\.ts)$/,
 };
 
 const CLIENT_FILE_GROUPS: FileGroups = {
@@ -206,7 +206,7 @@ describe("ovsdb-client-ts", () => {
 const EXAMPLE_PATTERN = /^```ts\n(?<code>.*?)^```\n\n```text\n(?<output>.*?)^```\n/gms;
 
 test(
-  "ovn-ic-tools/core: the examples of docs/library.md compile, and print what is said there",
+  "the examples of docs/library.md compile and print the documented output",
   async () => {
     const page = join(repository, "docs/library.md");
     const text = readFileSync(page, "utf8");

@@ -9,7 +9,7 @@
  * row.
  */
 import type { Uuid } from "ovsdb-client-ts";
-import type { ChangedRowIds, DatabaseId } from "#deployment/databases/deployment-monitor";
+import type { ChangedRowIds, DatabaseId } from "#deployment/state/database-id";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ResourceDiff } from "./compare.ts";
 import { diffResources } from "./compare.ts";

@@ -4,7 +4,7 @@
  */
 import type { AnyRow, Change } from "ovsdb-client-ts";
 import { isTrue } from "#core/model/index";
-import type { DatabaseId } from "#deployment/databases/deployment-monitor";
+import type { DatabaseId } from "#deployment/state/database-id";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /** Lists the names or UUIDs of all gateways, of the chassis to which some rows refer, and of their Encap rows. */

@@ -1,8 +1,8 @@
 /** Keeps the health of a changing deployment up to date by evaluating only the routing domains that have changed. */
 import { isDeepStrictEqual } from "node:util";
 import type { Change } from "ovsdb-client-ts";
-import type { DatabaseId } from "#deployment/databases/deployment-monitor";
 import { exceedsSharedLimit } from "#deployment/scope/select-domains";
+import type { DatabaseId } from "#deployment/state/database-id";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { Mute } from "../doctor/index.ts";
 import { DOCTOR_CHECKS, omitExpiredMutes } from "../doctor/index.ts";

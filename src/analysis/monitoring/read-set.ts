@@ -1,7 +1,7 @@
 /** Records the lookups of a computation, to determine later whether a changed row can affect its result. */
 import type { AnyRow, Index, IndexKey, OvsSchema, ReplicaTable } from "ovsdb-client-ts";
 import type { RowSource } from "#core/model/index";
-import type { DatabaseId } from "#deployment/databases/deployment-monitor";
+import type { DatabaseId } from "#deployment/state/database-id";
 import type { DeploymentRows } from "#deployment/state/deployment-state";
 
 type KeyFunction = (row: AnyRow) => unknown;

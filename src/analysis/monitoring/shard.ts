@@ -1,9 +1,9 @@
 /** A few routing domains that are evaluated together, with their last result and the rows on which it depends. */
 import type { AnyRow, Change } from "ovsdb-client-ts";
-import type { DatabaseId } from "#deployment/databases/deployment-monitor";
 import { RowCollector } from "#deployment/scope/row-collector";
 import { isDomainTable } from "#deployment/scope/scoped-database";
 import { buildScopedState } from "#deployment/scope/select-domains";
+import type { DatabaseId } from "#deployment/state/database-id";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { DoctorCheck } from "../doctor/index.ts";
 import { DOCTOR_CHECKS, ProblemTracker } from "../doctor/index.ts";

@@ -186,7 +186,7 @@ export function addObstacle(
   };
 }
 
-/** Records the faults that a detector in `core/deployment` has returned. */
+/** Records the faults that a detector in `src/deployment` has returned. */
 export function addFaults(trail: TraceState, ...faults: readonly (PortFault | null)[]): TraceState {
   return faults
     .filter((fault) => fault !== null)

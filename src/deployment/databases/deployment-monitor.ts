@@ -5,7 +5,6 @@ import type {
   Replica,
   TableRequest,
   TableRequests,
-  Uuid,
   Where,
 } from "ovsdb-client-ts";
 import { isJsonObject, OvsdbError, waitFor } from "ovsdb-client-ts";
@@ -20,6 +19,7 @@ import type { DeploymentLiveness } from "../liveness/liveness.ts";
 import { probeServers } from "../probes/probe-servers.ts";
 import type { DumpResult } from "../state/database-dump.ts";
 import { isDatabaseDump } from "../state/database-dump.ts";
+import type { DatabaseId } from "../state/database-id.ts";
 import type { DeploymentDumps, DeploymentRows } from "../state/deployment-state.ts";
 import { createEmptyRowSource, DeploymentState } from "../state/deployment-state.ts";
 import type { DatabaseLookups, DeploymentLookups } from "../state/row-lookups.ts";
@@ -27,13 +27,6 @@ import { toMonitorCondition } from "../state/row-lookups.ts";
 import type { DatabaseSelection, TableSelection } from "../state/table-selection.ts";
 import { catchUp } from "./catch-up.ts";
 import { getUnavailableReason } from "./unavailable-reason.ts";
-
-/** Identifies a monitored database. */
-export interface DatabaseId {
-  readonly database: DatabaseName;
-  /** Index into the list of configured zones; null for an IC database. */
-  readonly zone: number | null;
-}
 
 /** Returns the endpoint of a database, or null if it is not configured. */
 export function findEndpoint(
@@ -44,9 +37,6 @@ export function findEndpoint(
     ? endpoints[database]
     : (endpoints.zones[zone ?? -1]?.[database] ?? null);
 }
-
-/** UUIDs of the inserted, updated and deleted rows of one database, by table. */
-export type ChangedRowIds = ReadonlyMap<string, ReadonlySet<Uuid>>;
 
 export interface DeploymentMonitorListener {
   /** Called when a row is inserted, updated or deleted. */

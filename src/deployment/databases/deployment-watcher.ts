@@ -1,9 +1,10 @@
 import type { Uuid } from "ovsdb-client-ts";
 import { onAbort } from "ovsdb-client-ts";
 import type { DeploymentClients } from "#core/connection/connection-pool";
+import type { ChangedRowIds } from "../state/database-id.ts";
 import type { DeploymentLookups } from "../state/row-lookups.ts";
 import type { TableSelection } from "../state/table-selection.ts";
-import type { ChangedRowIds, MonitoredDatabase } from "./deployment-monitor.ts";
+import type { MonitoredDatabase } from "./deployment-monitor.ts";
 import { DeploymentMonitor } from "./deployment-monitor.ts";
 
 /** How long to wait after a change. Any further changes during this time are delivered in the same batch. */

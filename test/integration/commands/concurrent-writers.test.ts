@@ -3,8 +3,8 @@ import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { Session } from "ovsdb-client-ts";
 import { expect, onTestFinished, test } from "vitest";
-import * as core from "#core/index";
 import { icNb } from "#core/schema/ic-nb";
+import * as library from "#operations/index";
 import { WRITER_LOCK } from "#operations/pipeline/writer-lock";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { OVN_ICCTL_COMMAND, runOvnIc } from "#test/harness/programs/ic-daemon";
@@ -21,7 +21,7 @@ async function openTwoZones() {
   }
   await zones.settled();
   const remotes = { icNb: env["OVN_IC_NB_DB"] ?? "", icSb: env["OVN_IC_SB_DB"] ?? "" };
-  const session = await core.openSession({ ...remotes, zones: Object.fromEntries(azs) });
+  const session = await library.openSession({ ...remotes, zones: Object.fromEntries(azs) });
   onTestFinished(() => session.close());
   return { ...zones, remotes, session };
 }
@@ -40,7 +40,9 @@ const link = { zone: "az1", router: "lr1", transit: "ts1" };
 test("of two concurrent aggregates that hide each other's routes, the second is refused", async () => {
   const { sandbox, session, settled } = await openTwoZones();
   const results = await Promise.allSettled(
-    ["az1", "az2"].map((zone) => core.attachRouter(session, { ...link, zone, aggregate: ["10.0.0.0/16"] })),
+    ["az1", "az2"].map((zone) =>
+      library.attachRouter(session, { ...link, zone, aggregate: ["10.0.0.0/16"] }),
+    ),
   );
   const statuses = results.map((one) => (one.status === "fulfilled" ? one.value : one.reason.result).status);
   expect(statuses.sort()).toEqual(["applied", "refused"]);
@@ -52,7 +54,7 @@ test("a plan conflicts with an earlier change that ovn-northd has not processed"
   const { sandbox, session, nbctl } = await openTwoZones();
   await sandbox.processes.get("az2/northd")?.stop();
   await nbctl("az2", "set", "Logical_Router_Port", "lr1-ts1", 'mac="aa:aa:aa:aa:aa:99"');
-  const attaching = core.attachRouter(session, { ...link, mac: "aa:aa:aa:aa:aa:99" }, { dryRun: true });
+  const attaching = library.attachRouter(session, { ...link, mac: "aa:aa:aa:aa:aa:99" }, { dryRun: true });
   const text = expect.stringContaining("aa:aa:aa:aa:aa:99");
   await expect(attaching).rejects.toMatchObject({
     result: { plan: { errors: expect.arrayContaining([expect.objectContaining({ text })]) } },
@@ -94,12 +96,12 @@ async function attachDuring(commands: readonly string[], zone = "az2") {
   await nbctl("az1", ...joinCtlCommands("lr-add lr2", "lrp-add lr2 lr2-ls2 aa:aa:aa:aa:01:02 10.0.11.1/24"));
   await settled();
   const args = [`--db=${sandbox.azs.get(zone)?.nb}`, ...joinCtlCommands(...commands)];
-  const reporter: core.ChangeReporter = {
+  const reporter: library.ChangeReporter = {
     onCommitted({ database }) {
       if (database === "nb") execFileSync("ovn-nbctl", args);
     },
   };
-  return (await core.attachRouter(session, { ...link, router: "lr2" }, { reporter })).verification;
+  return (await library.attachRouter(session, { ...link, router: "lr2" }, { reporter })).verification;
 }
 
 test.each([
@@ -137,7 +139,7 @@ test.each([
   const onCommitted = () =>
     void execFileSync("ovn-nbctl", [`--db=${sandbox.azs.get("az1")?.nb}`, "lr-route-del", "lr1"]);
   const spec = { ...link, zone: "az2", learn: [prefix] };
-  const { verification } = await core.attachRouter(session, spec, {
+  const { verification } = await library.attachRouter(session, spec, {
     timeout: 3000,
     reporter: { onCommitted },
   });

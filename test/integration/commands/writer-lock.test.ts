@@ -5,13 +5,13 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import type { Server } from "#client/test/fixtures/index";
 import { NO_ELECTIONS, startCluster, startStandalone, transact } from "#client/test/fixtures/index";
 import { ConnectionPool } from "#core/connection/connection-pool";
-import * as core from "#core/index";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { icNb } from "#core/schema/ic-nb";
 import { icSb } from "#core/schema/ic-sb";
 import { yieldToIo } from "#core/util/event-loop";
 import { catchUp } from "#deployment/databases/catch-up";
 import { isLockHeld } from "#deployment/probes/lock-probes";
+import * as library from "#operations/index";
 import { planChange } from "#operations/pipeline/plan-change";
 import { acquireWriterLock, WRITER_LOCK } from "#operations/pipeline/writer-lock";
 import { OVN_ICCTL_COMMAND } from "#test/harness/programs/ic-daemon";
@@ -40,7 +40,7 @@ const startIcNbCluster = () =>
 /** Opens a session with a new IC-SB. */
 async function openSession(icNbRemotes: string) {
   const south = await stopAtEnd(startStandalone({ schema: icSb }));
-  const session = await core.openSession({ icNb: icNbRemotes, icSb: south.remote });
+  const session = await library.openSession({ icNb: icNbRemotes, icSb: south.remote });
   onTestFinished(() => session.close());
   return session;
 }
@@ -97,7 +97,7 @@ test("a forced change takes no progress lock, so that no client can extend its w
     });
   };
   const options = { force: true, timeout: 2000, reporter: { onLock } };
-  const result = await core.reserveAddresses(await openSession(remote), { transitSwitch: "ts1" }, options);
+  const result = await library.reserveAddresses(await openSession(remote), { transitSwitch: "ts1" }, options);
   expect([result.status, await isProgressLockHeld]).toEqual(["applied", false]);
 });
 
@@ -126,7 +126,7 @@ test("SIGKILL of the holder passes the lock to the next change", async () => {
 
 test("another change commits during a prompt, and the prompt is repeated with a new plan", async () => {
   const session = await openSession((await startIcNb()).remote);
-  const reserve = (options = {}) => core.reserveAddresses(session, { transitSwitch: "ts1" }, options);
+  const reserve = (options = {}) => library.reserveAddresses(session, { transitSwitch: "ts1" }, options);
   let prompts = 0;
   const confirm = async () => prompts++ > 0 || (await reserve()).status === "applied";
   expect(await reserve({ reporter: { confirm } })).toMatchObject({ status: "applied" });
@@ -164,7 +164,7 @@ test("a change in a cluster waits at the leader, and plans again if the lock is 
   };
   const disruptions = [() => lock.steal(), changeLeader];
   const events: string[] = [];
-  const reporter: core.ChangeReporter = {
+  const reporter: library.ChangeReporter = {
     onLock({ state }) {
       events.push(state);
       if (state === "waiting") void lock.release();
@@ -173,7 +173,7 @@ test("a change in a cluster waits at the leader, and plans again if the lock is 
     onReplan: () => void events.push("replan"),
     onCommitted: () => void events.push("committed"),
   };
-  await core.reserveAddresses(session, { transitSwitch: "ts1" }, { reporter });
+  await library.reserveAddresses(session, { transitSwitch: "ts1" }, { reporter });
   expect(events).toEqual(["waiting", "done", "replan", "waiting", "done", "replan", "done", "committed"]);
 });
 

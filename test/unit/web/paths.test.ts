@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
 import { buildTopology } from "#analysis/topology/index";
-import { diagnoseDeployment } from "#core/library";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { createLinkStatusLookup } from "#web/model/link-status";
 import { countVerdicts, findDestinations } from "#web/model/paths";

@@ -1,4 +1,4 @@
-/** Reports the faults of `core/deployment`, each under the check that the fault catalog names. */
+/** Reports the faults that `src/deployment` detects, each under the check that the fault catalog names. */
 
 import { getFaultCode, suggestFaultFixes } from "#analysis/faults/catalog";
 import type { Finding } from "#analysis/fixes/finding";

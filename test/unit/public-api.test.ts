@@ -1,5 +1,5 @@
-// Checks the declarations that are published as `ovn-ic-tools/core`. The compiler prints the declarations in
-// a fixed layout, so they can be split with regular expressions.
+// Checks the declarations that are published as `ovn-ic-tools/core` and `ovn-ic-tools/deployment`. The compiler
+// prints the declarations in a fixed layout, so they can be split with regular expressions.
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -19,12 +19,12 @@ interface Declaration {
 const COMPILE_TIMEOUT_MS = 60_000;
 const COMMENT = String.raw`/\*\*(?:(?!\*/)[^])*\*/`;
 const IMPORT_OR_EXPORT = /^(?:import|export) (?:type )?\{([^}]*)\} from ["']([^"']+)["']/gm;
-const repository = join(import.meta.dirname, "../../..");
+const repository = join(import.meta.dirname, "../..");
 const output = mkdtempSync(join(tmpdir(), "public-api-"));
 let exported: Declaration[] = [];
 
 function resolveModule(from: string, specifier: string): string | undefined {
-  if (specifier.startsWith("#core/")) return join(output, `${specifier.slice("#core/".length)}.d.ts`);
+  if (specifier.startsWith("#")) return join(output, `${specifier.slice(1)}.d.ts`);
   return specifier.startsWith(".") ? join(dirname(from), specifier.replace(/\.[jt]s$/, ".d.ts")) : undefined;
 }
 
@@ -71,13 +71,16 @@ function listReachable(): Declaration[] {
 
 beforeAll(async () => {
   const options = ["--noCheck", "--emitDeclarationOnly", "--customConditions", "source", "--outDir", output];
-  await promisify(execFile)("node_modules/.bin/tsc", ["-p", "src/core", ...options], { cwd: repository });
-  exported = listImports(join(output, "index.d.ts")).map(({ source, original }) => {
+  await promisify(execFile)("node_modules/.bin/tsc", ["-p", "tsconfig.lib.json", ...options], {
+    cwd: repository,
+  });
+  const entryPoints = ["core/index.d.ts", "operations/index.d.ts"].map((file) => join(output, file));
+  exported = entryPoints.flatMap(listImports).map(({ source, original }) => {
     const declaration = findDeclaration(source, original);
     if (declaration === undefined) throw new Error(`no declaration found for the export ${original}`);
     return declaration;
   });
-  expect(exported.map(({ name }) => name)).toContain("Controller");
+  expect(exported.map(({ name }) => name)).toEqual(expect.arrayContaining(["Controller", "ChangeSession"]));
 }, COMPILE_TIMEOUT_MS);
 afterAll(() => rmSync(output, { recursive: true, force: true }));
 
@@ -123,7 +126,7 @@ test("every other export is named in the guide", () => {
 test("no scheduler, connection or reconciler type is reachable from an export", () => {
   const internal = listReachable().filter(
     ({ file, name }) =>
-      file.startsWith(join(output, "sync/scheduler")) ||
+      file.startsWith(join(output, "core/sync/scheduler")) ||
       /^(DatabaseConnections?|Reconciler|ZoneView)$/.test(name),
   );
   expect(internal.map(({ name }) => name)).toEqual([]);
