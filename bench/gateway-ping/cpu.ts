@@ -35,7 +35,7 @@ export async function measureCpu(release: OvnRelease, cleanUp: CleanUp): Promise
     steps: [SWITCHES.map((k) => `ic ts-add ts${k}`), ["az1 lr-add lr1", ...ports]],
   });
   const gateway = oracle.getChassis("az1-gw1");
-  await gateway.setNeighbours(ZONES.map((n) => ({ address: `10.255.0.${n}`, mac: `02:ff:00:00:00:${n}` })));
+  await gateway.setNeighbors(ZONES.map((n) => ({ address: `10.255.0.${n}`, mac: `02:ff:00:00:00:${n}` })));
   let isCut = false;
   gateway.interceptUnderlayFrame = (frame) => {
     if (!isCut && frame.length === INNER_OFFSET + ETHERNET_HEADER_BYTES + ECHO_REQUEST_BYTES)

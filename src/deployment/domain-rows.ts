@@ -3,7 +3,7 @@
  * prefixes or addresses across routers takes its rows from a `DomainRows`, and never from a whole table.
  */
 import type { ZoneView } from "#core/model/index";
-import { findIcRoutesOnSwitch, memoizeByRow } from "#core/model/index";
+import { findIcRoutesOnSwitch, memoizeByIdentity } from "#core/model/index";
 import type { Route } from "#core/schema/ic-sb";
 import type { LogicalRouter } from "#core/schema/nb";
 import { getOrCreate } from "#core/util/maps";
@@ -36,7 +36,7 @@ export function getDomainRows(deployment: DeploymentState, domains: readonly Rou
   return rows;
 }
 
-const getCache = memoizeByRow((_: DeploymentState) => new Map<RoutingDomain, DomainRows>());
+const getCache = memoizeByIdentity((_: DeploymentState) => new Map<RoutingDomain, DomainRows>());
 
 /** Returns the rows of the domain of a transit switch. They are empty if the switch does not exist. */
 export function getSwitchDomainRows(deployment: DeploymentState, name: string): DomainRows {
@@ -65,7 +65,7 @@ export function listTransitDomainRows(deployment: DeploymentState): DomainRows[]
 }
 
 /** Returns the rows of all domains, for a query that selects no domain. */
-export const getAllDomainRows = memoizeByRow(
+export const getAllDomainRows = memoizeByIdentity(
   ({ ic, zones }: DeploymentState): DomainRows => ({
     listRouters: (selected) =>
       [...zones.values()].flatMap(({ name: zone, view }) =>

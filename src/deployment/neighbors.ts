@@ -2,7 +2,7 @@
 
 import type { ZoneView } from "#core/model/index";
 import { listLoadBalancers, memoizePerPass } from "#core/model/index";
-import { findConfiguredPort, resolveNextHop } from "#core/model/next-hops";
+import { findConfiguredPort, resolveNexthop } from "#core/model/next-hops";
 import { findPeerRouterPort, listSwitchPorts } from "#core/model/switch-ports";
 import { hostKeys } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
@@ -26,14 +26,14 @@ export type Neighbor =
  * Finds the transit switch port, with its zone and router, that receives a packet from a router.
  *
  * @param choice the output port and the next hop; `port` is null for a discard route
- * @returns undefined unless `resolveNextHop` finds a port on a transit switch
+ * @returns undefined unless `resolveNexthop` finds a port on a transit switch
  */
 export function findReceivingPort(
   deployment: DeploymentState,
   view: ZoneView,
   choice: { readonly port: LogicalRouterPort | null; readonly nexthop: Address },
 ): ResolvedTransitPort | undefined {
-  const hop = choice.port && resolveNextHop(view, choice.port, choice.nexthop);
+  const hop = choice.port && resolveNexthop(view, choice.port, choice.nexthop);
   return hop?.kind === "transit-switch" ? resolveRegisteredPort(deployment, hop.binding) : undefined;
 }
 
@@ -47,7 +47,7 @@ export function resolveNeighbor(
   view: ZoneView,
   ls: LogicalSwitch,
   address: Address,
-  isNextHop = false,
+  isNexthop = false,
 ): Neighbor {
   const key = formatAddress(address);
   let opaque: LogicalSwitchPort | undefined;
@@ -58,7 +58,7 @@ export function resolveNeighbor(
     if (port !== undefined) return { state: "found", port: via ?? port };
     const candidate = listLinkPorts(own, linked).find(
       (one) =>
-        mayHaveOtherAddresses(deployment, own, one) && !(isNextHop && isPeerRouterPort(deployment, one)),
+        mayHaveOtherAddresses(deployment, own, one) && !(isNexthop && isPeerRouterPort(deployment, one)),
     );
     opaque ??= candidate && (via ?? candidate);
   }

@@ -6,11 +6,11 @@ import {
   joinKey,
   listOwnStaticRoutes,
   listRouterPorts,
-  memoizeByRow,
+  memoizeByIdentity,
   memoizePerPass,
   networkKey,
 } from "#core/model/index";
-import { listPolicyNexthops, resolveRouteNextHop, selectOutputPort } from "#core/model/next-hops";
+import { listPolicyNexthops, resolveRouteNexthop, selectOutputPort } from "#core/model/next-hops";
 import { hostKey, hostKeys } from "#core/net/port-addresses";
 import type { PortBinding, Route } from "#core/schema/ic-sb";
 import type { LogicalRouter } from "#core/schema/nb";
@@ -64,7 +64,7 @@ export function listPeerNetworks(deployment: DeploymentState, domain: RoutingDom
 export const listStaticTransitRoutes = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
   [...listOwnStaticRoutes(view, router), ...listPolicyRoutes(view, router)].flatMap(
     (route): [string, PortBinding][] => {
-      const hop = resolveRouteNextHop(view, router, route);
+      const hop = resolveRouteNexthop(view, router, route);
       const port = router.options.has("interconn-tr")
         ? selectOutputPort(listRouterPorts(view, router), route)
         : undefined;
@@ -115,4 +115,4 @@ export function findPortByAddress(
   );
 }
 
-const getPortAddresses = memoizeByRow(({ address }: PortBinding) => hostKeys([address]));
+const getPortAddresses = memoizeByIdentity(({ address }: PortBinding) => hostKeys([address]));

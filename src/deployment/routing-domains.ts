@@ -5,7 +5,7 @@
  * A domain follows the configured links, whether or not they work, so that a fault does not move a router into
  * another domain. `logical-links.ts` defines the links.
  */
-import { joinKey, memoizeByRow } from "#core/model/index";
+import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { compareNatural } from "#core/util/natural-order";
 import type { LinkNode } from "./logical-links.ts";
 import { LogicalLinks } from "./logical-links.ts";
@@ -48,7 +48,7 @@ export interface RoutingDomain {
 }
 
 /** The links of a deployment, and the domain of each node that has been visited. */
-const getCache = memoizeByRow((deployment: DeploymentState) => ({
+const getCache = memoizeByIdentity((deployment: DeploymentState) => ({
   links: new LogicalLinks(deployment.withOptionalIc()),
   domains: new Map<string, RoutingDomain>(),
 }));
@@ -87,7 +87,7 @@ export function listRoutingDomains(deployment: DeploymentState): RoutingDomain[]
   return [...getAllDomains(deployment)];
 }
 
-const getAllDomains = memoizeByRow((deployment: DeploymentState) => {
+const getAllDomains = memoizeByIdentity((deployment: DeploymentState) => {
   const members = getCache(deployment).links.listMembers();
   return new Set(members.map((node) => getDomain(deployment, node)));
 });

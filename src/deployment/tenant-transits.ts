@@ -1,6 +1,6 @@
 /** Distinguishes the tenants of one routing domain by their transit switches and transit routers. */
 
-import { memoizeByRow } from "#core/model/index";
+import { memoizeByIdentity } from "#core/model/index";
 import { isSharedTransit } from "#core/model/shared-transits";
 import type { RoutingDomain, RoutingDomainMember } from "./routing-domains.ts";
 import { divideRoutingDomains, findRoutingDomain } from "./routing-domains.ts";
@@ -16,7 +16,7 @@ export function isHub({ ic: { icNbIndexes } }: DeploymentState, name: string): b
   return row !== undefined && isSharedTransit(row);
 }
 
-const getLocalParts = memoizeByRow((deployment: DeploymentState) =>
+const getLocalParts = memoizeByIdentity((deployment: DeploymentState) =>
   divideRoutingDomains(deployment, () => true),
 );
 

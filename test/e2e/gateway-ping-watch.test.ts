@@ -191,7 +191,7 @@ describe.each(RELEASES)("gateway ping --watch on OVN %s", (release) => {
     await watcher.waitForStates("unknown", { "az2-gw1": "unknown" });
     expect((await fetch(`http://${watcher.address}/readyz`)).status).toBe(503);
     await gateway.startSwitch();
-    await gateway.setNeighbours([oracle.getChassis("az2-gw1")]);
+    await gateway.setNeighbors([oracle.getChassis("az2-gw1")]);
     await waitUntil(() => watcher.log.includes("would not leave through"), "the missing flows are logged");
     await gateway.startController();
     await oracle.change([]);

@@ -76,7 +76,7 @@ async function countEchoRequests(name: VmName): Promise<number> {
 }
 
 async function sendPing(from: VmName, to: VmName, address: string): Promise<DeliveryResult> {
-  // Discard neighbour entries from earlier cases.
+  // Discard neighbor entries from earlier cases.
   await getVm(from).ip("neigh flush dev eth0");
   const before = await countEchoRequests(to);
   const answered = !/ 0 received/.test(await ping(getVm(from), address, 4));

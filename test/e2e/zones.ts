@@ -156,7 +156,7 @@ export async function ping(vm: Namespace, address: string, count: number): Promi
   return vm.run("sh", "-c", `${command.join(" ")} || true`);
 }
 
-/** Returns whether a ping gets a reply. The first packets are lost while each hop resolves its neighbour. */
+/** Returns whether a ping gets a reply. The first packets are lost while each hop resolves its neighbor. */
 export async function isReachable(vm: Namespace, address: string): Promise<boolean> {
   return / 0% packet loss/.test(await ping(vm, address, 1));
 }

@@ -9,7 +9,7 @@ import {
   groupByKeys,
   isLearnedRoute,
   joinKey,
-  memoizeByRow,
+  memoizeByIdentity,
   networkKey,
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
@@ -239,7 +239,7 @@ export function explainRoute(
 }
 
 /** The advertising side of each query. It is the same for all routers that lack a route. */
-const getOfferCache = memoizeByRow(
+const getOfferCache = memoizeByIdentity(
   (_: DomainRows) => new Map<string, { network: string | null; offers: readonly AdvertisedCandidate[] }>(),
 );
 

@@ -4,7 +4,7 @@
  */
 import { MemoryDatabase } from "ovsdb-client-ts";
 import type { OptionRef, ZoneView } from "#core/model/index";
-import { memoizeByRow, nbGlobalRef, routerPortRef, routerRef, SCHEMAS } from "#core/model/index";
+import { memoizeByIdentity, nbGlobalRef, routerPortRef, routerRef, SCHEMAS } from "#core/model/index";
 import { detectController, supportsOption } from "#core/model/releases";
 import { groupByKeys } from "#core/util/group-by";
 import type { DeploymentRows } from "#deployment/state/deployment-state";
@@ -27,7 +27,7 @@ export function listIgnoredOptions(view: ZoneView): OptionRef[] {
 }
 
 /** Returns a copy of a deployment without the ignored options, or the deployment itself if no option is ignored. */
-export const omitIgnoredOptions = memoizeByRow((deployment: DeploymentState): DeploymentState => {
+export const omitIgnoredOptions = memoizeByIdentity((deployment: DeploymentState): DeploymentState => {
   const zones = [...deployment.rows.zones];
   const excluded = new Set<string>();
   for (const { name, view, rows } of deployment.zones.values()) {

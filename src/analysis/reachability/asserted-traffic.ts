@@ -1,7 +1,7 @@
 /** Selects and traces the traffic that an assertion covers. */
 
 import type { Assertion } from "#core/model/assertions";
-import { joinKey, memoizeByRow } from "#core/model/index";
+import { joinKey, memoizeByIdentity } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import { formatPrefix, isPrivate, parsePrefix, prefixContains } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
@@ -35,7 +35,7 @@ export interface AssertedRequests {
 }
 
 /** The groups of routed networks by domain, zone and router, and the results that the analysis has for their pairs. */
-const getGroupIndex = memoizeByRow((deployment: DeploymentState) => {
+const getGroupIndex = memoizeByIdentity((deployment: DeploymentState) => {
   const pairs = getProbedPairs(deployment);
   const groups = [...new Set(pairs.flatMap(({ from, to }) => [from, to]))];
   return {

@@ -3,7 +3,7 @@
 import type { Assertion } from "#core/model/assertions";
 import { describeAssertion, listStoredAssertions, splitEnd } from "#core/model/assertions";
 import type { RowRef, ZoneView } from "#core/model/index";
-import { findRoutersByName, getNeutronRouterName, memoizeByRow } from "#core/model/index";
+import { findRoutersByName, getNeutronRouterName, memoizeByIdentity } from "#core/model/index";
 import { formatAddress, parsePrefix } from "#core/net/prefix";
 import { groupByKeys } from "#core/util/group-by";
 import type { RoutingDomain } from "#deployment/routing-domains";
@@ -50,7 +50,7 @@ export interface AssertionResult extends AssertionOutcome {
 }
 
 /** Evaluates all assertions. IC-NB and IC-SB must have been read. */
-export const evaluateAssertions = memoizeByRow((deployment: DeploymentState): AssertionResult[] =>
+export const evaluateAssertions = memoizeByIdentity((deployment: DeploymentState): AssertionResult[] =>
   withMemoization(deployment, () =>
     [...deployment.ic.icNb.Transit_Switch].flatMap(({ _uuid: uuid, name, external_ids }) =>
       listStoredAssertions(external_ids)
@@ -149,7 +149,7 @@ function locateEnd(
   return { zone, router, isAttached: own !== null && own === domain };
 }
 
-const groupRoutersByName = memoizeByRow(({ nb }: ZoneView) =>
+const groupRoutersByName = memoizeByIdentity(({ nb }: ZoneView) =>
   groupByKeys([...nb.Logical_Router], (router) => [...new Set([router.name, getNeutronRouterName(router)])]),
 );
 

@@ -1,7 +1,7 @@
 /** Finds the switches that are connected to each other at layer 2 across zones. */
 
 import type { ZoneView } from "#core/model/index";
-import { memoizeByRow } from "#core/model/index";
+import { memoizeByIdentity } from "#core/model/index";
 import { findPortSwitch, listSwitchPorts } from "#core/model/switch-ports";
 import type { LogicalSwitch } from "#core/schema/nb";
 import type { DomainState } from "./domains.ts";
@@ -17,28 +17,30 @@ export interface ZoneSwitch {
  * Lists the broadcast domains that extend a transit switch to VMs. A broadcast domain follows the configured links,
  * whether or not they work.
  */
-export const listBroadcastDomains = memoizeByRow(({ deployment, domain }: DomainState): ZoneSwitch[][] => {
-  const listCopies = (name: string | undefined): ZoneSwitch[] =>
-    [...deployment.zones.values()].flatMap(({ name: zone, view }) =>
-      view === null || name === undefined
-        ? []
-        : view.nbIndexes.switchByTransitSwitch.find(name).map((ls) => ({ zone, view, ls })),
-    );
-  const found: Map<LogicalSwitch, ZoneSwitch>[] = [];
-  for (const copies of domain.transitSwitches.map(listCopies)) {
-    const isStretched = copies.some(({ view, ls }) =>
-      listSwitchPorts(view, ls).some(({ type }) => type === "switch" || type === ""),
-    );
-    if (!isStretched || found.some((known) => copies.some(({ ls }) => known.has(ls)))) continue;
-    const switches = new Map(copies.map((one) => [one.ls, one]));
-    // Iteration over a Map also visits the entries that are added meanwhile.
-    for (const one of switches.values())
-      for (const next of [...listPeerSwitches(one), ...listCopies(one.ls.other_config.get("interconn-ts"))])
-        switches.set(next.ls, next);
-    found.push(switches);
-  }
-  return found.map((switches) => [...switches.values()]);
-});
+export const listBroadcastDomains = memoizeByIdentity(
+  ({ deployment, domain }: DomainState): ZoneSwitch[][] => {
+    const listCopies = (name: string | undefined): ZoneSwitch[] =>
+      [...deployment.zones.values()].flatMap(({ name: zone, view }) =>
+        view === null || name === undefined
+          ? []
+          : view.nbIndexes.switchByTransitSwitch.find(name).map((ls) => ({ zone, view, ls })),
+      );
+    const found: Map<LogicalSwitch, ZoneSwitch>[] = [];
+    for (const copies of domain.transitSwitches.map(listCopies)) {
+      const isStretched = copies.some(({ view, ls }) =>
+        listSwitchPorts(view, ls).some(({ type }) => type === "switch" || type === ""),
+      );
+      if (!isStretched || found.some((known) => copies.some(({ ls }) => known.has(ls)))) continue;
+      const switches = new Map(copies.map((one) => [one.ls, one]));
+      // Iteration over a Map also visits the entries that are added meanwhile.
+      for (const one of switches.values())
+        for (const next of [...listPeerSwitches(one), ...listCopies(one.ls.other_config.get("interconn-ts"))])
+          switches.set(next.ls, next);
+      found.push(switches);
+    }
+    return found.map((switches) => [...switches.values()]);
+  },
+);
 
 function listPeerSwitches({ zone, view, ls }: ZoneSwitch): ZoneSwitch[] {
   return listSwitchPorts(view, ls).flatMap((port) => {

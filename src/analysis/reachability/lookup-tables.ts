@@ -8,7 +8,7 @@ import {
   listOwnStaticRoutes,
   listRouterPorts,
   listStaticRoutes,
-  memoizeByRow,
+  memoizeByIdentity,
   memoizePerPass,
 } from "#core/model/index";
 import { formatAddress, parseRoutePrefix } from "#core/net/prefix";
@@ -123,7 +123,7 @@ function addLength([prefix, description]: DescribedRule): DescribedRule {
 }
 
 /** A route that is missing because of a filter has another verdict than a route that is missing by mistake. */
-const getAdvertisementClasses = memoizeByRow(({ deployment, domain, routers }: DomainState) => {
+const getAdvertisementClasses = memoizeByIdentity(({ deployment, domain, routers }: DomainState) => {
   const owners = new Set(
     routers.flatMap(({ view, router }) => [view, router, ...listRouterPorts(view, router)]),
   );
@@ -150,7 +150,7 @@ const getAdvertisementClasses = memoizeByRow(({ deployment, domain, routers }: D
   return buildAddressTable([...filters, ...(dependsOnLength ? routes.map(addLength) : routes)]);
 });
 
-const getNatClasses = memoizeByRow((rules: readonly NatRule[]) =>
+const getNatClasses = memoizeByIdentity((rules: readonly NatRule[]) =>
   buildAddressTable(
     rules.flatMap(({ nat, logical }) => [
       [logical, nat._uuid],
@@ -173,7 +173,7 @@ function listLoadBalancerPartitions(index: LoadBalancerIndex, packet: TracePacke
 }
 
 /** Other backends differ from the rest of their network only in connections that were sent to a VIP. */
-const getLoadBalancerClasses = memoizeByRow(({ vips, backends }: LoadBalancerIndex) => {
+const getLoadBalancerClasses = memoizeByIdentity(({ vips, backends }: LoadBalancerIndex) => {
   const special = [...backends].filter(([, own]) =>
     own.some(({ loadBalancer }) => affectsBackendTraffic(loadBalancer)),
   );

@@ -1,6 +1,6 @@
 /** Evaluates the traffic between all groups of ends, and merges the paths that have the same results. */
 
-import { memoizeByRow } from "#core/model/index";
+import { memoizeByIdentity } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -50,7 +50,7 @@ const MAX_RETAINED_SETS = 1_000_000;
 export type DomainFilter = (domain: DomainState) => boolean;
 
 /** Evaluates one state. The verdicts and the simulation of failovers share the result. */
-export const getProbedPairs = memoizeByRow((deployment: DeploymentState) => probePairs([deployment]));
+export const getProbedPairs = memoizeByIdentity((deployment: DeploymentState) => probePairs([deployment]));
 
 /** Evaluates a pair of `getProbedPairs` in its state, and in a copy that differs only in its port bindings. */
 export function comparePairWith(

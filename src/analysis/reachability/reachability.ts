@@ -1,6 +1,6 @@
 /** Computes which networks can reach each other across zones, and how two states differ. */
 
-import { memoizeByRow } from "#core/model/index";
+import { memoizeByIdentity } from "#core/model/index";
 import { listRoutingDomains } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listPeerZones } from "#deployment/state/deployment-state";
@@ -34,7 +34,7 @@ export function analyzeReachability(deployment: DeploymentState): Reachability {
 }
 
 /** The checks and the topology of one state share the result. */
-const getReachability = memoizeByRow((state: DeploymentState): Reachability => {
+const getReachability = memoizeByIdentity((state: DeploymentState): Reachability => {
   const deployment = state.withOptionalIc();
   const groups = getProbedPairs(deployment)
     .flatMap(({ paths }) => paths)

@@ -7,7 +7,7 @@
  * packets cross between the zones in the same way, so N sources and M destinations need N + M traces.
  */
 
-import { joinKey, memoizeByRow } from "#core/model/index";
+import { joinKey, memoizeByIdentity } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import { isSameAddress } from "#core/net/prefix";
 import { groupByKeys } from "#core/util/group-by";
@@ -233,7 +233,7 @@ export class TrafficClassifier {
   }
 }
 
-const listPortRules = memoizeByRow((rules: readonly MatchRule[]) =>
+const listPortRules = memoizeByIdentity((rules: readonly MatchRule[]) =>
   rules.filter(({ match }) => /(?:in|out)port/.test(match)),
 );
 

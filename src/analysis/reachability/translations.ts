@@ -1,7 +1,7 @@
 /** Finds the NAT addresses and VIPs through which a request can reach a host without naming its address. */
 
 import type { Assertion } from "#core/model/assertions";
-import { listLoadBalancers, memoizeByRow } from "#core/model/index";
+import { listLoadBalancers, memoizeByIdentity } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { isSameAddress } from "#core/net/prefix";
 import { parseVip, parseVipPort } from "#core/net/vips";
@@ -38,7 +38,7 @@ function agree<T>(a: T | undefined, b: T | undefined): boolean {
   return a === undefined || b === undefined || a === b;
 }
 
-const listRules = memoizeByRow(({ deployment, domain, routers }: DomainState) => {
+const listRules = memoizeByIdentity(({ deployment, domain, routers }: DomainState) => {
   const loadBalancers = [...domain.routers, ...domain.switches].flatMap(({ zone, uuid }) => {
     const view = deployment.zones.get(zone)?.view;
     const owner = view?.nb.Logical_Router.get(uuid) ?? view?.nb.Logical_Switch.get(uuid);

@@ -3,7 +3,7 @@
  * three-valued logic: true, false, or null for unknown.
  */
 
-import { memoizeByRow } from "#core/model/index";
+import { memoizeByIdentity } from "#core/model/index";
 import type { Address, Prefix } from "#core/net/prefix";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
 
@@ -244,12 +244,12 @@ export function listComparedPrefixes(term: MatchTerm, context: MatchContext): (P
   );
 }
 
-const listLiterals = memoizeByRow((constants: readonly string[]) =>
+const listLiterals = memoizeByIdentity((constants: readonly string[]) =>
   constants.filter((one) => !isSetName(one)),
 );
 
 /** Parses the constants with which an address is compared. A constant that is not a prefix is null. */
-const parseAddressConstants = memoizeByRow((constants: readonly string[]) => constants.map(parsePrefix));
+const parseAddressConstants = memoizeByIdentity((constants: readonly string[]) => constants.map(parsePrefix));
 
 function compare(value: FieldValue, relation: string, constants: readonly string[]): Tristate {
   if (typeof value === "number")
@@ -263,7 +263,7 @@ function compare(value: FieldValue, relation: string, constants: readonly string
   return anyTrue(parseAddressConstants(constants), (prefix) => prefix && prefixContains(prefix, value));
 }
 
-const parseStringConstants = memoizeByRow(
+const parseStringConstants = memoizeByIdentity(
   (constants: readonly string[]) =>
     new Set(constants.map((one) => one.replace(/^"(.*)"$/, "$1").replace(/\\(.)/g, "$1"))),
 );

@@ -1,6 +1,6 @@
 /** The packet that is being traced, and the packet fields that match expressions can test. */
 import type { ZoneView } from "#core/model/index";
-import { memoizeByRow, memoizePerPass } from "#core/model/index";
+import { memoizeByIdentity, memoizePerPass } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import type { FieldValue, MatchContext } from "./match-expression.ts";
 
@@ -50,7 +50,7 @@ export function buildMatchContext(view: ZoneView, packet: TracePacket, ports: Lo
   };
 }
 
-const getPacketFields = memoizeByRow(
+const getPacketFields = memoizeByIdentity(
   (packet: TracePacket) => new Map(packet.isArp === true ? ARP_FIELDS : buildIpFields(packet)),
 );
 

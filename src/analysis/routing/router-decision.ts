@@ -1,7 +1,7 @@
 /** A router's forwarding decision: the route lookup, followed by the router's policies. */
 
 import type { RowRef, ZoneView } from "#core/model/index";
-import { listRouterPorts, memoizeByRow, memoizePerPass } from "#core/model/index";
+import { listRouterPorts, memoizeByIdentity, memoizePerPass } from "#core/model/index";
 import { listPolicyNexthops, selectOutputPort } from "#core/model/next-hops";
 import { isSameAddress, parseNexthop } from "#core/net/prefix";
 import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
@@ -142,7 +142,7 @@ export const listPolicies = memoizePerPass(({ nb }: ZoneView, router: LogicalRou
   ),
 );
 
-const toPolicyRule = memoizeByRow((policy: LogicalRouterPolicy): PolicyRule => {
+const toPolicyRule = memoizeByIdentity((policy: LogicalRouterPolicy): PolicyRule => {
   const { _uuid: uuid, priority, match } = policy;
   const row: RowRef = { database: "nb", table: "Logical_Router_Policy", uuid, name: `${priority} ${match}` };
   const settings = [

@@ -2,7 +2,7 @@
 
 import { describeUnusableGateway } from "#core/model/chassis";
 import { listAssignedGateways } from "#core/model/gateways";
-import { memoizeByRow, routerPortRef } from "#core/model/index";
+import { memoizeByIdentity, routerPortRef } from "#core/model/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import { hasTransit } from "#deployment/domain-rows";
@@ -150,8 +150,8 @@ function listProblemDomains(deployment: DeploymentState, { rows }: DoctorProblem
   return domains.some(hasTransit) ? domains.filter(hasTransit) : domains;
 }
 
-const getPortsOfFailedGateways = memoizeByRow((deployment: DeploymentState) =>
-  memoizeByRow((zone: ZoneState) => findPortsOfFailedGateways(deployment, zone)),
+const getPortsOfFailedGateways = memoizeByIdentity((deployment: DeploymentState) =>
+  memoizeByIdentity((zone: ZoneState) => findPortsOfFailedGateways(deployment, zone)),
 );
 
 /**

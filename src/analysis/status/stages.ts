@@ -1,7 +1,7 @@
 /** Assigns each `doctor` check to a `status` stage, and describes the stages that have no problems. */
 
 import { findRoutersByStaticRoute, isAggregateRoute, isDrained, isLearnedRoute } from "#core/model/index";
-import { resolveRouteNextHop } from "#core/model/next-hops";
+import { resolveRouteNexthop } from "#core/model/next-hops";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
@@ -92,7 +92,7 @@ export function countStaticTransitRoutes({ view }: ZoneState): number {
   const routes = [...view.nb.Logical_Router_Static_Route].filter((route) => !isLearnedRoute(route));
   return routes.filter((route) =>
     findRoutersByStaticRoute(view, route).some((router) => {
-      const hop = resolveRouteNextHop(view, router, route);
+      const hop = resolveRouteNexthop(view, router, route);
       return hop.kind === "transit-switch" && hop.binding.availability_zone !== view.zone;
     }),
   ).length;

@@ -51,11 +51,11 @@ function buildAdjacency(count: number, pairs: readonly (readonly [number, number
  */
 function sortByBarycenter(
   order: readonly number[],
-  neighboursOf: readonly (readonly number[])[],
+  neighborsOf: readonly (readonly number[])[],
   others: readonly number[],
 ): number[] {
   const positions = new Map(others.map((other, position) => [other, position]));
-  const means = neighboursOf.map((all) =>
+  const means = neighborsOf.map((all) =>
     all.length === 0
       ? Number.POSITIVE_INFINITY
       : all.reduce((sum, one) => sum + (positions.get(one) ?? 0), 0) / all.length,

@@ -24,22 +24,22 @@ const ROUTER_PORT_ACL_OPTION = "enable_router_port_acl";
  * @param from the ingress port; used only in the `to-lport` stage
  */
 export function isEstablishedReply(
-  trail: TraceState,
+  trace: TraceState,
   ls: LogicalSwitch,
   stage: AclStage,
   port: LogicalSwitchPort,
   from?: LogicalSwitchPort,
 ): boolean {
-  const { packet, zone } = trail;
+  const { packet, zone } = trace;
   const { view } = zone;
   if (!packet.isReply || !tracksConnections(view, ls)) return false;
   if (port.type !== "" && !hasRouterPortAcls(view, port))
-    return stage === "to-lport" && from !== undefined && isEstablishedReply(trail, ls, "from-lport", from);
-  if (isStateless(trail, ls, getDirection(stage), port)) return false;
+    return stage === "to-lport" && from !== undefined && isEstablishedReply(trace, ls, "from-lport", from);
+  if (isStateless(trace, ls, getDirection(stage), port)) return false;
   // A reply always passes the VM port of its request, but it can take a different router port.
-  if (port.type !== "" && trail.isHypothetical !== true)
-    return isTrackedReply(trail, getAclTable(trail, port));
-  const request = updateTrace(trail, { packet: reversePacket(packet) });
+  if (port.type !== "" && trace.isHypothetical !== true)
+    return isTrackedReply(trace, getAclTable(trace, port));
+  const request = updateTrace(trace, { packet: reversePacket(packet) });
   return !isStateless(request, ls, stage === "to-lport" ? "from-lport" : "to-lport", port);
 }
 
@@ -48,27 +48,27 @@ export function isEstablishedReply(
  * without a connection is invalid, and the switch drops it before it evaluates any ACL (ls_in_acl_eval).
  */
 export function trackAtRouterPort(
-  trail: TraceState,
+  trace: TraceState,
   ls: LogicalSwitch,
   stage: AclStage,
   port: LogicalSwitchPort,
 ): TraceState {
-  const { packet, zone } = trail;
+  const { packet, zone } = trace;
   const { view } = zone;
-  if (!hasRouterPortAcls(view, port) || !tracksConnections(view, ls)) return trail;
+  if (!hasRouterPortAcls(view, port) || !tracksConnections(view, ls)) return trace;
   const row = { ...switchPortRef(port), option: ROUTER_PORT_ACL_OPTION, value: "true" };
   const condition = findUnsupportedCondition(view, ls, port);
   if (condition !== undefined) {
     const text = `trace does not simulate options:${ROUTER_PORT_ACL_OPTION} of port ${port.name} ${condition}`;
-    return reportUnsupported(trail, row, text);
+    return reportUnsupported(trace, row, text);
   }
-  if (isStateless(trail, ls, getDirection(stage), port)) return trail;
-  if (!packet.isReply) return commitConnection(trail, getAclTable(trail, port));
-  if (isEstablishedReply(trail, ls, stage, port)) return trail;
+  if (isStateless(trace, ls, getDirection(stage), port)) return trace;
+  if (!packet.isReply) return commitConnection(trace, getAclTable(trace, port));
+  if (isEstablishedReply(trace, ls, stage, port)) return trace;
   // ovn-trace(8) treats every reply as established.
-  const untracked = updateTrace(trail, { openSegment: null });
-  recordLookup(trail, { kind: "protocol" });
-  if (trail.canCreateConnection) return untracked;
+  const untracked = updateTrace(trace, { openSegment: null });
+  recordLookup(trace, { kind: "protocol" });
+  if (trace.canCreateConnection) return untracked;
   const text = `stateful ACLs on ${ls.name} drop the reply, because port ${port.name} did not track the request`;
   return addObstacle(untracked, { cause: "untracked-reply", text, row });
 }

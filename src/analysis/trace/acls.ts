@@ -1,7 +1,13 @@
 /** Evaluates the ACLs of a logical switch. */
 
 import type { ZoneView } from "#core/model/index";
-import { isTrue, listLoadBalancers, memoizeByRow, memoizePerPass, zoneOptionRef } from "#core/model/index";
+import {
+  isTrue,
+  listLoadBalancers,
+  memoizeByIdentity,
+  memoizePerPass,
+  zoneOptionRef,
+} from "#core/model/index";
 import { hasBehavior } from "#core/model/releases";
 import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
 import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
@@ -28,20 +34,20 @@ interface AclRule extends MatchRule {
  * @param from the ingress port; used only in the `to-lport` stage
  */
 export function evaluateAcls(
-  trail: LookupContext,
+  trace: LookupContext,
   ls: LogicalSwitch,
   stage: AclStage,
   port: LogicalSwitchPort,
   from?: LogicalSwitchPort,
 ): MatchRuleOutcome<AclRule> {
-  const { view } = trail.zone;
+  const { view } = trace.zone;
   // The switch selects the egress port after the ingress ACLs.
   const ports =
     stage === "to-lport"
       ? { outport: port.name, ...(from && { inport: from.name }) }
       : { inport: port.name, outport: "" };
   for (let rules = listStageRules(view, ls, stage); ; ) {
-    const result = lookupRules(trail, rules, ports);
+    const result = lookupRules(trace, rules, ports);
     const { matched, blocker } = result;
     if (matched?.action !== "pass" || blocker !== null) return result;
     // The `pass` action continues the evaluation with the next tier.
@@ -71,14 +77,14 @@ export const tracksConnections = memoizePerPass(
  * also bypasses load balancers (ovn-nb(5)).
  */
 export function isStateless(
-  trail: LookupContext,
+  trace: LookupContext,
   ls: LogicalSwitch,
   direction: ACL["direction"],
   { name }: LogicalSwitchPort,
 ): boolean {
-  const rules = listStatelessRules(trail.zone.view, ls, direction);
+  const rules = listStatelessRules(trace.zone.view, ls, direction);
   return (
-    lookupRules(trail, rules, direction === "to-lport" ? { outport: name } : { inport: name }).matched !==
+    lookupRules(trace, rules, direction === "to-lport" ? { outport: name } : { inport: name }).matched !==
     null
   );
 }
@@ -104,7 +110,7 @@ export const listSwitchAcls = memoizePerPass(({ nb }: ZoneView, ls: LogicalSwitc
   return [...uuids].flatMap((uuid) => nb.ACL.get(uuid) ?? []);
 });
 
-const toAclRule = memoizeByRow((acl: ACL): AclRule => {
+const toAclRule = memoizeByIdentity((acl: ACL): AclRule => {
   const { _uuid: uuid, name, match, action, tier, priority } = acl;
   const row = { database: "nb", table: "ACL", uuid, name: name ?? match } as const;
   const place = (Number(tier) + 1) * PRIORITIES_PER_TIER - Number(priority);

@@ -44,51 +44,51 @@ export function findConnection(
 }
 
 /** Whether the packet travels in the opposite direction to the first packet of its connection. */
-export function isTrackedReply(trail: TraceState, table: string): boolean {
-  return findConnection(trail, table)?.original.isReply === !trail.packet.isReply;
+export function isTrackedReply(trace: TraceState, table: string): boolean {
+  return findConnection(trace, table)?.original.isReply === !trace.packet.isReply;
 }
 
 /** Applies the stored translation of the packet's connection. The packet is unchanged if there is none. */
 export function applyConnection(before: TraceState, table: string): TraceState {
-  const trail = recirculate(before);
-  const connection = findConnection(trail, table);
-  if (connection === undefined || connection.row === null) return trail;
+  const trace = recirculate(before);
+  const connection = findConnection(trace, table);
+  if (connection === undefined || connection.row === null) return trace;
   const { original, translated, row } = connection;
-  const packet = original.isReply === trail.packet.isReply ? translated : reversePacket(original);
-  return translatePacket(trail, { row, packet });
+  const packet = original.isReply === trace.packet.isReply ? translated : reversePacket(original);
+  return translatePacket(trace, { row, packet });
 }
 
 /**
  * Creates a connection for the packet and applies `translation`. If the connection already exists, its stored
  * translation applies instead.
  */
-export function commitConnection(trail: TraceState, table: string, translation?: Translation): TraceState {
-  recordLookup(trail, { kind: "protocol" });
-  if (findConnection(trail, table) !== undefined || !trail.canCreateConnection)
-    return applyConnection(trail, table);
-  const { packet: original, connections } = trail;
+export function commitConnection(trace: TraceState, table: string, translation?: Translation): TraceState {
+  recordLookup(trace, { kind: "protocol" });
+  if (findConnection(trace, table) !== undefined || !trace.canCreateConnection)
+    return applyConnection(trace, table);
+  const { packet: original, connections } = trace;
   const created = {
     table,
     original,
     translated: translation?.packet ?? original,
     row: translation?.row ?? null,
   };
-  return applyConnection(updateTrace(trail, { connections: [...connections, created] }), table);
+  return applyConnection(updateTrace(trace, { connections: [...connections, created] }), table);
 }
 
 /** Rewrites the packet and adds a step for each address that changes. */
-export function translatePacket(trail: TraceState, { row, packet }: Translation): TraceState {
+export function translatePacket(trace: TraceState, { row, packet }: Translation): TraceState {
   const steps = (["source", "destination"] as const)
-    .filter((side) => !isSameAddress(trail.packet[side], packet[side]))
+    .filter((side) => !isSameAddress(trace.packet[side], packet[side]))
     .map((side) => {
-      const [from, to] = [formatAddress(trail.packet[side]), formatAddress(packet[side])];
-      const step = { zone: trail.zone.name, row, from, to };
+      const [from, to] = [formatAddress(trace.packet[side]), formatAddress(packet[side])];
+      const step = { zone: trace.zone.name, row, from, to };
       const isVipSide = side === (packet.isReply ? "source" : "destination");
       return row.table === "Load_Balancer" && isVipSide
         ? ({ kind: "load-balancer", ...step } as const)
         : ({ kind: "nat", side, ...step } as const);
     });
-  return updateTrace(addSteps(trail, ...steps), { packet });
+  return updateTrace(addSteps(trace, ...steps), { packet });
 }
 
 function isSameFlow(a: TracePacket, b: TracePacket): boolean {

@@ -1,6 +1,6 @@
 /** Applies the liveness analysis to the paths of a trace. */
 
-import { memoizeByRow } from "#core/model/index";
+import { memoizeByIdentity } from "#core/model/index";
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import { describeZoneComponent, listFailedComponents } from "#deployment/liveness/zone-components";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -27,7 +27,7 @@ export function listFailedComponentsOnPath(
   );
 }
 
-const getFailedComponents = memoizeByRow(({ zones }: DeploymentState) =>
+const getFailedComponents = memoizeByIdentity(({ zones }: DeploymentState) =>
   [...zones.values()].flatMap(listFailedComponents),
 );
 

@@ -55,15 +55,15 @@ const buildIndex = memoizePerPass(({ nb }: ZoneView, uuids: string) => {
 });
 
 function lookupEndpoints(
-  trail: LookupContext,
+  trace: LookupContext,
   owner: Owner,
   kind: "vips" | "backends",
   service: TraceService | null,
 ): LoadBalancerEndpoint[] {
-  const { zone, packet } = trail;
+  const { zone, packet } = trace;
   const index = indexLoadBalancers(zone.view, owner)[kind];
   if (index.size === 0) return [];
-  recordLookup(trail, { kind: "load-balancers", owner });
+  recordLookup(trace, { kind: "load-balancers", owner });
   const candidates = index.get(formatAddress(kind === "vips" ? packet.destination : packet.source)) ?? [];
   return candidates.filter(({ loadBalancer, text }) => {
     const port = parseVipPort(text);
@@ -75,8 +75,8 @@ function lookupEndpoints(
  * Finds the VIP that matches a request's destination. A VIP with a port takes precedence over a VIP without a
  * port.
  */
-export function findMatchingVip(trail: LookupContext, owner: Owner): VipMatch | null {
-  const all = trail.packet.isReply ? [] : lookupEndpoints(trail, owner, "vips", trail.packet.service);
+export function findMatchingVip(trace: LookupContext, owner: Owner): VipMatch | null {
+  const all = trace.packet.isReply ? [] : lookupEndpoints(trace, owner, "vips", trace.packet.service);
   const found = all.find(({ text }) => parseVipPort(text) !== null) ?? all.at(-1);
   if (found === undefined) return null;
   const { loadBalancer, text: vip } = found;
@@ -89,8 +89,8 @@ export function findMatchingVip(trail: LookupContext, owner: Owner): VipMatch | 
 }
 
 /** Whether a packet is a reply from a backend of one of a router's load balancers. */
-export function isFromBackend(trail: LookupContext, router: LogicalRouter): boolean {
-  return trail.packet.isReply && lookupEndpoints(trail, router, "backends", trail.packet.service).length > 0;
+export function isFromBackend(trace: LookupContext, router: LogicalRouter): boolean {
+  return trace.packet.isReply && lookupEndpoints(trace, router, "backends", trace.packet.service).length > 0;
 }
 
 /**
@@ -102,18 +102,18 @@ export function affectsBackendTraffic({ options }: LoadBalancer): boolean {
 }
 
 /** Makes the verdict unknown for a packet from a backend for which `affectsBackendTraffic` holds. */
-export function checkBackendTraffic(trail: TraceState, router: LogicalRouter): TraceState {
-  const { service, isReply } = trail.packet;
-  const found = lookupEndpoints(trail, router, "backends", isReply ? service : null)
+export function checkBackendTraffic(trace: TraceState, router: LogicalRouter): TraceState {
+  const { service, isReply } = trace.packet;
+  const found = lookupEndpoints(trace, router, "backends", isReply ? service : null)
     .map(({ loadBalancer }) => loadBalancer)
     .find(affectsBackendTraffic);
-  return found === undefined ? trail : checkSettings(trail, loadBalancerRef(found), found);
+  return found === undefined ? trace : checkSettings(trace, loadBalancerRef(found), found);
 }
 
 /** Reports a load balancer whose VIPs are templates, because a template can match any destination. */
-export function checkTemplates(trail: TraceState, owner: Owner): TraceState {
-  const { template } = indexLoadBalancers(trail.zone.view, owner);
-  return template === undefined ? trail : checkSettings(trail, loadBalancerRef(template), template);
+export function checkTemplates(trace: TraceState, owner: Owner): TraceState {
+  const { template } = indexLoadBalancers(trace.zone.view, owner);
+  return template === undefined ? trace : checkSettings(trace, loadBalancerRef(template), template);
 }
 
 /**
@@ -125,9 +125,9 @@ export function selectBackends(
   table: string,
   { loadBalancer, row, vip, backends }: VipMatch,
 ): TraceState[] {
-  const trail = checkSettings(before, row, loadBalancer);
-  const { packet } = trail;
-  const { view } = trail.zone;
+  const trace = checkSettings(before, row, loadBalancer);
+  const { packet } = trace;
+  const { view } = trace.zone;
   const isChecked = hasHealthCheck(view, loadBalancer, vip);
   const usable = isChecked
     ? backends.filter((backend) => isBackendOnline(view, loadBalancer, backend))
@@ -137,13 +137,13 @@ export function selectBackends(
     if (destination?.family !== packet.destination.family) return [];
     const port = parseVipPort(backend);
     const service = port === null ? packet.service : packet.service && { ...packet.service, port };
-    return [commitConnection(trail, table, { row, packet: { ...packet, destination, service } })];
+    return [commitConnection(trace, table, { row, packet: { ...packet, destination, service } })];
   });
   if (states.length > 0) return states;
   const text = isChecked
     ? `no backend of load balancer ${row.name} passes the health check for ${vip}`
     : `load balancer ${row.name} has no backends`;
-  return [addObstacle(trail, { cause: "no-backend", text, row })];
+  return [addObstacle(trace, { cause: "no-backend", text, row })];
 }
 
 /** Whether a VIP has a health check. OVN does not support health checks for SCTP (ovn-nb(5)). */

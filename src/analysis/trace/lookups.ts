@@ -45,11 +45,11 @@ export function recordLookup({ lookups, zone, packet }: LookupContext, table: Lo
 
 /** Evaluates a list of rules for the packet of a trace, and records the lookup. */
 export function lookupRules<R extends MatchRule>(
-  trail: LookupContext,
+  trace: LookupContext,
   rules: readonly R[],
   ports: LogicalPorts,
 ): MatchRuleOutcome<R> {
   if (rules.length === 0) return { matched: null, blocker: null };
-  recordLookup(trail, { kind: "rules", rules, ports });
-  return evaluateMatchRules(rules, buildMatchContext(trail.zone.view, trail.packet, ports));
+  recordLookup(trace, { kind: "rules", rules, ports });
+  return evaluateMatchRules(rules, buildMatchContext(trace.zone.view, trace.packet, ports));
 }

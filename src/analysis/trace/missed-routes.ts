@@ -5,7 +5,7 @@
 
 import type { FaultKind } from "#core/model/faults";
 import type { RowRef, ZoneView } from "#core/model/index";
-import { listRouterPorts, memoizeByRow } from "#core/model/index";
+import { listRouterPorts, memoizeByIdentity } from "#core/model/index";
 import { findPortSwitch, hasLocalnetPort } from "#core/model/switch-ports";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { formatAddress, isSameAddress, parsePrefix } from "#core/net/prefix";
@@ -29,13 +29,13 @@ const DEAD_END_CAUSES: readonly FaultKind[] = ["no-switch-port", "no-router", "n
  */
 export function addMissedRoute(
   deployment: DeploymentState,
-  trail: TraceState,
+  trace: TraceState,
   to: TraceEndpoint,
 ): TraceObstacle[] {
   const missed =
-    trail.deliveredTo === null ? findMissedRoute(deployment, trail, to) : findReturnToPeer(trail, to);
-  if (missed === null) return [...trail.obstacles];
-  return [missed, ...trail.obstacles].sort((a, b) => a.after - b.after);
+    trace.deliveredTo === null ? findMissedRoute(deployment, trace, to) : findReturnToPeer(trace, to);
+  if (missed === null) return [...trace.obstacles];
+  return [missed, ...trace.obstacles].sort((a, b) => a.after - b.after);
 }
 
 /** Finds the route that sends a peer's packet for a configured zone to a peer again. The peer's handling is not visible. */
@@ -61,19 +61,19 @@ function findReturnToPeer(
 
 function findMissedRoute(
   deployment: DeploymentState,
-  trail: TraceState,
+  trace: TraceState,
   to: TraceEndpoint,
 ): TraceObstacle | null {
-  const { steps, packet } = trail;
-  const { name: zone, view } = trail.zone;
-  const step = findDivertingStep(trail);
+  const { steps, packet } = trace;
+  const { name: zone, view } = trace.zone;
+  const step = findDivertingStep(trace);
   const router = step && view.nb.Logical_Router.get(step.row.uuid);
   if (step === undefined || router === undefined) return null;
   const isAddressed = to.addresses.some((address) => isSameAddress(address, packet.destination));
   const target = isAddressed ? to.at : null;
   if (target?.zone === zone) return null;
   const destination = formatAddress(packet.destination);
-  const explanation = explainMissingRoute(deployment, zone, router.name, destination, trail.addressee);
+  const explanation = explainMissingRoute(deployment, zone, router.name, destination, trace.addressee);
   const { prefix, paths } = explanation;
   const owner = target?.zone ?? paths.find((path) => path.zone !== zone)?.zone;
   if (prefix === null || owner === undefined) return null;
@@ -164,7 +164,7 @@ function getPrefixLength(network: string): number {
 }
 
 /** Caches route explanations, because many packet paths can fail due to the same missing route. */
-const explanationCache = memoizeByRow((_: DeploymentState) => new Map<string, RouteExplanation>());
+const explanationCache = memoizeByIdentity((_: DeploymentState) => new Map<string, RouteExplanation>());
 
 /**
  * Explains why a router has not learned a route to an address.

@@ -1,7 +1,7 @@
 /** Selects the NAT rule for a packet, with the priorities of the logical flows that ovn-northd generates. */
 
 import type { RowRef, ZoneView } from "#core/model/index";
-import { isTrue, listNatPorts, listRouterPorts, memoizeByRow, memoizePerPass } from "#core/model/index";
+import { isTrue, listNatPorts, listRouterPorts, memoizeByIdentity, memoizePerPass } from "#core/model/index";
 import type { Address, Prefix } from "#core/net/prefix";
 import {
   clearHostBits,
@@ -42,22 +42,22 @@ const EXEMPTION_PRIORITY_OFFSET = 2;
  * it. The list is empty if the port is null.
  */
 export function lookupNatRules(
-  trail: LookupContext,
+  trace: LookupContext,
   router: LogicalRouter,
   port: LogicalRouterPort | null,
   side: "external" | "logical",
   field: "source" | "destination",
 ): readonly NatRule[] {
   if (port === null || router.nat.length === 0) return [];
-  const { byExternal, byLogical, lengths } = indexNatRules(listNatRules(trail.zone.view, router, port));
+  const { byExternal, byLogical, lengths } = indexNatRules(listNatRules(trace.zone.view, router, port));
   if (byExternal.size === 0) return [];
-  recordLookup(trail, { kind: "nat", router, port });
-  const address = trail.packet[field];
+  recordLookup(trace, { kind: "nat", router, port });
+  const address = trace.packet[field];
   if (side === "external") return byExternal.get(formatAddress(address)) ?? [];
   return lengths.flatMap((length) => byLogical.get(formatSupernet(address, length)) ?? []);
 }
 
-const indexNatRules = memoizeByRow((rules: readonly NatRule[]) => ({
+const indexNatRules = memoizeByIdentity((rules: readonly NatRule[]) => ({
   byExternal: groupByKeys(rules, ({ external }) => [formatAddress(external)]),
   byLogical: groupByKeys(rules, ({ logical }) => [formatPrefix(clearHostBits(logical))]),
   lengths: [...new Set(rules.map(({ logical }) => logical.length))],
@@ -87,13 +87,13 @@ export const listNatRules = memoizePerPass(
  * @param rules the rules that match the address
  */
 export function selectNatRule(
-  trail: TraceState,
+  trace: TraceState,
   rules: readonly NatRule[],
   side: "source" | "destination",
   ports: LogicalPorts,
-): { readonly trail: TraceState; readonly rule?: NatRule } {
-  const { view } = trail.zone;
-  const remoteField = `ip${trail.packet.source.family}.${side === "source" ? "dst" : "src"}`;
+): { readonly trace: TraceState; readonly rule?: NatRule } {
+  const { view } = trace.zone;
+  const remoteField = `ip${trace.packet.source.family}.${side === "source" ? "dst" : "src"}`;
   const isInSet = (uuid: string) => `${remoteField} == $${view.nb.Address_Set.get(uuid)?.name}`;
   const flows = rules.flatMap((rule) => {
     const { match, priority, allowed_ext_ips: allowed, exempted_ext_ips: exempted } = rule.nat;
@@ -109,18 +109,18 @@ export function selectNatRule(
   });
   for (const { rule, conditions, isExemption } of flows.sort((a, b) => b.rank - a.rank)) {
     const results = conditions.map((condition) => {
-      const { matched, blocker } = lookupRules(trail, toConditionRules(view, rule, condition), ports);
+      const { matched, blocker } = lookupRules(trace, toConditionRules(view, rule, condition), ports);
       return matched !== null || (blocker === null ? false : null);
     });
     if (results.includes(false)) continue;
     const undecided = conditions.find((_, i) => results[i] !== true);
     const checked =
       undecided === undefined
-        ? trail
-        : reportUnsupported(trail, rule.row, `cannot evaluate ${undecided} for NAT rule ${rule.row.name}`);
-    return isExemption ? { trail: checked } : { trail: checkSettings(checked, rule.row, rule.nat), rule };
+        ? trace
+        : reportUnsupported(trace, rule.row, `cannot evaluate ${undecided} for NAT rule ${rule.row.name}`);
+    return isExemption ? { trace: checked } : { trace: checkSettings(checked, rule.row, rule.nat), rule };
   }
-  return { trail };
+  return { trace };
 }
 
 const toConditionRules = memoizePerPass((_view: ZoneView, { row }: NatRule, condition: string) => [

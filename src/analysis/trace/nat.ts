@@ -67,19 +67,19 @@ export function translateOnIngress(
   // ovn-trace(8) does not take the packet's chassis into account, so it would apply a load balancer that the
   // real packet bypasses.
   const unbalanced = vip === null ? restored : updateTrace(restored, { openSegment: null });
-  const { trail, rule } = selectNatRule(unbalanced, candidates, "destination", { inport: port.name });
-  if (rule === undefined) return [trail];
-  const translation = { row: rule.row, packet: { ...trail.packet, destination: rule.logical } };
-  const checked = checkTranslation(trail, router, "gateway-router-dnat");
+  const { trace, rule } = selectNatRule(unbalanced, candidates, "destination", { inport: port.name });
+  if (rule === undefined) return [trace];
+  const translation = { row: rule.row, packet: { ...trace.packet, destination: rule.logical } };
+  const checked = checkTranslation(trace, router, "gateway-router-dnat");
   return [
     rule.isStateless ? translatePacket(checked, translation) : commitConnection(checked, table, translation),
   ];
 }
 
 /** Checks the settings that apply only to the connections that a router translates. */
-function checkTranslation(trail: TraceState, router: LogicalRouter, gatewayScope?: SettingScope): TraceState {
+function checkTranslation(trace: TraceState, router: LogicalRouter, gatewayScope?: SettingScope): TraceState {
   const row = routerRef(router);
-  const checked = checkDatapathSettings(trail, row, router, "translated");
+  const checked = checkDatapathSettings(trace, row, router, "translated");
   return gatewayScope !== undefined && isGatewayRouter(router)
     ? checkSettings(checked, row, router, gatewayScope)
     : checked;
@@ -103,67 +103,67 @@ export function translateOnEgress(
     ({ nat }) => nat.type !== "dnat",
   );
   const ports = { outport: port.name, ...(from === null ? {} : { inport: from.name }) };
-  const { trail: selected, rule } = selectNatRule(restored, candidates, "source", ports);
+  const { trace: selected, rule } = selectNatRule(restored, candidates, "source", ports);
   if (rule === undefined) return trackInboundConnection(selected, router, from);
-  const trail = checkTranslation(selected, router);
-  const translation = { row: rule.row, packet: { ...trail.packet, source: rule.external } };
-  if (rule.isStateless) return translatePacket(trail, translation);
+  const trace = checkTranslation(selected, router);
+  const translation = { row: rule.row, packet: { ...trace.packet, source: rule.external } };
+  if (rule.isStateless) return translatePacket(trace, translation);
   if (sharesConnectionTable(view, router)) {
     // If a packet also undergoes DNAT in this router, it uses the separate SNAT table
     // (lr_out_chk_dnat_local).
     const isBalanced =
-      !trail.packet.isReply && findConnection(trail, dnatTable)?.row?.table === "Load_Balancer";
-    const isSeparate = isBalanced || hasNatAddress(trail, router, port);
-    return commitConnection(trail, isSeparate ? snatTable : dnatTable, translation);
+      !trace.packet.isReply && findConnection(trace, dnatTable)?.row?.table === "Load_Balancer";
+    const isSeparate = isBalanced || hasNatAddress(trace, router, port);
+    return commitConnection(trace, isSeparate ? snatTable : dnatTable, translation);
   }
-  const replyTable = [dnatTable, snatTable].find((table) => isTrackedReply(trail, table));
-  if (replyTable === undefined) return commitConnection(trail, snatTable, translation);
+  const replyTable = [dnatTable, snatTable].find((table) => isTrackedReply(trace, table));
+  if (replyTable === undefined) return commitConnection(trace, snatTable, translation);
   // Only newer releases track an untranslated connection on a distributed router. An ICMP echo reply is not
   // translated in any release.
   const dependsOnRelease =
     !isGatewayRouter(router) &&
-    trail.packet.service !== null &&
-    findConnection(trail, replyTable)?.row === null;
+    trace.packet.service !== null &&
+    findConnection(trace, replyTable)?.row === null;
   const text = `NAT rule ${rule.row.name} may translate the reply`;
   const behavior = replyTable === dnatTable ? "nat-tracks-inbound-to-floating-ip" : "nat-tracks-inbound";
-  return recirculate(dependsOnRelease ? requireBehavior(trail, behavior, rule.row, text) : trail);
+  return recirculate(dependsOnRelease ? requireBehavior(trace, behavior, rule.row, text) : trace);
 }
 
 /** Whether the packet's destination matches a NAT rule on a distributed gateway port. */
 export function hasNatAddress(
-  trail: TraceState,
+  trace: TraceState,
   router: LogicalRouter,
   port: LogicalRouterPort | null,
 ): boolean {
   return (
-    !isGatewayRouter(router) && lookupNatRules(trail, router, port, "external", "destination").length > 0
+    !isGatewayRouter(router) && lookupNatRules(trace, router, port, "external", "destination").length > 0
   );
 }
 
 /** Restores the source address of a reply whose request underwent DNAT or load balancing (lr_out_undnat). */
 function reverseDnat(
-  trail: TraceState,
+  trace: TraceState,
   router: LogicalRouter,
   from: LogicalRouterPort | null,
   port: LogicalRouterPort,
 ): TraceState {
-  const { packet, zone } = trail;
-  const table = getConnectionTable(trail, router._uuid, "dnat");
+  const { packet, zone } = trace;
+  const table = getConnectionTable(trace, router._uuid, "dnat");
   // A gateway router tracks every connection, so that it can exempt replies from SNAT.
-  if (isGatewayRouter(router)) return commitConnection(trail, table);
-  const isBackend = isFromBackend(trail, router);
-  const row = findConnection(trail, table)?.row;
-  if (row?.table === "Load_Balancer" && skipsLoadBalancerReplies(router)) return trail;
-  const isDnatTarget = lookupNatRules(trail, router, port, "logical", "source").some(
+  if (isGatewayRouter(router)) return commitConnection(trace, table);
+  const isBackend = isFromBackend(trace, router);
+  const row = findConnection(trace, table)?.row;
+  if (row?.table === "Load_Balancer" && skipsLoadBalancerReplies(router)) return trace;
+  const isDnatTarget = lookupNatRules(trace, router, port, "logical", "source").some(
     ({ nat, logical, isStateless }) =>
       nat.type !== "snat" && !isStateless && isSameAddress(logical, packet.source),
   );
   if (isDnatTarget || (isBackend && servesLoadBalancers(zone.view, router, port)))
-    return applyConnection(trail, table);
+    return applyConnection(trace, table);
   if (!row || !isBackend || from === null || !hasGatewayChassis(from) || isOldRelease(zone.view))
-    return trail;
+    return trace;
   const text = `load balancer ${row.name} may not translate a reply that enters through ${from.name}`;
-  return applyConnection(requireBehavior(trail, "load-balancer-on-all-gateway-ports", row, text), table);
+  return applyConnection(requireBehavior(trace, "load-balancer-on-all-gateway-ports", row, text), table);
 }
 
 /**
@@ -171,15 +171,15 @@ function reverseDnat(
  * logical address. The connection tracking entry exempts the replies from SNAT (lr_out_post_snat).
  */
 function trackInboundConnection(
-  trail: TraceState,
+  trace: TraceState,
   router: LogicalRouter,
   from: LogicalRouterPort | null,
 ): TraceState {
-  if (isGatewayRouter(router) || isOldRelease(trail.zone.view)) return trail;
-  const rules = lookupNatRules(trail, router, from, "logical", "destination").filter(hasStatefulSnat);
-  if (rules.length === 0) return trail;
+  if (isGatewayRouter(router) || isOldRelease(trace.zone.view)) return trace;
+  const rules = lookupNatRules(trace, router, from, "logical", "destination").filter(hasStatefulSnat);
+  if (rules.length === 0) return trace;
   const kind = rules.some(({ nat }) => nat.type === "dnat_and_snat") ? "dnat" : "snat";
-  return commitConnection(trail, getConnectionTable(trail, router._uuid, kind));
+  return commitConnection(trace, getConnectionTable(trace, router._uuid, kind));
 }
 
 /**
@@ -195,22 +195,22 @@ function hostsLoadBalancers({ zone: { view }, chassis }: TraceState, router: Log
 }
 
 /** Reports that a load balancer may work at only one gateway port in releases between 23.03 and 25.03. */
-function checkGatewayPortCount(trail: TraceState, router: LogicalRouter, { row }: VipMatch): TraceState {
-  const names = listLoadBalancerPorts(trail.zone.view, router).map(({ name }) => name);
-  if (isGatewayRouter(router) || names.length < 2) return trail;
+function checkGatewayPortCount(trace: TraceState, router: LogicalRouter, { row }: VipMatch): TraceState {
+  const names = listLoadBalancerPorts(trace.zone.view, router).map(({ name }) => name);
+  if (isGatewayRouter(router) || names.length < 2) return trace;
   const text = `load balancer ${row.name} may work on only one of the gateway ports ${names.sort().join(", ")}`;
-  return requireBehavior(trail, "load-balancer-on-all-gateway-ports", row, text);
+  return requireBehavior(trace, "load-balancer-on-all-gateway-ports", row, text);
 }
 
 /**
  * Marks the trace result as unknown, unless the zone's OVN release is known to generate the newer logical
  * flows.
  */
-function requireBehavior(trail: TraceState, behavior: Behavior, row: RowRef, text: string): TraceState {
-  if (hasBehavior(trail.zone.view, behavior)) return trail;
-  const { release, certain } = detectNorthdRelease(trail.zone.view);
+function requireBehavior(trace: TraceState, behavior: Behavior, row: RowRef, text: string): TraceState {
+  if (hasBehavior(trace.zone.view, behavior)) return trace;
+  const { release, certain } = detectNorthdRelease(trace.zone.view);
   return reportUnsupported(
-    trail,
+    trace,
     row,
     `${text} with ${certain ? `ovn-northd ${release}` : "this ovn-northd"}`,
   );

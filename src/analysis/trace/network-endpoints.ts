@@ -8,12 +8,12 @@ import {
   listDynamicRoutes,
   listOwnStaticRoutes,
   listRouterPorts,
-  memoizeByRow,
+  memoizeByIdentity,
   memoizePerPass,
   routerRef,
   switchRef,
 } from "#core/model/index";
-import type { NextHopColumns } from "#core/model/next-hops";
+import type { NexthopColumns } from "#core/model/next-hops";
 import {
   findAdjacentRouterPort,
   findAttachedSwitch,
@@ -85,7 +85,7 @@ export const getEdgeNetworks = memoizePerPass(
 );
 
 /** Like `selectOutputPort`, but a next hop that only a transit port leads to overrides a wrong `output_port`. */
-export function findIntendedPort(view: ZoneView, ports: readonly LogicalRouterPort[], route: NextHopColumns) {
+export function findIntendedPort(view: ZoneView, ports: readonly LogicalRouterPort[], route: NexthopColumns) {
   const named = selectOutputPort(ports, route);
   if (route.output_port === null) return named;
   const onLink = selectOutputPort(named ? [named, ...ports] : ports, { ...route, output_port: null });
@@ -121,7 +121,7 @@ function findEdgeNetwork(view: ZoneView, router: LogicalRouter, address: Address
   )[0];
 }
 
-const listEdgeLengths = memoizeByRow((networks: ReadonlyMap<string, EdgeNetwork>) =>
+const listEdgeLengths = memoizeByIdentity((networks: ReadonlyMap<string, EdgeNetwork>) =>
   [...new Set([...networks.values()].map(({ prefix }) => prefix.length))].sort((a, b) => b - a),
 );
 

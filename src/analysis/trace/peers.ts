@@ -4,7 +4,7 @@
  */
 
 import type { ZoneView } from "#core/model/index";
-import { joinKey, memoizeByRow, networkKey, routerRef, switchRef } from "#core/model/index";
+import { joinKey, memoizeByIdentity, networkKey, routerRef, switchRef } from "#core/model/index";
 import { findPortSwitch } from "#core/model/switch-ports";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import type { Address } from "#core/net/prefix";
@@ -48,35 +48,35 @@ export function locateInPeer(
   return peer === undefined ? endpoint : { at: null, addresses: [address], peer };
 }
 
-/** @param trail a state in the zone to which the packet is addressed */
+/** @param trace a state in the zone to which the packet is addressed */
 export function startFromPeer(
   deployment: DeploymentState,
-  trail: TraceState,
+  trace: TraceState,
   origin: PeerOrigin,
 ): NextStage[] {
-  const { view } = trail.zone;
+  const { view } = trace.zone;
   const onRouters = origin.ports.flatMap(({ logical_port: name }): NextStage[] => {
     const port = view.nbIndexes.routerPortByName.get(name);
     const router = port?.options.has("interconn-tr")
       ? view.nbIndexes.routerByPort.get(port._uuid)
       : undefined;
     if (port === undefined || router === undefined) return [];
-    const step = { zone: origin.zone, row: routerRef(router), from: name, port: name, to: trail.zone.name };
-    return [{ to: "router", trail: addSteps(trail, { kind: "transit", ...step }), port }];
+    const step = { zone: origin.zone, row: routerRef(router), from: name, port: name, to: trace.zone.name };
+    return [{ to: "router", trace: addSteps(trace, { kind: "transit", ...step }), port }];
   });
   if (onRouters.length > 0) return onRouters;
-  recordLookup(trail, { kind: "advertisements" });
+  recordLookup(trace, { kind: "advertisements" });
   const siblings = origin.ports.flatMap((port) => listSiblingPorts(deployment, port));
   for (const select of [selectByAdvertisement, selectByStaticRoute])
     for (const senders of [origin.ports, siblings]) {
       const stages = senders.flatMap((sender) =>
-        select(deployment, trail, sender).flatMap((port) =>
-          receive(deployment, trail, origin.zone, sender, port),
+        select(deployment, trace, sender).flatMap((port) =>
+          receive(deployment, trace, origin.zone, sender, port),
         ),
       );
       if (stages.length > 0) return stages;
     }
-  return endTrace(reportUnadvertised(deployment, trail, origin));
+  return endTrace(reportUnadvertised(deployment, trace, origin));
 }
 
 /** Lists the ports of the same router on all transit switches. */
@@ -85,12 +85,12 @@ function listSiblingPorts({ ic }: DeploymentState, port: PortBinding): PortBindi
   return router === undefined ? [] : (groupPortsByRouter(ic).get(router) ?? []);
 }
 
-const groupPortsByRouter = memoizeByRow(({ icSb }: ZoneView) =>
+const groupPortsByRouter = memoizeByIdentity(({ icSb }: ZoneView) =>
   groupByKeys([...icSb.Port_Binding], (port) => [port.external_ids.get("router-id")]),
 );
 
 /** The routes of the readable zones, by transit switch and prefix. */
-const groupOwnRoutes = memoizeByRow(({ ic, zones }: DeploymentState) =>
+const groupOwnRoutes = memoizeByIdentity(({ ic, zones }: DeploymentState) =>
   groupByKeys(
     [...zones.values()].flatMap(({ view, row }) =>
       view && row ? ic.icSbIndexes.routeByZone.find(row._uuid) : [],
@@ -124,8 +124,8 @@ function selectByAdvertisement(
 }
 
 /** A reply returns through the port of its request. A request goes to the router that has the best route for it. */
-function selectByStaticRoute(_: DeploymentState, trail: TraceState, sender: PortBinding): string[] {
-  const { zone, packet, requestSteps } = trail;
+function selectByStaticRoute(_: DeploymentState, trace: TraceState, sender: PortBinding): string[] {
+  const { zone, packet, requestSteps } = trace;
   const crossing = requestSteps.findLast((step) => step.kind === "transit");
   if (crossing !== undefined) {
     const isLearned = requestSteps.findLast((step) => step.kind === "router")?.route?.kind === "learned";
@@ -138,7 +138,7 @@ function selectByStaticRoute(_: DeploymentState, trail: TraceState, sender: Port
       const router = view.nbIndexes.routerByPort.get(findConnectedRouterPort(view, name)?._uuid ?? "");
       if (!router || !listStaticTransitRoutes(view, router).some(([, port]) => port._uuid === sender._uuid))
         return [];
-      recordLookup(trail, { kind: "routes", router, routeTable: "" });
+      recordLookup(trace, { kind: "routes", router, routeTable: "" });
       const [best] = lookupRoutes(view, router, packet, "");
       return best?.port && isOnTransitSwitch(view, best.port)
         ? []
@@ -178,11 +178,11 @@ function receive(
 
 function reportUnadvertised(
   deployment: DeploymentState,
-  trail: TraceState,
+  trace: TraceState,
   { zone, ports }: PeerOrigin,
 ): TraceState {
-  const address = formatAddress(trail.packet.destination);
-  const from = { zone: trail.zone.name, router: null };
+  const address = formatAddress(trace.packet.destination);
+  const from = { zone: trace.zone.name, router: null };
   const explanation = explainRoute(deployment, {
     text: address,
     from,
@@ -190,5 +190,5 @@ function reportUnadvertised(
     over: ports[0]?.transit_switch ?? "",
   });
   const text = `no route to ${explanation.prefix ?? address} is advertised, so peer ${zone} needs a static route`;
-  return addObstacle(trail, { cause: "not-advertised", text, explanation, certain: false });
+  return addObstacle(trace, { cause: "not-advertised", text, explanation, certain: false });
 }

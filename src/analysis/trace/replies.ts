@@ -38,9 +38,9 @@ export function checkReplyAddresses(
  * Finds an address translation that occurs on only one of two paths. The translation can come from a NAT rule
  * or a load balancer.
  */
-function findUnpairedStep(trail: TraceState, other: TraceState): TraceStep | undefined {
+function findUnpairedStep(trace: TraceState, other: TraceState): TraceStep | undefined {
   const paired = listTranslationSteps(other).map(({ row }) => row.uuid);
-  return listTranslationSteps(trail).find(({ row }) => !paired.includes(row.uuid));
+  return listTranslationSteps(trace).find(({ row }) => !paired.includes(row.uuid));
 }
 
 function formatSource({ source, service }: TracePacket): string {

@@ -45,16 +45,16 @@ const MAX_ROUTER_HOPS = 63;
 
 export function traverseRouter(
   deployment: DeploymentState,
-  { trail, port, isHairpin = false }: Extract<NextStage, { to: "router" }>,
+  { trace, port, isHairpin = false }: Extract<NextStage, { to: "router" }>,
 ): NextStage[] {
-  const { view } = trail.zone;
+  const { view } = trace.zone;
   const router = view.nbIndexes.routerByPort.get(port._uuid);
   if (router === undefined)
     return endTrace(
-      addObstacle(trail, { cause: "no-router", text: `port ${port.name} does not belong to a router` }),
+      addObstacle(trace, { cause: "no-router", text: `port ${port.name} does not belong to a router` }),
     );
   const home = view.sbIndexes.chassisByName.get(getPinnedChassis(router) ?? "");
-  const entered = checkRouterPort(trail, router, port);
+  const entered = checkRouterPort(trace, router, port);
   const chassis = home ?? findRedirectChassis(view, port.name);
   const here = chassis === undefined ? entered : moveToChassis(entered, chassis, undefined);
   if (!isHairpin && isRouterAddress(view, router, here.packet.source) && !hasVisited(here, router))
@@ -73,31 +73,31 @@ export function traverseRouter(
  */
 export function routePacket(
   deployment: DeploymentState,
-  trail: TraceState,
+  trace: TraceState,
   router: LogicalRouter,
   port: LogicalRouterPort | null,
 ): NextStage[] {
-  const { packet, zone } = trail;
+  const { packet, zone } = trace;
   const { view, name } = zone;
   const row = routerRef(router);
   const destination = formatAddress(packet.destination);
-  if (isForRouter(trail, router, port)) {
+  if (isForRouter(trace, router, port)) {
     if (packet.service !== null && !packet.isReply) {
       const text = `${destination} is an address of router ${router.name}, which does not accept ${packet.service.protocol.toUpperCase()}`;
       const checked =
-        port === null ? trail : checkSettings(trail, routerPortRef(port), port, "router-service");
+        port === null ? trace : checkSettings(trace, routerPortRef(port), port, "router-service");
       return endTrace(addObstacle(checked, { cause: "no-service", text, row }));
     }
-    const step = { kind: "delivery", zone: name, row, chassis: trail.chassis?.name ?? null } as const;
-    return endTrace(updateTrace(addSteps(trail, step), { deliveredTo: row, requestPort: port }));
+    const step = { kind: "delivery", zone: name, row, chassis: trace.chassis?.name ?? null } as const;
+    return endTrace(updateTrace(addSteps(trace, step), { deliveredTo: row, requestPort: port }));
   }
   const visitKey = `${router._uuid} ${port?._uuid} ${destination}`;
-  if (trail.visited.includes(visitKey)) return endTrace(reportLoop(trail, router, visitKey));
-  if (trail.visited.length === MAX_ROUTER_HOPS)
+  if (trace.visited.includes(visitKey)) return endTrace(reportLoop(trace, router, visitKey));
+  if (trace.visited.length === MAX_ROUTER_HOPS)
     return endTrace(
-      addObstacle(trail, { cause: "hop-limit", text: `TTL exceeded after ${MAX_ROUTER_HOPS} routers`, row }),
+      addObstacle(trace, { cause: "hop-limit", text: `TTL exceeded after ${MAX_ROUTER_HOPS} routers`, row }),
     );
-  const now: TraceState = updateTrace(trail, { visited: [...trail.visited, visitKey] });
+  const now: TraceState = updateTrace(trace, { visited: [...trace.visited, visitKey] });
   const table = port?.options.get("route_table") ?? "";
   recordLookup(now, { kind: "routes", router, routeTable: table });
   const choices = lookupRoutes(view, router, packet, table);
@@ -121,13 +121,13 @@ export function routePacket(
     const text = `router ${router.name} has no route to ${destination}`;
     return endTrace(addObstacle(now, { cause: "no-route", text, row, explanation }));
   }
-  const { trail: afterPolicies, legs: chosen } = applyPolicies(now, router, port, choices);
+  const { trace: afterPolicies, legs: chosen } = applyPolicies(now, router, port, choices);
   return chosen.flatMap((choice) => forwardToNexthop(deployment, afterPolicies, router, port, choice));
 }
 
 /** Records a loop. Its subject is the most specific static route in the loop, wherever the packet has entered it. */
-function reportLoop(trail: TraceState, router: LogicalRouter, visitKey: string): TraceState {
-  const hops = trail.steps.filter((step) => step.kind === "router").slice(trail.visited.indexOf(visitKey));
+function reportLoop(trace: TraceState, router: LogicalRouter, visitKey: string): TraceState {
+  const hops = trace.steps.filter((step) => step.kind === "router").slice(trace.visited.indexOf(visitKey));
   const getLength = ({ name }: RowRef) => parsePrefix(name)?.length ?? 0;
   const [subject = { row: routerRef(router) }] = hops
     .flatMap(({ zone, route }) => (route?.kind === "static" ? { zone, row: route.row } : []))
@@ -135,7 +135,7 @@ function reportLoop(trail: TraceState, router: LogicalRouter, visitKey: string):
       (a, b) =>
         getLength(b.row) - getLength(a.row) || compareNatural(a.zone + a.row.uuid, b.zone + b.row.uuid),
     );
-  return addObstacle(trail, { cause: "loop", text: `routing loop at router ${router.name}`, ...subject });
+  return addObstacle(trace, { cause: "loop", text: `routing loop at router ${router.name}`, ...subject });
 }
 
 const listBfdDownRoutes = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
@@ -173,29 +173,29 @@ function createBfdDownObstacle(
 
 function forwardToNexthop(
   deployment: DeploymentState,
-  trail: TraceState,
+  trace: TraceState,
   router: LogicalRouter,
   from: LogicalRouterPort | null,
   choice: ForwardingChoice,
 ): NextStage[] {
   const { port, nexthop, route: taken } = choice;
-  const { view, name: zone } = trail.zone;
+  const { view, name: zone } = trace.zone;
   const row = routerRef(router);
   if (port === null) {
     const aggregate = isAggregateDiscard(view, choice) ? parsePrefix(taken?.network ?? "") : null;
     const bfdDown =
-      aggregate && findBfdDownRoute(view, router, trail.packet.destination, aggregate.length + 1);
-    if (bfdDown) return endTrace(addObstacle(trail, createBfdDownObstacle(zone, router, bfdDown)));
+      aggregate && findBfdDownRoute(view, router, trace.packet.destination, aggregate.length + 1);
+    if (bfdDown) return endTrace(addObstacle(trace, createBfdDownObstacle(zone, router, bfdDown)));
     const text = aggregate
-      ? `dropped by the discard route of aggregate ${taken?.network}: router ${router.name} has no more specific route to ${formatAddress(trail.packet.destination)}`
+      ? `dropped by the discard route of aggregate ${taken?.network}: router ${router.name} has no more specific route to ${formatAddress(trace.packet.destination)}`
       : `dropped by discard route ${taken?.network} on router ${router.name}`;
-    return endTrace(addObstacle(trail, { cause: "discard-route", text, row: taken?.row ?? row }));
+    return endTrace(addObstacle(trace, { cause: "discard-route", text, row: taken?.row ?? row }));
   }
   const configured = taken && view.nb.Logical_Router_Static_Route.get(taken.row.uuid)?.nexthop;
-  if (isSameAddress(nexthop, trail.packet.destination) && (taken === null || parseNexthop(configured ?? "")))
-    recordLookup(trail, { kind: "nexthop" });
+  if (isSameAddress(nexthop, trace.packet.destination) && (taken === null || parseNexthop(configured ?? "")))
+    recordLookup(trace, { kind: "nexthop" });
   const mtu = Number(port.options.get("gateway_mtu")) || null;
-  const sent = addSteps(checkRouteSettings(trail, taken), {
+  const sent = addSteps(checkRouteSettings(trace, taken), {
     kind: "router",
     zone,
     row,
@@ -220,7 +220,7 @@ function forwardToNexthop(
   const translated = translateOnEgress(there, router, from, port);
   // If a packet is addressed to one of the egress port's NAT addresses, the packet re-enters the router
   // through that port.
-  if (isHairpin) return [{ to: "router", trail: translated, port, isHairpin }];
+  if (isHairpin) return [{ to: "router", trace: translated, port, isHairpin }];
   const isReturnedWithNat = from?._uuid === port._uuid && translated.steps.length > there.steps.length;
   const checked = isReturnedWithNat ? reportNatOnIngressPort(translated, router, port) : translated;
   return leaveRouterPort(deployment, checked, router, port, nexthop);
@@ -231,23 +231,23 @@ function forwardToNexthop(
  * 26.03.1, identical deployments sometimes delivered such a packet and sometimes lost it. The cause is not known.
  */
 function reportNatOnIngressPort(
-  trail: TraceState,
+  trace: TraceState,
   router: LogicalRouter,
   port: LogicalRouterPort,
 ): TraceState {
-  if (!hasBehavior(trail.zone.view, "nat-on-ingress-port-unreliable")) return trail;
+  if (!hasBehavior(trace.zone.view, "nat-on-ingress-port-unreliable")) return trace;
   const text = `router ${router.name} translates the packet and returns it through port ${port.name}, which may lose it`;
-  return addObstacle(trail, { cause: "unsupported", text, row: routerRef(router), certain: false });
+  return addObstacle(trace, { cause: "unsupported", text, row: routerRef(router), certain: false });
 }
 
 /** Checks the settings of the route and of the policy that determined the next hop. */
-function checkRouteSettings(trail: TraceState, route: ForwardingChoice["route"]): TraceState {
-  const { nb } = trail.zone.view;
-  const last = trail.steps.at(-1);
+function checkRouteSettings(trace: TraceState, route: ForwardingChoice["route"]): TraceState {
+  const { nb } = trace.zone.view;
+  const last = trace.steps.at(-1);
   const checked =
     last?.kind === "policy"
-      ? checkSettings(trail, last.row, nb.Logical_Router_Policy.get(last.row.uuid))
-      : trail;
+      ? checkSettings(trace, last.row, nb.Logical_Router_Policy.get(last.row.uuid))
+      : trace;
   return route === null
     ? checked
     : checkSettings(checked, route.row, nb.Logical_Router_Static_Route.get(route.row.uuid));
@@ -255,49 +255,49 @@ function checkRouteSettings(trail: TraceState, route: ForwardingChoice["route"])
 
 function leaveRouterPort(
   deployment: DeploymentState,
-  trail: TraceState,
+  trace: TraceState,
   router: LogicalRouter,
   port: LogicalRouterPort,
   nexthop: Address,
 ): NextStage[] {
-  const { view } = trail.zone;
+  const { view } = trace.zone;
   const peer = view.nbIndexes.routerPortByName.get(port.peer ?? "");
-  if (peer !== undefined) return [{ to: "router", trail, port: peer }];
+  if (peer !== undefined) return [{ to: "router", trace, port: peer }];
   for (const switchPort of view.nbIndexes.switchPortByRouterPort.find(port.name)) {
     const ls = switchPort.type === "router" ? findPortSwitch(view, switchPort) : undefined;
-    if (ls !== undefined) return [{ to: "switch", trail, ls, port: switchPort, nexthop }];
+    if (ls !== undefined) return [{ to: "switch", trace, ls, port: switchPort, nexthop }];
   }
-  const crossed = crossTransitRouter(deployment, trail, router, port);
+  const crossed = crossTransitRouter(deployment, trace, router, port);
   if (crossed?.port !== undefined)
-    return leaveRouterPort(deployment, crossed.trail, router, crossed.port, nexthop);
-  if (crossed !== null) return endTrace(crossed.trail);
+    return leaveRouterPort(deployment, crossed.trace, router, crossed.port, nexthop);
+  if (crossed !== null) return endTrace(crossed.trace);
   const text = `port ${port.name} of router ${router.name} is not connected to a switch`;
-  return endTrace(addObstacle(trail, { cause: "no-switch-port", text, row: routerPortRef(port) }));
+  return endTrace(addObstacle(trace, { cause: "no-switch-port", text, row: routerPortRef(port) }));
 }
 
 /** Moves the packet to the gateway chassis if it leaves through a distributed gateway port. */
-function redirectToGateway(trail: TraceState, port: LogicalRouterPort): TraceState {
-  const { view } = trail.zone;
+function redirectToGateway(trace: TraceState, port: LogicalRouterPort): TraceState {
+  const { view } = trace.zone;
   const binding = findRedirectBinding(view, port.name);
-  if (binding === undefined) return trail;
+  if (binding === undefined) return trace;
   const chassis = findRedirectChassis(view, port.name);
   return chassis === undefined
-    ? updateTrace(addFaults(trail, findGatewayFault(trail.zone, port)), { chassis: null })
-    : moveToChassis(checkBridgedRedirect(trail, port, chassis), chassis, binding);
+    ? updateTrace(addFaults(trace, findGatewayFault(trace.zone, port)), { chassis: null })
+    : moveToChassis(checkBridgedRedirect(trace, port, chassis), chassis, binding);
 }
 
 /**
  * Checks a port with `options:redirect-type=bridged`. Other chassis reach its gateway through the localnet port of
  * its switch instead of a tunnel, and drop the packet if the switch has none (observed in 23.03.1 and 26.03.1).
  */
-function checkBridgedRedirect(trail: TraceState, port: LogicalRouterPort, gateway: Chassis): TraceState {
-  const { chassis, zone } = trail;
-  if (port.options.get("redirect-type") !== "bridged" || chassis?._uuid === gateway._uuid) return trail;
+function checkBridgedRedirect(trace: TraceState, port: LogicalRouterPort, gateway: Chassis): TraceState {
+  const { chassis, zone } = trace;
+  if (port.options.get("redirect-type") !== "bridged" || chassis?._uuid === gateway._uuid) return trace;
   const row = routerPortRef(port);
   const ls = findAttachedSwitch(zone.view, port);
   if (chassis === null || ls === undefined || hasLocalnetPort(zone.view, ls))
     return reportUnsupported(
-      trail,
+      trace,
       row,
       `trace does not simulate options:redirect-type=bridged of ${row.table} ${row.name}`,
     );
@@ -306,7 +306,7 @@ function checkBridgedRedirect(trail: TraceState, port: LogicalRouterPort, gatewa
     `and switch ${ls.name} has no localnet port to reach chassis ${gateway.name} from ${chassis.name}`;
   const fix = removeOptionFix(zone, row, "redirect-type");
   // ovn-trace(8) does not take the packet's chassis into account.
-  return addObstacle(updateTrace(trail, { openSegment: null }), {
+  return addObstacle(updateTrace(trace, { openSegment: null }), {
     cause: "no-localnet-port",
     text,
     row,
@@ -335,40 +335,40 @@ function hasVisited({ visited }: TraceState, router: LogicalRouter): boolean {
  * Whether a router accepts a packet as the final recipient. If the destination is also a NAT address of
  * another port, the router forwards the packet to that port for translation.
  */
-function isForRouter(trail: TraceState, router: LogicalRouter, port: LogicalRouterPort | null): boolean {
-  const { view } = trail.zone;
-  if (!isRouterAddress(view, router, trail.packet.destination)) return false;
-  recordLookup(trail, { kind: "protocol" });
-  if (port === null || isEchoRequest(trail) || hasNatAddress(trail, router, port)) return true;
-  return !listRouterPorts(view, router).some((other) => hasNatAddress(trail, router, other));
+function isForRouter(trace: TraceState, router: LogicalRouter, port: LogicalRouterPort | null): boolean {
+  const { view } = trace.zone;
+  if (!isRouterAddress(view, router, trace.packet.destination)) return false;
+  recordLookup(trace, { kind: "protocol" });
+  if (port === null || isEchoRequest(trace) || hasNatAddress(trace, router, port)) return true;
+  return !listRouterPorts(view, router).some((other) => hasNatAddress(trace, router, other));
 }
 
-function reportOwnSource(trail: TraceState, router: LogicalRouter): TraceState {
-  const text = `router ${router.name} drops packets from its own address ${formatAddress(trail.packet.source)}`;
-  return addObstacle(trail, { cause: "duplicate-address", text, row: routerRef(router) });
+function reportOwnSource(trace: TraceState, router: LogicalRouter): TraceState {
+  const text = `router ${router.name} drops packets from its own address ${formatAddress(trace.packet.source)}`;
+  return addObstacle(trace, { cause: "duplicate-address", text, row: routerRef(router) });
 }
 
 /**
  * Explains why a request to one of the router's VIPs has not been translated. Returns null if the packet is
  * not a request to a VIP.
  */
-function reportSkippedLoadBalancer(trail: TraceState, router: LogicalRouter): TraceState | null {
-  const vip = findMatchingVip(trail, router);
-  if (vip === null || trail.connections.some(({ row }) => row?.uuid === vip.row.uuid)) return null;
-  const ports = listLoadBalancerPorts(trail.zone.view, router).map(({ name }) => name);
+function reportSkippedLoadBalancer(trace: TraceState, router: LogicalRouter): TraceState | null {
+  const vip = findMatchingVip(trace, router);
+  if (vip === null || trace.connections.some(({ row }) => row?.uuid === vip.row.uuid)) return null;
+  const ports = listLoadBalancerPorts(trace.zone.view, router).map(({ name }) => name);
   const place = ports.length === 1 ? `the gateway chassis of port ${ports[0]}` : "a gateway chassis";
   const text =
     `load balancer ${vip.row.name} applies only on ${place} of router ${router.name}, ` +
-    `but the packet enters the router on ${trail.chassis?.name ?? "another chassis"}`;
-  return addObstacle(trail, { cause: "not-translated", text, row: vip.row });
+    `but the packet enters the router on ${trace.chassis?.name ?? "another chassis"}`;
+  return addObstacle(trace, { cause: "not-translated", text, row: vip.row });
 }
 
-function checkRouterPort(trail: TraceState, router: LogicalRouter, port: LogicalRouterPort): TraceState {
-  const faults = listDisabledFaults(trail.zone, port);
-  if (faults.length > 0) return addFaults(trail, ...faults);
-  const { view } = trail.zone;
+function checkRouterPort(trace: TraceState, router: LogicalRouter, port: LogicalRouterPort): TraceState {
+  const faults = listDisabledFaults(trace.zone, port);
+  if (faults.length > 0) return addFaults(trace, ...faults);
+  const { view } = trace.zone;
   const row = routerPortRef(port);
-  const checked = checkSettings(checkSettings(trail, routerRef(router), router), row, port);
+  const checked = checkSettings(checkSettings(trace, routerRef(router), router), row, port);
   return port.options.size > 0 && isExternalPort(view, port)
     ? checkSettings(checked, row, port, "localnet")
     : checked;

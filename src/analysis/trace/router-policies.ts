@@ -15,15 +15,15 @@ import { addObstacle, addSteps, updateTrace } from "./trace-state.ts";
 
 /** Applies a router's policies to the result of the route lookup, and adds the outcome to the trace. */
 export function applyPolicies(
-  trail: TraceState,
+  trace: TraceState,
   router: LogicalRouter,
   port: LogicalRouterPort | null,
   legs: readonly ForwardingChoice[],
-): { readonly trail: TraceState; readonly legs: readonly ForwardingChoice[] } {
-  if (router.policies.length === 0) return { trail, legs };
-  const { name: zone, view } = trail.zone;
-  const input = { inport: port, packet: trail.packet };
-  recordLookup(trail, {
+): { readonly trace: TraceState; readonly legs: readonly ForwardingChoice[] } {
+  if (router.policies.length === 0) return { trace, legs };
+  const { name: zone, view } = trace.zone;
+  const input = { inport: port, packet: trace.packet };
+  recordLookup(trace, {
     kind: "rules",
     rules: listPolicies(view, router),
     ports: getPolicyPorts(port, legs),
@@ -32,16 +32,16 @@ export function applyPolicies(
   if (blocker !== null) {
     const { rule, certain } = blocker;
     const text = `${certain ? "" : "may be "}${describePolicyVerb(rule)} by a policy on router ${router.name}: ${rule.match}`;
-    return { trail: addObstacle(trail, { cause: "policy", text, row: rule.row, certain }), legs };
+    return { trace: addObstacle(trace, { cause: "policy", text, row: rule.row, certain }), legs };
   }
-  let { mark } = trail;
+  let { mark } = trace;
   if (matched !== null && setsPacketMark(matched)) mark = { policy: matched.row, kind: "own" };
   const other = mark === null ? findMarkingPolicy(view, router, input, choices) : undefined;
   if (other !== undefined) mark = { policy: other.row, kind: "other" };
-  const marked = mark === trail.mark ? trail : updateTrace(trail, { mark });
-  if (matched === null) return { trail: marked, legs };
+  const marked = mark === trace.mark ? trace : updateTrace(trace, { mark });
+  if (matched === null) return { trace: marked, legs };
   const step = { kind: "policy", zone, row: matched.row, action: matched.action } as const;
-  return { trail: addSteps(marked, step), legs: choices };
+  return { trace: addSteps(marked, step), legs: choices };
 }
 
 function describePolicyVerb({ action }: Pick<LogicalRouterPolicy, "action">): string {

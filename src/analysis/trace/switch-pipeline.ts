@@ -60,10 +60,10 @@ import { crossTransitSwitch } from "./zone-crossing.ts";
 /** Processes a packet that enters a switch through `port` and is addressed to `nexthop`. */
 export function traverseSwitch(
   deployment: DeploymentState,
-  { trail, ls, port, nexthop }: Extract<NextStage, { to: "switch" }>,
+  { trace, ls, port, nexthop }: Extract<NextStage, { to: "switch" }>,
 ): NextStage[] {
-  const entered = applyPortFilters(checkSwitchPort(trail, ls, port), ls, "from-lport", port);
-  const isTracked = port.type === "" && !isStateless(trail, ls, "from-lport", port);
+  const entered = applyPortFilters(checkSwitchPort(trace, ls, port), ls, "from-lport", port);
+  const isTracked = port.type === "" && !isStateless(trace, ls, "from-lport", port);
   const vip = isTracked ? findMatchingVip(entered, ls) : null;
   const balanced =
     vip === null
@@ -92,10 +92,10 @@ function translateHairpin(
   const { packet } = before;
   const table = getConnectionTable(before, port._uuid, "snat");
   // ovn-trace(8) does not detect these packets.
-  const trail = updateTrace(before, { openSegment: null });
-  if (isTrackedReply(trail, table)) return applyConnection(trail, table);
+  const trace = updateTrace(before, { openSegment: null });
+  if (isTrackedReply(trace, table)) return applyConnection(trace, table);
   if (vip === null || !isSameAddress(packet.source, packet.destination)) return null;
-  const checked = checkSettings(trail, vip.row, vip.loadBalancer, "hairpin");
+  const checked = checkSettings(trace, vip.row, vip.loadBalancer, "hairpin");
   return commitConnection(checked, table, { row: vip.row, packet: { ...packet, source: vipAddress } });
 }
 
@@ -133,7 +133,7 @@ function forwardOnSwitch(
   const isKnown = listPortAddresses(out).includes(formatAddress(nexthop));
   // The sending zone drops the packet if its copy of the port is disabled (ls_in_l2_lkup).
   const known = checkSwitchPort(isKnown ? entered : updateTrace(entered, { openSegment: null }), ls, out);
-  const { trail: crossed, port: there } = crossTransitSwitch(deployment, known, ls, port, out);
+  const { trace: crossed, port: there } = crossTransitSwitch(deployment, known, ls, port, out);
   const other = there === null ? undefined : findPortSwitch(crossed.zone.view, there);
   // The egress pipeline runs in the zone that owns the port.
   return there === null || other === undefined
@@ -178,10 +178,10 @@ function deliverToNetwork(
     return endTrace(reportOwnNexthop(before, ls, nexthop));
   const host = neighbor?.state === "found" && neighbor.port.type === "" ? neighbor.port : undefined;
   const isForwarder = host !== undefined && !isSameAddress(nexthop, packet.destination);
-  const trail = isForwarder ? checkForwardingHost(before, ls, host) : before;
+  const trace = isForwarder ? checkForwardingHost(before, ls, host) : before;
   // ovn-trace(8) cannot deliver a packet to a host that has no port.
   const left = applyPortFilters(
-    updateTrace(trail, { openSegment: null }),
+    updateTrace(trace, { openSegment: null }),
     ls,
     "to-lport",
     ANY_HOST_PORT,
@@ -205,22 +205,22 @@ const hasVmPort = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
 );
 
 /** Checks the port of a VM that is a next hop. A whole network depends on it, unlike on other VM ports. */
-function checkForwardingHost(trail: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
-  const checked = applyPortSecurity(checkSwitchPort(trail, ls, port), port, trail.packet.destination);
-  return findBoundChassis(trail.zone.view, port.name) === undefined
+function checkForwardingHost(trace: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
+  const checked = applyPortSecurity(checkSwitchPort(trace, ls, port), port, trace.packet.destination);
+  return findBoundChassis(trace.zone.view, port.name) === undefined
     ? reportUnboundPort(checked, port)
     : checked;
 }
 
 /** Checks that the switch has a flow for the MAC of a router port. In another zone, the sender does this lookup. */
 function checkRouterMac(
-  trail: TraceState,
+  trace: TraceState,
   port: LogicalSwitchPort,
   routerPort: LogicalRouterPort,
 ): TraceState {
-  if (receivesRouterMac(port, routerPort) || hasBehavior(trail.zone.view, "router-mac-without-address"))
-    return trail;
-  return addObstacle(trail, {
+  if (receivesRouterMac(port, routerPort) || hasBehavior(trace.zone.view, "router-mac-without-address"))
+    return trace;
+  return addObstacle(trace, {
     cause: "router-mac-missing",
     text: `the addresses of port ${port.name} do not include MAC ${routerPort.mac} of router port ${routerPort.name}`,
     row: switchPortRef(port),
@@ -229,21 +229,21 @@ function checkRouterMac(
 
 /** Runs the egress pipeline of a port. */
 export function leaveSwitchPort(
-  trail: TraceState,
+  trace: TraceState,
   ls: LogicalSwitch,
   port: LogicalSwitchPort,
   nexthop: Address,
   from?: LogicalSwitchPort,
 ): NextStage[] {
-  const { view, name: zone } = trail.zone;
-  const left = applyPortFilters(checkSwitchPort(trail, ls, port), ls, "to-lport", port, from);
+  const { view, name: zone } = trace.zone;
+  const left = applyPortFilters(checkSwitchPort(trace, ls, port), ls, "to-lport", port, from);
   const routerPort = findPeerRouterPort(view, port);
   if (routerPort !== undefined) {
     const found =
       from === undefined || from.type === "remote" ? left : checkRouterMac(left, port, routerPort);
     const checked =
       from?.type === "" || from?.type === "switch" ? checkGatewayAccess(found, ls, port, routerPort) : found;
-    return [{ to: "router", trail: checked, port: routerPort }];
+    return [{ to: "router", trace: checked, port: routerPort }];
   }
   const row = switchPortRef(port);
   const peer = findPeerSwitchPort(view, port);
@@ -254,14 +254,14 @@ export function leaveSwitchPort(
     return [
       {
         to: "switch",
-        trail: addSteps(updateTrace(left, { openSegment: null }), step),
+        trace: addSteps(updateTrace(left, { openSegment: null }), step),
         ls: linked,
         port: peer,
         nexthop,
       },
     ];
   }
-  if (port.type === "router") return endTrace(addFaults(left, findRouterLinkFault(trail.zone, port)));
+  if (port.type === "router") return endTrace(addFaults(left, findRouterLinkFault(trace.zone, port)));
   if (port.type !== "" || !isSameAddress(nexthop, left.packet.destination))
     return endTrace(
       addObstacle(left, {
@@ -295,21 +295,21 @@ export function leaveSwitchPort(
  * switch.
  */
 function checkGatewayAccess(
-  trail: TraceState,
+  trace: TraceState,
   ls: LogicalSwitch,
   port: LogicalSwitchPort,
   routerPort: LogicalRouterPort,
 ): TraceState {
-  const { chassis, zone } = trail;
+  const { chassis, zone } = trace;
   const gateway = findRedirectChassis(zone.view, routerPort.name);
-  if (chassis === null || gateway === undefined || gateway._uuid === chassis._uuid) return trail;
-  if (findRedirectBinding(zone.view, port.name) !== undefined) return trail;
-  if (hasLocalnetPort(zone.view, ls)) return checkPhysicalCrossing(trail, ls, gateway, true);
+  if (chassis === null || gateway === undefined || gateway._uuid === chassis._uuid) return trace;
+  if (findRedirectBinding(zone.view, port.name) !== undefined) return trace;
+  if (hasLocalnetPort(zone.view, ls)) return checkPhysicalCrossing(trace, ls, gateway, true);
   const text =
     `router port ${routerPort.name} accepts packets only on chassis ${gateway.name}, ` +
     `and switch ${ls.name} has no localnet port to reach that chassis from ${chassis.name}`;
   // ovn-trace(8) does not take the packet's chassis into account, so it would report the packet as delivered.
-  return addObstacle(updateTrace(trail, { openSegment: null }), {
+  return addObstacle(updateTrace(trace, { openSegment: null }), {
     cause: "no-localnet-port",
     text,
     row: switchRef(ls),
@@ -321,8 +321,8 @@ function checkGatewayAccess(
  * packet, and the userspace datapath limits the number of recirculations. In releases after 23.03, a packet
  * can exceed the limit if a single chassis applies SNAT, DNAT and stateful ACLs to the packet.
  */
-function checkRecirculation(trail: TraceState, ls: LogicalSwitch): TraceState {
-  const { chassis, steps, zone } = trail;
+function checkRecirculation(trace: TraceState, ls: LogicalSwitch): TraceState {
+  const { chassis, steps, zone } = trace;
   const isAtRisk =
     chassis !== null &&
     usesUserspaceDatapath(chassis) &&
@@ -330,49 +330,49 @@ function checkRecirculation(trail: TraceState, ls: LogicalSwitch): TraceState {
     !steps.some(({ kind }) => kind === "tunnel") &&
     tracksConnections(zone.view, ls) &&
     hasBehavior(zone.view, "nat-may-exceed-recirculation-limit");
-  if (!isAtRisk) return trail;
+  if (!isAtRisk) return trace;
   const text = `NAT and connection tracking on ${ls.name} may exceed the recirculation limit of the userspace datapath on chassis ${chassis.name}`;
-  return addObstacle(trail, { cause: "unsupported", text, row: switchRef(ls), certain: false });
+  return addObstacle(trace, { cause: "unsupported", text, row: switchRef(ls), certain: false });
 }
 
 /** Records in the trace that a VM port is not bound to a chassis. */
-export function reportUnboundPort(trail: TraceState, port: LogicalSwitchPort): TraceState {
-  const { view, name: zone } = trail.zone;
+export function reportUnboundPort(trace: TraceState, port: LogicalSwitchPort): TraceState {
+  const { view, name: zone } = trace.zone;
   if (!view.sbIndexes.portByName.has(port.name))
-    return addObstacle(trail, {
+    return addObstacle(trace, {
       cause: "no-southbound-port-binding",
       text: `port ${port.name} has no Port_Binding in SB: check that ovn-northd is running`,
       row: switchPortRef(port),
       causedBy: [createLagId(zone, "northd")],
     });
   const text = `port ${port.name} is not bound to a chassis`;
-  return addObstacle(trail, { cause: "port-not-bound", text, row: switchPortRef(port) });
+  return addObstacle(trace, { cause: "port-not-bound", text, row: switchPortRef(port) });
 }
 
-function checkSwitchPort(trail: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
+function checkSwitchPort(trace: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
   if (port.enabled !== false) {
-    const checked = checkSettings(checkSettings(trail, switchRef(ls), ls), switchPortRef(port), port);
-    return tracksConnections(trail.zone.view, ls)
+    const checked = checkSettings(checkSettings(trace, switchRef(ls), ls), switchPortRef(port), port);
+    return tracksConnections(trace.zone.view, ls)
       ? checkDatapathSettings(checked, switchRef(ls), ls, "stateful-switch")
       : checked;
   }
-  return addFaults(trail, createDisabledFault(trail.zone, "port-disabled", switchPortRef(port)));
+  return addFaults(trace, createDisabledFault(trace.zone, "port-disabled", switchPortRef(port)));
 }
 
 /** Applies port security and ACLs. */
 export function applyPortFilters(
-  trail: TraceState,
+  trace: TraceState,
   ls: LogicalSwitch,
   side: AclStage,
   port: LogicalSwitchPort,
   from?: LogicalSwitchPort,
 ): TraceState {
-  const { packet, zone } = trail;
+  const { packet, zone } = trace;
   const own = side === "to-lport" ? packet.destination : packet.source;
-  const filtered = trail.isAnyHost && port.type === "" ? ANY_HOST_PORT : port;
-  const secured = trackAtRouterPort(applyPortSecurity(trail, filtered, own), ls, side, port);
+  const filtered = trace.isAnyHost && port.type === "" ? ANY_HOST_PORT : port;
+  const secured = trackAtRouterPort(applyPortSecurity(trace, filtered, own), ls, side, port);
   if (isEstablishedReply(secured, ls, side, port, from)) return secured;
-  const { matched, blocker } = evaluateAcls(trail, ls, side, filtered, from);
+  const { matched, blocker } = evaluateAcls(trace, ls, side, filtered, from);
   if (blocker !== null) {
     const { rule, certain } = blocker;
     const subject =
@@ -384,7 +384,7 @@ export function applyPortFilters(
         : `${subject}${verb} by default_acl_drop in zone ${zone.name}: ` +
           `no ${side === "after-lb" ? "apply-after-lb " : ""}ACL on ${ls.name} allows it`;
     const cause = packet.isArp === true ? "arp-dropped" : "acl";
-    const stateless = cause === "acl" && certain ? explainDroppedReply(trail, ls, port, text) : null;
+    const stateless = cause === "acl" && certain ? explainDroppedReply(trace, ls, port, text) : null;
     return addObstacle(secured, { cause, text, row: rule.row, certain, ...stateless });
   }
   if (matched === null || packet.isArp === true) return secured;
@@ -392,12 +392,12 @@ export function applyPortFilters(
   return addSteps(checked, { kind: "acl", zone: zone.name, row: matched.row, action: matched.action });
 }
 
-function applyPortSecurity(trail: TraceState, port: LogicalSwitchPort, address: Address): TraceState {
-  if (isAllowedByPortSecurity(port, address)) return trail;
+function applyPortSecurity(trace: TraceState, port: LogicalSwitchPort, address: Address): TraceState {
+  if (isAllowedByPortSecurity(port, address)) return trace;
   const option = { option: "port_security", value: port.port_security.join(", ") };
   const row = { ...switchPortRef(port), ...option };
   const text = `port security on ${port.name} does not allow ${formatAddress(address)} (allowed: ${option.value})`;
-  return addObstacle(trail, { cause: "port-security", text, row });
+  return addObstacle(trace, { cause: "port-security", text, row });
 }
 
 /** Records in the trace that the next hop address does not belong to any known port on the switch. */
@@ -408,23 +408,23 @@ function reportUnknownNeighbor(
   nexthop: Address,
   neighbor: Neighbor,
 ): TraceState {
-  const trail = checkProxySettings(before, ls);
+  const trace = checkProxySettings(before, ls);
   const fact = `no port on switch ${ls.name} has address ${formatAddress(nexthop)}`;
   const row = switchRef(ls);
   if (neighbor.state !== "unknown") {
-    const hidden = findUnregisteredVmPort(deployment, trail.zone.view, ls, nexthop);
+    const hidden = findUnregisteredVmPort(deployment, trace.zone.view, ls, nexthop);
     if (hidden !== undefined) {
       const text = `port ${hidden.port.name} of zone ${hidden.zone} is a VM port on transit switch ${hidden.transit}, and such ports are not copied to other zones`;
-      return addObstacle(trail, {
+      return addObstacle(trace, {
         cause: "no-neighbour",
         zone: hidden.zone,
         text,
         row: switchPortRef(hidden.port),
       });
     }
-    const causedBy = listMissingPortCauses(deployment, trail.zone, ls, nexthop);
-    const subject = findNexthopSubject(trail, ls, nexthop);
-    return addObstacle(trail, {
+    const causedBy = listMissingPortCauses(deployment, trace.zone, ls, nexthop);
+    const subject = findNexthopSubject(trace, ls, nexthop);
+    return addObstacle(trace, {
       cause: "no-neighbour",
       text: fact,
       ...subject,
@@ -432,16 +432,16 @@ function reportUnknownNeighbor(
     });
   }
   const text = `${fact}, but it may be reachable through port ${neighbor.via.name}`;
-  return addObstacle(trail, { cause: "neighbour-unknown", text, row, certain: false });
+  return addObstacle(trace, { cause: "neighbour-unknown", text, row, certain: false });
 }
 
 /**
  * Records that a router sent a packet to one of its own addresses. A switch never sends such a packet back to
  * the router.
  */
-function reportOwnNexthop(trail: TraceState, ls: LogicalSwitch, nexthop: Address): TraceState {
+function reportOwnNexthop(trace: TraceState, ls: LogicalSwitch, nexthop: Address): TraceState {
   const text = `next hop ${formatAddress(nexthop)} on switch ${ls.name} is an address of the sending router`;
-  return addObstacle(trail, { cause: "no-neighbour", text, ...findNexthopSubject(trail, ls, nexthop) });
+  return addObstacle(trace, { cause: "no-neighbour", text, ...findNexthopSubject(trace, ls, nexthop) });
 }
 
 /** Returns the rule that has chosen a next hop, with its fix, or else the switch that lacks the next hop. */

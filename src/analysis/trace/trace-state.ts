@@ -108,7 +108,7 @@ export interface TraceState extends LookupContext {
 export type NextStage =
   | {
       readonly to: "switch";
-      readonly trail: TraceState;
+      readonly trace: TraceState;
       readonly ls: LogicalSwitch;
       /** The ingress port. */
       readonly port: LogicalSwitchPort;
@@ -116,49 +116,49 @@ export type NextStage =
     }
   | {
       readonly to: "router";
-      readonly trail: TraceState;
+      readonly trace: TraceState;
       readonly port: LogicalRouterPort;
       /** Whether the router sent the packet back to itself. */
       readonly isHairpin?: boolean;
     }
-  | { readonly to: "end"; readonly trail: TraceState };
+  | { readonly to: "end"; readonly trace: TraceState };
 
 /**
  * Returns a copy of a state with some properties changed. The properties are listed because V8 copies an object with
  * spread syntax slowly once it has seen several copies of copies, and a trace consists mostly of such copies.
  */
-export function updateTrace(trail: TraceState, changes: Partial<TraceState>): TraceState {
+export function updateTrace(trace: TraceState, changes: Partial<TraceState>): TraceState {
   const copy: TraceState = {
-    zone: trail.zone,
-    packet: trail.packet,
-    lookups: trail.lookups,
-    chassis: trail.chassis,
-    steps: trail.steps,
-    obstacles: trail.obstacles,
-    connections: trail.connections,
-    canCreateConnection: trail.canCreateConnection,
-    isGuess: trail.isGuess,
-    isHypothetical: trail.isHypothetical,
-    requestSteps: trail.requestSteps,
-    isAnyHost: trail.isAnyHost,
-    mark: trail.mark,
-    segments: trail.segments,
-    openSegment: trail.openSegment,
-    visited: trail.visited,
-    deliveredTo: trail.deliveredTo,
-    requestPort: trail.requestPort,
-    target: trail.target,
-    addressee: trail.addressee,
+    zone: trace.zone,
+    packet: trace.packet,
+    lookups: trace.lookups,
+    chassis: trace.chassis,
+    steps: trace.steps,
+    obstacles: trace.obstacles,
+    connections: trace.connections,
+    canCreateConnection: trace.canCreateConnection,
+    isGuess: trace.isGuess,
+    isHypothetical: trace.isHypothetical,
+    requestSteps: trace.requestSteps,
+    isAnyHost: trace.isAnyHost,
+    mark: trace.mark,
+    segments: trace.segments,
+    openSegment: trace.openSegment,
+    visited: trace.visited,
+    deliveredTo: trace.deliveredTo,
+    requestPort: trace.requestPort,
+    target: trace.target,
+    addressee: trace.addressee,
   };
   return Object.assign(copy, changes);
 }
 
-export function endTrace(trail: TraceState): NextStage[] {
-  return [{ to: "end", trail }];
+export function endTrace(trace: TraceState): NextStage[] {
+  return [{ to: "end", trace }];
 }
 
-export function addSteps(trail: TraceState, ...steps: readonly TraceStep[]): TraceState {
-  return updateTrace(trail, { steps: [...trail.steps, ...steps] });
+export function addSteps(trace: TraceState, ...steps: readonly TraceStep[]): TraceState {
+  return updateTrace(trace, { steps: [...trace.steps, ...steps] });
 }
 
 /** Lists the steps in which NAT or a load balancer changed an address. */
@@ -171,26 +171,26 @@ export function listTranslationSteps({ steps }: TraceState): TraceStep[] {
  * current zone. Recording a problem does not end the trace.
  */
 export function addObstacle(
-  trail: TraceState,
+  trace: TraceState,
   obstacle: Omit<TraceObstacle, "certain" | "zone" | "after"> &
     Partial<Pick<TraceObstacle, "certain" | "zone">>,
 ): TraceState {
-  const { openSegment, obstacles, steps } = trail;
-  const certain = obstacle.certain !== false && !trail.isGuess;
-  const met = { zone: trail.zone.name, ...obstacle, after: steps.length, certain };
+  const { openSegment, obstacles, steps } = trace;
+  const certain = obstacle.certain !== false && !trace.isGuess;
+  const met = { zone: trace.zone.name, ...obstacle, after: steps.length, certain };
   const isKnown = obstacles.some(({ cause, row }) => cause === met.cause && row?.uuid === met.row?.uuid);
   return {
-    ...trail,
+    ...trace,
     obstacles: isKnown ? obstacles : [...obstacles, met],
     openSegment: openSegment && { ...openSegment, obstacles: [...openSegment.obstacles, met] },
   };
 }
 
 /** Records the faults that a detector in `src/deployment` has returned. */
-export function addFaults(trail: TraceState, ...faults: readonly (PortFault | null)[]): TraceState {
+export function addFaults(trace: TraceState, ...faults: readonly (PortFault | null)[]): TraceState {
   return faults
     .filter((fault) => fault !== null)
-    .reduce((now, { reason: _reason, ...fault }) => addObstacle(now, fault), trail);
+    .reduce((now, { reason: _reason, ...fault }) => addObstacle(now, fault), trace);
 }
 
 /**
@@ -198,27 +198,27 @@ export function addFaults(trail: TraceState, ...faults: readonly (PortFault | nu
  * @param from the source MAC address, if it is known
  */
 export function enterZone(
-  trail: TraceState,
+  trace: TraceState,
   port: string,
   from: string | undefined,
   to: string | undefined,
 ): TraceState {
-  const { zone, packet } = trail;
+  const { zone, packet } = trace;
   const microflow = buildMicroflow(packet, port, from, to);
-  if (microflow === null) return trail;
+  if (microflow === null) return trace;
   const begun = { zone: zone.name, microflow, isReply: packet.isReply, obstacles: [] };
-  return updateTrace(trail, { openSegment: { ...begun, rewritten: listTranslationSteps(trail).length } });
+  return updateTrace(trace, { openSegment: { ...begun, rewritten: listTranslationSteps(trace).length } });
 }
 
 /**
  * Stops recording the part of the path that lies within the current zone.
  * @param port the egress port; null if the packet does not reach an egress port
  */
-export function leaveZone(trail: TraceState, port: string | null): TraceState {
-  const { openSegment, segments } = trail;
-  if (openSegment === null) return trail;
-  const ended = closeSegment(openSegment, listTranslationSteps(trail).length, port);
-  return updateTrace(trail, { openSegment: null, segments: [...segments, ended] });
+export function leaveZone(trace: TraceState, port: string | null): TraceState {
+  const { openSegment, segments } = trace;
+  if (openSegment === null) return trace;
+  const ended = closeSegment(openSegment, listTranslationSteps(trace).length, port);
+  return updateTrace(trace, { openSegment: null, segments: [...segments, ended] });
 }
 
 /**
@@ -230,13 +230,13 @@ export function leaveZone(trail: TraceState, port: string | null): TraceState {
  * @param receiver the zone of `chassis`; default: the current zone
  */
 export function moveToChassis(
-  trail: TraceState,
+  trace: TraceState,
   chassis: Chassis,
   binding: PortBinding | undefined,
-  receiver: ZoneState = trail.zone,
+  receiver: ZoneState = trace.zone,
 ): TraceState {
-  const { zone, chassis: from } = trail;
-  const there = updateTrace(trail, { chassis });
+  const { zone, chassis: from } = trace;
+  const there = updateTrace(trace, { chassis });
   if (from === null ? receiver.name === zone.name : from._uuid === chassis._uuid) return there;
   const row: RowRef = { database: "sb", table: "Chassis", uuid: chassis._uuid, name: chassis.name };
   const keys = getTunnelKeys(zone.view, binding);
@@ -248,13 +248,13 @@ export function moveToChassis(
       ...(keys.datapathKey !== null && { datapathKey: keys.datapathKey }),
     });
   const report = (sender: Chassis, problem: TunnelProblem, isCertain = true) => {
-    if (problem.reason === "not-gateway" && hasGatewayObstacle(trail)) return there;
+    if (problem.reason === "not-gateway" && hasGatewayObstacle(trace)) return there;
     const fault = toTunnelFault(zone.view, { zone, chassis: sender }, { zone: receiver, chassis }, problem);
     // IPsec has an effect only on a chassis that runs ovs-monitor-ipsec, which no database shows.
     return addObstacle(there, { ...fault, certain: isCertain && problem.reason !== "ipsec-mismatch" });
   };
   if (from === null) {
-    if (hasGatewayObstacle(trail)) return there;
+    if (hasGatewayObstacle(trace)) return there;
     const gateways = listGatewayChassis(zone.view);
     const text = `zone ${zone.name} has no interconnection gateway with a tunnel to ${chassis.name}`;
     if (gateways.length === 0) return addObstacle(there, { cause: "no-tunnel", text, row });
@@ -286,19 +286,19 @@ export function moveToChassis(
  * Records a pass through connection tracking. The datapath flow for the rest of the pipeline matches neither the
  * mark nor the fields that a policy has tested, so a cached drop of a marked packet also applies to unmarked packets.
  */
-export function recirculate(trail: TraceState): TraceState {
-  const { mark } = trail;
-  return mark?.kind === "other" ? updateTrace(trail, { mark: { ...mark, kind: "shared" } }) : trail;
+export function recirculate(trace: TraceState): TraceState {
+  const { mark } = trace;
+  return mark?.kind === "other" ? updateTrace(trace, { mark: { ...mark, kind: "shared" } }) : trace;
 }
 
 /**
  * Checks a marked packet that enters a tunnel. The userspace datapath uses only the underlay routes that have the
  * same mark (ovs-vswitchd(8), `ovs/route/add`), and no database lists these routes.
  */
-function checkPacketMark(trail: TraceState, sender: Chassis): TraceState {
-  const { mark } = trail;
-  if (mark === null) return trail;
-  const cleared = updateTrace(trail, { mark: null });
+function checkPacketMark(trace: TraceState, sender: Chassis): TraceState {
+  const { mark } = trace;
+  if (mark === null) return trace;
+  const cleared = updateTrace(trace, { mark: null });
   if (mark.kind === "other" || !usesUserspaceDatapath(sender)) return cleared;
   const datapath = `the userspace datapath on chassis ${sender.name}`;
   const text =

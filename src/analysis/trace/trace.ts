@@ -105,7 +105,7 @@ export function tracePacket(
     addressee: getAddressee(to),
   });
   const deliveries = listDistinctDeliveries(there);
-  const replies = deliveries.map((trail) => reversePacket(trail.packet));
+  const replies = deliveries.map((trace) => reversePacket(trace.packet));
   const back =
     deliveries.length === 0
       ? traceFrom(deployment, findOrigin(to, from), {
@@ -236,7 +236,7 @@ function traceFrom(
 ): TraceState[] {
   const zone = deployment.zones.get(from?.zone ?? "");
   if (from === null || zone === undefined || zone.view === null) return [];
-  const trail: TraceState = {
+  const trace: TraceState = {
     zone: { ...zone, view: zone.view },
     chassis: null,
     steps: [],
@@ -258,7 +258,7 @@ function traceFrom(
     packet: start.packet,
     lookups: start.lookups,
   };
-  return walkPaths(deployment, updateTrace(trail, start), from.row);
+  return walkPaths(deployment, updateTrace(trace, start), from.row);
 }
 
 /**
@@ -267,20 +267,20 @@ function traceFrom(
  */
 function listDistinctDeliveries(trails: readonly TraceState[]): TraceState[] {
   const found = new Map<string, TraceState>();
-  for (const trail of trails) {
-    const { deliveredTo, packet, connections, isGuess } = trail;
+  for (const trace of trails) {
+    const { deliveredTo, packet, connections, isGuess } = trace;
     if (deliveredTo === null) continue;
     const key = [
       deliveredTo.uuid,
-      trail.requestPort?.name,
+      trace.requestPort?.name,
       formatAddress(packet.source),
       formatAddress(packet.destination),
       packet.service?.port,
       isGuess,
-      trail.target === null ? "" : trail.chassis?.name,
+      trace.target === null ? "" : trace.chassis?.name,
       ...connections.map(({ table }) => table),
     ].join();
-    if (!found.has(key)) found.set(key, trail);
+    if (!found.has(key)) found.set(key, trace);
   }
   return [...found.values()];
 }
@@ -303,46 +303,46 @@ function buildPacketPaths(
       ]),
     ];
   }
-  const finish = (trail: TraceState, obstacles: readonly TraceObstacle[]) => {
-    const mustCross = !trail.packet.isReply && (to.at ?? to.peer ?? from?.at)?.zone !== from?.at?.zone;
+  const finish = (trace: TraceState, obstacles: readonly TraceObstacle[]) => {
+    const mustCross = !trace.packet.isReply && (to.at ?? to.peer ?? from?.at)?.zone !== from?.at?.zone;
     const found = obstacles.map((met) => {
-      const isUnavoidable = trail.isGuess && mustCross && isolatesRouter(deployment, met);
+      const isUnavoidable = trace.isGuess && mustCross && isolatesRouter(deployment, met);
       const obstacle = isUnavoidable ? { ...met, certain: true } : met;
       const fix = obstacle.fix ?? suggestFaultFixes(deployment, obstacle)[0];
       return fix === undefined ? obstacle : { ...obstacle, fix };
     });
-    if (trail.deliveredTo === null) recordLookup(trail, { kind: "advertisements" });
-    const failed = listComponentObstacles(deployment, trail.steps);
+    if (trace.deliveredTo === null) recordLookup(trace, { kind: "advertisements" });
+    const failed = listComponentObstacles(deployment, trace.steps);
     const path = toPacketPath(
-      trail,
+      trace,
       failed.length === 0 ? found : [...found, ...failed].sort((a, b) => a.after - b.after),
     );
     const isExternal =
       to.at === null &&
       to.peer === undefined &&
-      !trail.packet.isReply &&
+      !trace.packet.isReply &&
       path.obstacles.length === 1 &&
       found[0]?.cause === "leaves-ovn";
     const usesPeer =
-      findReceivingPeer(trail) !== null || isPeer(deployment.zones.get(trail.steps[0]?.zone ?? ""));
+      findReceivingPeer(trace) !== null || isPeer(deployment.zones.get(trace.steps[0]?.zone ?? ""));
     if (usesPeer && path.verdict === "reachable") return { ...path, verdict: "peer" as const };
     return isExternal ? { ...path, verdict: "external" as const } : path;
   };
-  return trails.map((trail) => {
-    const { steps, obstacles, deliveredTo } = trail;
+  return trails.map((trace) => {
+    const { steps, obstacles, deliveredTo } = trace;
     const isMismatch = obstacles.some(({ cause }) => cause === "reply-mismatch");
-    if (deliveredTo === null || isMismatch || isDeliveredTo(trail, to))
-      return finish(trail, addMissedRoute(deployment, trail, to));
-    const text = `delivered to ${deliveredTo.name} in zone ${trail.zone.name}, which has the same address as the destination`;
+    if (deliveredTo === null || isMismatch || isDeliveredTo(trace, to))
+      return finish(trace, addMissedRoute(deployment, trace, to));
+    const text = `delivered to ${deliveredTo.name} in zone ${trace.zone.name}, which has the same address as the destination`;
     const other = {
       cause: "duplicate-address",
-      certain: !trail.isGuess,
-      zone: trail.zone.name,
+      certain: !trace.isGuess,
+      zone: trace.zone.name,
       after: steps.length,
       text,
       row: deliveredTo,
     } as const;
-    return finish(trail, [...obstacles, other]);
+    return finish(trace, [...obstacles, other]);
   });
 }
 

@@ -18,8 +18,8 @@ import { addObstacle } from "./trace-state.ts";
  * Records that the rest of the path is uncertain. Any problem found later on the path is also treated as
  * uncertain.
  */
-export function reportUnsupported(trail: TraceState, row: DecidingRow, text: string): TraceState {
-  return { ...addObstacle(trail, { cause: "unsupported", text, row, certain: false }), isGuess: true };
+export function reportUnsupported(trace: TraceState, row: DecidingRow, text: string): TraceState {
+  return { ...addObstacle(trace, { cause: "unsupported", text, row, certain: false }), isGuess: true };
 }
 
 const listSettings = memoizePerPass((view: ZoneView, contents: object, table: string) =>
@@ -32,40 +32,40 @@ const listSettings = memoizePerPass((view: ZoneView, contents: object, table: st
  * @param scope the condition that the caller has established for the packet
  */
 export function checkSettings(
-  trail: TraceState,
+  trace: TraceState,
   row: RowRef,
   contents: object | undefined,
   scope: SettingScope = "row",
 ): TraceState {
-  if (contents === undefined) return trail;
-  return listSettings(trail.zone.view, contents, row.table).reduce((now, setting) => {
+  if (contents === undefined) return trace;
+  return listSettings(trace.zone.view, contents, row.table).reduce((now, setting) => {
     if (setting.scope !== scope) return now;
     const text = `trace does not simulate ${setting.text} of ${row.table} ${row.name}`;
     return setting.preservesRequest && !now.packet.isReply
       ? addObstacle(now, { cause: "unsupported", text, row, certain: false })
       : reportUnsupported(now, row, text);
-  }, trail);
+  }, trace);
 }
 
 /** Checks the settings of a router or switch, and those of its zone. */
 export function checkDatapathSettings(
-  trail: TraceState,
+  trace: TraceState,
   row: RowRef,
   contents: object,
   scope: SettingScope,
 ): TraceState {
-  const { view } = trail.zone;
-  const inZone = checkSettings(trail, nbGlobalRef(view), view.nb.NB_Global.first(), scope);
+  const { view } = trace.zone;
+  const inZone = checkSettings(trace, nbGlobalRef(view), view.nb.NB_Global.first(), scope);
   return checkSettings(inZone, row, contents, scope);
 }
 
 /** Checks the settings with which a switch can resolve an address that none of its ports has. */
-export function checkProxySettings(trail: TraceState, ls: LogicalSwitch): TraceState {
-  return listSwitchPorts(trail.zone.view, ls)
+export function checkProxySettings(trace: TraceState, ls: LogicalSwitch): TraceState {
+  return listSwitchPorts(trace.zone.view, ls)
     .filter(({ type }) => type === "router")
     .reduce(
       (now, port) => checkSettings(now, switchPortRef(port), port, "unresolved-nexthop"),
-      checkSettings(trail, switchRef(ls), ls, "unresolved-nexthop"),
+      checkSettings(trace, switchRef(ls), ls, "unresolved-nexthop"),
     );
 }
 

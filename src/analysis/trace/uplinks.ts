@@ -23,15 +23,15 @@ export const findUplinkPort = memoizePerPass(
 
 /** Checks that a chassis is connected to the physical network of a localnet port. The default is the packet's chassis. */
 export function checkBridgeMapping(
-  trail: TraceState,
+  trace: TraceState,
   port: LogicalSwitchPort,
-  chassis = trail.chassis,
+  chassis = trace.chassis,
 ): TraceState {
-  if (chassis === null || hasBridgeMapping(chassis, port)) return trail;
+  if (chassis === null || hasBridgeMapping(chassis, port)) return trace;
   const network = port.options.get("network_name") ?? "";
   const text = `ovn-bridge-mappings of chassis ${chassis.name} lacks network "${network}" of localnet port ${port.name}`;
   // ovn-trace(8) does not take the packet's chassis into account.
-  return addObstacle(updateTrace(trail, { openSegment: null }), {
+  return addObstacle(updateTrace(trace, { openSegment: null }), {
     cause: "no-bridge-mapping",
     text,
     row: switchPortRef(port),
@@ -45,19 +45,19 @@ export function checkBridgeMapping(
  * @param isRequired whether a tunnel cannot replace the physical network, as for a packet to a gateway port
  */
 export function checkPhysicalCrossing(
-  trail: TraceState,
+  trace: TraceState,
   ls: LogicalSwitch,
   receiver: Chassis,
   isRequired = false,
 ): TraceState {
-  const { chassis: sender, zone } = trail;
-  if (sender === null || sender._uuid === receiver._uuid) return trail;
+  const { chassis: sender, zone } = trace;
+  if (sender === null || sender._uuid === receiver._uuid) return trace;
   const ports = listLocalnetPorts(zone.view, ls);
   const [first] = ports;
-  if (first === undefined) return trail;
+  if (first === undefined) return trace;
   const isConnected = (chassis: Chassis) => ports.some((port) => hasBridgeMapping(chassis, port));
-  if (!isConnected(sender)) return isRequired ? checkBridgeMapping(trail, first) : trail;
-  return isConnected(receiver) ? trail : checkBridgeMapping(trail, first, receiver);
+  if (!isConnected(sender)) return isRequired ? checkBridgeMapping(trace, first) : trace;
+  return isConnected(receiver) ? trace : checkBridgeMapping(trace, first, receiver);
 }
 
 const listLocalnetPorts = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>

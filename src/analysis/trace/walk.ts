@@ -40,22 +40,22 @@ const MAX_PATHS = 500;
 
 /**
  * Follows a packet along every possible path, and returns the final state of each path.
- * @param origin a peer, or the source port, router or switch in `trail.zone`
+ * @param origin a peer, or the source port, router or switch in `trace.zone`
  */
 export function walkPaths(
   deployment: DeploymentState,
-  trail: TraceState,
+  trace: TraceState,
   origin: RowRef | PeerOrigin,
 ): TraceState[] {
   const ended: TraceState[] = [];
   const open = (
-    "ports" in origin ? startFromPeer(deployment, trail, origin) : startWalk(deployment, trail, origin)
+    "ports" in origin ? startFromPeer(deployment, trace, origin) : startWalk(deployment, trace, origin)
   ).reverse();
   for (let one = open.pop(); one !== undefined; one = open.pop()) {
-    if (one.to === "end") ended.push(leaveZone(one.trail, getDeliveryPort(one.trail)));
+    if (one.to === "end") ended.push(leaveZone(one.trace, getDeliveryPort(one.trace)));
     else if (ended.length === MAX_PATHS) {
       const text = `more than ${MAX_PATHS} paths: the rest were not traced`;
-      return [...ended, addObstacle(one.trail, { cause: "too-many-paths", text, certain: false })];
+      return [...ended, addObstacle(one.trace, { cause: "too-many-paths", text, certain: false })];
     } else {
       const stages = one.to === "switch" ? traverseSwitch(deployment, one) : traverseRouter(deployment, one);
       for (const stage of stages.reverse()) open.push(stage);
@@ -73,29 +73,29 @@ function getDeliveryPort({ deliveredTo }: TraceState): string | null {
   return deliveredTo?.table === "Logical_Switch_Port" ? deliveredTo.name : null;
 }
 
-function startWalk(deployment: DeploymentState, trail: TraceState, { table, uuid }: RowRef): NextStage[] {
-  const { nb, nbIndexes, sbIndexes } = trail.zone.view;
+function startWalk(deployment: DeploymentState, trace: TraceState, { table, uuid }: RowRef): NextStage[] {
+  const { nb, nbIndexes, sbIndexes } = trace.zone.view;
   const port = table === "Logical_Switch_Port" ? nb.Logical_Switch_Port.get(uuid) : undefined;
-  if (port !== undefined) return startFromVm(deployment, trail, port);
+  if (port !== undefined) return startFromVm(deployment, trace, port);
   const ls = table === "Logical_Switch" ? nb.Logical_Switch.get(uuid) : undefined;
-  if (ls !== undefined && trail.requestPort !== null) return startFromNetwork(trail, ls, trail.requestPort);
+  if (ls !== undefined && trace.requestPort !== null) return startFromNetwork(trace, ls, trace.requestPort);
   const router = nb.Logical_Router.get(uuid) ?? nbIndexes.routerByPort.get(uuid);
   if (router === undefined) return [];
   const home = sbIndexes.chassisByName.get(getPinnedChassis(router) ?? "");
   return routePacket(
     deployment,
-    updateTrace(trail, { chassis: home ?? trail.chassis }),
+    updateTrace(trace, { chassis: home ?? trace.chassis }),
     router,
-    trail.requestPort,
+    trace.requestPort,
   );
 }
 
 /** Sends the packet from a host on a switch to its router, once from each class of chassis. */
-function startFromNetwork(trail: TraceState, ls: LogicalSwitch, gateway: LogicalRouterPort): NextStage[] {
-  const { view, name: zone } = trail.zone;
+function startFromNetwork(trace: TraceState, ls: LogicalSwitch, gateway: LogicalRouterPort): NextStage[] {
+  const { view, name: zone } = trace.zone;
   const [first] = gateway.networks.flatMap((text) => parseNexthop(text) ?? []);
-  const nexthop = findPortAddressFor(gateway, trail.packet.source) ?? first;
-  return (trail.chassis === null ? listHostChassis(view, ls) : [trail.chassis]).map((chassis) => {
+  const nexthop = findPortAddressFor(gateway, trace.packet.source) ?? first;
+  return (trace.chassis === null ? listHostChassis(view, ls) : [trace.chassis]).map((chassis) => {
     const step = {
       kind: "port",
       zone,
@@ -103,21 +103,21 @@ function startFromNetwork(trail: TraceState, ls: LogicalSwitch, gateway: Logical
       switch: ls.name,
       chassis: chassis?.name ?? null,
     } as const;
-    const begun = checkArp(addSteps(updateTrace(trail, { chassis }), step), ls, ANY_HOST_PORT);
+    const begun = checkArp(addSteps(updateTrace(trace, { chassis }), step), ls, ANY_HOST_PORT);
     return nexthop === undefined
-      ? { to: "router", trail: begun, port: gateway }
-      : { to: "switch", trail: begun, ls, port: ANY_HOST_PORT, nexthop };
+      ? { to: "router", trace: begun, port: gateway }
+      : { to: "switch", trace: begun, ls, port: ANY_HOST_PORT, nexthop };
   });
 }
 
-function startFromVm(deployment: DeploymentState, trail: TraceState, port: LogicalSwitchPort): NextStage[] {
-  const { view, name: zone } = trail.zone;
+function startFromVm(deployment: DeploymentState, trace: TraceState, port: LogicalSwitchPort): NextStage[] {
+  const { view, name: zone } = trace.zone;
   const ls = findPortSwitch(view, port);
   if (ls === undefined) return [];
   const chassis = findBoundChassis(view, port.name) ?? null;
   const row = switchPortRef(port);
   const step = { kind: "port", zone, row, switch: ls.name, chassis: chassis?.name ?? null } as const;
-  const begun = addSteps(updateTrace(trail, { chassis }), step);
+  const begun = addSteps(updateTrace(trace, { chassis }), step);
   const ready = chassis === null ? reportUnboundPort(begun, port) : begun;
   const hops = findFirstHops(deployment, ready, ls);
   if (hops.length > 0)
@@ -125,9 +125,9 @@ function startFromVm(deployment: DeploymentState, trail: TraceState, port: Logic
       const receiver = resolveNeighbor(deployment, view, ls, nexthop);
       const mac = receiver.state === "found" ? getPortMac(view, receiver.port) : undefined;
       const entered = enterZone(ready, port.name, getPortMac(view, port), mac);
-      return { to: "switch", trail: checkArp(entered, ls, port), ls, port, nexthop };
+      return { to: "switch", trace: checkArp(entered, ls, port), ls, port, nexthop };
     });
-  const link = findIncompleteLinkFault(trail.zone, ls) ?? findAddresseeLinkFault(deployment, trail);
+  const link = findIncompleteLinkFault(trace.zone, ls) ?? findAddresseeLinkFault(deployment, trace);
   if (link !== null) return endTrace(addFaults(ready, link));
   const text = `no router on switch ${ls.name} has a port in the subnet of ${port.name}, and the destination is not on that switch or a linked one`;
   return endTrace(addObstacle(checkProxySettings(ready, ls), { cause: "no-router", text, row }));
@@ -144,11 +144,11 @@ function findAddresseeLinkFault({ zones }: DeploymentState, { addressee }: Trace
 }
 
 /** Checks that ACLs allow the ARP request and reply. IPv6 neighbor discovery is always allowed. */
-function checkArp(trail: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
-  const { packet } = trail;
-  if (packet.source.family === 6) return trail;
+function checkArp(trace: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
+  const { packet } = trace;
+  if (packet.source.family === 6) return trace;
   const arpRequest = { ...packet, isArp: true };
-  const afterRequest = applyPortFilters(updateTrace(trail, { packet: arpRequest }), ls, "from-lport", port);
+  const afterRequest = applyPortFilters(updateTrace(trace, { packet: arpRequest }), ls, "from-lport", port);
   const afterReply = applyPortFilters(
     updateTrace(afterRequest, { packet: reversePacket(arpRequest) }),
     ls,

@@ -34,7 +34,7 @@ import { getPortMac } from "./zone-segments.ts";
  * null if the packet did not arrive.
  */
 export interface ZoneCrossing {
-  readonly trail: TraceState;
+  readonly trace: TraceState;
   readonly port: LogicalSwitchPort | null;
 }
 
@@ -49,17 +49,17 @@ export function crossTransitSwitch(
   from: LogicalSwitchPort,
   port: LogicalSwitchPort,
 ): ZoneCrossing {
-  const trail = leaveZone(checkDuplicateMac(before, from, port), port.name);
-  const { name: zone, view } = trail.zone;
+  const trace = leaveZone(checkDuplicateMac(before, from, port), port.name);
+  const { name: zone, view } = trace.zone;
   const { name } = port;
-  recordLookup(trail, { kind: "crossing", port: `${from.name} ${name}`, chassis: trail.chassis });
+  recordLookup(trace, { kind: "crossing", port: `${from.name} ${name}`, chassis: trace.chassis });
   const owner = findPortOwner(deployment, name);
-  const lost = (now: TraceState): ZoneCrossing => ({ trail: now, port: null });
+  const lost = (now: TraceState): ZoneCrossing => ({ trace: now, port: null });
   if (owner === undefined && !deployment.isAvailable("icSb"))
-    return lost(reportUnavailableOwner(trail, switchPortRef(port)));
+    return lost(reportUnavailableOwner(trace, switchPortRef(port)));
   if (owner === undefined)
     return lost(
-      addObstacle(trail, {
+      addObstacle(trace, {
         cause: "remote-port-missing",
         text: `remote port ${name} on ${ls.name} no longer belongs to any zone`,
         row: switchPortRef(port),
@@ -67,7 +67,7 @@ export function crossTransitSwitch(
       }),
     );
   const row = switchRef(ls);
-  const entered = addSteps(trail, {
+  const entered = addSteps(trace, {
     kind: "transit",
     zone,
     row,
@@ -77,16 +77,16 @@ export function crossTransitSwitch(
   });
   const routerPort = findPeerRouterPort(view, from);
   const ready =
-    routerPort === undefined || (trail.chassis !== null && isIcGateway(trail.chassis))
+    routerPort === undefined || (trace.chassis !== null && isIcGateway(trace.chassis))
       ? entered
-      : addFaults(entered, findGatewayFault(trail.zone, routerPort));
+      : addFaults(entered, findGatewayFault(trace.zone, routerPort));
   const binding = view.sbIndexes.portByName.get(name);
   const gateway = findBoundChassis(view, name);
   const sent = gateway === undefined ? ready : moveToChassis(ready, gateway, binding, owner);
   if (!isLoaded(owner)) {
     if (gateway === undefined)
       return lost(endInUnreadZone(deployment, reportUnboundRemotePort(sent, owner, port), name));
-    const [outdated] = listOutdatedCopies(trail.zone, owner, name);
+    const [outdated] = listOutdatedCopies(trace.zone, owner, name);
     const checked = outdated === undefined ? checkTunnelKeys(sent, null, name) : addFaults(ready, outdated);
     return lost(endInUnreadZone(deployment, checked, name));
   }
@@ -100,7 +100,7 @@ export function crossTransitSwitch(
         causedBy: [createLagId(owner.name)],
       }),
     );
-  const outdated = listOutdatedCopies(trail.zone, owner, name);
+  const outdated = listOutdatedCopies(trace.zone, owner, name);
   const findOutdated = (kind: FaultKind) => outdated.find(({ cause }) => cause === kind) ?? null;
   const own = gateway === undefined || sent.obstacles !== ready.obstacles ? listPortFaults(owner, there) : [];
   const misdirected =
@@ -120,17 +120,17 @@ export function crossTransitSwitch(
   const moved = updateTrace(received, { zone: owner, chassis: chassis ?? null });
   const come = enterZone(moved, from.name, getPortMac(view, from), getPortMac(view, port));
   // The receiving zone drops a packet that has the wrong MAC.
-  return { trail: addFaults(come, findOutdated("mac-mismatch")), port: there };
+  return { trace: addFaults(come, findOutdated("mac-mismatch")), port: there };
 }
 
 /** Ends a trace at a port of a zone that was not read. For a peer, this completes the visible part of the path. */
-function endInUnreadZone(deployment: DeploymentState, trail: TraceState, port: string): TraceState {
+function endInUnreadZone(deployment: DeploymentState, trace: TraceState, port: string): TraceState {
   const [owner, binding] = [findPortOwner(deployment, port), deployment.ic.icSbIndexes.portByName.get(port)];
-  if (isPeer(owner) && binding !== undefined) return updateTrace(trail, { deliveredTo: icPortRef(binding) });
+  if (isPeer(owner) && binding !== undefined) return updateTrace(trace, { deliveredTo: icPortRef(binding) });
   const zone = owner?.name ?? null;
   const reason = listUnavailableDatabases(deployment).find((one) => one.zone === zone)?.reason ?? "";
   const text = `cannot read the databases of zone ${zone}: ${reason}`;
-  return addObstacle(trail, { cause: "zone-unavailable", text, certain: false, zone });
+  return addObstacle(trace, { cause: "zone-unavailable", text, certain: false, zone });
 }
 
 /**
@@ -140,21 +140,21 @@ function endInUnreadZone(deployment: DeploymentState, trail: TraceState, port: s
  */
 export function crossTransitRouter(
   deployment: DeploymentState,
-  trail: TraceState,
+  trace: TraceState,
   router: LogicalRouter,
   own: LogicalRouterPort,
-): { readonly trail: TraceState; readonly port?: LogicalRouterPort } | null {
-  const { name: zone, view } = trail.zone;
+): { readonly trace: TraceState; readonly port?: LogicalRouterPort } | null {
+  const { name: zone, view } = trace.zone;
   const { name, options } = own;
   const owner = options.has("interconn-tr") ? findPortOwner(deployment, name) : undefined;
   if (owner === undefined && options.has("interconn-tr") && !deployment.isAvailable("icSb"))
-    return { trail: reportUnavailableOwner(trail, routerPortRef(own)) };
+    return { trace: reportUnavailableOwner(trace, routerPortRef(own)) };
   if (owner === undefined || owner.name === zone) return null;
   const port = owner.view?.nbIndexes.routerPortByName.get(name);
   if (port === undefined && isLoaded(owner)) return null;
-  recordLookup(trail, { kind: "crossing", port: name, chassis: trail.chassis });
+  recordLookup(trace, { kind: "crossing", port: name, chassis: trace.chassis });
   const row = routerRef(router);
-  const entered = addSteps(trail, { kind: "transit", zone, row, from: name, port: name, to: owner.name });
+  const entered = addSteps(trace, { kind: "transit", zone, row, from: name, port: name, to: owner.name });
   const binding = view.sbIndexes.portByName.get(name);
   const gateway = findBoundChassis(view, name);
   const text = `zone ${zone} has no chassis for port ${name} of zone ${owner.name}`;
@@ -167,19 +167,19 @@ export function crossTransitRouter(
           name,
         );
   if (port === undefined || !isLoaded(owner))
-    return { trail: endInUnreadZone(deployment, updateTrace(sent, { openSegment: null }), name) };
+    return { trace: endInUnreadZone(deployment, updateTrace(sent, { openSegment: null }), name) };
   const chassis = gateway && owner.view.sbIndexes.chassisByName.get(gateway.name);
   const copy = owner.view.nbIndexes.routerByPort.get(port._uuid);
   const arrived = checkReceiverFlows(sent, owner, copy, chassis, routerPortRef(port));
   // Do not record the path within the new zone for comparison with ovn-trace(8), because ovn-trace cannot
   // start a trace inside a router.
-  return { trail: updateTrace(arrived, { zone: owner, chassis: chassis ?? null, openSegment: null }), port };
+  return { trace: updateTrace(arrived, { zone: owner, chassis: chassis ?? null, openSegment: null }), port };
 }
 
 /** Records in the trace that the path continues in a zone that could not be identified or read. */
-function reportUnavailableOwner(trail: TraceState, row: RowRef): TraceState {
+function reportUnavailableOwner(trace: TraceState, row: RowRef): TraceState {
   const text = `cannot find the other end of port ${row.name} in the readable databases`;
-  return addObstacle(trail, { cause: "zone-unavailable", text, row, certain: false });
+  return addObstacle(trace, { cause: "zone-unavailable", text, row, certain: false });
 }
 
 /**
@@ -187,17 +187,17 @@ function reportUnavailableOwner(trail: TraceState, row: RowRef): TraceState {
  * @param faults the faults of the port in its own zone
  */
 function reportUnboundRemotePort(
-  trail: TraceState,
+  trace: TraceState,
   owner: ZoneState,
   port: LogicalSwitchPort,
   faults: readonly PortFault[] = [],
 ): TraceState {
-  const fault = faults.at(-1) ?? listOutdatedCopies(trail.zone, owner, port.name)[0];
-  if (fault !== undefined) return addFaults(trail, fault);
-  const known = trail.zone.view.icSbIndexes.portByName.get(port.name);
+  const fault = faults.at(-1) ?? listOutdatedCopies(trace.zone, owner, port.name)[0];
+  if (fault !== undefined) return addFaults(trace, fault);
+  const known = trace.zone.view.icSbIndexes.portByName.get(port.name);
   const row: RowRef = known === undefined ? switchPortRef(port) : icPortRef(known);
-  const text = `port ${port.name} is not bound to a gateway, as seen from zone ${trail.zone.name}`;
-  return addObstacle(trail, {
+  const text = `port ${port.name} is not bound to a gateway, as seen from zone ${trace.zone.name}`;
+  return addObstacle(trace, {
     cause: "port-not-bound",
     zone: owner.name,
     text,
@@ -211,35 +211,35 @@ function reportUnboundRemotePort(
  * The result is uncertain if no chassis has them, because it then depends on where the first VM starts.
  */
 function checkReceiverFlows(
-  trail: TraceState,
+  trace: TraceState,
   owner: LoadedZone,
   datapath: LogicalSwitch | LogicalRouter | undefined,
   chassis: Chassis | undefined,
   row: RowRef,
 ): TraceState {
-  if (datapath === undefined || chassis === undefined) return trail;
+  if (datapath === undefined || chassis === undefined) return trace;
   const locality = findDatapathLocality(owner.view, datapath, chassis.name);
-  if (locality === "local") return trail;
+  if (locality === "local") return trace;
   const text = describeMissingDatapath(chassis.name, datapath.name);
   const certain = locality === "elsewhere";
-  return addObstacle(trail, { cause: "datapath-not-local", text, row, certain, zone: owner.name });
+  return addObstacle(trace, { cause: "datapath-not-local", text, row, certain, zone: owner.name });
 }
 
 /** @param owner the other zone; null if it was not read */
-export function checkTunnelKeys(trail: TraceState, owner: LoadedZone | null, port: string): TraceState {
-  const fault = findTunnelKeyFault(trail.zone, owner, port);
-  return fault === null ? trail : addObstacle(trail, fault);
+export function checkTunnelKeys(trace: TraceState, owner: LoadedZone | null, port: string): TraceState {
+  const fault = findTunnelKeyFault(trace.zone, owner, port);
+  return fault === null ? trace : addObstacle(trace, fault);
 }
 
 /**
  * Checks whether two ports share a MAC address. If they do, the switch may deliver the packet to either port,
  * so the packet may even return to the sender.
  */
-function checkDuplicateMac(trail: TraceState, from: LogicalSwitchPort, port: LogicalSwitchPort): TraceState {
-  const { view } = trail.zone;
+function checkDuplicateMac(trace: TraceState, from: LogicalSwitchPort, port: LogicalSwitchPort): TraceState {
+  const { view } = trace.zone;
   const mac = getPortMac(view, from);
-  if (mac === undefined || mac !== getPortMac(view, port)) return trail;
-  return addObstacle(trail, {
+  if (mac === undefined || mac !== getPortMac(view, port)) return trace;
+  return addObstacle(trace, {
     cause: "duplicate-mac",
     text: `ports ${from.name} and ${port.name} have the same MAC ${mac}: either may receive the packet`,
     row: switchPortRef(port),

@@ -3,7 +3,7 @@
 import type { JsonValue } from "ovsdb-client-ts";
 import { isJsonObject, parseJson } from "ovsdb-client-ts";
 import { parsePrefix } from "../net/prefix.ts";
-import { memoizeByRow } from "./memoize.ts";
+import { memoizeByIdentity } from "./memoize.ts";
 
 /**
  * A statement about the traffic from the networks of one router to those of a router in another zone.
@@ -43,10 +43,14 @@ export interface StoredAssertions {
 }
 
 /** Reads the assertions of all manifests from the `external_ids` of a transit switch. */
-export const listStoredAssertions = memoizeByRow((ids: ReadonlyMap<string, string>): StoredAssertions[] =>
-  [...ids]
-    .filter(([key]) => key.startsWith(ASSERTIONS_KEY_PREFIX))
-    .map(([key, text]) => ({ manifest: key.slice(ASSERTIONS_KEY_PREFIX.length), ...parseAssertions(text) })),
+export const listStoredAssertions = memoizeByIdentity(
+  (ids: ReadonlyMap<string, string>): StoredAssertions[] =>
+    [...ids]
+      .filter(([key]) => key.startsWith(ASSERTIONS_KEY_PREFIX))
+      .map(([key, text]) => ({
+        manifest: key.slice(ASSERTIONS_KEY_PREFIX.length),
+        ...parseAssertions(text),
+      })),
 );
 
 /** Parses and validates one stored value. */

@@ -95,7 +95,7 @@ export {
   listLoadBalancers,
   listLoadBalancerUuids,
 } from "./load-balancers.ts";
-export { memoizeByRow, memoizePerPass } from "./memoize.ts";
+export { memoizeByIdentity, memoizePerPass } from "./memoize.ts";
 export { summarizeMissingDatapaths } from "./missing-datapaths.ts";
 export { findRoutersByName, getNeutronPortName, getNeutronRouterName, isNeutronRouter } from "./neutron.ts";
 export { describeLostRbac, describeNameMismatch, isRbacEnabled } from "./rbac-problems.ts";

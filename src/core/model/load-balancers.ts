@@ -5,7 +5,7 @@ import type { Prefix } from "../net/prefix.ts";
 import { formatSupernet } from "../net/prefix.ts";
 import { parseVip } from "../net/vips.ts";
 import type { LoadBalancer, LoadBalancerGroup, LogicalRouter } from "../schema/nb.ts";
-import { memoizeByRow, memoizePerPass } from "./memoize.ts";
+import { memoizeByIdentity, memoizePerPass } from "./memoize.ts";
 import type { ChangeBatchContext, RowChange } from "./row-changes.ts";
 import { isColumnChanged, oldAndNewRows, symmetricDifference } from "./row-changes.ts";
 import type { ZoneView } from "./zone-view.ts";
@@ -61,7 +61,7 @@ export function listLoadBalancers(view: ZoneView, router: LoadBalancerOwner): Lo
  * A cache of the networks that contain a load balancer's VIPs. The cache is keyed by prefix length and is
  * filled on demand.
  */
-const getVipNetworkCache = memoizeByRow((_: LoadBalancer) => new Map<number, ReadonlySet<string>>());
+const getVipNetworkCache = memoizeByIdentity((_: LoadBalancer) => new Map<number, ReadonlySet<string>>());
 
 /**
  * Searches a router's load balancers and returns the first one that has a VIP in the given network. `text` is

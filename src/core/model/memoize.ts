@@ -2,7 +2,7 @@
  * Memoization of values that are derived from rows.
  *
  * Planning is synchronous, so rows do not change during a pass. Use `memoizePerPass` for values that depend
- * on several rows. Rows are immutable, so use `memoizeByRow` for values that depend on a single row.
+ * on several rows. Rows are immutable, so use `memoizeByIdentity` for values that depend on a single row.
  */
 type CacheKey = string | number | object;
 
@@ -98,18 +98,20 @@ export function memoizePerPass<V>(
 }
 
 /**
- * Memoizes `compute`, which must take an immutable argument. Each result stays cached for as long as the
- * argument exists.
+ * Memoizes `compute`, which must take an immutable object, such as a row or a `DeploymentState`. Each result stays
+ * cached for as long as the object exists.
  *
- * @example const getNetworks = memoizeByRow((port: LogicalRouterPort) => port.networks.map(parsePrefix));
+ * @example const getNetworks = memoizeByIdentity((port: LogicalRouterPort) => port.networks.map(parsePrefix));
  */
-export function memoizeByRow<R extends object, V extends object>(compute: (row: R) => V): (row: R) => V {
-  const values = new WeakMap<R, V>();
-  return (row) => {
-    const known = values.get(row);
+export function memoizeByIdentity<A extends object, V extends object>(
+  compute: (argument: A) => V,
+): (argument: A) => V {
+  const values = new WeakMap<A, V>();
+  return (argument) => {
+    const known = values.get(argument);
     if (known !== undefined) return known;
-    const value = compute(row);
-    values.set(row, value);
+    const value = compute(argument);
+    values.set(argument, value);
     return value;
   };
 }

@@ -3,7 +3,7 @@
  *
  * An address identifies a port only on one link, because tenants reuse addresses on other switches. Every lookup
  * therefore starts from a router port or a switch. Two sources can differ until the controllers converge:
- * - `resolveNextHop` uses IC-SB. It identifies the owner of an address, even in a zone that was not read.
+ * - `resolveNexthop` uses IC-SB. It identifies the owner of an address, even in a zone that was not read.
  * - `resolveNeighbor` uses the sending zone's NB. It identifies the port to which that zone delivers a packet.
  */
 
@@ -22,7 +22,7 @@ import type {
 } from "../schema/nb.ts";
 import { listRouterPorts } from "./gateway-ports.ts";
 import { joinKey } from "./keys.ts";
-import { memoizeByRow, memoizePerPass } from "./memoize.ts";
+import { memoizeByIdentity, memoizePerPass } from "./memoize.ts";
 import { detectNorthdRelease, hasBehavior } from "./releases.ts";
 import {
   findPeerRouterPort,
@@ -38,7 +38,7 @@ import { defineIndexes } from "./zone-view.ts";
  * The place to which a router sends a packet. `transit` is the name of the transit switch or transit router, and
  * `zone` is a name in IC-SB.
  */
-export type NextHop =
+export type Nexthop =
   /** A port on a transit switch. It can belong to the sending zone. */
   | {
       readonly kind: "transit-switch";
@@ -64,7 +64,7 @@ export type NextHop =
   | { readonly kind: "no-output-port" };
 
 /** The columns of a static route that select its output port. A policy has no `output_port`. */
-export type NextHopColumns = Pick<LogicalRouterStaticRoute, "nexthop" | "output_port">;
+export type NexthopColumns = Pick<LogicalRouterStaticRoute, "nexthop" | "output_port">;
 
 /** The next hop of a static route that drops packets. */
 export const DISCARD_NEXTHOP = "discard";
@@ -78,7 +78,7 @@ const getIndexes = defineIndexes(({ icSb }) => ({
   ),
 }));
 
-const getPortNetworks = memoizeByRow(({ networks }: LogicalRouterPort) =>
+const getPortNetworks = memoizeByIdentity(({ networks }: LogicalRouterPort) =>
   networks.flatMap((text) => parsePrefix(text) ?? []),
 );
 
@@ -128,7 +128,7 @@ export function findDownBfdSession(
 /** Selects the port that `output_port` names, or else the first port whose network contains the next hop. */
 export function selectOutputPort(
   ports: readonly LogicalRouterPort[],
-  { nexthop, output_port: name }: NextHopColumns,
+  { nexthop, output_port: name }: NexthopColumns,
 ): LogicalRouterPort | undefined {
   if (name !== null) return ports.find((port) => port.name === name);
   const address = parseNexthop(nexthop);
@@ -157,9 +157,9 @@ export function findTransitRouterOfLink(view: ZoneView, port: LogicalRouterPort)
  *
  * @param address null for a route without a next hop. On a link to or from a transit router, the port alone
  * determines the result.
- * @example resolveNextHop(view, port, parseNexthop("169.254.100.2")).kind; // "transit-switch"
+ * @example resolveNexthop(view, port, parseNexthop("169.254.100.2")).kind; // "transit-switch"
  */
-export function resolveNextHop(view: ZoneView, port: LogicalRouterPort, address: Address | null): NextHop {
+export function resolveNexthop(view: ZoneView, port: LogicalRouterPort, address: Address | null): Nexthop {
   const getZoneName = (row: PortBinding) =>
     view.icSb.Availability_Zone.get(row.availability_zone)?.name ?? "";
   const end = findTransitRouterEnd(view, port);
@@ -177,13 +177,13 @@ export function resolveNextHop(view: ZoneView, port: LogicalRouterPort, address:
 /**
  * Resolves the configured next hop of a static or learned route, even if the route's BFD session is down.
  *
- * @example resolveRouteNextHop(view, router, route).kind; // "transit-switch"
+ * @example resolveRouteNexthop(view, router, route).kind; // "transit-switch"
  */
-export function resolveRouteNextHop(view: ZoneView, router: LogicalRouter, route: NextHopColumns): NextHop {
+export function resolveRouteNexthop(view: ZoneView, router: LogicalRouter, route: NexthopColumns): Nexthop {
   const port = selectOutputPort(listRouterPorts(view, router), route);
   return port === undefined
     ? { kind: "no-output-port" }
-    : resolveNextHop(view, port, parseNexthop(route.nexthop));
+    : resolveNexthop(view, port, parseNexthop(route.nexthop));
 }
 
 /**

@@ -4,7 +4,7 @@ import { clearHostBits, formatPrefix, isDefaultRoute, isSameAddress, parsePrefix
 import { findContainingPrefix, findOutermostPrefixes } from "../net/prefix-list.ts";
 import type { DecidingRow } from "./diagnostic.ts";
 import { routerPortRef, routerRef } from "./diagnostic.ts";
-import { memoizeByRow } from "./memoize.ts";
+import { memoizeByIdentity } from "./memoize.ts";
 import type { TransitPort } from "./transit-ports.ts";
 
 /** The option of a router or transit router port that lists its aggregates, as comma-separated CIDRs. */
@@ -89,13 +89,13 @@ export function findCoveringAggregate(port: RouterAndPort, prefix: Prefix): Aggr
   return findContainingPrefix(getPortAggregates(port).aggregates, prefix);
 }
 
-const parseOption = memoizeByRow((options: ReadonlyMap<string, string>) => {
+const parseOption = memoizeByIdentity((options: ReadonlyMap<string, string>) => {
   const value = options.get(AGGREGATE_OPTION) ?? "";
   const { prefixes, invalid } = parseAggregates(value);
   return { value, prefixes, invalid, texts: new Set(prefixes.map(formatPrefix)) };
 });
 
-const combineOptions = memoizeByRow(({ router, routerPort }: RouterAndPort): PortAggregates => {
+const combineOptions = memoizeByIdentity(({ router, routerPort }: RouterAndPort): PortAggregates => {
   const [ofPort, ofRouter] = [parseOption(routerPort.options), parseOption(router.options)];
   const portOption = { ...routerPortRef(routerPort), option: AGGREGATE_OPTION, value: ofPort.value };
   const routerOption = { ...routerRef(router), option: AGGREGATE_OPTION, value: ofRouter.value };

@@ -6,7 +6,7 @@ import { parsePrefix } from "../net/prefix.ts";
 import type { PortBinding as IcPortBinding } from "../schema/ic-sb.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import { joinKey } from "./keys.ts";
-import { memoizeByRow, memoizePerPass } from "./memoize.ts";
+import { memoizeByIdentity, memoizePerPass } from "./memoize.ts";
 import type { ChangeBatchContext, RowChange } from "./row-changes.ts";
 import { isColumnChanged, isOptionChanged, oldAndNewRows, symmetricDifference } from "./row-changes.ts";
 import { findTransitSwitchOfPort } from "./transit-claims.ts";
@@ -65,7 +65,7 @@ export function resolveTransitPort(view: ZoneView, binding: IcPortBinding): Tran
 /**
  * Returns a transit port's addresses in CIDR notation, including the host bits, such as `169.254.100.1/24`.
  */
-export const getTransitPortNetworks = memoizeByRow(({ routerPort }: TransitPort): readonly Prefix[] =>
+export const getTransitPortNetworks = memoizeByIdentity(({ routerPort }: TransitPort): readonly Prefix[] =>
   routerPort.networks.flatMap((network) => parsePrefix(network) ?? []),
 );
 

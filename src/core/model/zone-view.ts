@@ -15,7 +15,7 @@ import { createCountedTables } from "./counted-tables.ts";
 import type { DatabaseName, Schemas, TableKey, TableOf } from "./databases.ts";
 import { GraceTimers } from "./grace-timers.ts";
 import { createIcNbIndexes, createIcSbIndexes, createNbIndexes, createSbIndexes } from "./indexes.ts";
-import { memoizeByRow, memoizePerPass, PassCache } from "./memoize.ts";
+import { memoizeByIdentity, memoizePerPass, PassCache } from "./memoize.ts";
 import { OWNER_COLUMN, RBAC_RESTRICTED_OPTION } from "./rbac/index.ts";
 import type { ZoneOwnedRow } from "./reassigned-rows.ts";
 import { ReassignedRowTracker } from "./reassigned-rows.ts";
@@ -365,7 +365,7 @@ export class ZoneView {
  * @example const getIndexes = defineIndexes(({ icSb }) => ({ setByName: icSb.Address_Set.index("name") }));
  */
 export function defineIndexes<I extends object>(create: (view: ZoneView) => I): (view: ZoneView) => I {
-  return memoizeByRow(create);
+  return memoizeByIdentity(create);
 }
 
 const getZoneOptions = memoizePerPass(

@@ -4,8 +4,8 @@ import type { DeploymentClients } from "#core/connection/connection-pool";
 import type { ChangedRowIds } from "../state/database-id.ts";
 import type { DeploymentLookups } from "../state/row-lookups.ts";
 import type { TableSelection } from "../state/table-selection.ts";
-import type { MonitoredDatabase } from "./deployment-monitor.ts";
-import { DeploymentMonitor } from "./deployment-monitor.ts";
+import type { MonitoredDatabase } from "./deployment-replicas.ts";
+import { DeploymentReplicas } from "./deployment-replicas.ts";
 
 /** How long to wait after a change. Any further changes during this time are delivered in the same batch. */
 const BATCH_WINDOW_MS = 300;
@@ -23,7 +23,7 @@ export interface DeploymentChangeBatch {
 
 /** Monitors live databases and delivers their changes in batches. */
 export class DeploymentWatcher {
-  readonly follower: DeploymentMonitor;
+  readonly replicas: DeploymentReplicas;
   /** Incremented on every change, for cache invalidation. */
   version = 0;
   #touched = new Map<MonitoredDatabase, Map<string, Set<Uuid>>>();
@@ -42,7 +42,7 @@ export class DeploymentWatcher {
     listsRows = true,
     lookups?: DeploymentLookups,
   ) {
-    this.follower = new DeploymentMonitor(
+    this.replicas = new DeploymentReplicas(
       clients,
       {
         rowChanged: (database, { table, uuid }) =>
@@ -65,7 +65,7 @@ export class DeploymentWatcher {
       isConfigured &&
       unavailableReason !== null &&
       Date.now() < start + INITIAL_LOAD_TIMEOUT_MS[connectionError === null ? "pending" : "failed"];
-    while (!signal.aborted && this.follower.databases.some(isAwaited))
+    while (!signal.aborted && this.replicas.databases.some(isAwaited))
       await this.next(Date.now() + BATCH_WINDOW_MS, signal);
   }
 

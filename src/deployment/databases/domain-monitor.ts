@@ -101,9 +101,9 @@ export class DomainMonitor {
 
   /** Updates the complete state, or returns the rows that it lacks. */
   #findMissingRows(isForced = false): readonly RowRequest[] {
-    const [selector, { version, follower }] = [this.#selector, this.watcher];
+    const [selector, { version, replicas }] = [this.#selector, this.watcher];
     if (selector === null || (!isForced && this.#complete?.version === version)) return [];
-    const deployment = follower.snapshot();
+    const deployment = replicas.snapshot();
     const { rows, missing, error } = collectRows(deployment, selector, this.#requested);
     if (missing.length > 0)
       return missing.map(({ source, zone }) => ({ database: source.name, zone, lookups: source.missing }));
@@ -121,7 +121,7 @@ export class DomainMonitor {
 
   #requestAll(): RowRequest[] {
     this.#selector = null;
-    return this.watcher.follower.databases.map(({ database, zone }) =>
+    return this.watcher.replicas.databases.map(({ database, zone }) =>
       requestTables(database, zone, DOMAIN_TABLES[database]),
     );
   }
@@ -132,7 +132,7 @@ export class DomainMonitor {
       requests.map(({ database, zone, lookups }) => {
         const requested = this.#requested(database, zone);
         requested.add(lookups);
-        return this.watcher.follower.find(database, zone).setLookups(requested.lookups, pool, timeout);
+        return this.watcher.replicas.find(database, zone).setLookups(requested.lookups, pool, timeout);
       }),
     );
   }

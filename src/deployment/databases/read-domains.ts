@@ -9,7 +9,7 @@ import { isDatabaseDump } from "../state/database-dump.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import type { DeploymentDumps } from "../state/deployment-state.ts";
 import { DeploymentState } from "../state/deployment-state.ts";
-import { findEndpoint } from "./deployment-monitor.ts";
+import { findEndpoint } from "./deployment-replicas.ts";
 import { DomainMonitor } from "./domain-monitor.ts";
 import { dumpServers } from "./dump-database.ts";
 import type { DumpDeploymentOptions } from "./dump-deployment.ts";
@@ -75,18 +75,18 @@ async function replicateDomains(
     })),
   };
   const domains = new DomainMonitor(clients, selector, { pool, timeout, isForChange: false });
-  const { follower } = domains.watcher;
-  for (const one of follower.databases) {
+  const { replicas } = domains.watcher;
+  for (const one of replicas.databases) {
     const { database, zone } = one;
     one.status =
       database === "icNb" || database === "icSb" ? status[database] : status.zones[zone ?? -1]?.[database];
   }
   try {
-    await Promise.all(follower.databases.map((database) => database.load(pool, timeout)));
+    await Promise.all(replicas.databases.map((database) => database.load(pool, timeout)));
     await domains.update();
     if (domains.error !== null) throw domains.error;
-    return domains.getState() ?? follower.snapshot();
+    return domains.getState() ?? replicas.snapshot();
   } finally {
-    for (const database of follower.databases) database.close();
+    for (const database of replicas.databases) database.close();
   }
 }

@@ -252,7 +252,7 @@ export class RowCollector {
         for (const peer of peers) this.#addRouterOf(zone, peer);
         for (const link of nb.list("Logical_Switch_Port", "options", port.name, "router-port")) {
           this.#addSwitchOf(zone, link);
-          this.#addExternalNextHops(zone, router, port, link);
+          this.#addExternalNexthops(zone, router, port, link);
         }
         if (isDisconnected(zone, port) && !port.options.has("requested-chassis"))
           this.#addStrandedSwitches(zone, port);
@@ -261,7 +261,7 @@ export class RowCollector {
   }
 
   /** Adds the routers that are next hops of a router on an external network. */
-  #addExternalNextHops(
+  #addExternalNexthops(
     zone: ScopedZone,
     router: LogicalRouter,
     port: LogicalRouterPort,
@@ -273,7 +273,7 @@ export class RowCollector {
       .flatMap((row) => listExternalPorts(zone, row) ?? [])
       .flatMap(({ options }) => options.get("router-port") ?? []);
     if (neighbors.length === 0) return;
-    const nextHops = [
+    const nexthops = [
       ...router.static_routes
         .flatMap((uuid) => nb.list("Logical_Router_Static_Route", "_uuid", uuid))
         .flatMap((route) => (isLearnedRoute(route) ? [] : route.nexthop)),
@@ -281,7 +281,7 @@ export class RowCollector {
         .flatMap((uuid) => nb.list("Logical_Router_Policy", "_uuid", uuid))
         .flatMap(({ nexthop, nexthops }) => [...nexthops, ...(nexthop === null ? [] : [nexthop])]),
     ];
-    for (const key of new Set(hostKeys(nextHops))) {
+    for (const key of new Set(hostKeys(nexthops))) {
       const address = parseAddress(key);
       if (address === null || !isOnPortNetwork(port, address)) continue;
       const natRouterPorts = nb

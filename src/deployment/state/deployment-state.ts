@@ -3,7 +3,7 @@ import { MemoryDatabase } from "ovsdb-client-ts";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
 import { assessDatabase } from "#core/connection/database-liveness";
 import type { DatabaseName, RowOf, RowSource, Schemas, ZoneSources } from "#core/model/index";
-import { memoizeByRow, SCHEMAS, ZoneView } from "#core/model/index";
+import { memoizeByIdentity, SCHEMAS, ZoneView } from "#core/model/index";
 import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
 import { createUnknownZoneLiveness } from "../liveness/liveness.ts";
 import type { DatabaseDump, DumpResult } from "./database-dump.ts";
@@ -296,17 +296,19 @@ export function listUnavailableDatabases(deployment: DeploymentState): readonly 
   return getUnavailableDatabases(deployment);
 }
 
-const getUnavailableDatabases = memoizeByRow(({ dumps, zones }: DeploymentState): UnavailableDatabase[] => {
-  const reasonsOf = (zone: string | null, all: readonly DumpResult[]): UnavailableDatabase[] =>
-    all.flatMap((dumpResult) => (isDatabaseDump(dumpResult) ? [] : [{ zone, reason: dumpResult.reason }]));
-  return [
-    ...reasonsOf(null, [dumps.icNb, dumps.icSb]),
-    ...[...zones.values()].flatMap(({ name, dumps: own }) => {
-      if (own !== null) return reasonsOf(name, own.ignored ? [] : [own.nb, own.sb]);
-      return dumps.zones.length > 0 ? [] : { zone: name, reason: "no NB or SB remote configured" };
-    }),
-  ];
-});
+const getUnavailableDatabases = memoizeByIdentity(
+  ({ dumps, zones }: DeploymentState): UnavailableDatabase[] => {
+    const reasonsOf = (zone: string | null, all: readonly DumpResult[]): UnavailableDatabase[] =>
+      all.flatMap((dumpResult) => (isDatabaseDump(dumpResult) ? [] : [{ zone, reason: dumpResult.reason }]));
+    return [
+      ...reasonsOf(null, [dumps.icNb, dumps.icSb]),
+      ...[...zones.values()].flatMap(({ name, dumps: own }) => {
+        if (own !== null) return reasonsOf(name, own.ignored ? [] : [own.nb, own.sb]);
+        return dumps.zones.length > 0 ? [] : { zone: name, reason: "no NB or SB remote configured" };
+      }),
+    ];
+  },
+);
 
 /** Checks whether a zone is registered but not configured. This is normal: only the IC databases are shared. */
 export function isPeer(zone: ZoneState | undefined): boolean {

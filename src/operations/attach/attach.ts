@@ -6,7 +6,12 @@ import type { Transaction, Uuid } from "ovsdb-client-ts";
 import { setHas } from "ovsdb-client-ts";
 import { PreconditionError } from "#core/model/database-edit";
 import type { GatewayPriority, Schemas } from "#core/model/index";
-import { groupByKeys, hasDynamicRouting, memoizeByRow, NO_DYNAMIC_LEARNING_OPTION } from "#core/model/index";
+import {
+  groupByKeys,
+  hasDynamicRouting,
+  memoizeByIdentity,
+  NO_DYNAMIC_LEARNING_OPTION,
+} from "#core/model/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { setConfiguredPriority } from "../gateway/gateway-drain.ts";
 import { deriveMac } from "../ipam/address-pool.ts";
@@ -77,7 +82,7 @@ interface TransitLinkIndex {
  * Returns the index, which is built once per transaction. Functions that insert a switch or a switch port
  * must update the index.
  */
-const getLinkIndex = memoizeByRow((txn: NbTransaction): TransitLinkIndex => {
+const getLinkIndex = memoizeByIdentity((txn: NbTransaction): TransitLinkIndex => {
   const ends: TransitLinkIndex["localSwitches"] = new Map();
   for (const { _uuid, other_config } of txn.rows("Logical_Switch")) {
     const name = other_config.get("interconn-ts");

@@ -7,7 +7,7 @@ import {
   listIncusAllocations,
   listReservations,
   listRouterPorts,
-  memoizeByRow,
+  memoizeByIdentity,
 } from "#core/model/index";
 import { findTransitSwitchOfRouterPort } from "#core/model/transit-ports";
 import { hostKey } from "#core/net/port-addresses";
@@ -84,7 +84,7 @@ function* listChangedPorts(before: DeploymentState, edited: DeploymentState): Ge
 }
 
 /** Returns the address reservations and Incus allocations of a transit switch, keyed by `hostKey`. */
-const getReservationsByHost = memoizeByRow((ts: TransitSwitch) =>
+const getReservationsByHost = memoizeByIdentity((ts: TransitSwitch) =>
   groupByKeys([...listReservations(ts.external_ids), ...listIncusAllocations(ts)], ({ address }) =>
     [hostKey(address) ?? []].flat(),
   ),

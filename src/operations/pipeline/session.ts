@@ -13,7 +13,7 @@ import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { IC_DATABASES, SCHEMAS } from "#core/model/index";
 import type { Hint } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
-import { findEndpoint } from "#deployment/databases/deployment-monitor";
+import { findEndpoint } from "#deployment/databases/deployment-replicas";
 import { DeploymentWatcher } from "#deployment/databases/deployment-watcher";
 import { DomainMonitor } from "#deployment/databases/domain-monitor";
 import { dumpDeployment } from "#deployment/databases/dump-deployment";
@@ -103,7 +103,7 @@ export class ChangeSession {
       if (settings.isIcOptional === true) return session;
       // No change can be validated without both IC databases.
       for (const database of IC_DATABASES) {
-        if (session.watcher.follower.find(database, null).getReplica(database) !== null) continue;
+        if (session.watcher.replicas.find(database, null).getReplica(database) !== null) continue;
         const error = await findDatabaseError(pool.getServers(database, endpoints[database]), timeout);
         if (error !== null) throw error;
       }
@@ -118,7 +118,7 @@ export class ChangeSession {
 
   async #load(waivedZones: readonly string[]): Promise<void> {
     const { pool, timeout } = this;
-    const { databases, zones } = this.watcher.follower;
+    const { databases, zones } = this.watcher.replicas;
     const waived = databases.filter(({ zone }) => waivedZones.includes(zones[zone ?? -1] ?? ""));
     await Promise.all(databases.filter((one) => !waived.includes(one)).map((one) => one.load(pool, timeout)));
     await Promise.all(waived.map((one) => one.load(pool, pool.allowForDistance(WAIVED_ZONE_GRACE_MS))));
@@ -140,7 +140,7 @@ export class ChangeSession {
   async close(): Promise<void> {
     this.#isClosed = true;
     if (this.#ownsPool) await this.pool.close();
-    else for (const database of this.watcher.follower.databases) database.close();
+    else for (const database of this.watcher.replicas.databases) database.close();
   }
 
   /**
@@ -152,12 +152,12 @@ export class ChangeSession {
    */
   async catchUp(timeout: number): Promise<void> {
     this.#requireOpen();
-    const { follower } = this.watcher;
-    const isLoaded = (zone: number) => follower.find("sb", zone).getReplica("sb") !== null;
+    const { replicas } = this.watcher;
+    const isLoaded = (zone: number) => replicas.find("sb", zone).getReplica("sb") !== null;
     const zones = this.endpoints.zones.map(({ name, sb }, i) => ({ name, sb: isLoaded(i) ? sb : null }));
-    [follower.liveness] = await Promise.all([
+    [replicas.liveness] = await Promise.all([
       identifyControllers(zones, this.pool, timeout),
-      ...follower.databases.map((monitored) => {
+      ...replicas.databases.map((monitored) => {
         const endpoint = findEndpoint(this.endpoints, monitored);
         const servers = endpoint && this.pool.getServers(monitored.database, endpoint);
         return (
@@ -172,13 +172,13 @@ export class ChangeSession {
   /** @internal Returns the contents of the replicas. The result is valid until their next change. */
   deployment(): DeploymentState {
     this.#requireOpen();
-    return this.domains?.getState() ?? this.watcher.follower.deployment();
+    return this.domains?.getState() ?? this.watcher.replicas.deployment();
   }
 
   /** @internal Returns a copy of the replicas' contents, for computations that yield to the event loop. */
   snapshot(): DeploymentState {
     this.#requireOpen();
-    return this.domains?.getState() ?? this.watcher.follower.snapshot();
+    return this.domains?.getState() ?? this.watcher.replicas.snapshot();
   }
 
   /** @internal @throws ProblemError if the database cannot be read */
@@ -260,7 +260,7 @@ export class ChangeSession {
 
   #open<D extends DatabaseName>(database: D, zone: number | null): OpenDatabase<D> {
     this.#requireOpen();
-    const monitored = this.watcher.follower.find(database, zone);
+    const monitored = this.watcher.replicas.find(database, zone);
     const replica = monitored.getReplica(database);
     if (replica === null) {
       const reason = monitored.connectionError ?? `no response within ${this.timeout / 1000} s`;

@@ -147,7 +147,7 @@ async function openTarget(
   clients: OvsdbClient<OvsSchema>[],
 ): Promise<RestoreTarget> {
   const { timeout, pool } = session;
-  const dump = session.watcher.follower.find(database, null).dumpResult;
+  const dump = session.watcher.replicas.find(database, null).dumpResult;
   if (!isDatabaseDump(dump)) throw new ProblemError(`cannot read ${describeUnreachable(dump)}`);
   const description = mergeSchemas(database, dump);
   const server = pool.getServers(database, { ...session.endpoints[database], remotes: dump.remote });

@@ -1,6 +1,6 @@
 import { buildBackendZoneArgs } from "#analysis/fixes/fixes";
 import { findRoutersByStaticRoute, getLearnedRouteSource } from "#core/model/index";
-import { resolveRouteNextHop } from "#core/model/next-hops";
+import { resolveRouteNexthop } from "#core/model/next-hops";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { ResolvedTransitPort } from "#deployment/resolved-ports";
@@ -49,7 +49,7 @@ export function findZoneDependents({ ic, zones }: DeploymentState, name: string)
         // The route has been withdrawn, so the advertising zone can be identified only by the route's next
         // hop.
         const hops = findRoutersByStaticRoute(view, route).map((router) =>
-          resolveRouteNextHop(view, router, route),
+          resolveRouteNexthop(view, router, route),
         );
         if (hops.some((hop) => hop.kind === "transit-switch" && hop.zone === name)) many++;
         hasStaleRoutes ||= hops.some(({ kind }) => kind === "absent" || kind === "unknown");

@@ -126,7 +126,7 @@ export class DummyChassis {
     await this.#appctl("ovs/route/add", `${this.address}/24`, "br-phys");
   }
 
-  /** Kills ovs-vswitchd, which loses its flows and its neighbours. */
+  /** Kills ovs-vswitchd, which loses its flows and its neighbors. */
   async killSwitch(): Promise<void> {
     await this.#daemons.get("ovs-vswitchd")?.kill();
   }
@@ -205,7 +205,7 @@ export class DummyChassis {
   }
 
   /** Sets the MACs of the other tunnel endpoints. */
-  async setNeighbours(peers: readonly Pick<DummyChassis, "address" | "mac">[]): Promise<void> {
+  async setNeighbors(peers: readonly Pick<DummyChassis, "address" | "mac">[]): Promise<void> {
     await Promise.all(
       peers.map(({ address, mac }) => this.#appctl("tnl/neigh/set", "br-phys", address, mac)),
     );

@@ -4,7 +4,7 @@
  * The oracle simulates the hosts and the physical networks by forwarding each frame from one chassis to the
  * next. A packet therefore counts as lost once no frames remain to be forwarded. No timeout is involved.
  *
- * Hosts have static neighbour tables and do not answer ARP or ND. The oracle does not wait for packets that
+ * Hosts have static neighbor tables and do not answer ARP or ND. The oracle does not wait for packets that
  * ovn-controller generates. Give each next hop a switch port or a Static_MAC_Binding. BFD packets are
  * forwarded only while the oracle sends a flow or waits for a change, so a port with several gateway chassis
  * needs `bfdToleranceCommand`.
@@ -236,11 +236,11 @@ export class PacketOracle {
    * delivered to hosts.
    */
   async #transmit(sender: PacketHost, header: PacketHeader, segment: Segment): Promise<Delivery[]> {
-    const neighbour = this.#hosts.find(
+    const neighbor = this.#hosts.find(
       ({ gatewayMac, addresses }) =>
         gatewayMac === sender.gatewayMac && addresses.includes(header.destination),
     );
-    const first = encodeFrame(sender.mac, neighbour?.mac ?? sender.gatewayMac, header, segment);
+    const first = encodeFrame(sender.mac, neighbor?.mac ?? sender.gatewayMac, header, segment);
     const deliveries: Delivery[] = [];
     const queue: { chassis: DummyChassis; port: string; frame: Buffer }[] = [];
     const enqueue = (port: string, frame: Buffer, receives: (chassis: DummyChassis) => boolean) =>
@@ -287,7 +287,7 @@ export class PacketOracle {
    */
   async #settle(chassis = this.#chassis, waitForControllers = () => this.lab.settle()): Promise<void> {
     let before: ReadonlySet<string>[] = [];
-    await Promise.all(this.#chassis.map((one) => one.setNeighbours(this.#chassis)));
+    await Promise.all(this.#chassis.map((one) => one.setNeighbors(this.#chassis)));
     await waitUntil(async () => {
       await waitForControllers();
       await Promise.all(chassis.map((one) => one.waitForSwitch().then(() => one.recompute())));

@@ -103,9 +103,9 @@ describe.sequential("16 tenants", () => {
     ];
     const edge = ["lr-add edge", "lr-nat-add edge snat 203.0.113.3 10.9.0.0/24", ...connect("edge", 2, 25)];
     await nbctl("az1", ...PUBLIC_NETWORK_COMMANDS, ...connect("vpc-t13", 1, 24), ...edge);
-    for (const nextHop of ["203.0.113.2", "203.0.113.3"]) {
-      await nbctl("az1", `--may-exist lr-route-add vpc-t13 10.2.0.11/32 ${nextHop}`);
-      expect((await run("trace", "t13-az1-vm1", "t13-az2-vm1")).stdout, nextHop).toContain("router edge");
+    for (const nexthop of ["203.0.113.2", "203.0.113.3"]) {
+      await nbctl("az1", `--may-exist lr-route-add vpc-t13 10.2.0.11/32 ${nexthop}`);
+      expect((await run("trace", "t13-az1-vm1", "t13-az2-vm1")).stdout, nexthop).toContain("router edge");
     }
   });
 

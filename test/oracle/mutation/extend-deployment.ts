@@ -214,8 +214,8 @@ class DeploymentExtender {
 
   /** Reroutes the traffic for another zone's network to the router that the routes select too. */
   #addReroutePolicy(zone: ZonePlan): void {
-    const neighbours = this.#listNeighbours(zone);
-    const { n, k } = this.#pick(neighbours);
+    const neighbors = this.#listNeighbors(zone);
+    const { n, k } = this.#pick(neighbors);
     const match = `ip4.dst == ${networkPrefix(4, n, 1)}`;
     this.#run(zone.n, `lr-policy-add lr${zone.n} 10 '${match}' reroute ${transitAddress(4, n, k)}`);
   }
@@ -241,7 +241,7 @@ class DeploymentExtender {
         `add Logical_Router lr${n} nat @service`,
       );
     // The routes have their own step, so that the commands of each zone remain one transaction.
-    for (const other of this.#listNeighbours(zone).filter((one) => one.k === k))
+    for (const other of this.#listNeighbors(zone).filter((one) => one.k === k))
       this.#sb.push(`az${other.n} lr-route-add lr${other.n} ${address}/32 ${transitAddress(4, n, k)}`);
   }
 
@@ -291,7 +291,7 @@ class DeploymentExtender {
   }
 
   /** Lists the other zones `n`, once for each transit switch `k` that they share with a zone. */
-  #listNeighbours(zone: ZonePlan): { n: number; k: number }[] {
+  #listNeighbors(zone: ZonePlan): { n: number; k: number }[] {
     return this.#zones
       .filter((other) => other !== zone)
       .flatMap(({ n, switches }) => switches.filter((k) => zone.switches.includes(k)).map((k) => ({ n, k })));

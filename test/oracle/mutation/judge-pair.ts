@@ -3,13 +3,13 @@ import type { DoctorProblem } from "#analysis/doctor/index";
 import { applyMutes } from "#analysis/doctor/mutes";
 import { DOCTOR_CHECKS, inspectDeployment } from "#analysis/doctor/run-checks";
 import { deriveStatus } from "#analysis/status/status";
-import { memoizeByRow } from "#core/model/index";
+import { memoizeByIdentity } from "#core/model/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { MutationPair, PairMember } from "./run-pairs.ts";
 import { formatPaths } from "./run-pairs.ts";
 import { UUID_PATTERN } from "./saved-rows.ts";
 
-const inspect = memoizeByRow((deployment: DeploymentState) =>
+const inspect = memoizeByIdentity((deployment: DeploymentState) =>
   inspectDeployment(deployment, DOCTOR_CHECKS, { verbose: false }),
 );
 

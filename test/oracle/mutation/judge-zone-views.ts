@@ -4,7 +4,7 @@ import type { PathNetwork } from "#analysis/reachability/index";
 import { analyzeReachability, isBroken } from "#analysis/reachability/index";
 import type { PathCause } from "#analysis/reachability/paths";
 import { getCauseKey } from "#analysis/reachability/paths";
-import { memoizeByRow } from "#core/model/index";
+import { memoizeByIdentity } from "#core/model/index";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listZoneViews } from "#test/harness/zone-view";
@@ -19,7 +19,7 @@ export interface ZoneViewResult {
   readonly isFound: boolean | null;
 }
 
-const getViews = memoizeByRow(listZoneViews);
+const getViews = memoizeByIdentity(listZoneViews);
 
 export function judgeZoneViews(
   before: DeploymentState,

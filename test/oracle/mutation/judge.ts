@@ -4,7 +4,7 @@ import type { PathNetwork } from "#analysis/reachability/index";
 import { analyzeReachability, compareReachability, isBroken } from "#analysis/reachability/index";
 import type { PathSet } from "#analysis/reachability/paths";
 import { deriveStatus } from "#analysis/status/status";
-import { memoizeByRow } from "#core/model/index";
+import { memoizeByIdentity } from "#core/model/index";
 import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { FlowEnd, WorkingFlow } from "./mutation-testbed.ts";
@@ -23,7 +23,7 @@ export interface Baseline {
   readonly brokenPaths: readonly BrokenPath[];
 }
 
-const analyze = memoizeByRow(analyzeReachability);
+const analyze = memoizeByIdentity(analyzeReachability);
 
 /** The lost flows for which `compareReachability` reports an unknown effect, and those that it omits. */
 export function findUnnamedFlows(

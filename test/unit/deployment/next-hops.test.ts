@@ -4,7 +4,7 @@ import {
   findAdvertisingPort,
   findOutputPort,
   hasAdjacentPort,
-  resolveRouteNextHop,
+  resolveRouteNexthop,
 } from "#core/model/next-hops";
 import { parseAddress } from "#core/net/prefix";
 import { findReceivingPort, resolveNeighbor } from "#deployment/neighbors";
@@ -122,7 +122,7 @@ test.each<[string, FixtureMutation, string, string, OmitDumps?]>([
 ])("resolves a route via %s", (_title, mutate, route, expected, omit) => {
   const { view, getRouter } = load(mutate, omit);
   const [router = "", nexthop = "", outputPort = null] = route.split(" ");
-  const hop = resolveRouteNextHop(view, getRouter(router), { nexthop, output_port: outputPort });
+  const hop = resolveRouteNexthop(view, getRouter(router), { nexthop, output_port: outputPort });
   const port = "binding" in hop ? hop.binding.logical_port : "port" in hop && hop.port;
   const words = [hop.kind, "transit" in hop && hop.transit, "zone" in hop && String(hop.zone), port];
   expect(words.filter((word) => word !== false).join(" ")).toBe(expected);
@@ -143,7 +143,7 @@ test.each([
     );
     const route = required(view.nb.Logical_Router_Static_Route.first());
     expect(findOutputPort(view, getRouter("lr1"), route)?.name).toBe(expected);
-    expect(resolveRouteNextHop(view, getRouter("lr1"), route).kind).toBe("transit-switch");
+    expect(resolveRouteNexthop(view, getRouter("lr1"), route).kind).toBe("transit-switch");
   },
 );
 

@@ -8,7 +8,7 @@ import { isBroken } from "#analysis/reachability/paths";
 import { countAllPaths, sortPathSets } from "#analysis/reachability/summary";
 import type { Fault, FaultId } from "#core/model/faults";
 import { getFaultId } from "#core/model/faults";
-import { memoizeByRow } from "#core/model/index";
+import { memoizeByIdentity } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { listRouterDomains } from "#deployment/domain-rows";
 import type { RoutingDomain } from "#deployment/routing-domains";
@@ -83,8 +83,8 @@ function isDroppedReply(cause: PathCause): cause is PathCause & Fault {
   return cause.verdict === "blocked" && cause.cause === "stateless-acl";
 }
 
-const getGroupDomains = memoizeByRow((deployment: DeploymentState) =>
-  memoizeByRow((set: PathSet) =>
+const getGroupDomains = memoizeByIdentity((deployment: DeploymentState) =>
+  memoizeByIdentity((set: PathSet) =>
     listEnds(set).flatMap(({ zone, router }) =>
       router === null ? [] : listRouterDomains(deployment, zone, router),
     ),

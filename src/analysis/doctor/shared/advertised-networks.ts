@@ -1,4 +1,4 @@
-import { memoizeByRow, networkKey } from "#core/model/index";
+import { memoizeByIdentity, networkKey } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, isDefaultRoute, parseRoutePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
@@ -18,7 +18,7 @@ export interface AdvertisedNetwork {
  * Returns the networks that are advertised in a routing domain, indexed by network key. Default routes are omitted,
  * because any zone may advertise them.
  */
-export const getAdvertisedNetworks = memoizeByRow(
+export const getAdvertisedNetworks = memoizeByIdentity(
   (domain: DomainRows): ReadonlyMap<string, AdvertisedNetwork> => {
     const networks = new Map<string, { prefix: Prefix; routes: Route[] }>();
     for (const route of domain.listRoutes()) {

@@ -13,7 +13,7 @@ import {
   listDynamicRoutes,
   listRouterPorts,
   listTransitPorts,
-  memoizeByRow,
+  memoizeByIdentity,
   networkKey,
 } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
@@ -35,7 +35,7 @@ export interface ActiveAggregate {
 }
 
 /** Lists the configured aggregates that have a route in IC-SB. */
-export const listActiveAggregates = memoizeByRow(({ zones }: DeploymentState): ActiveAggregate[] =>
+export const listActiveAggregates = memoizeByIdentity(({ zones }: DeploymentState): ActiveAggregate[] =>
   [...zones.values()].flatMap(({ name: zone, view }) =>
     view === null
       ? []

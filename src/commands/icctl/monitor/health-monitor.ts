@@ -7,7 +7,7 @@ import type { ConnectionLimits } from "#core/connection/connection-pool";
 import { ConnectionPool } from "#core/connection/connection-pool";
 import type { DeploymentEndpoints } from "#core/connection/endpoints";
 import { getResponseTimeout } from "#core/connection/timeouts";
-import { DeploymentMonitor } from "#deployment/databases/deployment-monitor";
+import { DeploymentReplicas } from "#deployment/databases/deployment-replicas";
 import { interruptibleSleep } from "#deployment/databases/deployment-watcher";
 import { probeLiveness } from "#deployment/probes/probe-liveness";
 import { markIgnoredZones } from "#deployment/scope/ignored-zones";
@@ -45,7 +45,7 @@ export class HealthMonitor {
   readonly #endpoints: DeploymentEndpoints;
   readonly #options: HealthMonitorOptions;
   readonly #pool: ConnectionPool;
-  readonly #replicas: DeploymentMonitor;
+  readonly #replicas: DeploymentReplicas;
   readonly #incremental: IncrementalHealth;
   #report: MonitorReport;
   #mutes: readonly Mute[] = [];
@@ -72,7 +72,7 @@ export class HealthMonitor {
       this.#wakeProbes();
       this.#wakeEvaluation();
     };
-    this.#replicas = new DeploymentMonitor(clients, {
+    this.#replicas = new DeploymentReplicas(clients, {
       rowChanged: (database, change) => {
         this.#incremental.markChanged(database, change);
         this.#wakeEvaluation();

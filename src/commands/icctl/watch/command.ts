@@ -39,13 +39,13 @@ async function runWatch(options: WatchOptions): Promise<number> {
     const endpoints = resolveDeploymentEndpoints(options, process.env);
     const printer = new EventPrinter(options, await selectPalette(process.stdout, process.env));
     const watcher = new DeploymentWatcher(pool.openAll(endpoints, { retry: true }), CHANGE_TABLES);
-    const { follower: monitor } = watcher;
-    const { databases } = monitor;
+    const { replicas } = watcher;
+    const { databases } = replicas;
     const outages = new OutageEventSource(databases);
     await watcher.ready(AbortSignal.any([signals.abortSignal, pool.splitSignal]));
     // A later split is reported as an outage.
     pool.splitSignal.throwIfAborted();
-    const deployment = monitor.deployment();
+    const deployment = replicas.deployment();
     if (deployment.isAvailable("icSb"))
       requireKnownNames("zone", options.zone?.include, deployment.zones.keys());
     printer.filter.updateDomains(deployment);
@@ -57,7 +57,7 @@ async function runWatch(options: WatchOptions): Promise<number> {
     if (!printer.printEvents(await listChangesSince(options, deployment, printer))) return EXIT_STATUS.ok;
     while (signals.firstSignal === undefined) {
       const at = new Date().toISOString();
-      if (!printer.printEvents(outages.poll(at, monitor.deployment())) || !printer.printStabilized(at))
+      if (!printer.printEvents(outages.poll(at, replicas.deployment())) || !printer.printStabilized(at))
         return EXIT_STATUS.ok;
       const deadline = Math.min(
         Date.now() + IDLE_INTERVAL_MS,
@@ -66,7 +66,7 @@ async function runWatch(options: WatchOptions): Promise<number> {
       );
       const batch = await watcher.next(deadline, signals.abortSignal);
       for (const [database, tables] of batch.touched) tracker.markChanged(database, tables);
-      const now = monitor.deployment();
+      const now = replicas.deployment();
       printer.filter.updateDomains(now);
       const isOutputOpen = printer.printEvents(
         buildChangeEvents(tracker.takeDifferences(now), now, batch.at),

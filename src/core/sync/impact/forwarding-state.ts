@@ -6,12 +6,12 @@
 
 import type { ZoneView } from "#core/model/index";
 import { isLearnedRoute, joinKey, listNatPorts, listRouterPorts, networkKey } from "#core/model/index";
-import type { NextHopColumns } from "#core/model/next-hops";
+import type { NexthopColumns } from "#core/model/next-hops";
 import {
   findAdvertisingPort,
   findTransitRouterOfLink,
   listPolicyNexthops,
-  resolveNextHop,
+  resolveNexthop,
   selectOutputPort,
 } from "#core/model/next-hops";
 import { findTransitSwitchOfRouterPort } from "#core/model/transit-ports";
@@ -209,16 +209,16 @@ interface TransitPath {
  */
 function createPathFinder(view: ZoneView, ports: readonly LogicalRouterPort[]) {
   const paths = new Map<string, TransitPath | null>();
-  const resolve = (route: NextHopColumns): TransitPath | null => {
+  const resolve = (route: NexthopColumns): TransitPath | null => {
     const port = selectOutputPort(ports, route);
     if (port === undefined) return null;
-    const hop = resolveNextHop(view, port, parseNexthop(route.nexthop));
+    const hop = resolveNexthop(view, port, parseNexthop(route.nexthop));
     if (hop.kind === "transit-router") return { transitSwitch: hop.transit, peer: port.name };
     return hop.kind === "transit-switch"
       ? { transitSwitch: hop.transit, peer: hop.binding.logical_port }
       : null;
   };
-  return (route: NextHopColumns): TransitPath | null => {
+  return (route: NexthopColumns): TransitPath | null => {
     const key = joinKey(route.nexthop, route.output_port ?? "");
     if (!paths.has(key)) paths.set(key, resolve(route));
     return paths.get(key) ?? null;

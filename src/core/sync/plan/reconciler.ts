@@ -20,7 +20,7 @@ import type {
   TableOf,
   ZoneView,
 } from "#core/model/index";
-import { DATABASE_NAMES, memoizeByRow } from "#core/model/index";
+import { DATABASE_NAMES, memoizeByIdentity } from "#core/model/index";
 import type { MonitorCondition } from "./monitor-condition.ts";
 import type { ColumnValues, UntypedRow } from "./operations.ts";
 import type { Plan } from "./plan.ts";
@@ -200,7 +200,7 @@ export interface ControllerRules {
 }
 
 /** Returns the tables watched by a reconciler. A reconciler reads the same tables that it watches. */
-export const getWatchedTables = memoizeByRow((reconciler: Reconciler): readonly TableKey[] =>
+export const getWatchedTables = memoizeByIdentity((reconciler: Reconciler): readonly TableKey[] =>
   DATABASE_NAMES.flatMap((database) =>
     Object.keys(reconciler.watches[database] ?? {}).map((table): TableKey => `${database}.${table}`),
   ),

@@ -10,7 +10,7 @@ import { lookupCoveringRoutes } from "#analysis/routing/route-lookup";
 import { listPolicies } from "#analysis/routing/router-decision";
 import { listAddressComparisons } from "#analysis/routing/traffic-sources";
 import { isGatewayRouter } from "#core/model/chassis";
-import { isAggregateRoute, listLoadBalancers, memoizeByRow, toRowRef } from "#core/model/index";
+import { isAggregateRoute, listLoadBalancers, memoizeByIdentity, toRowRef } from "#core/model/index";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import type { Prefix } from "#core/net/prefix";
 import { formatAddress, formatPrefix, parsePrefix, prefixContains, prefixesOverlap } from "#core/net/prefix";
@@ -171,7 +171,7 @@ function findDiscardedAddress(
  * Lists the NAT addresses and VIPs of a domain's routers. `onAllPorts` is true if the router translates the address
  * before the route lookup, regardless of the ingress port.
  */
-const listTranslatedAddresses = memoizeByRow((domain: DomainRows) =>
+const listTranslatedAddresses = memoizeByIdentity((domain: DomainRows) =>
   sortByNetwork(
     domain.listRouters().flatMap(({ zone, view, router: owner }) => {
       const describe = (kind: string, network: Prefix | null, onAllPorts: boolean) =>

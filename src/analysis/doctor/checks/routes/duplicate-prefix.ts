@@ -8,7 +8,7 @@ import {
 } from "#analysis/doctor/shared/advertised-networks";
 import type { Finding } from "#analysis/fixes/finding";
 import { findRoutersByStaticRoute, icRouteRef, isAggregateRoute, isDynamicIcRoute } from "#core/model/index";
-import { resolveRouteNextHop } from "#core/model/next-hops";
+import { resolveRouteNexthop } from "#core/model/next-hops";
 import type { Route } from "#core/schema/ic-sb";
 import type { DomainRows } from "#deployment/domain-rows";
 import { listTransitDomainRows } from "#deployment/domain-rows";
@@ -61,7 +61,7 @@ function leadsToAdvertiser(deployment: DeploymentState, route: Route, routes: re
   const source = view?.nb.Logical_Router_Static_Route.get(route.external_ids.get("nb-id") ?? "");
   if (view == null || source === undefined) return false;
   return findRoutersByStaticRoute(view, source).some((router) => {
-    const hop = resolveRouteNextHop(view, router, source);
+    const hop = resolveRouteNexthop(view, router, source);
     if (hop.kind !== "transit-switch") return false;
     const zone = hop.binding.availability_zone;
     return zone !== route.availability_zone && hasRouteFromZone(routes, zone);

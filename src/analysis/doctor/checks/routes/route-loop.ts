@@ -71,10 +71,10 @@ function listReturnHops(
     ({ route }) => route?.row.uuid === uuid,
   );
   if (choice === undefined) return [];
-  return listNextHops(deployment, view, choice, destination).filter(
+  return listNexthops(deployment, view, choice, destination).filter(
     (back) =>
       back.choice.route?.network === choice.route?.network &&
-      listNextHops(deployment, back.view, back.choice, destination).some(({ route }) => route._uuid === uuid),
+      listNexthops(deployment, back.view, back.choice, destination).some(({ route }) => route._uuid === uuid),
   );
 }
 
@@ -82,7 +82,7 @@ function listReturnHops(
  * Lists the routes that are selected by the next-hop router on a transit switch. A route is omitted if a
  * policy is certain to override it.
  */
-function listNextHops(
+function listNexthops(
   deployment: DeploymentState,
   from: ZoneView,
   choice: ForwardingChoice,

@@ -11,10 +11,10 @@ import {
   findRoutersByStaticRoute,
   isTrue,
   listRouterPorts,
-  memoizeByRow,
+  memoizeByIdentity,
   networkKey,
 } from "#core/model/index";
-import { hasAdjacentPort, resolveNextHop, selectOutputPort } from "#core/model/next-hops";
+import { hasAdjacentPort, resolveNexthop, selectOutputPort } from "#core/model/next-hops";
 import { parseNexthop } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { DomainRows } from "#deployment/domain-rows";
@@ -52,7 +52,7 @@ const LEARNED_ROUTES: StaleRowKind = {
     if (unread !== undefined)
       return [{ ...fix, condition: `zone ${unread.name} no longer has this network` }];
     return [
-      hasNextHopPort(view, router, route)
+      hasNexthopPort(view, router, route)
         ? { ...fix, condition: "the route no longer carries traffic" }
         : fix,
     ];
@@ -63,13 +63,13 @@ const LEARNED_ROUTES: StaleRowKind = {
  * Returns whether a port in IC-SB or in the zone's NB has a route's next hop address. Such a route may still
  * work.
  */
-function hasNextHopPort(view: ZoneView, router: LogicalRouter, route: LogicalRouterStaticRoute): boolean {
+function hasNexthopPort(view: ZoneView, router: LogicalRouter, route: LogicalRouterStaticRoute): boolean {
   const [port, address] = [
     selectOutputPort(listRouterPorts(view, router), route),
     parseNexthop(route.nexthop),
   ];
   if (port === undefined || address === null) return false;
-  const { kind } = resolveNextHop(view, port, address);
+  const { kind } = resolveNexthop(view, port, address);
   return (kind !== "absent" && kind !== "local") || hasAdjacentPort(view, port, address);
 }
 
@@ -85,7 +85,7 @@ function excludePendingRoutes(
 ): RowRef[] {
   if (!isTrue(view.options.get("ic-route-learn"))) return [...rows];
   const others = [...deployment.zones.values()].filter((zone) => zone.name !== name && zone.view !== null);
-  const listPending = memoizeByRow(
+  const listPending = memoizeByIdentity(
     (domain: DomainRows) =>
       new Set(
         others

@@ -1,6 +1,6 @@
 import type { ChangeEvent } from "#analysis/events/index";
 import { SCHEMAS } from "#core/model/index";
-import type { MonitoredDatabase } from "#deployment/databases/deployment-monitor";
+import type { MonitoredDatabase } from "#deployment/databases/deployment-replicas";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /**

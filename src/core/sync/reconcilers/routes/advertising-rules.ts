@@ -5,7 +5,7 @@ import {
   findIcRoutesOnSwitch,
   getPortAggregates,
   isTrue,
-  memoizeByRow,
+  memoizeByIdentity,
   networkKey,
   prefixKey,
   routerPortRef,
@@ -212,7 +212,7 @@ export function checkAdvertisingEnabled(view: ZoneView): RouteRejection | null {
   return { reason: "advertising-off", decidedBy: zoneOptionRef(view, "ic-route-adv") };
 }
 
-const getPortAddresses = memoizeByRow(
+const getPortAddresses = memoizeByIdentity(
   ({ binding }: TransitPort) => parsePortAddresses(binding.address) ?? { ipv4: [], ipv6: [] },
 );
 

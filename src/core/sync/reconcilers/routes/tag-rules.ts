@@ -1,5 +1,5 @@
 /** Filters learned routes by their tag (ovn-nb(5), Logical_Router_Port, `ic-route-learn-tag-rules`). */
-import { memoizeByRow, routerPortRef } from "#core/model/index";
+import { memoizeByIdentity, routerPortRef } from "#core/model/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import type { RouteRejection, WarningSink } from "../shared/rejection.ts";
 
@@ -21,7 +21,7 @@ export function getTagRules(port: LogicalRouterPort): TagRules | null {
   return (action === "allow" || action === "block") && tags.size > 0 ? { action, tags } : null;
 }
 
-const splitTagRules = memoizeByRow(({ options }: LogicalRouterPort) => {
+const splitTagRules = memoizeByIdentity(({ options }: LogicalRouterPort) => {
   const [, action, list = ""] = /^([^:]*):(.*)$/s.exec(options.get(TAG_RULES_OPTION) ?? "") ?? [];
   return { action, tags: new Set(list.split(",").filter((tag) => tag !== "")) };
 });

@@ -1,5 +1,5 @@
 /** Ordered lists of rules that can reject a route. */
-import { memoizeByRow } from "#core/model/index";
+import { memoizeByIdentity } from "#core/model/index";
 import type { RouteRejection } from "./rejection.ts";
 
 export interface RejectionRule<C> {
@@ -28,7 +28,7 @@ export interface RuleEvaluation {
 }
 
 /** Rules usually pass, so one passing result is cached for each rule. */
-const getPassingEvaluation = memoizeByRow(
+const getPassingEvaluation = memoizeByIdentity(
   (rule: Pick<RejectionRule<never>, "name">): RuleEvaluation => ({ rule: rule.name, rejection: null }),
 );
 

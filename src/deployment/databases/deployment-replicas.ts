@@ -38,7 +38,7 @@ export function findEndpoint(
     : (endpoints.zones[zone ?? -1]?.[database] ?? null);
 }
 
-export interface DeploymentMonitorListener {
+export interface DeploymentReplicasListener {
   /** Called when a row is inserted, updated or deleted. */
   rowChanged(database: MonitoredDatabase, change: Change): void;
   /**
@@ -50,7 +50,7 @@ export interface DeploymentMonitorListener {
   stateChanged(database: MonitoredDatabase): void;
 }
 
-export class DeploymentMonitor {
+export class DeploymentReplicas {
   readonly databases: readonly MonitoredDatabase[];
   /** The configured name of each zone. A null entry means that the zone's name comes from NB_Global.name. */
   readonly zones: readonly (string | null)[];
@@ -64,7 +64,7 @@ export class DeploymentMonitor {
    */
   constructor(
     { icNb, icSb, zones }: DeploymentClients,
-    listener: DeploymentMonitorListener,
+    listener: DeploymentReplicasListener,
     selection?: TableSelection,
     lookups?: DeploymentLookups,
   ) {
@@ -174,7 +174,7 @@ export class MonitoredDatabase implements DatabaseId {
   constructor(
     where: DatabaseId,
     client: OvsdbClient | null,
-    listener: DeploymentMonitorListener,
+    listener: DeploymentReplicasListener,
     selection?: DatabaseSelection,
     lookups: DatabaseLookups = {},
   ) {
