@@ -46,7 +46,7 @@ export function getSwitchDomainRows(deployment: DeploymentState, name: string): 
 
 /** Lists the domains of the routers with a name. The list is empty if the zone was not read. */
 export function listRouterDomains(deployment: DeploymentState, zone: string, name: string): RoutingDomain[] {
-  const routers = deployment.zones.get(zone)?.view?.nb.Logical_Router.index("name").find(name) ?? [];
+  const routers = deployment.loadedZones.get(zone)?.view.nb.Logical_Router.index("name").find(name) ?? [];
   return routers.flatMap(
     ({ _uuid: uuid }) => findRoutingDomain(deployment, { kind: "router", zone, uuid }) ?? [],
   );
@@ -66,10 +66,10 @@ export function listTransitDomainRows(deployment: DeploymentState): DomainRows[]
 
 /** Returns the rows of all domains, for a query that selects no domain. */
 export const getAllDomainRows = memoizeByIdentity(
-  ({ ic, zones }: DeploymentState): DomainRows => ({
+  ({ ic, loadedZones }: DeploymentState): DomainRows => ({
     listRouters: (selected) =>
-      [...zones.values()].flatMap(({ name: zone, view }) =>
-        view === null || zone !== (selected ?? zone)
+      [...loadedZones.values()].flatMap(({ name: zone, view }) =>
+        zone !== (selected ?? zone)
           ? []
           : Array.from(view.nb.Logical_Router, (router) => ({ zone, view, router })),
       ),
@@ -95,19 +95,17 @@ function collectRows(deployment: DeploymentState, domains: readonly RoutingDomai
 }
 
 function listDomainRouters(
-  { zones }: DeploymentState,
+  { loadedZones }: DeploymentState,
   { routers, transitRouters }: RoutingDomain,
 ): ZoneRouter[] {
   const own = routers.flatMap(({ zone, uuid }) => {
-    const view = zones.get(zone)?.view ?? null;
+    const view = loadedZones.get(zone)?.view;
     const router = view?.nb.Logical_Router.get(uuid);
-    return view === null || router === undefined ? [] : { zone, view, router };
+    return view === undefined || router === undefined ? [] : { zone, view, router };
   });
   const copies = transitRouters.flatMap((name) =>
-    [...zones.values()].flatMap(({ name: zone, view }) =>
-      view === null
-        ? []
-        : view.nbIndexes.routerByTransitRouter.find(name).map((router) => ({ zone, view, router })),
+    [...loadedZones.values()].flatMap(({ name: zone, view }) =>
+      view.nbIndexes.routerByTransitRouter.find(name).map((router) => ({ zone, view, router })),
     ),
   );
   return [...own, ...copies];

@@ -55,11 +55,11 @@ export function findGatewayUse(
   own: ZoneView,
   gateway: string,
 ): { readonly zone: string | null; readonly port: string } | undefined {
-  const { ic, zones } = deployment;
+  const { ic, loadedZones } = deployment;
   const published = ic.icSbIndexes.portByZone.find(own.zone ?? "").find((port) => port.gateway === gateway);
   if (published !== undefined) return { zone: null, port: published.logical_port };
-  for (const { name, view } of zones.values()) {
-    if (view === null || view.zone === own.zone) continue;
+  for (const { name, view } of loadedZones.values()) {
+    if (view.zone === own.zone) continue;
     const chassis = view.sbIndexes.chassisByName.get(gateway);
     const binding = view.sbIndexes.portByChassis.find(chassis?._uuid ?? "").find(({ logical_port: port }) => {
       const transit = ic.icSbIndexes.portByName.get(port)?.transit_switch;

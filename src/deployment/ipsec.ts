@@ -24,7 +24,7 @@ export function listIpsecMismatches(
   zone: ZoneState,
   peers: readonly ZoneState[],
 ): IpsecMismatch[] {
-  if (zone.view === null) return [];
+  if (!isLoaded(zone)) return [];
   const ipsec = usesIpsec(zone.view);
   const different = peers.filter(isLoaded).filter(({ view }) => usesIpsec(view) !== ipsec);
   if (different.length === 0 || ipsec === isIpsecPrevalent(deployment)) return [];

@@ -13,6 +13,7 @@ import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort
 import { compareNatural } from "#core/util/natural-order";
 import { findZoneByUuid } from "./resolved-ports.ts";
 import type { DeploymentState, LoadedZone } from "./state/deployment-state.ts";
+import { isLoaded } from "./state/deployment-state.ts";
 
 interface RouterNode {
   readonly kind: "router";
@@ -53,10 +54,9 @@ export class LogicalLinks {
 
   constructor(deployment: DeploymentState) {
     this.#deployment = deployment;
-    for (const { view, ...zone } of deployment.zones.values()) {
-      if (zone.dumps?.ignored) continue;
-      if (view === null) this.#unreadZones.add(zone.name);
-      else this.#readZones.set(zone.name, { ...zone, view });
+    for (const zone of deployment.zones.values()) {
+      if (isLoaded(zone)) this.#readZones.set(zone.name, zone);
+      else if (zone.kind !== "ignored") this.#unreadZones.add(zone.name);
     }
   }
 
@@ -150,7 +150,7 @@ export class LogicalLinks {
   /** Returns the name of a port's zone, unless that zone was read. */
   #findUnreadZone(port: PortBinding): string | undefined {
     const zone = findZoneByUuid(this.#deployment, port.availability_zone);
-    return zone?.view === null ? zone.name : undefined;
+    return isLoaded(zone) ? undefined : zone?.name;
   }
 }
 

@@ -12,7 +12,7 @@ import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort
 import type { ResolvedTransitPort } from "./resolved-ports.ts";
 import { findPortOwner, resolveRegisteredPort } from "./resolved-ports.ts";
 import type { DeploymentState } from "./state/deployment-state.ts";
-import { isPeer } from "./state/deployment-state.ts";
+import { isLoaded, isPeer } from "./state/deployment-state.ts";
 import { findOriginalPort, walkLinkedSwitches } from "./switch-links.ts";
 
 /** The result of looking up an address on a logical switch. */
@@ -83,7 +83,7 @@ function mayHaveOtherAddresses(
   port: LogicalSwitchPort,
 ): boolean {
   const own = findOriginalPort(deployment, view, port)?.port;
-  if (own === undefined) return (findPortOwner(deployment, port.name)?.view ?? null) === null;
+  if (own === undefined) return !isLoaded(findPortOwner(deployment, port.name));
   return own.type === "" ? own.addresses.includes("unknown") : own.type !== "router" && own.type !== "switch";
 }
 

@@ -25,14 +25,14 @@ export function resolveRouterName(routers: Iterable<LogicalRouter>, name: string
 export type NameAnnotator = (text: string) => string;
 
 /** Creates a `NameAnnotator` for all readable zones. Quoted names, as in match expressions, stay unchanged. */
-export function createNameAnnotator({ zones }: DeploymentState): NameAnnotator {
+export function createNameAnnotator({ loadedZones }: DeploymentState): NameAnnotator {
   const names = new Map<string, string | undefined>();
   // Do not annotate an NB name if several rows have that name and their Neutron names differ.
   const add = (name: string, alias: string | undefined) =>
     names.set(name, names.has(name) && names.get(name) !== alias ? undefined : alias);
-  for (const { view } of zones.values()) {
-    for (const router of view?.nb.Logical_Router ?? []) add(router.name, getNeutronRouterName(router));
-    for (const port of view?.nb.Logical_Switch_Port ?? []) add(port.name, getNeutronPortName(port));
+  for (const { view } of loadedZones.values()) {
+    for (const router of view.nb.Logical_Router) add(router.name, getNeutronRouterName(router));
+    for (const port of view.nb.Logical_Switch_Port) add(port.name, getNeutronPortName(port));
   }
   return (text) =>
     text.replace(/"[^"]*"|[\w-]+/g, (word) => {

@@ -91,9 +91,9 @@ function listPolicyRoutes({ nb }: ZoneView, { policies }: LogicalRouter) {
 }
 
 /** A renamed zone can leave its earlier registration behind, which looks like a peer. */
-function isOfReadableRouter({ zones }: DeploymentState, port: PortBinding | undefined): boolean {
+function isOfReadableRouter({ loadedZones }: DeploymentState, port: PortBinding | undefined): boolean {
   const router = port?.external_ids.get("router-id") ?? "";
-  return [...zones.values()].some(({ view }) => view?.nb.Logical_Router.get(router) !== undefined);
+  return [...loadedZones.values()].some(({ view }) => view.nb.Logical_Router.get(router) !== undefined);
 }
 
 /**

@@ -17,6 +17,7 @@ import type { Chassis } from "#core/schema/sb";
 import { listPortFaults } from "./port-faults.ts";
 import { findConnectedRouterPort } from "./resolved-ports.ts";
 import type { DeploymentState, ZoneState } from "./state/deployment-state.ts";
+import { isLoaded } from "./state/deployment-state.ts";
 import { getTunnelKeys } from "./tunnels.ts";
 
 /** The location and address of a port in one place. An empty value is unset or unknown. */
@@ -48,7 +49,7 @@ export function listOutdatedCopies(
   name: string,
 ): PortFault[] {
   const { view } = sender;
-  const actual = (owner?.view && readOwnLocation(owner.view, name)) ?? readIcLocation(view, name);
+  const actual = (isLoaded(owner) ? readOwnLocation(owner.view, name) : null) ?? readIcLocation(view, name);
   // A port without a gateway has a fault in its own zone.
   if (actual === null || actual.gateway === "") return [];
   const port = view.nbIndexes.switchPortByName.get(name);
@@ -58,12 +59,12 @@ export function listOutdatedCopies(
   const differences = compareLocations(sender, name, actual, copy, `zone ${sender.name}`);
   if (differences.length === 0) return [];
   // The sender cannot copy a gateway that the owner has not registered.
-  if (owner?.view === null && !view.icSbIndexes.gatewayByName.has(actual.gateway)) {
+  if (owner !== undefined && !isLoaded(owner) && !view.icSbIndexes.gatewayByName.has(actual.gateway)) {
     const reason = `gateway ${actual.gateway} is not registered in IC-SB`;
     const text = `port ${name}: ${reason}`;
     return [{ cause: "gateway-not-interconn", zone: owner.name, row: getPortRef(view, name), reason, text }];
   }
-  const unpublished = owner?.view ? listUnpublishedChanges({ name: owner.name, view: owner.view }, name) : [];
+  const unpublished = isLoaded(owner) ? listUnpublishedChanges(owner, name) : [];
   const own = view.sbIndexes.chassisByName.has(actual.gateway)
     ? differences
     : attributeToGateway(differences, actual);
@@ -184,7 +185,7 @@ export function findTunnelKeyFault(sender: FaultZone, owner: FaultZone | null, n
 
 /** Lists the faults that would explain why a zone's copy of a transit switch has no port with an address. */
 export function listMissingPortCauses(
-  { zones }: DeploymentState,
+  { loadedZones }: DeploymentState,
   sender: FaultZone,
   ls: LogicalSwitch,
   address: Address,
@@ -195,8 +196,7 @@ export function listMissingPortCauses(
   const routes = sender.view.icSb.Route.index("nexthop")
     .find(key)
     .filter((route) => route.transit_switch === transit);
-  const ofOwners = [...zones.values()].flatMap(({ name, view, row }) => {
-    if (view === null) return [];
+  const ofOwners = [...loadedZones.values()].flatMap(({ name, view, row }) => {
     const ports = view.nbIndexes.routerPortByAddress
       .find(key)
       .flatMap((port) => view.nbIndexes.switchPortByRouterPort.find(port.name))

@@ -14,6 +14,7 @@ import type { TransitRouterPort, TransitSwitchPort } from "#core/schema/ic-nb";
 import type { PortBinding } from "#core/schema/ic-sb";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
 import type { DeploymentState, ZoneState } from "./state/deployment-state.ts";
+import { findView, isLoaded } from "./state/deployment-state.ts";
 
 /**
  * - `router`: a port of type `router` on a transit switch, which connects a router of the zone.
@@ -80,11 +81,14 @@ export function findConnectedRouterPort(
 /**
  * Finds the zone that owns an Availability_Zone row. A renamed zone owns the row that still has its former name.
  */
-export function findZoneByUuid({ ic, zones }: DeploymentState, uuid: Uuid): ZoneState | undefined {
+export function findZoneByUuid(
+  { ic, zones, loadedZones }: DeploymentState,
+  uuid: Uuid,
+): ZoneState | undefined {
   const row = ic.icSb.Availability_Zone.get(uuid);
   const named = row && zones.get(row.name);
-  if (named?.view != null) return named;
-  return [...zones.values()].find(({ view }) => view?.zone === uuid) ?? named;
+  if (isLoaded(named)) return named;
+  return [...loadedZones.values()].find(({ view }) => view.zone === uuid) ?? named;
 }
 
 /** Returns the zones that have registered a port on a transit switch, sorted by name. */
@@ -116,7 +120,7 @@ export function findPortOwner(deployment: DeploymentState, name: string): ZoneSt
     const binding = deployment.ic.icSbIndexes.portByName.get(name);
     return binding && findZoneByUuid(deployment, binding.availability_zone);
   }
-  const owners = [...deployment.zones.values()].filter(({ view }) => view && findLocalEnd(view, name));
+  const owners = [...deployment.loadedZones.values()].filter(({ view }) => findLocalEnd(view, name));
   return owners.length === 1 ? owners[0] : undefined;
 }
 
@@ -138,12 +142,12 @@ export function resolveRegisteredPort(
  * connected in its NB. A port that has moved to another transit switch is listed twice until it is registered again.
  */
 export function listZoneTransitPorts(deployment: DeploymentState, zone: ZoneState): ResolvedTransitPort[] {
-  const uuid = zone.view?.zone ?? zone.row?._uuid;
+  const uuid = findView(zone)?.zone ?? zone.row?._uuid;
   const isOwner = uuid !== undefined && findZoneByUuid(deployment, uuid) === zone;
   const registered = isOwner ? deployment.ic.icSbIndexes.portByZone.find(uuid) : [];
   const ports = registered.map((binding) => resolvePort(deployment, zone, binding.logical_port, binding));
   const connected = new Set(ports.flatMap((port) => (port.switchPort || port.routerPort ? port.name : [])));
-  const unregistered = new Set(zone.view === null ? [] : listLocalPortNames(zone.view));
+  const unregistered = new Set(isLoaded(zone) ? listLocalPortNames(zone.view) : []);
   for (const name of unregistered)
     if (!connected.has(name)) ports.push(resolvePort(deployment, zone, name, undefined));
   return ports.sort((a, b) => (a.name === b.name ? 0 : a.name < b.name ? -1 : 1));
@@ -207,8 +211,8 @@ function resolvePort(
   name: string,
   binding: PortBinding | undefined,
 ): ResolvedTransitPort {
-  const view = zone?.view ?? null;
-  const found = view === null ? undefined : findLocalEnd(view, name);
+  const view = findView(zone);
+  const found = view && findLocalEnd(view, name);
   const isOnTransitRouter =
     binding === undefined
       ? (found?.isOnTransitRouter ?? ic.icNbIndexes.transitRouterPortByName.has(name))
@@ -229,7 +233,8 @@ function resolvePort(
     routerPort,
     router,
     routerId: router?._uuid ?? binding?.external_ids.get("router-id") ?? null,
-    isEnabled: view && [switchPort, routerPort, router].every((row) => row?.enabled !== false),
+    isEnabled:
+      view === undefined ? null : [switchPort, routerPort, router].every((row) => row?.enabled !== false),
   };
   return isOnTransitRouter ? resolveTransitRouterPort(ic, rows) : resolveTransitSwitchPort(ic, rows);
 }
@@ -276,7 +281,8 @@ function resolveTransitSwitchPort({ icNb, icNbIndexes }: ZoneView, rows: PortRow
     ...splitAddresses(binding?.address ?? configured ?? ""),
     pinnedTo: declaration?.chassis || requested || null,
     published,
-    active: zone?.view && routerPort ? (findActiveGateway(zone.view, routerPort)?.name ?? null) : published,
+    active:
+      isLoaded(zone) && routerPort ? (findActiveGateway(zone.view, routerPort)?.name ?? null) : published,
   };
 }
 

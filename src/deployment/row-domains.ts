@@ -29,9 +29,7 @@ export function listRowDomains(deployment: DeploymentState, row: RowRef): Routin
 /** Lists the routers and transit datapaths that contain a row. A transit port belongs to its switch and its router. */
 export function listRowMembers(deployment: DeploymentState, row: RowRef): RoutingDomainMember[] {
   if (row.database === "icNb" || row.database === "icSb") return listIcMembers(deployment, row);
-  return [...deployment.zones.values()].flatMap(({ name, view }) =>
-    view === null ? [] : listZoneMembers(name, view, row),
-  );
+  return [...deployment.loadedZones.values()].flatMap(({ name, view }) => listZoneMembers(name, view, row));
 }
 
 function listIcMembers({ ic }: DeploymentState, { table, uuid }: RowRef): RoutingDomainMember[] {

@@ -14,6 +14,7 @@ import { formatAddress } from "#core/net/prefix";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { findPortOwner } from "./resolved-ports.ts";
 import type { DeploymentState } from "./state/deployment-state.ts";
+import { findView } from "./state/deployment-state.ts";
 
 /** A switch that receives the frames that another switch floods. */
 export interface LinkedSwitch {
@@ -67,7 +68,7 @@ export function findOriginalPort(
   port: LogicalSwitchPort,
 ): ZoneSwitchPort | undefined {
   if (port.type !== "remote") return { view, port };
-  const owner = findPortOwner(deployment, port.name)?.view;
+  const owner = findView(findPortOwner(deployment, port.name));
   const own = owner?.nbIndexes.switchPortByName.get(port.name);
   return owner == null || own === undefined || own.type === "remote" ? undefined : { view: owner, port: own };
 }
@@ -85,8 +86,8 @@ export function findUnregisteredVmPort(
   for (const linked of walkLinkedSwitches(deployment, view, ls)) {
     const transit = linked.ls.other_config.get("interconn-ts");
     if (transit === undefined) continue;
-    for (const { name: zone, view: other } of deployment.zones.values()) {
-      if (other === null || other === linked.view) continue;
+    for (const { name: zone, view: other } of deployment.loadedZones.values()) {
+      if (other === linked.view) continue;
       const port = findPortsByAddressKey(other, formatAddress(address)).find(
         (one) =>
           one.type === "" &&

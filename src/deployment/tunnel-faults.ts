@@ -12,6 +12,7 @@ import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import { findZoneByUuid } from "./resolved-ports.ts";
 import type { DeploymentState, ZoneState } from "./state/deployment-state.ts";
+import { findView, isLoaded } from "./state/deployment-state.ts";
 import type { TunnelProblem } from "./tunnels.ts";
 import { describeTunnelProblem, getTunnelPort, resolveTunnelBetween } from "./tunnels.ts";
 
@@ -29,7 +30,7 @@ export function toTunnelFault(
   problem: TunnelProblem,
 ): Fault {
   const { zone, chassis } = selectFaultyEnd(view, from, to, problem);
-  const { _uuid: uuid, name } = zone.view?.sbIndexes.chassisByName.get(chassis.name) ?? chassis;
+  const { _uuid: uuid, name } = findView(zone)?.sbIndexes.chassisByName.get(chassis.name) ?? chassis;
   const causedBy =
     from.zone.name === to.zone.name ? [] : listCauses(problem, [from.zone.name, to.zone.name].sort());
   return {
@@ -47,9 +48,10 @@ export function findPortTunnelFault(
   zone: ZoneState,
   binding: PortBinding,
 ): Fault | null {
+  if (!isLoaded(zone)) return null;
   const { view } = zone;
-  const chassis = view?.sbIndexes.chassisByName.get(binding.gateway);
-  if (view === null || chassis === undefined) return null;
+  const chassis = view.sbIndexes.chassisByName.get(binding.gateway);
+  if (chassis === undefined) return null;
   const ports = view.icSbIndexes.portBySwitch.find(binding.transit_switch);
   for (const [to, owner] of new Map(ports.map((port) => [port.gateway, port.availability_zone]))) {
     const [receiver, peer] = [findZoneByUuid(deployment, owner), view.sbIndexes.chassisByName.get(to)];

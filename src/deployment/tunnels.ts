@@ -12,9 +12,12 @@ import { parseAddress } from "#core/net/prefix";
 import type { Gateway } from "#core/schema/ic-sb";
 import type { Chassis, Encap, PortBinding } from "#core/schema/sb";
 import type { ZoneState } from "./state/deployment-state.ts";
+import { isLoaded } from "./state/deployment-state.ts";
 
 const ETHERNET_HEADER_BYTES = 14;
+
 const IP_HEADER_BYTES = { 4: 20, 6: 40 } as const;
+
 /**
  * The header, IV, trailer and ICV of ESP in transport mode with AES-GCM (RFC 4106), which ovs-monitor-ipsec
  * configures. The largest packet needs no padding if the underlay's MTU is a multiple of 4.
@@ -113,7 +116,7 @@ export interface TunnelQuery {
  */
 export function resolveTunnelBetween(
   view: ZoneView,
-  receiver: Pick<ZoneState, "name" | "view"> | undefined,
+  receiver: ZoneState | undefined,
   { zone, from, to, datapathKey }: TunnelQuery,
 ): TunnelResult {
   const near = findTunnelByNames(zone, view, from, to);
@@ -121,7 +124,7 @@ export function resolveTunnelBetween(
   const ends = { chassis: from, peer: to };
   if (datapathKey !== undefined && !canCarryDatapathKey(near.tunnel.type, datapathKey))
     return unusable({ reason: "key-too-large", ...ends, datapathKey });
-  if (receiver?.view == null || receiver.name === zone) return near;
+  if (!isLoaded(receiver) || receiver.name === zone) return near;
 
   const far = findTunnelByNames(receiver.name, receiver.view, to, from);
   if (far.state === "unusable") return far;

@@ -17,7 +17,6 @@ import {
   detectSchemaRelease,
   findNextChange,
   hasBehavior,
-  lacksRouterId,
   versionHasBehavior,
 } from "#core/model/releases";
 import type { Route } from "#core/schema/ic-sb";
@@ -29,7 +28,9 @@ import {
 } from "#core/sync/reconcilers/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { formatNameList } from "#core/util/summarize-names";
+import { lacksRouterId } from "#deployment/controller-release";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 import { removeKeyFix } from "../fixes/automatic-fixes.ts";
 import { convertSchemaFix, setOptionFix, uniqueNameOrUuid } from "../fixes/fixes.ts";
 import type { CompatibilityContext, CompatibilityRule, Incompatibility } from "./incompatibility.ts";
@@ -73,11 +74,13 @@ const checkRouterIds: CompatibilityRule = (zone, release, { deployment, mix }) =
  * Lists the routes of `source` that pass the learning rules of the routers in a zone. The rules of a zone that was
  * not read are unknown, so all routes on its transit switches count.
  */
-function listAcceptedOffers({ ic }: DeploymentState, { view, row }: ZoneState, source: ZoneState) {
+function listAcceptedOffers({ ic }: DeploymentState, zone: ZoneState, source: ZoneState) {
+  const { row } = zone;
   const { portByZone, routeByZone } = ic.icSbIndexes;
   const switches = new Set(portByZone.find(row?._uuid ?? "").map((port) => port.transit_switch));
   const listRouters = (route: Route): string[] => {
-    if (view === null) return [""];
+    if (!isLoaded(zone)) return [""];
+    const { view } = zone;
     return listAttachedRouters(view, route.transit_switch).filter((uuid) => {
       const router = view.nb.Logical_Router.get(uuid);
       const offers = router === undefined ? [] : evaluateOffers(view, router, route);
@@ -137,11 +140,11 @@ const checkTransitRouters: CompatibilityRule = (zone, release, { deployment: { i
 };
 
 const checkLoadBalancerRoutes: CompatibilityRule = (zone, release) => {
+  if (!isLoaded(zone)) return null;
   const { name, view } = zone;
   const { installed = release } = release;
   const option = "ic-route-learn-lb";
-  if (view === null || installed.has("load-balancer-routes") !== false || isTrue(view.options.get(option)))
-    return null;
+  if (installed.has("load-balancer-routes") !== false || isTrue(view.options.get(option))) return null;
   const { size } = new Set(listLearnedSources(view).filter(({ origin }) => origin === "loadbalancer"));
   if (size === 0) return null;
   return {
@@ -197,9 +200,10 @@ export function describeFutureKeyLimit(zone: string, view: ZoneView): { text: st
 }
 
 /** Reports a planned upgrade that applies the limit. `datapath-keys-limited` covers the installed release. */
-const checkVxlanModeKey: CompatibilityRule = ({ name, view }, { version }) => {
-  if (view === null || version === null || !versionHasBehavior(version, "vxlan-key-limits-datapaths"))
+const checkVxlanModeKey: CompatibilityRule = (zone, { version }) => {
+  if (!isLoaded(zone) || version === null || !versionHasBehavior(version, "vxlan-key-limits-datapaths"))
     return null;
+  const { name, view } = zone;
   const limit = describeFutureKeyLimit(name, view);
   if (limit === null) return null;
   const { fix } = findUnneededVxlanKeys(name, view);
@@ -209,8 +213,9 @@ const checkVxlanModeKey: CompatibilityRule = ({ name, view }, { version }) => {
 
 /** Reports a new transit switch, or an upgrade, after which OVN's controller limits a zone that is already too large. */
 const checkNewVxlanModeKey: CompatibilityRule = (zone, release, { listWrites }) => {
+  if (!isLoaded(zone)) return null;
   const { view } = zone;
-  if (view === null || view.vxlanMode || release.runsOwnController || !release.has("vxlan-mode")) return null;
+  if (view.vxlanMode || release.runsOwnController || !release.has("vxlan-mode")) return null;
   const used = countDatapaths(view).localKeys;
   if (used <= MAX_VXLAN_DATAPATH_KEYS) return null;
   const addsSwitch = listWrites?.(zone, "nb").some(

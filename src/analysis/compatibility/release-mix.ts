@@ -4,15 +4,11 @@ import type { ZoneView } from "#core/model/index";
 import { getLearnedRouteSource } from "#core/model/index";
 import { CONTROLLER_BEHAVIORS } from "#core/model/release-table";
 import type { ControllerBehavior } from "#core/model/releases";
-import {
-  describeController,
-  detectController,
-  getNorthdVersion,
-  lacksRouterId,
-  versionHasBehavior,
-} from "#core/model/releases";
+import { getNorthdVersion, versionHasBehavior } from "#core/model/releases";
 import type { Route } from "#core/schema/ic-sb";
+import { describeController, detectController, lacksRouterId } from "#deployment/controller-release";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 
 /** The programs of one zone. */
 export interface ZoneRelease {
@@ -36,6 +32,7 @@ export interface ReleaseMix {
 
 /** The versions that stand for a controller whose rows show only on which side of a change it is. */
 const VERSION_WITHOUT_ROUTER_ID = "23.06.0";
+
 const VERSION_WITH_NB_IC_UUID = "26.03.0";
 
 /** Detects the releases that a deployment runs. For a zone that was not read, the evidence is its rows in IC-SB. */
@@ -60,17 +57,20 @@ function createOvnRelease(version: string): ZoneRelease {
   };
 }
 
-function detectZoneRelease({ ic }: DeploymentState, { view, row, liveness }: ZoneState): ZoneRelease {
-  const controller = view && detectController(view);
+function detectZoneRelease({ ic }: DeploymentState, zone: ZoneState): ZoneRelease {
+  const { row, liveness } = zone;
+
+  const controller = isLoaded(zone) ? detectController(zone) : null;
   if ((controller?.kind ?? liveness.activeController) === "ovn-ic-tools")
     return {
       description: "ovn-ic-tools",
-      version: view && getNorthdVersion(view),
+      version: isLoaded(zone) ? getNorthdVersion(zone.view) : null,
       runsOwnController: true,
       has: (behavior) => behavior in CONTROLLER_BEHAVIORS,
     };
   const routes = ic.icSbIndexes.routeByZone.find(row?._uuid ?? "");
-  if (view !== null && controller?.release != null) return refineOvnRelease(view, controller.release, routes);
+  if (isLoaded(zone) && controller?.release != null)
+    return refineOvnRelease(zone.view, controller.release, routes);
   const inferFrom = (version: string, description: string) => ({
     ...createOvnRelease(version),
     description,

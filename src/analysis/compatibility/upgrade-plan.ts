@@ -1,8 +1,9 @@
 /** Finds an order in which the IC databases and the zones can be upgraded without a harmful mix of releases. */
 import { NEWEST_KNOWN_RELEASE } from "#core/model/release-table";
-import { detectSchemaRelease, getRelease, supportsOption } from "#core/model/releases";
+import { detectSchemaRelease, getRelease } from "#core/model/releases";
 import { compareNatural } from "#core/util/natural-order";
 import type { Problem } from "#core/util/problem";
+import { supportsOption } from "#deployment/controller-release";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listPeerZones, listUnavailableDatabases, withMemoization } from "#deployment/state/deployment-state";
 import { listIgnoredOptions, omitIgnoredOptions } from "../explain/index.ts";
@@ -97,7 +98,7 @@ function listUnknowns(deployment: DeploymentState, { zones }: ReleaseMix, target
     ...listPeerZones(deployment).map((zone) => ({ zone })),
   ].map(({ zone }) => `the ${zone === null ? "IC databases" : `databases of zone ${zone}`} were not read`);
   const undetected = [...zones]
-    .filter(([name, { has }]) => deployment.zones.get(name)?.view && has("transit-routers") === null)
+    .filter(([name, { has }]) => deployment.loadedZones.has(name) && has("transit-routers") === null)
     .map(([name]) => `the controller of zone ${name} or its release is unknown`);
   const isTooNew = getRelease(target) > NEWEST_KNOWN_RELEASE;
   return [
@@ -108,9 +109,11 @@ function listUnknowns(deployment: DeploymentState, { zones }: ReleaseMix, target
 }
 
 /** An option that is ignored now, such as a filter, can remove routes as soon as the controller supports it. */
-function describeActivatedOptions({ zones }: DeploymentState, target: string): string[] {
-  return [...zones.values()].flatMap(({ name, view }) => {
-    const activated = (view === null ? [] : listIgnoredOptions(view)).filter(({ option, table }) =>
+function describeActivatedOptions({ loadedZones }: DeploymentState, target: string): string[] {
+  return [...loadedZones.values()].flatMap((zone) => {
+    const { name } = zone;
+
+    const activated = listIgnoredOptions(zone).filter(({ option, table }) =>
       supportsOption({ kind: "ovn", release: target }, option, table),
     );
     return [...new Set(activated.map(({ option }) => option))].map(

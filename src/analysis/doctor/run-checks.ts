@@ -132,7 +132,10 @@ export function inspectDeployment(
   const collect = (check: DoctorCheck, findings: Iterable<Finding>, canClear = false) => {
     for (const finding of findings) {
       const problem = toProblem(check, finding);
-      if (deployment.zones.get(problem.zone ?? "")?.dumps?.ignored && check !== registry.zoneNotRegistered)
+      if (
+        deployment.zones.get(problem.zone ?? "")?.kind === "ignored" &&
+        check !== registry.zoneNotRegistered
+      )
         continue;
       if (finding.verboseOnly === true && !verbose) continue;
       const pending = canClear ? (finding.pending ?? [problem.id]) : [];
@@ -151,7 +154,7 @@ export function inspectDeployment(
   };
   const planned = new Map<ZoneState, ZoneDryRun>();
   const getZonePlan = (zone: LoadedZone) => {
-    const known = planned.get(zone) ?? putOverdueFirst(zone.name, dryRuns.get(zone.view), overdue);
+    const known = planned.get(zone) ?? putOverdueFirst(zone.name, dryRuns.get(zone), overdue);
     planned.set(zone, known);
     return known;
   };
@@ -254,11 +257,14 @@ export function getCheck(code: string | null): DoctorCheck {
 }
 
 /** Returns an entry for each zone of each transit datapath whose paths between readable zones are all unknown. */
-function listUnknownDomains({ zones }: DeploymentState, groups: readonly PathGroup[]): SkippedChecks[] {
+function listUnknownDomains(
+  { zones, loadedZones }: DeploymentState,
+  groups: readonly PathGroup[],
+): SkippedChecks[] {
   const checks = [registry.brokenPath.code];
   const listZones = ({ sources, destinations }: PathGroup) =>
     [sources[0]?.zone ?? "", destinations[0]?.zone ?? ""].filter((zone) => !isPeer(zones.get(zone)));
-  const readable = groups.filter((group) => listZones(group).every((zone) => zones.get(zone)?.view != null));
+  const readable = groups.filter((group) => listZones(group).every((zone) => loadedZones.has(zone)));
   return [...groupByKeys(readable, ({ transits }) => transits)].flatMap(([transit, own]) => {
     if (own.some(({ verdict }) => verdict !== "unknown")) return [];
     const reason = `no path over ${transit} can be evaluated: ${own[0]?.causes[0]?.text}`;
@@ -299,9 +305,10 @@ const SCOPE_REASON = "only some routing domains are selected";
 const DUPLICATE_NAME_REASON =
   "another deployment has the same zone name (IC0202), so the owner of its IC-SB rows cannot be determined";
 
-function describeNotLoaded({ dumps }: ZoneState): [reason: string, failed: boolean] {
-  if (dumps === null) return ["its databases are not configured", false];
-  if (dumps.ignored) return [IGNORED_ZONE_REASONS[dumps.ignored], false];
+function describeNotLoaded(zone: ZoneState): [reason: string, failed: boolean] {
+  if (zone.kind === "peer") return ["its databases are not configured", false];
+  if (zone.kind === "ignored") return [IGNORED_ZONE_REASONS[zone.reason], false];
+  const { dumps } = zone;
   const away = [dumps.nb, dumps.sb].find((one): one is UnreachableDatabase => !isDatabaseDump(one));
   return [away === undefined ? "" : describeUnreachable(away), true];
 }

@@ -9,7 +9,7 @@ import type { LogicalRouter } from "#core/schema/nb";
 import type { DomainRows } from "#deployment/domain-rows";
 import { getDomainRows, listRouterDomains } from "#deployment/domain-rows";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
-import { withMemoization } from "#deployment/state/deployment-state";
+import { isLoaded, withMemoization } from "#deployment/state/deployment-state";
 import type { RuleResult } from "../explain/index.ts";
 import {
   evaluateAdvertising,
@@ -32,8 +32,7 @@ export function findChangeCause(
   resource: ResourceChange,
 ): ChangeCause | null {
   const zone = deployment.zones.get(name ?? "");
-  if (change !== "removed" || resource.prefix === undefined || zone === undefined || zone.view === null)
-    return null;
+  if (change !== "removed" || resource.prefix === undefined || !isLoaded(zone)) return null;
   const network = networkKey(resource.prefix);
   if (kind === "advertised route")
     return withMemoization(deployment, () => explainWithdrawal(deployment, zone, network, resource));

@@ -11,6 +11,7 @@
 import type { Uuid } from "ovsdb-client-ts";
 import type { ChangedRowIds, DatabaseId } from "#deployment/state/database-id";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { findView } from "#deployment/state/deployment-state";
 import type { ResourceDiff } from "./compare.ts";
 import { diffResources } from "./compare.ts";
 import type { Resource, ResourceKind } from "./resources.ts";
@@ -109,9 +110,9 @@ export class ChangeTracker {
 
 function computeNameFingerprint({ ic, zones }: DeploymentState): string {
   const registered = [...ic.icSb.Availability_Zone].map(({ _uuid, name }) => `${_uuid} ${name}`);
-  const routers = [...zones.values()].map(({ name, view }) => [
-    name,
-    [...(view?.nb.Logical_Router ?? [])].map((router) => `${router._uuid} ${router.name}`).sort(),
+  const routers = [...zones.values()].map((zone) => [
+    zone.name,
+    [...(findView(zone)?.nb.Logical_Router ?? [])].map((router) => `${router._uuid} ${router.name}`).sort(),
   ]);
   return JSON.stringify([registered.sort(), routers]);
 }

@@ -35,8 +35,7 @@ export function compareDeployments(before: DeploymentState, now: DeploymentState
   const known = (deployment: DeploymentState, { database }: ResourceKind) =>
     database === "nb" || database === "sb" || deployment.isAvailable(database);
   const zones = [...new Set([...before.zones.keys(), ...now.zones.keys()])];
-  const isRead = (deployment: DeploymentState, zone: string) =>
-    (deployment.zones.get(zone)?.view ?? null) !== null;
+  const isRead = (deployment: DeploymentState, zone: string) => deployment.loadedZones.has(zone);
   const inBoth = new Set(zones.filter((zone) => isRead(before, zone) && isRead(now, zone)));
   return {
     differences: RESOURCE_KINDS.filter((kind) => known(before, kind) && known(now, kind)).flatMap((kind) =>

@@ -12,8 +12,8 @@ import {
   ZONE_OWNED_TABLES,
 } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
-import type { AnyRowSource, DeploymentState, ZoneState } from "#deployment/state/deployment-state";
-import { getTable } from "#deployment/state/deployment-state";
+import type { AnyRowSource, DeploymentState, ZoneDumps, ZoneState } from "#deployment/state/deployment-state";
+import { getTable, isPeer } from "#deployment/state/deployment-state";
 import type { TableSelection } from "#deployment/state/table-selection";
 import { ROUTE_TABLES } from "../explain/index.ts";
 
@@ -203,7 +203,7 @@ export const RESOURCE_KINDS: readonly ResourceKind[] = [
   defineKind("transit router", "icNb", "Transit_Router", toNamedResource),
   ...ZONE_OWNED_KINDS,
   defineKind("learned route", "nb", "Logical_Router_Static_Route", (route, deployment, zone) => {
-    const view = zone === null ? null : deployment.zones.get(zone)?.view;
+    const view = zone === null ? undefined : deployment.loadedZones.get(zone)?.view;
     if (!view || !isLearnedRoute(route)) return [];
     const { ip_prefix: prefix, nexthop } = route;
     return findRoutersByStaticRoute(view, route).map(({ name: router }) => ({
@@ -243,9 +243,11 @@ export function findResourceTables(
   const find = (source: AnyRowSource) => getTable(source, table);
   if (database === "icNb" || database === "icSb")
     return [{ rows: find(rows[database]), zone: null, index: null }];
-  const zonesByDumps = new Map([...zones.values()].map((zone) => [zone.dumps, zone]));
+  const zonesByDumps = new Map<ZoneDumps | undefined, ZoneState>(
+    [...zones.values()].flatMap((zone) => (isPeer(zone) ? [] : [[zone.dumps, zone]])),
+  );
   return rows.zones.flatMap((own, index) => {
-    const zone = zonesByDumps.get(dumps.zones[index] ?? null);
+    const zone = zonesByDumps.get(dumps.zones[index]);
     return zone === undefined ? [] : [{ rows: find(own[database]), zone, index }];
   });
 }

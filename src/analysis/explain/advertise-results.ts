@@ -21,7 +21,8 @@ import { evaluateCandidates, listAdvertisablePrefixes } from "#core/sync/reconci
 import { groupByKeys } from "#core/util/group-by";
 import type { DomainRows } from "#deployment/domain-rows";
 import { getAllDomainRows } from "#deployment/domain-rows";
-import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
+import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
+import { findView, isLoaded } from "#deployment/state/deployment-state";
 import type { RuleResult } from "./rule-results.ts";
 import { buildRuleResults, evaluateControllerRule } from "./rule-results.ts";
 import { listTransitLinks } from "./transit-links.ts";
@@ -70,23 +71,23 @@ export function evaluateAdvertising(
   network: string | null,
   domain: DomainRows = getAllDomainRows(deployment),
 ): AdvertisedCandidate[] {
-  const { view, row } = zone;
   // Look up routes under two Availability_Zone rows. One row owns the zone's routes, and the other row has
   // the zone's name. These rows can differ if the zone was renamed or its name is a duplicate.
-  const owners = [...new Set([view?.zone, row?._uuid])].flatMap((owner) => owner ?? []);
+  const owners = [...new Set([findView(zone)?.zone, zone.row?._uuid])].flatMap((owner) => owner ?? []);
   const rows = [...domain.listRoutes(network ?? undefined)].filter((route) =>
     owners.includes(route.availability_zone),
   );
-  if (view === null) return rows.map((route) => createSourcelessResult(zone, route, []));
+  if (!isLoaded(zone)) return rows.map((route) => createSourcelessResult(zone, route, []));
+  const { view } = zone;
   const found = domain.listRouters(zone.name).flatMap(({ router }) => {
     const { all, byNetwork } = indexAdvertisablePrefixes(view, router);
     const texts = network === null ? all : (byNetwork.get(network) ?? []);
     return texts.length === 0 && network !== null
-      ? evaluateTransitNetwork(zone, view, router, network)
-      : evaluateRouterAdvertising(zone, view, router, texts);
+      ? evaluateTransitNetwork(zone, router, network)
+      : evaluateRouterAdvertising(zone, router, texts);
   });
   const matched = found.map((candidate) => attachExistingRoute(view, candidate));
-  return [...matched, ...listSourcelessRoutes(zone, view, rows, matched)];
+  return [...matched, ...listSourcelessRoutes(zone, rows, matched)];
 }
 
 const indexAdvertisablePrefixes = memoizePerPass((view: ZoneView, router: LogicalRouter) => {
@@ -111,8 +112,7 @@ function attachExistingRoute(view: ZoneView, candidate: AdvertisedCandidate): Ad
 
 /** Lists the IC-SB routes that have no source row in the zone or belong to another Availability_Zone row. */
 function listSourcelessRoutes(
-  zone: ZoneState,
-  view: ZoneView,
+  zone: LoadedZone,
   rows: readonly Route[],
   found: readonly AdvertisedCandidate[],
 ): AdvertisedCandidate[] {
@@ -120,11 +120,11 @@ function listSourcelessRoutes(
   const left = rows.filter(({ _uuid }) => !known.has(_uuid));
   const nothing: RuleEvaluation[] = [{ rule: "source", rejection: { reason: "no-source" } }];
   return left.map((route) => {
-    const evaluations = route.availability_zone === view.zone ? nothing : [];
+    const evaluations = route.availability_zone === zone.view.zone ? nothing : [];
     return createSourcelessResult(
       zone,
       route,
-      buildRuleResults(view, evaluations, { prefix: route.ip_prefix }),
+      buildRuleResults(zone, evaluations, { prefix: route.ip_prefix }),
     );
   });
 }
@@ -156,35 +156,35 @@ function createSourcelessResult(
  * be in canonical form.
  */
 function evaluateRouterAdvertising(
-  zone: ZoneState,
-  view: ZoneView,
+  zone: LoadedZone,
   router: LogicalRouter,
   texts: readonly string[],
 ): AdvertisedCandidate[] {
   if (texts.length === 0) return [];
+  const { view } = zone;
   return listTransitLinks(view, router).flatMap(({ transitSwitch, drop: rejection }) => {
     if (rejection !== null)
-      return texts.map((text) => createRejectedResult(zone, view, router, text, transitSwitch, rejection));
+      return texts.map((text) => createRejectedResult(zone, router, text, transitSwitch, rejection));
     if (transitSwitch === null) return [];
     return texts.flatMap((text) =>
       evaluateCandidates(view, transitSwitch, text)
         .filter(({ candidate }) => candidate.port.router === router)
-        .map((evaluated) => createCandidateResult(zone, view, router, text, evaluated)),
+        .map((evaluated) => createCandidateResult(zone, router, text, evaluated)),
     );
   });
 }
 
 function createCandidateResult(
-  { name }: ZoneState,
-  view: ZoneView,
+  zone: LoadedZone,
   router: LogicalRouter,
   prefix: string,
   { candidate, evaluations, route, written }: EvaluatedCandidate,
 ): AdvertisedCandidate {
+  const { name, view } = zone;
   const { source, origin, port } = candidate;
   const all = [evaluateRegistration(view), { rule: "transit-port", rejection: null }, ...evaluations];
   const last = evaluateControllerRule(all, written, "not-advertised-yet", view);
-  const checks = buildRuleResults(view, [...all, last], { prefix });
+  const checks = buildRuleResults(zone, [...all, last], { prefix });
   const isSuppressed = !written && checks.find(({ state }) => state === "rejected")?.reason === "aggregated";
   const parsed = isSuppressed ? parsePrefix(prefix) : null;
   const suppressedBy = parsed === null ? undefined : findCoveringAggregate(port, parsed)?.text;
@@ -204,14 +204,15 @@ function createCandidateResult(
 }
 
 function createRejectedResult(
-  { name }: ZoneState,
-  view: ZoneView,
+  zone: LoadedZone,
   router: LogicalRouter,
   prefix: string,
   transitSwitch: string | null,
   rejection: RouteRejection,
 ): AdvertisedCandidate {
-  const checks = buildRuleResults(view, [evaluateRegistration(view), { rule: "transit-port", rejection }], {
+  const { name, view } = zone;
+
+  const checks = buildRuleResults(zone, [evaluateRegistration(view), { rule: "transit-port", rejection }], {
     prefix,
   });
   const source: RowRef = { database: "nb", table: "Logical_Router", uuid: router._uuid, name: router.name };
@@ -233,18 +234,19 @@ function createRejectedResult(
  * so it is never advertised.
  */
 function evaluateTransitNetwork(
-  zone: ZoneState,
-  view: ZoneView,
+  zone: LoadedZone,
   router: LogicalRouter,
   network: string,
 ): AdvertisedCandidate[] {
+  const { view } = zone;
+
   const port = router.ports
     .flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? [])
     .find((one) => one.networks.some((text) => networkKey(text) === network));
   if (port === undefined || !isTransitPort(view, router, port)) return [];
   const text = port.networks.find((one) => networkKey(one) === network) ?? network;
   const rejection: RouteRejection = { reason: "transit-network", decidedBy: routerPortRef(port) };
-  const { advertisement } = createRejectedResult(zone, view, router, prefixKey(text), null, rejection);
+  const { advertisement } = createRejectedResult(zone, router, prefixKey(text), null, rejection);
   return [{ advertisement: { ...advertisement, source: routerPortRef(port) }, route: null }];
 }
 

@@ -5,6 +5,7 @@ import type { Prefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import { findReceivingPort } from "#deployment/neighbors";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { findView } from "#deployment/state/deployment-state";
 import type { ForwardingChoice } from "../routing/route-lookup.ts";
 import { lookupCoveringRoutes } from "../routing/route-lookup.ts";
 
@@ -30,8 +31,8 @@ export function leadsToAggregator(
   if (port === undefined || hops === 0) return false;
   if (port.binding?.external_ids.get("router-id") === aggregate.external_ids.get("lr-id")) return true;
   const { router, routerPort } = port;
-  const nextView = port.zone?.view ?? null;
-  if (nextView === null || router === undefined || routerPort === undefined) return false;
+  const nextView = findView(port.zone);
+  if (nextView === undefined || router === undefined || routerPort === undefined) return false;
   const table = routerPort.options.get("route_table") ?? "";
   const choices = lookupCoveringRoutes(nextView, router, network, table);
   return (

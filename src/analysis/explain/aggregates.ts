@@ -94,11 +94,12 @@ export function checkLongestMatch(
   network: string,
   aggregate: Route,
 ): LearnResult {
-  const view = deployment.zones.get(result.zone)?.view ?? null;
+  const view = deployment.loadedZones.get(result.zone)?.view;
   const port = view?.nbIndexes.routerPortByName.get(result.port ?? "");
   const router = port && view?.nbIndexes.routerByPort.get(port._uuid);
   const prefix = parsePrefix(network);
-  if (result.state !== "learned" || view === null || router === undefined || prefix === null) return result;
+  if (result.state !== "learned" || view === undefined || router === undefined || prefix === null)
+    return result;
   const winner = lookupCoveringRoutes(view, router, prefix, aggregate.route_table).find(
     (choice) =>
       choice.route?.row.uuid !== result.learned?.uuid &&
@@ -159,7 +160,7 @@ interface CoveringAggregate {
 
 /** Lists the longest aggregates in IC-SB that are less specific than a prefix or address. */
 function listCoveringAggregates(
-  { ic, zones }: DeploymentState,
+  { ic, loadedZones }: DeploymentState,
   domain: DomainRows,
   text: string,
 ): CoveringAggregate[] {
@@ -170,10 +171,10 @@ function listCoveringAggregates(
     if (routes.length === 0) continue;
     return routes.map((route) => {
       const zone = ic.icSb.Availability_Zone.get(route.availability_zone)?.name ?? "?";
-      const view = zones.get(zone)?.view ?? null;
+      const view = loadedZones.get(zone)?.view;
       const router = view?.nb.Logical_Router.get(route.external_ids.get("lr-id") ?? "");
       const drops =
-        view !== null &&
+        view !== undefined &&
         router !== undefined &&
         lookupCoveringRoutes(view, router, asked, route.route_table).some((one) =>
           isAggregateDiscard(view, one),
@@ -185,10 +186,10 @@ function listCoveringAggregates(
 }
 
 /** Lists the networks that an aggregate suppresses, in address order. */
-function listSuppressedNetworks({ zones }: DeploymentState, result: AdvertiseResult): string[] {
-  const view = zones.get(result.zone)?.view ?? null;
+function listSuppressedNetworks({ loadedZones }: DeploymentState, result: AdvertiseResult): string[] {
+  const view = loadedZones.get(result.zone)?.view;
   const router = view?.nbIndexes.routerByPort.get(result.source.uuid);
-  if (view === null || router === undefined) return [];
+  if (view === undefined || router === undefined) return [];
   const texts = listTransitPorts(view, router, result.transitSwitch ?? "").flatMap((port) =>
     getPortAggregates(port)
       .aggregates.filter(({ text }) => text === result.prefix)

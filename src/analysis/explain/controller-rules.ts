@@ -1,9 +1,10 @@
 /** Adapts the route learning rules to the behavior of a zone's controller. */
 
-import type { ReasonCode, ZoneView } from "#core/model/index";
+import type { ReasonCode } from "#core/model/index";
 import type { ControllerBehavior } from "#core/model/releases";
-import { hasBehavior } from "#core/model/releases";
 import type { RuleEvaluation } from "#core/sync/reconcilers/index";
+import { hasControllerBehavior } from "#deployment/controller-release";
+import type { LoadedZone } from "#deployment/state/deployment-state";
 
 /** The rejection reasons that apply only if the zone's controller has a certain behavior. */
 const BEHAVIOR_BY_REJECTION: ReadonlyMap<ReasonCode, ControllerBehavior> = new Map([
@@ -26,9 +27,9 @@ export const UNUSABLE_ROUTE_REASONS: ReadonlySet<string> = new Set<ReasonCode>([
 ]);
 
 /** Checks whether the zone's controller is known to reject routes for the given reason. */
-export function isRejectionEnforced(view: ZoneView, reason: ReasonCode): boolean {
+export function isRejectionEnforced(zone: LoadedZone, reason: ReasonCode): boolean {
   const behavior = BEHAVIOR_BY_REJECTION.get(reason);
-  return behavior === undefined || hasBehavior(view, behavior);
+  return behavior === undefined || hasControllerBehavior(zone, behavior);
 }
 
 /**
@@ -36,13 +37,13 @@ export function isRejectionEnforced(view: ZoneView, reason: ReasonCode): boolean
  * it makes the route unusable or is enforced by the zone's controller.
  */
 export function omitIneffectiveRejections(
-  view: ZoneView,
+  zone: LoadedZone,
   evaluations: readonly RuleEvaluation[],
 ): RuleEvaluation[] {
   return evaluations.map((evaluation) => {
     const reason = evaluation.rejection?.reason;
     const isKept =
-      reason === undefined || UNUSABLE_ROUTE_REASONS.has(reason) || isRejectionEnforced(view, reason);
+      reason === undefined || UNUSABLE_ROUTE_REASONS.has(reason) || isRejectionEnforced(zone, reason);
     return isKept ? evaluation : { ...evaluation, rejection: null };
   });
 }

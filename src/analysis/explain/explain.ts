@@ -14,12 +14,13 @@ import {
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
 import { findOutputPort } from "#core/model/next-hops";
-import { detectController } from "#core/model/releases";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { parseAddress } from "#core/net/prefix";
+import { ControllerView } from "#core/sync/plan/controller-view";
 import type { HeldRoute } from "#core/sync/reconcilers/index";
 import { listHeldRoutes } from "#core/sync/reconcilers/index";
 import { getOrCreate } from "#core/util/maps";
+import { detectController } from "#deployment/controller-release";
 import type { DomainRows } from "#deployment/domain-rows";
 import {
   getAllDomainRows,
@@ -34,7 +35,12 @@ import type { RoutingDomain } from "#deployment/routing-domains";
 import { findRoutingDomain } from "#deployment/routing-domains";
 import { listRowDomains } from "#deployment/row-domains";
 import type { DeploymentState, UnavailableDatabase, ZoneState } from "#deployment/state/deployment-state";
-import { listPeerZones, listUnavailableDatabases, withMemoization } from "#deployment/state/deployment-state";
+import {
+  isLoaded,
+  listPeerZones,
+  listUnavailableDatabases,
+  withMemoization,
+} from "#deployment/state/deployment-state";
 import type { BestRouteSelection } from "../routing/best-route.ts";
 import { selectBestRoute } from "../routing/best-route.ts";
 import type { AdvertisedCandidate, AdvertiseResult } from "./advertise-results.ts";
@@ -159,7 +165,7 @@ export function explainRoute(
     const networks = createLazyNetworks(domain, written);
     // The rules would reject every route if they were evaluated against an IC database that was not read.
     const hasIc = deployment.isAvailable("icNb") && deployment.isAvailable("icSb");
-    const zones = [...deployment.zones.values()].filter(({ view }) => hasIc || view === null);
+    const zones = [...deployment.zones.values()].filter((zone) => hasIc || !isLoaded(zone));
     const { network, offers } = getOrCreate(getOfferCache(domain), text, () => {
       const network = resolveQueryNetwork(networks, text);
       const evaluate = (zone: ZoneState) => evaluateAdvertising(deployment, zone, network, domain);
@@ -271,33 +277,33 @@ function isUnattached(deployment: DeploymentState, selector: RouterSelector | nu
 
 /** Lists the selected routes that wait for a replacement. OVN's controller never waits. */
 function findHeldRoutes(
-  { zones }: DeploymentState,
+  { loadedZones }: DeploymentState,
   domain: DomainRows,
   network: string,
   { from, to }: RouteQuery,
 ): RouteExplanation["held"] {
-  return [...zones.values()].flatMap(({ name: zone, view }) =>
-    view === null || detectController(view).kind === "ovn"
-      ? []
-      : listHeldRoutes(
-          view,
-          network,
-          [...domain.listRoutes(network)],
-          domain
-            .listRouters(zone)
-            .map(({ router }) => router)
-            .filter(({ name }) => matchesSelector(to, zone, name)),
-        )
-          .filter(({ router }) => router !== null || matchesSelector(from, zone, null))
-          .map((route) => ({ zone, ...route })),
-  );
+  return [...loadedZones.values()]
+    .filter((zone) => detectController(zone).kind !== "ovn")
+    .flatMap(({ name: zone, view }) =>
+      listHeldRoutes(
+        ControllerView.forDryRun(view),
+        network,
+        [...domain.listRoutes(network)],
+        domain
+          .listRouters(zone)
+          .map(({ router }) => router)
+          .filter(({ name }) => matchesSelector(to, zone, name)),
+      )
+        .filter(({ router }) => router !== null || matchesSelector(from, zone, null))
+        .map((route) => ({ zone, ...route })),
+    );
 }
 
 /** Checks whether a path starts at a static route that leads to another zone. */
-function isTransitRoute({ zones }: DeploymentState, { zone, source }: RoutePath): boolean {
-  const view = zones.get(zone)?.view ?? null;
+function isTransitRoute({ loadedZones }: DeploymentState, { zone, source }: RoutePath): boolean {
+  const view = loadedZones.get(zone)?.view;
   const route = view?.nb.Logical_Router_Static_Route.get(source.uuid);
-  if (view === null || route === undefined) return false;
+  if (view === undefined || route === undefined) return false;
   return findRoutersByStaticRoute(view, route).some((router) =>
     isOnTransitSwitch(view, findOutputPort(view, router, route)),
   );
@@ -404,7 +410,7 @@ function listLeftoverLearners(domain: DomainRows, network: string, to: RouterSel
 }
 
 function buildRouterOutcomes(
-  { zones }: DeploymentState,
+  { loadedZones }: DeploymentState,
   network: string,
   results: readonly RouterState[],
   parts: ReadonlySet<string>,
@@ -412,9 +418,9 @@ function buildRouterOutcomes(
   return results.map(({ zone, router: name, state, learned }): RouterOutcome => {
     // If the router learned an aggregate, the route's prefix is less specific than the network.
     const routed = learned === null ? network : networkKey(learned.name);
-    const view = zones.get(zone)?.view ?? null;
+    const view = loadedZones.get(zone)?.view;
     const router = name === null ? undefined : view?.nb.Logical_Router.index("name").find(name)[0];
-    const isKnown = view !== null && router !== undefined;
+    const isKnown = view !== undefined && router !== undefined;
     return {
       zone,
       router: name,

@@ -3,17 +3,18 @@
  * zone's rows are evaluated.
  */
 import { MemoryDatabase } from "ovsdb-client-ts";
-import type { OptionRef, ZoneView } from "#core/model/index";
+import type { OptionRef } from "#core/model/index";
 import { memoizeByIdentity, nbGlobalRef, routerPortRef, routerRef, SCHEMAS } from "#core/model/index";
-import { detectController, supportsOption } from "#core/model/releases";
 import { groupByKeys } from "#core/util/group-by";
-import type { DeploymentRows } from "#deployment/state/deployment-state";
+import { detectController, supportsOption } from "#deployment/controller-release";
+import type { DeploymentRows, LoadedZone } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 
 /** Lists the options that are set in a zone but are known to be unsupported by the zone's controller. */
-export function listIgnoredOptions(view: ZoneView): OptionRef[] {
-  const controller = detectController(view);
+export function listIgnoredOptions(zone: LoadedZone): OptionRef[] {
+  const controller = detectController(zone);
   if (controller.kind !== "ovn") return [];
+  const { view } = zone;
   const { nb } = view;
   return [
     { subject: nbGlobalRef(view), options: view.options },
@@ -29,13 +30,14 @@ export function listIgnoredOptions(view: ZoneView): OptionRef[] {
 /** Returns a copy of a deployment without the ignored options, or the deployment itself if no option is ignored. */
 export const omitIgnoredOptions = memoizeByIdentity((deployment: DeploymentState): DeploymentState => {
   const zones = [...deployment.rows.zones];
-  const excluded = new Set<string>();
-  for (const { name, view, rows } of deployment.zones.values()) {
-    if (view === null) excluded.add(name);
-    const ignored = view === null ? [] : listIgnoredOptions(view);
-    if (rows !== null && ignored.length > 0)
+  for (const zone of deployment.loadedZones.values()) {
+    const { name, rows } = zone;
+    const ignored = listIgnoredOptions(zone);
+    if (ignored.length > 0)
       zones[deployment.getConfigIndex(name)] = { ...rows, nb: removeOptions(rows.nb, ignored) };
   }
+  const excluded = new Set([...deployment.zones.keys()].filter((name) => !deployment.loadedZones.has(name)));
+
   const isSame = zones.every((rows, i) => rows === deployment.rows.zones[i]);
   return isSame ? deployment : new DeploymentState(deployment.dumps, { ...deployment.rows, zones }, excluded);
 });

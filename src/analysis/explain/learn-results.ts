@@ -11,14 +11,15 @@ import {
   staticRouteRef,
 } from "#core/model/index";
 import { findDownBfdSession } from "#core/model/next-hops";
-import { hasBehavior, lacksRouterId } from "#core/model/releases";
 import type { Route } from "#core/schema/ic-sb";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { RuleEvaluation } from "#core/sync/reconcilers/index";
 import { evaluateOffers } from "#core/sync/reconcilers/index";
+import { hasControllerBehavior, lacksRouterId } from "#deployment/controller-release";
 import { getSwitchDomainRows, hasTransit } from "#deployment/domain-rows";
 import { findRoutingDomain } from "#deployment/routing-domains";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 import { evaluateRegistration } from "./advertise-results.ts";
 import { omitIneffectiveRejections, UNUSABLE_ROUTE_REASONS } from "./controller-rules.ts";
 import type { RejectedRoute } from "./route-fixes.ts";
@@ -84,15 +85,16 @@ export function evaluateLearning(
   written: boolean,
   to: RouterSelector | null,
 ): LearnResult[] {
-  const { view, name } = zone;
+  const { name } = zone;
   if (!matchesSelector(to, name, null)) return [];
-  if (view === null) {
+  if (!isLoaded(zone)) {
     const ports = deployment.ic.icSbIndexes.portBySwitch.find(route.transit_switch);
     const isThere = ports.some((port) => port.availability_zone === zone.row?._uuid);
     const isOwn = route.availability_zone === zone.row?._uuid;
     if (isOwn || (!isThere && to === null)) return [];
     return [{ zone: name, router: null, port: null, state: "unknown", checks: [], learned: null }];
   }
+  const { view } = zone;
   // Omit the advertising router unless it was selected by name.
   const isSelected = (router: LogicalRouter) =>
     matchesSelector(to, name, router.name) &&
@@ -100,11 +102,11 @@ export function evaluateLearning(
   const found = listAttachedRouters(view, route.transit_switch)
     .flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? [])
     .filter(isSelected)
-    .flatMap((router) => evaluateLearningAtRouter(view, name, router, route, written));
+    .flatMap((router) => evaluateLearningAtRouter(zone, router, route, written));
   if (found.length > 0 || to === null) return found;
-  return listUnattachedCandidates(deployment, { ...zone, view }, route, to.router)
+  return listUnattachedCandidates(deployment, zone, route, to.router)
     .filter(isSelected)
-    .map((router) => createUnattachedResult(view, name, router, route, written));
+    .map((router) => createUnattachedResult(zone, router, route, written));
 }
 
 /**
@@ -139,24 +141,24 @@ function isAdvertisedBy(view: ZoneView, router: LogicalRouter, route: Route): bo
 }
 
 function evaluateLearningAtRouter(
-  view: ZoneView,
-  zone: string,
+  zone: LoadedZone,
   router: LogicalRouter,
   route: Route,
   written: boolean,
 ): LearnResult[] {
+  const { view } = zone;
   const row = STATIC_ROUTES_BY_NETWORK.find(view, router, networkKey(route.ip_prefix)).find(
     (one) => getLearnedRouteSource(one) === route._uuid,
   );
   const learned: RowRef | null = row === undefined ? null : staticRouteRef(row);
-  const isIgnored = lacksRouterId(route) && hasBehavior(view, "skips-routes-without-router-id");
+  const isIgnored = lacksRouterId(route) && hasControllerBehavior(zone, "skips-routes-without-router-id");
   const missing = isIgnored ? "router-id-missing" : "not-learned-yet";
   return evaluateOffers(view, router, route).map(({ port, evaluations }) => {
-    const effective = learned === null ? evaluations : omitIneffectiveRejections(view, evaluations);
+    const effective = learned === null ? evaluations : omitIneffectiveRejections(zone, evaluations);
     const all = [evaluateRegistration(view), { rule: "transit-port", rejection: null }, ...effective];
     const last = evaluateControllerRule(all, !written || learned !== null, missing, view);
     const checks = buildRuleResults(
-      view,
+      zone,
       [...all, last, ...evaluateBfd(view, row)],
       toRejectedRoute(view, route),
       written,
@@ -164,7 +166,7 @@ function evaluateLearningAtRouter(
     const isUsable =
       learned !== null && !listFailedRules(checks).some(({ reason }) => UNUSABLE_ROUTE_REASONS.has(reason));
     const state = !written ? "not-reached" : isUsable ? "learned" : "rejected";
-    return { zone, router: router.name, port: port.routerPort.name, state, checks, learned };
+    return { zone: zone.name, router: router.name, port: port.routerPort.name, state, checks, learned };
   });
 }
 
@@ -178,24 +180,24 @@ function evaluateBfd(view: ZoneView, learned: LogicalRouterStaticRoute | undefin
 
 /** Creates the result for a selected router that is not attached to the route's transit switch. */
 function createUnattachedResult(
-  view: ZoneView,
-  zone: string,
+  zone: LoadedZone,
   router: LogicalRouter,
   route: Route,
   written: boolean,
 ): LearnResult {
+  const { view } = zone;
   const link = listTransitLinks(view, router).find(
     ({ transitSwitch }) => transitSwitch === route.transit_switch,
   );
   const rejection = link?.drop ?? { reason: "no-transit-port", decidedBy: routerRef(router) };
   const checks = buildRuleResults(
-    view,
+    zone,
     [evaluateRegistration(view), { rule: "transit-port", rejection }],
     toRejectedRoute(view, route),
     written,
   );
   return {
-    zone,
+    zone: zone.name,
     router: router.name,
     port: null,
     state: written ? "rejected" : "not-reached",

@@ -1,5 +1,6 @@
 import type { Route } from "#core/schema/ic-sb";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 import type { AdvertiseResult } from "./advertise-results.ts";
 import { evaluateAdvertising } from "./advertise-results.ts";
 import type { LearnResult } from "./learn-results.ts";
@@ -24,7 +25,7 @@ export interface RoutePropagation {
  */
 export function* listRoutePropagations(deployment: DeploymentState): Generator<RoutePropagation> {
   const zones = [...deployment.zones.values()];
-  const read = zones.filter(({ view }) => view !== null);
+  const read = zones.filter(isLoaded);
   for (const owner of zones) {
     for (const { advertisement, route } of evaluateAdvertising(deployment, owner, null)) {
       const { transitSwitch, advertised } = advertisement;

@@ -9,10 +9,10 @@ import type { RouterSelector } from "./learn-results.ts";
  * @throws ProblemError if the name is ambiguous
  */
 export function resolveRouterSelector(
-  { zones }: DeploymentState,
+  { loadedZones }: DeploymentState,
   { zone, router }: RouterSelector,
 ): RouterSelector {
-  const routers = zones.get(zone)?.view?.nb.Logical_Router ?? [];
+  const routers = loadedZones.get(zone)?.view.nb.Logical_Router ?? [];
   return { zone, router: router && resolveRouterName(routers, router) };
 }
 
@@ -24,7 +24,7 @@ export function resolveRouterSelector(
 export function requireRouterSelector(deployment: DeploymentState, selector: RouterSelector): RouterSelector {
   if (deployment.isAvailable("icSb")) requireKnownNames("zone", [selector.zone], deployment.zones.keys());
   const { zone, router } = resolveRouterSelector(deployment, selector);
-  const routers = deployment.zones.get(zone)?.view?.nb.Logical_Router;
+  const routers = deployment.loadedZones.get(zone)?.view.nb.Logical_Router;
   if (router !== null && routers !== undefined)
     requireKnownNames(
       "router",

@@ -1,9 +1,10 @@
 import type { DecidingRow, RouteReason, ZoneView } from "#core/model/index";
 import { isDrained, nbGlobalRef } from "#core/model/index";
-import { detectController, supportsOption } from "#core/model/releases";
 import { formatPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
 import { parsePrefixList } from "#core/net/prefix-list";
 import type { RouteRejection, RuleEvaluation } from "#core/sync/reconcilers/index";
+import { detectController, supportsOption } from "#deployment/controller-release";
+import type { LoadedZone } from "#deployment/state/deployment-state";
 import type { RejectedRoute, RouteFix } from "./route-fixes.ts";
 import { suggestRouteFix } from "./route-fixes.ts";
 
@@ -50,7 +51,7 @@ function internRuleResult(rule: string, state: keyof typeof internedResults): Ru
  * @param reached false to mark all rules as not reached
  */
 export function buildRuleResults(
-  view: ZoneView,
+  zone: LoadedZone,
   evaluations: readonly RuleEvaluation[],
   route: RejectedRoute,
   reached = true,
@@ -61,8 +62,8 @@ export function buildRuleResults(
     const state = isReached ? "rejected" : "not-reached";
     isReached = false;
     const { decidedBy } = rejection;
-    const reason = refineReason(view, rejection);
-    const fix = reason === "option-unsupported" ? null : suggestRouteFix(view, rejection, route);
+    const reason = refineReason(zone, rejection);
+    const fix = reason === "option-unsupported" ? null : suggestRouteFix(zone.view, rejection, route);
     const moreSpecific =
       reason === "allow-list" ? findMoreSpecificEntries(route.prefix, decidedBy?.value) : [];
     return {
@@ -80,10 +81,10 @@ export function buildRuleResults(
  * Returns a more specific reason when a route is rejected because an option is disabled, but enabling the
  * option would be the wrong fix.
  */
-function refineReason(view: ZoneView, { reason, decidedBy }: RouteRejection): RouteReason {
-  if (reason === "advertising-off" && isDrained(view.options)) return "zone-drained";
+function refineReason(zone: LoadedZone, { reason, decidedBy }: RouteRejection): RouteReason {
+  if (reason === "advertising-off" && isDrained(zone.view.options)) return "zone-drained";
   if (decidedBy?.option === undefined) return reason;
-  const isSupported = supportsOption(detectController(view), decidedBy.option, decidedBy.table);
+  const isSupported = supportsOption(detectController(zone), decidedBy.option, decidedBy.table);
   return isSupported === false ? "option-unsupported" : reason;
 }
 

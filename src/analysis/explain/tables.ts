@@ -116,6 +116,6 @@ export function selectTablesForNetwork(
  * Whether any zone has a limit on the number of learned routes. All routes must be read to evaluate such a
  * limit.
  */
-export function hasRouteLimit({ zones }: DeploymentState): boolean {
-  return [...zones.values()].some(({ view }) => view !== null && ROUTE_QUOTA.isSet(view));
+export function hasRouteLimit({ loadedZones }: DeploymentState): boolean {
+  return [...loadedZones.values()].some(({ view }) => ROUTE_QUOTA.isSet(view));
 }

@@ -5,6 +5,7 @@ import type { RowRef } from "#core/model/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 import {
   chassisSettingFix,
   getChassisHost,
@@ -292,7 +293,7 @@ export function suggestFaultFixes(
   if (entry.verdict !== "broken") return [];
   const zone = zones.get(name ?? "");
   if (row === undefined) return [{ zone: null, argv: ["ovn-icctl", "reachability"] }];
-  const fixes = zone?.view && entry.fix ? entry.fix({ ...zone, view: zone.view }, row) : [];
+  const fixes = isLoaded(zone) && entry.fix ? entry.fix(zone, row) : [];
   return fixes.length > 0 ? fixes : [showRowFix(name, row)];
 }
 

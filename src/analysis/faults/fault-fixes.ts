@@ -147,7 +147,8 @@ export function enableRowFixes({ name: zone, view }: LoadedZone, { table, uuid, 
  * Stops advertising the uplink network of a NAT rule. Other zones then reach its external address through the uplink,
  * where the rule translates both directions.
  */
-export function withdrawUplinkFixes({ name: zone, view }: LoadedZone, { uuid }: RowRef): Fix[] {
+export function withdrawUplinkFixes(zone: LoadedZone, { uuid }: RowRef): Fix[] {
+  const { view } = zone;
   const address = parseAddress(view.nb.NAT.get(uuid)?.external_ip ?? "");
   const router = view.nb.Logical_Router.index("nat").get(uuid);
   if (address === null || router === undefined) return [];
@@ -155,7 +156,7 @@ export function withdrawUplinkFixes({ name: zone, view }: LoadedZone, { uuid }: 
     const prefix = route.origin === "connected" ? parsePrefix(route.ip_prefix) : null;
     if (prefix === null || !prefixContains(prefix, address)) return [];
     if (listTransitPorts(view, router, route.transit_switch).length === 0) return [];
-    return denyRouteFixes("adv", zone, view, router, route._uuid, route.ip_prefix);
+    return denyRouteFixes("adv", zone, router, route._uuid, route.ip_prefix);
   });
 }
 

@@ -14,13 +14,13 @@ import {
   networkKey,
   routerPortRef,
 } from "#core/model/index";
-import { detectController, hasBehavior, supportsOption } from "#core/model/releases";
 import type { FaultZone } from "#core/model/router-link-faults";
 import { hostKey } from "#core/net/port-addresses";
 import { isDefaultRoute, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Chassis, ServiceMonitor } from "#core/schema/sb";
 import type { Fix } from "#core/util/problem";
+import { detectController, hasControllerBehavior, supportsOption } from "#deployment/controller-release";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
 type FixOptions = Pick<Fix, "placeholders">;
@@ -84,6 +84,7 @@ export function showRowFix(zone: string | null, { database, table, uuid, name }:
 }
 
 const NORTHD_HOST = "the ovn-northd host";
+
 const CONTROLLER_HOST = "the ovn-ic host";
 
 /**
@@ -235,23 +236,18 @@ export function removeRouteFixes(
  */
 export function denyRouteFixes(
   direction: "adv" | "learn",
-  zone: string,
-  view: ZoneView,
+  zone: LoadedZone,
   router: LogicalRouter,
   icRoute: string | undefined,
   prefix: string,
 ): Fix[] {
+  const { view } = zone;
   const transitSwitch = view.icSb.Route.get(icRoute ?? "")?.transit_switch;
   if (transitSwitch === undefined) return [];
   const network = parseRoutePrefix(prefix);
   if (network === null) return [];
   if (isDefaultRoute(network)) {
-    const fix = setOptionFix(
-      { name: zone, view },
-      nbGlobalRef(view),
-      `ic-route-${direction}-default`,
-      "false",
-    );
+    const fix = setOptionFix(zone, nbGlobalRef(view), `ic-route-${direction}-default`, "false");
     const verb = direction === "adv" ? "advertise" : "learn";
     return [{ ...fix, condition: `no router in the zone needs to ${verb} a default route` }];
   }
@@ -263,20 +259,20 @@ export function denyRouteFixes(
   });
   if (blocksOtherRoute) return [];
   const option = `ic-route-deny-${direction}`;
-  if (supportsOption(detectController(view), option, "Logical_Router_Port") === false)
-    return denyInZoneFixes({ name: zone, view }, networkKey(prefix));
+  if (supportsOption(detectController(zone), option, "Logical_Router_Port") === false)
+    return denyInZoneFixes(zone, networkKey(prefix));
   return listTransitPorts(view, router, transitSwitch).map(({ routerPort }) => {
     const denied = routerPort.options.get(option);
     const all = denied ? `${denied},${networkKey(prefix)}` : networkKey(prefix);
-    return setOptionFix({ name: zone, view }, routerPortRef(routerPort), option, all);
+    return setOptionFix(zone, routerPortRef(routerPort), option, all);
   });
 }
 
 /** Builds the command that stops a zone from both advertising and learning a network and its subnets. */
-function denyInZoneFixes(zone: FaultZone, network: string): Fix[] {
+function denyInZoneFixes(zone: LoadedZone, network: string): Fix[] {
   const { view } = zone;
   // An IPv6 entry that matches only by prefix length would block unrelated routes.
-  if (network.includes(":") && !hasBehavior(view, "ipv6-deny-list-matches-address")) return [];
+  if (network.includes(":") && !hasControllerBehavior(zone, "ipv6-deny-list-matches-address")) return [];
   const option = view.options.get("ic-route-denylist") ? "ic-route-denylist" : "ic-route-blacklist";
   const denied = view.options.get(option);
   const fix = setOptionFix(zone, nbGlobalRef(view), option, denied ? `${denied},${network}` : network);

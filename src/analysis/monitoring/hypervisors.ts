@@ -6,6 +6,7 @@ import type { AnyRow, Change } from "ovsdb-client-ts";
 import { isTrue } from "#core/model/index";
 import type { DatabaseId } from "#deployment/state/database-id";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isPeer } from "#deployment/state/deployment-state";
 
 /** Lists the names or UUIDs of all gateways, of the chassis to which some rows refer, and of their Encap rows. */
 export function listUsedChassis({ ic, zones }: DeploymentState, rows: Iterable<AnyRow>): Set<unknown> {
@@ -19,7 +20,7 @@ export function listUsedChassis({ ic, zones }: DeploymentState, rows: Iterable<A
   // An unset column must not match an unset hostname.
   for (const unset of [undefined, null, ""]) used.delete(unset);
   for (const zone of zones.values())
-    for (const row of zone.rows?.sb.table("Chassis") ?? [])
+    for (const row of isPeer(zone) ? [] : zone.rows.sb.table("Chassis"))
       if (isUsed(used, row)) for (const uuid of row.encaps) used.add(uuid);
   return used;
 }

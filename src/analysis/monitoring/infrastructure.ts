@@ -7,6 +7,7 @@ import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import { listZoneComponents } from "#deployment/liveness/zone-components";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
+import { isLoaded, isPeer } from "#deployment/state/deployment-state";
 import { assessServers, listDatabases } from "../doctor/shared/databases.ts";
 import type { HealthState } from "../status/status.ts";
 import type { MonitorReport } from "./monitor-report.ts";
@@ -14,7 +15,7 @@ import type { MonitorReport } from "./monitor-report.ts";
 type LivenessState = ComponentLiveness["state"];
 
 function listMonitoredZones({ zones }: DeploymentState): ZoneState[] {
-  return [...zones.values()].filter(({ dumps }) => !dumps?.ignored);
+  return [...zones.values()].filter(({ kind }) => kind !== "ignored");
 }
 
 /** Lists the state of each zone. One routing domain can show a failure, but health needs all of them. */
@@ -34,7 +35,7 @@ export function listComponentStates(deployment: DeploymentState): ZoneComponent[
   return listMonitoredZones(deployment).flatMap((zone) =>
     listZoneComponents(zone).map((component) => ({
       ...component,
-      liveness: discountIfUnread(component.liveness, zone.dumps === null || zone.view !== null),
+      liveness: discountIfUnread(component.liveness, isPeer(zone) || isLoaded(zone)),
     })),
   );
 }
@@ -52,7 +53,7 @@ interface DatabaseState extends Pick<DatabaseLiveness, "members" | "toleratedFai
 /** Lists the configured databases. `toleratedFailures` is null unless a database is a working cluster. */
 export function listDatabaseStates(deployment: DeploymentState): DatabaseState[] {
   const configured = [...listDatabases(deployment)].filter(
-    ({ zone, reading }) => reading.remote !== null && !deployment.zones.get(zone ?? "")?.dumps?.ignored,
+    ({ zone, reading }) => reading.remote !== null && deployment.zones.get(zone ?? "")?.kind !== "ignored",
   );
   return configured.map((database) => {
     const { zone, reading } = database;

@@ -17,8 +17,8 @@ import type { SharedInputs } from "./shared-inputs.ts";
 export type DomainSeeds = Record<"switches" | "routers", readonly string[]>;
 
 /** Lists all transit switches, transit routers and logical routers of a state, including the remains of deleted ones. */
-export function listSeeds({ ic: { icNb, icSb }, zones }: DeploymentState): DomainSeeds {
-  const views = [...zones.values()].flatMap(({ name, view }) => (view === null ? [] : { name, view }));
+export function listSeeds({ ic: { icNb, icSb }, loadedZones }: DeploymentState): DomainSeeds {
+  const views = [...loadedZones.values()];
   const indexes = [
     icNb.Transit_Switch.index("name"),
     icNb.Transit_Router.index("name"),

@@ -37,7 +37,7 @@ export function describeSharedInputs(deployment: DeploymentState, mutes: readonl
   });
   const components = [...deployment.zones.values()].map((zone) => [
     zone.name,
-    zone.dumps?.ignored,
+    zone.kind === "ignored" ? zone.reason : undefined,
     zone.liveness.activeController,
     listZoneComponents(zone).map(({ chassis, liveness }) => [chassis, { ...liveness, text: "", hint: "" }]),
   ]);

@@ -9,7 +9,7 @@ import { groupByKeys } from "#core/util/group-by";
 import type { RoutingDomain } from "#deployment/routing-domains";
 import { findRoutingDomain } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { isPeer, withMemoization } from "#deployment/state/deployment-state";
+import { isLoaded, isPeer, withMemoization } from "#deployment/state/deployment-state";
 import type { TraceService } from "../routing/packet.ts";
 import { findTraceEndpoints } from "../trace/endpoints.ts";
 import { getEdgeNetworks } from "../trace/network-endpoints.ts";
@@ -27,6 +27,7 @@ import { decodeAddress, encodePrefix } from "./packets/encoding.ts";
  * - `invalid`: a zone or router does not exist.
  */
 export const ASSERTION_STATES = ["violated", "invalid", "unknown", "undecided", "satisfied"] as const;
+
 /** The result of an assertion. `ASSERTION_STATES` describes the values. */
 type AssertionState = (typeof ASSERTION_STATES)[number];
 
@@ -59,7 +60,7 @@ export const evaluateAssertions = memoizeByIdentity((deployment: DeploymentState
           ...evaluateAssertion(deployment, name, assertion),
           assertion,
           transitSwitch: { database: "icNb", table: "Transit_Switch", uuid, name } as const,
-          zone: listAssertedZones(assertion).find((zone) => deployment.zones.get(zone)?.view) ?? null,
+          zone: listAssertedZones(assertion).find((zone) => deployment.loadedZones.has(zone)) ?? null,
           key: `${name}: ${describeAssertion(assertion)}`,
         })),
     ),
@@ -82,6 +83,7 @@ export function describeAssertionResult({ key, state, reason }: AssertionResult)
 }
 
 const SATISFIED: AssertionOutcome = { state: "satisfied" };
+
 const UNDECIDED: AssertionOutcome = { state: "undecided" };
 
 interface LocatedEnd extends AssertedEnd {
@@ -136,7 +138,7 @@ function locateEnd(
   const state = deployment.zones.get(zone);
   if (state === undefined) return { state: "invalid", reason: `zone ${zone} does not exist` };
   if (isPeer(state)) return { zone, router: null, isAttached: domain?.unreadZones.includes(zone) === true };
-  if (state.view === null) return { state: "unknown", reason: `zone ${zone} was not read` };
+  if (!isLoaded(state)) return { state: "unknown", reason: `zone ${zone} was not read` };
   const routers = findRoutersByName(groupRoutersByName(state.view).get(name) ?? [], name);
   const count = deployment.scope?.assertedRouters?.[end] ?? routers.length;
   if (count !== 1)
@@ -226,14 +228,14 @@ function getService({ protocol, port = 9 }: Assertion): TraceService | null {
 
 /** Returns the `trace` arguments for one request, or null if an end in a peer has no known address. */
 function buildExample(
-  { zones }: DeploymentState,
+  { loadedZones }: DeploymentState,
   assertion: Assertion,
   from: LocatedEnd,
   to: LocatedEnd,
 ): string[] | null {
   const family = parsePrefix(assertion.from_prefix ?? assertion.to_prefix ?? "")?.family;
   const format = ({ zone, router }: LocatedEnd, end: string, text = "") => {
-    const view = zones.get(zone)?.view;
+    const view = loadedZones.get(zone)?.view;
     const networks = view && router ? [...getEdgeNetworks(view, router).values()] : [];
     const prefix =
       parsePrefix(text) ??

@@ -20,8 +20,8 @@ export interface ZoneSwitch {
 export const listBroadcastDomains = memoizeByIdentity(
   ({ deployment, domain }: DomainState): ZoneSwitch[][] => {
     const listCopies = (name: string | undefined): ZoneSwitch[] =>
-      [...deployment.zones.values()].flatMap(({ name: zone, view }) =>
-        view === null || name === undefined
+      [...deployment.loadedZones.values()].flatMap(({ name: zone, view }) =>
+        name === undefined
           ? []
           : view.nbIndexes.switchByTransitSwitch.find(name).map((ls) => ({ zone, view, ls })),
       );

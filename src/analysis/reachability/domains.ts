@@ -63,7 +63,7 @@ function identifyRouter(
   { zone, view, router }: ZoneRouter,
 ): DomainRouter {
   const isKept = deployments.every(
-    ({ zones }) => zones.get(zone)?.view?.nb.Logical_Router.get(router._uuid) !== undefined,
+    ({ loadedZones }) => loadedZones.get(zone)?.view.nb.Logical_Router.get(router._uuid) !== undefined,
   );
   const record = uniqueNameOrUuid(router, view.nb.Logical_Router.index("name").find(router.name));
   return { zone, view, router, record, key: isKept ? router._uuid : record };

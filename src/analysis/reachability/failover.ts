@@ -123,9 +123,8 @@ function bindToStandbys(deployment: DeploymentState, moves: readonly PortFailove
     ),
   );
   const zones = [...deployment.rows.zones];
-  for (const zone of deployment.zones.values()) {
+  for (const zone of deployment.loadedZones.values()) {
     const { view, rows } = zone;
-    if (view === null || rows === null) continue;
     const edits = moves.flatMap((move) => {
       const { port, standby } = move;
       const remote = published.includes(move) ? view.sbIndexes.portByName.get(port.name) : undefined;

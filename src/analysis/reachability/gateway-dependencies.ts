@@ -15,6 +15,7 @@ import { listAttachedZones } from "#deployment/resolved-ports";
 import type { DomainDatapath, RoutingDomain } from "#deployment/routing-domains";
 import { findRoutingDomain } from "#deployment/routing-domains";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 import { resolveTunnelBetween } from "#deployment/tunnels";
 import { usesUserspaceDatapath } from "../trace/trace-state.ts";
 import type { DomainState } from "./domains.ts";
@@ -30,7 +31,7 @@ export function areGatewaysInterchangeable(
 ): boolean {
   const { zone } = port;
   const domain = findRoutingDomain(deployment, { kind: "transit-switch", name: port.transit });
-  if (zone?.view == null || port.kind === "Transit_Router_Port" || !domain?.complete) return false;
+  if (!isLoaded(zone) || port.kind === "Transit_Router_Port" || !domain?.complete) return false;
   const { name, view } = zone;
   const ports = countPortsByChassis(view, domain, name);
   if (ports?.get(gateways[0]) !== 1 || ports.has(gateways[1])) return false;
@@ -41,7 +42,9 @@ export function areGatewaysInterchangeable(
     const types = gateways.flatMap((gateway) =>
       [
         resolveTunnelBetween(view, other, { zone: name, from: gateway, to: peer }),
-        other.view && resolveTunnelBetween(other.view, zone, { zone: other.name, from: peer, to: gateway }),
+        isLoaded(other)
+          ? resolveTunnelBetween(other.view, zone, { zone: other.name, from: peer, to: gateway })
+          : null,
       ].map((result) => (result?.state === "usable" ? result.tunnel.type : null)),
     );
     return types.every((type) => type !== null && type === types[0]);
@@ -50,7 +53,7 @@ export function areGatewaysInterchangeable(
   return (
     [...ports.keys()].every((peer) => peer === active.name || hasSameTunnels(zone, peer)) &&
     remote.every(
-      (other) => other.view && getGateways(other.view).every((peer) => hasSameTunnels(other, peer.name)),
+      (other) => isLoaded(other) && getGateways(other.view).every((peer) => hasSameTunnels(other, peer.name)),
     )
   );
 }
@@ -85,7 +88,7 @@ const countPortsByChassis = memoizePerPass((view: ZoneView, domain: RoutingDomai
 /** Checks whether the paths of a domain can pass a gateway port that is on another chassis in `after`. */
 export function dependsOnMovedPort({ routers }: DomainState, after: DeploymentState): boolean {
   return routers.some(({ zone, view, router }) => {
-    const later = after.zones.get(zone)?.view;
+    const later = after.loadedZones.get(zone)?.view;
     if (!later || hasExternalPort(view, router)) return true;
     return listRouterPorts(view, router).some(
       ({ name }) => findRedirectChassis(view, name)?.name !== findRedirectChassis(later, name)?.name,

@@ -29,7 +29,7 @@ import { getOrCreate } from "#core/util/maps";
 import type { PeerNetwork } from "#deployment/peer-networks";
 import { listPeerNetworks } from "#deployment/peer-networks";
 import { findZoneByUuid } from "#deployment/resolved-ports";
-import { isPeer } from "#deployment/state/deployment-state";
+import { isLoaded, isPeer } from "#deployment/state/deployment-state";
 import type { TraceService } from "../routing/packet.ts";
 import { findIntendedPort, getEdgeNetworks } from "../trace/network-endpoints.ts";
 import { getRouterAddresses } from "../trace/router-pipeline.ts";
@@ -302,7 +302,7 @@ function groupAdvertisedPrefixes({ deployment, domain }: DomainState): Advertise
 function listUnreadNetworks(domain: DomainState, advertised: AdvertisedPrefixes): NetworkState[] {
   const networks: NetworkState[] = [];
   for (const zone of domain.deployment.zones.values())
-    for (const key of zone.view === null && !isPeer(zone) ? (advertised.get(zone.name) ?? []) : []) {
+    for (const key of !isLoaded(zone) && !isPeer(zone) ? (advertised.get(zone.name) ?? []) : []) {
       const prefix = parseNetwork(key);
       if (prefix !== null)
         networks.push({ domain, zone: zone.name, owner: null, prefix, key, kind: "routed", services: [] });

@@ -40,7 +40,7 @@ function agree<T>(a: T | undefined, b: T | undefined): boolean {
 
 const listRules = memoizeByIdentity(({ deployment, domain, routers }: DomainState) => {
   const loadBalancers = [...domain.routers, ...domain.switches].flatMap(({ zone, uuid }) => {
-    const view = deployment.zones.get(zone)?.view;
+    const view = deployment.loadedZones.get(zone)?.view;
     const owner = view?.nb.Logical_Router.get(uuid) ?? view?.nb.Logical_Switch.get(uuid);
     return view && owner ? listLoadBalancers(view, owner) : [];
   });

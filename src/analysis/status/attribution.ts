@@ -12,6 +12,7 @@ import { findRoutingDomain, listRoutingDomains } from "#deployment/routing-domai
 import { listRowDomains, listRowMembers } from "#deployment/row-domains";
 import { listSelectedMembers } from "#deployment/scope/select-domains";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 import { listNearestTransits, listTransits, preferPrivate } from "#deployment/tenant-transits";
 import type { DoctorProblem } from "../doctor/index.ts";
 import type { DoctorReport } from "../doctor/run-checks.ts";
@@ -30,6 +31,7 @@ export interface AttributedProblem {
 
 /** The groups of checks, and the tables, that describe components which all tenants share. */
 const SHARED_GROUPS = new Set(["gateways", "zones", "servers"]);
+
 const SHARED_TABLES = new Set(["NB_Global", "Availability_Zone", "Chassis", "Gateway", "Encap"]);
 
 /** A conflict involves two domains. A finding about more of them has a common cause. */
@@ -159,8 +161,9 @@ const getPortsOfFailedGateways = memoizeByIdentity((deployment: DeploymentState)
  * or is not a gateway counts only if several domains use it, because it is otherwise one tenant's mistake. A state
  * with only some domains cannot rule out other users.
  */
-function findPortsOfFailedGateways(deployment: DeploymentState, { view, liveness }: ZoneState): Set<string> {
-  if (view === null) return new Set();
+function findPortsOfFailedGateways(deployment: DeploymentState, zone: ZoneState): Set<string> {
+  if (!isLoaded(zone)) return new Set();
+  const { view, liveness } = zone;
   const portsByGateway = groupByKeys(
     [...view.nb.Logical_Router].flatMap((router) => listInterconnectionPorts(view, router)),
     (port) => listAssignedGateways(view, port).map(({ chassis }) => chassis),

@@ -28,7 +28,7 @@ import { listDisabledFaults, listPortFaults } from "#deployment/port-faults";
 import type { ResolvedTransitPort } from "#deployment/resolved-ports";
 import { listAttachedZones, listDeclaredPorts, listZoneTransitPorts } from "#deployment/resolved-ports";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
-import { listPeerZones } from "#deployment/state/deployment-state";
+import { findView, isLoaded, listPeerZones } from "#deployment/state/deployment-state";
 import { findPortTunnelFault } from "#deployment/tunnel-faults";
 import { usesIpsec } from "#deployment/tunnels";
 import type { FailoverLoss, PortFailover } from "../reachability/index.ts";
@@ -152,7 +152,7 @@ function listZonePorts(deployment: DeploymentState, zone: ZoneState): AssessedPo
 }
 
 function findFailover(port: ResolvedTransitPort): PortFailover | null {
-  if (port.zone?.view == null || port.routerPort === undefined) return null;
+  if (!isLoaded(port.zone) || port.routerPort === undefined) return null;
   const gateways = resolvePortGateways(port.zone.view, port.routerPort);
   const { active } = gateways;
   const { standby } = predictFailover(gateways);
@@ -196,8 +196,8 @@ function judgeAttachedZones(
   if (binding.type === "transit-router-port" && name !== port) return null;
   const zones = listAttachedZones(deployment, binding.transit_switch);
   for (const zone of zones) {
-    if (zone === own || zone.view === null) continue;
-    const faults = listOutdatedCopies({ name: zone.name, view: zone.view }, own, port);
+    if (zone === own || !isLoaded(zone)) continue;
+    const faults = listOutdatedCopies(zone, own, port);
     const fault = faults.find(({ cause }) => cause !== "remote-port-missing");
     if (fault !== undefined) return { state: "down", text: fault.reason };
   }
@@ -228,12 +228,14 @@ function listZoneGateways(
   state: ZoneState,
   ports: readonly ListedTransitPort[],
 ): ListedGateway[] {
-  const { name: zone, row, view } = state;
+  const { name: zone, row } = state;
+
+  const view = findView(state);
   const { ic } = deployment;
   const registered = ic.icSbIndexes.gatewayByZone.find(row?._uuid ?? "");
-  const drained = view === null ? [] : listGatewayDrains(deployment, view);
+  const drained = view === undefined ? [] : listGatewayDrains(deployment, view);
   const names = new Set([
-    ...[...registered, ...drained, ...(view === null ? [] : listGatewayChassis(view))].map(
+    ...[...registered, ...drained, ...(view === undefined ? [] : listGatewayChassis(view))].map(
       ({ name }) => name,
     ),
     ...ports.flatMap(({ active, standby }) => [...(active === null ? [] : [active]), ...(standby ?? [])]),
@@ -252,9 +254,9 @@ function listZoneGateways(
       encaps: encaps
         .map(({ type, ip }) => ({ type, ip }))
         .sort((a, b) => (`${a.type} ${a.ip}` < `${b.type} ${b.ip}` ? -1 : 1)),
-      ipsec: view && usesIpsec(view),
-      problem: view === null ? (gateway ? null : NOT_REGISTERED) : describeUnusableGateway(view, name),
-      drain: view === null ? "unknown" : (drained.find((one) => one.name === name)?.state ?? "none"),
+      ipsec: view === undefined ? null : usesIpsec(view),
+      problem: view === undefined ? (gateway ? null : NOT_REGISTERED) : describeUnusableGateway(view, name),
+      drain: view === undefined ? "unknown" : (drained.find((one) => one.name === name)?.state ?? "none"),
       liveness: findGatewayLiveness(state, name),
     };
   });
@@ -265,8 +267,8 @@ function describeRouterPort(
   state: ZoneState,
   { kind, transit, switchPort, routerPort }: ResolvedTransitPort,
 ): ListedTransitPort | null {
+  if (!isLoaded(state) || routerPort === undefined) return null;
   const { name: zone, view } = state;
-  if (view === null || routerPort === undefined) return null;
   const gateways = resolvePortGateways(view, routerPort);
   // The peer of a transit router port does not need a gateway of its own.
   if (kind === "Transit_Router_Port" && gateways.pinnedTo === null && !hasGatewayChassis(routerPort))
@@ -318,28 +320,28 @@ function judgeFailover(zone: ZoneState, gateways: PortGateways): PortVerdict {
  */
 function describeRegisteredPort(
   deployment: DeploymentState,
-  { name: zone, view }: ZoneState,
+  state: ZoneState,
   port: ResolvedTransitPort,
 ): ListedTransitPort | null {
   const { name, kind, transit, binding, published: active } = port;
   const isOnSwitch = kind !== "Transit_Router_Port";
   if (binding === undefined) return null;
   // The port is also listed if the zone has registered a name that its NB has as a remote port.
-  const type = view?.nbIndexes.switchPortByName.get(name)?.type;
-  if (view !== null && isOnSwitch && (type === undefined || type === "router")) return null;
-  const standby = view === null && isOnSwitch ? null : [];
+  const type = findView(state)?.nbIndexes.switchPortByName.get(name)?.type;
+  if (isLoaded(state) && isOnSwitch && (type === undefined || type === "router")) return null;
+  const standby = !isLoaded(state) && isOnSwitch ? null : [];
   const [fault] =
-    view && port.switchPort?.type === "switch" ? listPortFaults({ name: zone, view }, port.switchPort) : [];
+    isLoaded(state) && port.switchPort?.type === "switch" ? listPortFaults(state, port.switchPort) : [];
   const verdict: PortVerdict =
     fault === undefined
-      ? judgeBinding(deployment, { name: zone, view }, binding, active)
+      ? judgeBinding(deployment, state, binding, active)
       : { state: "down", text: fault.reason };
-  return { zone, name, transit, active, standby, ...verdict };
+  return { zone: state.name, name, transit, active, standby, ...verdict };
 }
 
 function judgeBinding(
   deployment: DeploymentState,
-  { name, view }: Pick<ZoneState, "name" | "view">,
+  zone: ZoneState,
   binding: PortBinding,
   active: string | null,
 ): PortVerdict {
@@ -347,10 +349,10 @@ function judgeBinding(
   if (active === null) return { state: "down", text: "not claimed by any gateway chassis" };
   if (deployment.ic.icSbIndexes.gatewayByName.get(active)?.availability_zone !== binding.availability_zone)
     return { state: "down", text: `${active} ${NOT_REGISTERED}` };
-  if (listPeerZones(deployment).includes(name))
+  if (listPeerZones(deployment).includes(zone.name))
     return { state: "peer", text: "failover depends on the peer" };
-  if (view === null) return { state: "unknown", text: "the zone's NB or SB was not read" };
-  const problem = describeUnusableChassis(view, active);
+  if (!isLoaded(zone)) return { state: "unknown", text: "the zone's NB or SB was not read" };
+  const problem = describeUnusableChassis(zone.view, active);
   return problem === null
     ? { state: "no-failover", text: "the port is pinned to one chassis" }
     : { state: "down", text: `${active} ${problem}` };

@@ -5,7 +5,7 @@ import { resolveRouteNexthop } from "#core/model/next-hops";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
-import { isPeer, listPeerZones } from "#deployment/state/deployment-state";
+import { findView, isLoaded, isPeer, listPeerZones } from "#deployment/state/deployment-state";
 import { usesIpsec } from "#deployment/tunnels";
 import { DOCTOR_CHECKS, getCheckGroup } from "../doctor/index.ts";
 
@@ -51,9 +51,10 @@ export function getStageOfCheck(code: string): StatusStage | undefined {
 
 /** Returns a zone's mode. The mode is `active` if the zone's databases cannot be read. */
 export function getZoneMode(deployment: DeploymentState, zone: ZoneState): ZoneMode {
-  const [{ ic }, { row, view }] = [deployment, zone];
+  const { ic } = deployment;
   if (listPeerZones(deployment).includes(zone.name)) return "peer";
-  if (view === null || row === undefined) return "active";
+  if (!isLoaded(zone) || zone.row === undefined) return "active";
+  const { row, view } = zone;
   if (isDrained(view.options)) return "drained";
   return ic.icSbIndexes.portByZone.has(row._uuid) ? "active" : "unattached";
 }
@@ -70,12 +71,14 @@ export function describeStage(deployment: DeploymentState, zone: ZoneState, stag
     case "gateways":
       return (
         formatCountedNoun(gatewayByZone.count(uuid), "gateway") +
-        (zone.view && usesIpsec(zone.view) ? " with IPsec" : "")
+        (isLoaded(zone) && usesIpsec(zone.view) ? " with IPsec" : "")
       );
     case "ports":
       return formatCountedNoun(portByZone.count(uuid), "port");
     case "routes": {
-      const learned = [...(zone.view?.nb.Logical_Router_Static_Route ?? [])].filter(isLearnedRoute).length;
+      const learned = [...(findView(zone)?.nb.Logical_Router_Static_Route ?? [])].filter(
+        isLearnedRoute,
+      ).length;
       const [advertised, manual] = [routeByZone.count(uuid), countStaticTransitRoutes(zone)];
       if (manual > 0 && advertised + learned === 0) return formatCountedNoun(manual, "static route");
       const aggregates = routeByZone.find(uuid).filter(isAggregateRoute).length;
@@ -87,8 +90,9 @@ export function describeStage(deployment: DeploymentState, zone: ZoneState, stag
 }
 
 /** @internal Counts a zone's manually configured routes that use another zone's transit port as the next hop. */
-export function countStaticTransitRoutes({ view }: ZoneState): number {
-  if (view === null) return 0;
+export function countStaticTransitRoutes(zone: ZoneState): number {
+  if (!isLoaded(zone)) return 0;
+  const { view } = zone;
   const routes = [...view.nb.Logical_Router_Static_Route].filter((route) => !isLearnedRoute(route));
   return routes.filter((route) =>
     findRoutersByStaticRoute(view, route).some((router) => {

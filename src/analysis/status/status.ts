@@ -18,7 +18,7 @@ import { listRoutingDomains } from "#deployment/routing-domains";
 import type { UnreachableDatabase } from "#deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
-import { getDatabaseLiveness } from "#deployment/state/deployment-state";
+import { getDatabaseLiveness, isLoaded } from "#deployment/state/deployment-state";
 import type { Degradation, DoctorReport } from "../doctor/index.ts";
 import { DOCTOR_CHECKS, getProblemState, runChecks } from "../doctor/index.ts";
 import type { AssertionCounts } from "../reachability/assertions.ts";
@@ -242,7 +242,7 @@ function deriveZoneStatus(
       state === normal || code !== undefined ? [] : [{ state, text }],
     ),
   ]) ?? { state: normal, text: modeText ?? summary.map(({ text }) => text).join(", ") };
-  const drainedGateways = zone.view === null ? null : listGatewayDrains(deployment, zone.view);
+  const drainedGateways = isLoaded(zone) ? listGatewayDrains(deployment, zone.view) : null;
   const { activeController, controller, northd, gateways } = zone.liveness;
   const liveness = { activeController, controller, northd, gateways };
   return {

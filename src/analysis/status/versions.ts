@@ -1,7 +1,9 @@
-import { describeController, detectController, getNorthdVersion } from "#core/model/releases";
+import { getNorthdVersion } from "#core/model/releases";
+import { describeController, detectController } from "#deployment/controller-release";
 import type { DumpResult } from "#deployment/state/database-dump";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { ZoneState } from "#deployment/state/deployment-state";
+import { isLoaded, isPeer } from "#deployment/state/deployment-state";
 
 /** A zone's software versions. A value is null if it is unknown. */
 export interface ZoneVersions {
@@ -15,11 +17,11 @@ export interface ZoneVersions {
 
 /** Reads the versions from a zone's databases. */
 export function detectVersions(zone: ZoneState): ZoneVersions {
-  const { view, dumps } = zone;
-  const controller = view === null ? null : detectController(view);
+  const dumps = isPeer(zone) ? null : zone.dumps;
+  const controller = isLoaded(zone) ? detectController(zone) : null;
   return {
     controller: controller === null || controller.kind === "unknown" ? null : describeController(controller),
-    northd: view === null ? null : getNorthdVersion(view),
+    northd: isLoaded(zone) ? getNorthdVersion(zone.view) : null,
     nbSchema: getSchemaVersion(dumps?.nb),
     sbSchema: getSchemaVersion(dumps?.sb),
   };

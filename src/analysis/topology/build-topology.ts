@@ -2,7 +2,13 @@ import { hasGatewayDrainRecord } from "#core/model/index";
 import { compareNatural } from "#core/util/natural-order";
 import { listZoneComponents } from "#deployment/liveness/zone-components";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { isPeer, iterateDumps, listUnavailableDatabases } from "#deployment/state/deployment-state";
+import {
+  findView,
+  isLoaded,
+  isPeer,
+  iterateDumps,
+  listUnavailableDatabases,
+} from "#deployment/state/deployment-state";
 import { usesIpsec } from "#deployment/tunnels";
 import type { DoctorProblem, DoctorReport } from "../doctor/index.ts";
 import type { PathGroup } from "../reachability/index.ts";
@@ -60,7 +66,9 @@ function buildZone(
 ): TopologyZone {
   const { icSb, icSbIndexes } = deployment.ic;
   const zone = deployment.zones.get(name);
-  const { row, view } = zone ?? {};
+  const row = zone?.row;
+
+  const view = findView(zone);
   const rows = row === undefined ? [] : [...icSbIndexes.gatewayByZone.find(row._uuid)];
   const suffix = view && usesIpsec(view) ? " with IPsec" : "";
   const gateways = rows.map(({ name, hostname, encaps }): TopologyGateway => {
@@ -69,12 +77,12 @@ function buildZone(
       name,
       hostname,
       tunnels: tunnels.map(({ type, ip }) => `${type} ${ip}${suffix}`).sort(),
-      drained: view == null ? null : hasGatewayDrainRecord(view, name),
+      drained: view === undefined ? null : hasGatewayDrainRecord(view, name),
     };
   });
   return {
     name,
-    loaded: view != null,
+    loaded: isLoaded(zone),
     ...(isPeer(zone) && { peer: true }),
     state,
     steps,

@@ -40,7 +40,7 @@ export function buildTransitRoutes(
         state: getRouteState(advertisement),
         ...(isAggregate === undefined ? {} : { isAggregate }),
         ...(suppressedBy === undefined ? {} : { suppressedBy }),
-        ruleChain: deployment.zones.get(zone)?.view == null ? null : ruleChains.intern(checks),
+        ruleChain: deployment.loadedZones.has(zone) ? ruleChains.intern(checks) : null,
         outcomes: groupLearnOutcomes(learnResults, ruleChains, (learnResult) =>
           ports.findLearningPort(transitSwitch, learnResult),
         ),

@@ -5,6 +5,7 @@ import type { PortBinding } from "#core/schema/ic-sb";
 import type { ResolvedTransitPort } from "#deployment/resolved-ports";
 import { resolveRegisteredPort } from "#deployment/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { findView } from "#deployment/state/deployment-state";
 import type { PortGateway, TopologyPort, TransitDatapath } from "./model.ts";
 import type { ProblemIndex } from "./problem-index.ts";
 
@@ -23,7 +24,7 @@ export function buildTransits(deployment: DeploymentState, problemIndex: Problem
     if (known === undefined) ports.set(key, [port]);
     else known.push(port);
   }
-  const views = [...deployment.zones.values()].flatMap(({ view }) => view ?? []);
+  const views = [...deployment.loadedZones.values()].map(({ view }) => view);
   const make = (kind: TransitDatapath["kind"], name: string): TransitDatapath => {
     const row = (kind === "switch" ? icNbIndexes.transitSwitchByName : icNbIndexes.transitRouterByName).get(
       name,
@@ -73,12 +74,12 @@ function buildPort(
   problemIndex: ProblemIndex,
 ): TopologyPort {
   const { name, zone, mac, addresses, published, active } = port;
-  const view = zone?.view ?? null;
+  const view = findView(zone);
   // The routers behind declared ports exchange no routes, so the diagrams omit them.
   const behind = port.kind === "router" ? port : undefined;
   const describe = (chassis: string, isPublished: boolean): PortGateway => ({
     name: chassis,
-    drained: view === null ? null : hasGatewayDrainRecord(view, chassis),
+    drained: view === undefined ? null : hasGatewayDrainRecord(view, chassis),
     published: isPublished,
   });
   const others =
@@ -94,7 +95,9 @@ function buildPort(
     gateway: published,
     active: active === null ? null : describe(active, active === published),
     standby:
-      view && others.map(({ chassis }) => describe(chassis, view.icSbIndexes.gatewayByName.has(chassis))),
+      view === undefined
+        ? null
+        : others.map(({ chassis }) => describe(chassis, view.icSbIndexes.gatewayByName.has(chassis))),
     problems: problemIndex.forRows(
       binding._uuid,
       port.declaration?._uuid,

@@ -17,6 +17,7 @@ import { formatAddress, parseAddress } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
 import type { PeerNetwork } from "#deployment/peer-networks";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 import { createNetworkEndpoint } from "./network-endpoints.ts";
 import type { NetworkTarget } from "./trace-state.ts";
 
@@ -51,15 +52,16 @@ export function findTraceEndpoints(deployment: DeploymentState, text: string): T
     ...named.flatMap((zone) => findEndpointsInZone(zone, text.slice(zone.name.length + 1))),
     ...zones.flatMap((zone) => findEndpointsInZone(zone, text)),
   ];
-  const unread = named.find(({ view }) => view === null);
+  const unread = named.find((zone) => !isLoaded(zone));
   const address = parseAddress(unread === undefined ? text : text.slice(unread.name.length + 1));
   return found.length > 0 || address === null
     ? found
     : [{ at: null, addresses: [address], unreadZone: unread?.name }];
 }
 
-function findEndpointsInZone({ name: zone, view }: ZoneState, text: string): TraceEndpoint[] {
-  if (view === null) return [];
+function findEndpointsInZone(state: ZoneState, text: string): TraceEndpoint[] {
+  if (!isLoaded(state)) return [];
+  const { name: zone, view } = state;
   const address = parseAddress(text);
   const endpoint = (row: RowRef, addresses: readonly Address[]): TraceEndpoint => ({
     at: { zone, row },

@@ -108,13 +108,13 @@ function findMissedRoute(
 
 /** Checks whether the zones offer a route only for other named route tables, so that `table` is not meant to learn it. */
 export function isForOtherTables(
-  { zones }: DeploymentState,
+  { loadedZones }: DeploymentState,
   { paths }: RouteExplanation,
   { view, router, table }: { view: ZoneView; router: LogicalRouter; table: string },
 ): boolean {
   const tables = paths.map(
     ({ zone, source }) =>
-      (zones.get(zone)?.view?.nb.Logical_Router_Static_Route ?? view.icSb.Route).get(source.uuid)
+      (loadedZones.get(zone)?.view.nb.Logical_Router_Static_Route ?? view.icSb.Route).get(source.uuid)
         ?.route_table ?? "",
   );
   return tables.length > 0 && tables.every((other) => isSeparateTable(view, router, table, other));
@@ -149,8 +149,8 @@ function isOnPhysicalNetwork(
   { zone, row }: NonNullable<TraceEndpoint["at"]>,
   address: string,
 ): boolean {
-  const view = deployment.zones.get(zone)?.view;
-  if (view == null) return false;
+  const view = deployment.loadedZones.get(zone)?.view;
+  if (view === undefined) return false;
   const routerPorts = view.nbIndexes.routerPortByAddress.find(address);
   const own = view.nb.Logical_Switch_Port.get(row.uuid);
   const ports = own

@@ -7,7 +7,7 @@
 import { findRedirectChassis, isGatewayRouter } from "#core/model/chassis";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { hasGatewayChassis, listRouterPorts, memoizePerPass, routerRef } from "#core/model/index";
-import type { Behavior } from "#core/model/releases";
+import type { NorthdBehavior } from "#core/model/releases";
 import { detectNorthdRelease, hasBehavior } from "#core/model/releases";
 import { isSameAddress } from "#core/net/prefix";
 import type { SettingScope } from "#core/schema/forwarding-settings";
@@ -206,7 +206,7 @@ function checkGatewayPortCount(trace: TraceState, router: LogicalRouter, { row }
  * Marks the trace result as unknown, unless the zone's OVN release is known to generate the newer logical
  * flows.
  */
-function requireBehavior(trace: TraceState, behavior: Behavior, row: RowRef, text: string): TraceState {
+function requireBehavior(trace: TraceState, behavior: NorthdBehavior, row: RowRef, text: string): TraceState {
   if (hasBehavior(trace.zone.view, behavior)) return trace;
   const { release, certain } = detectNorthdRelease(trace.zone.view);
   return reportUnsupported(

@@ -18,7 +18,7 @@ import { listPortFaults } from "#deployment/port-faults";
 import { findConnectedRouterPort, findPortOwner } from "#deployment/resolved-ports";
 import { listRowDomains } from "#deployment/row-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { isLoaded } from "#deployment/state/deployment-state";
+import { findView, isLoaded } from "#deployment/state/deployment-state";
 import { explainRoute } from "../explain/explain.ts";
 import { lookupRoutes } from "../routing/route-lookup.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
@@ -90,11 +90,9 @@ const groupPortsByRouter = memoizeByIdentity(({ icSb }: ZoneView) =>
 );
 
 /** The routes of the readable zones, by transit switch and prefix. */
-const groupOwnRoutes = memoizeByIdentity(({ ic, zones }: DeploymentState) =>
+const groupOwnRoutes = memoizeByIdentity(({ ic, loadedZones }: DeploymentState) =>
   groupByKeys(
-    [...zones.values()].flatMap(({ view, row }) =>
-      view && row ? ic.icSbIndexes.routeByZone.find(row._uuid) : [],
-    ),
+    [...loadedZones.values()].flatMap(({ row }) => (row ? ic.icSbIndexes.routeByZone.find(row._uuid) : [])),
     (route: Route) => [joinKey(route.transit_switch, networkKey(route.ip_prefix))],
   ),
 );
@@ -159,8 +157,8 @@ function receive(
   name: string,
 ): NextStage[] {
   const zone = findPortOwner(deployment, name);
-  const port = zone?.view?.nbIndexes.switchPortByName.get(name);
-  if (zone === undefined || !isLoaded(zone) || port === undefined) return [];
+  const port = findView(zone)?.nbIndexes.switchPortByName.get(name);
+  if (!isLoaded(zone) || port === undefined) return [];
   const { view } = zone;
   const ls = findPortSwitch(view, port);
   if (ls === undefined) return [];

@@ -6,7 +6,7 @@ import { formatAddress, isSameAddress } from "#core/net/prefix";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import type { DeploymentState, UnavailableDatabase } from "#deployment/state/deployment-state";
-import { isPeer, listUnavailableDatabases } from "#deployment/state/deployment-state";
+import { isLoaded, isPeer, listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { DatabaseSelection } from "#deployment/state/table-selection";
 import { ROUTE_TABLES } from "../explain/index.ts";
 import { suggestFaultFixes } from "../faults/catalog.ts";
@@ -40,6 +40,7 @@ export const TRACE_VERDICTS = [
   "external",
   "peer",
 ] as const;
+
 /** The result of a trace. `TRACE_VERDICTS` describes the values. */
 export type TraceVerdict = (typeof TRACE_VERDICTS)[number];
 
@@ -217,7 +218,7 @@ function traceReplies(
 
 /** Returns the network to which a reply must return, with the chassis that sent the request. */
 function locateClient(
-  { zones }: DeploymentState,
+  { loadedZones }: DeploymentState,
   { target }: TraceEndpoint,
   { steps }: TraceState,
 ): NetworkTarget | null {
@@ -225,7 +226,7 @@ function locateClient(
   if (target === undefined || first?.kind !== "port") return target ?? null;
   return {
     ...target,
-    chassis: zones.get(target.zone)?.view?.sbIndexes.chassisByName.get(first.chassis ?? "") ?? null,
+    chassis: loadedZones.get(target.zone)?.view.sbIndexes.chassisByName.get(first.chassis ?? "") ?? null,
   };
 }
 
@@ -235,9 +236,9 @@ function traceFrom(
   start: Pick<TraceState, "packet" | "lookups"> & Partial<TraceState>,
 ): TraceState[] {
   const zone = deployment.zones.get(from?.zone ?? "");
-  if (from === null || zone === undefined || zone.view === null) return [];
+  if (from === null || !isLoaded(zone)) return [];
   const trace: TraceState = {
-    zone: { ...zone, view: zone.view },
+    zone,
     chassis: null,
     steps: [],
     obstacles: [],

@@ -133,10 +133,13 @@ function startFromVm(deployment: DeploymentState, trace: TraceState, port: Logic
   return endTrace(addObstacle(checkProxySettings(ready, ls), { cause: "no-router", text, row }));
 }
 
-function findAddresseeLinkFault({ zones }: DeploymentState, { addressee }: TraceState): PortFault | null {
-  for (const { name, view } of zones.values()) {
-    const port = view?.nb.Logical_Switch_Port.get(addressee?.uuid ?? "");
-    if (view === null || port === undefined) continue;
+function findAddresseeLinkFault(
+  { loadedZones }: DeploymentState,
+  { addressee }: TraceState,
+): PortFault | null {
+  for (const { name, view } of loadedZones.values()) {
+    const port = view.nb.Logical_Switch_Port.get(addressee?.uuid ?? "");
+    if (port === undefined) continue;
     const ls = findPortSwitch(view, port);
     if (ls !== undefined) return findIncompleteLinkFault({ name, view }, ls);
   }

@@ -15,7 +15,7 @@ import { findTunnelKeyFault, listOutdatedCopies } from "#deployment/port-copies"
 import { findSwitchLinkFault, listPortFaults } from "#deployment/port-faults";
 import { findPortOwner } from "#deployment/resolved-ports";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
-import { isLoaded, isPeer, listUnavailableDatabases } from "#deployment/state/deployment-state";
+import { findView, isLoaded, isPeer, listUnavailableDatabases } from "#deployment/state/deployment-state";
 import { recordLookup } from "./lookups.ts";
 import type { TraceState } from "./trace-state.ts";
 import {
@@ -150,7 +150,7 @@ export function crossTransitRouter(
   if (owner === undefined && options.has("interconn-tr") && !deployment.isAvailable("icSb"))
     return { trace: reportUnavailableOwner(trace, routerPortRef(own)) };
   if (owner === undefined || owner.name === zone) return null;
-  const port = owner.view?.nbIndexes.routerPortByName.get(name);
+  const port = findView(owner)?.nbIndexes.routerPortByName.get(name);
   if (port === undefined && isLoaded(owner)) return null;
   recordLookup(trace, { kind: "crossing", port: name, chassis: trace.chassis });
   const row = routerRef(router);

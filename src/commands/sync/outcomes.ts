@@ -1,6 +1,7 @@
-import { DATABASE_NAMES, describeNameMismatch, describeOrphans, SCHEMAS } from "#core/model/index";
+import { DATABASE_NAMES, describeOrphans, SCHEMAS } from "#core/model/index";
 import type { Controller } from "#core/sync/controller/index";
 import { describeProblem } from "#core/sync/plan/index";
+import { describeNameMismatch } from "#core/sync/plan/name-mismatch";
 import { describeFormerZone, describeUnnamedZone, findFormerZone } from "#core/sync/reconcilers/index";
 import type { SyncReport } from "./format.ts";
 

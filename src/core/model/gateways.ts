@@ -186,10 +186,10 @@ export const GATEWAY_LOAD_TABLES = [
  * Returns the zone's interconnection gateways with priorities for a new port. The gateway that is preferred by
  * the fewest ports comes first, and drained gateways come last.
  *
- * @param view null for a zone that was not read, for which nothing is suggested
+ * @param view undefined for a zone that was not read, for which nothing is suggested
  */
-export function suggestGateways(view: ZoneView | null): GatewayPriority[] {
-  if (view === null) return [];
+export function suggestGateways(view: ZoneView | undefined): GatewayPriority[] {
+  if (view === undefined) return [];
   const load = new Map<string, number>();
   for (const port of view.nb.Logical_Router_Port) {
     const preferred = findPreferredGateway(resolvePortGateways(view, port));

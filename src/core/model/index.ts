@@ -58,7 +58,6 @@ export {
   listPortGroupSetNames,
   parsePortGroupSetName,
 } from "./generated-address-sets.ts";
-export type { GraceSubject } from "./grace-timers.ts";
 export type { OrphanedResources } from "./ic-database-reset.ts";
 export {
   describeClusterSplit,
@@ -98,10 +97,9 @@ export {
 export { memoizeByIdentity, memoizePerPass } from "./memoize.ts";
 export { summarizeMissingDatapaths } from "./missing-datapaths.ts";
 export { findRoutersByName, getNeutronPortName, getNeutronRouterName, isNeutronRouter } from "./neutron.ts";
-export { describeLostRbac, describeNameMismatch, isRbacEnabled } from "./rbac-problems.ts";
+export { describeLostRbac, isRbacEnabled } from "./rbac-problems.ts";
 export type { ReasonCode, RouteReason } from "./reason-codes.ts";
 export { isRouteReason, REASON_CODES } from "./reason-codes.ts";
-export type { ZoneOwnedRow } from "./reassigned-rows.ts";
 export type { Aggregate } from "./route-aggregates.ts";
 export {
   AGGREGATE_KEY,
@@ -196,5 +194,5 @@ export {
 } from "./zone-options.ts";
 export type { ZoneOwnedTable, ZoneOwnerColumn, ZoneTableRow } from "./zone-owned-rows.ts";
 export { isOwnedByZone, ZONE_OWNED_TABLES } from "./zone-owned-rows.ts";
-export type { IcSbAccess, ReconcileContext, ZoneSources } from "./zone-view.ts";
+export type { ZoneOwnedRow, ZoneSources } from "./zone-view.ts";
 export { defineIndexes, isTrue, ZoneView } from "./zone-view.ts";

@@ -1,12 +1,8 @@
 /**
- * Detects the releases of a zone's ovn-northd and controller, and checks how they behave. All comparisons of
- * OVN releases are in this file, and their data is in `release-table.ts`.
+ * Compares OVN releases, and detects the release of a zone's ovn-northd. The data is in `release-table.ts`.
  */
 
-import { isLinkLocalNexthop, parseAddress } from "../net/prefix.ts";
-import type { Route } from "../schema/ic-sb.ts";
 import { compareNatural } from "../util/natural-order.ts";
-import { getRecordedIcNbUuid } from "./ic-database-reset.ts";
 import { memoizePerPass } from "./memoize.ts";
 import type { FirstVersions, ReleaseRange } from "./release-table.ts";
 import {
@@ -14,19 +10,19 @@ import {
   CONTROLLER_LIMITATIONS,
   NEWEST_KNOWN_RELEASE,
   NORTHD_BEHAVIORS,
-  OLDEST_TESTED_RELEASE,
-  OPTION_RELEASES,
   RELEASE_OF_OLD_NB_SCHEMA,
   SCHEMA_VERSIONS,
 } from "./release-table.ts";
-import { isAggregateRoute } from "./route-aggregates.ts";
 import type { ZoneView } from "./zone-view.ts";
+
+/** The name of a behavior of ovn-northd. */
+export type NorthdBehavior = keyof typeof NORTHD_BEHAVIORS;
 
 /** The name of a behavior of the interconnection controller. */
 export type ControllerBehavior = keyof typeof CONTROLLER_BEHAVIORS | keyof typeof CONTROLLER_LIMITATIONS;
 
 /** The name of a behavior of ovn-northd or of the interconnection controller. */
-export type Behavior = keyof typeof NORTHD_BEHAVIORS | ControllerBehavior;
+export type Behavior = NorthdBehavior | ControllerBehavior;
 
 const BEHAVIORS: Readonly<Record<Behavior, ReleaseRange>> = {
   ...NORTHD_BEHAVIORS,
@@ -35,21 +31,14 @@ const BEHAVIORS: Readonly<Record<Behavior, ReleaseRange>> = {
 };
 
 /**
- * Checks whether a zone's ovn-northd or controller has a behavior.
+ * Checks whether a zone's ovn-northd has a behavior. If the release is unknown, it is inferred from the NB schema.
+ * A caller that needs certainty also checks `detectNorthdRelease`.
  *
- * If the release is unknown, the result is an estimate. The release of ovn-northd is then inferred from the NB
- * schema, OVN's controller is assumed to lack the behavior, and a zone without a controller is assumed to get
- * this project's. A caller that needs certainty also checks `detectNorthdRelease` or `detectController`.
- *
- * @example if (!hasBehavior(view, "advertises-discard-routes")) return [];
+ * @example if (!hasBehavior(view, "override-connected")) return [];
  */
-export const hasBehavior = memoizePerPass((view: ZoneView, behavior: Behavior): boolean => {
-  if (behavior in NORTHD_BEHAVIORS)
-    return versionHasBehavior(getNorthdVersion(view) ?? `${detectNorthdRelease(view).release}.0`, behavior);
-  const { kind, release } = detectController(view);
-  if (kind !== "ovn") return behavior in CONTROLLER_BEHAVIORS;
-  return release !== null && versionHasBehavior(release, behavior);
-});
+export const hasBehavior = memoizePerPass((view: ZoneView, behavior: NorthdBehavior): boolean =>
+  versionHasBehavior(getNorthdVersion(view) ?? `${detectNorthdRelease(view).release}.0`, behavior),
+);
 
 /** Checks whether OVN's programs of a version, such as `24.03.8`, have a behavior. */
 export function versionHasBehavior(version: string, behavior: Behavior): boolean {
@@ -124,86 +113,4 @@ export function isNewerThanTable(view: ZoneView): boolean {
   const [major, minor] = (view.schemas.version("nb") ?? "").split(".");
   const hasNewerSchema = compareNatural(`${major}.${minor}`, SCHEMA_VERSIONS[0].nb) > 0;
   return hasNewerSchema || detectNorthdRelease(view).release > NEWEST_KNOWN_RELEASE;
-}
-
-/** The interconnection controller of a zone. */
-export interface ZoneController {
-  /** `unknown` if no controller is active or has registered the zone. */
-  readonly kind: "ovn-ic-tools" | "ovn" | "unknown";
-  /**
-   * The version of OVN's controller, such as `23.03.1`. Null if the zone runs a different controller or the
-   * release is unknown.
-   */
-  readonly release: string | null;
-}
-
-/**
- * Returns the type of the controller that holds a zone's lock. If no controller is active, or if the lock was not
- * probed, the type is inferred from the rows that the last controller wrote.
- *
- * This project's controller stores the IC-NB UUID in NB_Global as a marker. The marker remains if OVN's
- * controller takes over, so the rows show a takeover only if there are routes that only OVN's controller writes.
- *
- * OVN's controller does not report its release, so the release of the zone's ovn-northd is used.
- */
-export const detectController = memoizePerPass((view: ZoneView): ZoneController => {
-  const { activeController } = view;
-  if (activeController === "ovn-ic-tools") return { kind: activeController, release: null };
-  const routes = view.zone === null ? [] : view.icSbIndexes.routeByZone.find(view.zone);
-  const isOld = routes.some(lacksRouterId);
-  const isWrittenByOvn = (route: Route) => hasLinkLocalNexthop(route) || advertisesDiscardRoute(view, route);
-  if (activeController === null) {
-    if (getRecordedIcNbUuid(view) !== null && !isOld && !routes.some(isWrittenByOvn))
-      return { kind: "ovn-ic-tools", release: null };
-    if (view.zone === null) return { kind: "unknown", release: null };
-  }
-  const release = getNorthdVersion(view);
-  const isOlderThanNorthd = isOld && release !== null && versionHasBehavior(release, "router-id-in-routes");
-  return { kind: "ovn", release: isOlderThanNorthd ? null : release };
-});
-
-/** Checks whether OVN's controller advertised a route before 23.09. */
-export function lacksRouterId({ external_ids: ids }: Route): boolean {
-  return ids.has("nb-id") && !ids.has("lr-id");
-}
-
-/** OVN's controller advertises a link-local next hop if the transit port has no IPv6 address. */
-export function hasLinkLocalNexthop({ nexthop, external_ids: ids }: Route): boolean {
-  const address = ids.has("nb-id") && nexthop.includes(":") ? parseAddress(nexthop) : null;
-  return address !== null && isLinkLocalNexthop(address);
-}
-
-/** OVN's controller advertises the discard route of an aggregate like any other static route. */
-function advertisesDiscardRoute({ nb }: ZoneView, { external_ids: ids }: Route): boolean {
-  const source = nb.Logical_Router_Static_Route.get(ids.get("nb-id") ?? "");
-  return source !== undefined && isAggregateRoute(source);
-}
-
-/** Formats a controller as a noun phrase, such as `OVN's ovn-ic 23.03.1`. */
-export function describeController({ kind, release }: ZoneController): string {
-  if (kind === "ovn") return `OVN's ovn-ic ${release ?? "(release unknown)"}`;
-  return kind === "unknown" ? "an unknown controller" : kind;
-}
-
-/**
- * Returns the first OVN release that supports an option in the given table. Returns null if the option is one
- * of this project's extensions. Returns undefined if the option is unrelated to interconnection.
- */
-export function getOptionRelease(option: string, table: string): string | null | undefined {
-  return option === "ic-route-deny-learn" && table === "NB_Global" ? null : OPTION_RELEASES.get(option);
-}
-
-/** Checks whether a controller supports an option in a table. Returns null if that is unknown. */
-export function supportsOption(
-  { kind, release }: ZoneController,
-  option: string,
-  table: string,
-): boolean | null {
-  const since = getOptionRelease(option, table);
-  if (since === undefined || since === OLDEST_TESTED_RELEASE || kind === "ovn-ic-tools") return true;
-  // Older releases behave as if this option were enabled, so it can be set in preparation for an upgrade.
-  if (option === "ic-route-learn-lb") return true;
-  if (kind === "unknown") return null;
-  if (since === null) return false;
-  return release === null ? null : getRelease(release) >= since;
 }

@@ -16,7 +16,7 @@ type IcSbRows = RowSource<Schemas["icSb"]>;
 /** The members of `ZoneView` that this module reads. */
 interface OwnerView {
   readonly hasRbac: boolean;
-  readonly icSbRows: IcSbRows;
+  readonly sources: { readonly icSb: IcSbRows };
   readonly unfilteredIcSb: CountedTables<Schemas["icSb"]>;
 }
 
@@ -31,13 +31,13 @@ export interface MisownedRow {
 }
 
 /** Returns the IC-SB rows that controllers ignore. The Encap rows of an ignored gateway are not listed. */
-export function listMisownedRows({ unfilteredIcSb, icSbRows }: OwnerView): MisownedRow[] {
+export function listMisownedRows({ unfilteredIcSb, sources }: OwnerView): MisownedRow[] {
   const found: MisownedRow[] = [];
   for (const table of ZONE_OWNED_TABLES) {
     if (!unfilteredIcSb[table].has(OWNER_COLUMN)) continue;
     for (const row of unfilteredIcSb[table])
-      if (isMisowned(icSbRows, row))
-        found.push({ table, row, owner: row[OWNER_COLUMN], zone: getRowZoneName(icSbRows, row) });
+      if (isMisowned(sources.icSb, row))
+        found.push({ table, row, owner: row[OWNER_COLUMN], zone: getRowZoneName(sources.icSb, row) });
   }
   return found;
 }
@@ -62,7 +62,7 @@ export function changesMisownedRows<S extends OvsSchema>(view: OwnerView, change
     if (!(OWNER_COLUMN in old && OWNER_COLUMN in now))
       return "name" in old && "name" in now && old.name !== now.name;
     if (old[OWNER_COLUMN] === now[OWNER_COLUMN]) return false;
-    return old[OWNER_COLUMN] !== "" || (!("gateway_name" in now) && isMisowned(view.icSbRows, now));
+    return old[OWNER_COLUMN] !== "" || (!("gateway_name" in now) && isMisowned(view.sources.icSb, now));
   });
 }
 

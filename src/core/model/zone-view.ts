@@ -1,6 +1,6 @@
 /**
- * The read-only input to reconcilers. It consists of the indexed rows of the four databases, the zone's
- * identity and the servers' schemas.
+ * The read-only state of one zone: the indexed rows of the four databases, the zone's identity and the servers'
+ * schemas. Everything here is derived from rows. `ControllerView` adds the state of a running controller.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { PrefixList } from "../net/prefix-list.ts";
@@ -12,13 +12,10 @@ import { nb } from "../schema/nb.ts";
 import { sb } from "../schema/sb.ts";
 import type { CountedTables, ReadCounter, RowSource } from "./counted-tables.ts";
 import { createCountedTables } from "./counted-tables.ts";
-import type { DatabaseName, Schemas, TableKey, TableOf } from "./databases.ts";
-import { GraceTimers } from "./grace-timers.ts";
+import type { DatabaseName, Schemas, TableOf } from "./databases.ts";
 import { createIcNbIndexes, createIcSbIndexes, createNbIndexes, createSbIndexes } from "./indexes.ts";
 import { memoizeByIdentity, memoizePerPass, PassCache } from "./memoize.ts";
 import { OWNER_COLUMN, RBAC_RESTRICTED_OPTION } from "./rbac/index.ts";
-import type { ZoneOwnedRow } from "./reassigned-rows.ts";
-import { ReassignedRowTracker } from "./reassigned-rows.ts";
 import { createOwnerFilters } from "./row-owners.ts";
 import type { SchemaFeature, ServerSchemas } from "./schema-features.ts";
 import { findUnmetRequirement } from "./schema-features.ts";
@@ -27,45 +24,18 @@ import { NO_IDENTITY, resolveIdentity } from "./zone-identity.ts";
 
 export type ZoneSources = { readonly [D in DatabaseName]: RowSource<Schemas[D]> };
 
-/** Scheduler state that affects reconciliation. */
-export interface ReconcileContext {
-  /** Whether this controller holds the IC-SB lock. */
-  readonly leader: boolean;
-  /**
-   * The last confirmed value of IC_NB_Global.nb_ic_cfg. A value is confirmed when the local replicas contain
-   * every write that was committed before `nb_ic_cfg` was set to that value.
-   */
-  readonly confirmedNbIcCfg: number | bigint | null;
-  /** The tables whose local replicas may not contain all of the rows that reconcilers need. */
-  readonly incompleteTables: ReadonlySet<TableKey>;
-  /**
-   * The names of the ports that may not be fully replicated yet. Either the switch port row or the binding
-   * may be missing. Empty by default.
-   */
-  readonly pendingPorts?: ReadonlySet<string>;
-  /** The access of the controller's IC-SB connection. Undefined if the connection was not probed. */
-  readonly access?: IcSbAccess | undefined;
+/** An IC-SB row that names its zone. */
+export interface ZoneOwnedRow {
+  readonly _uuid: Uuid;
+  readonly availability_zone: Uuid<"Availability_Zone">;
 }
 
-/** The access that the IC-SB server grants to a connection. */
-export interface IcSbAccess {
-  /** Whether the server applies an RBAC role to the connection. */
-  readonly restricted: boolean;
-  /** The common name (CN) in the client's certificate. Null unless the server reported the name. */
-  readonly clientName: string | null;
+export interface ZoneViewOptions {
+  /** The zone's identity. Default: the identity that the rows show when the view is created. */
+  readonly identity?: ZoneIdentity;
+  /** The cache of another view of the same rows. Default: a new cache. */
+  readonly passCache?: PassCache;
 }
-
-const NO_NAMES: ReadonlySet<string> = new Set();
-
-/**
- * The context that is used when there is no scheduler. In this context, the controller is not the leader and
- * all tables are complete.
- */
-const DEFAULT_CONTEXT: ReconcileContext = {
-  leader: false,
-  confirmedNbIcCfg: null,
-  incompleteTables: new Set(),
-};
 
 export class ZoneView {
   readonly nb: CountedTables<Schemas["nb"]>;
@@ -75,8 +45,8 @@ export class ZoneView {
   readonly icSb: CountedTables<Schemas["icSb"]>;
   /** The IC-SB tables with the misowned rows, which still occupy names and tunnel keys. */
   readonly unfilteredIcSb: CountedTables<Schemas["icSb"]>;
-  /** The source of the IC-SB rows. Reads from the source are not counted. */
-  readonly icSbRows: ZoneSources["icSb"];
+  /** The sources of the rows. Reads from a source are not counted. */
+  readonly sources: ZoneSources;
   readonly nbIndexes: ReturnType<typeof createNbIndexes>;
   readonly sbIndexes: ReturnType<typeof createSbIndexes>;
   readonly icNbIndexes: ReturnType<typeof createIcNbIndexes>;
@@ -84,33 +54,13 @@ export class ZoneView {
   readonly schemas: ServerSchemas;
   /** The number of rows read since the view was created. */
   readonly reads: ReadCounter = { rows: 0 };
-  readonly passCache = new PassCache();
-  /**
-   * The IC-SB rows that another client has reassigned from this zone to a different zone. The scheduler keeps
-   * this tracker up to date.
-   */
-  readonly reassignedRows = new ReassignedRowTracker();
-  /**
-   * Whether the monitor conditions also select every IC-SB row that has an owner, so that the controller finds
-   * all misowned rows. The controller keeps this flag up to date.
-   */
-  monitorsOwnedRows = false;
-  /** The program that holds the zone lock; null if there is none, or if that is unknown. `DeploymentState` sets it. */
-  activeController: "ovn-ic-tools" | "ovn" | null = null;
-  /** The timers of the faults that reconcilers tolerate for a short time. The scheduler advances them. */
-  readonly graceTimers = new GraceTimers();
+  readonly passCache: PassCache;
   readonly #prefixLists = new Map<string, PrefixList>();
-  #context: ReconcileContext;
-  #identity: ZoneIdentity = NO_IDENTITY;
-  #identityAmbiguous = false;
+  protected currentIdentity: ZoneIdentity;
 
-  /**
-   * Creates a view of a zone's databases.
-   * @param context the scheduler state; it is kept by reference, so the view reflects later changes that the
-   * caller makes to it
-   */
-  constructor(sources: ZoneSources, context: ReconcileContext = DEFAULT_CONTEXT) {
-    this.#context = context;
+  constructor(sources: ZoneSources, { identity, passCache = new PassCache() }: ZoneViewOptions = {}) {
+    this.sources = sources;
+    this.passCache = passCache;
     const tables = (database: DatabaseName) => sources[database].serverSchema?.tables;
     this.schemas = {
       version: (database) => sources[database].serverSchema?.version ?? null,
@@ -125,31 +75,11 @@ export class ZoneView {
     this.icNb = createCountedTables(icNb, sources.icNb, this.reads);
     this.icSb = createCountedTables(icSb, sources.icSb, this.reads, createOwnerFilters(sources.icSb));
     this.unfilteredIcSb = createCountedTables(icSb, sources.icSb, this.reads);
-    this.icSbRows = sources.icSb;
     this.nbIndexes = createNbIndexes(this.nb);
     this.sbIndexes = createSbIndexes(this.sb);
     this.icNbIndexes = createIcNbIndexes(this.icNb);
     this.icSbIndexes = createIcSbIndexes(this.icSb, this.unfilteredIcSb);
-  }
-
-  get leader(): boolean {
-    return this.#context.leader && this.access?.restricted !== true;
-  }
-
-  get confirmedNbIcCfg(): number | bigint | null {
-    return this.#context.confirmedNbIcCfg;
-  }
-
-  get incompleteTables(): ReadonlySet<TableKey> {
-    return this.#context.incompleteTables;
-  }
-
-  get pendingPorts(): ReadonlySet<string> {
-    return this.#context.pendingPorts ?? NO_NAMES;
-  }
-
-  get access(): IcSbAccess | undefined {
-    return this.#context.access;
+    this.currentIdentity = identity ?? this.findIdentity(NO_IDENTITY);
   }
 
   /** Whether the IC-SB schema has the RBAC extension. */
@@ -157,43 +87,18 @@ export class ZoneView {
     return this.has("icSb", "Route", OWNER_COLUMN);
   }
 
-  /**
-   * Whether RBAC restricts the writes of the zone's controller. Without a probed connection, for example in a
-   * simulation, this is the value that the controller last published.
-   */
+  /** Whether RBAC restricts the writes of the zone's controller, according to the option that it last published. */
   get restricted(): boolean {
-    return this.hasRbac && (this.access?.restricted ?? isTrue(this.options.get(RBAC_RESTRICTED_OPTION)));
-  }
-
-  /**
-   * The owner of the rows that this zone inserts, or null without RBAC. During a rename this is already the
-   * new name, because the rename is committed before or together with those rows.
-   */
-  get rowOwner(): string | null {
-    if (!this.hasRbac) return null;
-    const { name } = this.#identity;
-    return name === "" || this.icSbIndexes.zoneByName.has(name) ? this.#rowName : name;
-  }
-
-  /** Runs `work` with a temporarily modified context. */
-  withContext<R>(changed: Partial<ReconcileContext>, work: () => R): R {
-    const actual = this.#context;
-    const { leader, confirmedNbIcCfg, incompleteTables, pendingPorts, access } = this;
-    this.#context = { leader, confirmedNbIcCfg, incompleteTables, pendingPorts, access, ...changed };
-    try {
-      return work();
-    } finally {
-      this.#context = actual;
-    }
+    return this.hasRbac && isTrue(this.options.get(RBAC_RESTRICTED_OPTION));
   }
 
   get identity(): ZoneIdentity {
-    return this.#identity;
+    return this.currentIdentity;
   }
 
   /** The UUID of this zone's Availability_Zone row; null if the zone is not registered. */
   get zone(): Uuid<"Availability_Zone"> | null {
-    return this.#identity.zone;
+    return this.currentIdentity.zone;
   }
 
   /**
@@ -201,52 +106,34 @@ export class ZoneView {
    * controller can restore the name, this property returns NB_Global.name instead.
    */
   get zoneName(): string {
-    const { name } = this.#identity;
-    return this.zoneRenamed && !this.icSbIndexes.zoneByName.has(name) ? name : this.#rowName;
+    const { name } = this.currentIdentity;
+    return this.zoneRenamed && !this.icSbIndexes.zoneByName.has(name) ? name : this.rowName;
   }
 
-  get #rowName(): string {
+  protected get rowName(): string {
     return (this.zone === null ? undefined : this.icSb.Availability_Zone.get(this.zone))?.name ?? "";
   }
 
   /** Whether another client has renamed this zone's row. */
   get zoneRenamed(): boolean {
-    const { name, nameConfirmed: named } = this.#identity;
-    return named && this.#rowName !== name;
+    const { name, nameConfirmed: named } = this.currentIdentity;
+    return named && this.rowName !== name;
   }
 
-  /**
-   * Checks whether an IC-SB row belongs to this zone. The result is also true for a row that was reassigned
-   * to another zone and is being reclaimed.
-   */
+  /** Checks whether an IC-SB row belongs to this zone. */
   isOwnRow(row: ZoneOwnedRow): boolean {
-    return row.availability_zone === this.zone || this.isReassigned(row);
+    return row.availability_zone === this.zone;
   }
 
-  /** Checks whether another client has reassigned a row from this zone to another zone. */
-  isReassigned({ _uuid }: ZoneOwnedRow): boolean {
-    return this.reassignedRows.has(_uuid, this.zone);
-  }
-
-  /** Recomputes the zone's identity. Call this method after any change to NB_Global or Availability_Zone. */
-  refreshIdentity(): ZoneIdentity {
+  /** Computes the zone's identity from the rows and from an earlier identity. */
+  protected findIdentity(previous: ZoneIdentity): ZoneIdentity {
     const named = this.icSbIndexes.zoneByName;
-    this.#identity = resolveIdentity(this.#identity, this.nb.NB_Global.first()?.name ?? "", {
+    return resolveIdentity(previous, this.nb.NB_Global.first()?.name ?? "", {
       get: (uuid) => this.icSb.Availability_Zone.get(uuid),
       findByName: (name) => named.get(name),
       isForeign: (row) => this.#isForeignZone(row._uuid),
       hasOwnGateways: (row) => this.listOwnGatewaysByZone().has(row._uuid),
     });
-    this.#identityAmbiguous = this.#identity.name !== "" && this.#identity.name !== this.#rowName;
-    return this.#identity;
-  }
-
-  /**
-   * Whether the zone has a name but IC-SB has no Availability_Zone row with that name. In that case, the
-   * choice of the zone's row also depends on which rows own the zone's gateways and ports.
-   */
-  get isIdentityAmbiguous(): boolean {
-    return this.#identityAmbiguous;
   }
 
   /** Returns the names of this zone's IC-SB gateways, grouped by the Availability_Zone row that owns them. */
@@ -304,14 +191,6 @@ export class ZoneView {
       .map(({ type, ip }) => `${type} ${ip}`)
       .sort()
       .join();
-  }
-
-  /**
-   * Clears the stored reference to the zone's Availability_Zone row, for example after the server has refused
-   * to insert the row.
-   */
-  resetIdentity(): void {
-    this.#identity = NO_IDENTITY;
   }
 
   /** Checks whether the server's schema has a column. */

@@ -5,8 +5,8 @@ import { hasRemoteChassis } from "#core/model/index";
 import type { RoutingDomain } from "../routing-domains.ts";
 import { listRoutingDomains } from "../routing-domains.ts";
 import { isDatabaseDump } from "../state/database-dump.ts";
-import type { ZoneDumps, ZoneState } from "../state/deployment-state.ts";
-import { DeploymentState, isPeer } from "../state/deployment-state.ts";
+import type { ConfiguredZone, IgnoredZoneReason, ZoneDumps } from "../state/deployment-state.ts";
+import { DeploymentState, isLoaded, isPeer } from "../state/deployment-state.ts";
 
 /** Why a zone is ignored, as a clause. */
 export const IGNORED_ZONE_REASONS = {
@@ -25,10 +25,11 @@ export function markIgnoredZones(
 ): DeploymentState {
   // An IC-SB without zones has been lost, or is new.
   if (!deployment.isAvailable("icNb") || deployment.ic.icSb.Availability_Zone.size === 0) return deployment;
-  const reasons = new Map<ZoneDumps | null, ZoneDumps["ignored"]>();
+  const reasons = new Map<ZoneDumps, IgnoredZoneReason>();
   for (const zone of deployment.zones.values()) {
+    if (isPeer(zone)) continue;
     if (isDecommissioned(deployment, zone)) reasons.set(zone.dumps, "decommissioned");
-    else if (zone.row !== undefined && zone.view === null && !isPeer(zone)) {
+    else if (zone.row !== undefined && !isLoaded(zone)) {
       const domains = selected ?? (deployment.scope && listRoutingDomains(deployment));
       if (domains?.every(({ unreadZones }) => !unreadZones.includes(zone.name)))
         reasons.set(zone.dumps, "unselected");
@@ -39,14 +40,15 @@ export function markIgnoredZones(
   return new DeploymentState({ ...deployment.dumps, zones }, deployment.rows);
 }
 
-function isDecommissioned({ zones }: DeploymentState, { row, dumps, view, liveness }: ZoneState): boolean {
-  if (row !== undefined || dumps?.name == null) return false;
+function isDecommissioned({ zones }: DeploymentState, zone: ConfiguredZone): boolean {
+  const { row, dumps, liveness } = zone;
+  if (row !== undefined || dumps.name === null) return false;
   if (dumps.ignored === "decommissioned") return true;
   // Any peer could be this zone under another name.
   if ([...zones.values()].some(isPeer)) return false;
-  if (view === null) return !isDatabaseDump(dumps.nb);
+  if (!isLoaded(zone)) return !isDatabaseDump(dumps.nb);
   const { controller } = liveness;
-  return controller.state === "not-working" && controller.cause === "stopped" && wasRegistered(view);
+  return controller.state === "not-working" && controller.cause === "stopped" && wasRegistered(zone.view);
 }
 
 /** Only a controller creates remote chassis and transit switches, so they show an earlier registration. */

@@ -6,7 +6,7 @@ import { ProblemError } from "#core/util/problem";
 import type { RoutingDomain, RoutingDomainMember } from "../routing-domains.ts";
 import { findRoutingDomain } from "../routing-domains.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
-import { DeploymentState, listUnavailableDatabases } from "../state/deployment-state.ts";
+import { DeploymentState, isPeer, listUnavailableDatabases } from "../state/deployment-state.ts";
 import { RowCollector } from "./row-collector.ts";
 import type { RequestedRowsSource } from "./scoped-database.ts";
 
@@ -17,9 +17,9 @@ const SHARED_LIMITS = [
 ] as const;
 
 /** Checks whether a zone has a limit through which one routing domain can affect another. */
-export function hasSharedLimit({ zones }: DeploymentState): boolean {
-  return [...zones.values()].some(({ view }) =>
-    SHARED_LIMITS.some(([option]) => view !== null && getNumericZoneOption(view, option) !== null),
+export function hasSharedLimit({ loadedZones }: DeploymentState): boolean {
+  return [...loadedZones.values()].some(({ view }) =>
+    SHARED_LIMITS.some(([option]) => getNumericZoneOption(view, option) !== null),
   );
 }
 
@@ -108,8 +108,10 @@ function listMembers(states: readonly DeploymentState[]) {
     ...[...icSb.Port_Binding].map((port) => port.transit_switch),
   ]);
   const routers = states.flatMap(({ zones }) =>
-    [...zones.values()].flatMap(({ name: zone, rows }) =>
-      [...(rows?.nb.table("Logical_Router") ?? [])].map(({ name, _uuid }) => `${zone}/${name || _uuid}`),
+    [...zones.values()].flatMap((zone) =>
+      isPeer(zone)
+        ? []
+        : [...zone.rows.nb.table("Logical_Router")].map(({ name, _uuid }) => `${zone.name}/${name || _uuid}`),
     ),
   );
   return { switches: [...new Set(switches)], routers: [...new Set(routers)] };
@@ -203,11 +205,11 @@ function findUnknownRouterError(deployment: DeploymentState, text: string, rows:
 }
 
 /** Above a limit, the rows of other domains decide which rows of the selected domains a zone imports. */
-function findExceededLimitError({ zones }: DeploymentState, { icSb }: RowCollector) {
-  for (const { name, view } of zones.values())
+function findExceededLimitError({ loadedZones }: DeploymentState, { icSb }: RowCollector) {
+  for (const { name, view } of loadedZones.values())
     for (const [option, table] of SHARED_LIMITS) {
-      const limit = view && getNumericZoneOption(view, option);
-      if (view === null || limit === null) continue;
+      const limit = getNumericZoneOption(view, option);
+      if (limit === null) continue;
       const owners = (icSb.find(table, null) ?? []).map((row) => row.availability_zone);
       const exceeds = (zone: string) =>
         zone !== view.zone && owners.filter((one) => one === zone).length > limit;

@@ -19,7 +19,7 @@ export interface ZoneDumps {
   readonly nb: DumpResult;
   readonly sb: DumpResult;
   /** @internal Why the zone does not affect the result of a command. Set by `markIgnoredZones`. */
-  readonly ignored?: "decommissioned" | "unselected";
+  readonly ignored?: IgnoredZoneReason;
 }
 
 /** The dumps of IC-NB, IC-SB and each configured zone's databases. */
@@ -33,26 +33,55 @@ export interface DeploymentDumps {
   readonly scope?: DeploymentScope;
 }
 
-/** One availability zone of a `DeploymentState`. */
-export interface ZoneState {
+/** One availability zone of a `DeploymentState`. `kind` determines how much of the zone is available. */
+export type ZoneState = LoadedZone | PeerZone | UnreadZone | IgnoredZone;
+
+/** A zone whose databases are configured, whether or not they were read. */
+export type ConfiguredZone = Exclude<ZoneState, PeerZone>;
+
+/** The properties of every zone. */
+interface ZoneProperties {
   readonly name: string;
   /** The zone's Availability_Zone row in IC-SB; undefined if the zone is not registered. */
   readonly row: RowOf<"icSb", "Availability_Zone"> | undefined;
-  /** The zone's dumps without their rows; null if its databases are not configured. */
-  readonly dumps: ZoneDumps | null;
   /** Whether the controller, ovn-northd and the gateways are working. They are `unknown` if not probed. */
   readonly liveness: ZoneLiveness;
-  /** @internal The rows of the zone's databases. */
-  readonly rows: DeploymentRows["zones"][number] | null;
-  /**
-   * @internal The four databases that the zone's controller uses. The value is null if any of the four
-   * databases was not read. See `withOptionalIc` for an exception.
-   */
-  readonly view: ZoneView | null;
 }
 
-/** A zone whose NB, SB and IC databases were all read. */
-export type LoadedZone = ZoneState & { readonly view: ZoneView };
+/** The properties of a zone whose databases are configured. */
+interface ConfiguredZoneProperties extends ZoneProperties {
+  /** The zone's dumps without their rows. */
+  readonly dumps: ZoneDumps;
+  /** @internal The rows of the zone's databases. A database that was not read is empty. */
+  readonly rows: DeploymentRows["zones"][number];
+}
+
+/** A zone whose NB, SB and IC databases were all read. See `withOptionalIc` for an exception. */
+export interface LoadedZone extends ConfiguredZoneProperties {
+  readonly kind: "loaded";
+  /** @internal The four databases that the zone's controller uses. */
+  readonly view: ZoneView;
+}
+
+/** A zone that is registered but not configured. This is normal: only the IC databases are shared. */
+export interface PeerZone extends ZoneProperties {
+  readonly kind: "peer";
+  readonly row: RowOf<"icSb", "Availability_Zone">;
+}
+
+/** A configured zone of which one of the four databases was not read, or that the caller has excluded. */
+export interface UnreadZone extends ConfiguredZoneProperties {
+  readonly kind: "unread";
+}
+
+/** A configured zone that does not affect the result of a command. */
+export interface IgnoredZone extends ConfiguredZoneProperties {
+  readonly kind: "ignored";
+  readonly reason: IgnoredZoneReason;
+}
+
+/** Why a zone is ignored. */
+export type IgnoredZoneReason = "decommissioned" | "unselected";
 
 /** The rows of each database. `zones` has the same order as `DeploymentDumps.zones`. */
 export interface DeploymentRows extends Pick<ZoneSources, "icNb" | "icSb"> {
@@ -88,14 +117,16 @@ export class DeploymentState {
   readonly ic: ZoneView;
   /** All zones that are registered or configured, keyed by name and in sorted order. */
   readonly zones: ReadonlyMap<string, ZoneState>;
+  /** @internal The zones of kind `loaded`, in the same order. */
+  readonly loadedZones: ReadonlyMap<string, LoadedZone>;
 
   /** @throws ProtocolError or SchemaError if a dump does not match the schema of its database. */
   constructor(dumps: DeploymentDumps);
   /**
    * @internal
    * @param rows the rows to use instead of the rows in `dumps`
-   * @param excludedZones the zones whose `view` is set to null even though their databases were read
-   * @param requiresIc whether a zone has a `view` only if both IC databases were read; default: true
+   * @param excludedZones the zones that are `unread` even though their databases were read
+   * @param requiresIc whether a zone is `loaded` only if both IC databases were read; default: true
    */
   constructor(
     dumps: DeploymentDumps,
@@ -118,10 +149,11 @@ export class DeploymentState {
       sb: createEmptyRowSource("sb"),
     });
     this.zones = this.#findZones(excludedZones, requiresIc);
+    this.loadedZones = new Map([...this.zones.values()].filter(isLoaded).map((zone) => [zone.name, zone]));
   }
 
   /**
-   * @internal Returns a state in which each zone with a readable NB and SB has a `view`, even if an IC database
+   * @internal Returns a state in which each zone with a readable NB and SB is `loaded`, even if an IC database
    * is unavailable. An unavailable database appears empty, so the caller must check `isAvailable` before it
    * reports a row as missing.
    */
@@ -141,9 +173,20 @@ export class DeploymentState {
   }
 
   /** @internal Returns the position of a zone in `dumps.zones`, or -1 if its databases are not configured. */
-  getConfigIndex(zone: string): number {
-    const dumps = this.zones.get(zone)?.dumps ?? null;
-    return dumps === null ? -1 : this.dumps.zones.indexOf(dumps);
+  getConfigIndex(name: string): number {
+    const zone = this.findConfiguredZone(name);
+    return zone === undefined ? -1 : this.dumps.zones.indexOf(zone.dumps);
+  }
+
+  /** @internal Checks whether the named zone exists but is not `loaded`. */
+  isUnloaded(name: string): boolean {
+    return this.zones.has(name) && !this.loadedZones.has(name);
+  }
+
+  /** @internal Returns the named zone, unless it is a peer or does not exist. */
+  findConfiguredZone(name: string): ConfiguredZone | undefined {
+    const zone = this.zones.get(name);
+    return zone?.kind === "peer" ? undefined : zone;
   }
 
   #findZones(excludedZones: ReadonlySet<string>, requiresIc: boolean): Map<string, ZoneState> {
@@ -155,32 +198,20 @@ export class DeploymentState {
       const own = nb.table("NB_Global")[Symbol.iterator]().next().value?.name;
       // If two zones have the same NB_Global.name, the second one uses its configured name.
       const name = pickUniqueName([own, dumps.name], found);
+      const row = this.ic.icSbIndexes.zoneByName.get(name);
+      const zone = { name, row, dumps, liveness: this.#findLiveness(name, i), rows: { nb, sb } };
       const ic = requiresIc ? [this.dumps.icNb, this.dumps.icSb] : [];
-      const all = !dumps.ignored && [dumps.nb, dumps.sb, ...ic].every(isDatabaseDump);
-      const view = all && !excludedZones.has(name) ? new ZoneView({ nb, sb, icNb, icSb }) : null;
-      view?.refreshIdentity();
-      const liveness = this.#findLiveness(name, i);
-      if (view !== null && liveness.activeController !== "cron")
-        view.activeController = liveness.activeController;
-      found.set(name, {
-        name,
-        row: this.ic.icSbIndexes.zoneByName.get(name),
-        dumps,
-        liveness,
-        rows: { nb, sb },
-        view,
-      });
+      const isRead = [dumps.nb, dumps.sb, ...ic].every(isDatabaseDump) && !excludedZones.has(name);
+      if (dumps.ignored) found.set(name, { kind: "ignored", ...zone, reason: dumps.ignored });
+      else if (isRead)
+        found.set(name, { kind: "loaded", ...zone, view: new ZoneView({ nb, sb, icNb, icSb }) });
+      else found.set(name, { kind: "unread", ...zone });
     }
-    for (const row of this.ic.icSb.Availability_Zone)
-      if (!found.has(row.name))
-        found.set(row.name, {
-          name: row.name,
-          row,
-          dumps: null,
-          liveness: this.#findLiveness(row.name, null),
-          rows: null,
-          view: null,
-        });
+    for (const row of this.ic.icSb.Availability_Zone) {
+      const { name } = row;
+      if (!found.has(name))
+        found.set(name, { kind: "peer", name, row, liveness: this.#findLiveness(name, null) });
+    }
     return new Map([...found].sort(([a], [b]) => (a < b ? -1 : 1)));
   }
 
@@ -269,9 +300,11 @@ export function* iterateDumps({
  * Runs `work` with memoization enabled in every zone, so that values derived from rows are computed only
  * once. The rows must not change while `work` runs.
  */
-export function withMemoization<R>({ zones }: DeploymentState, work: () => R): R {
-  return [...zones.values()].reduce(
-    (inner, { view }) => (view === null ? inner : () => view.passCache.run(inner)),
+export function withMemoization<R>({ loadedZones }: DeploymentState, work: () => R): R {
+  return [...loadedZones.values()].reduce(
+    (inner, { view }) =>
+      () =>
+        view.passCache.run(inner),
     work,
   )();
 }
@@ -302,17 +335,17 @@ const getUnavailableDatabases = memoizeByIdentity(
       all.flatMap((dumpResult) => (isDatabaseDump(dumpResult) ? [] : [{ zone, reason: dumpResult.reason }]));
     return [
       ...reasonsOf(null, [dumps.icNb, dumps.icSb]),
-      ...[...zones.values()].flatMap(({ name, dumps: own }) => {
-        if (own !== null) return reasonsOf(name, own.ignored ? [] : [own.nb, own.sb]);
-        return dumps.zones.length > 0 ? [] : { zone: name, reason: "no NB or SB remote configured" };
+      ...[...zones.values()].flatMap((zone) => {
+        if (zone.kind === "ignored") return [];
+        if (zone.kind !== "peer") return reasonsOf(zone.name, [zone.dumps.nb, zone.dumps.sb]);
+        return dumps.zones.length > 0 ? [] : { zone: zone.name, reason: "no NB or SB remote configured" };
       }),
     ];
   },
 );
 
-/** Checks whether a zone is registered but not configured. This is normal: only the IC databases are shared. */
-export function isPeer(zone: ZoneState | undefined): boolean {
-  return zone?.dumps === null;
+export function isPeer(zone: ZoneState | undefined): zone is PeerZone {
+  return zone?.kind === "peer";
 }
 
 /** Lists the names of the peers. The list is empty if no zone is configured, because no part of a path is known then. */
@@ -320,6 +353,11 @@ export function listPeerZones({ dumps, zones }: DeploymentState): string[] {
   return dumps.zones.length === 0 ? [] : [...zones.values()].filter(isPeer).map(({ name }) => name);
 }
 
-export function isLoaded(zone: ZoneState): zone is LoadedZone {
-  return zone.view !== null;
+export function isLoaded(zone: ZoneState | undefined): zone is LoadedZone {
+  return zone?.kind === "loaded";
+}
+
+/** Returns the rows of a loaded zone, for a result that is also meaningful without them. */
+export function findView(zone: ZoneState | undefined): ZoneView | undefined {
+  return isLoaded(zone) ? zone.view : undefined;
 }

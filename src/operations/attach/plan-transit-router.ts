@@ -72,7 +72,7 @@ function planSwitchLink(context: AttachmentContext, tr: string, options: AttachR
     mac,
     chassis: gateway[0]?.chassis ?? null,
     suggested:
-      suggestGateways(context.session.deployment().zones.get(context.zone)?.view ?? null)[0]?.chassis ?? null,
+      suggestGateways(context.session.deployment().loadedZones.get(context.zone)?.view)[0]?.chassis ?? null,
   };
   const icEdit: DatabaseEdit<"icNb"> = {
     database: "icNb",
@@ -115,7 +115,7 @@ function planRouterLink(context: AttachmentContext, tr: string, options: AttachR
   const home =
     chassis ??
     existing?.chassis ??
-    suggestGateways(context.session.deployment().zones.get(context.zone)?.view ?? null)[0]?.chassis ??
+    suggestGateways(context.session.deployment().loadedZones.get(context.zone)?.view)[0]?.chassis ??
     null;
   const port = {
     transitRouter: tr,

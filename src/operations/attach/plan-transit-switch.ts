@@ -53,7 +53,7 @@ export async function planSwitchAttach(
     networks: addresses.length === 0 && existing !== undefined ? null : networks,
     mac,
     gateways: gateways.length > 0 ? gateways : null,
-    suggested: suggestGateways(session.watcher.replicas.deployment().zones.get(zone)?.view ?? null),
+    suggested: suggestGateways(session.watcher.replicas.deployment().loadedZones.get(zone)?.view),
     options: buildRouteOptions(options),
     routes,
   };

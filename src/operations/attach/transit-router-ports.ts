@@ -3,6 +3,7 @@
 import { PreconditionError } from "#core/model/database-edit";
 import { isLocalChassis } from "#core/model/index";
 import type { TransitRouterPort } from "#core/schema/ic-nb";
+import { isLoaded, isPeer } from "#deployment/state/deployment-state";
 import type { OpenDatabase } from "../pipeline/index.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
 import { getDefaultTransitRouterPortName } from "./port-names.ts";
@@ -58,16 +59,16 @@ function listPortZones(
   const deployment = context.session.deployment();
   const zones = [...deployment.zones.values()];
   const gateway = deployment.ic.icSbIndexes.gatewayByName.get(chassis);
-  const hosting = zones.filter(({ view, row }) =>
-    view === null
-      ? row !== undefined && gateway?.availability_zone === row._uuid
-      : isLocalChassis(view, chassis),
+  const hosting = zones.filter((zone) =>
+    isLoaded(zone)
+      ? isLocalChassis(zone.view, chassis)
+      : zone.row !== undefined && gateway?.availability_zone === zone.row._uuid,
   );
   if (hosting.length > 0) return hosting.map((zone) => zone.name);
-  const connected = zones.filter(({ rows }) => rows !== null && listPeerPorts(rows.nb, name).length > 0);
+  const connected = zones.filter((zone) => !isPeer(zone) && listPeerPorts(zone.rows.nb, name).length > 0);
   if (connected.length > 0) return connected.map((zone) => zone.name);
   return zones
-    .flatMap((zone) => (zone.view === null ? zone.name : []))
+    .flatMap((zone) => (isLoaded(zone) ? [] : zone.name))
     .filter((zone) => name.startsWith(getDefaultTransitRouterPortName(zone, "", tr)));
 }
 

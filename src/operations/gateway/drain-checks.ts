@@ -29,7 +29,7 @@ import {
   listZoneTransitPorts,
 } from "#deployment/resolved-ports";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
-import { isPeer } from "#deployment/state/deployment-state";
+import { findView, isLoaded, isPeer } from "#deployment/state/deployment-state";
 import { getConfiguredPriority, isPriorityOverwritten } from "./gateway-drain.ts";
 
 /** A router port that has a given gateway among its gateway chassis. */
@@ -93,7 +93,7 @@ function findPinnedPorts(deployment: DeploymentState, zone: ZoneState, chassis: 
             "ovn-nbctl",
             "set",
             "Logical_Router",
-            uniqueNameOrUuid(router, zone.view?.nb.Logical_Router ?? []),
+            uniqueNameOrUuid(router, findView(zone)?.nb.Logical_Router ?? []),
             "options:chassis=CHASSIS",
           ],
         },
@@ -167,12 +167,13 @@ export function listPortBindings(
   return ports.flatMap((port) => {
     const binding = deployment.ic.icSbIndexes.portByName.get(port);
     if (binding === undefined) return [];
-    return listAttachedZones(deployment, binding.transit_switch).flatMap(({ name: zone, view }) => {
-      if (view === null) return [];
-      const routerPort = findConnectedRouterPort(view, port);
-      const bound = routerPort ? findRedirectChassis(view, routerPort.name) : findBoundChassis(view, port);
-      return { zone, chassis: bound?.name };
-    });
+    return listAttachedZones(deployment, binding.transit_switch)
+      .filter(isLoaded)
+      .flatMap(({ name: zone, view }) => {
+        const routerPort = findConnectedRouterPort(view, port);
+        const bound = routerPort ? findRedirectChassis(view, routerPort.name) : findBoundChassis(view, port);
+        return { zone, chassis: bound?.name };
+      });
   });
 }
 
@@ -239,9 +240,13 @@ export function findResetWarnings(
 }
 
 /** Returns a problem if another client has raised the priority of a drained gateway again. */
-export function findDrainRevert({ zones }: DeploymentState, zone: string, chassis: string): Problem | null {
-  const view = zones.get(zone)?.view;
-  if (view == null || !hasGatewayDrainRecord(view, chassis)) return null;
+export function findDrainRevert(
+  { loadedZones }: DeploymentState,
+  zone: string,
+  chassis: string,
+): Problem | null {
+  const view = loadedZones.get(zone)?.view;
+  if (view === undefined || !hasGatewayDrainRecord(view, chassis)) return null;
   const ports = listAssignedTransitPorts(view, chassis).filter(isDrainReset);
   const [names] = summarizeNames(
     "port",
@@ -263,7 +268,7 @@ export function describePendingDrain(
   waivedZones: readonly string[],
 ): string | null {
   const zone = deployment.zones.get(name);
-  if (zone?.view == null) return describeUnreadableZone(name);
+  if (!isLoaded(zone)) return describeUnreadableZone(name);
   const { view } = zone;
   if (!hasGatewayDrainRecord(view, chassis))
     return `${chassis} is not marked as drained in the NB of ${name}`;
@@ -292,8 +297,8 @@ export function describePendingUndrain(
   chassis: string,
   waivedZones: readonly string[],
 ): string | null {
-  const view = deployment.zones.get(name)?.view;
-  if (view == null) return describeUnreadableZone(name);
+  const view = deployment.loadedZones.get(name)?.view;
+  if (view === undefined) return describeUnreadableZone(name);
   if (hasGatewayDrainRecord(view, chassis)) return `${chassis} is marked as drained in the NB of ${name}`;
   const port = listAssignedTransitPorts(view, chassis).find(
     (one) => one.router.enabled !== false && outranksActive(one),
@@ -316,8 +321,8 @@ function describePendingMove(
   waivedZones: readonly string[],
 ): string | null {
   const owner = deployment.zones.get(name);
-  const view = owner?.view;
-  if (view == null) return describeUnreadableZone(name);
+  if (!isLoaded(owner)) return describeUnreadableZone(name);
+  const { view } = owner;
   let unreadable: string | undefined;
   for (const { row, router } of listAssignedTransitPorts(view, chassis)) {
     if (router.enabled === false) continue;
@@ -325,10 +330,9 @@ function describePendingMove(
     const fault = findGatewayFault({ name, view }, row) ?? listUnpublishedChanges({ name, view }, port)[0];
     if (fault !== undefined) return fault.text;
     for (const other of listAttachedZones(deployment, findTransitSwitchOfRouterPort(view, row) ?? "")) {
-      if (other.view === null && !isPeer(other) && !waivedZones.includes(other.name))
-        unreadable ??= other.name;
-      if (other.view === null || other === owner) continue;
-      const [outdated] = listOutdatedCopies({ name: other.name, view: other.view }, owner, port);
+      if (!isLoaded(other) && !isPeer(other) && !waivedZones.includes(other.name)) unreadable ??= other.name;
+      if (!isLoaded(other) || other === owner) continue;
+      const [outdated] = listOutdatedCopies(other, owner, port);
       if (outdated !== undefined) return outdated.text;
     }
   }

@@ -10,6 +10,7 @@ import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { LoadedZone } from "#deployment/state/deployment-state";
+import { findView, isLoaded, isPeer } from "#deployment/state/deployment-state";
 import type {
   ChangeOptions,
   ChangeRequest,
@@ -249,8 +250,9 @@ export async function undrainGateway(
 
 /** Finds a drained gateway without the IC databases. Only a hostname needs the zone's SB. */
 function findDrainedGateway(session: ChangeSession, name: string) {
-  const matches = [...session.deployment().zones.values()].flatMap(({ name: zone, rows }) => {
-    if (rows === null) return [];
+  const matches = [...session.deployment().zones.values()].flatMap((state) => {
+    if (isPeer(state)) return [];
+    const { name: zone, rows } = state;
     const onHost = [...rows.sb.table("Chassis")].filter(({ hostname }) => hostname === name);
     return [...rows.nb.table("NB_Global")]
       .flatMap(({ options }) => listDrainedGateways(options))
@@ -284,7 +286,7 @@ async function applyUndrain(
   const peers = listPeers(session.deployment(), listMovedPorts(zone, chassis));
   // Neither a silent peer nor a lost zone may prevent an undo.
   const { waived, silent } = await findPeerRisks(session, peers, options);
-  const lost = [...session.deployment().zones.values()].filter(({ view }) => view === null);
+  const lost = [...session.deployment().zones.values()].filter((zone) => !isLoaded(zone));
   const allow = [...(options.allow ?? []), ...lost.map((one) => getZoneWaiver(one.name))];
   const buildRequest = () => buildUndrainRequest(session, name, allow, [...waived, ...silent]);
   const result = await applyChange(session, buildRequest, { ...options, allow });
@@ -345,13 +347,15 @@ function resolveGateway(
 ): { zone: LoadedZone; chassis: string } {
   const { zones, ic } = session.deployment();
   const gateways = [...zones.values()].flatMap((zone) => {
-    const { view, row } = zone;
+    const { row } = zone;
+
+    const view = findView(zone);
     const rows =
-      view === null
+      view === undefined
         ? [...ic.icSb.Gateway].filter(({ availability_zone }) => availability_zone === row?._uuid)
         : listGatewayChassis(view);
     const hostnames = new Map(rows.map((gateway) => [gateway.name, gateway.hostname]));
-    const drained = view === null ? [] : listDrainedGateways(view.options);
+    const drained = view === undefined ? [] : listDrainedGateways(view.options);
     return [...new Set([...hostnames.keys(), ...drained])].map((chassis) => ({
       zone,
       chassis,
@@ -383,6 +387,6 @@ function resolveGateway(
   }
   const { zone, chassis } = match;
   for (const database of ["nb", "sb"] as const) session.openZone(database, zone.name);
-  if (zone.view === null) throw new ProblemError(`cannot read the databases of zone ${zone.name}`);
-  return { zone: { ...zone, view: zone.view }, chassis };
+  if (!isLoaded(zone)) throw new ProblemError(`cannot read the databases of zone ${zone.name}`);
+  return { zone, chassis };
 }

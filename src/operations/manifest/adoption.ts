@@ -77,8 +77,8 @@ function listExclusiveRouters(
   { zone, specs }: ZoneRequest,
   adoptable: readonly Claim[],
 ) {
-  const view = deployment.zones.get(zone)?.view;
-  if (view == null) return [];
+  const view = deployment.loadedZones.get(zone)?.view;
+  if (view === undefined) return [];
   const owners = new Map(adoptable.map(({ row, manifest }) => [row.uuid, manifest]));
   return [...specs].flatMap(([owner, { routers = {} }]) =>
     Object.entries(routers).flatMap(([name, spec]) => {

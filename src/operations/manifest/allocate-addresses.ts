@@ -97,8 +97,8 @@ class AddressAllocator {
   /** Returns the attachment, with addresses if it needs any. */
   complete(zone: string, attachment: DesiredAttachment): DesiredAttachment {
     const { router, transitSwitch, spec } = attachment;
-    const view = this.#session.deployment().zones.get(zone)?.view;
-    if (spec.networks !== undefined || view == null || hasRouterPort(zone, view, attachment))
+    const view = this.#session.deployment().loadedZones.get(zone)?.view;
+    if (spec.networks !== undefined || view === undefined || hasRouterPort(zone, view, attachment))
       return attachment;
     const pool = this.#getPool(transitSwitch);
     if (pool === undefined) return attachment;
@@ -124,10 +124,10 @@ class AddressAllocator {
     const known = this.#pools.get(name);
     const [ts] = this.#planned.find("Transit_Switch", "name", name);
     if (known !== undefined || ts === undefined) return known;
-    const { ic, zones } = this.#session.deployment();
+    const { ic, loadedZones } = this.#session.deployment();
     // IC-SB lacks the ports of a zone whose controller is behind.
     const unregistered = [
-      ...[...zones.values()].flatMap(({ view }) => (view === null ? [] : listLocalAddresses(view, name))),
+      ...[...loadedZones.values()].flatMap(({ view }) => listLocalAddresses(view, name)),
       ...ts.ports.flatMap((uuid) => this.#planned.get("Transit_Switch_Port", uuid)?.addresses ?? []),
       ...(this.#bySwitch.get(name) ?? []).flatMap(({ addresses }) => addresses),
     ].map((address) => ({ address, logical_port: "" }));
@@ -156,8 +156,8 @@ function listLocalAddresses(view: ZoneView, transitSwitch: string): string[] {
 /** Lists the addresses of the ports that are pruned, and the addresses that a manifest replaces. */
 function listReleasedAddresses(session: ChangeSession, request: ZoneRequest): RouterAddresses[] {
   const { zone, attachments, prune } = request;
-  const view = session.deployment().zones.get(zone)?.view;
-  if (view == null) return [];
+  const view = session.deployment().loadedZones.get(zone)?.view;
+  if (view === undefined) return [];
   const obsolete = prune
     ? listObsoleteAttachments(session.openZone("nb", zone).replica.transaction(), request)
     : [];

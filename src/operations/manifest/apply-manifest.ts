@@ -7,6 +7,7 @@ import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isLoaded, isPeer } from "#deployment/state/deployment-state";
 import type {
   ChangeOptions,
   ChangeRequest,
@@ -93,15 +94,18 @@ function buildRequest(
   const filterChanges: ZoneRequest[] = [];
   const portAdditions: ZoneRequest[] = [];
   // A zone that a manifest omits may still have keys and rows from an earlier version of the manifest.
-  for (const { name: zone, view, rows } of deployment.zones.values()) {
-    if (rows === null || selected?.includes(zone) === false) continue;
-    if (view === null) {
+  for (const state of deployment.zones.values()) {
+    const zone = state.name;
+    if (isPeer(state) || selected?.includes(zone) === false) continue;
+    if (!isLoaded(state)) {
       warnings.push({
         zone,
         text: "cannot read the zone; settings previously applied from this manifest are left unchanged",
       });
       continue;
     }
+    const { view } = state;
+
     const specs = new Map(
       manifests.map((manifest) => [getManifestName(manifest), manifest.zones?.[zone] ?? {}]),
     );

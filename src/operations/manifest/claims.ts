@@ -59,8 +59,8 @@ export function listClaims(
 ): Claim[] {
   requireExclusivePorts(manifests, requests);
   const zones = requests.flatMap((request) => {
-    const view = deployment.zones.get(request.zone)?.view;
-    return view == null ? [] : { request, view };
+    const view = deployment.loadedZones.get(request.zone)?.view;
+    return view === undefined ? [] : { request, view };
   });
   // The name of a switch port is unique across all zones.
   for (const { zone, attachments } of requests)

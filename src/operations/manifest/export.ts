@@ -7,7 +7,7 @@ import { compareNatural } from "#core/util/natural-order";
 import { ProblemError } from "#core/util/problem";
 import { listSelectedDomains } from "#deployment/scope/select-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
-import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { UNNAMED_ZONE } from "#deployment/state/deployment-state";
 import { isTransitSettingKey } from "./apply-ic.ts";
 import { listAttachedPorts, listGroupPriorities, listPriorities } from "./existing-ports.ts";
@@ -47,7 +47,7 @@ export function exportManifest(
   return { version: 1, name, ...exportRows(deployment, ({ _uuid }) => rows.has(_uuid)) };
 }
 
-function exportRows({ ic, zones }: DeploymentState, isSelected: RowFilter): Omit<Manifest, "version"> {
+function exportRows({ ic, loadedZones }: DeploymentState, isSelected: RowFilter): Omit<Manifest, "version"> {
   const { Transit_Switch, Transit_Switch_Port, Transit_Router, Transit_Router_Port, IC_NB_Global } = ic.icNb;
   const switches = [...Transit_Switch].filter(isSelected).map((row) => {
     const ports = row.ports.flatMap((uuid) => Transit_Switch_Port.get(uuid) ?? []);
@@ -68,7 +68,7 @@ function exportRows({ ic, zones }: DeploymentState, isSelected: RowFilter): Omit
     );
     return [row.name, exportTransit(row, described)] as const;
   });
-  const readable = [...zones.values()].filter(({ name, view }) => view !== null && name !== UNNAMED_ZONE);
+  const readable = [...loadedZones.values()].filter(({ name }) => name !== UNNAMED_ZONE);
   const sections = readable.map((zone) => [zone.name, exportZone(zone, isSelected)] as const);
   const [global] = [...IC_NB_Global].filter(isSelected);
   return omitEmpty({
@@ -92,8 +92,7 @@ function exportTransit<T>(
 const IC_OPTION_PATTERN = /^ic-/;
 
 /** Returns null if no row of the zone is selected. */
-function exportZone({ view }: ZoneState, isSelected: RowFilter): ZoneManifest | null {
-  if (view === null) return null;
+function exportZone({ view }: LoadedZone, isSelected: RowFilter): ZoneManifest | null {
   const groups = new Map<string, ChassisPriorities>();
   const routers = [...view.nb.Logical_Router].filter(isSelected).flatMap((router) => {
     const { name, options } = router;

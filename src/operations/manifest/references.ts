@@ -87,7 +87,7 @@ function listTenantRouters(
  * @throws ManifestError if a manifest shares, or adds a port to, another manifest's private transit switch or router
  */
 export function requireSharedTransits(
-  { ic, zones }: DeploymentState,
+  { ic, loadedZones }: DeploymentState,
   planned: Transaction<Schemas["icNb"]>,
   manifests: readonly Manifest[],
   requests: readonly ZoneRequest[],
@@ -111,7 +111,7 @@ export function requireSharedTransits(
     );
   };
   for (const { zone, attachments } of requests) {
-    const view = zones.get(zone)?.view;
+    const view = loadedZones.get(zone)?.view;
     for (const attachment of attachments.filter((one) => view && !findExistingPort(view, one)))
       check(locateAttachment(zone, attachment), "attach to", "Transit_Switch", attachment.transitSwitch);
   }

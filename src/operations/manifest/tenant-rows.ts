@@ -26,8 +26,8 @@ function listOwnedTables(deployment: DeploymentState) {
   ] as const;
   return [
     ...icTables.map((table) => [table, deployment.ic.icNb[table]] as const),
-    ...[...deployment.zones.values()].flatMap(({ view }) =>
-      view === null ? [] : ZONE_TABLES.map((table) => [table, view.nb[table]] as const),
+    ...[...deployment.loadedZones.values()].flatMap(({ view }) =>
+      ZONE_TABLES.map((table) => [table, view.nb[table]] as const),
     ),
   ];
 }
@@ -43,7 +43,7 @@ export function listAllOwners(deployment: DeploymentState): Set<string> {
 
 /** Returns the UUIDs of the rows that concern only the given routing domains. */
 export function selectTenantRows(
-  { ic, zones }: DeploymentState,
+  { ic, loadedZones }: DeploymentState,
   domains: readonly RoutingDomain[],
 ): Set<Uuid> {
   const transits = domains.flatMap(({ transitSwitches, transitRouters }) => [
@@ -53,13 +53,11 @@ export function selectTenantRows(
   const routers = domains.flatMap((domain) => domain.routers);
   return new Set([
     ...transits.flatMap(({ _uuid, ports }) => [_uuid, ...ports]),
-    ...[...zones.values()].flatMap(({ name, view }) =>
-      view === null
-        ? []
-        : listZoneRows(
-            view,
-            routers.flatMap(({ zone, uuid }) => (zone === name ? uuid : [])),
-          ),
+    ...[...loadedZones.values()].flatMap(({ name, view }) =>
+      listZoneRows(
+        view,
+        routers.flatMap(({ zone, uuid }) => (zone === name ? uuid : [])),
+      ),
     ),
   ]);
 }

@@ -123,7 +123,7 @@ async function reachesBeyondScope(session: ChangeSession, { edits }: ChangeReque
     const rows =
       database === "icNb" || database === "icSb"
         ? deployment.rows[database]
-        : deployment.zones.get(zone ?? "")?.rows?.[database];
+        : deployment.findConfiguredZone(zone ?? "")?.rows[database];
     const isInScope = ({ table, uuid, old }: (typeof changes)[number]) =>
       isDomainTable(database, table) &&
       (old === null || (rows && getTable(rows, table).get(uuid)) !== undefined);
@@ -161,7 +161,7 @@ async function preparePlan(
     const { database, zone } = step.edit;
     return { database, zone, remote: session.openTarget(step.edit).remote, ...step };
   });
-  const lost = listWaivedZones(allow).filter((zone) => deployment.zones.get(zone)?.view === null);
+  const lost = listWaivedZones(allow).filter((zone) => deployment.isUnloaded(zone));
   const components = simulated.components.filter(({ zone }) => !lost.includes(zone));
   const faults = await findRequestFaults(probe, { ...simulated, components }, request);
   const refusals = [...simulated.errors, ...faults.filter(isBlockingFault).map(describeFault)];

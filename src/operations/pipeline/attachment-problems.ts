@@ -66,10 +66,12 @@ export function findAttachmentProblems(
 
 function* listChangedPorts(before: DeploymentState, edited: DeploymentState): Generator<ChangedPort> {
   // A change can rename a zone, so zones are matched by their position in the configuration.
-  const oldViews = new Map([...before.zones].map(([name, { view }]) => [before.getConfigIndex(name), view]));
-  for (const { name: zone, view } of edited.zones.values()) {
-    const oldView = oldViews.get(edited.getConfigIndex(zone)) ?? null;
-    if (view === null || oldView === null) continue;
+  const oldViews = new Map(
+    [...before.loadedZones].map(([name, { view }]) => [before.getConfigIndex(name), view]),
+  );
+  for (const { name: zone, view } of edited.loadedZones.values()) {
+    const oldView = oldViews.get(edited.getConfigIndex(zone));
+    if (oldView === undefined) continue;
     for (const router of view.nb.Logical_Router)
       for (const port of listRouterPorts(view, router)) {
         const transitSwitch = findTransitSwitchOfRouterPort(view, port);

@@ -81,10 +81,10 @@ export function findPendingWrites(
 ): Problem[] {
   const keys = new Set(expected.flatMap(({ zone, row }) => listWriteKeys(zone, row)));
   return [...new Set(expected.map(({ zone }) => zone))].sort().flatMap((zone) => {
-    const view = deployment.zones.get(zone)?.view;
-    if (view == null) return [];
+    const loaded = deployment.loadedZones.get(zone);
+    if (loaded === undefined) return [];
     const row = dryRuns
-      .get(view)
+      .get(loaded)
       .changes.find((one) => listWriteKeys(zone, one).some((key) => keys.has(key)));
     if (row === undefined) return [];
     const verb = { insert: "added", update: "updated", delete: "removed" }[row.action];

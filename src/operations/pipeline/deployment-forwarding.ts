@@ -4,8 +4,10 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /** Lists the entries of the IC databases and of all zones that were read. */
 export function summarizeForwarding(deployment: DeploymentState): ForwardingState {
-  const zones = [...deployment.zones.values()].flatMap(({ name, view }) =>
-    view === null ? [] : { name, id: deployment.getConfigIndex(name), view },
-  );
+  const zones = [...deployment.loadedZones.values()].map(({ name, view }) => ({
+    name,
+    id: deployment.getConfigIndex(name),
+    view,
+  }));
   return summarizeViews(deployment.ic, zones);
 }

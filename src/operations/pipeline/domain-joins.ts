@@ -88,7 +88,7 @@ function findOpenedTenants(
   const listPrivate = (state: DeploymentState, router: RoutingDomainMember) =>
     listNearestTransits(state, router).filter((name) => !isHub(after, name));
   const isUndrained = (zone: string) => {
-    const [old, now] = [before, after].map(({ zones }) => zones.get(zone)?.view?.options);
+    const [old, now] = [before, after].map(({ loadedZones }) => loadedZones.get(zone)?.view.options);
     return old !== undefined && now !== undefined && isDrained(old) && !isDrained(now);
   };
   return connected.flatMap(({ routers: [a, b], crossings, ...pair }) => {

@@ -4,7 +4,6 @@ export { applyChange, applyUndo } from "./apply-change.ts";
 export type { ChangeRequest, ChangeScope, Detachment } from "./change.ts";
 export { summarizeForwarding } from "./deployment-forwarding.ts";
 export { isDefaultValue } from "./describe-edit.ts";
-export type { DomainJoin } from "./domain-joins.ts";
 export type { ChangeDriver } from "./execute-change.ts";
 export { executeChange, UnknownOutcomeError } from "./execute-change.ts";
 export type { PathImpact } from "./path-effects.ts";

@@ -9,13 +9,14 @@
 import type { DatabaseEdit } from "#core/model/database-edit";
 import type { ZoneView } from "#core/model/index";
 import { getLearnedRouteSource, groupByKeys, isLearnedRoute, listStaticRoutes } from "#core/model/index";
-import { hasBehavior } from "#core/model/releases";
 import { isSameNetwork, parseAddress, parsePrefix } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { ForwardingDiff } from "#core/sync/impact/forwarding-state";
+import { hasControllerBehavior } from "#deployment/controller-release";
 import type { ResolvedTransitPort } from "#deployment/resolved-ports";
 import { listZoneTransitPorts, resolveRegisteredPort } from "#deployment/resolved-ports";
-import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 import type { Detachment } from "./change.ts";
 
 /** Lists the router ports that a change removes from IC-SB. `before` is the state before the change. */
@@ -35,9 +36,9 @@ export function planLeftoverRouteRemoval(
 ): DatabaseEdit[] {
   return [...groupByKeys(detachments, ({ zone }) => [zone])].flatMap(([name, own]) => {
     const zone = deployment.zones.get(name);
-    if (zone?.view == null || hasBehavior(zone.view, "deletes-routes-of-detached-router")) return [];
+    if (!isLoaded(zone) || hasControllerBehavior(zone, "deletes-routes-of-detached-router")) return [];
     const ports = listZoneTransitPorts(deployment, zone);
-    return [...planLearnedRemoval(name, zone.view, ports, own), ...planWithdrawal(zone.view, ports, own)];
+    return [...planLearnedRemoval(name, zone.view, ports, own), ...planWithdrawal(zone, ports, own)];
   });
 }
 
@@ -70,11 +71,12 @@ function planLearnedRemoval(
 }
 
 function planWithdrawal(
-  view: ZoneView,
+  zone: LoadedZone,
   ports: readonly ResolvedTransitPort[],
   detachments: readonly Detachment[],
 ): DatabaseEdit<"icSb">[] {
-  if (hasBehavior(view, "withdraws-routes-of-deleted-ports")) return [];
+  if (hasControllerBehavior(zone, "withdraws-routes-of-deleted-ports")) return [];
+  const { view } = zone;
   const attached = new Set(ports.map(({ transit }) => transit));
   const routes = detachments
     .filter(({ transit }) => !attached.has(transit))

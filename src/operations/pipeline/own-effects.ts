@@ -110,7 +110,7 @@ export async function revisePrediction<P extends PredictedEffects>(
   const state = simulation.getState();
   const expected = summarizeForwarding(state);
   const ports = new Set([...expected.values()].flatMap(({ kind, name }) => (kind === "port" ? name : [])));
-  const isUnreadable = (zone: string) => state.zones.get(zone)?.view === null && !retiredZones.includes(zone);
+  const isUnreadable = (zone: string) => state.isUnloaded(zone) && !retiredZones.includes(zone);
   // A second simulation does not predict again which gateway claims a port.
   const isExpected = ([key, { kind, name, zone }]: [string, ForwardingEntry]) =>
     kind === "gateway" ? ports.has(name) : expected.has(key) || isUnreadable(zone);

@@ -86,8 +86,8 @@ export function predictPathEffects(
 }
 
 /** Checks whether the cause is a policy from which kube-ovn exempts a new route. The simulation omits kube-ovn. */
-function awaitsKubeOvn({ zones }: DeploymentState, { zone, row }: PathCause): boolean {
-  const nb = zones.get(zone ?? "")?.view?.nb;
+function awaitsKubeOvn({ loadedZones }: DeploymentState, { zone, row }: PathCause): boolean {
+  const nb = loadedZones.get(zone ?? "")?.view.nb;
   const policy = nb?.Logical_Router_Policy.get(row?.uuid ?? "");
   if (nb === undefined || policy === undefined) return false;
   return [...nb.Logical_Router].some(
@@ -96,8 +96,8 @@ function awaitsKubeOvn({ zones }: DeploymentState, { zone, row }: PathCause): bo
 }
 
 function isZoneRenamed(before: DeploymentState, after: DeploymentState): boolean {
-  return [...after.zones.values()].some(
-    ({ name, view }) => view !== null && before.getConfigIndex(name) !== after.getConfigIndex(name),
+  return [...after.loadedZones.keys()].some(
+    (name) => before.getConfigIndex(name) !== after.getConfigIndex(name),
   );
 }
 

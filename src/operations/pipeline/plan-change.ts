@@ -4,7 +4,7 @@ import { diffForwarding } from "#core/sync/impact/forwarding-state";
 import { summarizeImpact } from "#core/sync/impact/impact";
 import { yieldToIo } from "#core/util/event-loop";
 import type { Problem } from "#core/util/problem";
-import { DeploymentState, isPeer } from "#deployment/state/deployment-state";
+import { DeploymentState, isLoaded, isPeer } from "#deployment/state/deployment-state";
 import { predictAssertionEffects } from "./assertion-effects.ts";
 import { findAttachmentProblems } from "./attachment-problems.ts";
 import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
@@ -105,7 +105,7 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
     ? [...listDisconnectedZones(deployment), ...listRecreatedZones(deployment, edited)]
     : [];
   // The baseline omits the databases of a retired zone, and therefore the paths that it loses.
-  const before = retiredZones.some((name) => deployment.zones.get(name)?.view) ? deployment : baseline.state;
+  const before = retiredZones.some((name) => deployment.loadedZones.has(name)) ? deployment : baseline.state;
   const effects = converged
     ? predictPathEffects(before, after, diff, recovering, request.changesOnlyPriorities)
     : NO_PATH_EFFECTS;
@@ -117,7 +117,7 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
   const blocking = newProblems.filter(isError);
   const isWarning = ({ severity }: DoctorProblem) => severity === "warning";
   const affected = listAffectedZones(deployment, steps, diff);
-  const unknown = affected.filter(({ name, view }) => view === null && !retiredZones.includes(name));
+  const unknown = affected.filter((zone) => !isLoaded(zone) && !retiredZones.includes(zone.name));
   const busy = listBusyComponents(steps, work, request.awaitedControllers);
   // A drained gateway must not prevent the recovery of the IC databases either.
   const drainedUses = findDrainedGatewayUses(deployment, after, diff);

@@ -11,6 +11,7 @@ import { diffForwarding, getEntryKey } from "#core/sync/impact/forwarding-state"
 import type { ResolvedTransitPort } from "#deployment/resolved-ports";
 import { listAttachedZones, listZoneTransitPorts } from "#deployment/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 import type { ChangePlan, ChangeRequest, ChangeScope, Component } from "./change.ts";
 import { classifyComponents } from "./components.ts";
 import type { ControllerWork, ControllerWrite } from "./controller-writes.ts";
@@ -51,7 +52,7 @@ export async function predictRemainingWork(
     ),
   );
   const remaining = zones.filter((zone) => !retiredZones.includes(zone));
-  const unknownZones = remaining.filter((zone) => deployment.zones.get(zone)?.view === null);
+  const unknownZones = remaining.filter((zone) => deployment.isUnloaded(zone));
   const northds = remaining.flatMap((zone): Component[] =>
     unknownZones.includes(zone) ? [] : [{ zone, kind: "northd" }],
   );
@@ -73,8 +74,8 @@ export async function predictRemainingWork(
 }
 
 /** Returns a scope for each zone that is registered and readable. */
-export function listZoneScopes({ zones }: DeploymentState): { readonly zone: string }[] {
-  return [...zones.values()].flatMap(({ name, row, view }) => (row && view ? { zone: name } : []));
+export function listZoneScopes({ loadedZones }: DeploymentState): { readonly zone: string }[] {
+  return [...loadedZones.values()].flatMap(({ name, row }) => (row ? { zone: name } : []));
 }
 
 /** Returns a scope for each transit switch and transit router of a zone. */
@@ -171,7 +172,7 @@ function selectWork(
 /** Returns the entry that appears when the preferred gateway claims a port. */
 function predictClaim(port: ResolvedTransitPort): [string, ForwardingEntry][] {
   const { name, kind, zone, transit, router, routerPort, active, isEnabled } = port;
-  if (kind !== "router" || !isEnabled || zone?.view == null || !router || !routerPort) return [];
+  if (kind !== "router" || !isEnabled || !isLoaded(zone) || !router || !routerPort) return [];
   const location = findPreferredGateway(resolvePortGateways(zone.view, routerPort))?.chassis;
   if (location === undefined || location === active) return [];
   const entry = {

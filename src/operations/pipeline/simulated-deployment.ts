@@ -53,10 +53,10 @@ export class SimulatedDeployment {
       nb: copyDatabase("nb", nb),
       sb: copyDatabase("sb", sb),
     }));
-    this.#controllers = [...original.zones.values()].flatMap(({ name, view }) => {
+    this.#controllers = [...original.loadedZones.values()].flatMap(({ name, view }) => {
       const index = original.getConfigIndex(name);
       const databases = this.#zoneDatabases[index];
-      if (view === null || databases === undefined || this.#retiredZones.has(name)) return [];
+      if (databases === undefined || this.#retiredZones.has(name)) return [];
       return [{ name, index, zone: new SimulatedZone({ ...this.#ic, ...databases }), original: view }];
     });
   }

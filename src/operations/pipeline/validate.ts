@@ -13,6 +13,7 @@ import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
+import { isLoaded, isPeer } from "#deployment/state/deployment-state";
 import type { PlanStep } from "./change.ts";
 import { getZoneWaiver } from "./waivers.ts";
 
@@ -40,12 +41,12 @@ export function findDeletedInUseErrors(edited: DeploymentState, steps: readonly 
   );
 }
 
-function listZonePorts({ ic }: DeploymentState, { view, row }: ZoneState, transit: string): string[] {
-  if (view === null)
+function listZonePorts({ ic }: DeploymentState, zone: ZoneState, transit: string): string[] {
+  if (!isLoaded(zone))
     return ic.icSbIndexes.portBySwitch
       .find(transit)
-      .flatMap((port) => (port.availability_zone === row?._uuid ? port.logical_port : []));
-  const { nb, nbIndexes } = view;
+      .flatMap((port) => (port.availability_zone === zone.row?._uuid ? port.logical_port : []));
+  const { nb, nbIndexes } = zone.view;
   const switchPorts = nbIndexes.switchByTransitSwitch
     .find(transit)
     .flatMap(({ ports }) => ports.flatMap((uuid) => nb.Logical_Switch_Port.get(uuid) ?? []))
@@ -73,7 +74,7 @@ export function findDependencyErrors(
 ): Problem[] {
   const effective = new Set([...forwarding.values()].map(({ uuid }) => uuid));
   const isBroken = ({ kind, zone, uuid = "", transitSwitch }: ForwardingEntry): boolean => {
-    const nb = after.zones.get(zone)?.view?.nb;
+    const nb = after.loadedZones.get(zone)?.view.nb;
     if (kind === "static-route")
       return nb?.Logical_Router_Static_Route.get(uuid) !== undefined && !effective.has(uuid);
     if (kind === "policy") return nb?.Logical_Router_Policy.get(uuid) !== undefined;
@@ -130,9 +131,9 @@ export function findDrainedGatewayUses(
     ({ name, chassis }) => before.ic.icNbIndexes.transitRouterPortByName.get(name)?.chassis !== chassis,
   );
   const chassisByPort = new Map([...bound, ...pinned].map(({ name, chassis }) => [name, chassis]));
-  return [...after.zones.values()].flatMap(({ name: zone, view }) =>
+  return [...after.loadedZones.values()].flatMap(({ name: zone, view }) =>
     [...chassisByPort]
-      .filter(([, chassis]) => view !== null && hasGatewayDrainRecord(view, chassis))
+      .filter(([, chassis]) => hasGatewayDrainRecord(view, chassis))
       .map(([port, chassis]) => ({
         zone,
         text: `port ${port} would become active on drained gateway ${chassis}`,
@@ -170,9 +171,13 @@ export function listAffectedZones(
 }
 
 /** Reports that the effect of a change on a zone is unknown, because the zone's databases were not read. */
-export function createUnreadableZoneError({ name, dumps }: ZoneState): Problem {
-  const unreachable = [dumps?.nb, dumps?.sb].flatMap((dump) =>
-    dump === undefined || isDatabaseDump(dump) || dump.remote === null ? [] : describeUnreachable(dump),
+export function createUnreadableZoneError(zone: ZoneState): Problem {
+  const { name } = zone;
+
+  const dumps = isPeer(zone) ? [] : [zone.dumps.nb, zone.dumps.sb];
+
+  const unreachable = dumps.flatMap((dump) =>
+    isDatabaseDump(dump) || dump.remote === null ? [] : describeUnreachable(dump),
   );
   const text = "the change can affect this zone, but its databases";
   const waiver = getZoneWaiver(name);
@@ -213,9 +218,7 @@ export function findOtherIcNbErrors(deployment: DeploymentState, retiredZones: r
     text: "check the IC-NB remotes; if IC-NB was recreated, run in the zone",
     argv: ["ovn-nbctl", "remove", "NB_Global", ".", "external_ids", IC_NB_UUID_KEY],
   };
-  return [...deployment.zones.values()].flatMap(({ name: zone, view }) =>
-    view !== null && !skipped.has(zone) && isIcDatabaseReplaced(view, "icNb")
-      ? { zone, text, hints: [hint] }
-      : [],
+  return [...deployment.loadedZones.values()].flatMap(({ name: zone, view }) =>
+    !skipped.has(zone) && isIcDatabaseReplaced(view, "icNb") ? { zone, text, hints: [hint] } : [],
   );
 }

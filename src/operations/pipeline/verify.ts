@@ -92,7 +92,7 @@ export function observeOutcome(live: DeploymentState, outcome: PredictedOutcome)
     unclaimed
       .filter((port) => !carriesExistingTraffic(port, outcome))
       .flatMap(({ zone, name }) => {
-        const view = deployment.zones.get(zone)?.view;
+        const view = deployment.loadedZones.get(zone)?.view;
         return (view && findConnectedRouterPort(view, name)?._uuid) ?? [];
       }),
   );
@@ -149,8 +149,8 @@ function findOwnErrors(
  * Reports the new transit switches that have no tunnel key while RBAC restricts every readable zone. Restricted
  * controllers create such a switch in their zones, but cannot allocate its key.
  */
-function findSwitchesWithoutKey({ ic, zones }: DeploymentState, { added }: ForwardingDiff): Problem[] {
-  if (!ic.hasRbac || [...zones.values()].some(({ view }) => view?.restricted === false)) return [];
+function findSwitchesWithoutKey({ ic, loadedZones }: DeploymentState, { added }: ForwardingDiff): Problem[] {
+  if (!ic.hasRbac || [...loadedZones.values()].some(({ view }) => !view.restricted)) return [];
   const names = new Set([...added.values()].flatMap(({ kind, name }) => (kind === "switch" ? name : [])));
   return [...names]
     .filter((name) => !ic.icSbIndexes.datapathBySwitch.has(name))
@@ -176,8 +176,8 @@ function describeUnplannedLosses(removed: ForwardingState, state: ForwardingStat
 function findOutdatedGateways(deployment: DeploymentState, moved: ReadonlySet<string>): Problem[] {
   const bindings = [...deployment.ic.icSb.Port_Binding].filter(({ logical_port }) => moved.has(logical_port));
   return bindings.flatMap(({ logical_port: port, transit_switch: transit, gateway }) =>
-    [...deployment.zones.values()].flatMap(({ name: zone, view }) => {
-      if (view === null || isUnusedTransitSwitch(deployment, zone, transit)) return [];
+    [...deployment.loadedZones.values()].flatMap(({ name: zone, view }) => {
+      if (isUnusedTransitSwitch(deployment, zone, transit)) return [];
       const routerPort = findConnectedRouterPort(view, port);
       const chassis = (routerPort ? findRedirectChassis(view, routerPort.name) : findBoundChassis(view, port))
         ?.name;

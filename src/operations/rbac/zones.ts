@@ -2,11 +2,11 @@ import { ROUTE_TABLES } from "#analysis/explain/index";
 import { withPool } from "#core/connection/connection-pool";
 import { IC_NB_UUID_KEY } from "#core/model/index";
 import { RBAC_RESTRICTED_OPTION } from "#core/model/rbac/index";
-import { detectController } from "#core/model/releases";
+import { detectController } from "#deployment/controller-release";
 import { dumpDeployment } from "#deployment/databases/dump-deployment";
 import { identifyControllers } from "#deployment/probes/identify-controllers";
 import type { ZoneState } from "#deployment/state/deployment-state";
-import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentState, isPeer } from "#deployment/state/deployment-state";
 import type { TableSelection } from "#deployment/state/table-selection";
 import type { RbacConnection } from "./database.ts";
 
@@ -22,8 +22,9 @@ const GLOBAL_ROWS: TableSelection = { icNb: {}, icSb: {}, nb: { NB_Global: true 
 
 /** Returns the NB_Global row of a zone, or undefined if its NB was not read or has another name. */
 function getGlobalRow(zone: ZoneState | undefined) {
-  const [global] = zone?.rows?.nb.table("NB_Global") ?? [];
-  return global?.name === zone?.name ? global : undefined;
+  if (zone === undefined || isPeer(zone)) return undefined;
+  const [global] = zone.rows.nb.table("NB_Global");
+  return global?.name === zone.name ? global : undefined;
 }
 
 /** Reads only the NB_Global row of each zone, so that an unresponsive SB does not delay the result. */
@@ -74,10 +75,12 @@ export async function readZoneAccess(
   });
   if (reports.every((report) => report.connection !== "restricted")) return reports;
   // The report remains in NB after OVN's controller has taken over the zone.
-  const { zones } = new DeploymentState(await dumpDeployment(endpoints, { ...limits, tables: ROUTE_TABLES }));
+  const { loadedZones } = new DeploymentState(
+    await dumpDeployment(endpoints, { ...limits, tables: ROUTE_TABLES }),
+  );
   return reports.map((report) => {
-    const view = zones.get(report.name)?.view;
-    return view != null && detectController(view).kind === "ovn"
+    const zone = loadedZones.get(report.name);
+    return zone !== undefined && detectController(zone).kind === "ovn"
       ? { name: report.name, connection: "unknown", reason: "it runs OVN's controller" }
       : report;
   });

@@ -7,6 +7,7 @@ import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
+import { findView, isPeer } from "#deployment/state/deployment-state";
 import { isDefaultValue } from "../pipeline/index.ts";
 import type { SavedDatabase } from "./saved-database.ts";
 import { ACCESS_TABLES, RBAC_TABLES } from "./server-access.ts";
@@ -57,8 +58,8 @@ function listRegisteredZones({ ic }: DeploymentState): string[] {
   return [...ic.icSb.Availability_Zone].map(({ name }) => name).sort();
 }
 
-function listReadableZones({ zones }: DeploymentState): string[] {
-  return [...zones.values()].flatMap(({ name, view }) => (view === null ? [] : name));
+function listReadableZones({ loadedZones }: DeploymentState): string[] {
+  return [...loadedZones.keys()];
 }
 
 /**
@@ -66,7 +67,9 @@ function listReadableZones({ zones }: DeploymentState): string[] {
  * used.
  */
 function listZoneUuids({ ic, zones }: DeploymentState): string[] {
-  const globals = [...zones.values()].flatMap(({ rows }) => [...(rows?.nb.table("NB_Global") ?? [])]);
+  const globals = [...zones.values()].flatMap((zone) =>
+    isPeer(zone) ? [] : [...zone.rows.nb.table("NB_Global")],
+  );
   return [
     ...[...ic.icNb.IC_NB_Global, ...globals].map(({ _uuid }) => _uuid),
     ...globals.flatMap(({ external_ids }) => external_ids.get(IC_NB_UUID_KEY) ?? []),
@@ -88,14 +91,14 @@ export function listUnrestorablePorts(snapshot: DeploymentState, live: Deploymen
       icNbIndexes.transitSwitchByName.has(transitSwitch) && !icNbIndexes.transitSwitchPortByName.has(port);
     if (saved === undefined || !isZonePort) return [];
     const zone = live.zones.get(saved.name);
-    const view = zone?.view ?? null;
+    const view = findView(zone);
     const isPresent =
-      view === null
+      view === undefined
         ? live.ic.icNbIndexes.transitSwitchByName.has(transitSwitch) ||
           live.ic.icSbIndexes.portByName.has(port)
         : view.nbIndexes.switchPortByName.has(port);
     if (isPresent) return [];
-    const state = view === null ? "may have been deleted from" : "is missing from";
+    const state = view === undefined ? "may have been deleted from" : "is missing from";
     const text = `cannot restore port ${port} on ${transitSwitch}, which ${state} the zone's NB`;
     return [{ zone: saved.name, text, hints: [describePortRecovery(saved, zone, transitSwitch, port)] }];
   });
@@ -107,7 +110,7 @@ function describePortRecovery(
   transitSwitch: string,
   port: string,
 ): string {
-  const indexes = saved.view?.nbIndexes;
+  const indexes = findView(saved)?.nbIndexes;
   const routerPort = indexes?.routerPortByName.get(
     indexes.switchPortByName.get(port)?.options.get("router-port") ?? "",
   );
@@ -116,7 +119,7 @@ function describePortRecovery(
     return `after the restore, recreate the port with ovn-icctl attach, or restore a backup of the zone's NB`;
   const { name, mac, networks } = routerPort;
   // When a transit switch is deleted, the router port remains and keeps its addresses, gateways and filters.
-  if (live?.view?.nbIndexes.routerPortByName.has(name) !== false) {
+  if (findView(live)?.nbIndexes.routerPortByName.has(name) !== false) {
     const columns = ["type=router", "addresses=router", `options:router-port=${name}`];
     const argv = ["ovn-nbctl", "lsp-add", transitSwitch, port, "--", "set", "Logical_Switch_Port", port];
     return `after the restore, run in ${saved.name}: ${shellQuote([...argv, ...columns])}`;

@@ -3,6 +3,7 @@ import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import { probeLiveness } from "#deployment/probes/probe-liveness";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isPeer } from "#deployment/state/deployment-state";
 import type { ChangeOptions, ChangeSession } from "../pipeline/index.ts";
 
 interface ControllerProblems {
@@ -67,18 +68,20 @@ export function createControllerCheck(
 
   let resultWithoutSb: Promise<ControllerProblems> | undefined;
   return async () => {
-    const { row, dumps } = session.deployment().zones.get(zone) ?? {};
-    if (row === undefined) return NO_PROBLEMS;
-    if (dumps && isDatabaseDump(dumps.sb)) return probe(false);
+    const state = session.deployment().zones.get(zone);
+    if (state?.row === undefined) return NO_PROBLEMS;
+    if (!isPeer(state) && isDatabaseDump(state.dumps.sb)) return probe(false);
     resultWithoutSb ??= probe(!dryRun && !force);
     return resultWithoutSb;
   };
 }
 
 /** Checks whether a zone's NB and SB are configured, and neither can be read. */
-export function isZoneDown({ zones }: DeploymentState, zone: string): boolean {
-  const dumps = zones.get(zone)?.dumps;
-  return dumps != null && [dumps.nb, dumps.sb].every((dump) => !isDatabaseDump(dump) && dump.remote !== null);
+export function isZoneDown(deployment: DeploymentState, zone: string): boolean {
+  const dumps = deployment.findConfiguredZone(zone)?.dumps;
+  return (
+    dumps !== undefined && [dumps.nb, dumps.sb].every((dump) => !isDatabaseDump(dump) && dump.remote !== null)
+  );
 }
 
 function hasSequenceNumbers({ icNb, icSb }: ChangeSession): boolean {

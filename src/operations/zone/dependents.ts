@@ -6,6 +6,7 @@ import { summarizeNames } from "#core/util/summarize-names";
 import type { ResolvedTransitPort } from "#deployment/resolved-ports";
 import { listAttachedZones, listZoneTransitPorts } from "#deployment/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 import { summarizeForwarding } from "../pipeline/index.ts";
 import type { ZonePaths } from "./zone-paths.ts";
 
@@ -38,8 +39,7 @@ export function findZoneDependents({ ic, zones }: DeploymentState, name: string)
   const learned = new Map<string, number>();
   const backends = new Map<string, readonly string[]>();
   let hasStaleRoutes = false;
-  for (const { name: other, view } of others) {
-    if (view === null) continue;
+  for (const { name: other, view } of others.filter(isLoaded)) {
     let many = 0;
     for (const route of view.nb.Logical_Router_Static_Route) {
       const from = getLearnedRouteSource(route);
@@ -68,7 +68,7 @@ export function findZoneDependents({ ic, zones }: DeploymentState, name: string)
     learned,
     hasStaleRoutes,
     backends,
-    unknown: others.flatMap((zone) => (zone.view === null ? [zone.name] : [])),
+    unknown: others.flatMap((zone) => (isLoaded(zone) ? [] : [zone.name])),
   };
 }
 
@@ -77,13 +77,13 @@ export function findZoneDependents({ ic, zones }: DeploymentState, name: string)
  * with the zone where it must be run. Only backends with a health check are included.
  */
 export function listBackendRenameCommands(
-  { zones }: DeploymentState,
+  { loadedZones }: DeploymentState,
   name: string,
   next: string,
 ): [string, string[]][] {
-  return [...zones.values()].flatMap(({ name: other, view }) =>
-    [...(view?.sb.Service_Monitor ?? [])].flatMap((monitor): [string, string[]][] => {
-      if (view === null || monitor.options.get("az-name") !== name) return [];
+  return [...loadedZones.values()].flatMap(({ name: other, view }) =>
+    [...view.sb.Service_Monitor].flatMap((monitor): [string, string[]][] => {
+      if (monitor.options.get("az-name") !== name) return [];
       const words = buildBackendZoneArgs(view, monitor, next);
       return words === null ? [] : [[other, ["ovn-nbctl", ...words]]];
     }),
@@ -133,7 +133,7 @@ export function describeLayer2Dependents(deployment: DeploymentState, name: stri
 
 function isLayer2Port({ kind, zone, switchPort, declaration }: ResolvedTransitPort): boolean {
   // IC-SB keeps a deleted port until the zone's controller removes it.
-  if (kind === "switch") return zone?.view === null || switchPort?.type === "switch";
+  if (kind === "switch") return (zone !== undefined && !isLoaded(zone)) || switchPort?.type === "switch";
   // A declared port without a chassis exists in every zone, whichever zone has registered it.
   return (
     declaration !== undefined &&

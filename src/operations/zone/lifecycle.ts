@@ -12,6 +12,7 @@ import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 import type { ChangeOptions, ChangeRequest, ChangeResult, ChangeSession } from "../pipeline/index.ts";
 import { applyChange, getZoneWaiver, listTransitScopes, listZoneScopes } from "../pipeline/index.ts";
 import { createControllerCheck, isZoneDown } from "./controller-check.ts";
@@ -35,6 +36,7 @@ import { findZonePaths } from "./zone-paths.ts";
 
 /** The default name of the router that kube-ovn creates in every zone. */
 const KUBE_OVN_ROUTER = "ovn-cluster";
+
 const KUBE_OVN_HINT =
   "set auto-route to false in kube-ovn's ovn-ic-config ConfigMap; this also stops route learning";
 
@@ -53,7 +55,7 @@ export async function drainZone(
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
   const state = session.deployment().zones.get(zone);
-  if (state?.row !== undefined && state.view === null) {
+  if (state?.row !== undefined && !isLoaded(state)) {
     const waiver = getZoneWaiver(zone);
     if (options.allow?.includes(waiver)) return drainLostZone(session, zone, options);
     session.requireZone(["nb"], zone, { text: "if the site is lost, add", argv: ["--allow", waiver] });
@@ -150,8 +152,8 @@ export async function undrainZone(
 }
 
 /** Returns `NB_Global.options`. The result is empty if the zone's NB was not read. */
-function getZoneOptions({ zones }: DeploymentState, zone: string): ReadonlyMap<string, string> {
-  const [global] = zones.get(zone)?.rows?.nb.table("NB_Global") ?? [];
+function getZoneOptions(deployment: DeploymentState, zone: string): ReadonlyMap<string, string> {
+  const [global] = deployment.findConfiguredZone(zone)?.rows.nb.table("NB_Global") ?? [];
   return global?.options ?? new Map();
 }
 
@@ -296,7 +298,7 @@ export async function renameZone(
     };
     const renamesRows =
       deployment.ic.hasRbac && [name, next].some((one) => deployment.ic.icSbIndexes.zoneByName.has(one));
-    if (deployment.zones.get(zone)?.view?.restricted === true)
+    if (deployment.loadedZones.get(zone)?.view.restricted === true)
       warnings.push({
         zone: name,
         text: `the zone's controller suspends synchronization until its certificate has the name ${next}`,
@@ -357,9 +359,10 @@ export async function adoptZone(
 }
 
 /** Reports any evidence that `former` and `name` are two different zones. */
-function findAdoptionConflicts({ ic, zones }: DeploymentState, former: string, name: string): Problem[] {
+function findAdoptionConflicts(deployment: DeploymentState, former: string, name: string): Problem[] {
+  const { ic, zones } = deployment;
   const conflicts: Problem[] = [];
-  const [global] = zones.get(former)?.rows?.nb.table("NB_Global") ?? [];
+  const [global] = deployment.findConfiguredZone(former)?.rows.nb.table("NB_Global") ?? [];
   if (global?.name === former)
     conflicts.push({
       zone: former,

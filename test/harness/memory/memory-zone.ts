@@ -1,9 +1,11 @@
 /** Reconciler inputs, written as plain rows and typed by the schemas. */
 import type { ChangeSet, ColumnName, Insert, OvsSchema, Uuid } from "ovsdb-client-ts";
-import type { DatabaseName, IcSbAccess, Schemas, TableKey, TableOf } from "#core/model/index";
-import { isSameIdentity, SCHEMAS, ZoneView } from "#core/model/index";
+import type { DatabaseName, Schemas, TableKey, TableOf } from "#core/model/index";
+import { isSameIdentity, SCHEMAS } from "#core/model/index";
 import { reduceSchema } from "#core/model/rbac/index";
 import type { ZoneSources } from "#core/model/zone-view";
+import type { IcSbAccess } from "#core/sync/plan/controller-view";
+import { ControllerView } from "#core/sync/plan/controller-view";
 import type { AnyColumns, AnyEdit } from "./fixture-database.ts";
 import { FixtureDatabase, labelToUuid } from "./fixture-database.ts";
 
@@ -63,7 +65,7 @@ export type FixtureDatabases = { readonly [D in DatabaseName]: FixtureDatabase<S
 /** Four in-memory databases, together with the view through which the reconcilers read them. */
 export class MemoryZone {
   readonly databases: FixtureDatabases;
-  readonly view: ZoneView;
+  readonly view: ControllerView;
 
   constructor(
     given: FixtureRows,
@@ -77,7 +79,7 @@ export class MemoryZone {
       icSb: new FixtureDatabase("icSb", SCHEMAS.icSb, buildServerSchema("icSb", options)),
     };
     const { leader = true, confirmed = null, incomplete = [] } = options;
-    this.view = new ZoneView(watch(this.databases), {
+    this.view = new ControllerView(watch(this.databases), {
       leader,
       access: options.access,
       confirmedNbIcCfg: confirmed,
@@ -133,13 +135,17 @@ const UNCERTAIN_IDENTITY_TABLES: readonly string[] = [
   "icSb.Port_Binding",
 ];
 
-function affectsZoneIdentity(view: ZoneView, database: DatabaseName, changes: ChangeSet<OvsSchema>): boolean {
+function affectsZoneIdentity(
+  view: ControllerView,
+  database: DatabaseName,
+  changes: ChangeSet<OvsSchema>,
+): boolean {
   const tables = view.isIdentityAmbiguous ? UNCERTAIN_IDENTITY_TABLES : IDENTITY_TABLES;
   return changes.some(({ table }) => tables.includes(`${database}.${table}`));
 }
 
 /** Returns the reconcilers' view of the given rows. */
-export function createZoneView(given: FixtureRows, options: MemoryZoneOptions = {}): ZoneView {
+export function createZoneView(given: FixtureRows, options: MemoryZoneOptions = {}): ControllerView {
   return new MemoryZone(given, options).view;
 }
 

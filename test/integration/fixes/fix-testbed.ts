@@ -155,8 +155,10 @@ export class FixTestbed {
 }
 
 /** Returns the views of the first and the second zone, regardless of their names. */
-export function listZoneViews({ dumps, zones }: DeploymentState): ZoneView[] {
-  return dumps.zones.flatMap((one) => [...zones.values()].find((zone) => zone.dumps === one)?.view ?? []);
+export function listZoneViews({ dumps, loadedZones }: DeploymentState): ZoneView[] {
+  return dumps.zones.flatMap(
+    (one) => [...loadedZones.values()].find((zone) => zone.dumps === one)?.view ?? [],
+  );
 }
 
 function buildClaimOperations(view: ZoneView, binding: PortBinding | undefined, name = ""): JsonValue[] {

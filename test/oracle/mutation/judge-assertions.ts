@@ -80,9 +80,9 @@ function generateCases(observation: Observation, one: WorkingFlow): AssertionCas
 }
 
 /** Checks whether a router has a route to an address behind a next hop, other than a default route. */
-function hasRoute({ zones }: DeploymentState, end: string, text: string): boolean {
+function hasRoute({ loadedZones }: DeploymentState, end: string, text: string): boolean {
   const [zone = "", name] = end.split("/");
-  const [view, address] = [zones.get(zone)?.view, parseAddress(text)];
+  const [view, address] = [loadedZones.get(zone)?.view, parseAddress(text)];
   const router = view && [...view.nb.Logical_Router].find((one) => one.name === name);
   if (!view || !router || address === null) return false;
   const { network } = createNetworkEndpoint(zone, view, router, address).target;
@@ -92,7 +92,7 @@ function hasRoute({ zones }: DeploymentState, end: string, text: string): boolea
 /** Finds the default gateway of a VM, and a transit switch of its domain. */
 function findRouter({ before, hosts }: Observation, { zone, addresses: [address = ""] }: FlowEnd) {
   const host = hosts.find((one) => one.zone === zone && one.addresses.includes(address));
-  const view = before.zones.get(zone)?.view;
+  const view = before.loadedZones.get(zone)?.view;
   if (!view || !host?.chassis) return null;
   const router = [...view.nb.Logical_Router].find((one) =>
     listRouterPorts(view, one).some(({ mac }) => mac === host.gatewayMac),

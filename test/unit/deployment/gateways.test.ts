@@ -32,7 +32,7 @@ function resolve(mutations: readonly Mutation[]) {
   ];
   for (const mutate of [...chassis, ...mutations]) mutate(fixture);
   const deployment = new DeploymentState(fixture.dumps);
-  const view = deployment.zones.get("az1")?.view;
+  const view = deployment.loadedZones.get("az1")?.view;
   const port = view?.nbIndexes.routerPortByName.get("lr1-ts1");
   assert(view != null && port !== undefined);
   return { deployment, view, gateways: resolvePortGateways(view, port) };

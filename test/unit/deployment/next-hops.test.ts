@@ -30,7 +30,7 @@ function load(mutate: FixtureMutation, omit: OmitDumps = (dumps) => dumps) {
   const fixture = createDeploymentWithVms();
   mutate(fixture);
   const deployment = new DeploymentState(omit(fixture.dumps)).withOptionalIc();
-  const view = required(deployment.zones.get("az1")?.view);
+  const view = required(deployment.loadedZones.get("az1")?.view);
   return {
     deployment,
     view,

@@ -1,24 +1,21 @@
 import { expect, test } from "vitest";
 import type { ZoneView } from "#core/model/index";
-import type { Behavior } from "#core/model/releases";
-import {
-  detectController,
-  detectNorthdRelease,
-  findNextChange,
-  hasBehavior,
-  isNewerThanTable,
-  supportsOption,
-} from "#core/model/releases";
+import { NORTHD_BEHAVIORS } from "#core/model/release-table";
+import type { Behavior, NorthdBehavior } from "#core/model/releases";
+import { detectNorthdRelease, findNextChange, hasBehavior, isNewerThanTable } from "#core/model/releases";
+import { detectController, hasControllerBehavior, supportsOption } from "#deployment/controller-release";
 import { isDatabaseDump } from "#deployment/state/database-dump";
-import type { DeploymentDumps } from "#deployment/state/deployment-state";
+import type { DeploymentDumps, LoadedZone } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "../analysis/doctor/deployment-fixture.ts";
 
-function loadZone(dumps: DeploymentDumps): ZoneView {
-  const view = new DeploymentState(dumps).zones.get("az1")?.view;
-  if (view == null) throw new Error("az1 was not loaded");
-  return view;
+function loadZone(dumps: DeploymentDumps): LoadedZone {
+  const zone = new DeploymentState(dumps).loadedZones.get("az1");
+  if (zone === undefined) throw new Error("az1 was not loaded");
+  return zone;
 }
+
+const isNorthdBehavior = (behavior: Behavior): behavior is NorthdBehavior => behavior in NORTHD_BEHAVIORS;
 
 /** Loads a zone that runs ovn-northd and OVN's controller of one version. */
 const loadOvnZone = (version: string) =>
@@ -33,7 +30,7 @@ function loadZoneWithSchema(version: string): ZoneView {
       ...zone,
       nb: isDatabaseDump(nb) ? { ...nb, schema: { ...nb.schema, version } } : nb,
     })),
-  });
+  }).view;
 }
 
 test.each([
@@ -46,7 +43,7 @@ test.each([
   ["25.09.90", "26.03"],
   ["26.03.90", "26.09"],
 ])("ovn-northd %s belongs to release %s", (version, release) => {
-  expect(detectNorthdRelease(loadOvnZone(version))).toEqual({ release, certain: true });
+  expect(detectNorthdRelease(loadOvnZone(version).view)).toEqual({ release, certain: true });
 });
 
 test.each([
@@ -98,24 +95,28 @@ test.each<[Behavior, string, boolean]>([
   ["stable-routes-on-disabled-router", "26.03.0", true],
   ["deletes-duplicate-learned-routes", "26.09.0", false],
 ])("%s in OVN %s is %s", (behavior, version, expected) => {
-  expect(hasBehavior(loadOvnZone(version), behavior)).toBe(expected);
+  const zone = loadOvnZone(version);
+  const actual = isNorthdBehavior(behavior)
+    ? hasBehavior(zone.view, behavior)
+    : hasControllerBehavior(zone, behavior);
+  expect(actual).toBe(expected);
 });
 
 test("this project's controller has every controller behavior, even with an old ovn-northd", () => {
   const options = { northd_internal_version: "23.03.1-20.27.0-70.6" };
-  const view = loadZone(new DeploymentFixture().set("az1.nb", "NB_Global", "az1", { options }).dumps);
-  expect(hasBehavior(view, "transit-routers")).toBe(true);
-  expect(hasBehavior(view, "deletes-duplicate-learned-routes")).toBe(true);
-  expect(hasBehavior(view, "deletes-transit-router-datapaths")).toBe(false);
-  expect(hasBehavior(view, "load-balancer-on-all-gateway-ports")).toBe(false);
+  const zone = loadZone(new DeploymentFixture().set("az1.nb", "NB_Global", "az1", { options }).dumps);
+  expect(hasControllerBehavior(zone, "transit-routers")).toBe(true);
+  expect(hasControllerBehavior(zone, "deletes-duplicate-learned-routes")).toBe(true);
+  expect(hasControllerBehavior(zone, "deletes-transit-router-datapaths")).toBe(false);
+  expect(hasBehavior(zone.view, "load-balancer-on-all-gateway-ports")).toBe(false);
 });
 
 test("OVN's controller of an unknown release is assumed to lack a behavior", () => {
   const fixture = new DeploymentFixture().runOvnController("az1", "26.03.1");
   fixture.set("az1.nb", "NB_Global", "az1", { options: { northd_internal_version: undefined } });
-  const view = loadZone(fixture.dumps);
-  expect(detectController(view)).toEqual({ kind: "ovn", release: null });
-  expect(hasBehavior(view, "sequence-numbers")).toBe(false);
+  const zone = loadZone(fixture.dumps);
+  expect(detectController(zone)).toEqual({ kind: "ovn", release: null });
+  expect(hasControllerBehavior(zone, "sequence-numbers")).toBe(false);
 });
 
 test.each<[string, Behavior, string | undefined]>([
@@ -128,11 +129,9 @@ test.each<[string, Behavior, string | undefined]>([
 });
 
 test("a zone is newer than the table if its ovn-northd or its NB schema is", () => {
-  expect(["26.09.7", "26.09.90", "27.03.0"].map(loadOvnZone).map(isNewerThanTable)).toEqual([
-    false,
-    true,
-    true,
-  ]);
+  expect(
+    ["26.09.7", "26.09.90", "27.03.0"].map((version) => isNewerThanTable(loadOvnZone(version).view)),
+  ).toEqual([false, true, true]);
   expect(["7.19.1", "7.20.0", "8.0.0"].map(loadZoneWithSchema).map(isNewerThanTable)).toEqual([
     false,
     true,

@@ -1,7 +1,7 @@
 /** The treatment of a port of type `switch` on a transit switch. test/oracle/trace covers its packets. */
 import { expect, test } from "vitest";
 import { listGateways } from "#analysis/status/gateways";
-import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentState, isLoaded } from "#deployment/state/deployment-state";
 import { findDrainErrors } from "#operations/gateway/drain-checks";
 import { checkZoneRemoval } from "#operations/zone/removal-check";
 import type { FixtureMutation } from "../analysis/doctor/cases/mutations.ts";
@@ -44,8 +44,8 @@ test.each<[string, FixtureMutation, string]>([
 test("a drain of the port's gateway is refused", () => {
   const deployment = load();
   const zone = deployment.zones.get("az1");
-  if (zone?.view == null) throw new Error("the fixture lacks zone az1");
-  expect(findDrainErrors(deployment, { ...zone, view: zone.view }, "gw1").map(({ text }) => text)).toEqual([
+  if (!isLoaded(zone)) throw new Error("the fixture lacks zone az1");
+  expect(findDrainErrors(deployment, zone, "gw1").map(({ text }) => text)).toEqual([
     "port down1 is pinned to gw1 by options:requested-chassis and cannot fail over",
   ]);
 });

@@ -13,6 +13,7 @@ import {
 import { DeploymentFixture } from "../analysis/doctor/deployment-fixture.ts";
 
 type Mutation = (fixture: DeploymentFixture) => unknown;
+
 type ZoneSb = "az1.sb" | "az2.sb";
 
 /**
@@ -66,8 +67,8 @@ function buildDumps(mutations: readonly Mutation[]): DeploymentDumps {
 
 /** Summarizes the tunnel from gw1 in az1 to gw2, unless `query` names other chassis. */
 function summarize(dumps: DeploymentDumps, query: Partial<TunnelQuery> = {}): string {
-  const { zones } = new DeploymentState(dumps).withOptionalIc();
-  const view = zones.get("az1")?.view;
+  const { zones, loadedZones } = new DeploymentState(dumps).withOptionalIc();
+  const view = loadedZones.get("az1")?.view;
   assert(view);
   const receiver = zones.get(query.to === "gw1" ? "az1" : "az2");
   const result = resolveTunnelBetween(view, receiver, { zone: "az1", from: "gw1", to: "gw2", ...query });

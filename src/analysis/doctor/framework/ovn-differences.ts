@@ -4,7 +4,6 @@
  */
 import { isRejectionEnforced } from "#analysis/explain/index";
 import { isAggregateDiscardRow } from "#analysis/routing/aggregate-discards";
-import type { ZoneView } from "#core/model/index";
 import {
   findIcRoutesOnSwitch,
   findRoutersByStaticRoute,
@@ -14,19 +13,20 @@ import {
   networkKey,
 } from "#core/model/index";
 import type { ControllerBehavior } from "#core/model/releases";
-import { hasBehavior, hasLinkLocalNexthop } from "#core/model/releases";
 import { parsePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 import type { RowDescription } from "#core/sync/plan/index";
 import { evaluateOffers } from "#core/sync/reconcilers/index";
+import { hasControllerBehavior, hasLinkLocalNexthop } from "#deployment/controller-release";
+import type { LoadedZone } from "#deployment/state/deployment-state";
 
 type Change = Omit<RowDescription, "database">;
 
 /** A kind of database change that a controller makes only if it has a certain behavior. */
 interface Difference {
   readonly behavior: ControllerBehavior;
-  readonly matches: (change: Change, view: ZoneView) => boolean;
+  readonly matches: (change: Change, zone: LoadedZone) => boolean;
 }
 
 const isPlannedBy =
@@ -84,32 +84,34 @@ const LEFTOVERS: readonly Difference[] = [
   { behavior: "deletes-routes-of-detached-router", matches: isRouteOfDetachedRouter },
   {
     behavior: "deletes-aggregate-discard-routes",
-    matches: ({ uuid }, view) => isAggregateDiscardRow(view, { uuid: uuid ?? "" }),
+    matches: ({ uuid }, { view }) => isAggregateDiscardRow(view, { uuid: uuid ?? "" }),
   },
   { behavior: "deletes-transit-router-port-bindings", matches: isPortOfExistingTransitRouter },
 ];
 
 /** Returns the changes that the zone's own controller would also make. */
-export function omitOvnDifferences<C extends Change>(view: ZoneView, changes: readonly C[]): readonly C[] {
-  const differences = DIFFERENCES.filter(({ behavior }) => !hasBehavior(view, behavior));
-  return changes.filter((change) => !differences.some(({ matches }) => matches(change, view)));
+export function omitOvnDifferences<C extends Change>(zone: LoadedZone, changes: readonly C[]): readonly C[] {
+  const differences = DIFFERENCES.filter(({ behavior }) => !hasControllerBehavior(zone, behavior));
+  return changes.filter((change) => !differences.some(({ matches }) => matches(change, zone)));
 }
 
 /** Returns whether a change deletes a stale row that the zone's own controller leaves behind. */
-export function isOvnLeftover(view: ZoneView, change: Change): boolean {
+export function isOvnLeftover(zone: LoadedZone, change: Change): boolean {
   if (change.action !== "delete") return false;
-  return LEFTOVERS.some(({ behavior, matches }) => !hasBehavior(view, behavior) && matches(change, view));
+  return LEFTOVERS.some(
+    ({ behavior, matches }) => !hasControllerBehavior(zone, behavior) && matches(change, zone),
+  );
 }
 
 /** Matches an advertised route on a transit switch on which its zone has no port. */
-function isRouteOfDeletedPort({ uuid }: Change, view: ZoneView): boolean {
+function isRouteOfDeletedPort({ uuid }: Change, { view }: LoadedZone): boolean {
   const route = view.icSb.Route.get(uuid ?? "");
   if (route === undefined) return false;
   return !view.icSbIndexes.portBySwitch.find(route.transit_switch).some((port) => view.isOwnRow(port));
 }
 
 /** Matches a learned route of a router that has no transit port with an address. */
-function isRouteOfDetachedRouter({ uuid }: Change, view: ZoneView): boolean {
+function isRouteOfDetachedRouter({ uuid }: Change, { view }: LoadedZone): boolean {
   const route = view.nb.Logical_Router_Static_Route.get(uuid ?? "");
   if (route === undefined) return false;
   return findRoutersByStaticRoute(view, route)
@@ -117,7 +119,8 @@ function isRouteOfDetachedRouter({ uuid }: Change, view: ZoneView): boolean {
     .every(({ address }) => address === "");
 }
 
-function isPortOfExistingTransitRouter({ uuid }: Change, { icNb, icSb }: ZoneView): boolean {
+function isPortOfExistingTransitRouter({ uuid }: Change, { view }: LoadedZone): boolean {
+  const { icNb, icSb } = view;
   return icNb.Transit_Router.get(icSb.Port_Binding.get(uuid ?? "")?.nb_ic_uuid ?? "") !== undefined;
 }
 
@@ -125,7 +128,8 @@ function isPortOfExistingTransitRouter({ uuid }: Change, { icNb, icSb }: ZoneVie
  * Matches the deletion of a learned route if the route is still advertised and is accepted by the zone's
  * controller. Also matches the deletion of duplicates of such a route.
  */
-function isMaintainedLearnedRoute({ table, action, uuid }: Change, view: ZoneView): boolean {
+function isMaintainedLearnedRoute({ table, action, uuid }: Change, zone: LoadedZone): boolean {
+  const { view } = zone;
   if (table !== "Logical_Router_Static_Route" || action !== "delete") return false;
   const row = view.nb.Logical_Router_Static_Route.get(uuid ?? "");
   const source = row && view.icSb.Route.get(getLearnedRouteSource(row) ?? "");
@@ -135,14 +139,14 @@ function isMaintainedLearnedRoute({ table, action, uuid }: Change, view: ZoneVie
     .flatMap((router) => evaluateOffers(view, router, source))
     .some(({ evaluations }) =>
       evaluations.every(
-        ({ rejection }) => rejection === null || !isRejectionEnforced(view, rejection.reason),
+        ({ rejection }) => rejection === null || !isRejectionEnforced(zone, rejection.reason),
       ),
     );
 }
 
 /** Matches the deletion of certain routes from IC-SB. */
 function isWithdrawalOf(isSelected: (route: Route) => boolean): Difference["matches"] {
-  return ({ table, action, uuid }, view) => {
+  return ({ table, action, uuid }, { view }) => {
     const route = table === "Route" && action === "delete" ? view.icSb.Route.get(uuid ?? "") : undefined;
     return route !== undefined && isSelected(route);
   };
@@ -164,7 +168,7 @@ function isUnmaintainedUpdate(change: Change): boolean {
 
 /** Matches the registration of certain switch ports in IC-SB. */
 function isRegistrationOf(isSelected: (port: LogicalSwitchPort) => boolean): Difference["matches"] {
-  return ({ table, action, name }, view) => {
+  return ({ table, action, name }, { view }) => {
     if (table !== "Port_Binding" || action !== "insert") return false;
     const port = view.nbIndexes.switchPortByName.get(name);
     return port !== undefined && isSelected(port);
@@ -175,7 +179,7 @@ function isRegistrationOf(isSelected: (port: LogicalSwitchPort) => boolean): Dif
  * Matches a new IPv6 route if its prefix is at least as long as the prefix of an IPv6 deny list entry. Old
  * OVN releases compare only the prefix lengths.
  */
-function isBlockedByIpv6DenyList({ action, columns }: Change, view: ZoneView): boolean {
+function isBlockedByIpv6DenyList({ action, columns }: Change, { view }: LoadedZone): boolean {
   const prefix = action === "insert" ? parsePrefix(String(columns.ip_prefix?.new)) : null;
   if (prefix?.family !== 6) return false;
   const { prefixes } = getZoneFilter(view, "ic-route-blacklist").list;
@@ -186,7 +190,7 @@ function isBlockedByIpv6DenyList({ action, columns }: Change, view: ZoneView): b
  * Matches a duplicate advertisement: the router has several ports on one transit switch, and the route is
  * already advertised on that switch.
  */
-function isSecondAdvertisement({ table, action, columns }: Change, view: ZoneView): boolean {
+function isSecondAdvertisement({ table, action, columns }: Change, { view }: LoadedZone): boolean {
   if (table !== "Route" || action !== "insert") return false;
   const [prefix, transitSwitch] = [String(columns.ip_prefix?.new), String(columns.transit_switch?.new)];
   const router = view.nb.Logical_Router.get(getExternalId(columns, "lr-id"));
@@ -194,13 +198,13 @@ function isSecondAdvertisement({ table, action, columns }: Change, view: ZoneVie
   return findIcRoutesOnSwitch(view, transitSwitch, networkKey(prefix)).some((route) => view.isOwnRow(route));
 }
 
-function isDiscardAdvertisement({ table, action, columns }: Change, view: ZoneView): boolean {
+function isDiscardAdvertisement({ table, action, columns }: Change, { view }: LoadedZone): boolean {
   if (table !== "Route" || action !== "insert") return false;
   return view.nb.Logical_Router_Static_Route.get(getExternalId(columns, "nb-id"))?.nexthop === "discard";
 }
 
 /** Matches the deletion of a route that OVN advertises for the discard route of a former aggregate. */
-function isAdvertisedAggregateDiscard({ table, action, uuid }: Change, view: ZoneView): boolean {
+function isAdvertisedAggregateDiscard({ table, action, uuid }: Change, { view }: LoadedZone): boolean {
   const route = table === "Route" && action === "delete" ? view.icSb.Route.get(uuid ?? "") : undefined;
   return isAggregateDiscardRow(view, { uuid: route?.external_ids.get("nb-id") ?? "" });
 }

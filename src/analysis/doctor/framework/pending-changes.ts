@@ -43,8 +43,8 @@ export function canMakeProgress(
  * Returns how much longer than usual a change may wait for a zone's cron job, in milliseconds. One run may be missed.
  * Without a stated interval, the change is never overdue.
  */
-export function getCronAllowance({ zones }: DeploymentState, zone: string | null): number {
-  const ids = zones.get(zone ?? "")?.view?.nb.NB_Global.first()?.external_ids;
+export function getCronAllowance({ loadedZones }: DeploymentState, zone: string | null): number {
+  const ids = loadedZones.get(zone ?? "")?.view.nb.NB_Global.first()?.external_ids;
   const seconds = Number(ids?.get(CONTROLLER_STATUS_KEYS.cronInterval));
   return seconds > 0 ? 2 * seconds * 1000 : Number.POSITIVE_INFINITY;
 }

@@ -74,7 +74,7 @@ export function* findStaleRows(
   const more = rows.length > names.length ? ` and ${rows.length - names.length} more` : "";
   const several = what.endsWith("switch") ? `${what}es` : what === "chassis" ? what : `${what}s`;
   // Waiting cannot clear the finding if the controller leaves one of the rows behind.
-  const pending = own.some((one) => isOvnLeftover(zone.view, one))
+  const pending = own.some((one) => isOvnLeftover(zone, one))
     ? []
     : own.map((one) => getChangeKey(zone.name, one));
   yield {

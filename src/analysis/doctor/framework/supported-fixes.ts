@@ -1,7 +1,9 @@
 import { addCondition, controllerStatusFix, isSyncOnceFix } from "#analysis/fixes/fixes";
-import { detectController, getNorthdVersion, getOptionRelease, supportsOption } from "#core/model/releases";
+import { getNorthdVersion } from "#core/model/releases";
 import type { Fix } from "#core/util/problem";
+import { detectController, getOptionRelease, supportsOption } from "#deployment/controller-release";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 import { holdsZoneLock, listCronJobOptions } from "../shared/zone-liveness.ts";
 
 /**
@@ -15,18 +17,18 @@ export function selectSupportedFixes({ zones }: DeploymentState, fixes: readonly
       return controllerStatusFix(zone.name);
     if (isSyncOnceFix(fix) && zone?.liveness.activeController === "cron")
       return { ...fix, argv: [...fix.argv, ...listCronJobOptions(zone)] };
-    const view = zone?.view ?? null;
+
     const [, verb, table = "", , setting = ""] = fix.argv;
     const option = /^options:([^=]+)=/.exec(setting)?.[1];
-    if (view === null || verb !== "set" || option === undefined) return fix;
-    const controller = detectController(view);
+    if (!isLoaded(zone) || verb !== "set" || option === undefined) return fix;
+    const controller = detectController(zone);
     const isSupported = supportsOption(controller, option, table);
     if (isSupported === false) return [];
     const since = getOptionRelease(option, table);
     // OVN's controller may have taken over a zone without changing any row.
     const mayBeIgnored =
       typeof since === "string" &&
-      supportsOption({ kind: "ovn", release: getNorthdVersion(view) }, option, table) === false;
+      supportsOption({ kind: "ovn", release: getNorthdVersion(zone.view) }, option, table) === false;
     if (isSupported && !mayBeIgnored) return fix;
     const required = `the zone's controller is ovn-ic-tools${since ? ` or OVN ${since} or later` : ""}`;
     return addCondition(fix, required);

@@ -1,9 +1,11 @@
 import { isRejectionEnforced, UNUSABLE_ROUTE_REASONS } from "#analysis/explain/index";
 import type { DatabaseName, Diagnostic, RouteReason, RowRef, ZoneView } from "#core/model/index";
 import { isRouteReason, joinKey, normalizeRouteName } from "#core/model/index";
+import { ControllerView } from "#core/sync/plan/controller-view";
 import type { RowDescription } from "#core/sync/plan/index";
 import { describeRows, omitHeldDeletions, planFullPass } from "#core/sync/plan/index";
 import { RECONCILERS } from "#core/sync/reconcilers/index";
+import type { LoadedZone } from "#deployment/state/deployment-state";
 import { listPendingNorthdRows } from "../shared/northd-progress.ts";
 import { omitOvnDifferences } from "./ovn-differences.ts";
 
@@ -42,7 +44,8 @@ export interface ZoneDryRun {
  * run on that zone. If the zone runs OVN's controller, the result includes only the changes that OVN's
  * controller would also make.
  */
-export function dryRunZone(view: ZoneView): ZoneDryRun {
+export function dryRunZone(zone: LoadedZone): ZoneDryRun {
+  const { view } = zone;
   const diagnostics = new Map<string, Diagnostic>();
   const keep = (diagnostic: Diagnostic) => diagnostics.set(diagnostic.text, diagnostic);
   const rejections = new Map<string, RejectionGroup>();
@@ -50,7 +53,7 @@ export function dryRunZone(view: ZoneView): ZoneDryRun {
   const explain = (diagnostic: Diagnostic) => {
     const { reason, decidedBy } = diagnostic;
     if (!isRouteReason(reason)) return;
-    if (isMisleadingRejection(view, diagnostic)) return;
+    if (isMisleadingRejection(zone, diagnostic)) return;
     if (diagnostic.subject.database !== "icSb") unadvertised.push(diagnostic);
     const key = joinKey(reason, decidedBy?.uuid ?? "", decidedBy?.option ?? "");
     const known = rejections.get(key);
@@ -61,10 +64,16 @@ export function dryRunZone(view: ZoneView): ZoneDryRun {
   };
   // Plan as if this zone's controller held the IC-SB lock. The result then also includes changes that are
   // made only by the leader.
-  const transactions = planFullPass(view, RECONCILERS, { warn: keep, finding: keep, explain, leader: true });
+  const planner = ControllerView.forDryRun(view);
+  const transactions = planFullPass(planner, RECONCILERS, {
+    warn: keep,
+    finding: keep,
+    explain,
+    leader: true,
+  });
   // A route whose replacement is missing still carries traffic, so it must not be reported as stale.
   const changes = transactions.flatMap((transaction) =>
-    omitHeldDeletions(view, transaction.parts).flatMap((part) => {
+    omitHeldDeletions(planner, transaction.parts).flatMap((part) => {
       const needsLeader = part.operations.some(({ leader }) => leader);
       return describeRows([{ ...transaction, parts: [part] }]).map((row) => ({
         ...row,
@@ -78,7 +87,7 @@ export function dryRunZone(view: ZoneView): ZoneDryRun {
     diagnostics: [...diagnostics.values()],
     rejections: [...rejections.values()],
     unadvertised,
-    changes: view.passCache.run(() => omitOvnDifferences(view, changes)),
+    changes: view.passCache.run(() => omitOvnDifferences(zone, changes)),
     northdRows: listPendingNorthdRows(view),
   };
 }
@@ -88,9 +97,9 @@ export class ZoneDryRuns {
   readonly #results = new Map<ZoneView, ZoneDryRun>();
 
   /** Returns the result of `dryRunZone`. */
-  get(view: ZoneView): ZoneDryRun {
-    const result = this.#results.get(view) ?? dryRunZone(view);
-    this.#results.set(view, result);
+  get(zone: LoadedZone): ZoneDryRun {
+    const result = this.#results.get(zone.view) ?? dryRunZone(zone);
+    this.#results.set(zone.view, result);
     return result;
   }
 }
@@ -99,9 +108,10 @@ export class ZoneDryRuns {
  * Checks whether a rejection would wrongly suggest that the zone lacks a route. A zone does not need to learn
  * its own routes, and an old OVN release learns some routes that newer releases reject.
  */
-function isMisleadingRejection(view: ZoneView, { reason, subject }: Diagnostic): boolean {
+function isMisleadingRejection(zone: LoadedZone, { reason, subject }: Diagnostic): boolean {
+  const { view } = zone;
   const route = subject.table === "Route" ? view.icSb.Route.get(subject.uuid) : undefined;
   if (route === undefined) return false;
   if (reason === "learning-off") return view.isOwnRow(route);
-  return !UNUSABLE_ROUTE_REASONS.has(reason) && !isRejectionEnforced(view, reason);
+  return !UNUSABLE_ROUTE_REASONS.has(reason) && !isRejectionEnforced(zone, reason);
 }

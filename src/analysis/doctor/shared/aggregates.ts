@@ -35,23 +35,21 @@ export interface ActiveAggregate {
 }
 
 /** Lists the configured aggregates that have a route in IC-SB. */
-export const listActiveAggregates = memoizeByIdentity(({ zones }: DeploymentState): ActiveAggregate[] =>
-  [...zones.values()].flatMap(({ name: zone, view }) =>
-    view === null
-      ? []
-      : [...view.nb.Logical_Router]
-          .flatMap((router) =>
-            listAttachedTransitSwitches(view, router._uuid).flatMap((name) =>
-              listTransitPorts(view, router, name),
-            ),
-          )
-          .flatMap((port) =>
-            getPortAggregates(port).aggregates.flatMap((aggregate) =>
-              findIcRoutesOnSwitch(view, port.transitSwitch, aggregate.text)
-                .filter((route) => route.external_ids.get("lr-id") === port.router._uuid)
-                .map((route) => ({ zone, view, port, aggregate, route })),
-            ),
-          ),
+export const listActiveAggregates = memoizeByIdentity(({ loadedZones }: DeploymentState): ActiveAggregate[] =>
+  [...loadedZones.values()].flatMap(({ name: zone, view }) =>
+    [...view.nb.Logical_Router]
+      .flatMap((router) =>
+        listAttachedTransitSwitches(view, router._uuid).flatMap((name) =>
+          listTransitPorts(view, router, name),
+        ),
+      )
+      .flatMap((port) =>
+        getPortAggregates(port).aggregates.flatMap((aggregate) =>
+          findIcRoutesOnSwitch(view, port.transitSwitch, aggregate.text)
+            .filter((route) => route.external_ids.get("lr-id") === port.router._uuid)
+            .map((route) => ({ zone, view, port, aggregate, route })),
+        ),
+      ),
   ),
 );
 
@@ -80,9 +78,8 @@ export interface AggregatePeer {
 
 /** Lists the routers in readable zones that could learn an IC-SB route. */
 export function listPeers(deployment: DeploymentState, route: Route): AggregatePeer[] {
-  return [...deployment.zones.values()].flatMap((zone) => {
+  return [...deployment.loadedZones.values()].flatMap((zone) => {
     const { name, view } = zone;
-    if (view === null) return [];
     const { routerPortByName, routerByPort } = view.nbIndexes;
     const byRouter = groupByKeys(evaluateLearning(deployment, zone, route, true, null), ({ port }) => {
       const router = routerByPort.get(routerPortByName.get(port ?? "")?._uuid ?? "");

@@ -1,6 +1,7 @@
 import type { CertificateInfo } from "#core/connection/server-status";
 import { readControllerStatus } from "#core/model/liveness-protocol";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isPeer } from "#deployment/state/deployment-state";
 import { listProbedDatabases } from "./databases.ts";
 
 /** A certificate that a server has presented, that a local file contains, or that a controller has reported. */
@@ -39,10 +40,12 @@ export function listCertificates(deployment: DeploymentState): ObservedCertifica
 }
 
 function* listControllerCertificates({ zones }: DeploymentState): Generator<ObservedCertificate> {
-  for (const { name: zone, dumps, rows, liveness } of zones.values()) {
-    const [global] = rows?.nb.table("NB_Global") ?? [];
+  for (const state of zones.values()) {
+    if (isPeer(state)) continue;
+    const { name: zone, dumps, rows, liveness } = state;
+    const [global] = rows.nb.table("NB_Global");
     const until = readControllerStatus(global?.external_ids).certificateExpiry;
-    const now = dumps?.nb.probe?.timestamp;
+    const now = dumps.nb.probe?.timestamp;
     // The date remains in NB after a rollback to OVN's controller.
     if (until === null || now === undefined || liveness.activeController === "ovn") continue;
     yield {

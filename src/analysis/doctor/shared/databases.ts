@@ -7,6 +7,7 @@ import type { Fix } from "#core/util/problem";
 import type { DumpResult } from "#deployment/state/database-dump";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { AnyRowSource, DeploymentState } from "#deployment/state/deployment-state";
+import { isPeer } from "#deployment/state/deployment-state";
 
 export interface ConfiguredDatabase {
   /** Owning zone; null for an IC database. */
@@ -18,9 +19,10 @@ export interface ConfiguredDatabase {
 /** Yields every configured database. */
 export function* listDatabases({ dumps, rows, zones }: DeploymentState): Generator<ConfiguredDatabase> {
   for (const name of IC_DATABASES) yield { zone: null, reading: dumps[name], rows: rows[name] };
-  for (const { name: zone, dumps: own, rows: found } of zones.values())
-    if (own !== null && found !== null)
-      for (const name of ["nb", "sb"] as const) yield { zone, reading: own[name], rows: found[name] };
+  for (const zone of zones.values())
+    if (!isPeer(zone))
+      for (const name of ["nb", "sb"] as const)
+        yield { zone: zone.name, reading: zone.dumps[name], rows: zone.rows[name] };
 }
 
 /** Yields the databases whose servers were probed. */

@@ -30,13 +30,11 @@ interface ForeignIcDatabase {
   readonly fix: readonly Fix[];
 }
 
-export function detectForeignIcDatabases({ zones, scope }: DeploymentState): ForeignIcDatabase[] {
+export function detectForeignIcDatabases({ scope, loadedZones }: DeploymentState): ForeignIcDatabase[] {
   const hasOtherTransits = (scope?.transitCount ?? 0) > 0;
-  return [...zones.values()].flatMap((zone) => {
-    if (zone.view === null) return [];
-    const read = { ...zone, view: zone.view };
-    return detectForeignIcNb(read, hasOtherTransits) ?? detectForeignIcSb(read) ?? [];
-  });
+  return [...loadedZones.values()].flatMap(
+    (zone) => detectForeignIcNb(zone, hasOtherTransits) ?? detectForeignIcSb(zone) ?? [],
+  );
 }
 
 /**

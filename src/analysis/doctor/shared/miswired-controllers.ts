@@ -14,13 +14,11 @@ interface MiswiredController {
 }
 
 export function detectMiswiredControllers(deployment: DeploymentState): MiswiredController[] {
-  const { zones, ic } = deployment;
+  const { ic, loadedZones } = deployment;
   // Skip zones whose NB and SB do not match, because the mistake may be in the doctor's configuration instead
   // of the controller's.
   const mixed = new Set(detectDatabaseMismatches(deployment).map(({ zone }) => zone.name));
-  const read = [...zones.values()].flatMap((zone) =>
-    zone.view === null || mixed.has(zone.name) ? [] : [{ ...zone, view: zone.view }],
-  );
+  const read = [...loadedZones.values()].filter(({ name }) => !mixed.has(name));
   return read.flatMap((zone) =>
     [...zone.view.listOwnGatewaysByZone()].flatMap(([uuid, [gateway = ""]]): MiswiredController[] => {
       const name = ic.icSb.Availability_Zone.get(uuid)?.name;

@@ -1,15 +1,16 @@
-import type { RowOf, RowRef, ZoneOwnedTable, ZoneView } from "#core/model/index";
-import { detectController } from "#core/model/releases";
+import type { RowOf, RowRef, ZoneOwnedTable } from "#core/model/index";
 import { getRowName } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Fix } from "#core/util/problem";
+import { detectController } from "#deployment/controller-release";
+import type { LoadedZone } from "#deployment/state/deployment-state";
 
 /**
  * Checks whether a zone's controller uses the restricted listeners. The option that the controller publishes
  * remains in NB after OVN's controller has taken over, so the controller type is checked too.
  */
-export function isControllerRestricted(view: ZoneView): boolean {
-  return view.restricted && detectController(view).kind === "ovn-ic-tools";
+export function isControllerRestricted(zone: LoadedZone): boolean {
+  return zone.view.restricted && detectController(zone).kind === "ovn-ic-tools";
 }
 
 /** The command that repairs the RBAC configuration and sets missing owners. */

@@ -8,6 +8,7 @@ import { findOutputPort } from "#core/model/next-hops";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import type { LogicalRouter } from "#core/schema/nb";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 
 /** Checks whether a zone has a manually added route or a reroute policy whose next hop is on a transit switch. */
 export function hasStaticTransitRoute(view: ZoneView): boolean {
@@ -33,12 +34,12 @@ function hasTransitReroutePolicy(view: ZoneView, router: LogicalRouter): boolean
  * Checks whether all neighbors of `zone` use static routes. A neighbor is a readable zone that shares a
  * transit switch with `zone`. If there are no neighbors, checks whether `zone` itself uses static routes.
  */
-export function isReachedByStaticRoutes(zone: LoadedZone, { zones }: DeploymentState): boolean {
+export function isReachedByStaticRoutes(zone: LoadedZone, { loadedZones }: DeploymentState): boolean {
   const listSwitches = (view: ZoneView) =>
     [...view.nb.Logical_Router].flatMap(({ _uuid }) => listAttachedTransitSwitches(view, _uuid));
   const own = new Set(listSwitches(zone.view));
-  const peers = [...zones.values()]
-    .flatMap(({ name, view }) => (view === null || name === zone.name ? [] : [view]))
+  const peers = [...loadedZones.values()]
+    .flatMap(({ name, view }) => (name === zone.name ? [] : [view]))
     .filter((view) => listSwitches(view).some((name) => own.has(name)));
   return (peers.length > 0 ? peers : [zone.view]).every(hasStaticTransitRoute);
 }
@@ -50,7 +51,7 @@ export function findMissingRoutes(reason: ReasonCode, zone: LoadedZone, deployme
   const { routeByZone, portByZone } = deployment.ic.icSbIndexes;
   for (const peer of deployment.zones.values()) {
     const [from, to] = isLearning ? [zone, peer] : [peer, zone];
-    if (peer.name === zone.name || from.view === null || to.row === undefined) continue;
+    if (peer.name === zone.name || !isLoaded(from) || to.row === undefined) continue;
     const rows = (isLearning ? routeByZone : portByZone).find(to.row._uuid);
     const router = findRouterWithoutFallback(from.view, new Set(rows.map((row) => row.transit_switch)));
     if (router !== undefined) return { router: router.name, from: from.name, to: to.name };

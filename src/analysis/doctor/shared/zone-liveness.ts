@@ -3,7 +3,7 @@ import type { ComponentLiveness } from "#core/connection/component-liveness";
 import type { RowRef } from "#core/model/index";
 import { IC_DATABASES } from "#core/model/index";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
-import { getDatabaseLiveness } from "#deployment/state/deployment-state";
+import { getDatabaseLiveness, isPeer } from "#deployment/state/deployment-state";
 
 /** Returns the reason to skip a check of `component` if its state is unknown, and otherwise null. */
 export function skipIfUnknown(component: string, liveness: ComponentLiveness): string | null {
@@ -16,8 +16,8 @@ export function holdsZoneLock({ liveness: { activeController } }: ZoneState): bo
 }
 
 /** Lists the options with which a cron job selects a zone. Without `--zone`, `sync` ignores the config file. */
-export function listCronJobOptions({ dumps }: ZoneState): string[] {
-  return dumps?.name == null ? [] : ["--zone", dumps.name];
+export function listCronJobOptions(zone: ZoneState): string[] {
+  return isPeer(zone) || zone.dumps.name === null ? [] : ["--zone", zone.dumps.name];
 }
 
 /** Returns whether an IC database is not working, so that no controller can apply changes. */

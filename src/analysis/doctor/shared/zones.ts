@@ -17,22 +17,22 @@ export function renameZoneFix({ name: zone, view }: LoadedZone, name: string | n
 
 /** Yields pairs of deployments that have the same zone name. */
 export function* listDuplicateNamePairs({
-  zones,
+  loadedZones,
 }: DeploymentState): Generator<readonly [LoadedZone, LoadedZone]> {
   const zonesByName = new Map<string, LoadedZone>();
-  for (const zone of zones.values()) {
+  for (const zone of loadedZones.values()) {
     const { view } = zone;
-    const nbGlobal = view?.nb.NB_Global.first();
-    if (view === null || nbGlobal === undefined || nbGlobal.name === "") continue;
+    const nbGlobal = view.nb.NB_Global.first();
+    if (nbGlobal === undefined || nbGlobal.name === "") continue;
     const first = zonesByName.get(nbGlobal.name);
     if (first === undefined) {
-      zonesByName.set(nbGlobal.name, { ...zone, view });
+      zonesByName.set(nbGlobal.name, zone);
       continue;
     }
     // Skip the pair if both zones use the same NB database through different remotes.
     if (first.view.nb.NB_Global.first()?._uuid === nbGlobal._uuid) continue;
     // Skip the pair if either zone was renamed, because check IC0203 reports the rename.
     if ([view, first.view].some((one) => findFormerZone(one) !== null)) continue;
-    yield [first, { ...zone, view }];
+    yield [first, zone];
   }
 }

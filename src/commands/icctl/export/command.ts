@@ -40,7 +40,7 @@ async function runExport(options: ExportOptions): Promise<number> {
   for (const names of summarizeNames("peer", peers))
     writeEscaped(2, `ovn-icctl export: the manifest omits ${toPrintable(names)}; apply it with --zone\n`);
   const unread = [...zones.values()]
-    .filter((zone) => zone.view === null && !zone.dumps?.ignored && !peers.includes(zone.name))
+    .filter((zone) => (zone.kind === "unread" || zone.kind === "peer") && !peers.includes(zone.name))
     .map(({ name }) => name);
   if (unread.length > 0)
     writeEscaped(

@@ -4,7 +4,7 @@ import type { PathGroup } from "#analysis/reachability/paths";
 import { sortPathSets } from "#analysis/reachability/summary";
 import { selectPalette } from "#commands/shared/colours";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
-import { listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
+import { isPeer, listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addDeploymentOptions, readDeployment } from "../shared/databases/read-deployment.ts";
 import { addScopeOptions } from "../shared/databases/scope-options.ts";
@@ -33,7 +33,7 @@ async function runReachability(options: ReachabilityOptions): Promise<number> {
   reportUnreadableIcDatabases("reachability", deployment.dumps);
   // A zone that is registered but attached to nothing has no paths, so its databases are not needed.
   const unavailable = listUnavailableDatabases(deployment).filter(
-    ({ zone }) => zone === null || unreadZones.includes(zone) || deployment.zones.get(zone)?.dumps !== null,
+    ({ zone }) => zone === null || unreadZones.includes(zone) || !isPeer(deployment.zones.get(zone)),
   );
   const { broken, "partly-broken": partlyBroken, unknown } = summary.counts;
   const isIncomplete = unknown > 0 || unreadZones.length + unavailable.length > 0;

@@ -52,7 +52,7 @@ export async function collectStatus(options: StatusCommandOptions): Promise<Stat
   const problems = report.problems.filter(({ zone, paths }) => isShown(zone) || paths?.zones.some(isShown));
   const { transits, detachedRouters } =
     names.length === 0 ? all : deriveStatus(deployment, { ...report, problems });
-  const isIgnored = (zone: string) => deployment.zones.get(zone)?.dumps?.ignored !== undefined;
+  const isIgnored = (zone: string) => deployment.zones.get(zone)?.kind === "ignored";
   const zones = all.zones.filter(({ zone }) => (names.length === 0 ? !isIgnored(zone) : isShown(zone)));
   const isSelected = createSelectionTest(deployment);
   const shown: DeploymentStatus = {

@@ -1,7 +1,8 @@
 /** Determines whether the IC-SB server applies an RBAC role to the controller's connection. */
-import type { IcSbAccess, Schemas } from "#core/model/index";
+import type { Schemas } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import { OWNER_COLUMN, PERMISSION_ERROR } from "#core/model/rbac/index";
+import type { IcSbAccess } from "../plan/controller-view.ts";
 import type { DatabaseConnection } from "./connections.ts";
 
 /**

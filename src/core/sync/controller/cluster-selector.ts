@@ -14,8 +14,9 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { listRemotes, ServerConnection } from "#core/connection/server-connection";
 import type { ServerState } from "#core/connection/server-status";
-import type { IcDatabaseName, ZoneView } from "#core/model/index";
+import type { IcDatabaseName } from "#core/model/index";
 import { describeClusterSplit, getIcDatabaseIdentity } from "#core/model/index";
+import type { ControllerView } from "../plan/controller-view.ts";
 import type { DatabaseConnections } from "./connections.ts";
 import type { ControllerOptions } from "./options.ts";
 
@@ -27,7 +28,7 @@ const POLL_INTERVAL_MS = 1000;
 export class ClusterSelector {
   readonly #database: IcDatabaseName;
   readonly #connection: DatabaseConnections[IcDatabaseName];
-  readonly #view: ZoneView;
+  readonly #view: ControllerView;
   readonly #options: ControllerOptions;
   readonly #onChange: () => void;
   readonly #remotes: readonly string[];
@@ -46,7 +47,7 @@ export class ClusterSelector {
   constructor(
     database: IcDatabaseName,
     connections: DatabaseConnections,
-    view: ZoneView,
+    view: ControllerView,
     options: ControllerOptions,
     onChange: () => void,
   ) {

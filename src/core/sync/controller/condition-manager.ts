@@ -8,7 +8,8 @@
  * Long conditions are extended in steps, because each reply is processed in one turn of the event loop.
  */
 import type { ChangeSet, Condition, OvsSchema, Where, WhereRequests } from "ovsdb-client-ts";
-import type { DatabaseName, RowChange, TableKey, ZoneView } from "#core/model/index";
+import type { DatabaseName, RowChange, TableKey } from "#core/model/index";
+import type { ControllerView } from "../plan/controller-view.ts";
 import type { MonitorCondition, RowSelector } from "../plan/index.ts";
 import { getTableKey } from "../plan/index.ts";
 import type { DatabaseConnections } from "./connections.ts";
@@ -32,12 +33,12 @@ interface ConditionRequest {
   readonly steps: readonly Where[];
 }
 
-type AnyWatch = (change: RowChange<unknown>, view: ZoneView) => boolean;
+type AnyWatch = (change: RowChange<unknown>, view: ControllerView) => boolean;
 
 export class ConditionManager {
   readonly #connections: DatabaseConnections;
   readonly #conditions: readonly MonitorCondition[];
-  readonly #view: ZoneView;
+  readonly #view: ControllerView;
   readonly #onAcknowledged: () => void;
   readonly #stale: Set<MonitorCondition>;
   readonly #requested = new Map<MonitorCondition, ConditionRequest>();
@@ -53,7 +54,7 @@ export class ConditionManager {
   constructor(
     connections: DatabaseConnections,
     conditions: readonly MonitorCondition[],
-    view: ZoneView,
+    view: ControllerView,
     onAcknowledged: () => void,
   ) {
     this.#connections = connections;

@@ -112,7 +112,7 @@ export class DatabaseConnection<S extends OvsSchema> {
     return remote === null || message.startsWith(`${remote}: `) ? message : `${remote}: ${message}`;
   }
 
-  /** The row source for a `ZoneView`. */
+  /** The row source for a `ControllerView`. */
   get source(): RowSource<S> {
     const schema = () => this.#serverSchema;
     const { replica } = this;

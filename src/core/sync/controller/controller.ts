@@ -1,17 +1,9 @@
 import { onAbort } from "ovsdb-client-ts";
-import type {
-  DatabaseName,
-  Diagnostic,
-  IcSbAccess,
-  TableKey,
-  ZoneSources,
-  ZoneView,
-} from "#core/model/index";
+import type { DatabaseName, Diagnostic, TableKey, ZoneSources } from "#core/model/index";
 import {
   changesMisownedRows,
   DATABASE_NAMES,
   describeLostRbac,
-  describeNameMismatch,
   describeOrphans,
   findMissingFeatures,
   IC_DATABASES,
@@ -20,7 +12,9 @@ import {
   SCHEMAS,
   SEQUENCE_NUMBERS_FEATURE,
 } from "#core/model/index";
+import type { ControllerView, IcSbAccess } from "../plan/controller-view.ts";
 import type { CommitOutcome, FailoverReconciler, PlannedTransaction } from "../plan/index.ts";
+import { describeNameMismatch } from "../plan/name-mismatch.ts";
 import { Scheduler } from "../scheduler/index.ts";
 import { AccessProbe } from "./access-probe.ts";
 import { ClusterSelector } from "./cluster-selector.ts";
@@ -74,7 +68,7 @@ export class Controller {
   /** @internal */
   readonly sources: ZoneSources;
   /** @internal */
-  readonly view: ZoneView;
+  readonly view: ControllerView;
   /** @internal */
   readonly scheduler: Scheduler;
   readonly #options: ControllerConfig;

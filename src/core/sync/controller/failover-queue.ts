@@ -22,7 +22,8 @@
  * value, with dampening.
  */
 import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
-import type { DatabaseName, ZoneView } from "#core/model/index";
+import type { DatabaseName } from "#core/model/index";
+import type { ControllerView } from "../plan/controller-view.ts";
 import type { CommitOutcome, FailoverReconciler, Plan, PlannedTransaction } from "../plan/index.ts";
 import { ALL_KEYS, ChangeBatch, collectAffectedKeys, planSilently } from "../plan/index.ts";
 import { computeBackoffMs } from "../scheduler/index.ts";
@@ -50,7 +51,7 @@ export type FailoverRole = "active" | "standby" | "off";
 
 /** The services that a {@link FailoverQueue} needs from its controller. */
 export interface FailoverHost {
-  readonly view: ZoneView;
+  readonly view: ControllerView;
   role(): FailoverRole;
   /** Resolves when the replica contains every earlier commit. Rejects if the connection is lost. */
   sync(database: DatabaseName): Promise<void>;

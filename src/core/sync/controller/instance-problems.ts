@@ -1,6 +1,7 @@
 /** Decides whether an instance can work. The response in IC-SB, the published status and `/readyz` depend on it. */
 import type { DatabaseName } from "#core/model/index";
-import { DATABASE_LABELS, DATABASE_NAMES, describeNameMismatch, describeOrphans } from "#core/model/index";
+import { DATABASE_LABELS, DATABASE_NAMES, describeOrphans } from "#core/model/index";
+import { describeNameMismatch } from "../plan/name-mismatch.ts";
 import { describeUnnamedZone } from "../reconcilers/index.ts";
 import type { Scheduler } from "../scheduler/index.ts";
 import type { CertificateFile } from "./certificate-file.ts";

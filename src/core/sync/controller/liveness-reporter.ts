@@ -1,7 +1,6 @@
 /** Gives evidence of whether the active instance can work: it responds to challenges and publishes its status. */
 import type { Lock } from "ovsdb-client-ts";
 import { parseRemotes } from "ovsdb-client-ts";
-import type { ZoneView } from "#core/model/index";
 import { DATABASE_NAMES } from "#core/model/index";
 import type { ChallengeLocks } from "#core/model/liveness-protocol";
 import {
@@ -12,6 +11,7 @@ import {
   SB_CHALLENGE_LOCKS,
   STANDBY_CHALLENGE_LOCKS,
 } from "#core/model/liveness-protocol";
+import type { ControllerView } from "../plan/controller-view.ts";
 import { CertificateFile } from "./certificate-file.ts";
 import { ChallengeResponder } from "./challenge-responder.ts";
 import { EchoProbe } from "./echo-probe.ts";
@@ -239,7 +239,7 @@ export class LivenessReporter {
 }
 
 /** Returns the gateways that have a port in IC-SB whose copy in SB is bound elsewhere, or may be. */
-function findPendingGateways(view: ZoneView): Iterable<string | null> {
+function findPendingGateways(view: ControllerView): Iterable<string | null> {
   if ([...view.incompleteTables].some((table) => table.endsWith("Port_Binding"))) return [null];
   const gateways = new Set<string>();
   for (const { logical_port: name, gateway } of view.icSb.Port_Binding) {

@@ -2,8 +2,9 @@
  * Sets the inactivity probe interval from `options:ic_probe_interval` in NB_Global and IC_NB_Global. See
  * ovn-nb(5).
  */
-import type { DatabaseName, ZoneView } from "#core/model/index";
+import type { DatabaseName } from "#core/model/index";
 import { DATABASE_NAMES } from "#core/model/index";
+import type { ControllerView } from "../plan/controller-view.ts";
 import type { DatabaseConnections } from "./connections.ts";
 
 const DEFAULT_PROBE_INTERVAL_MS = 5000;
@@ -34,7 +35,7 @@ export class ProbeIntervalUpdater {
    * Applies the configured probe intervals. Must be called whenever the options of NB_Global or IC_NB_Global
    * may have changed.
    */
-  update(view: ZoneView): void {
+  update(view: ControllerView): void {
     const local = parseProbeInterval(view.options.get("ic_probe_interval"));
     const ic = parseProbeInterval(view.icNb.IC_NB_Global.first()?.options.get("ic_probe_interval"));
     for (const name of DATABASE_NAMES) this.#update(name, name === "nb" || name === "sb" ? local : ic);

@@ -1,6 +1,7 @@
 /** A full reconciliation pass without a scheduler, for dry runs and convergence checks. */
-import type { Diagnostic, ZoneView } from "#core/model/index";
+import type { Diagnostic } from "#core/model/index";
 import { DATABASE_NAMES, findOrphans } from "#core/model/index";
+import type { ControllerView } from "./controller-view.ts";
 import { Plan } from "./plan.ts";
 import type { Reconciler } from "./reconciler.ts";
 import { listAllKeys } from "./reconciler.ts";
@@ -25,7 +26,7 @@ export interface FullPassOptions {
  * @returns one transaction for each database that has changes.
  */
 export function planFullPass(
-  view: ZoneView,
+  view: ControllerView,
   reconcilers: readonly Reconciler[],
   options: FullPassOptions = {},
 ): PlannedTransaction[] {
@@ -34,7 +35,7 @@ export function planFullPass(
 }
 
 function planAll(
-  view: ZoneView,
+  view: ControllerView,
   reconcilers: readonly Reconciler[],
   options: FullPassOptions,
 ): PlannedTransaction[] {

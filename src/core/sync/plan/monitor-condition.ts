@@ -8,15 +8,16 @@
  * matching a condition looks like a deleted row.
  */
 import type { Where } from "ovsdb-client-ts";
-import type { DatabaseName, RowChange, RowOf, TableKey, TableOf, ZoneView } from "#core/model/index";
+import type { DatabaseName, RowChange, RowOf, TableKey, TableOf } from "#core/model/index";
+import type { ControllerView } from "./controller-view.ts";
 
 /** The rows to replicate from one table. */
 export type MonitorCondition = MonitoredTable &
   (
-    | { readonly where: (view: ZoneView) => Where }
+    | { readonly where: (view: ControllerView) => Where }
     // Use this form if each clause selects a single row. All clauses are sent in one request, and clauses
     // that are no longer needed may stay in the condition.
-    | { readonly rows: (view: ZoneView) => readonly RowSelector[] }
+    | { readonly rows: (view: ControllerView) => readonly RowSelector[] }
   );
 
 /** A clause that selects rows by a column value. A clause usually matches exactly one row. */
@@ -25,7 +26,7 @@ export interface RowSelector {
   readonly value: string;
   /**
    * The port that needs this row. The port's work items wait until the row arrives (see
-   * `ZoneView.pendingPorts`). If the value is null, every reconciler that reads the table must wait.
+   * `ControllerView.pendingPorts`). If the value is null, every reconciler that reads the table must wait.
    */
   readonly port: string | null;
 }
@@ -47,7 +48,7 @@ interface MonitoredTable {
   readonly watches: ConditionWatches;
 }
 
-type ConditionWatch<R> = (change: RowChange<R>, view: ZoneView) => boolean;
+type ConditionWatch<R> = (change: RowChange<R>, view: ControllerView) => boolean;
 export type ConditionWatches = {
   readonly [D in DatabaseName]?: { readonly [T in TableOf<D>]?: ConditionWatch<RowOf<D, T>> };
 };

@@ -20,7 +20,7 @@ export interface PlanOptions {
   readonly tunnelKeys: TunnelKeyAllocator;
   /** Returns a column's definition from the server's schema. */
   readonly columnOf: (database: DatabaseName, table: string, column: string) => ColumnSchema | undefined;
-  /** The owner of the IC-SB rows that the plan inserts (`ZoneView.rowOwner`). Null without RBAC. */
+  /** The owner of the IC-SB rows that the plan inserts (`ControllerView.rowOwner`). Null without RBAC. */
   readonly owner: string | null;
 }
 

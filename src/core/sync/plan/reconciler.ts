@@ -12,15 +12,15 @@ import type { Uuid } from "ovsdb-client-ts";
 import type {
   ChangeBatchContext,
   DatabaseName,
-  GraceSubject,
   RowChange,
   RowOf,
   SchemaFeature,
   TableKey,
   TableOf,
-  ZoneView,
 } from "#core/model/index";
 import { DATABASE_NAMES, memoizeByIdentity } from "#core/model/index";
+import type { ControllerView } from "./controller-view.ts";
+import type { GraceSubject } from "./grace-timers.ts";
 import type { MonitorCondition } from "./monitor-condition.ts";
 import type { ColumnValues, UntypedRow } from "./operations.ts";
 import type { Plan } from "./plan.ts";
@@ -55,7 +55,7 @@ export function lazyKeys(find: () => Iterable<string>): Iterable<string> {
 }
 
 /** Returns the work keys that a row change may affect. Extra keys are harmless; a missing key is a bug. */
-export type Watch<R> = (change: RowChange<R>, view: ZoneView, batch: ChangeBatchContext) => WorkKeys;
+export type Watch<R> = (change: RowChange<R>, view: ControllerView, batch: ChangeBatchContext) => WorkKeys;
 
 export type Watches = {
   readonly [D in DatabaseName]?: { readonly [T in TableOf<D>]?: Watch<RowOf<D, T>> };
@@ -70,20 +70,20 @@ export interface ReplacementRule {
    * Returns the keys of the work items that may insert a replacement for a row that the item `key` deletes.
    * Returns no keys if the deletion must not wait.
    */
-  listKeys(key: string, uuid: Uuid, view: ZoneView): Iterable<string>;
+  listKeys(key: string, uuid: Uuid, view: ControllerView): Iterable<string>;
   /** Returns a value that a row and its replacements have in common. */
-  getScope(row: ColumnValues | UntypedRow, view: ZoneView): string;
+  getScope(row: ColumnValues | UntypedRow, view: ControllerView): string;
 }
 
-/** A fault that a reconciler tolerates for a short time. The plan reads the state from `ZoneView.graceTimers`. */
+/** A fault that a reconciler tolerates for a short time. The plan reads the state from `ControllerView.graceTimers`. */
 interface GracePeriod {
   /**
    * Lists the objects that can have the fault. The scheduler calls this function before every planning round, so
    * it must be fast. Reconcilers that share the function also share the timers.
    */
-  readonly listSubjects: (view: ZoneView) => readonly GraceSubject[];
+  readonly listSubjects: (view: ControllerView) => readonly GraceSubject[];
   /** Returns the lists of work keys to plan again when a subject's timer expires. */
-  readonly keysForSubject: (view: ZoneView, name: string) => readonly Iterable<string>[];
+  readonly keysForSubject: (view: ControllerView, name: string) => readonly Iterable<string>[];
 }
 
 export interface Reconciler {
@@ -117,7 +117,7 @@ export interface Reconciler {
   readonly replacements?: ReplacementRule;
   /**
    * The tables that may be incomplete during planning. If a work item could depend on missing rows, the
-   * reconciler must check `ZoneView.incompleteTables` and call `Plan.waitForRows`.
+   * reconciler must check `ControllerView.incompleteTables` and call `Plan.waitForRows`.
    */
   readonly partialTables?: readonly TableKey[];
   /**
@@ -128,12 +128,12 @@ export interface Reconciler {
   /** Whether this reconciler runs only after the work items of all other reconcilers are done or stalled. */
   readonly runsLast?: boolean;
   /** Returns the display name of a work item. Default: the parts of its key. */
-  formatKey?(key: string, view: ZoneView): string | undefined;
+  formatKey?(key: string, view: ControllerView): string | undefined;
   /**
    * Returns the work keys of all existing and desired objects. The result may omit the keys that `orphanKeys`
    * yields.
    */
-  keys(view: ZoneView): Iterable<string>;
+  keys(view: ControllerView): Iterable<string>;
   /**
    * Yields the keys of orphans. An orphan is an existing object that is not referenced by any row in
    * `partialTables`. This function is called only after those tables are fully replicated, because until then
@@ -141,13 +141,13 @@ export interface Reconciler {
    *
    * Yields null for each row that is not an orphan, so that the caller can interrupt the scan.
    */
-  orphanKeys?(view: ZoneView): Generator<string | null, void, void>;
+  orphanKeys?(view: ControllerView): Generator<string | null, void, void>;
   /**
    * Returns additional work keys whose only effect is to call `Plan.explain`. A dry run plans these keys if it
    * collects explanations. The scheduler does not enumerate them.
    */
-  explanationKeys?(view: ZoneView): Iterable<string>;
-  plan(key: string, view: ZoneView, plan: Plan): void;
+  explanationKeys?(view: ControllerView): Iterable<string>;
+  plan(key: string, view: ControllerView, plan: Plan): void;
 }
 
 /**
@@ -155,7 +155,7 @@ export interface Reconciler {
  *
  * @param explain whether to include the keys that only produce explanations
  */
-export function listAllKeys(reconciler: Reconciler, view: ZoneView, explain = false): Set<string> {
+export function listAllKeys(reconciler: Reconciler, view: ControllerView, explain = false): Set<string> {
   const keys = new Set(reconciler.keys(view));
   if (explain) for (const key of reconciler.explanationKeys?.(view) ?? []) keys.add(key);
   for (const key of reconciler.orphanKeys?.(view) ?? []) if (key !== null) keys.add(key);
@@ -170,7 +170,7 @@ export interface FailoverReconciler extends Reconciler {
    * Returns the database that determines a work key's desired state. Also returns a value that changes
    * whenever the desired state changes. Returns null if the key has no desired state.
    */
-  target(key: string, view: ZoneView): { readonly source: DatabaseName; readonly value: string } | null;
+  target(key: string, view: ControllerView): { readonly source: DatabaseName; readonly value: string } | null;
 }
 
 /** The reconcilers and monitor conditions of a controller. */

@@ -6,8 +6,8 @@
  * can form. The result is valid only while no deletion or update of the reconciler is in flight, because it may
  * remove a replacement that is still in the replica.
  */
-import type { ZoneView } from "#core/model/index";
 import { DATABASE_NAMES, memoizePerPass } from "#core/model/index";
+import type { ControllerView } from "./controller-view.ts";
 import type { PlannedOperation } from "./operations.ts";
 import { planSilently } from "./plan-silently.ts";
 import type { Reconciler } from "./reconciler.ts";
@@ -21,7 +21,7 @@ export interface Replacement extends WorkItem {
 
 /** Returns a missing replacement for which an operation must wait, or null if the operation can be sent. */
 export function findMissingReplacement(
-  view: ZoneView,
+  view: ControllerView,
   { reconciler, key }: WorkItem,
   operation: PlannedOperation,
 ): Replacement | null {
@@ -37,7 +37,7 @@ export function findMissingReplacement(
 
 /** Returns planned operations without the deletions that must wait for a replacement. */
 export function omitHeldDeletions(
-  view: ZoneView,
+  view: ControllerView,
   parts: readonly WorkItemOperations[],
 ): WorkItemOperations[] {
   return view.passCache.run(() =>
@@ -49,12 +49,12 @@ export function omitHeldDeletions(
 }
 
 /** Checks whether a replacement is desired and not in the replica. */
-export function isReplacementMissing(view: ZoneView, { reconciler, key, scope }: Replacement): boolean {
+export function isReplacementMissing(view: ControllerView, { reconciler, key, scope }: Replacement): boolean {
   return listInsertedScopes(view, reconciler, key).includes(scope);
 }
 
 /** Plans a work item, and returns a missing replacement for which one of its deletions waits, or null. */
-export function findAwaitedReplacement(view: ZoneView, item: WorkItem): Replacement | null {
+export function findAwaitedReplacement(view: ControllerView, item: WorkItem): Replacement | null {
   for (const operation of listOperations(view, item)) {
     const replacement = findMissingReplacement(view, item, operation);
     if (replacement !== null) return replacement;
@@ -63,13 +63,14 @@ export function findAwaitedReplacement(view: ZoneView, item: WorkItem): Replacem
 }
 
 /** Returns the scopes of the rows that a work item inserts. */
-const listInsertedScopes = memoizePerPass((view: ZoneView, reconciler: Reconciler, key: string): string[] =>
-  listOperations(view, { reconciler, key }).flatMap((operation) =>
-    operation.kind === "insert" ? (reconciler.replacements?.getScope(operation.columns, view) ?? []) : [],
-  ),
+const listInsertedScopes = memoizePerPass(
+  (view: ControllerView, reconciler: Reconciler, key: string): string[] =>
+    listOperations(view, { reconciler, key }).flatMap((operation) =>
+      operation.kind === "insert" ? (reconciler.replacements?.getScope(operation.columns, view) ?? []) : [],
+    ),
 );
 
-function listOperations(view: ZoneView, item: WorkItem): PlannedOperation[] {
+function listOperations(view: ControllerView, item: WorkItem): PlannedOperation[] {
   const { operations } = planSilently(view, item);
   return DATABASE_NAMES.flatMap((database) => operations[database]);
 }

@@ -1,13 +1,7 @@
 /** Maps row changes to work keys. */
 import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
-import type {
-  ChangeBatchContext,
-  DatabaseName,
-  RowChange,
-  RowOf,
-  TableOf,
-  ZoneView,
-} from "#core/model/index";
+import type { ChangeBatchContext, DatabaseName, RowChange, RowOf, TableOf } from "#core/model/index";
+import type { ControllerView } from "./controller-view.ts";
 import type { UntypedRow } from "./operations.ts";
 import type { NewRowKey, Reconciler, Watch } from "./reconciler.ts";
 import { ALL_KEYS } from "./reconciler.ts";
@@ -26,7 +20,7 @@ export interface WatchListener {
  */
 export function collectAffectedKeys<S extends OvsSchema>(
   reconciler: Reconciler,
-  view: ZoneView,
+  view: ControllerView,
   batch: ChangeBatch<S>,
   listener?: WatchListener,
 ): Iterable<string> | typeof ALL_KEYS {

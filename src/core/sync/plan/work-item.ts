@@ -1,6 +1,7 @@
 /** Work items, the transactions that are planned for them, and the outcomes of those transactions. */
-import type { DatabaseName, ZoneView } from "#core/model/index";
+import type { DatabaseName } from "#core/model/index";
 import { splitKey } from "#core/model/index";
+import type { ControllerView } from "./controller-view.ts";
 import type { PlannedOperation } from "./operations.ts";
 import type { Reconciler } from "./reconciler.ts";
 
@@ -70,7 +71,7 @@ export function runWithObservers(observers: readonly PlanObserver[], item: WorkI
 }
 
 /** Returns the display name of a work item, such as "ts1 10.66.2.1/24". */
-export function formatWorkItemName({ reconciler, key }: WorkItem, view: ZoneView): string {
+export function formatWorkItemName({ reconciler, key }: WorkItem, view: ControllerView): string {
   return reconciler.formatKey?.(key, view) ?? splitKey(key).join(" ");
 }
 

@@ -1,7 +1,8 @@
 /** Handles commit outcomes: decides which work items are retried, when, and in which batches. */
-import type { DatabaseName, ZoneView } from "#core/model/index";
+import type { DatabaseName } from "#core/model/index";
 import { groupByKeys } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
+import type { ControllerView } from "../plan/controller-view.ts";
 import type { CommitOutcome, PlannedOperation, PlannedTransaction } from "../plan/index.ts";
 import { hasTunnelKeyConflict } from "../plan/index.ts";
 import type { BackoffQueue } from "./backoff-queue.ts";
@@ -48,7 +49,7 @@ export interface SchedulerCounters {
 }
 
 export interface CommitOutcomeHandlerOptions {
-  readonly view: ZoneView;
+  readonly view: ControllerView;
   readonly queue: WorkQueue;
   readonly backoff: BackoffQueue;
   readonly damper: WriteConflictDamper;

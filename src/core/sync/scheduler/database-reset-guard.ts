@@ -3,8 +3,9 @@
  * zone's resources. After IC-SB is recreated, local deletions are delayed so that other zones have time to
  * re-register.
  */
-import type { DatabaseName, Diagnostic, ZoneView } from "#core/model/index";
+import type { DatabaseName, Diagnostic } from "#core/model/index";
 import { describeIcSbReset, describeOrphans, isIcDatabaseReplaced } from "#core/model/index";
+import type { ControllerView } from "../plan/controller-view.ts";
 import type { PlannedOperation } from "../plan/index.ts";
 import type { WriteDelay } from "./write-conflict-damper.ts";
 
@@ -15,13 +16,13 @@ import type { WriteDelay } from "./write-conflict-damper.ts";
 const REREGISTRATION_GRACE_MS = 30_000;
 
 export class DatabaseResetGuard {
-  readonly #view: ZoneView;
+  readonly #view: ControllerView;
   readonly #warn: (diagnostic: Diagnostic) => void;
   #isBlocked = false;
   /** The end of the grace period; null if IC-SB was not replaced. */
   #graceDeadline: number | null = null;
 
-  constructor(view: ZoneView, warn: (diagnostic: Diagnostic) => void = () => {}) {
+  constructor(view: ControllerView, warn: (diagnostic: Diagnostic) => void = () => {}) {
     this.#view = view;
     this.#warn = warn;
   }

@@ -5,9 +5,10 @@
  * client is reverting this controller's writes.
  */
 import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
-import type { DatabaseName, ZoneView } from "#core/model/index";
+import type { DatabaseName } from "#core/model/index";
 import { isTrue } from "#core/model/index";
 import type { Gateway } from "#core/schema/ic-sb";
+import type { ControllerView } from "../plan/controller-view.ts";
 
 /**
  * The maximum number of unknown gateways to cache. This number is sufficient to identify another deployment
@@ -27,14 +28,14 @@ interface ForeignGateway {
 }
 
 export class DuplicateZoneDetector {
-  readonly #view: ZoneView;
+  readonly #view: ControllerView;
   /**
    * The gateways of another deployment that uses this zone's name. The map is keyed by gateway name. The
    * gateways are cached because the two deployments keep deleting each other's IC-SB rows.
    */
   readonly #gateways = new Map<string, ForeignGateway>();
 
-  constructor(view: ZoneView) {
+  constructor(view: ControllerView) {
     this.#view = view;
   }
 

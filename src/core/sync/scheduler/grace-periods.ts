@@ -1,5 +1,6 @@
 /** Turns the expiry of grace timers into work keys. */
-import type { ZoneView } from "#core/model/index";
+
+import type { ControllerView } from "../plan/controller-view.ts";
 import type { Reconciler } from "../plan/index.ts";
 import { lazyKeys } from "../plan/index.ts";
 
@@ -9,7 +10,7 @@ import { lazyKeys } from "../plan/index.ts";
  * @param now monotonic time in milliseconds
  */
 export function advanceGraceTimers(
-  view: ZoneView,
+  view: ControllerView,
   reconcilers: readonly Reconciler[],
   now: number,
 ): [Reconciler, Iterable<string>][] {

@@ -1,5 +1,5 @@
-import type { ZoneView } from "#core/model/index";
 import { joinKey } from "#core/model/index";
+import type { ControllerView } from "../plan/controller-view.ts";
 import type { Replacement, WorkItem } from "../plan/index.ts";
 import { isReplacementMissing } from "../plan/index.ts";
 
@@ -25,7 +25,7 @@ export class HeldDeletions {
   }
 
   /** Removes and yields the items whose replacement is now in the replica or is no longer desired. */
-  *release(view: ZoneView): Generator<WorkItem, void, void> {
+  *release(view: ControllerView): Generator<WorkItem, void, void> {
     for (const [id, { replacement, keys }] of this.#groups) {
       if (isStillMissing(view, replacement)) continue;
       this.#groups.delete(id);
@@ -35,7 +35,7 @@ export class HeldDeletions {
 }
 
 /** Returns false if the reconciler throws. The released items then report the error when they are planned. */
-function isStillMissing(view: ZoneView, replacement: Replacement): boolean {
+function isStillMissing(view: ControllerView, replacement: Replacement): boolean {
   try {
     return isReplacementMissing(view, replacement);
   } catch {

@@ -1,4 +1,4 @@
-import type { ZoneView } from "#core/model/index";
+import type { ControllerView } from "../plan/controller-view.ts";
 import type { Reconciler } from "../plan/index.ts";
 
 /** If a change affects at most this many work keys of a reconciler, those keys are treated as urgent. */
@@ -11,13 +11,13 @@ type EnqueueKey = (reconciler: Reconciler, key: string, isUrgent: boolean) => vo
  * keys.
  */
 export class KeyEnumerator {
-  readonly #view: ZoneView;
+  readonly #view: ControllerView;
   readonly #enqueue: EnqueueKey;
   readonly #fullPasses = new Map<Reconciler, Iterator<string>>();
   readonly #orphanScans = new Map<Reconciler, Iterator<string | null>>();
   readonly #affectedKeys = new Map<Reconciler, Iterator<string>>();
 
-  constructor(view: ZoneView, enqueue: EnqueueKey) {
+  constructor(view: ControllerView, enqueue: EnqueueKey) {
     this.#view = view;
     this.#enqueue = enqueue;
   }

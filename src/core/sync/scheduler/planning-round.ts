@@ -2,8 +2,9 @@
  * Tracks the transactions in flight and the transactions of the current planning round. A planning round is
  * one call to `Scheduler.planNext`.
  */
-import type { DatabaseName, ZoneView } from "#core/model/index";
+import type { DatabaseName } from "#core/model/index";
 import { DATABASE_NAMES } from "#core/model/index";
+import type { ControllerView } from "../plan/controller-view.ts";
 import type { PlannedOperation, PlannedTransaction, PlanOptions, Reconciler } from "../plan/index.ts";
 import { Plan, TunnelKeyAllocator } from "../plan/index.ts";
 import type { ItemWrites } from "./staged-writes.ts";
@@ -32,13 +33,13 @@ export class PlanningRound {
   /** The number of operations in all transactions of this round. */
   operationCount = 0;
 
-  readonly #view: ZoneView;
+  readonly #view: ControllerView;
   readonly #options: Partial<Pick<PlanOptions, "warn" | "explain" | "finding">>;
   readonly #transactions = new Map<DatabaseName, RoundTransaction>();
   /** An empty plan that is kept for reuse, because most work items need no changes. */
   #sparePlan: Plan | null = null;
 
-  constructor(view: ZoneView, options: Partial<Pick<PlanOptions, "warn" | "explain" | "finding">>) {
+  constructor(view: ControllerView, options: Partial<Pick<PlanOptions, "warn" | "explain" | "finding">>) {
     this.tunnelKeys = new TunnelKeyAllocator(view);
     this.#view = view;
     this.#options = options;

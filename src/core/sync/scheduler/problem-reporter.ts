@@ -1,5 +1,6 @@
 /** Records the problems of work items and reports each problem once. */
-import type { DatabaseName, ZoneView } from "#core/model/index";
+import type { DatabaseName } from "#core/model/index";
+import type { ControllerView } from "../plan/controller-view.ts";
 import type { WorkItemProblem } from "../plan/index.ts";
 import { formatWorkItemName } from "../plan/index.ts";
 import type { DuplicateZoneDetector } from "./duplicate-zone-detector.ts";
@@ -14,7 +15,7 @@ const WRITE_CONFLICT_MESSAGE =
 const DUPLICATE_ZONE_LOG_INTERVAL_MS = 600_000;
 
 export class ProblemReporter {
-  readonly #view: ZoneView;
+  readonly #view: ControllerView;
   readonly #duplicateZoneDetector: DuplicateZoneDetector;
   readonly #damper: WriteConflictDamper;
   readonly #onProblem: (problem: WorkItemProblem) => void;
@@ -23,7 +24,7 @@ export class ProblemReporter {
 
   /** @param onProblem called when a work item starts to fail */
   constructor(
-    view: ZoneView,
+    view: ControllerView,
     duplicateZone: DuplicateZoneDetector,
     damper: WriteConflictDamper,
     onProblem: (problem: WorkItemProblem) => void = () => {},

@@ -17,22 +17,10 @@
  * - A deletion is committed together with its replacements, or after them (`Reconciler.replacements`).
  */
 import type { ChangeSet, OvsSchema, Uuid } from "ovsdb-client-ts";
-import type {
-  DatabaseName,
-  Diagnostic,
-  IcSbAccess,
-  ReconcileContext,
-  TableKey,
-  ZoneSources,
-} from "#core/model/index";
-import {
-  changesMisownedRows,
-  DATABASE_NAMES,
-  describeNameMismatch,
-  findOrphans,
-  isSameIdentity,
-  ZoneView,
-} from "#core/model/index";
+import type { DatabaseName, Diagnostic, TableKey, ZoneSources } from "#core/model/index";
+import { changesMisownedRows, DATABASE_NAMES, findOrphans, isSameIdentity } from "#core/model/index";
+import type { IcSbAccess, ReconcileContext } from "../plan/controller-view.ts";
+import { ControllerView } from "../plan/controller-view.ts";
 import type {
   CommitOutcome,
   PlannedOperation,
@@ -50,6 +38,7 @@ import {
   isUpdateApplied,
   runWithObservers,
 } from "../plan/index.ts";
+import { describeNameMismatch } from "../plan/name-mismatch.ts";
 import { BackoffQueue } from "./backoff-queue.ts";
 import type { SchedulerCounters } from "./commit-outcomes.ts";
 import { CommitOutcomeHandler } from "./commit-outcomes.ts";
@@ -115,7 +104,7 @@ export class Scheduler {
   readonly #options: SchedulerOptions;
   readonly #observers: readonly PlanObserver[];
   /**
-   * The scheduler state that reconcilers can read. The `ZoneView` holds the same object and exposes it to the
+   * The scheduler state that reconcilers can read. The `ControllerView` holds the same object and exposes it to the
    * reconcilers.
    */
   readonly #context: { -readonly [C in keyof ReconcileContext]: ReconcileContext[C] } = {
@@ -123,7 +112,7 @@ export class Scheduler {
     confirmedNbIcCfg: null,
     incompleteTables: new Set(),
   };
-  readonly #view: ZoneView;
+  readonly #view: ControllerView;
   readonly #queue: WorkQueue;
   readonly #inFlight = new InFlightTransactions();
   /** The unsent writes of each independent reconciler. */
@@ -152,7 +141,7 @@ export class Scheduler {
   constructor(options: SchedulerOptions) {
     this.#options = options;
     this.#observers = options.observers ?? [];
-    this.#view = new ZoneView(options.sources, this.#context);
+    this.#view = new ControllerView(options.sources, this.#context);
     this.#queue = new WorkQueue(options.reconcilers);
     this.#insertions = new InsertionTracker(this.#queue);
     for (const reconciler of options.reconcilers)
@@ -178,7 +167,7 @@ export class Scheduler {
     });
   }
 
-  get view(): ZoneView {
+  get view(): ControllerView {
     return this.#view;
   }
 

@@ -1,5 +1,6 @@
 /** Simulates a controller on in-memory databases: plans and applies changes until none remain. */
 import type { ZoneSources, ZoneView } from "#core/model/index";
+import type { ControllerView } from "../plan/controller-view.ts";
 import type {
   FullPassOptions,
   PlannedTransaction,
@@ -84,13 +85,13 @@ async function converge(
   return { transactions, rows, problems, view, unfinished: describeNonConvergence(planned, view) };
 }
 
-function describeNonConvergence(planned: readonly PlannedTransaction[], view: ZoneView): string {
+function describeNonConvergence(planned: readonly PlannedTransaction[], view: ControllerView): string {
   const items = planned.flatMap(({ parts }) => parts.map(({ item }) => formatItem(item, view)));
   const examples = items.slice(0, 5).join("; ");
   return `the plan does not converge: changes remain after ${MAX_ROUNDS} rounds for ${examples}`;
 }
 
-function formatItem(item: WorkItem, view: ZoneView): string {
+function formatItem(item: WorkItem, view: ControllerView): string {
   return `${item.reconciler.name}: ${formatWorkItemName(item, view)}`;
 }
 

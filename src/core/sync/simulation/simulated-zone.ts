@@ -2,7 +2,8 @@
 import type { ChangeSet, CommitResult, OvsSchema, Transaction } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
 import type { DatabaseName, Schemas, ZoneSources } from "#core/model/index";
-import { DATABASE_NAMES, SCHEMAS, ZoneView } from "#core/model/index";
+import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
+import { ControllerView } from "../plan/controller-view.ts";
 import type { NewRow, WorkItemOperations } from "../plan/index.ts";
 import { applyOperations, getRowName } from "../plan/index.ts";
 
@@ -10,7 +11,7 @@ export type MemoryDatabases = { readonly [D in DatabaseName]: MemoryDatabase<Sch
 
 export class SimulatedZone {
   readonly databases: MemoryDatabases;
-  readonly view: ZoneView;
+  readonly view: ControllerView;
   /** The rows that the simulation has inserted. */
   readonly newRows = new Map<string, NewRow>();
   /**
@@ -23,7 +24,7 @@ export class SimulatedZone {
   constructor(databases: MemoryDatabases) {
     this.databases = databases;
     const { icNb } = databases;
-    this.view = new ZoneView(this.databases, {
+    this.view = new ControllerView(this.databases, {
       leader: true,
       incompleteTables: new Set(),
       // The current `nb_ic_cfg` is always confirmed, because simulated writes are visible immediately.

@@ -24,6 +24,7 @@ import { generateInitialRows } from "#test/unit/core/sync/reconcilers/random/ini
 import { RandomSource } from "#test/unit/core/sync/reconcilers/random/random-source";
 
 const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
+
 /** Number of values to mutate in each deployment. */
 const CHANGES = 25;
 
@@ -45,8 +46,11 @@ const TEXTS = [
   "true,false,",
   "x".repeat(5000),
 ];
+
 const NUMBERS: readonly JsonValue[] = [0, -1, 65_536, 16_777_216, 9_223_372_036_854_775_807n];
+
 const DANGLING_UUID = ["uuid", "00000000-0000-4000-8000-00000000dead"];
+
 /** Values that are invalid for most or all columns. */
 const MALFORMED_VALUES: readonly JsonValue[] = [
   null,
@@ -121,8 +125,8 @@ function runAllDiagnostics(world: Insight): void {
     }
 }
 
-function* listRouters({ zones }: Insight): Generator<string> {
-  for (const { view } of zones.values()) for (const { name } of view?.nb.Logical_Router ?? []) yield name;
+function* listRouters({ loadedZones }: Insight): Generator<string> {
+  for (const { view } of loadedZones.values()) for (const { name } of view.nb.Logical_Router) yield name;
 }
 
 const seeds = Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i);

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { explainRoute, listRoutes } from "#analysis/explain/index";
 import { formatRouteVerdict } from "#commands/icctl/shared/format/route-explanation";
-import { detectController } from "#core/model/releases";
+import { detectController } from "#deployment/controller-release";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { nbUuid, setPortOptions, setZoneOptions } from "./cases/mutations.ts";
@@ -12,16 +12,20 @@ import { DeploymentFixture } from "./deployment-fixture.ts";
 
 const buildOvnDeployment = (release: string) =>
   new DeploymentFixture().runOvnController("az1", release).runOvnController("az2", release);
+
 const diagnose = ({ dumps }: DeploymentFixture) =>
   runChecks(new DeploymentState(dumps), DOCTOR_CHECKS).problems;
+
 const listCodes = (fixture: DeploymentFixture) => diagnose(fixture).map(({ code }) => code);
+
 const explain = ({ dumps }: DeploymentFixture, text = "10.0.2.0/24") =>
   formatRouteVerdict(explainRoute(new DeploymentState(dumps), { text, from: null, to: null }));
+
 const LEARNED = "10.0.2.0/24 is learned by az1/lr1.";
 
 function detect({ dumps }: DeploymentFixture) {
-  const view = new DeploymentState(dumps).zones.get("az1")?.view;
-  return view && detectController(view);
+  const zone = new DeploymentState(dumps).loadedZones.get("az1");
+  return zone && detectController(zone);
 }
 
 test("detects the controller from its marker, and prefers a route that only OVN writes", () => {

@@ -6,6 +6,7 @@
  */
 import { expect, test } from "vitest";
 import type { RuleResult } from "#analysis/explain/index";
+import { ControllerView } from "#core/sync/plan/controller-view";
 import type { Reconciler } from "#core/sync/plan/index";
 import { planFullPass } from "#core/sync/plan/index";
 import { RECONCILERS } from "#core/sync/reconcilers/index";
@@ -29,7 +30,9 @@ import { OperationConverter } from "#test/unit/core/sync/reconcilers/random/oper
 import { RandomSource } from "#test/unit/core/sync/reconcilers/random/random-source";
 
 const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
+
 const CHANGES = 15;
+
 /** The maximum number of fixes to try per deployment. */
 const MAX_FIXES = 4;
 
@@ -61,8 +64,10 @@ class RandomDeployment {
   ): DeploymentState {
     for (let i = 0; i < 10; i++) {
       const deployment = toDeploymentState(this.#world);
-      const view = [...deployment.zones.values()].find((zone) => zone.view !== null)?.view;
-      const transactions = view ? planFullPass(view, planners, { leader: true }) : [];
+      const view = [...deployment.loadedZones.values()][0]?.view;
+      const transactions = view
+        ? planFullPass(ControllerView.forDryRun(view), planners, { leader: true })
+        : [];
       if (transactions.length === 0) return deployment;
       for (const { database, parts } of transactions)
         for (const { operations } of parts)

@@ -53,7 +53,7 @@ test("a network without a VM has paths, even if its router has two ports on the 
 
 test("policies are not checked for a host on a join switch", () => {
   const countSources = ({ dumps }: DeploymentFixture) => {
-    const view = new DeploymentState(dumps).zones.get("az2")?.view;
+    const view = new DeploymentState(dumps).loadedZones.get("az2")?.view;
     return (
       view && [...view.nb.Logical_Router].flatMap((router) => listTrafficSources(view, router, [])).length
     );

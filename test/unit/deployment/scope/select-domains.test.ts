@@ -16,8 +16,8 @@ function listFindings(deployment: DeploymentState): string[] {
 }
 
 /** Returns one selector for each transit switch, transit router and logical router, including stale ones. */
-function listSelectors({ ic, zones }: DeploymentState): DomainSelector[] {
-  const views = [...zones.values()].flatMap(({ name, view }) => (view === null ? [] : { name, view }));
+function listSelectors({ ic, loadedZones }: DeploymentState): DomainSelector[] {
+  const views = [...loadedZones.values()];
   const switches = [
     ...[...ic.icNb.Transit_Switch, ...ic.icNb.Transit_Router].map(({ name }) => name),
     ...[...ic.icSb.Port_Binding, ...ic.icSb.Datapath_Binding].map((row) => row.transit_switch),

@@ -63,7 +63,7 @@ function findFilteredOffers(zone: LoadedZone, router: LogicalRouter): Finding[] 
   for (const route of offers)
     for (const port of listLearningPorts(view, router, route)) {
       const rejection = findLearnRejection({ view, plan: DISCARD_WARNINGS, port, route, own: [] });
-      if (rejection === null || !isRejectionEnforced(view, rejection.reason)) return [];
+      if (rejection === null || !isRejectionEnforced(zone, rejection.reason)) return [];
       rejections.push(describeUnlearnedRoute(port, route, rejection));
     }
   return reportFilter(zone, rejections, "the router does not learn any routes", routerRef(router));

@@ -3,8 +3,13 @@ import { listIgnoredOptions } from "#analysis/explain/index";
 import { removeOptionFix, setOptionFix } from "#analysis/fixes/fixes";
 import type { OptionRef } from "#core/model/index";
 import { toRowRef } from "#core/model/index";
-import { describeController, detectController, getOptionRelease, hasBehavior } from "#core/model/releases";
 import type { Fix } from "#core/util/problem";
+import {
+  describeController,
+  detectController,
+  getOptionRelease,
+  hasControllerBehavior,
+} from "#deployment/controller-release";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
 export const optionUnsupported: DeploymentCheck = {
@@ -14,9 +19,10 @@ export const optionUnsupported: DeploymentCheck = {
   title: "a zone's controller ignores an option that is set",
   requires: ["icNb", "icSb"],
   *find(deployment, rawDeployment) {
-    for (const { name, view } of rawDeployment.zones.values()) {
-      if (view === null || deployment.zones.get(name)?.view === null) continue;
-      for (const ignored of listIgnoredOptions(view)) {
+    for (const zone of rawDeployment.loadedZones.values()) {
+      const { name } = zone;
+      if (!deployment.loadedZones.has(name)) continue;
+      for (const ignored of listIgnoredOptions(zone)) {
         const { table, uuid, option, value } = ignored;
         // An empty or false value does not enable the option.
         if (/^(false|)$/i.test(value)) continue;
@@ -25,20 +31,21 @@ export const optionUnsupported: DeploymentCheck = {
           zone: name,
           text:
             `${option}=${value} on ${table} ${ignored.name} has no effect: zone ${name} runs ` +
-            `${describeController(detectController(view))}, and the option requires ovn-ic-tools${since ? ` or OVN ${since}` : ""}`,
+            `${describeController(detectController(zone))}, and the option requires ovn-ic-tools${since ? ` or OVN ${since}` : ""}`,
           rows: [toRowRef(ignored)],
           key: `${uuid} ${option}`,
-          fix: suggestFixes({ name, view }, ignored),
+          fix: suggestFixes(zone, ignored),
         };
       }
     }
   },
 };
 
-function suggestFixes(zone: Pick<LoadedZone, "name" | "view">, ignored: OptionRef): Fix[] {
+function suggestFixes(zone: LoadedZone, ignored: OptionRef): Fix[] {
   const remove = removeOptionFix(zone, ignored, ignored.option);
   // An IPv6 entry that matches only by prefix length would block unrelated routes.
-  const isMisread = ignored.value.includes(":") && !hasBehavior(zone.view, "ipv6-deny-list-matches-address");
+  const isMisread =
+    ignored.value.includes(":") && !hasControllerBehavior(zone, "ipv6-deny-list-matches-address");
   if (ignored.option !== "ic-route-denylist" || ignored.table !== "NB_Global" || isMisread)
     return [{ ...remove, condition: "the option is not needed" }];
   const entries = `${zone.view.options.get("ic-route-blacklist") ?? ""},${ignored.value}`.split(",");

@@ -4,6 +4,7 @@ import { nbGlobalRef } from "#core/model/index";
 import { formatNameList } from "#core/util/summarize-names";
 import { listIpsecMismatches } from "#deployment/ipsec";
 import { listConnectedZones } from "#deployment/resolved-ports";
+import { isLoaded } from "#deployment/state/deployment-state";
 import { usesIpsec } from "#deployment/tunnels";
 
 /** Reports each pair of zones separately, so that a change that connects another such pair has a new finding. */
@@ -26,7 +27,7 @@ export const ipsecMismatch: ZoneCheck = {
         rows: [view, peer.view].map(nbGlobalRef),
         fix: [{ ...nbctlFix(name, ["set", "NB_Global", ".", `ipsec=${!ipsec}`]), condition }],
       };
-    const unread = peers.flatMap((peer) => (peer.view === null ? peer.name : []));
+    const unread = peers.filter((peer) => !isLoaded(peer)).map(({ name }) => name);
     if (ipsec && unread.length > 0)
       yield {
         zone: name,

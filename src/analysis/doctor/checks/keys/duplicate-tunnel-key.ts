@@ -7,6 +7,7 @@ import type { DatapathBinding } from "#core/schema/ic-sb";
 import { listKeyOwners } from "#core/sync/plan/index";
 import type { Fix } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 
 /** Newer IC-SB schemas do not require unique tunnel keys, and OVN's controller does not repair a duplicate. */
 export const duplicateTunnelKey: DeploymentCheck = {
@@ -74,8 +75,9 @@ function getOwnerName(
 function hasKeyInAllZones({ zones }: DeploymentState, datapath: DatapathBinding): boolean {
   return (
     zones.size > 0 &&
-    [...zones.values()].every(({ view }) => {
-      if (view === null) return false;
+    [...zones.values()].every((zone) => {
+      if (!isLoaded(zone)) return false;
+      const { view } = zone;
       const row =
         datapath.type === "transit-router"
           ? [...view.nb.Logical_Router].find(

@@ -49,7 +49,7 @@ export const duplicateTransitAddress: DeploymentCheck = {
       }
     }
     for (const { first, second, addresses } of conflicts.values()) {
-      const extra = findExtraSwitchPort(deployment.zones.get(nameOf(second))?.view ?? null, first, second);
+      const extra = findExtraSwitchPort(deployment.loadedZones.get(nameOf(second))?.view, first, second);
       yield {
         zone: nameOf(second),
         text:
@@ -68,12 +68,13 @@ export const duplicateTransitAddress: DeploymentCheck = {
 };
 
 /** Returns the name of the extra switch port if two ports are connected to the same router port. */
-function findExtraSwitchPort(view: ZoneView | null, ...ports: readonly PortBinding[]): string | undefined {
+function findExtraSwitchPort(
+  view: ZoneView | undefined,
+  ...ports: readonly PortBinding[]
+): string | undefined {
   const names = ports.map(({ logical_port: name }) => name);
-  const [one, other] = names.map((name) =>
-    view === null ? undefined : findConnectedRouterPort(view, name)?.name,
-  );
-  if (view === null || one === undefined || one !== other) return undefined;
+  const [one, other] = names.map((name) => view && findConnectedRouterPort(view, name)?.name);
+  if (view === undefined || one === undefined || one !== other) return undefined;
   return listExtraSwitchPorts(view, one).findLast(({ name }) => names.includes(name))?.name;
 }
 
@@ -113,13 +114,13 @@ function changeAddressFix(
   zone: string,
   addresses: readonly string[],
 ): Fix {
-  const view = deployment.zones.get(zone)?.view ?? null;
-  const routerPort = view === null ? undefined : findConnectedRouterPort(view, port.logical_port);
+  const view = deployment.loadedZones.get(zone)?.view;
+  const routerPort = view && findConnectedRouterPort(view, port.logical_port);
   const record = routerPort?.name ?? "PORT";
   const networks = routerPort?.networks ?? [];
   const commands = addresses.flatMap((address) => {
     if (isMacKey(address)) {
-      const mac = view === null ? "MAC" : suggestFreeMac(view, port.transit_switch, port.logical_port);
+      const mac = view === undefined ? "MAC" : suggestFreeMac(view, port.transit_switch, port.logical_port);
       return [["set", "Logical_Router_Port", record, `mac=${quoteCtlValue(mac)}`]];
     }
     const old = networks.find((network) => hostKey(network) === address);

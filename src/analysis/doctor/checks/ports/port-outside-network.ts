@@ -13,6 +13,7 @@ import { hostKey } from "#core/net/port-addresses";
 import { formatPrefix } from "#core/net/prefix";
 import type { Fix } from "#core/util/problem";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 
 export const portOutsideNetwork = defineDiagnosticCheck({
   code: "IC0410",
@@ -36,16 +37,13 @@ function reassignToAdvertiser(
   const route = learner.view.icSb.Route.get(diagnostic.subject.uuid);
   if (route === undefined || suggestAddress(diagnostic, learner).length > 0) return null;
   const owner = [...zones.values()].find(({ row }) => row?._uuid === route.availability_zone);
-  if (owner?.view == null) return null;
+  if (!isLoaded(owner)) return null;
   const { view } = owner;
   const port = view.nbIndexes.routerPortByAddress
     .find(hostKey(route.nexthop) ?? "")
     .find((one) => findTransitSwitchOfRouterPort(view, one) === route.transit_switch);
   if (port === undefined) return null;
-  return [
-    { ...diagnostic, decidedBy: routerPortRef(port) },
-    { ...owner, view },
-  ];
+  return [{ ...diagnostic, decidedBy: routerPortRef(port) }, owner];
 }
 
 function suggestAddress({ subject, decidedBy }: Diagnostic, { name, view }: LoadedZone): Fix[] {

@@ -9,6 +9,7 @@ import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
 import { listInterconnectionPorts } from "#deployment/resolved-ports";
 import type { LoadedZone } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 
 /** Reports the router ports that remain after a transit switch or its switch port was deleted. */
 export const zoneWithoutPort: ZoneCheck = {
@@ -25,7 +26,7 @@ export const zoneWithoutPort: ZoneCheck = {
     const isZoneAttached = [...view.nb.Logical_Router].some(isAttached);
     const peerNetworks = [...zones.values()]
       .flatMap((peer) =>
-        peer.view === null || peer.name === name ? [] : listDisconnectedGatewayPorts(peer.view),
+        !isLoaded(peer) || peer.name === name ? [] : listDisconnectedGatewayPorts(peer.view),
       )
       .flatMap(({ networks }) => networks);
     for (const port of ports) {

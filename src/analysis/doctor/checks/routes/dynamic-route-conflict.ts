@@ -14,7 +14,8 @@ export const dynamicRouteConflict: ZoneCheck = {
   name: "dynamic-route-conflict",
   severity: "warning",
   title: "a prefix is learned from another zone and also from a routing protocol such as BGP",
-  *findIn({ name, view }) {
+  *findIn(zone) {
+    const { name, view } = zone;
     // The controller suppresses a route with the same spelling, and in strict mode any route to the network.
     if (isStrict(view)) return;
     for (const router of view.nb.Logical_Router) {
@@ -29,8 +30,8 @@ export const dynamicRouteConflict: ZoneCheck = {
           zone: name,
           text: `router ${router.name} has learned ${networkKey(learned.ip_prefix)} from another zone and ${prefix} from a routing protocol`,
           rows: [{ database: "sb", table: "Learned_Route", uuid: dynamic._uuid, name: prefix }],
-          fix: denyRouteFixes("learn", name, view, router, getLearnedRouteSource(learned), prefix).map(
-            (command) => addCondition(command, condition),
+          fix: denyRouteFixes("learn", zone, router, getLearnedRouteSource(learned), prefix).map((command) =>
+            addCondition(command, condition),
           ),
         };
       }

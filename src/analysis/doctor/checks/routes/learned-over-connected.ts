@@ -23,7 +23,8 @@ export const learnedOverConnected: ZoneCheck = {
   name: "learned-over-connected",
   severity: "error",
   title: "a learned route overrides a connected network",
-  *findIn({ name, view }) {
+  *findIn(zone) {
+    const { name, view } = zone;
     for (const router of view.nb.Logical_Router) {
       const connected = router.ports.flatMap((uuid) => {
         const port = view.nb.Logical_Router_Port.get(uuid);
@@ -42,7 +43,7 @@ export const learnedOverConnected: ZoneCheck = {
           zone: name,
           text: `router ${router.name} learned ${networkKey(route.ip_prefix)} via ${route.nexthop}, which overrides connected network ${hit.port.networks.join(" ")} on port ${hit.port.name}`,
           rows: [subject, routerPortRef(hit.port)],
-          fix: denyRouteFixes("learn", name, view, router, getLearnedRouteSource(route), route.ip_prefix).map(
+          fix: denyRouteFixes("learn", zone, router, getLearnedRouteSource(route), route.ip_prefix).map(
             (fix) => addCondition(fix, "the router does not need to reach these addresses in the other zone"),
           ),
         };

@@ -11,6 +11,7 @@ import type { Address } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import { findReceivingPort } from "#deployment/neighbors";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 
 /** The route that a router selects for a packet from a transit switch. */
 interface Hop {
@@ -32,7 +33,8 @@ export const routeLoop: ZoneCheck = {
   severity: "error",
   predictsLoss: true,
   title: "two zones form a routing loop",
-  *findIn({ name: zone, view }, _planned, deployment) {
+  *findIn(zone, _planned, deployment) {
+    const { name, view } = zone;
     for (const router of view.nb.Logical_Router)
       for (const { route, prefix } of listTransitRoutes(view, router, "static")) {
         const [back] = listProbeAddresses(prefix).flatMap((to) =>
@@ -44,13 +46,13 @@ export const routeLoop: ZoneCheck = {
           ? `and also advertises it, so zone ${back.zone} routes it back`
           : `and zone ${back.zone} has a static route back`;
         yield {
-          zone,
-          text: `routing loop for ${route.ip_prefix}: zone ${zone} routes it to zone ${back.zone} (via ${route.nexthop}) ${cause}`,
+          zone: name,
+          text: `routing loop for ${route.ip_prefix}: zone ${name} routes it to zone ${back.zone} (via ${route.nexthop}) ${cause}`,
           rows: [staticRouteRef(route)],
           key: (isLearned ? [route._uuid] : [route._uuid, back.route._uuid].sort()).join(" "),
-          faults: [createFaultId("loop", zone, route._uuid)],
+          faults: [createFaultId("loop", name, route._uuid)],
           fix: isLearned
-            ? denyRouteFixes("adv", zone, view, router, getLearnedRouteSource(back.route), route.ip_prefix)
+            ? denyRouteFixes("adv", zone, router, getLearnedRouteSource(back.route), route.ip_prefix)
             : [],
         };
       }
@@ -89,7 +91,7 @@ function listNexthops(
   to: Address,
 ): Hop[] {
   const { zone, router, routerPort: inport } = findReceivingPort(deployment, from, choice) ?? {};
-  if (zone?.view == null || zone.view === from || inport === undefined || router === undefined) return [];
+  if (!isLoaded(zone) || zone.view === from || inport === undefined || router === undefined) return [];
   const { name, view } = zone;
   const input = { inport, packet: buildProbePacket(to), unknownFields: PROTOCOL_AND_SOURCE_FIELDS };
   const { blocker, choices } = decideForwarding(view, router, input);

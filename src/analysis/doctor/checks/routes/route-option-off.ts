@@ -6,7 +6,7 @@ import {
 } from "#analysis/doctor/shared/static-routing";
 import { setOptionFix, undrainFix } from "#analysis/fixes/fixes";
 import { isDrained, isTrue, nbGlobalRef } from "#core/model/index";
-import { detectController, supportsOption } from "#core/model/releases";
+import { detectController, supportsOption } from "#deployment/controller-release";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 
 export const routeOptionOff = defineRejectedRouteCheck({
@@ -21,10 +21,10 @@ export const routeOptionOff = defineRejectedRouteCheck({
     const missing = findMissingRoutes(reason, zone, deployment);
     return missing && `router ${missing.router} in ${missing.from} has no route to ${missing.to}`;
   },
-  because: ({ reason, decidedBy }, { view }) => {
-    if (reason === "advertising-off" && isDrained(view.options)) return "the zone is drained";
+  because: ({ reason, decidedBy }, zone) => {
+    if (reason === "advertising-off" && isDrained(zone.view.options)) return "the zone is drained";
     const option = decidedBy?.option ?? "";
-    return supportsOption(detectController(view), option, "NB_Global") === false
+    return supportsOption(detectController(zone), option, "NB_Global") === false
       ? `the zone's controller does not support ${option}`
       : `${option} is not enabled`;
   },
@@ -54,9 +54,9 @@ function mayBeNeeded(option: string | undefined, zone: LoadedZone, deployment: D
 }
 
 /** Checks whether another zone enables both `ic-route-learn` and `option`. */
-function isLearnedByPeer(option: string, zone: LoadedZone, { zones }: DeploymentState): boolean {
-  return [...zones.values()].some(
+function isLearnedByPeer(option: string, zone: LoadedZone, { loadedZones }: DeploymentState): boolean {
+  return [...loadedZones.values()].some(
     ({ name, view }) =>
-      name !== zone.name && isTrue(view?.options.get("ic-route-learn")) && isTrue(view?.options.get(option)),
+      name !== zone.name && isTrue(view.options.get("ic-route-learn")) && isTrue(view.options.get(option)),
   );
 }

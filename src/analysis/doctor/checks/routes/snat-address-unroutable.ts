@@ -80,12 +80,15 @@ function isUnconditionalSnat(rule: NAT): boolean {
  * Returns the other zones' ports on a transit switch. Returns null if the routes are unknown for any of these
  * ports.
  */
-function listPeers({ ic, zones }: DeploymentState, { binding, transitSwitch }: TransitPort): Peer[] | null {
+function listPeers(
+  { ic, loadedZones }: DeploymentState,
+  { binding, transitSwitch }: TransitPort,
+): Peer[] | null {
   const peers: Peer[] = [];
   for (const port of ic.icSbIndexes.portBySwitch.find(transitSwitch)) {
     if (port.availability_zone === binding.availability_zone) continue;
-    const view = zones.get(ic.icSb.Availability_Zone.get(port.availability_zone)?.name ?? "")?.view ?? null;
-    if (view === null) return null;
+    const view = loadedZones.get(ic.icSb.Availability_Zone.get(port.availability_zone)?.name ?? "")?.view;
+    if (view === undefined) return null;
     const peer = resolveTransitPort(view, port);
     if (peer !== undefined) peers.push({ ...peer, view });
   }

@@ -18,7 +18,8 @@ export const staticRouteShadowed: ZoneCheck = {
   name: "static-route-shadowed",
   severity: "warning",
   title: "a learned route overrides a static route",
-  *findIn({ name: zone, view }, _planned, deployment) {
+  *findIn(zone, _planned, deployment) {
+    const { name, view } = zone;
     for (const router of view.nb.Logical_Router) {
       for (const own of listOwnStaticRoutes(view, router)) {
         if (own.policy === "src-ip") continue;
@@ -36,7 +37,7 @@ export const staticRouteShadowed: ZoneCheck = {
         if (hostKey(own.nexthop) === hostKey(learned.nexthop)) continue;
         const row = staticRouteRef(own);
         yield {
-          zone,
+          zone: name,
           text:
             `static route ${own.ip_prefix} via ${own.nexthop} on router ${router.name} ` +
             `is overridden by learned route ${networkKey(learned.ip_prefix)} via ${learned.nexthop}`,
@@ -44,15 +45,10 @@ export const staticRouteShadowed: ZoneCheck = {
           // Without the learned route, the traffic would go to the static route's next hop.
           fix:
             findSwitchMissingNexthop(deployment, view, router, own) === null
-              ? denyRouteFixes(
-                  "learn",
-                  zone,
-                  view,
-                  router,
-                  getLearnedRouteSource(learned),
-                  learned.ip_prefix,
-                ).map((fix) => addCondition(fix, `the traffic should go to ${own.nexthop}`))
-              : removeRouteFixes(zone, view, own._uuid, {
+              ? denyRouteFixes("learn", zone, router, getLearnedRouteSource(learned), learned.ip_prefix).map(
+                  (fix) => addCondition(fix, `the traffic should go to ${own.nexthop}`),
+                )
+              : removeRouteFixes(name, view, own._uuid, {
                   condition: `next hop ${own.nexthop} will not return`,
                 }),
         };

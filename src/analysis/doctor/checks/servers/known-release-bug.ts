@@ -2,7 +2,8 @@ import type { ZoneCheck } from "#analysis/doctor/framework/check";
 import type { RowRef } from "#core/model/index";
 import { getZoneFilter, isTrue, nbGlobalRef, routerRef } from "#core/model/index";
 import type { ControllerBehavior } from "#core/model/releases";
-import { detectController, findNextChange, hasBehavior } from "#core/model/releases";
+import { findNextChange } from "#core/model/releases";
+import { detectController, hasControllerBehavior } from "#deployment/controller-release";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
 interface KnownBug {
@@ -48,10 +49,10 @@ export const knownReleaseBug: ZoneCheck = {
   degrades: "failure-foreseeable",
   title: "a known bug in the zone's OVN release affects this configuration",
   *findIn(zone) {
-    const { release } = detectController(zone.view);
+    const { release } = detectController(zone);
     if (release === null) return;
     for (const [i, { fixed, text, rows }] of KNOWN_BUGS.entries()) {
-      const found = hasBehavior(zone.view, fixed) ? [] : rows(zone);
+      const found = hasControllerBehavior(zone, fixed) ? [] : rows(zone);
       if (found.length === 0) continue;
       const names = found.map(({ name }) => name).join(", ");
       yield {

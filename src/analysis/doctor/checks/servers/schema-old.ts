@@ -26,7 +26,7 @@ export const schemaOld: ZoneCheck = {
       const features = lacking.filter((one) => one.database === database);
       if (features.length === 0) continue;
       const isIc = database === "icNb" || database === "icSb";
-      const dumpResult = isIc ? deployment.dumps[database] : dumps?.[database];
+      const dumpResult = isIc ? deployment.dumps[database] : dumps[database];
       yield {
         zone: isIc ? null : name,
         text: features.map(({ text }) => text).join("; "),

@@ -21,7 +21,7 @@ import type { DomainRows } from "#deployment/domain-rows";
 import { getDomainRows } from "#deployment/domain-rows";
 import { listRowDomains } from "#deployment/row-domains";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
-import { withMemoization } from "#deployment/state/deployment-state";
+import { isLoaded, withMemoization } from "#deployment/state/deployment-state";
 
 export const learnedRouteStale: ZoneCheck = {
   code: "IC0701",
@@ -48,7 +48,7 @@ const LEARNED_ROUTES: StaleRowKind = {
     const [router, ...others] = findRoutersByStaticRoute(view, route);
     if (router === undefined || others.length > 0) return [];
     const fix = deleteRouteFix(name, router, uniqueNameOrUuid(router, view.nb.Logical_Router), route);
-    const unread = [...deployment.zones.values()].find((zone) => zone.view === null);
+    const unread = [...deployment.zones.values()].find((zone) => !isLoaded(zone));
     if (unread !== undefined)
       return [{ ...fix, condition: `zone ${unread.name} no longer has this network` }];
     return [
@@ -84,7 +84,7 @@ function excludePendingRoutes(
   deployment: DeploymentState,
 ): RowRef[] {
   if (!isTrue(view.options.get("ic-route-learn"))) return [...rows];
-  const others = [...deployment.zones.values()].filter((zone) => zone.name !== name && zone.view !== null);
+  const others = [...deployment.loadedZones.values()].filter((zone) => zone.name !== name);
   const listPending = memoizeByIdentity(
     (domain: DomainRows) =>
       new Set(

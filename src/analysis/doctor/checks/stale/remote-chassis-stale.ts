@@ -5,6 +5,7 @@ import { deleteChassisFix } from "#analysis/fixes/automatic-fixes";
 import { listGatewayChassis } from "#core/model/chassis";
 import type { RowRef } from "#core/model/index";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 
 export const remoteChassisStale: ZoneCheck = {
   code: "IC0702",
@@ -27,7 +28,7 @@ const REMOTE_CHASSIS: StaleRowKind = {
     const fix = deleteChassisFix(name, row);
     const bound = [...view.sb.Port_Binding].find(({ chassis }) => chassis === uuid);
     if (bound !== undefined) return [{ ...fix, condition: `port ${bound.logical_port} no longer uses it` }];
-    const unread = [...zones.values()].find((zone) => zone.view === null);
+    const unread = [...zones.values()].find((zone) => !isLoaded(zone));
     return [unread === undefined ? fix : { ...fix, condition: `it is not a gateway of zone ${unread.name}` }];
   },
 };
@@ -36,10 +37,10 @@ const REMOTE_CHASSIS: StaleRowKind = {
 function excludeLiveGateways(
   rows: readonly RowRef[],
   { name }: LoadedZone,
-  { zones }: DeploymentState,
+  { loadedZones }: DeploymentState,
 ): RowRef[] {
-  const gateways = [...zones.values()].flatMap(({ name: other, view }) =>
-    view === null || other === name ? [] : listGatewayChassis(view).map((chassis) => chassis.name),
+  const gateways = [...loadedZones.values()].flatMap(({ name: other, view }) =>
+    other === name ? [] : listGatewayChassis(view).map((chassis) => chassis.name),
   );
   return rows.filter((row) => !gateways.includes(row.name));
 }

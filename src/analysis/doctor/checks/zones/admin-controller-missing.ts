@@ -2,6 +2,7 @@ import type { DeploymentCheck } from "#analysis/doctor/framework/check";
 import { isControllerRestricted } from "#analysis/doctor/shared/rbac";
 import { summarizeMissingDatapaths } from "#core/model/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 
 export const adminControllerMissing: DeploymentCheck = {
   code: "IC0217",
@@ -56,9 +57,9 @@ function listControllerStates({ zones }: DeploymentState): ReadonlySet<Controlle
     if (zone.row === undefined) continue;
     const { controller, activeController } = zone.liveness;
     if (controller.state === "not-working") states.add("stopped");
-    else if (zone.view === null || (controller.state === "unknown" && activeController === null))
+    else if (!isLoaded(zone) || (controller.state === "unknown" && activeController === null))
       states.add("unknown");
-    else states.add(isControllerRestricted(zone.view) ? "restricted" : "unrestricted");
+    else states.add(isControllerRestricted(zone) ? "restricted" : "unrestricted");
   }
   return states;
 }

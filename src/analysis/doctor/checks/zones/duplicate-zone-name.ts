@@ -23,7 +23,7 @@ export const duplicateZoneName: DeploymentCheck = {
           name,
         })),
         faults: [first, zone].map(({ name }) => createLagId(name)),
-        fix: [renameZoneFix(zone, zone.dumps?.name ?? null)],
+        fix: [renameZoneFix(zone, zone.dumps.name)],
       };
     }
   },

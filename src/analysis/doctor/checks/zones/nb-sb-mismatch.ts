@@ -14,7 +14,7 @@ export const nbSbMismatch: DeploymentCheck = {
   *find(_deployment, rawDeployment) {
     for (const { zone, owner } of detectDatabaseMismatches(rawDeployment)) {
       const { name, view, dumps } = zone;
-      const where = dumps !== null && isDatabaseDump(dumps.sb) ? ` (${dumps.sb.remote})` : "";
+      const where = isDatabaseDump(dumps.sb) ? ` (${dumps.sb.remote})` : "";
       const whose =
         owner === null
           ? "the SB belongs to another zone, or ovn-northd has been down for a long time"

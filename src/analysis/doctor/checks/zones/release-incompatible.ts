@@ -9,6 +9,7 @@ import { listZoneRows } from "#analysis/doctor/shared/zone-liveness";
 import { createLagId } from "#core/model/faults";
 import type { DatabaseName } from "#core/model/index";
 import type { ZoneState } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 
 /** OVN's controller does not report its release, so only rows can make a finding an error. */
 const SEVERITY_BY_HARM = {
@@ -43,9 +44,9 @@ export const releaseIncompatible: DeploymentCheck = {
   },
 };
 
-function listWrites({ view }: ZoneState, database: DatabaseName): PlannedRowChange[] {
-  if (view === null) return [];
-  return dryRunZone(view).changes.filter(
-    (change) => change.database === database && isSignificantChange(change) && !isOvnLeftover(view, change),
+function listWrites(zone: ZoneState, database: DatabaseName): PlannedRowChange[] {
+  if (!isLoaded(zone)) return [];
+  return dryRunZone(zone).changes.filter(
+    (change) => change.database === database && isSignificantChange(change) && !isOvnLeftover(zone, change),
   );
 }

@@ -16,8 +16,9 @@ export const rowOwnerMissing: ZoneCheck = {
   name: "row-owner-missing",
   severity: "error",
   title: "a restricted controller cannot change its zone's rows, because they have no RBAC owner",
-  *findIn({ name, row: zone, view }) {
-    if (zone === undefined || !isControllerRestricted(view)) return;
+  *findIn(state) {
+    const { name, row: zone, view } = state;
+    if (zone === undefined || !isControllerRestricted(state)) return;
     const encaps = view.icSbIndexes.gatewayByZone
       .find(zone._uuid)
       .flatMap((gateway) => gateway.encaps.flatMap((uuid) => view.icSb.Encap.get(uuid) ?? []));

@@ -7,8 +7,8 @@ export const zoneEmpty: DeploymentCheck = {
   title: "a registered zone has no gateways, ports or routes",
   requires: ["icSb"],
   *find({ ic, zones }) {
-    for (const { name, row, view } of zones.values()) {
-      if (row === undefined || view !== null || ic.zoneOwnsRows(row._uuid)) continue;
+    for (const { kind, name, row } of zones.values()) {
+      if (row === undefined || kind === "loaded" || ic.zoneOwnsRows(row._uuid)) continue;
       yield {
         zone: null,
         text: `zone ${name} is registered but has no gateways, ports or routes; it may be new, removed or renamed`,

@@ -1,4 +1,5 @@
 import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { isPeer } from "#deployment/state/deployment-state";
 
 export const zoneLabelMismatch: DeploymentCheck = {
   code: "IC0214",
@@ -7,15 +8,17 @@ export const zoneLabelMismatch: DeploymentCheck = {
   title: "a zone is configured under a name that differs from its NB_Global.name",
   requires: [],
   *find({ zones }) {
-    for (const { name, dumps, rows } of zones.values()) {
-      const [global] = rows?.nb.table("NB_Global") ?? [];
-      const label = dumps?.name ?? null;
+    for (const zone of zones.values()) {
+      if (isPeer(zone)) continue;
+      const { name, dumps, rows } = zone;
+      const [global] = rows.nb.table("NB_Global");
+      const label = dumps.name;
       // IC0201 and IC0202 report a zone whose NB_Global.name is empty or belongs to another zone.
       if (label === null || label === name || global?.name !== name) continue;
       yield {
         zone: name,
         text:
-          `zone ${name} (${dumps?.nb.remote}) is configured as ${label}, so commands refuse to modify it: ` +
+          `zone ${name} (${dumps.nb.remote}) is configured as ${label}, so commands refuse to modify it: ` +
           `change ${label} to ${name} in the config file or the --az option, or correct the remotes`,
         rows: [{ database: "nb", table: "NB_Global", uuid: global._uuid, name }],
         fix: [],

@@ -9,5 +9,5 @@ export const zoneNameMissing = defineDiagnosticCheck({
   severity: "error",
   title: "a zone has no name, so it cannot be registered in IC-SB",
   reasons: [UNNAMED_ZONE_REASON],
-  fix: (_diagnostic, zone) => [renameZoneFix(zone, zone.dumps?.name ?? null)],
+  fix: (_diagnostic, zone) => [renameZoneFix(zone, zone.dumps.name)],
 });

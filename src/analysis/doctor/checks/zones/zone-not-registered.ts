@@ -24,8 +24,9 @@ export const zoneNotRegistered: ZoneCheck = {
       fix: [hasLeft ? { ...sync, condition: "the zone should rejoin the interconnection" } : sync],
     };
   },
-  *findInUnread({ name, dumps }) {
-    if (dumps?.ignored !== "decommissioned") return;
+  *findInUnread(zone) {
+    if (zone.kind !== "ignored" || zone.reason !== "decommissioned") return;
+    const { name } = zone;
     yield {
       zone: name,
       severity: "warning",

@@ -23,7 +23,7 @@ export const zoneOutOfDate: ZoneCheck = {
     const isTaken = diagnostics.some(({ reason }) => reason === "encap-ip-taken");
     const isRefused = ({ table }: PlannedRowChange) => isTaken && (table === "Encap" || table === "Gateway");
     // A restricted controller never holds the IC-SB lock.
-    const ownChanges = isControllerRestricted(zone.view)
+    const ownChanges = isControllerRestricted(zone)
       ? changes.filter(({ needsLeader }) => !needsLeader)
       : changes;
     const pending = ownChanges.filter(

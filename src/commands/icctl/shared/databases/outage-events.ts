@@ -2,6 +2,7 @@ import type { ChangeEvent } from "#analysis/events/index";
 import { SCHEMAS } from "#core/model/index";
 import type { MonitoredDatabase } from "#deployment/databases/deployment-replicas";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isPeer } from "#deployment/state/deployment-state";
 
 /**
  * The minimum duration of an outage before it is reported. Shorter outages, such as those caused by a leader
@@ -30,7 +31,8 @@ export class OutageEventSource {
       const outage = this.#outages.get(database);
       const dumps = zone === null ? null : deployment.dumps.zones[zone];
       const owner =
-        [...deployment.zones.values()].find((candidate) => candidate.dumps === dumps)?.name ?? null;
+        [...deployment.zones.values()].find((candidate) => !isPeer(candidate) && candidate.dumps === dumps)
+          ?.name ?? null;
       const event = { at, kind: "database", zone: dumps === null ? null : owner } as const;
       if (unavailableReason === null) {
         this.#outages.delete(database);

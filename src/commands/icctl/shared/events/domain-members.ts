@@ -51,13 +51,13 @@ export class DomainMembers {
     return this.#routerKeys.has(joinKey(zone, name)) || this.#transitNames.has(name);
   }
 
-  *#listNamedObjects({ zones }: DeploymentState): Generator<RoutingDomainMember> {
+  *#listNamedObjects({ loadedZones }: DeploymentState): Generator<RoutingDomainMember> {
     for (const name of this.#switches)
       for (const kind of ["transit-switch", "transit-router"] as const) yield { kind, name };
     for (const text of this.#routers)
-      for (const { name: zone, view } of zones.values()) {
+      for (const { name: zone, view } of loadedZones.values()) {
         const name = text.startsWith(`${zone}/`) ? text.slice(zone.length + 1) : text;
-        for (const { _uuid: uuid } of findRoutersByName(view?.nb.Logical_Router ?? [], name))
+        for (const { _uuid: uuid } of findRoutersByName(view.nb.Logical_Router, name))
           yield { kind: "router", zone, uuid };
       }
   }

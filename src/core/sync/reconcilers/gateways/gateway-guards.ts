@@ -16,6 +16,7 @@ import { isLoopback, isUnicast, parseAddress, unmapIpv4 } from "#core/net/prefix
 import { prefixListMatches } from "#core/net/prefix-list";
 import type { Gateway, Encap as IcEncap } from "#core/schema/ic-sb";
 import type { Chassis } from "#core/schema/sb";
+import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { Plan } from "#core/sync/plan/index";
 import { Quota } from "../shared/quota.ts";
 import type { Rejection } from "../shared/rejection.ts";
@@ -194,7 +195,7 @@ export function isTunnelEndpointFree(
  * outlived its own gateway. It must be reused, because endpoints are unique and this zone cannot remove the
  * references.
  */
-export function findSurvivingEncap(view: ZoneView, { type, ip }: TunnelEndpoint): IcEncap | undefined {
+export function findSurvivingEncap(view: ControllerView, { type, ip }: TunnelEndpoint): IcEncap | undefined {
   if (!view.hasRbac) return undefined;
   const encap = getGatewayIndexes(view).unfilteredEncapByEndpoint.get(joinKey(type, ip));
   if (encap === undefined || encap[OWNER_COLUMN] !== view.rowOwner) return undefined;

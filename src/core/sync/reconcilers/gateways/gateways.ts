@@ -6,6 +6,7 @@ import type { RowRef, ZoneView } from "#core/model/index";
 import { icGatewayRef, isOptionChanged, isTrue, oldAndNewRows, STRICT_OPTION } from "#core/model/index";
 import type { Gateway, Encap as IcEncap } from "#core/schema/ic-sb";
 import type { Chassis, Encap } from "#core/schema/sb";
+import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { Plan, Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, reconcileRows, updateRow } from "#core/sync/plan/index";
 import { reportReclaimedRow } from "../shared/diagnostics.ts";
@@ -111,7 +112,7 @@ export const gatewayReconciler: Reconciler = {
  * Checks whether an IC-SB gateway was reassigned to another zone although its chassis is still in this zone.
  * If so, reports the reassignment.
  */
-function shouldReclaim(view: ZoneView, plan: Plan, gateway: Gateway): boolean {
+function shouldReclaim(view: ControllerView, plan: Plan, gateway: Gateway): boolean {
   const chassis = view.sbIndexes.chassisByName.get(gateway.name);
   if (!view.isReassigned(gateway) || chassis === undefined || isRemoteChassis(chassis)) return false;
   if (!isTrue(chassis.other_config.get("is-interconn"))) return false;
@@ -135,7 +136,7 @@ function listNames(rows: Iterable<{ readonly name: string }>): string[] {
 }
 
 function planLocalGateway(
-  view: ZoneView,
+  view: ControllerView,
   plan: Plan,
   chassis: Chassis | undefined,
   gateway: Gateway | undefined,

@@ -22,6 +22,7 @@ import { hostKeys } from "#core/net/port-addresses";
 import type { PortBinding as IcPortBinding } from "#core/schema/ic-sb";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { PortBinding } from "#core/schema/sb";
+import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { DesiredRow, Plan, Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, reconcileRows, updateRow } from "#core/sync/plan/index";
 import { reportReclaimedRow } from "../shared/diagnostics.ts";
@@ -282,7 +283,7 @@ function keysForTransitSwitch(view: ZoneView, transitSwitch: string): string[] {
 }
 
 function planLocalPort(
-  view: ZoneView,
+  view: ControllerView,
   plan: Plan,
   port: LogicalSwitchPort,
   transitSwitch: string,

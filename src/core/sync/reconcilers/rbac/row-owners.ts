@@ -78,8 +78,10 @@ function selectAction(view: ZoneView, row: ZoneTableRow): "claim" | "delete" | "
   // Owners and zone names can differ while a rename is pending.
   if (zone?.name !== view.identity.name) return null;
   if (row[OWNER_COLUMN] === "") return !view.restricted && isOwnedByZone(row, zone) ? "claim" : null;
-  if (row[OWNER_COLUMN] === zone.name) return isMisowned(view.icSbRows, row) ? "delete" : null;
-  return isAdministrative(view) && isMisowned(view.icSbRows, row) && isOwnerWrong(view, row) ? "evict" : null;
+  if (row[OWNER_COLUMN] === zone.name) return isMisowned(view.sources.icSb, row) ? "delete" : null;
+  return isAdministrative(view) && isMisowned(view.sources.icSb, row) && isOwnerWrong(view, row)
+    ? "evict"
+    : null;
 }
 
 /**
@@ -96,7 +98,7 @@ function isOwnerWrong(view: ZoneView, row: ZoneTableRow): boolean {
 
 function evictRow(view: ZoneView, plan: Plan, table: ZoneOwnedTable, row: ZoneTableRow): void {
   const owner = row[OWNER_COLUMN];
-  const problem = describeMisownership(owner, getRowZoneName(view.icSbRows, row));
+  const problem = describeMisownership(owner, getRowZoneName(view.sources.icSb, row));
   plan.warn({
     reason: "row-misowned",
     // The text omits the row, so that the log suppresses the repetitions for a large number of rows.

@@ -1,9 +1,9 @@
 /** Finds the routes that make-before-break keeps in place, for `route explain`. */
 
-import type { ZoneView } from "#core/model/index";
 import { joinKey, networkKey, prefixKey, splitKey } from "#core/model/index";
 import type { Route } from "#core/schema/ic-sb";
 import type { LogicalRouter } from "#core/schema/nb";
+import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { Reconciler } from "#core/sync/plan/index";
 import { findAwaitedReplacement } from "#core/sync/plan/index";
 import { advertisedRouteReconciler } from "./advertised-routes.ts";
@@ -28,7 +28,7 @@ export interface HeldRoute {
  * @param routers the zone's routers to check
  */
 export function listHeldRoutes(
-  view: ZoneView,
+  view: ControllerView,
   network: string,
   routes: readonly Route[],
   routers: readonly LogicalRouter[],

@@ -35,6 +35,7 @@ import {
 } from "#core/model/index";
 import type { PortBinding, Route } from "#core/schema/ic-sb";
 import type { LogicalRouter, LogicalRouterStaticRoute, NBGlobal } from "#core/schema/nb";
+import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { Reconciler, WorkKeys } from "#core/sync/plan/index";
 import { ALL_KEYS, lazyKeys } from "#core/sync/plan/index";
 import { createKeyListMapper } from "../shared/quota.ts";
@@ -155,7 +156,7 @@ function keysForChangedStaticRoute(
   return [...keys, ...keysForIcRoutes(view, ...findQuotaCompetitors(view, change, batch))];
 }
 
-function keysForChangedBinding(change: RowChange<PortBinding>, view: ZoneView): WorkKeys {
+function keysForChangedBinding(change: RowChange<PortBinding>, view: ControllerView): WorkKeys {
   if (freesRouteQuota(view, change)) return ALL_KEYS;
   const keys = (affectsRoutes(change) ? oldAndNewRows(change) : []).flatMap((row) =>
     findLocalRouterIds(view, row)

@@ -32,6 +32,7 @@ import {
 } from "#core/net/prefix";
 import type { PortBinding, Route } from "#core/schema/ic-sb";
 import type { LogicalRouter } from "#core/schema/nb";
+import { ControllerView } from "#core/sync/plan/controller-view";
 import { Quota } from "../shared/quota.ts";
 import type { RouteRejection, WarningSink } from "../shared/rejection.ts";
 import { DENY_LEARN_OPTION } from "./route-filters.ts";
@@ -57,7 +58,7 @@ export const ROUTE_QUOTA = new Quota<Route, "routes">({
   listRows: (view, zone) => {
     const routes = view.icSbIndexes.routeByZone.find(zone);
     // Normally, the monitor condition already excludes the other transit switches.
-    if (!view.monitorsOwnedRows) return routes;
+    if (!(view instanceof ControllerView && view.monitorsOwnedRows)) return routes;
     const attached = new Set(listAttachedSwitchNames(view));
     return routes.filter((route) => attached.has(route.transit_switch));
   },
@@ -72,7 +73,7 @@ export const ROUTE_QUOTA = new Quota<Route, "routes">({
  * Checks whether a port change may detach this zone from a transit switch whose routes remain in the replica.
  * Those routes then no longer count toward the limit.
  */
-export function freesRouteQuota(view: ZoneView, change: RowChange<PortBinding>): boolean {
+export function freesRouteQuota(view: ControllerView, change: RowChange<PortBinding>): boolean {
   if (!view.monitorsOwnedRows || !ROUTE_QUOTA.isSet(view)) return false;
   return change.old?.availability_zone === view.zone && isColumnChanged(change, "transit_switch");
 }

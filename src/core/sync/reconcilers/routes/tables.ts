@@ -10,6 +10,7 @@ import {
   listLoadBalancerUuids,
   USABLE_ONLY_OPTION,
 } from "#core/model/index";
+import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { MonitorCondition } from "#core/sync/plan/index";
 import {
   identityWatches,
@@ -178,7 +179,7 @@ function isAttachedRouterChanged(change: RowChange<RowOf<"icSb", "Port_Binding">
 }
 
 /** Returns the UUIDs of the local routers that have a port on a transit switch. */
-function listAttachedRouterIds(view: ZoneView): string[] {
+function listAttachedRouterIds(view: ControllerView): string[] {
   const reassigned = [...view.reassignedRows.list(view.zone)].flatMap(
     (uuid) => view.icSb.Port_Binding.get(uuid) ?? [],
   );

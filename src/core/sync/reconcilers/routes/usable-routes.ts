@@ -3,7 +3,7 @@
  * ports that can forward traffic. OVN's ovn-ic has no such option.
  */
 
-import type { GraceSubject, RowChange, RowRef, TransitPort, ZoneView } from "#core/model/index";
+import type { RowChange, RowRef, TransitPort, ZoneView } from "#core/model/index";
 import {
   findLocalRouterIds,
   isColumnChanged,
@@ -19,6 +19,8 @@ import {
 import { DISCARD_NEXTHOP, findDownBfdSession, findOutputPort } from "#core/model/next-hops";
 import type { Gateway, PortBinding } from "#core/schema/ic-sb";
 import type { LogicalRouterPort, LogicalRouterStaticRoute, LogicalSwitchPort } from "#core/schema/nb";
+import { ControllerView } from "#core/sync/plan/controller-view";
+import type { GraceSubject } from "#core/sync/plan/grace-timers";
 import type { Reconciler } from "#core/sync/plan/index";
 import type { RouteRejection } from "../shared/rejection.ts";
 import { resolvePortOption } from "./route-guards.ts";
@@ -53,7 +55,8 @@ export function checkPortUsable<C extends { readonly view: ZoneView; readonly po
   const disabled = findDisabledEnd(view, routerPort);
   if (disabled !== undefined) return { reason: "transit-port-disabled", decidedBy: disabled };
   if (hasGateway(view, binding)) return null;
-  const state = view.graceTimers.getState(binding.logical_port);
+  // The rows do not show when a fault began, so only a controller has this information.
+  const state = view instanceof ControllerView ? view.graceTimers.getState(binding.logical_port) : "unknown";
   if (state === "running" || (state === "unknown" && isInstalled(context))) return null;
   return { reason: "transit-port-without-gateway", decidedBy: routerPortRef(routerPort) };
 }
@@ -133,13 +136,13 @@ export function createGatewayGracePeriod(
 }
 
 /** Returns the router of a changed IC-SB port if the port has regained a gateway and may lack routes. */
-export function findRoutersRestoredByPort(view: ZoneView, change: RowChange<PortBinding>): string[] {
+export function findRoutersRestoredByPort(view: ControllerView, change: RowChange<PortBinding>): string[] {
   if (change.new === null || !isColumnChanged(change, "gateway") || !usesUsableOnly(view)) return [];
   return findRestoredRouters(view, change.new);
 }
 
 /** Returns the routers whose transit ports have regained a gateway, because the gateway was registered. */
-export function findRoutersRestoredByGateway(view: ZoneView, change: RowChange<Gateway>): string[] {
+export function findRoutersRestoredByGateway(view: ControllerView, change: RowChange<Gateway>): string[] {
   const { new: gateway } = change;
   if (gateway === null || view.zone === null || !usesUsableOnly(view)) return [];
   if (!isColumnChanged(change, "name") && !isColumnChanged(change, "availability_zone")) return [];
@@ -152,7 +155,7 @@ export function findRoutersRestoredByGateway(view: ZoneView, change: RowChange<G
  * A failover requeues no routes: losing a gateway has no effect until the grace timer expires, and a port whose
  * timer is still running has all of its routes.
  */
-function findRestoredRouters(view: ZoneView, binding: PortBinding): string[] {
+function findRestoredRouters(view: ControllerView, binding: PortBinding): string[] {
   if (!hasGateway(view, binding) || view.graceTimers.getState(binding.logical_port) === "running") return [];
   return findLocalRouterIds(view, binding);
 }

@@ -18,6 +18,7 @@ import {
 import { hostKeys } from "#core/net/port-addresses";
 import type { AvailabilityZone, ServiceMonitor as IcServiceMonitor } from "#core/schema/ic-sb";
 import type { ServiceMonitor } from "#core/schema/sb";
+import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { DesiredRow, Plan, Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, reconcileRows, updateRow } from "#core/sync/plan/index";
 import { describeRejection } from "../shared/rejection.ts";
@@ -125,7 +126,7 @@ export const serviceMonitorReconciler: Reconciler = {
  * the port's own rows. If the requesting zone exceeds the monitor limit, they also wait for the rows of all
  * other ports.
  */
-function isWaitingForPorts(view: ZoneView, port: string): boolean {
+function isWaitingForPorts(view: ControllerView, port: string): boolean {
   if (view.pendingPorts.size === 0) return false;
   const isOverLimit = (one: IcServiceMonitor) => exceedsMonitorLimit(view, one.source_availability_zone, 0);
   return (

@@ -4,6 +4,7 @@ import type { RowChange, RowOf, ZoneView } from "#core/model/index";
 import { isColumnChanged, isPortLinkChanged, memoizePerPass, oldAndNewRows } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
 import type { LogicalSwitchPort } from "#core/schema/nb";
+import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { ConditionWatches } from "#core/sync/plan/index";
 
 /** Builds conditions that match a column against a list of values. */
@@ -28,7 +29,7 @@ export function listOwnZoneUuids(view: ZoneView): string[] {
 }
 
 /** Returns the clause that selects all IC-SB rows with an owner, if the controller needs those rows. */
-export function matchOwnedRows(view: ZoneView): Condition[] {
+export function matchOwnedRows(view: ControllerView): Condition[] {
   return view.hasRbac && view.monitorsOwnedRows ? [[OWNER_COLUMN, "!=", ""]] : [];
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { joinKey } from "#core/model/keys";
-import type { ZoneView } from "#core/model/zone-view";
+import type { ControllerView } from "#core/sync/plan/controller-view";
 import { formatWorkItemName } from "#core/sync/plan/work-item";
 import { RECONCILERS } from "#core/sync/reconcilers/registry";
 
@@ -10,7 +10,7 @@ const view = {
   identity: { name: "az1" },
   nb: { Logical_Router: { get: (uuid: string) => (uuid === ROUTER ? { name: "lr1" } : undefined) } },
   icNb: { Transit_Router: emptyTable },
-} as unknown as ZoneView;
+} as unknown as ControllerView;
 
 function formatName(reconcilerName: string, ...parts: [string, ...string[]]): string {
   const found = RECONCILERS.find(({ name }) => name === reconcilerName);

@@ -1,7 +1,8 @@
 /** The reconcilers on an IC-SB with RBAC. The local zone is az1. */
 import { describe, expect, it } from "vitest";
-import { describeNameMismatch, listMisownedRows } from "#core/model/index";
+import { listMisownedRows } from "#core/model/index";
 import { TunnelKeyAllocator } from "#core/sync/plan/index";
+import { describeNameMismatch } from "#core/sync/plan/name-mismatch";
 import { listFormerZonePorts } from "#core/sync/reconcilers/availability-zone/former-zone";
 import { gatewayReconciler } from "#core/sync/reconcilers/gateways/gateways";
 import { transitRouterPortReconciler } from "#core/sync/reconcilers/ports/transit-router-ports";

@@ -217,7 +217,7 @@ describe("the cost is linear in the number of", () => {
         new MemoryZone(mergeRows(twoZones(OPTIONS), router, { nb: { Logical_Router_Static_Route: routes } })),
       );
       expect(summarizeRoutes(memoryZone, { zone: "az1", router: "lr0" }, "ts0")).toHaveLength(length);
-      return memoryZone.zones.get("az1")?.view?.reads.rows ?? 0;
+      return memoryZone.loadedZones.get("az1")?.view.reads.rows ?? 0;
     };
     expect(read(60)).toBeLessThan(2.1 * read(30));
   });

@@ -1,6 +1,7 @@
 /** A random walk: alternates random row changes with the changes that the reconcilers plan. */
-import type { DatabaseName, ZoneView } from "#core/model/index";
+import type { DatabaseName } from "#core/model/index";
 import { DATABASE_NAMES } from "#core/model/index";
+import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { Reconciler } from "#core/sync/plan/index";
 import type { AnyEdit } from "#test/harness/memory/fixture-database";
 import { FixtureError } from "#test/harness/memory/fixture-database";
@@ -27,7 +28,7 @@ export interface WalkResult {
   readonly missedUpdates: readonly MissedUpdate[];
   readonly steps: number;
   readonly tracker: DependencyTracker;
-  readonly view: ZoneView;
+  readonly view: ControllerView;
 }
 
 /** The maximum number of reconciliation passes before the first change. */
@@ -68,7 +69,7 @@ export function runDirectedWalk(
 class RandomWalker implements WalkResult {
   readonly missedUpdates: MissedUpdate[] = [];
   readonly tracker: DependencyTracker;
-  readonly view: ZoneView;
+  readonly view: ControllerView;
   steps = 0;
   readonly #seed: number;
   readonly #rng: RandomSource;

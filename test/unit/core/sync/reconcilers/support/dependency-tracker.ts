@@ -3,7 +3,8 @@
  * finds work items whose plan changed although no watch enqueued them. A plan depends only on the values that
  * were read, so a work item is replanned only if one of those values changed.
  */
-import type { ZoneView } from "#core/model/index";
+
+import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, ChangeBatch, collectAffectedKeys, formatWorkItemName } from "#core/sync/plan/index";
 import { listAllKeys } from "#core/sync/plan/reconciler";
@@ -32,7 +33,7 @@ export interface MissedItem {
 }
 
 export class DependencyTracker {
-  readonly #view: ZoneView;
+  readonly #view: ControllerView;
   readonly #recorder: ReadRecorder;
   readonly #reconcilers: readonly Reconciler[];
   readonly #items = new Map<string, TrackedItem>();
@@ -48,7 +49,7 @@ export class DependencyTracker {
   /** The tables that each reconciler has read, such as `advertised-routes icSb.Route`. */
   readonly tables = new Set<string>();
 
-  constructor(view: ZoneView, recorder: ReadRecorder, reconcilers: readonly Reconciler[]) {
+  constructor(view: ControllerView, recorder: ReadRecorder, reconcilers: readonly Reconciler[]) {
     this.#view = view;
     this.#recorder = recorder;
     this.#reconcilers = reconcilers;

@@ -1,8 +1,9 @@
 /** Formats planned operations and diagnostics as short strings for assertions. */
 import type { DatumInput } from "ovsdb-client-ts";
 import { isUuid } from "ovsdb-client-ts";
-import type { DatabaseName, Diagnostic, RowRef, ZoneView } from "#core/model/index";
+import type { DatabaseName, Diagnostic, RowRef } from "#core/model/index";
 import { DATABASE_NAMES } from "#core/model/index";
+import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { ParentRef, PlannedOperation, Reconciler } from "#core/sync/plan/index";
 import { formatWorkItemName, isPlaceholder, Plan, TunnelKeyAllocator } from "#core/sync/plan/index";
 import { listAllKeys } from "#core/sync/plan/reconciler";
@@ -27,7 +28,7 @@ export interface ItemPlanResult {
 export function planItem(
   reconciler: Reconciler,
   key: string,
-  view: ZoneView,
+  view: ControllerView,
   explain: boolean,
   keys = new TunnelKeyAllocator(view),
 ): ItemPlanResult {
@@ -55,7 +56,7 @@ export interface PlanSummary {
 }
 
 /** Plans each work item of a reconciler once, in a single pass. */
-export function summarizePlans(reconciler: Reconciler, view: ZoneView): PlanSummary {
+export function summarizePlans(reconciler: Reconciler, view: ControllerView): PlanSummary {
   const operations: string[] = [];
   const messages = new Set<string>();
   const waits: string[] = [];

@@ -10,12 +10,7 @@
  * zones had the same name.
  */
 import type { ChangeSet, OvsSchema, Uuid } from "ovsdb-client-ts";
-import type { DatabaseName } from "./databases.ts";
-
-export interface ZoneOwnedRow {
-  readonly _uuid: Uuid;
-  readonly availability_zone: Uuid<"Availability_Zone">;
-}
+import type { DatabaseName } from "#core/model/databases";
 
 export class ReassignedRowTracker {
   readonly #uuids = new Set<Uuid>();
