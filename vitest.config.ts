@@ -33,11 +33,11 @@ process.env.OVSDB_TEST_SEED ??= "1";
 
 /** The test files that use module mocks. These files cannot share a process with other test files. */
 const REPLACING = [
-  "test/oracle/ctl/differential.test.ts",
-  "test/oracle/ctl/generated.test.ts",
-  "test/oracle/change/*.test.ts",
-  "test/oracle/platforms/*.test.ts",
-  "test/oracle/public-setups/*.test.ts",
+  "test/oracle/commands/ctl/differential.test.ts",
+  "test/oracle/commands/ctl/generated.test.ts",
+  "test/oracle/operations/change/*.test.ts",
+  "test/oracle/analysis/platforms/*.test.ts",
+  "test/oracle/analysis/public-setups/*.test.ts",
 ];
 
 /** The test files that this run omits. A file `*.long.test.ts` runs only if the command line names it. */

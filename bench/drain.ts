@@ -9,7 +9,7 @@
 import { loadavg } from "node:os";
 import { parseArgs } from "node:util";
 import { requireNetworking } from "#test/e2e/namespaces";
-import { runGatewayCommand, startRedundantGateways } from "#test/e2e/redundant-gateways";
+import { runGatewayCommand, startRedundantGateways } from "../test/e2e/icctl/redundant-gateways.ts";
 import { useTemporaryDirectory } from "./failover/temporary-directory.ts";
 import { Traffic } from "./failover/traffic.ts";
 import { describeMachine } from "./sync/report.ts";

@@ -15,8 +15,8 @@ import { loadavg } from "node:os";
 import { join } from "node:path";
 import { parseArgs, promisify } from "node:util";
 import { ROOT } from "#test/harness/programs/built-programs";
-import { DistantDeployment } from "#test/harness/wan/distant-deployment";
 import type { WanLink } from "#test/harness/wan/wide-area-network";
+import { DistantDeployment } from "../test/harness/icctl/distant-deployment.ts";
 import { describeMachine } from "./sync/report.ts";
 
 const COMMAND_TIMEOUT_MS = 600_000;

@@ -13,7 +13,7 @@ import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { availableParallelism, loadavg, tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
-import { openTopology, startBrowser } from "#test/harness/programs/browser";
+import { openTopology, startBrowser } from "../test/harness/web/browser.ts";
 import { DatabaseTemplate, stopAll } from "./sync/databases.ts";
 
 // The path is relative to dist/run, because the benchmark is bundled into that directory before it runs.

@@ -7,8 +7,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { openTopology, startBrowser } from "#test/harness/programs/browser";
-import { DEMO_ZONES, getZoneEnv, startDemoDeployment } from "#test/harness/zones/demo-deployment";
+import { DEMO_ZONES, getZoneEnv, startDemoDeployment } from "../test/harness/icctl/demo-deployment.ts";
+import { openTopology, startBrowser } from "../test/harness/web/browser.ts";
 
 // This script runs as a bundle in dist/run.
 const root = join(import.meta.dirname, "../..");

@@ -6,7 +6,7 @@
 #
 # Paths select a part of these files, and the environment overrides each count:
 #
-#   OVSDB_TEST_WALKS=30 npm run test:long -- test/oracle/sync
+#   OVSDB_TEST_WALKS=30 npm run test:long -- test/oracle/core/sync
 set -euo pipefail
 cd "$(dirname "$0")/.."
 

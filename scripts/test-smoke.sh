@@ -5,12 +5,12 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 files=(
-  test/oracle/ctl/differential.test.ts
-  test/integration/ctl/process.test.ts
-  test/integration/ctl/tls.test.ts
-  test/integration/daemon/startup.test.ts
+  test/oracle/commands/ctl/differential.test.ts
+  test/integration/commands/ctl/process.test.ts
+  test/integration/commands/ctl/tls.test.ts
+  test/integration/commands/daemon/startup.test.ts
   test/integration/sandbox/sandbox.test.ts
-  test/integration/sync/command.test.ts
+  test/integration/core/sync/command.test.ts
 )
 
 # vitest ignores paths that do not exist, so ls checks them.

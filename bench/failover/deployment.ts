@@ -8,7 +8,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Sandbox, SandboxProcess } from "#sandbox/index";
 import type { Chassis } from "#test/e2e/chassis";
-import type { Vm } from "#test/e2e/redundant-gateways";
+import type { Vm } from "#test/e2e/icctl/redundant-gateways";
 import type { CleanUp, DataplaneZones } from "#test/e2e/zones";
 import { addTopology, startDataplaneZones, waitForFlows, waitForTunnelKeys } from "#test/e2e/zones";
 import { joinCtlCommands } from "#test/harness/command-line";

@@ -4,8 +4,8 @@ import { createSocket } from "node:dgram";
 import { closeSync, openSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import koffi from "koffi";
+import type { Vm } from "#test/e2e/icctl/redundant-gateways";
 import type { Namespace } from "#test/e2e/namespaces";
-import type { Vm } from "#test/e2e/redundant-gateways";
 
 const SEND_INTERVAL_MS = 10;
 const UDP_PORT = 5001;

@@ -1,11 +1,11 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Chassis } from "#test/e2e/chassis";
+import { runGatewayCommand, startRedundantGateways } from "#test/e2e/icctl/redundant-gateways";
 import { requireNetworking } from "#test/e2e/namespaces";
-import { runGatewayCommand, startRedundantGateways } from "#test/e2e/redundant-gateways";
 import type { CleanUp } from "#test/e2e/zones";
+import { PingWatcher } from "#test/harness/ping/ping-watcher";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { ensureOvnRoot } from "#test/harness/programs/ovn-releases";
-import { PingWatcher } from "#test/harness/programs/ping-watcher";
 
 const DRAINS = 20;
 const CUTS_PER_DIRECTION = 8;

@@ -8,8 +8,8 @@ import { joinCtlCommands } from "#test/harness/command-line";
 import { UNDERLAY_PORT } from "#test/harness/packets/dummy-chassis";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import { transitCommands } from "#test/harness/packets/topology";
+import { PingWatcher } from "#test/harness/ping/ping-watcher";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
-import { PingWatcher } from "#test/harness/programs/ping-watcher";
 
 const ZONES = Array.from({ length: 50 }, (_, i) => i + 10);
 const SWITCHES = Array.from({ length: 9 }, (_, i) => i + 1);

@@ -66,7 +66,7 @@ export const NORTHD_BEHAVIORS = {
   "override-connected": { since: ["26.09.0"], source: "ovn-nb(5), Logical_Router_Static_Route" },
 } as const satisfies Record<string, ReleaseRange>;
 
-const COMPARISON = "the comparison of both controllers in test/oracle/sync";
+const COMPARISON = "the comparison of both controllers in test/oracle/core/sync";
 const AGGREGATE_EXTENSION = "ic-route-aggregate is an extension";
 
 const NEXTHOP_NETWORK_FIX: ReleaseRange = {

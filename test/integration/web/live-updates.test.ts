@@ -5,16 +5,16 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
+import { startMonitor } from "#test/harness/icctl/monitor";
 import { parseJsonOutput } from "#test/harness/json-output";
-import { startBrowser } from "#test/harness/programs/browser";
 import {
   createTempDirectory,
   DetachedDaemon,
   OVN_IC_COMMAND,
   runProgram,
 } from "#test/harness/programs/ic-daemon";
-import { startMonitor } from "#test/harness/programs/monitor";
 import { waitUntil } from "#test/harness/wait";
+import { startBrowser } from "#test/harness/web/browser";
 import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones";
 
 /** Starts the controller of zone az1. */

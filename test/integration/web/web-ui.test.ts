@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, test } from "vitest";
-import { startBrowser } from "#test/harness/programs/browser";
+import { useDemoDeployment } from "#test/harness/icctl/shared-demo-deployment";
 import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
-import { useDemoDeployment } from "#test/harness/zones/shared-demo-deployment";
+import { startBrowser } from "#test/harness/web/browser";
 
 const demoDeployment = useDemoDeployment();
 const file = () => join(demoDeployment.directory, "topology.html");

@@ -1,4 +1,4 @@
-/** The treatment of a port of type `switch` on a transit switch. test/oracle/trace covers its packets. */
+/** The treatment of a port of type `switch` on a transit switch. test/oracle/analysis/trace covers its packets. */
 import { expect, test } from "vitest";
 import { listGateways } from "#analysis/status/gateways";
 import { DeploymentState } from "#deployment/state/deployment-state";

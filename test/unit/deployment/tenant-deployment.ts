@@ -7,7 +7,7 @@ import type { DumpResult } from "#deployment/state/database-dump";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { PlatformName } from "#sandbox/layouts/index";
 import { PLATFORM_LAYOUTS } from "#sandbox/layouts/index";
-import { toDatabaseDump } from "#test/harness/memory/dumps";
+import { toDatabaseDump } from "#test/harness/deployment/dumps";
 import type { AnyColumns } from "#test/harness/memory/fixture-database";
 import { FixtureDatabase, labelToUuid } from "#test/harness/memory/fixture-database";
 

@@ -15,8 +15,9 @@ it("each guarantee in SECURITY.md cites existing tests", () => {
     const names = tests.match(/[\w/.-]+\.test\.ts/g) ?? [];
     expect(tests, row).toMatch(/test/);
     for (const name of names)
-      expect(existsSync(join(ROOT, name.includes("/") ? name : `test/integration/sync/${name}`)), name).toBe(
-        true,
-      );
+      expect(
+        existsSync(join(ROOT, name.includes("/") ? name : `test/integration/core/sync/${name}`)),
+        name,
+      ).toBe(true);
   }
 });

@@ -1,4 +1,4 @@
-// Tests the releases and sizes that test/oracle/sync/release-compatibility.test.ts does not run.
+// Tests the releases and sizes that test/oracle/analysis/release-compatibility.test.ts does not run.
 
 import { expect, test } from "vitest";
 import { planUpgrade } from "#analysis/compatibility/upgrade-plan";

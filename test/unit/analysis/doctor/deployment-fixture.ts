@@ -19,7 +19,7 @@ import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import type { DatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import type { DatabaseId } from "#test/harness/databases/names";
-import { toDatabaseDump } from "#test/harness/memory/dumps";
+import { toDatabaseDump } from "#test/harness/deployment/dumps";
 import { FixtureDatabase, labelToUuid } from "#test/harness/memory/fixture-database";
 
 type Row = Readonly<Record<string, unknown>>;

@@ -17,7 +17,7 @@ import { DATABASE_NAMES } from "#core/model/index";
 import type { DatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState as Insight } from "#deployment/state/deployment-state";
-import { toDatabaseDump } from "#test/harness/memory/dumps";
+import { toDatabaseDump } from "#test/harness/deployment/dumps";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 import { SEED } from "#test/harness/random";
 import { generateInitialRows } from "#test/unit/core/sync/reconcilers/random/initial-state";

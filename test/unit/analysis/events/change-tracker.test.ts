@@ -6,7 +6,7 @@
 import { expect, test } from "vitest";
 import { ChangeTracker, compareDeployments } from "#analysis/events/index";
 import type { DatabaseName } from "#core/model/index";
-import { toDeploymentState } from "#test/harness/memory/dumps";
+import { toDeploymentState } from "#test/harness/deployment/dumps";
 import type { AnyEdit } from "#test/harness/memory/fixture-database";
 import { FixtureError } from "#test/harness/memory/fixture-database";
 import { MemoryZone } from "#test/harness/memory/memory-zone";

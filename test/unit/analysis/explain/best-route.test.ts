@@ -1,7 +1,7 @@
 // Tests route selection in each ovn-northd release, as well as route overrides and redistribution.
 import { describe, expect, it } from "vitest";
 import { explainRoute } from "#analysis/explain/index";
-import { toDeploymentState } from "#test/harness/memory/dumps";
+import { toDeploymentState } from "#test/harness/deployment/dumps";
 import type { FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
 import { fixtureUuid, MemoryZone } from "#test/harness/memory/memory-zone";
 import { mergeRows, twoZones } from "#test/unit/core/sync/reconcilers/support/table-tests";

@@ -12,17 +12,17 @@ import { RECONCILERS } from "#core/sync/reconcilers/index";
 import { advertisedRouteReconciler } from "#core/sync/reconcilers/routes/advertised-routes";
 import { learnedRouteReconciler } from "#core/sync/reconcilers/routes/learned-routes";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { toDeploymentState } from "#test/harness/memory/dumps";
-import { FixtureError } from "#test/harness/memory/fixture-database";
-import { MemoryZone } from "#test/harness/memory/memory-zone";
-import { SEED } from "#test/harness/random";
 import {
   collectRouteEvaluations,
   findFixableEvaluations,
   findInconsistentEvaluations,
   getCurrentStops,
   predictStopsAfterFix,
-} from "#test/harness/route-evaluations";
+} from "#test/harness/analysis/route-evaluations";
+import { toDeploymentState } from "#test/harness/deployment/dumps";
+import { FixtureError } from "#test/harness/memory/fixture-database";
+import { MemoryZone } from "#test/harness/memory/memory-zone";
+import { SEED } from "#test/harness/random";
 import { ChangeGenerator } from "#test/unit/core/sync/reconcilers/random/change-generator";
 import { generateInitialRows } from "#test/unit/core/sync/reconcilers/random/initial-state";
 import { OperationConverter } from "#test/unit/core/sync/reconcilers/random/operation-converter";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { collectRouteEvaluations } from "#test/harness/route-evaluations";
+import { collectRouteEvaluations } from "#test/harness/analysis/route-evaluations";
 import { setPortOptions } from "../doctor/cases/mutations.ts";
 import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 

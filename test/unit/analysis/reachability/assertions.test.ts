@@ -1,4 +1,4 @@
-/** Tests the result of each assertion. Real packets judge them in test/oracle/mutation. */
+/** Tests the result of each assertion. Real packets judge them in test/oracle/analysis/mutation. */
 import { expect, test } from "vitest";
 import { evaluateAssertions } from "#analysis/reachability/assertions";
 import { traceTraffic } from "#analysis/trace/trace-traffic";

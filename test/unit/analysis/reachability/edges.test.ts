@@ -1,4 +1,4 @@
-/** Tests faults between a router and the hosts of its networks. test/oracle/mutation finds them with real packets. */
+/** Tests faults between a router and the hosts of its networks. test/oracle/analysis/mutation finds them with real packets. */
 import { expect, test } from "vitest";
 import { analyzeReachability, compareReachability } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";

@@ -1,4 +1,4 @@
-/** Trace verdicts for a two-zone fixture. test/e2e/trace.test.ts checks verdicts against real packets. */
+/** Trace verdicts for a two-zone fixture. test/e2e/icctl/trace.test.ts checks verdicts against real packets. */
 import { expect, test } from "vitest";
 import { formatTrace } from "#commands/icctl/trace/format";
 import { PLAIN_PALETTE } from "#commands/shared/colours";

@@ -15,7 +15,7 @@ import {
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState, filterDeploymentDumps } from "#deployment/state/deployment-state";
 import type { TableSelection } from "#deployment/state/table-selection";
-import { toDatabaseDump } from "#test/harness/memory/dumps";
+import { toDatabaseDump } from "#test/harness/deployment/dumps";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 import { SEED } from "#test/harness/random";
 import { generateInitialRows } from "#test/unit/core/sync/reconcilers/random/initial-state";

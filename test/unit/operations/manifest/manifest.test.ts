@@ -16,7 +16,7 @@ import {
   planZoneApply,
 } from "#operations/manifest/index";
 import { simulateEdit } from "#operations/pipeline/simulate-edit";
-import { toDeploymentState } from "#test/harness/memory/dumps";
+import { toDeploymentState } from "#test/harness/deployment/dumps";
 import type { FixtureRows } from "#test/harness/memory/memory-zone";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 import { buildDeploymentDumps } from "#test/unit/deployment/state/dump-fixtures";

@@ -1,4 +1,4 @@
-/** Tests the paths that a plan breaks. ovn-trace judges the plans in test/oracle/change. */
+/** Tests the paths that a plan breaks. ovn-trace judges the plans in test/oracle/operations/change. */
 import { expect, test } from "vitest";
 import { analyzeReachability } from "#analysis/reachability/index";
 import type { DatabaseEdit } from "#core/model/database-edit";

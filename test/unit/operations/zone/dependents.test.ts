@@ -6,7 +6,7 @@ import {
   listBackendRenameCommands,
 } from "#operations/zone/dependents";
 import { checkZoneRemoval } from "#operations/zone/removal-check";
-import { toDeploymentState } from "#test/harness/memory/dumps";
+import { toDeploymentState } from "#test/harness/deployment/dumps";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 import { addOtherTenantPort } from "#test/unit/analysis/doctor/cases/mutations";
 import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";

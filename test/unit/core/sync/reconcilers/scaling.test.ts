@@ -12,7 +12,7 @@ import { portBindingReconciler } from "#core/sync/reconcilers/ports/port-binding
 import { CONTROLLER_RULES } from "#core/sync/reconcilers/registry";
 import { advertisedRouteReconciler } from "#core/sync/reconcilers/routes/advertised-routes";
 import { learnedRouteReconciler } from "#core/sync/reconcilers/routes/learned-routes";
-import { toDeploymentState } from "#test/harness/memory/dumps";
+import { toDeploymentState } from "#test/harness/deployment/dumps";
 import type { AppliedChanges, FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
 import { fixtureUuid, MemoryZone } from "#test/harness/memory/memory-zone";
 import { summarizePlans } from "./support/plan-summary.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { explainRoute } from "#analysis/explain/index";
 import { advertisedRouteReconciler } from "#core/sync/reconcilers/routes/advertised-routes";
-import { toDeploymentState } from "#test/harness/memory/dumps";
+import { toDeploymentState } from "#test/harness/deployment/dumps";
 import type { FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
 import { fixtureUuid, MemoryZone } from "#test/harness/memory/memory-zone";
 import { summarizePlans } from "../support/plan-summary.ts";

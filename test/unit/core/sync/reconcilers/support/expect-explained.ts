@@ -5,7 +5,7 @@ import type { RuleResult } from "#analysis/explain/index";
 import { explainRoute, listRoutes } from "#analysis/explain/index";
 import type { RowRef } from "#core/model/index";
 import { IC_NB_UUID_KEY } from "#core/model/index";
-import { toDeploymentState } from "#test/harness/memory/dumps";
+import { toDeploymentState } from "#test/harness/deployment/dumps";
 import type { MemoryZone } from "#test/harness/memory/memory-zone";
 import { formatDiagnostic } from "./plan-summary.ts";
 

@@ -1,0 +1,93 @@
+// Runs "Using real hosts" from docs/tutorial.md. Each host has its own network namespace and OVN directories.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { findInstallation } from "#sandbox/installation";
+import { BIN_DIRECTORY } from "#test/harness/programs/built-programs";
+import { buildDaemonEnv, createTempDirectory, ROOT, runProgram } from "#test/harness/programs/ic-daemon";
+import { waitUntil } from "#test/harness/wait";
+import { Chassis } from "../chassis.ts";
+import { Namespace, requireNetworking } from "../namespaces.ts";
+import { DATAPLANE_TIMEOUT_MS, isReachable } from "../zones.ts";
+
+const OVN_CTL = "/usr/share/ovn/scripts/ovn-ctl";
+const IC_ADDRESS = "198.51.100.1";
+
+/** Matches the host in a prompt, the command and its documented output. */
+const STEP_PATTERN = /^(\w+)# (.*)\n((?:(?!\w+# |```).*\n)*)/gm;
+
+/** Runs a command line, expects it to succeed and returns its output. Exported variables persist. */
+type HostShell = (line: string) => Promise<string>;
+
+function createHostShell(namespace: Namespace, directory: string): HostShell {
+  const env = {
+    ...buildDaemonEnv(directory),
+    PATH: `${BIN_DIRECTORY}:${process.env.PATH}`,
+    HOME: directory,
+    OVN_DBDIR: directory,
+    OVN_SYSCONFDIR: directory,
+  };
+  const exported: string[] = [];
+  return async (line) => {
+    const script = [...exported, line].join("\n");
+    const { status, stdout, stderr } = await runProgram(namespace.inside(["sh", "-ec", script]), env);
+    expect(status, `${line}\n${stdout}${stderr}`).toBe(0);
+    if (line.startsWith("export ")) exported.push(line);
+    return stdout;
+  };
+}
+
+/** Starts a zone that has a router, a chassis and a VM, but no interconnection settings. */
+async function startZone(n: number, underlay: Namespace) {
+  const [directory, name] = [createTempDirectory(), `gw${n}`];
+  const chassis = await Chassis.start(
+    {
+      name,
+      directory,
+      zone: { sb: `unix:${join(directory, name, "ovnsb_db.sock")}` },
+      underlay,
+      bridge: "underlay",
+      address: `192.0.2.${n}`,
+      gateway: false,
+      installation: findInstallation(undefined),
+      datapath: "netdev",
+    },
+    (made) => onTestFinished(() => made.kill()),
+  );
+  // TCP needs its own link, because the userspace datapath does not complete offloaded checksums.
+  await underlay.connect(`mgmt${n}`, chassis.namespace, "mgmt");
+  await underlay.ip(`addr add ${IC_ADDRESS} peer 198.51.100.1${n} dev mgmt${n}`);
+  await chassis.namespace.ip(`addr add 198.51.100.1${n} peer ${IC_ADDRESS} dev mgmt`);
+  const run = createHostShell(chassis.namespace, join(directory, name));
+  onTestFinished(async () => void (await run(`${OVN_CTL} stop_ic & ${OVN_CTL} stop_northd; wait`)));
+  const mac = `0a:00:00:00:0${n}:0a`;
+  const vm = await chassis.addVm("vm", mac, `10.0.${n}.10`, `10.0.${n}.1`);
+  onTestFinished(() => vm.remove());
+  await run(`${OVN_CTL} start_northd
+    ovn-nbctl lr-add lr${n} -- lrp-add lr${n} lr-ls 0a:00:00:00:0${n}:01 10.0.${n}.1/24
+    ovn-nbctl ls-add ls -- lsp-add ls ls-lr -- lsp-add ls vm -- lsp-set-addresses vm "${mac} 10.0.${n}.10"
+    ovn-nbctl set Logical_Switch_Port ls-lr type=router addresses=router options:router-port=lr-ls`);
+  await waitUntil(async () => (await run("ovn-sbctl show")).includes("Port_Binding vm"), "the VM is bound");
+  return { run, vm };
+}
+
+test("the tutorial connects two zones, each from its own node", async () => {
+  await requireNetworking();
+  const underlay = await Namespace.make();
+  onTestFinished(() => underlay.remove());
+  await underlay.ip("link add underlay up type bridge");
+  const ic = createHostShell(underlay, createTempDirectory());
+  onTestFinished(async () => void (await ic(`${OVN_CTL} stop_ic_ovsdb`)));
+  const [az1, az2] = await Promise.all([startZone(1, underlay), startZone(2, underlay)]);
+  const shells: Record<string, HostShell> = { ic, az1: az1.run, az2: az2.run };
+
+  const page = readFileSync(join(ROOT, "docs/tutorial.md"), "utf8");
+  for (const [, host = "", line = "", documented = ""] of page.matchAll(STEP_PATTERN)) {
+    const output = await shells[host]?.(line);
+    for (const part of documented.split("…\n")) expect(output, line).toContain(part);
+  }
+
+  for (const { run } of [az1, az2])
+    expect(await run("ovn-appctl -t ovn-ic version")).toContain("ovn-ic-tools");
+  await waitUntil(() => isReachable(az1.vm, "10.0.2.10"), "the VM in az2 replies", DATAPLANE_TIMEOUT_MS);
+});

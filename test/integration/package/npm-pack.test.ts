@@ -1,0 +1,245 @@
+// Packs a fresh checkout and installs the tarballs without network access.
+
+import { execFile } from "node:child_process";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { startSandbox } from "#sandbox/index";
+import { copyCheckout } from "#test/harness/programs/checkout";
+import { startNpmRegistry } from "#test/harness/programs/npm-registry";
+import { claimGatewayPorts } from "#test/harness/zones/gateway-claims";
+import { addRouter, createTestController, settle } from "#test/harness/zones/zones";
+
+const run = promisify(execFile);
+const repository = join(import.meta.dirname, "../../..");
+const manifest: { version: string; bin: Record<string, string> } = JSON.parse(
+  readFileSync(join(repository, "package.json"), "utf8"),
+);
+const PACK_TIMEOUT_MS = 120_000;
+
+let directory = "";
+let checkout = "";
+beforeAll(() => {
+  directory = mkdtempSync(join(tmpdir(), "pack-"));
+  checkout = join(directory, "checkout");
+  copyCheckout(checkout);
+}, PACK_TIMEOUT_MS);
+afterAll(() => rmSync(directory, { recursive: true, force: true }), PACK_TIMEOUT_MS);
+
+interface PackedTarball {
+  readonly tarball: string;
+  readonly files: string[];
+}
+
+const packages = new Map<string, Promise<PackedTarball>>();
+
+/** Packs a package and returns the tarball's path and file list. */
+function pack(path: string): Promise<PackedTarball> {
+  const before = packages.get(path) ?? packUncached(path);
+  packages.set(path, before);
+  return before;
+}
+
+async function packUncached(path: string): Promise<PackedTarball> {
+  const { stdout } = await run("npm", ["pack", "--json", "--pack-destination", directory], {
+    cwd: join(checkout, path),
+  });
+  // The output of the prepack script precedes npm's JSON.
+  const [packed]: { filename: string; files: { path: string }[] }[] = JSON.parse(
+    stdout.slice(stdout.search(/^\[$/m)),
+  );
+  if (packed === undefined) throw new Error(`npm pack printed no package: ${stdout}`);
+  const { filename, files } = packed;
+  return { tarball: join(directory, filename), files: files.map((file) => file.path) };
+}
+
+async function install(cwd: string, ...args: string[]): Promise<void> {
+  const source = [`--registry=${await startNpmRegistry()}`, `--cache=${join(directory, "cache")}`];
+  await run("npm", ["install", "--no-audit", "--noproxy=127.0.0.1", ...source, ...args], { cwd });
+}
+
+/** Files whose names change with the layout of the sources, keyed by the line that stands for them. */
+type FileGroups = Readonly<Record<string, RegExp>>;
+
+const TOOLS_FILE_GROUPS: FileGroups = {
+  "dist/PROGRAM/CHUNK-HASH.{mjs,mjs.map}": /^dist\/ovn-ic(-[ns]bctl)?\/[\w.-]+-[A-Z0-9]{8}\.mjs(\.map)?$/,
+  "dist/lib/MODULE.{js,d.ts}": /^dist\/lib\/(?!(core|operations)\/index\.)[\w/-]+\.(js|d\.ts)$/,
+};
+
+const CLIENT_FILE_GROUPS: FileGroups = {
+  "dist/MODULE.{js,js.map,d.ts,d.ts.map}": /^dist\/(?!index\.)[\w/-]+\.(js|d\.ts)(\.map)?$/,
+  "src/MODULE.ts": /^src\/(?!index\.)[\w/-]+\.ts$/,
+};
+
+/**
+ * Compares the files of the package in `path` with the list in `package-files/NAME.txt`. A group has one line
+ * in that list, and the package must contain every file of the group that the checkout has.
+ */
+async function expectFileList(path: string, name: string, groups: FileGroups): Promise<void> {
+  const { files } = await pack(path);
+  const findGroup = (file: string) => Object.entries(groups).find(([, pattern]) => pattern.test(file))?.[0];
+  const lines = [...new Set(files.map((file) => findGroup(file) ?? file))].sort();
+  await expect(`${lines.join("\n")}\n`).toMatchFileSnapshot(`package-files/${name}.txt`);
+  const available = ["dist", "src"].flatMap((top) =>
+    readdirSync(join(checkout, path, top), { recursive: true, encoding: "utf8" }).map((file) =>
+      join(top, file),
+    ),
+  );
+  expect(files.filter(findGroup).sort()).toEqual(available.filter(findGroup).sort());
+}
+
+/** Type-checks in strict mode, including the installed declarations. */
+async function compile(project: string): Promise<void> {
+  const compilerOptions = {
+    strict: true,
+    module: "nodenext",
+    target: "es2022",
+    lib: ["es2023", "esnext.disposable"],
+    skipLibCheck: false,
+    types: ["node"],
+    typeRoots: [join(repository, "node_modules/@types")],
+  };
+  writeFileSync(join(project, "tsconfig.json"), JSON.stringify({ compilerOptions }));
+  // The compiler prints its errors on standard output, which a rejection does not show.
+  const result = await run(join(repository, "node_modules/.bin/tsc"), [
+    "-p",
+    project,
+    "--checkers",
+    "1",
+  ]).catch((error: { stdout?: string }) => ({ stdout: error.stdout || String(error) }));
+  expect(result.stdout).toBe("");
+}
+
+describe("ovn-ic-tools", () => {
+  test(
+    "installs globally, and every program prints its version",
+    async () => {
+      const { tarball, files } = await pack(".");
+      await expectFileList(".", "ovn-ic-tools", TOOLS_FILE_GROUPS);
+      const prefix = join(directory, "prefix");
+      await install(directory, "--global", "--prefix", prefix, tarball);
+
+      for (const program of Object.keys(manifest.bin)) {
+        const { stdout } = await run(join(prefix, "bin", program), ["--version"], { cwd: directory });
+        expect(stdout).toContain(`${program} `);
+        expect(stdout).toContain(manifest.version);
+      }
+      // man(1) looks in PREFIX/share/man if PREFIX/bin is on PATH.
+      for (const program of Object.keys(manifest.bin)) {
+        const page = readFileSync(join(prefix, "share/man/man8", `${program}.8`), "utf8");
+        expect(page).toContain(`.Dt ${program.toUpperCase()} 8`);
+      }
+      expect(files).toContain("dist/THIRD-PARTY-LICENSES.txt");
+      const code = files.filter((path) => /^dist\/.*\.mjs$/.test(path));
+      // ovn-icctl has no bundle of its own. It uses the ovn-ic bundle.
+      const bundles = Object.keys(manifest.bin).filter((program) => program !== "ovn-icctl");
+      for (const program of bundles) expect(code).toContain(`dist/${program}/main.mjs`);
+      expect(files).toEqual(expect.arrayContaining(code.map((path) => `${path}.map`)));
+      expect(files).toContain("LICENSE");
+      const readme = readFileSync(join(repository, "README.md"), "utf8");
+      for (const [, link = ""] of readme.matchAll(/\]\((?!https?:)([^)#]+)/g))
+        expect(
+          files.some((path) => `${path}/`.startsWith(`${link}/`)),
+          link,
+        ).toBe(true);
+      const sources = /^(src|test|scripts)\/|^(packages|bench)\/.*\.m?[jt]s$/;
+      expect(files.filter((path) => sources.test(path))).toEqual([]);
+      const explained = await run(join(prefix, "bin/ovn-ic"), ["doctor", "--explain", "IC0101"]);
+      expect(explained.stdout).toMatch(/^IC0101 gateway-missing\n/);
+    },
+    PACK_TIMEOUT_MS,
+  );
+});
+
+/** A consumer program that uses generated types and a test server. */
+const CONSUMER_SOURCE = `
+import { OvsdbClient } from "ovsdb-client-ts";
+import { startStandalone } from "ovsdb-client-ts/testing";
+import type { TransitSwitch } from "./ic-nb.js";
+import { icNb } from "./ic-nb.js";
+
+const describe = ({ name, other_config }: TransitSwitch) => name + " " + other_config.has("subnet");
+await using server = await startStandalone<typeof icNb>({
+  schema: process.argv[2] ?? "",
+  seed: (txn) => txn.insert("Transit_Switch", { name: "ts1", other_config: { subnet: "10.0.0.0/16" } }),
+});
+await using client = await OvsdbClient.connect({ remotes: server.remote, schema: icNb });
+// @ts-expect-error: there is no such table
+const wrong = () => client.select("Transit_Swich");
+for (const ts of await client.select("Transit_Switch")) console.log(describe(ts));
+`;
+
+describe("ovsdb-client-ts", () => {
+  test(
+    "installs offline, and does what its README says in an empty, strict project",
+    async () => {
+      const { tarball, files } = await pack("packages/ovsdb-client-ts");
+      await expectFileList("packages/ovsdb-client-ts", "ovsdb-client-ts", CLIENT_FILE_GROUPS);
+      const project = join(directory, "project");
+      mkdirSync(project);
+      writeFileSync(join(project, "package.json"), JSON.stringify({ private: true, type: "module" }));
+      await run("npm", ["install", "--offline", tarball], { cwd: project });
+
+      writeFileSync(
+        join(project, "names.js"),
+        `import * as client from "ovsdb-client-ts";\nconsole.log(JSON.stringify(Object.keys(client)));\n`,
+      );
+      const { stdout } = await run(process.execPath, ["names.js"], { cwd: project });
+      const sources = await import("ovsdb-client-ts");
+      expect(JSON.parse(stdout).sort()).toEqual(Object.keys(sources).sort());
+
+      const schema = "/usr/share/ovn/ovn-ic-nb.ovsschema";
+      const words = ["generate", schema, "--name", "icNb", "--output", "ic-nb.ts"];
+      await run(join(project, "node_modules/.bin/ovsdb-client-ts"), words, { cwd: project });
+      writeFileSync(join(project, "use.ts"), CONSUMER_SOURCE);
+      await compile(project);
+      expect((await run(process.execPath, ["use.js", schema], { cwd: project })).stdout).toBe("ts1 true\n");
+      expect(files).toContain("LICENSE");
+      expect(files).toContain("README.md");
+    },
+    PACK_TIMEOUT_MS,
+  );
+});
+
+const EXAMPLE_PATTERN = /^```ts\n(?<code>.*?)^```\n\n```text\n(?<output>.*?)^```\n/gms;
+
+test(
+  "the examples of docs/library.md compile and print the documented output",
+  async () => {
+    const page = join(repository, "docs/library.md");
+    const text = readFileSync(page, "utf8");
+    const codes = [...text.matchAll(EXAMPLE_PATTERN)].map(({ groups }) => groups?.["code"] ?? "");
+    const project = join(directory, "core");
+    mkdirSync(project);
+    writeFileSync(join(project, "package.json"), JSON.stringify({ private: true, type: "module" }));
+    const both = [(await pack(".")).tarball, (await pack("packages/ovsdb-client-ts")).tarball];
+    await install(project, ...both);
+    for (const [i, code] of codes.entries()) writeFileSync(join(project, `example${i}.ts`), code);
+    await compile(project);
+
+    const sandbox = await startSandbox({ azs: ["az1"] });
+    onTestFinished(() => sandbox.stop());
+    const zone = sandbox.azs.get("az1");
+    const env = { ...process.env, ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb };
+    const outputs: string[] = [];
+    for (const [i, code] of codes.entries()) {
+      // The earlier examples show an empty zone.
+      if (code.includes("attachRouter")) {
+        await addRouter(sandbox, "az1", 1);
+        await claimGatewayPorts(sandbox, "az1", "gw1");
+        const controller = createTestController(sandbox, "az1");
+        controller.start();
+        await settle(sandbox, controller);
+      }
+      outputs.push((await run(process.execPath, [`example${i}.js`], { cwd: project, env })).stdout);
+    }
+    const printed = text.replace(
+      EXAMPLE_PATTERN,
+      (_whole, code: string) => `\`\`\`ts\n${code}\`\`\`\n\n\`\`\`text\n${outputs.shift()}\`\`\`\n`,
+    );
+    await expect(printed).toMatchFileSnapshot(page);
+  },
+  PACK_TIMEOUT_MS,
+);

@@ -1,0 +1,105 @@
+/** Judges a mutation from the view of each zone alone, for which the other zones are peers. */
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import type { PathNetwork } from "#analysis/reachability/index";
+import { analyzeReachability, isBroken } from "#analysis/reachability/index";
+import type { PathCause } from "#analysis/reachability/paths";
+import { getCauseKey } from "#analysis/reachability/paths";
+import { memoizeByIdentity } from "#core/model/index";
+import { parsePrefix, prefixContains } from "#core/net/prefix";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { listZoneViews } from "#test/harness/analysis/zone-view";
+import { hasFlow, hasStatusError, listBrokenPaths } from "./judge.ts";
+import type { MutationInstance } from "./mutation.ts";
+import type { WorkingFlow } from "./mutation-testbed.ts";
+
+export interface ZoneViewResult {
+  /** The claims of a view that neither the lost flows nor the view of all zones support. */
+  readonly falseClaims: readonly string[];
+  /** Whether the mutated zone's view has an error. null unless the mutation is a fault of a zone that loses flows. */
+  readonly isFound: boolean | null;
+}
+
+const getViews = memoizeByIdentity(listZoneViews);
+
+export function judgeZoneViews(
+  before: DeploymentState,
+  after: DeploymentState,
+  { kind, commands, chassisSettings = {} }: MutationInstance,
+  lost: readonly WorkingFlow[],
+): ZoneViewResult {
+  const [mutated] = (commands[0] ?? Object.keys(chassisSettings).join()).split(/[.-]/);
+  const blamed = new Set(listErrors(after).map(({ zone }) => zone));
+  if (lost.length > 0) blamed.add(mutated ?? null);
+  const falseClaims = getViews(after).flatMap((view) =>
+    [
+      ...listUnsupportedPaths(view, after, before, lost),
+      ...listErrors(view)
+        .filter(({ zone }) => !blamed.has(zone))
+        .map(({ zone, code, text }) => `error ${code} in ${zone}: ${text}`),
+    ].map((claim) => `view of ${getZone(view)}: ${claim}`),
+  );
+  const [old, own] = [before, after].map((one) => getViews(one).find((view) => getZone(view) === mutated));
+  if (!old || !own || kind !== "fault" || lost.length === 0) return { falseClaims, isFound: null };
+  const baseline = { deployment: old, brokenPaths: listBrokenPaths(old) };
+  return { falseClaims, isFound: hasStatusError(baseline, own, lost) };
+}
+
+function listUnsupportedPaths(
+  view: DeploymentState,
+  whole: DeploymentState,
+  wholeBefore: DeploymentState,
+  lost: readonly WorkingFlow[],
+): string[] {
+  const claims = analyzeReachability(view)
+    .groups.filter(({ verdict }) => isBroken(verdict) || verdict === "reachable")
+    .map((group) => {
+      const same = analyzeReachability(whole).groups.filter(
+        (one) => overlaps(one.sources, group.sources) && overlaps(one.destinations, group.destinations),
+      );
+      const verdicts = same.map(({ verdict }) => verdict);
+      // The view of all zones does not reach a local fault if a peer stops the traffic first.
+      const isMasked =
+        same.length > 0 &&
+        same.every(({ causes }) =>
+          causes.some(({ zone, verdict }) => verdict !== "unknown" && zone !== getZone(view)),
+        );
+      const isLost = isMasked || verdicts.some(isBroken) || lost.some((flow) => hasFlow(group, flow));
+      return { ...group, verdicts: new Set(verdicts), isSupported: isLost && isBroken(group.verdict) };
+    });
+  const confirmed = new Set(
+    claims.flatMap(({ isSupported, causes }) => (isSupported ? causes.map(getCauseKey) : [])),
+  );
+  return claims.flatMap(({ sources, destinations, verdict, verdicts, isSupported, causes: [cause] }) => {
+    // A real fault also breaks the paths that the peer blocks, and those of its networks without VMs.
+    const isReal = cause !== undefined && confirmed.has(getCauseKey(cause)) && !verdicts.has("reachable");
+    // A mutation can hide an earlier fault on every path except those from a peer's networks without VMs.
+    const isHidden = cause !== undefined && verdicts.size === 0 && hasFault(wholeBefore, cause);
+    if (isSupported || isReal || isHidden) return [];
+    return `${sources[0]?.prefix} > ${destinations[0]?.prefix} is ${verdict} instead of [${[...verdicts].join()}] (${cause?.text})`;
+  });
+}
+
+function hasFault(deployment: DeploymentState, cause: PathCause): boolean {
+  return analyzeReachability(deployment).groups.some(({ causes }) =>
+    causes.some((one) => isBroken(one.verdict) && getCauseKey(one) === getCauseKey(cause)),
+  );
+}
+
+/** A peer's network can be an aggregate, or belong to a zone behind the peer. */
+function overlaps(first: readonly PathNetwork[], second: readonly PathNetwork[]): boolean {
+  const parse = (networks: readonly PathNetwork[]) =>
+    networks.flatMap(({ prefix }) => parsePrefix(prefix) ?? []);
+  return parse(first).some((a) =>
+    parse(second).some(
+      (b) => (a.length === 0) === (b.length === 0) && (prefixContains(a, b) || prefixContains(b, a)),
+    ),
+  );
+}
+
+function listErrors(deployment: DeploymentState) {
+  return runChecks(deployment, DOCTOR_CHECKS).problems.filter(({ severity }) => severity === "error");
+}
+
+function getZone({ dumps }: DeploymentState): string | null | undefined {
+  return dumps.zones[0]?.name;
+}

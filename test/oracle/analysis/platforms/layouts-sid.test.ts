@@ -1,0 +1,9 @@
+import { vi } from "vitest";
+import { defineLayoutTests } from "./suite.ts";
+
+vi.mock("#daemon/stdio", async (importOriginal) => ({
+  ...(await importOriginal<object>()),
+  writeStdio: (await import("#test/oracle/operations/change/captured-output")).captureOutput,
+}));
+
+defineLayoutTests("sid");
