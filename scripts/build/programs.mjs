@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, w
 import { join, relative } from "node:path";
 import { build } from "esbuild";
 import { rememberBuild } from "./freshness.mjs";
+import { IS_CORE_ONLY } from "./layers.mjs";
 import { loadBuiltinsLazily } from "./lazy-builtins.mjs";
 import { buildPage } from "./page.mjs";
 
@@ -23,7 +24,7 @@ export function builtIn() {
   const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
   const checks = join(root, "src/analysis/doctor/checks");
   // The title of a help page is "# CODE NAME".
-  const texts = readdirSync(checks, { recursive: true })
+  const texts = (IS_CORE_ONLY ? [] : readdirSync(checks, { recursive: true }))
     .filter((path) => path.endsWith(".md"))
     .map((path) => readFileSync(join(checks, path), "utf8"))
     .map((text) => [text.split(" ")[1], text]);
