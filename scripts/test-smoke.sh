@@ -9,6 +9,7 @@ files=(
   test/integration/commands/ctl/process.test.ts
   test/integration/commands/ctl/tls.test.ts
   test/integration/commands/daemon/startup.test.ts
+  test/integration/commands/icctl/arguments.test.ts
   test/integration/sandbox/sandbox.test.ts
   test/integration/core/sync/command.test.ts
 )

@@ -1,6 +1,7 @@
 /** Divides the test files between `npm test` (the fast tier) and `scripts/test.sh remainder`. */
 import { existsSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { IS_CORE_ONLY, isUpperLayerTest } from "./layers.ts";
 
 const ROOT = join(import.meta.dirname, "..");
 const TEST_DIRECTORIES = ["packages/ovsdb-client-ts/test", "test"];
@@ -17,22 +18,20 @@ const FAST_TIER = [
   "test/e2e/packets.test.ts",
   "test/faults/controller-crash.test.ts",
   "test/faults/failover.test.ts",
+  "test/integration/commands/ctl/batch.test.ts",
+  "test/integration/commands/ctl/process.test.ts",
+  "test/integration/commands/daemon/startup.test.ts",
+  "test/integration/commands/daemon/unixctl-commands.test.ts",
+  "test/integration/commands/icctl/arguments.test.ts",
   "test/integration/commands/icctl/clustered-databases.test.ts",
   "test/integration/commands/icctl/controller-liveness.test.ts",
   "test/integration/commands/icctl/doctor-routing.test.ts",
   "test/integration/commands/icctl/gateway-list.test.ts",
+  "test/integration/commands/icctl/rbac-owners.test.ts",
   "test/integration/commands/icctl/route.test.ts",
   "test/integration/commands/icctl/snapshot.test.ts",
   "test/integration/commands/icctl/trace.test.ts",
-  "test/integration/commands/ctl/batch.test.ts",
-  "test/integration/docs/ctl-man.test.ts",
-  "test/integration/commands/ctl/process.test.ts",
-  "test/integration/commands/daemon/startup.test.ts",
-  "test/integration/commands/daemon/unixctl-commands.test.ts",
-  "test/integration/docs/scripted-sync.test.ts",
-  "test/integration/package/library.test.ts",
   "test/integration/core/rbac/controller.test.ts",
-  "test/integration/sandbox/sandbox.test.ts",
   "test/integration/core/sync/address-sets.test.ts",
   "test/integration/core/sync/command.test.ts",
   "test/integration/core/sync/gateways.test.ts",
@@ -41,6 +40,10 @@ const FAST_TIER = [
   "test/integration/core/sync/service-monitors.test.ts",
   "test/integration/core/sync/transit-routers.test.ts",
   "test/integration/core/sync/two-zones.test.ts",
+  "test/integration/docs/ctl-man.test.ts",
+  "test/integration/docs/scripted-sync.test.ts",
+  "test/integration/package/library.test.ts",
+  "test/integration/sandbox/sandbox.test.ts",
   "test/integration/web/live-updates.test.ts",
 ];
 
@@ -75,7 +78,7 @@ export function listFilesOutsideTier(tier: string): string[] {
   if (tier !== "fast" && tier !== "remainder")
     throw new RangeError(`unknown test tier "${tier}": expected fast, remainder or all`);
   const missing = [...FAST_TIER, ...TOO_SLOW, ...SPLIT_BY_RELEASE].find(
-    (path) => !existsSync(join(ROOT, path)),
+    (path) => !existsSync(join(ROOT, path)) && !(IS_CORE_ONLY && isUpperLayerTest(path)),
   );
   if (missing !== undefined) throw new RangeError(`test/tiers.ts lists ${missing}, which does not exist`);
   const isFast = (file: string) =>

@@ -12,6 +12,7 @@ import { joinCtlCommands } from "../harness/command-line.ts";
 import { programCommand } from "../harness/programs/built-programs.ts";
 import { runOrThrow } from "../harness/programs/process.ts";
 import { waitUntil } from "../harness/wait.ts";
+import { IS_CORE_ONLY } from "../layers.ts";
 import type { Namespace } from "./namespaces.ts";
 import { requireNetworking } from "./namespaces.ts";
 import type { CleanUp } from "./zones.ts";
@@ -113,11 +114,11 @@ it(
         const find = ["--bare", "--columns=gateway", "find", "Port_Binding", "logical_port=ts1-az1"];
         return (await sandbox.run("ovn-ic-sbctl", find)).trim() === name;
       });
-    const explain = (prefix: string) =>
-      runOrThrow([...programCommand("ovn-icctl"), "route", "explain", prefix], {
-        ...process.env,
-        ...sandbox.env,
-      });
+    const expectExplained = async (prefix: string, reason: string) => {
+      if (IS_CORE_ONLY) return;
+      const command = [...programCommand("ovn-icctl"), "route", "explain", prefix];
+      expect(await runOrThrow(command, { ...process.env, ...sandbox.env })).toContain(reason);
+    };
     await waitForGateway("gw1a");
     await waitForAllFlows(ALL_ROUTES);
 
@@ -126,7 +127,7 @@ it(
     await waitForLoss();
     await nbctl("az1", "remove Logical_Router_Port lr1-ts1 options ic-route-usable-only");
     await waitForAllFlows(ROUTES_WITHOUT_TS1);
-    expect(await explain("10.0.1.0/24")).toContain("transit-port-disabled (Logical_Router_Port lr1-ts1)");
+    await expectExplained("10.0.1.0/24", "transit-port-disabled (Logical_Router_Port lr1-ts1)");
     await nbctl("az1", "lrp-set-enabled lr1-ts1 enabled");
     await waitForAllFlows(ALL_ROUTES);
 
@@ -142,9 +143,7 @@ it(
     await waitForGateway("gw1b");
     await sandbox.run("ovn-sbctl", ["chassis-del", "gw1b"], "az1");
     await waitForAllFlows(ROUTES_WITHOUT_TS1);
-    expect(await explain("10.0.2.0/24")).toContain(
-      "transit-port-without-gateway (Logical_Router_Port lr1-ts1)",
-    );
+    await expectExplained("10.0.2.0/24", "transit-port-without-gateway (Logical_Router_Port lr1-ts1)");
   },
   4 * DATAPLANE_TIMEOUT_MS,
 );

@@ -1,8 +1,7 @@
 /** Fault tests for clustered databases, TLS connections and full disks. */
-import { copyFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { computeStatus } from "#analysis/status/status";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Certificates, Cluster, Server } from "#client/test/fixtures/index";
 import {
   makeCertificates,
@@ -12,12 +11,10 @@ import {
   startCluster,
   startStandalone,
 } from "#client/test/fixtures/index";
-import type { LivenessMode } from "#deployment/databases/dump-deployment";
-import { dumpDeployment } from "#deployment/databases/dump-deployment";
-import { DeploymentState } from "#deployment/state/deployment-state";
 import { getSchemaPath } from "../harness/faults/controller-under-test.ts";
 import type { FaultDatabaseId } from "../harness/faults/fault-deployment.ts";
 import { FaultTestbed } from "../harness/faults/fault-testbed.ts";
+import { fillDisk } from "../harness/faults/fill-disk.ts";
 import { IS_FULL_RUN, scaleRounds } from "../harness/faults/rounds.ts";
 import { SEED } from "../harness/random.ts";
 import { HOUR_MS } from "../harness/wait.ts";
@@ -190,52 +187,3 @@ describe.each(selectDatabases(2))("%s on a small disk", (database) => {
     expect(readFileSync(server.log, "utf8")).toContain("No space left on device");
   });
 });
-
-// A cluster member leaves its cluster after a failed write.
-it.each([
-  ["standalone", "IC0914", "cannot write: "],
-  ["clustered", "IC0903", "has no quorum: "],
-])(
-  "the write test finds a %s IC-SB on a full disk",
-  async (model, code, text) => {
-    const disk = makeTempDirectory();
-    await runProgram("mount", ["-t", "tmpfs", "-o", "size=1m", "tmpfs", disk]);
-    onTestFinished(async () => {
-      await runProgram("umount", [disk]);
-      rmSync(disk, { recursive: true });
-    });
-    const [dbFile, schema] = [join(disk, "s.db"), getSchemaPath("ic.sb")];
-    const create =
-      model === "standalone"
-        ? ["create", dbFile, schema]
-        : ["create-cluster", dbFile, schema, `unix:${disk}/raft`];
-    await runProgram("ovsdb-tool", create);
-    await using icSb = await startStandalone({ schema, dbFile });
-    await using icNb = await startStandalone({ schema: getSchemaPath("ic.nb") });
-    await runProgram("ovn-ic-sbctl", [`--db=${icSb.remote}`, "init"]);
-    const endpoints = {
-      icNb: { remotes: icNb.remote, tls: {} },
-      icSb: { remotes: icSb.remote, tls: {} },
-      zones: [],
-    };
-    const probe = async (liveness: LivenessMode) =>
-      computeStatus(new DeploymentState(await dumpDeployment(endpoints, { timeout: 3000, liveness }))).ic;
-    expect(await probe("increment")).toMatchObject({ databases: { icSb: { model, writeTest: "passed" } } });
-    fillDisk(join(disk, "filler"));
-    expect(await probe("passive")).toMatchObject({ databases: { icSb: { writeTest: "not-tested" } } });
-    expect(await probe("increment")).toMatchObject({
-      state: "failed",
-      code,
-      databases: { icSb: { liveness: { state: "not-working", text: expect.stringContaining(text) } } },
-    });
-  },
-  HOUR_MS,
-);
-
-function fillDisk(file: string): void {
-  try {
-    for (;;) writeFileSync(file, Buffer.alloc(4096), { flag: "a" });
-  } catch {
-    // The disk is full.
-  }
-}

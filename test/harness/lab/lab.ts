@@ -7,15 +7,11 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { JsonValue } from "ovsdb-client-ts";
 import { ConnectionError } from "ovsdb-client-ts";
-import { ROUTE_TABLES } from "#analysis/explain/index";
 import type { DatabaseName } from "#core/model/databases";
 import { Controller } from "#core/sync/controller/controller";
 import type { PlannedTransaction } from "#core/sync/plan/work-item";
 import { CONTROLLER_RULES } from "#core/sync/reconcilers/registry";
 import { simulate } from "#core/sync/simulation/index";
-import { dumpDatabase } from "#deployment/databases/dump-database";
-import { DeploymentState } from "#deployment/state/deployment-state";
-import type { TableSelection } from "#deployment/state/table-selection";
 import { getZoneEnv } from "#sandbox/environment";
 import type { Sandbox, SandboxOptions, SandboxZone } from "#sandbox/index";
 import { startSandbox } from "#sandbox/index";
@@ -407,22 +403,13 @@ export class Lab {
     return this.#databases.dumpContents(this.#listActiveDatabases());
   }
 
-  /**
-   * Reads the databases of each zone in the current scenario, in the same way that the read-only subcommands
-   * read them. A database that `tables` omits is read in full.
-   */
-  async readDeploymentState(tables: Partial<TableSelection> = ROUTE_TABLES): Promise<DeploymentState> {
-    const read = (name: DatabaseName, database: DatabaseId) =>
-      dumpDatabase(name, this.#databases.remote(database), { selection: tables[name] });
-    const [icNb, icSb, ...zones] = await Promise.all([
-      read("icNb", "ic.nb"),
-      read("icSb", "ic.sb"),
-      ...this.#active.map(async (name) => {
-        const [nb, sb] = await Promise.all([read("nb", `${name}.nb`), read("sb", `${name}.sb`)]);
-        return { name, nb, sb };
-      }),
-    ]);
-    return new DeploymentState({ icNb, icSb, zones });
+  /** The zones of the current scenario. */
+  get activeZones(): readonly string[] {
+    return this.#active;
+  }
+
+  getRemote(database: DatabaseId): string {
+    return this.#databases.remote(database);
   }
 
   async rows(): Promise<string[]> {

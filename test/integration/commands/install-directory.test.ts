@@ -4,6 +4,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { startStandalone } from "#client/test/fixtures/index";
 import { installProgram } from "#test/harness/programs/built-programs";
 import { createTempDirectory, runProgram } from "#test/harness/programs/ic-daemon";
+import { IS_CORE_ONLY } from "#test/layers";
 
 async function startDatabase(database: "nb" | "sb"): Promise<string> {
   const server = await startStandalone({ schema: `/usr/share/ovn/ovn-ic-${database}.ovsschema` });
@@ -13,7 +14,7 @@ async function startDatabase(database: "nb" | "sb"): Promise<string> {
 
 test.each([
   { program: "ovn-ic-nbctl", args: ["show"] },
-  { program: "ovn-ic", args: ["status", "--config=/dev/null"] },
+  { program: "ovn-ic", args: IS_CORE_ONLY ? ["nbctl", "show"] : ["status", "--config=/dev/null"] },
 ] as const)("$program $args writes only to the user's cache directory", async ({ program, args }) => {
   const [installed, cache, temporary] = [createTempDirectory(), createTempDirectory(), createTempDirectory()];
   const command = installProgram(program, installed);

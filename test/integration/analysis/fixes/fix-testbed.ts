@@ -18,6 +18,7 @@ import type { DatabaseId } from "#test/harness/databases/names";
 import { GLOBAL_TABLES, getSandboxRemotes } from "#test/harness/databases/names";
 import type { JsonRow } from "#test/harness/databases/transact";
 import { getRowUuid, insert } from "#test/harness/databases/transact";
+import { readLabState } from "#test/harness/deployment/lab-state";
 import type { Lab } from "#test/harness/lab/lab";
 import { startLab } from "#test/harness/lab/releases";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
@@ -96,7 +97,7 @@ export class FixTestbed {
   async read(): Promise<DeploymentState> {
     for (;;) {
       await (this.#hasControllers ? this.#lab.settle() : this.#lab.waitForNorthd());
-      const deployment = await this.#lab.readDeploymentState({});
+      const deployment = await readLabState(this.#lab, {});
       if (!(await this.#updateChassisRows(deployment))) return deployment;
     }
   }

@@ -89,20 +89,6 @@ describe("ovn-icctl itself", () => {
     expect(await run("ovn-ic", ["help", "nbctl"])).toEqual(await run("ovn-ic-nbctl", ["--help"]));
   });
 
-  test.each([
-    [["snapshot", "save"], "missing required argument 'FILE'"],
-    [["route", "explain"], "missing required argument 'PREFIX|IP'"],
-    [["ipam", "list", "--jsn"], "unknown option '--jsn'\n(Did you mean --json?)"],
-  ])("reports an invalid subcommand with a help hint: %j", async (words, problem) => {
-    const name = `ovn-icctl ${words.slice(0, 2).join(" ")}`;
-    expect(await run("ovn-ic", words)).toEqual({
-      stdout: "",
-      stderr: `${name}: ${problem}\nhint: run \`${name} --help\` for usage\n`,
-      status: 1,
-      signal: null,
-    });
-  });
-
   test("refuses an unknown subcommand, or an unknown option of the daemon", async () => {
     expect(await run("ovn-ic", ["nbct", "ts-list"])).toEqual({
       stdout: "",

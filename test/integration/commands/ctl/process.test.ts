@@ -73,14 +73,6 @@ test("programs ignore configuration files in the working directory", () => {
   expect(stderr).toMatch(/^ovn-ic-nbctl: unix:\S+\/ovn_ic_nb_db\.sock: [^\n]+\n$/);
 });
 
-// The standalone executable re-executes itself for long-running commands. Inherited file descriptors must
-// stay open when that happens.
-test("a file argument can be a process substitution", () => {
-  const line = `${programShellCommand("ovn-ic")} status --watch --config <(echo "no-such-key = 1")`;
-  const { stderr } = spawnSync("bash", ["-c", line], { encoding: "utf8" });
-  expect(stderr).toMatch(/^ovn-icctl status: \/dev\/fd\/\d+: unknown key "no-such-key"/);
-});
-
 // If a socket reused file descriptor 1 or 2, the program's output would be sent to the server.
 test.each([">&-", "2>&-", "<&- >&- 2>&-"])(
   "with %s, no output or log line reaches the server",

@@ -5,104 +5,22 @@
 import { X509Certificate } from "node:crypto";
 import { copyFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Session } from "ovsdb-client-ts";
 import { makeCertificates } from "ovsdb-client-ts/testing";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
-import type { LivenessCause } from "#core/connection/component-liveness";
-import type { DatabaseName } from "#core/model/databases";
-import { DATABASE_NAMES, SCHEMAS } from "#core/model/databases";
-import type { ChallengeLocks } from "#core/model/liveness-protocol";
-import {
-  getIcSbChallengeLocks,
-  readControllerStatus,
-  SB_CHALLENGE_LOCKS,
-} from "#core/model/liveness-protocol";
-import type { ControllerConfig } from "#core/sync/controller/options";
-import type { ZoneLiveness } from "#deployment/liveness/liveness";
-import { probeLiveness } from "#deployment/probes/probe-liveness";
-import type { Sandbox, SandboxOptions } from "#sandbox/index";
+import { DATABASE_NAMES } from "#core/model/databases";
+import type { Sandbox } from "#sandbox/index";
 import { switchToBackupMode } from "#test/harness/databases/backup-mode";
 import { getDatabaseFile } from "#test/harness/databases/database-clients";
 import { IcSbServer } from "#test/harness/databases/ic-sb-server";
-import { getSandboxRemotes, getZoneRemotes } from "#test/harness/databases/names";
+import { getSandboxRemotes } from "#test/harness/databases/names";
 import { startZoneProxies } from "#test/harness/faults/zone-proxies";
-import { writeNewestSchemas } from "#test/harness/schemas/newest";
-import { expectEventually, WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
-import { addRouter, createTestController, startTestSandbox, writeDatabase } from "#test/harness/zones/zones";
-
-const deadline = () => AbortSignal.timeout(WAIT_TIMEOUT_MS);
+import { expectEventually, waitUntil } from "#test/harness/wait";
+import { addRouter } from "#test/harness/zones/zones";
+import { deadline, getRemotes, startInstance, startZone } from "./liveness-instance.ts";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] }));
+
 afterEach(() => void vi.useRealTimers());
-
-const startZone = (options: SandboxOptions = {}) =>
-  startTestSandbox({ azs: ["az1"], northd: false, ...options });
-
-const getRemotes = (sandbox: Sandbox) =>
-  getZoneRemotes("az1", (database) => getSandboxRemotes(sandbox).get(database) ?? "");
-
-/** Starts an instance of az1, and waits until it has loaded NB and SB. */
-async function startInstance(sandbox: Sandbox, options: Partial<ControllerConfig> = {}) {
-  const controller = createTestController(sandbox, "az1", options);
-  const { connections } = controller;
-  const stalled = new Set<DatabaseName>();
-  const history: (string | null)[] = [];
-  const readStatus = () => readControllerStatus(controller.view.nb.NB_Global.first()?.external_ids);
-  connections.nb.onChanges(() => {
-    const { problem } = readStatus();
-    if (problem !== (history.at(-1) ?? null)) history.push(problem);
-  });
-  /** Completes enough round trips on the working connections for a response or a write. */
-  const sync = async () => {
-    const working = DATABASE_NAMES.filter((name) => !stalled.has(name) && connections[name].client.connected);
-    for (let round = 0; round < 5; round++)
-      await Promise.allSettled(working.map((name) => connections[name].client.sync()));
-  };
-  controller.start();
-  await controller.waitUntil(
-    () => connections.nb.replica.complete && connections.sb.replica.complete,
-    deadline(),
-  );
-  return {
-    controller,
-    stalled,
-    /** Each value that the published reason has had. */
-    history,
-    readStatus,
-    sync,
-    waitUntilSettled: () => controller.waitUntil(() => controller.settled, deadline()),
-    async runChecks(seconds: number) {
-      for (let second = 0; second < seconds; second++) {
-        vi.advanceTimersByTime(1000);
-        await sync();
-      }
-    },
-    /** Sends one challenge, and returns whether it was answered within the given number of checks. */
-    async responds(database: "sb" | "icSb", checks = 0) {
-      const locks: ChallengeLocks = database === "sb" ? SB_CHALLENGE_LOCKS : getIcSbChallengeLocks("az1");
-      await sync();
-      const session = new Session({
-        remotes: getRemotes(sandbox)[database],
-        database: SCHEMAS[database].name,
-      });
-      session.start();
-      const [request, response] = [session.lock(locks.request), session.lock(locks.responses[0] ?? "")];
-      await response.acquire({ signal: deadline() });
-      let responded = false;
-      response.onChange(() => {
-        responded = true;
-      });
-      await request.steal();
-      await request.release();
-      await sync();
-      await this.runChecks(checks);
-      await session.request("echo", []);
-      const result = responded;
-      await session.close();
-      return result;
-    },
-  };
-}
 
 async function startProxiedInstance(sandbox: Sandbox) {
   const zoneProxies = await startZoneProxies("az1", (id) => getSandboxRemotes(sandbox).get(id) ?? "");
@@ -281,62 +199,6 @@ it("records cron mode only in that mode, and a single run leaves the record", as
     await zone.controller.close();
   }
   expect(recorded).toEqual([false, true, true, false]);
-});
-
-/** Probes the controller of az1. A probe with a short timeout is repeated until its result has the given cause or text. */
-async function probeUntil(sandbox: Sandbox, cause: LivenessCause | "working" | RegExp) {
-  const remotes = getRemotes(sandbox);
-  const target = (name: DatabaseName) => ({ remotes: remotes[name], tls: {} });
-  const zones = [{ name: "az1", nb: target("nb"), sb: target("sb") }];
-  const targets = { icNb: target("icNb"), icSb: target("icSb"), zones };
-  let result: ZoneLiveness | undefined;
-  await waitUntil(async () => {
-    [result] = (await probeLiveness(targets, { timeout: 300 })).zones;
-    const { controller } = result ?? {};
-    if (cause instanceof RegExp) return cause.test(controller?.text ?? "");
-    return (controller?.state === "not-working" ? controller.cause : controller?.state) === cause;
-  }, `the controller is ${cause}`);
-  return result;
-}
-
-it("a standby that is granted the zone lock while it is frozen is not taken for OVN's controller", async () => {
-  const sandbox = await startZone({ schemas: writeNewestSchemas() });
-  await sandbox.run("ovn-ic-nbctl", ["init"]);
-  const ovn = await sandbox.startController("az1", "c");
-  const zoneProxies = await startZoneProxies("az1", (id) => getSandboxRemotes(sandbox).get(id) ?? "");
-  onTestFinished(() => zoneProxies.stop());
-  await startInstance(sandbox, { remotes: zoneProxies.remotes });
-  await startInstance(sandbox);
-  expect(await probeUntil(sandbox, "working")).toMatchObject({ activeController: "ovn" });
-
-  zoneProxies.proxies.sb.stall();
-  // The locks do not show whether the frozen standby still waits behind a working controller.
-  const unknown = { activeController: null, controller: { state: "unknown" } };
-  expect(await probeUntil(sandbox, /is frozen/)).toMatchObject(unknown);
-  await ovn.stop();
-  expect(await probeUntil(sandbox, /is frozen/)).toMatchObject(unknown);
-  await writeDatabase(SCHEMAS.icNb, sandbox.icNb, (transaction) => {
-    for (const { _uuid } of transaction.rows("IC_NB_Global"))
-      transaction.update("IC_NB_Global", _uuid, { nb_ic_cfg: 1 });
-  });
-  expect(await probeUntil(sandbox, "unresponsive")).toMatchObject({ activeController: "ovn-ic-tools" });
-  zoneProxies.proxies.sb.resume();
-  expect(await probeUntil(sandbox, "working")).toMatchObject({ activeController: "ovn-ic-tools" });
-});
-
-it("the probe reports a published reason only if it is that of the active instance", async () => {
-  const sandbox = await startZone();
-  const first = await startInstance(sandbox);
-  await first.waitUntilSettled();
-  first.controller.pause();
-  await expectEventually(async () => first.history, ["paused"]);
-  const second = await startInstance(sandbox, {
-    remotes: { ...getRemotes(sandbox), icNb: "unix:/nonexistent" },
-  });
-  const readText = async () => (await probeUntil(sandbox, "impaired"))?.controller.text;
-  expect(await readText()).toMatch(/^is running, but does not respond through IC-SB/);
-  await second.runChecks(6);
-  expect(await readText()).toMatch(/^is not working: cannot connect to IC-NB/);
 });
 
 it("reports an error if NB rejects the status", async () => {

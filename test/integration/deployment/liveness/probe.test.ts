@@ -16,7 +16,6 @@ import { openSession } from "#operations/pipeline/open-session";
 import { isControllerResponding } from "#operations/zone/lost-zone";
 import type { Sandbox } from "#sandbox/index";
 import { switchToBackupMode } from "#test/harness/databases/backup-mode";
-import { isSbLockHeld } from "#test/harness/databases/locks";
 import { createTempDirectory } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
@@ -148,10 +147,22 @@ test("challengers do not take each other for a responder, and a suspended one bl
   );
 }, 60_000);
 
+/** Calls `isLockHeld` on a new connection to an SB. */
+async function probeSbLock(remotes: string, lock: string): Promise<boolean> {
+  const session = new Session({ remotes, database: SCHEMAS.sb.name, retry: false });
+  try {
+    session.start();
+    await session.whenUp({ timeout });
+    return await isLockHeld(session, lock, { timeout });
+  } finally {
+    await session.close();
+  }
+}
+
 test("concurrent lock probes find no owner, and a suspended probe does not delay a controller", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const sb = sandbox.azs.get("az1")?.sb ?? "";
-  const probe = (remotes: string) => isSbLockHeld(remotes, ZONE_LOCK);
+  const probe = (remotes: string) => probeSbLock(remotes, ZONE_LOCK);
   for (let round = 0; round < 10; round++)
     expect(await Promise.all([sb, sb, sb, sb].map(probe))).toEqual([false, false, false, false]);
   const probeRepeatedly = async () => {

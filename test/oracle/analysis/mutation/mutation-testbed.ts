@@ -3,6 +3,7 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import { DatabaseClients } from "#test/harness/databases/database-clients";
 import type { DatabaseId } from "#test/harness/databases/names";
 import { getSandboxRemotes } from "#test/harness/databases/names";
+import { readLabState } from "#test/harness/deployment/lab-state";
 import type { FlowOutcome, PacketFlow, PacketHost } from "#test/harness/packets/packet-oracle";
 import { EndlessForwardingError, PacketOracle } from "#test/harness/packets/packet-oracle";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
@@ -134,7 +135,7 @@ export class MutationTestbed {
 
   /** Reads all databases in full, as `status` does. */
   readDeploymentState(): Promise<DeploymentState> {
-    return this.#oracle.lab.readDeploymentState({});
+    return readLabState(this.#oracle.lab, {});
   }
 
   /** Returns the state without a mutation. It is read again if an undo may have left other UUIDs behind. */

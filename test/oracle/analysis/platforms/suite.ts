@@ -8,6 +8,7 @@ import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { clearHostBits, formatAddress, formatPrefix, parsePrefix } from "#core/net/prefix";
 import type { PlatformName } from "#sandbox/layouts/index";
 import { checkZoneViews } from "#test/harness/analysis/zone-view";
+import { readLabState } from "#test/harness/deployment/lab-state";
 import { parseJsonOutput } from "#test/harness/json-output";
 import type { ControllerImplementation } from "#test/harness/lab/lab";
 import { OVN_ICCTL_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
@@ -78,7 +79,7 @@ async function checkReachability({ lab }: Deployment): Promise<void> {
   expect
     .soft(parseJsonOutput(stdout), stdout)
     .toMatchObject({ verdict: "healthy", zonePairs: [{ counts }, { counts }] });
-  checkZoneViews(await lab.readDeploymentState({}));
+  checkZoneViews(await readLabState(lab, {}));
 }
 
 /** Returns an aggregate of four times the size of a subnet, and an address in the aggregate's other half. */

@@ -2,6 +2,7 @@
 import { beforeAll, describe, expect, test, vi } from "vitest";
 import { getSandboxConfigPath } from "#sandbox/directory";
 import { checkZoneViews } from "#test/harness/analysis/zone-view";
+import { readLabState } from "#test/harness/deployment/lab-state";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
@@ -110,7 +111,7 @@ describe.each(selectReleases("sid"))("OVN %s", (release) => {
       });
       await checkPackets(setup);
       await checkStatus(setup);
-      checkZoneViews(await oracle.lab.readDeploymentState({}));
+      checkZoneViews(await readLabState(oracle.lab, {}));
       const fix = setup.defects?.fix ?? [];
       await oracle.lab.run(fix);
       await reattach(setup);

@@ -3,6 +3,7 @@ import { expect } from "vitest";
 import type { PacketPath, TraceResult } from "#analysis/trace/index";
 import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#analysis/trace/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { readLabState } from "#test/harness/deployment/lab-state";
 import type { PacketHeader } from "#test/harness/packets/frames";
 import type {
   FlowOutcome,
@@ -36,7 +37,7 @@ export async function compareDeployedFlows(
   oracle: PacketOracle,
   flows: readonly PacketFlow[],
 ): Promise<FlowComparison[]> {
-  const state = await oracle.lab.readDeploymentState(TRACE_TABLES);
+  const state = await readLabState(oracle.lab, TRACE_TABLES);
   const comparisons: FlowComparison[] = [];
   for (const flow of flows) {
     const [packets, trace] = [await oracle.send(flow), traceFlow(state, flow)];

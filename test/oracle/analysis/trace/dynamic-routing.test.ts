@@ -6,6 +6,7 @@ import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#analysis/trace/i
 import { formatRouteExplanation } from "#commands/icctl/route/format";
 import { formatRouteVerdict } from "#commands/icctl/shared/format/route-explanation";
 import { PLAIN_PALETTE } from "#commands/shared/colours";
+import { readLabState } from "#test/harness/deployment/lab-state";
 import type { Lab } from "#test/harness/lab/lab";
 import { startLab } from "#test/harness/lab/releases";
 import { ATTACHED_TOPOLOGY, dynamicRouteCommands } from "#test/harness/lab/topology";
@@ -35,10 +36,9 @@ async function change(...commands: readonly string[]): Promise<void> {
 
 const learnFromBgp = (n: number) =>
   dynamicRouteCommands(`az${n}`, n, `ip_prefix=${PREFIX} nexthop=10.0.${n}.9`);
-const explain = async () =>
-  explainRoute(await lab.readDeploymentState(), { text: PREFIX, from: null, to: null });
+const explain = async () => explainRoute(await readLabState(lab), { text: PREFIX, from: null, to: null });
 const diagnose = async () =>
-  runChecks(await lab.readDeploymentState(TRACE_TABLES), ROUTE_CHECKS).problems.map(
+  runChecks(await readLabState(lab, TRACE_TABLES), ROUTE_CHECKS).problems.map(
     ({ severity, code, text }) => `${severity} ${code} ${text}`,
   );
 
@@ -99,7 +99,7 @@ test("trace and doctor report the loss if a BGP route is also learned at the tra
   await change("az1.sb lsp-bind vm gw1", ...learnFromBgp(1), ...atTransitPort);
   expect(await diagnose()).toEqual([expect.stringMatching(/^error IC0640 .* at transit port lr1-ts1, /)]);
 
-  const deployment = await lab.readDeploymentState(TRACE_TABLES);
+  const deployment = await readLabState(lab, TRACE_TABLES);
   const [[from], [to]] = [
     findTraceEndpoints(deployment, "vm"),
     findTraceEndpoints(deployment, "203.0.113.7"),

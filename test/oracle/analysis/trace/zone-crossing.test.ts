@@ -2,6 +2,7 @@
 import { beforeAll, expect, it } from "vitest";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { TRACE_TABLES } from "#analysis/trace/index";
+import { readLabState } from "#test/harness/deployment/lab-state";
 import type { PacketHost } from "#test/harness/packets/packet-oracle";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import { createHost, transitCommands, twoZoneDeployment } from "#test/harness/packets/topology";
@@ -82,7 +83,7 @@ it("crosses a transit router only from an interconnection gateway to a chassis t
   ]);
   await oracle.deploy({ zones: ["az1", "az2"], steps: [["ic tr-add tr1", ...ports], commands], hosts });
   await expectFlow("vm1-2", "10.2.1.22");
-  const { groups } = analyzeReachability(await oracle.lab.readDeploymentState(TRACE_TABLES));
+  const { groups } = analyzeReachability(await readLabState(oracle.lab, TRACE_TABLES));
   expect.soft(groups).toMatchObject([{ verdict: "reachable" }, { verdict: "reachable" }]);
   await withoutInterconnection("az1-gw2", async () => {
     await expectFlow("vm1-2", "10.2.1.22", ["request", "no-tunnel"]);

@@ -8,18 +8,10 @@
  * long ones. In src/core, 60 walks achieve 97% as much V8 coverage as 300 walks.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { shellQuote } from "#core/util/printable";
-import {
-  collectRouteEvaluations,
-  findFixableEvaluations,
-  findInconsistentEvaluations,
-  getCurrentStops,
-  predictStopsAfterFix,
-} from "#test/harness/analysis/route-evaluations";
-import type { Lab } from "#test/harness/lab/lab";
+import { loadCrossCheck } from "#test/harness/cross-checks";
 import { startLab } from "#test/harness/lab/releases";
 import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
-import { createRandom, pickRandom, SEED } from "#test/harness/random";
+import { SEED } from "#test/harness/random";
 import { selectReleases } from "#test/harness/select-releases";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import type { LabPair } from "./compare.ts";
@@ -35,23 +27,7 @@ const ROUNDS = Number(process.env.OVSDB_TEST_ROUNDS ?? 2);
 const firstSeed = SEED * 100_000;
 const seeds = Array.from({ length: Number(process.env.OVSDB_TEST_WALKS ?? 60) }, (_, i) => firstSeed + i);
 
-async function expectAccurateExplanations(lab: Lab, seed: number): Promise<void> {
-  const evaluations = collectRouteEvaluations(await lab.readDeploymentState());
-  expect(findInconsistentEvaluations(evaluations)).toEqual([]);
-  // Skip suggested fixes for renamed zones, because the test harness addresses each zone by its original
-  // name.
-  const choices = findFixableEvaluations(evaluations).filter(({ evaluation }) =>
-    ZONES.includes(evaluation.zone),
-  );
-  if (choices.length === 0) return;
-  const { evaluation, stop } = pickRandom(createRandom(seed), choices);
-  const [, ...words] = stop.fix?.command ?? [];
-  await lab.run([`${evaluation.zone} ${shellQuote(words)}`]);
-  await lab.settle();
-  const expected = predictStopsAfterFix(evaluations, evaluation, stop);
-  const found = getCurrentStops(collectRouteEvaluations(await lab.readDeploymentState()), expected.keys());
-  expect(found, `${evaluation.zone}: ${shellQuote(words)}`).toEqual(expected);
-}
+const expectAccurateExplanations = await loadCrossCheck("route-fixes");
 
 /** The walks use features that older releases lack, such as transit routers. */
 const RELEASES = selectReleases("sid").filter((release) => isAtLeast(release, "26.03"));
@@ -78,7 +54,7 @@ describe.each(RELEASES)("random walks on OVN %s", (release) => {
         .join("\n--\n")}\n`;
       expect(diffWithUpstream(ours, forgiven), history).toEqual([]);
     }
-    await expectAccurateExplanations(labs.ours, seed);
+    await expectAccurateExplanations?.(labs.ours, ZONES, seed);
     await expectNothingToWrite(labs.ours);
   });
 });

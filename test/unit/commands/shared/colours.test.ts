@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { renderMarkdown } from "#commands/icctl/shared/format/markdown";
 import { PLAIN_PALETTE, selectPalette } from "#commands/shared/colours";
 import { formatTextTable } from "#commands/shared/format/table";
 
@@ -74,13 +73,4 @@ describe("formatTextTable", () => {
       "\nok    \u001b[32mok\u001b[39m     x\n",
     );
   });
-});
-
-it("renderMarkdown reflows prose and leaves code unwrapped", async () => {
-  const page = "# Title\n\nA **short**\nline & [more](x.md) <text>.\n\n- one two three four\n";
-  const code = "    ovn-nbctl set NB_Global . name=az1\n";
-  expect(renderMarkdown(page, await terminal(20))).toBe(
-    "Title\n\n  A short line &\n  more <text>.\n\n  - one two three\n    four\n",
-  );
-  expect(renderMarkdown(code, await terminal(20))).toBe(code);
 });

@@ -1,7 +1,6 @@
 import { readFileSync } from "node:fs";
 import { parseSchema } from "ovsdb-client-ts";
 import { expect, it } from "vitest";
-import { RESOURCE_KIND_NAMES, RESOURCE_KINDS } from "#analysis/events/resources";
 import { ZONE_OWNED_TABLES } from "#core/model/index";
 
 /** The Availability_Zone table, and the root tables whose rows are kept when a zone is deleted. */
@@ -24,17 +23,4 @@ it("every reference to Availability_Zone is the owner column of a zone-owned tab
   expect(ZONE_OWNED_TABLES.map((table) => `${table}.availability_zone`)).toEqual(
     expect.arrayContaining(references),
   );
-});
-
-it("every zone-owned table is reported as a resource kind", () => {
-  const reported = RESOURCE_KINDS.filter(({ database }) => database === "icSb").map(({ table }) => table);
-  expect(reported).toEqual(["Availability_Zone", ...ZONE_OWNED_TABLES]);
-});
-
-it.each([
-  ["watch", RESOURCE_KIND_NAMES],
-  ["snapshot-diff", RESOURCE_KINDS.map(({ name }) => name)],
-])("json-schema/%s.json lists every resource kind", (file, kinds) => {
-  const text = readFileSync(new URL(`../../../../json-schema/${file}.json`, import.meta.url), "utf8");
-  expect(kinds.filter((kind) => !text.includes(`"${kind}"`))).toEqual([]);
 });

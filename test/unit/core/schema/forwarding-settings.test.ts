@@ -1,35 +1,5 @@
-import { readFileSync } from "node:fs";
-import type { OvsSchema } from "ovsdb-client-ts";
 import { expect, test } from "vitest";
-import { TRACE_TABLES } from "#analysis/trace/index";
-import { SCHEMAS } from "#core/model/databases";
-import { COLUMN_CLASSES, classifySetting, listUnsupportedSettings } from "#core/schema/forwarding-settings";
-
-const STORED_COLUMNS = readFileSync("test/harness/schemas/columns.txt", "utf8").split("\n");
-
-const TABLES = (["nb", "sb"] as const).flatMap((database) => {
-  const installed: OvsSchema = JSON.parse(readFileSync(`/usr/share/ovn/ovn-${database}.ovsschema`, "utf8"));
-  const declared: OvsSchema = SCHEMAS[database];
-  return Object.keys(TRACE_TABLES[database]).map((table) => {
-    const key = `${database}.${table}`;
-    const stored = STORED_COLUMNS.flatMap((line) =>
-      line.startsWith(`${key} `) ? line.slice(key.length + 1) : [],
-    );
-    const columns = [...stored, ...Object.keys(installed.tables[table]?.columns ?? {})];
-    return { key, columns, read: Object.keys(declared.tables[table]?.columns ?? {}) };
-  });
-});
-
-test.each(TABLES)(
-  "every column of $key is classified, and the unsupported ones are read",
-  ({ key, columns, read }) => {
-    const listColumns = (kind: string | undefined) =>
-      columns.filter((column) => classifySetting(COLUMN_CLASSES[key], column) === kind);
-    expect(columns).not.toEqual([]);
-    expect(listColumns(undefined)).toEqual([]);
-    expect(read).toEqual(expect.arrayContaining(listColumns("unsupported")));
-  },
-);
+import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
 
 test.each([
   ["Logical_Router", "mcast_relay", "true", false],

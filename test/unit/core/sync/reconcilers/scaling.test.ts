@@ -3,7 +3,6 @@
  * database or the change.
  */
 import { describe, expect, it } from "vitest";
-import { summarizeRoutes } from "#analysis/explain/index";
 import type { Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, ChangeBatch, collectAffectedKeys } from "#core/sync/plan/index";
 import { listAllKeys } from "#core/sync/plan/reconciler";
@@ -12,46 +11,14 @@ import { portBindingReconciler } from "#core/sync/reconcilers/ports/port-binding
 import { CONTROLLER_RULES } from "#core/sync/reconcilers/registry";
 import { advertisedRouteReconciler } from "#core/sync/reconcilers/routes/advertised-routes";
 import { learnedRouteReconciler } from "#core/sync/reconcilers/routes/learned-routes";
-import { toDeploymentState } from "#test/harness/deployment/dumps";
 import type { AppliedChanges, FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
 import { fixtureUuid, MemoryZone } from "#test/harness/memory/memory-zone";
 import { summarizePlans } from "./support/plan-summary.ts";
 import { itEnqueues, mergeRows, twoZones } from "./support/table-tests.ts";
-
-const OPTIONS = { "ic-route-learn": "true", "ic-route-adv": "true", "ic-route-adv-lb": "true" };
+import { OPTIONS, ROUTE, tenant } from "./support/tenant-rows.ts";
 
 const repeatRows = (count: number, one: (n: number) => FixtureRows) =>
   mergeRows(...Array.from({ length: count }, (_, n) => one(n)));
-
-/** Router lrN on its own transit switch tsN. All routers use the same address. */
-function tenant(
-  n: number,
-  { ports = [], ...more }: FixtureRow<"nb", "Logical_Router"> & { ports?: string[] } = {},
-): FixtureRows {
-  return {
-    icNb: { Transit_Switch: [{ name: `ts${n}` }] },
-    nb: {
-      Logical_Router: [{ name: `lr${n}`, ports: [`lrp${n}`, ...ports], ...more }],
-      Logical_Router_Port: [{ name: `lrp${n}`, networks: ["169.254.1.1/24"] }],
-      Logical_Switch: [{ name: `ts${n}`, other_config: { "interconn-ts": `ts${n}` }, ports: [`lsp${n}`] }],
-      Logical_Switch_Port: [{ name: `lsp${n}`, type: "router", options: { "router-port": `lrp${n}` } }],
-    },
-    icSb: {
-      Port_Binding: [
-        {
-          logical_port: `lsp${n}`,
-          transit_switch: `ts${n}`,
-          availability_zone: "az1",
-          tunnel_key: 1,
-          address: "02:00:00:00:00:01 169.254.1.1/24",
-          external_ids: { "router-id": fixtureUuid("nb", "Logical_Router", `lr${n}`) },
-        },
-      ],
-    },
-  };
-}
-
-const ROUTE = { ip_prefix: "10.2.0.0/24", nexthop: "169.254.1.2" };
 
 function icRoute(n: number): FixtureRows {
   return {
@@ -203,23 +170,6 @@ describe("the cost is linear in the number of", () => {
         expect(taken).toHaveLength(count);
       },
     );
-  });
-
-  it("routes enqueued when a router is attached", () => {
-    const read = (length: number) => {
-      const routes = Array.from({ length }, (_, n) => ({
-        ...ROUTE,
-        _uuid: `s${n}`,
-        ip_prefix: `10.2.${n}.0/24`,
-      }));
-      const router = tenant(0, { static_routes: routes.map(({ _uuid }) => _uuid) });
-      const memoryZone = toDeploymentState(
-        new MemoryZone(mergeRows(twoZones(OPTIONS), router, { nb: { Logical_Router_Static_Route: routes } })),
-      );
-      expect(summarizeRoutes(memoryZone, { zone: "az1", router: "lr0" }, "ts0")).toHaveLength(length);
-      return memoryZone.zones.get("az1")?.view?.reads.rows ?? 0;
-    };
-    expect(read(60)).toBeLessThan(2.1 * read(30));
   });
 
   it("chassis of a zone that exceeds the gateway quota", () => {

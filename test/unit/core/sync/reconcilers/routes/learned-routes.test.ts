@@ -1,10 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { learnedRouteReconciler } from "#core/sync/reconcilers/routes/learned-routes";
+import { loadCrossCheck } from "#test/harness/cross-checks";
 import type { FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
 import { createZoneView, fixtureUuid } from "#test/harness/memory/memory-zone";
-import { expectExplained } from "../support/expect-explained.ts";
 import { planItem, summarizePlans } from "../support/plan-summary.ts";
 import { itPlans, mergeRows, STRICT, twoZones } from "../support/table-tests.ts";
+
+const expectExplained = await loadCrossCheck("rejections");
 
 const id = (router: string) => fixtureUuid("nb", "Logical_Router", router);
 

@@ -5,12 +5,12 @@ import type { RuleResult } from "#analysis/explain/index";
 import { explainRoute, listRoutes } from "#analysis/explain/index";
 import type { RowRef } from "#core/model/index";
 import { IC_NB_UUID_KEY } from "#core/model/index";
+import type { CrossChecks } from "#test/harness/cross-checks";
 import { toDeploymentState } from "#test/harness/deployment/dumps";
-import type { MemoryZone } from "#test/harness/memory/memory-zone";
-import { formatDiagnostic } from "./plan-summary.ts";
+import { formatDiagnostic } from "#test/unit/core/sync/reconcilers/support/plan-summary";
 
 /** Asserts that the explanation of a route contains each reason that a reconciler reported. */
-export function expectExplained(memoryZone: MemoryZone, messages: readonly string[]): void {
+export const crossCheck: CrossChecks["rejections"] = (memoryZone, messages) => {
   const given = messages.filter((line) => line.startsWith("explain: "));
   if (given.length === 0) return;
   // Without this controller's marker, the explanation would assume that the zone runs OVN's controller.
@@ -30,7 +30,7 @@ export function expectExplained(memoryZone: MemoryZone, messages: readonly strin
     ),
   );
   expect(explained).toEqual(expect.arrayContaining(given));
-}
+};
 
 function formatRejections(subject: RowRef, checks: readonly RuleResult[]): string[] {
   const text = "";
