@@ -31,6 +31,7 @@ const FAST_TIER = [
   "test/integration/commands/icctl/route.test.ts",
   "test/integration/commands/icctl/snapshot.test.ts",
   "test/integration/commands/icctl/trace.test.ts",
+  "test/integration/commands/sync-modules.test.ts",
   "test/integration/core/rbac/controller.test.ts",
   "test/integration/core/sync/address-sets.test.ts",
   "test/integration/core/sync/command.test.ts",
