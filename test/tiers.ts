@@ -1,6 +1,7 @@
 /** Divides the test files between `npm test` (the fast tier) and `scripts/test.sh remainder`. */
 import { existsSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { IS_CORE_ONLY, isUpperLayerTest } from "./layers.ts";
 
 const ROOT = join(import.meta.dirname, "..");
 const TEST_DIRECTORIES = ["packages/ovsdb-client-ts/test", "test"];
@@ -12,35 +13,38 @@ const TEST_DIRECTORIES = ["packages/ovsdb-client-ts/test", "test"];
 const FAST_TIER = [
   "packages/ovsdb-client-ts/test",
   "test/unit",
-  "test/oracle/sync/mixed-zones.test.ts",
-  "test/e2e/gateway-drain.test.ts",
+  "test/oracle/core/sync/mixed-zones.test.ts",
+  "test/e2e/icctl/gateway-drain.test.ts",
   "test/e2e/packets.test.ts",
   "test/faults/controller-crash.test.ts",
   "test/faults/failover.test.ts",
-  "test/integration/commands/clustered-databases.test.ts",
-  "test/integration/commands/controller-liveness.test.ts",
-  "test/integration/commands/doctor-routing.test.ts",
-  "test/integration/commands/gateway-list.test.ts",
-  "test/integration/commands/route.test.ts",
-  "test/integration/commands/snapshot.test.ts",
-  "test/integration/commands/trace.test.ts",
-  "test/integration/ctl/batch.test.ts",
-  "test/integration/ctl/man.test.ts",
-  "test/integration/ctl/process.test.ts",
-  "test/integration/daemon/startup.test.ts",
-  "test/integration/daemon/unixctl-commands.test.ts",
+  "test/integration/commands/ctl/batch.test.ts",
+  "test/integration/commands/ctl/process.test.ts",
+  "test/integration/commands/daemon/startup.test.ts",
+  "test/integration/commands/daemon/unixctl-commands.test.ts",
+  "test/integration/commands/icctl/arguments.test.ts",
+  "test/integration/commands/icctl/clustered-databases.test.ts",
+  "test/integration/commands/icctl/controller-liveness.test.ts",
+  "test/integration/commands/icctl/doctor-routing.test.ts",
+  "test/integration/commands/icctl/gateway-list.test.ts",
+  "test/integration/commands/icctl/rbac-owners.test.ts",
+  "test/integration/commands/icctl/route.test.ts",
+  "test/integration/commands/icctl/snapshot.test.ts",
+  "test/integration/commands/icctl/trace.test.ts",
+  "test/integration/commands/sync-modules.test.ts",
+  "test/integration/core/rbac/controller.test.ts",
+  "test/integration/core/sync/address-sets.test.ts",
+  "test/integration/core/sync/command.test.ts",
+  "test/integration/core/sync/gateways.test.ts",
+  "test/integration/core/sync/ports.test.ts",
+  "test/integration/core/sync/sequence-numbers.test.ts",
+  "test/integration/core/sync/service-monitors.test.ts",
+  "test/integration/core/sync/transit-routers.test.ts",
+  "test/integration/core/sync/two-zones.test.ts",
+  "test/integration/docs/ctl-man.test.ts",
   "test/integration/docs/scripted-sync.test.ts",
-  "test/integration/library.test.ts",
-  "test/integration/rbac/controller.test.ts",
+  "test/integration/package/library.test.ts",
   "test/integration/sandbox/sandbox.test.ts",
-  "test/integration/sync/address-sets.test.ts",
-  "test/integration/sync/command.test.ts",
-  "test/integration/sync/gateways.test.ts",
-  "test/integration/sync/ports.test.ts",
-  "test/integration/sync/sequence-numbers.test.ts",
-  "test/integration/sync/service-monitors.test.ts",
-  "test/integration/sync/transit-routers.test.ts",
-  "test/integration/sync/two-zones.test.ts",
   "test/integration/web/live-updates.test.ts",
 ];
 
@@ -52,11 +56,11 @@ const TOO_SLOW = ["test/unit/analysis/monitoring/incremental-health.test.ts"];
  * remainder. Each test in these files must take its release from `selectReleases`.
  */
 const SPLIT_BY_RELEASE = [
-  "test/oracle/ctl/differential.test.ts",
-  "test/oracle/daemon/appctl-parity.test.ts",
-  "test/oracle/sync/rbac-isolation.test.ts",
-  "test/oracle/sync/scenarios-rbac.test.ts",
-  "test/oracle/trace/packet-oracle.test.ts",
+  "test/oracle/commands/ctl/differential.test.ts",
+  "test/oracle/commands/daemon/appctl-parity.test.ts",
+  "test/oracle/core/sync/rbac-isolation.test.ts",
+  "test/oracle/core/sync/scenarios-rbac.test.ts",
+  "test/oracle/analysis/trace/packet-oracle.test.ts",
 ];
 
 /** Checks whether a test file runs in both tiers. `file` is absolute or relative to the repository's root. */
@@ -75,7 +79,7 @@ export function listFilesOutsideTier(tier: string): string[] {
   if (tier !== "fast" && tier !== "remainder")
     throw new RangeError(`unknown test tier "${tier}": expected fast, remainder or all`);
   const missing = [...FAST_TIER, ...TOO_SLOW, ...SPLIT_BY_RELEASE].find(
-    (path) => !existsSync(join(ROOT, path)),
+    (path) => !existsSync(join(ROOT, path)) && !(IS_CORE_ONLY && isUpperLayerTest(path)),
   );
   if (missing !== undefined) throw new RangeError(`test/tiers.ts lists ${missing}, which does not exist`);
   const isFast = (file: string) =>
