@@ -54,10 +54,11 @@ export async function formatManPages(root: string): Promise<ReadonlyMap<string, 
     ),
   );
   pages.push(make("ovn-ic", "daemon", formatOvnIcPage), make("ovn-icctl", "ovn-ic", formatOvnIcctlPage));
-  for (const command of await loadCommanderSubcommands())
-    pages.push(
-      make(`ovn-icctl-${command.name()}`, command.name(), (blocks) => formatSubcommandPage(command, blocks)),
-    );
+  for (const command of await loadCommanderSubcommands()) {
+    const name = command.name();
+    const directory = name === "sync" ? name : `icctl/${name}`;
+    pages.push(make(`ovn-icctl-${name}`, directory, (blocks) => formatSubcommandPage(command, blocks)));
+  }
   assertAllUsed("shared", shared.keys(), used);
   return new Map(pages);
 }
