@@ -56,12 +56,12 @@ export function findGatewayUse(
   gateway: string,
 ): { readonly zone: string | null; readonly port: string } | undefined {
   const { ic, zones } = deployment;
-  const published = ic.icSbIndexes.portByZone.find(own.zone ?? "").find((port) => port.gateway === gateway);
+  const published = ic.icSbIndexes.portByZone.find(own.zone).find((port) => port.gateway === gateway);
   if (published !== undefined) return { zone: null, port: published.logical_port };
   for (const { name, view } of zones.values()) {
     if (view === null || view.zone === own.zone) continue;
     const chassis = view.sbIndexes.chassisByName.get(gateway);
-    const binding = view.sbIndexes.portByChassis.find(chassis?._uuid ?? "").find(({ logical_port: port }) => {
+    const binding = view.sbIndexes.portByChassis.find(chassis?._uuid).find(({ logical_port: port }) => {
       const transit = ic.icSbIndexes.portByName.get(port)?.transit_switch;
       return transit === undefined || !isUnusedTransitSwitch(deployment, name, transit);
     });

@@ -61,7 +61,7 @@ function inspectSwitch(view: ZoneView, ls: LogicalSwitch): DatapathLinks {
     peers: ports.flatMap((port): Datapath | [] => {
       const peer = findPeerSwitchPort(view, port);
       if (peer !== undefined) return findPortSwitch(view, peer) ?? [];
-      return view.nbIndexes.routerByPort.get(findPeerRouterPort(view, port)?._uuid ?? "") ?? [];
+      return view.nbIndexes.routerByPort.get(findPeerRouterPort(view, port)?._uuid) ?? [];
     }),
   };
 }
@@ -77,7 +77,7 @@ function inspectRouter(view: ZoneView, router: LogicalRouter): DatapathLinks {
     peers: ports.flatMap(({ name, peer }): Datapath[] =>
       peer === null
         ? switchPortByRouterPort.find(name).flatMap((port) => findPortSwitch(view, port) ?? [])
-        : [...routerByPort.find(routerPortByName.get(peer)?._uuid ?? "")],
+        : [...routerByPort.find(routerPortByName.get(peer)?._uuid)],
     ),
   };
 }

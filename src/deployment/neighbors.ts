@@ -107,7 +107,7 @@ const getNatAndVipAddresses = memoizePerPass(
   (view: ZoneView, router: LogicalRouter) =>
     new Set(
       hostKeys([
-        ...router.nat.flatMap((uuid) => view.nb.NAT.get(uuid)?.external_ip ?? []),
+        ...view.nb.NAT.follow(router.nat).map(({ external_ip }) => external_ip),
         ...listLoadBalancers(view, router).flatMap(listVipPrefixes),
       ]),
     ),

@@ -69,7 +69,7 @@ export const listStaticTransitRoutes = memoizePerPass((view: ZoneView, router: L
         ? selectOutputPort(listRouterPorts(view, router), route)
         : undefined;
       const binding =
-        hop.kind === "transit-switch" ? hop.binding : view.icSbIndexes.portByName.get(port?.name ?? "");
+        hop.kind === "transit-switch" ? hop.binding : view.icSbIndexes.portByName.get(port?.name);
       return binding === undefined || route.policy === "src-ip" ? [] : [[route.ip_prefix, binding]];
     },
   ),

@@ -35,7 +35,7 @@ export function listUnpublishedChanges(owner: FaultZone, name: string): PortFaul
   const published = binding !== undefined && view.isOwnRow(binding) ? readIcLocation(view, name) : null;
   if (published === null) return [createMissingCopyFault(owner, name, "not registered in IC-SB")];
   const faults = compareLocations(owner, name, actual, published, "IC-SB");
-  return view.icSbIndexes.gatewayByZone.has(view.zone ?? "") ? faults : attributeToGateway(faults, actual);
+  return view.icSbIndexes.gatewayByZone.has(view.zone) ? faults : attributeToGateway(faults, actual);
 }
 
 /**
@@ -137,7 +137,7 @@ function readSbLocation(
   chassis: Chassis | undefined,
   addresses: readonly string[],
 ): PortLocation {
-  const tunnelAddresses = hostKeys(chassis?.encaps.flatMap((uuid) => sb.Encap.get(uuid)?.ip ?? []) ?? []);
+  const tunnelAddresses = hostKeys(sb.Encap.follow(chassis?.encaps ?? []).map(({ ip }) => ip));
   return { gateway: chassis?.name ?? "", tunnelAddresses, mac: hostKeys(addresses).find(isMacKey) ?? "" };
 }
 
@@ -145,7 +145,7 @@ function readIcLocation({ icSb, icSbIndexes }: ZoneView, name: string): PortLoca
   const binding = icSbIndexes.portByName.get(name);
   if (binding === undefined) return null;
   const encaps = icSbIndexes.gatewayByName.get(binding.gateway)?.encaps ?? [];
-  const tunnelAddresses = hostKeys(encaps.flatMap((uuid) => icSb.Encap.get(uuid)?.ip ?? []));
+  const tunnelAddresses = hostKeys(icSb.Encap.follow(encaps).map(({ ip }) => ip));
   return { gateway: binding.gateway, tunnelAddresses, mac: hostKeys([binding.address]).find(isMacKey) ?? "" };
 }
 

@@ -59,7 +59,7 @@ export function findSwitchLinkFault(zone: FaultZone, port: LogicalSwitchPort): P
 export function findIncompleteLinkFault(zone: FaultZone, ls: LogicalSwitch): PortFault | null {
   const { view } = zone;
   for (const port of view.nbIndexes.switchPortByType.find("switch")) {
-    const peer = view.nbIndexes.switchPortByName.get(port.peer ?? "");
+    const peer = view.nbIndexes.switchPortByName.get(port.peer);
     if (peer === undefined || findPeerSwitchPort(view, port) !== undefined) continue;
     const [near, far] = ls.ports.includes(port._uuid) ? [port, peer] : [peer, port];
     if (ls.ports.includes(near._uuid) && findTransitSwitchOfPort(view, far) !== undefined)

@@ -98,7 +98,7 @@ export function listAttachedZones({ ic, zones }: DeploymentState, transitSwitch:
 /** Returns the zones on all transit switches and transit routers on which a zone has a port, including that zone. */
 export function listConnectedZones(deployment: DeploymentState, zone: string): ZoneState[] {
   const { portByZone, zoneByName } = deployment.ic.icSbIndexes;
-  const ports = portByZone.find(zoneByName.get(zone)?._uuid ?? "");
+  const ports = portByZone.find(zoneByName.get(zone)?._uuid);
   const transits = new Set(ports.map((port) => port.transit_switch));
   return [...new Set([...transits].flatMap((transit) => listAttachedZones(deployment, transit)))];
 }
@@ -244,7 +244,7 @@ function resolveTransitRouterPort({ icNbIndexes }: ZoneView, rows: PortRows): Re
   return {
     ...rows,
     kind: "Transit_Router_Port",
-    transit: icNbIndexes.transitRouterByPort.get(declaration?._uuid ?? "")?.name ?? rows.transit,
+    transit: icNbIndexes.transitRouterByPort.get(declaration?._uuid)?.name ?? rows.transit,
     declaration,
     mac,
     addresses: declaration?.networks ?? addresses,

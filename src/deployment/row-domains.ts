@@ -69,7 +69,7 @@ function listZoneMembers(zone: string, view: ZoneView, { table, uuid }: RowRef):
     if (name !== undefined) return [{ kind: "transit-switch", name }];
     return (row?.ports ?? []).flatMap((portUuid) => {
       const port = nb.Logical_Switch_Port.get(portUuid);
-      return toRouters(nbIndexes.routerByPort.find((port && findPeerRouterPort(view, port)?._uuid) ?? ""));
+      return toRouters(nbIndexes.routerByPort.find(port && findPeerRouterPort(view, port)?._uuid));
     });
   };
   const listPortMembers = (port = "") => listSwitchMembers(getIndexes(view).anySwitchByPort.get(port)?._uuid);
@@ -80,7 +80,7 @@ function listZoneMembers(zone: string, view: ZoneView, { table, uuid }: RowRef):
       return [
         ...toRouters(nbIndexes.routerByPort.find(uuid)),
         ...nbIndexes.switchPortByRouterPort
-          .find(nb.Logical_Router_Port.get(uuid)?.name ?? "")
+          .find(nb.Logical_Router_Port.get(uuid)?.name)
           .flatMap(({ _uuid, type }) =>
             type === "router" ? getIndexes(view).anySwitchByPort.find(_uuid) : [],
           )
@@ -97,7 +97,7 @@ function listZoneMembers(zone: string, view: ZoneView, { table, uuid }: RowRef):
     case "BFD":
       return toRouters(
         nbIndexes.routerPortByName
-          .find(nb.BFD.get(uuid)?.logical_port ?? "")
+          .find(nb.BFD.get(uuid)?.logical_port)
           .flatMap(({ _uuid }) => nbIndexes.routerByPort.find(_uuid)),
       );
     case "Logical_Switch":
@@ -105,9 +105,7 @@ function listZoneMembers(zone: string, view: ZoneView, { table, uuid }: RowRef):
     case "Logical_Switch_Port":
       return listPortMembers(uuid);
     case "Port_Binding":
-      return listPortMembers(
-        nbIndexes.switchPortByName.get(sb.Port_Binding.get(uuid)?.logical_port ?? "")?._uuid,
-      );
+      return listPortMembers(nbIndexes.switchPortByName.get(sb.Port_Binding.get(uuid)?.logical_port)?._uuid);
     case "Learned_Route": {
       const datapath = sb.Learned_Route.get(uuid)?.datapath;
       if (datapath === undefined) return [];

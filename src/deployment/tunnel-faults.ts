@@ -103,9 +103,9 @@ function selectFaultyEnd(
 const DEFAULT_SETTINGS = "geneve 4 6081";
 
 function getTunnelSettings({ sb }: ZoneView, { encaps, transport_zones: transportZones }: Chassis): string {
-  const settings = encaps
-    .flatMap((uuid) => sb.Encap.get(uuid) ?? [])
-    .map(({ type, ip, options }) => `${type} ${parseAddress(ip)?.family} ${getTunnelPort(type, options)}`);
+  const settings = sb.Encap.follow(encaps).map(
+    ({ type, ip, options }) => `${type} ${parseAddress(ip)?.family} ${getTunnelPort(type, options)}`,
+  );
   return [...new Set(settings), ...transportZones].sort().join();
 }
 

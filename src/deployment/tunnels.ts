@@ -217,7 +217,7 @@ export function usesIpsec({ nb }: ZoneView): boolean {
 /** Lists the distinct encapsulation types that gateways have registered in IC-SB. */
 export function listEncapTypes({ icSb }: ZoneView, gateways: readonly Gateway[]): string[] {
   const encaps = gateways.flatMap(({ encaps }) => encaps);
-  return [...new Set(encaps.flatMap((uuid) => icSb.Encap.get(uuid)?.type ?? []))];
+  return [...new Set(icSb.Encap.follow(encaps).map(({ type }) => type))];
 }
 
 /**
@@ -252,7 +252,7 @@ export function getTunnelPort(type: string, options: ReadonlyMap<string, string>
 
 /** Returns the datapath and port tunnel keys of an SB binding, or null for a row that is missing. */
 export function getTunnelKeys({ sb }: ZoneView, binding: PortBinding | undefined) {
-  const datapath = binding && sb.Datapath_Binding.get(binding.datapath);
+  const datapath = sb.Datapath_Binding.follow(binding?.datapath);
   return {
     datapathKey: datapath === undefined ? null : Number(datapath.tunnel_key),
     portKey: binding === undefined ? null : Number(binding.tunnel_key),
@@ -275,7 +275,7 @@ function findTunnelByNames(zone: string, view: ZoneView, chassis: string, peer: 
 }
 
 function listChassisEncaps({ sb }: ZoneView, { encaps }: Chassis): Encap[] {
-  return encaps.flatMap((uuid) => sb.Encap.get(uuid) ?? []).sort((a, b) => (a.ip < b.ip ? -1 : 1));
+  return sb.Encap.follow(encaps).sort((a, b) => (a.ip < b.ip ? -1 : 1));
 }
 
 /**

@@ -75,7 +75,7 @@ const checkRouterIds: CompatibilityRule = (zone, release, { deployment, mix }) =
  */
 function listAcceptedOffers({ ic }: DeploymentState, { view, row }: ZoneState, source: ZoneState) {
   const { portByZone, routeByZone } = ic.icSbIndexes;
-  const switches = new Set(portByZone.find(row?._uuid ?? "").map((port) => port.transit_switch));
+  const switches = new Set(portByZone.find(row?._uuid).map((port) => port.transit_switch));
   const listRouters = (route: Route): string[] => {
     if (view === null) return [""];
     return listAttachedRouters(view, route.transit_switch).filter((uuid) => {
@@ -85,7 +85,7 @@ function listAcceptedOffers({ ic }: DeploymentState, { view, row }: ZoneState, s
     });
   };
   return routeByZone
-    .find(source.row?._uuid ?? "")
+    .find(source.row?._uuid)
     .filter((route) => switches.has(route.transit_switch))
     .flatMap((route) => listRouters(route).map((router) => ({ route, router })));
 }

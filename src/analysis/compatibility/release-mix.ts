@@ -69,7 +69,7 @@ function detectZoneRelease({ ic }: DeploymentState, { view, row, liveness }: Zon
       runsOwnController: true,
       has: (behavior) => behavior in CONTROLLER_BEHAVIORS,
     };
-  const routes = ic.icSbIndexes.routeByZone.find(row?._uuid ?? "");
+  const routes = ic.icSbIndexes.routeByZone.find(row?._uuid);
   if (view !== null && controller?.release != null) return refineOvnRelease(view, controller.release, routes);
   const inferFrom = (version: string, description: string) => ({
     ...createOvnRelease(version),
@@ -77,7 +77,7 @@ function detectZoneRelease({ ic }: DeploymentState, { view, row, liveness }: Zon
     version: null,
   });
   if (routes.some(lacksRouterId)) return inferFrom(VERSION_WITHOUT_ROUTER_ID, "OVN's ovn-ic before 23.09");
-  if (ic.icSbIndexes.portByZone.find(row?._uuid ?? "").some((port) => port.nb_ic_uuid != null))
+  if (ic.icSbIndexes.portByZone.find(row?._uuid).some((port) => port.nb_ic_uuid != null))
     return inferFrom(VERSION_WITH_NB_IC_UUID, "ovn-ic 26.03 or later");
   const hasRouterIds = routes.some(({ external_ids }) => external_ids.has("lr-id"));
   return {
@@ -110,6 +110,6 @@ function refineOvnRelease(view: ZoneView, version: string, advertised: readonly 
 /** Lists the IC-SB routes that the routers of a zone have learned. */
 export function listLearnedSources({ nb, icSb }: ZoneView): Route[] {
   return [...nb.Logical_Router_Static_Route].flatMap(
-    (row) => icSb.Route.get(getLearnedRouteSource(row) ?? "") ?? [],
+    (row) => icSb.Route.get(getLearnedRouteSource(row)) ?? [],
   );
 }

@@ -121,7 +121,7 @@ function defineOwnedKind<T extends ZoneOwnedTable>(
 
 function getOwnerName({ ic }: DeploymentState, row: ZoneOwnerColumn): string {
   if ("source_availability_zone" in row) return row.source_availability_zone;
-  return ic.icSb.Availability_Zone.get(row.availability_zone)?.name ?? "?";
+  return ic.icSb.Availability_Zone.follow(row.availability_zone)?.name ?? "?";
 }
 
 /**

@@ -238,9 +238,9 @@ function evaluateTransitNetwork(
   router: LogicalRouter,
   network: string,
 ): AdvertisedCandidate[] {
-  const port = router.ports
-    .flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? [])
-    .find((one) => one.networks.some((text) => networkKey(text) === network));
+  const port = view.nb.Logical_Router_Port.follow(router.ports).find((one) =>
+    one.networks.some((text) => networkKey(text) === network),
+  );
   if (port === undefined || !isTransitPort(view, router, port)) return [];
   const text = port.networks.find((one) => networkKey(one) === network) ?? network;
   const rejection: RouteRejection = { reason: "transit-network", decidedBy: routerPortRef(port) };

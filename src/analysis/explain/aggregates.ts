@@ -95,7 +95,7 @@ export function checkLongestMatch(
   aggregate: Route,
 ): LearnResult {
   const view = deployment.zones.get(result.zone)?.view ?? null;
-  const port = view?.nbIndexes.routerPortByName.get(result.port ?? "");
+  const port = view?.nbIndexes.routerPortByName.get(result.port);
   const router = port && view?.nbIndexes.routerByPort.get(port._uuid);
   const prefix = parsePrefix(network);
   if (result.state !== "learned" || view === null || router === undefined || prefix === null) return result;
@@ -169,9 +169,9 @@ function listCoveringAggregates(
     const routes = [...domain.listRoutes(prefix)].filter(isAggregateRoute);
     if (routes.length === 0) continue;
     return routes.map((route) => {
-      const zone = ic.icSb.Availability_Zone.get(route.availability_zone)?.name ?? "?";
+      const zone = ic.icSb.Availability_Zone.follow(route.availability_zone)?.name ?? "?";
       const view = zones.get(zone)?.view ?? null;
-      const router = view?.nb.Logical_Router.get(route.external_ids.get("lr-id") ?? "");
+      const router = view?.nb.Logical_Router.get(route.external_ids.get("lr-id"));
       const drops =
         view !== null &&
         router !== undefined &&

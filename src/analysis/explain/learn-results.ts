@@ -97,8 +97,7 @@ export function evaluateLearning(
   const isSelected = (router: LogicalRouter) =>
     matchesSelector(to, name, router.name) &&
     ((to?.router ?? null) !== null || !isAdvertisedBy(view, router, route));
-  const found = listAttachedRouters(view, route.transit_switch)
-    .flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? [])
+  const found = view.nb.Logical_Router.follow(listAttachedRouters(view, route.transit_switch))
     .filter(isSelected)
     .flatMap((router) => evaluateLearningAtRouter(view, name, router, route, written));
   if (found.length > 0 || to === null) return found;

@@ -24,8 +24,7 @@ export interface TransitLink {
 /** Lists a router's working and broken links to transit switches. Returns at least one entry. */
 export function listTransitLinks(view: ZoneView, router: LogicalRouter): TransitLink[] {
   const found = new Map<string, RouteRejection | null>();
-  for (const uuid of router.ports) {
-    const name = view.nb.Logical_Router_Port.get(uuid)?.name ?? "";
+  for (const { name } of view.nb.Logical_Router_Port.follow(router.ports)) {
     for (const port of view.nbIndexes.switchPortByRouterPort.find(name)) {
       const ls = view.nbIndexes.switchByPort.get(port._uuid);
       const transitSwitch = ls?.other_config.get("interconn-ts");

@@ -151,7 +151,7 @@ export function withdrawUplinkFixes({ name: zone, view }: LoadedZone, { uuid }: 
   const address = parseAddress(view.nb.NAT.get(uuid)?.external_ip ?? "");
   const router = view.nb.Logical_Router.index("nat").get(uuid);
   if (address === null || router === undefined) return [];
-  return view.icSbIndexes.routeByZone.find(view.zone ?? "").flatMap((route) => {
+  return view.icSbIndexes.routeByZone.find(view.zone).flatMap((route) => {
     const prefix = route.origin === "connected" ? parsePrefix(route.ip_prefix) : null;
     if (prefix === null || !prefixContains(prefix, address)) return [];
     if (listTransitPorts(view, router, route.transit_switch).length === 0) return [];

@@ -241,7 +241,7 @@ export function denyRouteFixes(
   icRoute: string | undefined,
   prefix: string,
 ): Fix[] {
-  const transitSwitch = view.icSb.Route.get(icRoute ?? "")?.transit_switch;
+  const transitSwitch = view.icSb.Route.get(icRoute)?.transit_switch;
   if (transitSwitch === undefined) return [];
   const network = parseRoutePrefix(prefix);
   if (network === null) return [];

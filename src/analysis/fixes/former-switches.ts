@@ -63,7 +63,7 @@ function listSwitchesOfLearnedRoutes(
 ): string[] {
   const attached = listAttachedTransitSwitches(view, router._uuid);
   return listStaticRoutes(view, router).flatMap((route) => {
-    const source = view.icSb.Route.get(getLearnedRouteSource(route) ?? "");
+    const source = view.icSb.Route.get(getLearnedRouteSource(route));
     const nexthop = parseAddress(route.nexthop);
     if (source === undefined || nexthop === null || attached.includes(source.transit_switch)) return [];
     return isOnPortNetwork(port, nexthop) ? source.transit_switch : [];

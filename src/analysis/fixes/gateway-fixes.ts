@@ -65,7 +65,7 @@ export function addGatewayFix(zone: LoadedZone, port: LogicalRouterPort): Fix {
   // The new gateway must take precedence over the port's drained gateways.
   const minimum = (gateways.find(({ isDrained }) => isDrained)?.priority ?? -1) + 1;
   const priority = gateways.length === 0 ? [] : [String(Math.max(lowest - 1, minimum))];
-  const group = view.nb.HA_Chassis_Group.get(port.ha_chassis_group ?? "");
+  const group = view.nb.HA_Chassis_Group.follow(port.ha_chassis_group);
   const argv =
     group === undefined
       ? ["lrp-set-gateway-chassis", port.name, chassis ?? "CHASSIS", ...priority]
@@ -95,8 +95,7 @@ function planNatChanges(view: ZoneView, port: LogicalRouterPort): { natArgs?: st
   if (uplink === undefined)
     return { condition: "the router's NAT rules and load balancers should apply to traffic between zones" };
   if (others.length > 0) return {};
-  const natArgs = router.nat
-    .flatMap((uuid) => view.nb.NAT.get(uuid) ?? [])
+  const natArgs = view.nb.NAT.follow(router.nat)
     .filter((rule) => rule.gateway_port === null && listNatPorts(router, ports, rule).includes(uplink))
     .flatMap(({ _uuid }) => ["--", "set", "NAT", _uuid, `gateway_port=${uplink._uuid}`]);
   return router.load_balancer.length + router.load_balancer_group.length === 0
@@ -117,7 +116,7 @@ export function removeGatewayFix(
   chassis: string,
 ): Fix {
   if (hasSharedGroup(view, port)) return replaceGroupFix(zone, port);
-  const group = view.nb.HA_Chassis_Group.get(port.ha_chassis_group ?? "");
+  const group = view.nb.HA_Chassis_Group.follow(port.ha_chassis_group);
   if (group !== undefined) {
     const record = uniqueNameOrUuid(group, view.nb.HA_Chassis_Group);
     const fix = nbctlFix(zone, ["ha-chassis-group-remove-chassis", record, chassis]);

@@ -44,7 +44,7 @@ export const listBroadcastDomains = memoizeByIdentity(
 
 function listPeerSwitches({ zone, view, ls }: ZoneSwitch): ZoneSwitch[] {
   return listSwitchPorts(view, ls).flatMap((port) => {
-    const peer = port.peer === null ? undefined : view.nbIndexes.switchPortByName.get(port.peer);
+    const peer = view.nbIndexes.switchPortByName.get(port.peer);
     const other = peer && findPortSwitch(view, peer);
     return other === undefined ? [] : { zone, view, ls: other };
   });

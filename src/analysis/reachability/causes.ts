@@ -192,7 +192,7 @@ function selectClassification(candidates: readonly Classification[]): Classifica
 /** Checks whether a packet has reached the port of its network, which has neither a switch nor hosts. */
 function isHostless({ zone, row }: TraceObstacle, { owner }: LocatedNetwork): boolean {
   if (owner?.zone !== zone) return false;
-  const port = owner.view.nb.Logical_Router_Port.get(row?.uuid ?? "");
+  const port = owner.view.nb.Logical_Router_Port.get(row?.uuid);
   if (port === undefined || port.peer !== null) return false;
   return owner.router.ports.includes(port._uuid) && !hasStrandedHosts(owner.view, port);
 }

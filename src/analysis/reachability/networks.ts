@@ -158,7 +158,7 @@ function reserveRouterAddresses({ view, router }: DomainRouter, space: AddressSp
   const ports = listRouterPorts(view, router);
   for (const network of ports.flatMap(({ networks }) => networks))
     for (const prefix of [network, network.replace(/\/.*/, "")]) space.setRole(prefix, "reserved");
-  for (const { external_ip: text } of router.nat.flatMap((uuid) => view.nb.NAT.get(uuid) ?? [])) {
+  for (const { external_ip: text } of view.nb.NAT.follow(router.nat)) {
     const external = parseAddress(text);
     if (external !== null && ports.some((port) => isOnPortNetwork(port, external)))
       space.setRole(text, "reserved");
@@ -195,7 +195,7 @@ function listNetworks(
   const isOffered = createOfferTest(domain, advertised);
   const ownKeys = new Set([...own, ...internal].map(({ key }) => key));
   const translated = domain.routers
-    .flatMap(({ view, router }) => router.nat.flatMap((uuid) => view.nb.NAT.get(uuid) ?? []))
+    .flatMap(({ view, router }) => view.nb.NAT.follow(router.nat))
     .flatMap(({ external_ip }) => parseVip(external_ip) ?? [])
     .map((prefix) => ({ prefix }));
   const connected = own.filter(isConnected);
@@ -252,9 +252,11 @@ function listServices(domain: DomainState, owner: DomainRouter): NetworkState[] 
   const vips = listLoadBalancers(view, router).flatMap(({ vips, protocol }) =>
     [...vips.keys()].map((vip) => ({ text: vip, port: parseVipPort(vip), protocol: protocol ?? "tcp" })),
   );
-  const translated = router.nat
-    .flatMap((uuid) => view.nb.NAT.get(uuid) ?? [])
-    .map(({ type, external_ip: text }) => ({ text, port: null, protocol: type === "snat" ? null : "tcp" }));
+  const translated = view.nb.NAT.follow(router.nat).map(({ type, external_ip: text }) => ({
+    text,
+    port: null,
+    protocol: type === "snat" ? null : "tcp",
+  }));
   const byAddress = groupByKeys([...vips, ...translated], ({ text }) => {
     const prefix = parseVip(text);
     return prefix === null ? [] : [formatPrefix(prefix)];

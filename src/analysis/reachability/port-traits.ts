@@ -25,7 +25,7 @@ export const describePort = memoizePerPass((view: ZoneView, port: LogicalRouterP
 
 /** Lists the quoted strings in the matches of a router's policies and NAT rules. */
 const listNamedPorts = memoizePerPass((view: ZoneView, router: LogicalRouter) => {
-  const rules = [...listPolicies(view, router), ...router.nat.flatMap((uuid) => view.nb.NAT.get(uuid) ?? [])];
+  const rules = [...listPolicies(view, router), ...view.nb.NAT.follow(router.nat)];
   return new Set(rules.flatMap(({ match }) => match.match(/"(?:[^"\\]|\\.)*"/g) ?? []));
 });
 

@@ -48,7 +48,7 @@ const listRules = memoizeByIdentity(({ deployment, domain, routers }: DomainStat
     [...vips].flatMap(([vip, text]) => splitBackends(text).flatMap((one) => parseRule(vip, one, protocol))),
   );
   return routers
-    .flatMap(({ view, router }) => router.nat.flatMap((uuid) => view.nb.NAT.get(uuid) ?? []))
+    .flatMap(({ view, router }) => view.nb.NAT.follow(router.nat))
     .flatMap((nat) => (nat.type === "snat" ? [] : parseRule(nat.external_ip, nat.logical_ip, null)))
     .concat(backends);
 });

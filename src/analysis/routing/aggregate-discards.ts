@@ -5,7 +5,7 @@ import type { ForwardingChoice } from "./route-lookup.ts";
 
 /** Checks whether a row is the discard route of an aggregate. */
 export function isAggregateDiscardRow({ nb }: ZoneView, ref: Pick<RowRef, "uuid"> | undefined): boolean {
-  const row = nb.Logical_Router_Static_Route.get(ref?.uuid ?? "");
+  const row = nb.Logical_Router_Static_Route.get(ref?.uuid);
   return row !== undefined && isAggregateRoute(row);
 }
 

@@ -182,7 +182,7 @@ function evaluateFlow(
   const route = choices[0]?.route ?? null;
   const policy = blocker?.rule ?? (route === null ? matched : null);
   if (policy === null) {
-    if (view.nb.Logical_Router_Static_Route.get(route?.row.uuid ?? "")?.policy !== "src-ip") return null;
+    if (view.nb.Logical_Router_Static_Route.get(route?.row.uuid)?.policy !== "src-ip") return null;
     const nexthops = choices.flatMap(({ port, nexthop }) => (port === null ? [] : [formatAddress(nexthop)]));
     return route && { row: route.row, policy, effect: outcome, nexthops, source };
   }

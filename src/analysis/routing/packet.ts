@@ -111,8 +111,7 @@ export const resolveNamedSet = memoizePerPass(
     const own = name.slice(1);
     // Look in SB, because it also contains the address sets that ovn-northd derives from port groups.
     if (name.startsWith("$")) return sbIndexes.addressSetByName.get(own)?.addresses;
-    return nbIndexes.portGroupByName
-      .get(own)
-      ?.ports.flatMap((uuid) => nb.Logical_Switch_Port.get(uuid)?.name ?? []);
+    const group = nbIndexes.portGroupByName.get(own);
+    return group && nb.Logical_Switch_Port.follow(group.ports).map((port) => port.name);
   },
 );

@@ -183,7 +183,7 @@ function lookupExactRoutes(
   return selectBestRoute(view, router, network, table)
     .candidates.filter(({ best }) => best)
     .map(({ kind, row, nexthop, port, tie }) => ({
-      port: port === null ? null : (view.nbIndexes.routerPortByName.get(port) ?? null),
+      port: view.nbIndexes.routerPortByName.get(port) ?? null,
       nexthop: (nexthop === null ? null : parseNexthop(nexthop)) ?? destination,
       route: { kind, row, network, tie },
     }));

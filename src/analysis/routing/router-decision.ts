@@ -135,8 +135,7 @@ const listMarkingPolicies = memoizePerPass((view: ZoneView, router: LogicalRoute
 /** Lists a router's policies, except those in a chain. A chain applies only after a jump. */
 export const listPolicies = memoizePerPass(({ nb }: ZoneView, router: LogicalRouter) =>
   sortRules(
-    router.policies
-      .flatMap((uuid) => nb.Logical_Router_Policy.get(uuid) ?? [])
+    nb.Logical_Router_Policy.follow(router.policies)
       .filter(({ chain }) => (chain ?? "") === "")
       .map(toPolicyRule),
   ),

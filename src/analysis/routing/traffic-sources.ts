@@ -114,8 +114,9 @@ function isUplink(view: ZoneView, { name }: LogicalRouterPort): boolean {
 function listHostAddresses({ nb, nbIndexes }: ZoneView, { name }: LogicalRouterPort): Address[] {
   const texts = nbIndexes.switchPortByRouterPort
     .find(name)
-    .flatMap(({ _uuid }) => nb.Logical_Switch.index("ports").get(_uuid)?.ports ?? [])
-    .flatMap((uuid) => nb.Logical_Switch_Port.get(uuid) ?? [])
+    .flatMap(({ _uuid }) =>
+      nb.Logical_Switch_Port.follow(nb.Logical_Switch.index("ports").get(_uuid)?.ports ?? []),
+    )
     .filter(({ type }) => type === "")
     .flatMap(({ addresses, dynamic_addresses: dynamic }) => hostKeys([...addresses, dynamic ?? ""]));
   return texts.sort().flatMap((text) => parseAddress(text) ?? []);

@@ -230,7 +230,7 @@ function listZoneGateways(
 ): ListedGateway[] {
   const { name: zone, row, view } = state;
   const { ic } = deployment;
-  const registered = ic.icSbIndexes.gatewayByZone.find(row?._uuid ?? "");
+  const registered = ic.icSbIndexes.gatewayByZone.find(row?._uuid);
   const drained = view === null ? [] : listGatewayDrains(deployment, view);
   const names = new Set([
     ...[...registered, ...drained, ...(view === null ? [] : listGatewayChassis(view))].map(
@@ -242,9 +242,7 @@ function listZoneGateways(
     const gateway = registered.find((one) => one.name === name);
     const chassis = view?.sbIndexes.chassisByName.get(name);
     const encaps =
-      gateway?.encaps.flatMap((uuid) => ic.icSb.Encap.get(uuid) ?? []) ??
-      chassis?.encaps.flatMap((uuid) => view?.sb.Encap.get(uuid) ?? []) ??
-      [];
+      (gateway && ic.icSb.Encap.follow(gateway.encaps)) ?? view?.sb.Encap.follow(chassis?.encaps ?? []) ?? [];
     return {
       zone,
       name,

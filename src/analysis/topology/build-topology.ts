@@ -64,7 +64,7 @@ function buildZone(
   const rows = row === undefined ? [] : [...icSbIndexes.gatewayByZone.find(row._uuid)];
   const suffix = view && usesIpsec(view) ? " with IPsec" : "";
   const gateways = rows.map(({ name, hostname, encaps }): TopologyGateway => {
-    const tunnels = encaps.flatMap((uuid) => icSb.Encap.get(uuid) ?? []);
+    const tunnels = icSb.Encap.follow(encaps);
     return {
       name,
       hostname,

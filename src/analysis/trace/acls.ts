@@ -107,7 +107,7 @@ export const listSwitchAcls = memoizePerPass(({ nb }: ZoneView, ls: LogicalSwitc
   );
   const groups = new Set(ls.ports.flatMap((uuid) => index.find(uuid)));
   const uuids = new Set([...ls.acls, ...[...groups].flatMap(({ acls }) => acls)]);
-  return [...uuids].flatMap((uuid) => nb.ACL.get(uuid) ?? []);
+  return nb.ACL.follow([...uuids]);
 });
 
 const toAclRule = memoizeByIdentity((acl: ACL): AclRule => {

@@ -39,7 +39,7 @@ export const indexLoadBalancers = memoizePerPass((view: ZoneView, owner: Owner) 
 );
 
 const buildIndex = memoizePerPass(({ nb }: ZoneView, uuids: string) => {
-  const all = uuids.split(",").flatMap((uuid) => nb.Load_Balancer.get(uuid) ?? []);
+  const all = nb.Load_Balancer.follow(uuids.split(","));
   const index = (list: (loadBalancer: LoadBalancer) => string[]) =>
     groupByKeys(
       all.flatMap((loadBalancer) =>

@@ -78,7 +78,7 @@ function findMissedRoute(
   const owner = target?.zone ?? paths.find((path) => path.zone !== zone)?.zone;
   if (prefix === null || owner === undefined) return null;
 
-  const table = view.nbIndexes.routerPortByName.get(step.from ?? "")?.options.get("route_table") ?? "";
+  const table = view.nbIndexes.routerPortByName.get(step.from)?.options.get("route_table") ?? "";
   const [best] = lookupRoutes(view, router, packet, table);
   // After SNAT, the packet no longer matches the src-ip route that it has taken.
   const route = best?.route ?? step.route;
@@ -131,7 +131,7 @@ function findDivertingStep({ steps, obstacles, zone: { view } }: TraceState): Ro
     .slice(steps.findLastIndex(({ kind }) => kind === "transit") + 1)
     .filter((step) => step.kind === "router");
   const last = routed.at(-1);
-  const port = view.nbIndexes.routerPortByName.get(last?.port ?? "");
+  const port = view.nbIndexes.routerPortByName.get(last?.port);
   if (port === undefined || isOnTransitSwitch(view, port)) return undefined;
   if (obstacles.some(({ cause }) => cause === "no-route")) return undefined;
   const attached = routed.findLast(({ row }) => hasTransitPort(view, view.nb.Logical_Router.get(row.uuid)));

@@ -62,7 +62,7 @@ export const getEdgeNetworks = memoizePerPass(
       ...listDynamicRoutes(view, router).map(({ ip_prefix, nexthop, logical_port: binding }) => ({
         ip_prefix,
         nexthop,
-        output_port: view.sb.Port_Binding.get(binding)?.logical_port ?? null,
+        output_port: view.sb.Port_Binding.follow(binding)?.logical_port ?? null,
       })),
       ...listOwnStaticRoutes(view, router).filter(({ policy }) => policy !== "src-ip"),
     ];
@@ -172,9 +172,9 @@ export const listHostChassis = memoizePerPass(
 export const getChassisClass = memoizePerPass((view: ZoneView, chassis: Chassis): string => {
   if (isIcGateway(chassis) || view.sbIndexes.portByChassis.find(chassis._uuid).some(isRouterBinding))
     return chassis.name;
-  const encaps = chassis.encaps
-    .flatMap((uuid) => view.sb.Encap.get(uuid) ?? [])
-    .map(({ type, ip, options }) => JSON.stringify([type, ip.includes(":"), [...options]]));
+  const encaps = view.sb.Encap.follow(chassis.encaps).map(({ type, ip, options }) =>
+    JSON.stringify([type, ip.includes(":"), [...options]]),
+  );
   return JSON.stringify([encaps.sort(), chassis.transport_zones, chassis.other_config.get("datapath-type")]);
 });
 

@@ -135,7 +135,7 @@ function selectByStaticRoute(_: DeploymentState, trace: TraceState, sender: Port
   const candidates = view.icSbIndexes.portBySwitch
     .find(sender.transit_switch)
     .flatMap(({ logical_port: name }) => {
-      const router = view.nbIndexes.routerByPort.get(findConnectedRouterPort(view, name)?._uuid ?? "");
+      const router = view.nbIndexes.routerByPort.get(findConnectedRouterPort(view, name)?._uuid);
       if (!router || !listStaticTransitRoutes(view, router).some(([, port]) => port._uuid === sender._uuid))
         return [];
       recordLookup(trace, { kind: "routes", router, routeTable: "" });
@@ -164,8 +164,7 @@ function receive(
   const { view } = zone;
   const ls = findPortSwitch(view, port);
   if (ls === undefined) return [];
-  const chassis =
-    view.sbIndexes.chassisByName.get(view.icSbIndexes.portByName.get(name)?.gateway ?? "") ?? null;
+  const chassis = view.sbIndexes.chassisByName.get(view.icSbIndexes.portByName.get(name)?.gateway) ?? null;
   const step = { zone: peer, row: switchRef(ls), from: sender.logical_port, port: name, to: zone.name };
   const arrived = addSteps(updateTrace(before, { zone, chassis }), { kind: "transit", ...step });
   recordLookup(arrived, { kind: "crossing", port: `${step.from} ${name}`, chassis });

@@ -53,7 +53,7 @@ export function traverseRouter(
     return endTrace(
       addObstacle(trace, { cause: "no-router", text: `port ${port.name} does not belong to a router` }),
     );
-  const home = view.sbIndexes.chassisByName.get(getPinnedChassis(router) ?? "");
+  const home = view.sbIndexes.chassisByName.get(getPinnedChassis(router));
   const entered = checkRouterPort(trace, router, port);
   const chassis = home ?? findRedirectChassis(view, port.name);
   const here = chassis === undefined ? entered : moveToChassis(entered, chassis, undefined);
@@ -261,7 +261,7 @@ function leaveRouterPort(
   nexthop: Address,
 ): NextStage[] {
   const { view } = trace.zone;
-  const peer = view.nbIndexes.routerPortByName.get(port.peer ?? "");
+  const peer = view.nbIndexes.routerPortByName.get(port.peer);
   if (peer !== undefined) return [{ to: "router", trace, port: peer }];
   for (const switchPort of view.nbIndexes.switchPortByRouterPort.find(port.name)) {
     const ls = switchPort.type === "router" ? findPortSwitch(view, switchPort) : undefined;

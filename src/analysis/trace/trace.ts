@@ -225,7 +225,7 @@ function locateClient(
   if (target === undefined || first?.kind !== "port") return target ?? null;
   return {
     ...target,
-    chassis: zones.get(target.zone)?.view?.sbIndexes.chassisByName.get(first.chassis ?? "") ?? null,
+    chassis: zones.get(target.zone)?.view?.sbIndexes.chassisByName.get(first.chassis) ?? null,
   };
 }
 

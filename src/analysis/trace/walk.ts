@@ -81,7 +81,7 @@ function startWalk(deployment: DeploymentState, trace: TraceState, { table, uuid
   if (ls !== undefined && trace.requestPort !== null) return startFromNetwork(trace, ls, trace.requestPort);
   const router = nb.Logical_Router.get(uuid) ?? nbIndexes.routerByPort.get(uuid);
   if (router === undefined) return [];
-  const home = sbIndexes.chassisByName.get(getPinnedChassis(router) ?? "");
+  const home = sbIndexes.chassisByName.get(getPinnedChassis(router));
   return routePacket(
     deployment,
     updateTrace(trace, { chassis: home ?? trace.chassis }),
@@ -135,7 +135,7 @@ function startFromVm(deployment: DeploymentState, trace: TraceState, port: Logic
 
 function findAddresseeLinkFault({ zones }: DeploymentState, { addressee }: TraceState): PortFault | null {
   for (const { name, view } of zones.values()) {
-    const port = view?.nb.Logical_Switch_Port.get(addressee?.uuid ?? "");
+    const port = view?.nb.Logical_Switch_Port.get(addressee?.uuid);
     if (view === null || port === undefined) continue;
     const ls = findPortSwitch(view, port);
     if (ls !== undefined) return findIncompleteLinkFault({ name, view }, ls);

@@ -74,5 +74,5 @@ export function isGatewayRouter(router: LogicalRouter): boolean {
 }
 
 function getBindingChassis({ sb }: ZoneView, binding: PortBinding | undefined): Chassis | undefined {
-  return binding?.chassis == null ? undefined : sb.Chassis.get(binding.chassis);
+  return sb.Chassis.follow(binding?.chassis);
 }

@@ -81,10 +81,26 @@ export class CountedTable<R extends { readonly _uuid: Uuid }, C extends string> 
     return this.#table.has(column);
   }
 
-  get(uuid: Uuid): R | undefined {
+  /** Returns a row, or undefined if it does not exist or `uuid` is missing. For a reference column, use `follow`. */
+  get(uuid: Uuid | null | undefined): R | undefined {
+    if (uuid == null) return undefined;
     this.#reads.rows++;
     const row = this.#table.get(uuid);
     return row !== undefined && this.#filter.hides(row) ? undefined : row;
+  }
+
+  /**
+   * Follows a column that refers to this table. The schema's `refTable` types the column, so a column that refers
+   * to another table is rejected. A set yields the rows that exist, in the column's order.
+   *
+   * @example const rules = nb.NAT.follow(router.nat);
+   * @example const chassis = sb.Chassis.follow(binding.chassis);
+   */
+  follow(reference: R["_uuid"] | null | undefined): R | undefined;
+  follow(references: readonly R["_uuid"][]): R[];
+  follow(column: Uuid | readonly Uuid[] | null | undefined): R | R[] | undefined {
+    if (column == null || typeof column === "string") return this.get(column);
+    return column.map((uuid) => this.get(uuid)).filter((row) => row !== undefined);
   }
 
   /** Returns the row of a single-row table. */
@@ -110,7 +126,10 @@ export class CountedTable<R extends { readonly _uuid: Uuid }, C extends string> 
   }
 }
 
-/** An index with one key per lookup. Use `joinKey` to index several columns. */
+/**
+ * An index with one key per lookup. Use `joinKey` to index several columns. In `get`, `find` and `has`, a null or
+ * undefined key matches no row, not even a row whose optional column is empty.
+ */
 export class CountedIndex<R> {
   readonly #index: Index<R>;
   readonly #reads: ReadCounter;
@@ -122,12 +141,14 @@ export class CountedIndex<R> {
     this.#filter = filter;
   }
 
-  get(key: IndexKey): R | undefined {
+  get(key: IndexKey | undefined): R | undefined {
+    if (key == null) return undefined;
     this.#reads.rows++;
     return this.#getVisible(key);
   }
 
-  find(key: IndexKey): readonly R[] {
+  find(key: IndexKey | undefined): readonly R[] {
+    if (key == null) return [];
     const found = this.#findVisible(key);
     this.#reads.rows += found.length;
     return found;
@@ -142,8 +163,8 @@ export class CountedIndex<R> {
   }
 
   /** Checks whether any row has the key. The call does not increment the counter of rows read. */
-  has(key: IndexKey): boolean {
-    return this.#getVisible(key) !== undefined;
+  has(key: IndexKey | undefined): boolean {
+    return key != null && this.#getVisible(key) !== undefined;
   }
 
   /**

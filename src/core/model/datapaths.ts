@@ -31,7 +31,7 @@ export function findRoutesAffectedByDatapath(
 ): { readonly router: Uuid; readonly prefix: string }[] {
   const routers = [old, now].map((row) => (row === null ? undefined : getDatapathRouterId(row)));
   if (routers[0] === routers[1]) return [];
-  const routes = view.sbIndexes.learnedRouteByDatapath.find((old ?? now)?._uuid ?? "");
+  const routes = view.sbIndexes.learnedRouteByDatapath.find((old ?? now)?._uuid);
   return routers.flatMap((router) =>
     router === undefined ? [] : routes.map(({ ip_prefix: prefix }) => ({ router, prefix })),
   );

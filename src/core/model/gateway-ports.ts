@@ -25,7 +25,7 @@ export function parseRedirectPortName(name: string): string | null {
 /** Returns the ports of a router. */
 export const listRouterPorts = memoizePerPass(
   ({ nb }: ZoneView, { ports }: LogicalRouter): readonly LogicalRouterPort[] =>
-    ports.flatMap((uuid) => nb.Logical_Router_Port.get(uuid) ?? []),
+    nb.Logical_Router_Port.follow(ports),
 );
 
 /** Checks whether a router port has gateway chassis or an HA chassis group. */

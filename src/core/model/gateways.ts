@@ -71,11 +71,11 @@ export function compareGateways(a: GatewayPriority, b: GatewayPriority): number 
  */
 export function listAssignedGateways(view: ZoneView, port: LogicalRouterPort): GatewayCandidate[] {
   const { nb } = view;
-  const group = nb.HA_Chassis_Group.get(port.ha_chassis_group ?? "");
+  const group = nb.HA_Chassis_Group.follow(port.ha_chassis_group);
   const rows: (GatewayChassis | HAChassis)[] =
     group === undefined
-      ? port.gateway_chassis.flatMap((uuid) => nb.Gateway_Chassis.get(uuid) ?? [])
-      : group.ha_chassis.flatMap((uuid) => nb.HA_Chassis.get(uuid) ?? []);
+      ? nb.Gateway_Chassis.follow(port.gateway_chassis)
+      : nb.HA_Chassis.follow(group.ha_chassis);
   return rows
     .map((row) => ({
       chassis: row.chassis_name,

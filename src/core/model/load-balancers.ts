@@ -43,18 +43,18 @@ export function listOwnerAndGroups(
   view: ZoneView,
   router: LoadBalancerOwner,
 ): Pick<LoadBalancerOwner, "load_balancer">[] {
-  const groups = router.load_balancer_group.flatMap((uuid) => view.nb.Load_Balancer_Group.get(uuid) ?? []);
+  const groups = view.nb.Load_Balancer_Group.follow(router.load_balancer_group);
   return [router, ...groups];
 }
 
 /** Returns the UUIDs of a router's load balancers, including those in groups. */
-export function listLoadBalancerUuids(view: ZoneView, router: LoadBalancerOwner): Uuid[] {
+export function listLoadBalancerUuids(view: ZoneView, router: LoadBalancerOwner): Uuid<"Load_Balancer">[] {
   return [...new Set(listOwnerAndGroups(view, router).flatMap((one) => one.load_balancer))];
 }
 
 /** Returns a router's load balancers, including those in groups. */
 export function listLoadBalancers(view: ZoneView, router: LoadBalancerOwner): LoadBalancer[] {
-  return listLoadBalancerUuids(view, router).flatMap((uuid) => view.nb.Load_Balancer.get(uuid) ?? []);
+  return view.nb.Load_Balancer.follow(listLoadBalancerUuids(view, router));
 }
 
 /**

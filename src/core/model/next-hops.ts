@@ -119,7 +119,7 @@ export function findDownBfdSession(
   { nb }: ZoneView,
   { bfd, nexthop }: LogicalRouterStaticRoute,
 ): BFD | undefined {
-  const session = bfd === null ? undefined : nb.BFD.get(bfd);
+  const session = nb.BFD.follow(bfd);
   return session?.dst_ip === nexthop && session.status !== "up" && session.status !== "init"
     ? session
     : undefined;
@@ -161,7 +161,7 @@ export function findTransitRouterOfLink(view: ZoneView, port: LogicalRouterPort)
  */
 export function resolveNexthop(view: ZoneView, port: LogicalRouterPort, address: Address | null): Nexthop {
   const getZoneName = (row: PortBinding) =>
-    view.icSb.Availability_Zone.get(row.availability_zone)?.name ?? "";
+    view.icSb.Availability_Zone.follow(row.availability_zone)?.name ?? "";
   const end = findTransitRouterEnd(view, port);
   if (end !== undefined) {
     const binding = view.icSbIndexes.portByName.get(end.port);
@@ -253,7 +253,7 @@ const isJoinSwitch = memoizePerPass((view: ZoneView, ls: LogicalSwitch) => {
 });
 
 function findTransitRouterEnd({ nbIndexes }: ZoneView, port: LogicalRouterPort) {
-  for (const end of [port, nbIndexes.routerPortByName.get(port.peer ?? "")]) {
+  for (const end of [port, nbIndexes.routerPortByName.get(port.peer)]) {
     const transit = end && nbIndexes.routerByPort.get(end._uuid)?.options.get("interconn-tr");
     if (end !== undefined && transit !== undefined) return { transit, port: end.name };
   }

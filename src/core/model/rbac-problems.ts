@@ -49,7 +49,7 @@ export function describeNameMismatch(view: ZoneView): Diagnostic | null {
       `the zone is named ${name} (NB_Global.name), but the common name (CN) in its certificate is ${clientName}`,
       `Restart the controller with a certificate for ${name}, or correct the zone name`,
     );
-  const registered = (zone === null ? undefined : view.icSb.Availability_Zone.get(zone))?.name ?? name;
+  const registered = view.icSb.Availability_Zone.get(zone)?.name ?? name;
   if (registered === name) return null;
   return describe(
     `the zone is named ${name} (NB_Global.name) but is registered as ${registered}, and RBAC does not allow a zone to rename itself`,

@@ -175,7 +175,7 @@ export function hasLinkLocalNexthop({ nexthop, external_ids: ids }: Route): bool
 
 /** OVN's controller advertises the discard route of an aggregate like any other static route. */
 function advertisesDiscardRoute({ nb }: ZoneView, { external_ids: ids }: Route): boolean {
-  const source = nb.Logical_Router_Static_Route.get(ids.get("nb-id") ?? "");
+  const source = nb.Logical_Router_Static_Route.get(ids.get("nb-id"));
   return source !== undefined && isAggregateRoute(source);
 }
 

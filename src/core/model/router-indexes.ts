@@ -38,9 +38,7 @@ export function findRoutersByStaticRoute(
 /** Returns all static routes of a router, sorted by UUID. */
 export const listStaticRoutes = memoizePerPass(
   (view: ZoneView, router: LogicalRouter): readonly LogicalRouterStaticRoute[] =>
-    router.static_routes
-      .map((uuid) => view.nb.Logical_Router_Static_Route.get(uuid))
-      .filter((route) => route !== undefined),
+    view.nb.Logical_Router_Static_Route.follow(router.static_routes),
 );
 
 /** Returns the static routes of a router that are not learned routes, sorted by UUID. */
@@ -77,9 +75,9 @@ export const PORTS_BY_PREFIX = new RouterRowIndex<LogicalRouterPort>({
   // If two routers reference the same port, the port belongs to only one of them. This matches northd's
   // behavior.
   getRows: (view, router) =>
-    router.ports
-      .filter((uuid) => view.nbIndexes.routerByPort.get(uuid) === router)
-      .flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? []),
+    view.nb.Logical_Router_Port.follow(
+      router.ports.filter((uuid) => view.nbIndexes.routerByPort.get(uuid) === router),
+    ),
   countKeys: (_, router) => router.ports.length,
 });
 
@@ -98,7 +96,7 @@ export const DYNAMIC_ROUTES_BY_NETWORK = new RouterRowIndex<LearnedRoute>({
   index: (view) => view.sbIndexes.learnedRouteByNetwork,
   getKeys: (route) => [networkKey(route.ip_prefix)],
   getRouters(view, route) {
-    const router = view.nb.Logical_Router.get(findRouterIdByDatapath(view, route.datapath) ?? "");
+    const router = view.nb.Logical_Router.get(findRouterIdByDatapath(view, route.datapath));
     return router === undefined ? [] : [router];
   },
   getRows: listDynamicRoutes,

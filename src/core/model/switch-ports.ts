@@ -15,7 +15,7 @@ export function findPeerRouterPort(
   { nbIndexes }: ZoneView,
   { type, options }: LogicalSwitchPort,
 ): LogicalRouterPort | undefined {
-  return type === "router" ? nbIndexes.routerPortByName.get(options.get("router-port") ?? "") : undefined;
+  return type === "router" ? nbIndexes.routerPortByName.get(options.get("router-port")) : undefined;
 }
 
 /** Checks whether a switch delivers the frames for a router port's MAC to the switch port that leads to it. */
@@ -48,7 +48,7 @@ export function findPortsByAddressKey({ nb }: ZoneView, key: string): readonly L
 
 /** Lists the ports of a logical switch. */
 export function listSwitchPorts({ nb }: ZoneView, { ports }: LogicalSwitch): LogicalSwitchPort[] {
-  return ports.map((uuid) => nb.Logical_Switch_Port.get(uuid)).filter((port) => port !== undefined);
+  return nb.Logical_Switch_Port.follow(ports);
 }
 
 /** Checks whether a switch has a localnet port, which connects it to a physical network. */

@@ -51,7 +51,7 @@ export function resolveOwnTransitPort(view: ZoneView, binding: IcPortBinding): T
 export function resolveTransitPort(view: ZoneView, binding: IcPortBinding): TransitPort | undefined {
   if (binding.type === "transit-router-port") return undefined;
   const routerId = binding.external_ids.get("router-id");
-  const router = routerId === undefined ? undefined : view.nb.Logical_Router.get(routerId);
+  const router = view.nb.Logical_Router.get(routerId);
   const switchPort = view.nbIndexes.switchPortByName.get(binding.logical_port);
   if (router === undefined || switchPort?.type !== "router") return undefined;
   const parentSwitch = view.nbIndexes.switchByPort.get(switchPort._uuid);
@@ -228,7 +228,7 @@ export function findRouterIdsByRouterPort(view: ZoneView, port: LogicalRouterPor
 export function listTransitSwitchPorts(view: ZoneView, transitSwitch: string): LogicalSwitchPort[] {
   return view.nbIndexes.switchByTransitSwitch
     .find(transitSwitch)
-    .flatMap(({ ports }) => ports.flatMap((uuid) => view.nb.Logical_Switch_Port.get(uuid) ?? []));
+    .flatMap(({ ports }) => view.nb.Logical_Switch_Port.follow(ports));
 }
 
 /** Returns the transit switch that is connected to a router port in NB, or undefined if there is none. */

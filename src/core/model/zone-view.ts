@@ -206,7 +206,7 @@ export class ZoneView {
   }
 
   get #rowName(): string {
-    return (this.zone === null ? undefined : this.icSb.Availability_Zone.get(this.zone))?.name ?? "";
+    return this.icSb.Availability_Zone.follow(this.zone)?.name ?? "";
   }
 
   /** Whether another client has renamed this zone's row. */
@@ -287,8 +287,7 @@ export class ZoneView {
   #isForeignZone(zone: Uuid<"Availability_Zone">): boolean {
     const ownGateways = this.listOwnGatewaysByZone();
     if (ownGateways.size === 0 || ownGateways.has(zone) || !this.zoneOwnsRows(zone)) return false;
-    const isOwnRouter = (id: string | undefined) =>
-      id !== undefined && this.nb.Logical_Router.get(id) !== undefined;
+    const isOwnRouter = (id: string | undefined) => this.nb.Logical_Router.get(id) !== undefined;
     return ![...this.icSbIndexes.portByZone.find(zone)].some((port) =>
       isOwnRouter(port.external_ids.get("router-id")),
     );
@@ -299,7 +298,7 @@ export class ZoneView {
     database: "sb" | "icSb",
     { encaps }: { readonly encaps: readonly Uuid<"Encap">[] },
   ): string {
-    const rows = encaps.flatMap((uuid) => this[database].Encap.get(uuid) ?? []);
+    const rows = this[database].Encap.follow(encaps);
     return rows
       .map(({ type, ip }) => `${type} ${ip}`)
       .sort()

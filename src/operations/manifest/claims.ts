@@ -66,7 +66,7 @@ export function listClaims(
   for (const { zone, attachments } of requests)
     for (const attachment of attachments)
       for (const { request, view } of zones) {
-        const port = view.nbIndexes.switchPortByName.get(attachment.spec.switch_port ?? "");
+        const port = view.nbIndexes.switchPortByName.get(attachment.spec.switch_port);
         if (port !== undefined)
           requireOwnPort(locateAttachment(zone, attachment), request.zone, "Logical_Switch_Port", port);
       }

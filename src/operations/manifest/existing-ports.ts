@@ -66,5 +66,5 @@ export function listPriorities(gateways: readonly (GatewayChassis | HAChassis)[]
 
 /** Returns the configured priorities of the members of an HA chassis group. */
 export function listGroupPriorities(view: ZoneView, group: HAChassisGroup): ChassisPriorities {
-  return listPriorities(group.ha_chassis.flatMap((uuid) => view.nb.HA_Chassis.get(uuid) ?? []));
+  return listPriorities(view.nb.HA_Chassis.follow(group.ha_chassis));
 }

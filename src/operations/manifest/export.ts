@@ -50,7 +50,7 @@ export function exportManifest(
 function exportRows({ ic, zones }: DeploymentState, isSelected: RowFilter): Omit<Manifest, "version"> {
   const { Transit_Switch, Transit_Switch_Port, Transit_Router, Transit_Router_Port, IC_NB_Global } = ic.icNb;
   const switches = [...Transit_Switch].filter(isSelected).map((row) => {
-    const ports = row.ports.flatMap((uuid) => Transit_Switch_Port.get(uuid) ?? []);
+    const ports = Transit_Switch_Port.follow(row.ports);
     const described = ports.map(({ name, type, peer, chassis, addresses, other_config, external_ids }) => {
       const maps = { other_config: exportMap(other_config), external_ids: exportMap(external_ids) };
       return [name, omitEmpty({ type, peer, chassis, addresses, ...maps })] as const;
@@ -61,7 +61,7 @@ function exportRows({ ic, zones }: DeploymentState, isSelected: RowFilter): Omit
     return [row.name, { ...exportTransit(row, described), ...omitEmpty({ assertions }) }] as const;
   });
   const routers = [...Transit_Router].filter(isSelected).map((row) => {
-    const ports = row.ports.flatMap((uuid) => Transit_Router_Port.get(uuid) ?? []);
+    const ports = Transit_Router_Port.follow(row.ports);
     const described = ports.map(
       ({ name, mac, chassis, networks, other_config }) =>
         [name, omitEmpty({ mac, chassis, networks, other_config: exportMap(other_config) })] as const,
@@ -99,8 +99,8 @@ function exportZone({ view }: ZoneState, isSelected: RowFilter): ZoneManifest | 
     const { name, options } = router;
     const attachments = new Map<string, AttachmentManifest[]>();
     for (const { transitSwitch, routerPort: port, switchPort } of listAttachedPorts(view, router)) {
-      const group = view.nb.HA_Chassis_Group.get(port.ha_chassis_group ?? "");
-      const gateways = port.gateway_chassis.flatMap((uuid) => view.nb.Gateway_Chassis.get(uuid) ?? []);
+      const group = view.nb.HA_Chassis_Group.follow(port.ha_chassis_group);
+      const gateways = view.nb.Gateway_Chassis.follow(port.gateway_chassis);
       if (group !== undefined && isSelected(group)) groups.set(group.name, listGroupPriorities(view, group));
       const attachment = {
         ...omitEmpty({

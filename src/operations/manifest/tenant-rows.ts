@@ -65,7 +65,7 @@ export function selectTenantRows(
 }
 
 function listZoneRows(view: ZoneView, routerUuids: readonly string[]): Uuid[] {
-  const routers = routerUuids.flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? []);
+  const routers = view.nb.Logical_Router.follow(routerUuids);
   const ports = routers.flatMap((router) => listAttachedPorts(view, router));
   const routerPorts = new Set<Uuid>(ports.map(({ routerPort }) => routerPort._uuid));
   const sharedGroups = new Set(
@@ -74,7 +74,7 @@ function listZoneRows(view: ZoneView, routerUuids: readonly string[]): Uuid[] {
     ),
   );
   const groups = ports.flatMap(({ routerPort, switchPort }) => {
-    const group = view.nb.HA_Chassis_Group.get(routerPort.ha_chassis_group ?? "");
+    const group = view.nb.HA_Chassis_Group.follow(routerPort.ha_chassis_group);
     if (group === undefined) return [];
     const owner = getCreator("HA_Chassis_Group", group);
     const isOwn =

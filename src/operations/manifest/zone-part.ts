@@ -21,7 +21,7 @@ export function retainSharedRows(
   zones: readonly string[],
 ): Manifest[] {
   const isForeign = ({ availability_zone }: { readonly availability_zone: string }) =>
-    !zones.includes(ic.icSb.Availability_Zone.get(availability_zone)?.name ?? "");
+    !zones.includes(ic.icSb.Availability_Zone.follow(availability_zone)?.name ?? "");
   const gateways = new Set([...ic.icSb.Gateway].filter(isForeign).map(({ name }) => name));
   const others = [...ic.icSb.Availability_Zone].filter(({ name }) => !zones.includes(name));
   const used = [...ic.icNb.Transit_Switch, ...ic.icNb.Transit_Router].flatMap(

@@ -81,7 +81,7 @@ function planWithdrawal(
     .flatMap((detachment) =>
       view.icSbIndexes.routeBySwitch.find(detachment.transit).filter((route) => {
         // The router may have been deleted, and releases before 23.09 do not record it.
-        const router = view.nb.Logical_Router.get(route.external_ids.get("lr-id") ?? "");
+        const router = view.nb.Logical_Router.get(route.external_ids.get("lr-id"));
         return view.isOwnRow(route) && (router === undefined || includesRouter(detachment, router));
       }),
     );
@@ -101,7 +101,7 @@ function wasLearnedThrough(
   route: LogicalRouterStaticRoute,
   { transit, addresses = [] }: Detachment,
 ): boolean {
-  const source = icSb.Route.get(getLearnedRouteSource(route) ?? "");
+  const source = icSb.Route.get(getLearnedRouteSource(route));
   if (source !== undefined) return source.transit_switch === transit;
   const nexthop = parseAddress(route.nexthop);
   const peers = icSbIndexes.portBySwitch.find(transit).flatMap(({ address }) => address.split(" "));

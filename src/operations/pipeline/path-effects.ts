@@ -88,7 +88,7 @@ export function predictPathEffects(
 /** Checks whether the cause is a policy from which kube-ovn exempts a new route. The simulation omits kube-ovn. */
 function awaitsKubeOvn({ zones }: DeploymentState, { zone, row }: PathCause): boolean {
   const nb = zones.get(zone ?? "")?.view?.nb;
-  const policy = nb?.Logical_Router_Policy.get(row?.uuid ?? "");
+  const policy = nb?.Logical_Router_Policy.get(row?.uuid);
   if (nb === undefined || policy === undefined) return false;
   return [...nb.Logical_Router].some(
     (router) => router.policies.includes(policy._uuid) && isKubeOvnGatewayPolicy(router, policy),

@@ -158,7 +158,7 @@ function selectWork(
   };
   const includesWrite = ({ row: { table, action, name, uuid } }: ControllerWrite) => {
     if (table !== "Route") return names.has(name) || (name !== "" && hasScope("", name));
-    const route = action === "update" ? ic.icSb.Route.get(uuid ?? "") : undefined;
+    const route = action === "update" ? ic.icSb.Route.get(uuid) : undefined;
     return route !== undefined && names.has(findAdvertisingPort(ic, route)?.logical_port ?? "");
   };
   const select = (state: ForwardingState) => new Map([...state].filter(([, entry]) => includesEntry(entry)));

@@ -48,11 +48,11 @@ function listZonePorts({ ic }: DeploymentState, { view, row }: ZoneState, transi
   const { nb, nbIndexes } = view;
   const switchPorts = nbIndexes.switchByTransitSwitch
     .find(transit)
-    .flatMap(({ ports }) => ports.flatMap((uuid) => nb.Logical_Switch_Port.get(uuid) ?? []))
+    .flatMap(({ ports }) => nb.Logical_Switch_Port.follow(ports))
     .filter(({ type, options }) => type !== "remote" && !options.has("interconn-tsp"));
   const peers = nbIndexes.routerByTransitRouter
     .find(transit)
-    .flatMap(({ ports }) => ports.flatMap((uuid) => nb.Logical_Router_Port.get(uuid) ?? []))
+    .flatMap(({ ports }) => nb.Logical_Router_Port.follow(ports))
     .flatMap(({ name }) => [
       ...nbIndexes.switchPortByRouterPort.find(name),
       ...nb.Logical_Router_Port.index("peer").find(name),

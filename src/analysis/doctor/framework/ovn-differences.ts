@@ -103,14 +103,14 @@ export function isOvnLeftover(view: ZoneView, change: Change): boolean {
 
 /** Matches an advertised route on a transit switch on which its zone has no port. */
 function isRouteOfDeletedPort({ uuid }: Change, view: ZoneView): boolean {
-  const route = view.icSb.Route.get(uuid ?? "");
+  const route = view.icSb.Route.get(uuid);
   if (route === undefined) return false;
   return !view.icSbIndexes.portBySwitch.find(route.transit_switch).some((port) => view.isOwnRow(port));
 }
 
 /** Matches a learned route of a router that has no transit port with an address. */
 function isRouteOfDetachedRouter({ uuid }: Change, view: ZoneView): boolean {
-  const route = view.nb.Logical_Router_Static_Route.get(uuid ?? "");
+  const route = view.nb.Logical_Router_Static_Route.get(uuid);
   if (route === undefined) return false;
   return findRoutersByStaticRoute(view, route)
     .flatMap((router) => view.icSbIndexes.portByRouter.find(router._uuid))
@@ -118,7 +118,7 @@ function isRouteOfDetachedRouter({ uuid }: Change, view: ZoneView): boolean {
 }
 
 function isPortOfExistingTransitRouter({ uuid }: Change, { icNb, icSb }: ZoneView): boolean {
-  return icNb.Transit_Router.get(icSb.Port_Binding.get(uuid ?? "")?.nb_ic_uuid ?? "") !== undefined;
+  return icNb.Transit_Router.get(icSb.Port_Binding.get(uuid)?.nb_ic_uuid) !== undefined;
 }
 
 /**
@@ -127,8 +127,8 @@ function isPortOfExistingTransitRouter({ uuid }: Change, { icNb, icSb }: ZoneVie
  */
 function isMaintainedLearnedRoute({ table, action, uuid }: Change, view: ZoneView): boolean {
   if (table !== "Logical_Router_Static_Route" || action !== "delete") return false;
-  const row = view.nb.Logical_Router_Static_Route.get(uuid ?? "");
-  const source = row && view.icSb.Route.get(getLearnedRouteSource(row) ?? "");
+  const row = view.nb.Logical_Router_Static_Route.get(uuid);
+  const source = row && view.icSb.Route.get(getLearnedRouteSource(row));
   if (row === undefined || source?.ip_prefix !== row.ip_prefix || source.nexthop !== row.nexthop)
     return false;
   return findRoutersByStaticRoute(view, row)
@@ -143,7 +143,7 @@ function isMaintainedLearnedRoute({ table, action, uuid }: Change, view: ZoneVie
 /** Matches the deletion of certain routes from IC-SB. */
 function isWithdrawalOf(isSelected: (route: Route) => boolean): Difference["matches"] {
   return ({ table, action, uuid }, view) => {
-    const route = table === "Route" && action === "delete" ? view.icSb.Route.get(uuid ?? "") : undefined;
+    const route = table === "Route" && action === "delete" ? view.icSb.Route.get(uuid) : undefined;
     return route !== undefined && isSelected(route);
   };
 }
@@ -201,7 +201,7 @@ function isDiscardAdvertisement({ table, action, columns }: Change, view: ZoneVi
 
 /** Matches the deletion of a route that OVN advertises for the discard route of a former aggregate. */
 function isAdvertisedAggregateDiscard({ table, action, uuid }: Change, view: ZoneView): boolean {
-  const route = table === "Route" && action === "delete" ? view.icSb.Route.get(uuid ?? "") : undefined;
+  const route = table === "Route" && action === "delete" ? view.icSb.Route.get(uuid) : undefined;
   return isAggregateDiscardRow(view, { uuid: route?.external_ids.get("nb-id") ?? "" });
 }
 

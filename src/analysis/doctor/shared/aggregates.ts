@@ -85,7 +85,7 @@ export function listPeers(deployment: DeploymentState, route: Route): AggregateP
     if (view === null) return [];
     const { routerPortByName, routerByPort } = view.nbIndexes;
     const byRouter = groupByKeys(evaluateLearning(deployment, zone, route, true, null), ({ port }) => {
-      const router = routerByPort.get(routerPortByName.get(port ?? "")?._uuid ?? "");
+      const router = routerByPort.get(routerPortByName.get(port)?._uuid);
       return router === undefined ? [] : [router];
     });
     return [...byRouter].map(([router, results]) => ({ zone: name, view, router, results }));
@@ -116,7 +116,7 @@ export function createSubnetLookup(
 }
 
 function listDestinations(view: ZoneView, router: LogicalRouter): Prefix[] {
-  const routes = router.static_routes.flatMap((uuid) => view.nb.Logical_Router_Static_Route.get(uuid) ?? []);
+  const routes = view.nb.Logical_Router_Static_Route.follow(router.static_routes);
   return [
     ...listRouterPorts(view, router).flatMap(({ networks }) => networks),
     ...routes.filter(({ policy }) => policy !== "src-ip").map(({ ip_prefix: text }) => text),

@@ -8,7 +8,7 @@ import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-s
 /** Replaces "another zone" in a diagnostic with the name of the zone that owns the gateway. */
 export function insertZoneName(fact: string, { subject }: Diagnostic, { view }: LoadedZone): string {
   const owner = view.icSbIndexes.gatewayByName.get(subject.name)?.availability_zone;
-  const zone = view.icSb.Availability_Zone.get(owner ?? "")?.name;
+  const zone = view.icSb.Availability_Zone.get(owner)?.name;
   return zone === undefined ? fact : fact.replace(" of another zone:", ` of zone ${zone}:`);
 }
 
@@ -33,6 +33,6 @@ export function changeEncapIpFix(
   const gateway = ic.icSbIndexes.gatewayByName.get(name);
   if (database === "sb" || gateway === undefined)
     return chassisSettingFix(zone.name, getChassisHost(zone, name), setting, options);
-  const owner = ic.icSb.Availability_Zone.get(gateway.availability_zone)?.name ?? zone.name;
+  const owner = ic.icSb.Availability_Zone.follow(gateway.availability_zone)?.name ?? zone.name;
   return chassisSettingFix(owner, gateway, setting, options);
 }

@@ -23,8 +23,7 @@ export function usesStaticRouting(view: ZoneView, router: LogicalRouter): boolea
 }
 
 function hasTransitReroutePolicy(view: ZoneView, router: LogicalRouter): boolean {
-  return router.policies
-    .flatMap((uuid) => view.nb.Logical_Router_Policy.get(uuid) ?? [])
+  return view.nb.Logical_Router_Policy.follow(router.policies)
     .flatMap((policy) => (policy.action === "reroute" ? resolveRerouteNexthops(view, router, policy) : []))
     .some(({ port }) => isOnTransitSwitch(view, port));
 }

@@ -8,7 +8,7 @@ import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-s
  * command contains a placeholder instead.
  */
 export function renameZoneFix({ name: zone, view }: LoadedZone, name: string | null): Fix {
-  const owner = name === null ? undefined : view.icSbIndexes.zoneByName.get(name);
+  const owner = view.icSbIndexes.zoneByName.get(name);
   const isFree = owner === undefined || view.listOwnGatewaysByZone().has(owner._uuid);
   return name !== null && isFree
     ? nbctlFix(zone, ["set", "NB_Global", ".", `name=${quoteCtlValue(name)}`])

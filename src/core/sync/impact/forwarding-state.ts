@@ -126,7 +126,7 @@ function addTransitSwitches(zone: string, { nb }: ZoneView, add: AddEntry): void
     const transitSwitch = other_config.get("interconn-ts");
     if (transitSwitch === undefined) continue;
     add({ kind: "switch", zone, name: transitSwitch });
-    for (const { name, type, addresses } of ports.flatMap((uuid) => nb.Logical_Switch_Port.get(uuid) ?? []))
+    for (const { name, type, addresses } of nb.Logical_Switch_Port.follow(ports))
       if (type === "remote")
         add({ kind: "remote-port", zone, name, transitSwitch }, ...hostKeys(addresses).sort());
   }
@@ -136,7 +136,7 @@ function addRouter(zone: string, view: ZoneView, router: LogicalRouter, add: Add
   if (router.enabled === false) return;
   const location = { zone, router: router.name };
   const ports = listRouterPorts(view, router).toSorted((a, b) => (a.name < b.name ? -1 : 1));
-  for (const rule of router.nat.flatMap((uuid) => view.nb.NAT.get(uuid) ?? [])) {
+  for (const rule of view.nb.NAT.follow(router.nat)) {
     const name = `${rule.type} ${rule.external_ip} for ${rule.logical_ip}`;
     for (const port of listNatPorts(router, ports, rule)) {
       const transitSwitch = findTransitSwitchOfRouterPort(view, port);
@@ -158,9 +158,7 @@ function addRouter(zone: string, view: ZoneView, router: LogicalRouter, add: Add
     view,
     links.map(({ port }) => port),
   );
-  for (const route of router.static_routes.flatMap(
-    (uuid) => view.nb.Logical_Router_Static_Route.get(uuid) ?? [],
-  )) {
+  for (const route of view.nb.Logical_Router_Static_Route.follow(router.static_routes)) {
     const path = findPath(route);
     if (path === null) continue;
     const kind = isLearnedRoute(route) ? "learned-route" : "static-route";
@@ -179,7 +177,7 @@ function addRouter(zone: string, view: ZoneView, router: LogicalRouter, add: Add
       path.peer,
     );
   }
-  for (const policy of router.policies.flatMap((uuid) => view.nb.Logical_Router_Policy.get(uuid) ?? [])) {
+  for (const policy of view.nb.Logical_Router_Policy.follow(router.policies)) {
     if (policy.action !== "reroute") continue;
     for (const nexthop of listPolicyNexthops(policy)) {
       const path = findPath({ nexthop, output_port: null });

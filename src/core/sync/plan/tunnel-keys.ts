@@ -188,7 +188,7 @@ function hasTransitOwner(
   { type, transit_switch: name, nb_ic_uuid: uuid }: DatapathBinding,
 ): boolean {
   return type === "transit-router"
-    ? uuid !== null && view.icNb.Transit_Router.get(uuid) !== undefined
+    ? view.icNb.Transit_Router.get(uuid) !== undefined
     : view.icNbIndexes.transitSwitchByName.has(name);
 }
 

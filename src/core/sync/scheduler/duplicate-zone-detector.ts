@@ -59,7 +59,7 @@ export class DuplicateZoneDetector {
     // have a gateway with the same name.
     if (this.#view.isOwnGateway(gateway)) return;
     this.#gateways.delete(gateway.name);
-    const ips = gateway.encaps.flatMap((uuid) => icSb.Encap.get(uuid)?.ip ?? []);
+    const ips = icSb.Encap.follow(gateway.encaps).map(({ ip }) => ip);
     this.#gateways.set(gateway.name, { ips, seen: now });
     const [oldest] = this.#gateways.keys();
     if (this.#gateways.size > MAX_TRACKED_GATEWAYS && oldest !== undefined) this.#gateways.delete(oldest);
@@ -77,10 +77,7 @@ export class DuplicateZoneDetector {
     const ownGateways: [string, string[]][] = [];
     for (const chassis of this.#view.sb.Chassis) {
       if (!isTrue(chassis.other_config.get("is-interconn"))) continue;
-      ownGateways.push([
-        chassis.name,
-        chassis.encaps.flatMap((uuid) => this.#view.sb.Encap.get(uuid)?.ip ?? []),
-      ]);
+      ownGateways.push([chassis.name, this.#view.sb.Encap.follow(chassis.encaps).map(({ ip }) => ip)]);
     }
     return (
       `two deployments use the zone name ${name}: this deployment has ${describeGateways(ownGateways)}, the other has ` +

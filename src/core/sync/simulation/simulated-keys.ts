@@ -35,7 +35,7 @@ function listRequestedKeys({ nb, sbIndexes }: ZoneView): RequestedKeys {
   };
   for (const { other_config: config, ports } of nb.Logical_Switch) {
     if (!config.has("interconn-ts")) continue;
-    for (const { name, options } of ports.flatMap((uuid) => nb.Logical_Switch_Port.get(uuid) ?? [])) {
+    for (const { name, options } of nb.Logical_Switch_Port.follow(ports)) {
       const binding = sbIndexes.portByName.get(name);
       if (binding === undefined) continue;
       add(binding._uuid, options);

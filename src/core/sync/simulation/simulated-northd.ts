@@ -39,7 +39,7 @@ export async function bindChangedTransitPorts(zone: SimulatedZone, original: Zon
   for (const { name } of original.nb.Logical_Router_Port)
     if (!view.nbIndexes.routerPortByName.has(name)) writer.remove(name, formatRedirectPortName(name));
   for (const port of listLocalTransitPorts(view)) {
-    const peer = view.nbIndexes.routerPortByName.get(port.options.get("router-port") ?? "");
+    const peer = view.nbIndexes.routerPortByName.get(port.options.get("router-port"));
     const router = peer && view.nbIndexes.routerByPort.get(peer._uuid);
     const parent = view.nbIndexes.switchByPort.get(port._uuid);
     if (peer === undefined || router === undefined || parent === undefined) continue;
@@ -63,7 +63,7 @@ export async function bindRemainingPorts(zone: SimulatedZone, original: ZoneView
   const { view } = zone;
   const { nb, nbIndexes, sbIndexes } = view;
   const writer = new BindingWriter(zone);
-  const findChassis = (name: string | undefined) => sbIndexes.chassisByName.get(name ?? "")?._uuid ?? null;
+  const findChassis = (name: string | undefined) => sbIndexes.chassisByName.get(name)?._uuid ?? null;
   for (const { name } of original.nbIndexes.switchPortByType.find("remote"))
     if (!nbIndexes.switchPortByName.has(name)) writer.remove(name);
   for (const { _uuid, name, type, options } of nb.Logical_Switch_Port) {
@@ -147,5 +147,5 @@ function selectActiveChassis(view: ZoneView, original: ZoneView, port: LogicalRo
     gateways.every(({ chassis }, i) => chassis === oldGateways[i]?.chassis);
   if (isUnchanged && current !== null) return current;
   const best = findPreferredGateway(resolvePortGateways(view, port));
-  return view.sbIndexes.chassisByName.get(best?.chassis ?? "")?._uuid ?? null;
+  return view.sbIndexes.chassisByName.get(best?.chassis)?._uuid ?? null;
 }

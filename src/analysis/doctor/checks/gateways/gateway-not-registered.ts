@@ -46,7 +46,7 @@ export const gatewayNotRegistered: ZoneCheck = {
 
 /** Finds a port that is bound to a chassis in the zone's SB but has no address or gateway in IC-SB. */
 function findPortRegisteredWithoutSb({ row, view }: LoadedZone): PortBinding | undefined {
-  return view.icSbIndexes.portByZone.find(row?._uuid ?? "").find((port) => {
+  return view.icSbIndexes.portByZone.find(row?._uuid).find((port) => {
     const routerPort = findConnectedRouterPort(view, port.logical_port);
     const bound = routerPort && findRedirectChassis(view, routerPort.name);
     return port.address === "" && port.gateway === "" && bound !== undefined;

@@ -67,7 +67,7 @@ function getOwnerName(
   { icNb }: ZoneView,
   { transit_switch: name, nb_ic_uuid: uuid }: DatapathBinding,
 ): string {
-  return icNb.Transit_Router.get(uuid ?? "")?.name ?? name;
+  return icNb.Transit_Router.get(uuid)?.name ?? name;
 }
 
 /** Checks whether ovn-northd has assigned a datapath its key in every zone. Returns false if a zone was not read. */

@@ -18,7 +18,7 @@ export const vxlanKeyTooLarge: DeploymentCheck = {
   requires: ["icNb", "icSb"],
   *find({ ic }) {
     const zoneOf = (gateway: Gateway) =>
-      ic.icSb.Availability_Zone.get(gateway.availability_zone)?.name ?? "?";
+      ic.icSb.Availability_Zone.follow(gateway.availability_zone)?.name ?? "?";
     for (const { _uuid: uuid, transit_switch: name, tunnel_key: key } of ic.icSb.Datapath_Binding) {
       const pair = canCarryDatapathKey("vxlan", Number(key)) ? null : findVxlanPair(ic, name);
       if (pair === null) continue;

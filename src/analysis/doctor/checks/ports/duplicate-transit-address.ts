@@ -31,7 +31,7 @@ export const duplicateTransitAddress: DeploymentCheck = {
   requires: ["icSb"],
   *find(deployment) {
     const { icSb, icSbIndexes } = deployment.ic;
-    const nameOf = (port: PortBinding) => icSb.Availability_Zone.get(port.availability_zone)?.name ?? "?";
+    const nameOf = (port: PortBinding) => icSb.Availability_Zone.follow(port.availability_zone)?.name ?? "?";
     const conflicts = new Map<string, AddressConflict>();
     for (const address of icSbIndexes.portByAddress.keys()) {
       // Transit switches can use the same addresses, so sort only the ports that conflict on one switch.

@@ -39,7 +39,7 @@ function reassignToAdvertiser(
   if (owner?.view == null) return null;
   const { view } = owner;
   const port = view.nbIndexes.routerPortByAddress
-    .find(hostKey(route.nexthop) ?? "")
+    .find(hostKey(route.nexthop))
     .find((one) => findTransitSwitchOfRouterPort(view, one) === route.transit_switch);
   if (port === undefined) return null;
   return [
@@ -51,7 +51,7 @@ function reassignToAdvertiser(
 function suggestAddress({ subject, decidedBy }: Diagnostic, { name, view }: LoadedZone): Fix[] {
   const port = decidedBy?.name ?? "";
   const [switchPort] = view.nbIndexes.switchPortByRouterPort.find(port);
-  const binding = view.icSbIndexes.portByName.get(switchPort?.name ?? "");
+  const binding = view.icSbIndexes.portByName.get(switchPort?.name);
   const isIpv6 = view.icSb.Route.get(subject.uuid)?.nexthop.includes(":") === true;
   const network = binding && findCommonNetwork(view, binding.transit_switch, isIpv6 ? 6 : 4);
   if (binding === undefined || network === undefined)

@@ -177,9 +177,9 @@ const listTranslatedAddresses = memoizeByIdentity((domain: DomainRows) =>
       const describe = (kind: string, network: Prefix | null, onAllPorts: boolean) =>
         network === null ? [] : { kind, network, zone, owner, onAllPorts };
       return [
-        ...owner.nat
-          .flatMap((uuid) => view.nb.NAT.get(uuid) ?? [])
-          .flatMap((nat) => describe("NAT address", parsePrefix(nat.external_ip), isGatewayRouter(owner))),
+        ...view.nb.NAT.follow(owner.nat).flatMap((nat) =>
+          describe("NAT address", parsePrefix(nat.external_ip), isGatewayRouter(owner)),
+        ),
         ...listLoadBalancers(view, owner)
           .flatMap(({ vips }) => [...vips.keys()])
           .flatMap((key) => describe("VIP", parseVip(key), true)),

@@ -112,7 +112,7 @@ function reportLostRedistribution(active: ActiveAggregate, peer: AggregatePeer):
   const { zone, view, router, results } = peer;
   const isRedistributed = (origin: string) =>
     results
-      .flatMap(({ port }) => view.nbIndexes.routerPortByName.get(port ?? "") ?? [])
+      .flatMap(({ port }) => view.nbIndexes.routerPortByName.get(port) ?? [])
       .some((port) => redistributesOrigin(view, router, port, origin));
   if (!isRedistributed("connected") || isRedistributed(active.route.origin)) return [];
   const lost = listSuppressedRoutes(active).find(

@@ -68,10 +68,7 @@ function* listAddressClaims({
   view,
   router,
 }: ZoneRouter): Generator<readonly [address: string, answer: AddressClaim]> {
-  for (const uuid of router.nat) {
-    const nat = view.nb.NAT.get(uuid);
-    if (nat === undefined) continue;
-    const { external_ip: address, type } = nat;
+  for (const { _uuid: uuid, external_ip: address, type } of view.nb.NAT.follow(router.nat)) {
     const row: RowRef = { database: "nb", table: "NAT", uuid, name: address };
     yield [networkKey(address), { zone, router: router.name, by: `${type} of router ${router.name}`, row }];
   }

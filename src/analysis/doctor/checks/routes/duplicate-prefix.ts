@@ -58,7 +58,7 @@ function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Gener
 function leadsToAdvertiser(deployment: DeploymentState, route: Route, routes: readonly Route[]): boolean {
   if (route.origin !== "static") return false;
   const view = deployment.zones.get(getZoneName(deployment, route))?.view;
-  const source = view?.nb.Logical_Router_Static_Route.get(route.external_ids.get("nb-id") ?? "");
+  const source = view?.nb.Logical_Router_Static_Route.get(route.external_ids.get("nb-id"));
   if (view == null || source === undefined) return false;
   return findRoutersByStaticRoute(view, source).some((router) => {
     const hop = resolveRouteNexthop(view, router, source);

@@ -21,7 +21,7 @@ export const dynamicRouteRedistributed: ZoneCheck = {
   *findIn({ name, view }, _planned, deployment) {
     for (const router of [...view.nb.Logical_Router].filter(hasDynamicRouting)) {
       const bySourceZone = groupByKeys(listStaticRoutes(view, router), (route) => {
-        const source = view.icSb.Route.get(getLearnedRouteSource(route) ?? "");
+        const source = view.icSb.Route.get(getLearnedRouteSource(route));
         const isReturned =
           source !== undefined && isDynamicIcRoute(source) && isRedistributed(view, router, route);
         return isReturned ? [getZoneName(deployment, source)] : [];

@@ -12,7 +12,7 @@ export const familyWithoutAddress = defineRejectedRouteCheck({
   // The rejection is only temporary if the router port already has a suitable address, because the controller
   // is about to copy that address to IC-SB.
   shouldReport: ({ reason, decidedBy }, { view }) => {
-    const port = view.nb.Logical_Router_Port.get(decidedBy?.uuid ?? "");
+    const port = view.nb.Logical_Router_Port.get(decidedBy?.uuid);
     const networks = port?.networks.flatMap((text) => parsePrefix(text) ?? []) ?? [];
     const family = reason.includes("4") ? 4 : 6;
     return !networks.some((network) => network.family === family && !isLinkLocalNexthop(network));

@@ -21,7 +21,7 @@ export const natRuleIgnored: ZoneCheck = {
       const transitPorts = listInterconnectionPorts(view, router);
       if (gatewayPorts.length < 2 || transitPorts.length === 0) continue;
       const externalPorts = gatewayPorts.filter((port) => !transitPorts.includes(port));
-      for (const rule of router.nat.flatMap((uuid) => view.nb.NAT.get(uuid) ?? [])) {
+      for (const rule of view.nb.NAT.follow(router.nat)) {
         if (hasColumn && listNatPorts(router, ports, rule).length > 0) continue;
         const reason = !hasColumn
           ? "OVN before 22.06 does not support NAT on a router with several gateway ports"

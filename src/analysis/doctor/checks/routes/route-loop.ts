@@ -94,7 +94,7 @@ function listNexthops(
   const input = { inport, packet: buildProbePacket(to), unknownFields: PROTOCOL_AND_SOURCE_FIELDS };
   const { blocker, choices } = decideForwarding(view, router, input);
   return (blocker?.certain === true ? [] : choices).flatMap((next) => {
-    const route = view.nb.Logical_Router_Static_Route.get(next.route?.row.uuid ?? "");
+    const route = view.nb.Logical_Router_Static_Route.get(next.route?.row.uuid);
     return route === undefined ? [] : [{ zone: name, view, choice: next, route }];
   });
 }

@@ -34,7 +34,7 @@ export const snatAddressUnroutable: ZoneCheck = {
   *findIn({ name: zone, view }, _planned, deployment) {
     if (isDrained(view.options)) return;
     for (const router of view.nb.Logical_Router) {
-      const rules = router.nat.flatMap((uuid) => view.nb.NAT.get(uuid) ?? []).filter(isUnconditionalSnat);
+      const rules = view.nb.NAT.follow(router.nat).filter(isUnconditionalSnat);
       if (rules.length === 0) continue;
       const ports = listRouterPorts(view, router);
       for (const transitSwitch of listAttachedTransitSwitches(view, router._uuid))
@@ -84,7 +84,8 @@ function listPeers({ ic, zones }: DeploymentState, { binding, transitSwitch }: T
   const peers: Peer[] = [];
   for (const port of ic.icSbIndexes.portBySwitch.find(transitSwitch)) {
     if (port.availability_zone === binding.availability_zone) continue;
-    const view = zones.get(ic.icSb.Availability_Zone.get(port.availability_zone)?.name ?? "")?.view ?? null;
+    const view =
+      zones.get(ic.icSb.Availability_Zone.follow(port.availability_zone)?.name ?? "")?.view ?? null;
     if (view === null) return null;
     const peer = resolveTransitPort(view, port);
     if (peer !== undefined) peers.push({ ...peer, view });
@@ -114,8 +115,7 @@ function listSourceAddresses(
 /** Returns whether a route or a policy can send a packet from any of the peer's ports to a transit port. */
 function mayRouteToTransit({ view, router, routerPort }: Peer, destination: Address): boolean {
   const transitPorts = listInterconnectionPorts(view, router);
-  const isRerouted = router.policies
-    .flatMap((uuid) => view.nb.Logical_Router_Policy.get(uuid) ?? [])
+  const isRerouted = view.nb.Logical_Router_Policy.follow(router.policies)
     .flatMap(listPolicyNexthops)
     .some((nexthop) => selectOutputPort([routerPort], { nexthop, output_port: null }) !== undefined);
   if (isRerouted) return true;

@@ -30,7 +30,7 @@ export const staticRouteShadowed: ZoneCheck = {
         const { candidates, northd } = selectBestRoute(view, router, network);
         const winner = candidates.find(({ kind, best }) => kind === "learned" && best);
         const loses = candidates.some(({ row, best }) => row.uuid === own._uuid && !best);
-        const learned = view.nb.Logical_Router_Static_Route.get(winner?.row.uuid ?? "");
+        const learned = view.nb.Logical_Router_Static_Route.get(winner?.row.uuid);
         if (!northd.certain || !loses || learned === undefined) continue;
         // If both routes lead to the same router, it does not matter which route is selected.
         if (hostKey(own.nexthop) === hostKey(learned.nexthop)) continue;

@@ -66,7 +66,7 @@ function explainNoMatch(
 function listSwitchRules(view: ZoneView, ls: LogicalSwitch): PortRule[] {
   const kinds = [
     ["ACL", "ACL", listSwitchAcls(view, ls)],
-    ["QoS", "QoS rule", ls.qos_rules.flatMap((uuid) => view.nb.QoS.get(uuid) ?? [])],
+    ["QoS", "QoS rule", view.nb.QoS.follow(ls.qos_rules)],
   ] as const;
   const resolveSet = (name: string) => resolveNamedSet(view, name);
   return kinds.flatMap(([table, noun, rows]) =>
@@ -86,7 +86,7 @@ const RATE_OPTIONS = ["qos_min_rate", "qos_max_rate"];
 /** Lists the rules that are settings of a port. */
 function listPortRules({ nb }: ZoneView, port: LogicalSwitchPort): PortRule[] {
   const labels = [
-    ...port.mirror_rules.flatMap((uuid) => nb.Mirror.get(uuid) ?? []).map(({ name }) => `mirror ${name}`),
+    ...nb.Mirror.follow(port.mirror_rules).map(({ name }) => `mirror ${name}`),
     ...RATE_OPTIONS.filter((key) => port.options.has(key)).map((key) => `options:${key}`),
     ...(port.port_security.length > 0 ? ["port security"] : []),
   ];

@@ -20,7 +20,7 @@ export const rowOwnerMissing: ZoneCheck = {
     if (zone === undefined || !isControllerRestricted(view)) return;
     const encaps = view.icSbIndexes.gatewayByZone
       .find(zone._uuid)
-      .flatMap((gateway) => gateway.encaps.flatMap((uuid) => view.icSb.Encap.get(uuid) ?? []));
+      .flatMap((gateway) => view.icSb.Encap.follow(gateway.encaps));
     const rows = [
       ...ZONE_OWNED_TABLES.flatMap((table) =>
         [...view.icSb[table]]

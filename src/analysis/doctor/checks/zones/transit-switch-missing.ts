@@ -32,7 +32,7 @@ export const transitSwitchMissing: ZoneCheck = {
 /** Reattaches the router. If the router port still exists, the port is reused. */
 function reattachFixes(zone: LoadedZone, binding: PortBinding): Fix[] {
   const { view } = zone;
-  const router = view.nb.Logical_Router.get(binding.external_ids.get("router-id") ?? "");
+  const router = view.nb.Logical_Router.get(binding.external_ids.get("router-id"));
   if (router === undefined) return [];
   const port = listRouterPorts(view, router).find((one) => isBindingOfPort(view, binding, one));
   return [attachFix(zone, router, port, binding.transit_switch)];

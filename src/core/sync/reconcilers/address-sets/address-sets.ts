@@ -223,7 +223,7 @@ function filterValidElements(
   const good = addresses.filter(isAddressSetElement);
   if (good.length === addresses.length) return good;
   const bad = addresses.filter((one) => !isAddressSetElement(one));
-  const zone = view.icSb.Availability_Zone.get(availability_zone)?.name ?? "";
+  const zone = view.icSb.Availability_Zone.follow(availability_zone)?.name ?? "";
   const shown = bad.slice(0, MAX_LISTED_ELEMENTS).map((one) => JSON.stringify(one.slice(0, 40)));
   const more = bad.length > MAX_LISTED_ELEMENTS ? ` and ${bad.length - MAX_LISTED_ELEMENTS} more` : "";
   plan.reject({

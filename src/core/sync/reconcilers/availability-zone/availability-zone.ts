@@ -39,7 +39,7 @@ export const availabilityZoneReconciler: Reconciler = {
       return;
     }
     warnAboutFormerZone(view, plan);
-    const row = zone === null ? undefined : view.icSb.Availability_Zone.get(zone);
+    const row = view.icSb.Availability_Zone.get(zone);
     const nameOwner = view.icSbIndexes.zoneByName.get(name);
     if (nameOwner !== undefined && nameOwner._uuid !== row?._uuid) {
       if (row !== undefined) warnNameTaken(view, plan, row, nameOwner);
@@ -118,7 +118,7 @@ function renameOwners(view: ZoneView, plan: Plan, zone: AvailabilityZone, name: 
 /** Deletes the zone and its rows in one transaction, to satisfy referential integrity. */
 function deleteZoneRows(view: ZoneView, plan: Plan): void {
   const { retired } = view.identity;
-  const row = retired === null ? undefined : view.icSb.Availability_Zone.get(retired);
+  const row = view.icSb.Availability_Zone.get(retired);
   if (row === undefined) return;
   const metadata = { why: `availability-zone: NB_Global.name is empty, unregistering ${row.name}` };
   for (const table of ZONE_OWNED_TABLES)

@@ -83,7 +83,7 @@ const getName = ({ name }: { readonly name: string }) => name;
 
 /** Returns the distinct tunnel addresses of a chassis, sorted and in canonical form. */
 function listAddresses(view: ZoneView, chassis: Chassis): string[] {
-  const encaps = chassis.encaps.flatMap((uuid) => view.sb.Encap.get(uuid) ?? []);
+  const encaps = view.sb.Encap.follow(chassis.encaps);
   return [...new Set(encaps.map(({ ip }) => addressKey(ip)))].sort();
 }
 

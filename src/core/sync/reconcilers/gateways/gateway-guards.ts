@@ -160,10 +160,7 @@ export function findGatewaysByTunnelAddress(
 export function findGatewaysAffectedByChassis(view: ZoneView, change: RowChange<Chassis>): string[] {
   if (!isColumnChanged(change, "encaps") && !isColumnChanged(change, "other_config")) return [];
   const uuids = oldAndNewRows(change).flatMap((row) => [...row.encaps]);
-  return findGatewaysByTunnelAddress(
-    view,
-    uuids.flatMap((uuid) => view.sb.Encap.get(uuid) ?? []),
-  );
+  return findGatewaysByTunnelAddress(view, view.sb.Encap.follow(uuids));
 }
 
 /**
@@ -218,8 +215,5 @@ export function findChassisByTunnelAddress(view: ZoneView, encaps: readonly Pick
 export function findChassisAffectedByGateway(view: ZoneView, change: RowChange<Gateway>): string[] {
   if (!isColumnChanged(change, "encaps") && !isColumnChanged(change, "availability_zone")) return [];
   const uuids = oldAndNewRows(change).flatMap((row) => [...row.encaps]);
-  return findChassisByTunnelAddress(
-    view,
-    uuids.flatMap((uuid) => view.unfilteredIcSb.Encap.get(uuid) ?? []),
-  );
+  return findChassisByTunnelAddress(view, view.unfilteredIcSb.Encap.follow(uuids));
 }

@@ -142,7 +142,7 @@ function planLocalGateway(
 ): void {
   const wanted =
     chassis !== undefined && isTrue(chassis.other_config.get("is-interconn")) ? chassis : undefined;
-  const encaps = (wanted?.encaps ?? []).flatMap((uuid) => view.sb.Encap.get(uuid) ?? []);
+  const encaps = view.sb.Encap.follow(wanted?.encaps ?? []);
   if (wanted !== undefined && encaps.length === 0) {
     warnNoEncap(plan, chassisRef(wanted));
     return;
@@ -156,7 +156,7 @@ function planLocalGateway(
     return;
   }
   const why = `gateways: Chassis ${wanted.name} has is-interconn`;
-  const current = (gateway?.encaps ?? []).flatMap((uuid) => view.icSb.Encap.get(uuid) ?? []);
+  const current = view.icSb.Encap.follow(gateway?.encaps ?? []);
   const possible = filterSupportedEncaps(view, plan, "icSb", encaps, chassisRef(wanted));
   if (possible.length === 0) return;
   const free = possible.filter(
@@ -202,7 +202,7 @@ function planLocalGateway(
  */
 function keepsStoppedGateway(view: ZoneView, gateway: Gateway): boolean {
   if (!view.hasRbac || !isChassisNameReserved(view, gateway.name)) return false;
-  const encaps = gateway.encaps.flatMap((uuid) => view.icSb.Encap.get(uuid) ?? []);
+  const encaps = view.icSb.Encap.follow(gateway.encaps);
   return encaps.every(({ ip }) => findLocalChassisByAddress(view, ip) === undefined);
 }
 
@@ -220,7 +220,7 @@ function planRemoteChassis(view: ZoneView, plan: Plan, gateway: Gateway, chassis
     });
     return;
   }
-  const encaps = gateway.encaps.flatMap((uuid) => view.icSb.Encap.get(uuid) ?? []);
+  const encaps = view.icSb.Encap.follow(gateway.encaps);
   if (encaps.length === 0) {
     warnNoEncap(plan, icGatewayRef(gateway));
     return;
@@ -236,7 +236,7 @@ function planRemoteChassis(view: ZoneView, plan: Plan, gateway: Gateway, chassis
   }
   const usable = filterSupportedEncaps(view, plan, "sb", allowed, subject);
   if (usable.length === 0) return;
-  const current = (chassis?.encaps ?? []).flatMap((uuid) => view.sb.Encap.get(uuid) ?? []);
+  const current = view.sb.Encap.follow(chassis?.encaps ?? []);
   const uuids = usable.map((encap) => {
     const same = current.find((candidate) => isSameEncap(candidate, encap));
     const columns = { type: encap.type, ip: encap.ip, options: encap.options, chassis_name: gateway.name };

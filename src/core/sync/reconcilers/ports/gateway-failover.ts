@@ -164,14 +164,12 @@ export function getGatewayColumns(
   view: ZoneView,
   bound: PortBinding | undefined,
 ): { readonly gateway: string; readonly encap?: Uuid<"Encap"> | null } {
-  const gateway = (bound?.chassis == null ? undefined : view.sb.Chassis.get(bound.chassis))?.name ?? "";
+  const gateway = view.sb.Chassis.follow(bound?.chassis)?.name ?? "";
   if (!view.supports(PORT_ENCAPS_FEATURE)) return { gateway };
-  const chosen = bound?.encap == null ? undefined : view.sb.Encap.get(bound.encap);
+  const chosen = view.sb.Encap.follow(bound?.encap);
   if (chosen === undefined || gateway === "") return { gateway, encap: null };
-  const encap = view.icSbIndexes.gatewayByName
-    .get(gateway)
-    ?.encaps.map((uuid) => view.icSb.Encap.get(uuid))
-    .find((row) => row?.type === chosen.type && row.ip === chosen.ip);
+  const encaps = view.icSb.Encap.follow(view.icSbIndexes.gatewayByName.get(gateway)?.encaps ?? []);
+  const encap = encaps.find((row) => row.type === chosen.type && row.ip === chosen.ip);
   return { gateway, encap: encap?._uuid ?? null };
 }
 

@@ -45,7 +45,7 @@ export function planIcPortBinding(
     return;
   }
   if (view.restricted && !owner.leader && binding !== undefined && binding.availability_zone !== view.zone) {
-    const former = view.icSb.Availability_Zone.get(binding.availability_zone)?.name;
+    const former = view.icSb.Availability_Zone.follow(binding.availability_zone)?.name;
     plan.warn({
       reason: "port-not-released",
       text:

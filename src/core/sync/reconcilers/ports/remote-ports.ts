@@ -134,7 +134,7 @@ function getEncapMapKeys(
   binding: IcPortBinding | undefined,
 ): { readonly options: Record<string, string | null>; readonly external_ids: Record<string, string | null> } {
   const mark = port?.external_ids.get(ENCAP_MARKER_KEY) ?? null;
-  const ip = binding?.encap == null ? null : (view.icSb.Encap.get(binding.encap)?.ip ?? null);
+  const ip = view.icSb.Encap.follow(binding?.encap)?.ip ?? null;
   const requested = port?.options.get(REQUESTED_ENCAP_OPTION) ?? null;
   if (!view.supports(PORT_ENCAPS_FEATURE) || (mark === null && ip === null))
     return { options: {}, external_ids: {} };

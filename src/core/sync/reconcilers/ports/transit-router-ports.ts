@@ -126,7 +126,7 @@ function keysForChangedRouter(change: RowChange<LogicalRouter>, view: ZoneView):
 
 function listRequestedPorts(view: ZoneView, transitRouter: string): string[] {
   const uuids = view.icNbIndexes.transitRouterByName.get(transitRouter)?.ports ?? [];
-  return uuids.flatMap((uuid) => view.icNb.Transit_Router_Port.get(uuid)?.name ?? []);
+  return view.icNb.Transit_Router_Port.follow(uuids).map(({ name }) => name);
 }
 
 function toIcPortSpec(icNbPort: TransitRouterPort, router: TransitRouter): IcPortSpec {

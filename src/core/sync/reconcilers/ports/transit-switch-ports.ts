@@ -117,15 +117,15 @@ function keysForChangedSwitch(change: RowChange<LogicalSwitch>, view: ZoneView):
   if (names.length === 0) return [];
   const affectsAllPorts = (name: string) =>
     isColumnChanged(change, "other_config") || view.nbIndexes.switchByTransitSwitch.find(name).length > 1;
-  const moved = symmetricDifference(change.old?.ports, change.new?.ports)
-    .flatMap((uuid) => view.nb.Logical_Switch_Port.get(uuid) ?? [])
-    .flatMap(({ name, options }) => options.get("interconn-tsp") ?? filterRequestedNames(view, [name]));
+  const moved = view.nb.Logical_Switch_Port.follow(
+    symmetricDifference(change.old?.ports, change.new?.ports),
+  ).flatMap(({ name, options }) => options.get("interconn-tsp") ?? filterRequestedNames(view, [name]));
   return [...moved, ...names.filter(affectsAllPorts).flatMap((name) => listRequestedPorts(view, name))];
 }
 
 function listRequestedPorts(view: ZoneView, transitSwitch: string): string[] {
   const uuids = view.icNbIndexes.transitSwitchByName.get(transitSwitch)?.ports ?? [];
-  return uuids.flatMap((uuid) => view.icNb.Transit_Switch_Port.get(uuid)?.name ?? []);
+  return view.icNb.Transit_Switch_Port.follow(uuids).map(({ name }) => name);
 }
 
 function toIcPortSpec(requested: TransitSwitchPort, transitSwitch: TransitSwitch): IcPortSpec {

@@ -125,7 +125,7 @@ function listUnprotectedTables(view: ZoneView, router: LogicalRouter, network: s
   if (prefix === null) return [];
   const tables = new Set<string>();
   for (const route of getIndexes(view).aggregates.find(makeWorkKey(router._uuid, network))) {
-    const routerPort = view.nb.Logical_Router_Port.get(route.external_ids.get("nb-id") ?? "");
+    const routerPort = view.nb.Logical_Router_Port.get(route.external_ids.get("nb-id"));
     if (routerPort === undefined || !isOwnAggregate(view, route)) continue;
     const table = routerPort.options.get("route_table") ?? "";
     const aggregate = findCoveringAggregate({ router, routerPort }, prefix);

@@ -190,7 +190,7 @@ function findQuotaCompetitors(
 ): (readonly Route[])[] {
   const [before, after] = [change.old, change.new].map((row) => {
     const uuid = row === null ? undefined : getLearnedRouteSource(row);
-    return uuid === undefined ? undefined : view.icSb.Route.get(uuid);
+    return view.icSb.Route.get(uuid);
   });
   if (before === after && !isColumnChanged(change, "ip_prefix")) return [];
   return [

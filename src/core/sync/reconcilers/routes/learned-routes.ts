@@ -244,7 +244,7 @@ function buildDesiredRoute(
   { port, route }: AcceptedRoute,
   needsKeys: boolean,
 ): DesiredRow<"nb", "Logical_Router_Static_Route"> {
-  const zone = view.icSb.Availability_Zone.get(route.availability_zone)?.name ?? "?";
+  const zone = view.icSb.Availability_Zone.follow(route.availability_zone)?.name ?? "?";
   return {
     keys: needsKeys ? buildMatchKeys(route, route.origin, route._uuid) : [],
     columns: { ip_prefix: route.ip_prefix, nexthop: route.nexthop, route_table: route.route_table },
@@ -282,7 +282,7 @@ function reportMisconfiguration(
   route: Route,
   outcome: "learns" | "does not learn" = "does not learn",
 ): void {
-  const zone = view.icSb.Availability_Zone.get(route.availability_zone)?.name ?? "?";
+  const zone = view.icSb.Availability_Zone.follow(route.availability_zone)?.name ?? "?";
   const where = `router ${port.router.name} ${outcome} ${networkKey(route.ip_prefix)} of zone ${zone} on ${port.transitSwitch}`;
   plan.finding?.(
     prefixWithZone(view, {

@@ -213,8 +213,7 @@ function createDynamicCandidates(view: ZoneView, route: LearnedRoute, port: Tran
 
 /** Returns the aggregates of the local ports on a transit switch, by canonical prefix. */
 export const groupAggregatesByPrefix = memoizePerPass((view: ZoneView, transitSwitch: string) => {
-  const all = listAttachedRouters(view, transitSwitch)
-    .flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? [])
+  const all = view.nb.Logical_Router.follow(listAttachedRouters(view, transitSwitch))
     .flatMap((router) => listTransitPorts(view, router, transitSwitch))
     .flatMap((port) => getPortAggregates(port).aggregates.map((aggregate) => ({ port, aggregate })));
   return groupByKeys(all, ({ aggregate }) => [aggregate.text]);

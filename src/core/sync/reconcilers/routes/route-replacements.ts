@@ -103,8 +103,7 @@ function isFiltered(view: ZoneView, route: Route, prefix: Prefix): boolean {
   if (first === undefined)
     return (
       !isAggregateRoute(route) &&
-      listAttachedRouters(view, route.transit_switch)
-        .flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? [])
+      view.nb.Logical_Router.follow(listAttachedRouters(view, route.transit_switch))
         .flatMap((router) => listTransitPorts(view, router, route.transit_switch))
         .filter((port) => selectNexthop(port, prefix) === route.nexthop)
         .some(

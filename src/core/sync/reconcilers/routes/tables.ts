@@ -144,7 +144,7 @@ const nbLoadBalancerCondition: MonitorCondition = {
   },
   where: (view) => {
     if (view.nb.Load_Balancer.size > MAX_LOAD_BALANCER_CLAUSES) return true;
-    const routers = listAttachedRouterIds(view).flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? []);
+    const routers = view.nb.Logical_Router.follow(listAttachedRouterIds(view));
     const uuids = new Set(routers.flatMap((router) => listLoadBalancerUuids(view, router)));
     return uuids.size > MAX_LOAD_BALANCER_CLAUSES || matchAnyOf("_uuid", uuids);
   },

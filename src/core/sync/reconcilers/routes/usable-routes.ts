@@ -164,7 +164,5 @@ export function findPortsToggledByPeer(
 ): LogicalRouterPort[] {
   const disabled = oldAndNewRows(change).filter(isDisabledRouterPeer);
   if (disabled.length === 0 || !usesUsableOnly(view)) return [];
-  return disabled.flatMap(({ options }) =>
-    view.nbIndexes.routerPortByName.find(options.get("router-port") ?? ""),
-  );
+  return disabled.flatMap(({ options }) => view.nbIndexes.routerPortByName.find(options.get("router-port")));
 }

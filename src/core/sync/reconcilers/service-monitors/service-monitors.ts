@@ -274,7 +274,7 @@ function planPull(view: ZoneView, plan: Plan, key: string, mac: string): void {
   const other = usable ? findSharedBackendMonitor(view, key, first) : null;
   const desired: DesiredRow<"sb", "Service_Monitor">[] = [];
   if (usable && own === undefined && other === null) {
-    const chassis = port?.chassis == null ? undefined : view.sb.Chassis.get(port.chassis);
+    const chassis = view.sb.Chassis.follow(port?.chassis);
     desired.push({
       keys: [""],
       columns: {

@@ -76,7 +76,7 @@ const icServiceMonitorCondition: MonitorCondition = {
   table: "Service_Monitor",
   watches: identityWatches,
   where: (view) => {
-    const rows = listOwnZoneUuids(view).flatMap((uuid) => view.icSb.Availability_Zone.get(uuid)?.name ?? []);
+    const rows = view.icSb.Availability_Zone.follow(listOwnZoneUuids(view)).map(({ name }) => name);
     const names = view.zone === null ? rows : [...rows, view.zoneName];
     return [
       ...matchAnyOf("source_availability_zone", names),

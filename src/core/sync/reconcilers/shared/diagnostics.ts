@@ -19,7 +19,7 @@ export function reportReclaimedRow(
   row: ZoneOwnedRow,
   evidence: string,
 ): void {
-  const zone = view.icSb.Availability_Zone.get(row.availability_zone)?.name ?? row.availability_zone;
+  const zone = view.icSb.Availability_Zone.follow(row.availability_zone)?.name ?? row.availability_zone;
   plan.reject({
     reason: "row-reassigned",
     text:

@@ -107,7 +107,7 @@ export const transitRouterReconciler: Reconciler = {
 function keysForChangedDatapath(change: RowChange<DatapathBinding>, view: ZoneView): string[] {
   const keys = findDatapathsSharingKeys(view, oldAndNewRows(change)).flatMap(({ type, nb_ic_uuid: uuid }) => {
     if (type !== "transit-router") return [];
-    const router = uuid === null ? undefined : view.icNb.Transit_Router.get(uuid);
+    const router = view.icNb.Transit_Router.get(uuid);
     const datapath = joinKey(DATAPATH, uuid ?? "");
     return router === undefined ? [datapath] : [datapath, joinKey(ROUTER, router.name)];
   });
@@ -123,7 +123,7 @@ function keysWaitingForTunnelKey(view: ZoneView, datapaths: readonly DatapathBin
     getTransitRouterIndexes(view).nbTransitRouterByKey.find(String(row.tunnel_key)),
   );
   return routers.flatMap(({ options }) => {
-    const router = view.icNbIndexes.transitRouterByName.get(options.get("interconn-tr") ?? "");
+    const router = view.icNbIndexes.transitRouterByName.get(options.get("interconn-tr"));
     return router === undefined ? [] : [joinKey(DATAPATH, router._uuid)];
   });
 }
