@@ -2,7 +2,6 @@
  * The initial contents of a zone's four databases: transit switches, local routers, remote zones with routes,
  * and the rows that northd would write. UUIDs are deterministic, so every run starts with the same rows.
  */
-import { AGGREGATE_KEY } from "#core/model/route-aggregates";
 import type { DatabaseName } from "#core/util/default-remotes";
 
 export interface Dataset {
@@ -108,7 +107,7 @@ export function routeRow(dataset: Dataset, n: number): Record<string, unknown> {
     ip_prefix: dataset.ipv6 ? ipv6 : ipv4,
     nexthop: dataset.ipv6 ? `fd00::1:${zone + 1}` : remoteAddress(zone * dataset.portsPerZone),
     origin: "static",
-    ...(dataset.aggregates && { ip_prefix: `10.${n}.0.0/16`, external_ids: { [AGGREGATE_KEY]: "true" } }),
+    ...(dataset.aggregates && { ip_prefix: `10.${n}.0.0/16`, external_ids: { "ic-aggregate": "true" } }),
   };
 }
 

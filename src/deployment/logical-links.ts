@@ -9,6 +9,7 @@
 import { defineIndexes } from "#core/model/index";
 import { findPeerRouterPort, hasLocalnetPort } from "#core/model/switch-ports";
 import type { PortBinding } from "#core/schema/ic-sb";
+import { PORT_ROUTER_KEY, TRANSIT_ROUTER_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { compareNatural } from "#core/util/natural-order";
 import { findZoneByUuid } from "./resolved-ports.ts";
@@ -112,7 +113,7 @@ export class LogicalLinks {
         : routerByTransitRouter.find(node.name).flatMap((row) => listRouterNeighbors(zone, row));
     });
     const inUnreadZones = this.#listIcPorts(node).flatMap((port): RouterNode[] => {
-      const [zone, uuid] = [this.#findUnreadZone(port), port.external_ids.get("router-id")];
+      const [zone, uuid] = [this.#findUnreadZone(port), PORT_ROUTER_KEY.get(port)];
       return zone === undefined || uuid === undefined ? [] : [{ kind: "router", zone, uuid, row: null }];
     });
     return [...inReadZones, ...inUnreadZones];
@@ -164,7 +165,7 @@ function toTransitNode({ type, transit_switch: name }: PortBinding): TransitNode
 }
 
 function toRouterNode({ name: zone }: LoadedZone, row: LogicalRouter): RouterNode | TransitNode {
-  const name = row.options.get("interconn-tr");
+  const name = TRANSIT_ROUTER_OPTION.get(row);
   return name === undefined
     ? { kind: "router", zone, uuid: row._uuid, row }
     : { kind: "transit-router", name };
@@ -216,7 +217,7 @@ function listSwitchNodes({ name: zone, view }: LoadedZone, ports: readonly Logic
   return ports
     .flatMap(({ _uuid }) => getIndexes(view).anySwitchByPort.find(_uuid))
     .flatMap((row): LinkNode[] => {
-      const name = row.other_config.get("interconn-ts");
+      const name = TRANSIT_SWITCH_KEY.get(row);
       if (name !== undefined) return [{ kind: "transit-switch", name }];
       // Tenants share an external network through NAT, so it does not make their prefixes comparable.
       return hasLocalnetPort(view, row) ? [] : [{ kind: "switch", zone, uuid: row._uuid, row }];

@@ -8,6 +8,7 @@ import { hostKeys } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
 import { listVipPrefixes } from "#core/net/vips";
+import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { ResolvedTransitPort } from "./resolved-ports.ts";
 import { findPortOwner, resolveRegisteredPort } from "./resolved-ports.ts";
@@ -68,7 +69,7 @@ export function resolveNeighbor(
 /** IC-SB has all addresses of a peer's router, except for NAT addresses and VIPs, which are not used as next hops. */
 function isPeerRouterPort(deployment: DeploymentState, { name }: LogicalSwitchPort): boolean {
   const binding = deployment.ic.icSbIndexes.portByName.get(name);
-  return binding?.external_ids.has("router-id") === true && isPeer(findPortOwner(deployment, name));
+  return PORT_ROUTER_KEY.has(binding) && isPeer(findPortOwner(deployment, name));
 }
 
 /** Lists the ports that can lead to other addresses than their own. */

@@ -13,6 +13,7 @@ import {
 import { listPolicyNexthops, resolveRouteNexthop, selectOutputPort } from "#core/model/next-hops";
 import { hostKey, hostKeys } from "#core/net/port-addresses";
 import type { PortBinding, Route } from "#core/schema/ic-sb";
+import { PORT_ROUTER_KEY, TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import { getDomainRows } from "./domain-rows.ts";
 import { findZoneByUuid } from "./resolved-ports.ts";
@@ -54,8 +55,9 @@ export function listPeerNetworks(deployment: DeploymentState, domain: RoutingDom
       );
   for (const { view, router } of getDomainRows(deployment, [domain]).listRouters()) {
     for (const [prefix, port] of listStaticTransitRoutes(view, router)) add(prefix, port);
-    for (const { name, networks, options } of listRouterPorts(view, router))
-      if (options.has("interconn-tr")) for (const network of networks) add(network, portByName.get(name));
+    for (const port of listRouterPorts(view, router))
+      if (TRANSIT_ROUTER_OPTION.has(port))
+        for (const network of port.networks) add(network, portByName.get(port.name));
   }
   return [...found.values()];
 }
@@ -65,7 +67,7 @@ export const listStaticTransitRoutes = memoizePerPass((view: ZoneView, router: L
   [...listOwnStaticRoutes(view, router), ...listPolicyRoutes(view, router)].flatMap(
     (route): [string, PortBinding][] => {
       const hop = resolveRouteNexthop(view, router, route);
-      const port = router.options.has("interconn-tr")
+      const port = TRANSIT_ROUTER_OPTION.has(router)
         ? selectOutputPort(listRouterPorts(view, router), route)
         : undefined;
       const binding =
@@ -92,7 +94,7 @@ function listPolicyRoutes({ nb }: ZoneView, { policies }: LogicalRouter) {
 
 /** A renamed zone can leave its earlier registration behind, which looks like a peer. */
 function isOfReadableRouter({ zones }: DeploymentState, port: PortBinding | undefined): boolean {
-  const router = port?.external_ids.get("router-id") ?? "";
+  const router = PORT_ROUTER_KEY.get(port) ?? "";
   return [...zones.values()].some(({ view }) => view?.nb.Logical_Router.get(router) !== undefined);
 }
 

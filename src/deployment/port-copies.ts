@@ -12,6 +12,7 @@ import type { FaultZone, PortFault } from "#core/model/router-link-faults";
 import { hostKeys, isMacKey } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
+import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
 import { listPortFaults } from "./port-faults.ts";
@@ -189,7 +190,7 @@ export function listMissingPortCauses(
   ls: LogicalSwitch,
   address: Address,
 ): FaultId[] {
-  const transit = ls.other_config.get("interconn-ts");
+  const transit = TRANSIT_SWITCH_KEY.get(ls);
   if (transit === undefined) return [];
   const key = formatAddress(address);
   const routes = sender.view.icSb.Route.index("nexthop")

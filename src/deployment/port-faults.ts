@@ -6,6 +6,7 @@ import { findTransitSwitchOfPort, routerPortRef, routerRef, switchPortRef } from
 import type { FaultZone, PortFault } from "#core/model/router-link-faults";
 import { describeSwitchPort, findGatewayFault, findRouterLinkFault } from "#core/model/router-link-faults";
 import { findPeerRouterPort, findPeerSwitchPort, findPortSwitch } from "#core/model/switch-ports";
+import { REQUESTED_CHASSIS_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { describeMissingDatapath, findDatapathLocality } from "./local-datapaths.ts";
 
@@ -85,7 +86,7 @@ function describeUnusableLink(view: ZoneView, port: LogicalSwitchPort): string |
   if (findPeerSwitchPort(view, port) === undefined)
     return "the port has no peer of type switch that names it as its own peer";
   const pinnedTo =
-    view.icNbIndexes.transitSwitchPortByName.get(port.name)?.chassis || port.options.get("requested-chassis");
+    view.icNbIndexes.transitSwitchPortByName.get(port.name)?.chassis || REQUESTED_CHASSIS_OPTION.get(port);
   if (!pinnedTo) return "options:requested-chassis is not set";
   // The option can also name a chassis by its hostname, and list further chassis for a migration.
   const [main = ""] = pinnedTo.split(",");

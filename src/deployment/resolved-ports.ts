@@ -12,6 +12,12 @@ import { listRouterPorts } from "#core/model/index";
 import { findMarkedTransitSwitch, isOnTransitSwitch } from "#core/model/transit-ports";
 import type { TransitRouterPort, TransitSwitchPort } from "#core/schema/ic-nb";
 import type { PortBinding } from "#core/schema/ic-sb";
+import {
+  PORT_ROUTER_KEY,
+  REQUESTED_CHASSIS_OPTION,
+  ROUTER_PORT_OPTION,
+  TRANSIT_ROUTER_OPTION,
+} from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
 import type { DeploymentState, ZoneState } from "./state/deployment-state.ts";
 
@@ -64,7 +70,7 @@ export interface ResolvedTransitPort {
 export function listInterconnectionPorts(view: ZoneView, router: LogicalRouter): LogicalRouterPort[] {
   return listRouterPorts(view, router).filter((port) => {
     if (port.peer === null) return isOnTransitSwitch(view, port);
-    return view.nbIndexes.routerPortByName.get(port.peer)?.options.has("interconn-tr") === true;
+    return TRANSIT_ROUTER_OPTION.has(view.nbIndexes.routerPortByName.get(port.peer));
   });
 }
 
@@ -73,7 +79,7 @@ export function findConnectedRouterPort(
   { nbIndexes }: ZoneView,
   name: string,
 ): LogicalRouterPort | undefined {
-  const peer = nbIndexes.switchPortByName.get(name)?.options.get("router-port");
+  const peer = ROUTER_PORT_OPTION.get(nbIndexes.switchPortByName.get(name));
   return peer === undefined ? undefined : nbIndexes.routerPortByName.get(peer);
 }
 
@@ -178,11 +184,11 @@ interface LocalEnd extends Pick<ResolvedTransitPort, "transit" | "switchPort" | 
 function findLocalEnd(view: ZoneView, name: string): LocalEnd | undefined {
   const { nb, nbIndexes } = view;
   const copy = nbIndexes.routerPortByName.get(name);
-  if (copy?.options.has("interconn-tr")) {
+  if (copy !== undefined && TRANSIT_ROUTER_OPTION.has(copy)) {
     const switchPort = nbIndexes.switchPortByRouterPort.get(name);
     const routerPort = nb.Logical_Router_Port.index("peer").get(name);
     if (switchPort === undefined && routerPort === undefined) return undefined;
-    const transit = nbIndexes.routerByPort.get(copy._uuid)?.options.get("interconn-tr") ?? UNKNOWN_TRANSIT;
+    const transit = TRANSIT_ROUTER_OPTION.get(nbIndexes.routerByPort.get(copy._uuid)) ?? UNKNOWN_TRANSIT;
     return { isOnTransitRouter: true, transit, switchPort, routerPort };
   }
   const switchPort = nbIndexes.switchPortByName.get(name);
@@ -228,7 +234,7 @@ function resolvePort(
     switchPort,
     routerPort,
     router,
-    routerId: router?._uuid ?? binding?.external_ids.get("router-id") ?? null,
+    routerId: router?._uuid ?? PORT_ROUTER_KEY.get(binding) ?? null,
     isEnabled: view && [switchPort, routerPort, router].every((row) => row?.enabled !== false),
   };
   return isOnTransitRouter ? resolveTransitRouterPort(ic, rows) : resolveTransitSwitchPort(ic, rows);
@@ -261,9 +267,7 @@ function resolveTransitSwitchPort({ icNb, icNbIndexes }: ZoneView, rows: PortRow
     binding === undefined && declaration && icNb.Transit_Switch.index("ports").get(declaration._uuid);
   // The controller registers a port that has no router with the address "unknown".
   const isRouter = switchPort === undefined ? binding?.address !== "unknown" : switchPort.type === "router";
-  const requested = isRouter
-    ? router && getPinnedChassis(router)
-    : switchPort?.options.get("requested-chassis");
+  const requested = isRouter ? router && getPinnedChassis(router) : REQUESTED_CHASSIS_OPTION.get(switchPort);
   const configured = routerPort
     ? [routerPort.mac, ...routerPort.networks].join(" ")
     : declaration?.addresses[0];

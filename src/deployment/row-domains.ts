@@ -2,6 +2,7 @@
 import type { RowRef, ZoneView } from "#core/model/index";
 import { defineIndexes } from "#core/model/index";
 import { findPeerRouterPort } from "#core/model/switch-ports";
+import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { RoutingDomain, RoutingDomainMember } from "./routing-domains.ts";
 import { findRoutingDomain } from "./routing-domains.ts";
 import type { DeploymentState } from "./state/deployment-state.ts";
@@ -65,7 +66,7 @@ function listZoneMembers(zone: string, view: ZoneView, { table, uuid }: RowRef):
     rows.map(({ _uuid }): RoutingDomainMember => ({ kind: "router", zone, uuid: _uuid }));
   const listSwitchMembers = (switchUuid = ""): RoutingDomainMember[] => {
     const row = nb.Logical_Switch.get(switchUuid);
-    const name = row?.other_config.get("interconn-ts");
+    const name = TRANSIT_SWITCH_KEY.get(row);
     if (name !== undefined) return [{ kind: "transit-switch", name }];
     return (row?.ports ?? []).flatMap((portUuid) => {
       const port = nb.Logical_Switch_Port.get(portUuid);
@@ -84,7 +85,7 @@ function listZoneMembers(zone: string, view: ZoneView, { table, uuid }: RowRef):
           .flatMap(({ _uuid, type }) =>
             type === "router" ? getIndexes(view).anySwitchByPort.find(_uuid) : [],
           )
-          .flatMap((ls) => (ls.other_config.has("interconn-ts") ? listSwitchMembers(ls._uuid) : [])),
+          .flatMap((ls) => (TRANSIT_SWITCH_KEY.has(ls) ? listSwitchMembers(ls._uuid) : [])),
       ];
     case "Logical_Router_Static_Route":
       return toRouters(nbIndexes.routersByRoute.find(uuid));

@@ -11,6 +11,7 @@ import {
 } from "#core/model/switch-ports";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
+import { TRANSIT_SWITCH_KEY, TRANSIT_SWITCH_PORT_OPTION } from "#core/schema/keys/index";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { findPortOwner } from "./resolved-ports.ts";
 import type { DeploymentState } from "./state/deployment-state.ts";
@@ -83,15 +84,15 @@ export function findUnregisteredVmPort(
   address: Address,
 ): { readonly zone: string; readonly transit: string; readonly port: LogicalSwitchPort } | undefined {
   for (const linked of walkLinkedSwitches(deployment, view, ls)) {
-    const transit = linked.ls.other_config.get("interconn-ts");
+    const transit = TRANSIT_SWITCH_KEY.get(linked.ls);
     if (transit === undefined) continue;
     for (const { name: zone, view: other } of deployment.zones.values()) {
       if (other === null || other === linked.view) continue;
       const port = findPortsByAddressKey(other, formatAddress(address)).find(
         (one) =>
           one.type === "" &&
-          !one.options.has("interconn-tsp") &&
-          findPortSwitch(other, one)?.other_config.get("interconn-ts") === transit,
+          !TRANSIT_SWITCH_PORT_OPTION.has(one) &&
+          TRANSIT_SWITCH_KEY.get(findPortSwitch(other, one)) === transit,
       );
       if (port !== undefined) return { zone, transit, port };
     }

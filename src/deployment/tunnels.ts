@@ -7,9 +7,10 @@
 
 import { isIcGateway } from "#core/model/chassis";
 import type { ZoneView } from "#core/model/index";
-import { addressKey, isLocalChassis, isTrue, joinKey, memoizePerPass } from "#core/model/index";
+import { addressKey, isLocalChassis, joinKey, memoizePerPass } from "#core/model/index";
 import { parseAddress } from "#core/net/prefix";
 import type { Gateway } from "#core/schema/ic-sb";
+import { DEFAULT_ENCAP_OPTION, DESTINATION_PORT_OPTION } from "#core/schema/keys/index";
 import type { Chassis, Encap, PortBinding } from "#core/schema/sb";
 import type { ZoneState } from "./state/deployment-state.ts";
 
@@ -247,7 +248,7 @@ export function getTunnelOverhead(type: string, address: string, ipsec = false):
  * @param options the options of an Encap row, or of a tunnel interface in Open vSwitch
  */
 export function getTunnelPort(type: string, options: ReadonlyMap<string, string>): number {
-  return Number(options.get("dst_port")) || getEncapType(type).port;
+  return Number(DESTINATION_PORT_OPTION.get({ options })) || getEncapType(type).port;
 }
 
 /** Returns the datapath and port tunnel keys of an SB binding, or null for a row that is missing. */
@@ -288,7 +289,7 @@ function sharesTransportZone({ transport_zones: a }: Chassis, { transport_zones:
 
 /** Pairs the addresses of one encapsulation type. Open vSwitch rejects a pair of different families. */
 function pairEncaps(type: string, near: readonly Encap[], far: readonly Encap[]) {
-  const isDefault = ({ options }: Encap) => Number(isTrue(options.get("is_default")));
+  const isDefault = (encap: Encap) => Number(DEFAULT_ENCAP_OPTION.get(encap));
   return near
     .filter((local) => local.type === type)
     .sort((a, b) => isDefault(b) - isDefault(a))

@@ -2,10 +2,11 @@
 
 import { networkInterfaces } from "node:os";
 import { join } from "node:path";
-import type { OvsSchema, Replica, Row, TlsOptions } from "ovsdb-client-ts";
+import type { OvsSchema, Replica, Row, TableName, TlsOptions } from "ovsdb-client-ts";
 import { OvsdbClient, OvsdbError } from "ovsdb-client-ts";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { hostKey } from "#core/net/port-addresses";
+import { defineColumn } from "#core/schema/keys/index";
 import { ProblemError } from "#core/util/problem";
 import { getTunnelPort } from "#deployment/tunnels";
 
@@ -34,8 +35,28 @@ const VSWITCH_SCHEMA = {
   },
 } as const satisfies OvsSchema;
 
+type VswitchRow<T extends TableName<typeof VSWITCH_SCHEMA>> = Row<typeof VSWITCH_SCHEMA, T>;
+
+const rootIds = defineColumn<VswitchRow<"Open_vSwitch">, "external_ids">("external_ids");
+/** The name of this host's chassis. */
+const SYSTEM_ID_KEY = rootIds.string("system-id");
+
+const portIds = defineColumn<VswitchRow<"Port">, "external_ids">("external_ids");
+/** The other end of a tunnel, as `CHASSIS@ADDRESSES`. ovn-controller writes it. */
+const CHASSIS_ID_KEY = portIds.string("ovn-chassis-id");
+
+const interfaceOptions = defineColumn<VswitchRow<"Interface">, "options">("options");
+/** The source address of a tunnel. */
+const LOCAL_IP_OPTION = interfaceOptions.string("local_ip");
+/** The destination address of a tunnel. */
+const REMOTE_IP_OPTION = interfaceOptions.string("remote_ip");
 /** The interface options that enable IPsec. The value of `psk` is a secret. */
-const IPSEC_OPTIONS = ["remote_name", "remote_cert", "psk"];
+const IPSEC_OPTIONS = ["remote_name", "remote_cert", "psk"].map((name) => interfaceOptions.string(name));
+
+/** Returns the key in `Bridge.external_ids` in which ovn-controller records the conntrack zone of a port. */
+function formatConntrackZoneKey(port: string): string {
+  return `ct-zone-${port}`;
+}
 
 /** A tunnel port on the integration bridge. */
 export interface TunnelPort {
@@ -118,10 +139,12 @@ export function replicateVswitch(client: OvsdbClient<typeof VSWITCH_SCHEMA>): Re
 export function resolveLocalGateway(vswitch: Replica<typeof VSWITCH_SCHEMA>): LocalGateway {
   const [root] = vswitch.table("Open_vSwitch");
   const [ssl] = vswitch.table("SSL");
-  const name = root?.external_ids.get("system-id") ?? "";
+  const name = SYSTEM_ID_KEY.get(root) ?? "";
   // A key that ends with the chassis name overrides the plain key (ovn-controller(8)).
-  const getSetting = (key: string) =>
-    root?.external_ids.get(`${key}-${name}`) ?? root?.external_ids.get(key) ?? "";
+  const getSetting = (key: string) => {
+    const chassisKey = `${key}-${name}`;
+    return root?.external_ids.get(chassisKey) ?? root?.external_ids.get(key) ?? "";
+  };
   if (getSetting("ovn-is-interconn").toLowerCase() !== "true")
     throw createNotGatewayError("ovn-is-interconn is not true");
   if (name === "") throw createNotGatewayError("system-id is not set");
@@ -131,7 +154,7 @@ export function resolveLocalGateway(vswitch: Replica<typeof VSWITCH_SCHEMA>): Lo
   const bridgePorts = new Set(bridgeRow?.ports);
   const interfacesByName = new Map([...vswitch.table("Interface")].map((row) => [row.name, row]));
   const tunnels = [...vswitch.table("Port")].flatMap((port) => {
-    const [id, row] = [port.external_ids.get("ovn-chassis-id"), interfacesByName.get(port.name)];
+    const [id, row] = [CHASSIS_ID_KEY.get(port), interfacesByName.get(port.name)];
     if (id === undefined || row === undefined || !bridgePorts.has(port._uuid)) return [];
     return toTunnelPort(row, id, getSetting("ovn-encap-ip"));
   });
@@ -147,7 +170,7 @@ export function resolveLocalGateway(vswitch: Replica<typeof VSWITCH_SCHEMA>): Lo
     tunnels,
     hasFlowBasedTunnels,
     hasKernelDatapath: (bridgeRow?.datapath_type || "system") === "system",
-    getConntrackZone: (port) => Number(bridgeRow?.external_ids.get(`ct-zone-${port}`)) & 0xffff,
+    getConntrackZone: (port) => Number(bridgeRow?.external_ids.get(formatConntrackZoneKey(port))) & 0xffff,
   };
 }
 
@@ -159,20 +182,17 @@ export function listHostAddresses(): string[] {
 }
 
 /** @param chassisId the port's `ovn-chassis-id`, which has the form `CHASSIS@ADDRESSES` */
-function toTunnelPort(
-  { name, type, options, ofport, error }: Row<typeof VSWITCH_SCHEMA, "Interface">,
-  chassisId: string,
-  encapIp: string,
-): TunnelPort {
+function toTunnelPort(row: VswitchRow<"Interface">, chassisId: string, encapIp: string): TunnelPort {
+  const { name, type, options, ofport, error } = row;
   return {
     name,
     chassis: chassisId.replace(/@[^@]*$/, ""),
     type,
-    localIp: options.get("local_ip") ?? encapIp,
-    hasFixedSource: options.has("local_ip"),
-    remoteIp: options.get("remote_ip") ?? "",
+    localIp: LOCAL_IP_OPTION.get(row) ?? encapIp,
+    hasFixedSource: LOCAL_IP_OPTION.has(row),
+    remoteIp: REMOTE_IP_OPTION.get(row) ?? "",
     udpPort: getTunnelPort(type, options),
-    ipsec: IPSEC_OPTIONS.some((key) => options.has(key)),
+    ipsec: IPSEC_OPTIONS.some((key) => key.has(row)),
     ofport: Number(ofport) > 0 ? Number(ofport) : null,
     error: error ?? null,
   };

@@ -5,6 +5,7 @@ import type { Schemas } from "#core/model/index";
 import type { EchoEndpoint } from "#core/net/echo-request";
 import { parsePortAddresses } from "#core/net/port-addresses";
 import { isLinkLocalNexthop, prefixContains } from "#core/net/prefix";
+import { DATAPATH_TRANSIT_SWITCH_KEY, DISTRIBUTED_PORT_OPTION, PEER_OPTION } from "#core/schema/keys/index";
 import type { PortBinding } from "#core/schema/sb";
 import { groupByKeys } from "#core/util/group-by";
 import { ProblemError } from "#core/util/problem";
@@ -114,12 +115,12 @@ export function findPingTargets(
   const activeRouterPorts = new Set(
     ports
       .filter((port) => port.chassis === self._uuid && port.type !== "patch")
-      .map((port) => port.options.get("distributed-port") ?? port.logical_port),
+      .map((port) => DISTRIBUTED_PORT_OPTION.get(port) ?? port.logical_port),
   );
   const active = ports.flatMap((switchPort): ActiveTransitPort[] => {
     const datapath = datapathsByUuid.get(switchPort.datapath);
-    const transitSwitch = datapath?.external_ids.get("interconn-ts");
-    const routerPort = portsByName.get(switchPort.options.get("peer") ?? "");
+    const transitSwitch = DATAPATH_TRANSIT_SWITCH_KEY.get(datapath);
+    const routerPort = portsByName.get(PEER_OPTION.get(switchPort) ?? "");
     if (datapath === undefined || transitSwitch === undefined || routerPort === undefined) return [];
     if (!activeRouterPorts.has(routerPort.logical_port)) return [];
     const routerKey = Number(datapathsByUuid.get(routerPort.datapath)?.tunnel_key);

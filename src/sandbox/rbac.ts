@@ -3,7 +3,8 @@
 import { createServer } from "node:net";
 import { join } from "node:path";
 import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
-import { listPermissionRows, RBAC_ENABLED_OPTION, ZONE_ROLE } from "#core/model/rbac/index";
+import { listPermissionRows, ZONE_ROLE } from "#core/model/rbac/index";
+import { RBAC_ENABLED_OPTION, RBAC_LISTENER_KEY } from "#core/schema/keys/index";
 import type { RestrictedPorts, SandboxCredentials, SandboxZone } from "./directory.ts";
 import { getCredentials } from "./directory.ts";
 import { SandboxError } from "./error.ts";
@@ -95,14 +96,17 @@ export function buildRbacOperations(schema: OvsSchema, globalTable: string, port
       row: {
         target: `pssl:${port}:127.0.0.1`,
         role: ZONE_ROLE,
-        external_ids: ["map", [[RBAC_ENABLED_OPTION, "true"]]],
+        external_ids: ["map", [[RBAC_LISTENER_KEY.name, "true"]]],
       },
     },
     {
       op: "update",
       table: globalTable,
       where: [],
-      row: { connections: ["named-uuid", "listener"], options: ["map", [[RBAC_ENABLED_OPTION, "true"]]] },
+      row: {
+        connections: ["named-uuid", "listener"],
+        options: ["map", [[RBAC_ENABLED_OPTION.name, "true"]]],
+      },
     },
   ];
 }

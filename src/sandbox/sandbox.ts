@@ -7,6 +7,7 @@ import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
 import { onAbort } from "ovsdb-client-ts";
 import { formatDatabaseFile } from "ovsdb-client-ts/testing";
 import { extendSchema } from "#core/model/rbac/index";
+import { ADVERTISE_OPTION, LEARN_OPTION } from "#core/schema/keys/index";
 import { describeErrno } from "#core/util/system-error";
 import type { IcAccess, SandboxLayout, SandboxZone } from "./directory.ts";
 import {
@@ -179,7 +180,7 @@ class RunningSandbox implements Sandbox {
 
   async #startZone(zone: SandboxZone, ic: Promise<void>): Promise<void> {
     const { name, dir } = zone;
-    const routes = ["ic-route-adv", "ic-route-learn"].map((option) => [option, "true"]);
+    const routes = [ADVERTISE_OPTION.name, LEARN_OPTION.name].map((option) => [option, "true"]);
     const options = ["map", this.#options.routes ? routes : []];
     await Promise.all([
       this.#startDatabase(`${name}/nb`, join(dir, "ovnnb_db"), "ovn-nb.ovsschema", {

@@ -4,14 +4,7 @@
  */
 
 import type { ZoneView } from "#core/model/index";
-import {
-  IC_DATABASES,
-  isTrue,
-  joinKey,
-  listAttachedRouters,
-  nbGlobalRef,
-  switchRef,
-} from "#core/model/index";
+import { IC_DATABASES, joinKey, listAttachedRouters, nbGlobalRef, switchRef } from "#core/model/index";
 import {
   detectNorthdRelease,
   detectSchemaRelease,
@@ -21,12 +14,8 @@ import {
   versionHasBehavior,
 } from "#core/model/releases";
 import type { Route } from "#core/schema/ic-sb";
-import {
-  countDatapaths,
-  evaluateOffers,
-  MAX_VXLAN_DATAPATH_KEYS,
-  VXLAN_MODE_KEY,
-} from "#core/sync/reconcilers/index";
+import { LEARN_LB_OPTION, VXLAN_MODE_KEY } from "#core/schema/keys/index";
+import { countDatapaths, evaluateOffers, MAX_VXLAN_DATAPATH_KEYS } from "#core/sync/reconcilers/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { formatNameList } from "#core/util/summarize-names";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
@@ -139,8 +128,8 @@ const checkTransitRouters: CompatibilityRule = (zone, release, { deployment: { i
 const checkLoadBalancerRoutes: CompatibilityRule = (zone, release) => {
   const { name, view } = zone;
   const { installed = release } = release;
-  const option = "ic-route-learn-lb";
-  if (view === null || installed.has("load-balancer-routes") !== false || isTrue(view.options.get(option)))
+  const option = LEARN_LB_OPTION.name;
+  if (view === null || installed.has("load-balancer-routes") !== false || LEARN_LB_OPTION.get(view))
     return null;
   const { size } = new Set(listLearnedSources(view).filter(({ origin }) => origin === "loadbalancer"));
   if (size === 0) return null;
@@ -174,11 +163,11 @@ export const REPORTED_KEY_USAGE = 0.75;
 /** Lists the switches that have `VXLAN_MODE_KEY` although VXLAN mode is off, and the commands that remove the key. */
 export function findUnneededVxlanKeys(zone: string, { nb, vxlanMode }: ZoneView) {
   const switches = nb.Logical_Switch;
-  const marked = vxlanMode ? [] : [...switches].filter((row) => row.other_config.has(VXLAN_MODE_KEY));
+  const marked = vxlanMode ? [] : [...switches].filter((row) => VXLAN_MODE_KEY.has(row));
   return {
     rows: marked.map(switchRef),
     fix: marked.map((row) =>
-      removeKeyFix(zone, switchRef(row), VXLAN_MODE_KEY, uniqueNameOrUuid(row, switches)),
+      removeKeyFix(zone, switchRef(row), VXLAN_MODE_KEY.name, uniqueNameOrUuid(row, switches)),
     ),
   };
 }
@@ -191,7 +180,7 @@ export function describeFutureKeyLimit(zone: string, view: ZoneView): { text: st
   return {
     text:
       `zone ${zone} (ovn-northd ${detectNorthdRelease(view).release}) has ${used} switches and routers, but ovn-northd 25.03 ` +
-      `or later allows only ${MAX_VXLAN_DATAPATH_KEYS} if a switch has other_config:${VXLAN_MODE_KEY}`,
+      `or later allows only ${MAX_VXLAN_DATAPATH_KEYS} if a switch has other_config:${VXLAN_MODE_KEY.name}`,
     hint: "remove the key before ovn-northd is upgraded",
   };
 }
@@ -220,7 +209,7 @@ const checkNewVxlanModeKey: CompatibilityRule = (zone, release, { listWrites }) 
   return {
     harm: "possible",
     text:
-      `${describeZone(zone, release)} sets other_config:${VXLAN_MODE_KEY} on each new transit switch, which limits ` +
+      `${describeZone(zone, release)} sets other_config:${VXLAN_MODE_KEY.name} on each new transit switch, which limits ` +
       `the zone to ${MAX_VXLAN_DATAPATH_KEYS} switches and routers, but it has ${used}`,
     hint: `remove the key from each new transit switch (IC0801), or ${RUN_OWN_CONTROLLER} in ${zone.name}`,
   };

@@ -12,6 +12,7 @@ import {
   versionHasBehavior,
 } from "#core/model/releases";
 import type { Route } from "#core/schema/ic-sb";
+import { ROUTE_ROUTER_KEY } from "#core/schema/keys/index";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 
 /** The programs of one zone. */
@@ -79,7 +80,7 @@ function detectZoneRelease({ ic }: DeploymentState, { view, row, liveness }: Zon
   if (routes.some(lacksRouterId)) return inferFrom(VERSION_WITHOUT_ROUTER_ID, "OVN's ovn-ic before 23.09");
   if (ic.icSbIndexes.portByZone.find(row?._uuid).some((port) => port.nb_ic_uuid != null))
     return inferFrom(VERSION_WITH_NB_IC_UUID, "ovn-ic 26.03 or later");
-  const hasRouterIds = routes.some(({ external_ids }) => external_ids.has("lr-id"));
+  const hasRouterIds = routes.some((route) => ROUTE_ROUTER_KEY.has(route));
   return {
     description: hasRouterIds ? "ovn-ic 23.09 or later" : "release unknown",
     version: null,

@@ -15,6 +15,7 @@ import {
 } from "#core/model/index";
 import { parsePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
+import { ROUTE_SOURCE_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import type { EvaluatedCandidate, RouteRejection, RuleEvaluation } from "#core/sync/reconcilers/index";
 import { evaluateCandidates, listAdvertisablePrefixes } from "#core/sync/reconcilers/index";
@@ -103,7 +104,7 @@ function attachExistingRoute(view: ZoneView, candidate: AdvertisedCandidate): Ad
   const { transitSwitch, prefix, source } = advertisement;
   if (candidate.route !== null || transitSwitch === null) return candidate;
   const route = findIcRoutesOnSwitch(view, transitSwitch, networkKey(prefix)).find(
-    (one) => view.isOwnRow(one) && one.external_ids.get("nb-id") === source.uuid,
+    (one) => view.isOwnRow(one) && ROUTE_SOURCE_KEY.get(one) === source.uuid,
   );
   if (route === undefined) return candidate;
   return { advertisement: { ...advertisement, advertised: icRouteRef(route) }, route };

@@ -3,6 +3,7 @@
 import type { ZoneView } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
+import { PORT_ROUTER_KEY, ROUTE_ROUTER_KEY, ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
 import { findReceivingPort } from "#deployment/neighbors";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ForwardingChoice } from "../routing/route-lookup.ts";
@@ -28,11 +29,11 @@ export function leadsToAggregator(
 ): boolean {
   const port = findReceivingPort(deployment, view, choice);
   if (port === undefined || hops === 0) return false;
-  if (port.binding?.external_ids.get("router-id") === aggregate.external_ids.get("lr-id")) return true;
+  if (PORT_ROUTER_KEY.get(port.binding) === ROUTE_ROUTER_KEY.get(aggregate)) return true;
   const { router, routerPort } = port;
   const nextView = port.zone?.view ?? null;
   if (nextView === null || router === undefined || routerPort === undefined) return false;
-  const table = routerPort.options.get("route_table") ?? "";
+  const table = ROUTE_TABLE_OPTION.get(routerPort) ?? "";
   const choices = lookupCoveringRoutes(nextView, router, network, table);
   return (
     choices.length > 0 &&

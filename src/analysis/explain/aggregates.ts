@@ -1,7 +1,6 @@
 /** Relates a prefix to the route aggregates that contain it. See ROUTE AGGREGATION in ovn-ic(8). */
 
 import {
-  AGGREGATE_OPTION,
   getPortAggregates,
   isAggregateRoute,
   joinKey,
@@ -18,6 +17,8 @@ import {
   prefixContains,
 } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
+import { AGGREGATE_OPTION, ROUTE_ROUTER_KEY } from "#core/schema/keys/index";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { listContributors } from "#core/sync/reconcilers/index";
 import type { DomainRows } from "#deployment/domain-rows";
 import { getSwitchDomainRows } from "#deployment/domain-rows";
@@ -51,14 +52,12 @@ export interface RelatedAggregate {
 /** Checks whether a prefix or address is within an aggregate that is configured in a readable zone. */
 export function isWithinConfiguredAggregate(domain: DomainRows, text: string): boolean {
   const asked = parsePrefix(text);
-  const covers = (options: ReadonlyMap<string, string>) =>
+  const covers = (row: LogicalRouter | LogicalRouterPort) =>
     asked !== null &&
-    parseAggregates(options.get(AGGREGATE_OPTION) ?? "").prefixes.some((one) => prefixContains(one, asked));
+    parseAggregates(AGGREGATE_OPTION.get(row) ?? "").prefixes.some((one) => prefixContains(one, asked));
   return domain
     .listRouters()
-    .some(({ view, router }) =>
-      [router, ...listRouterPorts(view, router)].some(({ options }) => covers(options)),
-    );
+    .some(({ view, router }) => [router, ...listRouterPorts(view, router)].some(covers));
 }
 
 /** Evaluates the aggregates that are advertised in place of the suppressed routes in `results`. */
@@ -171,7 +170,7 @@ function listCoveringAggregates(
     return routes.map((route) => {
       const zone = ic.icSb.Availability_Zone.follow(route.availability_zone)?.name ?? "?";
       const view = zones.get(zone)?.view ?? null;
-      const router = view?.nb.Logical_Router.get(route.external_ids.get("lr-id"));
+      const router = view?.nb.Logical_Router.get(ROUTE_ROUTER_KEY.get(route));
       const drops =
         view !== null &&
         router !== undefined &&

@@ -13,6 +13,7 @@ import {
 import { findDownBfdSession } from "#core/model/next-hops";
 import { hasBehavior, lacksRouterId } from "#core/model/releases";
 import type { Route } from "#core/schema/ic-sb";
+import { ROUTE_ROUTER_KEY, ROUTE_SOURCE_KEY, ROUTE_TAG_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { RuleEvaluation } from "#core/sync/reconcilers/index";
 import { evaluateOffers } from "#core/sync/reconcilers/index";
@@ -127,9 +128,8 @@ function listUnattachedCandidates(
 
 /** Checks whether a router advertises a route. OVN before 23.09 records only the route's source row. */
 function isAdvertisedBy(view: ZoneView, router: LogicalRouter, route: Route): boolean {
-  const { external_ids: ids } = route;
-  if (ids.has("lr-id")) return ids.get("lr-id") === router._uuid;
-  const source = ids.get("nb-id") ?? "";
+  if (ROUTE_ROUTER_KEY.has(route)) return ROUTE_ROUTER_KEY.get(route) === router._uuid;
+  const source = ROUTE_SOURCE_KEY.get(route) ?? "";
   return (
     route.availability_zone === view.zone &&
     (view.nbIndexes.routerByPort.get(source) === router ||
@@ -203,9 +203,10 @@ function createUnattachedResult(
   };
 }
 
-function toRejectedRoute(
-  view: ZoneView,
-  { ip_prefix: prefix, availability_zone: zone, external_ids: ids }: Route,
-): RejectedRoute {
-  return { prefix, routes: view.icSbIndexes.routeByZone.count(zone), tag: ids.get("ic-route-tag") };
+function toRejectedRoute(view: ZoneView, route: Route): RejectedRoute {
+  return {
+    prefix: route.ip_prefix,
+    routes: view.icSbIndexes.routeByZone.count(route.availability_zone),
+    tag: ROUTE_TAG_KEY.get(route),
+  };
 }

@@ -4,6 +4,7 @@ import type { ZoneView } from "#core/model/index";
 import { hasDynamicRouting, isLearnedRoute, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
 import { findOutputPort } from "#core/model/next-hops";
 import { hasBehavior } from "#core/model/releases";
+import { ORIGIN_OPTION, REDISTRIBUTE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "#core/schema/nb";
 
 /** How a router redistributes a learned route into a dynamic routing protocol. */
@@ -32,7 +33,7 @@ export function findRedistribution(
   const example = redistributed[0] ?? learned[0];
   if (example === undefined) return null;
   const ports = new Set(redistributed.flatMap((route) => findOutputPort(view, router, route)?.name ?? []));
-  return { token: getRedistributeToken(view, example.options.get("origin")), ports: [...ports].sort() };
+  return { token: getRedistributeToken(view, ORIGIN_OPTION.get(example)), ports: [...ports].sort() };
 }
 
 /** Checks whether a router redistributes a static or learned route into a routing protocol. */
@@ -42,7 +43,7 @@ export function isRedistributed(
   route: LogicalRouterStaticRoute,
 ): boolean {
   const port = hasDynamicRouting(router) ? findOutputPort(view, router, route) : undefined;
-  return port !== undefined && redistributesOrigin(view, router, port, route.options.get("origin"));
+  return port !== undefined && redistributesOrigin(view, router, port, ORIGIN_OPTION.get(route));
 }
 
 /**
@@ -55,8 +56,7 @@ export function redistributesOrigin(
   outputPort: LogicalRouterPort,
   origin: string | undefined,
 ): boolean {
-  const option = "dynamic-routing-redistribute";
-  const tokens = (outputPort.options.get(option) ?? router.options.get(option) ?? "").split(",");
+  const tokens = (REDISTRIBUTE_OPTION.get(outputPort) ?? REDISTRIBUTE_OPTION.get(router) ?? "").split(",");
   const token = getRedistributeToken(view, origin);
   return hasDynamicRouting(router) && tokens.some((word) => word.trim() === token);
 }

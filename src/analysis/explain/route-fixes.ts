@@ -5,8 +5,9 @@ import { isDrained } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, formatPrefix, parsePrefix } from "#core/net/prefix";
 import { parsePrefixList, prefixListMatches } from "#core/net/prefix-list";
+import { FILTER_TAG_OPTION, TAG_RULES_OPTION } from "#core/schema/keys/index";
 import type { RouteRejection } from "#core/sync/reconcilers/index";
-import { FILTER_TAG_OPTION, getTagRules, TAG_RULES_OPTION } from "#core/sync/reconcilers/index";
+import { getTagRules } from "#core/sync/reconcilers/index";
 import { quoteCtlValue, undrainFix, uniqueNameOrUuid } from "../fixes/fixes.ts";
 
 /** A change to one value in the zone's NB. */
@@ -154,12 +155,12 @@ function acceptTag({ view, uuid, route: { tag = "" } }: FixContext): ColumnChang
   const port = view.nb.Logical_Router_Port.get(uuid);
   if (port === undefined || tag === "") return null;
   const rules = getTagRules(port);
-  if (rules === null) return optionChange(FILTER_TAG_OPTION, null);
+  if (rules === null) return optionChange(FILTER_TAG_OPTION.name, null);
   if (tag.includes(",")) return null;
   const tags = rules.action === "allow" ? [...rules.tags, tag] : [...rules.tags].filter((one) => one !== tag);
-  if (tags.length > 0) return optionChange(TAG_RULES_OPTION, `${rules.action}:${tags.join()}`);
+  if (tags.length > 0) return optionChange(TAG_RULES_OPTION.name, `${rules.action}:${tags.join()}`);
   // Without the rules, the deprecated option would apply again.
-  return port.options.has(FILTER_TAG_OPTION) ? null : optionChange(TAG_RULES_OPTION, null);
+  return FILTER_TAG_OPTION.has(port) ? null : optionChange(TAG_RULES_OPTION.name, null);
 }
 
 function splitEntries(value: string | undefined): string[] {
@@ -176,7 +177,7 @@ export function suggestRouteFix(
   const { table, uuid } = decidedBy;
   const change = ROUTE_REJECTIONS[reason].fix?.({ ...decidedBy, view, prefix, route: rejected }) ?? null;
   if (change === null) return null;
-  const isWithdrawn = reason === "advertising-off" && isDrained(view.options);
+  const isWithdrawn = reason === "advertising-off" && isDrained(view);
   const command = isWithdrawn ? undrainFix(decidedBy.name).argv : buildFixCommand(view, decidedBy, change);
   return { table, uuid, ...change, command };
 }

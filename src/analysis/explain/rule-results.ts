@@ -81,7 +81,7 @@ export function buildRuleResults(
  * option would be the wrong fix.
  */
 function refineReason(view: ZoneView, { reason, decidedBy }: RouteRejection): RouteReason {
-  if (reason === "advertising-off" && isDrained(view.options)) return "zone-drained";
+  if (reason === "advertising-off" && isDrained(view)) return "zone-drained";
   if (decidedBy?.option === undefined) return reason;
   const isSupported = supportsOption(detectController(view), decidedBy.option, decidedBy.table);
   return isSupported === false ? "option-unsupported" : reason;

@@ -11,6 +11,7 @@ import {
   switchPortRef,
   switchRef,
 } from "#core/model/index";
+import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { RouteRejection } from "#core/sync/reconcilers/index";
 
@@ -27,7 +28,7 @@ export function listTransitLinks(view: ZoneView, router: LogicalRouter): Transit
   for (const { name } of view.nb.Logical_Router_Port.follow(router.ports)) {
     for (const port of view.nbIndexes.switchPortByRouterPort.find(name)) {
       const ls = view.nbIndexes.switchByPort.get(port._uuid);
-      const transitSwitch = ls?.other_config.get("interconn-ts");
+      const transitSwitch = TRANSIT_SWITCH_KEY.get(ls);
       if (ls === undefined || transitSwitch === undefined || found.get(transitSwitch) === null) continue;
       found.set(transitSwitch, checkTransitLink(view, router, ls, port, transitSwitch));
     }

@@ -6,6 +6,7 @@ import type { RowRef } from "#core/model/index";
 import { hasGatewayChassis, listLoadBalancers, listTransitPorts, routerRef } from "#core/model/index";
 import { findPeerSwitchPort } from "#core/model/switch-ports";
 import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
+import { FORCED_SNAT_OPTION, ROUTER_PORT_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
 import type { LoadedZone } from "#deployment/state/deployment-state";
@@ -28,7 +29,7 @@ import {
   requestChassisFix,
   translatesAddresses,
 } from "../fixes/gateway-fixes.ts";
-import { FORCED_SNAT_OPTION, skipsLoadBalancerReplies } from "../routing/forced-snat.ts";
+import { skipsLoadBalancerReplies } from "../routing/forced-snat.ts";
 
 /** Gives a router port its first gateway. */
 export function assignGatewayFixes(zone: LoadedZone, port: LogicalRouterPort): Fix[] {
@@ -106,7 +107,7 @@ export function unpinRouterFixes(zone: LoadedZone, port: LogicalRouterPort): Fix
  */
 export function setRouterPortFixes({ name, view }: LoadedZone, subject: RowRef): Fix[] {
   if (view.nb.Logical_Switch_Port.get(subject.uuid)?.type !== "router") return [];
-  const transitSwitch = view.nbIndexes.switchByPort.get(subject.uuid)?.other_config.get("interconn-ts");
+  const transitSwitch = TRANSIT_SWITCH_KEY.get(view.nbIndexes.switchByPort.get(subject.uuid));
   const isFree = (port: string) => !view.nbIndexes.switchPortByRouterPort.has(port);
   const [free, ...others] = [...view.nb.Logical_Router_Port].filter(
     (port) =>
@@ -120,7 +121,7 @@ export function setRouterPortFixes({ name, view }: LoadedZone, subject: RowRef):
     "set",
     "Logical_Switch_Port",
     subject.name,
-    `options:router-port=${quoteCtlValue(sure ?? "ROUTER_PORT")}`,
+    `options:${ROUTER_PORT_OPTION.name}=${quoteCtlValue(sure ?? "ROUTER_PORT")}`,
   ];
   return [nbctlFix(name, argv, sure === undefined ? { placeholders: ["ROUTER_PORT"] } : {})];
 }
@@ -164,5 +165,5 @@ export function removeForcedSnatFixes(zone: LoadedZone, { uuid }: RowRef): Fix[]
   return [...zone.view.nb.Logical_Router]
     .filter(skipsLoadBalancerReplies)
     .filter((router) => listLoadBalancers(zone.view, router).some(({ _uuid }) => _uuid === uuid))
-    .map((router) => removeOptionFix(zone, routerRef(router), FORCED_SNAT_OPTION));
+    .map((router) => removeOptionFix(zone, routerRef(router), FORCED_SNAT_OPTION.name));
 }

@@ -9,7 +9,6 @@ import type { DatabaseName, RowRef, ZoneView } from "#core/model/index";
 import {
   findRoutersByStaticRoute,
   listTransitPorts,
-  NO_DYNAMIC_LEARNING_OPTION,
   nbGlobalRef,
   networkKey,
   routerPortRef,
@@ -18,6 +17,13 @@ import { detectController, hasBehavior, supportsOption } from "#core/model/relea
 import type { FaultZone } from "#core/model/router-link-faults";
 import { hostKey } from "#core/net/port-addresses";
 import { isDefaultRoute, parseRoutePrefix, prefixContains } from "#core/net/prefix";
+import {
+  BLACKLIST_OPTION,
+  DENY_ADVERTISE_OPTION,
+  DENY_LEARN_OPTION,
+  DENYLIST_OPTION,
+  NO_DYNAMIC_LEARNING_OPTION,
+} from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Chassis, ServiceMonitor } from "#core/schema/sb";
 import type { Fix } from "#core/util/problem";
@@ -173,7 +179,7 @@ export function setOptionFix(zone: FaultZone, row: RowRef, option: string, value
 
 /** Builds the command that stops a router from learning routes from a routing protocol at one port. */
 export function disableDynamicLearningFix(zone: FaultZone, port: LogicalRouterPort): Fix {
-  return setOptionFix(zone, routerPortRef(port), NO_DYNAMIC_LEARNING_OPTION, "true");
+  return setOptionFix(zone, routerPortRef(port), NO_DYNAMIC_LEARNING_OPTION.name, "true");
 }
 
 export function removeOptionFix(zone: FaultZone, row: RowRef, option: string): Fix {
@@ -262,13 +268,13 @@ export function denyRouteFixes(
     return other !== null && other.length > network.length && prefixContains(network, other);
   });
   if (blocksOtherRoute) return [];
-  const option = `ic-route-deny-${direction}`;
-  if (supportsOption(detectController(view), option, "Logical_Router_Port") === false)
+  const option = direction === "adv" ? DENY_ADVERTISE_OPTION : DENY_LEARN_OPTION;
+  if (supportsOption(detectController(view), option.name, "Logical_Router_Port") === false)
     return denyInZoneFixes({ name: zone, view }, networkKey(prefix));
   return listTransitPorts(view, router, transitSwitch).map(({ routerPort }) => {
-    const denied = routerPort.options.get(option);
+    const denied = option.get(routerPort);
     const all = denied ? `${denied},${networkKey(prefix)}` : networkKey(prefix);
-    return setOptionFix({ name: zone, view }, routerPortRef(routerPort), option, all);
+    return setOptionFix({ name: zone, view }, routerPortRef(routerPort), option.name, all);
   });
 }
 
@@ -277,9 +283,9 @@ function denyInZoneFixes(zone: FaultZone, network: string): Fix[] {
   const { view } = zone;
   // An IPv6 entry that matches only by prefix length would block unrelated routes.
   if (network.includes(":") && !hasBehavior(view, "ipv6-deny-list-matches-address")) return [];
-  const option = view.options.get("ic-route-denylist") ? "ic-route-denylist" : "ic-route-blacklist";
-  const denied = view.options.get(option);
-  const fix = setOptionFix(zone, nbGlobalRef(view), option, denied ? `${denied},${network}` : network);
+  const option = DENYLIST_OPTION.get(view) ? DENYLIST_OPTION : BLACKLIST_OPTION;
+  const denied = option.get(view);
+  const fix = setOptionFix(zone, nbGlobalRef(view), option.name, denied ? `${denied},${network}` : network);
   return [{ ...fix, condition: `the zone does not need to advertise or learn routes within ${network}` }];
 }
 

@@ -4,6 +4,7 @@ import { getPinnedChassis, listGatewayChassis } from "#core/model/chassis";
 import { listAssignedGateways } from "#core/model/gateways";
 import type { ZoneView } from "#core/model/index";
 import { hasGatewayChassis, hasGatewayDrainRecord, listNatPorts, listRouterPorts } from "#core/model/index";
+import { REQUESTED_CHASSIS_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
 import { listInterconnectionPorts } from "#deployment/resolved-ports";
@@ -149,6 +150,6 @@ export function replaceGatewaysFixes(
 
 /** Suggests pinning a port of type `switch` to a gateway, which the operator must choose. */
 export function requestChassisFix(zone: string, port: string): Fix {
-  const argv = ["set", "Logical_Switch_Port", port, "options:requested-chassis=CHASSIS"];
+  const argv = ["set", "Logical_Switch_Port", port, `options:${REQUESTED_CHASSIS_OPTION.name}=CHASSIS`];
   return { ...nbctlFix(zone, argv), placeholders: ["CHASSIS"] };
 }

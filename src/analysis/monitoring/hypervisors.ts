@@ -3,7 +3,12 @@
  * to find the gateways.
  */
 import type { AnyRow, Change } from "ovsdb-client-ts";
-import { isTrue } from "#core/model/index";
+import {
+  IS_INTERCONN_KEY,
+  IS_REMOTE_KEY,
+  REQUESTED_CHASSIS_OPTION,
+  ROUTER_CHASSIS_OPTION,
+} from "#core/schema/keys/index";
 import type { DatabaseId } from "#deployment/state/database-id";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
@@ -13,8 +18,8 @@ export function listUsedChassis({ ic, zones }: DeploymentState, rows: Iterable<A
   for (const { chassis, chassis_name: name, gateway, options } of rows) {
     for (const reference of [chassis, name, gateway]) used.add(reference);
     if (!(options instanceof Map)) continue;
-    used.add(options.get("chassis"));
-    for (const requested of options.get("requested-chassis")?.split(",") ?? []) used.add(requested);
+    used.add(ROUTER_CHASSIS_OPTION.get({ options }));
+    for (const requested of REQUESTED_CHASSIS_OPTION.get({ options })?.split(",") ?? []) used.add(requested);
   }
   // An unset column must not match an unset hostname.
   for (const unset of [undefined, null, ""]) used.delete(unset);
@@ -37,6 +42,7 @@ export function isUnusedHypervisorChange(
 function isUsed(used: ReadonlySet<unknown>, row: AnyRow): boolean {
   const { _uuid, name, hostname, other_config: config } = row;
   const isGateway =
-    config instanceof Map && ["is-interconn", "is-remote"].some((key) => isTrue(config.get(key)));
+    config instanceof Map &&
+    [IS_INTERCONN_KEY, IS_REMOTE_KEY].some((key) => key.get({ other_config: config }));
   return isGateway || [_uuid, name, hostname].some((key) => used.has(key));
 }

@@ -3,6 +3,7 @@
 import type { ZoneView } from "#core/model/index";
 import { memoizeByIdentity } from "#core/model/index";
 import { findPortSwitch, listSwitchPorts } from "#core/model/switch-ports";
+import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalSwitch } from "#core/schema/nb";
 import type { DomainState } from "./domains.ts";
 
@@ -34,7 +35,7 @@ export const listBroadcastDomains = memoizeByIdentity(
       const switches = new Map(copies.map((one) => [one.ls, one]));
       // Iteration over a Map also visits the entries that are added meanwhile.
       for (const one of switches.values())
-        for (const next of [...listPeerSwitches(one), ...listCopies(one.ls.other_config.get("interconn-ts"))])
+        for (const next of [...listPeerSwitches(one), ...listCopies(TRANSIT_SWITCH_KEY.get(one.ls))])
           switches.set(next.ls, next);
       found.push(switches);
     }

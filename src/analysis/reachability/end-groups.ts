@@ -1,6 +1,7 @@
 /** Groups the ends of paths, so that the analysis runs once for each pair of groups. */
 
 import { networkKey } from "#core/model/index";
+import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { RoutingDomainMember } from "#deployment/routing-domains";
 import type { DomainState } from "./domains.ts";
@@ -70,7 +71,7 @@ export class EndGroup {
 function findRouter(network: LocatedNetwork | undefined): PathRouter | null {
   if (network === undefined) return null;
   const { zone, owner, peer } = network;
-  const uuid = owner?.router._uuid ?? peer?.ports[0]?.external_ids.get("router-id");
+  const uuid = owner?.router._uuid ?? PORT_ROUTER_KEY.get(peer?.ports[0]);
   return uuid === undefined
     ? null
     : { kind: "router", zone, uuid, label: owner ? `${zone}/${owner.record}` : zone };
@@ -87,7 +88,7 @@ export function listEndGroups(domains: readonly DomainState[]): EndGroup[] {
     // The network of a VM's gateway has no routed path to that VM, unlike the other networks of its router.
     [
       zone,
-      owner?.key ?? peer?.ports[0]?.external_ids.get("router-id"),
+      owner?.key ?? PORT_ROUTER_KEY.get(peer?.ports[0]),
       host?.ls._uuid,
       host?.link,
       kind,

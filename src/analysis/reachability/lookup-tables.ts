@@ -14,6 +14,7 @@ import {
 import { formatAddress, parseRoutePrefix } from "#core/net/prefix";
 import { parsePrefixList } from "#core/net/prefix-list";
 import { parseVipPort } from "#core/net/vips";
+import { ROUTE_TAG_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { TracePacket } from "../routing/packet.ts";
 import { getMinSourceLength } from "../routing/route-lookup.ts";
@@ -142,8 +143,8 @@ const getAdvertisementClasses = memoizeByIdentity(({ deployment, domain, routers
   const advertised = domain.transitSwitches
     .flatMap((name) => deployment.ic.icSbIndexes.routeBySwitch.find(name))
     .map((route): DescribedRule => {
-      const { transit_switch: transit, nexthop, route_table: table, origin, external_ids: ids } = route;
-      return [route.ip_prefix, `${transit} ${nexthop} ${table} ${origin} ${ids.get("ic-route-tag")}`];
+      const { transit_switch: transit, nexthop, route_table: table, origin } = route;
+      return [route.ip_prefix, `${transit} ${nexthop} ${table} ${origin} ${ROUTE_TAG_KEY.get(route)}`];
     });
   const routes = [...sources, ...advertised];
   const dependsOnLength = filters.length > 0 || settings.some(([, value]) => /^\d+$/.test(value));

@@ -5,6 +5,7 @@ import { memoizePerPass } from "#core/model/index";
 import { findAttachedSwitch } from "#core/model/next-hops";
 import { listSwitchPorts, receivesRouterMac } from "#core/model/switch-ports";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";
 import type { ACL, LogicalRouter, LogicalRouterPort, LogicalSwitch } from "#core/schema/nb";
 import { listPolicies } from "../routing/router-decision.ts";
 import { listSwitchAcls, tracksConnections } from "../trace/acls.ts";
@@ -67,7 +68,7 @@ function listPortTraits(view: ZoneView, port: LogicalRouterPort): unknown {
   if (ls === undefined) return own;
   return [
     own,
-    links.map((link) => [...link.options].filter(([key]) => key !== "router-port")),
+    links.map((link) => [...link.options].filter(([key]) => key !== ROUTER_PORT_OPTION.name)),
     [...ls.other_config].filter(([key]) => !ADDRESS_ASSIGNMENT_KEYS.has(key)),
     listGeneralAcls(view, ls).map(describeAcl),
     listSwitchAcls(view, ls).length > 0,

@@ -1,6 +1,7 @@
 /** Evaluates the traffic between all groups of ends, and merges the paths that have the same results. */
 
 import { memoizeByIdentity } from "#core/model/index";
+import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -97,7 +98,7 @@ function listPathTransits(from: EndGroup, to: EndGroup): readonly string[] {
   const state = from.states.findLast((one) => one !== undefined)?.domain;
   if (state === undefined) return [];
   const listOwn = ({ router, states }: EndGroup) => {
-    const ofHost = states[state.index]?.host?.ls.other_config.get("interconn-ts");
+    const ofHost = TRANSIT_SWITCH_KEY.get(states[state.index]?.host?.ls);
     if (ofHost !== undefined) return [ofHost];
     return router === null ? listTransits(state.domain) : listNearestTransits(state.deployment, router);
   };

@@ -7,7 +7,6 @@
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
   isLearnedRoute,
-  isTrue,
   listDynamicRoutes,
   listRouterPorts,
   memoizePerPass,
@@ -19,6 +18,7 @@ import {
 import { DISCARD_NEXTHOP, findOutputPort } from "#core/model/next-hops";
 import type { NorthdRelease } from "#core/model/releases";
 import { detectNorthdRelease, hasBehavior } from "#core/model/releases";
+import { ORIGIN_OPTION, OVERRIDE_CONNECTED_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 
@@ -139,14 +139,13 @@ function findStaticRoutes(
 
 /** Returns the rank that ovn-northd gives to a static route. The route with the highest rank is preferred. */
 function getOriginRank(view: ZoneView, route: LogicalRouterStaticRoute): number {
-  const overrides =
-    isTrue(route.options.get("override-connected")) && hasBehavior(view, "override-connected");
+  const overrides = OVERRIDE_CONNECTED_OPTION.get(route) && hasBehavior(view, "override-connected");
   if (hasConnectedOrigin(view, route)) return overrides ? RANK_OVERRIDING_CONNECTED : RANK_CONNECTED;
   return overrides ? RANK_OVERRIDING_STATIC : RANK_STATIC;
 }
 
-function hasConnectedOrigin(view: ZoneView, { options }: LogicalRouterStaticRoute): boolean {
-  const origin = options.get("origin");
+function hasConnectedOrigin(view: ZoneView, route: LogicalRouterStaticRoute): boolean {
+  const origin = ORIGIN_OPTION.get(route);
   return (
     origin === "connected" ||
     (origin === "connected-dynamic" && hasBehavior(view, "connected-dynamic-origin"))

@@ -6,6 +6,7 @@ import { findAdjacentRouterPort, listPolicyNexthops } from "#core/model/next-hop
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import type { Address, Prefix } from "#core/net/prefix";
 import { formatAddress, parseRoutePrefix, prefixContains } from "#core/net/prefix";
+import { ORIGIN_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import { getOrCreate } from "#core/util/maps";
 import type { ForwardingChoice } from "./route-lookup.ts";
@@ -105,13 +106,7 @@ function groupSourceRoutes(view: ZoneView, router: LogicalRouter): PrefixGroup[]
 }
 
 function describeRouteShape(route: LogicalRouterStaticRoute, { length }: Prefix): string {
-  return [
-    length,
-    route.nexthop,
-    route.route_table,
-    route.options.get("origin"),
-    isLearnedRoute(route),
-  ].join();
+  return [length, route.nexthop, route.route_table, ORIGIN_OPTION.get(route), isLearnedRoute(route)].join();
 }
 
 /**

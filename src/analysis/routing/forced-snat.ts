@@ -2,15 +2,14 @@
 
 import { isGatewayRouter } from "#core/model/chassis";
 import { parsePrefix } from "#core/net/prefix";
+import { FORCED_SNAT_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
-
-export const FORCED_SNAT_OPTION = "lb_force_snat_ip";
 
 /**
  * Checks whether a router leaves the replies of its load balancers untranslated (lr_out_undnat, observed in 23.03.1
  * and 26.03.1). A distributed router ignores the value `router_ip`.
  */
 export function skipsLoadBalancerReplies(router: LogicalRouter): boolean {
-  const [first = ""] = router.options.get(FORCED_SNAT_OPTION)?.split(" ") ?? [];
+  const [first = ""] = FORCED_SNAT_OPTION.get(router)?.split(" ") ?? [];
   return !isGatewayRouter(router) && parsePrefix(first) !== null;
 }

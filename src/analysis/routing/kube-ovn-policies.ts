@@ -1,4 +1,6 @@
 /** Recognizes the routers and policies that kube-ovn maintains. */
+
+import { VENDOR_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPolicy } from "#core/schema/nb";
 
 const GATEWAY_POLICY_PRIORITY = 29000;
@@ -15,5 +17,5 @@ export function isKubeOvnGatewayPolicy(
 }
 
 export function isKubeOvnRouter(router: LogicalRouter): boolean {
-  return router.external_ids.get("vendor") === "kube-ovn";
+  return VENDOR_KEY.get(router) === "kube-ovn";
 }

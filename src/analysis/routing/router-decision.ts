@@ -5,6 +5,7 @@ import { listRouterPorts, memoizeByIdentity, memoizePerPass } from "#core/model/
 import { listPolicyNexthops, selectOutputPort } from "#core/model/next-hops";
 import { isSameAddress, parseNexthop } from "#core/net/prefix";
 import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
+import { PACKET_MARK_OPTION, ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPolicy, LogicalRouterPort } from "#core/schema/nb";
 import type { MatchContext } from "./match-expression.ts";
 import { evaluateMatch } from "./match-expression.ts";
@@ -63,7 +64,7 @@ export function decideForwarding(view: ZoneView, router: LogicalRouter, input: R
 
 /** Returns the name of the route table for packets that enter through a port. */
 export function getRouteTable(port: LogicalRouterPort | null): string {
-  return port?.options.get("route_table") ?? "";
+  return ROUTE_TABLE_OPTION.get(port) ?? "";
 }
 
 /** Applies a router's policies (ovn-nb(5), Logical_Router_Policy) to the result of the route lookup. */
@@ -104,8 +105,8 @@ function buildPolicyContext(
 }
 
 /** Checks whether a policy sets `pkt.mark` on the packets that it forwards. */
-export function setsPacketMark({ action, options }: LogicalRouterPolicy): boolean {
-  return action !== "drop" && Number(options.get("pkt_mark")) > 0;
+export function setsPacketMark(policy: LogicalRouterPolicy): boolean {
+  return policy.action !== "drop" && Number(PACKET_MARK_OPTION.get(policy)) > 0;
 }
 
 /** Finds a policy that may mark any packet with the ingress port, address family and next hop of the given packet. */

@@ -54,7 +54,7 @@ export function getZoneMode(deployment: DeploymentState, zone: ZoneState): ZoneM
   const [{ ic }, { row, view }] = [deployment, zone];
   if (listPeerZones(deployment).includes(zone.name)) return "peer";
   if (view === null || row === undefined) return "active";
-  if (isDrained(view.options)) return "drained";
+  if (isDrained(view)) return "drained";
   return ic.icSbIndexes.portByZone.has(row._uuid) ? "active" : "unattached";
 }
 

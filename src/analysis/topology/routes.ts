@@ -2,6 +2,7 @@
 
 import { joinKey } from "#core/model/index";
 import { findAdvertisingPort } from "#core/model/next-hops";
+import { ROUTE_ROUTER_KEY } from "#core/schema/keys/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { withMemoization } from "#deployment/state/deployment-state";
 import type { LearnResult, RuleResult } from "../explain/index.ts";
@@ -32,7 +33,7 @@ export function buildTransitRoutes(
         prefix,
         origin,
         zone,
-        router: router ?? route?.external_ids.get("lr-id") ?? null,
+        router: router ?? ROUTE_ROUTER_KEY.get(route) ?? null,
         transitSwitch,
         port:
           (route && findAdvertisingPort(deployment.ic, route)?.logical_port) ??

@@ -1,9 +1,10 @@
 /** Simulates the connection tracking of stateful ACLs, which runs at VM ports and at selected router ports. */
 
 import type { ZoneView } from "#core/model/index";
-import { hasGatewayChassis, isTrue, listLoadBalancers, switchPortRef } from "#core/model/index";
+import { hasGatewayChassis, listLoadBalancers, switchPortRef } from "#core/model/index";
 import { hasBehavior } from "#core/model/releases";
 import { findPeerRouterPort } from "#core/model/switch-ports";
+import { CT_INVALID_MATCH_OPTION, ROUTER_PORT_ACL_OPTION } from "#core/schema/keys/index";
 import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { setOptionFix } from "../fixes/fixes.ts";
 import { reversePacket } from "../routing/packet.ts";
@@ -15,8 +16,6 @@ import type { TraceObstacle } from "./steps.ts";
 import type { TraceState } from "./trace-state.ts";
 import { addObstacle, updateTrace } from "./trace-state.ts";
 import { reportUnsupported } from "./unsupported-settings.ts";
-
-const ROUTER_PORT_ACL_OPTION = "enable_router_port_acl";
 
 /**
  * Returns whether a packet is allowed because connection tracking recognizes it as a reply. If the packet
@@ -56,10 +55,10 @@ export function trackAtRouterPort(
   const { packet, zone } = trace;
   const { view } = zone;
   if (!hasRouterPortAcls(view, port) || !tracksConnections(view, ls)) return trace;
-  const row = { ...switchPortRef(port), option: ROUTER_PORT_ACL_OPTION, value: "true" };
+  const row = { ...switchPortRef(port), option: ROUTER_PORT_ACL_OPTION.name, value: "true" };
   const condition = findUnsupportedCondition(view, ls, port);
   if (condition !== undefined) {
-    const text = `trace does not simulate options:${ROUTER_PORT_ACL_OPTION} of port ${port.name} ${condition}`;
+    const text = `trace does not simulate options:${ROUTER_PORT_ACL_OPTION.name} of port ${port.name} ${condition}`;
     return reportUnsupported(trace, row, text);
   }
   if (isStateless(trace, ls, getDirection(stage), port)) return trace;
@@ -96,14 +95,14 @@ export function explainDroppedReply(
   return {
     cause: "stateless-acl",
     text: `an ACL allows the request (${allowed.row.name}), but the reply is not tracked, and is ${drop}`,
-    ...(canTrack && { fix: setOptionFix(zone, switchPortRef(port), ROUTER_PORT_ACL_OPTION, "true") }),
+    ...(canTrack && { fix: setOptionFix(zone, switchPortRef(port), ROUTER_PORT_ACL_OPTION.name, "true") }),
   };
 }
 
-function hasRouterPortAcls(view: ZoneView, { type, options }: LogicalSwitchPort): boolean {
+function hasRouterPortAcls(view: ZoneView, port: LogicalSwitchPort): boolean {
   return (
-    type === "router" &&
-    isTrue(options.get(ROUTER_PORT_ACL_OPTION)) &&
+    port.type === "router" &&
+    ROUTER_PORT_ACL_OPTION.get(port) &&
     !hasBehavior(view, "ignores-router-port-acl")
   );
 }
@@ -118,7 +117,7 @@ function findUnsupportedCondition(
   const routerPort = findPeerRouterPort(view, port);
   if (routerPort === undefined || !hasGatewayChassis(routerPort)) return "without a distributed gateway port";
   if (listLoadBalancers(view, ls).length > 0) return "on a switch with a load balancer";
-  return view.options.get("use_ct_inv_match") === "false" ? "with use_ct_inv_match=false" : undefined;
+  return CT_INVALID_MATCH_OPTION.get(view) === "false" ? "with use_ct_inv_match=false" : undefined;
 }
 
 /** Returns the name of a router port's connection table, which exists only on the active gateway. */

@@ -1,15 +1,10 @@
 /** Evaluates the ACLs of a logical switch. */
 
 import type { ZoneView } from "#core/model/index";
-import {
-  isTrue,
-  listLoadBalancers,
-  memoizeByIdentity,
-  memoizePerPass,
-  zoneOptionRef,
-} from "#core/model/index";
+import { listLoadBalancers, memoizeByIdentity, memoizePerPass, zoneOptionRef } from "#core/model/index";
 import { hasBehavior } from "#core/model/releases";
 import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
+import { APPLY_AFTER_LB_OPTION, DEFAULT_ACL_DROP_OPTION } from "#core/schema/keys/index";
 import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { MatchRule, MatchRuleOutcome } from "../routing/match-rules.ts";
 import { compileRule, sortRules } from "../routing/match-rules.ts";
@@ -19,9 +14,9 @@ import { lookupRules } from "./lookups.ts";
 /** An ACL pipeline stage. `after-lb` is the ingress stage that follows load balancing. */
 export type AclStage = "from-lport" | "after-lb" | "to-lport";
 
-function getAclStage({ direction, options }: ACL): AclStage {
-  if (direction === "to-lport") return direction;
-  return isTrue(options.get("apply-after-lb")) ? "after-lb" : "from-lport";
+function getAclStage(acl: ACL): AclStage {
+  if (acl.direction === "to-lport") return acl.direction;
+  return APPLY_AFTER_LB_OPTION.get(acl) ? "after-lb" : "from-lport";
 }
 
 interface AclRule extends MatchRule {
@@ -131,8 +126,7 @@ function buildDefaultDropRules(
   stage: AclStage,
   hasAcls: boolean,
 ): AclRule[] {
-  const option = "default_acl_drop";
-  if (!isTrue(view.options.get(option))) return [];
+  if (!DEFAULT_ACL_DROP_OPTION.get(view)) return [];
   const isOld =
     hasBehavior(view, "default-acl-drop-without-acls") &&
     listLoadBalancers(view, ls).some(({ vips }) => vips.size > 0);
@@ -140,10 +134,10 @@ function buildDefaultDropRules(
   const last = Number.POSITIVE_INFINITY;
   return [
     {
-      ...compileRule(hasAcls ? "1" : "ip", "drop", [option]),
+      ...compileRule(hasAcls ? "1" : "ip", "drop", [DEFAULT_ACL_DROP_OPTION.name]),
       tier: last,
       place: last,
-      row: zoneOptionRef(view, option),
+      row: zoneOptionRef(view, DEFAULT_ACL_DROP_OPTION),
     },
   ];
 }

@@ -1,9 +1,10 @@
 /** Matches packets against load balancer VIPs and sends them to the backends. */
 
 import type { RowRef, ZoneView } from "#core/model/index";
-import { isTrue, listLoadBalancerUuids, loadBalancerRef, memoizePerPass } from "#core/model/index";
+import { listLoadBalancerUuids, loadBalancerRef, memoizePerPass } from "#core/model/index";
 import { formatAddress, isSameAddress, parseAddress } from "#core/net/prefix";
 import { parseVip, parseVipPort } from "#core/net/vips";
+import { DISTRIBUTED_OPTION, STATELESS_NAT_OPTION } from "#core/schema/keys/index";
 import type { LoadBalancer, LogicalRouter, LogicalSwitch } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import type { TraceService } from "../routing/packet.ts";
@@ -97,8 +98,8 @@ export function isFromBackend(trace: LookupContext, router: LogicalRouter): bool
  * Checks whether a load balancer changes how its router handles every packet from a backend, even if the client
  * contacted the backend directly (lr_in_gw_redirect and lr_out_snat, observed in 26.03.1).
  */
-export function affectsBackendTraffic({ options }: LoadBalancer): boolean {
-  return ["use_stateless_nat", "distributed"].some((key) => isTrue(options.get(key)));
+export function affectsBackendTraffic(loadBalancer: LoadBalancer): boolean {
+  return STATELESS_NAT_OPTION.get(loadBalancer) || DISTRIBUTED_OPTION.get(loadBalancer);
 }
 
 /** Makes the verdict unknown for a packet from a backend for which `affectsBackendTraffic` holds. */

@@ -9,6 +9,7 @@ import { listRouterPorts, memoizeByIdentity } from "#core/model/index";
 import { findPortSwitch, hasLocalnetPort } from "#core/model/switch-ports";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { formatAddress, isSameAddress, parsePrefix } from "#core/net/prefix";
+import { ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { RouteExplanation } from "../explain/index.ts";
@@ -78,7 +79,7 @@ function findMissedRoute(
   const owner = target?.zone ?? paths.find((path) => path.zone !== zone)?.zone;
   if (prefix === null || owner === undefined) return null;
 
-  const table = view.nbIndexes.routerPortByName.get(step.from)?.options.get("route_table") ?? "";
+  const table = ROUTE_TABLE_OPTION.get(view.nbIndexes.routerPortByName.get(step.from)) ?? "";
   const [best] = lookupRoutes(view, router, packet, table);
   // After SNAT, the packet no longer matches the src-ip route that it has taken.
   const route = best?.route ?? step.route;

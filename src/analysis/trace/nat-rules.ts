@@ -1,7 +1,7 @@
 /** Selects the NAT rule for a packet, with the priorities of the logical flows that ovn-northd generates. */
 
 import type { RowRef, ZoneView } from "#core/model/index";
-import { isTrue, listNatPorts, listRouterPorts, memoizeByIdentity, memoizePerPass } from "#core/model/index";
+import { listNatPorts, listRouterPorts, memoizeByIdentity, memoizePerPass } from "#core/model/index";
 import type { Address, Prefix } from "#core/net/prefix";
 import {
   clearHostBits,
@@ -11,6 +11,7 @@ import {
   parseAddress,
   parsePrefix,
 } from "#core/net/prefix";
+import { STATELESS_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, NAT } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import { compileRule } from "../routing/match-rules.ts";
@@ -75,7 +76,7 @@ export const listNatRules = memoizePerPass(
       const hasBothSets = nat.allowed_ext_ips !== null && nat.exempted_ext_ips !== null;
       if (external === null || logical?.family !== external.family || hasBothSets) return [];
       const name = `${nat.type} ${nat.logical_ip} ${nat.external_ip}`;
-      const isStateless = nat.type === "dnat_and_snat" && isTrue(nat.options.get("stateless"));
+      const isStateless = nat.type === "dnat_and_snat" && STATELESS_OPTION.get(nat);
       return [{ nat, row: { database: "nb", table: "NAT", uuid, name }, external, logical, isStateless }];
     });
   },

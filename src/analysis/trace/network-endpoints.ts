@@ -34,6 +34,7 @@ import {
   parseNexthop,
   parseRoutePrefix,
 } from "#core/net/prefix";
+import { DATAPATH_TYPE_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
 import type { EdgeNetwork, NetworkTarget, TraceState } from "./trace-state.ts";
@@ -175,7 +176,7 @@ export const getChassisClass = memoizePerPass((view: ZoneView, chassis: Chassis)
   const encaps = view.sb.Encap.follow(chassis.encaps).map(({ type, ip, options }) =>
     JSON.stringify([type, ip.includes(":"), [...options]]),
   );
-  return JSON.stringify([encaps.sort(), chassis.transport_zones, chassis.other_config.get("datapath-type")]);
+  return JSON.stringify([encaps.sort(), chassis.transport_zones, DATAPATH_TYPE_KEY.get(chassis)]);
 });
 
 function isRouterBinding({ type }: { readonly type: string }): boolean {

@@ -10,6 +10,7 @@ import { isOnTransitSwitch } from "#core/model/transit-ports";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, formatSupernet, parsePrefix } from "#core/net/prefix";
 import type { PortBinding, Route } from "#core/schema/ic-sb";
+import { PORT_ROUTER_KEY, TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { PeerNetwork } from "#deployment/peer-networks";
 import { findPortByAddress, listPeerNetworks, listStaticTransitRoutes } from "#deployment/peer-networks";
@@ -57,9 +58,7 @@ export function startFromPeer(
   const { view } = trace.zone;
   const onRouters = origin.ports.flatMap(({ logical_port: name }): NextStage[] => {
     const port = view.nbIndexes.routerPortByName.get(name);
-    const router = port?.options.has("interconn-tr")
-      ? view.nbIndexes.routerByPort.get(port._uuid)
-      : undefined;
+    const router = TRANSIT_ROUTER_OPTION.has(port) ? view.nbIndexes.routerByPort.get(port?._uuid) : undefined;
     if (port === undefined || router === undefined) return [];
     const step = { zone: origin.zone, row: routerRef(router), from: name, port: name, to: trace.zone.name };
     return [{ to: "router", trace: addSteps(trace, { kind: "transit", ...step }), port }];
@@ -81,12 +80,12 @@ export function startFromPeer(
 
 /** Lists the ports of the same router on all transit switches. */
 function listSiblingPorts({ ic }: DeploymentState, port: PortBinding): PortBinding[] {
-  const router = port.external_ids.get("router-id");
+  const router = PORT_ROUTER_KEY.get(port);
   return router === undefined ? [] : (groupPortsByRouter(ic).get(router) ?? []);
 }
 
 const groupPortsByRouter = memoizeByIdentity(({ icSb }: ZoneView) =>
-  groupByKeys([...icSb.Port_Binding], (port) => [port.external_ids.get("router-id")]),
+  groupByKeys([...icSb.Port_Binding], (port) => [PORT_ROUTER_KEY.get(port)]),
 );
 
 /** The routes of the readable zones, by transit switch and prefix. */

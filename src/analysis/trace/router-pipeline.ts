@@ -21,6 +21,7 @@ import { findPortSwitch, hasLocalnetPort } from "#core/model/switch-ports";
 import { hostKeys } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, isSameAddress, parseNexthop, parsePrefix, prefixContains } from "#core/net/prefix";
+import { GATEWAY_MTU_OPTION, REDIRECT_TYPE_OPTION, ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
 import { compareNatural } from "#core/util/natural-order";
@@ -98,7 +99,7 @@ export function routePacket(
       addObstacle(trace, { cause: "hop-limit", text: `TTL exceeded after ${MAX_ROUTER_HOPS} routers`, row }),
     );
   const now: TraceState = updateTrace(trace, { visited: [...trace.visited, visitKey] });
-  const table = port?.options.get("route_table") ?? "";
+  const table = ROUTE_TABLE_OPTION.get(port) ?? "";
   recordLookup(now, { kind: "routes", router, routeTable: table });
   const choices = lookupRoutes(view, router, packet, table);
   if (choices.length === 0) {
@@ -194,7 +195,7 @@ function forwardToNexthop(
   const configured = taken && view.nb.Logical_Router_Static_Route.get(taken.row.uuid)?.nexthop;
   if (isSameAddress(nexthop, trace.packet.destination) && (taken === null || parseNexthop(configured ?? "")))
     recordLookup(trace, { kind: "nexthop" });
-  const mtu = Number(port.options.get("gateway_mtu")) || null;
+  const mtu = Number(GATEWAY_MTU_OPTION.get(port)) || null;
   const sent = addSteps(checkRouteSettings(trace, taken), {
     kind: "router",
     zone,
@@ -292,7 +293,7 @@ function redirectToGateway(trace: TraceState, port: LogicalRouterPort): TraceSta
  */
 function checkBridgedRedirect(trace: TraceState, port: LogicalRouterPort, gateway: Chassis): TraceState {
   const { chassis, zone } = trace;
-  if (port.options.get("redirect-type") !== "bridged" || chassis?._uuid === gateway._uuid) return trace;
+  if (REDIRECT_TYPE_OPTION.get(port) !== "bridged" || chassis?._uuid === gateway._uuid) return trace;
   const row = routerPortRef(port);
   const ls = findAttachedSwitch(zone.view, port);
   if (chassis === null || ls === undefined || hasLocalnetPort(zone.view, ls))
@@ -304,7 +305,7 @@ function checkBridgedRedirect(trace: TraceState, port: LogicalRouterPort, gatewa
   const text =
     `router port ${port.name} has options:redirect-type=bridged, ` +
     `and switch ${ls.name} has no localnet port to reach chassis ${gateway.name} from ${chassis.name}`;
-  const fix = removeOptionFix(zone, row, "redirect-type");
+  const fix = removeOptionFix(zone, row, REDIRECT_TYPE_OPTION.name);
   // ovn-trace(8) does not take the packet's chassis into account.
   return addObstacle(updateTrace(trace, { openSegment: null }), {
     cause: "no-localnet-port",

@@ -8,6 +8,7 @@ import type { RowRef } from "#core/model/index";
 import type { PortFault } from "#core/model/router-link-faults";
 import { GATEWAY_FAULT_KINDS } from "#core/model/router-link-faults";
 import type { Address, Prefix } from "#core/net/prefix";
+import { DATAPATH_TYPE_KEY } from "#core/schema/keys/index";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Chassis, PortBinding } from "#core/schema/sb";
 import type { ZoneState } from "#deployment/state/deployment-state";
@@ -309,8 +310,8 @@ function checkPacketMark(trace: TraceState, sender: Chassis): TraceState {
 }
 
 /** Checks whether a chassis forwards packets in ovs-vswitchd, as with DPDK, instead of in the kernel. */
-export function usesUserspaceDatapath({ other_config: config }: Chassis): boolean {
-  return ["netdev", "dummy"].includes(config.get("datapath-type") ?? "");
+export function usesUserspaceDatapath(chassis: Chassis): boolean {
+  return ["netdev", "dummy"].includes(DATAPATH_TYPE_KEY.get(chassis) ?? "");
 }
 
 /** Checks whether an obstacle explains why a packet tries to leave its zone from a chassis that is not a gateway. */

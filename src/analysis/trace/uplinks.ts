@@ -3,6 +3,7 @@
 import type { ZoneView } from "#core/model/index";
 import { memoizePerPass, switchPortRef } from "#core/model/index";
 import { hasLocalnetPort, listSwitchPorts } from "#core/model/switch-ports";
+import { BRIDGE_MAPPINGS_KEY, NETWORK_NAME_OPTION } from "#core/schema/keys/index";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
 import type { TraceState } from "./trace-state.ts";
@@ -28,7 +29,7 @@ export function checkBridgeMapping(
   chassis = trace.chassis,
 ): TraceState {
   if (chassis === null || hasBridgeMapping(chassis, port)) return trace;
-  const network = port.options.get("network_name") ?? "";
+  const network = NETWORK_NAME_OPTION.get(port) ?? "";
   const text = `ovn-bridge-mappings of chassis ${chassis.name} lacks network "${network}" of localnet port ${port.name}`;
   // ovn-trace(8) does not take the packet's chassis into account.
   return addObstacle(updateTrace(trace, { openSegment: null }), {
@@ -65,11 +66,10 @@ const listLocalnetPorts = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
 );
 
 /** A chassis that does not publish its mappings is assumed to have the mapping. */
-function hasBridgeMapping({ other_config: config }: Chassis, { options }: LogicalSwitchPort): boolean {
-  const prefix = `${options.get("network_name") ?? ""}:`;
+function hasBridgeMapping(chassis: Chassis, port: LogicalSwitchPort): boolean {
+  const prefix = `${NETWORK_NAME_OPTION.get(port) ?? ""}:`;
   return (
-    config
-      .get("ovn-bridge-mappings")
+    BRIDGE_MAPPINGS_KEY.get(chassis)
       ?.split(",")
       .some((mapping) => mapping.startsWith(prefix)) ?? true
   );

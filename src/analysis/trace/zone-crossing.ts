@@ -8,6 +8,7 @@ import { icPortRef, routerPortRef, routerRef, switchPortRef, switchRef } from "#
 import type { PortFault } from "#core/model/router-link-faults";
 import { findGatewayFault } from "#core/model/router-link-faults";
 import { findPeerRouterPort, findPortSwitch } from "#core/model/switch-ports";
+import { TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
 import { describeMissingDatapath, findDatapathLocality } from "#deployment/local-datapaths";
@@ -145,9 +146,9 @@ export function crossTransitRouter(
   own: LogicalRouterPort,
 ): { readonly trace: TraceState; readonly port?: LogicalRouterPort } | null {
   const { name: zone, view } = trace.zone;
-  const { name, options } = own;
-  const owner = options.has("interconn-tr") ? findPortOwner(deployment, name) : undefined;
-  if (owner === undefined && options.has("interconn-tr") && !deployment.isAvailable("icSb"))
+  const { name } = own;
+  const owner = TRANSIT_ROUTER_OPTION.has(own) ? findPortOwner(deployment, name) : undefined;
+  if (owner === undefined && TRANSIT_ROUTER_OPTION.has(own) && !deployment.isAvailable("icSb"))
     return { trace: reportUnavailableOwner(trace, routerPortRef(own)) };
   if (owner === undefined || owner.name === zone) return null;
   const port = owner.view?.nbIndexes.routerPortByName.get(name);

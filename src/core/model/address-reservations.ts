@@ -5,6 +5,12 @@
 import type { Prefix } from "../net/prefix.ts";
 import { clearHostBits, parsePrefix } from "../net/prefix.ts";
 import type { TransitSwitch } from "../schema/ic-nb.ts";
+import {
+  INCUS_IPV4_SUBNET_KEY,
+  INCUS_IPV6_SUBNET_KEY,
+  KUBE_OVN_SUBNET_KEY,
+  SUBNET_KEY,
+} from "../schema/keys/index.ts";
 
 /**
  * The prefix of the `external_ids` keys that reserve addresses on a transit switch, as in
@@ -34,9 +40,9 @@ export function listReservations(
 }
 
 /** Returns the subnets that an operator, kube-ovn or Incus has recorded for a transit switch. */
-export function listDeclaredSubnets({ other_config, external_ids }: TransitSwitch): Prefix[] {
-  const incusSubnets = ["incus-subnet-ipv4", "incus-subnet-ipv6"].map((key) => external_ids.get(key)).join();
-  const subnets = other_config.get("subnet") ?? external_ids.get("subnet") ?? incusSubnets;
+export function listDeclaredSubnets(ts: TransitSwitch): Prefix[] {
+  const incusSubnets = [INCUS_IPV4_SUBNET_KEY.get(ts), INCUS_IPV6_SUBNET_KEY.get(ts)].join();
+  const subnets = SUBNET_KEY.get(ts) ?? KUBE_OVN_SUBNET_KEY.get(ts) ?? incusSubnets;
   return subnets
     .split(/[\s,]+/)
     .flatMap((text) => parsePrefix(text) ?? [])

@@ -1,11 +1,11 @@
 /** The chassis in a zone's SB, and the ports that they have claimed. */
 
+import { IS_INTERCONN_KEY, ROUTER_CHASSIS_OPTION } from "../schema/keys/index.ts";
 import type { LogicalRouter } from "../schema/nb.ts";
 import type { Chassis, PortBinding } from "../schema/sb.ts";
 import { formatRedirectPortName } from "./gateway-ports.ts";
 import { isLocalChassis } from "./transit-ports.ts";
 import type { ZoneView } from "./zone-view.ts";
-import { isTrue } from "./zone-view.ts";
 
 /** The reason why other zones cannot use a chassis that is missing from the Gateway table. */
 export const NOT_REGISTERED = "is not registered in IC-SB";
@@ -13,8 +13,8 @@ export const NOT_REGISTERED = "is not registered in IC-SB";
 /**
  * Checks whether a chassis has tunnels to other zones (`external_ids:ovn-is-interconn`, ovn-controller(8)).
  */
-export function isIcGateway({ other_config: config }: Chassis): boolean {
-  return isTrue(config.get("is-interconn"));
+export function isIcGateway(chassis: Chassis): boolean {
+  return IS_INTERCONN_KEY.get(chassis);
 }
 
 /** Returns a zone's own interconnection gateways, sorted by name. */
@@ -64,8 +64,8 @@ export function findRedirectChassis(view: ZoneView, port: string): Chassis | und
  * Returns the name of the chassis on which a gateway router runs (`options:chassis`, ovn-nb(5)), or null for a
  * distributed router.
  */
-export function getPinnedChassis({ options }: LogicalRouter): string | null {
-  return options.get("chassis") ?? null;
+export function getPinnedChassis(router: LogicalRouter): string | null {
+  return ROUTER_CHASSIS_OPTION.get(router) ?? null;
 }
 
 /** Checks whether a router runs on one chassis. See `getPinnedChassis`. */

@@ -1,5 +1,6 @@
 /** Maps SB datapaths to NB logical routers and their dynamic routes. */
 import type { Uuid } from "ovsdb-client-ts";
+import { DATAPATH_ROUTER_KEY, DATAPATH_SWITCH_KEY } from "../schema/keys/index.ts";
 import type { LogicalRouter } from "../schema/nb.ts";
 import type { DatapathBinding, LearnedRoute } from "../schema/sb.ts";
 import type { ChangeBatchContext, RowChange } from "./row-changes.ts";
@@ -17,8 +18,8 @@ export function findOldAndNewRouterIds(view: ZoneView, batch: ChangeBatchContext
   return [...new Set(rows.flatMap((row) => (row === undefined ? [] : (getDatapathRouterId(row) ?? []))))];
 }
 
-function getDatapathRouterId({ nb_uuid, external_ids }: DatapathBinding): Uuid | undefined {
-  return nb_uuid ?? external_ids.get("logical-router");
+function getDatapathRouterId(datapath: DatapathBinding): Uuid | undefined {
+  return datapath.nb_uuid ?? DATAPATH_ROUTER_KEY.get(datapath);
 }
 
 /**
@@ -41,4 +42,9 @@ export function findRoutesAffectedByDatapath(
 export function listDynamicRoutes(view: ZoneView, router: LogicalRouter): LearnedRoute[] {
   const datapaths = [...view.sbIndexes.datapathByRouter.find(router._uuid)];
   return datapaths.flatMap((datapath) => [...view.sbIndexes.learnedRouteByDatapath.find(datapath._uuid)]);
+}
+
+/** Returns the UUID of the NB switch or router of a datapath. */
+export function getDatapathNbUuid(datapath: DatapathBinding): string | undefined {
+  return datapath.nb_uuid ?? DATAPATH_SWITCH_KEY.get(datapath) ?? DATAPATH_ROUTER_KEY.get(datapath);
 }

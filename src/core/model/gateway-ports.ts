@@ -1,5 +1,6 @@
 /** Determines how ovn-northd treats a router's gateway ports and NAT rules, using only NB. */
 import { parseAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
+import { ROUTER_CHASSIS_OPTION } from "../schema/keys/index.ts";
 import type { LogicalRouter, LogicalRouterPort, NAT } from "../schema/nb.ts";
 import { memoizePerPass } from "./memoize.ts";
 import type { ZoneView } from "./zone-view.ts";
@@ -47,7 +48,7 @@ export function listNatPorts(
   ports: readonly LogicalRouterPort[],
   rule: NAT,
 ): readonly LogicalRouterPort[] {
-  if (router.options.has("chassis")) return ports;
+  if (ROUTER_CHASSIS_OPTION.has(router)) return ports;
   const gatewayPorts = ports.filter(hasGatewayChassis);
   if (rule.gateway_port !== null) return gatewayPorts.filter(({ _uuid }) => _uuid === rule.gateway_port);
   if (gatewayPorts.length <= 1) return gatewayPorts;

@@ -5,6 +5,8 @@
  * the recorded UUID, the controller must not delete local rows just because they are missing from that
  * database.
  */
+
+import { IC_NB_UUID_KEY, IC_SB_UUID_KEY } from "../schema/keys/index.ts";
 import { summarizeNames } from "../util/summarize-names.ts";
 import type { IcDatabaseName } from "./databases.ts";
 import type { Diagnostic } from "./diagnostic.ts";
@@ -12,10 +14,6 @@ import { memoizePerPass } from "./memoize.ts";
 import { TRANSIT_ROUTERS_FEATURE, TRANSIT_SWITCH_PORTS_FEATURE } from "./schema-features.ts";
 import { nbGlobalRef } from "./zone-options.ts";
 import type { ZoneView } from "./zone-view.ts";
-
-/** The `NB_Global.external_ids` keys that store the UUIDs of IC_NB_Global and IC_SB_Global. */
-export const IC_NB_UUID_KEY = "interconn-nb";
-export const IC_SB_UUID_KEY = "interconn-sb";
 
 /** For each IC database, the table whose only row identifies the database. */
 export const IC_GLOBAL_TABLES = { icNb: "IC_NB_Global", icSb: "IC_SB_Global" } as const;
@@ -71,7 +69,7 @@ export function getIcDatabaseIdentity(
     database === "icNb"
       ? [IC_NB_UUID_KEY, icNb.IC_NB_Global.first()]
       : [IC_SB_UUID_KEY, icSb.IC_SB_Global.first()];
-  return { recorded: nb.NB_Global.first()?.external_ids.get(key) ?? null, current: globalRow?._uuid ?? null };
+  return { recorded: key.get(nb.NB_Global.first()) ?? null, current: globalRow?._uuid ?? null };
 }
 
 /** Returns the recorded UUID of IC_NB_Global, or null. */
@@ -119,7 +117,7 @@ export function describeOrphans(view: ZoneView): Diagnostic | null {
     reason: IC_NB_RESET_REASON,
     text:
       `${summary}. Restore IC-NB from a backup, or recreate the missing resources: ${fixes.join(", and ")}. ` +
-      `To delete them from this zone instead: ovn-nbctl remove NB_Global . external_ids ${IC_NB_UUID_KEY}`,
+      `To delete them from this zone instead: ovn-nbctl remove NB_Global . external_ids ${IC_NB_UUID_KEY.name}`,
     summary,
     subject: nbGlobalRef(view),
   };

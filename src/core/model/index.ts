@@ -28,6 +28,7 @@ export {
   findOldAndNewRouterIds,
   findRouterIdByDatapath,
   findRoutesAffectedByDatapath,
+  getDatapathNbUuid,
   listDynamicRoutes,
 } from "./datapaths.ts";
 export type { DecidingRow, Diagnostic, RowRef } from "./diagnostic.ts";
@@ -43,7 +44,7 @@ export {
   switchRef,
   toRowRef,
 } from "./diagnostic.ts";
-export { hasDynamicRouting, isDynamicIcRoute, NO_DYNAMIC_LEARNING_OPTION } from "./dynamic-routing.ts";
+export { hasDynamicRouting, isDynamicIcRoute } from "./dynamic-routing.ts";
 export { formatGatewayDrainOption, hasGatewayDrainRecord, listDrainedGateways } from "./gateway-drain.ts";
 export type { GatewayPriority } from "./gateway-ports.ts";
 export {
@@ -70,8 +71,6 @@ export {
   getRecordedIcNbUuid,
   IC_GLOBAL_TABLES,
   IC_NB_RESET_REASON,
-  IC_NB_UUID_KEY,
-  IC_SB_UUID_KEY,
   isIcDatabaseReplaced,
 } from "./ic-database-reset.ts";
 export {
@@ -104,8 +103,6 @@ export { isRouteReason, REASON_CODES } from "./reason-codes.ts";
 export type { ZoneOwnedRow } from "./reassigned-rows.ts";
 export type { Aggregate } from "./route-aggregates.ts";
 export {
-  AGGREGATE_KEY,
-  AGGREGATE_OPTION,
   findCoveringAggregate,
   getPortAggregates,
   isAggregateRoute,
@@ -182,19 +179,14 @@ export { isSameIdentity } from "./zone-identity.ts";
 export type { OptionRef, PrefixFilter } from "./zone-options.ts";
 export {
   createPrefixFilter,
-  DRAINED_OPTION,
-  getNumericZoneOption,
   getZoneFilter,
   isDrained,
   isDrainReverted,
   isStrict,
   nbGlobalRef,
-  parseOptionNumber,
-  STRICT_OPTION,
-  USABLE_ONLY_OPTION,
   zoneOptionRef,
 } from "./zone-options.ts";
 export type { ZoneOwnedTable, ZoneOwnerColumn, ZoneTableRow } from "./zone-owned-rows.ts";
 export { isOwnedByZone, ZONE_OWNED_TABLES } from "./zone-owned-rows.ts";
 export type { IcSbAccess, ReconcileContext, ZoneSources } from "./zone-view.ts";
-export { defineIndexes, isTrue, ZoneView } from "./zone-view.ts";
+export { defineIndexes, ZoneView } from "./zone-view.ts";

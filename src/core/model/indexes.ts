@@ -5,6 +5,14 @@
 
 import { hostKeys } from "../net/port-addresses.ts";
 import { listVipPrefixes } from "../net/vips.ts";
+import {
+  DATAPATH_ROUTER_KEY,
+  PORT_ROUTER_KEY,
+  ROUTER_PORT_OPTION,
+  TRANSIT_ROUTER_OPTION,
+  TRANSIT_SWITCH_KEY,
+  TRANSIT_SWITCH_PORT_OPTION,
+} from "../schema/keys/index.ts";
 import type { CountedTables } from "./counted-tables.ts";
 import type { Schemas } from "./databases.ts";
 import { isLearnedRoute, joinKey, networkKey, prefixKey } from "./keys.ts";
@@ -22,14 +30,14 @@ export function createIcNbIndexes(tables: CountedTables<Schemas["icNb"]>) {
 export function createNbIndexes(tables: CountedTables<Schemas["nb"]>) {
   return {
     switchByTransitSwitch: tables.Logical_Switch.indexBy("interconn-ts", (row) =>
-      row.other_config.get("interconn-ts"),
+      TRANSIT_SWITCH_KEY.get(row),
     ),
     /**
      * This index covers only transit switches, because other switches have many ports that are irrelevant to
      * interconnection.
      */
     switchByPort: tables.Logical_Switch.indexBy("port of a transit switch", (row) =>
-      row.other_config.has("interconn-ts") ? row.ports : undefined,
+      TRANSIT_SWITCH_KEY.has(row) ? row.ports : undefined,
     ),
     switchPortByName: tables.Logical_Switch_Port.index("name"),
     remotePortByName: tables.Logical_Switch_Port.indexBy("name of a remote port", (row) =>
@@ -37,16 +45,16 @@ export function createNbIndexes(tables: CountedTables<Schemas["nb"]>) {
     ),
     switchPortByType: tables.Logical_Switch_Port.index("type"),
     switchPortByRouterPort: tables.Logical_Switch_Port.indexBy("router-port", (row) =>
-      row.options.get("router-port"),
+      ROUTER_PORT_OPTION.get(row),
     ),
     switchPortByTransitSwitchPort: tables.Logical_Switch_Port.indexBy("interconn-tsp", (row) =>
-      row.options.get("interconn-tsp"),
+      TRANSIT_SWITCH_PORT_OPTION.get(row),
     ),
     routerByTransitRouter: tables.Logical_Router.indexBy("interconn-tr", (row) =>
-      row.options.get("interconn-tr"),
+      TRANSIT_ROUTER_OPTION.get(row),
     ),
     routerPortByTransitRouterPort: tables.Logical_Router_Port.indexBy("interconn-tr", (row) =>
-      row.options.get("interconn-tr"),
+      TRANSIT_ROUTER_OPTION.get(row),
     ),
     addressSetByName: tables.Address_Set.index("name"),
     portGroupByName: tables.Port_Group.index("name"),
@@ -82,7 +90,7 @@ export function createSbIndexes(tables: CountedTables<Schemas["sb"]>) {
     portByDatapath: tables.Port_Binding.index("datapath"),
     datapathByRouter: tables.Datapath_Binding.indexBy(
       "router",
-      (row) => row.nb_uuid ?? row.external_ids.get("logical-router"),
+      (row) => row.nb_uuid ?? DATAPATH_ROUTER_KEY.get(row),
     ),
     addressSetByName: tables.Address_Set.index("name"),
     learnedRouteByDatapath: tables.Learned_Route.index("datapath"),
@@ -113,9 +121,9 @@ export function createIcSbIndexes(
     ),
     portByZone: tables.Port_Binding.index("availability_zone"),
     portByAddress: tables.Port_Binding.indexBy("address", (row) => hostKeys([row.address])),
-    portByRouter: tables.Port_Binding.indexBy("router-id", (row) => row.external_ids.get("router-id")),
+    portByRouter: tables.Port_Binding.indexBy("router-id", (row) => PORT_ROUTER_KEY.get(row)),
     portByRouterAndSwitch: tables.Port_Binding.indexBy("router-id and switch", (row) => {
-      const router = row.external_ids.get("router-id");
+      const router = PORT_ROUTER_KEY.get(row);
       return router === undefined ? undefined : joinKey(router, row.transit_switch);
     }),
     routeByZone: tables.Route.index("availability_zone"),

@@ -12,6 +12,7 @@ import {
   parseRoutePrefix,
   unmapIpv4,
 } from "../net/prefix.ts";
+import { LEARNED_ROUTE_KEY } from "../schema/keys/index.ts";
 
 const SEPARATOR = "\u0000";
 
@@ -70,7 +71,7 @@ export function addressKey(text: string): string {
 export function getLearnedRouteSource(route: {
   readonly external_ids: ReadonlyMap<string, string>;
 }): Uuid | undefined {
-  const text = route.external_ids.get("ic-learned-route");
+  const text = LEARNED_ROUTE_KEY.get(route);
   return text === undefined ? undefined : toUuid(text);
 }
 

@@ -15,6 +15,8 @@
  * one lock for each kind of unfinished work, and releases the others.
  */
 import { createHash } from "node:crypto";
+import { CERTIFICATE_EXPIRY_KEY, CONTROLLER_MODE_KEY, CONTROLLER_PROBLEM_KEY } from "../schema/keys/index.ts";
+import type { NBGlobal } from "../schema/nb.ts";
 
 /** The names of the locks that carry the challenges for one responder. */
 export interface ChallengeLocks {
@@ -71,18 +73,6 @@ export function getPendingMoveLock(zone: string, gateway: string | null): string
   return `ovn_ic_${hashName(zone)}_move_${gateway === null ? "any" : hashName(gateway)}`;
 }
 
-/** The keys in `NB_Global.external_ids` under which a controller publishes its status when it changes. */
-export const CONTROLLER_STATUS_KEYS = {
-  /** Why the controller cannot work, as a phrase such as `cannot connect to IC-SB: ...`. Absent if it can. */
-  problem: "interconn-problem",
-  /** The expiry date of the controller's certificate: ISO 8601, UTC. Absent without TLS. */
-  certificateExpiry: "interconn-cert-expiry",
-  /** `cron` if the zone runs `ovn-icctl sync --once` periodically instead of a controller. */
-  mode: "interconn-mode",
-  /** The seconds between two such runs. Absent if the operator has not stated them. */
-  cronInterval: "interconn-cron-interval",
-} as const;
-
 /** The status that a zone's controller has published. It can be outdated if the controller has stopped. */
 export interface PublishedControllerStatus {
   readonly problem: string | null;
@@ -92,12 +82,12 @@ export interface PublishedControllerStatus {
 
 /** Reads the published status from `NB_Global.external_ids`. An invalid date is treated as absent. */
 export function readControllerStatus(
-  ids: ReadonlyMap<string, string> | undefined,
+  global: Pick<NBGlobal, "external_ids"> | undefined,
 ): PublishedControllerStatus {
-  const expiry = ids?.get(CONTROLLER_STATUS_KEYS.certificateExpiry) ?? "";
+  const expiry = CERTIFICATE_EXPIRY_KEY.get(global) ?? "";
   return {
-    problem: ids?.get(CONTROLLER_STATUS_KEYS.problem) || null,
+    problem: CONTROLLER_PROBLEM_KEY.get(global) || null,
     certificateExpiry: Number.isNaN(Date.parse(expiry)) ? null : expiry,
-    runsFromCron: ids?.get(CONTROLLER_STATUS_KEYS.mode) === "cron",
+    runsFromCron: CONTROLLER_MODE_KEY.get(global) === "cron",
   };
 }

@@ -1,9 +1,11 @@
 /** Recognizes the rows that OpenStack Neutron creates. */
+
+import { NEUTRON_PORT_NAME_KEY, NEUTRON_ROUTER_NAME_KEY } from "../schema/keys/index.ts";
 import type { LogicalRouter, LogicalSwitchPort } from "../schema/nb.ts";
 
 /** Returns the name that OpenStack shows for a router. The router's name in NB is `neutron-UUID`. */
 export function getNeutronRouterName(router: Pick<LogicalRouter, "external_ids">): string | undefined {
-  return router.external_ids.get("neutron:router_name");
+  return NEUTRON_ROUTER_NAME_KEY.get(router);
 }
 
 /** Checks whether Neutron manages a router. */
@@ -13,7 +15,7 @@ export function isNeutronRouter(router: Pick<LogicalRouter, "external_ids">): bo
 
 /** Returns the name that OpenStack shows for a port. The port's name in NB is a UUID. */
 export function getNeutronPortName(port: Pick<LogicalSwitchPort, "external_ids">): string | undefined {
-  return port.external_ids.get("neutron:port_name");
+  return NEUTRON_PORT_NAME_KEY.get(port);
 }
 
 /**

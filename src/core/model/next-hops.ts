@@ -11,6 +11,7 @@ import { hostKeys } from "../net/port-addresses.ts";
 import type { Address } from "../net/prefix.ts";
 import { formatAddress, parseNexthop, parsePrefix, prefixContains, unmapIpv4 } from "../net/prefix.ts";
 import type { PortBinding, Route } from "../schema/ic-sb.ts";
+import { TRANSIT_ROUTER_OPTION } from "../schema/keys/index.ts";
 import type {
   BFD,
   LogicalRouter,
@@ -254,7 +255,7 @@ const isJoinSwitch = memoizePerPass((view: ZoneView, ls: LogicalSwitch) => {
 
 function findTransitRouterEnd({ nbIndexes }: ZoneView, port: LogicalRouterPort) {
   for (const end of [port, nbIndexes.routerPortByName.get(port.peer)]) {
-    const transit = end && nbIndexes.routerByPort.get(end._uuid)?.options.get("interconn-tr");
+    const transit = end && TRANSIT_ROUTER_OPTION.get(nbIndexes.routerByPort.get(end._uuid));
     if (end !== undefined && transit !== undefined) return { transit, port: end.name };
   }
   return undefined;

@@ -1,16 +1,17 @@
 /** The RBAC problems that affect a whole controller. */
 
+import { RBAC_ENABLED_OPTION } from "../schema/keys/index.ts";
 import { shellQuote } from "../util/printable.ts";
 import { SCHEMAS } from "./databases.ts";
 import type { Diagnostic } from "./diagnostic.ts";
-import { RBAC_ENABLED_OPTION, ZONE_ROLE } from "./rbac/index.ts";
+import { ZONE_ROLE } from "./rbac/index.ts";
 import { nbGlobalRef } from "./zone-options.ts";
 import type { ZoneView } from "./zone-view.ts";
 
 /** Checks whether `rbac enable` has recorded in an IC database that RBAC is enabled. */
 export function isRbacEnabled({ icNb, icSb }: ZoneView, database: "icNb" | "icSb"): boolean {
   const global = database === "icNb" ? icNb.IC_NB_Global.first() : icSb.IC_SB_Global.first();
-  return global?.options.has(RBAC_ENABLED_OPTION) === true;
+  return RBAC_ENABLED_OPTION.has(global);
 }
 
 /**

@@ -5,6 +5,13 @@
 
 import { isLinkLocalNexthop, parseAddress } from "../net/prefix.ts";
 import type { Route } from "../schema/ic-sb.ts";
+import {
+  DENY_LEARN_OPTION,
+  LEARN_LB_OPTION,
+  NORTHD_VERSION_OPTION,
+  ROUTE_ROUTER_KEY,
+  ROUTE_SOURCE_KEY,
+} from "../schema/keys/index.ts";
 import { compareNatural } from "../util/natural-order.ts";
 import { getRecordedIcNbUuid } from "./ic-database-reset.ts";
 import { memoizePerPass } from "./memoize.ts";
@@ -115,8 +122,8 @@ export function detectSchemaRelease(
 }
 
 /** Returns the version of the zone's ovn-northd, such as `23.03.1`, or null if it has not reported one. */
-export function getNorthdVersion({ options }: Pick<ZoneView, "options">): string | null {
-  return /^\d{2}\.\d{2}\.\d+/.exec(options.get("northd_internal_version") ?? "")?.[0] ?? null;
+export function getNorthdVersion(view: Pick<ZoneView, "options">): string | null {
+  return /^\d{2}\.\d{2}\.\d+/.exec(NORTHD_VERSION_OPTION.get(view) ?? "")?.[0] ?? null;
 }
 
 /** Checks whether a zone runs a release that the tables do not describe, and so may support unknown options. */
@@ -163,19 +170,20 @@ export const detectController = memoizePerPass((view: ZoneView): ZoneController 
 });
 
 /** Checks whether OVN's controller advertised a route before 23.09. */
-export function lacksRouterId({ external_ids: ids }: Route): boolean {
-  return ids.has("nb-id") && !ids.has("lr-id");
+export function lacksRouterId(route: Route): boolean {
+  return ROUTE_SOURCE_KEY.has(route) && !ROUTE_ROUTER_KEY.has(route);
 }
 
 /** OVN's controller advertises a link-local next hop if the transit port has no IPv6 address. */
-export function hasLinkLocalNexthop({ nexthop, external_ids: ids }: Route): boolean {
-  const address = ids.has("nb-id") && nexthop.includes(":") ? parseAddress(nexthop) : null;
+export function hasLinkLocalNexthop(route: Route): boolean {
+  const address =
+    ROUTE_SOURCE_KEY.has(route) && route.nexthop.includes(":") ? parseAddress(route.nexthop) : null;
   return address !== null && isLinkLocalNexthop(address);
 }
 
 /** OVN's controller advertises the discard route of an aggregate like any other static route. */
-function advertisesDiscardRoute({ nb }: ZoneView, { external_ids: ids }: Route): boolean {
-  const source = nb.Logical_Router_Static_Route.get(ids.get("nb-id"));
+function advertisesDiscardRoute({ nb }: ZoneView, route: Route): boolean {
+  const source = nb.Logical_Router_Static_Route.get(ROUTE_SOURCE_KEY.get(route));
   return source !== undefined && isAggregateRoute(source);
 }
 
@@ -190,7 +198,7 @@ export function describeController({ kind, release }: ZoneController): string {
  * of this project's extensions. Returns undefined if the option is unrelated to interconnection.
  */
 export function getOptionRelease(option: string, table: string): string | null | undefined {
-  return option === "ic-route-deny-learn" && table === "NB_Global" ? null : OPTION_RELEASES.get(option);
+  return option === DENY_LEARN_OPTION.name && table === "NB_Global" ? null : OPTION_RELEASES.get(option);
 }
 
 /** Checks whether a controller supports an option in a table. Returns null if that is unknown. */
@@ -202,7 +210,7 @@ export function supportsOption(
   const since = getOptionRelease(option, table);
   if (since === undefined || since === OLDEST_TESTED_RELEASE || kind === "ovn-ic-tools") return true;
   // Older releases behave as if this option were enabled, so it can be set in preparation for an upgrade.
-  if (option === "ic-route-learn-lb") return true;
+  if (option === LEARN_LB_OPTION.name) return true;
   if (kind === "unknown") return null;
   if (since === null) return false;
   return release === null ? null : getRelease(release) >= since;

@@ -2,20 +2,15 @@
 import type { Prefix } from "../net/prefix.ts";
 import { clearHostBits, formatPrefix, isDefaultRoute, isSameAddress, parsePrefix } from "../net/prefix.ts";
 import { findContainingPrefix, findOutermostPrefixes } from "../net/prefix-list.ts";
+import { AGGREGATE_KEY, AGGREGATE_OPTION } from "../schema/keys/index.ts";
 import type { DecidingRow } from "./diagnostic.ts";
 import { routerPortRef, routerRef } from "./diagnostic.ts";
 import { memoizeByIdentity } from "./memoize.ts";
 import type { TransitPort } from "./transit-ports.ts";
 
-/** The option of a router or transit router port that lists its aggregates, as comma-separated CIDRs. */
-export const AGGREGATE_OPTION = "ic-route-aggregate";
-
-/** The `external_ids` key that marks an aggregate in IC-SB, and the aggregate's discard route in NB. */
-export const AGGREGATE_KEY = "ic-aggregate";
-
 /** Checks whether an IC-SB route is an aggregate, or an NB static route is the discard route of one. */
 export function isAggregateRoute(route: { readonly external_ids: ReadonlyMap<string, string> }): boolean {
-  return route.external_ids.has(AGGREGATE_KEY);
+  return AGGREGATE_KEY.has(route);
 }
 
 /** An entry of `ic-route-aggregate` that is ignored. */
@@ -80,7 +75,7 @@ const NO_AGGREGATES: PortAggregates = { aggregates: [], invalid: [] };
 
 /** Returns the aggregates that are configured for a transit port, whether or not they have contributors. */
 export function getPortAggregates(port: RouterAndPort): PortAggregates {
-  const isSet = port.router.options.has(AGGREGATE_OPTION) || port.routerPort.options.has(AGGREGATE_OPTION);
+  const isSet = AGGREGATE_OPTION.has(port.router) || AGGREGATE_OPTION.has(port.routerPort);
   return isSet ? combineOptions(port) : NO_AGGREGATES;
 }
 
@@ -90,15 +85,15 @@ export function findCoveringAggregate(port: RouterAndPort, prefix: Prefix): Aggr
 }
 
 const parseOption = memoizeByIdentity((options: ReadonlyMap<string, string>) => {
-  const value = options.get(AGGREGATE_OPTION) ?? "";
+  const value = AGGREGATE_OPTION.get({ options }) ?? "";
   const { prefixes, invalid } = parseAggregates(value);
   return { value, prefixes, invalid, texts: new Set(prefixes.map(formatPrefix)) };
 });
 
 const combineOptions = memoizeByIdentity(({ router, routerPort }: RouterAndPort): PortAggregates => {
   const [ofPort, ofRouter] = [parseOption(routerPort.options), parseOption(router.options)];
-  const portOption = { ...routerPortRef(routerPort), option: AGGREGATE_OPTION, value: ofPort.value };
-  const routerOption = { ...routerRef(router), option: AGGREGATE_OPTION, value: ofRouter.value };
+  const portOption = { ...routerPortRef(routerPort), option: AGGREGATE_OPTION.name, value: ofPort.value };
+  const routerOption = { ...routerRef(router), option: AGGREGATE_OPTION.name, value: ofRouter.value };
   return {
     aggregates: findOutermostPrefixes([...ofPort.prefixes, ...ofRouter.prefixes]).map((prefix) => {
       const text = formatPrefix(prefix);

@@ -1,5 +1,6 @@
 /** Detects the faults that keep other zones from reaching a router. The controller and the analyses both report them. */
 
+import { ROUTER_PORT_OPTION } from "../schema/keys/index.ts";
 import type { LogicalRouterPort, LogicalSwitchPort } from "../schema/nb.ts";
 import { findRedirectBinding, findRedirectChassis, isGatewayRouter, isIcGateway } from "./chassis.ts";
 import type { RowRef } from "./diagnostic.ts";
@@ -44,7 +45,7 @@ export function findRouterLinkFault(
   port: LogicalSwitchPort,
 ): PortFault | null {
   if (port.type !== "router" || findPeerRouterPort(view, port) !== undefined) return null;
-  const peer = port.options.get("router-port");
+  const peer = ROUTER_PORT_OPTION.get(port);
   const reason = `options:router-port is ${peer === undefined ? "not set" : `${peer}, but that router port does not exist`}`;
   const text = `${describeSwitchPort(view, port)}: ${reason}`;
   return { cause: "no-router", zone, row: switchPortRef(port), reason, text };

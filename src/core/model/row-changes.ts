@@ -1,6 +1,7 @@
 /** Helpers for inspecting row changes in watches. */
 import type { Atom, Datum } from "ovsdb-client-ts";
 import { compareAtoms, datumEquals } from "ovsdb-client-ts";
+import type { ColumnKey } from "../schema/keys/index.ts";
 import type { DatabaseName, RowOf, TableOf } from "./databases.ts";
 
 export interface RowChange<R> {
@@ -65,10 +66,7 @@ export function isColumnChanged<R, C extends keyof R>(change: RowChange<R>, colu
   return !old || !now || !datumEquals(old[column] as Datum, now[column] as Datum);
 }
 
-/** Checks whether a key of the `options` column changed. */
-export function isOptionChanged(
-  { old, new: now }: RowChange<{ readonly options: ReadonlyMap<string, string> }>,
-  key: string,
-): boolean {
-  return old?.options.get(key) !== now?.options.get(key);
+/** Checks whether the stored value of a key changed. */
+export function isOptionChanged<R>({ old, new: now }: RowChange<R>, key: ColumnKey<NoInfer<R>>): boolean {
+  return key.getText(old) !== key.getText(now);
 }

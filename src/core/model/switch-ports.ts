@@ -2,6 +2,7 @@
 
 import { setHas } from "ovsdb-client-ts";
 import { hostKey, hostKeys } from "../net/port-addresses.ts";
+import { ROUTER_PORT_OPTION } from "../schema/keys/index.ts";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import type { ZoneView } from "./zone-view.ts";
 
@@ -13,9 +14,9 @@ export function findPortSwitch({ nb }: ZoneView, { _uuid }: LogicalSwitchPort): 
 /** Finds the router port that a switch port of type `router` is connected to. */
 export function findPeerRouterPort(
   { nbIndexes }: ZoneView,
-  { type, options }: LogicalSwitchPort,
+  port: LogicalSwitchPort,
 ): LogicalRouterPort | undefined {
-  return type === "router" ? nbIndexes.routerPortByName.get(options.get("router-port")) : undefined;
+  return port.type === "router" ? nbIndexes.routerPortByName.get(ROUTER_PORT_OPTION.get(port)) : undefined;
 }
 
 /** Checks whether a switch delivers the frames for a router port's MAC to the switch port that leads to it. */

@@ -1,5 +1,12 @@
 /** Selects the NB logical switch or router that represents a transit switch or router. */
 import type { Uuid } from "ovsdb-client-ts";
+import {
+  SWITCH_TUNNEL_KEY,
+  TRANSIT_ROUTER_OPTION,
+  TRANSIT_SWITCH_KEY,
+  TRANSIT_SWITCH_PORT_OPTION,
+  TUNNEL_KEY_OPTION,
+} from "../schema/keys/index.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import type { Diagnostic, RowRef } from "./diagnostic.ts";
 import { memoizePerPass } from "./memoize.ts";
@@ -46,7 +53,7 @@ export const resolveSwitchClaims = memoizePerPass(
     const isOwned = (port: LogicalSwitchPort | undefined) => port !== undefined && isManagedSwitchPort(port);
     return resolveClaims(
       view.nbIndexes.switchByTransitSwitch.find(transitSwitch),
-      (row) => getRequestedTunnelKey(row.other_config),
+      (row) => parseRequestedTunnelKey(SWITCH_TUNNEL_KEY.get(row)),
       (row) => row.ports.filter((uuid) => !isOwned(view.nb.Logical_Switch_Port.get(uuid))).length,
     );
   },
@@ -68,21 +75,21 @@ export function findContendedTransitSwitch(
   // Ignore inserted and deleted ports. They also change the parent switch, so the watch on Logical_Switch
   // handles them.
   if (old === null || now === null || isManagedSwitchPort(old) === isManagedSwitchPort(now)) return [];
-  const name = view.nbIndexes.switchByPort.get(now._uuid)?.other_config.get("interconn-ts");
+  const name = TRANSIT_SWITCH_KEY.get(view.nbIndexes.switchByPort.get(now._uuid));
   return name !== undefined && view.nbIndexes.switchByTransitSwitch.find(name).length > 1 ? [name] : [];
 }
 
 function isManagedSwitchPort(port: LogicalSwitchPort): boolean {
-  return port.type === "remote" || port.options.has("interconn-tsp");
+  return port.type === "remote" || TRANSIT_SWITCH_PORT_OPTION.has(port);
 }
 
 /** Chooses which logical router represents a transit router. */
 export const resolveRouterClaims = memoizePerPass(
   (view: ZoneView, transitRouter: string): ClaimResolution<LogicalRouter> => {
-    const isOwned = (port: LogicalRouterPort | undefined) => port?.options.has("interconn-tr") === true;
+    const isOwned = (port: LogicalRouterPort | undefined) => TRANSIT_ROUTER_OPTION.has(port);
     return resolveClaims(
       view.nbIndexes.routerByTransitRouter.find(transitRouter),
-      (row) => getRequestedTunnelKey(row.options),
+      (row) => parseRequestedTunnelKey(TUNNEL_KEY_OPTION.get(row)),
       (row) => row.ports.filter((uuid) => !isOwned(view.nb.Logical_Router_Port.get(uuid))).length,
     );
   },
@@ -98,9 +105,9 @@ export function findContendedTransitRouter(
   view: ZoneView,
   { old, new: now }: RowChange<LogicalRouterPort>,
 ): string[] {
-  if (old === null || now === null || old.options.has("interconn-tr") === now.options.has("interconn-tr"))
+  if (old === null || now === null || TRANSIT_ROUTER_OPTION.has(old) === TRANSIT_ROUTER_OPTION.has(now))
     return [];
-  const name = view.nbIndexes.routerByPort.get(now._uuid)?.options.get("interconn-tr");
+  const name = TRANSIT_ROUTER_OPTION.get(view.nbIndexes.routerByPort.get(now._uuid));
   return name !== undefined && view.nbIndexes.routerByTransitRouter.find(name).length > 1 ? [name] : [];
 }
 
@@ -112,8 +119,8 @@ export function sortByTunnelKey<R extends { readonly _uuid: Uuid }>(
   return [...rows].sort((a, b) => Number(getKey(a)) - Number(getKey(b)) || (a._uuid < b._uuid ? -1 : 1));
 }
 
-function getRequestedTunnelKey(options: ReadonlyMap<string, string>): number {
-  const key = Number(options.get("requested-tnl-key"));
+function parseRequestedTunnelKey(text: string | undefined): number {
+  const key = Number(text);
   return Number.isInteger(key) && key > 0 ? key : Number.MAX_SAFE_INTEGER;
 }
 
@@ -123,7 +130,7 @@ function getRequestedTunnelKey(options: ReadonlyMap<string, string>): number {
  */
 export function findTransitSwitchOfPort(view: ZoneView, port: LogicalSwitchPort): string | undefined {
   const ls = view.nbIndexes.switchByPort.get(port._uuid);
-  const name = ls?.other_config.get("interconn-ts");
+  const name = TRANSIT_SWITCH_KEY.get(ls);
   if (ls === undefined || name === undefined || !view.icNbIndexes.transitSwitchByName.has(name))
     return undefined;
   return findSwitchForTransitSwitch(view, name)?._uuid === ls._uuid ? name : undefined;

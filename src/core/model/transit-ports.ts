@@ -4,6 +4,13 @@ import { parsePortAddresses } from "../net/port-addresses.ts";
 import type { Prefix } from "../net/prefix.ts";
 import { parsePrefix } from "../net/prefix.ts";
 import type { PortBinding as IcPortBinding } from "../schema/ic-sb.ts";
+import {
+  IS_REMOTE_KEY,
+  PORT_ROUTER_KEY,
+  ROUTER_PORT_OPTION,
+  TRANSIT_SWITCH_KEY,
+  TRANSIT_SWITCH_PORT_OPTION,
+} from "../schema/keys/index.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import { joinKey } from "./keys.ts";
 import { memoizeByIdentity, memoizePerPass } from "./memoize.ts";
@@ -11,12 +18,11 @@ import type { ChangeBatchContext, RowChange } from "./row-changes.ts";
 import { isColumnChanged, isOptionChanged, oldAndNewRows, symmetricDifference } from "./row-changes.ts";
 import { findTransitSwitchOfPort } from "./transit-claims.ts";
 import type { ZoneView } from "./zone-view.ts";
-import { isTrue } from "./zone-view.ts";
 
 /** Checks whether the named chassis belongs to this zone. */
 export function isLocalChassis(view: ZoneView, name: string): boolean {
   const chassis = view.sbIndexes.chassisByName.get(name);
-  return chassis !== undefined && !isTrue(chassis.other_config.get("is-remote"));
+  return chassis !== undefined && !IS_REMOTE_KEY.get(chassis);
 }
 
 /** Checks whether SB has a chassis that represents a gateway in another zone. */
@@ -50,13 +56,13 @@ export function resolveOwnTransitPort(view: ZoneView, binding: IcPortBinding): T
  */
 export function resolveTransitPort(view: ZoneView, binding: IcPortBinding): TransitPort | undefined {
   if (binding.type === "transit-router-port") return undefined;
-  const routerId = binding.external_ids.get("router-id");
+  const routerId = PORT_ROUTER_KEY.get(binding);
   const router = view.nb.Logical_Router.get(routerId);
   const switchPort = view.nbIndexes.switchPortByName.get(binding.logical_port);
   if (router === undefined || switchPort?.type !== "router") return undefined;
   const parentSwitch = view.nbIndexes.switchByPort.get(switchPort._uuid);
-  if (parentSwitch?.other_config.get("interconn-ts") !== binding.transit_switch) return undefined;
-  const name = switchPort.options.get("router-port");
+  if (TRANSIT_SWITCH_KEY.get(parentSwitch) !== binding.transit_switch) return undefined;
+  const name = ROUTER_PORT_OPTION.get(switchPort);
   const routerPort = name === undefined ? undefined : view.nbIndexes.routerPortByName.get(name);
   if (routerPort === undefined) return undefined;
   return { binding, transitSwitch: binding.transit_switch, routerPort, router };
@@ -115,14 +121,14 @@ function isRegistrationPending(
   routerPort: LogicalRouterPort,
   binding: IcPortBinding | undefined,
 ): boolean {
-  if (switchPort.type !== "router" || switchPort.options.has("interconn-tsp")) return false;
+  if (switchPort.type !== "router" || TRANSIT_SWITCH_PORT_OPTION.has(switchPort)) return false;
   if (findTransitSwitchOfPort(view, switchPort) === undefined) return false;
   // northd ignores a router port with an invalid MAC address.
   if (parsePortAddresses(routerPort.mac) === null) return false;
   if (binding === undefined) return true;
   // If a switch port was created before its peer router port, the switch port is initially registered without
   // a peer.
-  return view.isOwnRow(binding) && binding.address === "" && !binding.external_ids.has("router-id");
+  return view.isOwnRow(binding) && binding.address === "" && !PORT_ROUTER_KEY.has(binding);
 }
 
 /**
@@ -161,7 +167,7 @@ export const listAttachedRouters = memoizePerPass(
  * former name.
  */
 export function findLocalRouterIds(view: ZoneView, binding: IcPortBinding): string[] {
-  const id = binding.external_ids.get("router-id");
+  const id = PORT_ROUTER_KEY.get(binding);
   if (id === undefined) return [];
   const isOwned = binding.availability_zone === view.zone || view.nb.Logical_Router.get(id) !== undefined;
   return isOwned ? [id] : [];
@@ -172,7 +178,7 @@ export function isPortLinkChanged(change: RowChange<LogicalSwitchPort>): boolean
   return (
     isColumnChanged(change, "name") ||
     isColumnChanged(change, "type") ||
-    isOptionChanged(change, "router-port")
+    isOptionChanged(change, ROUTER_PORT_OPTION)
   );
 }
 
@@ -202,7 +208,7 @@ export function findRoutersAffectedBySwitch(
   batch: ChangeBatchContext,
 ): readonly string[] {
   const { old, new: now } = change;
-  const [before, after] = [old, now].map((row) => row?.other_config.get("interconn-ts"));
+  const [before, after] = [old, now].map((row) => TRANSIT_SWITCH_KEY.get(row));
   if (before === undefined && after === undefined) return [];
   const uuids =
     before === after
@@ -248,5 +254,5 @@ export function findMarkedTransitSwitch(
   { nbIndexes }: ZoneView,
   port: LogicalSwitchPort,
 ): string | undefined {
-  return nbIndexes.switchByPort.get(port._uuid)?.other_config.get("interconn-ts");
+  return TRANSIT_SWITCH_KEY.get(nbIndexes.switchByPort.get(port._uuid));
 }

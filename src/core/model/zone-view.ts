@@ -8,6 +8,13 @@ import { parsePrefixList } from "../net/prefix-list.ts";
 import { icNb } from "../schema/ic-nb.ts";
 import type { Gateway } from "../schema/ic-sb.ts";
 import { icSb } from "../schema/ic-sb.ts";
+import {
+  IS_INTERCONN_KEY,
+  IS_REMOTE_KEY,
+  PORT_ROUTER_KEY,
+  RBAC_RESTRICTED_OPTION,
+  VXLAN_MODE_OPTION,
+} from "../schema/keys/index.ts";
 import { nb } from "../schema/nb.ts";
 import { sb } from "../schema/sb.ts";
 import type { CountedTables, ReadCounter, RowSource } from "./counted-tables.ts";
@@ -16,7 +23,7 @@ import type { DatabaseName, Schemas, TableKey, TableOf } from "./databases.ts";
 import { GraceTimers } from "./grace-timers.ts";
 import { createIcNbIndexes, createIcSbIndexes, createNbIndexes, createSbIndexes } from "./indexes.ts";
 import { memoizeByIdentity, memoizePerPass, PassCache } from "./memoize.ts";
-import { OWNER_COLUMN, RBAC_RESTRICTED_OPTION } from "./rbac/index.ts";
+import { OWNER_COLUMN } from "./rbac/index.ts";
 import type { ZoneOwnedRow } from "./reassigned-rows.ts";
 import { ReassignedRowTracker } from "./reassigned-rows.ts";
 import { createOwnerFilters } from "./row-owners.ts";
@@ -162,7 +169,7 @@ export class ZoneView {
    * simulation, this is the value that the controller last published.
    */
   get restricted(): boolean {
-    return this.hasRbac && (this.access?.restricted ?? isTrue(this.options.get(RBAC_RESTRICTED_OPTION)));
+    return this.hasRbac && (this.access?.restricted ?? RBAC_RESTRICTED_OPTION.get(this));
   }
 
   /**
@@ -266,8 +273,8 @@ export class ZoneView {
   isOwnGateway(gateway: Gateway): boolean {
     const chassis = this.sbIndexes.chassisByName.get(gateway.name);
     if (chassis === undefined) return false;
-    const { other_config: config } = chassis;
-    const isLocal = isTrue(config.get("is-interconn")) && !isTrue(config.get("is-remote"));
+
+    const isLocal = IS_INTERCONN_KEY.get(chassis) && !IS_REMOTE_KEY.get(chassis);
     return (
       isLocal && this.#formatTunnelEndpoints("sb", chassis) === this.#formatTunnelEndpoints("icSb", gateway)
     );
@@ -289,7 +296,7 @@ export class ZoneView {
     if (ownGateways.size === 0 || ownGateways.has(zone) || !this.zoneOwnsRows(zone)) return false;
     const isOwnRouter = (id: string | undefined) => this.nb.Logical_Router.get(id) !== undefined;
     return ![...this.icSbIndexes.portByZone.find(zone)].some((port) =>
-      isOwnRouter(port.external_ids.get("router-id")),
+      isOwnRouter(PORT_ROUTER_KEY.get(port)),
     );
   }
 
@@ -341,7 +348,7 @@ export class ZoneView {
 
   /** Whether tunnels between zones use VXLAN, which limits the range of tunnel keys. */
   get vxlanMode(): boolean {
-    const wanted = isTrue(this.icNb.IC_NB_Global.first()?.options.get("vxlan_mode"));
+    const wanted = VXLAN_MODE_OPTION.get(this.icNb.IC_NB_Global.first());
     return wanted && this.icSbIndexes.encapByType.has("vxlan");
   }
 
@@ -370,8 +377,3 @@ export function defineIndexes<I extends object>(create: (view: ZoneView) => I): 
 const getZoneOptions = memoizePerPass(
   (view: ZoneView) => view.nb.NB_Global.first()?.options ?? new Map<string, string>(),
 );
-
-/** Checks whether an option value is `true`, ignoring case. */
-export function isTrue(value: string | undefined): boolean {
-  return value === "true" || value?.toLowerCase() === "true";
-}

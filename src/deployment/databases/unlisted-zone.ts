@@ -1,7 +1,7 @@
 import type { PoolLimits } from "#core/connection/connection-pool";
 import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/connection/endpoints";
 import { readZoneName } from "#core/connection/zone-name";
-import { IC_NB_UUID_KEY } from "#core/model/ic-database-reset";
+import { IC_NB_UUID_KEY } from "#core/schema/keys/index";
 import { DeploymentState } from "../state/deployment-state.ts";
 import { dumpDeployment } from "./dump-deployment.ts";
 
@@ -27,7 +27,7 @@ export async function identifyUnlistedZone(
   const [global] = rows.zones[0]?.nb.table("NB_Global") ?? [];
   if (global === undefined || !ic.icSbIndexes.zoneByName.has(global.name)) return null;
   // Another deployment can have a zone with the same name.
-  const recorded = global.external_ids.get(IC_NB_UUID_KEY);
+  const recorded = IC_NB_UUID_KEY.get(global);
   if (recorded !== undefined && recorded !== ic.icNb.IC_NB_Global.first()?._uuid) return null;
   if (endpoints.zones.some(({ name }) => name === global.name)) return null;
   const limits = { pool, timeout: pool.allowForDistance(IDENTIFY_TIMEOUT_MS) };

@@ -287,7 +287,7 @@ class ControllerProbe {
   }
 
   async #readStatus() {
-    return readControllerStatus((await this.#readNbGlobal())?.external_ids);
+    return readControllerStatus(await this.#readNbGlobal());
   }
 
   /** Returns undefined if NB cannot be read, because its contents only refine the result. */

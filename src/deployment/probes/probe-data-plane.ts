@@ -2,7 +2,7 @@
 
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import type { ProbeLimits } from "#core/connection/database-servers";
-import { isTrue } from "#core/model/index";
+import { IS_INTERCONN_KEY, IS_REMOTE_KEY } from "#core/schema/keys/index";
 import type { ZoneLiveness } from "../liveness/liveness.ts";
 import type { LeaderClient } from "./leader-client.ts";
 import { LeaderError } from "./leader-client.ts";
@@ -90,9 +90,7 @@ async function probeGateways(
   const [[global], chassis] = rows;
   const request = { value: Number(global?.nb_cfg ?? 0), isNew };
   const names = chassis
-    .filter(
-      ({ other_config: config }) => isTrue(config.get("is-interconn")) && !isTrue(config.get("is-remote")),
-    )
+    .filter((row) => IS_INTERCONN_KEY.get(row) && !IS_REMOTE_KEY.get(row))
     .map(({ name }) => name)
     .filter((name) => options.gateways?.includes(name) !== false);
   const probes = names.sort().map(async (name) => {

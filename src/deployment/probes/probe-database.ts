@@ -7,12 +7,10 @@ import { assessDatabase } from "#core/connection/database-liveness";
 import type { DatabaseServers, ProbeLimits } from "#core/connection/database-servers";
 import type { IcDatabaseName } from "#core/model/index";
 import { IC_GLOBAL_TABLES } from "#core/model/index";
+import { WRITE_TEST_KEY } from "#core/schema/keys/index";
 import type { LeaderClient } from "./leader-client.ts";
 import { LeaderError } from "./leader-client.ts";
 import { readFromLeader } from "./settle.ts";
-
-/** The key in the `external_ids` of the global row that the write test sets, and then removes. */
-const WRITE_TEST_KEY = "interconn-write-test";
 
 /**
  * The size of the comment that the server logs with the write. A shorter record would succeed on a full disk if
@@ -88,8 +86,8 @@ async function writeAndRevert(session: Session, table: string, timeout: number):
     const reply = await session.request("transact", [database, ...operations], { timeout });
     return Array.isArray(reply) ? reply.filter(isJsonObject) : [];
   };
-  const remove = ["external_ids", "delete", ["set", [WRITE_TEST_KEY]]];
-  const insert = ["external_ids", "insert", ["map", [[WRITE_TEST_KEY, randomUUID()]]]];
+  const remove = ["external_ids", "delete", ["set", [WRITE_TEST_KEY.name]]];
+  const insert = ["external_ids", "insert", ["map", [[WRITE_TEST_KEY.name, randomUUID()]]]];
   const comment = "ovn-icctl: write test";
   try {
     const results = await mutate([remove, insert], comment.padEnd(WRITE_TEST_BYTES));

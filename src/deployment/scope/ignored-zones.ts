@@ -2,6 +2,7 @@
 
 import type { ZoneView } from "#core/model/index";
 import { hasRemoteChassis } from "#core/model/index";
+import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { RoutingDomain } from "../routing-domains.ts";
 import { listRoutingDomains } from "../routing-domains.ts";
 import { isDatabaseDump } from "../state/database-dump.ts";
@@ -51,7 +52,5 @@ function isDecommissioned({ zones }: DeploymentState, { row, dumps, view, livene
 
 /** Only a controller creates remote chassis and transit switches, so they show an earlier registration. */
 export function wasRegistered(view: ZoneView): boolean {
-  return (
-    hasRemoteChassis(view) || [...view.nb.Logical_Switch].some((one) => one.other_config.has("interconn-ts"))
-  );
+  return hasRemoteChassis(view) || [...view.nb.Logical_Switch].some((one) => TRANSIT_SWITCH_KEY.has(one));
 }

@@ -18,6 +18,19 @@ import { isOnPortNetwork } from "#core/model/next-hops";
 import { listPortAddresses } from "#core/model/switch-ports";
 import { hostKeys } from "#core/net/port-addresses";
 import { parseAddress } from "#core/net/prefix";
+import {
+  DATAPATH_ROUTER_KEY,
+  DATAPATH_SWITCH_KEY,
+  NEUTRON_PORT_NAME_KEY,
+  NEUTRON_ROUTER_NAME_KEY,
+  PORT_ROUTER_KEY,
+  REQUESTED_CHASSIS_OPTION,
+  ROUTER_PORT_OPTION,
+  SWITCH_TUNNEL_KEY,
+  TRANSIT_ROUTER_OPTION,
+  TRANSIT_SWITCH_KEY,
+  TUNNEL_KEY_OPTION,
+} from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { DatapathBinding } from "#core/schema/sb";
 import { listImpliedSwitchNames } from "../port-naming.ts";
@@ -86,7 +99,7 @@ export class RowCollector {
   findRouters(text: string): (readonly [ScopedZone, LogicalRouter])[] {
     return this.#splitZone(text).flatMap(([zone, name]) => {
       const exact = zone.nb.list("Logical_Router", "name", name);
-      const neutron = zone.nb.list("Logical_Router", "external_ids", name, "neutron:router_name");
+      const neutron = zone.nb.list("Logical_Router", "external_ids", name, NEUTRON_ROUTER_NAME_KEY.name);
       const byUuid = UUID_PATTERN.test(name) ? zone.nb.list("Logical_Router", "_uuid", name) : [];
       return (exact.length > 0 ? exact : [...neutron, ...byUuid]).map((router) => [zone, router] as const);
     });
@@ -112,7 +125,12 @@ export class RowCollector {
   #addNamedPorts(text: string): void {
     for (const [zone, name] of this.#splitZone(text)) {
       this.#addPortName(name, [zone]);
-      for (const port of zone.nb.list("Logical_Switch_Port", "external_ids", name, "neutron:port_name"))
+      for (const port of zone.nb.list(
+        "Logical_Switch_Port",
+        "external_ids",
+        name,
+        NEUTRON_PORT_NAME_KEY.name,
+      ))
         this.#addSwitchOf(zone, port);
     }
   }
@@ -152,13 +170,13 @@ export class RowCollector {
       for (const row of icSb.list("Port_Binding", "transit_switch", name)) {
         icSb.select("Port_Binding", row);
         this.#addPortName(row.logical_port);
-        this.#addRouterId(row.external_ids.get("router-id"));
+        this.#addRouterId(PORT_ROUTER_KEY.get(row));
       }
       for (const zone of this.zones) {
-        const copies = zone.nb.list("Logical_Switch", "other_config", name, "interconn-ts");
+        const copies = zone.nb.list("Logical_Switch", "other_config", name, TRANSIT_SWITCH_KEY.name);
         for (const row of [...copies, ...zone.nb.list("Logical_Switch", "name", name)])
           this.#addSwitch(zone, row);
-        for (const row of zone.nb.list("Logical_Router", "options", name, "interconn-tr"))
+        for (const row of zone.nb.list("Logical_Router", "options", name, TRANSIT_ROUTER_OPTION.name))
           this.#addRouter(zone, row);
         if (copies.some((copy) => hasNoRouter(zone, copy))) this.#addDetachedRouters(zone, name);
       }
@@ -189,9 +207,9 @@ export class RowCollector {
     for (const row of this.icSb.list("Datapath_Binding", "tunnel_key", key))
       this.#addTransit(row.transit_switch);
     for (const zone of this.zones) {
-      for (const row of zone.nb.list("Logical_Switch", "other_config", String(key), "requested-tnl-key"))
+      for (const row of zone.nb.list("Logical_Switch", "other_config", String(key), SWITCH_TUNNEL_KEY.name))
         this.#addSwitch(zone, row);
-      for (const row of zone.nb.list("Logical_Router", "options", String(key), "requested-tnl-key"))
+      for (const row of zone.nb.list("Logical_Router", "options", String(key), TUNNEL_KEY_OPTION.name))
         this.#addRouter(zone, row);
     }
   }
@@ -220,7 +238,7 @@ export class RowCollector {
   #addRouterId(uuid: string | undefined): void {
     if (uuid === undefined) return;
     this.#enqueue("router-id", uuid, () => {
-      for (const row of this.icSb.list("Port_Binding", "external_ids", uuid, "router-id"))
+      for (const row of this.icSb.list("Port_Binding", "external_ids", uuid, PORT_ROUTER_KEY.name))
         this.#addTransit(row.transit_switch);
       for (const zone of UUID_PATTERN.test(uuid) ? this.zones : [])
         for (const row of zone.nb.list("Logical_Router", "_uuid", uuid)) this.#addRouter(zone, row);
@@ -241,8 +259,8 @@ export class RowCollector {
       const { nb } = zone;
       this.#selectWithReferences(nb, "Logical_Router", router);
       this.#addRouterId(router._uuid);
-      this.#addBindings(zone, router, "logical-router");
-      const transit = router.options.get("interconn-tr");
+      this.#addBindings(zone, router, DATAPATH_ROUTER_KEY.name);
+      const transit = TRANSIT_ROUTER_OPTION.get(router);
       if (transit !== undefined) this.#addTransit(transit);
       for (const port of router.ports.flatMap((uuid) => nb.list("Logical_Router_Port", "_uuid", uuid))) {
         const peers = [
@@ -250,11 +268,11 @@ export class RowCollector {
           ...nb.list("Logical_Router_Port", "peer", port.name),
         ];
         for (const peer of peers) this.#addRouterOf(zone, peer);
-        for (const link of nb.list("Logical_Switch_Port", "options", port.name, "router-port")) {
+        for (const link of nb.list("Logical_Switch_Port", "options", port.name, ROUTER_PORT_OPTION.name)) {
           this.#addSwitchOf(zone, link);
           this.#addExternalNexthops(zone, router, port, link);
         }
-        if (isDisconnected(zone, port) && !port.options.has("requested-chassis"))
+        if (isDisconnected(zone, port) && !REQUESTED_CHASSIS_OPTION.has(port))
           this.#addStrandedSwitches(zone, port);
       }
     });
@@ -271,7 +289,7 @@ export class RowCollector {
     const neighbors = nb
       .list("Logical_Switch", "ports", link._uuid)
       .flatMap((row) => listExternalPorts(zone, row) ?? [])
-      .flatMap(({ options }) => options.get("router-port") ?? []);
+      .flatMap((port) => ROUTER_PORT_OPTION.get(port) ?? []);
     if (neighbors.length === 0) return;
     const nexthops = [
       ...router.static_routes
@@ -303,9 +321,9 @@ export class RowCollector {
     const { nb } = zone;
     const tables = ["Logical_Switch_Port", "Logical_Router_Port", "Logical_Switch"] as const;
     if (tables.map((table) => nb.find(table, null)).includes(null)) return;
-    const isRouted = ({ type, options }: LogicalSwitchPort) =>
-      type === "router" &&
-      nb.list("Logical_Router_Port", "name", options.get("router-port") ?? "").length > 0;
+    const isRouted = (port: LogicalSwitchPort) =>
+      port.type === "router" &&
+      nb.list("Logical_Router_Port", "name", ROUTER_PORT_OPTION.get(port) ?? "").length > 0;
     const isOnNetwork = (text: string) => {
       const address = parseAddress(text);
       return address !== null && isOnPortNetwork(port, address);
@@ -323,8 +341,8 @@ export class RowCollector {
   #addSwitch(zone: ScopedZone, row: LogicalSwitch): void {
     this.#enqueue(`switch in ${zone.name}`, row._uuid, () => {
       this.#selectWithReferences(zone.nb, "Logical_Switch", row);
-      this.#addBindings(zone, row, "logical-switch");
-      const transit = row.other_config.get("interconn-ts");
+      this.#addBindings(zone, row, DATAPATH_SWITCH_KEY.name);
+      const transit = TRANSIT_SWITCH_KEY.get(row);
       if (transit !== undefined) this.#addTransit(transit);
       const ports = listPorts(zone, row);
       // Until all ports are read, it is unknown whether the switch is an external network.
@@ -343,7 +361,7 @@ export class RowCollector {
     if (!nb.select("Logical_Switch_Port", port)) return;
     for (const group of nb.list("Port_Group", "ports", port._uuid))
       this.#selectWithReferences(nb, "Port_Group", group);
-    const routerPort = port.options.get("router-port");
+    const routerPort = ROUTER_PORT_OPTION.get(port);
     if (routerPort !== undefined)
       for (const row of nb.list("Logical_Router_Port", "name", routerPort)) this.#addRouterOf(zone, row);
     if (port.type !== "switch") return;
@@ -359,7 +377,7 @@ export class RowCollector {
     this.#bindingSteps.push(() => {
       // An external network also has the ports of other domains.
       const foreign = new Set(
-        (key === "logical-switch" ? owner.ports : [])
+        (key === DATAPATH_SWITCH_KEY.name ? owner.ports : [])
           .flatMap((uuid) => nb.list("Logical_Switch_Port", "_uuid", uuid))
           .flatMap((port) => (nb.isSelected("Logical_Switch_Port", port) ? [] : port.name)),
       );
@@ -443,14 +461,16 @@ function hasNoRouter(zone: ScopedZone, row: LogicalSwitch): boolean {
 
 /** Checks whether a router port has neither a peer nor a switch port. Returns false until its links are read. */
 function isDisconnected({ nb }: ScopedZone, { name, peer }: LogicalRouterPort): boolean {
-  const links = nb.find("Logical_Switch_Port", { column: "options", key: "router-port", value: name });
+  const links = nb.find("Logical_Switch_Port", {
+    column: "options",
+    key: ROUTER_PORT_OPTION.name,
+    value: name,
+  });
   return peer === null && links?.every(({ type }) => type !== "router") === true;
 }
 
 /** Returns the ports of a switch that is an external network, and otherwise null. */
 function listExternalPorts(zone: ScopedZone, row: LogicalSwitch): LogicalSwitchPort[] | null {
   const ports = listPorts(zone, row);
-  return !row.other_config.has("interconn-ts") && ports.some(({ type }) => type === "localnet")
-    ? ports
-    : null;
+  return !TRANSIT_SWITCH_KEY.has(row) && ports.some(({ type }) => type === "localnet") ? ports : null;
 }

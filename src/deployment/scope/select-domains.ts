@@ -1,5 +1,6 @@
 /** Restricts a state to some routing domains. */
-import { getNumericZoneOption } from "#core/model/index";
+
+import { MAX_PORTS_OPTION, MAX_ROUTES_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import { createUnknownNameError } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
@@ -12,15 +13,13 @@ import type { RequestedRowsSource } from "./scoped-database.ts";
 
 /** The zone options that limit the rows of all domains together, and the IC-SB tables that they count. */
 const SHARED_LIMITS = [
-  ["ic-max-ports", "Port_Binding"],
-  ["ic-max-routes", "Route"],
+  [MAX_PORTS_OPTION, "Port_Binding"],
+  [MAX_ROUTES_OPTION, "Route"],
 ] as const;
 
 /** Checks whether a zone has a limit through which one routing domain can affect another. */
 export function hasSharedLimit({ zones }: DeploymentState): boolean {
-  return [...zones.values()].some(({ view }) =>
-    SHARED_LIMITS.some(([option]) => view !== null && getNumericZoneOption(view, option) !== null),
-  );
+  return [...zones.values()].some(({ view }) => SHARED_LIMITS.some(([option]) => option.get(view) !== null));
 }
 
 /** Checks whether a zone exceeds such a limit, so that no routing domain can be evaluated on its own. */
@@ -175,7 +174,9 @@ function findUnknownSwitchError(deployment: DeploymentState, name: string, { icS
     known.includes(name) ||
     icSb.list("Port_Binding", "transit_switch", name).length > 0 ||
     icSb.list("Datapath_Binding", "transit_switch", name).length > 0 ||
-    zones.some(({ nb }) => nb.list("Logical_Switch", "other_config", name, "interconn-ts").length > 0);
+    zones.some(
+      ({ nb }) => nb.list("Logical_Switch", "other_config", name, TRANSIT_SWITCH_KEY.name).length > 0,
+    );
   return exists || !deployment.isAvailable("icNb")
     ? null
     : createUnknownNameError("transit switch or transit router", name, known.sort());
@@ -206,14 +207,14 @@ function findUnknownRouterError(deployment: DeploymentState, text: string, rows:
 function findExceededLimitError({ zones }: DeploymentState, { icSb }: RowCollector) {
   for (const { name, view } of zones.values())
     for (const [option, table] of SHARED_LIMITS) {
-      const limit = view && getNumericZoneOption(view, option);
+      const limit = option.get(view);
       if (view === null || limit === null) continue;
       const owners = (icSb.find(table, null) ?? []).map((row) => row.availability_zone);
       const exceeds = (zone: string) =>
         zone !== view.zone && owners.filter((one) => one === zone).length > limit;
       if ([...new Set(owners)].some(exceeds))
         return new ProblemError(
-          `cannot evaluate a routing domain on its own: the ${option} limit of zone ${name} is exceeded, and all domains share it`,
+          `cannot evaluate a routing domain on its own: the ${option.name} limit of zone ${name} is exceeded, and all domains share it`,
           { hints: ["run the command without --switch and --router"] },
         );
     }

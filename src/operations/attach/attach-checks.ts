@@ -1,6 +1,6 @@
 // Finds the settings of an attachment that would not have the intended effect.
 
-import { AGGREGATE_OPTION } from "#core/model/index";
+import { AGGREGATE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Problem } from "#core/util/problem";
 import type { AttachmentContext } from "./attachment-context.ts";
@@ -12,10 +12,10 @@ export function findRouterAggregateWarnings(
   router: Pick<LogicalRouter, "name" | "options">,
   { aggregate }: Pick<AttachRouterSpec, "aggregate">,
 ): Problem[] {
-  const value = router.options.get(AGGREGATE_OPTION) ?? "";
+  const value = AGGREGATE_OPTION.get(router) ?? "";
   if (aggregate?.length !== 0 || value === "") return [];
-  const command = ["ovn-nbctl", "remove", "Logical_Router", router.name, "options", AGGREGATE_OPTION];
-  const text = `--aggregate none changes only the port, and router ${router.name} still has ${AGGREGATE_OPTION}=${value}`;
+  const command = ["ovn-nbctl", "remove", "Logical_Router", router.name, "options", AGGREGATE_OPTION.name];
+  const text = `--aggregate none changes only the port, and router ${router.name} still has ${AGGREGATE_OPTION.name}=${value}`;
   return [
     { zone, text, hints: [{ text: `to remove the router's aggregates, run in ${zone}`, argv: command }] },
   ];

@@ -6,12 +6,14 @@ import type { Transaction, Uuid } from "ovsdb-client-ts";
 import { setHas } from "ovsdb-client-ts";
 import { PreconditionError } from "#core/model/database-edit";
 import type { GatewayPriority, Schemas } from "#core/model/index";
+import { groupByKeys, hasDynamicRouting, memoizeByIdentity } from "#core/model/index";
 import {
-  groupByKeys,
-  hasDynamicRouting,
-  memoizeByIdentity,
+  ADVERTISE_OPTION,
+  LEARN_OPTION,
   NO_DYNAMIC_LEARNING_OPTION,
-} from "#core/model/index";
+  ROUTER_PORT_OPTION,
+  TRANSIT_SWITCH_KEY,
+} from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { setConfiguredPriority } from "../gateway/gateway-drain.ts";
 import { deriveMac } from "../ipam/address-pool.ts";
@@ -84,12 +86,12 @@ interface TransitLinkIndex {
  */
 const getLinkIndex = memoizeByIdentity((txn: NbTransaction): TransitLinkIndex => {
   const ends: TransitLinkIndex["localSwitches"] = new Map();
-  for (const { _uuid, other_config } of txn.rows("Logical_Switch")) {
-    const name = other_config.get("interconn-ts");
-    if (name !== undefined && !ends.has(name)) ends.set(name, _uuid);
+  for (const ls of txn.rows("Logical_Switch")) {
+    const name = TRANSIT_SWITCH_KEY.get(ls);
+    if (name !== undefined && !ends.has(name)) ends.set(name, ls._uuid);
   }
-  const peers = groupByKeys(txn.rows("Logical_Switch_Port"), ({ options }) =>
-    [options.get("router-port") ?? []].flat(),
+  const peers = groupByKeys(txn.rows("Logical_Switch_Port"), (port) =>
+    [ROUTER_PORT_OPTION.get(port) ?? []].flat(),
   );
   return { localSwitches: ends, peers };
 });
@@ -132,7 +134,7 @@ export function findAttachment(txn: NbTransaction, name: string, transitSwitch: 
     );
   const ports = findCandidatePorts(txn, end, router).flatMap((uuid): AttachmentPorts[] => {
     const port = txn.get("Logical_Switch_Port", uuid);
-    const [routerPort] = txn.find("Logical_Router_Port", "name", port?.options.get("router-port") ?? "");
+    const [routerPort] = txn.find("Logical_Router_Port", "name", ROUTER_PORT_OPTION.get(port) ?? "");
     return port !== undefined && routerPort !== undefined && router.ports.includes(routerPort._uuid)
       ? [{ router: routerPort, switch: port }]
       : [];
@@ -143,7 +145,7 @@ export function findAttachment(txn: NbTransaction, name: string, transitSwitch: 
 /** Creates the zone's logical switch for a transit switch, if the controller has not done so. */
 export function ensureLocalSwitch(txn: NbTransaction, name: string): void {
   if (findLocalSwitch(txn, name) !== undefined) return;
-  const made = txn.insert("Logical_Switch", { name, other_config: { "interconn-ts": name } });
+  const made = txn.insert("Logical_Switch", { name, other_config: { [TRANSIT_SWITCH_KEY.name]: name } });
   getLinkIndex(txn).localSwitches.set(name, made);
 }
 
@@ -178,7 +180,7 @@ export function ensureAttachment(txn: NbTransaction, spec: AttachmentSpec): Atta
   // A router that is already attached may deliberately use only static routes.
   if (spec.routes && known === undefined)
     for (const { _uuid, options } of txn.rows("NB_Global"))
-      for (const option of ["ic-route-adv", "ic-route-learn"])
+      for (const option of [ADVERTISE_OPTION.name, LEARN_OPTION.name])
         if (!options.has(option)) txn.setKey("NB_Global", _uuid, "options", option, "true");
   return { router: attachment.router._uuid, routerPort, switchPort, isNew: known === undefined };
 }
@@ -208,7 +210,7 @@ function addRouterPort(
     );
   // ovn-controller would learn the uplink's BGP routes at this port too, which loses about half of their flows.
   const options = new Map<string, string>(
-    hasDynamicRouting(router) ? [[NO_DYNAMIC_LEARNING_OPTION, "true"]] : [],
+    hasDynamicRouting(router) ? [[NO_DYNAMIC_LEARNING_OPTION.name, "true"]] : [],
   );
   const port = txn.insert("Logical_Router_Port", { name, networks, mac: mac ?? deriveMac(first), options });
   txn.mutate("Logical_Router", router._uuid, "ports", "insert", [port]);
@@ -221,10 +223,11 @@ function addSwitchPort(
   { switchPort: name, routerPort }: AttachmentSpec,
 ): Uuid<"Logical_Switch_Port"> {
   const [known] = txn.find("Logical_Switch_Port", "name", name);
-  if (known?.options.get("router-port") === routerPort && end.ports.includes(known._uuid)) return known._uuid;
+  if (known !== undefined && ROUTER_PORT_OPTION.get(known) === routerPort && end.ports.includes(known._uuid))
+    return known._uuid;
   if (known !== undefined)
     throw new PreconditionError(`switch port ${name} already exists; choose another name`);
-  const options = { "router-port": routerPort };
+  const options = { [ROUTER_PORT_OPTION.name]: routerPort };
   const port = txn.insert("Logical_Switch_Port", { name, type: "router", addresses: ["router"], options });
   const { peers } = getLinkIndex(txn);
   peers.set(routerPort, [...(peers.get(routerPort) ?? []), { _uuid: port }]);

@@ -2,6 +2,7 @@
 
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
+import { ROUTER_PORT_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import { findClosestMatch } from "#core/util/nearest";
 import type { Problem } from "#core/util/problem";
 import { requireAddressPool } from "../ipam/reservations.ts";
@@ -98,12 +99,10 @@ function findLeftovers(context: AttachmentContext, link: RouterLink): Leftovers 
 function findSwitchLeftovers(context: AttachmentContext, { transit, routerPort }: RouterLink): Leftovers {
   const { zone, router, nb } = context;
   const defaults = getDefaultPortNames(zone, { name: router, external_ids: new Map() }, transit);
-  const local = [...nb.table("Logical_Switch")].find(
-    (row) => row.other_config.get("interconn-ts") === transit,
-  );
+  const local = [...nb.table("Logical_Switch")].find((row) => TRANSIT_SWITCH_KEY.get(row) === transit);
   const ports = (local?.ports ?? []).flatMap((uuid) => {
     const port = nb.table("Logical_Switch_Port").get(uuid);
-    const peerName = port?.options.get("router-port");
+    const peerName = ROUTER_PORT_OPTION.get(port);
     if (port?.type !== "router" || peerName === undefined) return [];
     return {
       uuid,

@@ -1,6 +1,7 @@
 // Finds and removes the router ports that remain if a transit switch is deleted before its routers are detached.
 
 import type { DatabaseEdit } from "#core/model/database-edit";
+import { TRANSIT_ROUTER_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { ChangeRequest } from "../pipeline/index.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
 import { readAttachment } from "./attachment-context.ts";
@@ -18,7 +19,7 @@ export function isMissingSwitch({ session, nb }: AttachmentContext, name: string
   const local = nb.table("Logical_Switch").index(["name"]).find(name);
   return (
     session.icNb.table("Transit_Switch").index(["name"]).count(name) === 0 &&
-    local.every(({ other_config }) => other_config.has("interconn-ts"))
+    local.every((ls) => TRANSIT_SWITCH_KEY.has(ls))
   );
 }
 
@@ -78,7 +79,7 @@ export function planMissingSwitchDetach(context: AttachmentContext, link: Router
 /** Lists the port names of the zone's copy of a transit router, which forwards traffic until the controller deletes it. */
 function listCopiedRouterPorts({ nb }: AttachmentContext, transit: string): string[] {
   return [...nb.table("Logical_Router")]
-    .filter(({ options }) => options.get("interconn-tr") === transit)
+    .filter((row) => TRANSIT_ROUTER_OPTION.get(row) === transit)
     .flatMap(({ ports }) => ports)
     .flatMap((uuid) => nb.table("Logical_Router_Port").get(uuid)?.name ?? []);
 }

@@ -3,6 +3,7 @@ import { PreconditionError } from "#core/model/database-edit";
 import { suggestGateways } from "#core/model/gateways";
 import { findLowestFreeAddress } from "#core/net/address-allocation";
 import { clearHostBits, formatPrefix, isSameAddress, parsePrefix } from "#core/net/prefix";
+import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";
 import type { ChangeRequest } from "../pipeline/index.ts";
 import { findUnusedNetworkAddress } from "./addresses.ts";
 import { findChassisGroupErrors } from "./attach-checks.ts";
@@ -61,7 +62,7 @@ function planSwitchLink(context: AttachmentContext, tr: string, options: AttachR
   const port = choosePortForSwitch(context, tr, options);
   rejectForeignPort(context, tr, port, "choose another name with --router-port");
   const existing = [...nb.table("Logical_Switch_Port")].find(
-    (candidate) => candidate.options.get("router-port") === port,
+    (candidate) => ROUTER_PORT_OPTION.get(candidate) === port,
   );
   const switchPort = options.switchPort ?? existing?.name ?? `lsp-${name}-${tr}`;
   const desired = {

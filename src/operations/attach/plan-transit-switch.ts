@@ -2,7 +2,12 @@ import { datumEquals } from "ovsdb-client-ts";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
 import { GATEWAY_LOAD_TABLES, suggestGateways } from "#core/model/gateways";
-import { AGGREGATE_OPTION } from "#core/model/index";
+import {
+  AGGREGATE_OPTION,
+  FILTER_ADVERTISE_OPTION,
+  FILTER_LEARN_OPTION,
+  ROUTE_TAG_OPTION,
+} from "#core/schema/keys/index";
 import { applyGatewayDrains } from "../gateway/gateway-drain.ts";
 import { requireAddressPool } from "../ipam/reservations.ts";
 import type { ChangeRequest } from "../pipeline/index.ts";
@@ -117,10 +122,10 @@ function buildRouteOptions({
   const join = (prefixes: readonly string[] | undefined) =>
     prefixes?.length === 0 ? null : prefixes?.join(",");
   const requested = [
-    ["ic-route-filter-adv", join(advertise)],
-    ["ic-route-filter-learn", join(learn)],
-    [AGGREGATE_OPTION, join(aggregate)],
-    ["ic-route-tag", tag],
+    [FILTER_ADVERTISE_OPTION.name, join(advertise)],
+    [FILTER_LEARN_OPTION.name, join(learn)],
+    [AGGREGATE_OPTION.name, join(aggregate)],
+    [ROUTE_TAG_OPTION.name, tag],
   ] as const;
   return new Map(requested.flatMap(([option, value]) => (value === undefined ? [] : [[option, value]])));
 }

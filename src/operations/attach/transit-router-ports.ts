@@ -3,6 +3,7 @@
 import { PreconditionError } from "#core/model/database-edit";
 import { isLocalChassis } from "#core/model/index";
 import type { TransitRouterPort } from "#core/schema/ic-nb";
+import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";
 import type { OpenDatabase } from "../pipeline/index.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
 import { getDefaultTransitRouterPortName } from "./port-names.ts";
@@ -41,7 +42,7 @@ export function listTransitRouterPorts({ icNb }: AttachmentContext, tr: string):
 /** Lists the switch ports and router ports that are connected to the router port with this name. */
 export function listPeerPorts(nb: Pick<OpenDatabase<"nb">, "table">, port: string) {
   return [
-    ...[...nb.table("Logical_Switch_Port")].filter(({ options }) => options.get("router-port") === port),
+    ...[...nb.table("Logical_Switch_Port")].filter((row) => ROUTER_PORT_OPTION.get(row) === port),
     ...[...nb.table("Logical_Router_Port")].filter(({ peer }) => peer === port),
   ];
 }
@@ -105,7 +106,7 @@ export function choosePortForSwitch(
   const { zone, router: name, nb } = context;
   const ports = listTransitRouterPorts(context, tr).map((port) => port.name);
   const known = (nb.table("Logical_Switch").index(["name"]).find(name)[0]?.ports ?? [])
-    .map((uuid) => nb.table("Logical_Switch_Port").get(uuid)?.options.get("router-port"))
+    .map((uuid) => ROUTER_PORT_OPTION.get(nb.table("Logical_Switch_Port").get(uuid)))
     .find((port) => port !== undefined && ports.includes(port));
   return routerPort ?? known ?? getDefaultTransitRouterPortName(zone, name, tr);
 }

@@ -6,6 +6,7 @@ import type { Transaction } from "ovsdb-client-ts";
 import { ConflictError, PreconditionError } from "#core/model/database-edit";
 import type { GatewayPriority, Schemas } from "#core/model/index";
 import { parsePrefix, prefixesOverlap } from "#core/net/prefix";
+import { ROUTER_PORT_OPTION, TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import { applyGatewayDrains } from "../gateway/gateway-drain.ts";
 import { deriveMac } from "../ipam/address-pool.ts";
 import { setPortGateways } from "./attach.ts";
@@ -102,19 +103,19 @@ export function connectSwitch(txn: NbTransaction, name: string, switchPort: stri
     );
   txn.verify("Logical_Switch", own._uuid, ["ports"]);
   const [known] = txn.find("Logical_Switch_Port", "name", switchPort);
-  const options = { "router-port": port };
+  const options = { [ROUTER_PORT_OPTION.name]: port };
   if (known === undefined) {
     const made = { name: switchPort, type: "router", addresses: ["router"], options };
     const uuid = txn.insert("Logical_Switch_Port", made);
     txn.mutate("Logical_Switch", own._uuid, "ports", "insert", [uuid]);
-  } else if (!own.ports.includes(known._uuid) || known.options.get("router-port") !== port)
+  } else if (!own.ports.includes(known._uuid) || ROUTER_PORT_OPTION.get(known) !== port)
     throw new PreconditionError(`switch port ${switchPort} already exists; choose another name`);
 }
 
 export function disconnectSwitch(txn: NbTransaction, name: string, port: string): void {
   for (const { _uuid, ports } of txn.find("Logical_Switch", "name", name)) {
     const left = ports.filter(
-      (uuid) => txn.get("Logical_Switch_Port", uuid)?.options.get("router-port") === port,
+      (uuid) => ROUTER_PORT_OPTION.get(txn.get("Logical_Switch_Port", uuid)) === port,
     );
     if (left.length > 0) txn.mutate("Logical_Switch", _uuid, "ports", "delete", left);
   }
@@ -136,12 +137,15 @@ export interface RouterPeerSpec {
 export function ensureLocalTransitRouterPort(txn: NbTransaction, transitRouter: string, name: string): void {
   if ([...txn.find("Logical_Router_Port", "name", name)].length > 0) return;
   const copy = [...txn.rows("Logical_Router")].find(
-    ({ options }) => options.get("interconn-tr") === transitRouter,
+    (row) => TRANSIT_ROUTER_OPTION.get(row) === transitRouter,
   );
   const router =
     copy?._uuid ??
-    txn.insert("Logical_Router", { name: transitRouter, options: { "interconn-tr": transitRouter } });
-  const port = txn.insert("Logical_Router_Port", { name, options: { "interconn-tr": name } });
+    txn.insert("Logical_Router", {
+      name: transitRouter,
+      options: { [TRANSIT_ROUTER_OPTION.name]: transitRouter },
+    });
+  const port = txn.insert("Logical_Router_Port", { name, options: { [TRANSIT_ROUTER_OPTION.name]: name } });
   txn.mutate("Logical_Router", router, "ports", "insert", [port]);
 }
 

@@ -16,6 +16,7 @@ import type { GatewayPriority, ZoneView } from "#core/model/index";
 import { hasGatewayDrainRecord, listRouterPorts } from "#core/model/index";
 import { findGatewayFault } from "#core/model/router-link-faults";
 import { findTransitSwitchOfRouterPort } from "#core/model/transit-ports";
+import { ROUTER_CHASSIS_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
@@ -94,7 +95,7 @@ function findPinnedPorts(deployment: DeploymentState, zone: ZoneState, chassis: 
             "set",
             "Logical_Router",
             uniqueNameOrUuid(router, zone.view?.nb.Logical_Router ?? []),
-            "options:chassis=CHASSIS",
+            `options:${ROUTER_CHASSIS_OPTION.name}=CHASSIS`,
           ],
         },
       ],

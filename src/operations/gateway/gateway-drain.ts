@@ -10,6 +10,12 @@ import type { Transaction, Uuid } from "ovsdb-client-ts";
 import { compareGateways, MAX_GATEWAY_PRIORITY } from "#core/model/gateways";
 import type { Schemas } from "#core/model/index";
 import { formatGatewayDrainOption, listDrainedGateways } from "#core/model/index";
+import {
+  DRAIN_PRIORITY_KEY,
+  ROUTER_PORT_OPTION,
+  SAVED_PRIORITY_KEY,
+  TRANSIT_SWITCH_KEY,
+} from "#core/schema/keys/index";
 import type { HAChassis } from "#core/schema/nb";
 
 type NbTransaction = Transaction<Schemas["nb"]>;
@@ -17,11 +23,6 @@ type PriorityTable = "Gateway_Chassis" | "HA_Chassis";
 type PriorityRow = Pick<HAChassis, "chassis_name" | "priority" | "external_ids"> & {
   readonly _uuid: Uuid<PriorityTable>;
 };
-
-/** The `external_ids` key of the priority that `gateway undrain` restores. */
-const SAVED_PRIORITY_KEY = "ovn-ic-saved-priority";
-/** The `external_ids` key of the priority that `gateway drain` wrote. */
-const DRAIN_PRIORITY_KEY = "ovn-ic-drain-priority";
 
 /** The rows whose priorities are compared with each other to select the active gateway of a port. */
 interface PriorityList {
@@ -32,10 +33,10 @@ interface PriorityList {
 }
 
 /** Returns the saved priority of a row, unless another client has set the priority since the drain. */
-function findSavedPriority({ priority, external_ids }: PriorityRow): number | undefined {
-  const saved = external_ids.get(SAVED_PRIORITY_KEY) ?? "";
+function findSavedPriority(row: PriorityRow): number | undefined {
+  const saved = SAVED_PRIORITY_KEY.get(row) ?? "";
   const isValid = /^\d+$/.test(saved) && Number(saved) <= MAX_GATEWAY_PRIORITY;
-  return isValid && external_ids.get(DRAIN_PRIORITY_KEY) === String(priority) ? Number(saved) : undefined;
+  return isValid && DRAIN_PRIORITY_KEY.get(row) === String(row.priority) ? Number(saved) : undefined;
 }
 
 /** Returns the priority that a row would have if no gateway were drained. */
@@ -45,7 +46,7 @@ export function getConfiguredPriority(row: PriorityRow): number {
 
 /** Checks whether another client has replaced the priority that a drain wrote to a row. */
 export function isPriorityOverwritten(row: PriorityRow): boolean {
-  return row.external_ids.has(SAVED_PRIORITY_KEY) && findSavedPriority(row) === undefined;
+  return SAVED_PRIORITY_KEY.has(row) && findSavedPriority(row) === undefined;
 }
 
 /**
@@ -61,7 +62,7 @@ export function setConfiguredPriority(
   const row = txn.get(table, uuid);
   if (row === undefined) return;
   if (findSavedPriority(row) === undefined) writePriority(txn, table, row, priority, priority);
-  else txn.setKey(table, uuid, "external_ids", SAVED_PRIORITY_KEY, String(priority));
+  else txn.setKey(table, uuid, "external_ids", SAVED_PRIORITY_KEY.name, String(priority));
 }
 
 /** Marks a gateway as drained or removes the mark, and updates the priorities of all transit ports. */
@@ -84,7 +85,7 @@ export function applyGatewayDrains(txn: NbTransaction, only?: ReadonlySet<Uuid>)
   if (global === undefined) return;
   txn.verify("NB_Global", global._uuid, ["options"]);
   const drained = new Set(listDrainedGateways(global.options));
-  const hasRecord = ({ external_ids }: PriorityRow) => external_ids.has(SAVED_PRIORITY_KEY);
+  const hasRecord = (row: PriorityRow) => SAVED_PRIORITY_KEY.has(row);
   if (drained.size === 0 && ![...txn.rows("Gateway_Chassis"), ...txn.rows("HA_Chassis")].some(hasRecord))
     return;
   for (const { table, rows, isTransit } of listPriorityLists(txn)) {
@@ -130,8 +131,8 @@ function writePriority(
 ): void {
   txn.update(table, _uuid, { priority });
   for (const [key, value] of [
-    [SAVED_PRIORITY_KEY, configured],
-    [DRAIN_PRIORITY_KEY, priority],
+    [SAVED_PRIORITY_KEY.name, configured],
+    [DRAIN_PRIORITY_KEY.name, priority],
   ] as const)
     if (priority !== configured) txn.setKey(table, _uuid, "external_ids", key, String(value));
     else if (txn.get(table, _uuid)?.external_ids.has(key)) txn.removeKey(table, _uuid, "external_ids", key);
@@ -141,8 +142,8 @@ function writePriority(
 function listPriorityLists(txn: NbTransaction): Set<PriorityList> {
   const transitPorts = new Set(
     [...txn.rows("Logical_Switch")]
-      .flatMap(({ other_config, ports }) => (other_config.has("interconn-ts") ? ports : []))
-      .map((uuid) => txn.get("Logical_Switch_Port", uuid)?.options.get("router-port")),
+      .flatMap((ls) => (TRANSIT_SWITCH_KEY.has(ls) ? ls.ports : []))
+      .map((uuid) => ROUTER_PORT_OPTION.get(txn.get("Logical_Switch_Port", uuid))),
   );
   const listByRow = new Map<Uuid, PriorityList>();
   const add = (table: PriorityTable, uuids: readonly Uuid<PriorityTable>[], isTransit: boolean) => {

@@ -15,6 +15,7 @@ import type { Prefix } from "#core/net/prefix";
 import { formatAddress, formatPrefix, isMulticast, parsePrefix } from "#core/net/prefix";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import type { PortBinding } from "#core/schema/ic-sb";
+import { INCUS_MANAGED_KEY } from "#core/schema/keys/index";
 
 /** An address that is in use on a transit switch, in CIDR notation. */
 export interface AddressAllocation {
@@ -34,12 +35,11 @@ export class AddressPool {
 
   /** @param ports the ports of all zones on the switch */
   constructor(ts: TransitSwitch, ports: readonly Pick<PortBinding, "address" | "logical_port">[]) {
-    const { external_ids } = ts;
     const reserved: AddressAllocation[] = [
-      ...listReservations(external_ids).map((entry) => ({ ...entry, reserved: true })),
+      ...listReservations(ts.external_ids).map((entry) => ({ ...entry, reserved: true })),
       ...listIncusAllocations(ts).map((entry) => ({ ...entry, reserved: true, managedBy: "incus" as const })),
     ];
-    this.#isIncusManaged = external_ids.get("incus-managed") === "true";
+    this.#isIncusManaged = INCUS_MANAGED_KEY.getText(ts) === "true";
     const bound = ports.flatMap(({ address, logical_port: owner }): AddressAllocation[] =>
       parseAddresses(address).map((one) => ({ address: one, owner, reserved: false })),
     );

@@ -4,7 +4,7 @@ import { ASSERTIONS_KEY_PREFIX } from "#core/model/assertions";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
 import type { Schemas } from "#core/model/index";
-import { SHARED_TRANSIT_KEY } from "#core/model/shared-transits";
+import { CREATOR_KEY, SHARED_TRANSIT_KEY } from "#core/schema/keys/index";
 import { applyAssertions, hasOnlyAssertions } from "./apply-assertions.ts";
 import { ManifestError } from "./location.ts";
 import type { KeyValues, Manifest, TransitRouterManifest } from "./manifest.ts";
@@ -12,7 +12,6 @@ import { getManifestName, listAttachedSwitches } from "./manifest.ts";
 import type { AnyTransaction, DeclaredKeys } from "./ownership.ts";
 import {
   applyKeys,
-  CREATOR_KEY,
   findPlatform,
   getCreator,
   getRecordColumn,
@@ -84,13 +83,13 @@ function createTransits(
   );
   for (const { name, owner } of [...entries.filter(({ shared }) => shared), ...entries]) {
     const [existing] = txn.find(table, "name", name);
-    if (existing === undefined) txn.insert(table, { name, external_ids: { [CREATOR_KEY]: owner } });
+    if (existing === undefined) txn.insert(table, { name, external_ids: { [CREATOR_KEY.name]: owner } });
   }
 }
 
 /** Checks whether a key of `external_ids` stores `shared` or `assertions`. */
 export function isTransitSettingKey(key: string): boolean {
-  return key === SHARED_TRANSIT_KEY || key.startsWith(ASSERTIONS_KEY_PREFIX);
+  return key === SHARED_TRANSIT_KEY.name || key.startsWith(ASSERTIONS_KEY_PREFIX);
 }
 
 /** Returns the keys that an entry declares. `shared` has no effect on the row of another manifest. */
@@ -99,7 +98,7 @@ export function selectTransitKeys(
   isForeign = false,
 ): DeclaredKeys {
   const { other_config, external_ids, shared } = spec ?? {};
-  const sharing = shared === undefined || isForeign ? null : { [SHARED_TRANSIT_KEY]: shared || null };
+  const sharing = shared === undefined || isForeign ? null : { [SHARED_TRANSIT_KEY.name]: shared || null };
   return { other_config, external_ids: { ...external_ids, ...sharing } };
 }
 
@@ -114,7 +113,7 @@ function applyTransits(
   declared: KeyDeclarations,
 ): void {
   const owner = getManifestName(manifest);
-  const creator = { [CREATOR_KEY]: owner };
+  const creator = { [CREATOR_KEY.name]: owner };
   for (const [name, spec] of Object.entries(manifest[section] ?? {})) {
     const [existing] = txn.find(table, "name", name);
     const location = [owner, section, name] as const;

@@ -4,6 +4,7 @@ import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
 import type { GatewayPriority, Schemas } from "#core/model/index";
 import { groupByKeys, joinKey } from "#core/model/index";
+import { CREATOR_KEY, ROUTER_PORT_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { HAChassisGroup, LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { ensureAttachment, ensureLocalSwitch, findAttachment, removeAttachment } from "../attach/attach.ts";
 import { diffGateways } from "../attach/gateways.ts";
@@ -13,7 +14,7 @@ import { applyGatewayDrains, setConfiguredPriority } from "../gateway/gateway-dr
 import type { ManifestLocation } from "./location.ts";
 import { ManifestError, withLocation } from "./location.ts";
 import type { AttachmentManifest, ChassisPriorities, ZoneManifest } from "./manifest.ts";
-import { applyKeys, CREATOR_KEY, KeyDeclarations, toAnyTransaction } from "./ownership.ts";
+import { applyKeys, KeyDeclarations, toAnyTransaction } from "./ownership.ts";
 
 type NbTransaction = Transaction<Schemas["nb"]>;
 
@@ -160,7 +161,8 @@ function applyAttachment(
     options: new Map(),
     routes: false,
   });
-  if (result.isNew) txn.setKey("Logical_Switch_Port", result.switchPort, "external_ids", CREATOR_KEY, owner);
+  if (result.isNew)
+    txn.setKey("Logical_Switch_Port", result.switchPort, "external_ids", CREATOR_KEY.name, owner);
   if (groupName !== undefined) {
     const [group] = txn.find("HA_Chassis_Group", "name", groupName);
     if (group === undefined)
@@ -202,7 +204,7 @@ function findRequestOwner(
   { specs }: ZoneRequest,
   row: { readonly external_ids: ReadonlyMap<string, string> } | undefined,
 ): string | undefined {
-  const owner = row?.external_ids.get(CREATOR_KEY);
+  const owner = CREATOR_KEY.get(row);
   return owner !== undefined && specs.has(owner) ? owner : undefined;
 }
 
@@ -220,14 +222,14 @@ export function listObsoleteAttachments(txn: NbTransaction, request: ZoneRequest
   const routerByPort = new Map(
     [...txn.rows("Logical_Router")].flatMap((router) => router.ports.map((uuid) => [uuid, router])),
   );
-  return [...txn.rows("Logical_Switch")].flatMap(({ other_config, ports }) => {
-    const transitSwitch = other_config.get("interconn-ts");
+  return [...txn.rows("Logical_Switch")].flatMap((ls) => {
+    const transitSwitch = TRANSIT_SWITCH_KEY.get(ls);
     if (transitSwitch === undefined) return [];
-    return ports.flatMap((uuid) => {
+    return ls.ports.flatMap((uuid) => {
       const switchPort = txn.get("Logical_Switch_Port", uuid);
       const owner = findRequestOwner(request, switchPort);
       if (switchPort === undefined || owner === undefined) return [];
-      const [port] = txn.find("Logical_Router_Port", "name", switchPort.options.get("router-port") ?? "");
+      const [port] = txn.find("Logical_Router_Port", "name", ROUTER_PORT_OPTION.get(switchPort) ?? "");
       const router = port && routerByPort.get(port._uuid);
       if (port === undefined || router === undefined) return [];
       return isDeclared(router.name, transitSwitch, port.name) ? [] : { owner, router, transitSwitch, port };
@@ -237,15 +239,15 @@ export function listObsoleteAttachments(txn: NbTransaction, request: ZoneRequest
 
 /** Deletes the manifests' switch ports whose router port no longer exists. */
 function pruneOrphanedSwitchPorts(txn: NbTransaction, request: ZoneRequest): void {
-  for (const { _uuid, other_config, ports } of [...txn.rows("Logical_Switch")]) {
-    if (!other_config.has("interconn-ts")) continue;
-    const orphans = ports.filter((uuid) => {
+  for (const ls of [...txn.rows("Logical_Switch")]) {
+    if (!TRANSIT_SWITCH_KEY.has(ls)) continue;
+    const orphans = ls.ports.filter((uuid) => {
       const port = txn.get("Logical_Switch_Port", uuid);
       if (port === undefined || findRequestOwner(request, port) === undefined) return false;
-      const [routerPort] = txn.find("Logical_Router_Port", "name", port.options.get("router-port") ?? "");
+      const [routerPort] = txn.find("Logical_Router_Port", "name", ROUTER_PORT_OPTION.get(port) ?? "");
       return routerPort === undefined;
     });
-    if (orphans.length > 0) txn.mutate("Logical_Switch", _uuid, "ports", "delete", orphans);
+    if (orphans.length > 0) txn.mutate("Logical_Switch", ls._uuid, "ports", "delete", orphans);
   }
 }
 
@@ -257,7 +259,7 @@ function applyChassisGroup(
 ): Uuid<"HA_Chassis_Group"> {
   const [existing] = txn.find("HA_Chassis_Group", "name", name);
   const uuid =
-    existing?._uuid ?? txn.insert("HA_Chassis_Group", { name, external_ids: { [CREATOR_KEY]: owner } });
+    existing?._uuid ?? txn.insert("HA_Chassis_Group", { name, external_ids: { [CREATOR_KEY.name]: owner } });
   const members = (existing?.ha_chassis ?? []).flatMap((member) => txn.get("HA_Chassis", member) ?? []);
   const { left: obsolete, kept, missing } = diffGateways(members, toGateways(priorities));
   if (obsolete.length > 0) txn.mutate("HA_Chassis_Group", uuid, "ha_chassis", "delete", obsolete);

@@ -2,6 +2,7 @@
 import type { Uuid } from "ovsdb-client-ts";
 import type { ZoneView } from "#core/model/index";
 import { groupByKeys } from "#core/model/index";
+import { CREATOR_KEY } from "#core/schema/keys/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { hasOnlyAssertions } from "./apply-assertions.ts";
 import type { PortColumns } from "./apply-ic.ts";
@@ -14,7 +15,7 @@ import { ManifestError } from "./location.ts";
 import type { ChassisPriorities, Manifest } from "./manifest.ts";
 import { getManifestName } from "./manifest.ts";
 import type { DeclaredKeys } from "./ownership.ts";
-import { CREATOR_KEY, findPlatform, getCreator, getRecordColumn } from "./ownership.ts";
+import { findPlatform, getCreator, getRecordColumn } from "./ownership.ts";
 import type { ObjectNames } from "./validate.ts";
 
 /** An existing object that a manifest lists. */
@@ -124,7 +125,7 @@ function requireOwnPort(
         `remove the port from manifest "${manifest}"`,
         {
           text: `to transfer it instead, remove it from "${owner}", and run this command before you apply with --adopt`,
-          argv: [program, "remove", table, port.name, getRecordColumn(table), CREATOR_KEY],
+          argv: [program, "remove", table, port.name, getRecordColumn(table), CREATOR_KEY.name],
         },
       ],
     },

@@ -6,22 +6,23 @@
 import type { OvsSchema, Transaction, Uuid } from "ovsdb-client-ts";
 import { ASSERTIONS_KEY_PREFIX } from "#core/model/assertions";
 import { ConflictError } from "#core/model/database-edit";
-import { DRAINED_OPTION, groupByKeys, isDrained } from "#core/model/index";
+import { groupByKeys, isDrained } from "#core/model/index";
+import {
+  ADVERTISE_OPTION,
+  CREATOR_KEY,
+  DRAINED_OPTION,
+  INCUS_MANAGED_KEY,
+  VENDOR_KEY,
+} from "#core/schema/keys/index";
 import type { ManifestLocation } from "./location.ts";
 import { ManifestError } from "./location.ts";
 import type { KeyValue, KeyValues } from "./manifest.ts";
-
-/** The key that marks a row as created or adopted by a manifest. Its value is the manifest's name. */
-export const CREATOR_KEY = "ovn-ic-apply";
 
 /**
  * The prefix of an ownership record: `ovn-ic-apply:COLUMN:KEY=MANIFEST`, followed by `=VALUE` if the key had a
  * value before the manifest changed it.
  */
-const RECORD_PREFIX = `${CREATOR_KEY}:`;
-
-/** The option that is overridden while a zone is drained. */
-export const ADVERTISE_OPTION = "ic-route-adv";
+const RECORD_PREFIX = `${CREATOR_KEY.name}:`;
 
 /** A transaction without table types, so that the same code can edit several tables. */
 export type AnyTransaction = Transaction<OvsSchema>;
@@ -69,12 +70,12 @@ export class KeyDeclarations {
  * changed a map key.
  */
 export function isOwnershipKey(key: string): boolean {
-  return key === CREATOR_KEY || key.startsWith(RECORD_PREFIX);
+  return key === CREATOR_KEY.name || key.startsWith(RECORD_PREFIX);
 }
 
 /** Checks whether any manifest owns a key of the `options` column. */
 export function isOwnedOption(externalIds: ReadonlyMap<string, string>, option: string): boolean {
-  return externalIds.has(`${RECORD_PREFIX}options:${option}`);
+  return externalIds.has(formatRecordKey("options", option));
 }
 
 /** Returns the column that stores a table's ownership records. Transit_Router_Port has no external_ids. */
@@ -84,7 +85,7 @@ export function getRecordColumn(table: string): string {
 
 /** Returns the name of the manifest that created or adopted a row, or undefined if no manifest did. */
 export function getCreator(table: string, row: Readonly<Record<string, unknown>>): string | undefined {
-  return toMap(row[getRecordColumn(table)]).get(CREATOR_KEY);
+  return toMap(row[getRecordColumn(table)]).get(CREATOR_KEY.name);
 }
 
 /** Returns the names of the manifests that own a row or any of its keys. */
@@ -98,19 +99,19 @@ export function listOwners(table: string, row: Readonly<Record<string, unknown>>
 /** Returns the name of the platform that has marked a row as its own, or undefined if none has. */
 export function findPlatform(row: Readonly<Record<string, unknown>>): string | undefined {
   const ids = toMap(row["external_ids"]);
-  if (ids.get("incus-managed") === "true") return "Incus";
-  if (ids.get("vendor") === "kube-ovn") return "kube-ovn";
+  if (INCUS_MANAGED_KEY.getText({ external_ids: ids }) === "true") return "Incus";
+  if (VENDOR_KEY.get({ external_ids: ids }) === "kube-ovn") return "kube-ovn";
   return [...ids.keys()].some((key) => key.startsWith("neutron:")) ? "Neutron" : undefined;
 }
 
 /** Returns the options that a zone would have after `az undrain`. */
 export function getUndrainedOptions(options: ReadonlyMap<string, string>): Map<string, string> {
   const result = new Map(options);
-  result.delete(DRAINED_OPTION);
-  if (!isDrained(options)) return result;
-  const saved = options.get(DRAINED_OPTION) ?? "";
-  if (saved === "") result.delete(ADVERTISE_OPTION);
-  else result.set(ADVERTISE_OPTION, saved);
+  result.delete(DRAINED_OPTION.name);
+  if (!isDrained({ options })) return result;
+  const saved = DRAINED_OPTION.get({ options }) ?? "";
+  if (saved === "") result.delete(ADVERTISE_OPTION.name);
+  else result.set(ADVERTISE_OPTION.name, saved);
   return result;
 }
 
@@ -136,9 +137,9 @@ export function applyKeys(
     const current = toMap(row[column]);
     // A concurrent drain or another manifest must not change the row between the check and the commit.
     txn.verify(table, uuid, [column, recordColumn]);
-    if (isZoneOptions(column) && key === ADVERTISE_OPTION && current.has(DRAINED_OPTION)) {
-      txn.setKey(table, uuid, column, DRAINED_OPTION, value ?? "");
-      if (isDrained(current)) return;
+    if (isZoneOptions(column) && key === ADVERTISE_OPTION.name && current.has(DRAINED_OPTION.name)) {
+      txn.setKey(table, uuid, column, DRAINED_OPTION.name, value ?? "");
+      if (isDrained({ options: current })) return;
     }
     if (value === undefined) txn.removeKey(table, uuid, column, key);
     else txn.setKey(table, uuid, column, key, value);
@@ -154,7 +155,7 @@ export function applyKeys(
     if (entry === undefined) continue;
     const { owner, source, column, key, value } = entry;
     const subject = `${`${column}:${key} of ${table} ${row["name"] ?? ""}`.trimEnd()} in ${location}`;
-    if (isOwnershipKey(key) || key === DRAINED_OPTION)
+    if (isOwnershipKey(key) || key === DRAINED_OPTION.name)
       throw new ManifestError(source, `cannot set ${subject}: the key is reserved`);
     const conflict = entries.find((other) => other.value !== value);
     if (conflict !== undefined)
@@ -204,7 +205,7 @@ export function adoptRow(txn: AnyTransaction, { table, uuid, location }: Located
   if (creator !== owner)
     throw new ConflictError(`manifest "${creator}" has just adopted ${table} ${row["name"]} in ${location}`);
   txn.verify(table, uuid, [getRecordColumn(table)]);
-  txn.setKey(table, uuid, getRecordColumn(table), CREATOR_KEY, owner);
+  txn.setKey(table, uuid, getRecordColumn(table), CREATOR_KEY.name, owner);
 }
 
 /**
@@ -234,9 +235,13 @@ function listEntries({ owner, path = [], keys }: KeyDeclaration) {
       column,
       key,
       value: formatKeyValue(value),
-      recordKey: `${RECORD_PREFIX}${column}:${key}`,
+      recordKey: formatRecordKey(column, key),
     })),
   );
+}
+
+function formatRecordKey(column: string, key: string): string {
+  return `${RECORD_PREFIX}${column}:${key}`;
 }
 
 function formatRecord(owner: string, earlierValue: string | undefined): string {
@@ -255,4 +260,9 @@ function formatKeyValue(value: KeyValue): string | undefined {
 
 function toMap(value: unknown): ReadonlyMap<string, string> {
   return value instanceof Map ? value : new Map();
+}
+
+/** Checks whether a label of the form `COLUMN:KEY` names the key that records a row's manifest. */
+export function namesCreatorKey(label: string): boolean {
+  return label.endsWith(`:${CREATOR_KEY.name}`);
 }

@@ -4,6 +4,13 @@
 import type { ZoneView } from "#core/model/index";
 import { groupByKeys, isDrained } from "#core/model/index";
 import { parsePrefix } from "#core/net/prefix";
+import {
+  ADVERTISE_OPTION,
+  GATEWAY_MTU_OPTION,
+  PROBE_INTERVAL_OPTION,
+  ROUTE_TABLE_OPTION,
+  VXLAN_MODE_OPTION,
+} from "#core/schema/keys/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { findClosestMatch } from "#core/util/nearest";
 import type { Problem } from "#core/util/problem";
@@ -17,13 +24,13 @@ import { findExistingPort, findRouter, listAttachedPorts } from "./existing-port
 import type { LocatedProblem } from "./location.ts";
 import type { KeyValues, Manifest, ZoneManifest } from "./manifest.ts";
 import { getManifestName } from "./manifest.ts";
-import { ADVERTISE_OPTION, isOwnedOption } from "./ownership.ts";
+import { isOwnedOption } from "./ownership.ts";
 
 /** The options of IC_NB_Global, from ovn-ic-nb(5). */
-const IC_GLOBAL_OPTIONS = ["vxlan_mode", "ic_probe_interval"];
+const IC_GLOBAL_OPTIONS = [VXLAN_MODE_OPTION.name, PROBE_INTERVAL_OPTION.name];
 
 /** The transit port options that are not route options. `doctor` does not check them. */
-const PORT_OPTIONS = ["route_table", "gateway_mtu"];
+const PORT_OPTIONS = [ROUTE_TABLE_OPTION.name, GATEWAY_MTU_OPTION.name];
 
 /** Reports new IC-NB keys that look like misspellings, or that belong in a zone. */
 export function findIcErrors(manifest: Manifest, { ic }: DeploymentState): LocatedProblem[] {
@@ -135,7 +142,7 @@ export function findUnmanagedOptions({ zone, specs, attachments }: ZoneRequest, 
       return row === undefined ? [] : { subject: `port ${row.name}`, row, declared };
     }),
   ];
-  const isSetByDrain = (key: string) => key === ADVERTISE_OPTION && isDrained(view.options);
+  const isSetByDrain = (key: string) => key === ADVERTISE_OPTION.name && isDrained(view);
   return rows.flatMap(({ subject, row, declared }) =>
     [...row.options]
       .filter(([key]) => key.startsWith("ic-route-") && !isSetByDrain(key))
@@ -146,9 +153,9 @@ export function findUnmanagedOptions({ zone, specs, attachments }: ZoneRequest, 
 
 /** Reports that a zone's `ic-route-adv` does not take effect yet. */
 export function findDrainWarnings({ zone, specs }: ZoneRequest, view: ZoneView): Problem[] {
-  const isListed = [...specs.values()].some(({ options }) => options?.[ADVERTISE_OPTION] !== undefined);
-  if (!isDrained(view.options) || !isListed) return [];
-  const text = `the zone stays drained; the manifest's ${ADVERTISE_OPTION} takes effect after ovn-icctl az undrain`;
+  const isListed = [...specs.values()].some(({ options }) => options?.[ADVERTISE_OPTION.name] !== undefined);
+  if (!isDrained(view) || !isListed) return [];
+  const text = `the zone stays drained; the manifest's ${ADVERTISE_OPTION.name} takes effect after ovn-icctl az undrain`;
   return [{ zone, text }];
 }
 

@@ -88,8 +88,8 @@ function findOpenedTenants(
   const listPrivate = (state: DeploymentState, router: RoutingDomainMember) =>
     listNearestTransits(state, router).filter((name) => !isHub(after, name));
   const isUndrained = (zone: string) => {
-    const [old, now] = [before, after].map(({ zones }) => zones.get(zone)?.view?.options);
-    return old !== undefined && now !== undefined && isDrained(old) && !isDrained(now);
+    const [old, now] = [before, after].map(({ zones }) => zones.get(zone)?.view);
+    return old != null && now != null && isDrained(old) && !isDrained(now);
   };
   return connected.flatMap(({ routers: [a, b], crossings, ...pair }) => {
     if (pair.before !== "separate" || crossings.some(({ from }) => isUndrained(from.zone))) return [];

@@ -11,6 +11,7 @@ import type { ZoneView } from "#core/model/index";
 import { getLearnedRouteSource, groupByKeys, isLearnedRoute, listStaticRoutes } from "#core/model/index";
 import { hasBehavior } from "#core/model/releases";
 import { isSameNetwork, parseAddress, parsePrefix } from "#core/net/prefix";
+import { ROUTE_ROUTER_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { ForwardingDiff } from "#core/sync/impact/forwarding-state";
 import type { ResolvedTransitPort } from "#deployment/resolved-ports";
@@ -81,7 +82,7 @@ function planWithdrawal(
     .flatMap((detachment) =>
       view.icSbIndexes.routeBySwitch.find(detachment.transit).filter((route) => {
         // The router may have been deleted, and releases before 23.09 do not record it.
-        const router = view.nb.Logical_Router.get(route.external_ids.get("lr-id"));
+        const router = view.nb.Logical_Router.get(ROUTE_ROUTER_KEY.get(route));
         return view.isOwnRow(route) && (router === undefined || includesRouter(detachment, router));
       }),
     );

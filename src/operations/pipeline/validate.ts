@@ -4,7 +4,8 @@
  */
 
 import { findInconsistentZones } from "#analysis/doctor/index";
-import { hasGatewayDrainRecord, IC_NB_UUID_KEY, isIcDatabaseReplaced } from "#core/model/index";
+import { hasGatewayDrainRecord, isIcDatabaseReplaced } from "#core/model/index";
+import { IC_NB_UUID_KEY, TRANSIT_SWITCH_PORT_OPTION } from "#core/schema/keys/index";
 import type { ForwardingDiff, ForwardingEntry, ForwardingState } from "#core/sync/impact/forwarding-state";
 import { summarizeImpact } from "#core/sync/impact/impact";
 import type { RowDescription } from "#core/sync/plan/index";
@@ -49,7 +50,7 @@ function listZonePorts({ ic }: DeploymentState, { view, row }: ZoneState, transi
   const switchPorts = nbIndexes.switchByTransitSwitch
     .find(transit)
     .flatMap(({ ports }) => nb.Logical_Switch_Port.follow(ports))
-    .filter(({ type, options }) => type !== "remote" && !options.has("interconn-tsp"));
+    .filter((port) => port.type !== "remote" && !TRANSIT_SWITCH_PORT_OPTION.has(port));
   const peers = nbIndexes.routerByTransitRouter
     .find(transit)
     .flatMap(({ ports }) => nb.Logical_Router_Port.follow(ports))
@@ -211,7 +212,7 @@ export function findOtherIcNbErrors(deployment: DeploymentState, retiredZones: r
     "the zone previously used a different IC-NB, so the configured IC-NB may belong to another deployment";
   const hint = {
     text: "check the IC-NB remotes; if IC-NB was recreated, run in the zone",
-    argv: ["ovn-nbctl", "remove", "NB_Global", ".", "external_ids", IC_NB_UUID_KEY],
+    argv: ["ovn-nbctl", "remove", "NB_Global", ".", "external_ids", IC_NB_UUID_KEY.name],
   };
   return [...deployment.zones.values()].flatMap(({ name: zone, view }) =>
     view !== null && !skipped.has(zone) && isIcDatabaseReplaced(view, "icNb")

@@ -10,7 +10,8 @@ import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/connection/end
 import { isConnected, isLeader } from "#core/connection/server-connection";
 import { SCHEMAS } from "#core/model/index";
 import type { PermissionRow } from "#core/model/rbac/index";
-import { OWNER_COLUMN, RBAC_ENABLED_OPTION, RBAC_POLICIES, ZONE_ROLE } from "#core/model/rbac/index";
+import { OWNER_COLUMN, RBAC_POLICIES, ZONE_ROLE } from "#core/model/rbac/index";
+import { RBAC_ENABLED_OPTION, RBAC_LISTENER_KEY } from "#core/schema/keys/index";
 import { toPrintable } from "#core/util/printable";
 import { getErrorHints, ProblemError } from "#core/util/problem";
 import { requireSchema } from "./schema-file.ts";
@@ -95,7 +96,7 @@ export class IcDatabase {
         remote: session.remote ?? this.endpoint.remotes,
         isClustered: session.model === "clustered",
         hasGlobalRow: global !== undefined,
-        hasOption: decodeMap(global?.["options"]).has(RBAC_ENABLED_OPTION),
+        hasOption: decodeMap(global?.["options"]).has(RBAC_ENABLED_OPTION.name),
         roles: decodeRoles(rows("RBAC_Role"), rows("RBAC_Permission")),
         listeners: rows("Connection")
           .map(decodeListener)
@@ -243,7 +244,7 @@ function decodeListener(row: JsonObject): Listener {
     uuid: getUuid(row),
     target: decodeString(row["target"]),
     role: decodeString(row["role"]),
-    isManaged: decodeMap(row["external_ids"]).has(RBAC_ENABLED_OPTION),
+    isManaged: decodeMap(row["external_ids"]).has(RBAC_LISTENER_KEY.name),
     isConnected: row["is_connected"] === true,
     row,
   };

@@ -3,7 +3,8 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { JsonObject } from "ovsdb-client-ts";
-import { RBAC_ENABLED_OPTION, reduceSchema } from "#core/model/rbac/index";
+import { reduceSchema } from "#core/model/rbac/index";
+import { RBAC_ENABLED_OPTION } from "#core/schema/keys/index";
 import type { Problem } from "#core/util/problem";
 import type { ChangeOptions, ChangeResult, ChangeSession } from "../pipeline/index.ts";
 import type { RbacPlan, RbacStep } from "./change.ts";
@@ -76,10 +77,10 @@ function planListenerRemoval(state: RbacState): RbacStep[] {
 function planOptionRemoval({ database, hasOption }: RbacState): RbacStep[] {
   if (!hasOption) return [];
   const table = database.globalTable;
-  const mutations = [["options", "delete", RBAC_ENABLED_OPTION]];
+  const mutations = [["options", "delete", RBAC_ENABLED_OPTION.name]];
   const apply = () => database.commit([{ op: "mutate", table, where: [], mutations }]);
   return [
-    { database, action: "option", description: `remove ${table} options:${RBAC_ENABLED_OPTION}`, apply },
+    { database, action: "option", description: `remove ${table} options:${RBAC_ENABLED_OPTION.name}`, apply },
   ];
 }
 

@@ -2,13 +2,8 @@
 // permissions and can change its existing rows.
 
 import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
-import {
-  extendSchema,
-  listPermissionRows,
-  OWNER_COLUMN,
-  RBAC_ENABLED_OPTION,
-  ZONE_ROLE,
-} from "#core/model/rbac/index";
+import { extendSchema, listPermissionRows, OWNER_COLUMN, ZONE_ROLE } from "#core/model/rbac/index";
+import { RBAC_ENABLED_OPTION, RBAC_LISTENER_KEY } from "#core/schema/keys/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { ProblemError } from "#core/util/problem";
 import type { ChangeOptions, ChangeResult, ChangeSession } from "../pipeline/index.ts";
@@ -152,7 +147,7 @@ function planRole(state: RbacState): RbacStep[] {
   }
   if (!hasOption) {
     const table = database.globalTable;
-    const option = ["map", [[RBAC_ENABLED_OPTION, "true"]]];
+    const option = ["map", [[RBAC_ENABLED_OPTION.name, "true"]]];
     // Zones cannot insert the global row. It is looked up again because a controller may have inserted it.
     const apply = async () =>
       database.commit([
@@ -164,7 +159,7 @@ function planRole(state: RbacState): RbacStep[] {
     steps.push({
       database,
       action: "option",
-      description: `set ${table} options:${RBAC_ENABLED_OPTION}=true`,
+      description: `set ${table} options:${RBAC_ENABLED_OPTION.name}=true`,
       apply,
     });
   }
@@ -295,7 +290,7 @@ function buildListenerInsertion(
   previous: JsonObject,
 ): JsonObject[] {
   const settings = Object.entries(previous).filter(([column]) => !/^(_|status$|is_connected$)/.test(column));
-  const externalIds = decodeMap(previous["external_ids"]).set(RBAC_ENABLED_OPTION, "true");
+  const externalIds = decodeMap(previous["external_ids"]).set(RBAC_LISTENER_KEY.name, "true");
   const row = {
     ...Object.fromEntries(settings),
     target,

@@ -1,8 +1,7 @@
 import { ROUTE_TABLES } from "#analysis/explain/index";
 import { withPool } from "#core/connection/connection-pool";
-import { IC_NB_UUID_KEY } from "#core/model/index";
-import { RBAC_RESTRICTED_OPTION } from "#core/model/rbac/index";
 import { detectController } from "#core/model/releases";
+import { IC_NB_UUID_KEY, RBAC_RESTRICTED_OPTION } from "#core/schema/keys/index";
 import { dumpDeployment } from "#deployment/databases/dump-deployment";
 import { identifyControllers } from "#deployment/probes/identify-controllers";
 import type { ZoneState } from "#deployment/state/deployment-state";
@@ -45,9 +44,9 @@ export async function readOwnerSupport(connection: RbacConnection): Promise<Read
   ]);
   return new Map(
     [...deployment.zones.values()].flatMap((zone) => {
-      const hasMarker = getGlobalRow(zone)?.external_ids.has(IC_NB_UUID_KEY);
+      const global = getGlobalRow(zone);
       const isOvn = zones[deployment.getConfigIndex(zone.name)]?.activeController === "ovn";
-      return hasMarker === undefined ? [] : [[zone.name, hasMarker && !isOvn]];
+      return global === undefined ? [] : [[zone.name, IC_NB_UUID_KEY.has(global) && !isOvn]];
     }),
   );
 }
@@ -61,7 +60,7 @@ export async function readZoneAccess(
   const globals = await readGlobalRows(connection);
   const reports = names.map((name): ZoneAccess => {
     const global = getGlobalRow(globals.zones.get(name));
-    const value = global?.options.get(RBAC_RESTRICTED_OPTION);
+    const value = RBAC_RESTRICTED_OPTION.getText(global);
     if (value === "true") return { name, connection: "restricted" };
     if (value === "false") return { name, connection: "unrestricted" };
     const isConfigured = endpoints.zones.some((zone) => zone.name === name && zone.nb !== null);

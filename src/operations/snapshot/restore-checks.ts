@@ -1,8 +1,9 @@
 // Compares a snapshot with the live deployment before the snapshot is restored.
 
 import type { DatabaseSchema } from "ovsdb-client-ts";
-import { DATABASE_LABELS, IC_NB_UUID_KEY } from "#core/model/index";
+import { DATABASE_LABELS } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
+import { IC_NB_UUID_KEY, ROUTER_PORT_OPTION } from "#core/schema/keys/index";
 import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
@@ -69,7 +70,7 @@ function listZoneUuids({ ic, zones }: DeploymentState): string[] {
   const globals = [...zones.values()].flatMap(({ rows }) => [...(rows?.nb.table("NB_Global") ?? [])]);
   return [
     ...[...ic.icNb.IC_NB_Global, ...globals].map(({ _uuid }) => _uuid),
-    ...globals.flatMap(({ external_ids }) => external_ids.get(IC_NB_UUID_KEY) ?? []),
+    ...globals.flatMap((global) => IC_NB_UUID_KEY.get(global) ?? []),
   ];
 }
 
@@ -109,7 +110,7 @@ function describePortRecovery(
 ): string {
   const indexes = saved.view?.nbIndexes;
   const routerPort = indexes?.routerPortByName.get(
-    indexes.switchPortByName.get(port)?.options.get("router-port"),
+    ROUTER_PORT_OPTION.get(indexes.switchPortByName.get(port)),
   );
   const router = routerPort && indexes?.routerByPort.get(routerPort._uuid);
   if (routerPort === undefined || router === undefined)
@@ -117,7 +118,7 @@ function describePortRecovery(
   const { name, mac, networks } = routerPort;
   // When a transit switch is deleted, the router port remains and keeps its addresses, gateways and filters.
   if (live?.view?.nbIndexes.routerPortByName.has(name) !== false) {
-    const columns = ["type=router", "addresses=router", `options:router-port=${name}`];
+    const columns = ["type=router", "addresses=router", `options:${ROUTER_PORT_OPTION.name}=${name}`];
     const argv = ["ovn-nbctl", "lsp-add", transitSwitch, port, "--", "set", "Logical_Switch_Port", port];
     return `after the restore, run in ${saved.name}: ${shellQuote([...argv, ...columns])}`;
   }

@@ -19,7 +19,8 @@ import type {
 } from "ovsdb-client-ts";
 import { makeMap, parseConstantSchema, stringifyJson } from "ovsdb-client-ts";
 import { IC_GLOBAL_TABLES, isOwnedByZone, SCHEMAS, ZONE_OWNED_TABLES } from "#core/model/index";
-import { OWNER_COLUMN, RBAC_ENABLED_OPTION } from "#core/model/rbac/index";
+import { OWNER_COLUMN } from "#core/model/rbac/index";
+import { RBAC_ENABLED_OPTION } from "#core/schema/keys/index";
 import { isDefaultValue } from "../pipeline/index.ts";
 import type { SavedDatabase } from "./saved-database.ts";
 import { ACCESS_TABLES } from "./server-access.ts";
@@ -274,9 +275,9 @@ class Restorer {
       if (added.length > 0) this.#txn.mutate(table.name, now._uuid, column.name, "insert", added);
     }
     const roles = this.#tables.some(({ name }) => name === "RBAC_Role") ? saved.rows.table("RBAC_Role") : [];
-    const marker = row["options"] instanceof Map ? row["options"].get(RBAC_ENABLED_OPTION) : undefined;
+    const marker = row["options"] instanceof Map ? row["options"].get(RBAC_ENABLED_OPTION.name) : undefined;
     if (marker !== undefined && [...roles].some(({ _uuid }) => accessRows.has(_uuid)))
-      this.#txn.setKey(table.name, now._uuid, "options", RBAC_ENABLED_OPTION, marker);
+      this.#txn.setKey(table.name, now._uuid, "options", RBAC_ENABLED_OPTION.name, marker);
   }
 }
 
@@ -346,7 +347,9 @@ function mapUuids(
 /** Returns the snapshot's global options with the live RBAC marker, which changes only together with the role. */
 function keepRbacOption(saved: Datum | undefined, live: Datum | undefined): Datum {
   const listEntries = (options: Datum | undefined, isMarker: boolean) =>
-    options instanceof Map ? [...options].filter(([key]) => (key === RBAC_ENABLED_OPTION) === isMarker) : [];
+    options instanceof Map
+      ? [...options].filter(([key]) => (key === RBAC_ENABLED_OPTION.name) === isMarker)
+      : [];
   return makeMap([...listEntries(saved, false), ...listEntries(live, true)]);
 }
 

@@ -4,7 +4,8 @@
 import type { AnyRow, Atom, CopySource, DatabaseSchema, Datum, OvsSchema, Uuid } from "ovsdb-client-ts";
 import type { IcDatabaseName } from "#core/model/index";
 import { DATABASE_LABELS, IC_DATABASES, IC_GLOBAL_TABLES, SERVER_CONFIG_TABLES } from "#core/model/index";
-import { RBAC_ENABLED_OPTION, ZONE_ROLE } from "#core/model/rbac/index";
+import { ZONE_ROLE } from "#core/model/rbac/index";
+import { RBAC_ENABLED_OPTION } from "#core/schema/keys/index";
 import type { Problem } from "#core/util/problem";
 import { isDefaultValue } from "../pipeline/index.ts";
 import { parseListener } from "../rbac/probe-listener.ts";
@@ -137,7 +138,8 @@ export function listRbacSteps(plans: Readonly<Record<IcDatabaseName, AccessPlan>
 
 const getTarget = ({ target }: AnyRow): string => String(target);
 const isTls = (listener: AnyRow): boolean => parseListener(getTarget(listener))?.method === "pssl";
-const hasMarker = (map: Datum | undefined): boolean => map instanceof Map && map.has(RBAC_ENABLED_OPTION);
+const hasMarker = (map: Datum | undefined): boolean =>
+  map instanceof Map && map.has(RBAC_ENABLED_OPTION.name);
 
 /** Whether a listener is meant for restricted zones. The marker remains if a schema conversion removes the role. */
 const isRestricted = ({ role, external_ids }: AnyRow): boolean => Boolean(role) || hasMarker(external_ids);

@@ -1,6 +1,7 @@
 import { buildBackendZoneArgs } from "#analysis/fixes/fixes";
 import { findRoutersByStaticRoute, getLearnedRouteSource } from "#core/model/index";
 import { resolveRouteNexthop } from "#core/model/next-hops";
+import { TARGET_ZONE_OPTION } from "#core/schema/keys/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { ResolvedTransitPort } from "#deployment/resolved-ports";
@@ -56,7 +57,9 @@ export function findZoneDependents({ ic, zones }: DeploymentState, name: string)
       }
     }
     if (many > 0) learned.set(other, many);
-    const monitored = [...view.sb.Service_Monitor].filter(({ options }) => options.get("az-name") === name);
+    const monitored = [...view.sb.Service_Monitor].filter(
+      (monitor) => TARGET_ZONE_OPTION.get(monitor) === name,
+    );
     if (monitored.length > 0)
       backends.set(
         other,
@@ -83,7 +86,7 @@ export function listBackendRenameCommands(
 ): [string, string[]][] {
   return [...zones.values()].flatMap(({ name: other, view }) =>
     [...(view?.sb.Service_Monitor ?? [])].flatMap((monitor): [string, string[]][] => {
-      if (view === null || monitor.options.get("az-name") !== name) return [];
+      if (view === null || TARGET_ZONE_OPTION.get(monitor) !== name) return [];
       const words = buildBackendZoneArgs(view, monitor, next);
       return words === null ? [] : [[other, ["ovn-nbctl", ...words]]];
     }),

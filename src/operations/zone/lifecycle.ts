@@ -4,7 +4,9 @@
 
 import { describeRelabeling } from "#core/connection/endpoints";
 import type { DatabaseEdit } from "#core/model/database-edit";
-import { DRAINED_OPTION, isDrainReverted, isTrue } from "#core/model/index";
+import { isDrainReverted } from "#core/model/index";
+import { ADVERTISE_OPTION, DRAINED_OPTION, isTrue } from "#core/schema/keys/index";
+import type { NBGlobal } from "#core/schema/nb";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { findClosestMatch } from "#core/util/nearest";
 import { shellQuote } from "#core/util/printable";
@@ -63,7 +65,7 @@ export async function drainZone(
     const routers = [...session.openZone("nb", zone).table("Logical_Router")];
     const isKubeOvn = routers.some(({ name }) => name === KUBE_OVN_ROUTER);
     const hint = isKubeOvn ? KUBE_OVN_HINT : "stop the client that sets the option, and drain the zone again";
-    const isReverted = (deployment: DeploymentState) => isDrainReverted(getZoneOptions(deployment, zone));
+    const isReverted = (deployment: DeploymentState) => isDrainReverted(findNbGlobal(deployment, zone));
     const warnings = findUnmovedTraffic(session.deployment(), zone);
     if (isKubeOvn)
       warnings.push({
@@ -134,11 +136,11 @@ export async function undrainZone(
 ): Promise<ChangeResult> {
   const edit: DatabaseEdit<"nb"> = { database: "nb", zone, fill: (txn) => setZoneDrained(txn, true) };
   const buildRequest = (): ChangeRequest => {
-    const zoneOptions = getZoneOptions(session.deployment(), zone);
-    const willAdvertise = ["ic-route-adv", DRAINED_OPTION].some((key) => isTrue(zoneOptions.get(key)));
+    const global = findNbGlobal(session.deployment(), zone);
+    const willAdvertise = ADVERTISE_OPTION.get(global) || isTrue(DRAINED_OPTION.get(global));
     const text =
       "the zone will not advertise routes: undrain enables ic-route-adv only if a drain disabled it";
-    const hint = { argv: ["ovn-nbctl", "set", "NB_Global", ".", "options:ic-route-adv=true"] };
+    const hint = { argv: ["ovn-nbctl", "set", "NB_Global", ".", `options:${ADVERTISE_OPTION.name}=true`] };
     return {
       edits: [edit],
       warnings: willAdvertise ? [] : [{ zone, text, hints: [hint] }],
@@ -150,9 +152,9 @@ export async function undrainZone(
 }
 
 /** Returns `NB_Global.options`. The result is empty if the zone's NB was not read. */
-function getZoneOptions({ zones }: DeploymentState, zone: string): ReadonlyMap<string, string> {
+function findNbGlobal({ zones }: DeploymentState, zone: string): NBGlobal | undefined {
   const [global] = zones.get(zone)?.rows?.nb.table("NB_Global") ?? [];
-  return global?.options ?? new Map();
+  return global;
 }
 
 function describeRemainingRoutes(deployment: DeploymentState, name: string): string | null {

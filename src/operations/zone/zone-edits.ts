@@ -3,7 +3,6 @@ import type { Transaction, Uuid } from "ovsdb-client-ts";
 import { PreconditionError } from "#core/model/database-edit";
 import type { Schemas } from "#core/model/index";
 import {
-  DRAINED_OPTION,
   formatReservationKey,
   isDrained,
   isOwnedByZone,
@@ -12,27 +11,26 @@ import {
 } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
 import type { AvailabilityZone } from "#core/schema/ic-sb";
+import { ADVERTISE_OPTION, DRAINED_OPTION } from "#core/schema/keys/index";
 
 type NbTransaction = Transaction<Schemas["nb"]>;
 type IcSbTransaction = Transaction<Schemas["icSb"]>;
-
-const ADVERTISE_OPTION = "ic-route-adv";
 
 /**
  * Disables advertising, so that the controller withdraws all routes. `undo` restores the previous setting,
  * unless another client has enabled advertising in the meantime.
  */
 export function setZoneDrained(txn: NbTransaction, undo = false): void {
-  for (const { _uuid, options } of txn.rows("NB_Global")) {
-    const [now, before] = [options.get(ADVERTISE_OPTION), options.get(DRAINED_OPTION)];
+  for (const global of txn.rows("NB_Global")) {
+    const [now, before] = [ADVERTISE_OPTION.getText(global), DRAINED_OPTION.get(global)];
     if (undo && before !== undefined) {
-      txn.removeKey("NB_Global", _uuid, "options", DRAINED_OPTION);
-      if (!isDrained(options)) continue;
-      if (before === "") txn.removeKey("NB_Global", _uuid, "options", ADVERTISE_OPTION);
-      else txn.setKey("NB_Global", _uuid, "options", ADVERTISE_OPTION, before);
-    } else if (!undo && !isDrained(options)) {
-      txn.setKey("NB_Global", _uuid, "options", DRAINED_OPTION, now ?? "");
-      txn.setKey("NB_Global", _uuid, "options", ADVERTISE_OPTION, "false");
+      txn.removeKey("NB_Global", global._uuid, "options", DRAINED_OPTION.name);
+      if (!isDrained(global)) continue;
+      if (before === "") txn.removeKey("NB_Global", global._uuid, "options", ADVERTISE_OPTION.name);
+      else txn.setKey("NB_Global", global._uuid, "options", ADVERTISE_OPTION.name, before);
+    } else if (!undo && !isDrained(global)) {
+      txn.setKey("NB_Global", global._uuid, "options", DRAINED_OPTION.name, now ?? "");
+      txn.setKey("NB_Global", global._uuid, "options", ADVERTISE_OPTION.name, "false");
     }
   }
 }

@@ -4,7 +4,7 @@
  */
 import type { JsonValue } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/databases";
-import { OWNER_COLUMN, RBAC_ENABLED_OPTION } from "#core/model/rbac/index";
+import { OWNER_COLUMN } from "#core/model/rbac/index";
 import type { DatabaseId } from "./names.ts";
 import { toDatabaseName } from "./names.ts";
 import type { JsonRow } from "./transact.ts";
@@ -61,7 +61,7 @@ const IGNORED_COLUMNS_BY_TABLE: {
 /**
  * The map keys that are ignored in comparisons. They hold internal UUIDs or record that RBAC is enabled.
  */
-const IGNORED_MAP_KEYS = new Set(["lr-id", "nb-id", "router-id", RBAC_ENABLED_OPTION]);
+const IGNORED_MAP_KEYS = new Set(["lr-id", "nb-id", "router-id", "ovn-ic-rbac"]);
 /** Map keys that OVN's ovn-ic writes only in 25.03 and later. */
 const NEWER_KEYS = new Set(["ic-vxlan_mode"]);
 /** Columns that OVN's ovn-ic writes only in 26.03 and later. */

@@ -8,7 +8,6 @@ import { join } from "node:path";
 import type { Proxy as Gate } from "#client/test/fixtures/proxy";
 import { startProxy } from "#client/test/fixtures/proxy";
 import type { IcDatabaseName } from "#core/model/index";
-import { CONTROLLER_STATUS_KEYS } from "#core/model/liveness-protocol";
 import type { IcAccess } from "#sandbox/directory";
 import { getSandboxConfigPath } from "#sandbox/directory";
 import type { Sandbox, SandboxZone } from "#sandbox/index";
@@ -192,7 +191,7 @@ export class LivenessTestbed {
     return (
       zones.every((zone) => zone.nb_ic_cfg === global?.nb_ic_cfg) &&
       global?.sb_ic_cfg === global?.nb_ic_cfg &&
-      !JSON.stringify(published).includes(CONTROLLER_STATUS_KEYS.problem)
+      !JSON.stringify(published).includes("interconn-problem")
     );
   }
 

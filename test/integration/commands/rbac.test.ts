@@ -8,8 +8,7 @@ import { OvsdbClient } from "ovsdb-client-ts";
 import { makeCertificates, startCluster, startStandalone } from "ovsdb-client-ts/testing";
 import { expect, onTestFinished, test } from "vitest";
 import { startSlowLink } from "#client/test/fixtures/index";
-import { IC_NB_UUID_KEY } from "#core/model/index";
-import { OWNER_COLUMN, RBAC_RESTRICTED_OPTION, ZONE_ROLE } from "#core/model/rbac/index";
+import { OWNER_COLUMN, ZONE_ROLE } from "#core/model/rbac/index";
 import type { EnableRbacSpec } from "#operations/rbac/enable";
 import { enableRbac } from "#operations/rbac/enable";
 import { readZoneAccess } from "#operations/rbac/zones";
@@ -123,7 +122,7 @@ async function startIcDatabases({
   const startZone = async () => {
     const { remote, run } = await start(schemas.nb, []);
     await run(
-      insert("NB_Global", "global", { name: "az1", external_ids: ["map", [[IC_NB_UUID_KEY, "uuid"]]] }),
+      insert("NB_Global", "global", { name: "az1", external_ids: ["map", [["interconn-nb", "uuid"]]] }),
     );
     const config = join(directory, "zones.toml");
     writeFileSync(config, `[zones]\naz1 = { nb = "${remote}" }\n`);
@@ -269,7 +268,7 @@ test("disable refuses a restricted zone or listener, and succeeds right after th
   // The server continues to report the client for up to five seconds.
   await sandbox.run("ovn-ic-sbctl", ["wait-until", "Connection", String(listener), "is_connected=true"]);
   await controller.close();
-  await sandbox.run("ovn-nbctl", ["remove", "NB_Global", ".", "options", RBAC_RESTRICTED_OPTION], "az1");
+  await sandbox.run("ovn-nbctl", ["remove", "NB_Global", ".", "options", "ovn-ic-rbac-restricted"], "az1");
   expect(await rbac("disable", "--yes")).toMatchObject(VERIFIED);
 });
 
@@ -448,7 +447,7 @@ testIf(RUN_ALL)("enable and disable finish although they are killed after every 
 
 test("the access of an unrestricted zone is read without a connection to the zone's SB", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
-  await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", `options:${RBAC_RESTRICTED_OPTION}=false`], "az1");
+  await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "options:ovn-ic-rbac-restricted=false"], "az1");
   const path = join(sandbox.dir, "counting.sock");
   let connections = 0;
   const listener = createServer((socket) => {

@@ -2,7 +2,6 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { SCHEMAS } from "#core/model/index";
-import { CONTROLLER_STATUS_KEYS } from "#core/model/liveness-protocol";
 import type { Sandbox } from "#sandbox/index";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
@@ -142,7 +141,7 @@ test("restore is verified when the controllers that a lost IC-NB had suspended r
   for (const zone of ["az1", "az2"])
     await expect
       .poll(() => nbctl(zone, "get", "NB_Global", ".", "external_ids"), { timeout: WAIT_TIMEOUT_MS })
-      .toContain(CONTROLLER_STATUS_KEYS.problem);
+      .toContain("interconn-problem");
   await destroyAll(sandbox, "ovn-ic-sbctl", IC_SB_TABLES);
   expect(await runOvnIc(sandbox, "snapshot", "restore", file, "--yes")).toMatchObject({
     stdout: expect.stringContaining("Applied and verified."),

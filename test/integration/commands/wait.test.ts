@@ -1,7 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
-import { CONTROLLER_STATUS_KEYS } from "#core/model/liveness-protocol";
 import type { Sandbox } from "#sandbox/index";
 import { switchToBackupMode } from "#test/harness/databases/backup-mode";
 import { parseJsonOutput } from "#test/harness/json-output";
@@ -111,7 +110,7 @@ test("wait reports a connection that may not increment nb_cfg, and does not succ
 test("a zone that runs from cron is ready when no changes are pending", async () => {
   const { sandbox, az1, nbctl } = await startTwoZones();
   await az1.close();
-  await nbctl("az1", "set", "NB_Global", ".", `external_ids:${CONTROLLER_STATUS_KEYS.mode}=cron`);
+  await nbctl("az1", "set", "NB_Global", ".", "external_ids:interconn-mode=cron");
   await nbctl("az1", "lr-route-add", "lr1", "172.16.0.0/16", "10.0.1.9");
   const waiting = startWait(sandbox, "--zone=az1");
   await waiting.waitForReport("zone az1 runs sync from cron, and has 1 pending change\n");

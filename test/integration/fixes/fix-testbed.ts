@@ -5,7 +5,6 @@ import { expect } from "vitest";
 import { findRedirectBinding } from "#core/model/chassis";
 import { findPreferredGateway, resolvePortGateways } from "#core/model/gateways";
 import type { ZoneView } from "#core/model/index";
-import { NO_DYNAMIC_LEARNING_OPTION } from "#core/model/index";
 import type { PortBinding } from "#core/schema/sb";
 import type { Fix } from "#core/util/problem";
 import type { DumpResult } from "#deployment/state/database-dump";
@@ -170,7 +169,7 @@ function buildClaimOperations(view: ZoneView, binding: PortBinding | undefined, 
 function buildWithdrawOperations({ sb, nbIndexes }: ZoneView): JsonValue[] {
   return [...sb.Learned_Route].flatMap(({ _uuid, logical_port: binding }) => {
     const port = nbIndexes.routerPortByName.get(sb.Port_Binding.get(binding)?.logical_port ?? "");
-    if (port?.options.get(NO_DYNAMIC_LEARNING_OPTION) !== "true") return [];
+    if (port?.options.get("dynamic-routing-no-learning") !== "true") return [];
     return { op: "delete", table: "Learned_Route", where: [["_uuid", "==", ["uuid", _uuid]]] };
   });
 }

@@ -3,7 +3,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { CONTROLLER_STATUS_KEYS } from "#core/model/liveness-protocol";
 import { getRestrictedAccess } from "#sandbox/index";
 import { formatTlsArgs } from "#sandbox/rbac";
 import { runOvnIc } from "#test/harness/programs/ic-daemon";
@@ -40,11 +39,7 @@ test("sync, --commands and rbac status account for the limits of RBAC and of OVN
   await run(...words.map((word) => word.replace("=rome", "=az2")));
 
   // The last report of a zone that runs from cron stays valid.
-  await sandbox.run(
-    "ovn-nbctl",
-    ["set", "NB_Global", ".", `external_ids:${CONTROLLER_STATUS_KEYS.mode}=cron`],
-    "az2",
-  );
+  await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "external_ids:interconn-mode=cron"], "az2");
   // Older releases of OVN's controller advertise routes without the router's UUID.
   expect((await run("rbac", "status")).stdout).toMatch(/^az2 +restricted/m);
   for (const [uuid] of await selectRows(sandbox, "ic.sb", "Route", "_uuid"))

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { listMisownedRows } from "#core/model/index";
-import { RBAC_ENABLED_OPTION, RBAC_RESTRICTED_OPTION, reduceSchema, ZONE_ROLE } from "#core/model/rbac/index";
+import { reduceSchema, ZONE_ROLE } from "#core/model/rbac/index";
 import type { Controller } from "#core/sync/controller/index";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { expectEventually, WAIT_TIMEOUT_MS } from "#test/harness/wait";
@@ -54,7 +54,7 @@ async function startRbacZones() {
 it("restricted and unrestricted controllers own their rows, until RBAC is lost", async () => {
   const { sandbox, az1, az2, settled, nbctl, errors, problems, denied, listOwners, transact } =
     await startRbacZones();
-  const getOption = ({ view }: Controller) => view.options.get(RBAC_RESTRICTED_OPTION);
+  const getOption = ({ view }: Controller) => view.options.get("ovn-ic-rbac-restricted");
   expect(await listOwners()).toEqual(Array(4).fill("az1,az2"));
   expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
   expect([az1, az2].map(getOption)).toEqual(["false", "true"]);
@@ -168,10 +168,10 @@ it("renaming, unregistering and restoring a zone keep the owners correct", async
       })),
     );
   await setOwner("az2", "");
-  await sandbox.run("ovn-ic-nbctl", ["remove", "IC_NB_Global", ".", "options", RBAC_ENABLED_OPTION]);
+  await sandbox.run("ovn-ic-nbctl", ["remove", "IC_NB_Global", ".", "options", "ovn-ic-rbac"]);
   expect(await runOvnIc(sandbox, "snapshot", "save", snapshot)).toMatchObject({ status: 0 });
   await setOwner("", "az2");
-  await sandbox.run("ovn-ic-nbctl", ["set", "IC_NB_Global", ".", `options:${RBAC_ENABLED_OPTION}=true`]);
+  await sandbox.run("ovn-ic-nbctl", ["set", "IC_NB_Global", ".", "options:ovn-ic-rbac=true"]);
 
   await nbctl("az2", "set", "NB_Global", ".", 'name=""');
   await settled();
@@ -182,9 +182,7 @@ it("renaming, unregistering and restoring a zone keep the owners correct", async
   await nbctl("az2", "set", "NB_Global", ".", "name=az2");
   const restored = await runOvnIc(sandbox, "snapshot", "restore", snapshot, "--yes");
   expect(await listOwners(), restored.stdout + restored.stderr).toEqual(Array(4).fill("az2,paris"));
-  expect(await sandbox.run("ovn-ic-nbctl", ["get", "IC_NB_Global", ".", "options"])).toContain(
-    RBAC_ENABLED_OPTION,
-  );
+  expect(await sandbox.run("ovn-ic-nbctl", ["get", "IC_NB_Global", ".", "options"])).toContain("ovn-ic-rbac");
 });
 
 it("az adopt repairs the owners after only the Availability_Zone row was renamed", async () => {

@@ -47,7 +47,7 @@ async function startInstance(sandbox: Sandbox, options: Partial<ControllerConfig
   const { connections } = controller;
   const stalled = new Set<DatabaseName>();
   const history: (string | null)[] = [];
-  const readStatus = () => readControllerStatus(controller.view.nb.NB_Global.first()?.external_ids);
+  const readStatus = () => readControllerStatus(controller.view.nb.NB_Global.first());
   connections.nb.onChanges(() => {
     const { problem } = readStatus();
     if (problem !== (history.at(-1) ?? null)) history.push(problem);

@@ -17,6 +17,12 @@ import type { ControllerBehavior } from "#core/model/releases";
 import { hasBehavior, hasLinkLocalNexthop } from "#core/model/releases";
 import { parsePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
+import {
+  BLACKLIST_OPTION,
+  ROUTE_ROUTER_KEY,
+  ROUTE_SOURCE_KEY,
+  ROUTER_PORT_OPTION,
+} from "#core/schema/keys/index";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 import type { RowDescription } from "#core/sync/plan/index";
 import { evaluateOffers } from "#core/sync/reconcilers/index";
@@ -73,7 +79,7 @@ const DIFFERENCES: readonly Difference[] = [
   { behavior: "updates-all-columns", matches: isUnmaintainedUpdate },
   {
     behavior: "registers-port-without-router-port",
-    matches: isRegistrationOf(({ type, options }) => type === "router" && !options.has("router-port")),
+    matches: isRegistrationOf((port) => port.type === "router" && !ROUTER_PORT_OPTION.has(port)),
   },
   { behavior: "registers-switch-ports", matches: isRegistrationOf(({ type }) => type === "switch") },
 ];
@@ -178,7 +184,7 @@ function isRegistrationOf(isSelected: (port: LogicalSwitchPort) => boolean): Dif
 function isBlockedByIpv6DenyList({ action, columns }: Change, view: ZoneView): boolean {
   const prefix = action === "insert" ? parsePrefix(String(columns.ip_prefix?.new)) : null;
   if (prefix?.family !== 6) return false;
-  const { prefixes } = getZoneFilter(view, "ic-route-blacklist").list;
+  const { prefixes } = getZoneFilter(view, BLACKLIST_OPTION).list;
   return prefixes.some(({ family, length }) => family === 6 && length <= prefix.length);
 }
 
@@ -189,20 +195,23 @@ function isBlockedByIpv6DenyList({ action, columns }: Change, view: ZoneView): b
 function isSecondAdvertisement({ table, action, columns }: Change, view: ZoneView): boolean {
   if (table !== "Route" || action !== "insert") return false;
   const [prefix, transitSwitch] = [String(columns.ip_prefix?.new), String(columns.transit_switch?.new)];
-  const router = view.nb.Logical_Router.get(getExternalId(columns, "lr-id"));
+  const router = view.nb.Logical_Router.get(getExternalId(columns, ROUTE_ROUTER_KEY.name));
   if (router === undefined || listTransitPorts(view, router, transitSwitch).length < 2) return false;
   return findIcRoutesOnSwitch(view, transitSwitch, networkKey(prefix)).some((route) => view.isOwnRow(route));
 }
 
 function isDiscardAdvertisement({ table, action, columns }: Change, view: ZoneView): boolean {
   if (table !== "Route" || action !== "insert") return false;
-  return view.nb.Logical_Router_Static_Route.get(getExternalId(columns, "nb-id"))?.nexthop === "discard";
+  return (
+    view.nb.Logical_Router_Static_Route.get(getExternalId(columns, ROUTE_SOURCE_KEY.name))?.nexthop ===
+    "discard"
+  );
 }
 
 /** Matches the deletion of a route that OVN advertises for the discard route of a former aggregate. */
 function isAdvertisedAggregateDiscard({ table, action, uuid }: Change, view: ZoneView): boolean {
   const route = table === "Route" && action === "delete" ? view.icSb.Route.get(uuid) : undefined;
-  return isAggregateDiscardRow(view, { uuid: route?.external_ids.get("nb-id") ?? "" });
+  return isAggregateDiscardRow(view, { uuid: ROUTE_SOURCE_KEY.get(route) ?? "" });
 }
 
 function getExternalId(columns: Change["columns"], key: string): string {

@@ -2,7 +2,7 @@
 
 import type { RowRef } from "#core/model/index";
 import { joinKey } from "#core/model/index";
-import { CONTROLLER_STATUS_KEYS } from "#core/model/liveness-protocol";
+import { CRON_INTERVAL_KEY } from "#core/schema/keys/index";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { hasFailedIcDatabase } from "../shared/zone-liveness.ts";
 import type { CheckMetadata } from "./check.ts";
@@ -44,8 +44,8 @@ export function canMakeProgress(
  * Without a stated interval, the change is never overdue.
  */
 export function getCronAllowance({ zones }: DeploymentState, zone: string | null): number {
-  const ids = zones.get(zone ?? "")?.view?.nb.NB_Global.first()?.external_ids;
-  const seconds = Number(ids?.get(CONTROLLER_STATUS_KEYS.cronInterval));
+  const global = zones.get(zone ?? "")?.view?.nb.NB_Global.first();
+  const seconds = Number(CRON_INTERVAL_KEY.get(global));
   return seconds > 0 ? 2 * seconds * 1000 : Number.POSITIVE_INFINITY;
 }
 

@@ -5,7 +5,6 @@ import { evaluateLearning } from "#analysis/explain/index";
 import { removeOptionFix, setOptionFix } from "#analysis/fixes/fixes";
 import type { Aggregate, TransitPort, ZoneView } from "#core/model/index";
 import {
-  AGGREGATE_OPTION,
   findIcRoutesOnSwitch,
   getPortAggregates,
   groupByKeys,
@@ -20,6 +19,7 @@ import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import { findContainingPrefix, findOutermostPrefixes } from "#core/net/prefix-list";
 import type { Route } from "#core/schema/ic-sb";
+import { AGGREGATE_OPTION, ROUTE_ROUTER_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
@@ -48,7 +48,7 @@ export const listActiveAggregates = memoizeByIdentity(({ zones }: DeploymentStat
           .flatMap((port) =>
             getPortAggregates(port).aggregates.flatMap((aggregate) =>
               findIcRoutesOnSwitch(view, port.transitSwitch, aggregate.text)
-                .filter((route) => route.external_ids.get("lr-id") === port.router._uuid)
+                .filter((route) => ROUTE_ROUTER_KEY.get(route) === port.router._uuid)
                 .map((route) => ({ zone, view, port, aggregate, route })),
             ),
           ),
@@ -65,8 +65,8 @@ export function removeAggregateFix(
     .map((entry) => entry.trim())
     .filter((entry) => entry !== "" && networkKey(entry) !== text);
   return kept.length === 0
-    ? removeOptionFix(zone, decidedBy, AGGREGATE_OPTION)
-    : setOptionFix(zone, decidedBy, AGGREGATE_OPTION, kept.join());
+    ? removeOptionFix(zone, decidedBy, AGGREGATE_OPTION.name)
+    : setOptionFix(zone, decidedBy, AGGREGATE_OPTION.name, kept.join());
 }
 
 /** A router that could learn an aggregate. */

@@ -41,7 +41,7 @@ export function listCertificates(deployment: DeploymentState): ObservedCertifica
 function* listControllerCertificates({ zones }: DeploymentState): Generator<ObservedCertificate> {
   for (const { name: zone, dumps, rows, liveness } of zones.values()) {
     const [global] = rows?.nb.table("NB_Global") ?? [];
-    const until = readControllerStatus(global?.external_ids).certificateExpiry;
+    const until = readControllerStatus(global).certificateExpiry;
     const now = dumps?.nb.probe?.timestamp;
     // The date remains in NB after a rollback to OVN's controller.
     if (until === null || now === undefined || liveness.activeController === "ovn") continue;

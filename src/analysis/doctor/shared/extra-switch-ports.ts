@@ -1,5 +1,6 @@
 import { nbctlFix } from "#analysis/fixes/fixes";
 import type { ZoneView } from "#core/model/index";
+import { PEER_OPTION } from "#core/schema/keys/index";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
 
@@ -9,7 +10,7 @@ import type { Fix } from "#core/util/problem";
  * port behind when a zone is renamed. Otherwise, the port that ovn-northd uses is kept.
  */
 export function listExtraSwitchPorts(view: ZoneView, routerPort: string): LogicalSwitchPort[] {
-  const peer = view.sbIndexes.portByName.get(routerPort)?.options.get("peer");
+  const peer = PEER_OPTION.get(view.sbIndexes.portByName.get(routerPort));
   const rank = ({ name }: LogicalSwitchPort) =>
     `${name.endsWith(`-${view.identity.name}`) ? 0 : 1} ${name === peer ? 0 : 1} ${name}`;
   return view.nbIndexes.switchPortByRouterPort

@@ -5,9 +5,9 @@ import {
   formatOrphans,
   getRecordedIcNbUuid,
   hasRemoteChassis,
-  IC_NB_UUID_KEY,
   isLearnedRoute,
 } from "#core/model/index";
+import { IC_NB_UUID_KEY, REQUESTED_CHASSIS_OPTION, TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import type { Fix } from "#core/util/problem";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 
@@ -56,7 +56,7 @@ function detectForeignIcNb(zone: LoadedZone, hasOtherTransits: boolean): Foreign
   if (lacks === null) return null;
   const { switches, routers, ports } = lacks;
   const condition = "the IC database was recreated on purpose";
-  const forget = nbctlFix(name, ["remove", "NB_Global", ".", "external_ids", IC_NB_UUID_KEY]);
+  const forget = nbctlFix(name, ["remove", "NB_Global", ".", "external_ids", IC_NB_UUID_KEY.name]);
   return {
     zone,
     database: "icNb",
@@ -80,9 +80,9 @@ function detectForeignIcNb(zone: LoadedZone, hasOtherTransits: boolean): Foreign
 function addRouterPortFixes({ nbIndexes }: ZoneView, name: string): Fix[] {
   const port = nbIndexes.routerPortByTransitRouterPort.get(name);
   if (port === undefined) return [];
-  const router = nbIndexes.routerByPort.get(port._uuid)?.options.get("interconn-tr");
+  const router = TRANSIT_ROUTER_OPTION.get(nbIndexes.routerByPort.get(port._uuid));
   if (router === undefined) return [];
-  const chassis = port.options.get("requested-chassis");
+  const chassis = REQUESTED_CHASSIS_OPTION.get(port);
   const place = chassis === undefined ? [] : [`chassis=${chassis}`];
   return [icNbctlFix("trp-add", router, name, port.mac, ...port.networks, ...place)];
 }

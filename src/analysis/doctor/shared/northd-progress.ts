@@ -1,15 +1,12 @@
 /** Detects NB rows that ovn-northd has not yet translated to the SB. */
 
 import type { RowRef, ZoneView } from "#core/model/index";
-import { routerPortRef, routerRef, switchRef } from "#core/model/index";
+import { getDatapathNbUuid, routerPortRef, routerRef, switchRef } from "#core/model/index";
 import { isGatewayBindingPending } from "#core/model/router-link-faults";
 
 /** Returns the NB UUIDs of the switches and routers that have an SB datapath. */
 export function listTranslatedDatapaths({ sb }: ZoneView): Set<string> {
-  const made = [...sb.Datapath_Binding].flatMap(
-    ({ nb_uuid: uuid, external_ids: ids }) =>
-      uuid ?? ids.get("logical-switch") ?? ids.get("logical-router") ?? [],
-  );
+  const made = [...sb.Datapath_Binding].flatMap((datapath) => getDatapathNbUuid(datapath) ?? []);
   return new Set(made);
 }
 

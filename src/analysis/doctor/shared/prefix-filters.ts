@@ -2,6 +2,15 @@ import type { Finding } from "#analysis/fixes/finding";
 import { setOptionFix } from "#analysis/fixes/fixes";
 import type { PrefixFilter, RowRef, ZoneView } from "#core/model/index";
 import { createPrefixFilter, getZoneFilter, routerPortRef, routerRef, toRowRef } from "#core/model/index";
+import type { RouterOption, ZoneOption } from "#core/schema/keys/index";
+import {
+  BLACKLIST_OPTION,
+  DENY_ADVERTISE_OPTION,
+  DENY_LEARN_OPTION,
+  DENYLIST_OPTION,
+  FILTER_ADVERTISE_OPTION,
+  FILTER_LEARN_OPTION,
+} from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
 import type { DomainRows } from "#deployment/domain-rows";
@@ -9,18 +18,18 @@ import { getAllDomainRows, getDomainRows } from "#deployment/domain-rows";
 import { listRowDomains } from "#deployment/row-domains";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 
-export const ALLOW_LIST_OPTIONS = ["ic-route-filter-adv", "ic-route-filter-learn"];
+export const ALLOW_LIST_OPTIONS = [FILTER_ADVERTISE_OPTION, FILTER_LEARN_OPTION];
 
-export const DENY_LIST_OPTIONS = ["ic-route-deny-adv", "ic-route-deny-learn"];
+export const DENY_LIST_OPTIONS = [DENY_ADVERTISE_OPTION, DENY_LEARN_OPTION];
 
-export const ZONE_DENY_LIST_OPTIONS = ["ic-route-denylist", "ic-route-blacklist", "ic-route-deny-learn"];
+export const ZONE_DENY_LIST_OPTIONS = [DENYLIST_OPTION, BLACKLIST_OPTION, DENY_LEARN_OPTION];
 
-export function getRouterFilter(view: ZoneView, row: LogicalRouter, option: string): PrefixFilter {
-  return createPrefixFilter(view, routerRef(row), option, row.options.get(option));
+export function getRouterFilter(view: ZoneView, row: LogicalRouter, option: RouterOption): PrefixFilter {
+  return createPrefixFilter(view, routerRef(row), option.name, option.getText(row));
 }
 
-export function getPortFilter(view: ZoneView, row: LogicalRouterPort, option: string): PrefixFilter {
-  return createPrefixFilter(view, routerPortRef(row), option, row.options.get(option));
+export function getPortFilter(view: ZoneView, row: LogicalRouterPort, option: RouterOption): PrefixFilter {
+  return createPrefixFilter(view, routerPortRef(row), option.name, option.getText(row));
 }
 
 /**
@@ -29,8 +38,8 @@ export function getPortFilter(view: ZoneView, row: LogicalRouterPort, option: st
  */
 export function* listFilters(
   view: ZoneView,
-  options: readonly string[],
-  zoneWide: readonly string[] = [],
+  options: readonly RouterOption[],
+  zoneWide: readonly ZoneOption[] = [],
 ): Generator<PrefixFilter> {
   const all = [
     ...zoneWide.map((option) => getZoneFilter(view, option)),
@@ -75,6 +84,6 @@ export function createFilterFinding(
   return { zone, text, rows: [toRowRef(subject)], key: `${subject.uuid} ${option}`, fix };
 }
 
-export function isOptionSet(view: ZoneView, option: string): boolean {
-  return (view.options.get(option) ?? "") !== "";
+export function isOptionSet(view: ZoneView, option: ZoneOption): boolean {
+  return (option.getText(view) ?? "") !== "";
 }

@@ -45,7 +45,7 @@ export function isReachedByStaticRoutes(zone: LoadedZone, { zones }: DeploymentS
 /** Finds a router that has no route to another zone, because `zone` does not advertise or does not learn routes. */
 export function findMissingRoutes(reason: ReasonCode, zone: LoadedZone, deployment: DeploymentState) {
   const isLearning = reason === "learning-off";
-  if (!isLearning && (reason !== "advertising-off" || isDrained(zone.view.options))) return null;
+  if (!isLearning && (reason !== "advertising-off" || isDrained(zone.view))) return null;
   const { routeByZone, portByZone } = deployment.ic.icSbIndexes;
   for (const peer of deployment.zones.values()) {
     const [from, to] = isLearning ? [zone, peer] : [peer, zone];

@@ -1,6 +1,6 @@
 import { nbctlFix, quoteCtlValue } from "#analysis/fixes/fixes";
 import type { ZoneView } from "#core/model/index";
-import { isTrue, listReservations } from "#core/model/index";
+import { listReservations } from "#core/model/index";
 import {
   findHighestFreeAddress,
   findLowestFreeAddress,
@@ -10,6 +10,7 @@ import { hostKey, hostKeys, parsePortAddresses } from "#core/net/port-addresses"
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, formatAddress, formatPrefix } from "#core/net/prefix";
 import type { PortBinding } from "#core/schema/ic-sb";
+import { INCUS_MANAGED_KEY } from "#core/schema/keys/index";
 import type { Fix } from "#core/util/problem";
 
 /** Returns all ports on a transit switch except the given port. */
@@ -41,8 +42,8 @@ export function findCommonNetwork(view: ZoneView, transitSwitch: string, family:
  */
 export function suggestFreeAddress(view: ZoneView, port: PortBinding, network: Prefix): string | null {
   const { transit_switch: transitSwitch, logical_port: name } = port;
-  const ids =
-    view.icNbIndexes.transitSwitchByName.get(transitSwitch)?.external_ids ?? new Map<string, string>();
+  const ts = view.icNbIndexes.transitSwitchByName.get(transitSwitch);
+  const ids = ts?.external_ids ?? new Map<string, string>();
   const taken = new Set([
     ...hostKeys(listOtherPorts(view, transitSwitch, name).map(({ address }) => address)),
     ...[
@@ -53,7 +54,7 @@ export function suggestFreeAddress(view: ZoneView, port: PortBinding, network: P
     ].map((address) => hostKey(address)),
   ]);
   // Incus allocates from the bottom of the subnet, and does not look at existing ports.
-  const findFreeAddress = isTrue(ids.get("incus-managed")) ? findHighestFreeAddress : findLowestFreeAddress;
+  const findFreeAddress = INCUS_MANAGED_KEY.get(ts) ? findHighestFreeAddress : findLowestFreeAddress;
   const free = findFreeAddress(clearHostBits(network), (address) => taken.has(formatAddress(address)));
   return free ? formatPrefix(free) : null;
 }

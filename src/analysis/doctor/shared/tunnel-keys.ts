@@ -1,18 +1,20 @@
 import type { ZoneView } from "#core/model/index";
+import { getDatapathNbUuid } from "#core/model/index";
+import { MAX_TUNNEL_KEY_OPTION } from "#core/schema/keys/index";
 
 /**
  * Returns the number of datapath tunnel keys available to ovn-northd, or null if ovn-northd has not set
  * `max_tunid`.
  */
-export function getMaxDatapathKeys({ options }: ZoneView): number | null {
-  const keys = Number(options.get("max_tunid"));
+export function getMaxDatapathKeys(view: ZoneView): number | null {
+  const keys = Number(MAX_TUNNEL_KEY_OPTION.get(view));
   return Number.isInteger(keys) && keys > 0 ? keys : null;
 }
 
 /** Returns the tunnel keys that ovn-northd has assigned in a zone, by the UUID of the NB switch or router. */
 export function getSbDatapathKeys({ sb }: ZoneView): ReadonlyMap<string, number> {
   const keys = new Map<string, number>();
-  for (const { nb_uuid, external_ids: ids, tunnel_key: key } of sb.Datapath_Binding)
-    keys.set(nb_uuid ?? ids.get("logical-switch") ?? ids.get("logical-router") ?? "", Number(key));
+  for (const datapath of sb.Datapath_Binding)
+    keys.set(getDatapathNbUuid(datapath) ?? "", Number(datapath.tunnel_key));
   return keys;
 }

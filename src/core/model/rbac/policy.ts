@@ -15,19 +15,6 @@ export const ZONE_ROLE = "ovn-ic-zone";
  */
 export const OWNER_COLUMN = "rbac_owner";
 
-/**
- * The key in `IC_NB_Global.options` and `IC_SB_Global.options` that records that RBAC was enabled. Unlike the
- * RBAC tables, the key survives a conversion to the stock schema. For the same reason, the key is also set in
- * the `external_ids` of each restricted listener.
- */
-export const RBAC_ENABLED_OPTION = "ovn-ic-rbac";
-
-/**
- * The key in a zone's `NB_Global.options` in which the controller publishes whether its IC-SB connection is
- * restricted (`true` or `false`). The key exists only while IC-SB has RBAC.
- */
-export const RBAC_RESTRICTED_OPTION = "ovn-ic-rbac-restricted";
-
 /** The error that the server returns for a write that the client's role does not allow. */
 export const PERMISSION_ERROR = "permission error";
 

@@ -1,7 +1,8 @@
 /** The query with which the controller and doctor check that a database with RBAC tables restricts zones. */
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts";
-import { RBAC_ENABLED_OPTION, ZONE_ROLE } from "./policy.ts";
+import { RBAC_LISTENER_KEY } from "#core/schema/keys/index";
+import { ZONE_ROLE } from "./policy.ts";
 
 /** Selects the zone role, and the listeners that were added as restricted listeners but lack that role. */
 export const ZONE_ROLE_QUERY: readonly JsonObject[] = [
@@ -11,7 +12,7 @@ export const ZONE_ROLE_QUERY: readonly JsonObject[] = [
     table: "Connection",
     columns: ["role"],
     where: [
-      ["external_ids", "includes", ["map", [[RBAC_ENABLED_OPTION, "true"]]]],
+      ["external_ids", "includes", ["map", [[RBAC_LISTENER_KEY.name, "true"]]]],
       ["role", "!=", ZONE_ROLE],
     ],
   },

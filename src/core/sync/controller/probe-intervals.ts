@@ -4,6 +4,7 @@
  */
 import type { DatabaseName, ZoneView } from "#core/model/index";
 import { DATABASE_NAMES } from "#core/model/index";
+import { PROBE_INTERVAL_OPTION } from "#core/schema/keys/index";
 import type { DatabaseConnections } from "./connections.ts";
 
 const DEFAULT_PROBE_INTERVAL_MS = 5000;
@@ -35,8 +36,8 @@ export class ProbeIntervalUpdater {
    * may have changed.
    */
   update(view: ZoneView): void {
-    const local = parseProbeInterval(view.options.get("ic_probe_interval"));
-    const ic = parseProbeInterval(view.icNb.IC_NB_Global.first()?.options.get("ic_probe_interval"));
+    const local = parseProbeInterval(PROBE_INTERVAL_OPTION.get(view));
+    const ic = parseProbeInterval(PROBE_INTERVAL_OPTION.get(view.icNb.IC_NB_Global.first()));
     for (const name of DATABASE_NAMES) this.#update(name, name === "nb" || name === "sb" ? local : ic);
   }
 

@@ -1,5 +1,6 @@
 /** Counts the rows in a controller's replicas, for the daemon's metrics. */
 import { groupByKeys, isAggregateRoute, SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
+import { LEARNED_ROUTE_KEY } from "#core/schema/keys/index";
 import type { Controller } from "./controller.ts";
 
 /** The number of IC-SB routes that have the same source, transit switch and origin. */
@@ -19,7 +20,7 @@ export function countRoutes({ connections, view }: Controller): RouteCount[] {
   );
   const learned = new Set<string | undefined>();
   for (const route of connections.nb.replica.table("Logical_Router_Static_Route"))
-    learned.add(route.external_ids.get("ic-learned-route"));
+    learned.add(LEARNED_ROUTE_KEY.get(route));
   const counts = new Map<string, RouteCount>();
   for (const route of connections.icSb.replica.table("Route")) {
     const isLocal = route.availability_zone === view.zone;

@@ -2,14 +2,28 @@
  * Writes the controller's status to `NB_Global.external_ids`. This is not a reconciler, because it must also
  * work while the scheduler is suspended.
  */
-import { CONTROLLER_STATUS_KEYS, readControllerStatus } from "#core/model/liveness-protocol";
+import { readControllerStatus } from "#core/model/liveness-protocol";
+import {
+  CERTIFICATE_EXPIRY_KEY,
+  CONTROLLER_MODE_KEY,
+  CONTROLLER_PROBLEM_KEY,
+  CRON_INTERVAL_KEY,
+} from "#core/schema/keys/index";
 import type { DatabaseConnections } from "./connections.ts";
 import type { ZoneLockLease } from "./zone-lock-lease.ts";
 
 /** How long to wait after a failed write. */
 const RETRY_DELAY_MS = 5000;
 
-type StatusField = keyof typeof CONTROLLER_STATUS_KEYS;
+/** The keys in `NB_Global.external_ids` under which a controller publishes its status when it changes. */
+const STATUS_KEYS = {
+  problem: CONTROLLER_PROBLEM_KEY,
+  certificateExpiry: CERTIFICATE_EXPIRY_KEY,
+  mode: CONTROLLER_MODE_KEY,
+  cronInterval: CRON_INTERVAL_KEY,
+} as const;
+
+type StatusField = keyof typeof STATUS_KEYS;
 
 /** The desired value of each key. Null removes a key, and undefined leaves it unchanged. */
 export type DesiredStatus = { readonly [F in StatusField]?: string | null };
@@ -37,7 +51,7 @@ export class StatusPublisher {
   /** The problem that is published in NB, or null. */
   get problem(): string | null {
     const [row] = this.#nb.replica.table("NB_Global");
-    return readControllerStatus(row?.external_ids).problem;
+    return readControllerStatus(row).problem;
   }
 
   /** Whether a write is in flight. */
@@ -60,8 +74,8 @@ export class StatusPublisher {
     const [row] = replica.complete ? replica.table("NB_Global") : [];
     if (row === undefined) return;
     const changes = (Object.keys(status) as StatusField[]).flatMap((field) => {
-      const [key, value] = [CONTROLLER_STATUS_KEYS[field], status[field]];
-      return value === undefined || value === (row.external_ids.get(key) ?? null) ? [] : [{ key, value }];
+      const [key, value] = [STATUS_KEYS[field], status[field]];
+      return value === undefined || value === (key.get(row) ?? null) ? [] : [{ key: key.name, value }];
     });
     if (changes.length === 0) return;
     this.#writesInFlight++;

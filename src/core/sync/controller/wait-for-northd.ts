@@ -1,6 +1,7 @@
 // A single `ovn-icctl sync` run must wait for ovn-northd. The gateway of a new remote port can be set only
 // after ovn-northd has created the binding for that port.
 
+import { NORTHD_VERSION_OPTION } from "#core/schema/keys/index";
 import type { PlannedTransaction } from "../plan/index.ts";
 import type { Controller } from "./controller.ts";
 
@@ -19,7 +20,7 @@ export async function waitForPortBindings(
   const { view } = controller;
   // ovn-northd sets the northd_internal_version option. If the option is missing, assume that ovn-northd is
   // not running and do not wait.
-  if (!view.options.has("northd_internal_version")) return;
+  if (!NORTHD_VERSION_OPTION.has(view)) return;
   const inserted = new Set(
     written.filter(({ database }) => database === "nb").flatMap(listInsertedRemotePorts),
   );

@@ -17,6 +17,7 @@ import {
 import { findTransitSwitchOfRouterPort } from "#core/model/transit-ports";
 import { hostKeys } from "#core/net/port-addresses";
 import { parseNexthop } from "#core/net/prefix";
+import { TRANSIT_ROUTER_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 
 /**
@@ -122,11 +123,11 @@ export function summarizeViews(
 }
 
 function addTransitSwitches(zone: string, { nb }: ZoneView, add: AddEntry): void {
-  for (const { other_config, ports } of nb.Logical_Switch) {
-    const transitSwitch = other_config.get("interconn-ts");
+  for (const ls of nb.Logical_Switch) {
+    const transitSwitch = TRANSIT_SWITCH_KEY.get(ls);
     if (transitSwitch === undefined) continue;
     add({ kind: "switch", zone, name: transitSwitch });
-    for (const { name, type, addresses } of nb.Logical_Switch_Port.follow(ports))
+    for (const { name, type, addresses } of nb.Logical_Switch_Port.follow(ls.ports))
       if (type === "remote")
         add({ kind: "remote-port", zone, name, transitSwitch }, ...hostKeys(addresses).sort());
   }
@@ -149,7 +150,7 @@ function addRouter(zone: string, view: ZoneView, router: LogicalRouter, add: Add
     const transitSwitch = findTransitRouterOfLink(view, port) ?? findTransitSwitchOfRouterPort(view, port);
     return transitSwitch === undefined || port.enabled === false ? [] : { port, transitSwitch };
   });
-  if (router.options.has("interconn-tr"))
+  if (TRANSIT_ROUTER_OPTION.has(router))
     for (const { port, transitSwitch } of links)
       for (const network of port.networks)
         add({ kind: "connected-route", ...location, name: networkKey(network), transitSwitch }, port.name);

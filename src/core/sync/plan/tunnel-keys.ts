@@ -9,6 +9,7 @@
 import type { ZoneView } from "#core/model/index";
 import { joinKey, sortByTunnelKey } from "#core/model/index";
 import type { DatapathBinding } from "#core/schema/ic-sb";
+import { TUNNEL_KEY_OPTION } from "#core/schema/keys/index";
 import type { PlannedOperation } from "./operations.ts";
 
 interface KeyRange {
@@ -22,10 +23,7 @@ const DATAPATH_KEY_RANGE: KeyRange = { min: 16711681, max: 16777215, start: 1671
 const VXLAN_DATAPATH_KEY_RANGE: KeyRange = { min: 1024, max: 4095, start: 1025 };
 const PORT_KEY_RANGE: KeyRange = { min: 1, max: 32767, start: 1 };
 
-/** The NB option that stores the current tunnel key of a switch, router or port. */
-const REQUESTED_KEY_OPTION = "requested-tnl-key";
-
-/** The options of the NB switch, router or port; undefined if the row does not exist. */
+/** The `other_config` of an NB switch or the `options` of a router or port; undefined if the row does not exist. */
 type RowOptions = ReadonlyMap<string, string> | undefined;
 
 export class TunnelKeyAllocator {
@@ -64,7 +62,7 @@ export class TunnelKeyAllocator {
     const allocated = this.#allocated.get(scope) ?? new Set();
     this.#allocated.set(scope, allocated);
     const free = (key: number) => !allocated.has(key) && !used(key);
-    const inUse = Number(options?.get(REQUESTED_KEY_OPTION));
+    const inUse = Number(options?.get(TUNNEL_KEY_OPTION.name));
     if (Number.isInteger(inUse) && inUse >= range.min && inUse <= range.max && free(inUse)) {
       allocated.add(inUse);
       return inUse;
@@ -117,7 +115,7 @@ export function selectDatapathKey(
  * deleted.
  */
 export function isKeyPendingRelease(view: ZoneView, options: RowOptions): boolean {
-  const holders = [...view.icSbIndexes.datapathByKey.find(Number(options?.get(REQUESTED_KEY_OPTION)))];
+  const holders = [...view.icSbIndexes.datapathByKey.find(Number(options?.get(TUNNEL_KEY_OPTION.name)))];
   return (
     holders.length > 0 && holders.every((row) => row.type === "transit-router" && !hasTransitOwner(view, row))
   );
@@ -157,7 +155,7 @@ export function sortDatapathsByPreference(
   options: () => RowOptions,
 ): DatapathBinding[] {
   if (datapaths.length < 2) return [...datapaths];
-  const inUse = options()?.get(REQUESTED_KEY_OPTION);
+  const inUse = options()?.get(TUNNEL_KEY_OPTION.name);
   return sortByTunnelKey(datapaths, ({ tunnel_key: key }) => (String(key) === inUse ? -1 : key));
 }
 

@@ -6,8 +6,8 @@
  */
 import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
 import type { DatabaseName, ZoneView } from "#core/model/index";
-import { isTrue } from "#core/model/index";
 import type { Gateway } from "#core/schema/ic-sb";
+import { IS_INTERCONN_KEY } from "#core/schema/keys/index";
 
 /**
  * The maximum number of unknown gateways to cache. This number is sufficient to identify another deployment
@@ -76,7 +76,7 @@ export class DuplicateZoneDetector {
     const name = this.#view.zoneName;
     const ownGateways: [string, string[]][] = [];
     for (const chassis of this.#view.sb.Chassis) {
-      if (!isTrue(chassis.other_config.get("is-interconn"))) continue;
+      if (!IS_INTERCONN_KEY.get(chassis)) continue;
       ownGateways.push([chassis.name, this.#view.sb.Encap.follow(chassis.encaps).map(({ ip }) => ip)]);
     }
     return (

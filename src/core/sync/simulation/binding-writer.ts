@@ -1,6 +1,8 @@
 /** Writes the SB rows that ovn-northd would create. */
+
 import type { Transaction, Uuid } from "ovsdb-client-ts";
-import type { RowOf, Schemas, ZoneView } from "#core/model/index";
+import type { Schemas, ZoneView } from "#core/model/index";
+import { getDatapathNbUuid } from "#core/model/index";
 import type { SimulatedZone } from "./simulated-zone.ts";
 
 interface BindingColumns {
@@ -23,9 +25,10 @@ export class BindingWriter {
   constructor({ view, databases }: SimulatedZone) {
     this.#view = view;
     this.#transaction = databases.sb.transaction();
-    const getNbUuid = ({ nb_uuid, external_ids }: RowOf<"sb", "Datapath_Binding">) =>
-      nb_uuid ?? external_ids.get("logical-switch") ?? external_ids.get("logical-router") ?? "";
-    this.#datapaths = new Map([...view.sb.Datapath_Binding].map((row) => [getNbUuid(row), row._uuid]));
+
+    this.#datapaths = new Map(
+      [...view.sb.Datapath_Binding].map((row) => [getDatapathNbUuid(row) ?? "", row._uuid]),
+    );
     this.#datapathKeys = new SequentialKeyAllocator(view.sb.Datapath_Binding);
   }
 

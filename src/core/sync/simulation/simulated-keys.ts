@@ -1,6 +1,7 @@
 /** Simulates how ovn-northd applies the option `requested-tnl-key` (ovn-nb(5)). */
 import type { Uuid } from "ovsdb-client-ts";
 import type { ZoneView } from "#core/model/index";
+import { SWITCH_TUNNEL_KEY, TRANSIT_SWITCH_KEY, TUNNEL_KEY_OPTION } from "#core/schema/keys/index";
 import { SequentialKeyAllocator } from "./binding-writer.ts";
 import type { SimulatedZone } from "./simulated-zone.ts";
 
@@ -29,17 +30,17 @@ export async function applyRequestedKeys(
 
 function listRequestedKeys({ nb, sbIndexes }: ZoneView): RequestedKeys {
   const keys = new Map<string, number>();
-  const add = (uuid: string, options: ReadonlyMap<string, string>) => {
-    const key = Number(options.get("requested-tnl-key"));
+  const add = (uuid: string, requested: string | undefined) => {
+    const key = Number(requested);
     if (Number.isInteger(key) && key > 0) keys.set(uuid, key);
   };
-  for (const { other_config: config, ports } of nb.Logical_Switch) {
-    if (!config.has("interconn-ts")) continue;
-    for (const { name, options } of nb.Logical_Switch_Port.follow(ports)) {
-      const binding = sbIndexes.portByName.get(name);
+  for (const ls of nb.Logical_Switch) {
+    if (!TRANSIT_SWITCH_KEY.has(ls)) continue;
+    for (const port of nb.Logical_Switch_Port.follow(ls.ports)) {
+      const binding = sbIndexes.portByName.get(port.name);
       if (binding === undefined) continue;
-      add(binding._uuid, options);
-      add(binding.datapath, config);
+      add(binding._uuid, TUNNEL_KEY_OPTION.get(port));
+      add(binding.datapath, SWITCH_TUNNEL_KEY.get(ls));
     }
   }
   return keys;

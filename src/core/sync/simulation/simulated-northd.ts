@@ -7,6 +7,12 @@ import { findRedirectBinding, isGatewayRouter } from "#core/model/chassis";
 import { findPreferredGateway, listAssignedGateways, resolvePortGateways } from "#core/model/gateways";
 import type { ZoneView } from "#core/model/index";
 import { formatRedirectPortName, hasGatewayChassis, isLocalChassis } from "#core/model/index";
+import {
+  PEER_OPTION,
+  REQUESTED_CHASSIS_OPTION,
+  ROUTER_CHASSIS_OPTION,
+  ROUTER_PORT_OPTION,
+} from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
 import { BindingWriter } from "./binding-writer.ts";
 import type { SimulatedZone } from "./simulated-zone.ts";
@@ -39,7 +45,7 @@ export async function bindChangedTransitPorts(zone: SimulatedZone, original: Zon
   for (const { name } of original.nb.Logical_Router_Port)
     if (!view.nbIndexes.routerPortByName.has(name)) writer.remove(name, formatRedirectPortName(name));
   for (const port of listLocalTransitPorts(view)) {
-    const peer = view.nbIndexes.routerPortByName.get(port.options.get("router-port"));
+    const peer = view.nbIndexes.routerPortByName.get(ROUTER_PORT_OPTION.get(port));
     const router = peer && view.nbIndexes.routerByPort.get(peer._uuid);
     const parent = view.nbIndexes.switchByPort.get(port._uuid);
     if (peer === undefined || router === undefined || parent === undefined) continue;
@@ -48,8 +54,11 @@ export async function bindChangedTransitPorts(zone: SimulatedZone, original: Zon
     if (router.enabled === false) continue;
     const mac = [[peer.mac, ...peer.networks].join(" ")];
     const datapath = [router._uuid, "logical-router"] as const;
-    writer.write(port.name, parent._uuid, "logical-switch", { type: "patch", options: { peer: peer.name } });
-    writer.write(peer.name, ...datapath, { type: "patch", options: { peer: port.name }, mac });
+    writer.write(port.name, parent._uuid, "logical-switch", {
+      type: "patch",
+      options: { [PEER_OPTION.name]: peer.name },
+    });
+    writer.write(peer.name, ...datapath, { type: "patch", options: { [PEER_OPTION.name]: port.name }, mac });
     writeRedirectBinding(writer, view, original, router, peer);
   }
   await writer.commit();
@@ -66,18 +75,21 @@ export async function bindRemainingPorts(zone: SimulatedZone, original: ZoneView
   const findChassis = (name: string | undefined) => sbIndexes.chassisByName.get(name)?._uuid ?? null;
   for (const { name } of original.nbIndexes.switchPortByType.find("remote"))
     if (!nbIndexes.switchPortByName.has(name)) writer.remove(name);
-  for (const { _uuid, name, type, options } of nb.Logical_Switch_Port) {
-    const [parent, chassis] = [nbIndexes.switchByPort.get(_uuid), options.get("requested-chassis")];
-    if (parent === undefined || chassis === undefined || type === "router") continue;
-    if (chassis !== original.nbIndexes.switchPortByName.get(name)?.options.get("requested-chassis"))
-      writer.write(name, parent._uuid, "logical-switch", { type, chassis: findChassis(chassis) });
+  for (const port of nb.Logical_Switch_Port) {
+    const [parent, chassis] = [nbIndexes.switchByPort.get(port._uuid), REQUESTED_CHASSIS_OPTION.get(port)];
+    if (parent === undefined || chassis === undefined || port.type === "router") continue;
+    if (chassis !== REQUESTED_CHASSIS_OPTION.get(original.nbIndexes.switchPortByName.get(port.name)))
+      writer.write(port.name, parent._uuid, "logical-switch", {
+        type: port.type,
+        chassis: findChassis(chassis),
+      });
   }
   for (const port of nb.Logical_Router_Port) {
     const router = nbIndexes.routerByPort.get(port._uuid);
     if (router === undefined || router.enabled === false) continue;
     if (serializeRouterPort(view, port.name) === serializeRouterPort(original, port.name)) continue;
     writeRedirectBinding(writer, view, original, router, port);
-    const chassis = port.options.get("requested-chassis");
+    const chassis = REQUESTED_CHASSIS_OPTION.get(port);
     if (chassis === undefined) continue;
     const columns = isLocalChassis(view, chassis)
       ? { type: "patch", chassis: null }
@@ -116,8 +128,8 @@ function listLocalTransitPorts({ nbIndexes }: ZoneView): LogicalSwitchPort[] {
 
 /** Serializes the NB values that determine the bindings of a switch port and its router port. */
 function serializeLink(view: ZoneView, switchPort: string): string {
-  const { options } = view.nbIndexes.switchPortByName.get(switchPort) ?? {};
-  return serializeRouterPort(view, options?.get("router-port") ?? "");
+  const port = view.nbIndexes.switchPortByName.get(switchPort);
+  return serializeRouterPort(view, ROUTER_PORT_OPTION.get(port) ?? "");
 }
 
 /** Serializes the NB values that determine the bindings of a router port. */
@@ -126,9 +138,9 @@ function serializeRouterPort(view: ZoneView, name: string): string {
   const port = routerPortByName.get(name);
   if (port === undefined) return "";
   const router = routerByPort.get(port._uuid);
-  const { mac, networks, options } = port;
+  const { mac, networks } = port;
   const gateways = listAssignedGateways(view, port).map(({ chassis, priority }) => [chassis, priority]);
-  const pins = [router?.options.get("chassis"), options.get("requested-chassis")];
+  const pins = [ROUTER_CHASSIS_OPTION.get(router), REQUESTED_CHASSIS_OPTION.get(port)];
   return JSON.stringify([name, mac, networks, gateways, router?.enabled, pins]);
 }
 

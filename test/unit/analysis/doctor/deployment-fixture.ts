@@ -8,13 +8,7 @@ import type { OvsSchema } from "ovsdb-client-ts";
 import { assessDatabase } from "#core/connection/database-liveness";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
-import {
-  extendSchema,
-  RBAC_ENABLED_OPTION,
-  RBAC_POLICIES,
-  RBAC_RESTRICTED_OPTION,
-  reduceSchema,
-} from "#core/model/rbac/index";
+import { extendSchema, RBAC_POLICIES, reduceSchema } from "#core/model/rbac/index";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import type { DatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
@@ -263,14 +257,14 @@ export class DeploymentFixture {
   /** Enables RBAC, sets the owner of every row, and restricts the controllers of the given zones. */
   enableRbac(...restricted: readonly ("az1" | "az2")[]): this {
     this.#hasRbac = true;
-    const options = { [RBAC_ENABLED_OPTION]: "true" };
+    const options = { "ovn-ic-rbac": "true" };
     this.set("ic.nb", "IC_NB_Global", "", { options }).set("ic.sb", "IC_SB_Global", "", { options });
     for (const n of [1, 2] as const) {
       const zone = `az${n}` as const;
       const rows = { Gateway: `gw${n}`, Encap: `gw${n}`, Port_Binding: `ts1-${zone}`, Route: zone };
       for (const [table, name] of Object.entries(rows)) this.set("ic.sb", table, name, { rbac_owner: zone });
       this.set(`${zone}.nb`, "NB_Global", zone, {
-        options: { [RBAC_RESTRICTED_OPTION]: String(restricted.includes(zone)) },
+        options: { "ovn-ic-rbac-restricted": String(restricted.includes(zone)) },
       });
     }
     return this;

@@ -5,7 +5,6 @@ import { computeStatus } from "#analysis/status/status";
 import { describeUntested } from "#commands/icctl/shared/format/coverage";
 import { formatComponentTable } from "#commands/icctl/status/components";
 import { PLAIN_PALETTE } from "#commands/shared/colours";
-import { CONTROLLER_STATUS_KEYS } from "#core/model/liveness-protocol";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture, UNRESPONSIVE, WORKING } from "./deployment-fixture.ts";
 
@@ -72,7 +71,7 @@ test.each([
 ] as const)(
   "a published expiry date of %s with the controller %s gives %j",
   (date, activeController, codes) => {
-    const external_ids = { [CONTROLLER_STATUS_KEYS.certificateExpiry]: `${date}T00:00:00Z` };
+    const external_ids = { "interconn-cert-expiry": `${date}T00:00:00Z` };
     const fixture = new DeploymentFixture().set("az1.nb", "NB_Global", "az1", { external_ids });
     expect(
       diagnose(fixture.setLiveness("az1", { activeController })).map(

@@ -3,7 +3,6 @@ import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { listRoutes } from "#analysis/explain/index";
 import { computeStatus } from "#analysis/status/status";
-import { RBAC_ENABLED_OPTION } from "#core/model/rbac/index";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { decodeDumpResult, encodeDumpResult } from "#deployment/state/dump-codec";
@@ -25,7 +24,7 @@ test.each([
   ["ic.sb", "IC_SB_Global", "OVN_IC_Southbound"],
 ] as const)("reports missing RBAC tables in %s, but not to write commands", (database, table, name) => {
   const fixture = new DeploymentFixture().set(database, table, "", {
-    options: { [RBAC_ENABLED_OPTION]: "true" },
+    options: { "ovn-ic-rbac": "true" },
   });
   const deployment = new DeploymentState(fixture.dumps);
   expect(computeStatus(deployment).ic).toMatchObject({

@@ -1,7 +1,6 @@
 // Tests that a finding's severity reflects the effect on traffic.
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
-import { DRAINED_OPTION } from "#core/model/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { findProblems, subtractProblems } from "#operations/pipeline/new-problems";
 import type { FixtureMutation } from "./cases/mutations.ts";
@@ -147,7 +146,7 @@ test.each<[string, string, string[], FixtureMutation[]]>([
     "SNAT in a drained zone",
     "IC0627",
     [],
-    [addTransitSnat({}), setZoneOptions({ [DRAINED_OPTION]: "true", "ic-route-adv": "false" })],
+    [addTransitSnat({}), setZoneOptions({ "ovn-ic-drained": "true", "ic-route-adv": "false" })],
   ],
   ["a key for every datapath but none to spare", "IC0802", ["warning"], [setZoneOptions({ max_tunid: "2" })]],
 ])("%s: %s reports %j", (_, code, severities, mutations) => {

@@ -14,6 +14,7 @@ import {
   toRowRef,
 } from "#core/model/index";
 import { isExternalPort } from "#core/model/next-hops";
+import { ROUTE_TAG_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import {
   DISCARD_WARNINGS,
@@ -36,7 +37,7 @@ export const allRoutesFiltered: ZoneCheck = {
   degrades: "no-routes",
   title: "a filter blocks all routes to a router or from a zone",
   *findIn(zone, { unadvertised }, deployment) {
-    if (isDrained(zone.view.options)) return;
+    if (isDrained(zone.view)) return;
     for (const router of zone.view.nb.Logical_Router) yield* findFilteredOffers(zone, router);
     yield* findFilteredAdvertisements(zone, unadvertised, deployment);
   },
@@ -109,7 +110,7 @@ function reportFilter(
   const { reason, decidedBy, subject } = first;
   const example = normalizeRouteName(first.text);
   const [prefix = ""] = example.split(" ");
-  const tag = view.icSb.Route.get(subject.uuid)?.external_ids.get("ic-route-tag");
+  const tag = ROUTE_TAG_KEY.get(view.icSb.Route.get(subject.uuid));
   const fix = suggestRouteFix(view, { reason, decidedBy }, { prefix, tag });
   const more = others.length === 0 ? "" : ` (and ${formatCountedNoun(others.length, "more route")})`;
   // A zone's filter counts against the tenants that it disconnects.

@@ -8,6 +8,7 @@ import {
 } from "#analysis/doctor/shared/prefix-filters";
 import { setOptionFix } from "#analysis/fixes/fixes";
 import { isTransitPort, listRouterPorts, networkKey } from "#core/model/index";
+import { FILTER_ADVERTISE_OPTION } from "#core/schema/keys/index";
 import { getDomainRows, listRouterDomains } from "#deployment/domain-rows";
 
 const DEFAULT_PREFIXES = { 4: "0.0.0.0/0", 6: "::/0" } as const;
@@ -37,15 +38,15 @@ export const filterBlocksFamily: ZoneCheck = {
           const families = new Set(lists.flatMap(({ list }) => list.prefixes).map(({ family }) => family));
           if (filter === undefined || families.size !== 1) continue;
           const other = families.has(4) ? 6 : 4;
-          const blocked = (option.endsWith("adv") ? own : firstPrefixPerFamily(listOffered(router.name)))[
-            other
-          ];
+          const blocked = (
+            option === FILTER_ADVERTISE_OPTION ? own : firstPrefixPerFamily(listOffered(router.name))
+          )[other];
           if (blocked === undefined) continue;
           const text = `${describeFilter(filter)} has no IPv${other} prefix and blocks all IPv${other} routes, e.g. ${networkKey(blocked)}`;
           const all = `${filter.value},${DEFAULT_PREFIXES[other]}`;
           yield createFilterFinding(name, filter, text, [
             {
-              ...setOptionFix({ name, view }, filter.subject, option, all),
+              ...setOptionFix({ name, view }, filter.subject, option.name, all),
               condition: `all IPv${other} routes should pass`,
             },
           ]);

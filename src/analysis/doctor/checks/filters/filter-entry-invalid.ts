@@ -21,7 +21,8 @@ export const filterEntryInvalid: ZoneCheck = {
       ZONE_DENY_LIST_OPTIONS,
     )) {
       const { invalid, prefixes } = filter.list;
-      const blocksAll = prefixes.length === 0 && ALLOW_LIST_OPTIONS.includes(filter.option);
+      const blocksAll =
+        prefixes.length === 0 && ALLOW_LIST_OPTIONS.some((option) => option.name === filter.option);
       if (invalid.length === 0 && !blocksAll) continue;
       const entries = invalid.map((entry) => JSON.stringify(entry)).join(", ");
       const text = blocksAll

@@ -9,7 +9,7 @@ import {
   ZONE_DENY_LIST_OPTIONS,
 } from "#analysis/doctor/shared/prefix-filters";
 import { removeOptionFix } from "#analysis/fixes/fixes";
-import { isTrue } from "#core/model/index";
+import { ADVERTISE_OPTION, BLACKLIST_OPTION, DENYLIST_OPTION, LEARN_OPTION } from "#core/schema/keys/index";
 
 /**
  * Reports filters that have no effect. The check runs only if both route advertising and route learning are
@@ -22,8 +22,8 @@ export const filterWithoutEffect: ZoneCheck = {
   title: "a deny list matches no routes",
   needsAllDomains: true,
   *findIn({ name, view }, { rejections }, deployment) {
-    if (!isTrue(view.options.get("ic-route-learn")) || !isTrue(view.options.get("ic-route-adv"))) return;
-    const hidden = isOptionSet(view, "ic-route-denylist") ? ["ic-route-blacklist"] : [];
+    if (!LEARN_OPTION.get(view) || !ADVERTISE_OPTION.get(view)) return;
+    const hidden = isOptionSet(view, DENYLIST_OPTION) ? [BLACKLIST_OPTION.name] : [];
     for (const filter of listFilters(view, DENY_LIST_OPTIONS, ZONE_DENY_LIST_OPTIONS)) {
       const { subject, option, list } = filter;
       if (list.prefixes.length === 0 || hidden.includes(option)) continue;

@@ -2,17 +2,10 @@ import type { ZoneCheck } from "#analysis/doctor/framework/check";
 import type { Finding } from "#analysis/fixes/finding";
 import { removeOptionFix, setOptionFix } from "#analysis/fixes/fixes";
 import type { Diagnostic, RowRef } from "#core/model/index";
-import {
-  isTrue,
-  nbGlobalRef,
-  routerPortRef,
-  routerRef,
-  STRICT_OPTION,
-  toRowRef,
-  USABLE_ONLY_OPTION,
-} from "#core/model/index";
+import { nbGlobalRef, routerPortRef, routerRef, toRowRef } from "#core/model/index";
 import { OPTION_RELEASES } from "#core/model/release-table";
 import { isNewerThanTable } from "#core/model/releases";
+import { isTrue, STRICT_OPTION, USABLE_ONLY_OPTION } from "#core/schema/keys/index";
 import { findClosestMatch } from "#core/util/nearest";
 import type { Fix } from "#core/util/problem";
 import type { LoadedZone } from "#deployment/state/deployment-state";
@@ -20,7 +13,7 @@ import type { LoadedZone } from "#deployment/state/deployment-state";
 /** All route options, in any table, that are supported by this controller or by OVN's ovn-ic. */
 const ROUTE_OPTIONS = [...OPTION_RELEASES.keys()].filter((option) => option.startsWith("ic-route-"));
 
-const KNOWN_OPTIONS = [...ROUTE_OPTIONS, STRICT_OPTION];
+const KNOWN_OPTIONS = [...ROUTE_OPTIONS, STRICT_OPTION.name];
 
 /**
  * The tables in which each option takes effect. An option that is not listed takes effect in NB_Global,
@@ -38,8 +31,8 @@ const OPTION_TABLES: readonly (readonly [option: RegExp, tables: readonly string
 /** The Boolean options. Each option is disabled unless its value is `true`. */
 const BOOLEAN_OPTIONS = [
   ...ROUTE_OPTIONS.filter((option) => /^ic-route-(adv|learn)(-default|-lb)?$/.test(option)),
-  STRICT_OPTION,
-  USABLE_ONLY_OPTION,
+  STRICT_OPTION.name,
+  USABLE_ONLY_OPTION.name,
 ];
 
 /** Values that are clearly intended to disable an option. */

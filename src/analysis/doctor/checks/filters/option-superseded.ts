@@ -3,7 +3,13 @@ import { isOptionSet } from "#analysis/doctor/shared/prefix-filters";
 import type { Finding } from "#analysis/fixes/finding";
 import { removeOptionFix, setOptionFix } from "#analysis/fixes/fixes";
 import { nbGlobalRef, routerPortRef } from "#core/model/index";
-import { acceptsTag, FILTER_TAG_OPTION, getTagRules, TAG_RULES_OPTION } from "#core/sync/reconcilers/index";
+import {
+  BLACKLIST_OPTION,
+  DENYLIST_OPTION,
+  FILTER_TAG_OPTION,
+  TAG_RULES_OPTION,
+} from "#core/schema/keys/index";
+import { acceptsTag, getTagRules } from "#core/sync/reconcilers/index";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
 export const optionSuperseded: ZoneCheck = {
@@ -15,10 +21,9 @@ export const optionSuperseded: ZoneCheck = {
 };
 
 function* findIgnoredBlacklist({ name, view }: LoadedZone): Generator<Finding> {
-  if (!isOptionSet(view, "ic-route-denylist") || !isOptionSet(view, "ic-route-blacklist")) return;
-  const [current = "", old = ""] = ["ic-route-denylist", "ic-route-blacklist"].map((key) =>
-    view.options.get(key),
-  );
+  if (!isOptionSet(view, DENYLIST_OPTION) || !isOptionSet(view, BLACKLIST_OPTION)) return;
+  const current = DENYLIST_OPTION.get(view) ?? "";
+  const old = BLACKLIST_OPTION.get(view) ?? "";
   const both = [...new Set([...current.split(","), ...old.split(",")].map((entry) => entry.trim()))];
   const subject = nbGlobalRef(view);
   yield {
@@ -27,25 +32,25 @@ function* findIgnoredBlacklist({ name, view }: LoadedZone): Generator<Finding> {
     rows: [subject],
     fix: [
       {
-        ...setOptionFix({ name, view }, subject, "ic-route-denylist", both.join(",")),
+        ...setOptionFix({ name, view }, subject, DENYLIST_OPTION.name, both.join(",")),
         condition: `all routers of the zone should filter ${old}`,
       },
-      removeOptionFix({ name, view }, subject, "ic-route-blacklist"),
+      removeOptionFix({ name, view }, subject, BLACKLIST_OPTION.name),
     ],
   };
 }
 
 function* findIgnoredTags(zone: LoadedZone): Generator<Finding> {
   for (const port of zone.view.nb.Logical_Router_Port) {
-    const tag = port.options.get(FILTER_TAG_OPTION) ?? "";
+    const tag = FILTER_TAG_OPTION.get(port) ?? "";
     const rules = tag === "" ? null : getTagRules(port);
     // Blocking a tag with both options is correct during an upgrade.
     if (rules === null || !acceptsTag(rules, tag)) continue;
     const subject = routerPortRef(port);
-    const remove = removeOptionFix(zone, subject, FILTER_TAG_OPTION);
+    const remove = removeOptionFix(zone, subject, FILTER_TAG_OPTION.name);
     yield {
       zone: zone.name,
-      text: `${FILTER_TAG_OPTION}=${tag} on ${port.name} is ignored because ${TAG_RULES_OPTION}=${port.options.get(TAG_RULES_OPTION)} is also set`,
+      text: `${FILTER_TAG_OPTION.name}=${tag} on ${port.name} is ignored because ${TAG_RULES_OPTION.name}=${TAG_RULES_OPTION.get(port)} is also set`,
       rows: [subject],
       fix: [{ ...remove, condition: `routes with tag ${tag} should be learned` }],
     };

@@ -4,6 +4,7 @@ import { removeOptionFix, setOptionFix } from "#analysis/fixes/fixes";
 import type { OptionRef } from "#core/model/index";
 import { toRowRef } from "#core/model/index";
 import { describeController, detectController, getOptionRelease, hasBehavior } from "#core/model/releases";
+import { BLACKLIST_OPTION, DENYLIST_OPTION } from "#core/schema/keys/index";
 import type { Fix } from "#core/util/problem";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
@@ -39,10 +40,10 @@ function suggestFixes(zone: Pick<LoadedZone, "name" | "view">, ignored: OptionRe
   const remove = removeOptionFix(zone, ignored, ignored.option);
   // An IPv6 entry that matches only by prefix length would block unrelated routes.
   const isMisread = ignored.value.includes(":") && !hasBehavior(zone.view, "ipv6-deny-list-matches-address");
-  if (ignored.option !== "ic-route-denylist" || ignored.table !== "NB_Global" || isMisread)
+  if (ignored.option !== DENYLIST_OPTION.name || ignored.table !== "NB_Global" || isMisread)
     return [{ ...remove, condition: "the option is not needed" }];
-  const entries = `${zone.view.options.get("ic-route-blacklist") ?? ""},${ignored.value}`.split(",");
+  const entries = `${BLACKLIST_OPTION.get(zone.view) ?? ""},${ignored.value}`.split(",");
   const merged = new Set(entries.map((entry) => entry.trim()).filter((entry) => entry !== ""));
-  const enforce = setOptionFix(zone, ignored, "ic-route-blacklist", [...merged].join());
+  const enforce = setOptionFix(zone, ignored, BLACKLIST_OPTION.name, [...merged].join());
   return [{ ...enforce, condition: `all routers of the zone should filter ${ignored.value}` }, remove];
 }

@@ -6,7 +6,7 @@ import {
 import type { ZoneCheck } from "#analysis/doctor/framework/check";
 import { getMaxDatapathKeys } from "#analysis/doctor/shared/tunnel-keys";
 import { recomputeNorthdFix } from "#analysis/fixes/fixes";
-import { VXLAN_MODE_KEY } from "#core/sync/reconcilers/index";
+import { VXLAN_MODE_KEY } from "#core/schema/keys/index";
 
 const VXLAN_DATAPATH_KEY_LIMIT = 4096;
 
@@ -36,7 +36,7 @@ export const datapathKeysLimited: ZoneCheck = {
       severity: "info",
       text:
         `ovn-northd in zone ${name} is limited to ${keys} datapath tunnel keys (${used} in use) because transit switches have ` +
-        `other_config:${VXLAN_MODE_KEY} set (any value triggers the limit)`,
+        `other_config:${VXLAN_MODE_KEY.name} set (any value triggers the limit)`,
       rows,
       key: name,
       verboseOnly: used < keys * REPORTED_KEY_USAGE,

@@ -4,6 +4,7 @@ import { icSbctlFix } from "#analysis/fixes/fixes";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { findSwitchForTransitSwitch } from "#core/model/index";
 import type { DatapathBinding } from "#core/schema/ic-sb";
+import { TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import { listKeyOwners } from "#core/sync/plan/index";
 import type { Fix } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -79,7 +80,7 @@ function hasKeyInAllZones({ zones }: DeploymentState, datapath: DatapathBinding)
       const row =
         datapath.type === "transit-router"
           ? [...view.nb.Logical_Router].find(
-              ({ options }) => options.get("interconn-tr") === getOwnerName(view, datapath),
+              (router) => TRANSIT_ROUTER_OPTION.get(router) === getOwnerName(view, datapath),
             )
           : findSwitchForTransitSwitch(view, datapath.transit_switch);
       return getSbDatapathKeys(view).get(row?._uuid ?? "") === Number(datapath.tunnel_key);

@@ -2,6 +2,7 @@ import type { ZoneCheck } from "#analysis/doctor/framework/check";
 import { removeKeyFix } from "#analysis/fixes/automatic-fixes";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { routerPortRef, routerRef, switchPortRef, switchRef } from "#core/model/index";
+import { SWITCH_TUNNEL_KEY, TUNNEL_KEY_OPTION } from "#core/schema/keys/index";
 
 interface KeyRequest {
   readonly subject: RowRef;
@@ -28,24 +29,21 @@ export const keyOutOfRange: ZoneCheck = {
         zone,
         text: `${table} ${name} requests tunnel key ${key}, but the maximum is ${max}: all ovn-northd transactions fail`,
         rows: [subject],
-        fix: [removeKeyFix(zone, subject, "requested-tnl-key")],
+        fix: [removeKeyFix(zone, subject, TUNNEL_KEY_OPTION.name)],
       };
     }
   },
 };
 
 function* listKeyRequests({ nb, schemas }: ZoneView): Generator<KeyRequest> {
-  const option = "requested-tnl-key";
   const getMaxKey = (table: string) => Number(schemas.columnOf("sb", table, "tunnel_key")?.key.max);
   const [ofDatapaths, ofPorts] = [getMaxKey("Datapath_Binding"), getMaxKey("Port_Binding")];
-  for (const row of nb.Logical_Switch) {
-    const key = row.other_config.get(option);
-    yield { subject: switchRef(row), key, max: ofDatapaths };
-  }
+  for (const row of nb.Logical_Switch)
+    yield { subject: switchRef(row), key: SWITCH_TUNNEL_KEY.get(row), max: ofDatapaths };
   for (const row of nb.Logical_Router)
-    yield { subject: routerRef(row), key: row.options.get(option), max: ofDatapaths };
+    yield { subject: routerRef(row), key: TUNNEL_KEY_OPTION.get(row), max: ofDatapaths };
   for (const row of nb.Logical_Switch_Port)
-    yield { subject: switchPortRef(row), key: row.options.get(option), max: ofPorts };
+    yield { subject: switchPortRef(row), key: TUNNEL_KEY_OPTION.get(row), max: ofPorts };
   for (const row of nb.Logical_Router_Port)
-    yield { subject: routerPortRef(row), key: row.options.get(option), max: ofPorts };
+    yield { subject: routerPortRef(row), key: TUNNEL_KEY_OPTION.get(row), max: ofPorts };
 }

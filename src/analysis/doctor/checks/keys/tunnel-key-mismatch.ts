@@ -5,6 +5,12 @@ import { nbctlFix, recomputeNorthdFix, syncOnceFix } from "#analysis/fixes/fixes
 import { createFaultId } from "#core/model/faults";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { findSwitchForTransitSwitch, routerRef, switchPortRef, switchRef } from "#core/model/index";
+import {
+  SWITCH_TUNNEL_KEY,
+  TRANSIT_ROUTER_OPTION,
+  TRANSIT_SWITCH_KEY,
+  TUNNEL_KEY_OPTION,
+} from "#core/schema/keys/index";
 import { listKeyOwners } from "#core/sync/plan/index";
 import type { Fix } from "#core/util/problem";
 import type { LoadedZone } from "#deployment/state/deployment-state";
@@ -28,7 +34,7 @@ function* findSwitchMismatches({ name: zone, view }: LoadedZone): Generator<Find
     const wanted = Number(datapath.tunnel_key);
     // ovn-northd is not at fault if the controller has not yet written the tunnel key to
     // `requested-tnl-key`.
-    if (key === wanted || row.other_config.get("requested-tnl-key") !== String(wanted)) continue;
+    if (key === wanted || SWITCH_TUNNEL_KEY.get(row) !== String(wanted)) continue;
     // Check IC0809 reports a key that is not unique in IC-SB.
     if (listKeyOwners(view, wanted).length > 1) continue;
     const holder = findKeyRequester(view, String(wanted), row._uuid);
@@ -52,7 +58,7 @@ function* findPortMismatches({ name: zone, view }: LoadedZone): Generator<Findin
     const port = view.nbIndexes.switchPortByName.get(name);
     const bound = view.sbIndexes.portByName.get(name);
     if (port === undefined || bound === undefined || bound.tunnel_key === wanted) continue;
-    if (port.options.get("requested-tnl-key") !== String(wanted)) continue;
+    if (TUNNEL_KEY_OPTION.get(port) !== String(wanted)) continue;
     yield {
       zone,
       text: `port ${name} on ${on} has tunnel key ${bound.tunnel_key} in zone ${zone} but ${wanted} in IC-SB: traffic to the port is lost`,
@@ -73,18 +79,18 @@ interface KeyRequester {
 
 /** The controller writes the request of a transit switch or router, and would revert a manual change. */
 function withdrawRequestFix(zone: string, { subject, column, options }: KeyRequester): Fix {
-  return options.has("interconn-ts") || options.has("interconn-tr")
+  return options.has(TRANSIT_SWITCH_KEY.name) || options.has(TRANSIT_ROUTER_OPTION.name)
     ? syncOnceFix(zone)
-    : nbctlFix(zone, ["remove", subject.table, subject.uuid, column, "requested-tnl-key"]);
+    : nbctlFix(zone, ["remove", subject.table, subject.uuid, column, TUNNEL_KEY_OPTION.name]);
 }
 
 /** Finds another switch or router that requests `key`. */
 function findKeyRequester(view: ZoneView, key: string, except: string): KeyRequester | null {
   for (const row of view.nb.Logical_Switch)
-    if (row._uuid !== except && row.other_config.get("requested-tnl-key") === key)
+    if (row._uuid !== except && SWITCH_TUNNEL_KEY.get(row) === key)
       return { subject: switchRef(row), column: "other_config", options: row.other_config };
   for (const row of view.nb.Logical_Router)
-    if (row.options.get("requested-tnl-key") === key)
+    if (TUNNEL_KEY_OPTION.get(row) === key)
       return { subject: routerRef(row), column: "options", options: row.options };
   return null;
 }

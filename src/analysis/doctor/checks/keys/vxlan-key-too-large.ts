@@ -3,6 +3,7 @@ import { chassisSettingFix, icNbctlFix, syncOnceFix } from "#analysis/fixes/fixe
 import { createFaultId } from "#core/model/faults";
 import type { ZoneView } from "#core/model/index";
 import type { Gateway } from "#core/schema/ic-sb";
+import { VXLAN_MODE_OPTION } from "#core/schema/keys/index";
 import {
   canCarryDatapathKey,
   listEncapTypes,
@@ -30,7 +31,7 @@ export const vxlanKeyTooLarge: DeploymentCheck = {
           condition: "the network between the zones allows Geneve",
         }));
       const useVxlanMode = {
-        ...icNbctlFix("set", "IC_NB_Global", ".", "options:vxlan_mode=true"),
+        ...icNbctlFix("set", "IC_NB_Global", ".", `options:${VXLAN_MODE_OPTION.name}=true`),
         condition: "VXLAN is required and every zone's controller supports vxlan_mode",
       };
       yield {

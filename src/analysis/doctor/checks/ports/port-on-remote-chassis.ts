@@ -4,6 +4,7 @@ import { replaceGatewaysFixes } from "#analysis/fixes/gateway-fixes";
 import { findRedirectChassis, getPinnedChassis } from "#core/model/chassis";
 import { listAssignedGateways } from "#core/model/gateways";
 import { isLocalChassis, listRouterPorts, routerPortRef, routerRef } from "#core/model/index";
+import { ROUTER_CHASSIS_OPTION } from "#core/schema/keys/index";
 import { listInterconnectionPorts } from "#deployment/resolved-ports";
 
 /** Other zones' gateways appear as chassis in this zone's SB, so a CMS can select them by mistake. */
@@ -21,7 +22,7 @@ export const portOnRemoteChassis: ZoneCheck = {
       const pinned = getPinnedChassis(router);
       if (pinned !== null && isRemote(pinned)) {
         const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
-        const argv = ["set", "Logical_Router", record, "options:chassis=CHASSIS"];
+        const argv = ["set", "Logical_Router", record, `options:${ROUTER_CHASSIS_OPTION.name}=CHASSIS`];
         yield {
           zone: name,
           text: `gateway router ${router.name} is scheduled on chassis ${pinned}, which belongs to another zone`,

@@ -4,11 +4,11 @@ import {
   findIcRoutesOnSwitch,
   getPortAggregates,
   groupByKeys,
-  isTrue,
   listAttachedTransitSwitches,
   listTransitPorts,
   toRowRef,
 } from "#core/model/index";
+import { ADVERTISE_OPTION, ROUTE_ROUTER_KEY } from "#core/schema/keys/index";
 import { listContributors } from "#core/sync/reconcilers/index";
 
 /** Reports the aggregates that have no contributor on any of the transit ports to which they apply. */
@@ -19,7 +19,7 @@ export const aggregateEmpty: ZoneCheck = {
   title: "an aggregate is not advertised because it contains no route",
   *findIn({ name: zone, view }) {
     // Draining a zone also disables this option.
-    if (!isTrue(view.options.get("ic-route-adv"))) return;
+    if (!ADVERTISE_OPTION.get(view)) return;
     for (const router of view.nb.Logical_Router) {
       const configured = listAttachedTransitSwitches(view, router._uuid)
         .flatMap((name) => listTransitPorts(view, router, name))
@@ -28,7 +28,7 @@ export const aggregateEmpty: ZoneCheck = {
         const isUsed = uses.some(
           ({ port, aggregate }) =>
             findIcRoutesOnSwitch(view, port.transitSwitch, text).some(
-              (route) => route.external_ids.get("lr-id") === router._uuid,
+              (route) => ROUTE_ROUTER_KEY.get(route) === router._uuid,
             ) || listContributors(view, port, aggregate).length > 0,
         );
         const aggregate = uses[0]?.aggregate;

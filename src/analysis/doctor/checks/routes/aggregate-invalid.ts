@@ -1,6 +1,7 @@
 import type { ZoneCheck } from "#analysis/doctor/framework/check";
 import { setOptionFix } from "#analysis/fixes/fixes";
-import { AGGREGATE_OPTION, parseAggregates, routerPortRef, routerRef } from "#core/model/index";
+import { parseAggregates, routerPortRef, routerRef } from "#core/model/index";
+import { AGGREGATE_OPTION } from "#core/schema/keys/index";
 
 export const aggregateInvalid: ZoneCheck = {
   code: "IC0633",
@@ -13,17 +14,17 @@ export const aggregateInvalid: ZoneCheck = {
       ...[...view.nb.Logical_Router_Port].map((row) => ({ subject: routerPortRef(row), row })),
     ];
     for (const { subject, row } of rows) {
-      const value = row.options.get(AGGREGATE_OPTION) ?? "";
+      const value = AGGREGATE_OPTION.get(row) ?? "";
       const { invalid } = parseAggregates(value);
       const [first] = invalid;
       if (first === undefined) continue;
       const more = invalid.length === 1 ? "" : ` (and ${invalid.length - 1} more)`;
       const bad = new Map(invalid.map(({ entry, suggestion }) => [entry, suggestion ?? "PREFIX"]));
       const entries = value.split(",").map((entry) => bad.get(entry.trim()) ?? entry.trim());
-      const fix = setOptionFix({ name: zone, view }, subject, AGGREGATE_OPTION, entries.join());
+      const fix = setOptionFix({ name: zone, view }, subject, AGGREGATE_OPTION.name, entries.join());
       yield {
         zone,
-        text: `${AGGREGATE_OPTION} on ${subject.name} has the invalid entry ${JSON.stringify(first.entry)}${more}: ${first.problem}`,
+        text: `${AGGREGATE_OPTION.name} on ${subject.name} has the invalid entry ${JSON.stringify(first.entry)}${more}: ${first.problem}`,
         rows: [subject],
         fix: [
           entries.includes("PREFIX")

@@ -10,6 +10,7 @@ import type { Finding } from "#analysis/fixes/finding";
 import { findRoutersByStaticRoute, icRouteRef, isAggregateRoute, isDynamicIcRoute } from "#core/model/index";
 import { resolveRouteNexthop } from "#core/model/next-hops";
 import type { Route } from "#core/schema/ic-sb";
+import { ROUTE_SOURCE_KEY } from "#core/schema/keys/index";
 import type { DomainRows } from "#deployment/domain-rows";
 import { listTransitDomainRows } from "#deployment/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -58,7 +59,7 @@ function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Gener
 function leadsToAdvertiser(deployment: DeploymentState, route: Route, routes: readonly Route[]): boolean {
   if (route.origin !== "static") return false;
   const view = deployment.zones.get(getZoneName(deployment, route))?.view;
-  const source = view?.nb.Logical_Router_Static_Route.get(route.external_ids.get("nb-id"));
+  const source = view?.nb.Logical_Router_Static_Route.get(ROUTE_SOURCE_KEY.get(route));
   if (view == null || source === undefined) return false;
   return findRoutersByStaticRoute(view, source).some((router) => {
     const hop = resolveRouteNexthop(view, router, source);

@@ -1,6 +1,7 @@
 import type { ZoneCheck } from "#analysis/doctor/framework/check";
 import { isLearnedRoute, listStaticRoutes, networkKey, routerRef } from "#core/model/index";
 import { detectNorthdRelease, hasBehavior } from "#core/model/releases";
+import { ORIGIN_OPTION } from "#core/schema/keys/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
 export const ecmpNotUsed: ZoneCheck = {
@@ -13,7 +14,7 @@ export const ecmpNotUsed: ZoneCheck = {
     for (const router of view.nb.Logical_Router) {
       const seen = new Map<string, number>();
       for (const route of listStaticRoutes(view, router)) {
-        if (route.options.get("origin") !== "connected" || !isLearnedRoute(route)) continue;
+        if (ORIGIN_OPTION.get(route) !== "connected" || !isLearnedRoute(route)) continue;
         const key = `${networkKey(route.ip_prefix)} ${route.route_table}`;
         seen.set(key, (seen.get(key) ?? 0) + 1);
       }

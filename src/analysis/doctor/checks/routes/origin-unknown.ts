@@ -1,6 +1,7 @@
 import type { ZoneCheck } from "#analysis/doctor/framework/check";
 import { isLearnedRoute, listStaticRoutes, networkKey, routerRef } from "#core/model/index";
 import { detectNorthdRelease, hasBehavior } from "#core/model/releases";
+import { ORIGIN_OPTION } from "#core/schema/keys/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
 export const originUnknown: ZoneCheck = {
@@ -13,7 +14,7 @@ export const originUnknown: ZoneCheck = {
     if (!certain || hasBehavior(view, "connected-dynamic-origin")) return;
     for (const router of view.nb.Logical_Router) {
       const found = listStaticRoutes(view, router).filter(
-        (route) => route.options.get("origin") === "connected-dynamic" && isLearnedRoute(route),
+        (route) => ORIGIN_OPTION.get(route) === "connected-dynamic" && isLearnedRoute(route),
       );
       const [first] = found;
       if (first === undefined) continue;

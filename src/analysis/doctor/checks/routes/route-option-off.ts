@@ -5,8 +5,17 @@ import {
   isReachedByStaticRoutes,
 } from "#analysis/doctor/shared/static-routing";
 import { setOptionFix, undrainFix } from "#analysis/fixes/fixes";
-import { isDrained, isTrue, nbGlobalRef } from "#core/model/index";
+import { isDrained, nbGlobalRef } from "#core/model/index";
 import { detectController, supportsOption } from "#core/model/releases";
+import type { ZoneOption } from "#core/schema/keys/index";
+import {
+  ADVERTISE_DEFAULT_OPTION,
+  ADVERTISE_LB_OPTION,
+  ADVERTISE_OPTION,
+  LEARN_DEFAULT_OPTION,
+  LEARN_LB_OPTION,
+  LEARN_OPTION,
+} from "#core/schema/keys/index";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 
 export const routeOptionOff = defineRejectedRouteCheck({
@@ -22,7 +31,7 @@ export const routeOptionOff = defineRejectedRouteCheck({
     return missing && `router ${missing.router} in ${missing.from} has no route to ${missing.to}`;
   },
   because: ({ reason, decidedBy }, { view }) => {
-    if (reason === "advertising-off" && isDrained(view.options)) return "the zone is drained";
+    if (reason === "advertising-off" && isDrained(view)) return "the zone is drained";
     const option = decidedBy?.option ?? "";
     return supportsOption(detectController(view), option, "NB_Global") === false
       ? `the zone's controller does not support ${option}`
@@ -30,7 +39,7 @@ export const routeOptionOff = defineRejectedRouteCheck({
   },
   fix: ({ reason, decidedBy }, zone) => {
     const fix =
-      reason === "advertising-off" && isDrained(zone.view.options)
+      reason === "advertising-off" && isDrained(zone.view)
         ? undrainFix(zone.name)
         : setOptionFix(zone, nbGlobalRef(zone.view), decidedBy?.option ?? "", "true");
     return [{ ...fix, condition: "the routes are needed" }];
@@ -40,23 +49,22 @@ export const routeOptionOff = defineRejectedRouteCheck({
 /** Checks whether the rest of the configuration suggests that a disabled option should be enabled. */
 function mayBeNeeded(option: string | undefined, zone: LoadedZone, deployment: DeploymentState): boolean {
   switch (option) {
-    case "ic-route-adv":
-      return isDrained(zone.view.options) || !isReachedByStaticRoutes(zone, deployment);
-    case "ic-route-learn":
+    case ADVERTISE_OPTION.name:
+      return isDrained(zone.view) || !isReachedByStaticRoutes(zone, deployment);
+    case LEARN_OPTION.name:
       return !hasStaticTransitRoute(zone.view);
-    case "ic-route-adv-default":
-      return isLearnedByPeer("ic-route-learn-default", zone, deployment);
-    case "ic-route-adv-lb":
-      return isLearnedByPeer("ic-route-learn-lb", zone, deployment);
+    case ADVERTISE_DEFAULT_OPTION.name:
+      return isLearnedByPeer(LEARN_DEFAULT_OPTION, zone, deployment);
+    case ADVERTISE_LB_OPTION.name:
+      return isLearnedByPeer(LEARN_LB_OPTION, zone, deployment);
     default:
-      return option === "ic-route-learn-default" || option === "ic-route-learn-lb";
+      return option === LEARN_DEFAULT_OPTION.name || option === LEARN_LB_OPTION.name;
   }
 }
 
 /** Checks whether another zone enables both `ic-route-learn` and `option`. */
-function isLearnedByPeer(option: string, zone: LoadedZone, { zones }: DeploymentState): boolean {
+function isLearnedByPeer(option: ZoneOption<boolean>, zone: LoadedZone, { zones }: DeploymentState): boolean {
   return [...zones.values()].some(
-    ({ name, view }) =>
-      name !== zone.name && isTrue(view?.options.get("ic-route-learn")) && isTrue(view?.options.get(option)),
+    ({ name, view }) => name !== zone.name && LEARN_OPTION.get(view) && option.get(view),
   );
 }

@@ -10,6 +10,7 @@ import { networkKey, routerPortRef, routerRef } from "#core/model/index";
 import { detectNorthdRelease } from "#core/model/releases";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { formatPrefix } from "#core/net/prefix";
+import { ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 
 export const routeTableWithoutLearned: ZoneCheck = {
@@ -39,7 +40,7 @@ export const routeTableWithoutLearned: ZoneCheck = {
           faults: [createFaultId("no-route", zone, uuid)],
           fix: [
             {
-              ...removeOptionFix({ name: zone, view }, subject, "route_table"),
+              ...removeOptionFix({ name: zone, view }, subject, ROUTE_TABLE_OPTION.name),
               condition: "hosts on this port need to reach other zones",
             },
           ],

@@ -15,6 +15,7 @@ import {
 import { listPolicyNexthops, selectOutputPort } from "#core/model/next-hops";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
+import { ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouterPort, NAT } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
 import { listInterconnectionPorts } from "#deployment/resolved-ports";
@@ -32,7 +33,7 @@ export const snatAddressUnroutable: ZoneCheck = {
   predictsLoss: true,
   title: "other zones have no route back to a router's SNAT address",
   *findIn({ name: zone, view }, _planned, deployment) {
-    if (isDrained(view.options)) return;
+    if (isDrained(view)) return;
     for (const router of view.nb.Logical_Router) {
       const rules = view.nb.NAT.follow(router.nat).filter(isUnconditionalSnat);
       if (rules.length === 0) continue;
@@ -123,7 +124,7 @@ function mayRouteToTransit({ view, router, routerPort }: Peer, destination: Addr
     const source =
       listPortAddresses(inport).find(({ family }) => family === destination.family) ?? destination;
     const packet = { source, destination, service: null, isReply: true };
-    return lookupRoutes(view, router, packet, inport.options.get("route_table") ?? "").some(
+    return lookupRoutes(view, router, packet, ROUTE_TABLE_OPTION.get(inport) ?? "").some(
       ({ port }) => port !== null && transitPorts.includes(port),
     );
   });

@@ -1,8 +1,9 @@
 import type { ZoneCheck } from "#analysis/doctor/framework/check";
 import type { RowRef } from "#core/model/index";
-import { getZoneFilter, isTrue, nbGlobalRef, routerRef } from "#core/model/index";
+import { getZoneFilter, nbGlobalRef, routerRef } from "#core/model/index";
 import type { ControllerBehavior } from "#core/model/releases";
 import { detectController, findNextChange, hasBehavior } from "#core/model/releases";
+import { BLACKLIST_OPTION, LEARN_OPTION } from "#core/schema/keys/index";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
 interface KnownBug {
@@ -19,7 +20,7 @@ const KNOWN_BUGS: readonly KnownBug[] = [
     fixed: "stable-routes-on-disabled-router",
     text: "reinserts the learned routes of a disabled router in an endless loop",
     rows: ({ view }) =>
-      isTrue(view.options.get("ic-route-learn"))
+      LEARN_OPTION.get(view)
         ? [...view.nb.Logical_Router]
             .filter(
               ({ _uuid: uuid, enabled }) => enabled === false && view.icSbIndexes.portByRouter.has(uuid),
@@ -31,7 +32,7 @@ const KNOWN_BUGS: readonly KnownBug[] = [
     fixed: "ipv6-deny-list-matches-address",
     text: "matches IPv6 deny list entries incorrectly, and denies unrelated IPv6 prefixes of equal or greater length",
     rows: ({ view }) =>
-      getZoneFilter(view, "ic-route-blacklist").list.prefixes.some(({ family }) => family === 6)
+      getZoneFilter(view, BLACKLIST_OPTION).list.prefixes.some(({ family }) => family === 6)
         ? [nbGlobalRef(view)]
         : [],
   },

@@ -1,12 +1,14 @@
 import type { ZoneCheck } from "#analysis/doctor/framework/check";
 import { convertSchemaFix } from "#analysis/fixes/fixes";
 import type { SchemaFeature, ZoneView } from "#core/model/index";
-import { DATABASE_NAMES, findMissingFeatures, isTrue, TRANSIT_ROUTERS_FEATURE } from "#core/model/index";
+import { DATABASE_NAMES, findMissingFeatures, TRANSIT_ROUTERS_FEATURE } from "#core/model/index";
+import { ADVERTISE_ADDRESS_SETS_OPTION, LEARN_ADDRESS_SETS_OPTION } from "#core/schema/keys/index";
 import { ADDRESS_SETS_FEATURE, RECONCILERS, SERVICE_MONITORS_FEATURE } from "#core/sync/reconcilers/index";
 
 /** Returns the optional features that are requested in a zone's configuration. */
-function listRequestedFeatures({ options, icNb, sb }: ZoneView): SchemaFeature[] {
-  const sharesAddressSets = ["ic-as-adv", "ic-as-learn"].some((option) => isTrue(options.get(option)));
+function listRequestedFeatures(view: ZoneView): SchemaFeature[] {
+  const { icNb, sb } = view;
+  const sharesAddressSets = ADVERTISE_ADDRESS_SETS_OPTION.get(view) || LEARN_ADDRESS_SETS_OPTION.get(view);
   return [
     ...(sharesAddressSets ? [ADDRESS_SETS_FEATURE] : []),
     ...([...sb.Service_Monitor].some(({ remote }) => remote) ? [SERVICE_MONITORS_FEATURE] : []),

@@ -7,15 +7,10 @@ import { deleteRouteFix } from "#analysis/fixes/automatic-fixes";
 import { uniqueNameOrUuid } from "#analysis/fixes/fixes";
 import { isAggregateDiscardRow } from "#analysis/routing/aggregate-discards";
 import type { RowRef, ZoneView } from "#core/model/index";
-import {
-  findRoutersByStaticRoute,
-  isTrue,
-  listRouterPorts,
-  memoizeByIdentity,
-  networkKey,
-} from "#core/model/index";
+import { findRoutersByStaticRoute, listRouterPorts, memoizeByIdentity, networkKey } from "#core/model/index";
 import { hasAdjacentPort, resolveNexthop, selectOutputPort } from "#core/model/next-hops";
 import { parseNexthop } from "#core/net/prefix";
+import { LEARN_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { DomainRows } from "#deployment/domain-rows";
 import { getDomainRows } from "#deployment/domain-rows";
@@ -83,7 +78,7 @@ function excludePendingRoutes(
   { name, view }: LoadedZone,
   deployment: DeploymentState,
 ): RowRef[] {
-  if (!isTrue(view.options.get("ic-route-learn"))) return [...rows];
+  if (!LEARN_OPTION.get(view)) return [...rows];
   const others = [...deployment.zones.values()].filter((zone) => zone.name !== name && zone.view !== null);
   const listPending = memoizeByIdentity(
     (domain: DomainRows) =>

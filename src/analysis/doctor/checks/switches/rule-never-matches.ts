@@ -6,6 +6,7 @@ import { listSwitchAcls } from "#analysis/trace/acls";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { switchPortRef, switchRef } from "#core/model/index";
 import { listSwitchPorts } from "#core/model/switch-ports";
+import { MAX_RATE_OPTION, MIN_RATE_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 
 /** A rule that a switch applies when a packet enters or leaves through a port. */
@@ -30,7 +31,7 @@ export const ruleNeverMatches: ZoneCheck = {
   title: "an ACL, QoS rule, mirror or port security setting on a transit switch never matches",
   *findIn({ name: zone, view }) {
     for (const ls of view.nb.Logical_Switch) {
-      if (!ls.other_config.has("interconn-ts")) continue;
+      if (!TRANSIT_SWITCH_KEY.has(ls)) continue;
       const ports = listSwitchPorts(view, ls);
       for (const rule of [
         ...listSwitchRules(view, ls),
@@ -81,13 +82,13 @@ function listSwitchRules(view: ZoneView, ls: LogicalSwitch): PortRule[] {
 }
 
 /** The options that limit or guarantee the rate of a port (ovn-nb(5), Logical_Switch_Port). */
-const RATE_OPTIONS = ["qos_min_rate", "qos_max_rate"];
+const RATE_OPTIONS = [MIN_RATE_OPTION, MAX_RATE_OPTION];
 
 /** Lists the rules that are settings of a port. */
 function listPortRules({ nb }: ZoneView, port: LogicalSwitchPort): PortRule[] {
   const labels = [
     ...nb.Mirror.follow(port.mirror_rules).map(({ name }) => `mirror ${name}`),
-    ...RATE_OPTIONS.filter((key) => port.options.has(key)).map((key) => `options:${key}`),
+    ...RATE_OPTIONS.filter((key) => key.has(port)).map((key) => `options:${key.name}`),
     ...(port.port_security.length > 0 ? ["port security"] : []),
   ];
   return labels.map((label) => ({

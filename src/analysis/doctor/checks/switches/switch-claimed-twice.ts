@@ -1,5 +1,6 @@
 import { defineDiagnosticCheck } from "#analysis/doctor/framework/diagnostic-check";
 import { nbctlFix } from "#analysis/fixes/fixes";
+import { TRANSIT_ROUTER_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 
 export const switchClaimedTwice = defineDiagnosticCheck({
   code: "IC0302",
@@ -15,7 +16,7 @@ export const switchClaimedTwice = defineDiagnosticCheck({
   },
   fix: ({ subject: { table, uuid } }, { name }) => [
     table === "Logical_Switch"
-      ? nbctlFix(name, ["remove", table, uuid, "other_config", "interconn-ts"])
-      : nbctlFix(name, ["remove", table, uuid, "options", "interconn-tr"]),
+      ? nbctlFix(name, ["remove", table, uuid, "other_config", TRANSIT_SWITCH_KEY.name])
+      : nbctlFix(name, ["remove", table, uuid, "options", TRANSIT_ROUTER_OPTION.name]),
   ],
 });

@@ -1,6 +1,7 @@
 import type { ZoneCheck } from "#analysis/doctor/framework/check";
 import { nbctlFix, quoteCtlValue } from "#analysis/fixes/fixes";
 import { findSwitchForTransitSwitch, switchRef } from "#core/model/index";
+import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 
 /** If two switches have the same name, the name is ambiguous, so `ovn-nbctl` commands that use it fail. */
 export const switchNameConflict: ZoneCheck = {
@@ -11,7 +12,7 @@ export const switchNameConflict: ZoneCheck = {
   *findIn({ name: zone, view }) {
     for (const row of view.nb.Logical_Switch) {
       const { _uuid: uuid, name } = row;
-      if (!view.icNbIndexes.transitSwitchByName.has(name) || row.other_config.has("interconn-ts")) continue;
+      if (!view.icNbIndexes.transitSwitchByName.has(name) || TRANSIT_SWITCH_KEY.has(row)) continue;
       const transit = findSwitchForTransitSwitch(view, name);
       yield {
         zone,

@@ -1,6 +1,7 @@
 import type { ZoneCheck } from "#analysis/doctor/framework/check";
 import { nbctlFix, uniqueNameOrUuid } from "#analysis/fixes/fixes";
 import { switchRef } from "#core/model/index";
+import { EVPN_VNI_KEY, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 
 /**
  * Reports transit switches that have a VNI. Such a switch connects the zones twice: at layer 2 and at layer
@@ -13,10 +14,10 @@ export const switchWithVni: ZoneCheck = {
   degrades: "failure-foreseeable",
   title: "a transit switch is also part of an EVPN, which can cause loops",
   *findIn({ name: zone, view }) {
-    const option = "dynamic-routing-vni";
+    const option = EVPN_VNI_KEY.name;
     for (const row of view.nb.Logical_Switch) {
-      const vni = row.other_config.get(option);
-      if (vni === undefined || !row.other_config.has("interconn-ts")) continue;
+      const vni = EVPN_VNI_KEY.get(row);
+      if (vni === undefined || !TRANSIT_SWITCH_KEY.has(row)) continue;
       yield {
         zone,
         text: `transit switch ${row.name} has other_config:${option}=${vni}: EVPN adds a second path between the zones`,

@@ -8,7 +8,7 @@ export const drainReverted: ZoneCheck = {
   degrades: "failure-foreseeable",
   title: "a drained zone advertises routes again",
   *findIn({ name, view }) {
-    if (!isDrainReverted(view.options)) return;
+    if (!isDrainReverted(view)) return;
     const argv = ["ovn-icctl", "az", "drain", name];
     yield {
       zone: name,

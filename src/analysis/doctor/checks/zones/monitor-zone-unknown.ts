@@ -1,5 +1,6 @@
 import type { ZoneCheck } from "#analysis/doctor/framework/check";
 import { buildBackendZoneArgs, nbctlFix } from "#analysis/fixes/fixes";
+import { TARGET_ZONE_OPTION } from "#core/schema/keys/index";
 
 /**
  * A health check runs in the backend's own zone. If that zone does not exist, the backend is not monitored.
@@ -11,7 +12,7 @@ export const monitorZoneUnknown: ZoneCheck = {
   title: "a load balancer backend is mapped to an unknown zone",
   *findIn({ name, view }) {
     for (const monitor of view.sb.Service_Monitor) {
-      const zone = monitor.options.get("az-name");
+      const zone = TARGET_ZONE_OPTION.get(monitor);
       if (!monitor.remote || zone === undefined || view.icSbIndexes.zoneByName.has(zone)) continue;
       const { _uuid: uuid, ip, port, logical_port: logicalPort } = monitor;
       const argv = buildBackendZoneArgs(view, monitor, "ZONE");

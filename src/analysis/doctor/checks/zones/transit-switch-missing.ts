@@ -4,6 +4,7 @@ import { attachFix, syncOnceFix } from "#analysis/fixes/fixes";
 import { isBindingOfPort } from "#analysis/fixes/former-switches";
 import { icPortRef, listRouterPorts } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
+import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import type { Fix } from "#core/util/problem";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
@@ -32,7 +33,7 @@ export const transitSwitchMissing: ZoneCheck = {
 /** Reattaches the router. If the router port still exists, the port is reused. */
 function reattachFixes(zone: LoadedZone, binding: PortBinding): Fix[] {
   const { view } = zone;
-  const router = view.nb.Logical_Router.get(binding.external_ids.get("router-id"));
+  const router = view.nb.Logical_Router.get(PORT_ROUTER_KEY.get(binding));
   if (router === undefined) return [];
   const port = listRouterPorts(view, router).find((one) => isBindingOfPort(view, binding, one));
   return [attachFix(zone, router, port, binding.transit_switch)];

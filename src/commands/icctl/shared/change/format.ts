@@ -16,7 +16,7 @@ import { toPrintable } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import { formatHint, formatHintLines, toProblemJson } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
-import { CREATOR_KEY, isOwnershipKey } from "#operations/manifest/ownership";
+import { isOwnershipKey, namesCreatorKey } from "#operations/manifest/ownership";
 import type { ChangeResult, EditPlan, EditStep, Verification } from "#operations/pipeline/index";
 import { formatTransaction } from "../format/shell-command.ts";
 import { buildCtlCommandLine } from "./ctl-command-line.ts";
@@ -101,7 +101,7 @@ function hideOwnershipRecords(row: RowDescription): RowDescription {
   const all = Object.entries(row.columns);
   const visible = all.filter(([column]) => !isOwnershipKey(column.slice(column.indexOf(":") + 1)));
   if (visible.length === all.length) return row;
-  const adopter = all.find(([column]) => column.endsWith(`:${CREATOR_KEY}`))?.[1];
+  const adopter = all.find(([column]) => namesCreatorKey(column))?.[1];
   const why =
     adopter !== undefined && "new" in adopter
       ? `adopted by manifest "${adopter.new}"`

@@ -8,14 +8,19 @@ import {
   describeGeneratedSet,
   isOptionChanged,
   isStrict,
-  isTrue,
   listPortGroupSetNames,
   oldAndNewRows,
-  STRICT_OPTION,
   zoneOptionRef,
 } from "#core/model/index";
 import { isAddressSetElement } from "#core/net/port-addresses";
 import type { AddressSet as IcAddressSet } from "#core/schema/ic-sb";
+import {
+  ADVERTISE_ADDRESS_SETS_OPTION,
+  ADVERTISED_ADDRESS_SET_OPTION,
+  LEARN_ADDRESS_SETS_OPTION,
+  LEARNED_ADDRESS_SET_KEY,
+  STRICT_OPTION,
+} from "#core/schema/keys/index";
 import type { AddressSet } from "#core/schema/nb";
 import type { DesiredRow, Plan, Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, reconcileRows } from "#core/sync/plan/index";
@@ -32,7 +37,9 @@ export const addressSetReconciler: Reconciler = {
   watches: {
     nb: {
       NB_Global: (change) =>
-        [STRICT_OPTION, "ic-as-adv", "ic-as-learn"].some((key) => isOptionChanged(change, key))
+        [STRICT_OPTION, ADVERTISE_ADDRESS_SETS_OPTION, LEARN_ADDRESS_SETS_OPTION].some((key) =>
+          isOptionChanged(change, key),
+        )
           ? ALL_KEYS
           : [],
       Address_Set: (change, view) =>
@@ -46,8 +53,9 @@ export const addressSetReconciler: Reconciler = {
     sb: {
       Address_Set: (change, view) =>
         oldAndNewRows(change).some(
-          ({ name, options }) =>
-            options.has("ic-adv") || getAddressSetIndexes(view).icSbAddressSetByName.has(name),
+          (set) =>
+            ADVERTISED_ADDRESS_SET_OPTION.has(set) ||
+            getAddressSetIndexes(view).icSbAddressSetByName.has(set.name),
         )
           ? oldAndNewRows(change).map(({ name }) => name)
           : [],
@@ -58,7 +66,7 @@ export const addressSetReconciler: Reconciler = {
     // With a table scan, the monitor's result for every tenant would depend on the sets of all others.
     const advertised = view.sb.Address_Set.indexBy(
       "advertised",
-      (set) => set.options.has("ic-adv") || undefined,
+      (set) => ADVERTISED_ADDRESS_SET_OPTION.has(set) || undefined,
     );
     const learned = view.nb.Address_Set.indexBy("learned", (set) => isLearnedSet(set) || undefined);
     for (const { name } of [...advertised.find(true), ...learned.find(true)]) yield name;
@@ -83,13 +91,13 @@ export const addressSetReconciler: Reconciler = {
 };
 
 function isLearnedSet(set: AddressSet): boolean {
-  return isTrue(set.external_ids.get("ic-learnt"));
+  return LEARNED_ADDRESS_SET_KEY.get(set);
 }
 
 function planAdvertised(view: ZoneView, plan: Plan, name: string, existing: readonly IcAddressSet[]): void {
   const set = view.sbIndexes.addressSetByName.get(name);
-  const wanted = set !== undefined && isTrue(set.options.get("ic-adv"));
-  const allowed = isTrue(view.options.get("ic-as-adv"));
+  const wanted = set !== undefined && ADVERTISED_ADDRESS_SET_OPTION.get(set);
+  const allowed = ADVERTISE_ADDRESS_SETS_OPTION.get(view);
   if (wanted && !allowed) {
     plan.explain?.({
       reason: "address-set-advertising-off",
@@ -117,7 +125,7 @@ function planAdvertised(view: ZoneView, plan: Plan, name: string, existing: read
       if (allowed) return `address-sets: duplicate IC-SB Address_Set ${name}`;
       const rejection: Rejection = {
         reason: "address-set-advertising-off",
-        decidedBy: zoneOptionRef(view, "ic-as-adv"),
+        decidedBy: zoneOptionRef(view, ADVERTISE_ADDRESS_SETS_OPTION),
       };
       return `address-sets: SB Address_Set ${name} is ${describeRejection(rejection)}`;
     },
@@ -127,7 +135,7 @@ function planAdvertised(view: ZoneView, plan: Plan, name: string, existing: read
 function planLearned(view: ZoneView, plan: Plan, name: string, sources: readonly IcAddressSet[]): void {
   const set = view.nbIndexes.addressSetByName.get(name);
   const desired: DesiredRow<"nb", "Address_Set">[] = [];
-  const shouldLearn = sources.length > 0 && isTrue(view.options.get("ic-as-learn"));
+  const shouldLearn = sources.length > 0 && LEARN_ADDRESS_SETS_OPTION.get(view);
   if (shouldLearn && !conflictsWithGeneratedSet(view, plan, name, sources)) {
     if (set !== undefined && !isLearnedSet(set)) {
       plan.explain?.({
@@ -144,7 +152,7 @@ function planLearned(view: ZoneView, plan: Plan, name: string, sources: readonly
         name,
         addresses: [...new Set(sources.flatMap((source) => filterValidElements(view, plan, source)))],
       },
-      mapKeys: { external_ids: { "ic-learnt": "true" } },
+      mapKeys: { external_ids: { [LEARNED_ADDRESS_SET_KEY.name]: "true" } },
       why: `address-sets: IC-SB Address_Set ${name} of other zones`,
     });
   }
@@ -162,10 +170,10 @@ function planLearned(view: ZoneView, plan: Plan, name: string, sources: readonly
 function describeRemoval(view: ZoneView, name: string, sources: readonly IcAddressSet[]): string {
   // Check `ic-as-learn` first, because the address sets of other zones are not replicated while that option
   // is off.
-  if (!isTrue(view.options.get("ic-as-learn"))) {
+  if (!LEARN_ADDRESS_SETS_OPTION.get(view)) {
     const rejection: Rejection = {
       reason: "address-set-learning-off",
-      decidedBy: zoneOptionRef(view, "ic-as-learn"),
+      decidedBy: zoneOptionRef(view, LEARN_ADDRESS_SETS_OPTION),
     };
     return `Address_Set ${name} is ${describeRejection(rejection)}`;
   }

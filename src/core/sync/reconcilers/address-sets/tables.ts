@@ -1,7 +1,12 @@
 /** Schema feature, indexes and monitor conditions of the address set reconciler. */
 import type { Condition } from "ovsdb-client-ts";
 import type { SchemaFeature, ZoneView } from "#core/model/index";
-import { defineIndexes, isColumnChanged, isTrue, parsePortGroupSetName } from "#core/model/index";
+import { defineIndexes, isColumnChanged, parsePortGroupSetName } from "#core/model/index";
+import {
+  ADVERTISED_ADDRESS_SET_OPTION,
+  LEARN_ADDRESS_SETS_OPTION,
+  LEARNED_ADDRESS_SET_KEY,
+} from "#core/schema/keys/index";
 import type { MonitorCondition } from "#core/sync/plan/index";
 import {
   identityWatches,
@@ -32,7 +37,7 @@ const icAddressSetCondition: MonitorCondition = {
     nb: { NB_Global: (change) => isColumnChanged(change, "options") || isColumnChanged(change, "name") },
   },
   where: (view) =>
-    isTrue(view.options.get("ic-as-learn"))
+    LEARN_ADDRESS_SETS_OPTION.get(view)
       ? true
       : [...matchAnyOf("availability_zone", listOwnZoneUuids(view)), ...matchOwnedRows(view)],
 };
@@ -46,7 +51,7 @@ const nbAddressSetCondition: MonitorCondition = {
   },
   where: (view) => {
     if (!view.supports(ADDRESS_SETS_FEATURE)) return false;
-    const learned: Condition = ["external_ids", "includes", { "ic-learnt": "true" }];
+    const learned: Condition = ["external_ids", "includes", { [LEARNED_ADDRESS_SET_KEY.name]: "true" }];
     return [
       learned,
       ...matchAnyOf(
@@ -79,7 +84,7 @@ const sbAddressSetCondition: MonitorCondition = {
   where: (view) => {
     if (!view.supports(ADDRESS_SETS_FEATURE)) return false;
     const advertised = ["true", "True", "TRUE"].map(
-      (value): Condition => ["options", "includes", { "ic-adv": value }],
+      (value): Condition => ["options", "includes", { [ADVERTISED_ADDRESS_SET_OPTION.name]: value }],
     );
     // An address set from another zone may have the same name as an address set that northd generates.
     return [...advertised, ...matchAnyOf("name", listLearnableSetNames(view))];
@@ -88,7 +93,7 @@ const sbAddressSetCondition: MonitorCondition = {
 
 /** Returns the names of the address sets that can be learned from other zones. */
 function listLearnableSetNames(view: ZoneView): string[] {
-  if (!view.supports(ADDRESS_SETS_FEATURE) || !isTrue(view.options.get("ic-as-learn"))) return [];
+  if (!view.supports(ADDRESS_SETS_FEATURE) || !LEARN_ADDRESS_SETS_OPTION.get(view)) return [];
   return [...view.icSb.Address_Set].map((row) => row.name);
 }
 

@@ -16,8 +16,8 @@ import {
   memoizePerPass,
   nbGlobalRef,
   oldAndNewRows,
-  STRICT_OPTION,
 } from "#core/model/index";
+import { STRICT_OPTION } from "#core/schema/keys/index";
 import type { NBGlobal } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
 import type { Reconciler } from "#core/sync/plan/index";
@@ -69,7 +69,7 @@ export const chassisReservationReconciler: Reconciler = {
         mapKeys: { external_ids: { [KEY_PREFIX + name]: value } },
         why: `chassis-reservations: ${why}`,
       });
-    if (!isStrict(view)) return record(null, `${STRICT_OPTION} is not enabled`);
+    if (!isStrict(view)) return record(null, `${STRICT_OPTION.name} is not enabled`);
     const chassis = view.sbIndexes.chassisByName.get(name);
     if (chassis !== undefined && !isRemoteChassis(chassis))
       return record(listAddresses(view, chassis).join(), `Chassis ${name} is local`);

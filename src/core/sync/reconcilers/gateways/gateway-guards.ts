@@ -15,6 +15,7 @@ import type { Address } from "#core/net/prefix";
 import { isLoopback, isUnicast, parseAddress, unmapIpv4 } from "#core/net/prefix";
 import { prefixListMatches } from "#core/net/prefix-list";
 import type { Gateway, Encap as IcEncap } from "#core/schema/ic-sb";
+import { ENCAP_FILTER_OPTION, MAX_GATEWAYS_OPTION } from "#core/schema/keys/index";
 import type { Chassis } from "#core/schema/sb";
 import type { Plan } from "#core/sync/plan/index";
 import { Quota } from "../shared/quota.ts";
@@ -23,11 +24,9 @@ import { warnInvalidFilterEntries } from "../shared/rejection.ts";
 import { describeReservation, listAddressReservations } from "./chassis-reservations.ts";
 import { findLocalChassisByAddress, getGatewayIndexes, isRemoteChassis } from "./tables.ts";
 
-export const ENCAP_FILTER_OPTION = "ic-encap-filter";
-
 export const GATEWAY_QUOTA = new Quota<Gateway>({
   resource: "gateways",
-  option: "ic-max-gateways",
+  option: MAX_GATEWAYS_OPTION,
   countRows: (view, zone) => view.icSbIndexes.gatewayByZone.count(zone),
   listRows: (view, zone) => view.icSbIndexes.gatewayByZone.find(zone),
   identityColumns: ["name"],
@@ -112,7 +111,7 @@ function findFilterProblem(view: ZoneView, plan: Plan, { ip }: TunnelEndpoint): 
   if (passesEncapFilter(view, plan, parseAddress(ip))) return null;
   return {
     reason: "encap-filter",
-    text: `is not in NB_Global.options:${ENCAP_FILTER_OPTION}`,
+    text: `is not in NB_Global.options:${ENCAP_FILTER_OPTION.name}`,
     decidedBy: zoneOptionRef(view, ENCAP_FILTER_OPTION),
   };
 }

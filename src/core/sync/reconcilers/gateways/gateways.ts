@@ -3,8 +3,9 @@
  * `is-remote` set for each gateway in another zone. Work keys are chassis or gateway names.
  */
 import type { RowRef, ZoneView } from "#core/model/index";
-import { icGatewayRef, isOptionChanged, isTrue, oldAndNewRows, STRICT_OPTION } from "#core/model/index";
+import { icGatewayRef, isOptionChanged, oldAndNewRows } from "#core/model/index";
 import type { Gateway, Encap as IcEncap } from "#core/schema/ic-sb";
+import { ENCAP_FILTER_OPTION, IS_INTERCONN_KEY, IS_REMOTE_KEY, STRICT_OPTION } from "#core/schema/keys/index";
 import type { Chassis, Encap } from "#core/schema/sb";
 import type { Plan, Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, reconcileRows, updateRow } from "#core/sync/plan/index";
@@ -19,7 +20,6 @@ import {
 } from "./chassis-reservations.ts";
 import {
   checkTunnelAddress,
-  ENCAP_FILTER_OPTION,
   findChassisAffectedByGateway,
   findChassisByTunnelAddress,
   findGatewaysAffectedByChassis,
@@ -114,7 +114,7 @@ export const gatewayReconciler: Reconciler = {
 function shouldReclaim(view: ZoneView, plan: Plan, gateway: Gateway): boolean {
   const chassis = view.sbIndexes.chassisByName.get(gateway.name);
   if (!view.isReassigned(gateway) || chassis === undefined || isRemoteChassis(chassis)) return false;
-  if (!isTrue(chassis.other_config.get("is-interconn"))) return false;
+  if (!IS_INTERCONN_KEY.get(chassis)) return false;
   reportReclaimedRow(view, plan, icGatewayRef(gateway), gateway, `Chassis ${chassis.name} is local`);
   return true;
 }
@@ -140,8 +140,7 @@ function planLocalGateway(
   chassis: Chassis | undefined,
   gateway: Gateway | undefined,
 ): void {
-  const wanted =
-    chassis !== undefined && isTrue(chassis.other_config.get("is-interconn")) ? chassis : undefined;
+  const wanted = chassis !== undefined && IS_INTERCONN_KEY.get(chassis) ? chassis : undefined;
   const encaps = view.sb.Encap.follow(wanted?.encaps ?? []);
   if (wanted !== undefined && encaps.length === 0) {
     warnNoEncap(plan, chassisRef(wanted));
@@ -254,7 +253,7 @@ function planRemoteChassis(view: ZoneView, plan: Plan, gateway: Gateway, chassis
       {
         keys: [""],
         columns: { name: gateway.name, hostname: gateway.hostname, encaps: uuids },
-        mapKeys: { other_config: { "is-remote": "true" } },
+        mapKeys: { other_config: { [IS_REMOTE_KEY.name]: "true" } },
         why,
       },
     ],

@@ -1,6 +1,7 @@
 /** Indexes and row predicates of the gateway reconcilers. */
 import type { ZoneView } from "#core/model/index";
-import { addressKey, defineIndexes, isTrue, joinKey } from "#core/model/index";
+import { addressKey, defineIndexes, joinKey } from "#core/model/index";
+import { IS_INTERCONN_KEY, IS_REMOTE_KEY } from "#core/schema/keys/index";
 import type { Chassis } from "#core/schema/sb";
 
 /** Returns the indexes that are used only by the code in this directory. */
@@ -13,8 +14,8 @@ export const getGatewayIndexes = defineIndexes(({ sb, icSb, unfilteredIcSb }) =>
 }));
 
 /** Checks whether a chassis represents a remote gateway. `is-interconn` takes precedence over `is-remote`. */
-export function isRemoteChassis({ other_config: config }: Pick<Chassis, "other_config">): boolean {
-  return isTrue(config.get("is-remote")) && !isTrue(config.get("is-interconn"));
+export function isRemoteChassis(chassis: Pick<Chassis, "other_config">): boolean {
+  return IS_REMOTE_KEY.get(chassis) && !IS_INTERCONN_KEY.get(chassis);
 }
 
 /** Returns a local chassis that has the tunnel address, in any notation and with any encapsulation type. */

@@ -3,7 +3,7 @@
  * database from a database whose rows were deleted. Each reconciler has one work item.
  */
 import type { ZoneView } from "#core/model/index";
-import { IC_NB_UUID_KEY, IC_SB_UUID_KEY } from "#core/model/index";
+import { IC_NB_UUID_KEY, IC_SB_UUID_KEY } from "#core/schema/keys/index";
 import type { Plan, Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, updateRow } from "#core/sync/plan/index";
 
@@ -19,10 +19,11 @@ export const icNbUuidReconciler: Reconciler = {
   },
   keys: () => [""],
   plan(_key, view, plan) {
-    const isFirst = view.nb.NB_Global.first()?.external_ids.has(IC_SB_UUID_KEY) === false;
+    const global = view.nb.NB_Global.first();
+    const isFirst = global !== undefined && !IC_SB_UUID_KEY.has(global);
     recordUuids(view, plan, {
-      [IC_NB_UUID_KEY]: getIcNbUuid(view),
-      ...(isFirst ? { [IC_SB_UUID_KEY]: getIcSbUuid(view) } : {}),
+      [IC_NB_UUID_KEY.name]: getIcNbUuid(view),
+      ...(isFirst ? { [IC_SB_UUID_KEY.name]: getIcSbUuid(view) } : {}),
     });
   },
 };
@@ -35,7 +36,7 @@ export const icSbUuidReconciler: Reconciler = {
   runsLast: true,
   watches: { nb: { NB_Global: () => ALL_KEYS }, icSb: { IC_SB_Global: () => ALL_KEYS } },
   keys: () => [""],
-  plan: (_key, view, plan) => recordUuids(view, plan, { [IC_SB_UUID_KEY]: getIcSbUuid(view) }),
+  plan: (_key, view, plan) => recordUuids(view, plan, { [IC_SB_UUID_KEY.name]: getIcSbUuid(view) }),
 };
 
 const getIcNbUuid = ({ icNb }: ZoneView) => icNb.IC_NB_Global.first()?._uuid;

@@ -18,6 +18,12 @@ import {
   parseRedirectPortName,
 } from "#core/model/index";
 import type { PortBinding as IcPortBinding } from "#core/schema/ic-sb";
+import {
+  PEER_OPTION,
+  PORT_ROUTER_KEY,
+  REQUESTED_CHASSIS_OPTION,
+  TRANSIT_SWITCH_PORT_OPTION,
+} from "#core/schema/keys/index";
 import type { Chassis, PortBinding } from "#core/schema/sb";
 import type { FailoverReconciler } from "#core/sync/plan/index";
 import { updateRow } from "#core/sync/plan/index";
@@ -129,7 +135,7 @@ function locatePort(view: ZoneView, name: string): PortLocation | null {
   if (southbound.type === "remote") {
     const rows = [southbound, view.nbIndexes.switchPortByName.get(name)];
     const isPinned = rows.some(
-      (row) => row?.options.has("requested-chassis") || row?.options.has("interconn-tsp"),
+      (row) => REQUESTED_CHASSIS_OPTION.has(row) || TRANSIT_SWITCH_PORT_OPTION.has(row),
     );
     const chassis = isOwnZone || isPinned ? undefined : findRemoteChassis(view, binding);
     return chassis === undefined ? null : { kind: "remote", row: southbound, chassis };
@@ -138,8 +144,8 @@ function locatePort(view: ZoneView, name: string): PortLocation | null {
   // The router UUID in the IC-SB binding shows whether the binding belongs to this zone, even if the zone's
   // name is unknown.
   const routerId = findPeerRouterId(view, southbound);
-  const isOwnRouter = routerId !== undefined && routerId === binding.external_ids.get("router-id");
-  const redirect = findRedirectBinding(view, southbound.options.get("peer") ?? "");
+  const isOwnRouter = routerId !== undefined && routerId === PORT_ROUTER_KEY.get(binding);
+  const redirect = findRedirectBinding(view, PEER_OPTION.get(southbound) ?? "");
   if (redirect === undefined || !isOwnRouter || !(isOwnZone || isZoneUnknown)) return null;
   return { kind: "local", row: binding, redirect };
 }
@@ -178,7 +184,7 @@ export function getGatewayColumns(
  * has no binding for the port's peer.
  */
 export function findPeerRouterId(view: ZoneView, southbound: PortBinding): string | undefined {
-  const peerName = southbound.options.get("peer");
+  const peerName = PEER_OPTION.get(southbound);
   const peer = peerName === undefined ? undefined : view.sbIndexes.portByName.get(peerName);
   return peer && findRouterIdByDatapath(view, peer.datapath);
 }

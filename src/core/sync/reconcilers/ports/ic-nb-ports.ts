@@ -4,8 +4,9 @@
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { RowRef, ZoneView } from "#core/model/index";
-import { icPortRef, isColumnChanged, isTrue, oldAndNewRows, symmetricDifference } from "#core/model/index";
+import { icPortRef, isColumnChanged, oldAndNewRows, symmetricDifference } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
+import { IS_REMOTE_KEY } from "#core/schema/keys/index";
 import type { Plan, Watch } from "#core/sync/plan/index";
 import { reconcileRows } from "#core/sync/plan/index";
 
@@ -112,7 +113,7 @@ export function releaseMovedPort(
     isRouterPort(binding) !== isRouterPort(port)
   )
     return;
-  if (!isTrue(view.sbIndexes.chassisByName.get(chassis)?.other_config.get("is-remote"))) return;
+  if (!IS_REMOTE_KEY.get(view.sbIndexes.chassisByName.get(chassis))) return;
   const why = `${port.type}s: ${binding.logical_port} moved to chassis ${chassis} of another zone`;
   plan.delete("icSb", "Port_Binding", binding, { why, verify: ["availability_zone"] });
 }
@@ -150,7 +151,7 @@ export function createChassisWatch(
 ): Watch<{ readonly name: string; readonly other_config: ReadonlyMap<string, string> }> {
   const state = (
     row: { readonly name: string; readonly other_config: ReadonlyMap<string, string> } | null,
-  ) => (row === null ? "" : `${row.name} ${isTrue(row.other_config.get("is-remote"))}`);
+  ) => (row === null ? "" : `${row.name} ${IS_REMOTE_KEY.get(row)}`);
   return (change, view) => {
     if (state(change.old) === state(change.new)) return [];
     return oldAndNewRows(change).flatMap(({ name }) => [...portsOn(view, name)]);

@@ -14,12 +14,21 @@ import {
   isOptionChanged,
   listTransitSwitchPorts,
   oldAndNewRows,
-  STRICT_OPTION,
   switchPortRef,
   symmetricDifference,
 } from "#core/model/index";
 import { hostKeys } from "#core/net/port-addresses";
 import type { PortBinding as IcPortBinding } from "#core/schema/ic-sb";
+import {
+  ADDRESS_CHECK_OPTION,
+  PEER_OPTION,
+  PORT_ROUTER_KEY,
+  ROUTER_PORT_OPTION,
+  STRICT_OPTION,
+  TRANSIT_SWITCH_KEY,
+  TRANSIT_SWITCH_PORT_OPTION,
+  TUNNEL_KEY_OPTION,
+} from "#core/schema/keys/index";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { PortBinding } from "#core/schema/sb";
 import type { DesiredRow, Plan, Reconciler } from "#core/sync/plan/index";
@@ -36,7 +45,6 @@ import {
 import { namesReservedBy, PORT_QUOTA } from "./port-guards.ts";
 import { reportPortMisconfiguration } from "./port-misconfiguration.ts";
 import {
-  ADDRESS_CHECK_OPTION,
   findRemotePortsByAddress,
   findRemotePortsSharingAddress,
   mayAffectAddresses,
@@ -170,13 +178,13 @@ export const portBindingReconciler: Reconciler = {
       // no longer be subject to the guards.
       if (
         port !== undefined &&
-        !port.options.has("interconn-tsp") &&
+        !TRANSIT_SWITCH_PORT_OPTION.has(port) &&
         !view.icNbIndexes.transitSwitchPortByName.has(name)
       )
         planRemotePort(view, plan, { port, transitSwitch: undefined }, undefined);
       return;
     }
-    if (port?.options.has("interconn-tsp")) {
+    if (TRANSIT_SWITCH_PORT_OPTION.has(port)) {
       // The port was deleted from IC-NB. Delete only the IC-SB binding here, because the transit-switch-ports
       // reconciler deletes the NB switch port.
       if (binding?.availability_zone === view.zone)
@@ -225,12 +233,10 @@ function keysForChangedSwitch(
   view: ZoneView,
   batch: ChangeBatchContext,
 ): string[] {
-  const names = new Set(oldAndNewRows(change).flatMap((row) => row.other_config.get("interconn-ts") ?? []));
+  const names = new Set(oldAndNewRows(change).flatMap((row) => TRANSIT_SWITCH_KEY.get(row) ?? []));
   if (names.size === 0) return [];
   const [name = ""] = names;
-  const isSameTransitSwitch = [change.old, change.new].every(
-    (row) => row?.other_config.get("interconn-ts") === name,
-  );
+  const isSameTransitSwitch = [change.old, change.new].every((row) => TRANSIT_SWITCH_KEY.get(row) === name);
   const same = isSameTransitSwitch && view.nbIndexes.switchByTransitSwitch.find(name).length === 1;
   const uuids = same
     ? symmetricDifference(change.old?.ports, change.new?.ports)
@@ -327,7 +333,7 @@ function planLocalPort(
   const desired: DesiredRow<"icSb", "Port_Binding"> = {
     keys: [transitSwitch],
     columns,
-    ...(routerId === undefined ? {} : { mapKeys: { external_ids: { "router-id": routerId } } }),
+    ...(routerId === undefined ? {} : { mapKeys: { external_ids: { [PORT_ROUTER_KEY.name]: routerId } } }),
     why,
   };
   // Inserting a port does not need a `requireAbsent` assertion. Unlike datapaths, ports have unique indexes
@@ -346,7 +352,7 @@ function planLocalPort(
     deletionReason: (row) => `port-bindings: ${port.name} is no longer on ${row.transit_switch}`,
   });
   if (keptBinding !== undefined) {
-    const mapKeys = { options: { "requested-tnl-key": String(keptBinding.tunnel_key) } };
+    const mapKeys = { options: { [TUNNEL_KEY_OPTION.name]: String(keptBinding.tunnel_key) } };
     updateRow(view, plan, "nb", "Logical_Switch_Port", port, { columns: {}, mapKeys, why });
   }
 }
@@ -358,7 +364,7 @@ function checkSbBinding(
 ): ReasonCode | null {
   if (southbound === undefined) return "no-southbound-port-binding";
   const needsRouterPort = port.type === "router" && !view.has("icSb", "Port_Binding", "type");
-  return needsRouterPort && !port.options.has("router-port") ? "no-router-port" : null;
+  return needsRouterPort && !ROUTER_PORT_OPTION.has(port) ? "no-router-port" : null;
 }
 
 function buildLocalColumns(
@@ -368,10 +374,10 @@ function buildLocalColumns(
   transitSwitch: string,
 ) {
   const isRouter = port.type === "router";
-  const peerName = southbound.options.get("peer");
+  const peerName = PEER_OPTION.get(southbound);
   const peer = peerName === undefined ? undefined : view.sbIndexes.portByName.get(peerName);
   const bound = isRouter
-    ? findRedirectBinding(view, peerName ?? port.options.get("router-port") ?? "")
+    ? findRedirectBinding(view, peerName ?? ROUTER_PORT_OPTION.get(port) ?? "")
     : southbound;
   return {
     logical_port: port.name,

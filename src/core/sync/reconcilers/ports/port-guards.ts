@@ -12,6 +12,7 @@ import {
   switchPortRef,
 } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
+import { MAX_PORTS_OPTION } from "#core/schema/keys/index";
 import type { Plan } from "#core/sync/plan/index";
 import { Quota } from "../shared/quota.ts";
 import type { Rejection } from "../shared/rejection.ts";
@@ -22,7 +23,7 @@ import type { Rejection } from "../shared/rejection.ts";
  */
 export const PORT_QUOTA = new Quota<PortBinding>({
   resource: "ports",
-  option: "ic-max-ports",
+  option: MAX_PORTS_OPTION,
   countRows: (view, zone) => view.icSbIndexes.portByZone.count(zone),
   listRows: (view, zone) =>
     view.icSbIndexes.portByZone

@@ -2,6 +2,7 @@ import type { ZoneView } from "#core/model/index";
 import { switchPortRef } from "#core/model/index";
 import { findGatewayFault, findRouterLinkFault } from "#core/model/router-link-faults";
 import { findPeerRouterPort } from "#core/model/switch-ports";
+import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 import type { PortBinding } from "#core/schema/sb";
 import type { Plan } from "#core/sync/plan/index";
@@ -22,7 +23,7 @@ export function reportPortMisconfiguration(
   const subject = switchPortRef(port);
   const unlinked = findRouterLinkFault(zone, port);
   if (unlinked !== null) {
-    const reason = port.options.has("router-port") ? "router-port-missing" : "no-router-port";
+    const reason = ROUTER_PORT_OPTION.has(port) ? "router-port-missing" : "no-router-port";
     plan.finding(prefixWithZone(view, { reason, text: unlinked.text, subject }));
   }
   const routerPort = findPeerRouterPort(view, port);

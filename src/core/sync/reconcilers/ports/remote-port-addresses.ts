@@ -6,12 +6,12 @@ import {
   isColumnChanged,
   isOptionChanged,
   isStrict,
-  isTrue,
   memoizePerPass,
   zoneOptionRef,
 } from "#core/model/index";
 import { hostKeys, parsePortAddressesStrict } from "#core/net/port-addresses";
 import type { PortBinding as IcPortBinding } from "#core/schema/ic-sb";
+import { ADDRESS_CHECK_OPTION, ROUTER_PORT_OPTION } from "#core/schema/keys/index";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Plan } from "#core/sync/plan/index";
 import type { Rejection } from "../shared/rejection.ts";
@@ -20,12 +20,6 @@ import { getPortIndexes, listLocalPortAddresses } from "./tables.ts";
 /** The maximum length of a port's address string. The limit allows a few hundred IP addresses. */
 const MAX_ADDRESS_CHARS = 4096;
 const MAX_LOGGED_ADDRESS_CHARS = 80;
-
-/**
- * The NB_Global option that makes the controller reject a remote port if its address is invalid, or conflicts
- * with the address of a local port or of a remote port that had the address first.
- */
-export const ADDRESS_CHECK_OPTION = "ic-port-address-check";
 
 /**
  * Returns the `addresses` column for the NB switch port that represents a remote port. In strict mode, the
@@ -63,7 +57,7 @@ interface AddressConflict {
 }
 
 function isAddressCheckEnabled(view: ZoneView): boolean {
-  return isTrue(view.options.get(ADDRESS_CHECK_OPTION));
+  return ADDRESS_CHECK_OPTION.get(view);
 }
 
 /**
@@ -93,7 +87,7 @@ export function checkPortAddress(
       `remote port ${binding.logical_port} on ${binding.transit_switch} has the same address (${address}) as ${kind} port ${port.name}` +
       (shouldReject
         ? " and is ignored"
-        : `: change one of them (NB_Global.options:${ADDRESS_CHECK_OPTION}=true rejects such ports)`),
+        : `: change one of them (NB_Global.options:${ADDRESS_CHECK_OPTION.name}=true rejects such ports)`),
     subject: icPortRef(binding),
     decidedBy: { database: "nb", table: "Logical_Switch_Port", uuid: port._uuid, name: port.name },
   } as const;
@@ -176,7 +170,7 @@ export function findRemotePortsByAddress(view: ZoneView, addresses: readonly str
  */
 export function findRemotePortsSharingAddress(view: ZoneView, ports: readonly LogicalSwitchPort[]): string[] {
   const addresses = ports.flatMap((port) => {
-    const name = port.type === "router" ? port.options.get("router-port") : undefined;
+    const name = port.type === "router" ? ROUTER_PORT_OPTION.get(port) : undefined;
     const routerPort = name === undefined ? undefined : view.nbIndexes.routerPortByName.get(name);
     return [
       ...(port.type === "remote" && isAddressCheckEnabled(view)
@@ -193,6 +187,6 @@ export function mayAffectAddresses(change: RowChange<LogicalSwitchPort>): boolea
   return (
     isColumnChanged(change, "addresses") ||
     isColumnChanged(change, "type") ||
-    isOptionChanged(change, "router-port")
+    isOptionChanged(change, ROUTER_PORT_OPTION)
   );
 }

@@ -2,6 +2,12 @@
 import type { RowRef, ZoneView } from "#core/model/index";
 import { findSwitchForTransitSwitch, icPortRef, switchPortRef } from "#core/model/index";
 import type { PortBinding as IcPortBinding } from "#core/schema/ic-sb";
+import {
+  ENCAP_MARKER_KEY,
+  REQUESTED_CHASSIS_OPTION,
+  REQUESTED_ENCAP_OPTION,
+  TUNNEL_KEY_OPTION,
+} from "#core/schema/keys/index";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { DesiredRow, Plan } from "#core/sync/plan/index";
 import { reconcileRows, updateRow } from "#core/sync/plan/index";
@@ -55,7 +61,7 @@ export function planRemotePort(
       keys: [""],
       columns: { addresses: sanitizeRemoteAddresses(view, plan, wanted) },
       mapKeys: {
-        options: { "requested-tnl-key": String(wanted.tunnel_key), ...encap.options },
+        options: { [TUNNEL_KEY_OPTION.name]: String(wanted.tunnel_key), ...encap.options },
         external_ids: encap.external_ids,
       },
       initial: () => ({ name: wanted.logical_port, type: "remote", up: true }),
@@ -117,13 +123,6 @@ function checkRemotePort(
   return rejection;
 }
 
-const REQUESTED_ENCAP_OPTION = "requested-encap-ip";
-/**
- * The key of a marker that records who set a port's `requested-encap-ip` option. If the marker is present,
- * the option was set by this controller rather than by the CMS.
- */
-const ENCAP_MARKER_KEY = "ic-encap-ip";
-
 /**
  * Returns the map keys that select the tunnel address of a remote port, unless the CMS has already selected
  * an address.
@@ -133,14 +132,14 @@ function getEncapMapKeys(
   port: LogicalSwitchPort | undefined,
   binding: IcPortBinding | undefined,
 ): { readonly options: Record<string, string | null>; readonly external_ids: Record<string, string | null> } {
-  const mark = port?.external_ids.get(ENCAP_MARKER_KEY) ?? null;
+  const mark = ENCAP_MARKER_KEY.get(port) ?? null;
   const ip = view.icSb.Encap.follow(binding?.encap)?.ip ?? null;
-  const requested = port?.options.get(REQUESTED_ENCAP_OPTION) ?? null;
+  const requested = REQUESTED_ENCAP_OPTION.get(port) ?? null;
   if (!view.supports(PORT_ENCAPS_FEATURE) || (mark === null && ip === null))
     return { options: {}, external_ids: {} };
   if (requested !== null && requested !== mark)
-    return { options: {}, external_ids: { [ENCAP_MARKER_KEY]: null } };
-  return { options: { [REQUESTED_ENCAP_OPTION]: ip }, external_ids: { [ENCAP_MARKER_KEY]: ip } };
+    return { options: {}, external_ids: { [ENCAP_MARKER_KEY.name]: null } };
+  return { options: { [REQUESTED_ENCAP_OPTION.name]: ip }, external_ids: { [ENCAP_MARKER_KEY.name]: ip } };
 }
 
 /** Binds a remote port to its gateway's chassis, unless the CMS has set `requested-chassis`. */
@@ -148,7 +147,7 @@ function planChassis(view: ZoneView, plan: Plan, port: LogicalSwitchPort, bindin
   const southbound = view.sbIndexes.portByName.get(port.name);
   // An SB binding with this name belongs to a different port until northd sets the binding's type to
   // `remote`.
-  if (southbound?.type !== "remote" || port.options.has("requested-chassis")) return;
+  if (southbound?.type !== "remote" || REQUESTED_CHASSIS_OPTION.has(port)) return;
   const chassis = findRemoteChassis(view, binding);
   if (!chassis && binding.gateway !== "") reportMissingGateway(plan, binding, chassis === null);
   if (chassis === undefined) return;

@@ -9,6 +9,7 @@ import {
   memoizePerPass,
 } from "#core/model/index";
 import { hostKeys } from "#core/net/port-addresses";
+import { PEER_OPTION, ROUTER_PORT_OPTION } from "#core/schema/keys/index";
 import type { MonitorCondition, RowSelector } from "#core/sync/plan/index";
 import {
   identityWatches,
@@ -38,7 +39,7 @@ export const getPortIndexes = defineIndexes(({ icNb, nb, sb, icSb }) => ({
    */
   nbLocalPortByAddress: nb.Logical_Switch_Port.indexBy("address of a local port", listLocalPortAddresses),
   sbPortByEncap: sb.Port_Binding.indexBy("encap", (row) => row.encap ?? undefined),
-  sbPortByPeer: sb.Port_Binding.indexBy("peer", (row) => row.options.get("peer")),
+  sbPortByPeer: sb.Port_Binding.indexBy("peer", (row) => PEER_OPTION.get(row)),
   icSbPortByGateway: icSb.Port_Binding.index("gateway"),
   icSbPortByEncap: icSb.Port_Binding.indexBy("encap", (row) => row.encap ?? undefined),
 }));
@@ -120,7 +121,7 @@ const sbPortBindingCondition: MonitorCondition = {
       Logical_Switch: isTransitSwitchChanged,
       ...identityWatches.nb,
     },
-    sb: { Port_Binding: (change) => isOptionChanged(change, "peer") },
+    sb: { Port_Binding: (change) => isOptionChanged(change, PEER_OPTION) },
     icSb: {
       Service_Monitor: () => true,
       Port_Binding: ({ new: now }, view) =>
@@ -137,7 +138,7 @@ const sbPortBindingCondition: MonitorCondition = {
   rows: (view) => [
     remotePortSelector,
     ...listLocalTransitPorts(view).flatMap(({ row }) =>
-      row === undefined ? [] : selectPortBindings(view, row.name, row.options.get("router-port")),
+      row === undefined ? [] : selectPortBindings(view, row.name, ROUTER_PORT_OPTION.get(row)),
     ),
     ...Array.from(listMonitoredPorts(view), (port) => selectBinding(port, port)),
     // Also select SB bindings that have the same name as an IC port, because such a binding prevents the
@@ -156,7 +157,7 @@ function selectBinding(value: string, port: string): RowSelector {
  * `routerPort` in NB until northd has caught up.
  */
 function selectPortBindings(view: ZoneView, name: string, routerPort?: string): RowSelector[] {
-  const peers = new Set([routerPort, view.sbIndexes.portByName.get(name)?.options.get("peer")]);
+  const peers = new Set([routerPort, PEER_OPTION.get(view.sbIndexes.portByName.get(name))]);
   const names = [...peers].flatMap((peer) =>
     peer === undefined ? [] : [peer, formatRedirectPortName(peer)],
   );

@@ -16,6 +16,7 @@ import {
 } from "#core/model/index";
 import type { TransitRouter, TransitRouterPort } from "#core/schema/ic-nb";
 import type { PortBinding } from "#core/schema/ic-sb";
+import { REQUESTED_CHASSIS_OPTION, TRANSIT_ROUTER_OPTION, TUNNEL_KEY_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import type { DesiredRow, Plan, Reconciler } from "#core/sync/plan/index";
 import { reconcileRows } from "#core/sync/plan/index";
@@ -62,9 +63,9 @@ export const transitRouterPortReconciler: Reconciler = {
           oldAndNewRows(change).map((row) => row.name),
         ),
       Logical_Router_Port: (change, view) => [
-        ...oldAndNewRows(change).flatMap(({ name, options }) => [
-          ...(options.has("interconn-tr") ? [options.get("interconn-tr") ?? ""] : []),
-          ...filterRequestedNames(view, namesReservedBy(name)),
+        ...oldAndNewRows(change).flatMap((port) => [
+          ...(TRANSIT_ROUTER_OPTION.has(port) ? [TRANSIT_ROUTER_OPTION.get(port) ?? ""] : []),
+          ...filterRequestedNames(view, namesReservedBy(port.name)),
         ]),
         ...findContendedTransitRouter(view, change).flatMap((name) => listRequestedPorts(view, name)),
       ],
@@ -115,9 +116,9 @@ function* listPortsOnChassis(view: ZoneView, chassis: string): Generator<string,
  * represented by a different logical router, also returns all ports of the transit router.
  */
 function keysForChangedRouter(change: RowChange<LogicalRouter>, view: ZoneView): string[] {
-  const names = oldAndNewRows(change).flatMap((row) => row.options.get("interconn-tr") ?? []);
+  const names = oldAndNewRows(change).flatMap((row) => TRANSIT_ROUTER_OPTION.get(row) ?? []);
   const moved = symmetricDifference(change.old?.ports, change.new?.ports).flatMap(
-    (uuid) => view.nb.Logical_Router_Port.get(uuid)?.options.get("interconn-tr") ?? [],
+    (uuid) => TRANSIT_ROUTER_OPTION.get(view.nb.Logical_Router_Port.get(uuid)) ?? [],
   );
   const affectsAllPorts = (name: string) =>
     isColumnChanged(change, "options") || view.nbIndexes.routerByTransitRouter.find(name).length > 1;
@@ -176,9 +177,9 @@ function planRouterPort(view: ZoneView, plan: Plan, name: string, requested: Res
       initial: () => ({ name }),
       mapKeys: {
         options: {
-          "interconn-tr": name,
-          "requested-chassis": icNbPort.chassis === "" ? null : icNbPort.chassis,
-          "requested-tnl-key": String(binding.tunnel_key),
+          [TRANSIT_ROUTER_OPTION.name]: name,
+          [REQUESTED_CHASSIS_OPTION.name]: icNbPort.chassis === "" ? null : icNbPort.chassis,
+          [TUNNEL_KEY_OPTION.name]: String(binding.tunnel_key),
         },
       },
       why: `transit-router-ports: IC-NB Transit_Router_Port ${name} on ${router.name}`,

@@ -17,6 +17,13 @@ import {
 } from "#core/model/index";
 import type { TransitSwitch, TransitSwitchPort } from "#core/schema/ic-nb";
 import type { PortBinding } from "#core/schema/ic-sb";
+import {
+  REQUESTED_CHASSIS_OPTION,
+  ROUTER_PORT_OPTION,
+  TRANSIT_SWITCH_KEY,
+  TRANSIT_SWITCH_PORT_OPTION,
+  TUNNEL_KEY_OPTION,
+} from "#core/schema/keys/index";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { DesiredRow, Plan, Reconciler } from "#core/sync/plan/index";
 import { reconcileRows } from "#core/sync/plan/index";
@@ -64,9 +71,9 @@ export const transitSwitchPortReconciler: Reconciler = {
           oldAndNewRows(change).flatMap((row) => namesReservedBy(row.name)),
         ),
       Logical_Switch_Port: (change, view) => [
-        ...oldAndNewRows(change).flatMap(({ name, options }) => [
-          ...(options.has("interconn-tsp") ? [options.get("interconn-tsp") ?? ""] : []),
-          ...(isRequested(view, name) ? [name] : []),
+        ...oldAndNewRows(change).flatMap((port) => [
+          ...(TRANSIT_SWITCH_PORT_OPTION.has(port) ? [TRANSIT_SWITCH_PORT_OPTION.get(port) ?? ""] : []),
+          ...(isRequested(view, port.name) ? [port.name] : []),
         ]),
         ...findContendedTransitSwitch(view, change).flatMap((name) => listRequestedPorts(view, name)),
       ],
@@ -113,13 +120,13 @@ function* listPortsOnChassis(view: ZoneView, chassis: string): Generator<string,
  * represented by a different logical switch, also returns all ports of the transit switch.
  */
 function keysForChangedSwitch(change: RowChange<LogicalSwitch>, view: ZoneView): string[] {
-  const names = oldAndNewRows(change).flatMap((row) => row.other_config.get("interconn-ts") ?? []);
+  const names = oldAndNewRows(change).flatMap((row) => TRANSIT_SWITCH_KEY.get(row) ?? []);
   if (names.length === 0) return [];
   const affectsAllPorts = (name: string) =>
     isColumnChanged(change, "other_config") || view.nbIndexes.switchByTransitSwitch.find(name).length > 1;
   const moved = view.nb.Logical_Switch_Port.follow(
     symmetricDifference(change.old?.ports, change.new?.ports),
-  ).flatMap(({ name, options }) => options.get("interconn-tsp") ?? filterRequestedNames(view, [name]));
+  ).flatMap((port) => TRANSIT_SWITCH_PORT_OPTION.get(port) ?? filterRequestedNames(view, [port.name]));
   return [...moved, ...names.filter(affectsAllPorts).flatMap((name) => listRequestedPorts(view, name))];
 }
 
@@ -215,10 +222,10 @@ function buildDesiredPort(
     initial: () => ({ name }),
     mapKeys: {
       options: {
-        "interconn-tsp": name,
-        "requested-chassis": requested.chassis === "" ? null : requested.chassis,
-        "requested-tnl-key": String(binding.tunnel_key),
-        "router-port": isRouterPort ? peer : null,
+        [TRANSIT_SWITCH_PORT_OPTION.name]: name,
+        [REQUESTED_CHASSIS_OPTION.name]: requested.chassis === "" ? null : requested.chassis,
+        [TUNNEL_KEY_OPTION.name]: String(binding.tunnel_key),
+        [ROUTER_PORT_OPTION.name]: isRouterPort ? peer : null,
       },
     },
     why: `transit-switch-ports: IC-NB Transit_Switch_Port ${name} on ${transitSwitch.name}`,

@@ -2,7 +2,8 @@
  * Publishes in NB whether the controller's IC-SB connection is restricted, because the IC-SB server does not
  * report the role of a client to other clients. This reconciler has one work item.
  */
-import { RBAC_RESTRICTED_OPTION } from "#core/model/rbac/index";
+
+import { RBAC_RESTRICTED_OPTION } from "#core/schema/keys/index";
 import type { Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, updateRow } from "#core/sync/plan/index";
 
@@ -17,7 +18,7 @@ export const restrictedOptionReconciler: Reconciler = {
     if (global === undefined || view.access === undefined) return;
     updateRow(view, plan, "nb", "NB_Global", global, {
       columns: {},
-      mapKeys: { options: { [RBAC_RESTRICTED_OPTION]: view.hasRbac ? String(view.restricted) : null } },
+      mapKeys: { options: { [RBAC_RESTRICTED_OPTION.name]: view.hasRbac ? String(view.restricted) : null } },
       why: "rbac-restricted: record the access of the IC-SB connection",
     });
   },

@@ -6,7 +6,6 @@
 import type { Uuid } from "ovsdb-client-ts";
 import type { ChangeBatchContext, RowChange, ZoneView } from "#core/model/index";
 import {
-  AGGREGATE_OPTION,
   affectsRoutes,
   diffVips,
   findChangedLoadBalancers,
@@ -30,7 +29,6 @@ import {
   isOptionChanged,
   isPortLinkChanged,
   isTransitPort,
-  isTrue,
   joinKey,
   listAttachedRouters,
   listAttachedTransitSwitches,
@@ -52,6 +50,16 @@ import type { Prefix } from "#core/net/prefix";
 import { parsePrefix } from "#core/net/prefix";
 import { listVipPrefixes } from "#core/net/vips";
 import type { PortBinding, Route } from "#core/schema/ic-sb";
+import {
+  ADVERTISE_OPTION,
+  AGGREGATE_OPTION,
+  NORTHD_VERSION_OPTION,
+  ROUTE_ROUTER_KEY,
+  ROUTE_SOURCE_KEY,
+  ROUTER_PORT_OPTION,
+  TRANSIT_SWITCH_KEY,
+  TRANSIT_SWITCH_PORT_OPTION,
+} from "#core/schema/keys/index";
 import type {
   LogicalRouter,
   LogicalRouterPort,
@@ -104,7 +112,7 @@ export const advertisedRouteReconciler: Reconciler = {
     nb: {
       NB_Global: (change, view) =>
         // The release of ovn-northd determines which static routes are usable.
-        isOptionChanged(change, "northd_internal_version") && usesUsableOnly(view)
+        isOptionChanged(change, NORTHD_VERSION_OPTION) && usesUsableOnly(view)
           ? ALL_KEYS
           : keysForChangedOptions(change, (isAffected) => keysForMatchingPrefixes(view, isAffected)),
       Logical_Router: keysForChangedRouter,
@@ -142,7 +150,7 @@ export const advertisedRouteReconciler: Reconciler = {
         ...findRoutersAffectedByPort(view, change).map((uuid) => keysForRouter(view, uuid)),
         ...findPortsToggledByPeer(view, change).flatMap((port) => keysForChangedPort(view, port)),
         ...keysForPeerNetworks(view, [
-          ...(isPortLinkChanged(change) || isOptionChanged(change, "interconn-tsp")
+          ...(isPortLinkChanged(change) || isOptionChanged(change, TRANSIT_SWITCH_PORT_OPTION)
             ? oldAndNewRows(change)
             : []),
           ...findContendedTransitSwitch(view, change).flatMap((name) => listTransitSwitchPorts(view, name)),
@@ -200,7 +208,7 @@ export const advertisedRouteReconciler: Reconciler = {
     const [transitSwitch = "", text = ""] = splitKey(key);
     const prefix = parsePrefix(text);
     const exists = view.icNbIndexes.transitSwitchByName.has(transitSwitch);
-    const isNeeded = exists && (isTrue(view.options.get("ic-route-adv")) || plan.explain !== null);
+    const isNeeded = exists && (ADVERTISE_OPTION.get(view) || plan.explain !== null);
     const found = isNeeded ? listRouteCandidates(view, transitSwitch, text) : [];
     const desired = buildDesiredRoutes(view, plan, found, text, prefix);
     reconcileRows(view, plan, {
@@ -231,20 +239,20 @@ function describeWithdrawal(
   const name = `${route.ip_prefix} via ${route.nexthop} on ${route.transit_switch}`;
   const off = checkAdvertisingEnabled(view);
   if (off !== null) return `${name} is ${describeRejection(off)}`;
-  const ids = route.external_ids;
+
   // Several routers may have the prefix, and one router may have several ports on the switch.
   const ofRouter = found.filter(
     ({ routeTable, source, port }) =>
       routeTable === route.route_table &&
-      (ids.get("lr-id") ?? port.router._uuid) === port.router._uuid &&
-      (ids.get("nb-id") ?? source.uuid) === source.uuid,
+      (ROUTE_ROUTER_KEY.get(route) ?? port.router._uuid) === port.router._uuid &&
+      (ROUTE_SOURCE_KEY.get(route) ?? source.uuid) === source.uuid,
   );
   const candidate =
     ofRouter.find(({ port }) => prefix !== null && selectNexthop(port, prefix) === route.nexthop) ??
     ofRouter[0];
   if (candidate === undefined) {
     if (isAggregateRoute(route))
-      return `${name} is no longer an aggregate in options:${AGGREGATE_OPTION} of an attached router or port`;
+      return `${name} is no longer an aggregate in options:${AGGREGATE_OPTION.name} of an attached router or port`;
     const table = route.route_table === "" ? "" : ` in route table ${route.route_table}`;
     return `the source of ${name}${table} was deleted, is now a transit port, or belongs to a detached router`;
   }
@@ -379,9 +387,8 @@ function keysForBinding(view: ZoneView, binding: PortBinding): Iterable<string>[
  * router ports may have become transit ports or stopped being transit ports.
  */
 function keysForPeerNetworks(view: ZoneView, switchPorts: readonly LogicalSwitchPort[]): string[] {
-  return switchPorts.flatMap(({ options }) => {
-    const name = options.get("router-port");
-    const port = name === undefined ? undefined : view.nbIndexes.routerPortByName.get(name);
+  return switchPorts.flatMap((switchPort) => {
+    const port = view.nbIndexes.routerPortByName.get(ROUTER_PORT_OPTION.get(switchPort));
     const router = port && view.nbIndexes.routerByPort.get(port._uuid);
     if (port === undefined || router === undefined) return [];
     const prefixes = port.networks.map(prefixKey);
@@ -402,7 +409,7 @@ function findPortsAffectedBySwitch(
   change: RowChange<LogicalSwitch>,
   batch: ChangeBatchContext,
 ): LogicalSwitchPort[] {
-  const [before, after] = [change.old, change.new].map((row) => row?.other_config.get("interconn-ts"));
+  const [before, after] = [change.old, change.new].map((row) => TRANSIT_SWITCH_KEY.get(row));
   if (before === undefined && after === undefined) return [];
   const lookUp = (uuid: Uuid) =>
     view.nb.Logical_Switch_Port.get(uuid) ?? batch.getOldRow("nb", "Logical_Switch_Port", uuid) ?? [];

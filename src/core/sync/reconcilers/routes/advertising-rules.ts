@@ -4,7 +4,6 @@ import {
   findCoveringAggregate,
   findIcRoutesOnSwitch,
   getPortAggregates,
-  isTrue,
   memoizeByIdentity,
   networkKey,
   prefixKey,
@@ -16,6 +15,12 @@ import { parsePortAddresses } from "#core/net/port-addresses";
 import type { Prefix } from "#core/net/prefix";
 import { formatAddress, isLinkLocalNexthop, parseNexthop, parsePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
+import {
+  ADVERTISE_LB_OPTION,
+  ADVERTISE_OPTION,
+  IPV6_NEXTHOP_OPTION,
+  ROUTE_TABLE_OPTION,
+} from "#core/schema/keys/index";
 import type { LogicalRouterPort, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { Plan } from "#core/sync/plan/index";
 import type { RouteRejection, WarningSink } from "../shared/rejection.ts";
@@ -97,9 +102,9 @@ const LOAD_BALANCER_RULES: readonly RejectionRule<AdvertiseContext>[] = [
   {
     name: "load-balancer",
     check: ({ view }) =>
-      isTrue(view.options.get("ic-route-adv-lb"))
+      ADVERTISE_LB_OPTION.get(view)
         ? null
-        : { reason: "load-balancer-not-allowed", decidedBy: zoneOptionRef(view, "ic-route-adv-lb") },
+        : { reason: "load-balancer-not-allowed", decidedBy: zoneOptionRef(view, ADVERTISE_LB_OPTION) },
   },
 ];
 
@@ -208,8 +213,8 @@ export function isAdvertisable(plan: Plan, context: AdvertiseContext): boolean {
 
 /** Rejects every route unless the zone has enabled advertising. */
 export function checkAdvertisingEnabled(view: ZoneView): RouteRejection | null {
-  if (isTrue(view.options.get("ic-route-adv"))) return null;
-  return { reason: "advertising-off", decidedBy: zoneOptionRef(view, "ic-route-adv") };
+  if (ADVERTISE_OPTION.get(view)) return null;
+  return { reason: "advertising-off", decidedBy: zoneOptionRef(view, ADVERTISE_OPTION) };
 }
 
 const getPortAddresses = memoizeByIdentity(
@@ -221,8 +226,9 @@ export function selectNexthop(port: TransitPort, prefix: Prefix): string | null 
   const addresses = getPortAddresses(port);
   const ipv6 = addresses.ipv6.find((address) => !isLinkLocalNexthop(address));
   if (prefix.family === 6) return ipv6 === undefined ? null : formatAddress(ipv6);
-  const option = "ic-route-ipv4-next-hop-ipv6";
-  const prefersIpv6 = isTrue(port.routerPort.options.get(option) ?? port.router.options.get(option));
+  const prefersIpv6 = IPV6_NEXTHOP_OPTION.get(
+    IPV6_NEXTHOP_OPTION.has(port.routerPort) ? port.routerPort : port.router,
+  );
   const address = prefersIpv6 && ipv6 !== undefined ? ipv6 : addresses.ipv4[0];
   return address === undefined ? null : formatAddress(address);
 }
@@ -261,8 +267,8 @@ function warnIfMalformed(
 }
 
 function checkRouteTable({ candidate: { port, route } }: AdvertiseContext): RouteRejection | null {
-  const option = "route_table";
-  const value = port.routerPort.options.get(option) ?? "";
+  const option = ROUTE_TABLE_OPTION.name;
+  const value = ROUTE_TABLE_OPTION.get(port.routerPort) ?? "";
   if (route === undefined || route.route_table === value) return null;
   return {
     reason: "route-table-mismatch",

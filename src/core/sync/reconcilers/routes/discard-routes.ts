@@ -6,7 +6,6 @@
 import type { Uuid } from "ovsdb-client-ts";
 import type { ChangeBatchContext, RowChange, ZoneView } from "#core/model/index";
 import {
-  AGGREGATE_KEY,
   defineIndexes,
   findCoveringAggregate,
   findRoutersByStaticRoute,
@@ -23,6 +22,12 @@ import {
 } from "#core/model/index";
 import { parsePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
+import {
+  AGGREGATE_KEY,
+  ROUTE_ROUTER_KEY,
+  ROUTE_SOURCE_KEY,
+  ROUTE_TABLE_OPTION,
+} from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { Reconciler } from "#core/sync/plan/index";
 import { reconcileRows } from "#core/sync/plan/index";
@@ -34,13 +39,7 @@ const getIndexes = defineIndexes(({ icSb }) => ({
   /** Indexes the aggregates by their router, by their transit port, and by their work key. */
   aggregates: icSb.Route.indexBy("aggregate", (row) =>
     isAggregateRoute(row)
-      ? [
-          ...new Set([
-            row.external_ids.get("lr-id") ?? "",
-            row.external_ids.get("nb-id") ?? "",
-            keyForAggregate(row),
-          ]),
-        ]
+      ? [...new Set([ROUTE_ROUTER_KEY.get(row) ?? "", ROUTE_SOURCE_KEY.get(row) ?? "", keyForAggregate(row)])]
       : undefined,
   ),
 }));
@@ -105,7 +104,7 @@ export const discardRouteReconciler: Reconciler = {
       desired: tables.map((table) => ({
         keys: [table],
         columns: { ip_prefix: network, nexthop: "discard", route_table: table, policy: null },
-        mapKeys: { external_ids: { [AGGREGATE_KEY]: "true" } },
+        mapKeys: { external_ids: { [AGGREGATE_KEY.name]: "true" } },
         why: `discard-routes: router ${router.name} advertises the aggregate ${network}`,
       })),
       deletionReason: () =>
@@ -125,9 +124,9 @@ function listUnprotectedTables(view: ZoneView, router: LogicalRouter, network: s
   if (prefix === null) return [];
   const tables = new Set<string>();
   for (const route of getIndexes(view).aggregates.find(makeWorkKey(router._uuid, network))) {
-    const routerPort = view.nb.Logical_Router_Port.get(route.external_ids.get("nb-id"));
+    const routerPort = view.nb.Logical_Router_Port.get(ROUTE_SOURCE_KEY.get(route));
     if (routerPort === undefined || !isOwnAggregate(view, route)) continue;
-    const table = routerPort.options.get("route_table") ?? "";
+    const table = ROUTE_TABLE_OPTION.get(routerPort) ?? "";
     const aggregate = findCoveringAggregate({ router, routerPort }, prefix);
     if (aggregate?.text !== network) {
       // Any zone can write to IC-SB, so an IC-SB row must not be sufficient to create a discard route. An
@@ -161,7 +160,7 @@ function makeWorkKey(router: Uuid, prefix: string): string {
 }
 
 function keyForAggregate(route: Route): string {
-  return makeWorkKey(route.external_ids.get("lr-id") ?? "", route.ip_prefix);
+  return makeWorkKey(ROUTE_ROUTER_KEY.get(route) ?? "", route.ip_prefix);
 }
 
 /** Returns the work keys of the IC-SB aggregates of a router or transit port. */

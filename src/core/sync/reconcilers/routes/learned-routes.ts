@@ -20,6 +20,7 @@ import {
 } from "#core/model/index";
 import { parseNexthop, unmapIpv4 } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
+import { LEARNED_ROUTE_KEY, ORIGIN_OPTION, OVERRIDE_CONNECTED_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { DesiredRow, Plan, Reconciler } from "#core/sync/plan/index";
 import { reconcileRows } from "#core/sync/plan/index";
@@ -124,7 +125,7 @@ export function findStaticRoutesTo(view: ZoneView, router: LogicalRouter, networ
     if (isLearnedRoute(route)) learned.push(route);
     // If a static route's `ic-learned-route` value is not a UUID, the route is advertised but does not
     // prevent other routes from being learned.
-    else if (!route.external_ids.has("ic-learned-route")) own.push(route);
+    else if (!LEARNED_ROUTE_KEY.has(route)) own.push(route);
   }
   return { learned, own };
 }
@@ -217,7 +218,7 @@ function getLearnedRouteMatchKeys(
   row: LogicalRouterStaticRoute,
   accepted: readonly AcceptedRoute[],
 ): string[] {
-  const keys = buildMatchKeys(row, row.options.get("origin") ?? "", getLearnedRouteSource(row) ?? "");
+  const keys = buildMatchKeys(row, ORIGIN_OPTION.get(row) ?? "", getLearnedRouteSource(row) ?? "");
   if (findRoutersByStaticRoute(view, row).length === 1) return keys;
   return accepted.some((one) => matchesAcceptedRoute(view, row, one)) ? keys.slice(0, 1) : [];
 }
@@ -229,12 +230,12 @@ function matchesAcceptedRoute(
 ): boolean {
   const override = overridesConnected(view, port, wanted) ? "true" : undefined;
   return (
-    row.external_ids.get("ic-learned-route") === wanted._uuid &&
+    LEARNED_ROUTE_KEY.get(row) === wanted._uuid &&
     row.ip_prefix === wanted.ip_prefix &&
     row.nexthop === wanted.nexthop &&
     row.route_table === wanted.route_table &&
-    row.options.get("origin") === wanted.origin &&
-    row.options.get("override-connected") === override
+    ORIGIN_OPTION.get(row) === wanted.origin &&
+    OVERRIDE_CONNECTED_OPTION.getText(row) === override
   );
 }
 
@@ -249,10 +250,10 @@ function buildDesiredRoute(
     keys: needsKeys ? buildMatchKeys(route, route.origin, route._uuid) : [],
     columns: { ip_prefix: route.ip_prefix, nexthop: route.nexthop, route_table: route.route_table },
     mapKeys: {
-      external_ids: { "ic-learned-route": route._uuid },
+      external_ids: { [LEARNED_ROUTE_KEY.name]: route._uuid },
       options: {
-        origin: route.origin,
-        "override-connected": overridesConnected(view, port, route) ? "true" : null,
+        [ORIGIN_OPTION.name]: route.origin,
+        [OVERRIDE_CONNECTED_OPTION.name]: overridesConnected(view, port, route) ? "true" : null,
       },
     },
     why: `learned-routes: IC-SB Route ${route.ip_prefix} via ${route.nexthop} from ${zone} on ${port.transitSwitch}`,

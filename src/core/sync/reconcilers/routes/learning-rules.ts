@@ -10,7 +10,6 @@ import {
   isAggregateRoute,
   isLearnedRoute,
   isStrict,
-  isTrue,
   loadBalancerRef,
   networkKey,
   routerPortRef,
@@ -21,6 +20,13 @@ import {
 import type { Address, Prefix } from "#core/net/prefix";
 import { isLinkLocalNexthop, isSameNetwork, unmapIpv4 } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
+import {
+  LEARN_LB_OPTION,
+  LEARN_OPTION,
+  ROUTE_ROUTER_KEY,
+  ROUTE_TABLE_OPTION,
+  ROUTE_TAG_KEY,
+} from "#core/schema/keys/index";
 import type { LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { RouteRejection, WarningSink } from "../shared/rejection.ts";
 import type { RejectionRule, RuleEvaluation } from "../shared/rules.ts";
@@ -81,7 +87,7 @@ const LEARNING_RULES: readonly RejectionRule<ParsedOffer>[] = [
   { name: "own-route", check: checkNotOwnRoute },
   {
     name: "tag",
-    check: ({ plan, port, route }) => checkTag(plan, port.routerPort, route.external_ids.get("ic-route-tag")),
+    check: ({ plan, port, route }) => checkTag(plan, port.routerPort, ROUTE_TAG_KEY.get(route)),
   },
   { name: "route-table", check: checkRouteTable },
   { name: "load-balancer", check: checkLoadBalancerLearning },
@@ -134,13 +140,13 @@ export function evaluateOffer(offer: RouteOffer): RuleEvaluation[] {
 }
 
 /** Checks whether a zone's NB_Global.options enable route learning. */
-export function isLearningEnabled({ options }: Pick<ZoneView, "options">): boolean {
-  return isTrue(options.get("ic-route-learn"));
+export function isLearningEnabled(view: Pick<ZoneView, "options">): boolean {
+  return LEARN_OPTION.get(view);
 }
 
 function checkLearningEnabled({ view }: RouteOffer): RouteRejection | null {
   if (isLearningEnabled(view)) return null;
-  return { reason: "learning-off", decidedBy: zoneOptionRef(view, "ic-route-learn") };
+  return { reason: "learning-off", decidedBy: zoneOptionRef(view, LEARN_OPTION) };
 }
 
 function parseOffer({ view, plan, port, route, own }: RouteOffer): ParsedOffer | RouteRejection {
@@ -179,7 +185,7 @@ function isLearned({ view, port, route }: RouteOffer): boolean {
 }
 
 function checkNotOwnRoute({ view, port: { router }, route }: RouteOffer): RouteRejection | null {
-  const routerId = route.external_ids.get("lr-id");
+  const routerId = ROUTE_ROUTER_KEY.get(route);
   if (routerId === undefined ? route.availability_zone === view.zone : routerId === router._uuid)
     return { reason: "own-route", decidedBy: routerRef(router) };
   if (routerId !== undefined && !isUuid(routerId.toLowerCase())) return { reason: "invalid-router-id" };
@@ -187,17 +193,17 @@ function checkNotOwnRoute({ view, port: { router }, route }: RouteOffer): RouteR
 }
 
 function checkRouteTable({ port: { routerPort }, route }: RouteOffer): RouteRejection | null {
-  const value = routerPort.options.get("route_table") ?? "";
+  const value = ROUTE_TABLE_OPTION.get(routerPort) ?? "";
   if (route.route_table === "" || route.route_table === value) return null;
   return {
     reason: "route-table-mismatch",
-    decidedBy: { ...routerPortRef(routerPort), option: "route_table", value },
+    decidedBy: { ...routerPortRef(routerPort), option: ROUTE_TABLE_OPTION.name, value },
   };
 }
 
 function checkLoadBalancerLearning({ view, route }: RouteOffer): RouteRejection | null {
-  if (route.origin !== "loadbalancer" || isTrue(view.options.get("ic-route-learn-lb"))) return null;
-  return { reason: "load-balancer-not-allowed", decidedBy: zoneOptionRef(view, "ic-route-learn-lb") };
+  if (route.origin !== "loadbalancer" || LEARN_LB_OPTION.get(view)) return null;
+  return { reason: "load-balancer-not-allowed", decidedBy: zoneOptionRef(view, LEARN_LB_OPTION) };
 }
 
 /**

@@ -2,7 +2,6 @@
 import { compareAtoms } from "ovsdb-client-ts";
 import type { Aggregate, TransitPort, ZoneView } from "#core/model/index";
 import {
-  AGGREGATE_KEY,
   DYNAMIC_ROUTES_BY_NETWORK,
   defineIndexes,
   findIcRoutesOnSwitch,
@@ -10,7 +9,6 @@ import {
   groupByKeys,
   isAggregateRoute,
   isTransitPort,
-  isTrue,
   joinKey,
   LOAD_BALANCERS_BY_VIP,
   listAttachedRouters,
@@ -26,6 +24,15 @@ import {
   staticRouteRef,
 } from "#core/model/index";
 import { parsePrefix } from "#core/net/prefix";
+import {
+  AGGREGATE_KEY,
+  OVERRIDE_CONNECTED_OPTION,
+  ROUTE_ROUTER_KEY,
+  ROUTE_SOURCE_KEY,
+  ROUTE_TABLE_OPTION,
+  ROUTE_TAG_KEY,
+  ROUTE_TAG_OPTION,
+} from "#core/schema/keys/index";
 import type {
   LoadBalancer,
   LogicalRouter,
@@ -85,7 +92,7 @@ export function listRouteCandidates(view: ZoneView, transitSwitch: string, text:
   const isCurrent = ({ kind, source }: RouteCandidate) =>
     kind === "loadbalancer" &&
     findIcRoutesOnSwitch(view, transitSwitch, networkKey(text)).some(
-      (route) => route.availability_zone === view.zone && route.external_ids.get("nb-id") === source.uuid,
+      (route) => route.availability_zone === view.zone && ROUTE_SOURCE_KEY.get(route) === source.uuid,
     );
   return found
     .flat()
@@ -118,13 +125,13 @@ export function buildAdvertisement(view: ZoneView, candidate: RouteCandidate, te
       origin,
     },
     mapKeys: {
-      options: { "override-connected": override ? "true" : null },
+      options: { [OVERRIDE_CONNECTED_OPTION.name]: override ? "true" : null },
       external_ids: {
-        "nb-id": source.uuid,
-        "lr-id": port.router._uuid,
+        [ROUTE_SOURCE_KEY.name]: source.uuid,
+        [ROUTE_ROUTER_KEY.name]: port.router._uuid,
         // Other zones would reject a route with an empty tag.
-        "ic-route-tag": port.routerPort.options.get("ic-route-tag") || null,
-        [AGGREGATE_KEY]: candidate.kind === "aggregate" ? "true" : null,
+        [ROUTE_TAG_KEY.name]: ROUTE_TAG_OPTION.get(port.routerPort) || null,
+        [AGGREGATE_KEY.name]: candidate.kind === "aggregate" ? "true" : null,
       },
     },
   };
@@ -148,7 +155,7 @@ function createStaticCandidate(
     port,
     source: staticRouteRef(route),
     routeTable: route.route_table,
-    override: view.has("icSb", "Route", "options") && isTrue(route.options.get("override-connected")),
+    override: view.has("icSb", "Route", "options") && OVERRIDE_CONNECTED_OPTION.get(route),
     route,
   };
 }
@@ -179,7 +186,7 @@ function createConnectedCandidates(
  * table.
  */
 function copyToPortRouteTable(view: ZoneView, main: RouteCandidate): RouteCandidate[] {
-  const table = main.port.routerPort.options.get("route_table") ?? "";
+  const table = ROUTE_TABLE_OPTION.get(main.port.routerPort) ?? "";
   if (table === "" || !view.has("icSb", "Route", "options")) return [];
   return [{ ...main, origin: "connected", routeTable: table, override: true }];
 }
@@ -228,7 +235,7 @@ function createAggregateCandidates(
   aggregate: Aggregate,
   port: TransitPort,
 ): RouteCandidate[] {
-  const tables = new Set(["", port.routerPort.options.get("route_table") ?? ""]);
+  const tables = new Set(["", ROUTE_TABLE_OPTION.get(port.routerPort) ?? ""]);
   return [...tables].map((routeTable) => {
     const findRoute = (prefixes: Iterable<string>) => {
       for (const route of listPassingRoutes(view, port, prefixes))

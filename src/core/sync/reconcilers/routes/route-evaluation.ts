@@ -7,6 +7,7 @@ import type { TransitPort, ZoneView } from "#core/model/index";
 import { findIcRoutesOnSwitch, joinKey, networkKey, prefixKey } from "#core/model/index";
 import { parsePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
+import { ROUTE_SOURCE_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import type { RouteRejection } from "../shared/rejection.ts";
 import { DISCARD_WARNINGS } from "../shared/rejection.ts";
@@ -112,7 +113,7 @@ function findOrBuildIcRoute(view: ZoneView, candidate: RouteCandidate, text: str
       // Compare the origin and the source too, because the IC-SB row may have been written for a different
       // local route with the same prefix.
       route.origin === columns.origin &&
-      (route.external_ids.get("nb-id") ?? candidate.source.uuid) === candidate.source.uuid,
+      (ROUTE_SOURCE_KEY.get(route) ?? candidate.source.uuid) === candidate.source.uuid,
   );
   if (known !== undefined) return { route: known, written: true };
   const { options, external_ids } = mapKeys;

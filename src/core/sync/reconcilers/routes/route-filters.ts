@@ -4,7 +4,6 @@ import {
   createPrefixFilter,
   getZoneFilter,
   isStrict,
-  isTrue,
   memoizePerPass,
   routerPortRef,
   routerRef,
@@ -13,14 +12,33 @@ import {
 import type { Prefix } from "#core/net/prefix";
 import { isDefaultRoute, isLinkLocal, isLoopback, isMulticast } from "#core/net/prefix";
 import { prefixListMatches } from "#core/net/prefix-list";
+import type { RouterOption, ZoneOption } from "#core/schema/keys/index";
+import {
+  ADVERTISE_DEFAULT_OPTION,
+  BLACKLIST_OPTION,
+  DENY_ADVERTISE_OPTION,
+  DENY_LEARN_OPTION,
+  DENYLIST_OPTION,
+  FILTER_ADVERTISE_OPTION,
+  FILTER_LEARN_OPTION,
+  LEARN_DEFAULT_OPTION,
+} from "#core/schema/keys/index";
+import type { NBGlobal } from "#core/schema/nb";
 import type { RouteRejection, WarningSink } from "../shared/rejection.ts";
 import { warnInvalidFilterEntries } from "../shared/rejection.ts";
 import type { RejectionRule } from "../shared/rules.ts";
 
 type RouteDirection = "adv" | "learn";
 
-/** The deny list that applies only to learning. */
-export const DENY_LEARN_OPTION = "ic-route-deny-learn";
+/** The options that filter the routes of each direction. */
+const FILTER_OPTIONS = {
+  adv: {
+    allow: FILTER_ADVERTISE_OPTION,
+    deny: DENY_ADVERTISE_OPTION,
+    defaultRoute: ADVERTISE_DEFAULT_OPTION,
+  },
+  learn: { allow: FILTER_LEARN_OPTION, deny: DENY_LEARN_OPTION, defaultRoute: LEARN_DEFAULT_OPTION },
+} as const;
 
 /** The input of the prefix rules. */
 export interface PrefixRuleContext {
@@ -33,13 +51,13 @@ export interface PrefixRuleContext {
 
 /** Creates the prefix rules for a direction, in evaluation order. */
 export function createPrefixRules(direction: RouteDirection): readonly RejectionRule<PrefixRuleContext>[] {
-  const option = `ic-route-${direction}-default`;
+  const option = FILTER_OPTIONS[direction].defaultRoute;
   const checkDenied = (context: PrefixRuleContext) => checkDenyLists(context, direction);
   return [
     {
       name: "default-route",
       check: ({ view, prefix }) =>
-        prefix !== null && isDefaultRoute(prefix) && !isTrue(view.options.get(option))
+        prefix !== null && isDefaultRoute(prefix) && !option.get(view)
           ? { reason: "default-route-not-allowed", decidedBy: zoneOptionRef(view, option) }
           : null,
     },
@@ -103,15 +121,15 @@ interface PortFilters {
 
 const getPortFilters = memoizePerPass(
   (view: ZoneView, port: TransitPort, direction: RouteDirection): PortFilters => {
-    const own = (key: string): PrefixFilter[] => [
-      createPrefixFilter(view, routerPortRef(port.routerPort), key, port.routerPort.options.get(key)),
-      createPrefixFilter(view, routerRef(port.router), key, port.router.options.get(key)),
+    const own = (key: RouterOption): PrefixFilter[] => [
+      createPrefixFilter(view, routerPortRef(port.routerPort), key.name, key.getText(port.routerPort)),
+      createPrefixFilter(view, routerRef(port.router), key.name, key.getText(port.router)),
     ];
     return {
-      deny: [...own(`ic-route-deny-${direction}`), ...getZoneDenyLists(view, direction)].filter(
+      deny: [...own(FILTER_OPTIONS[direction].deny), ...getZoneDenyLists(view, direction)].filter(
         ({ list }) => list.exists,
       ),
-      allow: own(`ic-route-filter-${direction}`).filter(({ list }) => list.exists),
+      allow: own(FILTER_OPTIONS[direction].allow).filter(({ list }) => list.exists),
     };
   },
 );
@@ -126,13 +144,13 @@ function getZoneDenyLists(view: ZoneView, direction: RouteDirection): PrefixFilt
 }
 
 function getSharedDenyList(view: ZoneView): PrefixFilter {
-  return getZoneFilter(view, getDenyListOptionName(view.options));
+  return getZoneFilter(view, getDenyListOption(view));
 }
 
-/** Returns the name of the zone's deny list option. The option was renamed in OVN 24.09. */
-export function getDenyListOptionName(options: ReadonlyMap<string, string>): string {
-  const current = options.get("ic-route-denylist");
-  return current === undefined || current === "" ? "ic-route-blacklist" : "ic-route-denylist";
+/** Returns the zone's deny list option. The option was renamed in OVN 24.09. */
+export function getDenyListOption(zone: Pick<NBGlobal, "options">): ZoneOption<string | undefined> {
+  const current = DENYLIST_OPTION.get(zone);
+  return current === undefined || current === "" ? BLACKLIST_OPTION : DENYLIST_OPTION;
 }
 
 function toOptionRef({ subject, option, value }: PrefixFilter) {

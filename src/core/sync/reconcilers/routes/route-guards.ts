@@ -8,13 +8,11 @@ import {
   getTransitPortNetworks,
   isColumnChanged,
   isStrict,
-  isTrue,
   joinKey,
   listTransitPorts,
   memoizePerPass,
   nbGlobalRef,
   networkKey,
-  parseOptionNumber,
   routerPortRef,
   routerRef,
 } from "#core/model/index";
@@ -31,20 +29,23 @@ import {
   prefixesOverlap,
 } from "#core/net/prefix";
 import type { PortBinding, Route } from "#core/schema/ic-sb";
+import type { InheritedOption } from "#core/schema/keys/index";
+import {
+  CHECK_NEXTHOP_OPTION,
+  DENY_LEARN_OPTION,
+  IGNORE_OVERRIDE_OPTION,
+  isTrue,
+  MAX_ROUTES_OPTION,
+  MIN_IPV4_LENGTH_OPTION,
+  MIN_IPV6_LENGTH_OPTION,
+  OVERRIDE_CONNECTED_OPTION,
+  PROTECT_CONNECTED_OPTION,
+  parseOptionNumber,
+} from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import { Quota } from "../shared/quota.ts";
 import type { RouteRejection, WarningSink } from "../shared/rejection.ts";
-import { DENY_LEARN_OPTION } from "./route-filters.ts";
 import { getRouteIndexes, listAttachedSwitchNames } from "./tables.ts";
-
-/** Rejects prefixes that overlap one of the router's connected networks. */
-const PROTECT_CONNECTED_OPTION = "ic-route-learn-protect-connected";
-/** Requires the next hop to be one of the advertising zone's addresses on the transit switch. */
-const CHECK_NEXTHOP_OPTION = "ic-route-learn-check-nexthop";
-/** Ignores the `override-connected` option of advertised routes. */
-const IGNORE_OVERRIDE_OPTION = "ic-route-learn-ignore-override";
-/** The minimum prefix length. Default routes are exempt, because they have their own option. */
-const MIN_LENGTH_OPTIONS = { 4: "ic-route-learn-min-plen", 6: "ic-route-learn-min-plen-ipv6" } as const;
 
 /**
  * Limits the number of routes learned from each zone. Only routes on transit switches that have a local
@@ -52,7 +53,7 @@ const MIN_LENGTH_OPTIONS = { 4: "ic-route-learn-min-plen", 6: "ic-route-learn-mi
  */
 export const ROUTE_QUOTA = new Quota<Route, "routes">({
   resource: "routes",
-  option: "ic-max-routes",
+  option: MAX_ROUTES_OPTION,
   countRows: (view, zone) => view.icSbIndexes.routeByZone.count(zone),
   listRows: (view, zone) => {
     const routes = view.icSbIndexes.routeByZone.find(zone);
@@ -89,21 +90,25 @@ interface RouteGuards {
 }
 
 const getRouteGuards = memoizePerPass((view: ZoneView, port: TransitPort): RouteGuards => {
-  const setting = (option: string) => resolvePortOption(view, port, option);
+  const setting = (option: InheritedOption) => resolvePortOption(view, port, option);
   const onlyTrue = (found: OptionRef | null) => (isTrue(found?.value) ? found : null);
   return {
     protectConnected: onlyTrue(setting(PROTECT_CONNECTED_OPTION)),
     checkNexthop: onlyTrue(setting(CHECK_NEXTHOP_OPTION)),
     ignoreOverride: onlyTrue(setting(IGNORE_OVERRIDE_OPTION)),
-    minLength: { 4: setting(MIN_LENGTH_OPTIONS[4]), 6: setting(MIN_LENGTH_OPTIONS[6]) },
+    minLength: { 4: setting(MIN_IPV4_LENGTH_OPTION), 6: setting(MIN_IPV6_LENGTH_OPTION) },
   };
 });
 
 /** Returns an option of a transit port, its router or NB_Global, in that order, or null if none of them has it. */
-export function resolvePortOption(view: ZoneView, port: TransitPort, option: string): OptionRef | null {
+export function resolvePortOption(
+  view: ZoneView,
+  port: TransitPort,
+  option: InheritedOption,
+): OptionRef | null {
   return resolveOption(view, port.router, option, {
     subject: routerPortRef(port.routerPort),
-    value: port.routerPort.options.get(option),
+    value: option.getText(port.routerPort),
   });
 }
 
@@ -115,15 +120,16 @@ interface PortOption {
 function resolveOption(
   view: ZoneView,
   router: LogicalRouter,
-  option: string,
+  option: InheritedOption,
   port?: PortOption,
 ): OptionRef | null {
   const scopes: PortOption[] = [
     ...(port === undefined ? [] : [port]),
-    { subject: routerRef(router), value: router.options.get(option) },
-    { subject: nbGlobalRef(view), value: view.options.get(option) },
+    { subject: routerRef(router), value: option.getText(router) },
+    { subject: nbGlobalRef(view), value: option.getText(view) },
   ];
-  for (const { subject, value } of scopes) if (value !== undefined) return { ...subject, option, value };
+  for (const { subject, value } of scopes)
+    if (value !== undefined) return { ...subject, option: option.name, value };
   return null;
 }
 
@@ -140,7 +146,7 @@ interface RouteParsers {
 export const getRouteParsers = memoizePerPass((view: ZoneView, port: TransitPort): RouteParsers => {
   const { protectConnected, checkNexthop, minLength } = getRouteGuards(view, port);
   const guardsPrefix = (protectConnected ?? minLength[4] ?? minLength[6]) !== null;
-  const hasDenyList = (view.options.get(DENY_LEARN_OPTION) ?? "") !== "";
+  const hasDenyList = (DENY_LEARN_OPTION.get(view) ?? "") !== "";
   return {
     prefix: isStrict(view) || guardsPrefix || hasDenyList ? parsePrefix : parseRoutePrefix,
     nexthop: isStrict(view) || checkNexthop !== null ? parseAddress : parseNexthop,
@@ -229,9 +235,7 @@ export function checkNexthopNotOwn(
 
 /** Checks whether a learned route keeps its `override-connected` option. */
 export function overridesConnected(view: ZoneView, port: TransitPort, route: Route): boolean {
-  return (
-    isTrue(route.options.get("override-connected")) && getRouteGuards(view, port).ignoreOverride === null
-  );
+  return OVERRIDE_CONNECTED_OPTION.get(route) && getRouteGuards(view, port).ignoreOverride === null;
 }
 
 /**
@@ -247,9 +251,9 @@ export function hasRouteGuard(
   return findRoutersWithPortGuard(view, option).has(router);
 }
 
-const findRoutersWithPortGuard = memoizePerPass((view: ZoneView, option: string) => {
+const findRoutersWithPortGuard = memoizePerPass((view: ZoneView, option: InheritedOption) => {
   const ports = getRouteIndexes(view)
-    .nbRouterPortByGuard.find(option)
-    .filter((port) => isTrue(port.options.get(option)));
+    .nbRouterPortByGuard.find(option.name)
+    .filter((port) => isTrue(option.getText(port)));
   return new Set(ports.map((port) => view.nbIndexes.routerByPort.get(port._uuid)));
 });

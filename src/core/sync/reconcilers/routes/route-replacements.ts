@@ -24,6 +24,7 @@ import {
 import type { Prefix } from "#core/net/prefix";
 import { isDefaultRoute, parseNexthop, parseRoutePrefix, prefixesOverlap, unmapIpv4 } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
+import { ORIGIN_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { ReplacementRule } from "#core/sync/plan/index";
 import { DISCARD_WARNINGS } from "../shared/rejection.ts";
@@ -130,7 +131,7 @@ export const LEARNED_ROUTE_REPLACEMENTS: ReplacementRule = {
     const row = view.nb.Logical_Router_Static_Route.get(uuid);
     const prefix = parseRoutePrefix(network);
     if (router === undefined || row === undefined || prefix === null) return;
-    if (!isReplaceable(prefix, row.options.get("origin"))) return;
+    if (!isReplaceable(prefix, ORIGIN_OPTION.get(row))) return;
     const offers = findIcRoutesForRouter(view, router, network)
       .filter((route) => route.route_table === row.route_table)
       .flatMap((route) =>

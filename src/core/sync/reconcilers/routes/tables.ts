@@ -1,15 +1,13 @@
 /** Indexes and monitor conditions of the route reconcilers. */
 import type { RowChange, RowOf, ZoneView } from "#core/model/index";
 import {
-  AGGREGATE_OPTION,
   defineIndexes,
   getLearnedRouteSource,
   isColumnChanged,
   isOptionChanged,
-  isTrue,
   listLoadBalancerUuids,
-  USABLE_ONLY_OPTION,
 } from "#core/model/index";
+import { AGGREGATE_OPTION, PORT_ROUTER_KEY, USABLE_ONLY_OPTION } from "#core/schema/keys/index";
 import type { MonitorCondition } from "#core/sync/plan/index";
 import {
   identityWatches,
@@ -31,33 +29,35 @@ export const getRouteIndexes = defineIndexes(({ nb }) => ({
     [...row.options.keys()].filter((key) => key.startsWith("ic-route-learn-")),
   ),
   nbRouteBySource: nb.Logical_Router_Static_Route.indexBy("ic-learned-route", getLearnedRouteSource),
-  nbRouterByAggregation: nb.Logical_Router.indexBy(AGGREGATE_OPTION, getAggregationKey),
-  nbRouterPortByAggregation: nb.Logical_Router_Port.indexBy(AGGREGATE_OPTION, getAggregationKey),
-  nbRouterByUsableOnly: nb.Logical_Router.indexBy(USABLE_ONLY_OPTION, getUsableOnlyKey),
-  nbRouterPortByUsableOnly: nb.Logical_Router_Port.indexBy(USABLE_ONLY_OPTION, getUsableOnlyKey),
+  nbRouterByAggregation: nb.Logical_Router.indexBy(AGGREGATE_OPTION.name, getAggregationKey),
+  nbRouterPortByAggregation: nb.Logical_Router_Port.indexBy(AGGREGATE_OPTION.name, getAggregationKey),
+  nbRouterByUsableOnly: nb.Logical_Router.indexBy(USABLE_ONLY_OPTION.name, getUsableOnlyKey),
+  nbRouterPortByUsableOnly: nb.Logical_Router_Port.indexBy(USABLE_ONLY_OPTION.name, getUsableOnlyKey),
 }));
 
 function getAggregationKey(row: { readonly options: ReadonlyMap<string, string> }): string | undefined {
-  return row.options.has(AGGREGATE_OPTION) ? AGGREGATE_OPTION : undefined;
+  return AGGREGATE_OPTION.has(row) ? AGGREGATE_OPTION.name : undefined;
 }
 
 /** Checks whether any router or router port of the zone has `ic-route-aggregate`. Reads no rows. */
 export function usesAggregation(view: ZoneView): boolean {
   const { nbRouterByAggregation, nbRouterPortByAggregation } = getRouteIndexes(view);
-  return nbRouterByAggregation.has(AGGREGATE_OPTION) || nbRouterPortByAggregation.has(AGGREGATE_OPTION);
+  return (
+    nbRouterByAggregation.has(AGGREGATE_OPTION.name) || nbRouterPortByAggregation.has(AGGREGATE_OPTION.name)
+  );
 }
 
 function getUsableOnlyKey(row: { readonly options: ReadonlyMap<string, string> }): string | undefined {
-  return isTrue(row.options.get(USABLE_ONLY_OPTION)) ? USABLE_ONLY_OPTION : undefined;
+  return USABLE_ONLY_OPTION.get(row) ? USABLE_ONLY_OPTION.name : undefined;
 }
 
 /** Checks whether NB_Global, any router or any router port of the zone has `ic-route-usable-only=true`. */
 export function usesUsableOnly(view: ZoneView): boolean {
   const { nbRouterByUsableOnly, nbRouterPortByUsableOnly } = getRouteIndexes(view);
   return (
-    isTrue(view.options.get(USABLE_ONLY_OPTION)) ||
-    nbRouterByUsableOnly.has(USABLE_ONLY_OPTION) ||
-    nbRouterPortByUsableOnly.has(USABLE_ONLY_OPTION)
+    USABLE_ONLY_OPTION.get(view) ||
+    nbRouterByUsableOnly.has(USABLE_ONLY_OPTION.name) ||
+    nbRouterPortByUsableOnly.has(USABLE_ONLY_OPTION.name)
   );
 }
 
@@ -183,7 +183,7 @@ function listAttachedRouterIds(view: ZoneView): string[] {
     (uuid) => view.icSb.Port_Binding.get(uuid) ?? [],
   );
   const bindings = view.zone === null ? [] : [...view.icSbIndexes.portByZone.find(view.zone), ...reassigned];
-  return [...new Set(bindings.flatMap((row) => row.external_ids.get("router-id") ?? []))];
+  return [...new Set(bindings.flatMap((row) => PORT_ROUTER_KEY.get(row) ?? []))];
 }
 
 /**

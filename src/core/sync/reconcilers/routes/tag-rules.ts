@@ -1,13 +1,9 @@
 /** Filters learned routes by their tag (ovn-nb(5), Logical_Router_Port, `ic-route-learn-tag-rules`). */
 import { memoizeByIdentity, routerPortRef } from "#core/model/index";
+import type { ColumnKey } from "#core/schema/keys/index";
+import { FILTER_TAG_OPTION, TAG_RULES_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import type { RouteRejection, WarningSink } from "../shared/rejection.ts";
-
-/** The router port option whose value is `allow:TAG,...` or `block:TAG,...`. */
-export const TAG_RULES_OPTION = "ic-route-learn-tag-rules";
-
-/** The deprecated router port option that blocks one tag. Valid tag rules override it. */
-export const FILTER_TAG_OPTION = "ic-route-filter-tag";
 
 interface TagRules {
   readonly action: "allow" | "block";
@@ -21,8 +17,8 @@ export function getTagRules(port: LogicalRouterPort): TagRules | null {
   return (action === "allow" || action === "block") && tags.size > 0 ? { action, tags } : null;
 }
 
-const splitTagRules = memoizeByIdentity(({ options }: LogicalRouterPort) => {
-  const [, action, list = ""] = /^([^:]*):(.*)$/s.exec(options.get(TAG_RULES_OPTION) ?? "") ?? [];
+const splitTagRules = memoizeByIdentity((port: LogicalRouterPort) => {
+  const [, action, list = ""] = /^([^:]*):(.*)$/s.exec(TAG_RULES_OPTION.get(port) ?? "") ?? [];
   return { action, tags: new Set(list.split(",").filter((tag) => tag !== "")) };
 });
 
@@ -41,9 +37,9 @@ export function checkTag(
   const rules = getTagRules(port);
   if (rules !== null)
     return acceptsTag(rules, tag) ? null : { reason: "tag", decidedBy: toOptionRef(port, TAG_RULES_OPTION) };
-  if (port.options.has(TAG_RULES_OPTION)) warnInvalidRules(plan, port);
+  if (TAG_RULES_OPTION.has(port)) warnInvalidRules(plan, port);
   // As in OVN, an unset option counts as the empty string, so the port rejects routes whose tag is empty.
-  if (tag !== (port.options.get(FILTER_TAG_OPTION) ?? "")) return null;
+  if (tag !== (FILTER_TAG_OPTION.get(port) ?? "")) return null;
   return { reason: "tag", decidedBy: toOptionRef(port, FILTER_TAG_OPTION) };
 }
 
@@ -54,6 +50,6 @@ function warnInvalidRules(plan: WarningSink, port: LogicalRouterPort): void {
   plan.warn({ reason: "invalid-option", text, subject: routerPortRef(port), decidedBy });
 }
 
-function toOptionRef(port: LogicalRouterPort, option: string) {
-  return { ...routerPortRef(port), option, value: port.options.get(option) ?? "" };
+function toOptionRef(port: LogicalRouterPort, option: ColumnKey<LogicalRouterPort>) {
+  return { ...routerPortRef(port), option: option.name, value: option.getText(port) ?? "" };
 }

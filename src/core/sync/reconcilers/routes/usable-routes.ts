@@ -7,17 +7,16 @@ import type { GraceSubject, RowChange, RowRef, TransitPort, ZoneView } from "#co
 import {
   findLocalRouterIds,
   isColumnChanged,
-  isTrue,
   memoizePerPass,
   oldAndNewRows,
   resolveOwnTransitPort,
   routerPortRef,
   routerRef,
   switchPortRef,
-  USABLE_ONLY_OPTION,
 } from "#core/model/index";
 import { DISCARD_NEXTHOP, findDownBfdSession, findOutputPort } from "#core/model/next-hops";
 import type { Gateway, PortBinding } from "#core/schema/ic-sb";
+import { isTrue, ROUTER_PORT_OPTION, USABLE_ONLY_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouterPort, LogicalRouterStaticRoute, LogicalSwitchPort } from "#core/schema/nb";
 import type { Reconciler } from "#core/sync/plan/index";
 import type { RouteRejection } from "../shared/rejection.ts";
@@ -164,5 +163,5 @@ export function findPortsToggledByPeer(
 ): LogicalRouterPort[] {
   const disabled = oldAndNewRows(change).filter(isDisabledRouterPeer);
   if (disabled.length === 0 || !usesUsableOnly(view)) return [];
-  return disabled.flatMap(({ options }) => view.nbIndexes.routerPortByName.find(options.get("router-port")));
+  return disabled.flatMap((port) => view.nbIndexes.routerPortByName.find(ROUTER_PORT_OPTION.get(port)));
 }

@@ -3,35 +3,35 @@
  * any client that can write to IC-SB can request any monitor.
  */
 import type { Diagnostic, RowRef, ZoneView } from "#core/model/index";
-import {
-  getNumericZoneOption,
-  isStrict,
-  memoizePerPass,
-  STRICT_OPTION,
-  zoneOptionRef,
-} from "#core/model/index";
+import { isStrict, memoizePerPass, zoneOptionRef } from "#core/model/index";
 import { hostKeys, isMacKey } from "#core/net/port-addresses";
 import type { ServiceMonitor } from "#core/schema/ic-sb";
+import {
+  DENY_MONITORS_OPTION,
+  LEARN_MONITORS_OPTION,
+  MAX_MONITORS_OPTION,
+  STRICT_OPTION,
+  TARGET_ZONE_OPTION,
+} from "#core/schema/keys/index";
 import type { PortBinding } from "#core/schema/sb";
 import type { Plan } from "#core/sync/plan/index";
 import type { Rejection } from "../shared/rejection.ts";
 import { warnInvalidNumber } from "../shared/rejection.ts";
 import { getMonitorIndexes, monitorHostKey, monitorKey } from "./tables.ts";
 
-const LEARN_OPTION = "ic-svc-monitor-learn";
-const DENY_OPTION = "ic-svc-monitor-deny";
-const MAX_MONITORS_OPTION = "ic-max-svc-monitors";
-
 /** The only supported type of service monitor. This type is assumed if the schema has no `type` column. */
 export const SUPPORTED_MONITOR_TYPE = "load-balancer";
 
 /** The NB_Global options that affect all service monitors. */
-export const MONITOR_OPTIONS = [STRICT_OPTION, LEARN_OPTION, DENY_OPTION, MAX_MONITORS_OPTION] as const;
+export const MONITOR_OPTIONS = [
+  STRICT_OPTION,
+  LEARN_MONITORS_OPTION,
+  DENY_MONITORS_OPTION,
+  MAX_MONITORS_OPTION,
+] as const;
 
 /** The keys of Service_Monitor.options that are documented in ovn-sb(5). */
 const KNOWN_OPTIONS = ["interval", "timeout", "success_count", "failure_count"];
-/** The option in which northd stores the name of the target zone. Controllers copy this option. */
-const ZONE_OPTION = "az-name";
 
 /**
  * Checks the service monitors that other zones have requested. Returns the monitors that pass all checks. The
@@ -64,21 +64,20 @@ function checkZonePolicy(
   view: ZoneView,
   { source_availability_zone: zone }: ServiceMonitor,
 ): MonitorRejection | null {
-  const { options } = view;
-  if (options.get(LEARN_OPTION)?.toLowerCase() === "false")
+  if (LEARN_MONITORS_OPTION.get(view)?.toLowerCase() === "false")
     return {
       reason: "monitor-learning-off",
-      text: `NB_Global.options:${LEARN_OPTION} is false`,
+      text: `NB_Global.options:${LEARN_MONITORS_OPTION.name} is false`,
       quiet: true,
-      decidedBy: zoneOptionRef(view, LEARN_OPTION),
+      decidedBy: zoneOptionRef(view, LEARN_MONITORS_OPTION),
     };
-  const denied = options.get(DENY_OPTION)?.split(",") ?? [];
+  const denied = DENY_MONITORS_OPTION.get(view)?.split(",") ?? [];
   if (denied.some((name) => name.trim() === zone))
     return {
       reason: "monitor-zone-denied",
-      text: `NB_Global.options:${DENY_OPTION} contains ${zone}`,
+      text: `NB_Global.options:${DENY_MONITORS_OPTION.name} contains ${zone}`,
       quiet: true,
-      decidedBy: zoneOptionRef(view, DENY_OPTION),
+      decidedBy: zoneOptionRef(view, DENY_MONITORS_OPTION),
     };
   return null;
 }
@@ -117,7 +116,7 @@ function listPortIps({ mac }: PortBinding): string[] {
  * affect which of the zone's other monitors are accepted.
  */
 export function exceedsMonitorLimit(view: ZoneView, zone: string, removedCount: number): boolean {
-  const limit = getNumericZoneOption(view, MAX_MONITORS_OPTION);
+  const limit = MAX_MONITORS_OPTION.get(view);
   return limit !== null && getMonitorIndexes(view).icSbMonitorBySource.count(zone) + removedCount > limit;
 }
 
@@ -145,7 +144,7 @@ export function checkMonitorGuards(view: ZoneView, monitor: ServiceMonitor): Rej
  * null otherwise.
  */
 function getRankOverLimit(view: ZoneView, monitor: ServiceMonitor): number | null {
-  const limit = getNumericZoneOption(view, MAX_MONITORS_OPTION);
+  const limit = MAX_MONITORS_OPTION.get(view);
   const zone = monitor.source_availability_zone;
   if (limit === null || getMonitorIndexes(view).icSbMonitorBySource.count(zone) <= limit) return null;
   const rank = rankMonitors(view, zone).get(monitorKey(monitor));
@@ -157,18 +156,18 @@ function isWithinLimit(view: ZoneView, plan: Plan, monitor: ServiceMonitor): boo
   warnInvalidNumber(view, plan, MAX_MONITORS_OPTION);
   const rank = getRankOverLimit(view, monitor);
   if (rank === null) return true;
-  const limit = getNumericZoneOption(view, MAX_MONITORS_OPTION);
+  const limit = MAX_MONITORS_OPTION.get(view);
   const zone = monitor.source_availability_zone;
   const diagnostic = toDiagnostic(monitor, {
     reason: "too-many-monitors",
-    text: `${MAX_MONITORS_OPTION} is ${limit}`,
+    text: `${MAX_MONITORS_OPTION.name} is ${limit}`,
     quiet: true,
   });
   plan.explain?.(diagnostic);
   if (rank === limit)
     plan.warn({
       ...diagnostic,
-      text: `zone ${zone} requests ${rankMonitors(view, zone).size} service monitors, but NB_Global.options:${MAX_MONITORS_OPTION} is ${limit}: ignoring the newest monitors`,
+      text: `zone ${zone} requests ${rankMonitors(view, zone).size} service monitors, but NB_Global.options:${MAX_MONITORS_OPTION.name} is ${limit}: ignoring the newest monitors`,
     });
   return false;
 }
@@ -226,7 +225,7 @@ export function acceptedOptions(
   const { options, target_availability_zone: zone } = monitor;
   if (!isStrict(view)) return options;
   const isKnown = ([name, value]: readonly [string, string]) =>
-    KNOWN_OPTIONS.includes(name) || (name === ZONE_OPTION && value === zone);
+    KNOWN_OPTIONS.includes(name) || (name === TARGET_ZONE_OPTION.name && value === zone);
   const kept = [...options].filter(isKnown);
   if (kept.length === options.size) return options;
   const names = [...options].filter((pair) => !isKnown(pair)).map(([name]) => name);

@@ -17,6 +17,7 @@ import {
 } from "#core/model/index";
 import { hostKeys } from "#core/net/port-addresses";
 import type { AvailabilityZone, ServiceMonitor as IcServiceMonitor } from "#core/schema/ic-sb";
+import { MONITOR_MAC_OPTION, TARGET_ZONE_OPTION } from "#core/schema/keys/index";
 import type { ServiceMonitor } from "#core/schema/sb";
 import type { DesiredRow, Plan, Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, reconcileRows, updateRow } from "#core/sync/plan/index";
@@ -62,7 +63,7 @@ export const serviceMonitorReconciler: Reconciler = {
           : [],
     },
     sb: {
-      SB_Global: (change) => (isOptionChanged(change, "svc_monitor_mac") ? ALL_KEYS : []),
+      SB_Global: (change) => (isOptionChanged(change, MONITOR_MAC_OPTION) ? ALL_KEYS : []),
       Service_Monitor: (change, view, { size }) => [
         ...oldAndNewRows(change).flatMap(keysForSbMonitor),
         ...oldAndNewRows(change).flatMap((row) => pullKeysForBackend(view, row)),
@@ -110,7 +111,7 @@ export const serviceMonitorReconciler: Reconciler = {
     for (const monitor of view.icSb.Service_Monitor) yield* keysForIcMonitor(monitor);
   },
   plan(workKey, view, plan) {
-    const mac = view.sb.SB_Global.first()?.options.get("svc_monitor_mac");
+    const mac = MONITOR_MAC_OPTION.get(view.sb.SB_Global.first());
     if (view.zone === null || !view.supports(SERVICE_MONITORS_FEATURE) || mac === undefined) return;
     const [direction, target = "", port = "", ...rest] = splitKey(workKey);
     const key = joinKey(port, ...rest);
@@ -140,7 +141,7 @@ function makeWorkKey(direction: string, target: string, key: string): string {
 function keysForSbMonitor(monitor: ServiceMonitor): string[] {
   const key = monitorKey(monitor);
   if (!monitor.remote) return [makeWorkKey(PULL, "", key)];
-  return [makeWorkKey(PUSH, monitor.options.get("az-name") ?? "", key), makeWorkKey(PULL, "", key)];
+  return [makeWorkKey(PUSH, TARGET_ZONE_OPTION.get(monitor) ?? "", key), makeWorkKey(PULL, "", key)];
 }
 
 function keysForIcMonitor(monitor: IcServiceMonitor): string[] {
@@ -205,7 +206,7 @@ function isSameMonitor({ old, new: now }: RowChange<IcServiceMonitor>): boolean 
 function planPush(view: ZoneView, plan: Plan, target: string, key: string, mac: string): void {
   const name = view.zoneName;
   const requests = [...getMonitorIndexes(view).sbMonitorByKey.find(key)].filter(
-    (monitor) => monitor.remote && monitor.options.get("az-name") === target,
+    (monitor) => monitor.remote && TARGET_ZONE_OPTION.get(monitor) === target,
   );
   const existing = [...getMonitorIndexes(view).icSbMonitorByKey.find(key)].filter(
     (monitor) => monitor.source_availability_zone === name && monitor.target_availability_zone === target,

@@ -3,6 +3,7 @@ import type { Condition, Uuid } from "ovsdb-client-ts";
 import type { RowChange, RowOf, ZoneView } from "#core/model/index";
 import { isColumnChanged, isPortLinkChanged, memoizePerPass, oldAndNewRows } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
+import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 import type { ConditionWatches } from "#core/sync/plan/index";
 
@@ -33,7 +34,7 @@ export function matchOwnedRows(view: ZoneView): Condition[] {
 }
 
 export function isTransitSwitchChanged(change: RowChange<RowOf<"nb", "Logical_Switch">>): boolean {
-  const isTransitSwitch = [change.old, change.new].some((row) => row?.other_config.has("interconn-ts"));
+  const isTransitSwitch = [change.old, change.new].some((row) => TRANSIT_SWITCH_KEY.has(row));
   return isTransitSwitch && (isColumnChanged(change, "ports") || isColumnChanged(change, "other_config"));
 }
 

@@ -7,7 +7,8 @@
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { ChangeBatchContext, Diagnostic, RowChange, RowRef, ZoneView } from "#core/model/index";
-import { getNumericZoneOption, isColumnChanged, memoizePerPass, zoneOptionRef } from "#core/model/index";
+import { isColumnChanged, memoizePerPass, zoneOptionRef } from "#core/model/index";
+import type { ZoneOption } from "#core/schema/keys/index";
 import type { Rejection, WarningSink } from "./rejection.ts";
 import { warnInvalidNumber } from "./rejection.ts";
 
@@ -25,7 +26,7 @@ export interface QuotaSpec<R extends ZoneRow, N extends QuotaResource = QuotaRes
   /** The resource name used in messages and in the reason code. */
   readonly resource: N;
   /** The key of NB_Global.options that sets the limit. */
-  readonly option: string;
+  readonly option: ZoneOption<number | null>;
   /** Returns an upper bound for a zone's row count without reading rows. */
   countRows(view: ZoneView, zone: ZoneUuid): number;
   /** Returns a zone's rows in order of arrival. */
@@ -56,7 +57,7 @@ export class Quota<R extends ZoneRow, N extends QuotaResource = QuotaResource> {
     this.#spec = spec;
   }
 
-  get option(): string {
+  get option(): ZoneOption<number | null> {
     return this.#spec.option;
   }
 
@@ -126,7 +127,7 @@ export class Quota<R extends ZoneRow, N extends QuotaResource = QuotaResource> {
   );
 
   #limit(view: ZoneView): number | null {
-    return getNumericZoneOption(view, this.option);
+    return this.option.get(view);
   }
 
   /**
@@ -188,7 +189,7 @@ export class Quota<R extends ZoneRow, N extends QuotaResource = QuotaResource> {
       reason: `too-many-${resource}`,
       // The message omits the actual count, because the log suppresses repeated messages only if their text
       // is identical.
-      text: `zone ${name} has too many ${resource} (NB_Global.options:${this.option}=${view.options.get(this.option)}): ignoring the newest ${resource}`,
+      text: `zone ${name} has too many ${resource} (NB_Global.options:${this.option.name}=${this.option.getText(view)}): ignoring the newest ${resource}`,
       subject,
       decidedBy: zoneOptionRef(view, this.option),
     };

@@ -1,6 +1,7 @@
 /** Rejections, and warnings about invalid options. */
 import type { DecidingRow, PrefixFilter, ReasonCode, RouteReason, ZoneView } from "#core/model/index";
-import { nbGlobalRef, parseOptionNumber } from "#core/model/index";
+import { nbGlobalRef } from "#core/model/index";
+import type { ZoneOption } from "#core/schema/keys/index";
 import type { Plan } from "#core/sync/plan/index";
 
 /** The reason why an object was rejected, together with the row and option that caused the rejection. */
@@ -55,9 +56,10 @@ export function warnInvalidFilterEntries(plan: WarningSink, { subject, option, l
   }
 }
 
-export function warnInvalidNumber(view: ZoneView, plan: WarningSink, option: string): void {
-  const value = view.options.get(option);
-  if (value === undefined || parseOptionNumber(value) !== null) return;
+export function warnInvalidNumber(view: ZoneView, plan: WarningSink, key: ZoneOption<number | null>): void {
+  const value = key.getText(view);
+  if (value === undefined || key.get(view) !== null) return;
+  const option = key.name;
   const subject = nbGlobalRef(view);
   const text = `NB_Global: option ${option}: ignoring "${value}": expected a non-negative integer`;
   plan.warn({ reason: "invalid-option", text, subject, decidedBy: { ...subject, option, value } });

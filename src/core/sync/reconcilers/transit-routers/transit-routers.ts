@@ -23,6 +23,7 @@ import {
 } from "#core/model/index";
 import type { TransitRouter } from "#core/schema/ic-nb";
 import type { DatapathBinding } from "#core/schema/ic-sb";
+import { TRANSIT_ROUTER_OPTION, TUNNEL_KEY_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import type { DesiredRow, Plan, Reconciler } from "#core/sync/plan/index";
 import {
@@ -36,7 +37,7 @@ import {
 
 const getTransitRouterIndexes = defineIndexes(({ nb }) => ({
   nbTransitRouterByKey: nb.Logical_Router.indexBy("key of a transit router", (row) =>
-    row.options.has("interconn-tr") ? row.options.get("requested-tnl-key") : undefined,
+    TRANSIT_ROUTER_OPTION.has(row) ? TUNNEL_KEY_OPTION.get(row) : undefined,
   ),
 }));
 
@@ -70,7 +71,7 @@ export const transitRouterReconciler: Reconciler = {
     nb: {
       Logical_Router: (change, view) =>
         oldAndNewRows(change)
-          .flatMap((row) => row.options.get("interconn-tr") ?? [])
+          .flatMap((row) => TRANSIT_ROUTER_OPTION.get(row) ?? [])
           .flatMap((name) => {
             const router = view.icNbIndexes.transitRouterByName.get(name);
             return [
@@ -122,8 +123,8 @@ function keysWaitingForTunnelKey(view: ZoneView, datapaths: readonly DatapathBin
   const routers = datapaths.flatMap((row) =>
     getTransitRouterIndexes(view).nbTransitRouterByKey.find(String(row.tunnel_key)),
   );
-  return routers.flatMap(({ options }) => {
-    const router = view.icNbIndexes.transitRouterByName.get(options.get("interconn-tr"));
+  return routers.flatMap((row) => {
+    const router = view.icNbIndexes.transitRouterByName.get(TRANSIT_ROUTER_OPTION.get(row));
     return router === undefined ? [] : [joinKey(DATAPATH, router._uuid)];
   });
 }
@@ -197,8 +198,8 @@ function planRouter(view: ZoneView, plan: Plan, name: string): void {
   const desired: DesiredRow<"nb", "Logical_Router">[] = [];
   if (router !== undefined) {
     const [datapath] = listRouterDatapaths(view, router._uuid);
-    const keys: Record<string, string> = { "interconn-tr": name };
-    if (datapath !== undefined) keys["requested-tnl-key"] = String(datapath.tunnel_key);
+    const keys: Record<string, string> = { [TRANSIT_ROUTER_OPTION.name]: name };
+    if (datapath !== undefined) keys[TUNNEL_KEY_OPTION.name] = String(datapath.tunnel_key);
     desired.push({
       keys: [""],
       columns: {},

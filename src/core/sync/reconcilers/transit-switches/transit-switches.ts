@@ -9,13 +9,18 @@ import {
   findContendedTransitSwitch,
   findSwitchForTransitSwitch,
   isOptionChanged,
-  isTrue,
   oldAndNewRows,
   resolveSwitchClaims,
   switchRef,
 } from "#core/model/index";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import type { DatapathBinding } from "#core/schema/ic-sb";
+import {
+  SWITCH_TUNNEL_KEY,
+  TRANSIT_SWITCH_KEY,
+  VXLAN_MODE_KEY,
+  VXLAN_MODE_OPTION,
+} from "#core/schema/keys/index";
 import type { DesiredRow, Plan, Reconciler } from "#core/sync/plan/index";
 import {
   ALL_KEYS,
@@ -26,7 +31,7 @@ import {
   selectDatapathKey,
   sortDatapathsByPreference,
 } from "#core/sync/plan/index";
-import { selectVxlanModeValue, VXLAN_MODE_KEY } from "./vxlan-mode.ts";
+import { selectVxlanModeValue } from "./vxlan-mode.ts";
 
 export const transitSwitchReconciler: Reconciler = {
   name: "transit-switches",
@@ -34,7 +39,7 @@ export const transitSwitchReconciler: Reconciler = {
   dependsOnLeader: true,
   watches: {
     icNb: {
-      IC_NB_Global: (change) => (isOptionChanged(change, "vxlan_mode") ? ALL_KEYS : []),
+      IC_NB_Global: (change) => (isOptionChanged(change, VXLAN_MODE_OPTION) ? ALL_KEYS : []),
       Transit_Switch: (change, view) => [
         ...oldAndNewRows(change).map((row) => row.name),
         ...(change.old?.name === change.new?.name
@@ -55,8 +60,7 @@ export const transitSwitchReconciler: Reconciler = {
           : [],
     },
     nb: {
-      Logical_Switch: (change) =>
-        oldAndNewRows(change).flatMap((row) => row.other_config.get("interconn-ts") ?? []),
+      Logical_Switch: (change) => oldAndNewRows(change).flatMap((row) => TRANSIT_SWITCH_KEY.get(row) ?? []),
       Logical_Switch_Port: (change, view) => findContendedTransitSwitch(view, change),
     },
   },
@@ -105,7 +109,7 @@ function deleteOrphanDatapaths(view: ZoneView, plan: Plan): void {
 }
 
 function isVxlanRequested(view: ZoneView): boolean {
-  return isTrue(view.icNb.IC_NB_Global.first()?.options.get("vxlan_mode"));
+  return VXLAN_MODE_OPTION.get(view.icNb.IC_NB_Global.first());
 }
 
 function planDatapath(
@@ -176,10 +180,10 @@ function planSwitch(
   const others = transitSwitch === undefined ? [...redundant, ...foreign] : redundant;
   const desired: DesiredRow<"nb", "Logical_Switch">[] = [];
   if (transitSwitch !== undefined) {
-    const keys: Record<string, string | null> = { "interconn-ts": name };
-    if (datapath !== undefined) keys["requested-tnl-key"] = String(datapath.tunnel_key);
-    if (chosen === undefined || isTrue(chosen.other_config.get(VXLAN_MODE_KEY)) !== view.vxlanMode)
-      keys[VXLAN_MODE_KEY] = selectVxlanModeValue(view, name);
+    const keys: Record<string, string | null> = { [TRANSIT_SWITCH_KEY.name]: name };
+    if (datapath !== undefined) keys[SWITCH_TUNNEL_KEY.name] = String(datapath.tunnel_key);
+    if (chosen === undefined || VXLAN_MODE_KEY.get(chosen) !== view.vxlanMode)
+      keys[VXLAN_MODE_KEY.name] = selectVxlanModeValue(view, name);
     desired.push({
       keys: [""],
       columns: {},

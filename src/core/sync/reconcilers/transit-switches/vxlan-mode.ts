@@ -3,12 +3,7 @@
 import type { ZoneView } from "#core/model/index";
 import { memoizePerPass } from "#core/model/index";
 import { detectSchemaRelease, versionHasBehavior } from "#core/model/releases";
-
-/**
- * The key in Logical_Switch.other_config that enables VXLAN mode in ovn-northd 25.03 and later. ovn-northd
- * ignores the value, so `false` also limits the zone to `MAX_VXLAN_DATAPATH_KEYS`.
- */
-export const VXLAN_MODE_KEY = "ic-vxlan_mode";
+import { TRANSIT_ROUTER_OPTION, TRANSIT_SWITCH_KEY, VXLAN_MODE_KEY } from "#core/schema/keys/index";
 
 /** The number of tunnel keys for a zone's own switches and routers in VXLAN mode. */
 export const MAX_VXLAN_DATAPATH_KEYS = 1023;
@@ -37,13 +32,13 @@ export function selectVxlanModeValue(view: ZoneView, transitSwitch: string): "tr
 export const countDatapaths = memoizePerPass((view: ZoneView) => {
   const [marked, unmarked] = [new Set<string>(), new Set<string>()];
   let localKeys = 0;
-  for (const { other_config } of view.nb.Logical_Switch) {
-    const name = other_config.get("interconn-ts");
+  for (const ls of view.nb.Logical_Switch) {
+    const name = TRANSIT_SWITCH_KEY.get(ls);
     if (name === undefined) localKeys++;
-    else (other_config.has(VXLAN_MODE_KEY) ? marked : unmarked).add(name);
+    else (VXLAN_MODE_KEY.has(ls) ? marked : unmarked).add(name);
   }
   // ovn-northd creates no datapath for a disabled router.
-  for (const { enabled, options } of view.nb.Logical_Router)
-    if (enabled !== false && !options.has("interconn-tr")) localKeys++;
+  for (const router of view.nb.Logical_Router)
+    if (router.enabled !== false && !TRANSIT_ROUTER_OPTION.has(router)) localKeys++;
   return { localKeys, marked, unmarked };
 });

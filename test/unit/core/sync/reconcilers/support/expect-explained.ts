@@ -4,7 +4,6 @@ import { expect } from "vitest";
 import type { RuleResult } from "#analysis/explain/index";
 import { explainRoute, listRoutes } from "#analysis/explain/index";
 import type { RowRef } from "#core/model/index";
-import { IC_NB_UUID_KEY } from "#core/model/index";
 import { toDeploymentState } from "#test/harness/memory/dumps";
 import type { MemoryZone } from "#test/harness/memory/memory-zone";
 import { formatDiagnostic } from "./plan-summary.ts";
@@ -15,7 +14,7 @@ export function expectExplained(memoryZone: MemoryZone, messages: readonly strin
   if (given.length === 0) return;
   // Without this controller's marker, the explanation would assume that the zone runs OVN's controller.
   const uuid = memoryZone.view.nb.NB_Global.first()?._uuid ?? "";
-  const row = { external_ids: { [IC_NB_UUID_KEY]: memoryZone.view.icNb.IC_NB_Global.first()?._uuid ?? "" } };
+  const row = { external_ids: { "interconn-nb": memoryZone.view.icNb.IC_NB_Global.first()?._uuid ?? "" } };
   memoryZone.edit("nb", [{ update: "NB_Global", uuid, row }]);
   const deployment = toDeploymentState(memoryZone);
   const prefixes = new Set(listRoutes(deployment).map(({ prefix }) => prefix));

@@ -1,0 +1,169 @@
+/** The keys of OVN_Northbound, except for the route options. See ovn-nb(5) and ovn-ic(8). */
+import type {
+  ACL,
+  AddressSet,
+  GatewayChassis,
+  HAChassis,
+  LoadBalancer,
+  LogicalRouter,
+  LogicalRouterPolicy,
+  LogicalRouterPort,
+  LogicalRouterStaticRoute,
+  LogicalSwitch,
+  LogicalSwitchPort,
+  NAT,
+  NBGlobal,
+} from "../nb.ts";
+import type { ColumnKey, RowWithColumn } from "./define-column.ts";
+import { defineColumn } from "./define-column.ts";
+
+/** Any key of `NB_Global.options`. */
+export type ZoneOption<V = unknown> = ColumnKey<RowWithColumn<NBGlobal, "options">, V>;
+
+const zoneOptions = defineColumn<NBGlobal, "options">("options");
+/** Makes validation stricter than in OVN's ovn-ic. See the GUARDS section of ovn-ic(8). */
+export const STRICT_OPTION = zoneOptions.boolean("ic-strict");
+/** Enables the advertising of address sets. */
+export const ADVERTISE_ADDRESS_SETS_OPTION = zoneOptions.boolean("ic-as-adv");
+/** Enables the learning of address sets. */
+export const LEARN_ADDRESS_SETS_OPTION = zoneOptions.boolean("ic-as-learn");
+/** Rejects the service monitors of all other zones if it is `false`, ignoring case. */
+export const LEARN_MONITORS_OPTION = zoneOptions.string("ic-svc-monitor-learn");
+/** The comma-separated zones whose service monitors are rejected. */
+export const DENY_MONITORS_OPTION = zoneOptions.string("ic-svc-monitor-deny");
+/** The maximum number of service monitors that are imported from each zone. */
+export const MAX_MONITORS_OPTION = zoneOptions.number("ic-max-svc-monitors");
+/** The maximum number of gateways that are imported from each zone. */
+export const MAX_GATEWAYS_OPTION = zoneOptions.number("ic-max-gateways");
+/** The maximum number of ports that are imported from each zone. */
+export const MAX_PORTS_OPTION = zoneOptions.number("ic-max-ports");
+/** The prefixes that must contain the tunnel endpoints of remote gateways. */
+export const ENCAP_FILTER_OPTION = zoneOptions.string("ic-encap-filter");
+/** Rejects a remote port whose address is invalid, or belongs to a local port or an earlier remote port. */
+export const ADDRESS_CHECK_OPTION = zoneOptions.boolean("ic-port-address-check");
+/** The value of `ic-route-adv` that `ovn-icctl az drain` saved; empty if the option was not set. */
+export const DRAINED_OPTION = zoneOptions.string("ovn-ic-drained");
+/** Whether the controller's IC-SB connection is restricted. The controller publishes it while IC-SB has RBAC. */
+export const RBAC_RESTRICTED_OPTION = zoneOptions.boolean("ovn-ic-rbac-restricted");
+/** The version that ovn-northd publishes. It starts with the OVN release. */
+export const NORTHD_VERSION_OPTION = zoneOptions.string("northd_internal_version");
+/** The largest tunnel key of a local datapath, which ovn-northd publishes. */
+export const MAX_TUNNEL_KEY_OPTION = zoneOptions.string("max_tunid");
+/** Drops the packets that match no ACL. */
+export const DEFAULT_ACL_DROP_OPTION = zoneOptions.boolean("default_acl_drop");
+/** Stops ACLs from dropping packets that conntrack marks as invalid, if it is `false`. */
+export const CT_INVALID_MATCH_OPTION = zoneOptions.string("use_ct_inv_match");
+
+const zoneIds = defineColumn<NBGlobal, "external_ids">("external_ids");
+/** The UUID of IC_NB_Global, which the controller records to detect a replaced database. */
+export const IC_NB_UUID_KEY = zoneIds.string("interconn-nb");
+/** The UUID of IC_SB_Global, which the controller records to detect a replaced database. */
+export const IC_SB_UUID_KEY = zoneIds.string("interconn-sb");
+/** Why the controller cannot work, as a phrase such as `cannot connect to IC-SB: ...`. Absent if it can. */
+export const CONTROLLER_PROBLEM_KEY = zoneIds.string("interconn-problem");
+/** The expiry date of the controller's certificate: ISO 8601, UTC. Absent without TLS. */
+export const CERTIFICATE_EXPIRY_KEY = zoneIds.string("interconn-cert-expiry");
+/** `cron` if the zone runs `ovn-icctl sync --once` periodically instead of a controller. */
+export const CONTROLLER_MODE_KEY = zoneIds.string("interconn-mode");
+/** The seconds between two runs of `sync --once`. Absent if the operator has not stated them. */
+export const CRON_INTERVAL_KEY = zoneIds.string("interconn-cron-interval");
+
+const switchConfig = defineColumn<LogicalSwitch, "other_config">("other_config");
+/** The name of the transit switch that the switch represents. The controller writes it. */
+export const TRANSIT_SWITCH_KEY = switchConfig.string("interconn-ts");
+/** The tunnel key of a switch. The controller copies it from IC-SB. */
+export const SWITCH_TUNNEL_KEY = switchConfig.string("requested-tnl-key");
+/** Enables VXLAN mode in ovn-northd 25.03 and later. Unlike the controller, ovn-northd ignores the value. */
+export const VXLAN_MODE_KEY = switchConfig.boolean("ic-vxlan_mode");
+/** The VNI of the EVPN to which the switch belongs. */
+export const EVPN_VNI_KEY = switchConfig.string("dynamic-routing-vni");
+
+const switchPortOptions = defineColumn<LogicalSwitchPort, "options">("options");
+/** The name of the router port to which a port of type `router` is connected. */
+export const ROUTER_PORT_OPTION = switchPortOptions.string("router-port");
+/** The tunnel endpoint through which a remote port is reached. */
+export const REQUESTED_ENCAP_OPTION = switchPortOptions.string("requested-encap-ip");
+/** The physical network of a port of type `localnet`. */
+export const NETWORK_NAME_OPTION = switchPortOptions.string("network_name");
+/** Enables conntrack for ACLs on a port of type `router`. */
+export const ROUTER_PORT_ACL_OPTION = switchPortOptions.boolean("enable_router_port_acl");
+/** The guaranteed rate of the port, in bit/s. */
+export const MIN_RATE_OPTION = switchPortOptions.string("qos_min_rate");
+/** The maximum rate of the port, in bit/s. */
+export const MAX_RATE_OPTION = switchPortOptions.string("qos_max_rate");
+
+const switchPortIds = defineColumn<LogicalSwitchPort, "external_ids">("external_ids");
+/** Records that the controller, rather than the CMS, has set the port's `requested-encap-ip`. */
+export const ENCAP_MARKER_KEY = switchPortIds.string("ic-encap-ip");
+/** The name that OpenStack shows for the port. Neutron writes it. */
+export const NEUTRON_PORT_NAME_KEY = switchPortIds.string("neutron:port_name");
+
+const portOrRouterOptions = defineColumn<LogicalSwitchPort | LogicalRouterPort | LogicalRouter, "options">(
+  "options",
+);
+/** The tunnel key of a port or router. The controller copies it from IC-SB. */
+export const TUNNEL_KEY_OPTION = portOrRouterOptions.string("requested-tnl-key");
+
+const routerOptions = defineColumn<LogicalRouter, "options">("options");
+/** The chassis to which a gateway router is pinned. */
+export const ROUTER_CHASSIS_OPTION = routerOptions.string("chassis");
+/** The source addresses of load-balanced packets, or `router_ip`. */
+export const FORCED_SNAT_OPTION = routerOptions.string("lb_force_snat_ip");
+/** Enables the exchange of routes with a routing protocol. */
+export const DYNAMIC_ROUTING_OPTION = routerOptions.boolean("dynamic-routing");
+
+const routerIds = defineColumn<LogicalRouter, "external_ids">("external_ids");
+/** The name that OpenStack shows for the router. Neutron writes it. */
+export const NEUTRON_ROUTER_NAME_KEY = routerIds.string("neutron:router_name");
+
+const routerOrPortOptions = defineColumn<LogicalRouter | LogicalRouterPort, "options">("options");
+/** The name of the IC-NB transit router or port that the row represents. The controller writes it. */
+export const TRANSIT_ROUTER_OPTION = routerOrPortOptions.string("interconn-tr");
+/** The comma-separated kinds of routes that are exported to the routing protocol. */
+export const REDISTRIBUTE_OPTION = routerOrPortOptions.string("dynamic-routing-redistribute");
+
+const routerPortOptions = defineColumn<LogicalRouterPort, "options">("options");
+/** The route table for packets that enter through the port. */
+export const ROUTE_TABLE_OPTION = routerPortOptions.string("route_table");
+/** The size in bytes above which the port rejects a packet with an ICMP error. */
+export const GATEWAY_MTU_OPTION = routerPortOptions.string("gateway_mtu");
+/** How packets reach the gateway chassis: `overlay` or `bridged`. */
+export const REDIRECT_TYPE_OPTION = routerPortOptions.string("redirect-type");
+/** Stops ovn-controller from learning dynamic routes at the port. */
+export const NO_DYNAMIC_LEARNING_OPTION = routerPortOptions.boolean("dynamic-routing-no-learning");
+
+const staticRouteOptions = defineColumn<LogicalRouterStaticRoute, "options">("options");
+/** The origin of a learned route. The controller copies it from IC-SB. */
+export const ORIGIN_OPTION = staticRouteOptions.string("origin");
+
+const staticRouteIds = defineColumn<LogicalRouterStaticRoute, "external_ids">("external_ids");
+/** The UUID of the IC-SB route from which the controller has learned the route. */
+export const LEARNED_ROUTE_KEY = staticRouteIds.string("ic-learned-route");
+
+const policyOptions = defineColumn<LogicalRouterPolicy, "options">("options");
+/** The mark that the policy sets on a packet. */
+export const PACKET_MARK_OPTION = policyOptions.string("pkt_mark");
+
+const natOptions = defineColumn<NAT, "options">("options");
+/** Translates addresses without conntrack. */
+export const STATELESS_OPTION = natOptions.boolean("stateless");
+
+const loadBalancerOptions = defineColumn<LoadBalancer, "options">("options");
+/** Translates the packets from backends without conntrack. */
+export const STATELESS_NAT_OPTION = loadBalancerOptions.boolean("use_stateless_nat");
+/** Balances on each chassis instead of on the gateway. */
+export const DISTRIBUTED_OPTION = loadBalancerOptions.boolean("distributed");
+
+const aclOptions = defineColumn<ACL, "options">("options");
+/** Evaluates a `from-lport` ACL after load balancing. */
+export const APPLY_AFTER_LB_OPTION = aclOptions.boolean("apply-after-lb");
+
+const addressSetIds = defineColumn<AddressSet, "external_ids">("external_ids");
+/** Marks an address set that the controller has learned. */
+export const LEARNED_ADDRESS_SET_KEY = addressSetIds.boolean("ic-learnt");
+
+const priorityIds = defineColumn<GatewayChassis | HAChassis, "external_ids">("external_ids");
+/** The priority that `ovn-icctl gateway undrain` restores. */
+export const SAVED_PRIORITY_KEY = priorityIds.string("ovn-ic-saved-priority");
+/** The priority that `ovn-icctl gateway drain` wrote. */
+export const DRAIN_PRIORITY_KEY = priorityIds.string("ovn-ic-drain-priority");
