@@ -9,6 +9,12 @@ import { isAggregateRoute } from "#core/model/route-aggregates";
 import type { ZoneView } from "#core/model/zone-view";
 import { isLinkLocalNexthop, parseAddress } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
+import {
+  DENY_LEARN_OPTION,
+  LEARN_LB_OPTION,
+  ROUTE_ROUTER_KEY,
+  ROUTE_SOURCE_KEY,
+} from "#core/schema/keys/index";
 import type { ActiveController } from "./liveness/liveness.ts";
 import type { LoadedZone } from "./state/deployment-state.ts";
 
@@ -68,19 +74,20 @@ const inferController = memoizePerPass(
 );
 
 /** Checks whether OVN's controller advertised a route before 23.09. */
-export function lacksRouterId({ external_ids: ids }: Route): boolean {
-  return ids.has("nb-id") && !ids.has("lr-id");
+export function lacksRouterId(route: Route): boolean {
+  return ROUTE_SOURCE_KEY.has(route) && !ROUTE_ROUTER_KEY.has(route);
 }
 
 /** OVN's controller advertises a link-local next hop if the transit port has no IPv6 address. */
-export function hasLinkLocalNexthop({ nexthop, external_ids: ids }: Route): boolean {
-  const address = ids.has("nb-id") && nexthop.includes(":") ? parseAddress(nexthop) : null;
+export function hasLinkLocalNexthop(route: Route): boolean {
+  const address =
+    ROUTE_SOURCE_KEY.has(route) && route.nexthop.includes(":") ? parseAddress(route.nexthop) : null;
   return address !== null && isLinkLocalNexthop(address);
 }
 
 /** OVN's controller advertises the discard route of an aggregate like any other static route. */
-function advertisesDiscardRoute({ nb }: ZoneView, { external_ids: ids }: Route): boolean {
-  const source = nb.Logical_Router_Static_Route.get(ids.get("nb-id") ?? "");
+function advertisesDiscardRoute({ nb }: ZoneView, route: Route): boolean {
+  const source = nb.Logical_Router_Static_Route.get(ROUTE_SOURCE_KEY.get(route));
   return source !== undefined && isAggregateRoute(source);
 }
 
@@ -95,7 +102,7 @@ export function describeController({ kind, release }: ZoneController): string {
  * of this project's extensions. Returns undefined if the option is unrelated to interconnection.
  */
 export function getOptionRelease(option: string, table: string): string | null | undefined {
-  return option === "ic-route-deny-learn" && table === "NB_Global" ? null : OPTION_RELEASES.get(option);
+  return option === DENY_LEARN_OPTION.name && table === "NB_Global" ? null : OPTION_RELEASES.get(option);
 }
 
 /** Checks whether a controller supports an option in a table. Returns null if that is unknown. */
@@ -107,7 +114,7 @@ export function supportsOption(
   const since = getOptionRelease(option, table);
   if (since === undefined || since === OLDEST_TESTED_RELEASE || kind === "ovn-ic-tools") return true;
   // Older releases behave as if this option were enabled, so it can be set in preparation for an upgrade.
-  if (option === "ic-route-learn-lb") return true;
+  if (option === LEARN_LB_OPTION.name) return true;
   if (kind === "unknown") return null;
   if (since === null) return false;
   return release === null ? null : getRelease(release) >= since;

@@ -12,6 +12,7 @@ import type { FaultZone, PortFault } from "#core/model/router-link-faults";
 import { hostKeys, isMacKey } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
+import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
 import { listPortFaults } from "./port-faults.ts";
@@ -36,7 +37,7 @@ export function listUnpublishedChanges(owner: FaultZone, name: string): PortFaul
   const published = binding !== undefined && view.isOwnRow(binding) ? readIcLocation(view, name) : null;
   if (published === null) return [createMissingCopyFault(owner, name, "not registered in IC-SB")];
   const faults = compareLocations(owner, name, actual, published, "IC-SB");
-  return view.icSbIndexes.gatewayByZone.has(view.zone ?? "") ? faults : attributeToGateway(faults, actual);
+  return view.icSbIndexes.gatewayByZone.has(view.zone) ? faults : attributeToGateway(faults, actual);
 }
 
 /**
@@ -138,7 +139,7 @@ function readSbLocation(
   chassis: Chassis | undefined,
   addresses: readonly string[],
 ): PortLocation {
-  const tunnelAddresses = hostKeys(chassis?.encaps.flatMap((uuid) => sb.Encap.get(uuid)?.ip ?? []) ?? []);
+  const tunnelAddresses = hostKeys(sb.Encap.follow(chassis?.encaps ?? []).map(({ ip }) => ip));
   return { gateway: chassis?.name ?? "", tunnelAddresses, mac: hostKeys(addresses).find(isMacKey) ?? "" };
 }
 
@@ -146,7 +147,7 @@ function readIcLocation({ icSb, icSbIndexes }: ZoneView, name: string): PortLoca
   const binding = icSbIndexes.portByName.get(name);
   if (binding === undefined) return null;
   const encaps = icSbIndexes.gatewayByName.get(binding.gateway)?.encaps ?? [];
-  const tunnelAddresses = hostKeys(encaps.flatMap((uuid) => icSb.Encap.get(uuid)?.ip ?? []));
+  const tunnelAddresses = hostKeys(icSb.Encap.follow(encaps).map(({ ip }) => ip));
   return { gateway: binding.gateway, tunnelAddresses, mac: hostKeys([binding.address]).find(isMacKey) ?? "" };
 }
 
@@ -190,7 +191,7 @@ export function listMissingPortCauses(
   ls: LogicalSwitch,
   address: Address,
 ): FaultId[] {
-  const transit = ls.other_config.get("interconn-ts");
+  const transit = TRANSIT_SWITCH_KEY.get(ls);
   if (transit === undefined) return [];
   const key = formatAddress(address);
   const routes = sender.view.icSb.Route.index("nexthop")

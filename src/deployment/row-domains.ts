@@ -2,6 +2,7 @@
 import type { RowRef, ZoneView } from "#core/model/index";
 import { defineIndexes } from "#core/model/index";
 import { findPeerRouterPort } from "#core/model/switch-ports";
+import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { RoutingDomain, RoutingDomainMember } from "./routing-domains.ts";
 import { findRoutingDomain } from "./routing-domains.ts";
 import type { DeploymentState } from "./state/deployment-state.ts";
@@ -63,11 +64,11 @@ function listZoneMembers(zone: string, view: ZoneView, { table, uuid }: RowRef):
     rows.map(({ _uuid }): RoutingDomainMember => ({ kind: "router", zone, uuid: _uuid }));
   const listSwitchMembers = (switchUuid = ""): RoutingDomainMember[] => {
     const row = nb.Logical_Switch.get(switchUuid);
-    const name = row?.other_config.get("interconn-ts");
+    const name = TRANSIT_SWITCH_KEY.get(row);
     if (name !== undefined) return [{ kind: "transit-switch", name }];
     return (row?.ports ?? []).flatMap((portUuid) => {
       const port = nb.Logical_Switch_Port.get(portUuid);
-      return toRouters(nbIndexes.routerByPort.find((port && findPeerRouterPort(view, port)?._uuid) ?? ""));
+      return toRouters(nbIndexes.routerByPort.find(port && findPeerRouterPort(view, port)?._uuid));
     });
   };
   const listPortMembers = (port = "") => listSwitchMembers(getIndexes(view).anySwitchByPort.get(port)?._uuid);
@@ -78,11 +79,11 @@ function listZoneMembers(zone: string, view: ZoneView, { table, uuid }: RowRef):
       return [
         ...toRouters(nbIndexes.routerByPort.find(uuid)),
         ...nbIndexes.switchPortByRouterPort
-          .find(nb.Logical_Router_Port.get(uuid)?.name ?? "")
+          .find(nb.Logical_Router_Port.get(uuid)?.name)
           .flatMap(({ _uuid, type }) =>
             type === "router" ? getIndexes(view).anySwitchByPort.find(_uuid) : [],
           )
-          .flatMap((ls) => (ls.other_config.has("interconn-ts") ? listSwitchMembers(ls._uuid) : [])),
+          .flatMap((ls) => (TRANSIT_SWITCH_KEY.has(ls) ? listSwitchMembers(ls._uuid) : [])),
       ];
     case "Logical_Router_Static_Route":
       return toRouters(nbIndexes.routersByRoute.find(uuid));
@@ -95,7 +96,7 @@ function listZoneMembers(zone: string, view: ZoneView, { table, uuid }: RowRef):
     case "BFD":
       return toRouters(
         nbIndexes.routerPortByName
-          .find(nb.BFD.get(uuid)?.logical_port ?? "")
+          .find(nb.BFD.get(uuid)?.logical_port)
           .flatMap(({ _uuid }) => nbIndexes.routerByPort.find(_uuid)),
       );
     case "Logical_Switch":
@@ -103,9 +104,7 @@ function listZoneMembers(zone: string, view: ZoneView, { table, uuid }: RowRef):
     case "Logical_Switch_Port":
       return listPortMembers(uuid);
     case "Port_Binding":
-      return listPortMembers(
-        nbIndexes.switchPortByName.get(sb.Port_Binding.get(uuid)?.logical_port ?? "")?._uuid,
-      );
+      return listPortMembers(nbIndexes.switchPortByName.get(sb.Port_Binding.get(uuid)?.logical_port)?._uuid);
     case "Learned_Route": {
       const datapath = sb.Learned_Route.get(uuid)?.datapath;
       if (datapath === undefined) return [];

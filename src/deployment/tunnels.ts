@@ -7,9 +7,10 @@
 
 import { isIcGateway } from "#core/model/chassis";
 import type { ZoneView } from "#core/model/index";
-import { addressKey, isLocalChassis, isTrue, joinKey, memoizePerPass } from "#core/model/index";
+import { addressKey, isLocalChassis, joinKey, memoizePerPass } from "#core/model/index";
 import { parseAddress } from "#core/net/prefix";
 import type { Gateway } from "#core/schema/ic-sb";
+import { DEFAULT_ENCAP_OPTION, DESTINATION_PORT_OPTION } from "#core/schema/keys/index";
 import type { Chassis, Encap, PortBinding } from "#core/schema/sb";
 import type { ZoneState } from "./state/deployment-state.ts";
 import { isLoaded } from "./state/deployment-state.ts";
@@ -220,7 +221,7 @@ export function usesIpsec({ nb }: ZoneView): boolean {
 /** Lists the distinct encapsulation types that gateways have registered in IC-SB. */
 export function listEncapTypes({ icSb }: ZoneView, gateways: readonly Gateway[]): string[] {
   const encaps = gateways.flatMap(({ encaps }) => encaps);
-  return [...new Set(encaps.flatMap((uuid) => icSb.Encap.get(uuid)?.type ?? []))];
+  return [...new Set(icSb.Encap.follow(encaps).map(({ type }) => type))];
 }
 
 /**
@@ -250,12 +251,12 @@ export function getTunnelOverhead(type: string, address: string, ipsec = false):
  * @param options the options of an Encap row, or of a tunnel interface in Open vSwitch
  */
 export function getTunnelPort(type: string, options: ReadonlyMap<string, string>): number {
-  return Number(options.get("dst_port")) || getEncapType(type).port;
+  return Number(DESTINATION_PORT_OPTION.get({ options })) || getEncapType(type).port;
 }
 
 /** Returns the datapath and port tunnel keys of an SB binding, or null for a row that is missing. */
 export function getTunnelKeys({ sb }: ZoneView, binding: PortBinding | undefined) {
-  const datapath = binding && sb.Datapath_Binding.get(binding.datapath);
+  const datapath = sb.Datapath_Binding.follow(binding?.datapath);
   return {
     datapathKey: datapath === undefined ? null : Number(datapath.tunnel_key),
     portKey: binding === undefined ? null : Number(binding.tunnel_key),
@@ -278,7 +279,7 @@ function findTunnelByNames(zone: string, view: ZoneView, chassis: string, peer: 
 }
 
 function listChassisEncaps({ sb }: ZoneView, { encaps }: Chassis): Encap[] {
-  return encaps.flatMap((uuid) => sb.Encap.get(uuid) ?? []).sort((a, b) => (a.ip < b.ip ? -1 : 1));
+  return sb.Encap.follow(encaps).sort((a, b) => (a.ip < b.ip ? -1 : 1));
 }
 
 /**
@@ -291,7 +292,7 @@ function sharesTransportZone({ transport_zones: a }: Chassis, { transport_zones:
 
 /** Pairs the addresses of one encapsulation type. Open vSwitch rejects a pair of different families. */
 function pairEncaps(type: string, near: readonly Encap[], far: readonly Encap[]) {
-  const isDefault = ({ options }: Encap) => Number(isTrue(options.get("is_default")));
+  const isDefault = (encap: Encap) => Number(DEFAULT_ENCAP_OPTION.get(encap));
   return near
     .filter((local) => local.type === type)
     .sort((a, b) => isDefault(b) - isDefault(a))

@@ -4,14 +4,7 @@
  */
 
 import type { ZoneView } from "#core/model/index";
-import {
-  IC_DATABASES,
-  isTrue,
-  joinKey,
-  listAttachedRouters,
-  nbGlobalRef,
-  switchRef,
-} from "#core/model/index";
+import { IC_DATABASES, joinKey, listAttachedRouters, nbGlobalRef, switchRef } from "#core/model/index";
 import {
   detectNorthdRelease,
   detectSchemaRelease,
@@ -20,12 +13,8 @@ import {
   versionHasBehavior,
 } from "#core/model/releases";
 import type { Route } from "#core/schema/ic-sb";
-import {
-  countDatapaths,
-  evaluateOffers,
-  MAX_VXLAN_DATAPATH_KEYS,
-  VXLAN_MODE_KEY,
-} from "#core/sync/reconcilers/index";
+import { LEARN_LB_OPTION, VXLAN_MODE_KEY } from "#core/schema/keys/index";
+import { countDatapaths, evaluateOffers, MAX_VXLAN_DATAPATH_KEYS } from "#core/sync/reconcilers/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { formatNameList } from "#core/util/summarize-names";
 import { lacksRouterId } from "#deployment/controller-release";
@@ -77,7 +66,7 @@ const checkRouterIds: CompatibilityRule = (zone, release, { deployment, mix }) =
 function listAcceptedOffers({ ic }: DeploymentState, zone: ZoneState, source: ZoneState) {
   const { row } = zone;
   const { portByZone, routeByZone } = ic.icSbIndexes;
-  const switches = new Set(portByZone.find(row?._uuid ?? "").map((port) => port.transit_switch));
+  const switches = new Set(portByZone.find(row?._uuid).map((port) => port.transit_switch));
   const listRouters = (route: Route): string[] => {
     if (!isLoaded(zone)) return [""];
     const { view } = zone;
@@ -88,7 +77,7 @@ function listAcceptedOffers({ ic }: DeploymentState, zone: ZoneState, source: Zo
     });
   };
   return routeByZone
-    .find(source.row?._uuid ?? "")
+    .find(source.row?._uuid)
     .filter((route) => switches.has(route.transit_switch))
     .flatMap((route) => listRouters(route).map((router) => ({ route, router })));
 }
@@ -143,8 +132,8 @@ const checkLoadBalancerRoutes: CompatibilityRule = (zone, release) => {
   if (!isLoaded(zone)) return null;
   const { name, view } = zone;
   const { installed = release } = release;
-  const option = "ic-route-learn-lb";
-  if (installed.has("load-balancer-routes") !== false || isTrue(view.options.get(option))) return null;
+  const option = LEARN_LB_OPTION.name;
+  if (installed.has("load-balancer-routes") !== false || LEARN_LB_OPTION.get(view)) return null;
   const { size } = new Set(listLearnedSources(view).filter(({ origin }) => origin === "loadbalancer"));
   if (size === 0) return null;
   return {
@@ -177,11 +166,11 @@ export const REPORTED_KEY_USAGE = 0.75;
 /** Lists the switches that have `VXLAN_MODE_KEY` although VXLAN mode is off, and the commands that remove the key. */
 export function findUnneededVxlanKeys(zone: string, { nb, vxlanMode }: ZoneView) {
   const switches = nb.Logical_Switch;
-  const marked = vxlanMode ? [] : [...switches].filter((row) => row.other_config.has(VXLAN_MODE_KEY));
+  const marked = vxlanMode ? [] : [...switches].filter((row) => VXLAN_MODE_KEY.has(row));
   return {
     rows: marked.map(switchRef),
     fix: marked.map((row) =>
-      removeKeyFix(zone, switchRef(row), VXLAN_MODE_KEY, uniqueNameOrUuid(row, switches)),
+      removeKeyFix(zone, switchRef(row), VXLAN_MODE_KEY.name, uniqueNameOrUuid(row, switches)),
     ),
   };
 }
@@ -194,7 +183,7 @@ export function describeFutureKeyLimit(zone: string, view: ZoneView): { text: st
   return {
     text:
       `zone ${zone} (ovn-northd ${detectNorthdRelease(view).release}) has ${used} switches and routers, but ovn-northd 25.03 ` +
-      `or later allows only ${MAX_VXLAN_DATAPATH_KEYS} if a switch has other_config:${VXLAN_MODE_KEY}`,
+      `or later allows only ${MAX_VXLAN_DATAPATH_KEYS} if a switch has other_config:${VXLAN_MODE_KEY.name}`,
     hint: "remove the key before ovn-northd is upgraded",
   };
 }
@@ -225,7 +214,7 @@ const checkNewVxlanModeKey: CompatibilityRule = (zone, release, { listWrites }) 
   return {
     harm: "possible",
     text:
-      `${describeZone(zone, release)} sets other_config:${VXLAN_MODE_KEY} on each new transit switch, which limits ` +
+      `${describeZone(zone, release)} sets other_config:${VXLAN_MODE_KEY.name} on each new transit switch, which limits ` +
       `the zone to ${MAX_VXLAN_DATAPATH_KEYS} switches and routers, but it has ${used}`,
     hint: `remove the key from each new transit switch (IC0801), or ${RUN_OWN_CONTROLLER} in ${zone.name}`,
   };

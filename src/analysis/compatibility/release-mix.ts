@@ -6,6 +6,7 @@ import { CONTROLLER_BEHAVIORS } from "#core/model/release-table";
 import type { ControllerBehavior } from "#core/model/releases";
 import { getNorthdVersion, versionHasBehavior } from "#core/model/releases";
 import type { Route } from "#core/schema/ic-sb";
+import { ROUTE_ROUTER_KEY } from "#core/schema/keys/index";
 import { describeController, detectController, lacksRouterId } from "#deployment/controller-release";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
@@ -68,7 +69,7 @@ function detectZoneRelease({ ic }: DeploymentState, zone: ZoneState): ZoneReleas
       runsOwnController: true,
       has: (behavior) => behavior in CONTROLLER_BEHAVIORS,
     };
-  const routes = ic.icSbIndexes.routeByZone.find(row?._uuid ?? "");
+  const routes = ic.icSbIndexes.routeByZone.find(row?._uuid);
   if (isLoaded(zone) && controller?.release != null)
     return refineOvnRelease(zone.view, controller.release, routes);
   const inferFrom = (version: string, description: string) => ({
@@ -77,9 +78,9 @@ function detectZoneRelease({ ic }: DeploymentState, zone: ZoneState): ZoneReleas
     version: null,
   });
   if (routes.some(lacksRouterId)) return inferFrom(VERSION_WITHOUT_ROUTER_ID, "OVN's ovn-ic before 23.09");
-  if (ic.icSbIndexes.portByZone.find(row?._uuid ?? "").some((port) => port.nb_ic_uuid != null))
+  if (ic.icSbIndexes.portByZone.find(row?._uuid).some((port) => port.nb_ic_uuid != null))
     return inferFrom(VERSION_WITH_NB_IC_UUID, "ovn-ic 26.03 or later");
-  const hasRouterIds = routes.some(({ external_ids }) => external_ids.has("lr-id"));
+  const hasRouterIds = routes.some((route) => ROUTE_ROUTER_KEY.has(route));
   return {
     description: hasRouterIds ? "ovn-ic 23.09 or later" : "release unknown",
     version: null,
@@ -110,6 +111,6 @@ function refineOvnRelease(view: ZoneView, version: string, advertised: readonly 
 /** Lists the IC-SB routes that the routers of a zone have learned. */
 export function listLearnedSources({ nb, icSb }: ZoneView): Route[] {
   return [...nb.Logical_Router_Static_Route].flatMap(
-    (row) => icSb.Route.get(getLearnedRouteSource(row) ?? "") ?? [],
+    (row) => icSb.Route.get(getLearnedRouteSource(row)) ?? [],
   );
 }

@@ -12,6 +12,7 @@ import {
 } from "#core/model/index";
 import { findDownBfdSession } from "#core/model/next-hops";
 import type { Route } from "#core/schema/ic-sb";
+import { ROUTE_ROUTER_KEY, ROUTE_SOURCE_KEY, ROUTE_TAG_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { RuleEvaluation } from "#core/sync/reconcilers/index";
 import { evaluateOffers } from "#core/sync/reconcilers/index";
@@ -99,8 +100,7 @@ export function evaluateLearning(
   const isSelected = (router: LogicalRouter) =>
     matchesSelector(to, name, router.name) &&
     ((to?.router ?? null) !== null || !isAdvertisedBy(view, router, route));
-  const found = listAttachedRouters(view, route.transit_switch)
-    .flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? [])
+  const found = view.nb.Logical_Router.follow(listAttachedRouters(view, route.transit_switch))
     .filter(isSelected)
     .flatMap((router) => evaluateLearningAtRouter(zone, router, route, written));
   if (found.length > 0 || to === null) return found;
@@ -130,9 +130,8 @@ function listUnattachedCandidates(
 
 /** Checks whether a router advertises a route. OVN before 23.09 records only the route's source row. */
 function isAdvertisedBy(view: ZoneView, router: LogicalRouter, route: Route): boolean {
-  const { external_ids: ids } = route;
-  if (ids.has("lr-id")) return ids.get("lr-id") === router._uuid;
-  const source = ids.get("nb-id") ?? "";
+  if (ROUTE_ROUTER_KEY.has(route)) return ROUTE_ROUTER_KEY.get(route) === router._uuid;
+  const source = ROUTE_SOURCE_KEY.get(route) ?? "";
   return (
     route.availability_zone === view.zone &&
     (view.nbIndexes.routerByPort.get(source) === router ||
@@ -206,9 +205,10 @@ function createUnattachedResult(
   };
 }
 
-function toRejectedRoute(
-  view: ZoneView,
-  { ip_prefix: prefix, availability_zone: zone, external_ids: ids }: Route,
-): RejectedRoute {
-  return { prefix, routes: view.icSbIndexes.routeByZone.count(zone), tag: ids.get("ic-route-tag") };
+function toRejectedRoute(view: ZoneView, route: Route): RejectedRoute {
+  return {
+    prefix: route.ip_prefix,
+    routes: view.icSbIndexes.routeByZone.count(route.availability_zone),
+    tag: ROUTE_TAG_KEY.get(route),
+  };
 }

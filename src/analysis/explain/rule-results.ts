@@ -82,7 +82,7 @@ export function buildRuleResults(
  * option would be the wrong fix.
  */
 function refineReason(zone: LoadedZone, { reason, decidedBy }: RouteRejection): RouteReason {
-  if (reason === "advertising-off" && isDrained(zone.view.options)) return "zone-drained";
+  if (reason === "advertising-off" && isDrained(zone.view)) return "zone-drained";
   if (decidedBy?.option === undefined) return reason;
   const isSupported = supportsOption(detectController(zone), decidedBy.option, decidedBy.table);
   return isSupported === false ? "option-unsupported" : reason;

@@ -4,6 +4,7 @@ import { getPinnedChassis, listGatewayChassis } from "#core/model/chassis";
 import { listAssignedGateways } from "#core/model/gateways";
 import type { ZoneView } from "#core/model/index";
 import { hasGatewayChassis, hasGatewayDrainRecord, listNatPorts, listRouterPorts } from "#core/model/index";
+import { REQUESTED_CHASSIS_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
 import { listInterconnectionPorts } from "#deployment/resolved-ports";
@@ -65,7 +66,7 @@ export function addGatewayFix(zone: LoadedZone, port: LogicalRouterPort): Fix {
   // The new gateway must take precedence over the port's drained gateways.
   const minimum = (gateways.find(({ isDrained }) => isDrained)?.priority ?? -1) + 1;
   const priority = gateways.length === 0 ? [] : [String(Math.max(lowest - 1, minimum))];
-  const group = view.nb.HA_Chassis_Group.get(port.ha_chassis_group ?? "");
+  const group = view.nb.HA_Chassis_Group.follow(port.ha_chassis_group);
   const argv =
     group === undefined
       ? ["lrp-set-gateway-chassis", port.name, chassis ?? "CHASSIS", ...priority]
@@ -95,8 +96,7 @@ function planNatChanges(view: ZoneView, port: LogicalRouterPort): { natArgs?: st
   if (uplink === undefined)
     return { condition: "the router's NAT rules and load balancers should apply to traffic between zones" };
   if (others.length > 0) return {};
-  const natArgs = router.nat
-    .flatMap((uuid) => view.nb.NAT.get(uuid) ?? [])
+  const natArgs = view.nb.NAT.follow(router.nat)
     .filter((rule) => rule.gateway_port === null && listNatPorts(router, ports, rule).includes(uplink))
     .flatMap(({ _uuid }) => ["--", "set", "NAT", _uuid, `gateway_port=${uplink._uuid}`]);
   return router.load_balancer.length + router.load_balancer_group.length === 0
@@ -117,7 +117,7 @@ export function removeGatewayFix(
   chassis: string,
 ): Fix {
   if (hasSharedGroup(view, port)) return replaceGroupFix(zone, port);
-  const group = view.nb.HA_Chassis_Group.get(port.ha_chassis_group ?? "");
+  const group = view.nb.HA_Chassis_Group.follow(port.ha_chassis_group);
   if (group !== undefined) {
     const record = uniqueNameOrUuid(group, view.nb.HA_Chassis_Group);
     const fix = nbctlFix(zone, ["ha-chassis-group-remove-chassis", record, chassis]);
@@ -150,6 +150,6 @@ export function replaceGatewaysFixes(
 
 /** Suggests pinning a port of type `switch` to a gateway, which the operator must choose. */
 export function requestChassisFix(zone: string, port: string): Fix {
-  const argv = ["set", "Logical_Switch_Port", port, "options:requested-chassis=CHASSIS"];
+  const argv = ["set", "Logical_Switch_Port", port, `options:${REQUESTED_CHASSIS_OPTION.name}=CHASSIS`];
   return { ...nbctlFix(zone, argv), placeholders: ["CHASSIS"] };
 }

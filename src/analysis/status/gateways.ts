@@ -232,7 +232,7 @@ function listZoneGateways(
 
   const view = findView(state);
   const { ic } = deployment;
-  const registered = ic.icSbIndexes.gatewayByZone.find(row?._uuid ?? "");
+  const registered = ic.icSbIndexes.gatewayByZone.find(row?._uuid);
   const drained = view === undefined ? [] : listGatewayDrains(deployment, view);
   const names = new Set([
     ...[...registered, ...drained, ...(view === undefined ? [] : listGatewayChassis(view))].map(
@@ -244,9 +244,7 @@ function listZoneGateways(
     const gateway = registered.find((one) => one.name === name);
     const chassis = view?.sbIndexes.chassisByName.get(name);
     const encaps =
-      gateway?.encaps.flatMap((uuid) => ic.icSb.Encap.get(uuid) ?? []) ??
-      chassis?.encaps.flatMap((uuid) => view?.sb.Encap.get(uuid) ?? []) ??
-      [];
+      (gateway && ic.icSb.Encap.follow(gateway.encaps)) ?? view?.sb.Encap.follow(chassis?.encaps ?? []) ?? [];
     return {
       zone,
       name,

@@ -55,7 +55,7 @@ export function getZoneMode(deployment: DeploymentState, zone: ZoneState): ZoneM
   if (listPeerZones(deployment).includes(zone.name)) return "peer";
   if (!isLoaded(zone) || zone.row === undefined) return "active";
   const { row, view } = zone;
-  if (isDrained(view.options)) return "drained";
+  if (isDrained(view)) return "drained";
   return ic.icSbIndexes.portByZone.has(row._uuid) ? "active" : "unattached";
 }
 

@@ -226,7 +226,7 @@ function locateClient(
   if (target === undefined || first?.kind !== "port") return target ?? null;
   return {
     ...target,
-    chassis: loadedZones.get(target.zone)?.view.sbIndexes.chassisByName.get(first.chassis ?? "") ?? null,
+    chassis: loadedZones.get(target.zone)?.view.sbIndexes.chassisByName.get(first.chassis) ?? null,
   };
 }
 

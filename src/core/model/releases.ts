@@ -2,6 +2,7 @@
  * Compares OVN releases, and detects the release of a zone's ovn-northd. The data is in `release-table.ts`.
  */
 
+import { NORTHD_VERSION_OPTION } from "../schema/keys/index.ts";
 import { compareNatural } from "../util/natural-order.ts";
 import { memoizePerPass } from "./memoize.ts";
 import type { FirstVersions, ReleaseRange } from "./release-table.ts";
@@ -104,8 +105,8 @@ export function detectSchemaRelease(
 }
 
 /** Returns the version of the zone's ovn-northd, such as `23.03.1`, or null if it has not reported one. */
-export function getNorthdVersion({ options }: Pick<ZoneView, "options">): string | null {
-  return /^\d{2}\.\d{2}\.\d+/.exec(options.get("northd_internal_version") ?? "")?.[0] ?? null;
+export function getNorthdVersion(view: Pick<ZoneView, "options">): string | null {
+  return /^\d{2}\.\d{2}\.\d+/.exec(NORTHD_VERSION_OPTION.get(view) ?? "")?.[0] ?? null;
 }
 
 /** Checks whether a zone runs a release that the tables do not describe, and so may support unknown options. */

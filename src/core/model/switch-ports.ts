@@ -2,6 +2,7 @@
 
 import { setHas } from "ovsdb-client-ts";
 import { hostKey, hostKeys } from "../net/port-addresses.ts";
+import { ROUTER_PORT_OPTION } from "../schema/keys/index.ts";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import type { ZoneView } from "./zone-view.ts";
 
@@ -13,9 +14,9 @@ export function findPortSwitch({ nb }: ZoneView, { _uuid }: LogicalSwitchPort): 
 /** Finds the router port that a switch port of type `router` is connected to. */
 export function findPeerRouterPort(
   { nbIndexes }: ZoneView,
-  { type, options }: LogicalSwitchPort,
+  port: LogicalSwitchPort,
 ): LogicalRouterPort | undefined {
-  return type === "router" ? nbIndexes.routerPortByName.get(options.get("router-port") ?? "") : undefined;
+  return port.type === "router" ? nbIndexes.routerPortByName.get(ROUTER_PORT_OPTION.get(port)) : undefined;
 }
 
 /** Checks whether a switch delivers the frames for a router port's MAC to the switch port that leads to it. */
@@ -48,7 +49,7 @@ export function findPortsByAddressKey({ nb }: ZoneView, key: string): readonly L
 
 /** Lists the ports of a logical switch. */
 export function listSwitchPorts({ nb }: ZoneView, { ports }: LogicalSwitch): LogicalSwitchPort[] {
-  return ports.map((uuid) => nb.Logical_Switch_Port.get(uuid)).filter((port) => port !== undefined);
+  return nb.Logical_Switch_Port.follow(ports);
 }
 
 /** Checks whether a switch has a localnet port, which connects it to a physical network. */

@@ -2,12 +2,20 @@
  * The read-only state of one zone: the indexed rows of the four databases, the zone's identity and the servers'
  * schemas. Everything here is derived from rows. `ControllerView` adds the state of a running controller.
  */
+
 import type { Uuid } from "ovsdb-client-ts";
 import type { PrefixList } from "../net/prefix-list.ts";
 import { parsePrefixList } from "../net/prefix-list.ts";
 import { icNb } from "../schema/ic-nb.ts";
 import type { Gateway } from "../schema/ic-sb.ts";
 import { icSb } from "../schema/ic-sb.ts";
+import {
+  IS_INTERCONN_KEY,
+  IS_REMOTE_KEY,
+  PORT_ROUTER_KEY,
+  RBAC_RESTRICTED_OPTION,
+  VXLAN_MODE_OPTION,
+} from "../schema/keys/index.ts";
 import { nb } from "../schema/nb.ts";
 import { sb } from "../schema/sb.ts";
 import type { CountedTables, ReadCounter, RowSource } from "./counted-tables.ts";
@@ -15,7 +23,7 @@ import { createCountedTables } from "./counted-tables.ts";
 import type { DatabaseName, Schemas, TableOf } from "./databases.ts";
 import { createIcNbIndexes, createIcSbIndexes, createNbIndexes, createSbIndexes } from "./indexes.ts";
 import { memoizeByIdentity, memoizePerPass, PassCache } from "./memoize.ts";
-import { OWNER_COLUMN, RBAC_RESTRICTED_OPTION } from "./rbac/index.ts";
+import { OWNER_COLUMN } from "./rbac/index.ts";
 import { createOwnerFilters } from "./row-owners.ts";
 import type { SchemaFeature, ServerSchemas } from "./schema-features.ts";
 import { findUnmetRequirement } from "./schema-features.ts";
@@ -89,7 +97,7 @@ export class ZoneView {
 
   /** Whether RBAC restricts the writes of the zone's controller, according to the option that it last published. */
   get restricted(): boolean {
-    return this.hasRbac && isTrue(this.options.get(RBAC_RESTRICTED_OPTION));
+    return this.hasRbac && RBAC_RESTRICTED_OPTION.get(this);
   }
 
   get identity(): ZoneIdentity {
@@ -111,7 +119,7 @@ export class ZoneView {
   }
 
   protected get rowName(): string {
-    return (this.zone === null ? undefined : this.icSb.Availability_Zone.get(this.zone))?.name ?? "";
+    return this.icSb.Availability_Zone.follow(this.zone)?.name ?? "";
   }
 
   /** Whether another client has renamed this zone's row. */
@@ -153,8 +161,8 @@ export class ZoneView {
   isOwnGateway(gateway: Gateway): boolean {
     const chassis = this.sbIndexes.chassisByName.get(gateway.name);
     if (chassis === undefined) return false;
-    const { other_config: config } = chassis;
-    const isLocal = isTrue(config.get("is-interconn")) && !isTrue(config.get("is-remote"));
+
+    const isLocal = IS_INTERCONN_KEY.get(chassis) && !IS_REMOTE_KEY.get(chassis);
     return (
       isLocal && this.#formatTunnelEndpoints("sb", chassis) === this.#formatTunnelEndpoints("icSb", gateway)
     );
@@ -174,10 +182,9 @@ export class ZoneView {
   #isForeignZone(zone: Uuid<"Availability_Zone">): boolean {
     const ownGateways = this.listOwnGatewaysByZone();
     if (ownGateways.size === 0 || ownGateways.has(zone) || !this.zoneOwnsRows(zone)) return false;
-    const isOwnRouter = (id: string | undefined) =>
-      id !== undefined && this.nb.Logical_Router.get(id) !== undefined;
+    const isOwnRouter = (id: string | undefined) => this.nb.Logical_Router.get(id) !== undefined;
     return ![...this.icSbIndexes.portByZone.find(zone)].some((port) =>
-      isOwnRouter(port.external_ids.get("router-id")),
+      isOwnRouter(PORT_ROUTER_KEY.get(port)),
     );
   }
 
@@ -186,7 +193,7 @@ export class ZoneView {
     database: "sb" | "icSb",
     { encaps }: { readonly encaps: readonly Uuid<"Encap">[] },
   ): string {
-    const rows = encaps.flatMap((uuid) => this[database].Encap.get(uuid) ?? []);
+    const rows = this[database].Encap.follow(encaps);
     return rows
       .map(({ type, ip }) => `${type} ${ip}`)
       .sort()
@@ -221,7 +228,7 @@ export class ZoneView {
 
   /** Whether tunnels between zones use VXLAN, which limits the range of tunnel keys. */
   get vxlanMode(): boolean {
-    const wanted = isTrue(this.icNb.IC_NB_Global.first()?.options.get("vxlan_mode"));
+    const wanted = VXLAN_MODE_OPTION.get(this.icNb.IC_NB_Global.first());
     return wanted && this.icSbIndexes.encapByType.has("vxlan");
   }
 
@@ -250,8 +257,3 @@ export function defineIndexes<I extends object>(create: (view: ZoneView) => I): 
 const getZoneOptions = memoizePerPass(
   (view: ZoneView) => view.nb.NB_Global.first()?.options ?? new Map<string, string>(),
 );
-
-/** Checks whether an option value is `true`, ignoring case. */
-export function isTrue(value: string | undefined): boolean {
-  return value === "true" || value?.toLowerCase() === "true";
-}

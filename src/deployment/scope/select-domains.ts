@@ -1,5 +1,6 @@
 /** Restricts a state to some routing domains. */
-import { getNumericZoneOption } from "#core/model/index";
+
+import { MAX_PORTS_OPTION, MAX_ROUTES_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import { createUnknownNameError } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
@@ -12,14 +13,14 @@ import type { RequestedRowsSource } from "./scoped-database.ts";
 
 /** The zone options that limit the rows of all domains together, and the IC-SB tables that they count. */
 const SHARED_LIMITS = [
-  ["ic-max-ports", "Port_Binding"],
-  ["ic-max-routes", "Route"],
+  [MAX_PORTS_OPTION, "Port_Binding"],
+  [MAX_ROUTES_OPTION, "Route"],
 ] as const;
 
 /** Checks whether a zone has a limit through which one routing domain can affect another. */
 export function hasSharedLimit({ loadedZones }: DeploymentState): boolean {
   return [...loadedZones.values()].some(({ view }) =>
-    SHARED_LIMITS.some(([option]) => getNumericZoneOption(view, option) !== null),
+    SHARED_LIMITS.some(([option]) => option.get(view) !== null),
   );
 }
 
@@ -177,7 +178,9 @@ function findUnknownSwitchError(deployment: DeploymentState, name: string, { icS
     known.includes(name) ||
     icSb.list("Port_Binding", "transit_switch", name).length > 0 ||
     icSb.list("Datapath_Binding", "transit_switch", name).length > 0 ||
-    zones.some(({ nb }) => nb.list("Logical_Switch", "other_config", name, "interconn-ts").length > 0);
+    zones.some(
+      ({ nb }) => nb.list("Logical_Switch", "other_config", name, TRANSIT_SWITCH_KEY.name).length > 0,
+    );
   return exists || !deployment.isAvailable("icNb")
     ? null
     : createUnknownNameError("transit switch or transit router", name, known.sort());
@@ -208,14 +211,14 @@ function findUnknownRouterError(deployment: DeploymentState, text: string, rows:
 function findExceededLimitError({ loadedZones }: DeploymentState, { icSb }: RowCollector) {
   for (const { name, view } of loadedZones.values())
     for (const [option, table] of SHARED_LIMITS) {
-      const limit = getNumericZoneOption(view, option);
+      const limit = option.get(view);
       if (limit === null) continue;
       const owners = (icSb.find(table, null) ?? []).map((row) => row.availability_zone);
       const exceeds = (zone: string) =>
         zone !== view.zone && owners.filter((one) => one === zone).length > limit;
       if ([...new Set(owners)].some(exceeds))
         return new ProblemError(
-          `cannot evaluate a routing domain on its own: the ${option} limit of zone ${name} is exceeded, and all domains share it`,
+          `cannot evaluate a routing domain on its own: the ${option.name} limit of zone ${name} is exceeded, and all domains share it`,
           { hints: ["run the command without --switch and --router"] },
         );
     }

@@ -10,6 +10,7 @@ import type { DatabaseEdit } from "#core/model/database-edit";
 import type { ZoneView } from "#core/model/index";
 import { getLearnedRouteSource, groupByKeys, isLearnedRoute, listStaticRoutes } from "#core/model/index";
 import { isSameNetwork, parseAddress, parsePrefix } from "#core/net/prefix";
+import { ROUTE_ROUTER_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { ForwardingDiff } from "#core/sync/impact/forwarding-state";
 import { hasControllerBehavior } from "#deployment/controller-release";
@@ -83,7 +84,7 @@ function planWithdrawal(
     .flatMap((detachment) =>
       view.icSbIndexes.routeBySwitch.find(detachment.transit).filter((route) => {
         // The router may have been deleted, and releases before 23.09 do not record it.
-        const router = view.nb.Logical_Router.get(route.external_ids.get("lr-id") ?? "");
+        const router = view.nb.Logical_Router.get(ROUTE_ROUTER_KEY.get(route));
         return view.isOwnRow(route) && (router === undefined || includesRouter(detachment, router));
       }),
     );
@@ -103,7 +104,7 @@ function wasLearnedThrough(
   route: LogicalRouterStaticRoute,
   { transit, addresses = [] }: Detachment,
 ): boolean {
-  const source = icSb.Route.get(getLearnedRouteSource(route) ?? "");
+  const source = icSb.Route.get(getLearnedRouteSource(route));
   if (source !== undefined) return source.transit_switch === transit;
   const nexthop = parseAddress(route.nexthop);
   const peers = icSbIndexes.portBySwitch.find(transit).flatMap(({ address }) => address.split(" "));

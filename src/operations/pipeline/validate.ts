@@ -4,7 +4,8 @@
  */
 
 import { findInconsistentZones } from "#analysis/doctor/index";
-import { hasGatewayDrainRecord, IC_NB_UUID_KEY, isIcDatabaseReplaced } from "#core/model/index";
+import { hasGatewayDrainRecord, isIcDatabaseReplaced } from "#core/model/index";
+import { IC_NB_UUID_KEY, TRANSIT_SWITCH_PORT_OPTION } from "#core/schema/keys/index";
 import type { ForwardingDiff, ForwardingEntry, ForwardingState } from "#core/sync/impact/forwarding-state";
 import { summarizeImpact } from "#core/sync/impact/impact";
 import type { RowDescription } from "#core/sync/plan/index";
@@ -49,11 +50,11 @@ function listZonePorts({ ic }: DeploymentState, zone: ZoneState, transit: string
   const { nb, nbIndexes } = zone.view;
   const switchPorts = nbIndexes.switchByTransitSwitch
     .find(transit)
-    .flatMap(({ ports }) => ports.flatMap((uuid) => nb.Logical_Switch_Port.get(uuid) ?? []))
-    .filter(({ type, options }) => type !== "remote" && !options.has("interconn-tsp"));
+    .flatMap(({ ports }) => nb.Logical_Switch_Port.follow(ports))
+    .filter((port) => port.type !== "remote" && !TRANSIT_SWITCH_PORT_OPTION.has(port));
   const peers = nbIndexes.routerByTransitRouter
     .find(transit)
-    .flatMap(({ ports }) => ports.flatMap((uuid) => nb.Logical_Router_Port.get(uuid) ?? []))
+    .flatMap(({ ports }) => nb.Logical_Router_Port.follow(ports))
     .flatMap(({ name }) => [
       ...nbIndexes.switchPortByRouterPort.find(name),
       ...nb.Logical_Router_Port.index("peer").find(name),
@@ -216,7 +217,7 @@ export function findOtherIcNbErrors(deployment: DeploymentState, retiredZones: r
     "the zone previously used a different IC-NB, so the configured IC-NB may belong to another deployment";
   const hint = {
     text: "check the IC-NB remotes; if IC-NB was recreated, run in the zone",
-    argv: ["ovn-nbctl", "remove", "NB_Global", ".", "external_ids", IC_NB_UUID_KEY],
+    argv: ["ovn-nbctl", "remove", "NB_Global", ".", "external_ids", IC_NB_UUID_KEY.name],
   };
   return [...deployment.loadedZones.values()].flatMap(({ name: zone, view }) =>
     !skipped.has(zone) && isIcDatabaseReplaced(view, "icNb") ? { zone, text, hints: [hint] } : [],

@@ -15,6 +15,12 @@ import {
 import type { ControllerBehavior } from "#core/model/releases";
 import { parsePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
+import {
+  BLACKLIST_OPTION,
+  ROUTE_ROUTER_KEY,
+  ROUTE_SOURCE_KEY,
+  ROUTER_PORT_OPTION,
+} from "#core/schema/keys/index";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 import type { RowDescription } from "#core/sync/plan/index";
 import { evaluateOffers } from "#core/sync/reconcilers/index";
@@ -73,7 +79,7 @@ const DIFFERENCES: readonly Difference[] = [
   { behavior: "updates-all-columns", matches: isUnmaintainedUpdate },
   {
     behavior: "registers-port-without-router-port",
-    matches: isRegistrationOf(({ type, options }) => type === "router" && !options.has("router-port")),
+    matches: isRegistrationOf((port) => port.type === "router" && !ROUTER_PORT_OPTION.has(port)),
   },
   { behavior: "registers-switch-ports", matches: isRegistrationOf(({ type }) => type === "switch") },
 ];
@@ -105,14 +111,14 @@ export function isOvnLeftover(zone: LoadedZone, change: Change): boolean {
 
 /** Matches an advertised route on a transit switch on which its zone has no port. */
 function isRouteOfDeletedPort({ uuid }: Change, { view }: LoadedZone): boolean {
-  const route = view.icSb.Route.get(uuid ?? "");
+  const route = view.icSb.Route.get(uuid);
   if (route === undefined) return false;
   return !view.icSbIndexes.portBySwitch.find(route.transit_switch).some((port) => view.isOwnRow(port));
 }
 
 /** Matches a learned route of a router that has no transit port with an address. */
 function isRouteOfDetachedRouter({ uuid }: Change, { view }: LoadedZone): boolean {
-  const route = view.nb.Logical_Router_Static_Route.get(uuid ?? "");
+  const route = view.nb.Logical_Router_Static_Route.get(uuid);
   if (route === undefined) return false;
   return findRoutersByStaticRoute(view, route)
     .flatMap((router) => view.icSbIndexes.portByRouter.find(router._uuid))
@@ -121,7 +127,7 @@ function isRouteOfDetachedRouter({ uuid }: Change, { view }: LoadedZone): boolea
 
 function isPortOfExistingTransitRouter({ uuid }: Change, { view }: LoadedZone): boolean {
   const { icNb, icSb } = view;
-  return icNb.Transit_Router.get(icSb.Port_Binding.get(uuid ?? "")?.nb_ic_uuid ?? "") !== undefined;
+  return icNb.Transit_Router.get(icSb.Port_Binding.get(uuid)?.nb_ic_uuid) !== undefined;
 }
 
 /**
@@ -131,8 +137,8 @@ function isPortOfExistingTransitRouter({ uuid }: Change, { view }: LoadedZone): 
 function isMaintainedLearnedRoute({ table, action, uuid }: Change, zone: LoadedZone): boolean {
   const { view } = zone;
   if (table !== "Logical_Router_Static_Route" || action !== "delete") return false;
-  const row = view.nb.Logical_Router_Static_Route.get(uuid ?? "");
-  const source = row && view.icSb.Route.get(getLearnedRouteSource(row) ?? "");
+  const row = view.nb.Logical_Router_Static_Route.get(uuid);
+  const source = row && view.icSb.Route.get(getLearnedRouteSource(row));
   if (row === undefined || source?.ip_prefix !== row.ip_prefix || source.nexthop !== row.nexthop)
     return false;
   return findRoutersByStaticRoute(view, row)
@@ -147,7 +153,7 @@ function isMaintainedLearnedRoute({ table, action, uuid }: Change, zone: LoadedZ
 /** Matches the deletion of certain routes from IC-SB. */
 function isWithdrawalOf(isSelected: (route: Route) => boolean): Difference["matches"] {
   return ({ table, action, uuid }, { view }) => {
-    const route = table === "Route" && action === "delete" ? view.icSb.Route.get(uuid ?? "") : undefined;
+    const route = table === "Route" && action === "delete" ? view.icSb.Route.get(uuid) : undefined;
     return route !== undefined && isSelected(route);
   };
 }
@@ -182,7 +188,7 @@ function isRegistrationOf(isSelected: (port: LogicalSwitchPort) => boolean): Dif
 function isBlockedByIpv6DenyList({ action, columns }: Change, { view }: LoadedZone): boolean {
   const prefix = action === "insert" ? parsePrefix(String(columns.ip_prefix?.new)) : null;
   if (prefix?.family !== 6) return false;
-  const { prefixes } = getZoneFilter(view, "ic-route-blacklist").list;
+  const { prefixes } = getZoneFilter(view, BLACKLIST_OPTION).list;
   return prefixes.some(({ family, length }) => family === 6 && length <= prefix.length);
 }
 
@@ -193,20 +199,23 @@ function isBlockedByIpv6DenyList({ action, columns }: Change, { view }: LoadedZo
 function isSecondAdvertisement({ table, action, columns }: Change, { view }: LoadedZone): boolean {
   if (table !== "Route" || action !== "insert") return false;
   const [prefix, transitSwitch] = [String(columns.ip_prefix?.new), String(columns.transit_switch?.new)];
-  const router = view.nb.Logical_Router.get(getExternalId(columns, "lr-id"));
+  const router = view.nb.Logical_Router.get(getExternalId(columns, ROUTE_ROUTER_KEY.name));
   if (router === undefined || listTransitPorts(view, router, transitSwitch).length < 2) return false;
   return findIcRoutesOnSwitch(view, transitSwitch, networkKey(prefix)).some((route) => view.isOwnRow(route));
 }
 
 function isDiscardAdvertisement({ table, action, columns }: Change, { view }: LoadedZone): boolean {
   if (table !== "Route" || action !== "insert") return false;
-  return view.nb.Logical_Router_Static_Route.get(getExternalId(columns, "nb-id"))?.nexthop === "discard";
+  return (
+    view.nb.Logical_Router_Static_Route.get(getExternalId(columns, ROUTE_SOURCE_KEY.name))?.nexthop ===
+    "discard"
+  );
 }
 
 /** Matches the deletion of a route that OVN advertises for the discard route of a former aggregate. */
 function isAdvertisedAggregateDiscard({ table, action, uuid }: Change, { view }: LoadedZone): boolean {
-  const route = table === "Route" && action === "delete" ? view.icSb.Route.get(uuid ?? "") : undefined;
-  return isAggregateDiscardRow(view, { uuid: route?.external_ids.get("nb-id") ?? "" });
+  const route = table === "Route" && action === "delete" ? view.icSb.Route.get(uuid) : undefined;
+  return isAggregateDiscardRow(view, { uuid: ROUTE_SOURCE_KEY.get(route) ?? "" });
 }
 
 function getExternalId(columns: Change["columns"], key: string): string {

@@ -44,7 +44,7 @@ function* listControllerCertificates({ zones }: DeploymentState): Generator<Obse
     if (isPeer(state)) continue;
     const { name: zone, dumps, rows, liveness } = state;
     const [global] = rows.nb.table("NB_Global");
-    const until = readControllerStatus(global?.external_ids).certificateExpiry;
+    const until = readControllerStatus(global).certificateExpiry;
     const now = dumps.nb.probe?.timestamp;
     // The date remains in NB after a rollback to OVN's controller.
     if (until === null || now === undefined || liveness.activeController === "ovn") continue;

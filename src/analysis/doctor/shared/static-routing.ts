@@ -24,8 +24,7 @@ export function usesStaticRouting(view: ZoneView, router: LogicalRouter): boolea
 }
 
 function hasTransitReroutePolicy(view: ZoneView, router: LogicalRouter): boolean {
-  return router.policies
-    .flatMap((uuid) => view.nb.Logical_Router_Policy.get(uuid) ?? [])
+  return view.nb.Logical_Router_Policy.follow(router.policies)
     .flatMap((policy) => (policy.action === "reroute" ? resolveRerouteNexthops(view, router, policy) : []))
     .some(({ port }) => isOnTransitSwitch(view, port));
 }
@@ -47,7 +46,7 @@ export function isReachedByStaticRoutes(zone: LoadedZone, { loadedZones }: Deplo
 /** Finds a router that has no route to another zone, because `zone` does not advertise or does not learn routes. */
 export function findMissingRoutes(reason: ReasonCode, zone: LoadedZone, deployment: DeploymentState) {
   const isLearning = reason === "learning-off";
-  if (!isLearning && (reason !== "advertising-off" || isDrained(zone.view.options))) return null;
+  if (!isLearning && (reason !== "advertising-off" || isDrained(zone.view))) return null;
   const { routeByZone, portByZone } = deployment.ic.icSbIndexes;
   for (const peer of deployment.zones.values()) {
     const [from, to] = isLearning ? [zone, peer] : [peer, zone];

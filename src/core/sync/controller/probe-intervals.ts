@@ -2,8 +2,10 @@
  * Sets the inactivity probe interval from `options:ic_probe_interval` in NB_Global and IC_NB_Global. See
  * ovn-nb(5).
  */
+
 import type { DatabaseName } from "#core/model/index";
 import { DATABASE_NAMES } from "#core/model/index";
+import { PROBE_INTERVAL_OPTION } from "#core/schema/keys/index";
 import type { ControllerView } from "../plan/controller-view.ts";
 import type { DatabaseConnections } from "./connections.ts";
 
@@ -36,8 +38,8 @@ export class ProbeIntervalUpdater {
    * may have changed.
    */
   update(view: ControllerView): void {
-    const local = parseProbeInterval(view.options.get("ic_probe_interval"));
-    const ic = parseProbeInterval(view.icNb.IC_NB_Global.first()?.options.get("ic_probe_interval"));
+    const local = parseProbeInterval(PROBE_INTERVAL_OPTION.get(view));
+    const ic = parseProbeInterval(PROBE_INTERVAL_OPTION.get(view.icNb.IC_NB_Global.first()));
     for (const name of DATABASE_NAMES) this.#update(name, name === "nb" || name === "sb" ? local : ic);
   }
 

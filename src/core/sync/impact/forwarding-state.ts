@@ -17,6 +17,7 @@ import {
 import { findTransitSwitchOfRouterPort } from "#core/model/transit-ports";
 import { hostKeys } from "#core/net/port-addresses";
 import { parseNexthop } from "#core/net/prefix";
+import { TRANSIT_ROUTER_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 
 /**
@@ -122,11 +123,11 @@ export function summarizeViews(
 }
 
 function addTransitSwitches(zone: string, { nb }: ZoneView, add: AddEntry): void {
-  for (const { other_config, ports } of nb.Logical_Switch) {
-    const transitSwitch = other_config.get("interconn-ts");
+  for (const ls of nb.Logical_Switch) {
+    const transitSwitch = TRANSIT_SWITCH_KEY.get(ls);
     if (transitSwitch === undefined) continue;
     add({ kind: "switch", zone, name: transitSwitch });
-    for (const { name, type, addresses } of ports.flatMap((uuid) => nb.Logical_Switch_Port.get(uuid) ?? []))
+    for (const { name, type, addresses } of nb.Logical_Switch_Port.follow(ls.ports))
       if (type === "remote")
         add({ kind: "remote-port", zone, name, transitSwitch }, ...hostKeys(addresses).sort());
   }
@@ -136,7 +137,7 @@ function addRouter(zone: string, view: ZoneView, router: LogicalRouter, add: Add
   if (router.enabled === false) return;
   const location = { zone, router: router.name };
   const ports = listRouterPorts(view, router).toSorted((a, b) => (a.name < b.name ? -1 : 1));
-  for (const rule of router.nat.flatMap((uuid) => view.nb.NAT.get(uuid) ?? [])) {
+  for (const rule of view.nb.NAT.follow(router.nat)) {
     const name = `${rule.type} ${rule.external_ip} for ${rule.logical_ip}`;
     for (const port of listNatPorts(router, ports, rule)) {
       const transitSwitch = findTransitSwitchOfRouterPort(view, port);
@@ -149,7 +150,7 @@ function addRouter(zone: string, view: ZoneView, router: LogicalRouter, add: Add
     const transitSwitch = findTransitRouterOfLink(view, port) ?? findTransitSwitchOfRouterPort(view, port);
     return transitSwitch === undefined || port.enabled === false ? [] : { port, transitSwitch };
   });
-  if (router.options.has("interconn-tr"))
+  if (TRANSIT_ROUTER_OPTION.has(router))
     for (const { port, transitSwitch } of links)
       for (const network of port.networks)
         add({ kind: "connected-route", ...location, name: networkKey(network), transitSwitch }, port.name);
@@ -158,9 +159,7 @@ function addRouter(zone: string, view: ZoneView, router: LogicalRouter, add: Add
     view,
     links.map(({ port }) => port),
   );
-  for (const route of router.static_routes.flatMap(
-    (uuid) => view.nb.Logical_Router_Static_Route.get(uuid) ?? [],
-  )) {
+  for (const route of view.nb.Logical_Router_Static_Route.follow(router.static_routes)) {
     const path = findPath(route);
     if (path === null) continue;
     const kind = isLearnedRoute(route) ? "learned-route" : "static-route";
@@ -179,7 +178,7 @@ function addRouter(zone: string, view: ZoneView, router: LogicalRouter, add: Add
       path.peer,
     );
   }
-  for (const policy of router.policies.flatMap((uuid) => view.nb.Logical_Router_Policy.get(uuid) ?? [])) {
+  for (const policy of view.nb.Logical_Router_Policy.follow(router.policies)) {
     if (policy.action !== "reroute") continue;
     for (const nexthop of listPolicyNexthops(policy)) {
       const path = findPath({ nexthop, output_port: null });

@@ -4,10 +4,11 @@
  * local chassis leaves the same kind of gateway behind. The result is therefore used only while another
  * client is reverting this controller's writes.
  */
+
 import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/index";
-import { isTrue } from "#core/model/index";
 import type { Gateway } from "#core/schema/ic-sb";
+import { IS_INTERCONN_KEY } from "#core/schema/keys/index";
 import type { ControllerView } from "../plan/controller-view.ts";
 
 /**
@@ -60,7 +61,7 @@ export class DuplicateZoneDetector {
     // have a gateway with the same name.
     if (this.#view.isOwnGateway(gateway)) return;
     this.#gateways.delete(gateway.name);
-    const ips = gateway.encaps.flatMap((uuid) => icSb.Encap.get(uuid)?.ip ?? []);
+    const ips = icSb.Encap.follow(gateway.encaps).map(({ ip }) => ip);
     this.#gateways.set(gateway.name, { ips, seen: now });
     const [oldest] = this.#gateways.keys();
     if (this.#gateways.size > MAX_TRACKED_GATEWAYS && oldest !== undefined) this.#gateways.delete(oldest);
@@ -77,11 +78,8 @@ export class DuplicateZoneDetector {
     const name = this.#view.zoneName;
     const ownGateways: [string, string[]][] = [];
     for (const chassis of this.#view.sb.Chassis) {
-      if (!isTrue(chassis.other_config.get("is-interconn"))) continue;
-      ownGateways.push([
-        chassis.name,
-        chassis.encaps.flatMap((uuid) => this.#view.sb.Encap.get(uuid)?.ip ?? []),
-      ]);
+      if (!IS_INTERCONN_KEY.get(chassis)) continue;
+      ownGateways.push([chassis.name, this.#view.sb.Encap.follow(chassis.encaps).map(({ ip }) => ip)]);
     }
     return (
       `two deployments use the zone name ${name}: this deployment has ${describeGateways(ownGateways)}, the other has ` +

@@ -3,7 +3,6 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { listMisownedRows } from "#core/model/index";
-import { RBAC_ENABLED_OPTION } from "#core/model/rbac/index";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { expectEventually } from "#test/harness/wait";
 import { listLearnedRoutes, selectRows } from "#test/harness/zones/zones";
@@ -51,10 +50,10 @@ it("renaming, unregistering and restoring a zone keep the owners correct", async
       })),
     );
   await setOwner("az2", "");
-  await sandbox.run("ovn-ic-nbctl", ["remove", "IC_NB_Global", ".", "options", RBAC_ENABLED_OPTION]);
+  await sandbox.run("ovn-ic-nbctl", ["remove", "IC_NB_Global", ".", "options", "ovn-ic-rbac"]);
   expect(await runOvnIc(sandbox, "snapshot", "save", snapshot)).toMatchObject({ status: 0 });
   await setOwner("", "az2");
-  await sandbox.run("ovn-ic-nbctl", ["set", "IC_NB_Global", ".", `options:${RBAC_ENABLED_OPTION}=true`]);
+  await sandbox.run("ovn-ic-nbctl", ["set", "IC_NB_Global", ".", "options:ovn-ic-rbac=true"]);
 
   await nbctl("az2", "set", "NB_Global", ".", 'name=""');
   await settled();
@@ -65,9 +64,7 @@ it("renaming, unregistering and restoring a zone keep the owners correct", async
   await nbctl("az2", "set", "NB_Global", ".", "name=az2");
   const restored = await runOvnIc(sandbox, "snapshot", "restore", snapshot, "--yes");
   expect(await listOwners(), restored.stdout + restored.stderr).toEqual(Array(4).fill("az2,paris"));
-  expect(await sandbox.run("ovn-ic-nbctl", ["get", "IC_NB_Global", ".", "options"])).toContain(
-    RBAC_ENABLED_OPTION,
-  );
+  expect(await sandbox.run("ovn-ic-nbctl", ["get", "IC_NB_Global", ".", "options"])).toContain("ovn-ic-rbac");
 });
 
 it("az adopt repairs the owners after only the Availability_Zone row was renamed", async () => {

@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { listMisownedRows } from "#core/model/index";
-import { RBAC_RESTRICTED_OPTION, reduceSchema, ZONE_ROLE } from "#core/model/rbac/index";
+import { reduceSchema, ZONE_ROLE } from "#core/model/rbac/index";
 import type { Controller } from "#core/sync/controller/index";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { listAdvertisedRoutes, listLearnedRoutes, settle } from "#test/harness/zones/zones";
@@ -14,7 +14,7 @@ import { startRbacZones, waitFor } from "./rbac-zones.ts";
 it("restricted and unrestricted controllers own their rows, until RBAC is lost", async () => {
   const { sandbox, az1, az2, settled, nbctl, errors, problems, denied, listOwners, transact } =
     await startRbacZones();
-  const getOption = ({ view }: Controller) => view.options.get(RBAC_RESTRICTED_OPTION);
+  const getOption = ({ view }: Controller) => view.options.get("ovn-ic-rbac-restricted");
   expect(await listOwners()).toEqual(Array(4).fill("az1,az2"));
   expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
   expect([az1, az2].map(getOption)).toEqual(["false", "true"]);

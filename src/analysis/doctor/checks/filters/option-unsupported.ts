@@ -3,6 +3,7 @@ import { listIgnoredOptions } from "#analysis/explain/index";
 import { removeOptionFix, setOptionFix } from "#analysis/fixes/fixes";
 import type { OptionRef } from "#core/model/index";
 import { toRowRef } from "#core/model/index";
+import { BLACKLIST_OPTION, DENYLIST_OPTION } from "#core/schema/keys/index";
 import type { Fix } from "#core/util/problem";
 import {
   describeController,
@@ -46,10 +47,10 @@ function suggestFixes(zone: LoadedZone, ignored: OptionRef): Fix[] {
   // An IPv6 entry that matches only by prefix length would block unrelated routes.
   const isMisread =
     ignored.value.includes(":") && !hasControllerBehavior(zone, "ipv6-deny-list-matches-address");
-  if (ignored.option !== "ic-route-denylist" || ignored.table !== "NB_Global" || isMisread)
+  if (ignored.option !== DENYLIST_OPTION.name || ignored.table !== "NB_Global" || isMisread)
     return [{ ...remove, condition: "the option is not needed" }];
-  const entries = `${zone.view.options.get("ic-route-blacklist") ?? ""},${ignored.value}`.split(",");
+  const entries = `${BLACKLIST_OPTION.get(zone.view) ?? ""},${ignored.value}`.split(",");
   const merged = new Set(entries.map((entry) => entry.trim()).filter((entry) => entry !== ""));
-  const enforce = setOptionFix(zone, ignored, "ic-route-blacklist", [...merged].join());
+  const enforce = setOptionFix(zone, ignored, BLACKLIST_OPTION.name, [...merged].join());
   return [{ ...enforce, condition: `all routers of the zone should filter ${ignored.value}` }, remove];
 }

@@ -4,6 +4,7 @@ import { icSbctlFix } from "#analysis/fixes/fixes";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { findSwitchForTransitSwitch } from "#core/model/index";
 import type { DatapathBinding } from "#core/schema/ic-sb";
+import { TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import { listKeyOwners } from "#core/sync/plan/index";
 import type { Fix } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -68,7 +69,7 @@ function getOwnerName(
   { icNb }: ZoneView,
   { transit_switch: name, nb_ic_uuid: uuid }: DatapathBinding,
 ): string {
-  return icNb.Transit_Router.get(uuid ?? "")?.name ?? name;
+  return icNb.Transit_Router.get(uuid)?.name ?? name;
 }
 
 /** Checks whether ovn-northd has assigned a datapath its key in every zone. Returns false if a zone was not read. */
@@ -81,7 +82,7 @@ function hasKeyInAllZones({ zones }: DeploymentState, datapath: DatapathBinding)
       const row =
         datapath.type === "transit-router"
           ? [...view.nb.Logical_Router].find(
-              ({ options }) => options.get("interconn-tr") === getOwnerName(view, datapath),
+              (router) => TRANSIT_ROUTER_OPTION.get(router) === getOwnerName(view, datapath),
             )
           : findSwitchForTransitSwitch(view, datapath.transit_switch);
       return getSbDatapathKeys(view).get(row?._uuid ?? "") === Number(datapath.tunnel_key);

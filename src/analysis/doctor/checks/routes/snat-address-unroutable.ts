@@ -15,6 +15,7 @@ import {
 import { listPolicyNexthops, selectOutputPort } from "#core/model/next-hops";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
+import { ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouterPort, NAT } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
 import { listInterconnectionPorts } from "#deployment/resolved-ports";
@@ -32,9 +33,9 @@ export const snatAddressUnroutable: ZoneCheck = {
   predictsLoss: true,
   title: "other zones have no route back to a router's SNAT address",
   *findIn({ name: zone, view }, _planned, deployment) {
-    if (isDrained(view.options)) return;
+    if (isDrained(view)) return;
     for (const router of view.nb.Logical_Router) {
-      const rules = router.nat.flatMap((uuid) => view.nb.NAT.get(uuid) ?? []).filter(isUnconditionalSnat);
+      const rules = view.nb.NAT.follow(router.nat).filter(isUnconditionalSnat);
       if (rules.length === 0) continue;
       const ports = listRouterPorts(view, router);
       for (const transitSwitch of listAttachedTransitSwitches(view, router._uuid))
@@ -87,7 +88,7 @@ function listPeers(
   const peers: Peer[] = [];
   for (const port of ic.icSbIndexes.portBySwitch.find(transitSwitch)) {
     if (port.availability_zone === binding.availability_zone) continue;
-    const view = loadedZones.get(ic.icSb.Availability_Zone.get(port.availability_zone)?.name ?? "")?.view;
+    const view = loadedZones.get(ic.icSb.Availability_Zone.follow(port.availability_zone)?.name ?? "")?.view;
     if (view === undefined) return null;
     const peer = resolveTransitPort(view, port);
     if (peer !== undefined) peers.push({ ...peer, view });
@@ -117,8 +118,7 @@ function listSourceAddresses(
 /** Returns whether a route or a policy can send a packet from any of the peer's ports to a transit port. */
 function mayRouteToTransit({ view, router, routerPort }: Peer, destination: Address): boolean {
   const transitPorts = listInterconnectionPorts(view, router);
-  const isRerouted = router.policies
-    .flatMap((uuid) => view.nb.Logical_Router_Policy.get(uuid) ?? [])
+  const isRerouted = view.nb.Logical_Router_Policy.follow(router.policies)
     .flatMap(listPolicyNexthops)
     .some((nexthop) => selectOutputPort([routerPort], { nexthop, output_port: null }) !== undefined);
   if (isRerouted) return true;
@@ -126,7 +126,7 @@ function mayRouteToTransit({ view, router, routerPort }: Peer, destination: Addr
     const source =
       listPortAddresses(inport).find(({ family }) => family === destination.family) ?? destination;
     const packet = { source, destination, service: null, isReply: true };
-    return lookupRoutes(view, router, packet, inport.options.get("route_table") ?? "").some(
+    return lookupRoutes(view, router, packet, ROUTE_TABLE_OPTION.get(inport) ?? "").some(
       ({ port }) => port !== null && transitPorts.includes(port),
     );
   });

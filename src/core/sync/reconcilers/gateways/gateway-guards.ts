@@ -15,6 +15,7 @@ import type { Address } from "#core/net/prefix";
 import { isLoopback, isUnicast, parseAddress, unmapIpv4 } from "#core/net/prefix";
 import { prefixListMatches } from "#core/net/prefix-list";
 import type { Gateway, Encap as IcEncap } from "#core/schema/ic-sb";
+import { ENCAP_FILTER_OPTION, MAX_GATEWAYS_OPTION } from "#core/schema/keys/index";
 import type { Chassis } from "#core/schema/sb";
 import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { Plan } from "#core/sync/plan/index";
@@ -24,11 +25,9 @@ import { warnInvalidFilterEntries } from "../shared/rejection.ts";
 import { describeReservation, listAddressReservations } from "./chassis-reservations.ts";
 import { findLocalChassisByAddress, getGatewayIndexes, isRemoteChassis } from "./tables.ts";
 
-export const ENCAP_FILTER_OPTION = "ic-encap-filter";
-
 export const GATEWAY_QUOTA = new Quota<Gateway>({
   resource: "gateways",
-  option: "ic-max-gateways",
+  option: MAX_GATEWAYS_OPTION,
   countRows: (view, zone) => view.icSbIndexes.gatewayByZone.count(zone),
   listRows: (view, zone) => view.icSbIndexes.gatewayByZone.find(zone),
   identityColumns: ["name"],
@@ -113,7 +112,7 @@ function findFilterProblem(view: ZoneView, plan: Plan, { ip }: TunnelEndpoint): 
   if (passesEncapFilter(view, plan, parseAddress(ip))) return null;
   return {
     reason: "encap-filter",
-    text: `is not in NB_Global.options:${ENCAP_FILTER_OPTION}`,
+    text: `is not in NB_Global.options:${ENCAP_FILTER_OPTION.name}`,
     decidedBy: zoneOptionRef(view, ENCAP_FILTER_OPTION),
   };
 }
@@ -161,10 +160,7 @@ export function findGatewaysByTunnelAddress(
 export function findGatewaysAffectedByChassis(view: ZoneView, change: RowChange<Chassis>): string[] {
   if (!isColumnChanged(change, "encaps") && !isColumnChanged(change, "other_config")) return [];
   const uuids = oldAndNewRows(change).flatMap((row) => [...row.encaps]);
-  return findGatewaysByTunnelAddress(
-    view,
-    uuids.flatMap((uuid) => view.sb.Encap.get(uuid) ?? []),
-  );
+  return findGatewaysByTunnelAddress(view, view.sb.Encap.follow(uuids));
 }
 
 /**
@@ -219,8 +215,5 @@ export function findChassisByTunnelAddress(view: ZoneView, encaps: readonly Pick
 export function findChassisAffectedByGateway(view: ZoneView, change: RowChange<Gateway>): string[] {
   if (!isColumnChanged(change, "encaps") && !isColumnChanged(change, "availability_zone")) return [];
   const uuids = oldAndNewRows(change).flatMap((row) => [...row.encaps]);
-  return findChassisByTunnelAddress(
-    view,
-    uuids.flatMap((uuid) => view.unfilteredIcSb.Encap.get(uuid) ?? []),
-  );
+  return findChassisByTunnelAddress(view, view.unfilteredIcSb.Encap.follow(uuids));
 }

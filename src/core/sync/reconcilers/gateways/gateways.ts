@@ -3,8 +3,9 @@
  * `is-remote` set for each gateway in another zone. Work keys are chassis or gateway names.
  */
 import type { RowRef, ZoneView } from "#core/model/index";
-import { icGatewayRef, isOptionChanged, isTrue, oldAndNewRows, STRICT_OPTION } from "#core/model/index";
+import { icGatewayRef, isOptionChanged, oldAndNewRows } from "#core/model/index";
 import type { Gateway, Encap as IcEncap } from "#core/schema/ic-sb";
+import { ENCAP_FILTER_OPTION, IS_INTERCONN_KEY, IS_REMOTE_KEY, STRICT_OPTION } from "#core/schema/keys/index";
 import type { Chassis, Encap } from "#core/schema/sb";
 import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { Plan, Reconciler } from "#core/sync/plan/index";
@@ -20,7 +21,6 @@ import {
 } from "./chassis-reservations.ts";
 import {
   checkTunnelAddress,
-  ENCAP_FILTER_OPTION,
   findChassisAffectedByGateway,
   findChassisByTunnelAddress,
   findGatewaysAffectedByChassis,
@@ -115,7 +115,7 @@ export const gatewayReconciler: Reconciler = {
 function shouldReclaim(view: ControllerView, plan: Plan, gateway: Gateway): boolean {
   const chassis = view.sbIndexes.chassisByName.get(gateway.name);
   if (!view.isReassigned(gateway) || chassis === undefined || isRemoteChassis(chassis)) return false;
-  if (!isTrue(chassis.other_config.get("is-interconn"))) return false;
+  if (!IS_INTERCONN_KEY.get(chassis)) return false;
   reportReclaimedRow(view, plan, icGatewayRef(gateway), gateway, `Chassis ${chassis.name} is local`);
   return true;
 }
@@ -141,9 +141,8 @@ function planLocalGateway(
   chassis: Chassis | undefined,
   gateway: Gateway | undefined,
 ): void {
-  const wanted =
-    chassis !== undefined && isTrue(chassis.other_config.get("is-interconn")) ? chassis : undefined;
-  const encaps = (wanted?.encaps ?? []).flatMap((uuid) => view.sb.Encap.get(uuid) ?? []);
+  const wanted = chassis !== undefined && IS_INTERCONN_KEY.get(chassis) ? chassis : undefined;
+  const encaps = view.sb.Encap.follow(wanted?.encaps ?? []);
   if (wanted !== undefined && encaps.length === 0) {
     warnNoEncap(plan, chassisRef(wanted));
     return;
@@ -157,7 +156,7 @@ function planLocalGateway(
     return;
   }
   const why = `gateways: Chassis ${wanted.name} has is-interconn`;
-  const current = (gateway?.encaps ?? []).flatMap((uuid) => view.icSb.Encap.get(uuid) ?? []);
+  const current = view.icSb.Encap.follow(gateway?.encaps ?? []);
   const possible = filterSupportedEncaps(view, plan, "icSb", encaps, chassisRef(wanted));
   if (possible.length === 0) return;
   const free = possible.filter(
@@ -203,7 +202,7 @@ function planLocalGateway(
  */
 function keepsStoppedGateway(view: ZoneView, gateway: Gateway): boolean {
   if (!view.hasRbac || !isChassisNameReserved(view, gateway.name)) return false;
-  const encaps = gateway.encaps.flatMap((uuid) => view.icSb.Encap.get(uuid) ?? []);
+  const encaps = view.icSb.Encap.follow(gateway.encaps);
   return encaps.every(({ ip }) => findLocalChassisByAddress(view, ip) === undefined);
 }
 
@@ -221,7 +220,7 @@ function planRemoteChassis(view: ZoneView, plan: Plan, gateway: Gateway, chassis
     });
     return;
   }
-  const encaps = gateway.encaps.flatMap((uuid) => view.icSb.Encap.get(uuid) ?? []);
+  const encaps = view.icSb.Encap.follow(gateway.encaps);
   if (encaps.length === 0) {
     warnNoEncap(plan, icGatewayRef(gateway));
     return;
@@ -237,7 +236,7 @@ function planRemoteChassis(view: ZoneView, plan: Plan, gateway: Gateway, chassis
   }
   const usable = filterSupportedEncaps(view, plan, "sb", allowed, subject);
   if (usable.length === 0) return;
-  const current = (chassis?.encaps ?? []).flatMap((uuid) => view.sb.Encap.get(uuid) ?? []);
+  const current = view.sb.Encap.follow(chassis?.encaps ?? []);
   const uuids = usable.map((encap) => {
     const same = current.find((candidate) => isSameEncap(candidate, encap));
     const columns = { type: encap.type, ip: encap.ip, options: encap.options, chassis_name: gateway.name };
@@ -255,7 +254,7 @@ function planRemoteChassis(view: ZoneView, plan: Plan, gateway: Gateway, chassis
       {
         keys: [""],
         columns: { name: gateway.name, hostname: gateway.hostname, encaps: uuids },
-        mapKeys: { other_config: { "is-remote": "true" } },
+        mapKeys: { other_config: { [IS_REMOTE_KEY.name]: "true" } },
         why,
       },
     ],
