@@ -132,10 +132,7 @@ export function inspectDeployment(
   const collect = (check: DoctorCheck, findings: Iterable<Finding>, canClear = false) => {
     for (const finding of findings) {
       const problem = toProblem(check, finding);
-      if (
-        deployment.zones.get(problem.zone ?? "")?.kind === "ignored" &&
-        check !== registry.zoneNotRegistered
-      )
+      if (deployment.zones.get(problem.zone)?.kind === "ignored" && check !== registry.zoneNotRegistered)
         continue;
       if (finding.verboseOnly === true && !verbose) continue;
       const pending = canClear ? (finding.pending ?? [problem.id]) : [];

@@ -31,7 +31,7 @@ export function findChangeCause(
   { kind, zone: name, change }: Pick<ResourceDiff, "kind" | "zone" | "change">,
   resource: ResourceChange,
 ): ChangeCause | null {
-  const zone = deployment.zones.get(name ?? "");
+  const zone = deployment.zones.get(name);
   if (change !== "removed" || resource.prefix === undefined || !isLoaded(zone)) return null;
   const network = networkKey(resource.prefix);
   if (kind === "advertised route")

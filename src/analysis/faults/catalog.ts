@@ -291,7 +291,7 @@ export function suggestFaultFixes(
 ): readonly Fix[] {
   const entry = FAULT_CATALOG[cause];
   if (entry.verdict !== "broken") return [];
-  const zone = zones.get(name ?? "");
+  const zone = zones.get(name);
   if (row === undefined) return [{ zone: null, argv: ["ovn-icctl", "reachability"] }];
   const fixes = isLoaded(zone) && entry.fix ? entry.fix(zone, row) : [];
   return fixes.length > 0 ? fixes : [showRowFix(name, row)];

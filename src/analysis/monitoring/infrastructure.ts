@@ -53,7 +53,7 @@ interface DatabaseState extends Pick<DatabaseLiveness, "members" | "toleratedFai
 /** Lists the configured databases. `toleratedFailures` is null unless a database is a working cluster. */
 export function listDatabaseStates(deployment: DeploymentState): DatabaseState[] {
   const configured = [...listDatabases(deployment)].filter(
-    ({ zone, reading }) => reading.remote !== null && deployment.zones.get(zone ?? "")?.kind !== "ignored",
+    ({ zone, reading }) => reading.remote !== null && deployment.zones.get(zone)?.kind !== "ignored",
   );
   return configured.map((database) => {
     const { zone, reading } = database;

@@ -67,7 +67,7 @@ export function attributeProblems(
   const isSymptom = ({ code, zone, rows }: DoctorProblem) => {
     const check = getCheck(code);
     if (check.awaits !== undefined && (failedZones.has(zone) || failedZones.has(null))) return true;
-    const state = unscoped.zones.get(zone ?? "");
+    const state = unscoped.zones.get(zone);
     if (check.dependsOnGateway !== true || state === undefined) return false;
     return rows.some(({ uuid }) => getPortsOfFailedGateways(unscoped)(state).has(uuid));
   };

@@ -235,7 +235,7 @@ function traceFrom(
   from: TraceOrigin | null,
   start: Pick<TraceState, "packet" | "lookups"> & Partial<TraceState>,
 ): TraceState[] {
-  const zone = deployment.zones.get(from?.zone ?? "");
+  const zone = deployment.zones.get(from?.zone);
   if (from === null || !isLoaded(zone)) return [];
   const trace: TraceState = {
     zone,
@@ -324,8 +324,7 @@ function buildPacketPaths(
       !trace.packet.isReply &&
       path.obstacles.length === 1 &&
       found[0]?.cause === "leaves-ovn";
-    const usesPeer =
-      findReceivingPeer(trace) !== null || isPeer(deployment.zones.get(trace.steps[0]?.zone ?? ""));
+    const usesPeer = findReceivingPeer(trace) !== null || isPeer(deployment.zones.get(trace.steps[0]?.zone));
     if (usesPeer && path.verdict === "reachable") return { ...path, verdict: "peer" as const };
     return isExternal ? { ...path, verdict: "external" as const } : path;
   };

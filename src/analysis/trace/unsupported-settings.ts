@@ -77,7 +77,7 @@ const UNUSABLE_PORT_KINDS: readonly FaultKind[] = [
 
 /** Checks whether a fault stops a router's only port to other zones, so that no setting can bypass it. */
 export function isolatesRouter({ loadedZones }: DeploymentState, { cause, zone, row }: Fault): boolean {
-  const view = loadedZones.get(zone ?? "")?.view;
+  const view = loadedZones.get(zone)?.view;
   if (!view || row === undefined || !UNUSABLE_PORT_KINDS.includes(cause)) return false;
   const link = view.nb.Logical_Switch_Port.get(row.uuid);
   const uuid = (link && findPeerRouterPort(view, link)?._uuid) ?? row.uuid;

@@ -80,6 +80,12 @@ export interface IgnoredZone extends ConfiguredZoneProperties {
   readonly reason: IgnoredZoneReason;
 }
 
+/** Zones, keyed by name. */
+export interface ZonesByName<Z extends ZoneState> extends ReadonlyMap<string, Z> {
+  /** Returns undefined for a missing name, such as the zone of a finding about the IC databases. */
+  get(name: string | null | undefined): Z | undefined;
+}
+
 /** Why a zone is ignored. */
 export type IgnoredZoneReason = "decommissioned" | "unselected";
 
@@ -116,9 +122,9 @@ export class DeploymentState {
   /** @internal A view of the IC databases only. An unavailable database is empty. */
   readonly ic: ZoneView;
   /** All zones that are registered or configured, keyed by name and in sorted order. */
-  readonly zones: ReadonlyMap<string, ZoneState>;
+  readonly zones: ZonesByName<ZoneState>;
   /** @internal The zones of kind `loaded`, in the same order. */
-  readonly loadedZones: ReadonlyMap<string, LoadedZone>;
+  readonly loadedZones: ZonesByName<LoadedZone>;
 
   /** @throws ProtocolError or SchemaError if a dump does not match the schema of its database. */
   constructor(dumps: DeploymentDumps);
@@ -184,7 +190,7 @@ export class DeploymentState {
   }
 
   /** @internal Returns the named zone, unless it is a peer or does not exist. */
-  findConfiguredZone(name: string): ConfiguredZone | undefined {
+  findConfiguredZone(name: string | null): ConfiguredZone | undefined {
     const zone = this.zones.get(name);
     return zone?.kind === "peer" ? undefined : zone;
   }

@@ -123,7 +123,7 @@ async function reachesBeyondScope(session: ChangeSession, { edits }: ChangeReque
     const rows =
       database === "icNb" || database === "icSb"
         ? deployment.rows[database]
-        : deployment.findConfiguredZone(zone ?? "")?.rows[database];
+        : deployment.findConfiguredZone(zone)?.rows[database];
     const isInScope = ({ table, uuid, old }: (typeof changes)[number]) =>
       isDomainTable(database, table) &&
       (old === null || (rows && getTable(rows, table).get(uuid)) !== undefined);

@@ -76,7 +76,7 @@ function listConfiguredTransits(
   zoneName: string | null,
   rows: readonly RowDescription[],
 ): string[] {
-  const zone = deployment.zones.get(zoneName ?? "");
+  const zone = deployment.zones.get(zoneName);
   if (zone === undefined) return [];
   const uuids = new Set(rows.map(({ uuid }) => uuid));
   const isZoneWide = rows.some(({ table }) => table === "NB_Global");

@@ -87,7 +87,7 @@ export function predictPathEffects(
 
 /** Checks whether the cause is a policy from which kube-ovn exempts a new route. The simulation omits kube-ovn. */
 function awaitsKubeOvn({ loadedZones }: DeploymentState, { zone, row }: PathCause): boolean {
-  const nb = loadedZones.get(zone ?? "")?.view.nb;
+  const nb = loadedZones.get(zone)?.view.nb;
   const policy = nb?.Logical_Router_Policy.get(row?.uuid);
   if (nb === undefined || policy === undefined) return false;
   return [...nb.Logical_Router].some(

@@ -86,7 +86,7 @@ export function listUnrestorablePorts(snapshot: DeploymentState, live: Deploymen
   const { icSb, icNbIndexes } = snapshot.ic;
   const bindings = [...icSb.Port_Binding].sort((a, b) => (a.logical_port < b.logical_port ? -1 : 1));
   return bindings.flatMap(({ logical_port: port, transit_switch: transitSwitch, availability_zone }) => {
-    const saved = snapshot.zones.get(icSb.Availability_Zone.follow(availability_zone)?.name ?? "");
+    const saved = snapshot.zones.get(icSb.Availability_Zone.follow(availability_zone)?.name);
     // The controllers recreate the ports that IC-NB declares.
     const isZonePort =
       icNbIndexes.transitSwitchByName.has(transitSwitch) && !icNbIndexes.transitSwitchPortByName.has(port);

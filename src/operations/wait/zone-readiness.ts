@@ -225,7 +225,7 @@ export class ZoneReadiness implements ZoneResults {
     const deployment = new DeploymentState(
       await dumpDeployment({ ...this.#endpoints, zones: [zone] }, options),
     );
-    const loaded = deployment.loadedZones.get(zone.name ?? "");
+    const loaded = deployment.loadedZones.get(zone.name);
     if (loaded === undefined) {
       const reason = listUnavailableDatabases(deployment)[0]?.reason ?? "its name has changed";
       return { state: "unknown", text: `cannot check zone ${zone.name} for pending changes: ${reason}` };

@@ -44,7 +44,7 @@ export function canMakeProgress(
  * Without a stated interval, the change is never overdue.
  */
 export function getCronAllowance({ loadedZones }: DeploymentState, zone: string | null): number {
-  const global = loadedZones.get(zone ?? "")?.view.nb.NB_Global.first();
+  const global = loadedZones.get(zone)?.view.nb.NB_Global.first();
   const seconds = Number(CRON_INTERVAL_KEY.get(global));
   return seconds > 0 ? 2 * seconds * 1000 : Number.POSITIVE_INFINITY;
 }

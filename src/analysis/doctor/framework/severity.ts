@@ -33,7 +33,7 @@ export function waitsForCron(
   { awaits }: DoctorCheck,
   { problem, pending }: Detection,
 ): boolean {
-  const controller = zones.get(problem.zone ?? "")?.liveness.activeController;
+  const controller = zones.get(problem.zone)?.liveness.activeController;
   return awaits === "controller" && controller === "cron" && pending.length > 0;
 }
 

@@ -12,7 +12,7 @@ import { holdsZoneLock, listCronJobOptions } from "../shared/zone-liveness.ts";
  */
 export function selectSupportedFixes({ zones }: DeploymentState, fixes: readonly Fix[]): Fix[] {
   return fixes.flatMap((fix) => {
-    const zone = zones.get(fix.zone ?? "");
+    const zone = zones.get(fix.zone);
     if (zone !== undefined && isSyncOnceFix(fix) && holdsZoneLock(zone))
       return controllerStatusFix(zone.name);
     if (isSyncOnceFix(fix) && zone?.liveness.activeController === "cron")

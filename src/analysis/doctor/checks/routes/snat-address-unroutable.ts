@@ -88,7 +88,7 @@ function listPeers(
   const peers: Peer[] = [];
   for (const port of ic.icSbIndexes.portBySwitch.find(transitSwitch)) {
     if (port.availability_zone === binding.availability_zone) continue;
-    const view = loadedZones.get(ic.icSb.Availability_Zone.follow(port.availability_zone)?.name ?? "")?.view;
+    const view = loadedZones.get(ic.icSb.Availability_Zone.follow(port.availability_zone)?.name)?.view;
     if (view === undefined) return null;
     const peer = resolveTransitPort(view, port);
     if (peer !== undefined) peers.push({ ...peer, view });
