@@ -58,7 +58,7 @@ export function detectController({ view, liveness }: LoadedZone): ZoneController
 const inferController = memoizePerPass(
   (view: ZoneView, activeController: NonNullable<ActiveController> | "none"): ZoneController => {
     if (activeController === "ovn-ic-tools") return { kind: activeController, release: null };
-    const routes = view.zone === null ? [] : view.icSbIndexes.routeByZone.find(view.zone);
+    const routes = view.icSbIndexes.routeByZone.find(view.zone);
     const isOld = routes.some(lacksRouterId);
     const isWrittenByOvn = (route: Route) =>
       hasLinkLocalNexthop(route) || advertisesDiscardRoute(view, route);

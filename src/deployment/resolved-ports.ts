@@ -81,7 +81,7 @@ export function findConnectedRouterPort(
   name: string,
 ): LogicalRouterPort | undefined {
   const peer = ROUTER_PORT_OPTION.get(nbIndexes.switchPortByName.get(name));
-  return peer === undefined ? undefined : nbIndexes.routerPortByName.get(peer);
+  return nbIndexes.routerPortByName.get(peer);
 }
 
 /**

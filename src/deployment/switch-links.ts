@@ -71,7 +71,9 @@ export function findOriginalPort(
   if (port.type !== "remote") return { view, port };
   const owner = findView(findPortOwner(deployment, port.name));
   const own = owner?.nbIndexes.switchPortByName.get(port.name);
-  return owner == null || own === undefined || own.type === "remote" ? undefined : { view: owner, port: own };
+  return owner === undefined || own === undefined || own.type === "remote"
+    ? undefined
+    : { view: owner, port: own };
 }
 
 /**

@@ -16,9 +16,7 @@ import type { ZoneState } from "./state/deployment-state.ts";
 import { isLoaded } from "./state/deployment-state.ts";
 
 const ETHERNET_HEADER_BYTES = 14;
-
 const IP_HEADER_BYTES = { 4: 20, 6: 40 } as const;
-
 /**
  * The header, IV, trailer and ICV of ESP in transport mode with AES-GCM (RFC 4106), which ovs-monitor-ipsec
  * configures. The largest packet needs no padding if the underlay's MTU is a multiple of 4.

@@ -33,7 +33,6 @@ export interface ReleaseMix {
 
 /** The versions that stand for a controller whose rows show only on which side of a change it is. */
 const VERSION_WITHOUT_ROUTER_ID = "23.06.0";
-
 const VERSION_WITH_NB_IC_UUID = "26.03.0";
 
 /** Detects the releases that a deployment runs. For a zone that was not read, the evidence is its rows in IC-SB. */
@@ -60,7 +59,6 @@ function createOvnRelease(version: string): ZoneRelease {
 
 function detectZoneRelease({ ic }: DeploymentState, zone: ZoneState): ZoneRelease {
   const { row, liveness } = zone;
-
   const controller = isLoaded(zone) ? detectController(zone) : null;
   if ((controller?.kind ?? liveness.activeController) === "ovn-ic-tools")
     return {

@@ -112,7 +112,6 @@ function listUnknowns(deployment: DeploymentState, { zones }: ReleaseMix, target
 function describeActivatedOptions({ loadedZones }: DeploymentState, target: string): string[] {
   return [...loadedZones.values()].flatMap((zone) => {
     const { name } = zone;
-
     const activated = listIgnoredOptions(zone).filter(({ option, table }) =>
       supportsOption({ kind: "ovn", release: target }, option, table),
     );

@@ -203,7 +203,7 @@ export const RESOURCE_KINDS: readonly ResourceKind[] = [
   defineKind("transit router", "icNb", "Transit_Router", toNamedResource),
   ...ZONE_OWNED_KINDS,
   defineKind("learned route", "nb", "Logical_Router_Static_Route", (route, deployment, zone) => {
-    const view = zone === null ? undefined : deployment.loadedZones.get(zone)?.view;
+    const view = deployment.loadedZones.get(zone)?.view;
     if (!view || !isLearnedRoute(route)) return [];
     const { ip_prefix: prefix, nexthop } = route;
     return findRoutersByStaticRoute(view, route).map(({ name: router }) => ({

@@ -212,7 +212,6 @@ function createRejectedResult(
   rejection: RouteRejection,
 ): AdvertisedCandidate {
   const { name, view } = zone;
-
   const checks = buildRuleResults(zone, [evaluateRegistration(view), { rule: "transit-port", rejection }], {
     prefix,
   });

@@ -16,7 +16,7 @@ import {
 import { findOutputPort } from "#core/model/next-hops";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { parseAddress } from "#core/net/prefix";
-import { ControllerView } from "#core/sync/plan/controller-view";
+import { getDryRunView } from "#core/sync/plan/controller-view";
 import type { HeldRoute } from "#core/sync/reconcilers/index";
 import { listHeldRoutes } from "#core/sync/reconcilers/index";
 import { getOrCreate } from "#core/util/maps";
@@ -286,7 +286,7 @@ function findHeldRoutes(
     .filter((zone) => detectController(zone).kind !== "ovn")
     .flatMap(({ name: zone, view }) =>
       listHeldRoutes(
-        ControllerView.forDryRun(view),
+        getDryRunView(view),
         network,
         [...domain.listRoutes(network)],
         domain

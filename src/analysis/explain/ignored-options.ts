@@ -37,7 +37,6 @@ export const omitIgnoredOptions = memoizeByIdentity((deployment: DeploymentState
       zones[deployment.getConfigIndex(name)] = { ...rows, nb: removeOptions(rows.nb, ignored) };
   }
   const excluded = new Set([...deployment.zones.keys()].filter((name) => !deployment.loadedZones.has(name)));
-
   const isSame = zones.every((rows, i) => rows === deployment.rows.zones[i]);
   return isSame ? deployment : new DeploymentState(deployment.dumps, { ...deployment.rows, zones }, excluded);
 });

@@ -17,10 +17,12 @@ import type { FaultZone } from "#core/model/router-link-faults";
 import { hostKey } from "#core/net/port-addresses";
 import { isDefaultRoute, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import {
+  ADVERTISE_DEFAULT_OPTION,
   BLACKLIST_OPTION,
   DENY_ADVERTISE_OPTION,
   DENY_LEARN_OPTION,
   DENYLIST_OPTION,
+  LEARN_DEFAULT_OPTION,
   NO_DYNAMIC_LEARNING_OPTION,
 } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
@@ -90,7 +92,6 @@ export function showRowFix(zone: string | null, { database, table, uuid, name }:
 }
 
 const NORTHD_HOST = "the ovn-northd host";
-
 const CONTROLLER_HOST = "the ovn-ic host";
 
 /**
@@ -253,7 +254,8 @@ export function denyRouteFixes(
   const network = parseRoutePrefix(prefix);
   if (network === null) return [];
   if (isDefaultRoute(network)) {
-    const fix = setOptionFix(zone, nbGlobalRef(view), `ic-route-${direction}-default`, "false");
+    const option = direction === "adv" ? ADVERTISE_DEFAULT_OPTION : LEARN_DEFAULT_OPTION;
+    const fix = setOptionFix(zone, nbGlobalRef(view), option.name, "false");
     const verb = direction === "adv" ? "advertise" : "learn";
     return [{ ...fix, condition: `no router in the zone needs to ${verb} a default route` }];
   }

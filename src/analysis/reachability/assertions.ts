@@ -27,7 +27,6 @@ import { decodeAddress, encodePrefix } from "./packets/encoding.ts";
  * - `invalid`: a zone or router does not exist.
  */
 export const ASSERTION_STATES = ["violated", "invalid", "unknown", "undecided", "satisfied"] as const;
-
 /** The result of an assertion. `ASSERTION_STATES` describes the values. */
 type AssertionState = (typeof ASSERTION_STATES)[number];
 
@@ -83,7 +82,6 @@ export function describeAssertionResult({ key, state, reason }: AssertionResult)
 }
 
 const SATISFIED: AssertionOutcome = { state: "satisfied" };
-
 const UNDECIDED: AssertionOutcome = { state: "undecided" };
 
 interface LocatedEnd extends AssertedEnd {

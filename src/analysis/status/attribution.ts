@@ -31,7 +31,6 @@ export interface AttributedProblem {
 
 /** The groups of checks, and the tables, that describe components which all tenants share. */
 const SHARED_GROUPS = new Set(["gateways", "zones", "servers"]);
-
 const SHARED_TABLES = new Set(["NB_Global", "Availability_Zone", "Chassis", "Gateway", "Encap"]);
 
 /** A conflict involves two domains. A finding about more of them has a common cause. */

@@ -229,7 +229,6 @@ function listZoneGateways(
   ports: readonly ListedTransitPort[],
 ): ListedGateway[] {
   const { name: zone, row } = state;
-
   const view = findView(state);
   const { ic } = deployment;
   const registered = ic.icSbIndexes.gatewayByZone.find(row?._uuid);

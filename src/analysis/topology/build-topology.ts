@@ -67,7 +67,6 @@ function buildZone(
   const { icSb, icSbIndexes } = deployment.ic;
   const zone = deployment.zones.get(name);
   const row = zone?.row;
-
   const view = findView(zone);
   const rows = row === undefined ? [] : [...icSbIndexes.gatewayByZone.find(row._uuid)];
   const suffix = view && usesIpsec(view) ? " with IPsec" : "";

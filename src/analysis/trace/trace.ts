@@ -40,7 +40,6 @@ export const TRACE_VERDICTS = [
   "external",
   "peer",
 ] as const;
-
 /** The result of a trace. `TRACE_VERDICTS` describes the values. */
 export type TraceVerdict = (typeof TRACE_VERDICTS)[number];
 

@@ -24,7 +24,7 @@ interface CachedResults {
 /** The number of functions that are memoized per pass. Each of them is identified by its position. */
 let functionCount = 0;
 
-/** The memoized values of one view. */
+/** The memoized values of one zone's rows. */
 export class PassCache {
   #entries: (CachedResults | undefined)[] | null = null;
 
@@ -62,7 +62,7 @@ function getOrCreateMap<K>(map: Map<K, unknown>, key: K): Map<CacheKey, unknown>
 const NO_ARGUMENT = "";
 
 /**
- * Memoizes `compute` for the duration of one reconciliation pass. The cache key consists of the view and up
+ * Memoizes `compute` for the duration of one reconciliation pass. The cache key consists of the view's cache and up
  * to two other arguments. Outside a pass, nothing is cached.
  *
  * @example const listPorts = memoizePerPass((view: ZoneView, router: LogicalRouter) => ...);

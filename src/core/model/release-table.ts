@@ -1,5 +1,6 @@
 /**
- * The differences between OVN releases. `releases.ts` applies them to a zone.
+ * The differences between OVN releases. `releases.ts` applies them to a zone's ovn-northd, and
+ * `src/deployment/controller-release.ts` to its controller.
  *
  * Behavior does not follow the release number, because each stable branch receives fixes: 24.03.9 has fixes that
  * 25.03.0 lacks.

@@ -62,8 +62,7 @@ export function resolveTransitPort(view: ZoneView, binding: IcPortBinding): Tran
   if (router === undefined || switchPort?.type !== "router") return undefined;
   const parentSwitch = view.nbIndexes.switchByPort.get(switchPort._uuid);
   if (TRANSIT_SWITCH_KEY.get(parentSwitch) !== binding.transit_switch) return undefined;
-  const name = ROUTER_PORT_OPTION.get(switchPort);
-  const routerPort = name === undefined ? undefined : view.nbIndexes.routerPortByName.get(name);
+  const routerPort = view.nbIndexes.routerPortByName.get(ROUTER_PORT_OPTION.get(switchPort));
   if (routerPort === undefined) return undefined;
   return { binding, transitSwitch: binding.transit_switch, routerPort, router };
 }

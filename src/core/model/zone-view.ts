@@ -2,7 +2,6 @@
  * The read-only state of one zone: the indexed rows of the four databases, the zone's identity and the servers'
  * schemas. Everything here is derived from rows. `ControllerView` adds the state of a running controller.
  */
-
 import type { Uuid } from "ovsdb-client-ts";
 import type { PrefixList } from "../net/prefix-list.ts";
 import { parsePrefixList } from "../net/prefix-list.ts";
@@ -161,7 +160,6 @@ export class ZoneView {
   isOwnGateway(gateway: Gateway): boolean {
     const chassis = this.sbIndexes.chassisByName.get(gateway.name);
     if (chassis === undefined) return false;
-
     const isLocal = IS_INTERCONN_KEY.get(chassis) && !IS_REMOTE_KEY.get(chassis);
     return (
       isLocal && this.#formatTunnelEndpoints("sb", chassis) === this.#formatTunnelEndpoints("icSb", gateway)

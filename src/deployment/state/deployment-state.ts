@@ -350,6 +350,7 @@ const getUnavailableDatabases = memoizeByIdentity(
   },
 );
 
+/** Checks whether a zone is registered but not configured. */
 export function isPeer(zone: ZoneState | undefined): zone is PeerZone {
   return zone?.kind === "peer";
 }
@@ -363,7 +364,7 @@ export function isLoaded(zone: ZoneState | undefined): zone is LoadedZone {
   return zone?.kind === "loaded";
 }
 
-/** Returns the rows of a loaded zone, for a result that is also meaningful without them. */
+/** Returns the view of a loaded zone, for a result that is also meaningful without the zone's rows. */
 export function findView(zone: ZoneState | undefined): ZoneView | undefined {
   return isLoaded(zone) ? zone.view : undefined;
 }

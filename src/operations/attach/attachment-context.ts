@@ -42,7 +42,7 @@ export async function resolveAttachmentContext(
     await session.domains?.addAll();
   const { router, zone = inferZone(session, router, selectZone) } = link;
   const nb = session.openZone("nb", zone);
-  const sb = session.deployment().loadedZones.get(zone)?.view ? session.openZone("sb", zone) : null;
+  const sb = session.deployment().loadedZones.has(zone) ? session.openZone("sb", zone) : null;
   return {
     session,
     zone,

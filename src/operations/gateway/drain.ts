@@ -348,7 +348,6 @@ function resolveGateway(
   const { zones, ic } = session.deployment();
   const gateways = [...zones.values()].flatMap((zone) => {
     const { row } = zone;
-
     const view = findView(zone);
     const rows =
       view === undefined

@@ -105,7 +105,6 @@ function buildRequest(
       continue;
     }
     const { view } = state;
-
     const specs = new Map(
       manifests.map((manifest) => [getManifestName(manifest), manifest.zones?.[zone] ?? {}]),
     );

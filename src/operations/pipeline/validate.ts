@@ -174,9 +174,7 @@ export function listAffectedZones(
 /** Reports that the effect of a change on a zone is unknown, because the zone's databases were not read. */
 export function createUnreadableZoneError(zone: ZoneState): Problem {
   const { name } = zone;
-
   const dumps = isPeer(zone) ? [] : [zone.dumps.nb, zone.dumps.sb];
-
   const unreachable = dumps.flatMap((dump) =>
     isDatabaseDump(dump) || dump.remote === null ? [] : describeUnreachable(dump),
   );

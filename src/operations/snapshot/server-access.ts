@@ -5,7 +5,7 @@ import type { AnyRow, Atom, CopySource, DatabaseSchema, Datum, OvsSchema, Uuid }
 import type { IcDatabaseName } from "#core/model/index";
 import { DATABASE_LABELS, IC_DATABASES, IC_GLOBAL_TABLES, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { ZONE_ROLE } from "#core/model/rbac/index";
-import { RBAC_ENABLED_OPTION } from "#core/schema/keys/index";
+import { RBAC_ENABLED_OPTION, RBAC_LISTENER_KEY } from "#core/schema/keys/index";
 import type { Problem } from "#core/util/problem";
 import { isDefaultValue } from "../pipeline/index.ts";
 import { parseListener } from "../rbac/probe-listener.ts";
@@ -82,7 +82,7 @@ export function planAccess(
   const savedRestricted = listSaved("Connection").filter(isRestricted);
   const hadRbac =
     savedRestricted.length > 0 ||
-    listSaved(IC_GLOBAL_TABLES[saved.database]).some(({ options }) => hasMarker(options));
+    listSaved(IC_GLOBAL_TABLES[saved.database]).some(({ options }) => hasKey(options, RBAC_ENABLED_OPTION));
   const describeRbacFault = () => {
     if (!supportsRbac) return "its schema lacks the RBAC tables";
     const hasPermissions = ({ permissions }: AnyRow) => !isDefaultValue(permissions ?? null);
@@ -138,11 +138,12 @@ export function listRbacSteps(plans: Readonly<Record<IcDatabaseName, AccessPlan>
 
 const getTarget = ({ target }: AnyRow): string => String(target);
 const isTls = (listener: AnyRow): boolean => parseListener(getTarget(listener))?.method === "pssl";
-const hasMarker = (map: Datum | undefined): boolean =>
-  map instanceof Map && map.has(RBAC_ENABLED_OPTION.name);
+const hasKey = (map: Datum | undefined, key: { readonly name: string }): boolean =>
+  map instanceof Map && map.has(key.name);
 
 /** Whether a listener is meant for restricted zones. The marker remains if a schema conversion removes the role. */
-const isRestricted = ({ role, external_ids }: AnyRow): boolean => Boolean(role) || hasMarker(external_ids);
+const isRestricted = ({ role, external_ids }: AnyRow): boolean =>
+  Boolean(role) || hasKey(external_ids, RBAC_LISTENER_KEY);
 
 /** Returns the port of a listener, or its whole target if it has no fixed port. */
 function getPort(listener: AnyRow): string | number {

@@ -18,20 +18,14 @@ import type { WaitResult, ZoneResults } from "./wait-conditions.ts";
 
 /** The pause between two rounds of probes. OVSDB does not report when another client acquires a lock. */
 const ROUND_INTERVAL_MS = 500;
-
 /** The pause while all zones are ready, and only other conditions are unmet. */
 const READY_ROUND_INTERVAL_MS = 5000;
-
 /** The limits of a probe's timeout. A slower component is reported, and then found by a later round. */
 const MIN_PROBE_TIMEOUT_MS = 1000;
-
 const MAX_PROBE_TIMEOUT_MS = 5000;
-
 /** The limits of the backoff between two increments in one zone. Each increment makes every chassis write. */
 const MIN_INCREMENT_BACKOFF_MS = 1000;
-
 const MAX_INCREMENT_BACKOFF_MS = 30_000;
-
 /** The pause before a failed write test is repeated. */
 const WRITE_TEST_INTERVAL_MS = 5000;
 

@@ -38,7 +38,6 @@ import { findZonePaths } from "./zone-paths.ts";
 
 /** The default name of the router that kube-ovn creates in every zone. */
 const KUBE_OVN_ROUTER = "ovn-cluster";
-
 const KUBE_OVN_HINT =
   "set auto-route to false in kube-ovn's ovn-ic-config ConfigMap; this also stops route learning";
 
@@ -153,7 +152,7 @@ export async function undrainZone(
   return applyChange(session, buildRequest, options);
 }
 
-/** Returns `NB_Global.options`. The result is empty if the zone's NB was not read. */
+/** Returns undefined if the zone's NB was not read. */
 function findNbGlobal(deployment: DeploymentState, zone: string): NBGlobal | undefined {
   const [global] = deployment.findConfiguredZone(zone)?.rows.nb.table("NB_Global") ?? [];
   return global;

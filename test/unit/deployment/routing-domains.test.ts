@@ -7,7 +7,6 @@ import type { Zone } from "./tenant-deployment.ts";
 import { buildTenants, getRouterUuid, TenantDeployment } from "./tenant-deployment.ts";
 
 const router = (zone: string, name: string) => ({ kind: "router", zone, uuid: getRouterUuid(name) }) as const;
-
 const transitSwitch = (name: string) => ({ kind: "transit-switch", name }) as const;
 
 /** Formats a domain. A router of a zone that was not read is in parentheses. */
@@ -41,9 +40,7 @@ interface Case {
 }
 
 const SEPARATE = ["ts-a az1/a", "ts-b az1/b"];
-
 const JOINED = ["ts-a ts-b az1/a az1/b"];
-
 const connectBothInAz2 = (deployment: TenantDeployment) =>
   deployment.connect("az2", "c", "ts-a").connect("az2", "c", "ts-b");
 

@@ -13,7 +13,6 @@ import {
 import { DeploymentFixture } from "../analysis/doctor/deployment-fixture.ts";
 
 type Mutation = (fixture: DeploymentFixture) => unknown;
-
 type ZoneSb = "az1.sb" | "az2.sb";
 
 /**

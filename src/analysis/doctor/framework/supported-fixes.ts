@@ -17,7 +17,6 @@ export function selectSupportedFixes({ zones }: DeploymentState, fixes: readonly
       return controllerStatusFix(zone.name);
     if (isSyncOnceFix(fix) && zone?.liveness.activeController === "cron")
       return { ...fix, argv: [...fix.argv, ...listCronJobOptions(zone)] };
-
     const [, verb, table = "", , setting = ""] = fix.argv;
     const option = /^options:([^=]+)=/.exec(setting)?.[1];
     if (!isLoaded(zone) || verb !== "set" || option === undefined) return fix;

@@ -1,7 +1,7 @@
 import { isRejectionEnforced, UNUSABLE_ROUTE_REASONS } from "#analysis/explain/index";
 import type { DatabaseName, Diagnostic, RouteReason, RowRef, ZoneView } from "#core/model/index";
 import { isRouteReason, joinKey, normalizeRouteName } from "#core/model/index";
-import { ControllerView } from "#core/sync/plan/controller-view";
+import { getDryRunView } from "#core/sync/plan/controller-view";
 import type { RowDescription } from "#core/sync/plan/index";
 import { describeRows, omitHeldDeletions, planFullPass } from "#core/sync/plan/index";
 import { RECONCILERS } from "#core/sync/reconcilers/index";
@@ -64,7 +64,7 @@ export function dryRunZone(zone: LoadedZone): ZoneDryRun {
   };
   // Plan as if this zone's controller held the IC-SB lock. The result then also includes changes that are
   // made only by the leader.
-  const planner = ControllerView.forDryRun(view);
+  const planner = getDryRunView(view);
   const transactions = planFullPass(planner, RECONCILERS, {
     warn: keep,
     finding: keep,

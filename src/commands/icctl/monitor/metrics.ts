@@ -169,7 +169,7 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
   series.gauge("ovn_ic_overdue_changes", ["az"], () => {
     const changes = groupByKeys(read().health.overdueChanges, ({ zone }) => [zone ?? ""]);
     const zones = new Set([
-      ...listZones().filter((zone) => read().deployment.loadedZones.get(zone)?.view),
+      ...listZones().filter((zone) => read().deployment.loadedZones.has(zone)),
       ...changes.keys(),
     ]);
     return ifEvaluated([...zones].map((az) => [{ az }, changes.get(az)?.length ?? 0] as const));

@@ -1,6 +1,6 @@
 /** The input to reconcilers: a zone's rows, and the state that only a running or simulated controller has. */
 import type { TableKey, ZoneOwnedRow, ZoneSources } from "#core/model/index";
-import { ZoneView } from "#core/model/index";
+import { memoizeByIdentity, ZoneView } from "#core/model/index";
 import type { ZoneIdentity } from "#core/model/zone-identity";
 import { NO_IDENTITY } from "#core/model/zone-identity";
 import type { ZoneViewOptions } from "#core/model/zone-view";
@@ -71,11 +71,6 @@ export class ControllerView extends ZoneView {
   constructor(sources: ZoneSources, context: ReconcileContext, options: ZoneViewOptions = {}) {
     super(sources, { identity: NO_IDENTITY, ...options });
     this.#context = context;
-  }
-
-  /** Creates a view for planning a zone's changes without a scheduler. It shares the memoized values of `view`. */
-  static forDryRun({ sources, identity, passCache }: ZoneView): ControllerView {
-    return new ControllerView(sources, DEFAULT_CONTEXT, { identity, passCache });
   }
 
   get leader(): boolean {
@@ -159,3 +154,9 @@ export class ControllerView extends ZoneView {
     this.currentIdentity = NO_IDENTITY;
   }
 }
+
+/** Returns the view in which a zone's changes are planned without a scheduler. It shares the cache of `view`. */
+export const getDryRunView = memoizeByIdentity(
+  ({ sources, identity, passCache }: ZoneView) =>
+    new ControllerView(sources, DEFAULT_CONTEXT, { identity, passCache }),
+);

@@ -4,7 +4,6 @@
  * local chassis leaves the same kind of gateway behind. The result is therefore used only while another
  * client is reverting this controller's writes.
  */
-
 import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/index";
 import type { Gateway } from "#core/schema/ic-sb";

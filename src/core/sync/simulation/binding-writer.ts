@@ -1,5 +1,4 @@
 /** Writes the SB rows that ovn-northd would create. */
-
 import type { Transaction, Uuid } from "ovsdb-client-ts";
 import type { Schemas, ZoneView } from "#core/model/index";
 import { getDatapathNbUuid } from "#core/model/index";
@@ -25,7 +24,6 @@ export class BindingWriter {
   constructor({ view, databases }: SimulatedZone) {
     this.#view = view;
     this.#transaction = databases.sb.transaction();
-
     this.#datapaths = new Map(
       [...view.sb.Datapath_Binding].map((row) => [getDatapathNbUuid(row) ?? "", row._uuid]),
     );

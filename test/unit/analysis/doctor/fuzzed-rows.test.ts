@@ -24,7 +24,6 @@ import { generateInitialRows } from "#test/unit/core/sync/reconcilers/random/ini
 import { RandomSource } from "#test/unit/core/sync/reconcilers/random/random-source";
 
 const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
-
 /** Number of values to mutate in each deployment. */
 const CHANGES = 25;
 
@@ -46,11 +45,8 @@ const TEXTS = [
   "true,false,",
   "x".repeat(5000),
 ];
-
 const NUMBERS: readonly JsonValue[] = [0, -1, 65_536, 16_777_216, 9_223_372_036_854_775_807n];
-
 const DANGLING_UUID = ["uuid", "00000000-0000-4000-8000-00000000dead"];
-
 /** Values that are invalid for most or all columns. */
 const MALFORMED_VALUES: readonly JsonValue[] = [
   null,

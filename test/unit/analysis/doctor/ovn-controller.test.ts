@@ -12,15 +12,11 @@ import { DeploymentFixture } from "./deployment-fixture.ts";
 
 const buildOvnDeployment = (release: string) =>
   new DeploymentFixture().runOvnController("az1", release).runOvnController("az2", release);
-
 const diagnose = ({ dumps }: DeploymentFixture) =>
   runChecks(new DeploymentState(dumps), DOCTOR_CHECKS).problems;
-
 const listCodes = (fixture: DeploymentFixture) => diagnose(fixture).map(({ code }) => code);
-
 const explain = ({ dumps }: DeploymentFixture, text = "10.0.2.0/24") =>
   formatRouteVerdict(explainRoute(new DeploymentState(dumps), { text, from: null, to: null }));
-
 const LEARNED = "10.0.2.0/24 is learned by az1/lr1.";
 
 function detect({ dumps }: DeploymentFixture) {

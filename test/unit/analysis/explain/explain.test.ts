@@ -6,7 +6,7 @@
  */
 import { expect, test } from "vitest";
 import type { RuleResult } from "#analysis/explain/index";
-import { ControllerView } from "#core/sync/plan/controller-view";
+import { getDryRunView } from "#core/sync/plan/controller-view";
 import type { Reconciler } from "#core/sync/plan/index";
 import { planFullPass } from "#core/sync/plan/index";
 import { RECONCILERS } from "#core/sync/reconcilers/index";
@@ -30,9 +30,7 @@ import { OperationConverter } from "#test/unit/core/sync/reconcilers/random/oper
 import { RandomSource } from "#test/unit/core/sync/reconcilers/random/random-source";
 
 const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
-
 const CHANGES = 15;
-
 /** The maximum number of fixes to try per deployment. */
 const MAX_FIXES = 4;
 
@@ -65,9 +63,7 @@ class RandomDeployment {
     for (let i = 0; i < 10; i++) {
       const deployment = toDeploymentState(this.#world);
       const view = [...deployment.loadedZones.values()][0]?.view;
-      const transactions = view
-        ? planFullPass(ControllerView.forDryRun(view), planners, { leader: true })
-        : [];
+      const transactions = view ? planFullPass(getDryRunView(view), planners, { leader: true }) : [];
       if (transactions.length === 0) return deployment;
       for (const { database, parts } of transactions)
         for (const { operations } of parts)

@@ -14,7 +14,6 @@ export const gatewayMissing: DeploymentCheck = {
     const { gatewayByZone } = ic.icSbIndexes;
     for (const zone of zones.values()) {
       const { name, row } = zone;
-
       const view = findView(zone);
       if (row === undefined || gatewayByZone.has(row._uuid)) continue;
       // Skip a zone that owns no rows in IC-SB, because check IC0207 reports it.

@@ -184,8 +184,7 @@ export function getGatewayColumns(
  * has no binding for the port's peer.
  */
 export function findPeerRouterId(view: ZoneView, southbound: PortBinding): string | undefined {
-  const peerName = PEER_OPTION.get(southbound);
-  const peer = peerName === undefined ? undefined : view.sbIndexes.portByName.get(peerName);
+  const peer = view.sbIndexes.portByName.get(PEER_OPTION.get(southbound));
   return peer && findRouterIdByDatapath(view, peer.datapath);
 }
 

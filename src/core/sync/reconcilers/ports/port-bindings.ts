@@ -376,7 +376,7 @@ function buildLocalColumns(
 ) {
   const isRouter = port.type === "router";
   const peerName = PEER_OPTION.get(southbound);
-  const peer = peerName === undefined ? undefined : view.sbIndexes.portByName.get(peerName);
+  const peer = view.sbIndexes.portByName.get(peerName);
   const bound = isRouter
     ? findRedirectBinding(view, peerName ?? ROUTER_PORT_OPTION.get(port) ?? "")
     : southbound;

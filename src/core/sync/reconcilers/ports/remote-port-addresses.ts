@@ -56,10 +56,6 @@ interface AddressConflict {
   readonly address: string;
 }
 
-function isAddressCheckEnabled(view: ZoneView): boolean {
-  return ADDRESS_CHECK_OPTION.get(view);
-}
-
 /**
  * Checks another zone's port for an address conflict on a switch. If the check is enabled, also rejects an
  * invalid address, because a conflict cannot be ruled out for it. Returns null if the port is allowed.
@@ -70,7 +66,7 @@ export function checkPortAddress(
   binding: IcPortBinding,
   on: LogicalSwitch,
 ): Rejection | null {
-  const shouldReject = isAddressCheckEnabled(view);
+  const shouldReject = ADDRESS_CHECK_OPTION.get(view);
   if (shouldReject && !isValidAddress(binding.address)) {
     plan.reject(describeInvalidAddress(binding, "ignoring the port"));
     return { reason: "port-address-invalid", decidedBy: zoneOptionRef(view, ADDRESS_CHECK_OPTION) };
@@ -171,9 +167,9 @@ export function findRemotePortsByAddress(view: ZoneView, addresses: readonly str
 export function findRemotePortsSharingAddress(view: ZoneView, ports: readonly LogicalSwitchPort[]): string[] {
   const addresses = ports.flatMap((port) => {
     const name = port.type === "router" ? ROUTER_PORT_OPTION.get(port) : undefined;
-    const routerPort = name === undefined ? undefined : view.nbIndexes.routerPortByName.get(name);
+    const routerPort = view.nbIndexes.routerPortByName.get(name);
     return [
-      ...(port.type === "remote" && isAddressCheckEnabled(view)
+      ...(port.type === "remote" && ADDRESS_CHECK_OPTION.get(view)
         ? hostKeys(port.addresses)
         : listLocalPortAddresses(port)),
       ...(routerPort === undefined ? [] : hostKeys([routerPort.mac, ...routerPort.networks])),

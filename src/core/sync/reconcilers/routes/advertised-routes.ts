@@ -239,7 +239,6 @@ function describeWithdrawal(
   const name = `${route.ip_prefix} via ${route.nexthop} on ${route.transit_switch}`;
   const off = checkAdvertisingEnabled(view);
   if (off !== null) return `${name} is ${describeRejection(off)}`;
-
   // Several routers may have the prefix, and one router may have several ports on the switch.
   const ofRouter = found.filter(
     ({ routeTable, source, port }) =>

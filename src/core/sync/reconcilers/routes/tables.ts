@@ -1,5 +1,4 @@
 /** Indexes and monitor conditions of the route reconcilers. */
-
 import type { RowChange, RowOf, ZoneView } from "#core/model/index";
 import {
   defineIndexes,
