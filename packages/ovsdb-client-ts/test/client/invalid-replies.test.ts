@@ -16,6 +16,9 @@ import { schema } from "../session/helpers.ts";
 /** Generous timeout for a busy machine. The slowest case takes two probe intervals. */
 const TIMEOUT_MS = 12_000;
 
+/** The shortest probe interval that the client accepts. */
+const PROBE_INTERVAL_MS = 1000;
+
 const MAX_MESSAGE_BYTES = 64 * 1024;
 
 /** Replacements for the server's reply. */
@@ -45,6 +48,8 @@ interface Request {
   readonly is: (method: string, params: readonly JsonValue[]) => boolean;
   /** Makes the connected client send the request. Not needed for requests sent while connecting. */
   readonly send?: (client: Client) => Promise<unknown>;
+  /** Whether the request is an inactivity probe. */
+  readonly isProbe?: boolean;
   /**
    * Selects requests that the server must reject with an "unknown method" error. The proxy causes the error
    * by renaming the method.
@@ -124,7 +129,7 @@ const REQUESTS: Readonly<Record<string, Request>> = {
     reported: isRejected,
   },
   // Any reply to a probe shows that the peer is alive.
-  "echo as a probe": { is: (method) => method === "echo", goesOn: ERRORS },
+  "echo as a probe": { is: (method) => method === "echo", isProbe: true, goesOn: ERRORS },
   "echo after monitors were cancelled": {
     is: (method) => method === "echo",
     send: async ({ client }) => {
@@ -149,13 +154,18 @@ beforeAll(async () => {
 
 afterAll(() => server.stop());
 
-/** Starts a proxy that replaces one reply to the given request. */
-async function startFaultyServer({ is, unknown }: Request, answer: string) {
+/**
+ * Starts a proxy that replaces one reply to the given request.
+ *
+ * The proxy enables the client's probes only while it withholds a reply. At other times, a pause of the test
+ * process would cause a probe that the proxy mistakes for the request under test, or a disconnect.
+ */
+async function startFaultyServer({ is, unknown }: Request, answer: string, setProbing: (on: boolean) => void) {
   const lie = INVALID_REPLIES[answer];
   if (lie === undefined) throw new Error(answer);
   const counts = { connections: 0, lies: 0 };
   const each = (): MessageRewriters => {
-    counts.connections++;
+    if (++counts.connections > 1) setProbing(false);
     const asked = new Map<JsonValue | undefined, "lie" | "cancel">();
     let isSilent = false;
     return {
@@ -168,6 +178,7 @@ async function startFaultyServer({ is, unknown }: Request, answer: string) {
         if (counts.lies === 0 && is(String(method), params)) {
           counts.lies++;
           asked.set(id, "lie");
+          setProbing(answer === NO_REPLY);
         }
         return text;
       },
@@ -187,27 +198,26 @@ async function startFaultyServer({ is, unknown }: Request, answer: string) {
   return { filter: await startRewritingProxy({ target: server.remote, perConnection: each }), counts };
 }
 
-describe.each(Object.keys(INVALID_REPLIES))("reply %s:", (answer) => {
+describe.concurrent.each(Object.keys(INVALID_REPLIES))("reply %s:", (answer) => {
   test.concurrent.for(Object.entries(REQUESTS))(
     "%s",
     { timeout: 2 * TIMEOUT_MS },
     async ([, request], context) => {
-      const { filter, counts } = await startFaultyServer(request, answer);
+      const setProbing = (on: boolean) => client.session.setProbeInterval(on ? PROBE_INTERVAL_MS : 0);
+      const { filter, counts } = await startFaultyServer(request, answer, setProbing);
       context.onTestFinished(() => filter.stop());
-      const client = new OvsdbClient({
+      const client: OvsdbClient = new OvsdbClient({
         remotes: filter.remote,
         database: "Test",
         maxMessageSize: MAX_MESSAGE_BYTES,
-        // The probe interval is set explicitly, because inactivity probes are disabled by default on Unix
-        // sockets.
         backoff: { min: 20, max: 200 },
-        probeInterval: 1000,
       });
       context.onTestFinished(() => client.close());
       client.start();
       const replica = client.replica({ T: {} }, { monitorMethod: request.monitor });
       const { send } = request;
-      if (send !== undefined) await replica.synced({ timeout: TIMEOUT_MS });
+      if (send !== undefined || request.isProbe) await replica.synced({ timeout: TIMEOUT_MS });
+      if (request.isProbe) setProbing(true);
       const [outcome] = await Promise.allSettled([send?.({ client, replica })]);
       await vi.waitFor(() => expect(counts.lies).toBe(1), TIMEOUT_MS);
       const goesOn = request.goesOn?.includes(answer) === true;

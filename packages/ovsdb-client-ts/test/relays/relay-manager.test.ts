@@ -371,7 +371,7 @@ describe("a relay", () => {
     const relay = await startRelay({ of: { database: "Zoo", remote: source.remotes } });
     onTestFinished(() => relay.stop());
     const clusterId = (await source.members[0]?.appctl("cluster/cid", "Zoo"))?.trim();
-    const client = await connect(source.remotes, [relay], { clusterId });
+    const client = await connect(source.remotes, [relay], { clusterId, probeInterval: 600_000 });
     await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
     expect(client.replicationSource).toMatchObject({ remote: relay.remote, isRelay: true });
   });
