@@ -234,7 +234,7 @@ describe("route validation", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await options()).toEqual({ origin: "static" });
   });
 
-  it("rejects routes if a numeric limit is invalid", async () => {
+  it("ignores an invalid numeric limit with a warning, and learns the routes", async () => {
     const { sandbox, az1, settled, nbctl } = await startTwoZones();
     await (await createFakeRemoteZone(sandbox)).route("11.0.0.0/8");
     await nbctl(
