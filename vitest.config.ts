@@ -3,6 +3,7 @@ import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import type { TestSpecification } from "vitest/node";
 import { BaseSequencer } from "vitest/node";
+import { useCompiledModules } from "./scripts/build/test-modules.mjs";
 import { listFilesOutsideTier } from "./test/tiers.ts";
 
 // The custom export condition "source" resolves `ovsdb-client-ts` to its sources.
@@ -31,6 +32,13 @@ process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
 // A fixed seed makes runs repeatable. Use `OVSDB_TEST_SEED=$RANDOM` to try other inputs.
 process.env.OVSDB_TEST_SEED ??= "1";
 
+// Start the programs from a code cache (scripts/build/test-programs.mjs).
+process.env.OVSDB_TEST_CODE_CACHE ??= "1";
+
+/** Watch mode and coverage need vitest to load the sources itself. */
+const USES_COMPILED_MODULES =
+  process.argv.includes("run") && !process.argv.some((word) => word.startsWith("--coverage"));
+
 /** The test files that use module mocks. These files cannot share a process with other test files. */
 const REPLACING = [
   "test/oracle/commands/ctl/differential.test.ts",
@@ -48,11 +56,13 @@ const OMITTED = [
 
 /**
  * Defines a test project. Test files share worker processes to avoid reloading modules. Files that use module
- * mocks run in separate processes. If `startsPrograms` is true, the programs are built before the tests run.
+ * mocks run in separate processes, and cannot use the compiled modules.
+ * If `startsPrograms` is true, the programs are built before the tests run.
  */
 function kind(name: string, include: string | string[], startsPrograms: boolean, hookTimeout = 30_000) {
   return {
     extends: true as const,
+    plugins: include === REPLACING || !USES_COMPILED_MODULES ? [] : [useCompiledModules],
     test: {
       name,
       include: [include].flat(),
@@ -86,15 +96,17 @@ export default defineConfig({
     // Making V8 optimize less eagerly saves 2 to 3% of CPU time. Node.js versions after 20 do not have this
     // option.
     execArgv: process.versions.node.startsWith("20.") ? ["--interrupt-budget=800000"] : [],
-    // Use only slightly more workers than CPU cores. A test that is waiting usually has up to twenty child
-    // processes running, and those processes also need CPU time.
-    maxWorkers: Math.min(Math.ceil(1.5 * availableParallelism()), 12),
+    // Many tests wait for timers, so fewer workers would leave the cores idle. More would only slow down each
+    // test, which has up to twenty child processes.
+    maxWorkers: Math.min(Math.ceil(2.5 * availableParallelism()), 12),
     sequence: { sequencer: LongestFirst },
     // The timeout is meant only to detect hangs, so it is long enough for a busy machine.
     testTimeout: 120_000,
     teardownTimeout: 10_000,
     allowOnly: false,
     setupFiles: ["scripts/seed-property-tests.mjs"],
+    globalSetup: ["scripts/build/test-modules.mjs"],
+    server: { deps: { external: [/\/dist\/test-modules\//] } },
     // Reuse transformed modules across projects and runs.
     experimental: { fsModuleCache: true },
     projects: [

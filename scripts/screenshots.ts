@@ -18,7 +18,7 @@ const MAX_STARTUP_CHECKS = 60;
 
 const program = join(root, "bin/ovn-ic");
 const directory = mkdtempSync(join(tmpdir(), "ic-screenshots-"));
-const sandbox = await startDemoDeployment(root);
+const sandbox = await startDemoDeployment();
 const env = { ...process.env, ...sandbox.env };
 // Without running controllers, the verdict would be that all zones failed.
 const controllers = DEMO_ZONES.map((zone) =>

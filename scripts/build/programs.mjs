@@ -1,11 +1,12 @@
 // Bundles each program as ES modules: dist/NAME/main.mjs, plus chunks for its dynamic imports.
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join, relative } from "node:path";
 import { build } from "esbuild";
 import { rememberBuild } from "./freshness.mjs";
 import { IS_CORE_ONLY } from "./layers.mjs";
 import { loadBuiltinsLazily } from "./lazy-builtins.mjs";
 import { buildPage } from "./page.mjs";
+import { replaceFile } from "./replace-file.mjs";
 
 const root = join(import.meta.dirname, "../..");
 const dist = join(root, "dist");
@@ -34,17 +35,6 @@ export function builtIn() {
     // load them.
     __OVN_IC_DOCTOR_PAGES__: JSON.stringify(JSON.stringify(Object.fromEntries(texts))),
   };
-}
-
-/**
- * Writes a file atomically, so that a program never reads a partially written file at startup. Does nothing
- * if the contents are unchanged.
- */
-function replaceFile(path, text) {
-  if (existsSync(path) && readFileSync(path, "utf8") === text) return;
-  const next = `${path}.${process.pid}`;
-  writeFileSync(next, text);
-  renameSync(next, path);
 }
 
 /** The separately licensed components that are included in each package. */

@@ -2,14 +2,11 @@
  * A realistic deployment: six zones on five transit switches, with a few misconfigurations. Used by the topology
  * tests and the image in docs/.
  */
-import { execFile } from "node:child_process";
-import { join } from "node:path";
-import { promisify } from "node:util";
 import type { Sandbox } from "#sandbox/index";
 import { startSandbox } from "#sandbox/index";
 import { joinCtlCommands } from "../command-line.ts";
-
-const execute = promisify(execFile);
+import { programCommand } from "../programs/built-programs.ts";
+import { runOrThrow } from "../programs/process.ts";
 
 /** The zones attached to each transit switch. */
 const ZONES_BY_SWITCH = {
@@ -23,8 +20,8 @@ const ZONES_BY_SWITCH = {
 export const DEMO_ZONES = ZONES_BY_SWITCH.backbone;
 type DemoZone = (typeof DEMO_ZONES)[number];
 
-/** @param root the root of the built repository */
-export async function startDemoDeployment(root: string): Promise<Sandbox> {
+/** Starts the deployment. The programs must be built. */
+export async function startDemoDeployment(): Promise<Sandbox> {
   const sandbox = await startSandbox({ azs: DEMO_ZONES, routes: true });
   try {
     await sandbox.run(
@@ -32,13 +29,13 @@ export async function startDemoDeployment(root: string): Promise<Sandbox> {
       joinCtlCommands(...Object.keys(ZONES_BY_SWITCH).map((name) => `ts-add ${name}`)),
     );
     await Promise.all(DEMO_ZONES.map((zone) => addRouter(sandbox, zone)));
-    await syncAllZones(sandbox, root);
+    await syncAllZones(sandbox);
     await Promise.all(DEMO_ZONES.map((zone) => attachToSwitches(sandbox, zone)));
     // The Madrid zone filters out routes from the Stockholm zone. Madrid also lacks a gateway on one of the
     // transit switches.
     const deny = "options:ic-route-denylist=10.6.0.0/16";
     await sandbox.run("ovn-nbctl", ["--wait=sb", "set", "NB_Global", ".", deny], "mad1");
-    for (let round = 0; round < 3; round++) await syncAllZones(sandbox, root);
+    for (let round = 0; round < 3; round++) await syncAllZones(sandbox);
     return sandbox;
   } catch (error) {
     await sandbox.stop();
@@ -47,10 +44,10 @@ export async function startDemoDeployment(root: string): Promise<Sandbox> {
 }
 
 /** Runs one sync in each zone. */
-export async function syncAllZones(sandbox: Sandbox, root: string): Promise<void> {
+export async function syncAllZones(sandbox: Sandbox): Promise<void> {
   for (const zone of DEMO_ZONES) {
     const env = { ...process.env, ...sandbox.env, ...getZoneEnv(sandbox, zone) };
-    await execute(process.execPath, [join(root, "bin/ovn-ic"), "sync"], { env });
+    await runOrThrow([...programCommand("ovn-icctl"), "sync"], env);
   }
 }
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect } from "vitest";
 import type { Sandbox } from "#sandbox/index";
-import { OVN_IC_COMMAND, ROOT, runProgram } from "../programs/ic-daemon.ts";
+import { OVN_IC_COMMAND, runProgram } from "../programs/ic-daemon.ts";
 import { WAIT_TIMEOUT_MS } from "../wait.ts";
 import { startDemoDeployment } from "./demo-deployment.ts";
 
@@ -22,7 +22,7 @@ export function useDemoDeployment(): DemoDeployment {
   const directory = mkdtempSync(join(tmpdir(), "ic-demo-deployment-"));
   const snapshot = join(directory, "cities.snap");
   beforeAll(async () => {
-    sandbox = await startDemoDeployment(ROOT);
+    sandbox = await startDemoDeployment();
     const env = { ...process.env, ...sandbox.env };
     expect(await runProgram([...OVN_IC_COMMAND, "snapshot", "save", snapshot], env)).toMatchObject({
       status: 0,
