@@ -12,11 +12,27 @@ import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
 import { ROOT } from "#test/harness/programs/ic-daemon";
 import { CASES } from "./cases/all.ts";
+import type { FixtureMutation } from "./cases/mutations.ts";
 import { addHosts } from "./cases/ports.ts";
 import { DeploymentFixture } from "./deployment-fixture.ts";
 
 const findProblems = (fixture: DeploymentFixture): readonly DoctorProblem[] =>
   runChecks(new DeploymentState(fixture.dumps), DOCTOR_CHECKS, { verbose: true }).problems;
+
+function buildFixture(mutate: FixtureMutation): DeploymentFixture {
+  const fixture = new DeploymentFixture();
+  mutate(fixture);
+  return fixture;
+}
+
+const problemsByMutation = new Map<FixtureMutation, readonly DoctorProblem[]>();
+
+/** Returns the problems of a case. Several tests examine them, so the checks run only once per case. */
+function getCaseProblems(mutate: FixtureMutation): readonly DoctorProblem[] {
+  const problems = problemsByMutation.get(mutate) ?? findProblems(buildFixture(mutate));
+  problemsByMutation.set(mutate, problems);
+  return problems;
+}
 
 /** Formats a fix as `az1: ovn-nbctl ...`. Appends `?` if the fix has a placeholder or condition. */
 function formatFix({ zone, argv, placeholders, condition }: Fix): string {
@@ -28,20 +44,13 @@ test("finds no problems in two healthy zones", () => {
 });
 
 test.each(CASES)("%s", (code, wrong, fix, almost) => {
-  const [bad, good] = [new DeploymentFixture(), new DeploymentFixture()];
-  wrong(bad);
-  almost(good);
-  const problems = findProblems(bad).filter((problem) => problem.code === code);
+  const problems = getCaseProblems(wrong).filter((problem) => problem.code === code);
   expect(problems[0]?.fix.map(formatFix)).toEqual(fix);
-  expect(findProblems(good).filter((problem) => problem.code === code)).toEqual([]);
+  expect(getCaseProblems(almost).filter((problem) => problem.code === code)).toEqual([]);
 });
 
 test("every upper-case word in a command is a placeholder, and such a command has no --yes and no edit", () => {
-  const fixes = CASES.flatMap(([, wrong]) => {
-    const fixture = new DeploymentFixture();
-    wrong(fixture);
-    return findProblems(fixture).flatMap(({ fix }) => fix);
-  });
+  const fixes = CASES.flatMap(([, wrong]) => getCaseProblems(wrong).flatMap(({ fix }) => fix));
   for (const fix of fixes) {
     const { argv, placeholders = [] } = fix;
     const words = argv.flatMap((word) => word.match(/(?<![\w-])[A-Z][A-Z_]+(?![\w-])/g) ?? []);
@@ -51,9 +60,7 @@ test("every upper-case word in a command is a placeholder, and such a command ha
 });
 
 test.each(CASES)("status is not healthier than doctor for %s", (_code, wrong) => {
-  const fixture = new DeploymentFixture();
-  wrong(fixture);
-  const deployment = new DeploymentState(fixture.dumps);
+  const deployment = new DeploymentState(buildFixture(wrong).dumps);
   const report = runChecks(deployment, DOCTOR_CHECKS);
   const { zones, ic } = deriveStatus(deployment, report);
   for (const { zone, severity, code } of report.problems) {
@@ -91,14 +98,12 @@ test("every check is classified as automatic or manual", () => {
 test("only the automatic checks have edits, and each edit passes validation and stays out of JSON", async () => {
   const automatic = new Set<string>();
   for (const [caseCode, wrong] of CASES) {
-    const fixture = new DeploymentFixture();
-    wrong(fixture);
-    for (const { code, fix } of findProblems(fixture)) {
+    for (const { code, fix } of getCaseProblems(wrong)) {
       const edits = listFixEdits(fix);
       if (edits.length === 0) continue;
       automatic.add(code);
       if (code !== caseCode) continue;
-      const { steps, errors } = await planChange(new DeploymentState(fixture.dumps), { edits });
+      const { steps, errors } = await planChange(new DeploymentState(buildFixture(wrong).dumps), { edits });
       expect([steps.length, errors], code).toEqual([edits.length, []]);
       expect(JSON.stringify(fix)).toBe(JSON.stringify(fix, ["zone", "argv"]));
     }
