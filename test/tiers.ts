@@ -14,22 +14,12 @@ const FAST_TIER = [
   "packages/ovsdb-client-ts/test",
   "test/unit",
   "test/oracle/core/sync/mixed-zones.test.ts",
-  "test/e2e/icctl/gateway-drain.test.ts",
   "test/e2e/packets.test.ts",
-  "test/faults/controller-crash.test.ts",
   "test/faults/failover.test.ts",
-  "test/integration/commands/ctl/batch.test.ts",
   "test/integration/commands/ctl/process.test.ts",
   "test/integration/commands/daemon/startup.test.ts",
-  "test/integration/commands/daemon/unixctl-commands.test.ts",
   "test/integration/commands/icctl/arguments.test.ts",
-  "test/integration/commands/icctl/clustered-databases.test.ts",
-  "test/integration/commands/icctl/controller-liveness.test.ts",
   "test/integration/commands/icctl/doctor-routing.test.ts",
-  "test/integration/commands/icctl/gateway-list.test.ts",
-  "test/integration/commands/icctl/rbac-owners.test.ts",
-  "test/integration/commands/icctl/route.test.ts",
-  "test/integration/commands/icctl/snapshot.test.ts",
   "test/integration/commands/icctl/trace.test.ts",
   "test/integration/commands/sync-modules.test.ts",
   "test/integration/core/rbac/controller.test.ts",
@@ -49,7 +39,13 @@ const FAST_TIER = [
 ];
 
 /** The files in the directories above that are too slow for the fast tier. */
-const TOO_SLOW = ["test/unit/analysis/monitoring/incremental-health.test.ts"];
+const TOO_SLOW = [
+  "packages/ovsdb-client-ts/test/relays/relay-manager.test.ts",
+  "test/unit/analysis/doctor/platforms.test.ts",
+  "test/unit/analysis/monitoring/incremental-health.test.ts",
+  "test/unit/analysis/reachability/traffic-classes.test.ts",
+  "test/unit/deployment/scope/select-domains.test.ts",
+];
 
 /**
  * The files that run in both tiers: on the stable OVN releases in the fast tier, and on the others in the
