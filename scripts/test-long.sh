@@ -21,10 +21,14 @@ counts=(
   OVSDB_TEST_SEQUENCES=1000
   OVSDB_TEST_CONTRIBUTORS=1600
   OVSDB_TEST_SCOPE_ROUNDS=30
+  OVSDB_TEST_RULE_SETS=10
+  OVSDB_TEST_ALL_COMBINATIONS=1
   OVSDB_TEST_ALL_PINGS=1
   OVSDB_TEST_ALL_RBAC=1
 )
 export OVSDB_TEST_RELEASES=${OVSDB_TEST_RELEASES:-23.03.1,25.03.0,sid,experimental}
+# Test the programs as they are published.
+export OVSDB_TEST_CODE_CACHE=0
 for count in "${counts[@]}"; do
   [[ -v ${count%=*} ]] || export "${count?}"
 done
@@ -36,10 +40,11 @@ while [[ $# -gt 0 && $1 != -* ]]; do
 done
 ((${#paths[@]} > 0)) || paths=(test packages/*/test)
 
-# Lists the long files in a path, and the files that read one of the variables.
+# Lists the long files in a path, and the files that read one of the variables, directly or through the harness.
 list_files() {
   find "$1" -name '*.long.test.ts'
-  printf 'env.%s\n' "${counts[@]%=*}" | grep -rlF -e 'selectReleases(' -f - --include='*.test.ts' "$1"
+  printf 'env.%s\n' "${counts[@]%=*}" |
+    grep -rlF -e 'selectReleases(' -e 'scaleRounds(' -e RUNS_ALL_COMBINATIONS -f - --include='*.test.ts' "$1"
 }
 
 files=()

@@ -58,7 +58,7 @@ describe.each(selectDatabases(0))("%s as a cluster", (database) => {
   };
 
   it("converges after the leader is lost", { timeout: HOUR_MS }, async () => {
-    await testbed.injectFault(`RAFT leader killed: ${database}`, scaleRounds(2, 30), async () => {
+    await testbed.injectFault(`RAFT leader killed: ${database}`, scaleRounds(1, 30), async () => {
       const leader = await cluster.leader();
       await leader.kill("SIGKILL");
       await testbed.sleepRandom(1000);
@@ -142,7 +142,7 @@ describe.each(selectDatabases(1))("%s over TLS", (database) => {
   });
 
   it("converges after keys, certificates and CAs are rotated", { timeout: HOUR_MS }, async () => {
-    await testbed.injectFault(`TLS certificates rotated: ${database}`, scaleRounds(2, 20), async () => {
+    await testbed.injectFault(`TLS certificates rotated: ${database}`, scaleRounds(1, 20), async () => {
       const fresh = makeTempDirectory();
       const next = await makeCertificates(fresh);
       for (const name of ["ca", "serverKey", "serverCert", "clientKey", "clientCert"] as const) {
@@ -177,7 +177,7 @@ describe.each(selectDatabases(2))("%s on a small disk", (database) => {
   });
 
   it("converges after the disk is temporarily full", { timeout: HOUR_MS }, async () => {
-    await testbed.injectFault(`disk full: ${database}`, scaleRounds(2, 20), async () => {
+    await testbed.injectFault(`disk full: ${database}`, scaleRounds(1, 20), async () => {
       fillDisk(join(disk, "filler"));
       await testbed.sleepRandom(IS_FULL_RUN ? 10_000 : 1500);
       rmSync(join(disk, "filler"));

@@ -28,7 +28,7 @@ describe("controller connections", () => {
   });
 
   it("recover when all are dropped at once", { timeout: HOUR_MS }, async () => {
-    await testbed.injectFault("all connections cut", scaleRounds(2, 50), async () => {
+    await testbed.injectFault("all connections cut", scaleRounds(1, 50), async () => {
       for (const proxies of testbed.zoneProxies.values()) {
         await testbed.sleepRandom(20);
         for (const name of DATABASE_NAMES) proxies.proxies[name].cut();

@@ -15,7 +15,7 @@ afterAll(() => testbed?.close());
 it("converges after the controller is killed at any message and restarted", {
   timeout: HOUR_MS,
 }, async () => {
-  await testbed.injectFault("controller killed", scaleRounds(8, 500), async () => {
+  await testbed.injectFault("controller killed", scaleRounds(4, 500), async () => {
     const zone = testbed.pick(ZONES);
     const { proxies } = testbed.getProxies(zone);
     const victim = testbed.instances.get(zone);

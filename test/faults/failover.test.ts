@@ -132,7 +132,7 @@ function swapRoles(): void {
 
 it("the standby takes over when the active instance is killed", { timeout: HOUR_MS }, async () => {
   const durations: number[] = [];
-  for (let round = 0; round < scaleRounds(2, 50); round++) {
+  for (let round = 0; round < scaleRounds(1, 50); round++) {
     await active.process.kill();
     durations.push(await measureTimeToServe());
     await active.restart();
@@ -157,7 +157,7 @@ it("a paused instance writes nothing until it is resumed and active", {
   timeout: HOUR_MS,
 }, async () => {
   const durations: number[] = [];
-  for (let round = 0; round < scaleRounds(2, 50); round++) {
+  for (let round = 0; round < scaleRounds(1, 50); round++) {
     await active.process.pause();
     durations.push(await measureTimeToServe());
     // Do not start counting transactions until this point, because some transactions may have been in flight
@@ -180,7 +180,7 @@ it.each(PROBE_INTERVALS_MS)(
   async (probe) => {
     const durations: number[] = [];
     await setProbeInterval(deployment, LOCK_DATABASES, probe);
-    for (let round = 0; round < scaleRounds(2, 20); round++) {
+    for (let round = 0; round < scaleRounds(1, 20); round++) {
       active.process.signal("SIGSTOP");
       durations.push(await measureTimeToServe());
       const before = active.sent;
@@ -239,7 +239,7 @@ it.each(PROBE_INTERVALS_MS)(
 it("a standby releases the IC-SB lock", { timeout: HOUR_MS }, async () => {
   // At startup, both controllers request the zone's SB lock and the IC-SB lock. The active controller must
   // end up holding both locks.
-  for (let round = 0; round < scaleRounds(3, 20); round++) {
+  for (let round = 0; round < scaleRounds(2, 20); round++) {
     await standby.process.stop();
     await standby.restart();
     for (const name of DATABASE_NAMES) standby.zoneProxies.proxies[name].cut();

@@ -5,8 +5,8 @@ import { runGapSequences } from "../harness/route-gaps/gap-sequences.ts";
 import { GapTestbed } from "../harness/route-gaps/gap-testbed.ts";
 import { HOUR_MS } from "../harness/wait.ts";
 
-it("leaves no gap in 20 random sequences of changes and faults", { timeout: HOUR_MS }, async () => {
-  await runGapSequences(20);
+it("leaves no gap in 10 random sequences of changes and faults", { timeout: HOUR_MS }, async () => {
+  await runGapSequences(10);
 });
 
 it("keeps the specific routes while IC-SB rejects their aggregate, and sync reports the failure", async () => {

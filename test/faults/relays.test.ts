@@ -13,7 +13,7 @@ afterAll(() => testbed?.close());
 
 describe("with relays", () => {
   it("converges without a fault", { timeout: HOUR_MS }, async () => {
-    await testbed.injectFault("relays, no fault", scaleRounds(3, 25), async () => testbed.sleepRandom(500));
+    await testbed.injectFault("relays, no fault", scaleRounds(1, 25), async () => testbed.sleepRandom(500));
     for (const instance of testbed.instances.values()) {
       if (!(instance instanceof InProcessInstance))
         throw new Error("relays require an in-process controller");
@@ -53,7 +53,7 @@ describe("with relays", () => {
   });
 
   it("the standby takes over when the active instance is killed", { timeout: HOUR_MS }, async () => {
-    await testbed.injectFault("instance ended", scaleRounds(3, 25), async () => {
+    await testbed.injectFault("instance ended", scaleRounds(1, 25), async () => {
       await testbed.instances.get("az1")?.stop();
       testbed.start("az1");
     });

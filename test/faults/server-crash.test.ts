@@ -15,7 +15,7 @@ afterAll(() => testbed?.close());
 
 describe.each<FaultDatabaseId>(["ic.nb", "ic.sb", "az1.nb", "az1.sb"])("the server of %s", (database) => {
   it("converges after a kill and restart", { timeout: HOUR_MS }, async () => {
-    await testbed.injectFault(`${database} killed`, scaleRounds(2, 25), async () => {
+    await testbed.injectFault(`${database} killed`, scaleRounds(1, 25), async () => {
       const server = testbed.deployment.server(database);
       server.kill("SIGKILL");
       await server.ended;
@@ -38,7 +38,7 @@ describe.each<FaultDatabaseId>(["ic.nb", "ic.sb", "az1.nb", "az1.sb"])("the serv
 
   it("converges after a rollback to an older file", { timeout: HOUR_MS }, async () => {
     const file = testbed.deployment.file(database);
-    await testbed.injectFault(`${database} rolled back`, scaleRounds(2, 25), async () => {
+    await testbed.injectFault(`${database} rolled back`, scaleRounds(1, 25), async () => {
       copyFileSync(file, `${file}.backup`);
       await testbed.sleepRandom(300);
       const server = testbed.deployment.server(database);

@@ -1,4 +1,5 @@
 /** Determines how many times a fault test injects its fault, and reports the recovery times. */
+import { RUNS_ALL_COMBINATIONS } from "../combinations.ts";
 import { CONTROLLER_LABEL } from "./controller-under-test.ts";
 
 /**
@@ -10,9 +11,13 @@ const FULL_RUN_FRACTION = Number(process.env.OVSDB_TEST_FULL ?? 0);
 /** Whether the full run, or a fraction of it, was requested. */
 export const IS_FULL_RUN = FULL_RUN_FRACTION > 0;
 
+/** The factor by which `npm run test:long` multiplies the rounds of the quick run. */
+const LONG_RUN_FACTOR = 3;
+
 /** Returns how many times to inject a fault in this run. */
 export function scaleRounds(quickRounds: number, fullRounds: number): number {
-  return IS_FULL_RUN ? Math.ceil(fullRounds * FULL_RUN_FRACTION) : quickRounds;
+  if (IS_FULL_RUN) return Math.ceil(fullRounds * FULL_RUN_FRACTION);
+  return RUNS_ALL_COMBINATIONS ? LONG_RUN_FACTOR * quickRounds : quickRounds;
 }
 
 /**

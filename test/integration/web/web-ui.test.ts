@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, test } from "vitest";
+import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
 import { useDemoDeployment } from "#test/harness/icctl/shared-demo-deployment";
 import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
@@ -300,7 +301,8 @@ test("labels a zone's diagram with addresses, gateways and the number of finding
 });
 
 describe.each(["light", "dark"] as const)("%s", (colorScheme) => {
-  it.each([1280, 360])("has no axe violations in any view at %i pixels wide", async (width) => {
+  const widths = RUNS_ALL_COMBINATIONS ? [1280, 360] : [colorScheme === "light" ? 1280 : 360];
+  it.each(widths)("has no axe violations in any view at %i pixels wide", async (width) => {
     const options = { colorScheme, viewport: { width, height: 900 } };
     // Bypass the CSP so that axe can be injected.
     const page = await openView("", { ...options, bypassCSP: true });

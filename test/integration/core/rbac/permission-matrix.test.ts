@@ -9,6 +9,7 @@ import { extendSchema } from "#core/model/rbac/index";
 import { getCredentials } from "#sandbox/directory";
 import { getRestrictedAccess } from "#sandbox/index";
 import { buildRbacOperations, chooseRestrictedPorts, formatTlsArgs } from "#sandbox/rbac";
+import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
 import { GLOBAL_TABLES, SCHEMA_FILES } from "#test/harness/databases/names";
 import { transact } from "#test/harness/databases/transact";
 import { ensureOvnRoot, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
@@ -55,7 +56,10 @@ describe.each(RELEASES)("the IC schemas of OVN %s", (release) => {
     expect(IC_DATABASES.flatMap((name) => listUnclassified(extendSchema(schemas[name])))).toEqual([]);
   });
 
-  it.each(["3.1", "4.0"])("let a zone make only the expected writes on ovsdb-server %s", async (version) => {
+  // The newest schemas run on both servers, and the older schemas on alternating servers.
+  const runsOnBoth = RUNS_ALL_COMBINATIONS || release === RELEASES.at(-1);
+  const versions = ["3.1", "4.0"].filter((_, i) => runsOnBoth || i === RELEASES.indexOf(release) % 2);
+  it.each(versions)("let a zone make only the expected writes on ovsdb-server %s", async (version) => {
     const directory = createTestDirectory();
     for (const file of ["ovn-nb.ovsschema", "ovn-sb.ovsschema"])
       copyFileSync(join("/usr/share/ovn", file), join(directory, file));

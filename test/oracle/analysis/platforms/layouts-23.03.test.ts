@@ -1,4 +1,5 @@
 import { vi } from "vitest";
+import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
 import { defineLayoutTests } from "./suite.ts";
 
 vi.mock("#daemon/stdio", async (importOriginal) => ({
@@ -6,4 +7,4 @@ vi.mock("#daemon/stdio", async (importOriginal) => ({
   writeStdio: (await import("#test/oracle/operations/change/captured-output")).captureOutput,
 }));
 
-defineLayoutTests("23.03.1");
+defineLayoutTests("23.03.1", RUNS_ALL_COMBINATIONS);

@@ -21,11 +21,8 @@ import { LAYOUT_FAULTS } from "./faults.ts";
 
 const PLATFORMS: readonly PlatformName[] = ["kube-ovn", "incus", "neutron"];
 const CONTROLLERS = ["upstream", "ovn-ic-tools"] as const;
-/**
- * The controller that the fault tests use for each release. With `OVSDB_TEST_FULL=1`, the tests run with both
- * controllers.
- */
-const QUICK_FAULT_CONTROLLERS = {
+/** The controller that each release uses, unless all combinations run. */
+const QUICK_CONTROLLERS = {
   "23.03.1": "upstream",
   "25.03.0": "upstream",
   experimental: "ovn-ic-tools",
@@ -94,8 +91,13 @@ function widenSubnet(subnet: string): { aggregate: string; unused: string } {
   return { aggregate: formatPrefix(clearHostBits({ ...prefix, length })), unused };
 }
 
-/** Defines the tests for one release. */
-export function defineLayoutTests(release: OvnRelease): void {
+/**
+ * Defines the tests for one release.
+ *
+ * @param runsAll whether to run every test with both controllers. Otherwise, the release has one controller, and
+ * the two releases divide the faults of each platform between them.
+ */
+export function defineLayoutTests(release: OvnRelease, runsAll: boolean): void {
   let deployment: Deployment;
 
   beforeAll(async () => {
@@ -152,7 +154,7 @@ export function defineLayoutTests(release: OvnRelease): void {
       expect(status).toBe(1);
     });
 
-  if (release === "sid" || process.env.OVSDB_TEST_FULL)
+  if (release === "sid" || runsAll)
     test.each(PLATFORMS)(
       `%s with OVN ${release} and a wide aggregate drops only unused addresses, and doctor warns about them`,
       async (platform) => {
@@ -185,8 +187,9 @@ export function defineLayoutTests(release: OvnRelease): void {
       },
     );
 
+  const controllers = CONTROLLERS.filter((one) => runsAll || one === QUICK_CONTROLLERS[release]);
   for (const platform of PLATFORMS)
-    describe.each(CONTROLLERS)(`${platform} with OVN ${release} and the %s controller`, (controller) => {
+    describe.each(controllers)(`${platform} with OVN ${release} and the %s controller`, (controller) => {
       test("no command raises an alarm on the healthy layout", async () => {
         const [zone, peer] = await buildLayout(platform, controller);
         expect.soft(await runWithoutAlarm("status")).toMatch(/^All 2 zones are healthy\.$/m);
@@ -202,8 +205,7 @@ export function defineLayoutTests(release: OvnRelease): void {
         await runWithoutAlarm("apply", manifest, "--dry-run");
       });
 
-      if (!process.env.OVSDB_TEST_FULL && controller !== QUICK_FAULT_CONTROLLERS[release]) return;
-      for (const fault of LAYOUT_FAULTS) {
+      for (const [index, fault] of LAYOUT_FAULTS.entries()) {
         const {
           title,
           platforms = PLATFORMS,
@@ -214,6 +216,8 @@ export function defineLayoutTests(release: OvnRelease): void {
           inject,
         } = fault;
         if (!platforms.includes(platform)) continue;
+        const turn = (index + platforms.indexOf(platform)) % CONTROLLERS.length;
+        if (!runsAll && controller !== CONTROLLERS[turn]) continue;
         test(`doctor reports ${check} first after ${title}, and status agrees`, async () => {
           await inject(deployment, ...(await buildLayout(platform, controller)));
           await deployment.settle();

@@ -14,7 +14,7 @@ import { createRandom, pickRandom, SEED } from "#test/harness/random";
 import { selectReleases } from "#test/harness/select-releases";
 import { startTwoZones } from "#test/harness/zones/zones";
 
-const WALK_COUNT = Number(process.env.OVSDB_TEST_TRACE_WALKS ?? 24);
+const WALK_COUNT = Number(process.env.OVSDB_TEST_TRACE_WALKS ?? 10);
 
 const TEST_TIMEOUT_MS = INSTALL_TIMEOUT_MS + WALK_COUNT * 10_000;
 

@@ -40,7 +40,7 @@ const MIN_OUTCOME_SHARE = 0.2;
 
 const isWrong = ({ result }: FlowComparison) => result.startsWith("wrong");
 
-describe.each(selectReleases("23.03.1", "sid"))("trace and real packets on OVN %s", (release) => {
+describe.each(selectReleases("sid"))("trace and real packets on OVN %s", (release) => {
   let oracle: PacketOracle;
   beforeAll(async () => {
     oracle = await PacketOracle.start(release, ["az1", "az2", "az3"]);

@@ -1,5 +1,6 @@
 /** Compares `trace` with real packets for NAT, load balancers, ACLs, routes and tunnel keys. */
 import { beforeAll, describe, expect, it } from "vitest";
+import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
 import type { PacketDeployment, PacketFlow } from "#test/harness/packets/packet-oracle";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import {
@@ -312,7 +313,11 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
     return () => oracle.stop();
   }, INSTALL_TIMEOUT_MS);
 
-  for (const { title, deployment, from, to, verdicts, oldVerdicts = verdicts, interim } of CASES)
+  const cases = CASES.filter(
+    ({ oldVerdicts, interim }) =>
+      RUNS_ALL_COMBINATIONS || release !== "23.03.1" || oldVerdicts !== undefined || interim !== undefined,
+  );
+  for (const { title, deployment, from, to, verdicts, oldVerdicts = verdicts, interim } of cases)
     it(title, async () => {
       const flows = (["icmp", "udp", "tcp"] as const).map(
         (protocol): PacketFlow => ({ from, to, protocol, port: 80 }),

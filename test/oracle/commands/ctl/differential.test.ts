@@ -2,6 +2,7 @@
 // contents. The output, errors, exit status and resulting database must be equal.
 
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
 import { splitCommandLine } from "#test/harness/command-line";
 import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
 import { selectReleases } from "#test/harness/select-releases";
@@ -26,6 +27,9 @@ const CASE_GROUPS = {
   "newer commands": newerCases,
 };
 
+/** OVN 23.03 runs the cases in which it differs from later releases, and one in this many of the others. */
+const SAMPLE_INTERVAL = 5;
+
 const identity = (contents: readonly string[]) => contents;
 
 describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
@@ -37,10 +41,13 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
 
   afterAll(() => pool?.stop());
 
+  const runsAll = RUNS_ALL_COMBINATIONS || release !== "23.03.1";
   const relevant = Object.entries(CASE_GROUPS)
     .map(([name, all]) => ({
       name,
-      cases: all.filter(({ since }) => since === undefined || isAtLeast(release, since)),
+      cases: all
+        .filter(({ since }) => since === undefined || isAtLeast(release, since))
+        .filter(({ newer }, index) => runsAll || newer !== undefined || index % SAMPLE_INTERVAL === 0),
     }))
     .filter(({ cases }) => cases.length > 0);
   describe.concurrent.each(relevant)("$name", ({ cases }) => {

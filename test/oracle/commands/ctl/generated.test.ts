@@ -1,6 +1,6 @@
 // Runs generated command lines with both this project's programs and OVN's, and compares the results. A
 // sample of the command lines uses the built programs, and the rest run in the test process. OVSDB_TEST_SEED
-// sets the random seed, and OVSDB_TEST_LINES sets the number of command lines (default 1,500). Each release
+// sets the random seed, and OVSDB_TEST_LINES sets the number of command lines (default 400). Each release
 // gets a fixed share of that number.
 
 import { readFileSync } from "node:fs";
@@ -25,7 +25,7 @@ import { anyOrder } from "./row-order.ts";
 
 vi.mock("#daemon/stdio", () => import("./captured-output.ts"));
 
-const count = Number(process.env.OVSDB_TEST_LINES ?? 1500);
+const count = Number(process.env.OVSDB_TEST_LINES ?? 400);
 
 const shares = selectReleases("sid", "23.03.1").flatMap((release) =>
   isAtLeast(release, "26.03")

@@ -5,7 +5,7 @@
  * subcommand must also agree with the databases, and the suggested fix must have the predicted effect.
  * `OVSDB_TEST_SEED` selects the walks, `OVSDB_TEST_WALKS` sets the number of walks, and `OVSDB_TEST_ROUNDS`
  * sets the length of each walk. A walk takes about a second, and many short walks find more bugs than a few
- * long ones. In src/core, 60 walks achieve 97% as much V8 coverage as 300 walks.
+ * long ones. `npm run test:long` runs 300.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { loadCrossCheck } from "#test/harness/cross-checks";
@@ -25,7 +25,7 @@ const ZONES = ["az1", "az2", "az3", "az4"];
 const ZONE_COUNTS = [2, 2, 3, 2, 2, 4, 2, 3];
 const ROUNDS = Number(process.env.OVSDB_TEST_ROUNDS ?? 2);
 const firstSeed = SEED * 100_000;
-const seeds = Array.from({ length: Number(process.env.OVSDB_TEST_WALKS ?? 60) }, (_, i) => firstSeed + i);
+const seeds = Array.from({ length: Number(process.env.OVSDB_TEST_WALKS ?? 16) }, (_, i) => firstSeed + i);
 
 const expectAccurateExplanations = await loadCrossCheck("route-fixes");
 

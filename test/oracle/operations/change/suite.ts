@@ -19,7 +19,10 @@ import { Coverage, Sequence } from "./sequence.ts";
 const RELEASES: readonly OvnRelease[] = ["23.03.1", "sid"];
 const PLATFORMS: readonly PlatformName[] = ["kube-ovn", "incus", "neutron"];
 
-/** Defines the tests for one release. `total` is the combined number of sequences for all releases. */
+/**
+ * Defines the tests for one release. `total` is the combined number of sequences for all releases. The thresholds
+ * of the last test assume at least 20 sequences per release.
+ */
 export function defineSequenceTests(release: OvnRelease, total = "40"): void {
   const numbers = [...Array(Number(total)).keys()].filter((n) => RELEASES[n % RELEASES.length] === release);
   const coverage = new Coverage();

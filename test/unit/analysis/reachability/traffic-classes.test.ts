@@ -134,7 +134,7 @@ function summarize(results: readonly (ProbeResult | null)[]): string[] {
   return [...new Set(texts)].sort();
 }
 
-test.each(range(Number(process.env.OVSDB_TEST_RULE_SETS ?? 3)))(
+test.each(range(Number(process.env.OVSDB_TEST_RULE_SETS ?? 1)))(
   "random rules %i: each path has the same results as all of its packets",
   (i) => {
     const random = createRandom(i);

@@ -131,7 +131,7 @@ const DIRECTED_SCENARIOS: Readonly<Record<string, readonly RandomChange[]>> = {
 };
 /** The number of additional seeds to try when searching for a walk that exercises an uncovered watch. */
 const MAX_SEARCH_SEEDS = 1000;
-const RANDOM_SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 5);
+const RANDOM_SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 2);
 const first = SEED * 1000;
 const RANDOM_SEEDS = Array.from({ length: RANDOM_SEED_COUNT }, (_, i) => first + i);
 const STEPS = 150;
