@@ -160,7 +160,11 @@ afterAll(() => server.stop());
  * The proxy enables the client's probes only while it withholds a reply. At other times, a pause of the test
  * process would cause a probe that the proxy mistakes for the request under test, or a disconnect.
  */
-async function startFaultyServer({ is, unknown }: Request, answer: string, setProbing: (on: boolean) => void) {
+async function startFaultyServer(
+  { is, unknown }: Request,
+  answer: string,
+  setProbing: (on: boolean) => void,
+) {
   const lie = INVALID_REPLIES[answer];
   if (lie === undefined) throw new Error(answer);
   const counts = { connections: 0, lies: 0 };
