@@ -32,9 +32,6 @@ process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
 // A fixed seed makes runs repeatable. Use `OVSDB_TEST_SEED=$RANDOM` to try other inputs.
 process.env.OVSDB_TEST_SEED ??= "1";
 
-// Start the programs from a code cache (scripts/build/test-programs.mjs).
-process.env.OVSDB_TEST_CODE_CACHE ??= "1";
-
 /** Watch mode and coverage need vitest to load the sources itself. */
 const USES_COMPILED_MODULES =
   process.argv.includes("run") && !process.argv.some((word) => word.startsWith("--coverage"));

@@ -2,12 +2,11 @@
 // out of date.
 import { isBuilt } from "./build/freshness.mjs";
 import { buildPrograms } from "./build/programs.mjs";
-import { buildTestPrograms } from "./build/test-programs.mjs";
 
 /** Each vitest project reloads this module, but the programs need to be built only once. */
 const BUILT = Symbol.for("ovn-ic-tools: programs built for tests");
 
 export default async function setup() {
-  globalThis[BUILT] ??= (isBuilt() ? Promise.resolve() : buildPrograms()).then(buildTestPrograms);
+  globalThis[BUILT] ??= isBuilt() ? Promise.resolve() : buildPrograms();
   await globalThis[BUILT];
 }

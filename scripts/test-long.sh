@@ -27,8 +27,6 @@ counts=(
   OVSDB_TEST_ALL_RBAC=1
 )
 export OVSDB_TEST_RELEASES=${OVSDB_TEST_RELEASES:-23.03.1,25.03.0,sid,experimental}
-# Test the programs as they are published.
-export OVSDB_TEST_CODE_CACHE=0
 for count in "${counts[@]}"; do
   [[ -v ${count%=*} ]] || export "${count?}"
 done

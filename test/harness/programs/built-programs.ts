@@ -15,15 +15,8 @@ export const ROOT = join(
 /** Whether tests use the native executable. */
 export const IS_NATIVE = process.env.OVSDB_TEST_NATIVE === "1";
 
-/** The directory that contains the programs as they are published. */
+/** The directory that contains the programs. It is meant to be added to PATH. */
 export const BIN_DIRECTORY = join(ROOT, IS_NATIVE ? "dist/native" : "bin");
-
-/** Whether `ovn-ic` and `ovn-icctl` start from a code cache. Benchmarks never use the cache. */
-const USES_CODE_CACHE = process.env.OVSDB_TEST_CODE_CACHE === "1" && !IS_NATIVE;
-const CACHED_BIN_DIRECTORY = USES_CODE_CACHE ? join(ROOT, "dist/test-bin") : BIN_DIRECTORY;
-
-/** The PATH entries for the programs that `programCommand` starts. */
-export const PROGRAM_SEARCH_PATH = `${CACHED_BIN_DIRECTORY}:${BIN_DIRECTORY}`;
 
 /**
  * Returns the argv prefix that starts a program.
@@ -31,10 +24,7 @@ export const PROGRAM_SEARCH_PATH = `${CACHED_BIN_DIRECTORY}:${BIN_DIRECTORY}`;
  * @example await runProgram([...programCommand("ovn-ic"), "status"]);
  */
 export function programCommand(program: BuiltProgram): readonly [file: string, ...words: string[]] {
-  const path = join(
-    program === "ovn-ic" || program === "ovn-icctl" ? CACHED_BIN_DIRECTORY : BIN_DIRECTORY,
-    program,
-  );
+  const path = join(BIN_DIRECTORY, program);
   return IS_NATIVE ? [path] : [process.execPath, path];
 }
 

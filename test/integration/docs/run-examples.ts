@@ -9,7 +9,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { quoteForShell } from "#sandbox/index";
-import { PROGRAM_SEARCH_PATH } from "#test/harness/programs/built-programs";
+import { BIN_DIRECTORY } from "#test/harness/programs/built-programs";
 import { waitForControllers } from "./wait-for-controllers.ts";
 
 /** A command block and its documented output. */
@@ -71,7 +71,7 @@ async function runBlocks(blocks: readonly string[]): Promise<Outcome[]> {
   const home = await mkdtemp(join(tmpdir(), "page-"));
   const shell = spawn("bash", ["--noprofile", "--norc"], {
     cwd: home,
-    env: { ...process.env, HOME: home, PATH: `${PROGRAM_SEARCH_PATH}:${process.env["PATH"]}` },
+    env: { ...process.env, HOME: home, PATH: `${BIN_DIRECTORY}:${process.env["PATH"]}` },
     stdio: ["pipe", "pipe", "inherit"],
   });
   const ended = once(shell, "exit");

@@ -21,7 +21,7 @@ import { readLabState } from "#test/harness/deployment/lab-state";
 import type { Lab } from "#test/harness/lab/lab";
 import { startLab } from "#test/harness/lab/releases";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
-import { PROGRAM_SEARCH_PATH } from "#test/harness/programs/built-programs";
+import { BIN_DIRECTORY } from "#test/harness/programs/built-programs";
 import { runProgram } from "#test/harness/programs/ic-daemon";
 import { followGatewayPriorities } from "#test/harness/zones/gateway-claims";
 
@@ -120,7 +120,7 @@ export class FixTestbed {
       ...process.env,
       ...env,
       ...(place && getZoneEnv(place)),
-      PATH: `${PROGRAM_SEARCH_PATH}:${env["PATH"]}`,
+      PATH: `${BIN_DIRECTORY}:${env["PATH"]}`,
     });
     await stopClaiming?.();
     expect(status, `${argv.join(" ")}\n${stdout}${stderr}`).toBe(0);
