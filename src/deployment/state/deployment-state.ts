@@ -123,7 +123,7 @@ export class DeploymentState {
   readonly ic: ZoneView;
   /** All zones that are registered or configured, keyed by name and in sorted order. */
   readonly zones: ZonesByName<ZoneState>;
-  /** @internal The zones of kind `loaded`, in the same order. */
+  /** The zones of kind `loaded`, in the same order. */
   readonly loadedZones: ZonesByName<LoadedZone>;
 
   /** @throws ProtocolError or SchemaError if a dump does not match the schema of its database. */
