@@ -71,6 +71,9 @@ function kind(name: string, include: string | string[], startsPrograms: boolean,
   };
 }
 
+/** The files that take minutes although their project runs late. Started last, they would leave a core idle. */
+const STARTED_FIRST = /\/(docs\/examples|package\/npm-pack|monitoring\/incremental-health)\.test\.ts$/;
+
 /**
  * Runs slow projects first, so that no CPU core is idle at the end of the run. Within a project, files run in
  * name order. Sorting by size would run all the short files at the same time and waste CPU, because those
@@ -79,7 +82,8 @@ function kind(name: string, include: string | string[], startsPrograms: boolean,
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]) {
     const kinds = ["client", "oracle", "oracle-in-process", "e2e", "faults", "integration", "unit"];
-    const place = ({ project }: TestSpecification) => kinds.indexOf(project.name);
+    const place = ({ project, moduleId }: TestSpecification) =>
+      STARTED_FIRST.test(moduleId) ? -1 : kinds.indexOf(project.name);
     return files.toSorted((a, b) => place(a) - place(b) || (a.moduleId < b.moduleId ? -1 : 1));
   }
 }
