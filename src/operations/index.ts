@@ -39,7 +39,7 @@ export { selectDomains } from "#deployment/scope/select-domains";
 export type { DatabaseDump, DumpResult } from "#deployment/state/database-dump";
 export { isDatabaseDump } from "#deployment/state/database-dump";
 export type { DomainSelector } from "#deployment/state/deployment-scope";
-export type { DeploymentDumps } from "#deployment/state/deployment-state";
+export type { DeploymentDumps, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 export { DeploymentState } from "#deployment/state/deployment-state";
 export { SnapshotError } from "#deployment/state/dump-codec";
 export type { Snapshot } from "#deployment/state/snapshot";
