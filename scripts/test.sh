@@ -37,9 +37,9 @@ trap 'rm -rf "$outputs"' EXIT
 
 failed=()
 declare -A checks=()
-# Starts a named check in parallel with the tests.
+# Starts a named check in parallel with the tests. With a low priority, it would starve on a busy machine.
 begin() {
-  nice -n 19 "${@:2}" >"$outputs/$1" 2>&1 &
+  "${@:2}" >"$outputs/$1" 2>&1 &
   checks[$1]=$!
 }
 
