@@ -17,7 +17,9 @@ import {
   runProgram,
 } from "#test/harness/programs/ic-daemon";
 import { ChildDaemon } from "#test/harness/programs/process";
+import { testIf } from "#test/harness/test-if";
 import { waitUntil } from "#test/harness/wait";
+import { IS_CORE_ONLY } from "#test/layers";
 
 const contrib = join(ROOT, "contrib");
 
@@ -236,31 +238,34 @@ test("the Kubernetes example runs two replicas with valid options and paths", ()
   expect(container.livenessProbe.httpGet).toEqual({ path: "/healthz", port: "metrics" });
 });
 
-test("the monitor's Kubernetes command and config file pass the liveness probe without databases", async () => {
-  const directory = createTempDirectory();
-  const { clientKey, clientCert, ca } = await makeCertificates(createTempDirectory());
-  for (const [name, file] of Object.entries({ key: clientKey, cert: clientCert, ca }))
-    cpSync(file, join(directory, `${name}.pem`));
-  for (const [name, text] of Object.entries(readKubernetesObject("ovn-ic-monitor", "ConfigMap").data))
-    writeFileSync(
-      join(directory, name),
-      text.replaceAll("/pki", directory).replaceAll(/\w+\.example:\d+/g, "127.0.0.1:1"),
+testIf(!IS_CORE_ONLY)(
+  "the monitor's Kubernetes command and config file pass the liveness probe without databases",
+  async () => {
+    const directory = createTempDirectory();
+    const { clientKey, clientCert, ca } = await makeCertificates(createTempDirectory());
+    for (const [name, file] of Object.entries({ key: clientKey, cert: clientCert, ca }))
+      cpSync(file, join(directory, `${name}.pem`));
+    for (const [name, text] of Object.entries(readKubernetesObject("ovn-ic-monitor", "ConfigMap").data))
+      writeFileSync(
+        join(directory, name),
+        text.replaceAll("/pki", directory).replaceAll(/\w+\.example:\d+/g, "127.0.0.1:1"),
+      );
+    const [container] = readKubernetesObject("ovn-ic-monitor", "Deployment").spec.template.spec.containers;
+    if (container?.command === undefined) throw new Error("there is no container with a command");
+    expect(container.args).toContain(`--metrics-listen=0.0.0.0:${container.ports[0]?.containerPort}`);
+    const args = container.args.map((word) =>
+      word.replace("/etc/ovn", directory).replace(/0\.0\.0\.0:\d+/, "0"),
     );
-  const [container] = readKubernetesObject("ovn-ic-monitor", "Deployment").spec.template.spec.containers;
-  if (container?.command === undefined) throw new Error("there is no container with a command");
-  expect(container.args).toContain(`--metrics-listen=0.0.0.0:${container.ports[0]?.containerPort}`);
-  const args = container.args.map((word) =>
-    word.replace("/etc/ovn", directory).replace(/0\.0\.0\.0:\d+/, "0"),
-  );
-  const log = join(directory, "log");
-  const env = { PATH: `${BIN_DIRECTORY}:${process.env.PATH}` };
-  const monitor = new ChildDaemon([...container.command, ...args], log, { env });
-  onTestFinished(() => monitor.kill());
-  const findUrl = () => /metrics at (\S+)\/metrics/.exec(readFileSync(log, "utf8"))?.[1];
-  await waitUntil(() => findUrl() !== undefined || !monitor.running, "the monitor is listening");
-  expect(monitor.running, readFileSync(log, "utf8")).toBe(true);
-  expect((await fetch(`${findUrl()}${container.livenessProbe.httpGet.path}`)).status).toBe(200);
-});
+    const log = join(directory, "log");
+    const env = { PATH: `${BIN_DIRECTORY}:${process.env.PATH}` };
+    const monitor = new ChildDaemon([...container.command, ...args], log, { env });
+    onTestFinished(() => monitor.kill());
+    const findUrl = () => /metrics at (\S+)\/metrics/.exec(readFileSync(log, "utf8"))?.[1];
+    await waitUntil(() => findUrl() !== undefined || !monitor.running, "the monitor is listening");
+    expect(monitor.running, readFileSync(log, "utf8")).toBe(true);
+    expect((await fetch(`${findUrl()}${container.livenessProbe.httpGet.path}`)).status).toBe(200);
+  },
+);
 
 test.each(["ovn-ic", "ovn-ic-monitor"])("the %s pods admit only Prometheus, on the metrics port", (name) => {
   const deployment = readKubernetesObject(name, "Deployment");
