@@ -88,9 +88,12 @@ async function addTenants(sandbox: Sandbox): Promise<void> {
   for (const n of [1, 2]) {
     const tenants = TENANTS.map((tenant) => getTenant(tenant, n));
     const nbctl = (commands: string[]) => sandbox.run("ovn-nbctl", joinCtlCommands(...commands), `az${n}`);
-    await nbctl(tenants.map(({ transitSwitch }) => `wait-until Logical_Switch ${transitSwitch}`));
+    // Let the controller finish first. Debian sid's ovn-nbctl has aborted during this setup.
+    const condition = n === 1 ? "" : " ports!=[]";
+    await nbctl(tenants.map(({ transitSwitch }) => `wait-until Logical_Switch ${transitSwitch}${condition}`));
     // BFD must not cause a failover when the machine is overloaded.
-    await nbctl(["set NB_Global . options:bfd-mult=255", ...tenants.flatMap(({ nbCommands }) => nbCommands)]);
+    await nbctl(["set NB_Global . options:bfd-mult=255"]);
+    await nbctl(tenants.flatMap(({ nbCommands }) => nbCommands));
     // The controller filters this route, which gives the dashboard an object to count.
     await nbctl([`lr-route-add vpc-t11 0.0.0.0/0 10.${n}.0.9`]);
   }
