@@ -15,5 +15,6 @@ export type { Controller, ControllerConnectOptions, ControllerOptions } from "./
 export type { PlannedTransaction, RowDescription, WorkItemProblem } from "./sync/plan/index.ts";
 export { describeProblem, describeRows } from "./sync/plan/index.ts";
 export type { Simulation } from "./sync/simulation/index.ts";
+export type { ErrorCode } from "./util/error-code.ts";
 export type { Hint } from "./util/problem.ts";
 export { formatHint, ProblemError } from "./util/problem.ts";

@@ -8,10 +8,14 @@ import { ProblemError } from "../util/problem.ts";
 import type { DatabaseName, Schemas } from "./databases.ts";
 
 /** Thrown when an edit cannot be applied. Nothing was written, and the message is meant for the user. */
-export class PreconditionError extends ProblemError {}
+export class PreconditionError extends ProblemError {
+  override readonly name: string = "PreconditionError";
+}
 
 /** Thrown when a concurrent write invalidates an edit. The caller can plan the edit again. */
-export class ConflictError extends PreconditionError {}
+export class ConflictError extends PreconditionError {
+  override readonly name: string = "ConflictError";
+}
 
 /** An edit that can access all tables and columns of a server, including those that this package does not declare. */
 export interface CompleteEdit {

@@ -1,4 +1,5 @@
 /** The problem and error types that carry advice for the operator. */
+import type { ErrorCode } from "./error-code.ts";
 import { shellQuote } from "./printable.ts";
 import type { Severity } from "./severity.ts";
 
@@ -58,8 +59,10 @@ export interface ProblemJson extends Pick<Problem, "zone" | "text" | "code" | "w
   readonly hint?: string;
 }
 
-/** The hints and the cause of a `ProblemError`. */
+/** The code, the hints and the cause of a `ProblemError`. */
 export interface ProblemErrorOptions extends ErrorOptions {
+  /** The kind of failure. */
+  readonly code?: ErrorCode;
   /** The next things to check or to do, in order. Default: none. */
   readonly hints?: readonly Hint[];
 }
@@ -68,15 +71,20 @@ export interface ProblemErrorOptions extends ErrorOptions {
  * An expected failure, as opposed to a bug. The message is meant for the operator and contains no advice. Code
  * that wraps the error in another one must pass `hints` on.
  *
- * @example throw new ProblemError('unknown zone "az9"', { hints: [{ argv: ["ovn-icctl", "status"] }] });
+ * @example throw new ProblemError('unknown zone "az9"', { code: "unknown-zone", hints: ["expected az1 or az2"] });
  */
 export class ProblemError extends Error {
+  /** The name of the class. */
+  override readonly name: string = "ProblemError";
+  /** The kind of failure. Programs should test this value instead of the message. */
+  readonly code: ErrorCode;
   /** The next things to check or to do, in order. `formatHint` converts each to text. */
   readonly hints: readonly Hint[];
 
   /** @param message what failed and why, in lower case */
   constructor(message: string, options: ProblemErrorOptions = {}) {
     super(message, options);
+    this.code = options.code ?? "failed";
     this.hints = options.hints ?? [];
   }
 }

@@ -11,6 +11,7 @@ const NO_LEADER_HINT = "configure all servers of the database, and make its lead
 
 /** Thrown if a database has no usable leader, or if a request to the leader fails. */
 export class LeaderError extends Error {
+  override readonly name = "LeaderError";
   /** Whether another attempt may succeed, as it does after an election. */
   readonly isTransient: boolean;
   /** The suggested fix. */

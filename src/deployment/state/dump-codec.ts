@@ -19,7 +19,10 @@ import { isDatabaseDump } from "./database-dump.ts";
  * Thrown when a snapshot file is invalid or cannot be read.
  * @example if (error instanceof SnapshotError) console.error(error.message);
  */
-export class SnapshotError extends Error {}
+export class SnapshotError extends Error {
+  /** The name of the class. */
+  override readonly name = "SnapshotError";
+}
 
 /** Converts a database dump to a JSON object, which is one line of a snapshot. */
 export function encodeDumpResult(dumpResult: DumpResult): JsonObject {

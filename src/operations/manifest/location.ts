@@ -9,6 +9,7 @@ export type ManifestLocation = readonly [manifest: string, ...path: string[]];
 export type LocatedProblem = Problem & { readonly location: ManifestLocation };
 
 export class ManifestError extends PreconditionError {
+  override readonly name = "ManifestError";
   readonly location: ManifestLocation;
 
   constructor(location: ManifestLocation, message: string, options?: ProblemErrorOptions) {

@@ -19,10 +19,14 @@ import { LockLostError, LockUnavailableError } from "./writer-lock.ts";
 const MAX_PLAN_ATTEMPTS = 10;
 
 /** Thrown by `ChangeDriver.commit` if the step may or may not have been written. */
-export class UnknownOutcomeError extends ProblemError {}
+export class UnknownOutcomeError extends ProblemError {
+  override readonly name = "UnknownOutcomeError";
+}
 
 /** A change that is not applied because it failed validation or differs from the expected plan. */
-class RefusalError extends ProblemError {}
+class RefusalError extends ProblemError {
+  override readonly name = "RefusalError";
+}
 
 /** Plans, commits and verifies one kind of change. `applyChange` has the driver for changes to rows. */
 export interface ChangeDriver<Plan extends PreparedPlan> {

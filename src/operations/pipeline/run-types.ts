@@ -187,6 +187,8 @@ export interface ChangeResult<Plan extends PreparedPlan = EditPlan> {
  * @example if (error instanceof ChangeError) console.log(error.result.status, error.result.plan.errors);
  */
 export class ChangeError<Plan extends PreparedPlan = EditPlan> extends ProblemError {
+  /** The name of the class. */
+  override readonly name = "ChangeError";
   /** The plan, and the steps that remain written. */
   readonly result: ChangeResult<Plan>;
 

@@ -34,10 +34,14 @@ const LEADER_POLL_INTERVAL_MS = 200;
 const FORCE_HINT = "with --force, the command continues without the lock after the timeout";
 
 /** Thrown if the writer lock cannot be acquired in time. */
-export class LockUnavailableError extends ProblemError {}
+export class LockUnavailableError extends ProblemError {
+  override readonly name = "LockUnavailableError";
+}
 
 /** Thrown if the writer lock was lost. Another writer may have committed a change since then. */
-export class LockLostError extends ConflictError {}
+export class LockLostError extends ConflictError {
+  override readonly name = "LockLostError";
+}
 
 /** An acquired writer lock. */
 export interface WriterLock {
