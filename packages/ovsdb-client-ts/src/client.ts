@@ -454,7 +454,9 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
       table: (name) => this.#getWritableTable(name),
       rowSchema: (name) => this.#clientSchema?.tables.get(name) ?? this.#getWritableTable(name),
       ended: (transaction) => this.#diagnostics.recordTransaction(transaction),
-      ...(relays === undefined ? {} : { committed: (rows, options) => relays.waitForCommit(rows, options) }),
+      ready: (options) => this.ready(options),
+      committed: relays && ((rows, options) => relays.waitForCommit(rows, options)),
+      catchUp: relays && ((options) => relays.waitForCatchUp(options)),
     };
   }
 

@@ -66,7 +66,7 @@ export {
 export { checkCredentials, type TlsOptions } from "./transport/tls.ts";
 export type { CommitResult } from "./txn/commit.ts";
 export type { CommitOptions, CommitStatus, SentTransaction } from "./txn/commit-host.ts";
-export type { CommitOutcome } from "./txn/outcome.ts";
+export type { TransactOptions, TransactResult } from "./txn/transact.ts";
 export type { Transaction } from "./txn/transaction.ts";
 export type { Replica } from "./txn/writable-replica.ts";
 export type { ArithmeticMutator } from "./wire/arithmetic.ts";

@@ -173,6 +173,66 @@ export class TransactionError extends OvsdbError implements ServerError {
   }
 }
 
+/** The caller used the API incorrectly, for example by writing to a transaction after its commit. */
+export class UsageError extends OvsdbError {
+  constructor(message: string) {
+    super("usage", message);
+  }
+}
+
+/** Every attempt of `Replica.transact` conflicted with another write. Nothing was committed. */
+export class TransactionConflictError extends OvsdbError {
+  /** The number of times that the transaction was built. */
+  readonly attempts: number;
+
+  constructor(database: string, attempts: number, reason: string) {
+    super(
+      "conflict",
+      `database ${database}: transaction failed in attempt ${attempts} of ${attempts}: ${reason}`,
+    );
+    this.attempts = attempts;
+  }
+}
+
+/** The session does not hold a lock that a transaction asserts. Nothing was committed. */
+export class LockNotHeldError extends OvsdbError {
+  constructor(database: string) {
+    super("not-locked", `database ${database}: transaction failed: an asserted lock is not held`);
+  }
+}
+
+/**
+ * The outcome of a transaction whose reply was lost, based on the server's current contents. During a leader
+ * change, a "notApplied" transaction may still be applied later.
+ */
+export type CommitOutcome = "applied" | "notApplied" | "undetermined";
+
+/**
+ * A transaction was sent, but the connection was lost or the timeout expired before the reply. The server may
+ * have committed the transaction, or may still commit it.
+ *
+ * @example if (error instanceof UnknownOutcomeError) console.log(await error.resolve({ timeout: 5000 }));
+ */
+export class UnknownOutcomeError extends OvsdbError {
+  /** Waits for a connection and queries the server to determine the outcome. `timeout` is in milliseconds. */
+  readonly resolve: (options?: {
+    readonly signal?: AbortSignal;
+    readonly timeout?: number;
+  }) => Promise<CommitOutcome>;
+
+  constructor(
+    database: string,
+    { cause, resolve }: Pick<UnknownOutcomeError, "resolve"> & { cause: OvsdbError },
+  ) {
+    super(
+      "unknown-outcome",
+      `database ${database}: transaction may or may not be committed: ${cause.message}`,
+      { cause },
+    );
+    this.resolve = resolve;
+  }
+}
+
 /**
  * Formats a server error. Any details follow in parentheses.
  * @example

@@ -9,7 +9,7 @@ import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
 import type { Integer, Uuid } from "../schema/atom.ts";
 import { isUuid } from "../schema/atom.ts";
 import { monotonicNow } from "../support/clock.ts";
-import type { OvsdbError } from "../support/errors.ts";
+import type { CommitOutcome, OvsdbError } from "../support/errors.ts";
 import {
   ConnectionError,
   ProtocolError,
@@ -20,7 +20,6 @@ import {
 import type { WaitOptions } from "../support/wait.ts";
 import { withRemainingTimeout } from "../support/wait.ts";
 import type { CommitHost, CommitOptions, CommitStatus, TransactionPayload } from "./commit-host.ts";
-import type { CommitOutcome } from "./outcome.ts";
 import { resolveOutcome } from "./outcome.ts";
 import type { PendingRow } from "./pending-row.ts";
 

@@ -11,18 +11,13 @@ import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import type { Atom, Datum, Uuid } from "../schema/atom.ts";
 import { datumEquals, setHas } from "../schema/atom.ts";
 import type { ColumnSchema } from "../schema/schema.ts";
+import type { CommitOutcome } from "../support/errors.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import { decodeDatum, encodeDatum } from "../wire/datum.ts";
 import type { ColumnWrite } from "./column-write.ts";
 import type { CommitHost } from "./commit-host.ts";
 import type { PendingRow } from "./pending-row.ts";
 import { buildSelectOperation, parseRowUuid, parseSelectReply } from "./select.ts";
-
-/**
- * The outcome of a transaction whose reply was lost, based on the server's current contents. During a leader
- * change, a "notApplied" transaction may still be applied later.
- */
-export type CommitOutcome = "applied" | "notApplied" | "undetermined";
 
 /** A transaction whose reply was lost. */
 export interface UnconfirmedCommit {

@@ -5,12 +5,14 @@ import type { ReplicaHost, ReplicaOptions, TableRequests } from "../replica/type
 import type { Uuid } from "../schema/atom.ts";
 import type { OvsSchema } from "../schema/schema.ts";
 import { monotonicNow } from "../support/clock.ts";
-import { OvsdbError } from "../support/errors.ts";
+import { ConnectionError, OvsdbError } from "../support/errors.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import { withRemainingTimeout } from "../support/wait.ts";
 import type { CommitResult } from "./commit.ts";
 import { commit } from "./commit.ts";
 import type { CommitHost, CommitOptions, InsertTracker, TransactionPayload } from "./commit-host.ts";
+import type { TransactHost, TransactOptions, TransactResult } from "./transact.ts";
+import { transact } from "./transact.ts";
 import type { TransactionHost } from "./transaction.ts";
 import { Transaction } from "./transaction.ts";
 
@@ -25,6 +27,10 @@ export type TransactionLink = Pick<TransactionHost, "table" | "rowSchema"> &
       rows: readonly { table: string; uuid: Uuid }[],
       options: WaitOptions,
     ) => Promise<void>;
+    /** Waits until the replica contains all earlier commits. Provided in the same case as `committed`. */
+    readonly catchUp?: (options: WaitOptions) => Promise<void>;
+    /** Waits until the client is connected. */
+    ready(options: WaitOptions): Promise<void>;
   };
 
 export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
@@ -41,6 +47,43 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
     super(host, requests, options);
     this.#link = link;
     this.#readOnly = options.readOnly ?? false;
+  }
+
+  /**
+   * Builds a transaction, commits it, and throws if it fails. Waits until the replica is in sync before each
+   * attempt. If data that the builder has verified changes before the commit, calls the builder again with
+   * the new data. A transaction whose outcome is unknown is never repeated.
+   *
+   * @param build reads and writes through the transaction, and calls `verify` for the data on which its
+   * writes depend. The builder must be synchronous, and should have no other effects because it can run
+   * several times.
+   * @returns the commit result, with the builder's return value as `value`.
+   * @throws any error thrown by `build` or `synced`; TransactionError or RequestError if the server rejects
+   * the transaction; TransactionConflictError after `maxAttempts`; LockNotHeldError; UnknownOutcomeError if
+   * the reply is lost or does not arrive in time.
+   * @example
+   *   const { value: uuid } = await replica.transact((txn) => txn.insert("Transit_Switch", { name: "ts1" }));
+   */
+  transact<R>(build: (txn: Transaction<S>) => R, options: TransactOptions = {}): Promise<TransactResult<R>> {
+    const host: TransactHost<S> = {
+      database: this.database,
+      ready: async (wait) => {
+        const startedAt = monotonicNow();
+        await this.#link.ready(wait);
+        await this.synced(withRemainingTimeout(wait, startedAt));
+      },
+      // A server sends pending updates before its reply, so only a replica of a relay can lag here.
+      catchUp: async (wait) => {
+        try {
+          await this.#link.catchUp?.(wait);
+        } catch (error) {
+          // The next attempt waits for a new connection.
+          if (!(error instanceof ConnectionError)) throw error;
+        }
+      },
+      transaction: () => this.transaction(),
+    };
+    return transact(host, build, options);
   }
 
   /**
