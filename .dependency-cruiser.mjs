@@ -67,6 +67,7 @@ export default {
 
     ...layered("src/core", [["util", "net", "schema"], ["model"], ["connection"], ["sync"]]),
     allow("src/core/", CLIENT_API),
+    allow("src/core/connection/config-file\\.ts$", packages("smol-toml")),
 
     // The layers that work with all zones. The core and the drop-in programs are complete without them.
     allow("src/deployment/", "src/(core|deployment)/", CLIENT_API),
@@ -96,7 +97,7 @@ export default {
       "src/(core|daemon|platform|sandbox)/",
       "json-schema/",
       CLIENT_API,
-      packages("ajv", "chalk", "cli-table3", "commander", "@hpcc-js", "prom-client", "smol-toml", "yaml"),
+      packages("ajv", "chalk", "cli-table3", "commander", "@hpcc-js", "prom-client", "yaml"),
       packages("marked", "string-width", "wrap-ansi"),
     ),
 
@@ -132,6 +133,7 @@ export default {
       ["plan"],
       ["reconcilers", "scheduler", "simulation", "impact"],
       ["controller"],
+      ["pass"],
     ]),
     ...ordered("src/analysis", [
       ["routing", "fixes"],

@@ -1,43 +1,25 @@
-/**
- * Public library functions that run the built-in reconcilers. The reconcilers themselves are not part of the public
- * API.
- */
-import type { ControllerConnectOptions, ControllerOptions } from "./sync/controller/index.ts";
+/** The public function that runs the built-in reconcilers. The reconcilers themselves are not part of the public API. */
+import { requireValidRemotes } from "./connection/remotes.ts";
+import { EndpointResolver } from "./connection/resolve-endpoints.ts";
+import type { ControllerOptions } from "./sync/controller/index.ts";
 import { Controller } from "./sync/controller/index.ts";
-import { CONTROLLER_RULES, SIMULATION_RULES } from "./sync/reconcilers/index.ts";
-import type { Simulation } from "./sync/simulation/index.ts";
-import { simulate } from "./sync/simulation/index.ts";
+import { CONTROLLER_RULES } from "./sync/reconcilers/index.ts";
 
 /**
- * Creates the controller that the `ovn-ic` daemon runs. It does not connect until `start()` is called.
+ * Creates the controller that the `ovn-ic` daemon runs. It does not connect until `start()` is called, and runs
+ * until it is closed. To reconcile a zone once, call `syncZone` instead.
  *
- * @throws OvsdbError if a remote is invalid.
+ * @throws ProblemError if the options or the config file do not lead to the databases of one zone
+ * @see ovn-ic(8)
  * @example
- * const controller = createController({ remotes: { nb, sb, icNb, icSb }, onStateChange: console.log });
+ * const controller = createController({ zone: "az1", onStateChange: console.log });
  * controller.start();
  */
-export function createController(options: ControllerOptions): Controller {
-  return new Controller({ ...options, rules: CONTROLLER_RULES });
-}
-
-/**
- * Computes the changes that a zone's controller would make, like `ovn-icctl sync --dry-run`. Reads the four
- * databases and reconciles copies of them in memory. Does not request a lock or write to any database.
- *
- * @param signal cancels waiting for the databases. Without a signal, the function waits indefinitely.
- * @throws `signal.reason` if the signal is aborted, and OvsdbError if a remote is invalid.
- * @example const { rows } = await simulateZone({ remotes: { nb, sb, icNb, icSb } }, AbortSignal.timeout(10_000));
- */
-export async function simulateZone(
-  options: Omit<ControllerConnectOptions, "readOnly" | "retry">,
-  signal?: AbortSignal,
-): Promise<Simulation> {
-  const controller = new Controller({ ...options, rules: SIMULATION_RULES, readOnly: true });
-  try {
-    controller.start();
-    await controller.waitUntil(() => controller.state !== "connecting" && controller.caughtUp, signal);
-    return await simulate(controller.sources, SIMULATION_RULES.reconcilers);
-  } finally {
-    await controller.close();
-  }
+export function createController(options: ControllerOptions = {}): Controller {
+  const endpoints = new EndpointResolver(options).resolveController();
+  requireValidRemotes(
+    [...Object.values(endpoints.remotes), ...Object.values(options.readFrom ?? {})],
+    endpoints.tls,
+  );
+  return new Controller({ ...options, ...endpoints, rules: CONTROLLER_RULES });
 }

@@ -2,9 +2,9 @@
 import type { Registry } from "prom-client";
 import { Histogram } from "prom-client";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
+import type { FindingTracker } from "#core/sync/controller/finding-tracker";
 import type { Controller } from "#core/sync/controller/index";
 import { countAggregates, countRoutes, measureConfigLags } from "#core/sync/controller/statistics";
-import type { FindingTracker } from "../shared/finding-tracker.ts";
 import type { BoundedMetrics } from "../shared/metrics/bounded-metrics.ts";
 import type { Exporter } from "../shared/metrics/exporter.ts";
 import { COMMON_METRICS } from "../shared/metrics/exporter.ts";

@@ -1,21 +1,14 @@
 /** Command-line options of the daemon; see ovn-ic(8). */
 import type { TlsOptions } from "ovsdb-client-ts";
+import { resolveRemotePaths } from "#core/connection/remotes";
+import { resolveTlsPaths, setTlsSetting } from "#core/connection/tls-settings";
 import type { DatabaseName, Environment } from "#core/util/default-remotes";
 import { getDefaultRemote, getRunDirectory } from "#core/util/default-remotes";
 import { LogLevels } from "#daemon/log-levels";
 import type { OptionSpec } from "../shared/index.ts";
-import {
-  CommandError,
-  checkSyslogMethod,
-  option,
-  readOptions,
-  resolveTlsPaths,
-  setTlsOption,
-  TLS_OPTIONS,
-} from "../shared/index.ts";
+import { CommandError, checkSyslogMethod, option, readOptions, TLS_OPTIONS } from "../shared/index.ts";
 import { parseMebibytesToBytes } from "../shared/mebibytes.ts";
 import { validateHostName } from "../shared/metrics/options.ts";
-import { resolveRemotePaths } from "../shared/remotes.ts";
 import { requireSandboxZone } from "../shared/sandbox-zone.ts";
 
 export interface DaemonSettings {
@@ -87,7 +80,7 @@ export const DAEMON_OPTIONS: readonly DaemonOption[] = [
     ...spec,
     // OVN's ovn-ic does not accept --bootstrap-ca-cert, although other OVN programs do.
     ...(spec.name === "bootstrap-ca-cert" ? { isExtension: true } : {}),
-    apply: ({ tls }: DaemonSettings, value: string) => setTlsOption(tls, spec, value),
+    apply: ({ tls }: DaemonSettings, value: string) => setTlsSetting(tls, spec.name, value),
   })),
   asExtension(
     option(

@@ -1,12 +1,14 @@
 import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { ConnectionError } from "ovsdb-client-ts";
+import { requireValidRemotes } from "#core/connection/remotes";
+import { FindingTracker } from "#core/sync/controller/finding-tracker";
 import { Controller } from "#core/sync/controller/index";
 import { CONTROLLER_RULES } from "#core/sync/reconcilers/index";
 import type { Environment } from "#core/util/default-remotes";
 import { getRunDirectory } from "#core/util/default-remotes";
 import { toPrintable } from "#core/util/printable";
+import { ProblemError } from "#core/util/problem";
 import { dropPrivileges } from "#daemon/drop-privileges";
 import type { HttpServer } from "#daemon/http-server";
 import type { Logger } from "#daemon/logger";
@@ -17,9 +19,7 @@ import type { UnixctlCommand } from "#daemon/unixctl-server";
 import { createVlogCommands } from "#daemon/vlog-commands";
 import { closeInspector } from "#platform/inspector";
 import { letYoungGenerationGrow, setUpV8 } from "#platform/v8-tuning";
-import { FindingTracker } from "../shared/finding-tracker.ts";
 import { warnIfPeerValidationDisabled } from "../shared/index.ts";
-import { validateRemotes } from "../shared/remotes.ts";
 import { formatOvnIcVersion, PROGRAM_NAME } from "../shared/version.ts";
 import { ControllerStats } from "./controller-stats.ts";
 import { createLoggingCallbacks, logTransactions } from "./event-logging.ts";
@@ -125,9 +125,12 @@ export function createUnixctlCommands(
 /** @throws DaemonError if a remote or the TLS configuration is invalid. */
 function validateConnectionSettings(settings: DaemonSettings): void {
   try {
-    validateRemotes([...Object.values(settings.remotes), ...Object.values(settings.readFrom)], settings.tls);
+    requireValidRemotes(
+      [...Object.values(settings.remotes), ...Object.values(settings.readFrom)],
+      settings.tls,
+    );
   } catch (error) {
-    throw error instanceof ConnectionError ? new DaemonError(error.message) : error;
+    throw error instanceof ProblemError ? new DaemonError(error.message) : error;
   }
 }
 

@@ -48,7 +48,7 @@ async function main(program: string, argv: readonly string[]): Promise<void> {
   // separates their commands.
   if (subcommand?.loadProgram !== undefined) {
     const { runProgram } = await import("../ctl/main.ts");
-    const { loadConfig } = await import("../shared/databases/config-file.ts");
+    const { loadConfig } = await import("#core/connection/config-file");
     const ctl = await subcommand.loadProgram();
     installUncaughtExceptionHandler(ctl.name);
     process.exit(await runProgram(ctl, words.slice(1), process.env, loadConfig));

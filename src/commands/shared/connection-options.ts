@@ -1,14 +1,15 @@
 import { InvalidArgumentError, Option } from "commander";
 import type { TlsOptions } from "ovsdb-client-ts";
-import type { TlsOptionName } from "./index.ts";
-import { setTlsOption, TLS_OPTIONS } from "./index.ts";
+import type { TlsSettingName } from "#core/connection/tls-settings";
+import { setTlsSetting } from "#core/connection/tls-settings";
+import { TLS_OPTIONS } from "./index.ts";
 import { parseMebibytesToBytes } from "./mebibytes.ts";
 import { collectValues } from "./names.ts";
 
 /**
  * The placeholder and the description of each TLS option, in the order in which `--help` lists the options.
  */
-const TLS_HELP: Readonly<Record<TlsOptionName, readonly [argument: string, text: string]>> = {
+const TLS_HELP: Readonly<Record<TlsSettingName, readonly [argument: string, text: string]>> = {
   "private-key": ["FILE", "Private key for ssl: remotes"],
   certificate: ["FILE", "Client certificate for ssl: remotes"],
   "ca-cert": ["FILE", "CA certificate for verifying servers"],
@@ -55,7 +56,7 @@ export function extractTlsOptions(options: object): TlsOptions {
   const values: Readonly<Record<string, unknown>> = { ...options };
   for (const spec of TLS_OPTIONS) {
     const value = values[tlsOption(spec).attributeName()];
-    if (value !== undefined) setTlsOption(tls, spec, String(value));
+    if (value !== undefined) setTlsSetting(tls, spec.name, String(value));
   }
   return tls;
 }

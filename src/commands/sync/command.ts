@@ -1,28 +1,39 @@
 import type { Command } from "commander";
-import { ConnectionError } from "ovsdb-client-ts";
-import { checkForSplit } from "#core/connection/cluster-guard";
-import { summarizeMissingDatapaths } from "#core/model/index";
-import { Controller } from "#core/sync/controller/index";
-import type { ControllerConfig } from "#core/sync/controller/options";
-import { waitForPortBindings } from "#core/sync/controller/wait-for-northd";
-import type { Impact } from "#core/sync/impact/impact";
-import { computeZoneImpact } from "#core/sync/impact/impact";
-import { describeProblem } from "#core/sync/plan/index";
-import { CONTROLLER_RULES, SIMULATION_RULES } from "#core/sync/reconcilers/index";
-import { simulate } from "#core/sync/simulation/index";
-import { formatHintLines, getErrorHints, ProblemError } from "#core/util/problem";
+import type { Diagnostic } from "#core/model/index";
+import type { SyncResult, SyncStatus } from "#core/sync/pass/result";
+import { SyncError } from "#core/sync/pass/result";
+import { simulateZone, syncZone } from "#core/sync/pass/sync-zone";
+import { UNNAMED_ZONE_REASON } from "#core/sync/reconcilers/index";
+import { groupByKeys } from "#core/util/group-by";
+import { formatHintLines, ProblemError } from "#core/util/problem";
 import { setUpV8 } from "#platform/v8-tuning";
-import { getConnections } from "../shared/databases/connections.ts";
+import { selectPalette } from "../shared/colours.ts";
 import { writeEscaped } from "../shared/index.ts";
-import { validateRemotes } from "../shared/remotes.ts";
+import { EXIT_STATUS, print } from "../shared/output.ts";
+import { ProgressLine } from "../shared/progress.ts";
+import { toTimeoutMs } from "../shared/seconds.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
-import type { SyncReport } from "./format.ts";
-import { printSyncWarning } from "./format.ts";
+import {
+  EMPTY_RESULT,
+  formatSyncJson,
+  formatSyncPlan,
+  formatSyncSummary,
+  printSyncWarning,
+} from "./format.ts";
 import type { SyncCommandOptions } from "./options.ts";
-import { buildConnectOptions, defineSyncCommand, requireSelectedZone } from "./options.ts";
-import { buildFailureOutcome, checkZoneParticipation } from "./outcomes.ts";
-import { printSyncResult, runController, SyncRunLog } from "./run-controller.ts";
+import { defineSyncCommand, resolveSyncZone } from "./options.ts";
 import { runSyncWatch } from "./watch.ts";
+
+const SYNC_EXIT_STATUS: Readonly<Record<SyncStatus, number>> = {
+  "in-sync": EXIT_STATUS.ok,
+  changes: EXIT_STATUS.findings,
+  standby: EXIT_STATUS.standby,
+  "not-converged": EXIT_STATUS.timeout,
+  error: EXIT_STATUS.unknown,
+};
+
+/** The maximum number of findings printed for each reason. For the remaining findings, only a count is printed. */
+const MAX_FINDINGS_PER_REASON = 10;
 
 export function syncCommand(): Command {
   return defineSyncCommand().action((options: SyncCommandOptions) => runSync(options));
@@ -32,133 +43,72 @@ async function runSync(options: SyncCommandOptions): Promise<void> {
   setUpV8();
   const signals = new TerminationSignals();
   try {
-    const { remotes, readFrom, tls } = buildConnectOptions(options);
-    validateRemotes([...Object.values(remotes), ...Object.values(readFrom ?? {})], tls);
-    if (options.watch) {
-      await checkDatabases(options, signals);
-      await getConnections().pool.close();
-      await runSyncWatch(options, signals);
-    } else
-      await printSyncResult(
-        options,
-        signals,
-        await (options.dryRun ? runDryRun : syncOnce)(options, signals),
-      );
+    if (options.watch) await runSyncWatch(options, signals);
+    else await printResult(options, signals, await runPass(options, signals));
   } catch (error) {
-    if (!(error instanceof ConnectionError || error instanceof ProblemError)) throw error;
-    // Print the hints separately, because the message in the report must be a single line.
-    await printSyncResult(options, signals, { ...EMPTY_ERROR_REPORT, message: error.message });
-    for (const line of formatHintLines(getErrorHints(error))) writeEscaped(2, `${line}\n`);
+    if (!(error instanceof ProblemError)) throw error;
+    const notStarted: SyncResult = { ...EMPTY_RESULT, status: "error", message: error.message };
+    await printResult(options, signals, error instanceof SyncError ? error.result : notStarted);
+    // Print the hints separately, because the message in the result must be a single line.
+    for (const line of formatHintLines(error.hints)) writeEscaped(2, `${line}\n`);
   } finally {
     signals.release();
   }
 }
 
-/** Rejects the NB of another zone, and an IC database whose remotes belong to different clusters. */
-async function checkDatabases(options: SyncCommandOptions, signals: TerminationSignals): Promise<void> {
-  const { remotes, tls = {}, commands } = buildConnectOptions(options);
-  const { pool, timeout } = getConnections();
-  const [, ...splits] = await Promise.all([
-    requireSelectedZone(options, signals.abortSignal),
-    checkForSplit(pool.getServers("icSb", { remotes: remotes.icSb, tls, commands }), timeout),
-    checkForSplit(pool.getServers("icNb", { remotes: remotes.icNb, tls, commands }), timeout),
-  ]);
-  for (const split of splits.filter((error) => error !== null)) {
-    // The zone's controller must keep running, and selects the cluster that it has used before.
-    if (!options.watch && options.cron === undefined) throw split;
-    printSyncWarning(split.message);
+async function runPass(options: SyncCommandOptions, signals: TerminationSignals): Promise<SyncResult> {
+  const abort = new AbortController();
+  const { signal } = abort;
+  signals.onSignal = (name) => abort.abort(name);
+  let progress = "";
+  const line = new ProgressLine(process.stderr, !options.quiet && !options.json, () => progress, "manual");
+  const onProgress = (text: string) => {
+    progress = text;
+    line.update();
+  };
+  const onWarning = (text: string) => {
+    line.clear();
+    printSyncWarning(text);
+  };
+  const { zoneOptions } = resolveSyncZone(options, process.env);
+  const common = { ...zoneOptions, timeout: toTimeoutMs(options.timeout), onProgress, onWarning };
+  try {
+    return await (options.dryRun
+      ? simulateZone(common, signal)
+      : syncZone({ ...common, cron: options.cron }, signal));
+  } finally {
+    line.end();
   }
 }
 
-/** Connects while the databases are checked. The controller locks and writes nothing until the checks pass. */
-async function startController(
+/** Prints the result of the run and sets the exit status. */
+async function printResult(
   options: SyncCommandOptions,
   signals: TerminationSignals,
-  config: Omit<ControllerConfig, "remotes">,
-): Promise<Controller> {
-  const checked = checkDatabases(options, signals);
-  const rejection = checked.then(() => null, String);
-  const session = { attemptDelay: 0, checkServer: () => rejection };
-  const controller = new Controller({ ...buildConnectOptions(options), ...config, session });
-  controller.start();
-  if ((await rejection) !== null) await controller.close();
-  await checked;
-  return controller;
+  result: SyncResult,
+): Promise<void> {
+  if (options.json) print(formatSyncJson(result, options.dryRun ?? false));
+  else if (!options.quiet && result.zone !== "") print(await formatText(options, result));
+  if (result.message !== undefined && !(options.quiet && result.status === "standby"))
+    printSyncWarning(result.message);
+  if (!options.quiet) printFindings(result.findings);
+  process.exitCode = signals.firstSignal === undefined ? SYNC_EXIT_STATUS[result.status] : signals.exitStatus;
 }
 
-/** The report for a run that failed to start. */
-const EMPTY_ERROR_REPORT: SyncReport = {
-  zone: "",
-  status: "error",
-  transactions: 0,
-  rows: [],
-  notes: [],
-  findings: [],
-  problems: [],
-};
-
-async function syncOnce(options: SyncCommandOptions, signals: TerminationSignals): Promise<SyncReport> {
-  const record = new SyncRunLog();
-  const { findings } = record;
-  const controller = await startController(options, signals, {
-    mode: options.cron === undefined ? "once" : "cron",
-    cronInterval: options.cron === true ? undefined : options.cron,
-    // Disable the failover rules, because a single `sync` run requires all four databases.
-    rules: { ...CONTROLLER_RULES, failover: undefined },
-    observers: [findings],
-    finding: findings.finding,
-    onCommitted: (transaction) => record.transactions.push(transaction),
-    warn: (note) => record.warn(note),
-    onHandover: (message) => record.printWarning(message),
-    onStatusError: (text) => record.printWarning(text),
-    onProblem: (problem) => record.printWarning(describeProblem(problem)),
-  });
-  const isDone = () => controller.state === "standby" || controller.settled || controller.stuck;
-  return runController(options, signals, controller, record, async (signal) => {
-    await controller.waitUntil(isDone, signal);
-    if (controller.settled) await waitForPortBindings(controller, record.transactions, signals.abortSignal);
-    // Writes to a distant server can outlast the wait for ovn-northd.
-    if (!isDone()) await controller.waitUntil(isDone, signal);
-    if (controller.state === "standby")
-      return {
-        status: "standby",
-        message: "another controller is active for this zone; restart that controller if it is unresponsive",
-      };
-    return (
-      checkZoneParticipation(controller) ??
-      (controller.settled ? buildSettledOutcome(controller) : buildFailureOutcome(controller))
-    );
-  });
+function printFindings(findings: readonly Diagnostic[]): void {
+  for (const [reason, group] of groupByKeys(findings, (finding) => [finding.reason])) {
+    // The message of the result reports a missing zone name.
+    if (reason === UNNAMED_ZONE_REASON) continue;
+    for (const { text } of group.slice(0, MAX_FINDINGS_PER_REASON)) printSyncWarning(text);
+    if (group.length > MAX_FINDINGS_PER_REASON)
+      printSyncWarning(`${reason}: ${group.length - MAX_FINDINGS_PER_REASON} more (see --json)`);
+  }
 }
 
-/** Reports a zone as in sync, unless RBAC prevents the run from allocating a missing tunnel key. */
-function buildSettledOutcome({ view }: Controller): Pick<SyncReport, "status" | "message"> {
-  const waiting = view.restricted ? summarizeMissingDatapaths(view) : null;
-  if (waiting === null) return { status: "in-sync" };
-  return {
-    status: "error",
-    message: `no tunnel key is allocated for ${waiting}, and RBAC restricts this connection; run a controller on the unrestricted listeners`,
-  };
-}
-
-/** Simulates reconciliation until no changes remain. Writes nothing. */
-async function runDryRun(options: SyncCommandOptions, signals: TerminationSignals): Promise<SyncReport> {
-  const record = new SyncRunLog();
-  const controller = await startController(options, signals, { rules: SIMULATION_RULES, readOnly: true });
-  let impact: readonly Impact[] = [];
-  const report = await runController(options, signals, controller, record, async (signal) => {
-    await controller.waitUntil(() => controller.state !== "connecting" && controller.caughtUp, signal);
-    const { findings } = record;
-    record.simulation = await simulate(controller.sources, SIMULATION_RULES.reconcilers, {
-      observers: [findings],
-      warn: (note) => record.warn(note),
-      finding: findings.finding,
-    });
-    const { rows, problems, unfinished, view } = record.simulation;
-    impact = computeZoneImpact(controller.view, view);
-    for (const problem of problems) record.printWarning(describeProblem(problem));
-    if (unfinished !== null) return { status: "error", message: unfinished };
-    return checkZoneParticipation(controller) ?? { status: rows.length === 0 ? "in-sync" : "changes" };
-  });
-  return { ...report, impact };
+async function formatText(options: SyncCommandOptions, result: SyncResult): Promise<string> {
+  if (!options.dryRun) return formatSyncSummary(result);
+  // Do not print a failed dry run as an empty plan.
+  if (result.message !== undefined && result.rows.length === 0) return "";
+  const { remotes } = resolveSyncZone(options, process.env);
+  return formatSyncPlan(result, remotes, await selectPalette(process.stdout, process.env), options.verbose);
 }

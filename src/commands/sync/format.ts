@@ -1,10 +1,10 @@
 // The text and JSON output of `sync`. The version of the JSON format changes when a property is renamed or
 // removed, but not when a property is added.
 
-import type { DatabaseName, Diagnostic } from "#core/model/index";
+import type { DatabaseName } from "#core/model/index";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
-import type { Impact } from "#core/sync/impact/impact";
-import type { RowCounts, RowDescription, WorkItemProblem } from "#core/sync/plan/index";
+import type { SyncResult } from "#core/sync/pass/result";
+import type { RowCounts, RowDescription } from "#core/sync/plan/index";
 import { countRows } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
@@ -13,30 +13,22 @@ import { formatDatabaseDiffs, formatImpact, formatPlanSummary } from "../shared/
 import { formatJsonOutput } from "../shared/json-output.ts";
 import { printError } from "../shared/output.ts";
 
-/** The outcome of a run. */
-export type SyncStatus = "in-sync" | "changes" | "standby" | "not-converged" | "error";
-
-export interface SyncReport {
-  readonly zone: string;
-  readonly status: SyncStatus;
-  /** The reason why the zone is not in sync. */
-  readonly message?: string;
-  readonly transactions: number;
-  readonly rows: readonly RowDescription[];
-  /** The effects on traffic. Present only for a dry run. */
-  readonly impact?: readonly Impact[];
-  readonly notes: readonly Diagnostic[];
-  /** Probable misconfigurations. */
-  readonly findings: readonly Diagnostic[];
-  readonly problems: readonly WorkItemProblem[];
-}
+/** The result of a run that has neither read nor written anything. */
+export const EMPTY_RESULT: Omit<SyncResult, "status"> = {
+  zone: "",
+  transactions: 0,
+  rows: [],
+  notes: [],
+  findings: [],
+  problems: [],
+};
 
 /**
- * Formats the report of a run as one line of JSON. If `withRows` is true, the output lists the individual
+ * Formats the result of a run as one line of JSON. If `withRows` is true, the output lists the individual
  * rows in addition to the row counts.
  */
-export function formatSyncJson(report: SyncReport, withRows: boolean): string {
-  const { zone, status, message, transactions, rows, impact, notes, findings, problems } = report;
+export function formatSyncJson(result: SyncResult, withRows: boolean): string {
+  const { zone, status, message, transactions, rows, impact, notes, findings, problems } = result;
   const counts = Object.fromEntries(
     [...countRows(rows)].map(([database, tables]) => [database, Object.fromEntries(tables)]),
   );
@@ -59,10 +51,10 @@ export function formatSyncJson(report: SyncReport, withRows: boolean): string {
 }
 
 /** Formats the number of rows written to each table. */
-export function formatSyncSummary(report: SyncReport): string {
-  const { rows, transactions } = report;
-  const zone = toPrintable(report.zone);
-  if (rows.length === 0 && report.status !== "in-sync") return "";
+export function formatSyncSummary(result: SyncResult): string {
+  const { rows, transactions } = result;
+  const zone = toPrintable(result.zone);
+  if (rows.length === 0 && result.status !== "in-sync") return "";
   if (rows.length === 0) return `${zone}: in sync, no changes\n`;
   const { inserted, updated, deleted } = sumRowCounts(rows);
   const lines = [
@@ -76,7 +68,7 @@ export function formatSyncSummary(report: SyncReport): string {
 
 /** Formats the changes of a dry run, grouped by database. */
 export function formatSyncPlan(
-  { zone, rows, impact = [] }: SyncReport,
+  { zone, rows, impact = [] }: SyncResult,
   remotes: Readonly<Record<DatabaseName, string>>,
   palette: TerminalPalette,
   verbose = false,

@@ -1,23 +1,37 @@
-import type { ControllerState } from "#core/sync/controller/index";
-import { Controller } from "#core/sync/controller/index";
+import { EndpointResolver } from "#core/connection/resolve-endpoints";
+import { createController } from "#core/library";
+import { FindingTracker } from "#core/sync/controller/finding-tracker";
+import type { Controller, ControllerState } from "#core/sync/controller/index";
+import { checkDatabases } from "#core/sync/pass/check-databases";
+import type { SyncResult } from "#core/sync/pass/result";
+import {
+  CONNECT_WARNING_DELAY_MS,
+  isRelayWarning,
+  reportUnavailableDatabases,
+} from "#core/sync/pass/sync-zone";
 import type { PlannedTransaction } from "#core/sync/plan/index";
 import { describeProblem, describeRows } from "#core/sync/plan/index";
-import { CONTROLLER_RULES } from "#core/sync/reconcilers/index";
 import { toPrintable, toPrintableJson } from "#core/util/printable";
 import { LogRateLimiter } from "#daemon/log-rate-limiter";
 import { closeInspector } from "#platform/inspector";
-import { FindingTracker } from "../shared/finding-tracker.ts";
 import { print } from "../shared/output.ts";
+import { toTimeoutMs } from "../shared/seconds.ts";
 import type { TerminationSignals } from "../shared/termination-signals.ts";
-import type { SyncReport } from "./format.ts";
-import { formatSyncJson, formatSyncSummary, printSyncWarning } from "./format.ts";
+import { EMPTY_RESULT, formatSyncJson, formatSyncSummary, printSyncWarning } from "./format.ts";
 import type { SyncCommandOptions } from "./options.ts";
-import { buildConnectOptions } from "./options.ts";
-import { CONNECT_WARNING_DELAY_MS, reportUnavailableDatabases } from "./outcomes.ts";
+import { resolveSyncZone } from "./options.ts";
 
 /** Runs the controller in the foreground until a termination signal arrives. */
 export async function runSyncWatch(options: SyncCommandOptions, signals: TerminationSignals): Promise<void> {
   closeInspector();
+  const { zoneOptions } = resolveSyncZone(options, process.env);
+  await checkDatabases(new EndpointResolver(zoneOptions), {
+    timeout: toTimeoutMs(options.timeout),
+    maxMessageSize: options.maxMessageSize,
+    signal: signals.abortSignal,
+    // The controller must keep running, and selects the cluster that the zone has used before.
+    onSplit: ({ message }) => printSyncWarning(message),
+  });
   const limit = new LogRateLimiter(60, 20);
   const warnRateLimited = (text: string): void => {
     // Use the truncated text as the rate limiter's key: row names can be megabytes long.
@@ -27,9 +41,11 @@ export async function runSyncWatch(options: SyncCommandOptions, signals: Termina
     printSyncWarning(text);
   };
   const findings = new FindingTracker(({ text }) => printSyncWarning(text));
-  const controller: Controller = new Controller({
-    ...buildConnectOptions(options),
-    rules: CONTROLLER_RULES,
+  const controller: Controller = createController({
+    ...zoneOptions,
+    log: (level, module, text) => {
+      if (isRelayWarning(level, module)) printSyncWarning(text);
+    },
     observers: [findings],
     finding: findings.finding,
     onCommitted: (transaction) => printCommit(options, controller, transaction),
@@ -61,15 +77,7 @@ function printCommit(
   if (options.quiet) return;
   const zone = controller.status.zone;
   const rows = describeRows([transaction]);
-  const result: SyncReport = {
-    zone,
-    status: "in-sync",
-    transactions: 1,
-    rows,
-    notes: [],
-    findings: [],
-    problems: [],
-  };
+  const result: SyncResult = { ...EMPTY_RESULT, zone, status: "in-sync", transactions: 1, rows };
   print(options.json ? formatSyncJson(result, true) : formatSyncSummary(result));
 }
 

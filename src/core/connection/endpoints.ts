@@ -27,7 +27,7 @@ export interface DeploymentEndpoints {
   readonly icSb: DatabaseEndpoint;
   readonly zones: readonly ZoneEndpoints[];
   /** Returns the place where a zone's label is configured, such as `the config file at FILE:LINE`. */
-  readonly locateLabel?: (label: string) => string;
+  readonly locateLabel?: (label: string) => string | undefined;
 }
 
 /** Creates the error for a zone whose NB has no configured endpoint. */

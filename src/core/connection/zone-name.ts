@@ -1,11 +1,13 @@
 // A zone is identified by its NB_Global.name. Its name in the config file or in `--az` is only a label.
 
 import { OvsdbError } from "ovsdb-client-ts";
+import { createUnknownNameError } from "../util/known-names.ts";
 import { toPrintable } from "../util/printable.ts";
 import { ProblemError } from "../util/problem.ts";
 import type { PoolLimits } from "./connection-pool.ts";
 import type { DatabaseEndpoint, DeploymentEndpoints } from "./endpoints.ts";
 import { describeRelabeling } from "./endpoints.ts";
+import type { EndpointResolver } from "./resolve-endpoints.ts";
 import { isConnected } from "./server-connection.ts";
 
 /** Reads `NB_Global.name` without retrying. Returns "" if the zone has no name, or the error on failure. */
@@ -39,4 +41,17 @@ export function requireMatchingLabel(
   const message = `zone ${label} is configured at ${remotes}, but that database belongs to zone ${name}`;
   const hint = `correct the remotes, or if the zone was renamed, ${describeRelabeling(endpoints, label, name)}`;
   throw new ProblemError(toPrintable(message), { hints: [toPrintable(hint)] });
+}
+
+/** Checks that NB belongs to the zone that was selected by name. */
+export async function requireSelectedZone(resolver: EndpointResolver, limits: PoolLimits): Promise<void> {
+  const label = resolver.selectZone().name;
+  if (label === null) return;
+  const nb = resolver.resolveDatabase("nb");
+  const name = await readZoneName(nb, limits);
+  if (typeof name !== "string")
+    throw new ProblemError(`cannot read the NB of zone ${label}: ${name.message}`, { code: "unreachable" });
+  if (resolver.hasLabel(label))
+    requireMatchingLabel(resolver.resolveDeployment(), { label, name, remotes: nb.remotes });
+  else if (name !== "" && name !== label) throw createUnknownNameError("zone", label, [name]);
 }

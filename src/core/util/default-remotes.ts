@@ -9,13 +9,19 @@ export type DatabaseName = "nb" | "sb" | "icNb" | "icSb";
 /** Environment variables, such as `process.env`. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-const REMOTE_DEFAULTS: Readonly<
-  Record<DatabaseName, { readonly variable: string; readonly socket: string }>
-> = {
-  nb: { variable: "OVN_NB_DB", socket: "ovnnb_db.sock" },
-  sb: { variable: "OVN_SB_DB", socket: "ovnsb_db.sock" },
-  icNb: { variable: "OVN_IC_NB_DB", socket: "ovn_ic_nb_db.sock" },
-  icSb: { variable: "OVN_IC_SB_DB", socket: "ovn_ic_sb_db.sock" },
+/** The environment variable that holds the remotes of each database. */
+export const REMOTE_VARIABLES: Readonly<Record<DatabaseName, string>> = {
+  nb: "OVN_NB_DB",
+  sb: "OVN_SB_DB",
+  icNb: "OVN_IC_NB_DB",
+  icSb: "OVN_IC_SB_DB",
+};
+
+const SOCKET_NAMES: Readonly<Record<DatabaseName, string>> = {
+  nb: "ovnnb_db.sock",
+  sb: "ovnsb_db.sock",
+  icNb: "ovn_ic_nb_db.sock",
+  icSb: "ovn_ic_sb_db.sock",
 };
 
 /**
@@ -32,6 +38,10 @@ export function getRunDirectory(environment: Environment): string {
  * @example getDefaultRemote("icNb", {}); // "unix:/var/run/ovn/ovn_ic_nb_db.sock"
  */
 export function getDefaultRemote(database: DatabaseName, environment: Environment): string {
-  const { variable, socket } = REMOTE_DEFAULTS[database];
-  return environment[variable] ?? `unix:${getRunDirectory(environment)}/${socket}`;
+  return environment[REMOTE_VARIABLES[database]] ?? `unix:${getDefaultSocket(database, environment)}`;
+}
+
+/** Returns the path of the socket on which a local server of the database listens by default. */
+export function getDefaultSocket(database: DatabaseName, environment: Environment): string {
+  return `${getRunDirectory(environment)}/${SOCKET_NAMES[database]}`;
 }

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { METRICS } from "#commands/daemon/metrics";
-import { readConfig } from "#commands/shared/databases/config-file";
 import { TLS_OPTIONS } from "#commands/shared/index";
+import { readConfig } from "#core/connection/config-file";
 import { formatManPages } from "#scripts/man/man-pages";
 import { DetachedDaemon, OVN_IC_COMMAND, ROOT, runProgram } from "#test/harness/programs/ic-daemon";
 

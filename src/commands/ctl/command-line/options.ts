@@ -7,9 +7,9 @@ import {
   CommandError,
   checkSyslogMethod,
   option,
-  setTlsOption,
   TLS_OPTIONS,
 } from "#commands/shared/index";
+import { setTlsSetting } from "#core/connection/tls-settings";
 import type { DatabaseName } from "#core/util/default-remotes";
 import type { LogLevels } from "#daemon/log-levels";
 import type { Command } from "../command/index.ts";
@@ -111,7 +111,7 @@ export function collectCommandOptions(commands: Iterable<Command>): CommandOptio
 }
 
 function tlsOption(spec: (typeof TLS_OPTIONS)[number]): GlobalOption {
-  return { ...spec, apply: ({ tls }, value) => setTlsOption(tls, spec, value) };
+  return { ...spec, apply: ({ tls }, value) => setTlsSetting(tls, spec.name, value) };
 }
 
 function infoOption(what: InfoTopic, short?: string): GlobalOption {

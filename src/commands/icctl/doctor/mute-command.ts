@@ -1,9 +1,9 @@
 import { Command, InvalidArgumentError } from "commander";
 import type { DoctorCheck, Mute } from "#analysis/doctor/index";
 import { runChecks } from "#analysis/doctor/index";
-import { loadConfig } from "#commands/shared/databases/config-file";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
+import { loadConfig } from "#core/connection/config-file";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";

@@ -18,7 +18,7 @@ import type { IcDatabaseName } from "#core/model/index";
 import { describeClusterSplit, getIcDatabaseIdentity } from "#core/model/index";
 import type { ControllerView } from "../plan/controller-view.ts";
 import type { DatabaseConnections } from "./connections.ts";
-import type { ControllerOptions } from "./options.ts";
+import type { ControllerConfig } from "./options.ts";
 
 /** How long to wait for a connection and a reply. This is long enough for a server to restart. */
 const POLL_TIMEOUT_MS = 5000;
@@ -29,7 +29,7 @@ export class ClusterSelector {
   readonly #database: IcDatabaseName;
   readonly #connection: DatabaseConnections[IcDatabaseName];
   readonly #view: ControllerView;
-  readonly #options: ControllerOptions;
+  readonly #options: ControllerConfig;
   readonly #onChange: () => void;
   readonly #remotes: readonly string[];
   /** One probe for each remote while polling; otherwise empty. */
@@ -48,7 +48,7 @@ export class ClusterSelector {
     database: IcDatabaseName,
     connections: DatabaseConnections,
     view: ControllerView,
-    options: ControllerOptions,
+    options: ControllerConfig,
     onChange: () => void,
   ) {
     this.#database = database;

@@ -59,6 +59,8 @@ export class DatabaseConnection<S extends OvsSchema> {
   /** The remotes that do not lead to a usable server. */
   readonly #unusableRemotes = new Set<string>();
   readonly #remoteCount: number;
+  /** Unlike the session's error, this one outlasts a reconnection, because the next dump may fail in the same way. */
+  #lastError: OvsdbError | null = null;
   #schema: DatabaseSchema | null = null;
   /** The tables and columns that the server had when `schemaChanged` was last called. */
   #columns = "";
@@ -88,9 +90,13 @@ export class DatabaseConnection<S extends OvsSchema> {
     this.replica = this.client.replica(tables, {
       onReload: (reload) => void this.#reload(reload, syncLockTables),
     });
+    this.replica.onStateChange((complete) => {
+      if (complete) this.#lastError = null;
+    });
     this.#remoteCount = parseRemotes(remotes).length;
     this.client.session.onStateChange((state) => {
       const { remote, lastError } = this.client.session;
+      this.#lastError = lastError ?? this.#lastError;
       if (remote === null || (state !== "backoff" && state !== "closed")) return;
       if (this.#schema === null && isUnusableServerError(lastError)) this.#unusableRemotes.add(remote);
       else this.#unusableRemotes.delete(remote);
@@ -102,10 +108,11 @@ export class DatabaseConnection<S extends OvsSchema> {
     return this.#unusableRemotes.size >= this.#remoteCount;
   }
 
-  /** The last remote and its connection error; null while connected. */
+  /** The last remote and its connection error; null if the client is connected and has had no error since its last dump. */
   get failure(): string | null {
-    if (this.client.connected) return null;
-    const { remote, lastError } = this.client.session;
+    const { remote } = this.client.session;
+    const lastError = this.#lastError;
+    if (lastError === null && this.client.connected) return null;
     if (lastError === null)
       return remote === null ? "no connection attempt yet" : `${remote}: no response yet`;
     const { message } = lastError;

@@ -12,6 +12,8 @@ import {
   SCHEMAS,
   SEQUENCE_NUMBERS_FEATURE,
 } from "#core/model/index";
+import { isTimeoutReason } from "#core/util/abort-reason";
+import { ProblemError } from "#core/util/problem";
 import type { ControllerView, IcSbAccess } from "../plan/controller-view.ts";
 import type { CommitOutcome, FailoverReconciler, PlannedTransaction } from "../plan/index.ts";
 import { describeNameMismatch } from "../plan/name-mismatch.ts";
@@ -57,10 +59,9 @@ type Phase =
  * databases. Several instances can run for a zone: the holder of the zone lock is active.
  *
  * @example
- * const controller = createController({ remotes: { nb, sb, icNb, icSb } });
+ * await using controller = createController({ zone: "az1" });
  * controller.start();
- * await controller.waitUntil(() => controller.settled, AbortSignal.timeout(30_000));
- * await controller.close();
+ * await once(process, "SIGTERM");
  */
 export class Controller {
   /** @internal */
@@ -231,7 +232,10 @@ export class Controller {
     return this.#lostRbac;
   }
 
-  /** Whether the controller is active and has no pending work. */
+  /**
+   * Whether the controller is active and has no pending work. More work can follow when `ovn-northd` processes the
+   * controller's writes, so call `syncZone` for a single pass.
+   */
   get settled(): boolean {
     return this.#isQuiescent && this.caughtUp && this.scheduler.settled;
   }
@@ -312,20 +316,24 @@ export class Controller {
    * each batch of updates, commits and state changes.
    *
    * @param signal cancels the wait; if omitted, the wait has no timeout
-   * @throws `signal.reason` if the signal is aborted.
+   * @throws ProblemError with the code `closed` if the controller is closed first, or with the code `timeout` and the
+   *   databases that did not respond if the signal comes from `AbortSignal.timeout`. Other signals throw their reason.
    */
   async waitUntil(condition: () => boolean, signal?: AbortSignal): Promise<void> {
-    signal?.throwIfAborted();
+    if (signal?.aborted) throw this.#explainAbort(signal.reason);
     if (condition()) return;
+    if (this.#isClosed) throw createClosedError();
     await new Promise<void>((resolve, reject) => {
       const check = () => {
-        if (!condition()) return;
+        const isMet = condition();
+        if (!isMet && !this.#isClosed) return;
         end();
-        resolve();
+        if (isMet) resolve();
+        else reject(createClosedError());
       };
       const abort = () => {
         end();
-        reject(signal?.reason);
+        reject(this.#explainAbort(signal?.reason));
       };
       const end = () => {
         this.#listeners.delete(check);
@@ -336,7 +344,38 @@ export class Controller {
     });
   }
 
-  /** Closes the connections and thereby releases the locks. A closed controller cannot be restarted. */
+  /**
+   * @internal Describes each database whose replica is incomplete, with its last connection error. If a database has
+   * only unusable remotes, waiting is futile, and the other databases are omitted.
+   */
+  listUnavailableDatabases(): string[] {
+    const { connections } = this;
+    const unavailable = DATABASE_NAMES.filter((name) => !connections[name].replica.complete);
+    const unusable = unavailable.filter((name) => connections[name].allRemotesUnusable);
+    return (unusable.length > 0 ? unusable : unavailable).map((name) => {
+      const { failure } = connections[name];
+      return failure === null ? SCHEMAS[name].name : `${SCHEMAS[name].name} (${failure})`;
+    });
+  }
+
+  /** @internal Names the databases that are unavailable or owe a reply to a transaction. Returns "" if there are none. */
+  describeAwaitedDatabases(): string {
+    const unavailable = this.listUnavailableDatabases();
+    const committing = new Set([...this.#commitsInFlight].map(({ database }) => SCHEMAS[database].name));
+    const awaited = unavailable.length > 0 ? unavailable : [...committing];
+    return awaited.length === 0 ? "" : `waiting for ${awaited.join("; ")}`;
+  }
+
+  #explainAbort(reason: unknown): unknown {
+    if (!isTimeoutReason(reason)) return reason;
+    const detail = this.describeAwaitedDatabases() || `in the state ${this.state}`;
+    return new ProblemError(`the controller timed out ${detail}`, { code: "timeout", cause: reason });
+  }
+
+  /**
+   * Closes the connections and thereby releases the locks. Pending calls of `waitUntil` reject. A closed controller
+   * cannot be restarted.
+   */
   async close(): Promise<void> {
     this.#phase = { name: "closed", lastState: this.state };
     for (const probe of this.#roleProbes.values()) probe.stop();
@@ -345,10 +384,16 @@ export class Controller {
     this.#locks.cancelGracePeriod();
     this.#handover.stop();
     this.#liveness.stop();
+    this.#notify();
     await Promise.all([
       ...DATABASE_NAMES.map((name) => this.connections[name].client.close()),
       ...[...this.#clusterSelectors.values()].map((selector) => selector.stopPolling()),
     ]);
+  }
+
+  /** Closes the controller at the end of an `await using` block. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 
   get #isClosed(): boolean {
@@ -617,4 +662,8 @@ export class Controller {
     else if (outcome.status !== "unchanged") this.#options.onRejected?.(planned, outcome);
     return outcome;
   }
+}
+
+function createClosedError(): ProblemError {
+  return new ProblemError("the controller is closed", { code: "closed" });
 }

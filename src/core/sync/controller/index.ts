@@ -2,7 +2,6 @@
 export type { DatabaseConnections } from "./connections.ts";
 export { Controller } from "./controller.ts";
 export type {
-  ControllerConnectOptions,
   ControllerOptions,
   ControllerState,
 } from "./options.ts";

@@ -18,7 +18,7 @@ import { EchoProbe } from "./echo-probe.ts";
 import type { InstanceProblem, InstanceState } from "./instance-problems.ts";
 import { findInstanceProblems, PAUSED_PROBLEM } from "./instance-problems.ts";
 import type { ControllerLocks } from "./locks.ts";
-import type { ControllerOptions } from "./options.ts";
+import type { ControllerConfig } from "./options.ts";
 import { StatusPublisher } from "./status-publisher.ts";
 
 /** The interval between checks. Checks are counted, so that a busy process does not mistake its delay for an outage. */
@@ -50,7 +50,7 @@ interface TrackedProblem {
 /** Responds to challenges in SB and IC-SB, and publishes the status in NB, while the zone lock is held. */
 export class LivenessReporter {
   readonly #host: LivenessHost;
-  readonly #mode: NonNullable<ControllerOptions["mode"]>;
+  readonly #mode: NonNullable<ControllerConfig["mode"]>;
   readonly #cronInterval: string | null;
   readonly #echoProbes: InstanceState["echoProbes"];
   readonly #certificate: CertificateFile | null;
@@ -67,7 +67,7 @@ export class LivenessReporter {
   #workLocks: ReadonlySet<string> = new Set();
   #timer: NodeJS.Timeout | null = null;
 
-  constructor(host: LivenessHost, options: ControllerOptions) {
+  constructor(host: LivenessHost, options: ControllerConfig) {
     const { mode = "daemon", cronInterval, remotes, tls, onStatusError } = options;
     this.#host = host;
     this.#mode = mode;

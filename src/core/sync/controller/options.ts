@@ -1,5 +1,6 @@
 /** Types for the controller's options and state. */
-import type { Log, RemoteCommands, SessionOptions, TlsOptions } from "ovsdb-client-ts";
+import type { Log, RemoteCommands, SessionOptions } from "ovsdb-client-ts";
+import type { DatabaseOptions } from "#core/connection/resolve-endpoints";
 import type { DatabaseName, Diagnostic } from "#core/model/index";
 import type {
   CommitOutcome,
@@ -19,45 +20,31 @@ import type {
  */
 export type ControllerState = "connecting" | "standby" | "active" | "paused";
 
-/** How to connect to a zone's NB and SB and to the IC databases. */
-export interface ControllerConnectOptions {
-  /** Comma-separated remotes of each database, as in ovsdb(7), "Connection Methods". */
-  readonly remotes: { readonly [D in DatabaseName]: string };
-  /**
-   * The relays from which each database is read. Lock requests and transactions are still sent to `remotes`.
-   */
+/** How to find a zone's NB and SB and the IC databases, and how to read them. */
+export interface ZoneOptions extends DatabaseOptions {
+  /** The relays from which each database is read. Lock requests and transactions are still sent to its remotes. */
   readonly readFrom?: { readonly [D in DatabaseName]?: string };
-  /** Credentials for `ssl:` remotes. */
-  readonly tls?: TlsOptions;
-  /** The commands of `command:NAME` remotes. */
-  readonly commands?: RemoteCommands;
-  /** Whether to reconnect. If false, each remote is tried once. Default true. */
-  readonly retry?: boolean;
   /** Receives the log messages of the four OVSDB clients. */
   readonly log?: Log;
-  /**
-   * The maximum size of a message from a server, in bytes. The default is 128 MiB, which is enough for
-   * 400,000 routes.
-   */
-  readonly maxMessageSize?: number;
-  /** If true, the controller requests no lock and writes nothing. Default false. */
-  readonly readOnly?: boolean;
-  /** @internal Further options of the four sessions. */
+}
+
+/** The connections of a controller, after its databases have been found. */
+export interface ControllerConnectOptions
+  extends Pick<ControllerOptions, "readFrom" | "log" | "tls" | "maxMessageSize" | "retry" | "readOnly"> {
+  /** Comma-separated remotes of each database. */
+  readonly remotes: { readonly [D in DatabaseName]: string };
+  /** The commands of `command:NAME` remotes. */
+  readonly commands?: RemoteCommands;
+  /** Further options of the four sessions. */
   readonly session?: Pick<SessionOptions, "attemptDelay" | "checkServer">;
 }
 
 /** Options of a controller. The callbacks run synchronously and must not throw. */
-export interface ControllerOptions extends ControllerConnectOptions {
-  /**
-   * How the controller is run, which determines the status that it publishes in `NB_Global.external_ids`.
-   *
-   * - `daemon` (default): publishes why it cannot work, and the expiry date of its certificate.
-   * - `cron`: also records that the zone is reconciled periodically. A daemon removes that record.
-   * - `once`: publishes nothing, because an operator's run does not describe the zone's usual controller.
-   */
-  readonly mode?: "daemon" | "cron" | "once";
-  /** The seconds between two runs, which the mode `cron` records. Default: unknown. */
-  readonly cronInterval?: number | undefined;
+export interface ControllerOptions extends ZoneOptions {
+  /** Whether to reconnect. If false, each remote is tried once. Default true. */
+  readonly retry?: boolean;
+  /** If true, the controller requests no lock and writes nothing. Default false. */
+  readonly readOnly?: boolean;
   /**
    * Called for invalid data, each time the affected object is reconciled. The callback must do its own rate
    * limiting.
@@ -113,7 +100,19 @@ export interface ControllerOptions extends ControllerConnectOptions {
 }
 
 /** The controller's options, together with the rules to apply. */
-export interface ControllerConfig extends ControllerOptions {
+export interface ControllerConfig
+  extends ControllerConnectOptions,
+    Omit<ControllerOptions, keyof DatabaseOptions> {
+  /**
+   * How the controller is run, which determines the status that it publishes in `NB_Global.external_ids`.
+   *
+   * - `daemon` (default): publishes why it cannot work, and the expiry date of its certificate.
+   * - `cron`: also records that the zone is reconciled periodically. A daemon removes that record.
+   * - `once`: publishes nothing, because an operator's run does not describe the zone's usual controller.
+   */
+  readonly mode?: "daemon" | "cron" | "once";
+  /** The seconds between two runs, which the mode `cron` records. Default: unknown. */
+  readonly cronInterval?: number | undefined;
   readonly rules: ControllerRules;
 }
 

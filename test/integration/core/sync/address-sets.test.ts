@@ -4,7 +4,7 @@ import { RejectionCounter } from "#commands/daemon/rejection-counter";
 import type { Diagnostic } from "#core/model/diagnostic";
 import { icSb } from "#core/schema/ic-sb";
 import { sb } from "#core/schema/sb";
-import type { ControllerOptions } from "#core/sync/controller/options";
+import type { ControllerConfig } from "#core/sync/controller/options";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import {
@@ -18,7 +18,7 @@ import {
 } from "#test/harness/zones/zones";
 
 /** @param second options for az2's controller */
-async function startWithAddressSets(second: Partial<ControllerOptions> = {}) {
+async function startWithAddressSets(second: Partial<ControllerConfig> = {}) {
   const deployment = await startTwoZones({}, { schemas: writeNewestSchemas() }, second);
   const { sandbox, settled, nbctl, az1 } = deployment;
   /** Marks address sets for advertisement, as a newer northd does. */

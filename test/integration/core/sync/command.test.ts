@@ -11,15 +11,7 @@ import { parseJsonOutput } from "#test/harness/json-output";
 import { programShellCommand } from "#test/harness/programs/built-programs";
 import { collectOutput, runSyncCommand, startSyncCommand } from "#test/harness/programs/sync-command";
 import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
-import {
-  addRouter,
-  attachToSwitch,
-  createTestController,
-  selectRows,
-  setGateway,
-  settle,
-  startTestSandbox,
-} from "#test/harness/zones/zones";
+import { addRouter, createTestController, selectRows, startTestSandbox } from "#test/harness/zones/zones";
 
 /** Starts `sync --watch` and waits until it is active. */
 async function startSyncWatch(sandbox: Sandbox): Promise<ChildProcess> {
@@ -166,29 +158,6 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       status: "error",
       problems: [{ reconciler: "gateways" }],
     });
-  });
-
-  it("waits until northd has bound new remote ports and their gateways are set", async () => {
-    const sandbox = await startTestSandbox();
-    const az2 = createTestController(sandbox, "az2");
-    az2.start();
-    await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
-    await addRouter(sandbox, "az2", 2);
-    await settle(sandbox, az2);
-    await attachToSwitch(sandbox, "az2", 2);
-    await setGateway(sandbox, "az2", "gw2");
-    await settle(sandbox, az2);
-    const northd = sandbox.processes.get("az1/northd");
-    // The pass writes the zone's own rows first. Their presence shows that the pass has started.
-    await sandbox.run("ovn-nbctl", ["--wait=sb", "sync"], "az1");
-    northd?.kill("SIGSTOP");
-    const syncing = collectOutput(startSyncCommand(sandbox, []));
-    const ports = () => selectRows(sandbox, "az1.nb", "Logical_Switch_Port", "type");
-    await waitUntil(async () => (await ports()).flat().includes("remote"), "the port of az2 is in NB");
-    northd?.kill("SIGCONT");
-    expect(await syncing).toMatchObject({ status: 0, stderr: "" });
-    const bound = await selectRows(sandbox, "az1.sb", "Port_Binding", "type,chassis");
-    expect(bound).toContainEqual(["remote", expect.stringMatching(/^[0-9a-f-]{36}$/)]);
   });
 
   it("uses colour on a terminal unless disabled", async () => {

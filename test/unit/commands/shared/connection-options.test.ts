@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseDaemonOptions } from "#commands/daemon/options";
-import { buildConnectOptions, defineSyncCommand } from "#commands/sync/options";
+import { defineSyncCommand, resolveSyncZone } from "#commands/sync/options";
 
 const MIB = 1024 * 1024;
 
@@ -8,7 +8,8 @@ const parseSyncArguments = (...args: string[]) => {
   const command = defineSyncCommand()
     .exitOverride()
     .configureOutput({ writeErr: () => undefined });
-  return buildConnectOptions(command.parse(args, { from: "user" }).opts());
+  const remotes = ["ic-nb", "ic-sb", "ovnnb", "ovnsb"].map((name) => `--${name}-db=unix:/${name}.sock`);
+  return resolveSyncZone(command.parse([...remotes, ...args], { from: "user" }).opts(), {}).zoneOptions;
 };
 const parseDaemonArguments = (...args: string[]) => parseDaemonOptions(args, {});
 

@@ -3,8 +3,8 @@ import { ConnectionError } from "ovsdb-client-ts";
 import { getConnections } from "#commands/shared/databases/connections";
 import type { EndpointOptions } from "#commands/shared/databases/endpoints";
 import { addEndpointOptions, resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
-import { CommandError } from "#commands/shared/index";
 import type { Environment } from "#core/util/default-remotes";
+import { ProblemError } from "#core/util/problem";
 
 /** Like `addEndpointOptions`, for a command that reads all zones. `--az` adds to the local zone. */
 export function addZoneEndpointOptions(command: Command): Command {
@@ -25,6 +25,6 @@ async function keepLocalZone(command: Command, environment: Environment): Promis
       command.setOptionValue("az", [`${name},nb=${local.nb.remotes},sb=${local.sb.remotes}`, ...az]);
   } catch (error) {
     // The command itself reports invalid options.
-    if (!(error instanceof CommandError || error instanceof ConnectionError)) throw error;
+    if (!(error instanceof ProblemError || error instanceof ConnectionError)) throw error;
   }
 }

@@ -1,6 +1,6 @@
 import { lstatSync, readlinkSync } from "node:fs";
 import { isAbsolute, join } from "node:path";
-import { describeErrno } from "#core/util/system-error";
+import { describeErrno } from "../util/system-error.ts";
 
 const GROUP_OR_OTHER_WRITE = 0o022;
 const STICKY = 0o1000;

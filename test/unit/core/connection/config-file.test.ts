@@ -2,7 +2,7 @@ import { chmodSync, lchownSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, wri
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { getDefaultConfigPath, loadConfig } from "#commands/shared/databases/config-file";
+import { getDefaultConfigPath, loadConfig } from "#core/connection/config-file";
 import { testIf } from "#test/harness/test-if";
 
 test("the system-wide config file is used only without OVN_IC_CONFIG and a user's file", () => {

@@ -8,7 +8,7 @@
  * still exists.
  */
 import type { Diagnostic } from "#core/model/index";
-import type { PlanObserver, Reconciler, WorkItem } from "#core/sync/plan/index";
+import type { PlanObserver, Reconciler, WorkItem } from "../plan/index.ts";
 
 const REPORT_DELAY_MS = 5000;
 const RATE_LIMIT_WINDOW_MS = 60_000;

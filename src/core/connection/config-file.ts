@@ -5,14 +5,18 @@ import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import type { TlsOptions } from "ovsdb-client-ts";
 import { parse, TomlError } from "smol-toml";
-import type { DatabaseEndpoint } from "#core/connection/endpoints";
-import type { Environment } from "#core/util/default-remotes";
-import { describeErrno, getErrno } from "#core/util/system-error";
-import { CommandError, resolveTlsPaths, setTlsOption, TLS_OPTIONS } from "../index.ts";
-import { resolveRemotePaths } from "../remotes.ts";
+import type { Environment } from "../util/default-remotes.ts";
+import { ProblemError } from "../util/problem.ts";
+import { describeErrno, getErrno } from "../util/system-error.ts";
+import type { DatabaseEndpoint } from "./endpoints.ts";
 import { findUntrustedAccess } from "./file-trust.ts";
+import { resolveRemotePaths } from "./remotes.ts";
+import type { TlsSettingName } from "./tls-settings.ts";
+import { resolveTlsPaths, setTlsSetting, TLS_SETTINGS } from "./tls-settings.ts";
 
 export interface DeploymentConfig {
+  /** The settings of the `[tls]` table, which apply to all databases. */
+  readonly tls: TlsOptions;
   readonly icNb: DatabaseEndpoint | null;
   readonly icSb: DatabaseEndpoint | null;
   readonly zones: ReadonlyMap<
@@ -21,7 +25,7 @@ export interface DeploymentConfig {
   >;
 }
 
-export const EMPTY_CONFIG: DeploymentConfig = { icNb: null, icSb: null, zones: new Map() };
+export const EMPTY_CONFIG: DeploymentConfig = { tls: {}, icNb: null, icSb: null, zones: new Map() };
 
 /** The error thrown when a config file is unreadable or invalid. */
 class ConfigError extends Error {}
@@ -29,7 +33,7 @@ class ConfigError extends Error {}
 const SYSTEM_CONFIG_PATH = "/etc/ovn/ovn-ic.toml";
 
 /**
- * Returns the path of the config file to use when `--config` is not given. If `$OVN_IC_CONFIG` is set,
+ * Returns the path of the config file to use when the caller gives none. If `$OVN_IC_CONFIG` is set,
  * returns its value. If the system-wide config file exists and the user's config file does not, returns the
  * system-wide path. Otherwise, returns the path of the user's config file.
  */
@@ -40,10 +44,10 @@ export function getDefaultConfigPath(environment: Environment, systemPath = SYST
 }
 
 /**
- * Reads the config file from the path in `--config` or `$OVN_IC_CONFIG`, or from a default location. A
+ * Reads the config file from the path in `option` or `$OVN_IC_CONFIG`, or from a default location. A
  * missing file is an error unless a default location is used.
  *
- * @throws CommandError
+ * @throws ProblemError
  */
 export function loadConfig(option: string | undefined, environment: Environment): DeploymentConfig {
   const isFromEnvironment = option === undefined && Boolean(environment.OVN_IC_CONFIG);
@@ -52,7 +56,7 @@ export function loadConfig(option: string | undefined, environment: Environment)
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     const hints = isFromEnvironment ? ["this path comes from $OVN_IC_CONFIG"] : [];
-    throw new CommandError(error.message, { hints });
+    throw new ProblemError(error.message, { code: "invalid-config", hints });
   }
 }
 
@@ -106,6 +110,7 @@ class ConfigParser {
     const ic = this.#parseDatabases("ic", this.#expectTable("ic", root["ic"] ?? {}), tls);
     const zones = Object.entries(this.#expectTable("zones", root["zones"] ?? {}));
     return {
+      tls,
       icNb: ic.nb,
       icSb: ic.sb,
       zones: new Map(
@@ -163,17 +168,18 @@ class ConfigParser {
 
   /** Parses a table of TLS settings. The keys have the same names as the command-line options. */
   #parseTls(where: string, table: TomlTable): TlsOptions {
-    this.#checkKeys(
-      where,
-      table,
-      TLS_OPTIONS.map(({ name }) => name),
-    );
+    // The cast is safe because the object is a constant.
+    const names = Object.keys(TLS_SETTINGS) as TlsSettingName[];
+    this.#checkKeys(where, table, names);
     const tls: TlsOptions = {};
-    for (const spec of TLS_OPTIONS) {
-      const value = table[spec.name];
+    for (const name of names) {
+      const value = table[name];
       if (value === undefined || value === false) continue;
-      const text = spec.value === "none" ? "" : this.#expectString(`${where}.${spec.name}`, value);
-      setTlsOption(tls, spec, text);
+      setTlsSetting(
+        tls,
+        name,
+        name === "ssl-check-name" ? "" : this.#expectString(`${where}.${name}`, value),
+      );
     }
     return resolveTlsPaths(tls, this.#directory);
   }

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { FindingTracker } from "#commands/shared/finding-tracker";
+import { FindingTracker } from "#core/sync/controller/finding-tracker";
 import type { Reconciler } from "#core/sync/plan/reconciler";
 
 let reported: string[];

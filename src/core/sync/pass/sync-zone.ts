@@ -1,0 +1,301 @@
+// One reconciliation of a zone, from the first connection to the result.
+
+import type { Log, LogLevel, LogModule } from "ovsdb-client-ts";
+import { requireValidRemotes } from "#core/connection/remotes";
+import { EndpointResolver } from "#core/connection/resolve-endpoints";
+import { MAX_TIMEOUT_MS } from "#core/connection/timeouts";
+import type { Diagnostic } from "#core/model/index";
+import { IC_NB_RESET_REASON } from "#core/model/index";
+import { isTimeoutReason } from "#core/util/abort-reason";
+import { toPrintable } from "#core/util/printable";
+import { ProblemError } from "#core/util/problem";
+import { FindingTracker } from "../controller/finding-tracker.ts";
+import { Controller } from "../controller/index.ts";
+import type { ControllerConfig, ZoneOptions } from "../controller/options.ts";
+import type { Impact } from "../impact/impact.ts";
+import { computeZoneImpact } from "../impact/impact.ts";
+import type { PlannedTransaction } from "../plan/index.ts";
+import { describeProblem, describeRows } from "../plan/index.ts";
+import { CONTROLLER_RULES, FORMER_ZONE_REASON, SIMULATION_RULES } from "../reconcilers/index.ts";
+import type { Simulation } from "../simulation/index.ts";
+import { simulate } from "../simulation/index.ts";
+import { checkDatabases } from "./check-databases.ts";
+import type { SyncOutcome } from "./outcomes.ts";
+import {
+  checkZoneParticipation,
+  createErrorOutcome,
+  createInterruptedOutcome,
+  createUnusableRemoteOutcome,
+  decideOutcome,
+} from "./outcomes.ts";
+import type { SyncResult } from "./result.ts";
+import { SyncError } from "./result.ts";
+import { waitForPortBindings } from "./wait-for-northd.ts";
+
+export const DEFAULT_SYNC_TIMEOUT_MS = 60_000;
+/** The delay before unresponsive servers are reported. It allows for a healthy server one second away. */
+export const CONNECT_WARNING_DELAY_MS = 8000;
+const PROGRESS_INTERVAL_MS = 200;
+
+/** Options of `simulateZone`. The callbacks must not throw. */
+export interface SimulateZoneOptions extends ZoneOptions {
+  /** The time limit for the pass, in milliseconds; 0 disables it. Default: 60,000. */
+  readonly timeout?: number | undefined;
+  /** Called with one line of text for each warning, as soon as it occurs. */
+  readonly onWarning?: ((text: string) => void) | undefined;
+  /** Called five times a second with one line of text that describes the progress. */
+  readonly onProgress?: ((text: string) => void) | undefined;
+}
+
+/** Options of `syncZone`. */
+export interface SyncZoneOptions extends SimulateZoneOptions {
+  /**
+   * Records in NB that a periodic job reconciles the zone instead of a daemon. The value is the interval of the job
+   * in seconds, or true if the interval is unknown. Default: the pass records nothing.
+   */
+  readonly cron?: number | true | undefined;
+}
+
+/**
+ * Reconciles a zone with the IC databases until no changes remain, like `ovn-icctl sync`. This includes the changes
+ * that must wait for `ovn-northd`. The pass takes the zone lock, so it is safe to run beside a daemon or another pass.
+ *
+ * @param signal ends the pass early, in the same way as the timeout
+ * @returns the changes, and the status `in-sync`, `standby` or `not-converged`
+ * @throws SyncError if a database did not respond (`unreachable`), or if the zone cannot converge
+ * @throws ProblemError if the options or the config file do not lead to the databases of one zone
+ * @see ovn-icctl-sync(8)
+ * @example
+ * const { status, rows } = await syncZone({ zone: "az1" });
+ * if (status === "not-converged") process.exitCode = 1;
+ */
+export async function syncZone(options: SyncZoneOptions = {}, signal?: AbortSignal): Promise<SyncResult> {
+  const { cron } = options;
+  if (cron !== undefined && cron !== true && !(Number.isFinite(cron) && cron >= 0))
+    throw new ProblemError(`invalid cron interval ${cron}: expected a number of seconds, or true`, {
+      code: "invalid-argument",
+    });
+  return new SyncPass(options, signal).reconcile();
+}
+
+/**
+ * Computes the changes that a zone's controller would make, like `ovn-icctl sync --dry-run`. Reads the four
+ * databases and reconciles copies of them in memory. Does not request a lock or write to any database.
+ *
+ * @param signal ends the wait for the databases early, in the same way as the timeout
+ * @returns the changes, and the status `in-sync` or `changes`
+ * @throws the same errors as `syncZone`
+ * @example const { rows } = await simulateZone({ zone: "az1", timeout: 10_000 });
+ */
+export async function simulateZone(
+  options: SimulateZoneOptions = {},
+  signal?: AbortSignal,
+): Promise<SyncResult> {
+  const result = await new SyncPass({ ...options, cron: undefined }, signal).simulate();
+  // The caller must not mistake an interrupted dry run for an empty plan.
+  if (result.status === "not-converged") throw new SyncError(result, { code: "timeout" });
+  return result;
+}
+
+class SyncPass {
+  readonly #options: SyncZoneOptions;
+  readonly #timeout: number;
+  readonly #signal: AbortSignal;
+  readonly #transactions: PlannedTransaction[] = [];
+  readonly #notes = new Map<string, Diagnostic>();
+  readonly #findings = new FindingTracker();
+  /** The callbacks that a controller and a simulation have in common. */
+  readonly #planning = {
+    observers: [this.#findings],
+    finding: this.#findings.finding,
+    warn: (note: Diagnostic) => this.#recordNote(note),
+  };
+  #dryRun: (Simulation & { readonly impact: readonly Impact[] }) | null = null;
+
+  constructor(options: SyncZoneOptions, signal = new AbortController().signal) {
+    const { timeout = DEFAULT_SYNC_TIMEOUT_MS } = options;
+    if (typeof timeout !== "number" || !(timeout >= 0))
+      throw new ProblemError(`invalid timeout ${timeout}: expected a number of milliseconds`, {
+        code: "invalid-argument",
+      });
+    this.#options = options;
+    this.#timeout = Math.min(Math.ceil(timeout) || MAX_TIMEOUT_MS, MAX_TIMEOUT_MS);
+    this.#signal = signal;
+  }
+
+  async reconcile(): Promise<SyncResult> {
+    const { cron } = this.#options;
+    const controller = await this.#startController({
+      ...this.#planning,
+      mode: cron === undefined ? "once" : "cron",
+      cronInterval: cron === true ? undefined : cron,
+      // The failover rules are for a controller that has lost a database, whereas a pass requires all four.
+      rules: { ...CONTROLLER_RULES, failover: undefined },
+      onCommitted: (transaction) => this.#transactions.push(transaction),
+      onHandover: this.#warn,
+      onStatusError: this.#warn,
+      onProblem: (problem) => this.#warn(describeProblem(problem)),
+    });
+    const isDone = () => controller.state === "standby" || controller.settled || controller.stuck;
+    return this.#run(controller, async (signal) => {
+      await controller.waitUntil(isDone, signal);
+      await waitForPortBindings(controller, signal);
+      // Writes to a distant server can outlast the wait for ovn-northd.
+      while (!isDone()) await controller.waitUntil(isDone, signal);
+      return decideOutcome(controller);
+    });
+  }
+
+  async simulate(): Promise<SyncResult> {
+    const controller = await this.#startController({ rules: SIMULATION_RULES, readOnly: true });
+    return this.#run(controller, async (signal) => {
+      await controller.waitUntil(() => controller.state !== "connecting" && controller.caughtUp, signal);
+      const simulation = await simulate(controller.sources, SIMULATION_RULES.reconcilers, this.#planning);
+      const { rows, problems, unfinished, view } = simulation;
+      this.#dryRun = { ...simulation, impact: computeZoneImpact(controller.view, view) };
+      for (const problem of problems) this.#warn(describeProblem(problem));
+      if (unfinished !== null) return createErrorOutcome("failed", unfinished);
+      return checkZoneParticipation(controller) ?? { status: rows.length === 0 ? "in-sync" : "changes" };
+    });
+  }
+
+  /** Connects while the databases are checked. The controller locks and writes nothing until the checks pass. */
+  async #startController(config: Omit<ControllerConfig, "remotes">): Promise<Controller> {
+    const { readFrom, maxMessageSize, cron } = this.#options;
+    const resolver = new EndpointResolver(this.#options);
+    const endpoints = resolver.resolveController();
+    requireValidRemotes(
+      [...Object.values(endpoints.remotes), ...Object.values(readFrom ?? {})],
+      endpoints.tls,
+    );
+    const checked = checkDatabases(resolver, {
+      timeout: this.#timeout,
+      maxMessageSize,
+      signal: this.#signal,
+      // A periodic job must keep running, and selects the cluster that the zone has used before.
+      onSplit: cron === undefined ? undefined : ({ message }) => this.#warn(message),
+    });
+    const rejection = checked.then(() => null, String);
+    const session = { attemptDelay: 0, checkServer: () => rejection };
+    const controller = new Controller({
+      ...endpoints,
+      readFrom,
+      maxMessageSize,
+      log: this.#log,
+      ...config,
+      session,
+    });
+    controller.start();
+    if ((await rejection) !== null) await controller.close();
+    await checked;
+    return controller;
+  }
+
+  /** Reports the progress of a started controller until it has an outcome, and then closes the controller. */
+  async #run(
+    controller: Controller,
+    work: (signal: AbortSignal) => Promise<SyncOutcome>,
+  ): Promise<SyncResult> {
+    const { onProgress } = this.#options;
+    const timers = [
+      setTimeout(() => reportUnavailableDatabases(controller, this.#warn), CONNECT_WARNING_DELAY_MS),
+      onProgress && setInterval(() => onProgress(this.#describeProgress(controller)), PROGRESS_INTERVAL_MS),
+    ];
+    try {
+      const { code, ...outcome } = await this.#waitForOutcome(controller, work);
+      const result = this.#buildResult(controller, outcome);
+      if (code !== undefined) throw new SyncError(result, { code });
+      return result;
+    } finally {
+      for (const timer of timers) clearTimeout(timer);
+      this.#findings.clear();
+      await controller.close();
+    }
+  }
+
+  async #waitForOutcome(
+    controller: Controller,
+    work: (signal: AbortSignal) => Promise<SyncOutcome>,
+  ): Promise<SyncOutcome> {
+    const deadline = AbortSignal.timeout(this.#timeout);
+    const unusable = signalUnusableRemotes(controller);
+    try {
+      return await work(AbortSignal.any([deadline, this.#signal, unusable]));
+    } catch (error) {
+      const hasWritten = this.#transactions.length > 0;
+      if (unusable.aborted) return createUnusableRemoteOutcome(controller, hasWritten);
+      if (!this.#signal.aborted && !deadline.aborted) throw error;
+      const cause = this.#signal.aborted ? describeAbort(this.#signal) : `${this.#timeout / 1000} seconds`;
+      return createInterruptedOutcome(controller, hasWritten, cause);
+    }
+  }
+
+  #buildResult({ status }: Controller, outcome: Omit<SyncOutcome, "code">): SyncResult {
+    const dryRun = this.#dryRun;
+    return {
+      zone: status.zone,
+      ...outcome,
+      transactions: (dryRun?.transactions ?? this.#transactions).length,
+      rows: dryRun?.rows ?? describeRows(this.#transactions),
+      ...(dryRun && { impact: dryRun.impact }),
+      notes: [...this.#notes.values()],
+      findings: this.#findings.diagnostics,
+      problems: dryRun?.problems ?? status.problems,
+    };
+  }
+
+  readonly #warn = (text: string): void => this.#options.onWarning?.(text);
+
+  readonly #log: Log = (level, module, text) => {
+    this.#options.log?.(level, module, text);
+    if (isRelayWarning(level, module)) this.#warn(text);
+  };
+
+  /** Records a note, and reports it only once. An invalid row causes the same note whenever it is reconciled. */
+  #recordNote(note: Diagnostic): void {
+    const isKnown = this.#notes.has(note.text);
+    this.#notes.set(note.text, note);
+    // The message of the outcome reports a renamed zone and a reset of IC-NB.
+    if (!isKnown && note.reason !== FORMER_ZONE_REASON && note.reason !== IC_NB_RESET_REASON)
+      this.#warn(note.text);
+  }
+
+  #describeProgress(controller: Controller): string {
+    if (controller.state === "connecting")
+      return `waiting for ${controller.listUnavailableDatabases().join("; ") || "rows"}`;
+    const written = this.#transactions
+      .flatMap(({ parts }) => parts)
+      .reduce((count, { operations }) => count + operations.length, 0);
+    const { zone, queueLength } = controller.status;
+    return `${toPrintable(zone)}: ${written} operations committed, ${queueLength} work items queued`;
+  }
+}
+
+/** Selects the log messages about rejected relays. The result of a pass reports the connection errors. */
+export function isRelayWarning(level: LogLevel, module: LogModule): boolean {
+  return level === "warn" && module === "ovsdb_cs";
+}
+
+/** If the controller is waiting for any databases, reports those databases. */
+export function reportUnavailableDatabases(controller: Controller, report: (text: string) => void): void {
+  const names = controller.listUnavailableDatabases();
+  if (names.length > 0) report(`waiting for ${names.join("; ")}`);
+}
+
+/** Returns a signal that aborts when all remotes of a database have failed with a permanent error. */
+function signalUnusableRemotes({ connections }: Controller): AbortSignal {
+  const abort = new AbortController();
+  const all = Object.values(connections);
+  const check = () => {
+    if (all.some(({ allRemotesUnusable }) => allRemotesUnusable)) abort.abort();
+  };
+  for (const { client } of all) client.session.onStateChange(check);
+  check();
+  return abort.signal;
+}
+
+/** Names the cause of an abort. A reason that is a string, such as "SIGTERM", is its own name. */
+function describeAbort({ reason }: AbortSignal): string {
+  if (typeof reason === "string") return reason;
+  return isTimeoutReason(reason) ? "the timeout" : "cancellation";
+}

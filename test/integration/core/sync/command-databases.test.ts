@@ -1,0 +1,41 @@
+// How `ovn-icctl sync` finds its databases. The unit tests of `EndpointResolver` cover the order of precedence.
+import { expect, test } from "vitest";
+import { programCommand } from "#test/harness/programs/built-programs";
+import { runProgram } from "#test/harness/programs/ic-daemon";
+import { startTestSandbox } from "#test/harness/zones/zones";
+
+const runSync = (environment: NodeJS.ProcessEnv, ...args: string[]) =>
+  runProgram([...programCommand("ovn-icctl"), "sync", ...args], { PATH: process.env.PATH, ...environment });
+
+test("without options, sync reconciles the only zone of the config file", async () => {
+  const { env } = await startTestSandbox({ azs: ["az1"], northd: false });
+  expect(await runSync({ OVN_IC_CONFIG: env.OVN_IC_CONFIG })).toMatchObject({
+    status: 0,
+    stdout: expect.stringMatching(/^az1: /),
+  });
+});
+
+test("with several zones in the config file, sync needs a zone or an NB", async () => {
+  const { env, azs } = await startTestSandbox({ northd: false });
+  const config = { OVN_IC_CONFIG: env.OVN_IC_CONFIG };
+  expect(await runSync(config)).toEqual({
+    status: 1,
+    stdout: "",
+    stderr:
+      "ovn-icctl sync: several zones are configured, but none is selected: az1, az2\n" +
+      `hint: the zones are listed in ${env.OVN_IC_CONFIG}\nhint: select one with --zone\n`,
+  });
+  const inAz2 = { status: 0, stdout: expect.stringMatching(/^az2: /) };
+  expect(await runSync({ ...config, OVN_NB_DB: azs.get("az2")?.nb })).toMatchObject(inAz2);
+  expect(await runSync(config, `--ovnnb-db=${azs.get("az2")?.nb}`)).toMatchObject(inAz2);
+});
+
+test("--zone selects the environment's zone by the name in its NB", async () => {
+  const { env } = await startTestSandbox({ azs: ["az1"], northd: false });
+  const environment = { ...env, OVN_IC_CONFIG: "/dev/null" };
+  expect(await runSync(environment, "--zone=east")).toMatchObject({
+    status: 1,
+    stderr: 'ovn-icctl sync: unknown zone "east"\nhint: expected one of az1\n',
+  });
+  expect(await runSync(environment, "--zone=az1")).toMatchObject({ status: 0 });
+});

@@ -1,0 +1,120 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import type { DatabaseOptions } from "#core/connection/resolve-endpoints";
+import { EndpointResolver } from "#core/connection/resolve-endpoints";
+import { ProblemError } from "#core/util/problem";
+import { createTempDirectory } from "#test/harness/programs/ic-daemon";
+
+const IC = '[ic]\nnb = "tcp:192.0.2.9:6645"\nsb = "tcp:192.0.2.9:6646"\n';
+const AZ1 = '[zones.az1]\nnb = "unix:ovnnb_db.sock"\nsb = "unix:ovnsb_db.sock"\n';
+const AZ2 = '[zones.az2]\nnb = "tcp:192.0.2.2:6641,tcp:192.0.2.3:6641"\nsb = "tcp:192.0.2.2:6642"\n';
+const AZ3 = '[zones.az3]\nnb = "tcp:192.0.2.4:6641"\nsb = "tcp:192.0.2.4:6642"\n';
+const OTHER = { OVN_NB_DB: "tcp:192.0.2.7:6641", OVN_SB_DB: "tcp:192.0.2.7:6642" };
+const ADDED = {
+  name: "az8",
+  nb: { remotes: "tcp:192.0.2.8:6641", tls: {} },
+  sb: { remotes: "tcp:192.0.2.8:6642", tls: {} },
+};
+
+interface SelectionCase {
+  readonly title: string;
+  readonly file: string;
+  readonly options?: DatabaseOptions;
+  readonly variables?: Readonly<Record<string, string>>;
+  /** The remotes of the selected zone's SB, or the code and the text of the error. DIR is the run directory. */
+  readonly expected: string | RegExp;
+}
+
+function resolveSb({ file, options, variables }: SelectionCase): string {
+  const directory = createTempDirectory();
+  const config = join(directory, "config.toml");
+  writeFileSync(config, file);
+  const environment = { OVN_IC_CONFIG: config, OVN_RUNDIR: directory, ...variables };
+  try {
+    return new EndpointResolver({ environment, ...options })
+      .resolveController()
+      .remotes.sb.replace(directory, "DIR");
+  } catch (error) {
+    if (!(error instanceof ProblemError)) throw error;
+    return [error.code, error.message, ...error.hints].join(": ").replaceAll(directory, "DIR");
+  }
+}
+
+const CASES: readonly SelectionCase[] = [
+  { title: "the only zone of the file", file: IC + AZ2, expected: "tcp:192.0.2.2:6642" },
+  { title: "the zone of the local sockets", file: IC + AZ2 + AZ1, expected: "unix:DIR/ovnsb_db.sock" },
+  {
+    title: "a name takes precedence over OVN_NB_DB",
+    file: IC + AZ2 + AZ3,
+    options: { zone: "az3" },
+    variables: OTHER,
+    expected: "tcp:192.0.2.4:6642",
+  },
+  {
+    title: "OVN_NB_DB has one server of a listed zone",
+    file: IC + AZ3 + AZ2,
+    variables: { OVN_NB_DB: "tcp:192.0.2.3:6641" },
+    expected: "tcp:192.0.2.2:6642",
+  },
+  {
+    title: "the variables describe an unlisted zone",
+    file: IC + AZ2,
+    variables: OTHER,
+    expected: OTHER.OVN_SB_DB,
+  },
+  {
+    title: "a name selects the environment's zone if the file has no zones",
+    file: IC,
+    options: { zone: "az7", addedZones: [ADDED] },
+    variables: OTHER,
+    expected: OTHER.OVN_SB_DB,
+  },
+  {
+    title: "an unlisted NB is not combined with the local SB",
+    file: IC + AZ1,
+    options: { remotes: { nb: OTHER.OVN_NB_DB } },
+    expected: /^invalid-config: the SB of the zone at tcp:192.0.2.7:6641 is not configured/,
+  },
+  {
+    title: "several remote zones are ambiguous",
+    file: IC + AZ2 + AZ3,
+    expected: /^invalid-argument: several zones .*: az2, az3: .*DIR\/config.toml/,
+  },
+  {
+    title: "an added zone and another OVN_NB_DB are ambiguous",
+    file: IC,
+    options: { addedZones: [ADDED] },
+    variables: OTHER,
+    expected: /^invalid-argument: several zones .*az8, and the zone of \$OVN_NB_DB/,
+  },
+  {
+    title: "a misspelled name",
+    file: IC + AZ2,
+    options: { zone: "az22" },
+    expected: /unknown zone "az22".*az2/,
+  },
+  {
+    title: "a missing zone names the file and the variables",
+    file: IC,
+    expected: /^invalid-config: no zone is configured.*DIR\/config.toml.*OVN_NB_DB and OVN_SB_DB/,
+  },
+  {
+    title: "a missing IC database names the file and the variable",
+    file: AZ2,
+    expected: /^invalid-config: IC-NB is not configured.*DIR\/config.toml.*OVN_IC_NB_DB/,
+  },
+  {
+    title: "four remotes need no valid file",
+    file: "invalid",
+    options: { remotes: { nb: "unix:/a", sb: "unix:/b", icNb: "unix:/c", icSb: "unix:/d" } },
+    expected: "unix:/b",
+  },
+];
+
+test.each(CASES)("zone selection: $title", (selection) => {
+  const { expected } = selection;
+  expect(resolveSb(selection)).toEqual(
+    typeof expected === "string" ? expected : expect.stringMatching(expected),
+  );
+});
