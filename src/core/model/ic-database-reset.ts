@@ -123,17 +123,6 @@ export function describeOrphans(view: ZoneView): Diagnostic | null {
   };
 }
 
-/** Explains why deletions are delayed after IC-SB was recreated. */
-export function describeIcSbReset(view: ZoneView, seconds: number): Diagnostic {
-  return {
-    reason: "ic-sb-recreated",
-    text:
-      `IC-SB was recreated: deletions are delayed for ${seconds} seconds ` +
-      "so that other zones can register again",
-    subject: nbGlobalRef(view),
-  };
-}
-
 /**
  * Explains why the controller avoids some remotes of an IC database.
  *

@@ -62,7 +62,6 @@ export {
 export type { OrphanedResources } from "./ic-database-reset.ts";
 export {
   describeClusterSplit,
-  describeIcSbReset,
   describeOrphans,
   findOrphans,
   formatOrphans,
@@ -72,6 +71,13 @@ export {
   IC_NB_RESET_REASON,
   isIcDatabaseReplaced,
 } from "./ic-database-reset.ts";
+export type { IcSbGracePeriod } from "./ic-sb-grace-period.ts";
+export {
+  describeHeldRows,
+  findIcSbGracePeriod,
+  formatGracePeriod,
+  getGracePeriodEnd,
+} from "./ic-sb-grace-period.ts";
 export {
   addressKey,
   getLearnedRouteSource,

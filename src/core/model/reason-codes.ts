@@ -81,7 +81,8 @@ export const REASON_CODES = {
   // Zones, gateways, names
   "zone-name-taken": "Another zone already uses this zone's name.",
   "zone-renamed": "Another client renamed this zone's IC-SB row.",
-  "ic-sb-recreated": "IC-SB was recreated, and other zones may not have registered again.",
+  "ic-sb-recreated":
+    "IC-SB was recreated or may have been restored, and other zones may not have registered again.",
   "ic-nb-recreated": "IC-NB was recreated; the zone keeps its transit switches, routers and ports.",
   "ic-cluster-split":
     "The remotes of an IC database belong to different clusters; the zone ignores some of them.",

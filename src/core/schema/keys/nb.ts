@@ -59,6 +59,10 @@ const zoneIds = defineColumn<NBGlobal, "external_ids">("external_ids");
 export const IC_NB_UUID_KEY = zoneIds.string("interconn-nb");
 /** The UUID of IC_SB_Global, which the controller records to detect a replaced database. */
 export const IC_SB_UUID_KEY = zoneIds.string("interconn-sb");
+/** The `instanceId` of IC-SB, which a zone that runs from cron records to detect a restored database. */
+export const IC_SB_INSTANCE_KEY = zoneIds.string("interconn-sb-instance");
+/** The grace period after a reset of IC-SB: its start (ISO 8601), its seconds, and the IC databases' identities. */
+export const IC_SB_GRACE_PERIOD_KEY = zoneIds.string("interconn-sb-grace");
 /** Why the controller cannot work, as a phrase such as `cannot connect to IC-SB: ...`. Absent if it can. */
 export const CONTROLLER_PROBLEM_KEY = zoneIds.string("interconn-problem");
 /** The expiry date of the controller's certificate: ISO 8601, UTC. Absent without TLS. */

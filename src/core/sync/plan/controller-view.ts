@@ -25,6 +25,18 @@ export interface ReconcileContext {
   readonly pendingPorts?: ReadonlySet<string>;
   /** The access of the controller's IC-SB connection. Undefined if the connection was not probed. */
   readonly access?: IcSbAccess | undefined;
+  /** How the controller is run; see `ControllerOptions.mode`. Default: `daemon`. */
+  readonly mode?: "daemon" | "cron" | "once" | undefined;
+  /** By default, no rows are held. */
+  readonly icSbReset?: IcSbResetState;
+}
+
+/** The state of the grace period after a reset of IC-SB. */
+export interface IcSbResetState {
+  /** Whether deletions are waiting for the end of the period. */
+  readonly holdsRows: boolean;
+  /** The record of the period to store in NB. Undefined if there is no period, and in a dry run. */
+  readonly record?: string | undefined;
 }
 
 /** The access that the IC-SB server grants to a connection. */
@@ -93,6 +105,14 @@ export class ControllerView extends ZoneView {
     return this.#context.access;
   }
 
+  get mode(): NonNullable<ReconcileContext["mode"]> {
+    return this.#context.mode ?? "daemon";
+  }
+
+  get icSbReset(): IcSbResetState {
+    return this.#context.icSbReset ?? { holdsRows: false };
+  }
+
   /** Whether RBAC restricts this controller's writes. Without a probed connection, this is the published value. */
   override get restricted(): boolean {
     return this.access === undefined ? super.restricted : this.hasRbac && this.access.restricted;
@@ -111,8 +131,7 @@ export class ControllerView extends ZoneView {
   /** Runs `work` with a temporarily modified context. */
   withContext<R>(changed: Partial<ReconcileContext>, work: () => R): R {
     const actual = this.#context;
-    const { leader, confirmedNbIcCfg, incompleteTables, pendingPorts, access } = this;
-    this.#context = { leader, confirmedNbIcCfg, incompleteTables, pendingPorts, access, ...changed };
+    this.#context = { ...actual, ...changed };
     try {
       return work();
     } finally {

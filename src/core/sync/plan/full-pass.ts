@@ -1,7 +1,14 @@
 /** A full reconciliation pass without a scheduler, for dry runs and convergence checks. */
 import type { Diagnostic } from "#core/model/index";
-import { DATABASE_NAMES, findOrphans } from "#core/model/index";
+import {
+  DATABASE_NAMES,
+  describeHeldRows,
+  findIcSbGracePeriod,
+  findOrphans,
+  getGracePeriodEnd,
+} from "#core/model/index";
 import type { ControllerView } from "./controller-view.ts";
+import { listRowsToHold } from "./held-rows.ts";
 import { Plan } from "./plan.ts";
 import type { Reconciler } from "./reconciler.ts";
 import { listAllKeys } from "./reconciler.ts";
@@ -21,7 +28,7 @@ export interface FullPassOptions {
 /**
  * Plans every work item once. The result omits follow-up changes, which can be planned only after the first
  * writes are committed. For example, a follow-up change may depend on a new UUID, a new tunnel key or a row
- * created by northd.
+ * created by northd. It also omits the deletions that the grace period of IC-SB holds at the current time.
  *
  * @returns one transaction for each database that has changes.
  */
@@ -43,8 +50,12 @@ function planAll(
   const parts = new Map<string, WorkItemOperations[]>(DATABASE_NAMES.map((database) => [database, []]));
   view.refreshIdentity();
   if (findOrphans(view) !== null) return [];
-  for (const reconciler of reconcilers) {
-    if (reconciler.runsLast === true && [...parts.values()].some((list) => list.length > 0)) continue;
+  const now = Date.now();
+  const period = findIcSbGracePeriod(view, view.mode === "daemon", now);
+  const isHolding = period !== null && now < getGracePeriodEnd(period);
+  const heldRows: string[] = [];
+  const hasChanges = () => [...parts.values()].some((list) => list.length > 0);
+  const planItems = (reconciler: Reconciler) => {
     for (const key of listAllKeys(reconciler, view, options.explain !== undefined)) {
       const plan = new Plan({
         warn: options.warn ?? (() => {}),
@@ -57,10 +68,21 @@ function planAll(
       runWithObservers(options.observers ?? [], { reconciler, key }, () => reconciler.plan(key, view, plan));
       for (const database of DATABASE_NAMES) {
         const operations = plan.operations[database];
-        if (operations.length > 0) parts.get(database)?.push({ item: { reconciler, key }, operations });
+        const held = isHolding ? listRowsToHold(database, operations) : [];
+        for (const row of held) heldRows.push(row);
+        if (operations.length > 0 && held.length === 0)
+          parts.get(database)?.push({ item: { reconciler, key }, operations });
       }
     }
+  };
+  for (const reconciler of reconcilers) {
+    if (reconciler.runsLast !== true) planItems(reconciler);
+    else if (!hasChanges())
+      view.withContext({ icSbReset: { holdsRows: heldRows.length > 0 } }, () => planItems(reconciler));
   }
+  // The zone's own changes can make held rows desired again.
+  if (period !== null && heldRows.length > 0 && !hasChanges())
+    options.warn?.(describeHeldRows(view, period, heldRows));
   return DATABASE_NAMES.flatMap((database) => {
     const list = parts.get(database) ?? [];
     return list.length === 0 ? [] : [{ database, parts: list }];

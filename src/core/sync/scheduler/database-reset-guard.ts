@@ -1,48 +1,60 @@
 /**
- * Protects the zone after an IC database is recreated. All writes are suspended while a new IC-NB lacks the
- * zone's resources. After IC-SB is recreated, local deletions are delayed so that other zones have time to
- * re-register.
+ * Protects the zone after an IC database is reset. All writes are suspended while a new IC-NB lacks the zone's
+ * resources. During the grace period of IC-SB (`ic-sb-grace-period.ts`), local deletions are held.
+ *
+ * A held work item is not in the work queue, so the scheduler settles and a single run does not wait.
  */
-import type { DatabaseName, Diagnostic } from "#core/model/index";
-import { describeIcSbReset, describeOrphans, isIcDatabaseReplaced } from "#core/model/index";
-import type { ControllerView } from "../plan/controller-view.ts";
-import type { PlannedOperation } from "../plan/index.ts";
-import type { WriteDelay } from "./write-conflict-damper.ts";
-
-/**
- * How long to delay local deletions after IC-SB is recreated, so that other zones have time to register
- * again. In a test, 16 zones needed 15 seconds.
- */
-const REREGISTRATION_GRACE_MS = 30_000;
+import type { DatabaseName, Diagnostic, IcSbGracePeriod } from "#core/model/index";
+import {
+  describeHeldRows,
+  describeOrphans,
+  findIcSbGracePeriod,
+  formatGracePeriod,
+  getGracePeriodEnd,
+} from "#core/model/index";
+import type { ControllerView, IcSbResetState } from "../plan/controller-view.ts";
+import { listRowsToHold } from "../plan/held-rows.ts";
+import type { PlannedOperation, Reconciler, WorkItem } from "../plan/index.ts";
 
 export class DatabaseResetGuard {
   readonly #view: ControllerView;
   readonly #warn: (diagnostic: Diagnostic) => void;
+  /** The names of the held rows, by reconciler and work key. No inner map is empty. */
+  readonly #held = new Map<Reconciler, Map<string, string[]>>();
   #isBlocked = false;
-  /** The end of the grace period; null if IC-SB was not replaced. */
-  #graceDeadline: number | null = null;
+  /** The grace period. Its start is also kept in monotonic time, so that a clock step does not move its end. */
+  #period: (IcSbGracePeriod & { readonly monotonicStart: number }) | null = null;
+  #isHolding = false;
+  /** The record of the period that was last reported. */
+  #reported: string | undefined;
 
   constructor(view: ControllerView, warn: (diagnostic: Diagnostic) => void = () => {}) {
     this.#view = view;
     this.#warn = warn;
   }
 
-  /** Checks whether an IC database has been recreated. Returns true if writes are allowed. */
+  /**
+   * Checks whether an IC database has been reset. Returns true if writes are allowed.
+   *
+   * @param now monotonic time in milliseconds
+   */
   mayWrite(now: number): boolean {
     const blocker = describeOrphans(this.#view);
     this.#isBlocked = blocker !== null;
     if (blocker !== null) {
       this.#warn(blocker);
       // No zone can register while writes are suspended, so the grace period starts when writes resume.
-      this.#graceDeadline = null;
+      this.forgetPeriod();
       return false;
     }
-    if (!isIcDatabaseReplaced(this.#view, "icSb")) this.#graceDeadline = null;
-    else if (this.#graceDeadline === null) {
-      this.#graceDeadline = now + REREGISTRATION_GRACE_MS;
-      this.#warn(describeIcSbReset(this.#view, REREGISTRATION_GRACE_MS / 1000));
-    }
+    this.#updatePeriod(now);
+    this.#isHolding = now < (this.#end ?? now);
     return true;
+  }
+
+  /** Makes the guard read the period from NB again. Call it if another controller may write the record. */
+  forgetPeriod(): void {
+    this.#period = null;
   }
 
   /**
@@ -53,18 +65,75 @@ export class DatabaseResetGuard {
     return this.#isBlocked;
   }
 
-  /**
-   * Returns a delay if the operations would delete NB or SB rows during the grace period. Otherwise returns
-   * null.
-   */
-  getDelay(database: DatabaseName, operations: readonly PlannedOperation[], now: number): WriteDelay | null {
-    if (
-      this.#graceDeadline === null ||
-      this.#graceDeadline <= now ||
-      (database !== "nb" && database !== "sb")
-    )
-      return null;
-    const deletes = operations.some(({ kind }) => kind === "delete");
-    return deletes ? { until: this.#graceDeadline, isConflict: false } : null;
+  /** The monotonic time at which the held items are released, or null if there are none. */
+  get deadline(): number | null {
+    return this.#held.size === 0 ? null : this.#end;
+  }
+
+  get state(): IcSbResetState {
+    const record = this.#period === null ? undefined : formatGracePeriod(this.#period);
+    return { holdsRows: this.#held.size > 0, record };
+  }
+
+  /** Holds a work item if its operations must wait for the end of the grace period. Returns true if they must. */
+  hold(
+    { reconciler, key }: WorkItem,
+    database: DatabaseName,
+    operations: readonly PlannedOperation[],
+  ): boolean {
+    const rows = this.#isHolding ? listRowsToHold(database, operations) : [];
+    if (rows.length === 0) return false;
+    const items = this.#held.get(reconciler) ?? new Map<string, string[]>();
+    items.set(key, [...(items.get(key) ?? []), ...rows]);
+    this.#held.set(reconciler, items);
+    return true;
+  }
+
+  /** Stops holding a work item, because it is planned again. */
+  forget({ reconciler, key }: WorkItem): void {
+    const items = this.#held.get(reconciler);
+    items?.delete(key);
+    if (items?.size === 0) this.#held.delete(reconciler);
+  }
+
+  /** Stops holding the work items of a reconciler, because all of them are planned again. */
+  forgetAll(reconciler: Reconciler): void {
+    this.#held.delete(reconciler);
+  }
+
+  /** Removes and returns the held items if the grace period is over. */
+  release(): [Reconciler, Iterable<string>][] {
+    if (this.#isHolding) return [];
+    const released = Array.from(this.#held, ([reconciler, items]): [Reconciler, Iterable<string>] => [
+      reconciler,
+      items.keys(),
+    ]);
+    this.#held.clear();
+    return released;
+  }
+
+  /** Warns about the held rows once for each period. Call it when the other work is done. */
+  reportHeldRows(): void {
+    const { holdsRows, record } = this.state;
+    if (this.#period === null || !holdsRows || record === this.#reported) return;
+    this.#reported = record;
+    const rows = [...this.#held.values()].flatMap((items) => [...items.values()].flat());
+    this.#warn(describeHeldRows(this.#view, this.#period, rows));
+  }
+
+  #updatePeriod(now: number): void {
+    const time = Date.now();
+    const found = findIcSbGracePeriod(this.#view, this.#view.mode === "daemon", time);
+    const known = this.#period;
+    if (found === null) this.#period = null;
+    else if (found.databases === known?.databases)
+      this.#period = { ...known, seconds: Math.max(known.seconds, found.seconds) };
+    else this.#period = { ...found, monotonicStart: now - (time - found.start) };
+  }
+
+  /** The end of the grace period in monotonic time. */
+  get #end(): number | null {
+    const period = this.#period;
+    return period === null ? null : period.monotonicStart + getGracePeriodEnd(period) - period.start;
   }
 }

@@ -15,6 +15,7 @@
  *   so each plan reflects all earlier commits. An independent reconciler is planned meanwhile. Its writes
  *   are staged (`staged-writes.ts`), and a full transaction may follow one that only inserts rows.
  * - A deletion is committed together with its replacements, or after them (`Reconciler.replacements`).
+ * - Nothing is deleted from NB or SB during the grace period of IC-SB (`database-reset-guard.ts`).
  */
 import type { ChangeSet, OvsSchema, Uuid } from "ovsdb-client-ts";
 import type { DatabaseName, Diagnostic, TableKey, ZoneSources } from "#core/model/index";
@@ -62,6 +63,7 @@ export interface SchedulerOptions {
   readonly sources: ZoneSources;
   /** The reconcilers, in the order in which they are planned. */
   readonly reconcilers: readonly Reconciler[];
+  readonly mode?: ReconcileContext["mode"];
   readonly warn?: (diagnostic: Diagnostic) => void;
   readonly explain?: (diagnostic: Diagnostic) => void;
   readonly finding?: (diagnostic: Diagnostic) => void;
@@ -141,6 +143,7 @@ export class Scheduler {
   constructor(options: SchedulerOptions) {
     this.#options = options;
     this.#observers = options.observers ?? [];
+    this.#context.mode = options.mode;
     this.#view = new ControllerView(options.sources, this.#context);
     this.#queue = new WorkQueue(options.reconcilers);
     this.#insertions = new InsertionTracker(this.#queue);
@@ -174,8 +177,10 @@ export class Scheduler {
   /** Enables or suspends planning. Transactions in flight are not cancelled. */
   setEnabled(enabled: boolean): void {
     this.#enabled = enabled;
+    if (enabled) return;
     // The replicas of a disabled scheduler may miss the end of one fault and the start of the next.
-    if (!enabled) this.#view.graceTimers.clear();
+    this.#view.graceTimers.clear();
+    this.#resetGuard.forgetPeriod();
   }
 
   /**
@@ -205,8 +210,7 @@ export class Scheduler {
   setConfirmed(nbIcCfg: number | bigint | null): void {
     this.#context.confirmedNbIcCfg = nbIcCfg;
     for (const item of this.#queue) if (item.problem !== null) this.#backoff.cancelDelay(item);
-    for (const reconciler of this.#queue.reconcilers)
-      if (reconciler.runsLast === true) this.#enqueueKeys(reconciler, ALL_KEYS);
+    this.#enqueueLastReconcilers();
   }
 
   /** Sets whether this instance holds the IC-SB lock. */
@@ -269,7 +273,13 @@ export class Scheduler {
     return this.#view.passCache.run(() => {
       const expired = advanceGraceTimers(this.#view, this.#options.reconcilers, now);
       if (expired.length > 0) this.#enumerator.add(expired, MAX_ITEMS_PER_TICK);
-      return this.#resetGuard.mayWrite(now) ? this.#planRounds(now) : [];
+      if (!this.#resetGuard.mayWrite(now)) return [];
+      const released = this.#resetGuard.release();
+      if (released.length > 0) this.#enumerator.add(released, MAX_ITEMS_PER_TICK);
+      this.#publishResetState();
+      const transactions = this.#planRounds(now);
+      if (this.settled || this.stuck) this.#resetGuard.reportHeldRows();
+      return transactions;
     });
   }
 
@@ -311,6 +321,20 @@ export class Scheduler {
     }
   }
 
+  /** Makes the state of the reset guard visible to the `runsLast` reconcilers, which record it in NB. */
+  #publishResetState(): void {
+    const { state } = this.#resetGuard;
+    const { holdsRows, record } = this.#view.icSbReset;
+    if (state.holdsRows === holdsRows && state.record === record) return;
+    this.#context.icSbReset = state;
+    this.#enqueueLastReconcilers();
+  }
+
+  #enqueueLastReconcilers(): void {
+    for (const reconciler of this.#queue.reconcilers)
+      if (reconciler.runsLast === true) this.#enqueueKeys(reconciler, reconciler.keys(this.#view));
+  }
+
   /** Processes the outcome of a transaction returned by `planNext`. */
   handleOutcome(transaction: PlannedTransaction, outcome: CommitOutcome, now: number): void {
     const parts = this.#inFlight.take(transaction);
@@ -320,17 +344,18 @@ export class Scheduler {
   }
 
   /**
-   * The time at which the next delayed work item can be planned or the next grace timer expires. Null if there
+   * The time at which the next delayed work item can be planned or the next grace period ends. Null if there
    * is neither, or if planning is suspended.
    */
   get deadline(): number | null {
     const isBlocked = this.#resetGuard.isBlocked || describeNameMismatch(this.#view) !== null;
     if (!this.#enabled || isBlocked) return null;
-    const [retry, expiry] = [this.#backoff.deadline, this.#view.graceTimers.deadline];
-    return retry === null || expiry === null ? (retry ?? expiry) : Math.min(retry, expiry);
+    const timers = [this.#backoff, this.#view.graceTimers, this.#resetGuard];
+    const deadlines = timers.flatMap(({ deadline }) => deadline ?? []);
+    return deadlines.length === 0 ? null : deadlines.reduce((a, b) => Math.min(a, b));
   }
 
-  /** Whether all tables are complete and no work is pending. */
+  /** Whether all tables are complete and no work is pending, except for the deletions that the reset guard holds. */
   get settled(): boolean {
     return (
       this.#hasAllRows && !this.#expectsMoreKeys && this.#queue.size === 0 && this.#heldDeletions.isEmpty
@@ -431,6 +456,7 @@ export class Scheduler {
   #startFullPass(reconciler: Reconciler): void {
     this.#staged.get(reconciler)?.clear();
     this.#insertions.forgetAll(reconciler);
+    this.#resetGuard.forgetAll(reconciler);
     this.#enumerator.startFullPass(reconciler);
   }
 
@@ -456,6 +482,8 @@ export class Scheduler {
     // Staged writes are not counted, so that they cannot starve the reconcilers that are planned later.
     let operations = round.operationCount;
     for (const reconciler of this.#queue.reconcilers) {
+      // The items that were planned just now may have changed the state.
+      if (reconciler.runsLast === true) this.#publishResetState();
       if (!this.#mayPlan(round, reconciler)) continue;
       const staged = this.#staged.get(reconciler);
       if (staged !== undefined) {
@@ -588,6 +616,7 @@ export class Scheduler {
     const rowsBefore = this.#view.reads.rows;
     const { failedAllocations } = round.tunnelKeys;
     markPlanning(item);
+    this.#resetGuard.forget(item);
     round.planned++;
     this.counters.planned++;
     try {
@@ -613,17 +642,16 @@ export class Scheduler {
     let isConflict = false;
     for (const database of DATABASE_NAMES) {
       const operations = plan.operations[database];
-      if (operations.length === 0) continue;
-      const pause =
-        this.#resetGuard.getDelay(database, operations, now) ??
-        this.#damper.getDelay(item, database, operations);
+      if (operations.length === 0 || this.#resetGuard.hold(item, database, operations)) continue;
+      const pause = this.#damper.getDelay(item, database, operations);
       if (pause === null || pause.until <= now) writes.push([database, operations]);
       else {
         wait = Math.max(wait, pause.until);
         isConflict ||= pause.isConflict;
       }
     }
-    if (staged === undefined) round.addWrites(item, this.#holdDeletions(item, writes));
+    if (writes.length === 0 && wait === 0) this.#queue.remove(item);
+    else if (staged === undefined) round.addWrites(item, this.#holdDeletions(item, writes));
     else if (wait === 0) {
       staged.add(item, writes);
       this.#insertions.track(item, writes);

@@ -26,6 +26,7 @@ export class SimulatedZone {
     const { icNb } = databases;
     this.view = new ControllerView(this.databases, {
       leader: true,
+      mode: "once",
       incompleteTables: new Set(),
       // The current `nb_ic_cfg` is always confirmed, because simulated writes are visible immediately.
       get confirmedNbIcCfg() {
@@ -71,5 +72,6 @@ export function copyDatabase<D extends DatabaseName>(
   name: D,
   source: ZoneSources[D],
 ): MemoryDatabase<Schemas[D]> {
-  return new MemoryDatabase<Schemas[D]>(SCHEMAS[name], source.serverSchema ?? undefined, source);
+  const copy = new MemoryDatabase<Schemas[D]>(SCHEMAS[name], source.serverSchema ?? undefined, source);
+  return Object.assign(copy, { instanceId: source.instanceId });
 }

@@ -1,12 +1,10 @@
-import { rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { runProgram } from "#client/test/fixtures/index";
 import type { Diagnostic } from "#core/model/diagnostic";
 import { IC_NB_RESET_REASON } from "#core/model/ic-database-reset";
 import { icNb } from "#core/schema/ic-nb";
 import type { Controller } from "#core/sync/controller/controller";
 import type { Sandbox } from "#sandbox/index";
+import { resetDatabase } from "#test/harness/databases/reset";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import {
@@ -17,20 +15,6 @@ import {
   startTwoZones,
   writeDatabase,
 } from "#test/harness/zones/zones";
-
-/** Restarts a server with an empty database, as after a disk failure. */
-async function resetDatabase(sandbox: Sandbox, which: "nb" | "sb"): Promise<void> {
-  const server = sandbox.processes.get(`ic-${which}`);
-  const remote = which === "nb" ? sandbox.icNb : sandbox.icSb;
-  const file = join(sandbox.dir, "ic", `ovn_ic_${which}_db.db`);
-  const schema = `${file}.ovsschema`;
-  writeFileSync(schema, await runProgram("ovsdb-client", ["get-schema", remote]));
-  await server?.stop();
-  rmSync(file);
-  await runProgram("ovsdb-tool", ["create", file, schema]);
-  await server?.start();
-  await sandbox.run(`ovn-ic-${which}ctl`, ["init"]);
-}
 
 /** Returns a zone's interconnection state, including rows that controllers cannot recreate. */
 async function readZoneState(sandbox: Sandbox, zone: string) {

@@ -1,12 +1,20 @@
 /**
- * Records the UUIDs of the IC databases in NB. The controller uses the UUIDs to distinguish a recreated
- * database from a database whose rows were deleted. Each reconciler has one work item.
+ * Records the identities of the IC databases in NB. The controller uses them to distinguish a database that was
+ * reset from a database whose rows were deleted. Each reconciler has one work item.
  */
 import type { ZoneView } from "#core/model/index";
-import { IC_NB_UUID_KEY, IC_SB_UUID_KEY } from "#core/schema/keys/index";
+import { isIcDatabaseReplaced } from "#core/model/index";
+import {
+  IC_NB_UUID_KEY,
+  IC_SB_GRACE_PERIOD_KEY,
+  IC_SB_INSTANCE_KEY,
+  IC_SB_UUID_KEY,
+} from "#core/schema/keys/index";
+import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { Plan, Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, updateRow } from "#core/sync/plan/index";
 
+/** Records the UUID of IC-NB, and the identity of IC-SB if NB has none yet. */
 export const icNbUuidReconciler: Reconciler = {
   name: "ic-nb-uuid",
   writes: ["nb"],
@@ -20,15 +28,18 @@ export const icNbUuidReconciler: Reconciler = {
   keys: () => [""],
   plan(_key, view, plan) {
     const global = view.nb.NB_Global.first();
-    const isFirst = global !== undefined && !IC_SB_UUID_KEY.has(global);
-    recordUuids(view, plan, {
+    recordKeys(view, plan, RECORD_IDENTITY, {
       [IC_NB_UUID_KEY.name]: getIcNbUuid(view),
-      ...(isFirst ? { [IC_SB_UUID_KEY.name]: getIcSbUuid(view) } : {}),
+      [IC_SB_UUID_KEY.name]: IC_SB_UUID_KEY.get(global) ?? getIcSbUuid(view),
+      [IC_SB_INSTANCE_KEY.name]: IC_SB_INSTANCE_KEY.get(global) ?? selectIcSbInstance(view),
     });
   },
 };
 
-/** Records a new IC-SB UUID only after all other work, including delayed deletions, is complete. */
+/**
+ * Records the grace period of IC-SB while rows are held. The new identity hides the reset, so it is recorded only
+ * after all other work, including the held deletions, is complete.
+ */
 export const icSbUuidReconciler: Reconciler = {
   name: "ic-sb-uuid",
   writes: ["nb"],
@@ -36,19 +47,47 @@ export const icSbUuidReconciler: Reconciler = {
   runsLast: true,
   watches: { nb: { NB_Global: () => ALL_KEYS }, icSb: { IC_SB_Global: () => ALL_KEYS } },
   keys: () => [""],
-  plan: (_key, view, plan) => recordUuids(view, plan, { [IC_SB_UUID_KEY.name]: getIcSbUuid(view) }),
+  plan(_key, view, plan) {
+    const { holdsRows, record } = view.icSbReset;
+    const uuid = getIcSbUuid(view);
+    // A database without a global row has no UUID to record. The record stays, so that the period does not repeat.
+    if (holdsRows || (uuid === undefined && isIcDatabaseReplaced(view, "icSb")))
+      recordKeys(view, plan, RECORD_GRACE_PERIOD, { [IC_SB_GRACE_PERIOD_KEY.name]: record });
+    else
+      recordKeys(view, plan, RECORD_IDENTITY, {
+        [IC_SB_UUID_KEY.name]: uuid,
+        [IC_SB_INSTANCE_KEY.name]: selectIcSbInstance(view),
+        [IC_SB_GRACE_PERIOD_KEY.name]: null,
+      });
+  },
 };
+
+const RECORD_IDENTITY = "interconnection: record the UUIDs of the IC databases";
+const RECORD_GRACE_PERIOD = "interconnection: record the grace period of IC-SB";
 
 const getIcNbUuid = ({ icNb }: ZoneView) => icNb.IC_NB_Global.first()?._uuid;
 const getIcSbUuid = ({ icSb }: ZoneView) => icSb.IC_SB_Global.first()?._uuid;
 
-function recordUuids(view: ZoneView, plan: Plan, uuids: Readonly<Record<string, string | undefined>>): void {
+/**
+ * Returns the instance of IC-SB to record. Only a zone that runs from cron needs it: daemons repair a restored
+ * database within seconds.
+ */
+function selectIcSbInstance(view: ControllerView): string | null | undefined {
+  if (view.mode === "daemon") return null;
+  const isRecorded = IC_SB_INSTANCE_KEY.has(view.nb.NB_Global.first());
+  return view.mode === "cron" || isRecorded ? view.sources.icSb.instanceId : undefined;
+}
+
+/** @param values null removes a key, and undefined leaves it unchanged */
+function recordKeys(
+  view: ZoneView,
+  plan: Plan,
+  why: string,
+  values: Readonly<Record<string, string | null | undefined>>,
+): void {
   const zone = view.nb.NB_Global.first();
-  const known = Object.entries(uuids).flatMap(([key, uuid]) => (uuid === undefined ? [] : [[key, uuid]]));
-  if (view.zone === null || zone === undefined || known.length === 0) return;
-  updateRow(view, plan, "nb", "NB_Global", zone, {
-    columns: {},
-    mapKeys: { external_ids: Object.fromEntries(known) },
-    why: "interconnection: record the UUIDs of the IC databases",
-  });
+  if (view.zone === null || zone === undefined) return;
+  const known = Object.entries(values).flatMap(([key, value]) => (value === undefined ? [] : [[key, value]]));
+  const mapKeys = { external_ids: Object.fromEntries(known) };
+  updateRow(view, plan, "nb", "NB_Global", zone, { columns: {}, mapKeys, why });
 }

@@ -1,0 +1,128 @@
+/**
+ * The grace period after IC-SB has lost rows. The zone keeps its copies of the missing rows until the other zones
+ * have had time to write them again.
+ *
+ * The evidence of a reset is a difference between IC-SB and the identity that NB records for it. The controller
+ * records the new identity only after the period. A run that is killed, or a record that is lost or invalid, can
+ * therefore prolong the period, but cannot shorten it.
+ */
+import {
+  CRON_INTERVAL_KEY,
+  IC_SB_GRACE_PERIOD_KEY,
+  IC_SB_INSTANCE_KEY,
+  IC_SB_UUID_KEY,
+} from "../schema/keys/index.ts";
+import { formatCountedNoun } from "../util/counted-noun.ts";
+import { formatNameList } from "../util/summarize-names.ts";
+import type { Diagnostic } from "./diagnostic.ts";
+import { getIcDatabaseIdentity, isIcDatabaseReplaced } from "./ic-database-reset.ts";
+import { readControllerStatus } from "./liveness-protocol.ts";
+import { nbGlobalRef } from "./zone-options.ts";
+import type { ZoneView } from "./zone-view.ts";
+
+/** Enough for zones that run daemons. In a test, 16 zones needed 15 seconds to register again. */
+const MIN_PERIOD_SECONDS = 30;
+/** The period for jobs whose interval is unknown. */
+const DEFAULT_JOB_PERIOD_SECONDS = 600;
+/** Two intervals of a weekly job. The limit keeps an invalid value from holding rows forever. */
+const MAX_PERIOD_SECONDS = 14 * 86_400;
+
+/** The placeholder for a missing UUID in the record. */
+const NO_UUID = "none";
+
+/** The time in which a zone deletes nothing from its NB and SB. */
+export interface IcSbGracePeriod {
+  /**
+   * - `recreated`: IC_SB_Global has a new UUID.
+   * - `restarted`: the server has loaded the database again, possibly from a backup.
+   */
+  readonly cause: "recreated" | "restarted";
+  /** The start, in milliseconds since the Unix epoch. */
+  readonly start: number;
+  readonly seconds: number;
+  /** Identifies the IC databases to which the period applies. Another reset starts another period. */
+  readonly databases: string;
+}
+
+/**
+ * Returns the grace period that applies to a zone, even if it has ended. Returns null if IC-SB was not reset.
+ * The period starts at `now` unless NB has a valid record of it.
+ *
+ * @param isDaemon whether the zone's controller runs continuously
+ * @param now milliseconds since the Unix epoch
+ */
+export function findIcSbGracePeriod(view: ZoneView, isDaemon: boolean, now: number): IcSbGracePeriod | null {
+  const global = view.nb.NB_Global.first();
+  const record = parseRecord(IC_SB_GRACE_PERIOD_KEY.get(global) ?? "");
+  // A dump does not identify its server, so an analysis relies on the controller's last observation.
+  const instance = view.sources.icSb.instanceId ?? record?.instance;
+  const recordedInstance = IC_SB_INSTANCE_KEY.get(global);
+  const isRestarted =
+    instance !== undefined && recordedInstance !== undefined && instance !== recordedInstance;
+  const isRecreated = isIcDatabaseReplaced(view, "icSb");
+  if (!isRecreated && !isRestarted) return null;
+  const cause = isRecreated ? "recreated" : "restarted";
+  // No zone can register while a recreated IC-NB suspends the writes, so a new IC-NB also starts a new period.
+  const uuids = [getIcDatabaseIdentity(view, "icNb").current, getIcDatabaseIdentity(view, "icSb").current];
+  const databases = [...uuids, instance].map((uuid) => uuid ?? NO_UUID).join(" ");
+  const seconds = getRequiredSeconds(view, cause, isDaemon);
+  // A start in the future means that the clock was set back.
+  if (record?.databases !== databases || record.start > now) return { cause, databases, start: now, seconds };
+  return { cause, databases, start: record.start, seconds: Math.max(record.seconds, seconds) };
+}
+
+/** Returns the end of a period, in milliseconds since the Unix epoch. */
+export function getGracePeriodEnd({ start, seconds }: IcSbGracePeriod): number {
+  return start + seconds * 1000;
+}
+
+/** Formats the value of `IC_SB_GRACE_PERIOD_KEY`. */
+export function formatGracePeriod({ start, seconds, databases }: IcSbGracePeriod): string {
+  return `${new Date(start).toISOString()} ${seconds} ${databases}`;
+}
+
+/**
+ * Explains which rows the zone keeps, and until when.
+ *
+ * @param rows the display names of the rows
+ */
+export function describeHeldRows(
+  view: ZoneView,
+  period: IcSbGracePeriod,
+  rows: readonly string[],
+): Diagnostic {
+  const event = period.cause === "recreated" ? "was recreated" : "was restarted, possibly from a backup";
+  const end = new Date(getGracePeriodEnd(period)).toISOString().replace(/\.\d+/, "");
+  const summary =
+    `IC-SB ${event}: keeping ${formatCountedNoun(rows.length, "row")} until ${end}, ` +
+    `so that the other zones can register again: ${formatNameList(rows.toSorted())}`;
+  return {
+    reason: "ic-sb-recreated",
+    text:
+      `${summary}. To end the grace period now: ` +
+      `ovn-nbctl remove NB_Global . external_ids ${IC_SB_UUID_KEY.name} ${IC_SB_INSTANCE_KEY.name}`,
+    summary,
+    subject: nbGlobalRef(view),
+  };
+}
+
+function getRequiredSeconds(view: ZoneView, cause: IcSbGracePeriod["cause"], isDaemon: boolean): number {
+  const global = view.nb.NB_Global.first();
+  if (isDaemon && !readControllerStatus(global).runsFromCron) return MIN_PERIOD_SECONDS;
+  const interval = Number(CRON_INTERVAL_KEY.get(global));
+  const twoIntervals = interval > 0 ? Math.ceil(2 * interval) : DEFAULT_JOB_PERIOD_SECONDS;
+  // The other zones may run less often than this one. A restart gets no such allowance: it rarely loses rows, and
+  // the period also delays real withdrawals.
+  const minimum = cause === "recreated" ? DEFAULT_JOB_PERIOD_SECONDS : MIN_PERIOD_SECONDS;
+  return Math.min(Math.max(twoIntervals, minimum), MAX_PERIOD_SECONDS);
+}
+
+/** Parses the result of `formatGracePeriod`. Returns null if the text is invalid. */
+function parseRecord(text: string) {
+  const match = /^(\d{4}-\S+Z) (\d+) (\S+ \S+ (\S+))$/.exec(text);
+  if (match === null) return null;
+  const [, time = "", duration, databases, instance] = match;
+  const [start, seconds] = [Date.parse(time), Number(duration)];
+  if (Number.isNaN(start) || seconds > MAX_PERIOD_SECONDS) return null;
+  return { start, seconds, databases, instance };
+}

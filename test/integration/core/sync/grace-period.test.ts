@@ -1,0 +1,53 @@
+/** Single runs after IC-SB has lost rows. */
+import { expect, it } from "vitest";
+import { CronTestbed, INTERVAL_SECONDS } from "#test/harness/cron/cron-testbed";
+import { backUpDatabase, resetDatabase, whileStopped } from "#test/harness/databases/reset";
+import { runSyncCommand } from "#test/harness/programs/sync-command";
+import { listLearnedRoutes, selectRows, startTwoSyncedZones, syncOnce } from "#test/harness/zones/zones";
+
+it("sync keeps the rows that a recreated IC-SB lacks, and ends the period when they are back", async () => {
+  const sandbox = await startTwoSyncedZones();
+  await resetDatabase(sandbox, "sb", false);
+  const stderr = expect.stringMatching(/IC-SB was recreated: keeping 3 rows until \d{4}-.*: Chassis gw2, /);
+  expect(await runSyncCommand(sandbox, "--cron=60", "--quiet")).toEqual({ status: 0, stdout: "", stderr });
+  expect(await runSyncCommand(sandbox, "--dry-run")).toMatchObject({ status: 0, stderr });
+  expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
+
+  await sandbox.run("ovn-ic-sbctl", ["init"]);
+  await syncOnce(sandbox, "az2");
+  expect(await runSyncCommand(sandbox, "--cron=60", "--quiet")).toEqual({
+    status: 0,
+    stdout: "",
+    stderr: "",
+  });
+  const externalIds = await selectRows(sandbox, "az1.nb", "NB_Global", "external_ids");
+  expect(JSON.stringify(externalIds)).not.toContain("interconn-sb-grace");
+});
+
+it("a job keeps a route that a restored IC-SB lacks for two intervals, and a dry run agrees", async () => {
+  const testbed = await CronTestbed.start();
+  const { sandbox } = testbed;
+  const restore = backUpDatabase(sandbox, "sb");
+  await testbed.addRoute("az2");
+  for (const zone of ["az2", "az1"] as const) await testbed.run(zone);
+  await restore();
+  const stderr = expect.stringContaining("possibly from a backup: keeping 1 row");
+  expect(await runSyncCommand(sandbox, "--dry-run")).toMatchObject({ status: 0, stderr });
+  const counts: number[] = [];
+  for (let run = 0; run < 3; run++) {
+    await testbed.run("az1");
+    counts.push((await listLearnedRoutes(sandbox, "az1")).length);
+    testbed.advanceClock(INTERVAL_SECONDS);
+  }
+  expect(counts).toEqual([2, 2, 1]);
+});
+
+it("a restart of IC-SB that loses nothing does not delay a later withdrawal", async () => {
+  const testbed = await CronTestbed.start();
+  await testbed.addRoute("az2");
+  await whileStopped(testbed.sandbox, "sb");
+  for (const zone of ["az2", "az1"] as const) await testbed.run(zone);
+  for (const prefix of testbed.routes.az2) await testbed.removeRoute("az2", prefix);
+  for (const zone of ["az2", "az1"] as const) await testbed.run(zone);
+  await testbed.expectConverged("after the withdrawal");
+});
