@@ -46,7 +46,17 @@ const recordIcIdentity = (global: string) => (fixture: DeploymentFixture) => {
     .set("az2.nb", "NB_Global", "az2", { external_ids });
 };
 
+/** Gives az1 a remote chassis that IC-SB lacks, and records the UUID of an IC-SB. */
+const addUnregisteredChassis = (global: string) => (fixture: DeploymentFixture) =>
+  fixture
+    .add("az1.sb", "Encap", { _uuid: "tunnel9", type: "geneve", ip: "10.255.0.9", chassis_name: "gw9" })
+    .add("az1.sb", "Chassis", { name: "gw9", encaps: ["tunnel9"], other_config: { "is-remote": "true" } })
+    .set("az1.nb", "NB_Global", "az1", {
+      external_ids: { "interconn-sb": labelToUuid("icSb", "IC_SB_Global", global) },
+    });
+
 export const ZONE_CASES: readonly CheckCase[] = [
+  ["IC0222", addUnregisteredChassis("another"), [], addUnregisteredChassis("IC_SB_Global")],
   [
     "IC0101",
     (fixture) =>
