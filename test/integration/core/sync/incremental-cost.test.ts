@@ -23,6 +23,8 @@ const TEST_TIMEOUT_MS = Math.max(4 * WAIT_TIMEOUT_MS, Math.max(...ROUTE_COUNTS) 
 interface Cost {
   planned: number;
   rows: number;
+  /** The rows read in each turn of the controller's event loop. */
+  turns: readonly number[];
 }
 
 type TwoZones = Awaited<ReturnType<typeof startTwoZones>>;
@@ -191,13 +193,31 @@ async function measureCost(deployment: TwoZones, change: () => Promise<unknown>)
   const read = () =>
     zones.map((one) => ({ planned: one.scheduler.counters.planned, rows: one.view.reads.rows }));
   const before = read();
+  const end = new AbortController();
+  const turns = zones.map((zone) => recordTurns(zone, end.signal));
   await change();
   // `settled` ends with a full pass that reads every row, so read the counters before that pass.
   await settleWithoutFullPass(zones);
+  end.abort();
   return read().map(({ planned, rows }, i) => ({
     planned: planned - (before[i]?.planned ?? 0),
     rows: rows - (before[i]?.rows ?? 0),
+    turns: turns[i] ?? [],
   }));
+}
+
+/** Appends the number of rows read in each turn to the returned list, until `signal` is aborted. */
+function recordTurns(zone: TestController, signal: AbortSignal): number[] {
+  const turns: number[] = [];
+  let previous = zone.view.reads.rows;
+  const record = () => {
+    const { rows } = zone.view.reads;
+    if (rows > previous) turns.push(rows - previous);
+    previous = rows;
+    return false;
+  };
+  zone.waitUntil(record, signal).catch(() => undefined);
+  return turns;
 }
 
 async function settleWithoutFullPass(zones: readonly TestController[]): Promise<void> {
@@ -233,6 +253,12 @@ describe("the cost of a change", () => {
     }
     const table = CHANGE_KINDS.map(({ name }) => `${name}: ${JSON.stringify(costs.get(name))}`).join("\n");
     if (process.env.OVSDB_TEST_ROUTES !== undefined) console.log(table);
+    // The number of turns depends on how the updates of four servers are batched. Each turn has a fixed cost, which
+    // is taken from the smallest database, so that its growth would still be detected.
+    const smallTurns = [...costs.values()].flatMap(([small = []]) => small.flatMap(({ turns }) => turns));
+    const idleTurnRows = Math.min(...smallTurns);
+    const countWork = (cost?: Cost) =>
+      cost === undefined ? 0 : cost.rows - idleTurnRows * cost.turns.length;
     for (const { name, all } of CHANGE_KINDS) {
       const [small = []] = costs.get(name) ?? [];
       for (const [round, list] of (costs.get(name) ?? []).entries()) {
@@ -242,7 +268,7 @@ describe("the cost of a change", () => {
           const text = `${name}, az${i + 1}, ${ROUTE_COUNTS[round]} routes\n${table}`;
           expect(cost.planned, text).toBeLessThanOrEqual(12 + (all === "planned" ? routes : 0));
           expect(cost.rows, text).toBeLessThanOrEqual(260 + 25 * routes);
-          if (all === undefined) expect(cost.rows, text).toBeLessThanOrEqual((small[i]?.rows ?? 0) + 40);
+          if (all === undefined) expect(countWork(cost), text).toBeLessThanOrEqual(countWork(small[i]) + 40);
         }
       }
     }
