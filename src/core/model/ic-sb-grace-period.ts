@@ -71,8 +71,19 @@ export function findIcSbGracePeriod(view: ZoneView, isDaemon: boolean, now: numb
   return { cause, databases, start: record.start, seconds: Math.max(record.seconds, seconds) };
 }
 
+/**
+ * Returns the grace period that is running by the system clock, or null.
+ *
+ * @param isDaemon by default, the zone runs a daemon unless NB records a cron job
+ */
+export function findRunningGracePeriod(view: ZoneView, isDaemon = true): IcSbGracePeriod | null {
+  const now = Date.now();
+  const period = findIcSbGracePeriod(view, isDaemon, now);
+  return period !== null && now < getGracePeriodEnd(period) ? period : null;
+}
+
 /** Returns the end of a period, in milliseconds since the Unix epoch. */
-export function getGracePeriodEnd({ start, seconds }: IcSbGracePeriod): number {
+function getGracePeriodEnd({ start, seconds }: IcSbGracePeriod): number {
   return start + seconds * 1000;
 }
 

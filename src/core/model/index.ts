@@ -75,8 +75,8 @@ export type { IcSbGracePeriod } from "./ic-sb-grace-period.ts";
 export {
   describeHeldRows,
   findIcSbGracePeriod,
+  findRunningGracePeriod,
   formatGracePeriod,
-  getGracePeriodEnd,
 } from "./ic-sb-grace-period.ts";
 export {
   addressKey,

@@ -1,12 +1,6 @@
 /** A full reconciliation pass without a scheduler, for dry runs and convergence checks. */
 import type { Diagnostic } from "#core/model/index";
-import {
-  DATABASE_NAMES,
-  describeHeldRows,
-  findIcSbGracePeriod,
-  findOrphans,
-  getGracePeriodEnd,
-} from "#core/model/index";
+import { DATABASE_NAMES, describeHeldRows, findOrphans, findRunningGracePeriod } from "#core/model/index";
 import type { ControllerView } from "./controller-view.ts";
 import { listRowsToHold } from "./held-rows.ts";
 import { Plan } from "./plan.ts";
@@ -50,9 +44,7 @@ function planAll(
   const parts = new Map<string, WorkItemOperations[]>(DATABASE_NAMES.map((database) => [database, []]));
   view.refreshIdentity();
   if (findOrphans(view) !== null) return [];
-  const now = Date.now();
-  const period = findIcSbGracePeriod(view, view.mode === "daemon", now);
-  const isHolding = period !== null && now < getGracePeriodEnd(period);
+  const period = findRunningGracePeriod(view, view.mode === "daemon");
   const heldRows: string[] = [];
   const hasChanges = () => [...parts.values()].some((list) => list.length > 0);
   const planItems = (reconciler: Reconciler) => {
@@ -68,7 +60,7 @@ function planAll(
       runWithObservers(options.observers ?? [], { reconciler, key }, () => reconciler.plan(key, view, plan));
       for (const database of DATABASE_NAMES) {
         const operations = plan.operations[database];
-        const held = isHolding ? listRowsToHold(database, operations) : [];
+        const held = period === null ? [] : listRowsToHold(database, operations);
         for (const row of held) heldRows.push(row);
         if (operations.length > 0 && held.length === 0)
           parts.get(database)?.push({ item: { reconciler, key }, operations });

@@ -5,13 +5,7 @@
  * A held work item is not in the work queue, so the scheduler settles and a single run does not wait.
  */
 import type { DatabaseName, Diagnostic, IcSbGracePeriod } from "#core/model/index";
-import {
-  describeHeldRows,
-  describeOrphans,
-  findIcSbGracePeriod,
-  formatGracePeriod,
-  getGracePeriodEnd,
-} from "#core/model/index";
+import { describeHeldRows, describeOrphans, findIcSbGracePeriod, formatGracePeriod } from "#core/model/index";
 import type { ControllerView, IcSbResetState } from "../plan/controller-view.ts";
 import { listRowsToHold } from "../plan/held-rows.ts";
 import type { PlannedOperation, Reconciler, WorkItem } from "../plan/index.ts";
@@ -134,6 +128,6 @@ export class DatabaseResetGuard {
   /** The end of the grace period in monotonic time. */
   get #end(): number | null {
     const period = this.#period;
-    return period === null ? null : period.monotonicStart + getGracePeriodEnd(period) - period.start;
+    return period === null ? null : period.monotonicStart + period.seconds * 1000;
   }
 }

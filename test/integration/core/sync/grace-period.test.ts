@@ -13,7 +13,6 @@ it("sync keeps the rows that a recreated IC-SB lacks, and ends the period when t
   expect(await runSyncCommand(sandbox, "--dry-run")).toMatchObject({ status: 0, stderr });
   expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
 
-  await sandbox.run("ovn-ic-sbctl", ["init"]);
   await syncOnce(sandbox, "az2");
   expect(await runSyncCommand(sandbox, "--cron=60", "--quiet")).toEqual({
     status: 0,

@@ -3,7 +3,7 @@
  * reset from a database whose rows were deleted. Each reconciler has one work item.
  */
 import type { ZoneView } from "#core/model/index";
-import { isIcDatabaseReplaced } from "#core/model/index";
+import { isIcDatabaseReplaced, SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
 import {
   IC_NB_UUID_KEY,
   IC_SB_GRACE_PERIOD_KEY,
@@ -42,7 +42,7 @@ export const icNbUuidReconciler: Reconciler = {
  */
 export const icSbUuidReconciler: Reconciler = {
   name: "ic-sb-uuid",
-  writes: ["nb"],
+  writes: ["nb", "icSb"],
   dependsOnLeader: false,
   runsLast: true,
   watches: { nb: { NB_Global: () => ALL_KEYS }, icSb: { IC_SB_Global: () => ALL_KEYS } },
@@ -50,9 +50,8 @@ export const icSbUuidReconciler: Reconciler = {
   plan(_key, view, plan) {
     const { holdsRows, record } = view.icSbReset;
     const uuid = getIcSbUuid(view);
-    // A database without a global row has no UUID to record. The record stays, so that the period does not repeat.
-    if (holdsRows || (uuid === undefined && isIcDatabaseReplaced(view, "icSb")))
-      recordKeys(view, plan, RECORD_GRACE_PERIOD, { [IC_SB_GRACE_PERIOD_KEY.name]: record });
+    if (uuid === undefined) insertGlobalRow(view, plan);
+    if (holdsRows) recordKeys(view, plan, RECORD_GRACE_PERIOD, { [IC_SB_GRACE_PERIOD_KEY.name]: record });
     else
       recordKeys(view, plan, RECORD_IDENTITY, {
         [IC_SB_UUID_KEY.name]: uuid,
@@ -67,6 +66,21 @@ const RECORD_GRACE_PERIOD = "interconnection: record the grace period of IC-SB";
 
 const getIcNbUuid = ({ icNb }: ZoneView) => icNb.IC_NB_Global.first()?._uuid;
 const getIcSbUuid = ({ icSb }: ZoneView) => icSb.IC_SB_Global.first()?._uuid;
+
+/**
+ * Gives a recreated IC-SB an identity, without which it would count as recreated forever. With newer schemas, the
+ * reconciler of the sequence numbers inserts the row.
+ */
+function insertGlobalRow(view: ZoneView, plan: Plan): void {
+  if (view.zone === null || view.restricted || view.supports(SEQUENCE_NUMBERS_FEATURE)) return;
+  if (isIcDatabaseReplaced(view, "icSb"))
+    plan.insert(
+      "icSb",
+      "IC_SB_Global",
+      {},
+      { why: "interconnection: the recreated IC-SB has no global row" },
+    );
+}
 
 /**
  * Returns the instance of IC-SB to record. Only a zone that runs from cron needs it: daemons repair a restored
