@@ -4,7 +4,14 @@ import { findBoundChassis, isIcGateway } from "#core/model/chassis";
 import type { FaultKind } from "#core/model/faults";
 import { createLagId } from "#core/model/faults";
 import type { RowRef } from "#core/model/index";
-import { icPortRef, routerPortRef, routerRef, switchPortRef, switchRef } from "#core/model/index";
+import {
+  findRunningGracePeriod,
+  icPortRef,
+  routerPortRef,
+  routerRef,
+  switchPortRef,
+  switchRef,
+} from "#core/model/index";
 import type { PortFault } from "#core/model/router-link-faults";
 import { findGatewayFault } from "#core/model/router-link-faults";
 import { findPeerRouterPort, findPortSwitch } from "#core/model/switch-ports";
@@ -56,7 +63,8 @@ export function crossTransitSwitch(
   recordLookup(trace, { kind: "crossing", port: `${from.name} ${name}`, chassis: trace.chassis });
   const owner = findPortOwner(deployment, name);
   const lost = (now: TraceState): ZoneCrossing => ({ trace: now, port: null });
-  if (owner === undefined && !deployment.isAvailable("icSb"))
+  // After a reset of IC-SB, a port still carries traffic although its zone has not registered again.
+  if (owner === undefined && (!deployment.isAvailable("icSb") || findRunningGracePeriod(view) !== null))
     return lost(reportUnavailableOwner(trace, switchPortRef(port)));
   if (owner === undefined)
     return lost(

@@ -43,6 +43,14 @@ test("finds no problems in two healthy zones", () => {
   expect(findProblems(new DeploymentFixture())).toEqual([]);
 });
 
+test("a remote port that a recreated IC-SB lacks is held, and is neither stale nor a broken path", () => {
+  const fixture = new DeploymentFixture()
+    .drop("ic.sb", "Port_Binding", "ts1-az2")
+    .set("az1.nb", "NB_Global", "az1", { external_ids: { "interconn-sb": "another" } });
+  const problems = findProblems(fixture).filter(({ zone }) => zone === "az1");
+  expect(problems.map(({ code }) => code)).toEqual(["IC0222"]);
+});
+
 test.each(CASES)("%s", (code, wrong, fix, almost) => {
   const problems = getCaseProblems(wrong).filter((problem) => problem.code === code);
   expect(problems[0]?.fix.map(formatFix)).toEqual(fix);
