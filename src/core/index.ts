@@ -2,19 +2,43 @@
  * `ovn-ic-tools/core`: the schemas of the four databases, and the controller that keeps one zone in sync with the
  * IC databases. See docs/library.md for examples.
  *
- * Only the exports of this module are public. A type is exported if an exported function accepts or returns it,
- * or if docs/library.md names it.
+ * Only the exports of this module are public. A type is exported if another export refers to it, or if
+ * docs/library.md names it.
  *
  * @packageDocumentation
  */
 
+export type { ServerGroup } from "./connection/cluster-split.ts";
+export type { ComponentLiveness, LivenessCause } from "./connection/component-liveness.ts";
+export type { ConnectionLimits } from "./connection/connection-pool.ts";
+export type { DatabaseLiveness, MemberState } from "./connection/database-liveness.ts";
+export type { DatabaseEndpoint, ZoneEndpoints } from "./connection/endpoints.ts";
+export type {
+  CertificateFile,
+  CertificateInfo,
+  ProbedServer,
+  ProbeReport,
+  ServerState,
+} from "./connection/server-status.ts";
 export { createController, simulateZone } from "./library.ts";
-export type { DatabaseName, RowOf } from "./model/databases.ts";
+export type { DatabaseName, IcNb, IcSb, Nb, RowOf, Sb, Schemas, TableOf } from "./model/databases.ts";
 export { DATABASE_NAMES, SCHEMAS } from "./model/databases.ts";
+export type { DecidingRow, Diagnostic, RowRef } from "./model/diagnostic.ts";
+export type { Fault, FaultId, FaultKind } from "./model/faults.ts";
+export type { GatewayPriority } from "./model/gateway-ports.ts";
+export type { ReasonCode, RouteReason } from "./model/reason-codes.ts";
+export type { NorthdRelease } from "./model/releases.ts";
 export type { Controller, ControllerConnectOptions, ControllerOptions } from "./sync/controller/index.ts";
+export type { ControllerState, ControllerStatus } from "./sync/controller/options.ts";
+export type { ForwardingKind } from "./sync/impact/forwarding-state.ts";
+export type { Impact } from "./sync/impact/impact.ts";
+export type { ColumnChange, JsonColumn } from "./sync/plan/describe-rows.ts";
 export type { PlannedTransaction, RowDescription, WorkItemProblem } from "./sync/plan/index.ts";
 export { describeProblem, describeRows } from "./sync/plan/index.ts";
+export type { CommitOutcome } from "./sync/plan/work-item.ts";
+export type { HeldRoute } from "./sync/reconcilers/routes/held-routes.ts";
 export type { Simulation } from "./sync/simulation/index.ts";
 export type { ErrorCode } from "./util/error-code.ts";
-export type { Hint } from "./util/problem.ts";
+export type { Fix, Hint, OptionReference, Problem, ProblemErrorOptions } from "./util/problem.ts";
 export { formatHint, ProblemError } from "./util/problem.ts";
+export type { Severity } from "./util/severity.ts";

@@ -8,42 +8,113 @@
  */
 
 export { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
-export type { DoctorReport } from "#analysis/doctor/run-checks";
-export type { RouteExplanation, RouteQuery } from "#analysis/explain/explain";
+export type { CheckCode, CheckGroup, Degradation } from "#analysis/doctor/framework/check";
+export type { BrokenPaths, DoctorProblem } from "#analysis/doctor/framework/problem";
+export type { DoctorReport, SkippedChecks } from "#analysis/doctor/run-checks";
+export type { AdvertiseResult } from "#analysis/explain/advertise-results";
+export type { RelatedAggregate } from "#analysis/explain/aggregates";
+export type {
+  RouteExplanation,
+  RoutePath,
+  RouteQuery,
+  RouterOutcome,
+  RouteVerdict,
+} from "#analysis/explain/explain";
 export { explainRoute } from "#analysis/explain/explain";
-export type { ListedRoute } from "#analysis/explain/list-routes";
+export type { LearnResult, LearnState, RouterSelector } from "#analysis/explain/learn-results";
+export type { ListedRoute, RouteState } from "#analysis/explain/list-routes";
 export { listRoutes } from "#analysis/explain/list-routes";
+export type { NearbyPrefix } from "#analysis/explain/prefix-lookup";
+export type { Redistribution } from "#analysis/explain/redistribution";
+export type { RouteFix } from "#analysis/explain/route-fixes";
+export type { RouteOverride } from "#analysis/explain/route-overrides";
+export type { RuleResult } from "#analysis/explain/rule-results";
+export type { StaticPath } from "#analysis/explain/static-paths";
+export type { AssertionCounts, AssertionState } from "#analysis/reachability/assertions";
 export type { ReachabilityChangeSummary } from "#analysis/reachability/descriptions";
 export { summarizeReachabilityChanges } from "#analysis/reachability/descriptions";
-export type { Reachability, ReachabilityChange } from "#analysis/reachability/paths";
+export type {
+  CrossingEnd,
+  PathCause,
+  PathCrossing,
+  PathGroup,
+  PathNetwork,
+  PathSet,
+  PathVerdict,
+  Reachability,
+  ReachabilityChange,
+  ReachabilityEffect,
+} from "#analysis/reachability/paths";
 export { analyzeReachability, compareReachability } from "#analysis/reachability/reachability";
-export type { ReachabilitySummary } from "#analysis/reachability/summary";
+export type {
+  CausePaths,
+  PathCounts,
+  ReachabilitySummary,
+  ZonePairPaths,
+} from "#analysis/reachability/summary";
 export { summarizeReachability } from "#analysis/reachability/summary";
-export type { GatewayList } from "#analysis/status/gateways";
+export type { BestRouteSelection, CompetingRoute } from "#analysis/routing/best-route";
+export type { TraceService } from "#analysis/routing/packet";
+export type { ChosenRoute } from "#analysis/routing/route-lookup";
+export type { GatewayList, ListedGateway, ListedTransitPort } from "#analysis/status/gateways";
 export { listGateways } from "#analysis/status/gateways";
-export type { DeploymentStatus } from "#analysis/status/status";
+export type { StatusStage, ZoneMode } from "#analysis/status/stages";
+export type {
+  DeploymentStatus,
+  Health,
+  HealthState,
+  IcStatus,
+  StageResult,
+  TenantStatus,
+  ZoneStatus,
+} from "#analysis/status/status";
 export { computeStatus } from "#analysis/status/status";
-export type { TraceResult } from "#analysis/trace/trace";
+export type { ZoneVersions } from "#analysis/status/versions";
+export type {
+  TraceObstacle,
+  TraceStep,
+  TraceStepDetails,
+  TraceStepKind,
+  TunnelEnd,
+} from "#analysis/trace/steps";
+export type { PacketPath, TraceDirection, TraceResult, TraceVerdict } from "#analysis/trace/trace";
 export type { TraceQuery } from "#analysis/trace/trace-traffic";
 export { traceTraffic } from "#analysis/trace/trace-traffic";
 export type { DeploymentEndpoints } from "#core/connection/endpoints";
 export type { Assertion } from "#core/model/assertions";
 export type { DumpOptions } from "#deployment/databases/dump-database";
 export { dumpDatabase } from "#deployment/databases/dump-database";
-export type { DeploymentLiveness } from "#deployment/liveness/liveness";
+export type { DrainedGateway, GatewayDrainState } from "#deployment/gateway-drains";
+export type { ActiveController, DeploymentLiveness, ZoneLiveness } from "#deployment/liveness/liveness";
+export type { ZoneComponent } from "#deployment/liveness/zone-components";
+export type { ControllerDemands } from "#deployment/probes/probe-controller";
 export type { LivenessOptions } from "#deployment/probes/probe-liveness";
 export { probeLiveness } from "#deployment/probes/probe-liveness";
-export type { RoutingDomain, RoutingDomainMember } from "#deployment/routing-domains";
+export type { DomainDatapath, RoutingDomain, RoutingDomainMember } from "#deployment/routing-domains";
 export { findRoutingDomain, listRoutingDomains } from "#deployment/routing-domains";
 export { selectDomains } from "#deployment/scope/select-domains";
-export type { DatabaseDump, DumpResult } from "#deployment/state/database-dump";
+export type { DatabaseDump, DumpResult, UnreachableDatabase } from "#deployment/state/database-dump";
 export { isDatabaseDump } from "#deployment/state/database-dump";
-export type { DomainSelector } from "#deployment/state/deployment-scope";
-export type { DeploymentDumps, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
+export type { DeploymentScope, DomainSelector } from "#deployment/state/deployment-scope";
+export type {
+  ConfiguredZoneProperties,
+  DeploymentDumps,
+  IgnoredZone,
+  IgnoredZoneReason,
+  LoadedZone,
+  PeerZone,
+  UnavailableDatabase,
+  UnreadZone,
+  ZoneDumps,
+  ZoneProperties,
+  ZoneState,
+  ZonesByName,
+} from "#deployment/state/deployment-state";
 export { DeploymentState } from "#deployment/state/deployment-state";
 export { SnapshotError } from "#deployment/state/dump-codec";
-export type { Snapshot } from "#deployment/state/snapshot";
+export type { Snapshot, SnapshotReports } from "#deployment/state/snapshot";
 export { readSnapshot } from "#deployment/state/snapshot";
+export type { DatabaseSelection, RowSelection } from "#deployment/state/table-selection";
 export { attachRouter } from "./attach/attach-router.ts";
 export { detachRouter } from "./attach/detach-router.ts";
 export type { AttachRouterSpec, RouterChangeResult, RouterLink } from "./attach/router-spec.ts";
@@ -54,19 +125,41 @@ export { listAllocations, releaseAddresses, reserveAddresses } from "./ipam/rese
 export type { ApplyManifestOptions } from "./manifest/apply-manifest.ts";
 export { applyManifest } from "./manifest/apply-manifest.ts";
 export { exportManifest } from "./manifest/export.ts";
-export type { Manifest } from "./manifest/manifest.ts";
+export type {
+  AttachmentManifest,
+  ChassisPriorities,
+  KeyValue,
+  KeyValues,
+  Manifest,
+  ManifestSection,
+  TransitRouterManifest,
+  TransitSwitchManifest,
+  ZoneManifest,
+} from "./manifest/manifest.ts";
+export type { DomainJoin, JoinedDomain } from "./pipeline/domain-joins.ts";
 export type { SessionOptions } from "./pipeline/open-session.ts";
 export { openSession } from "./pipeline/open-session.ts";
 export type { PathImpact } from "./pipeline/path-effects.ts";
-export type { ChangeOptions, ChangeReporter, ChangeResult } from "./pipeline/run-types.ts";
+export type {
+  ChangeOptions,
+  ChangeReporter,
+  ChangeResult,
+  EditPlan,
+  EditStep,
+  LockEvent,
+  PreparedPlan,
+  Verification,
+} from "./pipeline/run-types.ts";
 export { ChangeError } from "./pipeline/run-types.ts";
 export type { ChangeSession } from "./pipeline/session.ts";
-export type { RbacPlan } from "./rbac/change.ts";
+export type { RbacPlan, RbacStep } from "./rbac/change.ts";
 export { disableRbac } from "./rbac/disable.ts";
-export type { EnableRbacSpec } from "./rbac/enable.ts";
+export type { RbacVerdict } from "./rbac/drift.ts";
+export type { EnableRbacSpec, SchemaStore } from "./rbac/enable.ts";
 export { enableRbac } from "./rbac/enable.ts";
 export type { RbacStatus } from "./rbac/status.ts";
 export { readRbacStatus } from "./rbac/status.ts";
+export type { ZoneAccess } from "./rbac/zones.ts";
 export type { PreparedRestore, RestoreSpec } from "./snapshot/restore-snapshot.ts";
 export { prepareRestore, restoreSnapshot } from "./snapshot/restore-snapshot.ts";
 export {

@@ -28,7 +28,7 @@ import { decodeAddress, encodePrefix } from "./packets/encoding.ts";
  */
 export const ASSERTION_STATES = ["violated", "invalid", "unknown", "undecided", "satisfied"] as const;
 /** The result of an assertion. `ASSERTION_STATES` describes the values. */
-type AssertionState = (typeof ASSERTION_STATES)[number];
+export type AssertionState = (typeof ASSERTION_STATES)[number];
 
 /** The number of assertions in each state. */
 export type AssertionCounts = Readonly<Record<AssertionState, number>>;

@@ -105,16 +105,17 @@ test("every public member of an exported class or options type has a docstring",
   expect(undocumented).toEqual([]);
 });
 
-/** Lists the names of the parameter and result types of the exported functions. */
-function listSignatureTypes(): string[] {
-  const functions = exported.filter(({ kind }) => kind === "function");
-  return functions.flatMap(listReferencedTypes).map(({ name }) => name);
-}
+const locate = ({ file, name }: Declaration) => `${file.slice(output.length)} ${name}`;
 
-test("every type in the signature of an exported function is exported", () => {
-  const names = new Set(exported.map(({ name }) => name));
-  expect(listSignatureTypes().filter((name) => !names.has(name))).toEqual([]);
+test("every type that an export refers to, directly or through its members, is exported", () => {
+  const known = new Set(exported.map(locate));
+  expect(listReachable().map(locate).filter((type) => !known.has(type))).toEqual([]);
 });
+
+/** Lists the names of the types that are exported because another export refers to them. */
+function listSignatureTypes(): string[] {
+  return exported.flatMap((declaration) => listReferencedTypes(declaration).flatMap(({ name }) => name === declaration.name ? [] : name));
+}
 
 test("every other export is named in the guide", () => {
   const guide = readFileSync(join(repository, "docs/library.md"), "utf8");
