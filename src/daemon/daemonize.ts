@@ -1,5 +1,5 @@
 /** Selects the role of this process: the `--detach` parent, the `--monitor` process, or the daemon itself. */
-import { formatError, ProblemError } from "#core/util/problem";
+import { ProblemError } from "#core/util/problem";
 import { startDetached, takeReadinessPipe } from "./detach.ts";
 import { isMonitored, runProcessMonitor } from "./process-monitor.ts";
 
@@ -13,6 +13,8 @@ export interface DaemonizeOptions {
    * @throws DaemonError if startup fails.
    */
   readonly serve: (ready: () => void) => Promise<void>;
+  /** Formats a startup error for the `--detach` parent. */
+  readonly formatError: (error: ProblemError) => string;
   /** Called in the `--monitor` process when the daemon crashes. */
   readonly onCrash: (text: string) => Promise<void> | void;
 }
@@ -39,7 +41,7 @@ export async function daemonize(
     return { status: 0 };
   } catch (error) {
     if (readiness === null) throw error;
-    readiness.failed(error instanceof ProblemError ? formatError(error) : String(error));
+    readiness.failed(error instanceof ProblemError ? options.formatError(error) : String(error));
     return { status: 1 };
   }
 }

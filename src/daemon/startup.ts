@@ -2,6 +2,7 @@
 
 import { accessSync, constants, existsSync } from "node:fs";
 import { dirname } from "node:path";
+import type { ProblemErrorOptions } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import { KOFFI_INSTALL_HINT, loadSyscalls } from "#platform/system-calls-koffi";
 import { Pidfile, PidfileHeldError } from "./pidfile.ts";
@@ -12,6 +13,10 @@ import { UnixctlServer } from "./unixctl-server.ts";
 /** Thrown if a daemon cannot start. The message is user-facing. */
 export class DaemonError extends ProblemError {
   override readonly name = "DaemonError";
+
+  constructor(message: string, options: Omit<ProblemErrorOptions, "code"> = {}) {
+    super(message, { ...options, code: "failed" });
+  }
 }
 
 /**

@@ -16,6 +16,7 @@ export function resolveRouterName(routers: Iterable<LogicalRouter>, name: string
   const names = [...new Set(findRoutersByName(routers, name).map((router) => router.name))].sort();
   if (names.length > 1)
     throw new ProblemError(`several Neutron routers are named ${name}`, {
+      code: "invalid-argument",
       hints: [`use one of ${names.join(", ")}`],
     });
   return names[0] ?? name;

@@ -107,7 +107,11 @@ export async function readLocalGateway(timeout: number): Promise<LocalGateway> {
     const hint = /permission denied/i.test(error.message)
       ? "run this command as root"
       : "run this command on a gateway; set OVS_RUNDIR if Open vSwitch uses another run directory";
-    throw new ProblemError(`cannot connect to Open vSwitch: ${error.message}`, { hints: [hint] });
+    throw new ProblemError(`cannot connect to Open vSwitch: ${error.message}`, {
+      code: "unreachable",
+      cause: error,
+      hints: [hint],
+    });
   } finally {
     await client.close();
   }
@@ -201,6 +205,7 @@ function toTunnelPort(row: VswitchRow<"Interface">, chassisId: string, encapIp: 
 /** Creates the error for a failed connection to the SB that ovn-controller uses. */
 export function createSbUnreadableError(reason: string): ProblemError {
   return new ProblemError(`cannot read the zone's SB: ${reason}`, {
+    code: "unreachable",
     hints: [
       "check external_ids:ovn-remote in Open vSwitch; for TLS, pass ovn-controller's --private-key, --certificate and --ca-cert",
     ],
@@ -210,6 +215,9 @@ export function createSbUnreadableError(reason: string): ProblemError {
 function createNotGatewayError(reason: string): ProblemError {
   return new ProblemError(
     `this host is not an interconnection gateway: external_ids:${reason} in Open vSwitch`,
-    { hints: ["run this command on a host that `ovn-icctl gateway list` shows"] },
+    {
+      code: "failed-precondition",
+      hints: ["run this command on a host that `ovn-icctl gateway list` shows"],
+    },
   );
 }

@@ -96,6 +96,8 @@ async function selectTargets(
     pool.splitSignal.throwIfAborted();
     if (zones.length > 0)
       throw new ProblemError(`cannot select zones without IC-SB: ${error.message}`, {
+        code: "unreachable",
+        cause: error,
         hints: ["pass --ic-sb-db, or omit --zone to test all zones"],
       });
     reporter?.onIcSbUnreadable?.(error.message);
@@ -112,18 +114,26 @@ async function selectTargets(
   if (targets === null)
     throw new ProblemError(
       `nothing to test: no transit switch port is active on ${gateway.name}, and transit routers are not tested`,
-      { hints: ["run this command on an active gateway; see `ovn-icctl gateway list`"] },
+      {
+        code: "failed-precondition",
+        hints: ["run this command on an active gateway; see `ovn-icctl gateway list`"],
+      },
     );
   for (const zone of zones) {
     if (!directory?.zones.includes(zone))
-      throw new ProblemError(`unknown zone "${zone}"`, { hints: ["run `ovn-icctl status`"] });
+      throw new ProblemError(`unknown zone "${zone}"`, {
+        code: "unknown-zone",
+        hints: ["run `ovn-icctl status`"],
+      });
     if (!targets.some((target) => target.zone === zone))
       throw new ProblemError(
         `nothing to test: zone ${zone} has no remote port on the transit switches of ${gateway.name}, and transit routers are not tested`,
+        { code: "failed-precondition" },
       );
   }
   if (targets.length === 0)
     throw new ProblemError(`nothing to test: the transit switches on ${gateway.name} have no remote ports`, {
+      code: "failed-precondition",
       hints: ["run `ovn-icctl status`"],
     });
   if (zones.length === 0)

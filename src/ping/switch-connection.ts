@@ -125,6 +125,6 @@ export class SwitchConnection {
     const hint = reason.includes("EACCES")
       ? "run this command as root"
       : `check that ovs-vswitchd is running and has the bridge ${this.bridge}, and check its log`;
-    return new ProblemError(`request to ovs-vswitchd failed: ${reason}`, { hints: [hint] });
+    return new ProblemError(`request to ovs-vswitchd failed: ${reason}`, { code: "failed", hints: [hint] });
   }
 }

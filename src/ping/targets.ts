@@ -104,6 +104,7 @@ export function findPingTargets(
   const self = chassis.find(({ name }) => name === gateway.name);
   if (self === undefined)
     throw new ProblemError(`chassis ${gateway.name} is not registered in the zone's SB`, {
+      code: "unknown-gateway",
       hints: ["check that ovn-controller is running on this host"],
     });
   const ports = [...sb.table("Port_Binding")].sort((a, b) =>

@@ -17,7 +17,7 @@ export interface UpgradeStep {
   /** null for the IC databases. */
   readonly zone: string | null;
   /** The conflicts that start with this step. Those that lose traffic or changes are errors. */
-  readonly problems: readonly Required<Omit<Problem, "code" | "waiver">>[];
+  readonly problems: readonly Required<Omit<Problem, "code" | "errorCode" | "waiver">>[];
 }
 
 /** The result of `planUpgrade`. See `upgrade` in json-schema/doctor.json. */

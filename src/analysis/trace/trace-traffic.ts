@@ -48,6 +48,7 @@ export function traceTraffic(
   if (found === null)
     throw new ProblemError(
       `${toPrintable(source)} and ${toPrintable(target)} have no address family in common`,
+      { code: "invalid-argument" },
     );
   return found;
 }
@@ -103,6 +104,7 @@ function requireTraceEndpoint(
           : `cannot locate ${text}: cannot read ${unavailable.join(", ")}`,
       ),
       {
+        code: unavailable.length === 0 ? "not-found" : "unreachable",
         hints:
           listPeerZones(deployment).length === 0
             ? []
@@ -112,8 +114,11 @@ function requireTraceEndpoint(
   }
   if (others.length > 0) {
     const names = [first, ...others].map(({ at }) => `${at?.zone}/${at?.row.name} (${at?.row.table})`);
-    throw new ProblemError(toPrintable(`${text} is ambiguous: it matches ${names.join(", ")}`));
+    throw new ProblemError(toPrintable(`${text} is ambiguous: it matches ${names.join(", ")}`), {
+      code: "invalid-argument",
+    });
   }
-  if (first.addresses.length === 0) throw new ProblemError(`${toPrintable(text)} has no IP address`);
+  if (first.addresses.length === 0)
+    throw new ProblemError(`${toPrintable(text)} has no IP address`, { code: "failed-precondition" });
   return first;
 }

@@ -5,8 +5,9 @@
  * to Node.js startup time.
  */
 
+import { formatError } from "#commands/shared/hints";
 import type { Environment } from "#core/util/default-remotes";
-import { formatError, ProblemError } from "#core/util/problem";
+import { ProblemError } from "#core/util/problem";
 import { formatInternalError, writeEscaped } from "../shared/index.ts";
 import type { Command, Program } from "./command/index.ts";
 import type { ConfigLoader } from "./command-line/index.ts";

@@ -1,8 +1,9 @@
 /** Runs the controller as a daemon. The daemon is a drop-in replacement for OVN's ovn-ic. */
 
 import { resolve } from "node:path";
+import { formatError } from "#commands/shared/hints";
 import type { Environment } from "#core/util/default-remotes";
-import { formatError, ProblemError } from "#core/util/problem";
+import { ProblemError } from "#core/util/problem";
 import { daemonize } from "#daemon/daemonize";
 import { Logger } from "#daemon/logger";
 import { DaemonError } from "#daemon/startup";
@@ -55,6 +56,7 @@ async function startDaemon(settings: DaemonSettings, environment: Environment): 
   const outcome = await daemonize({
     detach: settings.detach,
     monitor: settings.monitor,
+    formatError,
     serve: async (ready) => {
       const { runControllerDaemon } = await import("./serve.ts");
       await runControllerDaemon(settings, environment, await openLog(settings, environment), ready);

@@ -6,7 +6,7 @@
 
 import { writeSync } from "node:fs";
 import { basename } from "node:path";
-import { formatError } from "#core/util/problem";
+import { formatError } from "#commands/shared/hints";
 import { writeStdio } from "#daemon/stdio";
 import { IS_STANDALONE_EXECUTABLE } from "#platform/self-exec";
 import { formatOvnIcVersion } from "../shared/version.ts";

@@ -1,5 +1,6 @@
 import { Command } from "commander";
-import { formatHintLines, ProblemError } from "#core/util/problem";
+import { formatHintLines } from "#commands/shared/hints";
+import { ProblemError } from "#core/util/problem";
 import { installJsonErrorHandlers, recordFailure, requestsJson } from "../shared/json-errors.ts";
 import { print } from "../shared/output.ts";
 import { addHelpFooter, formatMainHelp } from "./help.ts";
@@ -58,7 +59,10 @@ function configureErrors(command: Command, name: string): void {
     .configureOutput({
       writeOut: print,
       outputError: (text, write) => {
-        recordFailure("usage", new ProblemError(text.replace(/^error: /, "").trim(), { hints }));
+        recordFailure(
+          "usage",
+          new ProblemError(text.replace(/^error: /, "").trim(), { code: "invalid-argument", hints }),
+        );
         write(text.replace(/^error: /, `${name}: `));
       },
     })

@@ -1,6 +1,8 @@
 import { toPrintable } from "#core/util/printable";
-import { formatError, ProblemError } from "#core/util/problem";
+import type { ProblemErrorOptions } from "#core/util/problem";
+import { ProblemError } from "#core/util/problem";
 import { writeStdio } from "#daemon/stdio";
+import { formatError } from "./hints.ts";
 
 /**
  * An expected failure. The program prints `PROGRAM: message` on standard error and exits with status 1. An
@@ -10,6 +12,10 @@ export class CommandError extends ProblemError {
   override readonly name = "CommandError";
   /** The index of the failed command on the command line, or null if no single command is at fault. */
   command: number | null = null;
+
+  constructor(message: string, options: Omit<ProblemErrorOptions, "code"> = {}) {
+    super(message, { ...options, code: "failed" });
+  }
 }
 
 /** Formats an error that indicates a bug in these programs. */

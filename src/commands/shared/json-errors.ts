@@ -1,8 +1,9 @@
 // Prints the document of json-schema/error.json if a command fails before it has printed a result.
 
-import { formatHint, getErrorHints } from "#core/util/problem";
+import { getErrorHints } from "#core/util/problem";
 import { onNextOutput, writeStdio } from "#daemon/stdio";
 import { formatInternalError } from "./errors.ts";
+import { formatCommandHint } from "./hints.ts";
 import { formatJsonOutput } from "./json-output.ts";
 import { getSignalNumber, TERMINATION_SIGNALS } from "./termination-signals.ts";
 
@@ -21,7 +22,7 @@ let failure: CommandFailure = {
 /** Records the thrown value or the message for the error document. The caller reports it on standard error. */
 export function recordFailure(kind: CommandFailure["kind"], error: unknown): void {
   const message = error instanceof Error ? error.message : String(error);
-  failure = { kind, message, hints: getErrorHints(error).map(formatHint) };
+  failure = { kind, message, hints: getErrorHints(error).map(formatCommandHint) };
 }
 
 /** Checks whether the arguments request JSON. Unlike the parser, this function also works on invalid arguments. */

@@ -1,10 +1,11 @@
 // The exit statuses, output functions and error reporting that subcommands use.
 
 import { Option } from "commander";
-import { formatError, ProblemError } from "#core/util/problem";
+import { ProblemError } from "#core/util/problem";
 import type { Severity } from "#core/util/severity";
 import { SEVERITIES } from "#core/util/severity";
 import { writeStdio } from "#daemon/stdio";
+import { formatError } from "./hints.ts";
 import { writeEscaped } from "./index.ts";
 import { recordFailure } from "./json-errors.ts";
 import { formatJsonOutput } from "./json-output.ts";

@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import { ConnectionError } from "ovsdb-client-ts";
+import { formatHintLines } from "#commands/shared/hints";
 import { checkForSplit } from "#core/connection/cluster-guard";
 import { summarizeMissingDatapaths } from "#core/model/index";
 import { Controller } from "#core/sync/controller/index";
@@ -10,7 +11,7 @@ import { computeZoneImpact } from "#core/sync/impact/impact";
 import { describeProblem } from "#core/sync/plan/index";
 import { CONTROLLER_RULES, SIMULATION_RULES } from "#core/sync/reconcilers/index";
 import { simulate } from "#core/sync/simulation/index";
-import { formatHintLines, getErrorHints, ProblemError } from "#core/util/problem";
+import { getErrorHints, ProblemError } from "#core/util/problem";
 import { setUpV8 } from "#platform/v8-tuning";
 import { getConnections } from "../shared/databases/connections.ts";
 import { writeEscaped } from "../shared/index.ts";

@@ -16,7 +16,7 @@ export function findSplitError(
   const groups = groupServers(servers);
   if (groups.length <= 1) return null;
   const message = toPrintable(`${DATABASE_LABELS[database]} is split: ${describeSplit(groups)}`);
-  return new ProblemError(message, { hints: SPLIT_HINTS });
+  return new ProblemError(message, { code: "unreachable", hints: SPLIT_HINTS });
 }
 
 /**
@@ -48,5 +48,8 @@ export async function findDatabaseError(
   if (group.connections.length <= 1) return null;
   const { liveness, hints } = assessDatabase(await group.identify({ timeout: getResponseTimeout(timeout) }));
   if (liveness.state !== "not-working") return null;
-  return new ProblemError(toPrintable(`${DATABASE_LABELS[group.database]} ${liveness.text}`), { hints });
+  return new ProblemError(toPrintable(`${DATABASE_LABELS[group.database]} ${liveness.text}`), {
+    code: "unreachable",
+    hints,
+  });
 }

@@ -3,11 +3,13 @@
  * database has a data client on the server that responds first, for dumps, replicas and transactions. They are
  * separate, so that a probe never waits behind a large reply.
  */
+
 import type { OvsSchema, Session, WaitOptions } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import type { Schemas } from "../model/index.ts";
 import { SCHEMAS } from "../model/index.ts";
 import type { DatabaseName } from "../util/default-remotes.ts";
+import { ProblemError } from "../util/problem.ts";
 import { checkForSplit } from "./cluster-guard.ts";
 import type { ProbeLimits } from "./database-servers.ts";
 import { DatabaseServers } from "./database-servers.ts";
@@ -67,7 +69,7 @@ export class ConnectionPool {
   readonly #dataClients = new Map<DatabaseServers, OvsdbClient>();
   readonly #sessions = new Set<Session>();
   readonly #split = new AbortController();
-  #isClosed = false;
+  readonly #closed = new AbortController();
 
   constructor(options: PoolOptions) {
     this.#options = options;
@@ -76,6 +78,11 @@ export class ConnectionPool {
   /** Aborted when a data client first finds a split. The reason is a `ProblemError` that names the servers. */
   get splitSignal(): AbortSignal {
     return this.#split.signal;
+  }
+
+  /** Aborted by `close`. The reason is a `ProblemError` with the code `closed`. */
+  get closedSignal(): AbortSignal {
+    return this.#closed.signal;
   }
 
   /** Returns the control connections of a database, which are opened on first use. */
@@ -97,7 +104,7 @@ export class ConnectionPool {
       remotes.map((remote) => new ServerConnection(database, remote, options)),
     );
     this.#servers.set(key, servers);
-    if (this.#isClosed) void this.close();
+    if (this.closedSignal.aborted) void this.close();
     return servers;
   }
 
@@ -163,7 +170,7 @@ export class ConnectionPool {
     this.#sessions.add(session);
     void session.closed.then(() => this.#sessions.delete(session));
     if (hasSeveral) servers.refresh();
-    if (this.#isClosed) void client.close();
+    if (this.closedSignal.aborted) void client.close();
     else client.start();
     return client;
   }
@@ -183,7 +190,7 @@ export class ConnectionPool {
 
   /** Closes all connections. Later requests fail. */
   async close(): Promise<void> {
-    this.#isClosed = true;
+    this.#closed.abort(new ProblemError("the session is closed", { code: "closed" }));
     const controls = [...this.#servers.values()].flatMap(({ connections }) => connections);
     await Promise.all([...this.#sessions, ...controls].map((one) => one.close()));
   }

@@ -3,6 +3,7 @@
 import type { RemoteCommands, TlsOptions } from "ovsdb-client-ts";
 import { findClosestMatch } from "../util/nearest.ts";
 import { toPrintable } from "../util/printable.ts";
+import type { Hint } from "../util/problem.ts";
 import { ProblemError } from "../util/problem.ts";
 
 /** The remotes and TLS settings of a database. */
@@ -36,9 +37,9 @@ export function createUnconfiguredZoneError(name: string, zones: readonly ZoneEn
     name,
     zones.flatMap((zone) => (zone.nb && zone.name) ?? []),
   );
-  const suggestion = closest === undefined ? "" : `did you mean "${closest}"? Otherwise `;
-  const hint = `${suggestion}add it to the config file or pass --az ${name},nb=REMOTES`;
-  return new ProblemError(`unknown zone "${toPrintable(name)}"`, { hints: [toPrintable(hint)] });
+  const suggestion = closest === undefined ? "" : `did you mean "${toPrintable(closest)}"? Otherwise `;
+  const hint: Hint = { parts: [`${suggestion}add it to `, { option: "configuredZones", values: [name] }] };
+  return new ProblemError(`unknown zone "${toPrintable(name)}"`, { code: "unknown-zone", hints: [hint] });
 }
 
 /** Describes how to change a zone's label. */

@@ -1,6 +1,8 @@
 /** The time limits that follow from a command's timeout. All durations are in milliseconds. */
+
 import type { Session, WaitOptions } from "ovsdb-client-ts";
 import { TimeoutError } from "ovsdb-client-ts";
+import { ProblemError } from "../util/problem.ts";
 
 export const DEFAULT_TIMEOUT_MS = 30_000;
 
@@ -47,4 +49,15 @@ export async function readUntilSilent<R>(
   } finally {
     clearInterval(timer);
   }
+}
+
+/** The longest delay that a Node.js timer supports. */
+const MAX_TIMER_DELAY_MS = 2 ** 31 - 1;
+
+/** @throws ProblemError if a timeout is given and a timer cannot wait for that many milliseconds */
+export function requireValidTimeout(timeout: number | undefined): void {
+  if (timeout !== undefined && !(Number.isInteger(timeout) && timeout > 0 && timeout <= MAX_TIMER_DELAY_MS))
+    throw new ProblemError(`invalid timeout ${timeout}: expected 1 to ${MAX_TIMER_DELAY_MS} milliseconds`, {
+      code: "invalid-argument",
+    });
 }

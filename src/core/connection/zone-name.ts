@@ -38,5 +38,5 @@ export function requireMatchingLabel(
   if (name === "" || name === label) return;
   const message = `zone ${label} is configured at ${remotes}, but that database belongs to zone ${name}`;
   const hint = `correct the remotes, or if the zone was renamed, ${describeRelabeling(endpoints, label, name)}`;
-  throw new ProblemError(toPrintable(message), { hints: [toPrintable(hint)] });
+  throw new ProblemError(toPrintable(message), { code: "invalid-config", hints: [toPrintable(hint)] });
 }

@@ -4,6 +4,7 @@
  */
 
 import type { DatabaseSchema, OvsSchema, Replica, Transaction } from "ovsdb-client-ts";
+import type { ProblemErrorOptions } from "../util/problem.ts";
 import { ProblemError } from "../util/problem.ts";
 import type { DatabaseName, Schemas } from "./databases.ts";
 
@@ -15,6 +16,10 @@ export class PreconditionError extends ProblemError {
 /** Thrown when a concurrent write invalidates an edit. The caller can plan the edit again. */
 export class ConflictError extends PreconditionError {
   override readonly name: string = "ConflictError";
+
+  constructor(message: string, options: Omit<ProblemErrorOptions, "code"> = {}) {
+    super(message, { ...options, code: "conflict" });
+  }
 }
 
 /** An edit that can access all tables and columns of a server, including those that this package does not declare. */

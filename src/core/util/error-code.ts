@@ -6,7 +6,8 @@
  * - `invalid-config`: the remotes or TLS settings are missing or invalid, or belong to the wrong database
  * - `invalid-snapshot`: a snapshot is truncated, corrupt or in an unsupported format
  * - `unknown-zone`: the zone does not exist, or its databases are not configured
- * - `unknown-router`, `unknown-transit-switch`, `unknown-gateway`: no such object has the name
+ * - `unknown-router`, `unknown-transit-switch`, `unknown-gateway`: no such object has the name. A transit router
+ *   counts as a transit switch.
  * - `not-found`: another object, such as a port, does not exist
  *
  * The state of the deployment does not allow the request:

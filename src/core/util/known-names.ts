@@ -1,4 +1,5 @@
 /** Errors for names that do not exist, with suggestions. */
+import type { ErrorCode } from "./error-code.ts";
 import { findClosestMatch } from "./nearest.ts";
 import { shellQuote, toPrintable } from "./printable.ts";
 import { ProblemError } from "./problem.ts";
@@ -11,7 +12,7 @@ import { ProblemError } from "./problem.ts";
  * @throws ProblemError for the first unknown name. The error includes a suggestion.
  */
 export function requireKnownNames(
-  kind: string,
+  kind: NamedObjectKind,
   requested: readonly string[] | undefined,
   known: Iterable<string>,
   zone?: string,
@@ -23,12 +24,23 @@ export function requireKnownNames(
 
 const MAX_LISTED_NAMES = 10;
 
+/** The kinds of names that the errors distinguish. */
+const NOT_FOUND_CODES = {
+  zone: "unknown-zone",
+  router: "unknown-router",
+  "transit switch or transit router": "unknown-transit-switch",
+  table: "not-found",
+  report: "not-found",
+} as const satisfies Record<string, ErrorCode>;
+
+type NamedObjectKind = keyof typeof NOT_FOUND_CODES;
+
 /**
  * Creates the error for an unknown name. The error's hint suggests the closest match or lists the known
  * names.
  */
 export function createUnknownNameError(
-  kind: string,
+  kind: NamedObjectKind,
   name: string,
   known: readonly string[],
   zone?: string,
@@ -43,6 +55,7 @@ export function createUnknownNameError(
         : `no ${kind} was found`;
   const location = zone === undefined ? "" : ` in zone ${toPrintable(zone)}`;
   return new ProblemError(`unknown ${kind} "${toPrintable(name)}"${location}`, {
+    code: NOT_FOUND_CODES[kind],
     hints: [toPrintable(hint)],
   });
 }

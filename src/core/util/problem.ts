@@ -3,12 +3,42 @@ import type { ErrorCode } from "./error-code.ts";
 import { shellQuote } from "./printable.ts";
 import type { Severity } from "./severity.ts";
 
+/** An option that a hint refers to. Each user interface has its own name for it. */
+export interface OptionReference {
+  /** The property of the operation's arguments. `configuredZones` stands for the remotes of the zones. */
+  readonly option:
+    | "addresses"
+    | "adopt"
+    | "allow"
+    | "configuredZones"
+    | "dryRun"
+    | "except"
+    | "force"
+    | "gateways"
+    | "icNb"
+    | "icNbListen"
+    | "icSb"
+    | "icSbListen"
+    | "prune"
+    | "routerPort"
+    | "routers"
+    | "switches"
+    | "timeout"
+    | "zones";
+  /** The suggested values of an option that is a list. */
+  readonly values?: readonly string[];
+}
+
 /**
- * Advice for the operator: a sentence, or a command with an optional introduction.
+ * Advice for the operator: a sentence, a command with an optional introduction, or the parts of a sentence that
+ * refers to options. `formatHint` converts each form to text.
  *
  * @example const hint: Hint = { text: "list the zones", argv: ["ovn-icctl", "status"] };
  */
-export type Hint = string | { readonly text?: string; readonly argv: readonly string[] };
+export type Hint =
+  | string
+  | { readonly text?: string; readonly argv: readonly string[] }
+  | { readonly parts: readonly (string | OptionReference)[] };
 
 /** One command of a suggested fix. */
 export interface Fix {
@@ -45,6 +75,8 @@ export interface Problem {
   readonly severity?: Severity;
   /** The code of the doctor check that found the problem, if any. */
   readonly code?: string;
+  /** The cause of an error of a plan, if it is more specific than `refused`. */
+  readonly errorCode?: ErrorCode;
   /** The entry of `ChangeOptions.allow` that waives this error of a plan. Without one, only `force` overrides it. */
   readonly waiver?: string;
   /** The next things to check or to do, in order. */
@@ -53,23 +85,17 @@ export interface Problem {
   readonly fix?: readonly Fix[];
 }
 
-/** A problem in the JSON output of a command that writes. See `changeProblems` in json-schema/common.json. */
-export interface ProblemJson extends Pick<Problem, "zone" | "text" | "code" | "waiver"> {
-  /** All hints of the problem, separated by semicolons. */
-  readonly hint?: string;
-}
-
 /** The code, the hints and the cause of a `ProblemError`. */
 export interface ProblemErrorOptions extends ErrorOptions {
   /** The kind of failure. */
-  readonly code?: ErrorCode;
+  readonly code: ErrorCode;
   /** The next things to check or to do, in order. Default: none. */
   readonly hints?: readonly Hint[];
 }
 
 /**
  * An expected failure, as opposed to a bug. The message is meant for the operator and contains no advice. Code
- * that wraps the error in another one must pass `hints` on.
+ * that wraps the error in another one must pass `code` and `hints` on.
  *
  * @example throw new ProblemError('unknown zone "az9"', { code: "unknown-zone", hints: ["expected az1 or az2"] });
  */
@@ -82,9 +108,9 @@ export class ProblemError extends Error {
   readonly hints: readonly Hint[];
 
   /** @param message what failed and why, in lower case */
-  constructor(message: string, options: ProblemErrorOptions = {}) {
+  constructor(message: string, options: ProblemErrorOptions) {
     super(message, options);
-    this.code = options.code ?? "failed";
+    this.code = options.code;
     this.hints = options.hints ?? [];
   }
 }
@@ -97,34 +123,20 @@ export function getErrorHints(error: unknown): readonly Hint[] {
 /**
  * Returns a hint as text, with its command quoted for a shell. The text is not escaped.
  *
+ * @param formatOption returns the name of an option in the caller's interface. Default: its name in this library.
  * @example formatHint({ text: "undo it", argv: ["ovn-icctl", "detach", "a b"] }); // "undo it: ovn-icctl detach 'a b'"
  */
-export function formatHint(hint: Hint): string {
+export function formatHint(
+  hint: Hint,
+  formatOption: (reference: OptionReference) => string = formatLibraryOption,
+): string {
   if (typeof hint === "string") return hint;
+  if ("parts" in hint)
+    return hint.parts.map((part) => (typeof part === "string" ? part : formatOption(part))).join("");
   return hint.text === undefined ? shellQuote(hint.argv) : `${hint.text}: ${shellQuote(hint.argv)}`;
 }
 
-/** Converts a problem for JSON output, in which the hints are one string. */
-export function toProblemJson({ zone, text, code, waiver, hints = [] }: Problem): ProblemJson {
-  return {
-    zone,
-    text,
-    ...(code !== undefined && { code }),
-    ...(waiver !== undefined && { waiver }),
-    ...(hints.length > 0 && { hint: hints.map(formatHint).join("; ") }),
-  };
-}
-
-/** Returns one `hint: ...` line for each hint, without line terminators. The text is not escaped. */
-export function formatHintLines(hints: readonly Hint[], indent = ""): string[] {
-  return hints.map((hint) => `${indent}hint: ${formatHint(hint)}`);
-}
-
-/**
- * Returns the message of a thrown value, followed by one line for each hint. The result has no final newline and
- * is not escaped. Call this function only to produce output.
- */
-export function formatError(error: unknown): string {
-  const message = error instanceof Error ? error.message : String(error);
-  return [message, ...formatHintLines(getErrorHints(error))].join("\n");
+function formatLibraryOption({ option, values }: OptionReference): string {
+  if (option === "configuredZones") return "the configured zones";
+  return values === undefined ? `the ${option} option` : `${option}: ${JSON.stringify(values)}`;
 }

@@ -34,8 +34,8 @@ export async function catchUp(
         return;
     } catch (error) {
       // The client reconnects after a leader change or a restart of the server.
-      if (!(error instanceof OvsdbError) || error instanceof TimeoutError || Date.now() >= deadline)
-        throw error;
+      const isFinal = error instanceof TimeoutError || client.session.state === "closed";
+      if (!(error instanceof OvsdbError) || isFinal || Date.now() >= deadline) throw error;
     }
     if (Date.now() >= deadline) throw new TimeoutError("the server lags behind the cluster's leader");
     await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));

@@ -164,8 +164,13 @@ export class MonitoredDatabase implements DatabaseId {
   readonly zone: number | null;
   /** A dump without rows. It has the status of the servers, or the reason why the database has no client. */
   status: DumpResult | undefined;
-  readonly #client: OvsdbClient | null;
-  readonly #replica: Replica | null;
+  #client: OvsdbClient | null = null;
+  #replica: Replica | null = null;
+  readonly #listener: DeploymentReplicasListener;
+  readonly #selection: DatabaseSelection | undefined;
+  #lookups: DatabaseLookups;
+  /** The failure of a client that `keepConnected` has replaced. It applies until the first load. */
+  #initialError: OvsdbError | null = null;
   /** The tables that were at first replicated only in part. */
   readonly #partialTables: readonly string[];
   #wasLoaded = false;
@@ -180,24 +185,32 @@ export class MonitoredDatabase implements DatabaseId {
   ) {
     this.database = where.database;
     this.zone = where.zone;
-    this.#client = client;
+    this.#listener = listener;
+    this.#selection = selection;
+    this.#lookups = lookups;
     this.#partialTables = Object.keys(lookups);
+    if (client !== null) this.#replicate(client);
+  }
+
+  #replicate(client: OvsdbClient): void {
     const requests: TableRequests<OvsSchema> = buildTableRequests<OvsSchema>(
-      SCHEMAS[where.database],
-      selection,
+      SCHEMAS[this.database],
+      this.#selection,
     );
-    const partial = Object.entries(this.#buildConditions(lookups)).map(([table, condition]) => [
+    const partial = Object.entries(this.#buildConditions()).map(([table, condition]) => [
       table,
       { ...requests[table], where: condition, conditionColumns: ["_uuid"] },
     ]);
-    this.#replica = client?.replica({ ...requests, ...Object.fromEntries(partial) }) ?? null;
-    this.#replica?.subscribe((changes) => {
-      if (changes.initial) listener.loaded(this);
-      else for (const change of changes) listener.rowChanged(this, change);
+    this.#client = client;
+    this.#replica = client.replica({ ...requests, ...Object.fromEntries(partial) });
+    this.#replica.subscribe((changes) => {
+      if (changes.initial) this.#listener.loaded(this);
+      else for (const change of changes) this.#listener.rowChanged(this, change);
     });
-    this.#replica?.onStateChange((complete) => {
+    this.#replica.onStateChange((complete) => {
       this.#wasLoaded ||= complete;
-      listener.stateChanged(this);
+      if (complete) this.#initialError = null;
+      this.#listener.stateChanged(this);
     });
   }
 
@@ -216,6 +229,16 @@ export class MonitoredDatabase implements DatabaseId {
     }
   }
 
+  /** Enables automatic reconnection even if `load` has failed. A client that has given up is replaced. */
+  keepConnected(pool: ConnectionPool, endpoint: DatabaseEndpoint): void {
+    if (this.#client?.session.state === "closed") {
+      this.#initialError = this.#client.session.lastError;
+      // The client is not shared, because a dump would wait for its first connection until the timeout.
+      this.#replicate(pool.createClient(pool.getServers(this.database, endpoint), SCHEMAS[this.database]));
+    }
+    this.#client?.session.setRetry(true);
+  }
+
   /**
    * Waits until the replica contains every transaction that was committed before this call. If that fails, the
    * database counts as unreachable until it is loaded again, because its rows may be out of date.
@@ -226,7 +249,8 @@ export class MonitoredDatabase implements DatabaseId {
 
   /** Replaces the lookups of the constructor, and waits for their rows. A failure has the same effect as in `catchUp`. */
   async setLookups(lookups: DatabaseLookups, pool: ConnectionPool, timeoutMs: number): Promise<void> {
-    const acknowledged = this.#replica?.setConditions(this.#buildConditions(lookups));
+    this.#lookups = lookups;
+    const acknowledged = this.#replica?.setConditions(this.#buildConditions());
     // An unreachable database is not waited for. It uses the new conditions when it connects.
     acknowledged?.catch(() => {});
     await this.#waitOrMarkUnreachable(({ session }) =>
@@ -247,9 +271,12 @@ export class MonitoredDatabase implements DatabaseId {
     this.#replica?.close();
   }
 
-  #buildConditions(lookups: DatabaseLookups): Record<string, Where> {
+  #buildConditions(): Record<string, Where> {
     return Object.fromEntries(
-      this.#partialTables.map((table) => [table, toMonitorCondition(this.database, table, lookups[table])]),
+      this.#partialTables.map((table) => [
+        table,
+        toMonitorCondition(this.database, table, this.#lookups[table]),
+      ]),
     );
   }
 
@@ -276,9 +303,14 @@ export class MonitoredDatabase implements DatabaseId {
     return this.#wasLoaded ? (this.#replica as unknown as Replica<Schemas[D]>) : null;
   }
 
-  /** The message of the most recent connection failure, or null. */
+  /** The most recent connection failure, or null. */
+  get lastError(): OvsdbError | null {
+    return this.#client?.session.lastError ?? this.#initialError;
+  }
+
+  /** The message of `lastError`. */
   get connectionError(): string | null {
-    return this.#client?.session.lastError?.message ?? null;
+    return this.lastError?.message ?? null;
   }
 
   /** Whether a server has completed the handshake. The rows can take much longer. */
@@ -293,7 +325,7 @@ export class MonitoredDatabase implements DatabaseId {
   /** Why the database is unavailable; null if it is in sync. */
   get unavailableReason(): string | null {
     if (this.#client === null || this.#replica === null) return "no remote configured";
-    return getUnavailableReason(this.#replica, this.#client.session);
+    return getUnavailableReason(this.#replica, this);
   }
 
   /** The database's dump, without any rows. Use `rows` to get the contents. */

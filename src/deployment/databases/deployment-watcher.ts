@@ -117,11 +117,11 @@ export class DeploymentWatcher {
 /** Resolves on timeout, on abort, or when the callback passed to `registerWake` is called. */
 export function interruptibleSleep(
   milliseconds: number,
-  signal: AbortSignal,
+  signal: AbortSignal | undefined,
   registerWake: (end: () => void) => void = () => {},
 ): Promise<void> {
   return new Promise((resolve) => {
-    if (signal.aborted) return resolve();
+    if (signal?.aborted) return resolve();
     const end = () => {
       clearTimeout(timer);
       leave();

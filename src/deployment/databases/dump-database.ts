@@ -13,12 +13,13 @@ import {
   ProtocolError,
   parseConstantSchema,
 } from "ovsdb-client-ts";
+import { requireValidRemotes } from "#core/connection/client-errors";
 import { describeSplit, groupServers } from "#core/connection/cluster-split";
 import type { PoolLimits } from "#core/connection/connection-pool";
 import { withPool } from "#core/connection/connection-pool";
 import { assessDatabase } from "#core/connection/database-liveness";
 import type { DatabaseServers, ProbeLimits } from "#core/connection/database-servers";
-import { DEFAULT_TIMEOUT_MS, getResponseTimeout } from "#core/connection/timeouts";
+import { DEFAULT_TIMEOUT_MS, getResponseTimeout, requireValidTimeout } from "#core/connection/timeouts";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { isZoneRoleInstalled, RBAC_POLICIES, ZONE_ROLE_QUERY } from "#core/model/rbac/index";
@@ -64,13 +65,16 @@ const MAX_DUMP_ATTEMPTS = 3;
  * not thrown. An IC database whose remotes belong to different clusters is not read, and counts as unreachable.
  *
  * @param remotes comma-separated remotes, as in ovsdb(7), "Connection Methods"
+ * @throws ProblemError if a remote or the timeout is invalid
  * @example const result = await dumpDatabase("icSb", "tcp:192.0.2.1:6646", { timeout: 5000 });
  */
-export function dumpDatabase(
+export async function dumpDatabase(
   database: DatabaseName,
   remotes: string,
   { tls = {}, timeout = DEFAULT_TIMEOUT_MS, ...options }: DumpOptions = {},
 ): Promise<DumpResult> {
+  requireValidRemotes(SCHEMAS[database].name, remotes);
+  requireValidTimeout(timeout);
   return withPool({ ...options, timeout }, (pool) =>
     dumpServers(pool.getServers(database, { remotes, tls }), { ...options, pool, timeout }),
   );

@@ -61,7 +61,12 @@ export async function readWithLiveness<R>(
   const probe =
     mode === undefined
       ? identifyControllers(endpoints.zones, pool, timeout)
-      : probeLiveness(endpoints, { pool, timeout, increment: mode === "increment" });
+      : probeLiveness(endpoints, {
+          pool,
+          timeout,
+          increment: mode === "increment",
+          signal: pool.closedSignal,
+        });
   // The dumps must not contain sequence numbers whose acknowledgements are still on their way.
   if (mode === "increment") await probe;
   return Promise.all([read(), probe]);

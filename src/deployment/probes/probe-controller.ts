@@ -136,7 +136,7 @@ class ControllerProbe {
   async #observeStopped(stopped: LivenessObservation): Promise<LivenessObservation> {
     if (!(await this.#readStatus()).runsFromCron) return stopped;
     this.activeController = "cron";
-    const hint = "wait for the next run, or run ovn-icctl sync with the job's --config and --zone options";
+    const hint = "wait for the next run, or run ovn-icctl sync with the same options as the cron job";
     return { liveness: { state: "unknown", text: "runs only from cron", hint, isUntestable: true } };
   }
 

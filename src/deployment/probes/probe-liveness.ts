@@ -1,3 +1,4 @@
+import { requireValidRemotes } from "#core/connection/client-errors";
 import type { ConnectionLimits, ConnectionPool } from "#core/connection/connection-pool";
 import { withPool } from "#core/connection/connection-pool";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
@@ -45,12 +46,20 @@ const SKIPPED_CONTROLLER: Pick<ZoneLiveness, "activeController" | "controller"> 
  * Probes the IC databases, and the controller, ovn-northd and the gateways of each zone. Resolves as soon as all
  * have responded. Database errors are reported as `unknown`, not thrown.
  *
+ * @throws ProblemError if a remote is invalid
  * @example const { zones } = await probeLiveness(endpoints, { timeout: 30_000, increment: true });
  */
-export function probeLiveness(
+export async function probeLiveness(
   targets: DeploymentEndpoints,
   options: LivenessOptions,
 ): Promise<DeploymentLiveness> {
+  const { icNb, icSb, zones } = targets;
+  requireValidRemotes("IC-NB", icNb.remotes);
+  requireValidRemotes("IC-SB", icSb.remotes);
+  for (const { name, nb, sb } of zones)
+    for (const endpoint of [nb, sb])
+      if (endpoint !== null)
+        requireValidRemotes(name === null ? "the local zone" : `zone ${name}`, endpoint.remotes);
   return withPool(options, (pool) => probeDeployment(targets, options, pool));
 }
 

@@ -196,7 +196,8 @@ function findUnknownRouterError(deployment: DeploymentState, text: string, rows:
     return new ProblemError(
       toPrintable(`cannot locate router ${text}: cannot read zone ${unread.zone}: ${unread.reason}`),
       {
-        hints: ["select its transit switch with --switch instead"],
+        code: "unreachable",
+        hints: [{ parts: ["select its transit switch with ", { option: "switches" }, " instead"] }],
       },
     );
   const known = rows.zones.flatMap(({ name: zone, nb }) =>
@@ -219,7 +220,10 @@ function findExceededLimitError({ loadedZones }: DeploymentState, { icSb }: RowC
       if ([...new Set(owners)].some(exceeds))
         return new ProblemError(
           `cannot evaluate a routing domain on its own: the ${option.name} limit of zone ${name} is exceeded, and all domains share it`,
-          { hints: ["run the command without --switch and --router"] },
+          {
+            code: "failed-precondition",
+            hints: [{ parts: ["omit ", { option: "switches" }, " and ", { option: "routers" }] }],
+          },
         );
     }
   return null;

@@ -1,5 +1,6 @@
 import type { DatabaseSchema, OvsSchema, ReplicaTable } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
+import { wrapClientError } from "#core/connection/client-errors";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
 import { assessDatabase } from "#core/connection/database-liveness";
 import type { DatabaseName, RowOf, RowSource, Schemas, ZoneSources } from "#core/model/index";
@@ -40,7 +41,7 @@ export type ZoneState = LoadedZone | PeerZone | UnreadZone | IgnoredZone;
 export type ConfiguredZone = Exclude<ZoneState, PeerZone>;
 
 /** The properties of every zone. */
-interface ZoneProperties {
+export interface ZoneProperties {
   readonly name: string;
   /** The zone's Availability_Zone row in IC-SB; undefined if the zone is not registered. */
   readonly row: RowOf<"icSb", "Availability_Zone"> | undefined;
@@ -49,7 +50,7 @@ interface ZoneProperties {
 }
 
 /** The properties of a zone whose databases are configured. */
-interface ConfiguredZoneProperties extends ZoneProperties {
+export interface ConfiguredZoneProperties extends ZoneProperties {
   /** The zone's dumps without their rows. */
   readonly dumps: ZoneDumps;
   /** @internal The rows of the zone's databases. A database that was not read is empty. */
@@ -260,7 +261,11 @@ export function loadDeploymentRows(
     if (!isDatabaseDump(dump)) return createEmptyRowSource(database);
     // The cast is safe because the loader chooses the client schema by the dump's database name.
     const started = loader?.databases.get(dump.schema) as MemoryDatabase<Schemas[D]> | undefined;
-    return loadDump<Schemas[D]>(SCHEMAS[database], dump, started);
+    try {
+      return loadDump<Schemas[D]>(SCHEMAS[database], dump, started);
+    } catch (error) {
+      throw wrapClientError(error);
+    }
   };
   return {
     icNb: load("icNb", icNb),

@@ -1,4 +1,5 @@
 /** JSON encoding of database dumps in snapshots. */
+
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { isJsonObject, parseJson } from "ovsdb-client-ts";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
@@ -11,17 +12,24 @@ import type {
   ServerState,
 } from "#core/connection/server-status";
 import { DATABASE_NAMES } from "#core/model/index";
+import type { ProblemErrorOptions } from "#core/util/problem";
+import { ProblemError } from "#core/util/problem";
 import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
 import type { DatabaseDump, DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
 
 /**
- * Thrown when a snapshot file is invalid or cannot be read.
+ * Thrown when a snapshot file is invalid or cannot be read. The code is `invalid-snapshot`.
  * @example if (error instanceof SnapshotError) console.error(error.message);
  */
-export class SnapshotError extends Error {
+export class SnapshotError extends ProblemError {
   /** The name of the class. */
   override readonly name = "SnapshotError";
+
+  /** @param message why the snapshot is invalid */
+  constructor(message: string, options: Omit<ProblemErrorOptions, "code"> = {}) {
+    super(message, { ...options, code: "invalid-snapshot" });
+  }
 }
 
 /** Converts a database dump to a JSON object, which is one line of a snapshot. */

@@ -215,7 +215,7 @@ async function* decompress(bytes: Buffer): AsyncGenerator<Buffer, void, void> {
     for await (const chunk of zip) yield chunk;
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    throw new SnapshotError(`file is truncated or is not a snapshot: ${reason}`);
+    throw new SnapshotError(`file is truncated or is not a snapshot: ${reason}`, { cause: error });
   }
 }
 

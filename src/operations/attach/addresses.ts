@@ -29,7 +29,9 @@ export function chooseAddresses(
   return pool.nextFreeAddresses().map((address, i) => {
     const network = pool.networks[i];
     if (address === null && network !== undefined)
-      throw new PreconditionError(`no free address in ${formatPrefix(network)} on ${ts}`);
+      throw new PreconditionError(`no free address in ${formatPrefix(network)} on ${ts}`, {
+        code: "resource-exhausted",
+      });
     return address ?? "";
   });
 }
@@ -55,5 +57,6 @@ export function findUnusedNetworkAddress(
   }
   throw new PreconditionError(
     "cannot find an unused network; specify an address, or give the transit switch a subnet",
+    { code: "resource-exhausted" },
   );
 }

@@ -15,13 +15,13 @@ export function findRouterAggregateWarnings(
   const value = AGGREGATE_OPTION.get(router) ?? "";
   if (aggregate?.length !== 0 || value === "") return [];
   const command = ["ovn-nbctl", "remove", "Logical_Router", router.name, "options", AGGREGATE_OPTION.name];
-  const text = `--aggregate none changes only the port, and router ${router.name} still has ${AGGREGATE_OPTION.name}=${value}`;
+  const text = `removing the aggregates changes only the port, and router ${router.name} still has ${AGGREGATE_OPTION.name}=${value}`;
   return [
     { zone, text, hints: [{ text: `to remove the router's aggregates, run in ${zone}`, argv: command }] },
   ];
 }
 
-/** Reports that --gateway would replace the HA chassis group of an existing port. A platform may own the group. */
+/** Reports that `gateways` would replace the HA chassis group of an existing port. A platform may own the group. */
 export function findChassisGroupErrors(
   { zone, nb }: AttachmentContext,
   port: LogicalRouterPort | undefined,
@@ -36,6 +36,6 @@ export function findChassisGroupErrors(
     first.chassis,
     String(first.priority),
   ];
-  const text = `--gateway would remove HA chassis group ${group.name} from port ${port.name}`;
+  const text = `setting gateways would remove HA chassis group ${group.name} from port ${port.name}`;
   return [{ zone, text, hints: [{ text: "change the group instead", argv: command }] }];
 }

@@ -51,13 +51,17 @@ function requireValidSettings({ addresses = [], mac, gateways = [], switchPort }
     if (!Number.isInteger(priority) || priority < 0 || priority > MAX_GATEWAY_PRIORITY)
       throw new PreconditionError(
         `invalid priority ${priority} of gateway ${chassis}: expected an integer from 0 to ${MAX_GATEWAY_PRIORITY}`,
+        { code: "invalid-argument" },
       );
   }
   const invalid = addresses.find((address) => !isPortAddress(address));
   if (invalid !== undefined)
     throw new PreconditionError(
       `invalid address "${invalid}": expected an IP address with a prefix length, e.g. 169.254.100.1/24`,
+      { code: "invalid-argument" },
     );
   if (mac !== undefined && !isMacAddress(mac))
-    throw new PreconditionError(`invalid MAC address "${mac}": expected e.g. 0a:00:00:00:00:01`);
+    throw new PreconditionError(`invalid MAC address "${mac}": expected e.g. 0a:00:00:00:00:01`, {
+      code: "invalid-argument",
+    });
 }

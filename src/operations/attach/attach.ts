@@ -125,12 +125,15 @@ function findCandidatePorts(
  */
 export function findAttachment(txn: NbTransaction, name: string, transitSwitch: string): RouterAttachment {
   const [router, other] = [...txn.find("Logical_Router", "name", name)];
-  if (router === undefined) throw new PreconditionError(`router ${name} not found`);
-  if (other !== undefined) throw new PreconditionError(`more than one router is named ${name}`);
+  if (router === undefined)
+    throw new PreconditionError(`router ${name} not found`, { code: "unknown-router" });
+  if (other !== undefined)
+    throw new PreconditionError(`more than one router is named ${name}`, { code: "failed-precondition" });
   const end = findLocalSwitch(txn, transitSwitch);
   if (end === undefined)
     throw new PreconditionError(
       `transit switch ${transitSwitch} not found in the zone's NB; the controller creates it after you run: ovn-ic-nbctl ts-add ${transitSwitch}`,
+      { code: "unknown-transit-switch" },
     );
   const ports = findCandidatePorts(txn, end, router).flatMap((uuid): AttachmentPorts[] => {
     const port = txn.get("Logical_Switch_Port", uuid);
@@ -195,6 +198,7 @@ function addRouterPort(
   if (known !== undefined && known.peer !== null)
     throw new PreconditionError(
       `router port ${name} is already connected to its peer ${known.peer}; choose another name`,
+      { code: "already-exists" },
     );
   // Reuse a router port whose switch port was deleted manually.
   const isFree = !getLinkIndex(txn).peers.has(name);
@@ -203,10 +207,12 @@ function addRouterPort(
   if (networks === null || first === undefined)
     throw new PreconditionError(
       `an address is required: ${spec.router} has no port on ${spec.transitSwitch} yet`,
+      { code: "invalid-argument" },
     );
   if (known !== undefined)
     throw new PreconditionError(
       `router port ${name} already exists but is not on ${spec.transitSwitch}; choose another name`,
+      { code: "already-exists" },
     );
   // ovn-controller would learn the uplink's BGP routes at this port too, which loses about half of their flows.
   const options = new Map<string, string>(
@@ -226,7 +232,9 @@ function addSwitchPort(
   if (known !== undefined && ROUTER_PORT_OPTION.get(known) === routerPort && end.ports.includes(known._uuid))
     return known._uuid;
   if (known !== undefined)
-    throw new PreconditionError(`switch port ${name} already exists; choose another name`);
+    throw new PreconditionError(`switch port ${name} already exists; choose another name`, {
+      code: "already-exists",
+    });
   const options = { [ROUTER_PORT_OPTION.name]: routerPort };
   const port = txn.insert("Logical_Switch_Port", { name, type: "router", addresses: ["router"], options });
   const { peers } = getLinkIndex(txn);

@@ -57,7 +57,7 @@ export async function resolveAttachmentContext(
 /** @throws PreconditionError if the name is empty, or if a JavaScript caller has omitted it */
 export function requireName(subject: string, name: unknown): void {
   if (typeof name !== "string" || name === "")
-    throw new PreconditionError(`the name of the ${subject} must not be empty`);
+    throw new PreconditionError(`the name of the ${subject} must not be empty`, { code: "invalid-argument" });
 }
 
 function hasSwitch(nb: OpenDatabase<"nb">, name: string): boolean {
@@ -82,16 +82,19 @@ function inferZone(session: ChangeSession, router: string, selectZone?: () => st
   if (zones.length === 1 && zones[0] !== undefined) return zones[0];
   if (zones.length === 0)
     throw new PreconditionError("no zone is configured", {
-      hints: ["set OVN_NB_DB, create a config file or pass --az ZONE,nb=REMOTES"],
+      code: "invalid-config",
+      hints: [{ parts: ["add a zone to ", { option: "configuredZones", values: ["ZONE"] }] }],
     });
   const [found, ...others] = zones.filter((zone) => hasRouterOrSwitch(session.openZone("nb", zone), router));
   if (found !== undefined && others.length === 0) return found;
   if (found === undefined && selectZone !== undefined) return selectZone();
   if (found === undefined)
     throw new PreconditionError(`unknown router "${router}"`, {
+      code: "unknown-router",
       hints: [`searched zones ${zones.join(", ")}`],
     });
   throw new PreconditionError(`router ${router} exists in several zones: ${[found, ...others].join(", ")}`, {
+    code: "invalid-argument",
     hints: ["use ZONE/ROUTER"],
   });
 }
@@ -155,7 +158,10 @@ export function readAttachment({ nb, zone, router }: AttachmentContext, ts: stri
   const known = [...nb.table("Logical_Router")].map(({ name }) => name);
   if (!known.includes(router)) {
     const hint = formatCreationHint(router, known, ["ovn-nbctl", "lr-add", router]);
-    throw new PreconditionError(`unknown router "${router}" in zone ${zone}`, { hints: [hint] });
+    throw new PreconditionError(`unknown router "${router}" in zone ${zone}`, {
+      code: "unknown-router",
+      hints: [hint],
+    });
   }
   const txn = nb.replica.transaction();
   ensureLocalSwitch(txn, ts);

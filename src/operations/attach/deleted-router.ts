@@ -82,6 +82,7 @@ export function findFormerZone(session: ChangeSession, link: RouterLink): string
   });
   if (found.length > 1)
     throw new PreconditionError(`router ${router} existed in several zones: ${found.join(", ")}`, {
+      code: "invalid-argument",
       hints: ["use ZONE/ROUTER"],
     });
   return found[0] ?? zones[0] ?? "";

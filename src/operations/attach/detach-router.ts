@@ -1,5 +1,6 @@
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
+import type { Hint } from "#core/util/problem";
 import type { ChangeOptions, ChangeRequest, ChangeSession } from "../pipeline/index.ts";
 import { applyChange } from "../pipeline/index.ts";
 import { removeAttachment } from "./attach.ts";
@@ -139,9 +140,12 @@ function requirePort(
   names: readonly string[],
 ): void {
   if (port === undefined || names.includes(port)) return;
-  const hint =
+  const hint: Hint =
     names.length > 0
       ? `its ports on ${transit} are ${[...new Set(names)].sort().join(", ")}`
-      : "omit --router-port to clean up after an interrupted command";
-  throw new PreconditionError(`${router} has no port ${port} on ${transit}`, { hints: [hint] });
+      : { parts: ["omit ", { option: "routerPort" }, " to clean up after an interrupted command"] };
+  throw new PreconditionError(`${router} has no port ${port} on ${transit}`, {
+    code: "not-found",
+    hints: [hint],
+  });
 }

@@ -41,9 +41,13 @@ export function planTransitRouterAttach(
     awaitsRoutes === true
   )
     throw new PreconditionError(
-      "--advertise, --learn, --aggregate, --tag and --wait require a transit switch: transit routers do not exchange routes",
+      "route filters, aggregates, tags and waiting for routes require a transit switch: transit routers do not exchange routes",
+      { code: "invalid-argument" },
     );
-  if (gateways.length > 1) throw new PreconditionError("a transit router port accepts only one --gateway");
+  if (gateways.length > 1)
+    throw new PreconditionError("a transit router port accepts only one gateway", {
+      code: "invalid-argument",
+    });
   return isLogicalRouter(context)
     ? {
         edits: planRouterLink(context, tr, options),
@@ -60,7 +64,7 @@ function planSwitchLink(context: AttachmentContext, tr: string, options: AttachR
   const { zone, router: name, nb } = context;
   const { address, mac, gateway } = normalizeSpec(options);
   const port = choosePortForSwitch(context, tr, options);
-  rejectForeignPort(context, tr, port, "choose another name with --router-port");
+  rejectForeignPort(context, tr, port, { parts: ["choose another name with ", { option: "routerPort" }] });
   const existing = [...nb.table("Logical_Switch_Port")].find(
     (candidate) => ROUTER_PORT_OPTION.get(candidate) === port,
   );
@@ -100,7 +104,9 @@ function planRouterLink(context: AttachmentContext, tr: string, options: AttachR
   rejectForeignPort(context, tr, peer, hint);
   const [row, duplicate] = nb.table("Logical_Router").index(["name"]).find(router);
   if (row === undefined || duplicate !== undefined)
-    throw new PreconditionError(`expected exactly one router named ${router} in zone ${zone}`);
+    throw new PreconditionError(`expected exactly one router named ${router} in zone ${zone}`, {
+      code: "failed-precondition",
+    });
   const name = options.routerPort ?? own?.name ?? getDefaultPortNames(zone, row, tr).routerPort;
   const existing = listTransitRouterPorts(context, tr).find((port) => port.name === peer);
   // The transit router port may exist without its peer port if an earlier run was interrupted. In that case,
@@ -166,6 +172,8 @@ function choosePeerAddress(text: string): string {
     address &&
     findLowestFreeAddress(clearHostBits(address), (candidate) => isSameAddress(candidate, address));
   if (other === null)
-    throw new PreconditionError(`the network of ${text} has no free address for the transit router`);
+    throw new PreconditionError(`the network of ${text} has no free address for the transit router`, {
+      code: "resource-exhausted",
+    });
   return formatPrefix(other);
 }

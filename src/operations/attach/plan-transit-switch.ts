@@ -101,13 +101,14 @@ function selectPorts(
     [...new Set(list.map((ports) => ports.router.name))].sort();
   if (listNames(matches).length > 1)
     throw new PreconditionError(`${router} has several ports on ${ts}: ${listNames(matches).join(", ")}`, {
-      hints: ["select one with --router-port"],
+      code: "invalid-argument",
+      hints: [{ parts: ["select one with ", { option: "routerPort" }] }],
     });
   const [first] = all;
   if (first !== undefined && matches.length === 0)
     throw new PreconditionError(
       `the router is already attached with port ${first.router.name} and switch port ${first.switch.name}`,
-      { hints: [{ argv: ["ovn-icctl", "detach", `${zone}/${router}`, ts] }] },
+      { code: "already-exists", hints: [{ argv: ["ovn-icctl", "detach", `${zone}/${router}`, ts] }] },
     );
   return matches[0];
 }

@@ -4,6 +4,7 @@ import { PreconditionError } from "#core/model/database-edit";
 import { isLocalChassis } from "#core/model/index";
 import type { TransitRouterPort } from "#core/schema/ic-nb";
 import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";
+import type { Hint } from "#core/util/problem";
 import { isLoaded, isPeer } from "#deployment/state/deployment-state";
 import type { OpenDatabase } from "../pipeline/index.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
@@ -32,6 +33,7 @@ export function isLogicalRouter({ zone, router: name, nb }: AttachmentContext): 
     isRouter
       ? `${name} is both a router and a switch in zone ${zone}; rename one of them`
       : `zone ${zone} has no router or switch named ${name}`,
+    { code: isRouter ? "failed-precondition" : "unknown-router" },
   );
 }
 
@@ -88,11 +90,14 @@ export function listOwnTransitRouterPorts(context: AttachmentContext, tr: string
 }
 
 /** @throws PreconditionError with `hint` if the transit router has a port with this name in another zone */
-export function rejectForeignPort(context: AttachmentContext, tr: string, name: string, hint: string): void {
+export function rejectForeignPort(context: AttachmentContext, tr: string, name: string, hint: Hint): void {
   const port = listTransitRouterPorts(context, tr).find((candidate) => candidate.name === name);
   const other = port && listPortZones(context, tr, port).find((zone) => zone !== context.zone);
   if (other !== undefined)
-    throw new PreconditionError(`port ${name} on ${tr} belongs to zone ${other}`, { hints: [hint] });
+    throw new PreconditionError(`port ${name} on ${tr} belongs to zone ${other}`, {
+      code: "already-exists",
+      hints: [hint],
+    });
 }
 
 /**

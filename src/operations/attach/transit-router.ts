@@ -40,7 +40,10 @@ export interface TransitRouterPortSpec {
 export function addTransitRouterPort(txn: IcNbTransaction, spec: TransitRouterPortSpec): void {
   const { transitRouter, name, networks, mac, chassis, suggested } = spec;
   const [router] = txn.find("Transit_Router", "name", transitRouter);
-  if (router === undefined) throw new PreconditionError(`transit router ${transitRouter} not found`);
+  if (router === undefined)
+    throw new PreconditionError(`transit router ${transitRouter} not found`, {
+      code: "unknown-transit-switch",
+    });
   txn.verify("Transit_Router", router._uuid, ["ports"]);
   const [known] = txn.find("Transit_Router_Port", "name", name);
   const others = router.ports.flatMap((uuid) => txn.get("Transit_Router_Port", uuid) ?? []);
@@ -48,12 +51,15 @@ export function addTransitRouterPort(txn: IcNbTransaction, spec: TransitRouterPo
     const taken = networks?.find((text) => other.name !== name && overlaps(text, other.networks));
     if (taken === undefined) continue;
     const what = `${taken} overlaps the network of port ${other.name} on ${transitRouter}`;
-    throw spec.isAnyNetwork ? new ConflictError(what) : new PreconditionError(what);
+    throw spec.isAnyNetwork
+      ? new ConflictError(what)
+      : new PreconditionError(what, { code: "already-exists" });
   }
   if (known !== undefined) {
     if (!router.ports.includes(known._uuid))
       throw new PreconditionError(
         `port ${name} already exists but is not on ${transitRouter}; choose another name`,
+        { code: "already-exists" },
       );
     if (networks !== null) txn.update("Transit_Router_Port", known._uuid, { networks });
     if (mac !== null) txn.update("Transit_Router_Port", known._uuid, { mac });
@@ -63,12 +69,16 @@ export function addTransitRouterPort(txn: IcNbTransaction, spec: TransitRouterPo
   const [first] = networks ?? [];
   const home = chassis ?? suggested;
   if (networks === null || first === undefined)
-    throw new PreconditionError(
-      `${transitRouter} needs an address in the switch's subnet, e.g. --address=10.0.1.1/24`,
-    );
+    throw new PreconditionError(`${transitRouter} needs an address in the switch's subnet`, {
+      code: "invalid-argument",
+      hints: [{ parts: ["for example, use ", { option: "addresses", values: ["10.0.1.1/24"] }] }],
+    });
   // A transit router port needs a chassis, because the chassis determines which zone owns the port.
   if (home === null)
-    throw new PreconditionError("the zone has no interconnection gateway; specify a chassis with --gateway");
+    throw new PreconditionError("the zone has no interconnection gateway", {
+      code: "failed-precondition",
+      hints: [{ parts: ["specify a chassis with ", { option: "gateways" }] }],
+    });
   const port = txn.insert("Transit_Router_Port", {
     name,
     networks,
@@ -100,6 +110,7 @@ export function connectSwitch(txn: NbTransaction, name: string, switchPort: stri
   if (own === undefined || other !== undefined)
     throw new PreconditionError(
       own === undefined ? `switch ${name} not found` : `more than one switch is named ${name}`,
+      { code: own === undefined ? "not-found" : "failed-precondition" },
     );
   txn.verify("Logical_Switch", own._uuid, ["ports"]);
   const [known] = txn.find("Logical_Switch_Port", "name", switchPort);
@@ -109,7 +120,9 @@ export function connectSwitch(txn: NbTransaction, name: string, switchPort: stri
     const uuid = txn.insert("Logical_Switch_Port", made);
     txn.mutate("Logical_Switch", own._uuid, "ports", "insert", [uuid]);
   } else if (!own.ports.includes(known._uuid) || ROUTER_PORT_OPTION.get(known) !== port)
-    throw new PreconditionError(`switch port ${switchPort} already exists; choose another name`);
+    throw new PreconditionError(`switch port ${switchPort} already exists; choose another name`, {
+      code: "already-exists",
+    });
 }
 
 export function disconnectSwitch(txn: NbTransaction, name: string, port: string): void {
@@ -157,17 +170,22 @@ export function connectRouter(txn: NbTransaction, spec: RouterPeerSpec): void {
   if (router === undefined || copy === undefined)
     throw new PreconditionError(
       router === undefined ? `router ${routerName} not found` : `port ${peer} not found`,
+      { code: router === undefined ? "unknown-router" : "not-found" },
     );
   txn.verify("Logical_Router", router._uuid, ["ports"]);
   const [known] = txn.find("Logical_Router_Port", "name", name);
   if (known !== undefined && (known.peer !== peer || !router.ports.includes(known._uuid)))
-    throw new PreconditionError(`router port ${name} already exists; choose another name`);
+    throw new PreconditionError(`router port ${name} already exists; choose another name`, {
+      code: "already-exists",
+    });
   if (
     copy.peer !== null &&
     copy.peer !== name &&
     [...txn.find("Logical_Router_Port", "name", copy.peer)].length > 0
   )
-    throw new PreconditionError(`transit router port ${peer} is already connected to its peer ${copy.peer}`);
+    throw new PreconditionError(`transit router port ${peer} is already connected to its peer ${copy.peer}`, {
+      code: "already-exists",
+    });
   const [first = ""] = networks ?? [];
   const port =
     known?._uuid ??

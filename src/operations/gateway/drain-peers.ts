@@ -1,6 +1,6 @@
 // The evidence that a gateway drain or undrain gets from peers, whose SB it cannot read.
 
-import type { Problem } from "#core/util/problem";
+import type { Hint, Problem } from "#core/util/problem";
 import type { LivenessOptions } from "#deployment/probes/probe-liveness";
 import { probeLiveness } from "#deployment/probes/probe-liveness";
 import { listAttachedZones } from "#deployment/resolved-ports";
@@ -71,7 +71,15 @@ export async function findPeerProblems(
 ): Promise<{ errors: Problem[]; warnings: Problem[] }> {
   const { waived, silent } = await findPeerRisks(session, peers, options);
   if (options.dryRun && session.deployment().ic.schemas.has("icNb", "IC_NB_Global", "nb_ic_cfg")) {
-    const hints = ["without --dry-run, the drain is refused unless the peer acknowledges nb_ic_cfg"];
+    const hints: Hint[] = [
+      {
+        parts: [
+          "without ",
+          { option: "dryRun" },
+          ", the drain is refused unless the peer acknowledges nb_ic_cfg",
+        ],
+      },
+    ];
     return { errors: [], warnings: [...waived, ...silent.map((problem) => ({ ...problem, hints }))] };
   }
   const isRefused = silent.length > 0 && !options.force && !(await hasGatewayFailed());

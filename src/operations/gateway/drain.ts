@@ -367,6 +367,7 @@ function resolveGateway(
   if (match === undefined && zones.has(name)) {
     const command = shellQuote(["ovn-icctl", "az", isDrain ? "drain" : "undrain", name]);
     throw new ProblemError(`"${name}" is a zone, not a gateway`, {
+      code: "invalid-argument",
       hints: [`for the whole zone, run ${command}; to find a gateway, run ovn-icctl gateway list`],
     });
   }
@@ -377,15 +378,19 @@ function resolveGateway(
     );
     const hint =
       closest === undefined ? { argv: ["ovn-icctl", "gateway", "list"] } : `did you mean "${closest}"?`;
-    throw new ProblemError(`unknown gateway "${name}"`, { hints: [hint] });
+    throw new ProblemError(`unknown gateway "${name}"`, { code: "unknown-gateway", hints: [hint] });
   }
   if (matches.length > 1) {
     const all = matches.map(({ zone, chassis }) => `${chassis} in ${zone.name}`).sort();
     const hint = named.length > 0 ? "give each chassis a unique name" : "use the chassis name";
-    throw new ProblemError(`gateway "${name}" is ambiguous: it matches ${all.join(", ")}`, { hints: [hint] });
+    throw new ProblemError(`gateway "${name}" is ambiguous: it matches ${all.join(", ")}`, {
+      code: "invalid-argument",
+      hints: [hint],
+    });
   }
   const { zone, chassis } = match;
   for (const database of ["nb", "sb"] as const) session.openZone(database, zone.name);
-  if (!isLoaded(zone)) throw new ProblemError(`cannot read the databases of zone ${zone.name}`);
+  if (!isLoaded(zone))
+    throw new ProblemError(`cannot read the databases of zone ${zone.name}`, { code: "unreachable" });
   return { zone, chassis };
 }

@@ -37,7 +37,10 @@ export function requireAddressPool(
   if (ts === undefined) {
     const known = [...icNb.table("Transit_Switch")].map((row) => row.name);
     const hint = formatCreationHint(name, known, ["ovn-ic-nbctl", "ts-add", name]);
-    throw new PreconditionError(`unknown transit switch "${name}"`, { hints: [hint] });
+    throw new PreconditionError(`unknown transit switch "${name}"`, {
+      code: "unknown-transit-switch",
+      hints: [hint],
+    });
   }
   return { ts, pool: new AddressPool(ts, icSb.table("Port_Binding").index(["transit_switch"]).find(name)) };
 }
@@ -97,6 +100,7 @@ function createUniqueOwner(): string {
 function requireNextAddresses(name: string, pool: AddressPool): string[] {
   if (pool.networks.length === 0)
     throw new PreconditionError(`${toPrintable(name)} has no subnet`, {
+      code: "failed-precondition",
       hints: [`ovn-ic-nbctl set Transit_Switch ${toPrintable(name)} other_config:subnet=169.254.100.0/24`],
     });
   const next = pool.nextFreeAddresses();
@@ -104,6 +108,7 @@ function requireNextAddresses(name: string, pool: AddressPool): string[] {
   if (full.length > 0)
     throw new PreconditionError(
       `${full.map((network) => formatPrefix(clearHostBits(network))).join(", ")} has no free address`,
+      { code: "resource-exhausted" },
     );
   return next.flatMap((address) => address ?? []);
 }
@@ -148,9 +153,7 @@ export function releaseAddresses(
     if (matches.length > 0 && matches.every(({ managedBy }) => managedBy === "incus"))
       throw new PreconditionError(
         `cannot release ${toPrintable(addressOrOwner)}: the allocation belongs to Incus`,
-        {
-          hints: ["delete the network peer in Incus"],
-        },
+        { code: "failed-precondition", hints: ["delete the network peer in Incus"] },
       );
     for (const { address } of matches)
       transaction.removeKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address));

@@ -113,8 +113,14 @@ export function findUnownedObjects(claims: readonly Claim[]): Problem[] {
   );
   if (count === 0) return [];
   const [verb, pronoun] = count === 1 ? ["is", "it"] : ["are", "them"];
-  const text = `${subject} ${verb} not owned by any manifest, so --prune will never delete ${pronoun}`;
-  return [{ zone: null, text, hints: [`use --adopt to take ownership of ${pronoun}`] }];
+  const text = `${subject} ${verb} not owned by any manifest, so pruning will never delete ${pronoun}`;
+  return [
+    {
+      zone: null,
+      text,
+      hints: [{ parts: ["use ", { option: "adopt" }, ` to take ownership of ${pronoun}`] }],
+    },
+  ];
 }
 
 /** Reports changes of unowned HA chassis groups that would also move ports that the manifests do not list. */

@@ -36,7 +36,9 @@ export function applyAssertions(txn: Transaction<Schemas["icNb"]>, manifests: re
       const declared = manifest.transit_switches?.[name]?.assertions ?? [];
       for (const [i, error] of declared.map(findAssertionError).entries())
         if (error !== null)
-          throw new ManifestError([...location, String(i)], `invalid assertion on ${name}: ${error}`);
+          throw new ManifestError([...location, String(i)], `invalid assertion on ${name}: ${error}`, {
+            code: "invalid-argument",
+          });
       // The export of a whole deployment has no name, and lists the assertions of all manifests.
       const own = declared.filter(
         (one) => manifest.name !== undefined || !foreign.has(describeAssertion(one)),
@@ -46,6 +48,7 @@ export function applyAssertions(txn: Transaction<Schemas["icNb"]>, manifests: re
       const { error } = parseAssertions(value);
       if (error !== null)
         throw new ManifestError(location, `cannot store the assertions on ${name}: ${error}`, {
+          code: "invalid-argument",
           hints: ["divide them among several manifests"],
         });
       obsolete.delete(owner);

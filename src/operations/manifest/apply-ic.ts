@@ -119,6 +119,7 @@ function applyTransits(
     const location = [owner, section, name] as const;
     if (existing === undefined)
       throw new ManifestError(location, `unknown transit switch "${name}"`, {
+        code: "unknown-transit-switch",
         hints: ["check the name; assertions alone do not create a transit switch"],
       });
     const uuid = existing._uuid;
@@ -128,7 +129,7 @@ function applyTransits(
       throw new ManifestError(
         [...location, "external_ids", reserved],
         `cannot set external_ids:${reserved} of ${name}: the key is reserved`,
-        { hints: ["use `shared` or `assertions` instead"] },
+        { code: "invalid-argument", hints: ["use `shared` or `assertions` instead"] },
       );
     declared.add(uuid, location, selectTransitKeys(spec, (getCreator(table, existing) ?? owner) !== owner));
     const portUuids = new Set(listPorts(txn, portTable, existing).map(({ _uuid }) => _uuid));
@@ -138,6 +139,7 @@ function applyTransits(
         throw new ManifestError(
           [...location, "ports", portName],
           `port ${portName} already exists but is not on ${name}; remove it with: ovn-ic-nbctl ${deleteCommand} ${portName}`,
+          { code: "already-exists" },
         );
       const parent = table === "Transit_Router" ? { tr_uuid: uuid } : {};
       const port =
@@ -179,6 +181,7 @@ export function planIcPrune(manifests: readonly Manifest[]): DatabaseEdit<"icNb"
         if (isObsolete && foreign !== undefined)
           throw new PreconditionError(
             `cannot prune ${String(row["name"])}: its port ${String(foreign["name"])} does not belong to this manifest`,
+            { code: "failed-precondition" },
           );
         const uuids = obsoletePorts.map(({ _uuid }) => _uuid);
         if (isObsolete) txn.delete(kind.table, row._uuid);

@@ -74,7 +74,11 @@ export async function applyManifest(
     return await applyChange(session, () => buildRequest(session, manifests, options), options);
   } catch (error) {
     if (!(error instanceof ManifestError) || options.locate === undefined) throw error;
-    throw new ProblemError(`${options.locate(...error.location)}: ${error.message}`, { hints: error.hints });
+    throw new ProblemError(`${options.locate(...error.location)}: ${error.message}`, {
+      code: error.code,
+      cause: error,
+      hints: error.hints,
+    });
   }
 }
 
@@ -220,6 +224,8 @@ function requireReadableZone(session: ChangeSession, zone: string): void {
   if (!isKnown && findClosestMatch(zone, names) !== undefined)
     throw createUnknownNameError("zone", zone, names);
   const readable = listZoneScopes(session.deployment()).map((scope) => scope.zone);
-  const argv = ["--zone", readable.join(",") || "ZONE"];
-  session.requireZone(["nb", "sb"], zone, { text: "to apply only the part of other zones, use", argv });
+  const values = readable.length > 0 ? readable : ["ZONE"];
+  session.requireZone(["nb", "sb"], zone, {
+    parts: ["to apply only the part of other zones, use ", { option: "zones", values }],
+  });
 }

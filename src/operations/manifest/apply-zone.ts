@@ -83,9 +83,12 @@ function applyZone(txn: NbTransaction, request: ZoneRequest): void {
     for (const [name, routerSpec] of Object.entries(spec.routers ?? {})) {
       const location = [owner, "zones", zone, "routers", name] as const;
       const [router, duplicate] = txn.find("Logical_Router", "name", name);
-      if (router === undefined) throw new PreconditionError(`router ${name} not found in zone ${zone}`);
+      if (router === undefined)
+        throw new PreconditionError(`router ${name} not found in zone ${zone}`, { code: "unknown-router" });
       if (duplicate !== undefined)
-        throw new ManifestError(location, `more than one router in zone ${zone} is named ${name}`);
+        throw new ManifestError(location, `more than one router in zone ${zone} is named ${name}`, {
+          code: "failed-precondition",
+        });
       declared.add(router._uuid, location, { options: routerSpec?.options });
     }
     for (const [name, priorities] of Object.entries(spec.ha_chassis_groups ?? {}))
@@ -139,6 +142,7 @@ function applyAttachment(
   if (unlisted !== undefined && !ports.some((port) => port.router.name === name))
     throw new PreconditionError(
       `router ${router} is already attached to ${transitSwitch} through port ${unlisted.router.name}, but the manifest expects port ${name}; run ovn-icctl detach first`,
+      { code: "already-exists" },
     );
   const switchPorts = ports.flatMap((port) =>
     port.router.name === (name ?? port.router.name) ? port.switch.name : [],
@@ -146,6 +150,7 @@ function applyAttachment(
   if (spec.switch_port !== undefined && switchPorts.length > 0 && !switchPorts.includes(spec.switch_port))
     throw new PreconditionError(
       `router ${router} is already attached to ${transitSwitch} through switch port ${switchPorts[0]}, but the manifest expects switch port ${spec.switch_port}; run ovn-icctl detach first`,
+      { code: "already-exists" },
     );
   const defaults = getDefaultPortNames(zone, routerRow, transitSwitch);
   const result = ensureAttachment(txn, {
@@ -168,6 +173,7 @@ function applyAttachment(
     if (group === undefined)
       throw new PreconditionError(
         `ha_chassis_group ${groupName} not found in the manifest or in zone ${zone}`,
+        { code: "not-found" },
       );
     pinNatRules(txn, result.router, result.routerPort);
     txn.update("Logical_Router_Port", result.routerPort, { ha_chassis_group: group._uuid });

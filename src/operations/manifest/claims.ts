@@ -43,6 +43,7 @@ export function requireDistinctNames(manifests: readonly Manifest[]): void {
   for (const [name, { length }] of groupByKeys(manifests, (manifest) => [getManifestName(manifest)]))
     if (length > 1)
       throw new ManifestError([name, "name"], `${length} manifests are named "${name}"`, {
+        code: "invalid-argument",
         hints: ["give each manifest its own name, with the key `name`"],
       });
 }
@@ -87,6 +88,7 @@ function requireExclusivePorts(manifests: readonly Manifest[], requests: readonl
     const other = owners.get(port) ?? owner;
     if (other !== owner)
       throw new ManifestError(location, `manifests "${other}" and "${owner}" both claim ${port}`, {
+        code: "invalid-argument",
         hints: ["remove the port from one of them"],
       });
     owners.set(port, owner);
@@ -121,12 +123,14 @@ function requireOwnPort(
     location,
     `manifest "${manifest}" claims port ${port.name}${zone === null ? "" : ` in zone ${zone}`}, which belongs to manifest "${owner}"`,
     {
+      code: "failed-precondition",
       hints: [
         `remove the port from manifest "${manifest}"`,
         {
-          text: `to transfer it instead, remove it from "${owner}", and run this command before you apply with --adopt`,
+          text: `to transfer it instead, remove it from "${owner}", and run this command`,
           argv: [program, "remove", table, port.name, getRecordColumn(table), CREATOR_KEY.name],
         },
+        { parts: ["to complete the transfer, apply with ", { option: "adopt" }] },
       ],
     },
   );
@@ -212,6 +216,7 @@ function listChassisGroupClaims(
         throw new ManifestError(
           location,
           `manifests "${first.manifest}" and "${manifest}" give ${subject} different members`,
+          { code: "invalid-argument" },
         );
       const group = view.nb.HA_Chassis_Group.index("name").get(name);
       if (group === undefined) return [];
@@ -222,6 +227,7 @@ function listChassisGroupClaims(
           location,
           `cannot change ${subject}: it belongs to manifest "${claim.owner}"`,
           {
+            code: "failed-precondition",
             hints: [
               `remove it from ha_chassis_groups of manifest "${manifest}"; ports can still refer to it`,
             ],

@@ -35,9 +35,13 @@ export function exportManifest(
   // Refuse to export if IC-NB is unavailable. The manifest would be incomplete, and `apply --prune` would
   // later delete everything that is missing from the manifest.
   if (!deployment.isAvailable("icNb"))
-    throw new ProblemError("cannot read IC-NB", { hints: ["run `ovn-icctl status` for details"] });
+    throw new ProblemError("cannot read IC-NB", {
+      code: "unreachable",
+      hints: ["run `ovn-icctl status` for details"],
+    });
   if (deployment.scope !== null)
     throw new ProblemError("cannot export a state that contains only some routing domains", {
+      code: "invalid-argument",
       hints: ["pass the whole deployment and a selector"],
     });
   if (selector === null) return { version: 1, ...exportRows(deployment, () => true) };

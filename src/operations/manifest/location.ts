@@ -12,7 +12,7 @@ export class ManifestError extends PreconditionError {
   override readonly name = "ManifestError";
   readonly location: ManifestLocation;
 
-  constructor(location: ManifestLocation, message: string, options?: ProblemErrorOptions) {
+  constructor(location: ManifestLocation, message: string, options: ProblemErrorOptions) {
     super(message, options);
     this.location = location;
   }
@@ -24,6 +24,6 @@ export function withLocation<T>(location: ManifestLocation, work: () => T): T {
     return work();
   } catch (error) {
     if (!(error instanceof ProblemError) || error instanceof ConflictError) throw error;
-    throw new ManifestError(location, error.message, { hints: error.hints });
+    throw new ManifestError(location, error.message, { code: error.code, cause: error, hints: error.hints });
   }
 }

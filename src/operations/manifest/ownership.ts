@@ -156,12 +156,15 @@ export function applyKeys(
     const { owner, source, column, key, value } = entry;
     const subject = `${`${column}:${key} of ${table} ${row["name"] ?? ""}`.trimEnd()} in ${location}`;
     if (isOwnershipKey(key) || key === DRAINED_OPTION.name)
-      throw new ManifestError(source, `cannot set ${subject}: the key is reserved`);
+      throw new ManifestError(source, `cannot set ${subject}: the key is reserved`, {
+        code: "invalid-argument",
+      });
     const conflict = entries.find((other) => other.value !== value);
     if (conflict !== undefined)
       throw new ManifestError(
         source,
         `cannot set ${subject}: manifests "${owner}" and "${conflict.owner}" have different values`,
+        { code: "invalid-argument" },
       );
     const current = isZoneOptions(column) ? getUndrainedOptions(toMap(row[column])) : toMap(row[column]);
     const oldValue = current.get(key);
@@ -172,6 +175,7 @@ export function applyKeys(
           source,
           `cannot change ${subject}: the key belongs to manifest "${holder.owner}"`,
           {
+            code: "failed-precondition",
             hints: [
               `remove the key from manifest "${holder.owner}" and apply that manifest, or remove it from "${owner}"`,
             ],

@@ -35,9 +35,7 @@ export function requireKnownReferences(
       throw new ManifestError(
         [owner, "zones", zone, "routers", name],
         `unknown router "${name}" in zone ${zone}`,
-        {
-          hints: suggestClosestName(name, listTenantRouters(owner, request, view)),
-        },
+        { code: "unknown-router", hints: suggestClosestName(name, listTenantRouters(owner, request, view)) },
       );
   }
   const declared = groupByKeys(manifests, ({ transit_switches = {} }) => Object.keys(transit_switches));
@@ -52,6 +50,7 @@ export function requireKnownReferences(
       ...[...view.icNb.Transit_Switch].filter(isSharedTransit),
     ];
     throw new ManifestError(locateAttachment(zone, attachment), `unknown transit switch "${transitSwitch}"`, {
+      code: "unknown-transit-switch",
       hints: [
         ...suggestClosestName(transitSwitch, candidates),
         "to create it, list it in the top-level transit_switches",
@@ -106,6 +105,7 @@ export function requireSharedTransits(
       location,
       `manifest "${manifest}" cannot ${action} ${name}: it is private to manifest "${owner}"`,
       {
+        code: "failed-precondition",
         hints: [`check the name, or set "shared: true" on ${name} in manifest "${owner}"`],
       },
     );

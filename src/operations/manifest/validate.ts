@@ -49,6 +49,7 @@ export function findIcErrors(manifest: Manifest, { ic }: DeploymentState): Locat
       .map((key) => ({
         zone: null,
         location: [owner, "options", key] as const,
+        errorCode: "invalid-argument" as const,
         text: `option ${key} has no effect on IC_NB_Global`,
         hints: ["move it to zones.ZONE.options"],
       })),
@@ -81,6 +82,7 @@ export function findAttachmentErrors({ zone, attachments }: ZoneRequest, view: Z
       ...invalid.map((network) => ({
         zone,
         location,
+        errorCode: "invalid-argument" as const,
         text: `${network} on ${subject} is not a valid address`,
       })),
     ];
@@ -98,7 +100,13 @@ function findMisspelledKeys(
     const closest = findClosestMatch(key, known);
     if (closest === undefined || closest === key) return [];
     const text = `unknown key ${key} on ${subject}`;
-    return { zone, location: [...location, key], text, hints: [`did you mean "${closest}"?`] };
+    return {
+      zone,
+      location: [...location, key],
+      errorCode: "invalid-argument",
+      text,
+      hints: [`did you mean "${closest}"?`],
+    };
   });
 }
 
@@ -203,7 +211,7 @@ export function findObsoleteObjects(
     {
       zone: null,
       text: `${subject} ${verb} no longer in the manifest`,
-      hints: [`use --prune to delete ${pronoun}`],
+      hints: [{ parts: ["use ", { option: "prune" }, ` to delete ${pronoun}`] }],
     },
   ];
 }

@@ -45,6 +45,7 @@ export async function applyChange(
   return executeChange<EditPlan>(
     {
       canReplan: true,
+      closedSignal: session.pool.closedSignal,
       acquireLock: (lockOptions) =>
         acquireWriterLock(session.endpoints.icNb, { ...lockOptions, timeout, pool: session.pool }),
       async prepare() {
@@ -60,7 +61,7 @@ export async function applyChange(
       },
       commit: (step, confirmLock) => commitStep(session, step, timeout, confirmLock),
       rollBack: (step) => rollBackStep(session, step, timeout),
-      async verify(plan) {
+      async verify(plan, signal) {
         const prediction = predictions.get(plan);
         if (prediction === undefined) throw new Error("cannot verify a plan of another change");
         const expected = prediction.isWritten
@@ -95,6 +96,7 @@ export function applyUndo(
   return executeChange<EditPlan>(
     {
       canReplan: true,
+      closedSignal: session.pool.closedSignal,
       acquireLock: async () => ({ confirm: async () => {}, release: async () => {} }),
       async prepare() {
         const target = session.openTarget(edit);

@@ -108,7 +108,12 @@ function findReservedAddresses({ ic }: DeploymentState, changed: ChangedPort): P
     // `ipam free` cannot release an Incus allocation.
     const canFree = ts.external_ids.has(formatReservationKey(other.address));
     return [
-      { zone, text, hints: [canFree ? `run ${list}; if the reservation is stale, run ${free}` : list] },
+      {
+        zone,
+        errorCode: "already-exists",
+        text,
+        hints: [canFree ? `run ${list}; if the reservation is stale, run ${free}` : list],
+      },
     ];
   });
 }
@@ -141,17 +146,18 @@ function listDeclaredAddresses({ ic: { icNb } }: DeploymentState): Map<string, s
 }
 
 function findUnusableAddresses(zone: string | null, port: string, addresses: readonly string[]): Problem[] {
+  const errorCode = "invalid-argument";
   return addresses.flatMap((address) => {
     const subject = `address ${address} of port ${port}`;
     if (address === "00:00:00:00:00:00")
-      return { zone, text: `MAC ${subject} is all zeros`, hints: ["choose a unicast address"] };
+      return { zone, errorCode, text: `MAC ${subject} is all zeros`, hints: ["choose a unicast address"] };
     if (/^.[13579bdf](:\w\w){5}$/i.test(address)) {
       const text = `MAC ${subject} is a multicast address, so OVN would drop the port's packets`;
-      return { zone, text, hints: ["choose an address whose first byte is even"] };
+      return { zone, errorCode, text, hints: ["choose an address whose first byte is even"] };
     }
     const prefix = parsePrefix(address);
     if (prefix === null || !isBroadcast(prefix)) return [];
-    return { zone, text: `${subject} is a broadcast address`, hints: ["choose a host address"] };
+    return { zone, errorCode, text: `${subject} is a broadcast address`, hints: ["choose a host address"] };
   });
 }
 

@@ -46,10 +46,11 @@ export async function commitEdit<S extends OvsSchema>(
         const { message, error, details } = result.error;
         if (error === PERMISSION_ERROR)
           throw new PreconditionError(`permission denied: ${details ?? message}`, {
+            code: "permission-denied",
             hints: [PERMISSION_HINT],
           });
         if (message === lastError)
-          throw new PreconditionError(`the server rejected the transaction: ${message}`);
+          throw new PreconditionError(`the server rejected the transaction: ${message}`, { code: "failed" });
         lastError = message;
       }
       // Wait until the replica receives the conflicting update. The wait times out if that update affected
@@ -59,7 +60,9 @@ export async function commitEdit<S extends OvsSchema>(
   } finally {
     unsubscribe();
   }
-  throw new PreconditionError("too many conflicts with concurrent writes; try again later");
+  throw new PreconditionError("too many conflicts with concurrent writes; try again later", {
+    code: "conflict",
+  });
 }
 
 function ignoreTimeout(error: unknown): void {

@@ -1,9 +1,11 @@
 // Commits the steps of a plan. This is the only module that commits a `DatabaseEdit`.
 
 import { OvsdbError } from "ovsdb-client-ts";
+import { wrapClientError } from "#core/connection/client-errors";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { ConflictError, PreconditionError } from "#core/model/database-edit";
 import type { DatabaseName } from "#core/model/index";
+import { SCHEMAS } from "#core/model/index";
 import type { Problem } from "#core/util/problem";
 import { getErrorHints, ProblemError } from "#core/util/problem";
 import type { Detachment, PlanStep } from "./change.ts";
@@ -26,7 +28,7 @@ const PREREQUISITE_WAIT_MS = 2000;
  * @param confirmLock awaited before each attempt to send the transaction
  * @throws ConflictError if the rows have changed since planning, or if the writer lock was lost
  * @throws UnknownOutcomeError if the connection fails during the transaction
- * @throws PreconditionError or OvsdbError if the transaction fails
+ * @throws ProblemError if the transaction fails
  */
 export async function commitStep(
   session: ChangeSession,
@@ -58,9 +60,10 @@ export async function commitStep(
     if (edit.complete === undefined) await commitEdit(edit, target.replica, timeoutMs, isStillNeeded);
     else await commitEdit(edit.complete, edit.complete.replica, timeoutMs, isStillNeeded);
   } catch (error) {
+    const name = `${SCHEMAS[edit.database].name}${edit.zone === null ? "" : ` of zone ${edit.zone}`}`;
     throw isSent && error instanceof OvsdbError
-      ? new UnknownOutcomeError(error.message, { cause: error })
-      : error;
+      ? new UnknownOutcomeError(`no result from ${name}: ${error.message}`, { cause: error })
+      : wrapClientError(error, `cannot write to ${name}`);
   }
 }
 
@@ -77,7 +80,7 @@ export async function rollBackStep(
     await commitEdit(edit, session.openTarget(edit).replica, timeoutMs);
     return true;
   } catch (error) {
-    if (!(error instanceof OvsdbError || error instanceof PreconditionError)) throw error;
+    if (!(error instanceof OvsdbError || error instanceof ProblemError)) throw error;
     return false;
   }
 }
@@ -123,5 +126,5 @@ async function waitForPrerequisite<D extends DatabaseName>(
   } catch (error) {
     if (!signal.aborted) throw error;
   }
-  if (prerequisiteError !== undefined) throw new PreconditionError(prerequisiteError);
+  if (prerequisiteError !== undefined) throw new PreconditionError(prerequisiteError, { code: "timeout" });
 }

@@ -2,13 +2,16 @@
 // have already been applied are omitted from a plan, so an interrupted operation can be run again. The plan that is
 // committed is always computed under the writer lock.
 
-import { OvsdbError } from "ovsdb-client-ts";
+import { onAbort, waitFor } from "ovsdb-client-ts";
+import { wrapClientError } from "#core/connection/client-errors";
+import { requireValidTimeout } from "#core/connection/timeouts";
 import { ConflictError } from "#core/model/database-edit";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import type { Hint, ProblemErrorOptions } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import type { ChangeOptions, ChangeResult, LockEvent, PreparedPlan, Verification } from "./run-types.ts";
-import { ChangeError, requireValidTimeout } from "./run-types.ts";
-import { formatOverride, JOIN_DOMAINS_WAIVER } from "./waivers.ts";
+import { ChangeError } from "./run-types.ts";
+import { JOIN_DOMAINS_WAIVER, selectOverride } from "./waivers.ts";
 import type { WriterLock, WriterLockOptions } from "./writer-lock.ts";
 import { LockLostError, LockUnavailableError } from "./writer-lock.ts";
 
@@ -21,6 +24,10 @@ const MAX_PLAN_ATTEMPTS = 10;
 /** Thrown by `ChangeDriver.commit` if the step may or may not have been written. */
 export class UnknownOutcomeError extends ProblemError {
   override readonly name = "UnknownOutcomeError";
+
+  constructor(message: string, options: Omit<ProblemErrorOptions, "code"> = {}) {
+    super(message, { ...options, code: "outcome-unknown" });
+  }
 }
 
 /** A change that is not applied because it failed validation or differs from the expected plan. */
@@ -32,6 +39,8 @@ class RefusalError extends ProblemError {
 export interface ChangeDriver<Plan extends PreparedPlan> {
   /** If false, a `ConflictError` fails the change instead of causing a new plan. */
   readonly canReplan: boolean;
+  /** Aborted when the connections are closed. The change then fails with the reason. */
+  readonly closedSignal?: AbortSignal | undefined;
   /** @throws LockUnavailableError */
   acquireLock(options: Omit<WriterLockOptions, "timeout">): Promise<WriterLock>;
   /** Computes the remaining steps from the current state. Called again after a confirmation or a conflict. */
@@ -47,14 +56,14 @@ export interface ChangeDriver<Plan extends PreparedPlan> {
   /** Reverts a written step after a later step has failed. Returns false if the step remains written. */
   rollBack?(step: Plan["steps"][number]): Promise<boolean>;
   /** Checks the live databases after all steps have been written. Also called for a plan without steps. */
-  verify(plan: Plan): Promise<Verification>;
+  verify(plan: Plan, signal: AbortSignal): Promise<Verification>;
 }
 
 /**
  * Runs a change through the pipeline.
  *
  * @throws ChangeError if a plan is refused or cannot be committed
- * @throws ProblemError or OvsdbError if no plan can be made
+ * @throws ProblemError if no plan can be made
  */
 export function executeChange<Plan extends PreparedPlan>(
   driver: ChangeDriver<Plan>,
@@ -66,6 +75,8 @@ export function executeChange<Plan extends PreparedPlan>(
 class ChangeRun<Plan extends PreparedPlan> {
   readonly #driver: ChangeDriver<Plan>;
   readonly #options: ChangeOptions<Plan>;
+  /** Ends all waits, when the caller cancels the change or the connections are closed. */
+  readonly #cancel = new AbortController();
   /** The most recent plan; null until planning has succeeded. */
   #plan: Plan | null = null;
   /** The steps that have been committed and not rolled back, including those of earlier plans. */
@@ -83,8 +94,22 @@ class ChangeRun<Plan extends PreparedPlan> {
   }
 
   async run(): Promise<ChangeResult<Plan>> {
-    const { reporter, timeout } = this.#options;
+    const { timeout, signal } = this.#options;
     requireValidTimeout(timeout);
+    const removeListeners = [this.#driver.closedSignal, signal].map((source) => {
+      const cancel = () => this.#cancel.abort(source?.reason);
+      if (source?.aborted) cancel();
+      return onAbort(source, cancel);
+    });
+    try {
+      return await this.#runAttempts();
+    } finally {
+      for (const remove of removeListeners) remove();
+    }
+  }
+
+  async #runAttempts(): Promise<ChangeResult<Plan>> {
+    const { reporter } = this.#options;
     for (let attempt = 1; ; attempt++) {
       try {
         return await this.#attempt();
@@ -106,7 +131,8 @@ class ChangeRun<Plan extends PreparedPlan> {
   }
 
   async #acquireLock(): Promise<void> {
-    const { force = false, signal, reporter } = this.#options;
+    const { force = false, reporter } = this.#options;
+    const { signal } = this.#cancel;
     if (this.#wasLockSkipped) return;
     let event: LockEvent = { state: "done" };
     try {
@@ -142,43 +168,35 @@ class ChangeRun<Plan extends PreparedPlan> {
   }
 
   async #attempt(): Promise<ChangeResult<Plan>> {
-    const { force = false, allow = [], dryRun = false, expectedDigest, signal, reporter } = this.#options;
+    const { dryRun = false, expectedDigest, reporter } = this.#options;
+    const { signal } = this.#cancel;
+    const { closedSignal } = this.#driver;
+    closedSignal?.throwIfAborted();
     const needsConfirmation = expectedDigest === undefined && reporter?.confirm !== undefined;
     if (!dryRun && !needsConfirmation) await this.#acquireLock();
     const plan = await this.#driver.prepare();
+    closedSignal?.throwIfAborted();
     this.#plan = plan;
     await reporter?.onPlan?.(plan);
     if (expectedDigest !== undefined && expectedDigest !== plan.digest)
       throw new RefusalError(
         "the approved plan does not match the current plan: the databases or the arguments have changed",
+        { code: "conflict" },
       );
-    const [join] = plan.domainJoins ?? [];
-    const errors = force ? [] : plan.errors;
-    const hints =
-      errors.length === 0
-        ? []
-        : [`correct the errors, or use ${formatOverride(errors)} to apply the changes anyway`];
-    if (join !== undefined && !allow.includes(JOIN_DOMAINS_WAIVER))
-      throw new RefusalError(`refused because the change ${join.text}`, {
-        hints: [
-          "check the names, or use --allow join-domains if these networks should reach each other",
-          ...hints,
-        ],
-      });
-    if (errors.length > 0)
-      throw new RefusalError(`refused because of ${formatCountedNoun(errors.length, "error")}`, { hints });
+    requireAcceptablePlan(plan, this.#options);
     if (dryRun) return this.#toResult(plan.steps.length === 0 ? "unchanged" : "planned", plan);
     if (needsConfirmation && !(await this.#confirm(plan))) {
       // An earlier attempt may have committed some steps before a conflict occurred.
       await this.#rollBack();
       return this.#toResult("planned", plan);
     }
-    if (this.#written.size === 0) signal?.throwIfAborted();
+    if (this.#written.size === 0) signal.throwIfAborted();
     for (const step of plan.steps) await this.#commit(step);
     await this.#releaseLock();
 
     reporter?.onVerifying?.(null);
-    const verification = await this.#driver.verify(plan);
+    const verification = await this.#driver.verify(plan, signal);
+    closedSignal?.throwIfAborted();
     return { ...this.#toResult(this.#written.size === 0 ? "unchanged" : "applied", plan), verification };
   }
 
@@ -189,7 +207,18 @@ class ChangeRun<Plan extends PreparedPlan> {
    */
   async #confirm(plan: Plan): Promise<boolean> {
     if (plan.steps.length === 0) return true;
-    if (!(await this.#options.reporter?.confirm?.(plan))) return false;
+    // The answer can take any time, and must not keep the change pending after the connections are closed.
+    const isApproved = await waitFor<boolean | undefined>(
+      { signal: this.#driver.closedSignal },
+      {
+        listen: (resolve, reject) => {
+          Promise.resolve(this.#options.reporter?.confirm?.(plan)).then(resolve, reject);
+          return () => {};
+        },
+        timeoutMessage: () => "the plan was not confirmed",
+      },
+    );
+    if (!isApproved) return false;
     await this.#acquireLock();
     if ((await this.#driver.prepare()).digest !== plan.digest)
       throw new ConflictError("the databases changed after planning");
@@ -218,8 +247,11 @@ class ChangeRun<Plan extends PreparedPlan> {
   }
 
   /** Rolls back the committed steps where possible, and returns the error to throw. */
-  async #handleFailure(error: unknown): Promise<unknown> {
-    if (!(error instanceof ProblemError || error instanceof OvsdbError) || this.#plan === null) return error;
+  async #handleFailure(thrown: unknown): Promise<unknown> {
+    const { closedSignal } = this.#driver;
+    // Closing the connections causes various failures, which would hide the cause.
+    const error: unknown = closedSignal?.aborted ? closedSignal.reason : wrapClientError(thrown);
+    if (!(error instanceof ProblemError) || this.#plan === null) return error;
     await this.#rollBack();
     const status = error instanceof RefusalError ? "refused" : "failed";
     return new ChangeError(error, this.#toResult(status, this.#plan));
@@ -232,4 +264,33 @@ class ChangeRun<Plan extends PreparedPlan> {
     }));
     return { status, plan, steps, verification: null };
   }
+}
+
+/** @throws RefusalError if the plan has errors or joins routing domains, unless the options allow that */
+function requireAcceptablePlan(
+  plan: PreparedPlan,
+  { force = false, allow = [] }: Pick<ChangeOptions, "force" | "allow">,
+): void {
+  const [join] = plan.domainJoins ?? [];
+  const errors = force ? [] : plan.errors;
+  const override: Hint = {
+    parts: ["correct the errors, or use ", selectOverride(errors), " to apply the changes anyway"],
+  };
+  const hints = errors.length === 0 ? [] : [override];
+  if (join !== undefined && !allow.includes(JOIN_DOMAINS_WAIVER)) {
+    const waiver = { option: "allow", values: [JOIN_DOMAINS_WAIVER] } as const;
+    throw new RefusalError(`refused because the change ${join.text}`, {
+      code: "refused",
+      hints: [
+        { parts: ["check the names, or use ", waiver, " if these networks should reach each other"] },
+        ...hints,
+      ],
+    });
+  }
+  const [code, otherCode] = new Set(errors.map(({ errorCode }) => errorCode ?? "refused"));
+  if (code === undefined) return;
+  throw new RefusalError(`refused because of ${formatCountedNoun(errors.length, "error")}`, {
+    code: otherCode === undefined ? code : "refused",
+    hints,
+  });
 }

@@ -1,9 +1,7 @@
 import type { TlsOptions } from "ovsdb-client-ts";
-import { parseRemotes } from "ovsdb-client-ts";
+import { requireValidRemotes } from "#core/connection/client-errors";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
-import { DEFAULT_TIMEOUT_MS } from "#core/connection/timeouts";
-import { ProblemError } from "#core/util/problem";
-import { requireValidTimeout } from "./run-types.ts";
+import { DEFAULT_TIMEOUT_MS, requireValidTimeout } from "#core/connection/timeouts";
 import { ChangeSession } from "./session.ts";
 
 /** The locations of a deployment's databases. Each is a comma-separated list of remotes, as in ovsdb(7). */
@@ -28,12 +26,11 @@ export interface SessionOptions {
 }
 
 /**
- * Connects to a deployment and loads its databases. The caller must close the session. A lost connection is
- * reestablished, but operations cannot use a zone that was unreachable when the session was opened.
+ * Connects to a deployment and loads its databases. The caller must close the session. The session reconnects
+ * after an outage, also to a zone that was unreachable when the session was opened.
  *
  * @throws ProblemError if an option is missing or invalid, or if an IC database cannot be read
- * @throws OvsdbError if a remote is invalid
- * @example const session = await openSession({ icNb, icSb, zones: { az1: { nb, sb } } });
+ * @example await using session = await openSession({ icNb, icSb, zones: { az1: { nb, sb } } });
  */
 export async function openSession(options: SessionOptions): Promise<ChangeSession> {
   const {
@@ -46,9 +43,7 @@ export async function openSession(options: SessionOptions): Promise<ChangeSessio
   } = options;
   requireValidTimeout(timeout);
   const toEndpoint = (database: string, remotes: unknown, tls = commonTls): DatabaseEndpoint => {
-    if (typeof remotes !== "string") throw new ProblemError(`no remotes are given for ${database}`);
-    // Reject an invalid remote before any connection is open.
-    parseRemotes(remotes);
+    requireValidRemotes(database, remotes);
     return { remotes, tls };
   };
   const endpoints = {

@@ -5,7 +5,7 @@ import type { DatabaseName } from "#core/model/index";
 import type { Impact } from "#core/sync/impact/impact";
 import type { RowDescription } from "#core/sync/plan/index";
 import type { Problem } from "#core/util/problem";
-import { getErrorHints, ProblemError } from "#core/util/problem";
+import { ProblemError } from "#core/util/problem";
 import type { DomainJoin } from "./domain-joins.ts";
 import type { PathImpact } from "./path-effects.ts";
 import type { SimulatedEdit } from "./simulate-edit.ts";
@@ -152,15 +152,6 @@ export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
   readonly reporter?: ChangeReporter<Plan> | undefined;
 }
 
-/** The longest delay that a Node.js timer supports. */
-const MAX_TIMER_DELAY_MS = 2 ** 31 - 1;
-
-/** @internal @throws ProblemError if a timeout is given and a timer cannot wait for that many milliseconds */
-export function requireValidTimeout(timeout: number | undefined): void {
-  if (timeout !== undefined && !(Number.isInteger(timeout) && timeout > 0 && timeout <= MAX_TIMER_DELAY_MS))
-    throw new ProblemError(`invalid timeout ${timeout}: expected 1 to ${MAX_TIMER_DELAY_MS} milliseconds`);
-}
-
 /** The outcome of a change. */
 export interface ChangeResult<Plan extends PreparedPlan = EditPlan> {
   /**
@@ -183,6 +174,8 @@ export interface ChangeResult<Plan extends PreparedPlan = EditPlan> {
 
 /**
  * Thrown when a plan is refused or cannot be committed. Repeating the operation applies the remaining steps.
+ * If all errors of a refused plan have the same `errorCode`, that is the `code`. Otherwise the code of a refusal is
+ * `refused`, or `conflict` if the plan differs from `expectedDigest`.
  *
  * @example if (error instanceof ChangeError) console.log(error.result.status, error.result.plan.errors);
  */
@@ -192,9 +185,9 @@ export class ChangeError<Plan extends PreparedPlan = EditPlan> extends ProblemEr
   /** The plan, and the steps that remain written. */
   readonly result: ChangeResult<Plan>;
 
-  /** Takes the message and the hints from `cause`. */
-  constructor(cause: Error, result: ChangeResult<Plan>) {
-    super(cause.message, { cause, hints: getErrorHints(cause) });
+  /** Takes the message, the code and the hints from `cause`. */
+  constructor(cause: ProblemError, result: ChangeResult<Plan>) {
+    super(cause.message, { code: cause.code, cause, hints: cause.hints });
     this.result = result;
   }
 }

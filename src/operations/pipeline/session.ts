@@ -50,7 +50,8 @@ interface SessionSettings extends ConnectionLimits {
 
 /**
  * The connections to a deployment: live replicas of the IC databases and of all configured zones that are
- * reachable. `openSession` creates a session, and every operation takes one.
+ * reachable. `openSession` creates a session. The operations that change rows plan on its replicas; the RBAC
+ * functions use only its connections to the IC databases.
  *
  * @example const status = computeStatus(await session.read());
  */
@@ -100,6 +101,8 @@ export class ChangeSession {
     try {
       await session.#load(settings.waivedZones ?? []);
       pool.splitSignal.throwIfAborted();
+      // A session with its own connections can outlive an outage. A command lends its pool, and ends soon.
+      if (session.#ownsPool) session.#keepConnected();
       if (settings.isIcOptional === true) return session;
       // No change can be validated without both IC databases.
       for (const database of IC_DATABASES) {
@@ -125,22 +128,38 @@ export class ChangeSession {
     await Promise.all(waived.filter((one) => one.hasResponded).map((one) => one.load(pool, timeout)));
   }
 
+  #keepConnected(): void {
+    for (const monitored of this.watcher.replicas.databases) {
+      const endpoint = findEndpoint(this.endpoints, monitored);
+      if (endpoint !== null) monitored.keepConnected(this.pool, endpoint);
+    }
+  }
+
   /**
    * Reads all databases, and probes their servers and the zones' controllers. The result is the input of the
    * analyses, and does not change afterwards. Unreachable databases are marked as such.
    */
   async read(): Promise<DeploymentState> {
     this.#requireOpen();
-    return new DeploymentState(
-      await dumpDeployment(this.endpoints, { timeout: this.timeout, pool: this.pool }),
-    );
+    const dumps = await dumpDeployment(this.endpoints, { timeout: this.timeout, pool: this.pool });
+    // If the session was closed meanwhile, healthy databases appear to be unreachable.
+    this.#requireOpen();
+    return new DeploymentState(dumps);
   }
 
-  /** Closes all connections. Later operations on the session throw a `ProblemError`. */
+  /**
+   * Closes all connections. Pending and later operations throw a `ProblemError` with the code `closed`. If a change
+   * has been planned, the error is a `ChangeError` that lists the written steps.
+   */
   async close(): Promise<void> {
     this.#isClosed = true;
     if (this.#ownsPool) await this.pool.close();
     else for (const database of this.watcher.replicas.databases) database.close();
+  }
+
+  /** Calls `close` at the end of the scope of an `await using` declaration. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 
   /**
@@ -207,8 +226,18 @@ export class ChangeSession {
     const local = this.endpoints.zones.findIndex(({ name }) => name === null);
     if (local >= 0) this.#open("nb", local);
     if (!isPeer(deployment.zones.get(zone))) throw createUnconfiguredZoneError(zone, this.endpoints.zones);
-    const hints = ["run the command in that zone, or add the zone to the config file"];
-    throw new ProblemError(`zone ${zone} is a peer: its NB and SB are not configured`, { hints });
+    const hints: Hint[] = [
+      {
+        parts: [
+          "make the change in that zone, or add the zone to ",
+          { option: "configuredZones", values: [zone] },
+        ],
+      },
+    ];
+    throw new ProblemError(`zone ${zone} is a peer: its NB and SB are not configured`, {
+      code: "unknown-zone",
+      hints,
+    });
   }
 
   /** @internal @throws ProblemError as `openZone` does, with a hint for proceeding without a registered zone */
@@ -218,7 +247,11 @@ export class ChangeSession {
     } catch (error) {
       const state = this.deployment().zones.get(zone);
       if (!(error instanceof ProblemError) || state?.row === undefined) throw error;
-      throw new ProblemError(error.message, { hints: [...error.hints, hint] });
+      throw new ProblemError(error.message, {
+        code: error.code,
+        cause: error,
+        hints: [...error.hints, hint],
+      });
     }
   }
 
@@ -255,7 +288,7 @@ export class ChangeSession {
 
   /** The replicas of a closed session keep their last rows, which must not be reported as current. */
   #requireOpen(): void {
-    if (this.#isClosed) throw new ProblemError("the session is closed");
+    if (this.#isClosed) throw new ProblemError("the session is closed", { code: "closed" });
   }
 
   #open<D extends DatabaseName>(database: D, zone: number | null): OpenDatabase<D> {
@@ -263,10 +296,14 @@ export class ChangeSession {
     const monitored = this.watcher.replicas.find(database, zone);
     const replica = monitored.getReplica(database);
     if (replica === null) {
-      const reason = monitored.connectionError ?? `no response within ${this.timeout / 1000} s`;
+      const { lastError: cause } = monitored;
+      const reason = cause?.message ?? `no response within ${this.timeout / 1000} s`;
       const label = zone === null ? null : this.endpoints.zones[zone]?.name;
       const owner = zone === null ? "" : label == null ? " of the local zone" : ` of zone ${label}`;
-      throw new ProblemError(`cannot read ${SCHEMAS[database].name}${owner}: ${reason}`);
+      throw new ProblemError(`cannot read ${SCHEMAS[database].name}${owner}: ${reason}`, {
+        code: cause === null ? "timeout" : "unreachable",
+        ...(cause && { cause }),
+      });
     }
     const rows = monitored.rows(database);
     const remote = monitored.dumpResult.remote ?? "";

@@ -67,8 +67,12 @@ async function applyWrites<S extends OvsSchema>(
   const result = await transaction.commit();
   unsubscribe();
   if (result.status === "error")
-    throw new PreconditionError(`the server would reject the transaction: ${result.error.message}`);
+    throw new PreconditionError(`the server would reject the transaction: ${result.error.message}`, {
+      code: "failed",
+    });
   if (result.status !== "committed" && result.status !== "unchanged")
-    throw new PreconditionError("cannot apply the change: a required row is missing or was modified");
+    throw new PreconditionError("cannot apply the change: a required row is missing or was modified", {
+      code: "failed-precondition",
+    });
   return { changes: made, rows: copy as unknown as MemoryDatabase<OvsSchema> };
 }

@@ -72,7 +72,8 @@ export class SimulatedDeployment {
     const zone = this.#zoneDatabases[this.#original.getConfigIndex(edit.zone ?? "")];
     const databases: Partial<MemoryDatabases> = { ...this.#ic, ...zone };
     const database: MemoryDatabases[D] | undefined = databases[edit.database];
-    if (database === undefined) throw new PreconditionError(`zone ${edit.zone} is not configured`);
+    if (database === undefined)
+      throw new PreconditionError(`zone ${edit.zone} is not configured`, { code: "unknown-zone" });
     const simulated = await applyEdit(edit, database);
     return edit.complete === undefined ? simulated : simulateCompleteEdit(edit.complete);
   }

@@ -181,12 +181,13 @@ export function createUnreadableZoneError(zone: ZoneState): Problem {
   const text = "the change can affect this zone, but its databases";
   const waiver = getZoneWaiver(name);
   return unreachable.length > 0
-    ? { zone: name, text: `${text} cannot be read: ${unreachable[0]}`, waiver }
+    ? { zone: name, text: `${text} cannot be read: ${unreachable[0]}`, errorCode: "unreachable", waiver }
     : {
         zone: name,
         text: `${text} are not configured`,
+        errorCode: "unknown-zone",
         waiver,
-        hints: ["add the zone's NB and SB to the config file"],
+        hints: [{ parts: ["add the zone's NB and SB to ", { option: "configuredZones", values: [name] }] }],
       };
 }
 

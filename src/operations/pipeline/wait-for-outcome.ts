@@ -31,7 +31,7 @@ const BATCH_WINDOW_MS = 20;
 const OVERWRITTEN: Problem = {
   zone: null,
   text: "the rows of the change were modified again before it took effect",
-  hints: ["run the command with --dry-run to see the difference"],
+  hints: [{ parts: ["repeat the change with ", { option: "dryRun" }, " to see the difference"] }],
 };
 
 const NOTHING_OBSERVED: Observation = {

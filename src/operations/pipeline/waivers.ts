@@ -1,8 +1,7 @@
-/** The reasons of `--allow`. Each waives one cause of a refusal. */
+/** The reasons in `ChangeOptions.allow`. Each waives one cause of a refusal. */
 
 import { DOCTOR_CHECKS } from "#analysis/doctor/index";
-import { shellQuote } from "#core/util/printable";
-import type { Problem } from "#core/util/problem";
+import type { OptionReference, Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
@@ -31,12 +30,15 @@ export function requireKnownWaivers({ zones }: DeploymentState, allow: readonly 
   const hint = unknown.startsWith(ZONE_PREFIX)
     ? `the zones are ${names.join(", ")}`
     : `expected a finding's code, ${JOIN_DOMAINS_WAIVER} or ${getZoneWaiver("NAME")}`;
-  throw new ProblemError(`unknown reason "${unknown}" for --allow`, { hints: [hint] });
+  throw new ProblemError(`cannot allow "${unknown}": unknown reason`, {
+    code: "invalid-argument",
+    hints: [hint],
+  });
 }
 
-/** Returns the narrowest options that override all of the errors. */
-export function formatOverride(errors: readonly Problem[]): string {
+/** Returns the narrowest option that overrides all of the errors. */
+export function selectOverride(errors: readonly Problem[]): OptionReference {
   const waivers = errors.flatMap(({ waiver }) => waiver ?? []);
-  if (waivers.length < errors.length) return "--force";
-  return shellQuote([...new Set(waivers)].flatMap((waiver) => ["--allow", waiver]));
+  if (waivers.length < errors.length) return { option: "force" };
+  return { option: "allow", values: [...new Set(waivers)] };
 }

@@ -10,7 +10,6 @@
  * the front of the queue steals and returns all of them. The `stolen` notification restarts the timeout.
  */
 
-import { setTimeout as delay } from "node:timers/promises";
 import type { Lock, Session } from "ovsdb-client-ts";
 import { OvsdbError, TimeoutError } from "ovsdb-client-ts";
 import type { ConnectionLimits } from "#core/connection/connection-pool";
@@ -19,7 +18,9 @@ import type { DatabaseServers } from "#core/connection/database-servers";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { isLeader } from "#core/connection/server-connection";
 import { ConflictError } from "#core/model/database-edit";
+import type { Hint } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
+import { interruptibleSleep } from "#deployment/databases/deployment-watcher";
 import { requestAndRelease } from "#deployment/probes/lock-probes";
 
 /** The name of the lock in IC-NB. */
@@ -31,7 +32,9 @@ const PROGRESS_LOCKS = Array.from({ length: 64 }, (_, i) => `${WRITER_LOCK}_prog
 /** How long to look for the leader. This covers an election, and limits the delay if only followers are listed. */
 const LEADER_WAIT_MS = 10_000;
 const LEADER_POLL_INTERVAL_MS = 200;
-const FORCE_HINT = "with --force, the command continues without the lock after the timeout";
+const FORCE_HINT: Hint = {
+  parts: ["with ", { option: "force" }, ", the change continues without the lock after the timeout"],
+};
 
 /** Thrown if the writer lock cannot be acquired in time. */
 export class LockUnavailableError extends ProblemError {
@@ -99,7 +102,7 @@ export async function acquireWriterLock(
         if (!(error instanceof OvsdbError)) throw error;
         if (session.connected) throw describeHolder(session, timeout);
         if (turn.isOver) throw describeMissingLeader(error.message);
-        await delay(LEADER_POLL_INTERVAL_MS);
+        await interruptibleSleep(LEADER_POLL_INTERVAL_MS, signal);
       }
     }
   } catch (error) {
@@ -140,8 +143,9 @@ async function findLeader(servers: DatabaseServers, limit: number, signal?: Abor
     const leader = await servers.findClient(isLeader, { timeout: deadline - performance.now(), signal });
     signal?.throwIfAborted();
     if (leader !== null) return leader.session;
-    await delay(LEADER_POLL_INTERVAL_MS);
+    await interruptibleSleep(LEADER_POLL_INTERVAL_MS, signal);
   } while (performance.now() < deadline);
+  signal?.throwIfAborted();
   throw describeMissingLeader(servers.describeFailure());
 }
 
@@ -221,6 +225,7 @@ async function ping(session: Session, timeout: number, signal?: AbortSignal): Pr
 
 function describeMissingLeader(reason: string): LockUnavailableError {
   return new LockUnavailableError(`cannot acquire the writer lock in IC-NB: ${reason}`, {
+    code: "unreachable",
     hints: ["the lock needs the leader: list all cluster members as remotes, and no relay", FORCE_HINT],
   });
 }
@@ -229,8 +234,15 @@ function describeHolder(session: Session, timeout: number): LockUnavailableError
   return new LockUnavailableError(
     `cannot acquire the writer lock in IC-NB: another command still holds it after ${timeout / 1000} s`,
     {
+      code: "conflict",
       hints: [
-        "if that command plans a large change, increase --timeout; if it is suspended, resume or kill it",
+        {
+          parts: [
+            "if that command plans a large change, increase ",
+            { option: "timeout" },
+            "; if it is suspended, resume or kill it",
+          ],
+        },
         {
           text: `to disconnect an unknown holder, run on the server of ${session.remote}`,
           argv: ["ovn-appctl", "-t", "/var/run/ovn/ovn_ic_nb_db.ctl", "ovsdb-server/reconnect"],

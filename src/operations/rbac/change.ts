@@ -4,7 +4,13 @@
 import { createHash } from "node:crypto";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
-import type { ChangeDriver, ChangeOptions, ChangeResult, PreparedPlan } from "../pipeline/index.ts";
+import type {
+  ChangeDriver,
+  ChangeOptions,
+  ChangeResult,
+  PreparedPlan,
+  Verification,
+} from "../pipeline/index.ts";
 import { acquireWriterLock, executeChange, UnknownOutcomeError } from "../pipeline/index.ts";
 import type { RbacConnection, RbacState } from "./database.ts";
 import { readRbacStates } from "./database.ts";
@@ -47,8 +53,13 @@ export async function applyRbacChange(
   change: RbacChange,
   options: ChangeOptions<RbacPlan>,
 ): Promise<ChangeResult<RbacPlan>> {
+  const verify = async (): Promise<Verification> => {
+    const problems = await findUnfinishedWork(change, await readRbacStates(connection));
+    return { result: problems.length === 0 ? "verified" : "failed", impact: [], problems };
+  };
   const driver: ChangeDriver<RbacPlan> = {
     canReplan: false,
+    closedSignal: connection.pool?.closedSignal,
     async acquireLock(lockOptions) {
       // Report an unreachable or restricted server at once, instead of waiting for its lock.
       await readAsAdministrator(connection);
@@ -69,15 +80,12 @@ export async function applyRbacChange(
         throw new UnknownOutcomeError(error.message, { cause: error, hints: error.hints });
       }
     },
-    async verify() {
-      const problems = await findUnfinishedWork(change, await readRbacStates(connection));
-      return { result: problems.length === 0 ? "verified" : "failed", impact: [], problems };
-    },
+    verify,
   };
   const result = await executeChange(driver, options);
   // A dry run without steps still reports a listener that does not work, because verification writes nothing.
   const isUnverified = result.status === "unchanged" && result.verification === null;
-  return isUnverified ? { ...result, verification: await driver.verify(result.plan) } : result;
+  return isUnverified ? { ...result, verification: await verify() } : result;
 }
 
 /** Omits the steps that set owners, because OVN's controller can add rows without an owner at any time. */
@@ -115,8 +123,14 @@ async function requireAdministrator({ database, remote, listeners }: RbacState):
   throw new ProblemError(
     `cannot configure RBAC in ${database.label}: ${remote} is a restricted listener for zones`,
     {
+      code: "invalid-config",
       hints: [
-        `pass an unrestricted remote, such as the server's Unix socket, with --${database.label.toLowerCase()}-db`,
+        {
+          parts: [
+            "pass an unrestricted remote, such as the server's Unix socket, with ",
+            { option: database.label === "IC-NB" ? "icNb" : "icSb" },
+          ],
+        },
       ],
     },
   );

@@ -3,6 +3,7 @@
 
 import type { JsonObject, JsonValue, OvsSchema, Session } from "ovsdb-client-ts";
 import { isJsonObject, OvsdbError } from "ovsdb-client-ts";
+import { getErrorCode } from "#core/connection/client-errors";
 import { checkForSplit } from "#core/connection/cluster-guard";
 import type { ConnectionLimits } from "#core/connection/connection-pool";
 import { withPool } from "#core/connection/connection-pool";
@@ -145,7 +146,7 @@ export class IcDatabase {
         const client = await servers.findClient(servers.connections.length > 1 ? isLeader : isConnected, {
           timeout,
         });
-        if (client === null) throw new ProblemError(servers.describeFailure());
+        if (client === null) throw new ProblemError(servers.describeFailure(), { code: "unreachable" });
         const { session } = client;
         // The server does not answer probes while it converts a large database.
         session.setProbeInterval(0);
@@ -154,8 +155,11 @@ export class IcDatabase {
           session,
         );
       } catch (error) {
+        pool.closedSignal.throwIfAborted();
         if (!(error instanceof OvsdbError || error instanceof ProblemError)) throw error;
         throw new ProblemError(`cannot ${verb} ${this.label}: ${toPrintable(error.message)}`, {
+          code: getErrorCode(error),
+          cause: error,
           hints: getErrorHints(error),
         });
       }
@@ -171,11 +175,11 @@ export function readRbacStates(connection: RbacConnection): Promise<[icNb: RbacS
 type Request = (method: string, params: JsonValue[]) => Promise<JsonValue>;
 
 function requireResults(reply: JsonValue): JsonObject[] {
-  if (!Array.isArray(reply)) throw new ProblemError("the server sent an invalid reply");
+  if (!Array.isArray(reply)) throw new ProblemError("the server sent an invalid reply", { code: "failed" });
   const results = reply.filter(isJsonObject);
   const failure = results.find((result) => result["error"] !== undefined);
   if (failure === undefined) return results;
-  throw new ProblemError([failure["error"], failure["details"] ?? []].flat().join(": "));
+  throw new ProblemError([failure["error"], failure["details"] ?? []].flat().join(": "), { code: "failed" });
 }
 
 /** Lists the tables of a schema whose rows have an owner under RBAC. */

@@ -1,11 +1,11 @@
 // Disables RBAC. The restricted listeners are removed first, because the conversion would drop their role
 // and leave them unrestricted. The option is removed next, so that the conversion is not reported as a loss.
 
-import { setTimeout as sleep } from "node:timers/promises";
 import type { JsonObject } from "ovsdb-client-ts";
 import { reduceSchema } from "#core/model/rbac/index";
 import { RBAC_ENABLED_OPTION } from "#core/schema/keys/index";
 import type { Problem } from "#core/util/problem";
+import { interruptibleSleep } from "#deployment/databases/deployment-watcher";
 import type { ChangeOptions, ChangeResult, ChangeSession } from "../pipeline/index.ts";
 import type { RbacPlan, RbacStep } from "./change.ts";
 import { applyRbacChange } from "./change.ts";
@@ -100,7 +100,7 @@ async function waitForClientsToLeave(
   for (let states = initial; ; ) {
     const problems = await findConnectedZones(states, connection);
     if (problems.length === 0 || performance.now() >= deadline) return problems;
-    await sleep(POLL_INTERVAL_MS);
+    await interruptibleSleep(POLL_INTERVAL_MS, connection.pool?.closedSignal);
     states = await Promise.all(states.map(({ database }) => database.read()));
   }
 }

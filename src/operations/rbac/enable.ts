@@ -77,7 +77,10 @@ export async function enableRbac(
   options: ChangeOptions<RbacPlan> = {},
 ): Promise<ChangeResult<RbacPlan>> {
   const invalid = [icNbListen, icSbListen].find((target) => !isRestrictableTarget(target));
-  if (invalid !== undefined) throw new ProblemError(`invalid listener "${invalid}": expected pssl:PORT[:IP]`);
+  if (invalid !== undefined)
+    throw new ProblemError(`invalid listener "${invalid}": expected pssl:PORT[:IP]`, {
+      code: "invalid-argument",
+    });
   const getTarget = ({ label }: IcDatabase) => (label === "IC-NB" ? icNbListen : icSbListen);
   const getFile = (label: string) => schemas.locate(`ovn-${label.toLowerCase()}-rbac.ovsschema`);
   const plan = async (states: readonly RbacState[]): Promise<RbacSteps> => {
@@ -89,7 +92,17 @@ export async function enableRbac(
         throw new ProblemError(
           `cannot verify ${getTarget(database)}: ${database.label} is behind a command`,
           {
-            hints: ["run ovn-icctl on the database server, or pass --ic-nb-db and --ic-sb-db"],
+            code: "invalid-config",
+            hints: [
+              {
+                parts: [
+                  "run ovn-icctl on the database server, or pass ",
+                  { option: "icNb" },
+                  " and ",
+                  { option: "icSb" },
+                ],
+              },
+            ],
           },
         );
     const support = await readOwnerSupport(connection);
@@ -98,7 +111,10 @@ export async function enableRbac(
     );
     const addresses = states.flatMap(({ database }) => listAddresses(database, getTarget(database)));
     if (new Set(addresses.map(({ host, port }) => `${host} ${port}`)).size < addresses.length)
-      throw new ProblemError("--ic-nb-listen and --ic-sb-listen need different ports");
+      throw new ProblemError("the listeners of IC-NB and IC-SB need different ports", {
+        code: "invalid-argument",
+        hints: [{ parts: ["change ", { option: "icNbListen" }, " or ", { option: "icSbListen" }] }],
+      });
     const steps = [
       ...states.flatMap((state) => planSchemaFile(state, schemas, getFile(state.database.label))),
       ...states.flatMap((state) => [
@@ -249,6 +265,7 @@ async function planListeners(
   if (isForeign) {
     if (state.remote.startsWith("ssl:") && state.remote.endsWith(`:${port}`))
       throw new ProblemError(`cannot restrict ${target}: this command uses it to connect to ${label}`, {
+        code: "invalid-argument",
         hints: ["choose another port"],
       });
     const text = `${label}: ${target} is an existing listener; administrators and OVN's controller could no longer write through it`;
@@ -258,6 +275,7 @@ async function planListeners(
   const probes = await Promise.all(listAddresses(database, target).map(probeAddress));
   if (probes.some(isOpenPort))
     throw new ProblemError(`cannot add ${target} to ${label}: port ${port} is already in use`, {
+      code: "already-exists",
       hints: ["choose another port"],
     });
   const apply = () => database.commit(buildListenerInsertion(database, target, {}));
@@ -277,6 +295,7 @@ async function replaceListener(
     if (isOpenPort(await waitForAddress(address, (result) => !isOpenPort(result))))
       throw new ProblemError(
         `cannot restrict ${target}: the port is still open after the listener was removed`,
+        { code: "failed-precondition" },
       );
   // Rows may have been written without an owner until the listener closed.
   await setOwners(database, needsOwner);

@@ -33,11 +33,15 @@ export function extendSchemaFile(text: string, file: string): string {
     schema = requireSchema(JSON.parse(text));
   } catch (error) {
     if (!(error instanceof SyntaxError || error instanceof SchemaError)) throw error;
-    throw new ProblemError(`${file} is not a valid OVSDB schema: ${error.message}`);
+    throw new ProblemError(`${file} is not a valid OVSDB schema: ${error.message}`, {
+      code: "invalid-argument",
+      cause: error,
+    });
   }
   if (!Object.hasOwn(RBAC_POLICIES, schema.name))
     throw new ProblemError(
       `${file} is the schema of ${schema.name}; expected ${Object.keys(RBAC_POLICIES).join(" or ")}`,
+      { code: "invalid-argument" },
     );
   return formatSchemaFile(extendSchema(schema));
 }

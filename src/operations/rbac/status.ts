@@ -42,6 +42,7 @@ export async function readRbacStatus(connection: RbacConnection): Promise<RbacSt
     readZoneAccess(sb.zones, connection),
     probeLiveness(connection.endpoints, connection),
   ]);
+  connection.pool?.closedSignal.throwIfAborted();
   return applyLiveness(buildStatus([nb, sb], reports), liveness);
 }
 

@@ -5,7 +5,7 @@ import { applyMutes, DOCTOR_CHECKS, getCheckGroup, runChecks } from "#analysis/d
 import { listFixEdits } from "#analysis/fixes/automatic-fixes";
 import { omitOtherTenants } from "#analysis/status/attribution";
 import type { DatabaseEdit } from "#core/model/database-edit";
-import type { Problem } from "#core/util/problem";
+import type { Hint, Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import { selectDomains } from "#deployment/scope/select-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
@@ -119,10 +119,10 @@ function describeRefusal([problem, reasons]: [DoctorProblem, readonly Problem[]]
   return reasons.map((reason) => {
     const location = reason.zone === null || reason.zone === problem.zone ? "" : `in ${reason.zone}, `;
     const text = `not fixing ${problem.code} (${problem.text}): ${location}${reason.text}`;
-    const override =
+    const override: Hint[] =
       reason.waiver === undefined
         ? []
-        : [{ text: "to fix it anyway, add", argv: ["--allow", reason.waiver] }];
+        : [{ parts: ["to fix it anyway, add ", { option: "allow", values: [reason.waiver] }] }];
     return { ...reason, zone: problem.zone, text, hints: [...(reason.hints ?? []), ...override] };
   });
 }

@@ -1,14 +1,16 @@
 // Validates a snapshot, and restores the IC databases from it through the change pipeline.
 
+import { SchemaError } from "ovsdb-client-ts";
+import { SnapshotError } from "#deployment/state/dump-codec";
 import { randomUUID } from "node:crypto";
 import type { AnyRow, OvsdbClient, OvsSchema, Transaction } from "ovsdb-client-ts";
 import { MemoryDatabase, parseConstantSchema } from "ovsdb-client-ts";
+import { wrapClientError } from "#core/connection/client-errors";
 import type { CompleteEdit, DatabaseEdit } from "#core/model/database-edit";
 import type { IcDatabaseName } from "#core/model/index";
 import { DATABASE_LABELS, IC_DATABASES, SCHEMAS } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { requireKnownNames } from "#core/util/known-names";
-import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
@@ -60,7 +62,7 @@ export interface PreparedRestore {
  */
 export function prepareRestore(dumps: DeploymentDumps, spec: RestoreSpec = {}): PreparedRestore {
   if (IC_DATABASES.some((database) => hasRedactedValues(dumps[database])))
-    throw new ProblemError(`${spec.name ?? "the snapshot"} is a support bundle with redacted values`, {
+    throw new SnapshotError(`${spec.name ?? "the snapshot"} is a support bundle with redacted values`, {
       hints: ["restore a file from `ovn-icctl snapshot save`"],
     });
   const saved = { icNb: requireSavedDatabase(dumps, "icNb"), icSb: requireSavedDatabase(dumps, "icSb") };
@@ -147,8 +149,10 @@ async function openTarget(
   clients: OvsdbClient<OvsSchema>[],
 ): Promise<RestoreTarget> {
   const { timeout, pool } = session;
+  pool.closedSignal.throwIfAborted();
   const dump = session.watcher.replicas.find(database, null).dumpResult;
-  if (!isDatabaseDump(dump)) throw new ProblemError(`cannot read ${describeUnreachable(dump)}`);
+  if (!isDatabaseDump(dump))
+    throw new ProblemError(`cannot read ${describeUnreachable(dump)}`, { code: "unreachable" });
   const description = mergeSchemas(database, dump);
   const server = pool.getServers(database, { ...session.endpoints[database], remotes: dump.remote });
   const client = pool.createClient(server, description, { retry: true });
@@ -156,7 +160,12 @@ async function openTarget(
   const replica = client.replica(
     Object.fromEntries(Object.keys(description.tables).map((name) => [name, {}])),
   );
-  await pool.read(client.session, timeout, (limits) => replica.synced(limits));
+  try {
+    await pool.read(client.session, timeout, (limits) => replica.synced(limits));
+  } catch (error) {
+    pool.closedSignal.throwIfAborted();
+    throw wrapClientError(error, `cannot read ${SCHEMAS[database].name}`);
+  }
   return { description, replica, server: parseConstantSchema(dump.schema) };
 }
 
@@ -180,7 +189,9 @@ async function planDatabase(
 ) {
   const { database } = saved;
   const { description, replica, server } = target;
-  const keepUuids = await supportsClientUuids(target, timeout);
+  const keepUuids = await supportsClientUuids(target, timeout).catch((error: unknown) => {
+    throw wrapClientError(error, `cannot read ${SCHEMAS[database].name}`);
+  });
   const isWanted = (table: string) => only === undefined || only.includes(getSelectingTable(table));
   const access = isWanted("Connection") ? planAccess(saved, replica, server) : NO_ACCESS_CHANGES;
   const source: RestoreSource = { saved, isWanted, except, accessRows: access.rows, server, keepUuids };
@@ -237,15 +248,21 @@ function describeRestoredZone(zone: AnyRow, { rows }: SavedDatabase): Problem {
   return {
     zone: name,
     text: `the zone is not in IC-SB and will be recreated with ${formatCountedNoun(routes, "route")}`,
-    hints: [`if the zone was decommissioned, skip it with ${shellQuote(["--except", name])}`],
+    hints: [
+      { parts: ["if the zone was decommissioned, skip it with ", { option: "except", values: [name] }] },
+    ],
   };
 }
 
 /** @throws ProblemError if the snapshot lacks the database */
 function requireSavedDatabase(dumps: DeploymentDumps, database: IcDatabaseName): SavedDatabase {
   const dump = dumps[database];
-  if (isDatabaseDump(dump)) return loadSavedDatabase(database, dump);
-  throw new ProblemError(
-    `the snapshot does not contain ${SCHEMAS[database].name}, which was unavailable when it was saved`,
-  );
+  if (!isDatabaseDump(dump))
+    throw new SnapshotError(`the snapshot does not contain ${SCHEMAS[database].name}, which was unavailable when it was saved`);
+  try {
+    return loadSavedDatabase(database, dump);
+  } catch (error) {
+    if (!(error instanceof SchemaError)) throw error;
+    throw new SnapshotError(`invalid snapshot: ${error.message}`, { cause: error });
+  }
 }

@@ -75,7 +75,7 @@ export async function buildWaitConditions(
         if (signal.aborted || !(error instanceof OvsdbError)) throw error;
         throw (
           (await findDatabaseError(pool.getServers("icSb", endpoints.icSb), timeout)) ??
-          new ProblemError(`--all: ${error.message}`)
+          new ProblemError(`cannot list the zones: ${error.message}`, { code: "unreachable", cause: error })
         );
       },
     );

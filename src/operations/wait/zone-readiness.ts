@@ -142,7 +142,7 @@ export class ZoneReadiness implements ZoneResults {
         return [];
       }
       const database = found?.sb == null ? "SB" : "NB";
-      const reason = error?.message ?? `its ${database} is not configured (use --az or the config file)`;
+      const reason = error?.message ?? `its ${database} is not configured`;
       const text = `cannot check zone ${name}: ${reason}`;
       this.#publish(zone, { state: "unknown", text, isFinal: error === undefined });
       return [];

@@ -59,7 +59,9 @@ export async function drainZone(
   if (state?.row !== undefined && !isLoaded(state)) {
     const waiver = getZoneWaiver(zone);
     if (options.allow?.includes(waiver)) return drainLostZone(session, zone, options);
-    session.requireZone(["nb"], zone, { text: "if the site is lost, add", argv: ["--allow", waiver] });
+    session.requireZone(["nb"], zone, {
+      parts: ["if the site is lost, add ", { option: "allow", values: [waiver] }],
+    });
   }
   const edit: DatabaseEdit<"nb"> = { database: "nb", zone, fill: (txn) => setZoneDrained(txn) };
   const buildRequest = (): ChangeRequest => {
@@ -215,11 +217,17 @@ export async function decommissionZone(
     // An unknown name is not an error, because an interrupted run may have removed the zone already.
     const closest = findClosestMatch(zone, deployment.zones.keys());
     const hint = closest === undefined ? { argv: ["ovn-icctl", "status"] } : `did you mean "${closest}"?`;
-    const reminder = {
+    const reminder: Problem = {
       zone,
       text: "the zone is still configured",
       hints: [
-        "after decommissioning, remove it from the config file or the --az option, and from any manifests",
+        {
+          parts: [
+            "after decommissioning, remove it from ",
+            { option: "configuredZones" },
+            ", and from any manifests",
+          ],
+        },
       ],
     };
     const reminders = session.getZoneEndpoints(zone)?.name === zone ? [reminder] : [];
@@ -258,7 +266,8 @@ export async function renameZone(
   next: string,
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
-  if (next === "") throw new ProblemError("the new zone name must not be empty");
+  if (next === "")
+    throw new ProblemError("the new zone name must not be empty", { code: "invalid-argument" });
   const buildRequest = (): ChangeRequest => {
     const deployment = session.deployment();
     // An interrupted run may have renamed the zone already.
@@ -340,6 +349,7 @@ export async function adoptZone(
   };
   if (former === name)
     throw new ProblemError("the old and new names are the same", {
+      code: "invalid-argument",
       hints: [{ argv: ["ovn-icctl", "status"] }],
     });
   const checkController = createControllerCheck(session, former, options);

@@ -49,7 +49,9 @@ export function setZoneName(txn: NbTransaction, name: string, registered: Iterab
   for (const { _uuid, name: now } of txn.rows("NB_Global")) {
     if (now === name) continue;
     if ([...registered].some((zone) => zone.name === name))
-      throw new PreconditionError(`zone name ${name} is already in use; see ovn-icctl status`);
+      throw new PreconditionError(`zone name ${name} is already in use; see ovn-icctl status`, {
+        code: "already-exists",
+      });
     txn.update("NB_Global", _uuid, { name });
   }
 }
@@ -64,7 +66,9 @@ export function adoptZoneRow(txn: IcSbTransaction, former: string, name: string)
   const [now] = txn.find("Availability_Zone", "name", name);
   if (row === undefined) {
     if (now === undefined)
-      throw new PreconditionError(`neither zone ${former} nor zone ${name} is registered`);
+      throw new PreconditionError(`neither zone ${former} nor zone ${name} is registered`, {
+        code: "unknown-zone",
+      });
     // OVN's controller renames the Availability_Zone row but does not update the owners.
     renameOwners(txn, now._uuid, former, name);
     return;
@@ -84,7 +88,9 @@ export function adoptZoneRow(txn: IcSbTransaction, former: string, name: string)
  */
 export function renameZoneRow(txn: IcSbTransaction, former: string, name: string): void {
   if ([former, name].every((one) => [...txn.find("Availability_Zone", "name", one)].length > 0))
-    throw new PreconditionError(`zone name ${name} is already in use; see ovn-icctl status`);
+    throw new PreconditionError(`zone name ${name} is already in use; see ovn-icctl status`, {
+      code: "already-exists",
+    });
   adoptZoneRow(txn, former, name);
 }
 

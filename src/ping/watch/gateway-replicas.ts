@@ -90,6 +90,7 @@ export class GatewayReplicas {
     const { sb, icSb, vswitch } = this.#replicas;
     if (!vswitch.complete)
       throw new ProblemError(`cannot connect to Open vSwitch: ${this.getFailure("vswitch")}`, {
+        code: "unreachable",
         hints: ["check that ovsdb-server is running on this host"],
       });
     const gateway = resolveLocalGateway(vswitch);

@@ -1,6 +1,8 @@
 // The operations and analyses of `ovn-ic-tools/deployment`, called in this process.
+import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import type { ErrorCode } from "#core/index";
 import { ProblemError } from "#core/index";
 import * as library from "#operations/index";
 import type { Sandbox } from "#sandbox/index";
@@ -80,7 +82,10 @@ test("a refused plan throws a ChangeError, and invalid arguments throw a Problem
   const { sandbox, session } = await openTwoZones();
   const refusal = library.attachRouter(session, { ...link, mac: "01:00:00:00:00:01" });
   await expect(refusal).rejects.toBeInstanceOf(library.ChangeError);
-  await expect(refusal).rejects.toMatchObject({ result: { status: "refused", steps: [{ written: false }] } });
+  await expect(refusal).rejects.toMatchObject({
+    code: "invalid-argument",
+    result: { status: "refused", steps: [{ written: false }] },
+  });
   for (const [change, message] of [
     [{ router: "lr9" }, 'unknown router "lr9"'],
     [{ zone: undefined }, "exists in several zones"],
@@ -125,4 +130,111 @@ test("a closed session and a session that fails to open leave no sockets", async
   );
   await expect(library.openSession({ ...options, icSb: "nonsense" })).rejects.toThrow("nonsense");
   await waitUntil(async () => (await countSockets()) === 0, "IC-NB has no connections");
+});
+
+test("each expected failure has the code of its cause", async () => {
+  const { sandbox, session } = await openTwoZones();
+  const options = getSessionOptions(sandbox);
+  const attach = (change: Partial<library.AttachRouterSpec>) =>
+    library.attachRouter(session, { ...link, ...change });
+  const failures: [ErrorCode, () => Promise<unknown>][] = [
+    ["unknown-zone", () => attach({ zone: "az9" })],
+    ["unknown-router", () => attach({ router: "lr9" })],
+    ["unknown-transit-switch", () => attach({ transit: "ts9" })],
+    ["unknown-gateway", () => library.drainGateway(session, "gw9")],
+    [
+      "unknown-router",
+      () => library.applyManifest(session, { version: 1, zones: { az1: { routers: { lr9: {} } } } }),
+    ],
+    ["invalid-argument", () => attach({ mac: "0a" })],
+    ["already-exists", () => library.renameZone(session, "az1", "az2")],
+    ["conflict", () => library.detachRouter(session, link, { expectedDigest: "other" })],
+    ["invalid-config", () => library.openSession({ ...options, icSb: "nonsense" })],
+    ["invalid-config", () => library.dumpDatabase("icSb", "nonsense")],
+    ["unreachable", () => library.openSession({ ...options, icSb: "unix:/nonexistent" })],
+    ["invalid-snapshot", () => library.readSnapshot(Buffer.from("text"))],
+  ];
+  for (const [code, fail] of failures) {
+    const error = await fail().catch((thrown: unknown) => thrown);
+    expect(error, String(fail)).toBeInstanceOf(ProblemError);
+    expect(error, String(fail)).toMatchObject({ code, name: error?.constructor.name });
+  }
+});
+
+test("a session recovers a zone that was unreachable when the session was opened", async () => {
+  const { sandbox } = await openTwoZones();
+  const options = getSessionOptions(sandbox);
+  const { nb = "", sb = "" } = options.zones?.["az2"] ?? {};
+  const socket = join(sandbox.layout.icDir, "late.sock");
+  await using session = await library.openSession({
+    ...options,
+    zones: { ...options.zones, az2: { nb: `unix:${socket}`, sb } },
+  });
+  const detach = (zone: string) => library.detachRouter(session, { ...link, zone }, { dryRun: true });
+  await expect(detach("az2")).rejects.toMatchObject({
+    code: "unreachable",
+    cause: { name: "ConnectionError" },
+  });
+  await expect(detach("az1")).rejects.toMatchObject({
+    code: "unreachable",
+    result: { status: "refused", plan: { errors: [{ zone: "az2", errorCode: "unreachable" }] } },
+  });
+
+  symlinkSync(nb.replace("unix:", ""), socket);
+  await waitUntil(
+    () =>
+      detach("az2").then(
+        () => true,
+        () => false,
+      ),
+    "the session has read az2",
+  );
+  expect(await library.detachRouter(session, { ...link, zone: "az2" })).toMatchObject({ status: "applied" });
+});
+
+test("closing a session rejects the changes that wait for approval, for the lock or for verification", async () => {
+  const { sandbox, session: holder } = await openTwoZones();
+  const closeAt = async (createReporter: (close: () => void) => library.ChangeReporter) => {
+    const session = await library.openSession(getSessionOptions(sandbox));
+    const reporter = createReporter(() => void setImmediate(() => session.close()));
+    const error = await library.detachRouter(session, link, { reporter }).catch((thrown: unknown) => thrown);
+    await expect(library.readRbacStatus(session)).rejects.toMatchObject({ code: "closed" });
+    return error;
+  };
+  expect(await closeAt((close) => ({ confirm: () => new Promise(close) }))).toMatchObject({
+    code: "closed",
+    result: { steps: [{ written: false }] },
+  });
+
+  const onPlan = async () => {
+    expect(await closeAt((close) => ({ onLock: close }))).toMatchObject({ code: "closed" });
+  };
+  await library.reserveAddresses(holder, { transitSwitch: "ts1" }, { reporter: { onPlan } });
+
+  expect(await closeAt((close) => ({ onVerifying: close }))).toMatchObject({
+    code: "closed",
+    result: { steps: [{ written: true }] },
+  });
+});
+
+test("a transaction that times out names the database and its zone", async () => {
+  const { sandbox, session } = await openTwoZones();
+  const server = sandbox.processes.get("az1/nb");
+  let isFrozen = false;
+  const onPlan = () => {
+    isFrozen = true;
+    server?.kill("SIGSTOP");
+  };
+  let error: unknown;
+  try {
+    // On a busy machine, the timeout can expire before there is a plan.
+    await waitUntil(async () => {
+      const options = { reporter: { onPlan }, force: true, timeout: 2000 };
+      error = await library.drainZone(session, "az1", options).catch((thrown: unknown) => thrown);
+      return isFrozen;
+    }, "the drain has been planned");
+  } finally {
+    server?.kill("SIGCONT");
+  }
+  expect(error).toMatchObject({ message: expect.stringContaining("OVN_Northbound of zone az1") });
 });

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { formatError } from "#core/util/problem";
+import { formatError } from "#commands/shared/hints";
 import type { Sandbox, SandboxOptions } from "#sandbox/index";
 import { identifyProcess, startSandbox } from "#sandbox/index";
 import { findInstallation } from "#sandbox/installation";

@@ -109,12 +109,18 @@ const locate = ({ file, name }: Declaration) => `${file.slice(output.length)} ${
 
 test("every type that an export refers to, directly or through its members, is exported", () => {
   const known = new Set(exported.map(locate));
-  expect(listReachable().map(locate).filter((type) => !known.has(type))).toEqual([]);
+  expect(
+    listReachable()
+      .map(locate)
+      .filter((type) => !known.has(type)),
+  ).toEqual([]);
 });
 
 /** Lists the names of the types that are exported because another export refers to them. */
 function listSignatureTypes(): string[] {
-  return exported.flatMap((declaration) => listReferencedTypes(declaration).flatMap(({ name }) => name === declaration.name ? [] : name));
+  return exported.flatMap((declaration) =>
+    listReferencedTypes(declaration).flatMap(({ name }) => (name === declaration.name ? [] : name)),
+  );
 }
 
 test("every other export is named in the guide", () => {

@@ -7,9 +7,9 @@
  */
 
 import type { OvsdbClient } from "ovsdb-client-ts";
+import { formatError } from "#commands/shared/hints";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { ProgressLine } from "#commands/shared/progress";
-import { formatError } from "#core/util/problem";
 import type { Command } from "../command/index.ts";
 import type { BatchSettings, OptionTable, ParsedCommand } from "../command-line/index.ts";
 import { buildOptionTable, parseBatchOptions, parseCommands } from "../command-line/index.ts";

@@ -2,11 +2,12 @@
 
 import type { DoctorProblem } from "#analysis/doctor/index";
 import { shortenLines } from "#commands/shared/format/shorten";
+import { formatError } from "#commands/shared/hints";
 import { writeEscaped } from "#commands/shared/index";
 import { formatJsonOutput } from "#commands/shared/json-output";
 import { EXIT_STATUS, print } from "#commands/shared/output";
 import { toPrintable } from "#core/util/printable";
-import { formatError, ProblemError } from "#core/util/problem";
+import { ProblemError } from "#core/util/problem";
 import type { RepairSpec } from "#operations/repair/apply-fixes";
 import { applyFixes } from "#operations/repair/apply-fixes";
 import type { WriteOptions } from "../shared/change/options.ts";

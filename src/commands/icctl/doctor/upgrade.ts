@@ -3,8 +3,8 @@
 import { InvalidArgumentError } from "commander";
 import type { UpgradePlan, UpgradeStep } from "#analysis/compatibility/upgrade-plan";
 import type { TerminalPalette } from "#commands/shared/colours";
+import { formatHintLines } from "#commands/shared/hints";
 import { toPrintable } from "#core/util/printable";
-import { formatHintLines } from "#core/util/problem";
 import { formatFixLines } from "../shared/format/shell-command.ts";
 import { SEVERITY_LABELS } from "./format.ts";
 

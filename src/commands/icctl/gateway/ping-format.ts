@@ -1,8 +1,8 @@
 import type { TerminalPalette } from "#commands/shared/colours";
 import { formatTextTable } from "#commands/shared/format/table";
+import { formatHintLines } from "#commands/shared/hints";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
-import { formatHintLines } from "#core/util/problem";
 import { PING_VERDICTS } from "#ping/diagnose";
 import type { PingReport } from "#ping/report";
 

@@ -1,5 +1,6 @@
 import { extractTlsOptions } from "#commands/shared/connection-options";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
+import { formatHintLines } from "#commands/shared/hints";
 import { writeEscaped } from "#commands/shared/index";
 import { serveExporter } from "#commands/shared/metrics/exporter";
 import type { MetricsOptions } from "#commands/shared/metrics/options";
@@ -7,7 +8,6 @@ import { EXIT_STATUS } from "#commands/shared/output";
 import { toTimeoutMs } from "#commands/shared/seconds";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import { toPrintable } from "#core/util/printable";
-import { formatHintLines } from "#core/util/problem";
 import { readLocalGateway } from "#ping/local-gateway";
 import type { WatchedTunnel, WatchStatus } from "#ping/watch/tunnel-state";
 import { TunnelWatcher } from "#ping/watch/tunnel-watcher";

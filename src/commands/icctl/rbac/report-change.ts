@@ -1,12 +1,12 @@
 // The output of `rbac enable` and `rbac disable`, whose plans consist of described steps instead of rows.
 
 import { selectPalette } from "#commands/shared/colours";
+import { toProblemJson } from "#commands/shared/hints";
 import { CommandError } from "#commands/shared/index";
 import { EXIT_STATUS, print, printError, printJson } from "#commands/shared/output";
 import { ConflictError } from "#core/model/database-edit";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
-import { toProblemJson } from "#core/util/problem";
 import type { ChangeOptions, ChangeReporter, ChangeResult } from "#operations/pipeline/index";
 import { ChangeError } from "#operations/pipeline/index";
 import type { RbacPlan, RbacStep } from "#operations/rbac/change";

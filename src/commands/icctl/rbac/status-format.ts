@@ -1,6 +1,6 @@
 import { formatTextTable } from "#commands/shared/format/table";
+import { formatHintLines } from "#commands/shared/hints";
 import { toPrintable } from "#core/util/printable";
-import { formatHintLines } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { RbacStatus } from "#operations/rbac/status";
 

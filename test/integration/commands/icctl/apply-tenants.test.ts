@@ -54,7 +54,7 @@ test("pruning removes a tenant and its filter only after --adopt, and changes no
     status: 0,
     stdout: "No changes.\n",
     stderr:
-      "warning: transit switch ts-t1 and 2 ports are not owned by any manifest, so --prune will never delete them\n" +
+      "warning: transit switch ts-t1 and 2 ports are not owned by any manifest, so pruning will never delete them\n" +
       "    hint: use --adopt to take ownership of them\n",
   });
   expect(await apply(tenant, "--adopt", "--yes")).toMatchObject({

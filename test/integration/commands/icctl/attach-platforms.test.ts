@@ -169,7 +169,7 @@ test("attach keeps a port's peer, and an unattached port's addresses and HA chas
     refusal("connected to its peer other"),
   );
   expect(await planAttach(sandbox, "lr1", "--router-port=spare", "--gateway=gw1")).toEqual(
-    refusal("--gateway would remove HA chassis group group1"),
+    refusal("setting gateways would remove HA chassis group group1"),
   );
   const readPort = () => nbctl("list Logical_Router_Port spare");
   const before = await readPort();

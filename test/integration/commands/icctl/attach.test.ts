@@ -193,7 +193,7 @@ test("an invalid request prints a one-line error and writes nothing", async () =
     "ovn-icctl attach: router lr1 exists in several zones: az1, az2\nhint: use ZONE/ROUTER\n",
   );
   expect(await output("attach", "az9/lr1", "ts1", "--yes")).toMatch(
-    /^ovn-icctl attach: unknown zone "az9"\nhint: .*--az az9,nb=REMOTES\n$/,
+    /^ovn-icctl attach: unknown zone "az9"\nhint: .*--az az9,nb=REMOTES,sb=REMOTES\n$/,
   );
   expect(await output("attach", "az1/lr1", "ts1", "--address=10.0.0.1")).toContain(
     "with a prefix length, e.g. 169.254.100.1/24; got 10.0.0.1",

@@ -192,7 +192,7 @@ test("wait reports an unreadable database without a verdict", async () => {
   const all = await runOvnIc(sandbox, "wait", "--all", "--timeout=0.5");
   expect(all).toMatchObject({
     status: 1,
-    stderr: expect.stringMatching(/^ovn-icctl wait: --all: OVN_IC_South/),
+    stderr: expect.stringMatching(/^ovn-icctl wait: cannot list the zones: OVN_IC_South/),
   });
 });
 

@@ -1,7 +1,7 @@
 /** Runs one random sequence of write commands, and checks the flows after each command. */
 
+import type { ProblemJson } from "#commands/shared/hints";
 import type { Impact } from "#core/sync/impact/impact";
-import type { ProblemJson } from "#core/util/problem";
 import type { PathImpact } from "#operations/pipeline/index";
 import type { PlatformName } from "#sandbox/layouts/index";
 import { diffRows } from "#test/harness/databases/normalize";

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { ConflictError, PreconditionError } from "#core/model/database-edit";
+import type { ErrorCode } from "#core/util/error-code";
 import type { ChangeDriver, ChangeOptions, ChangeResult, PreparedPlan } from "#operations/pipeline/index";
 import { ChangeError, executeChange, UnknownOutcomeError } from "#operations/pipeline/index";
 import { LockLostError, LockUnavailableError } from "#operations/pipeline/writer-lock";
@@ -32,7 +33,7 @@ async function runSteps({
   const driver: ChangeDriver<Plan> = {
     canReplan,
     async acquireLock() {
-      if (lock === "unavailable") throw new LockUnavailableError("the lock is held");
+      if (lock === "unavailable") throw new LockUnavailableError("the lock is held", { code: "conflict" });
       events.push("lock");
       return {
         async confirm() {
@@ -95,7 +96,7 @@ test.each<[string, Scenario, unknown[]]>([
   ],
   [
     "a rejected step rolls back the earlier step",
-    { failure: new PreconditionError("rejected") },
+    { failure: new PreconditionError("rejected", { code: "failed" }) },
     ["failed", false, false],
   ],
   [
@@ -174,4 +175,24 @@ test("a refused change releases the lock", async () => {
 test("a signal that is aborted before the first write rejects with its reason", async () => {
   const signal = AbortSignal.abort(new Error("cancelled"));
   await expect(runSteps({ options: { signal } })).rejects.toThrow("cancelled");
+});
+
+test.each<[string, (ErrorCode | undefined)[], ErrorCode]>([
+  ["errors without a cause", [undefined], "refused"],
+  ["only unreachable zones", ["unreachable", "unreachable"], "unreachable"],
+  ["an unreachable zone and another error", ["unreachable", undefined], "refused"],
+])("a plan with %s is refused with the code of their common cause", async (_, causes, code) => {
+  const errors = causes.map((errorCode) => ({ zone: null, text: "failed", errorCode }));
+  const driver: ChangeDriver<Plan> = {
+    canReplan: false,
+    acquireLock: () => expect.unreachable(),
+    prepare: async () => ({ steps: ["attach"], errors, digest: "" }),
+    commit: () => expect.unreachable(),
+    verify: () => expect.unreachable(),
+  };
+  await expect(executeChange(driver, { dryRun: true })).rejects.toMatchObject({
+    name: "ChangeError",
+    code,
+    result: { status: "refused" },
+  });
 });

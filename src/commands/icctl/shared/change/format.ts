@@ -9,12 +9,12 @@ import {
   formatPlanSummary,
 } from "#commands/shared/format/plan";
 import { putDistinctFirst, shortenList } from "#commands/shared/format/shorten";
+import { formatCommandHint, formatHintLines, toProblemJson } from "#commands/shared/hints";
 import { SCHEMAS } from "#core/model/index";
 import type { RowDescription } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
-import { formatHint, formatHintLines, toProblemJson } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
 import { isOwnershipKey, namesCreatorKey } from "#operations/manifest/ownership";
 import type { ChangeResult, EditPlan, EditStep, Verification } from "#operations/pipeline/index";
@@ -147,7 +147,7 @@ function formatProblem(
   palette: TerminalPalette,
 ): string[] {
   const line = `${zone === null ? "" : `${zone}: `}${text}${code === undefined ? "" : ` (${code})`}`;
-  const printableHints = hints.map((hint) => toPrintable(formatHint(hint)));
+  const printableHints = hints.map((hint) => toPrintable(formatCommandHint(hint)));
   return [
     palette.wrap(prefix + toPrintable(line, Number.POSITIVE_INFINITY), 4),
     ...formatHintLines(printableHints, "    "),

@@ -14,8 +14,9 @@ import { readInputFile } from "../files.ts";
  * @throws CommandError
  */
 export async function readDumpFile(file: string, loader?: IncrementalLoader): Promise<DeploymentDumps> {
+  const bytes = readInputFile(file);
   try {
-    return (await parseSnapshot(readInputFile(file), loader?.takeRows)).dumps;
+    return (await parseSnapshot(bytes, loader?.takeRows)).dumps;
   } catch (error) {
     const isFileError = error instanceof SnapshotError || (error instanceof Error && "code" in error);
     throw isFileError ? new CommandError(`${file}: ${error.message}`) : error;

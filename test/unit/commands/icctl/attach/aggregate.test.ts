@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseAggregateList } from "#commands/icctl/attach/options";
-import { toProblemJson } from "#core/util/problem";
+import { toProblemJson } from "#commands/shared/hints";
 import { findRouterAggregateWarnings } from "#operations/attach/attach-checks";
 
 test.each([

@@ -1,0 +1,42 @@
+/** Converts the errors of the OVSDB client at the boundary of the library. */
+import { ConnectionError, OvsdbError, parseRemotes, TimeoutError } from "ovsdb-client-ts";
+import type { ErrorCode } from "../util/error-code.ts";
+import { ProblemError } from "../util/problem.ts";
+
+/** Returns the code of an expected failure. */
+export function getErrorCode(error: ProblemError | OvsdbError): ErrorCode {
+  if (error instanceof ProblemError) return error.code;
+  if (error instanceof TimeoutError) return "timeout";
+  return error instanceof ConnectionError ? "unreachable" : "failed";
+}
+
+/**
+ * Wraps an `OvsdbError` in a `ProblemError`. Returns any other value unchanged.
+ *
+ * @param failure what failed, such as "cannot read OVN_IC_Northbound". The client's errors often name only a remote.
+ */
+export function wrapClientError(error: unknown, failure?: string): unknown {
+  if (!(error instanceof OvsdbError)) return error;
+  const message = failure === undefined ? error.message : `${failure}: ${error.message}`;
+  return new ProblemError(message, { code: getErrorCode(error), cause: error });
+}
+
+/**
+ * Validates a list of remotes before any connection is open.
+ *
+ * @param database the name of the database, for the error message
+ * @throws ProblemError with the code `invalid-config`
+ */
+export function requireValidRemotes(database: string, remotes: unknown): asserts remotes is string {
+  if (typeof remotes !== "string")
+    throw new ProblemError(`no remotes are given for ${database}`, { code: "invalid-config" });
+  try {
+    parseRemotes(remotes);
+  } catch (error) {
+    if (!(error instanceof ConnectionError)) throw error;
+    throw new ProblemError(`cannot connect to ${database}: ${error.message}`, {
+      code: "invalid-config",
+      cause: error,
+    });
+  }
+}
