@@ -13,6 +13,9 @@ export type { ComponentLiveness, LivenessCause } from "./connection/component-li
 export type { ConnectionLimits } from "./connection/connection-pool.ts";
 export type { DatabaseLiveness, MemberState } from "./connection/database-liveness.ts";
 export type { DatabaseEndpoint, ZoneEndpoints } from "./connection/endpoints.ts";
+export type { ConnectOptions, InterconnectClient } from "./connection/interconnect-client.ts";
+export { connect } from "./connection/interconnect-client.ts";
+export type { DatabaseOptions } from "./connection/resolve-endpoints.ts";
 export type {
   CertificateFile,
   CertificateInfo,
@@ -20,7 +23,7 @@ export type {
   ProbeReport,
   ServerState,
 } from "./connection/server-status.ts";
-export { createController, simulateZone } from "./library.ts";
+export { createController } from "./library.ts";
 export type { DatabaseName, IcNb, IcSb, Nb, RowOf, Sb, Schemas, TableOf } from "./model/databases.ts";
 export { DATABASE_NAMES, SCHEMAS } from "./model/databases.ts";
 export type { DecidingRow, Diagnostic, RowRef } from "./model/diagnostic.ts";
@@ -28,16 +31,20 @@ export type { Fault, FaultId, FaultKind } from "./model/faults.ts";
 export type { GatewayPriority } from "./model/gateway-ports.ts";
 export type { ReasonCode, RouteReason } from "./model/reason-codes.ts";
 export type { NorthdRelease } from "./model/releases.ts";
-export type { Controller, ControllerConnectOptions, ControllerOptions } from "./sync/controller/index.ts";
-export type { ControllerState, ControllerStatus } from "./sync/controller/options.ts";
+export type { Controller, ControllerOptions } from "./sync/controller/index.ts";
+export type { ControllerState, ControllerStatus, ZoneOptions } from "./sync/controller/options.ts";
 export type { ForwardingKind } from "./sync/impact/forwarding-state.ts";
 export type { Impact } from "./sync/impact/impact.ts";
+export type { SyncResult, SyncStatus } from "./sync/pass/result.ts";
+export { SyncError } from "./sync/pass/result.ts";
+export type { SimulateZoneOptions, SyncZoneOptions } from "./sync/pass/sync-zone.ts";
+export { simulateZone, syncZone } from "./sync/pass/sync-zone.ts";
 export type { ColumnChange, JsonColumn } from "./sync/plan/describe-rows.ts";
 export type { PlannedTransaction, RowDescription, WorkItemProblem } from "./sync/plan/index.ts";
 export { describeProblem, describeRows } from "./sync/plan/index.ts";
 export type { CommitOutcome } from "./sync/plan/work-item.ts";
 export type { HeldRoute } from "./sync/reconcilers/routes/held-routes.ts";
-export type { Simulation } from "./sync/simulation/index.ts";
+export type { Environment } from "./util/default-remotes.ts";
 export type { ErrorCode } from "./util/error-code.ts";
 export type { Fix, Hint, OptionReference, Problem, ProblemErrorOptions } from "./util/problem.ts";
 export { formatHint, ProblemError } from "./util/problem.ts";

@@ -1,5 +1,4 @@
 /** The control connections to all servers of one database. */
-import { setTimeout as delay } from "node:timers/promises";
 import type { DatabaseStatus, OvsdbClient } from "ovsdb-client-ts";
 import type { DatabaseName } from "../util/default-remotes.ts";
 import { groupServers } from "./cluster-split.ts";
@@ -161,7 +160,12 @@ export class DatabaseServers {
       // Read the clock first: after a pause of this process, pending replies are read before giving up.
       now = performance.now();
       const pending = this.connections.filter(({ pendingSince }) => pendingSince !== null);
-      await Promise.race([delay(POLL_INTERVAL_MS), ...pending.map((connection) => connection.refresh())]);
+      let timer: NodeJS.Timeout | undefined;
+      const interval = new Promise((resolve) => {
+        timer = setTimeout(resolve, POLL_INTERVAL_MS);
+      });
+      await Promise.race([interval, ...pending.map((connection) => connection.refresh())]);
+      clearTimeout(timer);
     }
   }
 }

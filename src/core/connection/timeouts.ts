@@ -5,6 +5,8 @@ import { TimeoutError } from "ovsdb-client-ts";
 import { ProblemError } from "../util/problem.ts";
 
 export const DEFAULT_TIMEOUT_MS = 30_000;
+/** The longest supported timeout, 24 days. A timer with a delay above 2^31 ms would fire immediately. */
+export const MAX_TIMEOUT_MS = 24 * 86_400_000;
 
 /** The shortest default time for a response. It covers a Raft election and the reconnection that follows. */
 const MIN_RESPONSE_TIMEOUT_MS = 5000;

@@ -13,12 +13,12 @@ import {
   ProtocolError,
   parseConstantSchema,
 } from "ovsdb-client-ts";
-import { requireValidRemotes } from "#core/connection/client-errors";
 import { describeSplit, groupServers } from "#core/connection/cluster-split";
 import type { PoolLimits } from "#core/connection/connection-pool";
 import { withPool } from "#core/connection/connection-pool";
 import { assessDatabase } from "#core/connection/database-liveness";
 import type { DatabaseServers, ProbeLimits } from "#core/connection/database-servers";
+import { requireValidRemotes } from "#core/connection/remotes";
 import { DEFAULT_TIMEOUT_MS, getResponseTimeout, requireValidTimeout } from "#core/connection/timeouts";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
@@ -73,7 +73,7 @@ export async function dumpDatabase(
   remotes: string,
   { tls = {}, timeout = DEFAULT_TIMEOUT_MS, ...options }: DumpOptions = {},
 ): Promise<DumpResult> {
-  requireValidRemotes(SCHEMAS[database].name, remotes);
+  requireValidRemotes([remotes]);
   requireValidTimeout(timeout);
   return withPool({ ...options, timeout }, (pool) =>
     dumpServers(pool.getServers(database, { remotes, tls }), { ...options, pool, timeout }),

@@ -1,8 +1,8 @@
-import { requireValidRemotes } from "#core/connection/client-errors";
 import type { ConnectionLimits, ConnectionPool } from "#core/connection/connection-pool";
 import { withPool } from "#core/connection/connection-pool";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
 import type { DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoints";
+import { requireValidRemotes } from "#core/connection/remotes";
 import { getResponseTimeout } from "#core/connection/timeouts";
 import type { IcDatabaseName } from "#core/model/index";
 import { DATABASE_LABELS } from "#core/model/index";
@@ -54,12 +54,11 @@ export async function probeLiveness(
   options: LivenessOptions,
 ): Promise<DeploymentLiveness> {
   const { icNb, icSb, zones } = targets;
-  requireValidRemotes("IC-NB", icNb.remotes);
-  requireValidRemotes("IC-SB", icSb.remotes);
-  for (const { name, nb, sb } of zones)
-    for (const endpoint of [nb, sb])
-      if (endpoint !== null)
-        requireValidRemotes(name === null ? "the local zone" : `zone ${name}`, endpoint.remotes);
+  requireValidRemotes([
+    icNb.remotes,
+    icSb.remotes,
+    ...zones.flatMap(({ nb, sb }) => [nb?.remotes, sb?.remotes]),
+  ]);
   return withPool(options, (pool) => probeDeployment(targets, options, pool));
 }
 

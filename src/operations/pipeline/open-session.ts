@@ -1,7 +1,8 @@
 import type { TlsOptions } from "ovsdb-client-ts";
-import { requireValidRemotes } from "#core/connection/client-errors";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
+import { requireValidRemotes } from "#core/connection/remotes";
 import { DEFAULT_TIMEOUT_MS, requireValidTimeout } from "#core/connection/timeouts";
+import { ProblemError } from "#core/util/problem";
 import { ChangeSession } from "./session.ts";
 
 /** The locations of a deployment's databases. Each is a comma-separated list of remotes, as in ovsdb(7). */
@@ -43,7 +44,10 @@ export async function openSession(options: SessionOptions): Promise<ChangeSessio
   } = options;
   requireValidTimeout(timeout);
   const toEndpoint = (database: string, remotes: unknown, tls = commonTls): DatabaseEndpoint => {
-    requireValidRemotes(database, remotes);
+    if (typeof remotes !== "string")
+      throw new ProblemError(`no remotes are given for ${database}`, { code: "invalid-config" });
+    // Reject an invalid remote before any connection is open.
+    requireValidRemotes([remotes]);
     return { remotes, tls };
   };
   const endpoints = {

@@ -9,8 +9,8 @@ const SOURCE = join(import.meta.dirname, "../../../src");
 const LIBRARY_LAYERS = ["core", "deployment", "analysis", "operations"];
 /** The findings of doctor and their fixes are advice for an operator at a shell. */
 const FINDINGS = /^analysis\/(doctor|fixes|compatibility)\//;
-/** The callers of this module use a config file. */
-const CONFIG_FILE_MODULE = "core/connection/config-file.ts";
+/** These modules name the config file that they have read. */
+const CONFIG_READERS = /^core\/connection\/(config-file|resolve-endpoints)\.ts$/;
 
 const PROGRAM = String.raw`\bov(?:n|s|sdb)-[a-z-]+`;
 /** A program, at most two words, and options: a command that the reader can run. */
@@ -18,6 +18,12 @@ const SUGGESTED_COMMAND = new RegExp(String.raw`${PROGRAM}(?: [\w-]+){0,2}(?: --
 const OVN_CTL_OPTION = /--db-ic-[ns]b-schema/g;
 const OPTION = /(?<![\w-])--[a-zA-Z$]/;
 const CONFIG_FILE = /config(uration)? file/;
+
+function listLibraryFiles(): string[] {
+  return LIBRARY_LAYERS.flatMap((layer) =>
+    readdirSync(join(SOURCE, layer), { recursive: true, encoding: "utf8" }).map((file) => join(layer, file)),
+  ).filter((file) => file.endsWith(".ts"));
+}
 
 /** Lists the string and template literals of a syntax tree. An `X` stands for each substitution. */
 function listStrings(node: unknown): string[] {
@@ -29,7 +35,7 @@ function listStrings(node: unknown): string[] {
 }
 
 /** Lists the strings that name an option or the config file, except in a suggested command. */
-function findCommandLineTerms(source: string): string[] {
+function findCommandLineTerms(source: string, readsConfig = false): string[] {
   // Most files need not be parsed.
   if (!OPTION.test(source) && !CONFIG_FILE.test(source)) return [];
   return parseSync(source, { syntax: "typescript" }).body.flatMap((declaration) => {
@@ -38,7 +44,7 @@ function findCommandLineTerms(source: string): string[] {
     return strings.filter((text) => {
       const isArgument = !text.includes(" ") && (buildsCommand || text.startsWith("--X="));
       const prose = text.replace(SUGGESTED_COMMAND, "").replace(OVN_CTL_OPTION, "");
-      return (!isArgument && OPTION.test(prose)) || CONFIG_FILE.test(text);
+      return (!isArgument && OPTION.test(prose)) || (!readsConfig && CONFIG_FILE.test(text));
     });
   });
 }
@@ -62,11 +68,20 @@ test.each([
 });
 
 test("no text of the library names a command-line option or the config file", () => {
-  const files = LIBRARY_LAYERS.flatMap((layer) =>
-    readdirSync(join(SOURCE, layer), { recursive: true, encoding: "utf8" }).map((file) => join(layer, file)),
-  ).filter((file) => file.endsWith(".ts") && !FINDINGS.test(file) && file !== CONFIG_FILE_MODULE);
+  const files = listLibraryFiles().filter((file) => !FINDINGS.test(file));
   const found = files.flatMap((file) =>
-    findCommandLineTerms(readFileSync(join(SOURCE, file), "utf8")).map((text) => `${file}: ${text}`),
+    findCommandLineTerms(readFileSync(join(SOURCE, file), "utf8"), CONFIG_READERS.test(file)).map(
+      (text) => `${file}: ${text}`,
+    ),
   );
   expect(found).toEqual([]);
+});
+
+test("every error class of the library sets its name", () => {
+  const unnamed = listLibraryFiles().flatMap((file) => {
+    const source = readFileSync(join(SOURCE, file), "utf8");
+    const classes = [...source.matchAll(/class (\w+).* extends \w*Error \{/g)].map(([, name]) => name);
+    return classes.filter((name) => !new RegExp(`name(: string)? = "${name}"`).test(source));
+  });
+  expect(unnamed).toEqual([]);
 });
