@@ -1,6 +1,6 @@
 // Finds the pairs of local and remote transit ports that a gateway can test.
 
-import type { OvsdbClient, Replica } from "ovsdb-client-ts";
+import type { MonitoredSchema, OvsdbClient, Replica } from "ovsdb-client-ts";
 import type { Schemas } from "#core/model/index";
 import type { EchoEndpoint } from "#core/net/echo-request";
 import { parsePortAddresses } from "#core/net/port-addresses";
@@ -53,16 +53,21 @@ export interface ZoneDirectory {
   >;
 }
 
+const ZONE_TABLES = {
+  Availability_Zone: { columns: ["name"] },
+  Port_Binding: { columns: ["logical_port", "transit_switch", "gateway", "availability_zone"] },
+} as const;
+
+/** A replica of the zones and their ports in IC-SB. */
+type ZoneReplica = Replica<Schemas["icSb"], MonitoredSchema<Schemas["icSb"], typeof ZONE_TABLES>>;
+
 /** Replicates the columns that `buildZoneDirectory` reads. */
-export function replicateZones(icSb: OvsdbClient<Schemas["icSb"]>): Replica<Schemas["icSb"]> {
-  return icSb.replica({
-    Availability_Zone: { columns: ["name"] },
-    Port_Binding: { columns: ["logical_port", "transit_switch", "gateway", "availability_zone"] },
-  });
+export function replicateZones(icSb: OvsdbClient<Schemas["icSb"]>): ZoneReplica {
+  return icSb.replica(ZONE_TABLES);
 }
 
 /** Returns the zones and their ports. */
-export function buildZoneDirectory(icSb: Replica<Schemas["icSb"]>): ZoneDirectory {
+export function buildZoneDirectory(icSb: ZoneReplica): ZoneDirectory {
   const [zones, ports] = [[...icSb.table("Availability_Zone")], [...icSb.table("Port_Binding")]];
   const names = new Map(zones.map(({ _uuid, name }) => [_uuid, name]));
   return {
@@ -80,14 +85,19 @@ export function buildZoneDirectory(icSb: Replica<Schemas["icSb"]>): ZoneDirector
   };
 }
 
+const REPLICATED_PORT_TYPES = ["patch", "l3gateway", "chassisredirect", "remote"];
+const TRANSIT_PORT_TABLES = {
+  Chassis: { columns: ["name"] },
+  Datapath_Binding: {},
+  Port_Binding: { where: REPLICATED_PORT_TYPES.map((type) => ["type", "==", type] as const) },
+} as const;
+
+/** A replica of the chassis, datapaths and transit ports in a zone's SB. */
+type TransitPortReplica = Replica<Schemas["sb"], MonitoredSchema<Schemas["sb"], typeof TRANSIT_PORT_TABLES>>;
+
 /** Replicates the rows that `findPingTargets` reads. VM ports are excluded. */
-export function replicateTransitPorts(sb: OvsdbClient<Schemas["sb"]>): Replica<Schemas["sb"]> {
-  const types = ["patch", "l3gateway", "chassisredirect", "remote"];
-  return sb.replica({
-    Chassis: { columns: ["name"] },
-    Datapath_Binding: {},
-    Port_Binding: { where: types.map((type) => ["type", "==", type] as const) },
-  });
+export function replicateTransitPorts(sb: OvsdbClient<Schemas["sb"]>): TransitPortReplica {
+  return sb.replica(TRANSIT_PORT_TABLES);
 }
 
 /**
@@ -96,7 +106,7 @@ export function replicateTransitPorts(sb: OvsdbClient<Schemas["sb"]>): Replica<S
  * @throws ProblemError if the gateway is not registered
  */
 export function findPingTargets(
-  sb: Replica<Schemas["sb"]>,
+  sb: TransitPortReplica,
   gateway: LocalGateway,
   directory: ZoneDirectory | null,
 ): PingTarget[] | null {

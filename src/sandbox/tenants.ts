@@ -71,15 +71,14 @@ async function bindPorts(remotes: string, tenants: readonly TenantLayout[]): Pro
     await replica.when(() => bindings.every(({ port }) => ports.count(port) > 0), {
       timeout: NORTHD_TIMEOUT_MS,
     });
-    const transaction = replica.transaction();
-    for (const { port, chassis } of bindings) {
-      const [row, host] = [ports.get(port), hosts.get(chassis)];
-      if (row === undefined || host === undefined)
-        throw new SandboxError(`cannot bind port ${port} to chassis ${chassis}: not found in ${remotes}`);
-      transaction.update("Port_Binding", row._uuid, { chassis: host._uuid, up: true });
-    }
-    const { status } = await transaction.commit();
-    if (status !== "committed") throw new SandboxError(`cannot bind the ports in ${remotes}: ${status}`);
+    await replica.transact((transaction) => {
+      for (const { port, chassis } of bindings) {
+        const [row, host] = [ports.get(port), hosts.get(chassis)];
+        if (row === undefined || host === undefined)
+          throw new SandboxError(`cannot bind port ${port} to chassis ${chassis}: not found in ${remotes}`);
+        transaction.update("Port_Binding", row._uuid, { chassis: host._uuid, up: true });
+      }
+    });
   } finally {
     await client.close();
   }

@@ -10,9 +10,16 @@ import type { JsonValue } from "./jsonrpc/json.ts";
 import type { ReplicationSource } from "./relays/relay-manager.ts";
 import { RelayManager } from "./relays/relay-manager.ts";
 import { findMissingFromServer, RowLayout, withClientColumnTypes } from "./replica/row-layout.ts";
-import type { ReplicaHost, ReplicaLink, ReplicaOptions, TableRequests } from "./replica/types.ts";
+import type {
+  ExactRequests,
+  MonitoredSchema,
+  ReplicaHost,
+  ReplicaLink,
+  ReplicaOptions,
+  TableRequests,
+} from "./replica/types.ts";
 import type { Uuid } from "./schema/atom.ts";
-import type { ColumnName, Row, TableName } from "./schema/infer.ts";
+import type { ColumnName, PartialRow, TableName } from "./schema/infer.ts";
 import type { DatabaseSchema, OvsSchema, TableSchema } from "./schema/schema.ts";
 import { parseConstantSchema, parseSchema } from "./schema/schema.ts";
 import type { Lock } from "./session/locks.ts";
@@ -53,11 +60,11 @@ export type ClientOptions<S extends OvsSchema> = Omit<SessionOptions, "database"
     | { readonly schema?: undefined; readonly database: string }
   );
 
-export interface SelectOptions<C extends string> extends WaitOptions {
+export interface SelectOptions<C extends string, Selected extends C = C> extends WaitOptions {
   /** Conditions on the rows. A row is selected only if it satisfies every condition. */
   readonly where?: readonly Condition<C>[];
-  /** Columns to read. Other columns get their default values. */
-  readonly columns?: readonly C[];
+  /** Columns to read. Other columns are omitted from the row type, and have default values at run time. */
+  readonly columns?: readonly Selected[];
 }
 
 /**
@@ -191,14 +198,23 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
    * Starts replicating the given tables. Use `await replica.synced()` to wait for their contents. If the
    * server lacks a table or column, that table or column stays empty.
    *
+   * If a request lists `columns`, the table's other columns are omitted from the row type, and `update`
+   * cannot replace them.
+   *
    * @throws SchemaError if a condition is invalid for the client schema. Without a client schema, conditions
    * are validated after connecting. In that case, an invalid condition closes the replica, and `synced`
    * rejects.
    * @example client.replica({ Gateway: {}, Route: { columns: ["ip_prefix"], where: [["transit_switch", "==", "ts1"]] } })
    */
-  replica(tables: TableRequests<S>, options: ReplicaOptions = {}): Replica<S> {
+  replica<const R extends TableRequests<S>>(
+    tables: R & NoInfer<ExactRequests<S, R>>,
+    options?: ReplicaOptions,
+  ): Replica<S, MonitoredSchema<S, R>>;
+  /** Starts replicating tables whose requests are not known at compile time. The row types have all columns. */
+  replica(tables: TableRequests<S>, options?: ReplicaOptions): Replica<S>;
+  replica<M extends OvsSchema>(tables: TableRequests<S>, options: ReplicaOptions = {}): Replica<S, M> {
     const client = this.#relayReader?.client ?? this;
-    const replica = new Replica<S>(
+    const replica = new Replica<S, M>(
       client.#createReplicaHost(this.#diagnostics),
       this.#createTransactionLink(),
       tables,
@@ -268,7 +284,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
 
   /**
    * Creates a transaction that can read only its own writes. To read replicated rows as well, use
-   * `replica.transaction()`.
+   * `replica.transaction()`. This transaction can replace any column, regardless of the column's contents.
    * @example const txn = client.transaction(); txn.insert("Transit_Switch", { name: "ts1" }); await txn.commit();
    */
   transaction(): Transaction<S> {
@@ -293,10 +309,10 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
    * any error thrown by `ready`.
    * @example await client.select("Availability_Zone", { where: [["name", "==", "az1"]], columns: ["name"] });
    */
-  async select<T extends TableName<S>>(
+  async select<T extends TableName<S>, C extends ColumnName<S, T> = ColumnName<S, T>>(
     table: T,
-    options: SelectOptions<ColumnName<S, T>> = {},
-  ): Promise<Row<S, T>[]> {
+    options: SelectOptions<ColumnName<S, T>, C> = {},
+  ): Promise<PartialRow<S, T, C>[]> {
     return this.#readWithRetry(options, async (connection, remaining) => {
       const server = this.serverSchema.tables.get(table);
       if (server === undefined) return [];
@@ -308,7 +324,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
       const reply = await connection.request("transact", [this.database, select], remaining);
       const rows = parseSelectReply(reply, select).map((row) => layout.decode(parseRowUuid(row), row));
       // The cast is safe because `RowLayout` decodes the rows with the columns and types of Row<S, T>.
-      return rows as unknown as Row<S, T>[];
+      return rows as unknown as PartialRow<S, T, C>[];
     });
   }
 

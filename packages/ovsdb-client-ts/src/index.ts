@@ -31,6 +31,7 @@ export type { AnyRow } from "./replica/row-layout.ts";
 export type { Snapshot } from "./replica/snapshot.ts";
 export type { ReplicaTable } from "./replica/table.ts";
 export type {
+  MonitoredSchema,
   ReplicaOptions,
   TableRequest,
   TableRequests,
@@ -68,7 +69,7 @@ export type { CommitResult } from "./txn/commit.ts";
 export type { CommitOptions, CommitStatus, SentTransaction } from "./txn/commit-host.ts";
 export type { TransactOptions, TransactResult } from "./txn/transact.ts";
 export type { Transaction } from "./txn/transaction.ts";
-export type { Replica } from "./txn/writable-replica.ts";
+export type { Replica, TransactionOptions } from "./txn/writable-replica.ts";
 export type { ArithmeticMutator } from "./wire/arithmetic.ts";
 export type { Condition, ConditionFunction } from "./wire/condition.ts";
 export { decodeDatum, type EncodeUuid, encodeDatum, normalizeDatum } from "./wire/datum.ts";

@@ -132,7 +132,7 @@ export function deleteRouteFix(
 ): Fix {
   return buildNbFix(zone, ["remove", "Logical_Router", record, "static_routes", route._uuid], (txn) => {
     const now = txn.get("Logical_Router_Static_Route", route._uuid);
-    if (now === undefined) return;
+    if (now === undefined || txn.get("Logical_Router", router._uuid) === undefined) return;
     requireUnchanged(now.nexthop === route.nexthop);
     txn.verify("Logical_Router_Static_Route", route._uuid, ["nexthop"]);
     txn.mutate("Logical_Router", router._uuid, "static_routes", "delete", [route._uuid]);

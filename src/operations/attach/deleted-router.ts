@@ -121,7 +121,7 @@ function findSwitchLeftovers(context: AttachmentContext, { transit, routerPort }
     database: "nb",
     zone,
     fill: (txn) => {
-      if (local !== undefined)
+      if (local !== undefined && txn.get("Logical_Switch", local._uuid) !== undefined)
         txn.mutate(
           "Logical_Switch",
           local._uuid,

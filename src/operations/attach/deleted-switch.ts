@@ -51,7 +51,8 @@ export function planMissingSwitchDetach(context: AttachmentContext, link: Router
     database: "nb",
     zone,
     fill: (txn) => {
-      for (const { _uuid } of own) txn.mutate("Logical_Router", router._uuid, "ports", "delete", [_uuid]);
+      if (txn.get("Logical_Router", router._uuid) !== undefined)
+        for (const { _uuid } of own) txn.mutate("Logical_Router", router._uuid, "ports", "delete", [_uuid]);
       // The controller can delete its copy of the switch at any time.
       if (txn.get("Logical_Switch", localSwitch._uuid) === undefined) return;
       for (const pair of attached)

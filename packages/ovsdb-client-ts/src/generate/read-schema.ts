@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, parseJson } from "../jsonrpc/json.ts";
-import { OvsdbError, SchemaError } from "../support/errors.ts";
+import { ConnectionError, SchemaError, UsageError } from "../support/errors.ts";
 import { connect } from "../transport/connect.ts";
 import { isPassive, parseRemotes } from "../transport/remote.ts";
 import type { TlsOptions } from "../transport/tls.ts";
@@ -32,7 +32,7 @@ export async function readSchema(source: string, options: ReadSchemaOptions): Pr
   }
   const [remote] = parseRemotes(source);
   if (remote === undefined || isPassive(remote))
-    throw new OvsdbError("connection", `${source}: expected an active remote`);
+    throw new ConnectionError(`${source}: expected an active remote`);
   const { tls, timeout } = options;
   const stream = await connect(remote, { tls, signal: AbortSignal.timeout(timeout) });
   const connection = new Connection(stream, {}, { remote: source });
@@ -52,5 +52,5 @@ async function findOnlyDatabase(connection: Connection, timeout: number): Promis
   const [only, ...more] = databases;
   if (only !== undefined && more.length === 0) return only;
   const has = only === undefined ? "has no database" : `has several databases: ${databases.join(", ")}`;
-  throw new OvsdbError("usage", `${connection.remote} ${has}; choose one with --database`);
+  throw new UsageError(`${connection.remote} ${has}; choose one with --database`);
 }

@@ -11,11 +11,12 @@ import { isUuid } from "../schema/atom.ts";
 import type { ColumnName, Row, TableName } from "../schema/infer.ts";
 import type { DatabaseSchema, OvsSchema, TableSchema } from "../schema/schema.ts";
 import { parseConstantSchema } from "../schema/schema.ts";
-import { OvsdbError, ProtocolError, SchemaError, TransactionError } from "../support/errors.ts";
+import { ProtocolError, SchemaError, TransactionError, UsageError } from "../support/errors.ts";
 import { notifyListeners } from "../support/listeners.ts";
 import type { CommitResult } from "../txn/commit.ts";
 import type { TransactionPayload } from "../txn/commit-host.ts";
 import type { PendingRow } from "../txn/pending-row.ts";
+import { createRowNotFoundError } from "../txn/required-rows.ts";
 import { Transaction } from "../txn/transaction.ts";
 import { newSequentialUuid } from "../txn/uuids.ts";
 import type { RowEdit } from "./apply-edits.ts";
@@ -167,22 +168,25 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
 
   #commit(
     version: number,
-    { rows, rawOperationCount: given, operations: buildOperations }: TransactionPayload,
+    { rows, existenceChecks, rawOperationCount: given, operations: buildOperations }: TransactionPayload,
   ): CommitResult {
     const operations = buildOperations(true);
-    if (given > 0)
-      throw new OvsdbError("transaction", "raw operations are not supported by an in-memory database");
+    if (given > 0) throw new UsageError("raw operations are not supported by an in-memory database");
     if (operations.length === 0) return { status: "unchanged" };
     if (version !== this.#version)
       return { status: "tryAgain", reason: "the database changed after the transaction began" };
-    for (const operation of operations) {
+    for (const [index, operation] of operations.entries()) {
       if (!isJsonObject(operation)) continue;
       const table = String(operation.table);
+      const required = existenceChecks.get(operation);
+      if (required !== undefined) {
+        // A transaction checks only the rows that it has not found. A weak reference may lead to a table that
+        // is not in the client schema, whose rows are unknown.
+        if (!this.#tables.has(table)) continue;
+        return { status: "error", error: createRowNotFoundError(required, { index, operation }) };
+      }
       if (operation.op === "select")
-        throw new OvsdbError(
-          "transaction",
-          `table ${table}: increment is not supported by an in-memory database`,
-        );
+        throw new UsageError(`table ${table}: increment is not supported by an in-memory database`);
       if (
         operation.op === "wait" &&
         !isWaitSatisfied(operation, this.#table(table), this.#getWritableTable(table))
@@ -190,7 +194,7 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
         return { status: "tryAgain", reason: `table ${table} changed after it was read` };
     }
     try {
-      this.change(rows.flatMap(toRowEdits));
+      this.change(rows.map(toRowEdit));
     } catch (error) {
       if (error instanceof TransactionError) return { status: "error", error };
       throw error;
@@ -219,13 +223,9 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
   }
 }
 
-/**
- * Creates row edits from the changes that a transaction has made to one row. As on a server, updating or
- * deleting a nonexistent row is a no-op.
- */
-function toRowEdits({ table, uuid, kind, old, result }: PendingRow): RowEdit[] {
-  if (kind !== "insert" && old === undefined) return [];
-  return [{ table: table.name, uuid, row: result ?? null }];
+/** Creates a row edit from the changes that a transaction has made to one row. */
+function toRowEdit({ table, uuid, result }: PendingRow): RowEdit {
+  return { table: table.name, uuid, row: result ?? null };
 }
 
 function getUntypedTable<S extends OvsSchema>(source: CopySource<S>, name: string): ReplicaTable<AnyRow> {

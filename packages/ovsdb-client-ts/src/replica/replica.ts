@@ -37,6 +37,7 @@ import type {
   TableRequests,
   WhereRequests,
 } from "./types.ts";
+import type { Falsy } from "./wait.ts";
 import { iterateBatches, waitForPredicate } from "./wait.ts";
 
 const emptyTableSchema = (name: string): TableSchema => ({
@@ -47,7 +48,8 @@ const emptyTableSchema = (name: string): TableSchema => ({
   maxRows: Number.POSITIVE_INFINITY,
 });
 
-export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink {
+/** The read-only part of `Replica`, with the same type parameters. */
+export class ReadReplica<S extends OvsSchema = OvsSchema, M extends OvsSchema = S> implements ReplicaLink {
   /** @internal */
   readonly sentRows = new SentRows();
   readonly #host: ReplicaHost;
@@ -55,7 +57,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   readonly #tables = new Map<string, TableStore>();
   readonly #conditions: ConditionSet;
   readonly #monitor: Monitor;
-  readonly #listeners = new Set<(changes: ChangeSet<S>) => void>();
+  readonly #listeners = new Set<(changes: ChangeSet<M>) => void>();
   readonly #stateListeners = new Set<(complete: boolean) => void>();
   #schema: DatabaseSchema | null = null;
   #complete = false;
@@ -77,7 +79,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
     );
     const subscribe = (listener: (changes: readonly AnyChange[]) => void) => {
       // The cast is safe because typed and untyped changes are the same objects at run time.
-      return this.subscribe(listener as unknown as (changes: ChangeSet<S>) => void);
+      return this.subscribe(listener as unknown as (changes: ChangeSet<M>) => void);
     };
     for (const name of this.#requests.keys())
       this.#tables.set(name, new LiveTableStore(this.#layout(name, null), subscribe));
@@ -137,17 +139,17 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
    * @throws SchemaError if the replica does not include the table.
    * @example for (const ts of replica.table("Transit_Switch")) console.log(ts.name);
    */
-  table<T extends TableName<S>>(name: T): LiveTable<Row<S, T>, ColumnName<S, T>> {
-    // The cast is safe because `RowLayout` decodes the rows with the columns and types of Row<S, T>.
-    return this.#store(name) as unknown as LiveTable<Row<S, T>, ColumnName<S, T>>;
+  table<T extends TableName<M>>(name: T): LiveTable<Row<M, T>, ColumnName<M, T>> {
+    // The cast is safe because `RowLayout` decodes the rows with the columns and types of Row<M, T>.
+    return this.#store(name) as unknown as LiveTable<Row<M, T>, ColumnName<M, T>>;
   }
 
   /**
    * Returns an immutable snapshot of all tables. This is cheap because rows are shared.
    * @example const { transaction } = replica.snapshot();
    */
-  snapshot(): Snapshot<S> {
-    return new Snapshot<S>(this.database, this.#monitor.lastTransaction, this.#tables);
+  snapshot(): Snapshot<M> {
+    return new Snapshot<M>(this.database, this.#monitor.lastTransaction, this.#tables);
   }
 
   /** @internal */
@@ -182,12 +184,12 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
    * @example replica.deref("Gateway", gateway, "encaps"); // Row<…, "Encap">[]
    * @example replica.deref("Gateway", change.old, "encaps", { before: changes });
    */
-  deref<T extends TableName<S>, C extends ColumnName<S, T>>(
+  deref<T extends TableName<M>, C extends ColumnName<M, T>>(
     table: T,
-    row: Row<S, T>,
+    row: Row<M, T>,
     column: C,
-    { before }: { readonly before?: ChangeSet<S> } = {},
-  ): RefRows<S, Row<S, T>[C]> {
+    { before }: { readonly before?: ChangeSet<M> } = {},
+  ): RefRows<M, Row<M, T>[C]> {
     const described = this.tableSchema(table).columns.get(column);
     const target = described === undefined ? null : getReferencedTable(described);
     const store = target === null ? undefined : this.#tables.get(target);
@@ -204,7 +206,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
       const old = earlier?.get(uuid);
       return (old === undefined ? store.get(uuid) : old) ?? [];
     });
-    return rows as unknown as RefRows<S, Row<S, T>[C]>;
+    return rows as unknown as RefRows<M, Row<M, T>[C]>;
   }
 
   /**
@@ -223,11 +225,14 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
    * Waits until `predicate` succeeds. The predicate is called immediately if the replica is in sync with the
    * server, and again after each batch of changes.
    *
-   * @returns the first result of `predicate` that is neither undefined nor false.
-   * @throws any error thrown by `synced` or `predicate`.
+   * The wait continues while the result is falsy (undefined, null, false, "" or 0) or an empty array, Map or
+   * Set. To wait for one of these values, return a comparison.
+   *
+   * @returns the first other result of `predicate`.
+   * @throws any error thrown by `synced` or `predicate`; UsageError if `predicate` returns a promise.
    * @example await replica.when((r) => r.table("Transit_Switch").index(["name"]).get("ts1"), { timeout: 5000 });
    */
-  when<R>(predicate: (replica: this) => R | undefined | false, options: WaitOptions = {}): Promise<R> {
+  when<R>(predicate: (replica: this) => R | Falsy, options: WaitOptions = {}): Promise<R> {
     return waitForPredicate(this, () => predicate(this), options);
   }
 
@@ -235,7 +240,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
    * Calls a listener synchronously with the changes of each batch. Returns a function that unsubscribes.
    * @example replica.subscribe((changes) => { for (const c of changes) if (c.table === "Route") console.log(c.old, c.new); });
    */
-  subscribe(listener: (changes: ChangeSet<S>) => void): () => void {
+  subscribe(listener: (changes: ChangeSet<M>) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
@@ -258,8 +263,8 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
    * @throws `signal.reason`.
    * @example for await (const changes of replica.changes({ signal })) console.log(changes.length);
    */
-  changes(options: { readonly signal?: AbortSignal } = {}): AsyncGenerator<ChangeSet<S>, void, void> {
-    return iterateBatches<ChangeSet<S>>(this, options.signal);
+  changes(options: { readonly signal?: AbortSignal } = {}): AsyncGenerator<ChangeSet<M>, void, void> {
+    return iterateBatches<ChangeSet<M>>(this, options.signal);
   }
 
   /**
@@ -404,7 +409,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
     this.#loadedOnce = true;
     if (changes.length === 0 && !initial) return;
     // The cast is safe because `RowLayout` decodes each changed row with the row type of its table.
-    const made = createChangeSet(changes, initial) as unknown as ChangeSet<S>;
+    const made = createChangeSet(changes, initial) as unknown as ChangeSet<M>;
     this.#host.updated(made as unknown as ChangeSet);
     notifyListeners(this.#listeners, made);
   }

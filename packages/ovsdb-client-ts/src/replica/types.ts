@@ -1,6 +1,6 @@
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
-import type { ColumnName, TableName } from "../schema/infer.ts";
+import type { ColumnName, PartialSchema, TableName } from "../schema/infer.ts";
 import type { DatabaseSchema, OvsSchema, TableSchema } from "../schema/schema.ts";
 import type { OvsdbError } from "../support/errors.ts";
 import type { ChangeSet } from "./changes.ts";
@@ -9,6 +9,7 @@ import type { MonitorMethod, OutstandingRequest, ReloadRequest } from "./monitor
 
 /** Specifies which of a table's columns and rows to replicate. Default: all. */
 export interface TableRequest<C extends string = string> {
+  /** The columns to monitor. With a client schema, the type of the table's rows has only these columns. */
   readonly columns?: readonly C[];
   readonly where?: Where<C>;
   /**
@@ -22,6 +23,25 @@ export interface TableRequest<C extends string = string> {
 export type TableRequests<S extends OvsSchema> = {
   readonly [T in TableName<S>]?: TableRequest<ColumnName<S, T>>;
 };
+
+/** Rejects unknown table names and options in `R`, which the compiler accepts in an inferred type. */
+export type ExactRequests<S extends OvsSchema, R> = {
+  readonly [T in keyof R]: T extends TableName<S>
+    ? { readonly [K in keyof R[T]]: K extends keyof TableRequest ? unknown : never }
+    : never;
+};
+
+/** The part of the schema `S` that a replica with the requests `R` monitors. */
+export type MonitoredSchema<S extends OvsSchema, R> = PartialSchema<
+  S,
+  {
+    [T in keyof R as R[T] extends { readonly columns: unknown } ? T : never]: R[T] extends {
+      readonly columns: readonly (infer C)[];
+    }
+      ? C
+      : never;
+  }
+>;
 
 /** The new monitor conditions, keyed by table name. */
 export type WhereRequests<S extends OvsSchema> = { readonly [T in TableName<S>]?: Where<ColumnName<S, T>> };

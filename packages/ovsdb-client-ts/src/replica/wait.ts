@@ -1,4 +1,5 @@
 import type { OvsdbError } from "../support/errors.ts";
+import { UsageError } from "../support/errors.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import { waitFor } from "../support/wait.ts";
 
@@ -13,10 +14,21 @@ export interface ObservableReplica<C> {
   onStateChange(listener: (complete: boolean) => void): () => void;
 }
 
+/** The results of a predicate that continue a wait, apart from empty collections. */
+export type Falsy = undefined | null | false | "" | 0 | 0n;
+
+/** Checks whether a predicate's result ends the wait. The value of an empty column never does. */
+function isSatisfying<R>(result: R | Falsy): result is R {
+  if (result instanceof Promise) throw new UsageError("cannot wait: the predicate must be synchronous");
+  if (Array.isArray(result)) return result.length > 0;
+  if (result instanceof Map || result instanceof Set) return result.size > 0;
+  return Boolean(result);
+}
+
 /** Waits until a predicate on the replica succeeds. Implements `Replica.when`. */
 export function waitForPredicate<R>(
   replica: ObservableReplica<unknown>,
-  predicate: () => R | undefined | false,
+  predicate: () => R | Falsy,
   options: WaitOptions,
 ): Promise<R> {
   const { signal, timeout = 0 } = options;
@@ -30,7 +42,7 @@ export function waitForPredicate<R>(
           try {
             if (replica.ended !== null) throw replica.ended;
             const result = replica.complete ? predicate() : undefined;
-            if (result !== undefined && result !== false) resolve(result);
+            if (isSatisfying<R>(result)) resolve(result);
           } catch (error) {
             reject(error);
           }

@@ -88,6 +88,35 @@ export type Row<S extends OvsSchema, T extends TableName<S>> = {
   readonly _uuid: Uuid<T>;
 } & { readonly [C in ColumnName<S, T>]: ColumnValue<TypeOf<S, T, C>> };
 
+/**
+ * A schema in which some tables have fewer columns. `C` maps the name of each such table to the names of its
+ * remaining columns. Rows of this schema lack the columns that were not read, so the compiler rejects their use.
+ */
+export type PartialSchema<S extends OvsSchema, C> = [keyof C] extends [never]
+  ? S
+  : string extends TableName<S>
+    ? S
+    : {
+        readonly name: S["name"];
+        readonly version: S["version"];
+        readonly tables: {
+          readonly [T in TableName<S>]: T extends keyof C
+            ? { readonly columns: Pick<S["tables"][T]["columns"], C[T] & ColumnName<S, T>> }
+            : S["tables"][T];
+        };
+      };
+
+/** A row with only the columns `C`. */
+export type PartialRow<S extends OvsSchema, T extends TableName<S>, C extends string> =
+  ColumnName<S, T> extends C ? Row<S, T> : Pick<Row<S, T>, "_uuid" | (C & ColumnName<S, T>)>;
+
+/**
+ * A UUID argument for the table `T`. The argument must not widen `T` to a union with the UUID's own table.
+ * Without a client schema, any UUID is accepted.
+ */
+export type TableUuid<S extends OvsSchema, T extends string> =
+  Uuid<NoInfer<T>> | (string extends TableName<S> ? Uuid : never);
+
 /** Columns of a new row. Omitted columns get their default values. */
 export type Insert<S extends OvsSchema, T extends TableName<S>> = {
   readonly [C in ColumnName<S, T>]?: ColumnInput<TypeOf<S, T, C>>;

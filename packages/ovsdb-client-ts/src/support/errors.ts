@@ -2,6 +2,8 @@
  * Error classes. Each class extends `OvsdbError` and has a `code` property that identifies the kind of error.
  * Unlike `instanceof`, the `code` property also works across bundles. An aborted operation rejects with
  * `signal.reason` instead of an `OvsdbError`, as in the Node.js APIs.
+ *
+ * Each class sets `name` to a literal, because a minifier renames classes.
  */
 
 export interface OvsdbErrorOptions {
@@ -14,12 +16,13 @@ export interface OvsdbErrorOptions {
  *   try { await session.whenUp(); } catch (error) { if (error instanceof OvsdbError) console.error(error.code); }
  */
 export class OvsdbError extends Error {
+  override readonly name: string = "OvsdbError";
+  /** The kind of failure. Programs should test this value instead of the message. */
   readonly code: string;
 
   constructor(code: string, message: string, options: OvsdbErrorOptions = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
-    this.name = new.target.name;
   }
 }
 
@@ -49,6 +52,7 @@ function escapeControlCharacter(character: string): string {
  * property is the short text that Open vSwitch tools print in parentheses, e.g. "Connection refused".
  */
 export class ConnectionError extends OvsdbError {
+  override readonly name: string = "ConnectionError";
   readonly remote: string | null;
   readonly reason: string;
 
@@ -68,6 +72,7 @@ export interface ProtocolErrorOptions extends OvsdbErrorOptions {
  * the error message without the remote's name.
  */
 export class ProtocolError extends OvsdbError {
+  override readonly name: string = "ProtocolError";
   readonly remote: string | null;
   readonly reason: string;
 
@@ -84,6 +89,8 @@ export class ProtocolError extends OvsdbError {
 
 /** A schema is malformed, or data does not fit the schema. */
 export class SchemaError extends OvsdbError {
+  override readonly name: string = "SchemaError";
+
   constructor(message: string, options: OvsdbErrorOptions = {}) {
     super("schema", message, options);
   }
@@ -92,14 +99,18 @@ export class SchemaError extends OvsdbError {
 /**
  * The client connected but rejected the server, for example because the server lacks the database or is not
  * the leader. Open vSwitch tools print no reason in this case, so the text in `reason` is specific to this
- * package.
+ * package. The `code` is "connection", as for every `ConnectionError`.
  *
  * @example if (error instanceof UnsuitableServerError) console.error(`skipped ${error.remote}: ${error.reason}`);
  */
-export class UnsuitableServerError extends ConnectionError {}
+export class UnsuitableServerError extends ConnectionError {
+  override readonly name: string = "UnsuitableServerError";
+}
 
 /** An operation exceeded the caller's timeout. */
 export class TimeoutError extends OvsdbError {
+  override readonly name: string = "TimeoutError";
+
   constructor(message: string, options: OvsdbErrorOptions = {}) {
     super("timeout", sanitizeMessage(message), options);
   }
@@ -116,6 +127,7 @@ export interface ServerError {
  * cancelled transaction (§4.1.4).
  */
 export class RequestError extends OvsdbError implements ServerError {
+  override readonly name: string = "RequestError";
   readonly method: string;
   readonly error: string;
   readonly details: string | null;
@@ -144,9 +156,11 @@ export function isUnknownMethod(error: unknown): boolean {
 /**
  * The server rejected a transaction (RFC 7047 §4.1.3, §5.2). The `index` and `operation` properties identify
  * the failed operation. Both are null if the commit itself failed, e.g. because of a referential integrity
- * violation.
+ * violation. `error` is "row not found" if the transaction writes to a nonexistent row or adds a weak
+ * reference to one.
  */
 export class TransactionError extends OvsdbError implements ServerError {
+  override readonly name: string = "TransactionError";
   readonly error: string;
   readonly details: string | null;
   readonly index: number | null;
@@ -175,6 +189,8 @@ export class TransactionError extends OvsdbError implements ServerError {
 
 /** The caller used the API incorrectly, for example by writing to a transaction after its commit. */
 export class UsageError extends OvsdbError {
+  override readonly name: string = "UsageError";
+
   constructor(message: string) {
     super("usage", message);
   }
@@ -182,6 +198,7 @@ export class UsageError extends OvsdbError {
 
 /** Every attempt of `Replica.transact` conflicted with another write. Nothing was committed. */
 export class TransactionConflictError extends OvsdbError {
+  override readonly name: string = "TransactionConflictError";
   /** The number of times that the transaction was built. */
   readonly attempts: number;
 
@@ -196,6 +213,8 @@ export class TransactionConflictError extends OvsdbError {
 
 /** The session does not hold a lock that a transaction asserts. Nothing was committed. */
 export class LockNotHeldError extends OvsdbError {
+  override readonly name: string = "LockNotHeldError";
+
   constructor(database: string) {
     super("not-locked", `database ${database}: transaction failed: an asserted lock is not held`);
   }
@@ -214,6 +233,7 @@ export type CommitOutcome = "applied" | "notApplied" | "undetermined";
  * @example if (error instanceof UnknownOutcomeError) console.log(await error.resolve({ timeout: 5000 }));
  */
 export class UnknownOutcomeError extends OvsdbError {
+  override readonly name: string = "UnknownOutcomeError";
   /** Waits for a connection and queries the server to determine the outcome. `timeout` is in milliseconds. */
   readonly resolve: (options?: {
     readonly signal?: AbortSignal;

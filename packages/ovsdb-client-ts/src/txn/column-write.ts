@@ -7,7 +7,7 @@
  */
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { Datum } from "../schema/atom.ts";
-import { datumEquals } from "../schema/atom.ts";
+import { datumEquals, toElementMap } from "../schema/atom.ts";
 import type { ColumnSchema } from "../schema/schema.ts";
 import type { ArithmeticMutator } from "../wire/arithmetic.ts";
 import { applyMutator } from "../wire/arithmetic.ts";
@@ -84,6 +84,12 @@ export class ColumnWrite {
   get delta(): ElementChanges["net"] | null {
     const [step] = this.#steps;
     return this.#steps.length === 1 && step instanceof ElementChanges ? step.net : null;
+  }
+
+  /** The set elements or map pairs that the commit writes. */
+  get writtenElements(): Elements {
+    if (this.#replacement !== undefined) return toElementMap(this.#replacement);
+    return new Map(this.#steps.flatMap((step) => (step instanceof ElementChanges ? step.inserted : [])));
   }
 
   overwrite(value: Datum): void {

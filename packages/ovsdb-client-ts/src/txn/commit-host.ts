@@ -4,6 +4,7 @@ import type { Uuid } from "../schema/atom.ts";
 import type { OvsdbError } from "../support/errors.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import type { PendingRow } from "./pending-row.ts";
+import type { RequiredRow } from "./required-rows.ts";
 
 export interface CommitHost {
   readonly database: string;
@@ -36,6 +37,8 @@ export interface CommitHost {
 export interface TransactionPayload {
   /** The modified rows. */
   readonly rows: readonly PendingRow[];
+  /** The operations that check whether a row exists. Unlike other failed waits, theirs is not a conflict. */
+  readonly existenceChecks: ReadonlyMap<unknown, RequiredRow>;
   /** Number of trailing operations added with `Transaction.operation`. */
   readonly rawOperationCount: number;
   /**

@@ -22,6 +22,7 @@ import { withRemainingTimeout } from "../support/wait.ts";
 import type { CommitHost, CommitOptions, CommitStatus, TransactionPayload } from "./commit-host.ts";
 import { resolveOutcome } from "./outcome.ts";
 import type { PendingRow } from "./pending-row.ts";
+import { createRowNotFoundError } from "./required-rows.ts";
 
 /**
  * The result of a commit.
@@ -175,7 +176,7 @@ function parseTransactReply(reply: JsonValue, sent: CommitRequest): CommitResult
     const result = reply[index];
     if (!isJsonObject(result) || typeof result.error !== "string") continue;
     if (dryRun && index === operations.length && result.error === "aborted") break;
-    const failure = parseOperationError(result, index, operations);
+    const failure = parseOperationError(result, index, sent);
     return wasAlreadyCommitted(failure, payload) ? toAlreadyCommittedResult(failure, sent) : failure;
   }
   if (!dryRun && reply.length < operations.length)
@@ -214,12 +215,15 @@ function toAlreadyCommittedResult({ error }: Failure, { payload, operations }: C
 function parseOperationError(
   result: JsonObject,
   index: number,
-  operations: readonly JsonValue[],
+  { operations, payload }: CommitRequest,
 ): CommitResult {
   const operation = operations[index];
   const error = String(result.error);
   const details = typeof result.details === "string" ? result.details : null;
   if (error === "not owner") return { status: "notLocked" };
+  const missing = error === "timed out" ? payload.existenceChecks.get(operation) : undefined;
+  if (missing !== undefined)
+    return { status: "error", error: createRowNotFoundError(missing, { index, operation }) };
   if (error === "timed out" && isJsonObject(operation) && operation.timeout === 0) {
     return { status: "tryAgain", reason: `table ${String(operation.table)} changed after it was read` };
   }

@@ -106,6 +106,14 @@ export class ElementChanges {
     return this.#hasNoOpChange || [...this.#desired].some(([key, desired]) => this.#before(key) === desired);
   }
 
+  /** The elements or pairs that the commit inserts, with or without a condition. */
+  get inserted(): (readonly [Atom, Atom | null])[] {
+    const conditional = this.#conditional.flatMap(({ mutator, pairs }) =>
+      mutator === "insert" ? [...pairs] : [],
+    );
+    return [...conditional, ...this.net.added];
+  }
+
   /** The value after the changes; undefined if the original value is unknown. */
   get result(): Datum | undefined {
     if (this.#result !== undefined && this.#dirtyKeys.size > 0)

@@ -6,12 +6,14 @@
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import type { AnyRow } from "../replica/row-layout.ts";
 import type { Datum, Uuid } from "../schema/atom.ts";
+import { toElementMap } from "../schema/atom.ts";
 import type { DatumInput } from "../schema/infer.ts";
 import type { ColumnSchema, TableSchema } from "../schema/schema.ts";
 import { SchemaError } from "../support/errors.ts";
 import type { EncodeUuid } from "../wire/datum.ts";
 import { decodeDatum, defaultDatum, encodeDatum, encodeInput, normalizeDatum } from "../wire/datum.ts";
 import { ColumnWrite } from "./column-write.ts";
+import type { Elements } from "./element-changes.ts";
 
 export type RowKind = "insert" | "update" | "delete";
 
@@ -37,6 +39,8 @@ export interface PendingRowHost {
    * server. A write to an unmonitored column is never skipped as a no-op.
    */
   isMonitored(table: string, column: string): boolean;
+  /** Throws if the transaction must not replace the column in an existing row. By default, it may. */
+  checkReplaceable?(table: string, column: string): void;
 }
 
 /** The identity of a pending row, and the first write to it. */
@@ -127,6 +131,13 @@ export class PendingRow {
     return undefined;
   }
 
+  /** Returns the set elements or map pairs that the transaction writes to a column. Keeps `encoded` valid. */
+  getWrittenElements(column: ColumnSchema): Elements | undefined {
+    if (this.#encoded === null) return this.findWrite(column.name)?.writtenElements;
+    const json = this.#encoded[column.name];
+    return json === undefined ? undefined : toElementMap(decodeDatum(json, column));
+  }
+
   /**
    * Returns the object that records writes to a column. The object is created if necessary.
    *
@@ -145,6 +156,7 @@ export class PendingRow {
     for (const name of Object.keys(columns)) {
       const value = columns[name];
       if (value === undefined) continue;
+      if (this.kind === "update") this.#host.checkReplaceable?.(this.table.name, name);
       const write = this.findWrite(name) ?? this.#newWrite(name);
       write.overwrite(normalizeDatum(value, write.column));
     }

@@ -42,18 +42,18 @@ export type TransactResult<R> = Extract<CommitResult, { readonly status: "commit
 };
 
 /** The replica on which the attempts run. */
-export interface TransactHost<S extends OvsSchema> {
+export interface TransactHost<S extends OvsSchema, M extends OvsSchema> {
   readonly database: string;
   /** Waits until the client is connected and the replica is in sync. */
   ready(options: WaitOptions): Promise<unknown>;
   /** Waits until the replica contains the change that caused a conflict. */
   catchUp(options: WaitOptions): Promise<void>;
-  transaction(): Transaction<S>;
+  transaction(): Transaction<S, M>;
 }
 
-export async function transact<S extends OvsSchema, R>(
-  host: TransactHost<S>,
-  build: (txn: Transaction<S>) => R,
+export async function transact<S extends OvsSchema, M extends OvsSchema, R>(
+  host: TransactHost<S, M>,
+  build: (txn: Transaction<S, M>) => R,
   { maxAttempts = DEFAULT_MAX_ATTEMPTS, signal, timeout }: TransactOptions,
 ): Promise<TransactResult<R>> {
   if (!Number.isInteger(maxAttempts) || maxAttempts < 1)

@@ -19,10 +19,11 @@ import type {
   MapValue,
   Row,
   TableName,
+  TableUuid,
   Update,
 } from "../schema/infer.ts";
 import type { OvsSchema } from "../schema/schema.ts";
-import { OvsdbError, SchemaError } from "../support/errors.ts";
+import { SchemaError, UsageError } from "../support/errors.ts";
 import type { ArithmeticMutator } from "../wire/arithmetic.ts";
 import type { Condition } from "../wire/condition.ts";
 import type { EncodeUuid } from "../wire/datum.ts";
@@ -34,6 +35,8 @@ import { mutate, removeKeys, setKey } from "./mutation.ts";
 import { PendingIndex } from "./pending-index.ts";
 import type { ColumnInputs, PendingRowHost } from "./pending-row.ts";
 import { PendingRow } from "./pending-row.ts";
+import type { RequiredRow } from "./required-rows.ts";
+import { buildExistenceCheck, forEachNewWeakReference } from "./required-rows.ts";
 import { newUuid, rewriteUuids } from "./uuids.ts";
 import { buildWaitOperation } from "./wait-operation.ts";
 
@@ -45,13 +48,27 @@ export interface TransactionHost extends PendingRowHost {
   find(table: string, column: string, value: IndexKey): Iterable<AnyRow>;
   /** Returns the provisional UUID of a new row. Default: a random UUID. */
   createUuid?(): Uuid;
+  /** See `TransactionOptions.allowMissingReferences`. */
+  readonly allowMissingReferences?: boolean;
 }
 
-export class Transaction<S extends OvsSchema = OvsSchema> {
+/**
+ * A set of writes that are committed atomically.
+ *
+ * The compiler rejects a UUID of another table. At run time, a write to a row that is not in the replica makes
+ * the commit fail with "row not found" unless the server has the row in that table. So does a new weak
+ * reference to such a row.
+ *
+ * @typeParam S the client schema
+ * @typeParam M the part of the client schema that the transaction can read
+ */
+export class Transaction<S extends OvsSchema = OvsSchema, M extends OvsSchema = S> {
   readonly #host: TransactionHost;
   readonly #rows = new Map<Uuid, PendingRow>();
   /** The rows that have been written, in order and possibly with duplicates. */
   readonly #touched: PendingRow[] = [];
+  /** The table of each row that was inserted and then deleted. The server drops weak references to these rows. */
+  readonly #cancelledInserts = new Map<Uuid, string>();
   readonly #indexes = new Map<string, PendingIndex>();
   readonly #waits: JsonValue[] = [];
   /** The columns that have already been passed to `verify`, keyed by table and row. */
@@ -59,7 +76,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   readonly #locks = new Set<string>();
   readonly #comments: string[] = [];
   readonly #rawOperations: JsonObject[] = [];
-  #increment: { table: string; uuid: Uuid; column: string; force: boolean } | null = null;
+  #increment: { table: string; uuid: Uuid; column: string; force: boolean; isKnown: boolean } | null = null;
   #open = true;
 
   /**
@@ -82,13 +99,13 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   insert<T extends TableName<S>>(
     table: T,
     columns: Insert<S, T>,
-    options: { readonly uuid?: Uuid<T> } = {},
+    options: { readonly uuid?: TableUuid<S, T> } = {},
   ): Uuid<T> {
     this.#checkOpen();
-    const uuid: Uuid<T> = options.uuid ?? this.#host.createUuid?.() ?? newUuid();
+    const uuid = (options.uuid ?? this.#host.createUuid?.() ?? newUuid()) as Uuid<T>;
     if (!isUuid(uuid)) throw new SchemaError(`table ${table}: "${uuid}" is not a uuid`);
     if (this.#rows.has(uuid))
-      throw new OvsdbError("transaction", `table ${table}: row ${uuid} is already in this transaction`);
+      throw new UsageError(`table ${table}: row ${uuid} is already in this transaction`);
     const row = this.#createPendingRow(table, uuid, columns, options.uuid !== undefined);
     this.#rows.set(uuid, row);
     this.#touched.push(row);
@@ -100,10 +117,12 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
    * If another client deletes the row before the commit, the update is silently lost; use `verify` to detect
    * the deletion.
    *
-   * @throws SchemaError in the same cases as `insert`.
+   * @throws SchemaError in the same cases as `insert`, or if the transaction's replica does not monitor a
+   * column. Such a column reads as empty, so a value derived from it would erase the column's contents. Use
+   * `mutate`, `setKey` or `removeKey` to change it without reading it.
    * @example txn.update("Gateway", gw1, { hostname: "host1" });
    */
-  update<T extends TableName<S>>(table: T, uuid: Uuid<T>, columns: Update<S, T>): void {
+  update<T extends TableName<M>>(table: T, uuid: TableUuid<S, T>, columns: Update<M, T>): void {
     this.#getPendingRow(table, uuid).overwrite(columns);
   }
 
@@ -118,21 +137,21 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
    */
   mutate<T extends TableName<S>, C extends CollectionColumn<S, T>>(
     table: T,
-    uuid: Uuid<T>,
+    uuid: TableUuid<S, T>,
     column: C,
     mutator: "insert",
     value: InsertElements<S, T, C>,
   ): void;
   mutate<T extends TableName<S>, C extends CollectionColumn<S, T>>(
     table: T,
-    uuid: Uuid<T>,
+    uuid: TableUuid<S, T>,
     column: C,
     mutator: "delete",
     value: DeleteElements<S, T, C>,
   ): void;
   mutate<T extends TableName<S>>(
     table: T,
-    uuid: Uuid<T>,
+    uuid: TableUuid<S, T>,
     column: ColumnName<S, T>,
     mutator: ArithmeticMutator,
     value: Integer,
@@ -149,7 +168,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
    */
   setKey<T extends TableName<S>, C extends MapColumn<S, T>>(
     table: T,
-    uuid: Uuid<T>,
+    uuid: TableUuid<S, T>,
     column: C,
     key: MapKey<S, T, C>,
     value: MapValue<S, T, C>,
@@ -165,7 +184,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
    */
   removeKey<T extends TableName<S>, C extends MapColumn<S, T>>(
     table: T,
-    uuid: Uuid<T>,
+    uuid: TableUuid<S, T>,
     column: C,
     key: MapKey<S, T, C>,
   ): void {
@@ -178,10 +197,12 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
    * @throws SchemaError for a table that the server lacks.
    * @example txn.delete("Transit_Switch", ts);
    */
-  delete<T extends TableName<S>>(table: T, uuid: Uuid<T>): void {
+  delete<T extends TableName<S>>(table: T, uuid: TableUuid<S, T>): void {
     const row = this.#getPendingRow(table, uuid);
-    if (row.kind === "insert") this.#rows.delete(uuid);
-    else {
+    if (row.kind === "insert") {
+      this.#rows.delete(uuid);
+      this.#cancelledInserts.set(uuid, table);
+    } else {
       row.kind = "delete";
       row.writes.length = 0;
     }
@@ -203,9 +224,13 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
    * @throws SchemaError if the row is not in the replica or a column is not monitored.
    * @example txn.verify("Gateway", gw1, ["encaps"]);
    */
-  verify<T extends TableName<S>>(table: T, uuid: Uuid<T>, columns: readonly ColumnName<S, T>[]): void {
+  verify<T extends TableName<M>>(
+    table: T,
+    uuid: TableUuid<S, T>,
+    columns: readonly ColumnName<M, T>[],
+  ): void {
     this.#checkOpen();
-    if (this.#rows.get(uuid)?.kind === "insert") return;
+    if (this.#findPendingRow(table, uuid)?.kind === "insert") return;
     const schema = this.#host.table(table);
     const row = this.#host.row(table, uuid);
     if (row === undefined)
@@ -237,7 +262,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   verifySkippedWrites(): void {
     for (const row of this.#rows.values()) {
       if (row.kind === "update" && row.skippedColumns.length > 0)
-        this.verify<TableName<S>>(row.table.name, row.uuid as Uuid<TableName<S>>, row.skippedColumns);
+        this.verify<TableName<M>>(row.table.name, row.uuid as Uuid<TableName<M>>, row.skippedColumns);
     }
   }
 
@@ -264,21 +289,28 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   /**
    * Adds 1 to an integer column and returns the new value as `newValue` in the commit result. With `force:
    * false`, the column is incremented only if the transaction has other writes. A transaction can have at
-   * most one increment. If the row no longer exists, the commit succeeds without `newValue`.
+   * most one increment. If another client deletes a row of the replica before the commit, the commit succeeds
+   * without `newValue`.
    *
    * @throws SchemaError for a table or column that the server lacks.
    * @example txn.increment("NB_Global", nbGlobal, "nb_cfg");
    */
   increment<T extends TableName<S>>(
     table: T,
-    uuid: Uuid<T>,
+    uuid: TableUuid<S, T>,
     column: ColumnName<S, T>,
     options: { readonly force?: boolean } = {},
   ): void {
     this.#checkOpen();
     if (!this.#host.table(table).columns.has(column))
       throw new SchemaError(`table ${table} on the server has no column ${column}`);
-    this.#increment = { table, uuid, column, force: options.force ?? true };
+    this.#increment = {
+      table,
+      uuid,
+      column,
+      force: options.force ?? true,
+      isKnown: this.#isKnown({ table, uuid }),
+    };
   }
 
   /**
@@ -316,19 +348,21 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
    * replica.
    * @example txn.get("Transit_Switch", ts)?.other_config.get("subnet")
    */
-  get<T extends TableName<S>>(table: T, uuid: Uuid<T>): Row<S, T> | undefined {
+  get<T extends TableName<M>>(table: T, uuid: TableUuid<S, T>): Row<M, T> | undefined {
     const pending = this.#rows.get(uuid);
     const row =
       pending === undefined || pending.table.name !== table ? this.#host.row(table, uuid) : pending.result;
-    // The cast is safe because replicated rows and rows written by this transaction both match Row<S, T>.
-    return row as unknown as Row<S, T> | undefined;
+    // The cast is safe because replicated rows and rows written by this transaction both match Row<M, T>.
+    return row as unknown as Row<M, T> | undefined;
   }
 
   /**
    * Iterates over a table's rows with this transaction's writes applied.
+   *
+   * @throws SchemaError if the transaction's replica does not include the table.
    * @example const names = [...txn.rows("Transit_Switch")].map((ts) => ts.name);
    */
-  *rows<T extends TableName<S>>(table: T): IterableIterator<Row<S, T>> {
+  *rows<T extends TableName<M>>(table: T): IterableIterator<Row<M, T>> {
     for (const row of this.#host.rows(table)) {
       const seen = this.get<T>(table, row._uuid as Uuid<T>);
       if (seen !== undefined) yield seen;
@@ -344,14 +378,14 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
    * Finds rows by the value of a scalar or optional column, with this transaction's writes applied. Uses
    * indexes rather than a table scan.
    *
-   * @throws SchemaError for an unknown column.
+   * @throws SchemaError for an unknown column, or one that the transaction's replica does not monitor.
    * @example const [ts] = txn.find("Transit_Switch", "name", "ts1");
    */
-  *find<T extends TableName<S>>(
+  *find<T extends TableName<M>>(
     table: T,
-    column: ColumnName<S, T>,
+    column: ColumnName<M, T>,
     value: IndexKey,
-  ): IterableIterator<Row<S, T>> {
+  ): IterableIterator<Row<M, T>> {
     for (const { _uuid } of this.#host.find(table, column, value)) {
       const seen = this.#rows.has(_uuid) ? undefined : this.get<T>(table, _uuid as Uuid<T>);
       if (seen !== undefined) yield seen;
@@ -378,14 +412,19 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
    * @example console.log(stringifyJson(txn.operations()));
    */
   operations(): JsonValue[] {
-    return this.#buildOperations(this.#writtenRows(), false);
+    const rows = this.#writtenRows();
+    return this.#buildOperations(rows, this.#buildExistenceChecks(rows).keys(), false);
   }
 
   #isEmptyWith(rows: readonly PendingRow[]): boolean {
     return this.#increment?.force !== true && this.#rawOperations.length === 0 && rows.length === 0;
   }
 
-  #buildOperations(rows: readonly PendingRow[], uuids: boolean): JsonValue[] {
+  #buildOperations(
+    rows: readonly PendingRow[],
+    existenceChecks: Iterable<JsonValue>,
+    uuids: boolean,
+  ): JsonValue[] {
     if (this.#isEmptyWith(rows)) return [];
     const uuid: EncodeUuid = (one) => {
       const row = uuids ? undefined : this.#rows.get(one);
@@ -396,6 +435,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
     return [
       ...[...this.#locks].map((lock) => ({ op: "assert", lock })),
       ...this.#waits,
+      ...existenceChecks,
       ...writes,
       ...this.#incrementOperations(uuid),
       ...(this.#comments.length > 0 ? [{ op: "comment", comment: this.#comments.join("\n") }] : []),
@@ -419,12 +459,40 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
     this.#checkOpen();
     const rows = this.#writtenRows();
     this.#open = false;
-    const operations = (uuids: boolean) => this.#buildOperations(rows, uuids);
-    return this.#host.commit({ rows, rawOperationCount: this.#rawOperations.length, operations }, options);
+    const existenceChecks = this.#buildExistenceChecks(rows);
+    const operations = (uuids: boolean) => this.#buildOperations(rows, existenceChecks.keys(), uuids);
+    const rawOperationCount = this.#rawOperations.length;
+    return this.#host.commit({ rows, existenceChecks, rawOperationCount, operations }, options);
+  }
+
+  /** Checks whether the replica has the row or this transaction inserts it. */
+  #isKnown({ table, uuid }: RequiredRow): boolean {
+    const pending = this.#rows.get(uuid);
+    return (
+      (pending?.kind === "insert" && pending.table.name === table) ||
+      this.#host.row(table, uuid) !== undefined
+    );
+  }
+
+  /** Builds an existence check for each required row that is neither in the replica nor inserted. */
+  #buildExistenceChecks(rows: readonly PendingRow[]): Map<JsonValue, RequiredRow> {
+    const unknown = new Map<string, RequiredRow>();
+    const requireRow = ({ table, uuid }: RequiredRow) => unknown.set(`${table} ${uuid}`, { table, uuid });
+    const requireTarget = (target: RequiredRow) => {
+      if (!this.#isKnown(target) && this.#cancelledInserts.get(target.uuid) !== target.table)
+        requireRow(target);
+    };
+    for (const row of rows) {
+      if (row.kind !== "insert" && row.old === undefined)
+        requireRow({ table: row.table.name, uuid: row.uuid });
+      if (this.#host.allowMissingReferences !== true) forEachNewWeakReference(row, requireTarget);
+    }
+    if (this.#increment?.isKnown === false) requireRow(this.#increment);
+    return new Map([...unknown.values()].map((row) => [buildExistenceCheck(row), row]));
   }
 
   #checkOpen(): void {
-    if (!this.#open) throw new OvsdbError("transaction", "transaction already committed; create a new one");
+    if (!this.#open) throw new UsageError("transaction already committed; create a new one");
   }
 
   #createPendingRow(
@@ -442,11 +510,18 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
     });
   }
 
+  /** @throws SchemaError if the transaction has used the UUID for another table. */
+  #findPendingRow(table: string, uuid: Uuid): PendingRow | undefined {
+    const row = this.#rows.get(uuid);
+    if (row === undefined || row.table.name === table) return row;
+    throw new SchemaError(`table ${table}: row ${uuid} belongs to table ${row.table.name}`);
+  }
+
   #getPendingRow(table: string, uuid: Uuid): PendingRow {
     this.#checkOpen();
-    const known = this.#rows.get(uuid);
+    const known = this.#findPendingRow(table, uuid);
     if (known?.kind === "delete")
-      throw new OvsdbError("transaction", `table ${table}: row ${uuid} was deleted in this transaction`);
+      throw new UsageError(`table ${table}: row ${uuid} was deleted in this transaction`);
     const row = known ?? this.#createPendingRow(table, uuid, null);
     this.#rows.set(uuid, row);
     this.#touched.push(row);

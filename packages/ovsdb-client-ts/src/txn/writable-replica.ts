@@ -1,11 +1,12 @@
 /** Adds transactions to a replica. The transactions can read the replica's rows. */
 
 import { ReadReplica } from "../replica/replica.ts";
+import type { TableStore } from "../replica/table.ts";
 import type { ReplicaHost, ReplicaOptions, TableRequests } from "../replica/types.ts";
 import type { Uuid } from "../schema/atom.ts";
 import type { OvsSchema } from "../schema/schema.ts";
 import { monotonicNow } from "../support/clock.ts";
-import { ConnectionError, OvsdbError } from "../support/errors.ts";
+import { ConnectionError, SchemaError, UsageError } from "../support/errors.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import { withRemainingTimeout } from "../support/wait.ts";
 import type { CommitResult } from "./commit.ts";
@@ -33,7 +34,28 @@ export type TransactionLink = Pick<TransactionHost, "table" | "rowSchema"> &
     ready(options: WaitOptions): Promise<void>;
   };
 
-export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
+/** Options of `Replica.transaction`. */
+export interface TransactionOptions {
+  /**
+   * Makes `commit` close the replica before sending the transaction, even if the commit later fails. The
+   * server then sends no update notification for the changes. This saves about 20% of the time for a large
+   * transaction.
+   */
+  readonly closeReplica?: boolean;
+  /**
+   * Lets the server drop a new weak reference to a nonexistent row (RFC 7047 §3.2), as Open vSwitch's tools
+   * do. By default, the commit fails with "row not found".
+   */
+  readonly allowMissingReferences?: boolean;
+}
+
+/**
+ * A live in-memory cache of selected tables, with transactions.
+ *
+ * @typeParam S the client schema
+ * @typeParam M the part of the client schema that the replica monitors
+ */
+export class Replica<S extends OvsSchema = OvsSchema, M extends OvsSchema = S> extends ReadReplica<S, M> {
   readonly #link: TransactionLink;
   readonly #readOnly: boolean;
 
@@ -64,8 +86,11 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
    * @example
    *   const { value: uuid } = await replica.transact((txn) => txn.insert("Transit_Switch", { name: "ts1" }));
    */
-  transact<R>(build: (txn: Transaction<S>) => R, options: TransactOptions = {}): Promise<TransactResult<R>> {
-    const host: TransactHost<S> = {
+  transact<R>(
+    build: (txn: Transaction<S, M>) => R,
+    options: TransactOptions = {},
+  ): Promise<TransactResult<R>> {
+    const host: TransactHost<S, M> = {
       database: this.database,
       ready: async (wait) => {
         const startedAt = monotonicNow();
@@ -91,19 +116,16 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
    * applied. To avoid acting on stale data, the transaction commits only while the replica is in sync with
    * the server.
    *
-   * If `closeReplica` is set, `commit` closes the replica before sending the transaction, even if the commit
-   * later fails. The server then sends no update notification for the changes. This saves about 20% of the
-   * time for a large transaction.
+   * Unlike `transact`, this method leaves failures and retries to the caller.
    *
-   * @throws OvsdbError if the replica is `readOnly`.
+   * @throws UsageError if the replica is `readOnly`.
    * @example
    *   const txn = replica.transaction();
    *   txn.insert("Transit_Switch", { name: "ts1" });
    *   const result = await txn.commit();
    */
-  transaction({ closeReplica = false }: { readonly closeReplica?: boolean } = {}): Transaction<S> {
-    if (this.#readOnly)
-      throw new OvsdbError("transaction", `the replica of database ${this.database} is read-only`);
+  transaction({ closeReplica = false, allowMissingReferences }: TransactionOptions = {}): Transaction<S, M> {
+    if (this.#readOnly) throw new UsageError(`the replica of database ${this.database} is read-only`);
     const { database, table, rowSchema, ended, committed } = this.#link;
     const host: CommitHost = {
       database,
@@ -118,7 +140,7 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
       trackInserts: () => this.#trackInserts(),
       ended,
     };
-    return new Transaction<S>({
+    return new Transaction<S, M>({
       table,
       rowSchema,
       commit: async (...work) => {
@@ -137,10 +159,37 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
         return result;
       },
       row: (table, uuid) => this.store(table)?.get(uuid),
-      rows: (table) => this.store(table) ?? [],
-      find: (table, column, value) => this.store(table)?.index([column]).find(value) ?? [],
+      rows: (table) => this.#getReadableTable(table) ?? [],
+      find: (table, column, value) => {
+        const store = this.#getReadableTable(table);
+        if (store?.exists !== true) return [];
+        this.#requireMonitored(table, column, "search");
+        return store.index([column]).find(value);
+      },
       isMonitored: (table, column) => this.store(table)?.has(column) === true,
+      checkReplaceable: (table, column) => this.#requireMonitored(table, column, "replace"),
+      allowMissingReferences,
     });
+  }
+
+  /**
+   * Returns a table for a transaction to search, or undefined if the database has no such table.
+   *
+   * @throws SchemaError if the table is not replicated, because it would appear to be empty.
+   */
+  #getReadableTable(name: string): TableStore | undefined {
+    const store = this.store(name);
+    if (store === undefined && this.tableSchema(name).columns.size > 0)
+      throw new SchemaError(`the replica of database ${this.database} does not include table ${name}`);
+    return store;
+  }
+
+  /** @throws SchemaError if the server has the column but the replica does not, so that it appears to be empty. */
+  #requireMonitored(table: string, column: string, action: "search" | "replace"): void {
+    if (this.store(table)?.has(column) === true || !this.#link.table(table).columns.has(column)) return;
+    throw new SchemaError(
+      `table ${table}: cannot ${action} column ${column}: not monitored; add the column to the replica`,
+    );
   }
 
   #closeAndCommit(work: TransactionPayload, options: CommitOptions): Promise<CommitResult> {

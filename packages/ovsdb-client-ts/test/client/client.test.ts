@@ -113,6 +113,35 @@ describe("connect", () => {
 });
 
 describe("close", () => {
+  test.each([false, true])(
+    "the end of an await using block rejects pending waits (readFrom: %s)",
+    async (relayed) => {
+      const mute = await proxy();
+      let settled: Promise<unknown>;
+      {
+        await using client = new OvsdbClient({
+          remotes: mute.remote,
+          readFrom: relayed ? mute.remote : undefined,
+          schema: zoo,
+        });
+        mute.stall();
+        client.start();
+        const replica = client.replica({ Cage: {} });
+        const waits = [
+          client.ready(),
+          client.select("Cage"),
+          client.lock("a").acquire(),
+          replica.synced(),
+          replica.transact(() => undefined),
+        ];
+        settled = Promise.all(
+          waits.map((wait) => expect(wait).rejects.toMatchObject({ code: "connection" })),
+        );
+      }
+      await settled;
+    },
+  );
+
   test("settles all pending promises", async () => {
     const mute = await proxy();
     const client = await connect(mute.remote);
@@ -125,6 +154,9 @@ describe("close", () => {
       replica.when(() => false),
       loading.synced(),
       client.lock("a").steal(),
+      client.lock("c").acquire(),
+      client.sync(),
+      loading.transact(() => undefined),
     ];
     const settled = Promise.all(waits.map((wait) => expect(wait).rejects.toThrow(/closed/)));
     const txn = replica.transaction();

@@ -184,7 +184,7 @@ const cases: readonly Case[] = [
       txn.insert("Cage", { label: setup.label, few: ["f"], nick: "n" });
       expect((await txn.commit()).status).toBe("committed");
       const rows = await client.select("Cage", { where: [["label", "==", setup.label]], columns: ["nick"] });
-      expect(rows.map(({ nick, label }) => [nick, label])).toEqual([["n", ""]]);
+      expect(rows).toMatchObject([{ nick: "n", label: "" }]);
     },
   },
   {

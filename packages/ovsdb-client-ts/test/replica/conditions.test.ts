@@ -262,7 +262,8 @@ describe("columns used by conditions are monitored", () => {
       expect(asked).toEqual([["label", "number"]]);
       const cages = replica.table("Cage");
       expect(cages.size).toBe(3);
-      expect([...cages].map(({ number }) => number)).toEqual([0, 0, 0]);
+      expect([...cages]).toMatchObject([{ number: 0 }, { number: 0 }, { number: 0 }]);
+      // @ts-expect-error the column was not requested
       expect(cages.has("number")).toBe(false);
       // The replica monitors this column only to evaluate a condition. A change to the column is not reported
       // unless the row stops matching the condition.

@@ -40,7 +40,7 @@ test.each(["dump", "update"])(
     if (kind === "update") await fill();
     expect(batches).toEqual([NUMBERS.length]);
     expect(sorted(whole.table("Cage"))).toEqual(NUMBERS);
-    expect(sorted(labels.table("Cage"))).toEqual(NUMBERS.map(() => 0));
+    expect([...labels.table("Cage")]).toMatchObject(NUMBERS.map(() => ({ number: 0 })));
     for (const { _uuid, label } of whole.table("Cage"))
       expect(labels.table("Cage").get(_uuid)?.label).toBe(label);
   },

@@ -173,7 +173,8 @@ describe("contents", () => {
     const client = await OvsdbClient.connect({ remotes: server.remote, schema: wider });
     onTestFinished(() => client.close());
     const replica = await client.replica({ Cage: { columns: ["label"] }, Moat: {} }).synced();
-    expect([...replica.table("Cage")].map(({ label, number }) => [label, number])).toEqual([["x", 0]]);
+    expect([...replica.table("Cage")]).toMatchObject([{ label: "x", number: 0 }]);
+    // @ts-expect-error the column was not requested
     expect(replica.table("Cage").has("number")).toBe(false);
     expect(replica.table("Moat").exists).toBe(false);
     expect(client.has("Moat")).toBe(false);

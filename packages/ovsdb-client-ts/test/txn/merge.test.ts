@@ -3,7 +3,7 @@
 // before the commit.
 
 import fc from "fast-check";
-import type { Replica, Transaction, Uuid } from "ovsdb-client-ts";
+import type { Replica, TableRequests, Transaction, Uuid } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Server } from "../fixtures/index.ts";
@@ -19,7 +19,8 @@ beforeAll(async () => {
   server = await startStandalone({ schema: zoo });
   client = await OvsdbClient.connect({ remotes: server.remote, schema: zoo });
   replica = await client.replica({ Cage: {} }).synced();
-  narrow = await client.replica({ Cage: { columns: ["label"] } }).synced();
+  const requests: TableRequests<Zoo> = { Cage: { columns: ["label"] } };
+  narrow = await client.replica(requests).synced();
 });
 afterAll(async () => {
   await client.close();
@@ -167,12 +168,18 @@ const contents = (uuid: string) => {
 
 describe.each([
   { what: "a replicated row", begin: () => replica.transaction() },
-  { what: "a row with some monitored columns", begin: () => narrow.transaction() },
+  {
+    what: "a row with some monitored columns",
+    begin: () => narrow.transaction(),
+    rejected: /^(strings|nick|options) :=/,
+  },
   { what: "a row without a replica", begin: () => client.transaction() },
-])("$what", ({ what, begin }) => {
+])("$what", ({ what, begin, rejected }) => {
+  const updates = steps.map((list) => list.filter(({ name }) => rejected?.test(name) !== true));
+
   test("merged updates have the same result as separate ones", async () => {
     await fc.assert(
-      fc.asyncProperty(start, steps, async (row, list) => {
+      fc.asyncProperty(start, updates, async (row, list) => {
         const insert = { op: "insert", table: "Cage", row: { few: "f", ...row } };
         const [one, other] = (await raw(insert, insert)) as [Uuid<"Cage">, Uuid<"Cage">];
         const where = [["_uuid", "==", ["uuid", one]]];

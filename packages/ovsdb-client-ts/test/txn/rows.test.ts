@@ -395,9 +395,8 @@ describe("a client schema that differs from the server's", () => {
     expect((await txn.commit()).status).toBe("committed");
     await replica.when((r) => r.table("Cage").get(uuid)?.nick === "m");
     expect(() => copy.transaction().insert("Cage", { future: { a: "b" } })).toThrow(/has no column future/);
-    expect(() => copy.transaction().update("Cage", uuid, { weight: "heavy" })).toThrow(
-      /not a value of type real/,
-    );
+    expect(() => copy.transaction().insert("Cage", { weight: "heavy" })).toThrow(/not a value of type real/);
+    expect(() => copy.transaction().update("Cage", uuid, { weight: "heavy" })).toThrow(/not monitored/);
     const both = copy.transaction();
     both.update("Cage", uuid, { nick: ["a", "b"] });
     expect((await both.commit()).status).toBe("error");

@@ -121,17 +121,12 @@ describe("writing", () => {
     expect(await txn.commit()).toEqual({ status: "unchanged" });
   });
 
-  test("an unmonitored column is written even with its default value", async () => {
+  test("a transaction without a replica writes a column even with its default value", async () => {
     const uuid = await makeCage({ label: "a", number: 3 });
-    const narrow = await client.replica({ Cage: { columns: ["label"] } }).synced();
-    const txn = narrow.transaction();
+    const txn = client.transaction();
     txn.update("Cage", uuid, { number: 0 });
-    txn.setKey("Cage", uuid, "options", "k", "2");
     expect((await txn.commit()).status).toBe("committed");
     await replica.when((r) => r.table("Cage").get(uuid)?.number === 0);
-    expect(() => narrow.transaction().verify("Cage", uuid, ["number"])).toThrow(
-      /cannot verify column number/,
-    );
   });
 
   test("operations on one row are merged and preserve other clients' elements", async () => {

@@ -83,7 +83,7 @@ async function executeWithReplica(
       const attempt = new TransactionAttempt(
         line,
         client.serverSchema,
-        replica.transaction({ closeReplica: last }),
+        replica.transaction({ closeReplica: last, allowMissingReferences: true }),
       );
       if (attempt.execute() === "wait") {
         await waitForReplicaChange(replica);
