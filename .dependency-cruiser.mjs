@@ -46,7 +46,7 @@ function packages(...names) {
 }
 
 const CLIENT = "packages/ovsdb-client-ts/src";
-const CLIENT_API = `${CLIENT}/index\\.ts`;
+const CLIENT_API = `${CLIENT}/(internal/)?index\\.ts`;
 
 export default {
   allowedSeverity: "error",
@@ -61,9 +61,9 @@ export default {
       ["txn"],
       ["relays", "memory"],
     ]),
-    // The `generate` and `testing` directories are separate entry points of the client package, so they may
-    // import any client module.
-    allow(`${CLIENT}/(generate|testing)/`, `${CLIENT}/`),
+    // The `generate`, `internal` and `testing` directories are separate entry points of the client package, so
+    // they may import any client module.
+    allow(`${CLIENT}/(generate|internal|testing)/`, `${CLIENT}/`),
 
     ...layered("src/core", [["util", "net", "schema"], ["model"], ["connection"], ["sync"]]),
     allow("src/core/", CLIENT_API),

@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import type { Socket } from "node:net";
 import { connect } from "node:net";
-import { Connection, RequestError } from "ovsdb-client-ts";
+import { RequestError } from "ovsdb-client-ts";
+import { Connection } from "ovsdb-client-ts/internal";
 import { ProblemError } from "#core/util/problem";
 import { getOvsRunPath } from "./local-gateway.ts";
 import { encodeHandshake, encodeMessage, MESSAGE_TYPES, OPENFLOW_HEADER_BYTES } from "./openflow.ts";

@@ -12,7 +12,7 @@ import { execFile, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
-import { onAbort } from "ovsdb-client-ts";
+import { onAbort } from "ovsdb-client-ts/internal";
 import type { RecordedProcess } from "./directory.ts";
 import { recordProcess } from "./directory.ts";
 import { SandboxError } from "./error.ts";

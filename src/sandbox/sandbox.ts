@@ -4,7 +4,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
-import { onAbort } from "ovsdb-client-ts";
+import { onAbort } from "ovsdb-client-ts/internal";
 import { formatDatabaseFile } from "ovsdb-client-ts/testing";
 import { extendSchema } from "#core/model/rbac/index";
 import { ADVERTISE_OPTION, LEARN_OPTION } from "#core/schema/keys/index";

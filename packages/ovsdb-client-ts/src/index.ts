@@ -12,11 +12,7 @@ export type {
   TransactMessage,
   UpdateMessage,
 } from "./client-diagnostics.ts";
-export { Connection, type RequestOptions } from "./jsonrpc/connection.ts";
-export { Framer, type FramerOptions } from "./jsonrpc/framer.ts";
-export { isJsonObject, type JsonObject, type JsonValue, parseJson, stringifyJson } from "./jsonrpc/json.ts";
-export type { PartialMessage, PartialMessageReader } from "./jsonrpc/partial-json-builder.ts";
-export { getPeerCertificates } from "./jsonrpc/peer-certificates.ts";
+export { type JsonObject, type JsonValue, parseJson, stringifyJson } from "./jsonrpc/json.ts";
 export type { RowEdit } from "./memory/apply-edits.ts";
 export { type CopySource, MemoryDatabase } from "./memory/memory-database.ts";
 export type { ReplicationSource } from "./relays/relay-manager.ts";
@@ -37,34 +33,57 @@ export type {
   TableRequests,
   WhereRequests,
 } from "./replica/types.ts";
-export * from "./schema/atom.ts";
+export { type Atom, type Datum, datumEquals, type Integer, isUuid, type Uuid } from "./schema/atom.ts";
 export type * from "./schema/infer.ts";
-export * from "./schema/schema.ts";
+export type {
+  AtomicType,
+  BaseType,
+  ColumnKind,
+  ColumnSchema,
+  DatabaseSchema,
+  OvsBaseType,
+  OvsColumn,
+  OvsSchema,
+  OvsTable,
+  OvsType,
+  ParseSchemaOptions,
+  TableSchema,
+} from "./schema/schema.ts";
+export { parseSchema } from "./schema/schema.ts";
 export type { Lock } from "./session/locks.ts";
 export type { DatabaseStatus } from "./session/server-check.ts";
-export { Session } from "./session/session.ts";
+export type { Session } from "./session/session.ts";
 export type {
   Log,
   LogLevel,
   LogModule,
   SessionOptions,
-  SessionParticipant,
   SessionRequestOptions,
   SessionState,
 } from "./session/types.ts";
-export { onAbort } from "./support/abort.ts";
-export * from "./support/errors.ts";
-export { type WaitOptions, type WaitSource, waitFor } from "./support/wait.ts";
-export type { RemoteCommands } from "./transport/command.ts";
-export { type ConnectOptions, fetchPeerCertificates } from "./transport/connect.ts";
 export {
-  type ActiveRemote,
-  formatRemote,
-  type PassiveRemote,
-  parseRemotes,
-  type Remote,
-} from "./transport/remote.ts";
-export { checkCredentials, type TlsOptions } from "./transport/tls.ts";
+  type CommitOutcome,
+  ConnectionError,
+  type ConnectionErrorOptions,
+  LockNotHeldError,
+  OvsdbError,
+  type OvsdbErrorOptions,
+  ProtocolError,
+  type ProtocolErrorOptions,
+  RequestError,
+  SchemaError,
+  type ServerError,
+  TimeoutError,
+  TransactionConflictError,
+  TransactionError,
+  UnknownOutcomeError,
+  UnsuitableServerError,
+  UsageError,
+} from "./support/errors.ts";
+export type { WaitOptions } from "./support/wait.ts";
+export type { RemoteCommands } from "./transport/command.ts";
+export type { ConnectOptions } from "./transport/connect.ts";
+export type { TlsOptions } from "./transport/tls.ts";
 export type { CommitResult } from "./txn/commit.ts";
 export type { CommitOptions, CommitStatus, SentTransaction } from "./txn/commit-host.ts";
 export type { TransactOptions, TransactResult } from "./txn/transact.ts";
@@ -72,4 +91,4 @@ export type { Transaction } from "./txn/transaction.ts";
 export type { Replica, TransactionOptions } from "./txn/writable-replica.ts";
 export type { ArithmeticMutator } from "./wire/arithmetic.ts";
 export type { Condition, ConditionFunction } from "./wire/condition.ts";
-export { decodeDatum, type EncodeUuid, encodeDatum, normalizeDatum } from "./wire/datum.ts";
+export { decodeDatum, type EncodeUuid, encodeDatum } from "./wire/datum.ts";

@@ -1,7 +1,8 @@
 /** Compares the contents of the IC databases that no resource describes: undeclared columns and server settings. */
 
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
-import { isJsonObject, parseConstantSchema, stringifyJson } from "ovsdb-client-ts";
+import { stringifyJson } from "ovsdb-client-ts";
+import { isJsonObject, parseConstantSchema } from "ovsdb-client-ts/internal";
 import { IC_DATABASES, SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import type { DatabaseDump } from "#deployment/state/database-dump";
 import { isDatabaseDump } from "#deployment/state/database-dump";

@@ -3,7 +3,7 @@
  * collects the prefixes exactly as they are stored in the databases, and the second pass reads only the
  * matching rows.
  */
-import { isJsonObject } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import { networkKey } from "#core/model/index";
 import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import { ROUTE_QUOTA } from "#core/sync/reconcilers/index";

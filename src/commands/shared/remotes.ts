@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import type { TlsOptions } from "ovsdb-client-ts";
-import { checkCredentials, formatRemote, parseRemotes } from "ovsdb-client-ts";
+import { checkCredentials, formatRemote, parseRemotes } from "ovsdb-client-ts/internal";
 
 /** Resolves relative socket paths in `remotes` against `directory`. */
 export function resolveRemotePaths(remotes: string, directory: string): string {

@@ -1,20 +1,8 @@
 /** The control connection to one server. It carries the server's status, locks and small requests. */
-import type {
-  Connection,
-  DatabaseStatus,
-  JsonObject,
-  JsonValue,
-  OvsSchema,
-  SessionOptions,
-} from "ovsdb-client-ts";
-import {
-  ConnectionError,
-  formatRemote,
-  isJsonObject,
-  OvsdbClient,
-  OvsdbError,
-  parseRemotes,
-} from "ovsdb-client-ts";
+import type { DatabaseStatus, JsonObject, JsonValue, OvsSchema, SessionOptions } from "ovsdb-client-ts";
+import { ConnectionError, OvsdbClient, OvsdbError } from "ovsdb-client-ts";
+import type { Connection } from "ovsdb-client-ts/internal";
+import { formatRemote, isJsonObject, parseRemotes } from "ovsdb-client-ts/internal";
 import type { DatabaseName } from "../model/index.ts";
 import { IC_GLOBAL_TABLES } from "../model/index.ts";
 import { PROBE_SCHEMAS } from "./probe-schemas.ts";

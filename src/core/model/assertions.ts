@@ -1,7 +1,8 @@
 /** The assertions that manifests store in `Transit_Switch.external_ids`. Any client of IC-NB can write them. */
 
 import type { JsonValue } from "ovsdb-client-ts";
-import { isJsonObject, parseJson } from "ovsdb-client-ts";
+import { parseJson } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import { parsePrefix } from "../net/prefix.ts";
 import { memoizeByIdentity } from "./memoize.ts";
 

@@ -1,6 +1,6 @@
 /** Keys of work items and indexes. */
 import type { Uuid } from "ovsdb-client-ts";
-import { toUuid } from "ovsdb-client-ts";
+import { toUuid } from "ovsdb-client-ts/internal";
 import {
   canonicalizePrefix,
   clearHostBits,

@@ -2,7 +2,7 @@
  * Functions that look up a router's rows by network. Other functions in this file look up the IC-SB routes on
  * a router's transit switches.
  */
-import { setHas } from "ovsdb-client-ts";
+import { setHas } from "ovsdb-client-ts/internal";
 import { listVipPrefixes } from "../net/vips.ts";
 import type { Route } from "../schema/ic-sb.ts";
 import type {

@@ -1,6 +1,7 @@
 /** Helpers for inspecting row changes in watches. */
 import type { Atom, Datum } from "ovsdb-client-ts";
-import { compareAtoms, datumEquals } from "ovsdb-client-ts";
+import { datumEquals } from "ovsdb-client-ts";
+import { compareAtoms } from "ovsdb-client-ts/internal";
 import type { ColumnKey } from "../schema/keys/index.ts";
 import type { DatabaseName, RowOf, TableOf } from "./databases.ts";
 

@@ -1,6 +1,6 @@
 /** Looks up switch ports, their peers and their addresses. */
 
-import { setHas } from "ovsdb-client-ts";
+import { setHas } from "ovsdb-client-ts/internal";
 import { hostKey, hostKeys } from "../net/port-addresses.ts";
 import { ROUTER_PORT_OPTION } from "../schema/keys/index.ts";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";

@@ -7,7 +7,8 @@ import type {
   TableRequests,
   Where,
 } from "ovsdb-client-ts";
-import { isJsonObject, OvsdbError, waitFor } from "ovsdb-client-ts";
+import { OvsdbError } from "ovsdb-client-ts";
+import { isJsonObject, waitFor } from "ovsdb-client-ts/internal";
 import { findSplitError } from "#core/connection/cluster-guard";
 import type { ConnectionPool, DeploymentClients } from "#core/connection/connection-pool";
 import type { DatabaseServers, ProbeLimits } from "#core/connection/database-servers";

@@ -1,5 +1,5 @@
 import type { Uuid } from "ovsdb-client-ts";
-import { onAbort } from "ovsdb-client-ts";
+import { onAbort } from "ovsdb-client-ts/internal";
 import type { DeploymentClients } from "#core/connection/connection-pool";
 import type { ChangedRowIds } from "../state/database-id.ts";
 import type { DeploymentLookups } from "../state/row-lookups.ts";

@@ -6,13 +6,8 @@ import type {
   OvsSchema,
   TlsOptions,
 } from "ovsdb-client-ts";
-import {
-  ConnectionError,
-  isJsonObject,
-  OvsdbError,
-  ProtocolError,
-  parseConstantSchema,
-} from "ovsdb-client-ts";
+import { ConnectionError, OvsdbError, ProtocolError } from "ovsdb-client-ts";
+import { isJsonObject, parseConstantSchema } from "ovsdb-client-ts/internal";
 import { describeSplit, groupServers } from "#core/connection/cluster-split";
 import type { PoolLimits } from "#core/connection/connection-pool";
 import { withPool } from "#core/connection/connection-pool";

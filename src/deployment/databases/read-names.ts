@@ -1,6 +1,6 @@
 /** Reads the names in one table without loading the rest of the database. */
 import type { OvsdbClient } from "ovsdb-client-ts";
-import { isJsonObject } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import type { Schemas } from "#core/model/index";
 import { isDatabaseDump } from "../state/database-dump.ts";

@@ -1,6 +1,7 @@
 /** Probes that use only OVSDB locks, and therefore write nothing. */
 import type { Session } from "ovsdb-client-ts";
-import { ConnectionError, isJsonObject, ProtocolError, RequestError } from "ovsdb-client-ts";
+import { ConnectionError, ProtocolError, RequestError } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import type { ProbeLimits } from "#core/connection/database-servers";
 import type { ChallengeLocks } from "#core/model/liveness-protocol";
 import { LeaderError } from "./leader-client.ts";

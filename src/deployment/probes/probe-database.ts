@@ -1,7 +1,8 @@
 /** Probes one IC database. */
 import { randomUUID } from "node:crypto";
 import type { JsonObject, JsonValue, Session } from "ovsdb-client-ts";
-import { isJsonObject, TimeoutError } from "ovsdb-client-ts";
+import { TimeoutError } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
 import { assessDatabase } from "#core/connection/database-liveness";
 import type { DatabaseServers, ProbeLimits } from "#core/connection/database-servers";

@@ -4,8 +4,9 @@
  */
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
-import type { Connection, TlsOptions } from "ovsdb-client-ts";
-import { fetchPeerCertificates, getPeerCertificates } from "ovsdb-client-ts";
+import type { TlsOptions } from "ovsdb-client-ts";
+import type { Connection } from "ovsdb-client-ts/internal";
+import { fetchPeerCertificates, getPeerCertificates } from "ovsdb-client-ts/internal";
 import type { DatabaseServers, ProbeLimits } from "#core/connection/database-servers";
 import type { ServerConnection } from "#core/connection/server-connection";
 import { findSchemaVersion, getFirstRow } from "#core/connection/server-connection";

@@ -1,6 +1,7 @@
 /** The sequence numbers with which ovn-northd, gateways and controllers acknowledge changes (ovn-nb(5)). */
 import type { OvsdbClient, OvsSchema } from "ovsdb-client-ts";
-import { isJsonObject, OvsdbError } from "ovsdb-client-ts";
+import { OvsdbError } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import type { PoolLimits } from "#core/connection/connection-pool";
 import type { ProbeLimits } from "#core/connection/database-servers";

@@ -10,7 +10,7 @@
  */
 
 import type { AnyRow } from "ovsdb-client-ts";
-import { parseConstantSchema } from "ovsdb-client-ts";
+import { parseConstantSchema } from "ovsdb-client-ts/internal";
 import { listStoredAssertions, splitEnd } from "#core/model/assertions";
 import type { DatabaseName, TableOf } from "#core/model/index";
 import { findRoutersByName, isLearnedRoute, joinKey, listReservations, SCHEMAS } from "#core/model/index";

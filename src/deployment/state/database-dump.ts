@@ -1,5 +1,6 @@
 import type { JsonObject, JsonValue, OvsSchema } from "ovsdb-client-ts";
-import { isJsonObject, MemoryDatabase, parseConstantSchema } from "ovsdb-client-ts";
+import { MemoryDatabase } from "ovsdb-client-ts";
+import { isJsonObject, parseConstantSchema } from "ovsdb-client-ts/internal";
 import type { ProbeReport, ServerState } from "#core/connection/server-status";
 import type { DatabaseName } from "#core/model/index";
 import { DATABASE_LABELS } from "#core/model/index";

@@ -1,6 +1,7 @@
 /** JSON encoding of database dumps in snapshots. */
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
-import { isJsonObject, parseJson } from "ovsdb-client-ts";
+import { parseJson } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
 import type {

@@ -1,5 +1,6 @@
 import type { JsonObject, JsonValue, OvsSchema } from "ovsdb-client-ts";
-import { isJsonObject, MemoryDatabase, parseConstantSchema } from "ovsdb-client-ts";
+import { MemoryDatabase } from "ovsdb-client-ts";
+import { isJsonObject, parseConstantSchema } from "ovsdb-client-ts/internal";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
 import type { TableSelection } from "./table-selection.ts";
 

@@ -1,6 +1,6 @@
 /** Removes secrets from database dumps, for support bundles. ovn-icctl-gather(8) documents the rules. */
 import type { JsonValue, OvsSchema } from "ovsdb-client-ts";
-import { isJsonObject } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import type { ProbeReport } from "#core/connection/server-status";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { extendSchema } from "#core/model/rbac/index";

@@ -1,6 +1,6 @@
 /** Selects rows by the value of one column, in a form that a server and an in-memory table can both evaluate. */
 import type { AnyRow, Condition, ReplicaTable, Where } from "ovsdb-client-ts";
-import { parseConstantSchema } from "ovsdb-client-ts";
+import { parseConstantSchema } from "ovsdb-client-ts/internal";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 

@@ -1,6 +1,6 @@
 /** The tables, columns and rows that a read-only command fetches. */
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
-import { isJsonObject } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import type { DatabaseName } from "#core/model/index";
 
 /** A subset of a large table. */

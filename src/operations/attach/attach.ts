@@ -3,7 +3,7 @@
  * chassis. Settings that the caller does not specify are left unchanged.
  */
 import type { Transaction, Uuid } from "ovsdb-client-ts";
-import { setHas } from "ovsdb-client-ts";
+import { setHas } from "ovsdb-client-ts/internal";
 import { PreconditionError } from "#core/model/database-edit";
 import type { GatewayPriority, Schemas } from "#core/model/index";
 import { groupByKeys, hasDynamicRouting, memoizeByIdentity } from "#core/model/index";

@@ -1,6 +1,7 @@
 /** Converts the row changes of a simulated edit to descriptions that do not depend on generated UUIDs. */
 import type { AnyRow, Atom, BaseType, Change, ColumnSchema, Datum } from "ovsdb-client-ts";
-import { datumEquals, parseConstantSchema } from "ovsdb-client-ts";
+import { datumEquals } from "ovsdb-client-ts";
+import { parseConstantSchema } from "ovsdb-client-ts/internal";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import type { ColumnChange, JsonColumn, RowDescription } from "#core/sync/plan/index";

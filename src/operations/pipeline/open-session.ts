@@ -1,5 +1,5 @@
 import type { TlsOptions } from "ovsdb-client-ts";
-import { parseRemotes } from "ovsdb-client-ts";
+import { parseRemotes } from "ovsdb-client-ts/internal";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { DEFAULT_TIMEOUT_MS } from "#core/connection/timeouts";
 import { ProblemError } from "#core/util/problem";

@@ -2,7 +2,8 @@
 // because the schema changes during an operation.
 
 import type { JsonObject, JsonValue, OvsSchema, Session } from "ovsdb-client-ts";
-import { isJsonObject, OvsdbError } from "ovsdb-client-ts";
+import { OvsdbError } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import { checkForSplit } from "#core/connection/cluster-guard";
 import type { ConnectionLimits } from "#core/connection/connection-pool";
 import { withPool } from "#core/connection/connection-pool";

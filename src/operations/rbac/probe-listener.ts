@@ -3,8 +3,9 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import { connect } from "node:tls";
-import type { PassiveRemote } from "ovsdb-client-ts";
-import { ConnectionError, parseRemotes } from "ovsdb-client-ts";
+import { ConnectionError } from "ovsdb-client-ts";
+import type { PassiveRemote } from "ovsdb-client-ts/internal";
+import { parseRemotes } from "ovsdb-client-ts/internal";
 import type { Problem } from "#core/util/problem";
 import type { IcDatabase } from "./database.ts";
 

@@ -2,7 +2,8 @@
 
 import { randomUUID } from "node:crypto";
 import type { AnyRow, OvsdbClient, OvsSchema, Transaction } from "ovsdb-client-ts";
-import { MemoryDatabase, parseConstantSchema } from "ovsdb-client-ts";
+import { MemoryDatabase } from "ovsdb-client-ts";
+import { parseConstantSchema } from "ovsdb-client-ts/internal";
 import type { CompleteEdit, DatabaseEdit } from "#core/model/database-edit";
 import type { IcDatabaseName } from "#core/model/index";
 import { DATABASE_LABELS, IC_DATABASES, SCHEMAS } from "#core/model/index";

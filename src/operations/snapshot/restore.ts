@@ -17,7 +17,8 @@ import type {
   Transaction,
   Uuid,
 } from "ovsdb-client-ts";
-import { makeMap, parseConstantSchema, stringifyJson } from "ovsdb-client-ts";
+import { stringifyJson } from "ovsdb-client-ts";
+import { makeMap, parseConstantSchema } from "ovsdb-client-ts/internal";
 import { IC_GLOBAL_TABLES, isOwnedByZone, SCHEMAS, ZONE_OWNED_TABLES } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
 import { RBAC_ENABLED_OPTION } from "#core/schema/keys/index";

@@ -1,7 +1,7 @@
 // The contents of an IC database in a snapshot, including the tables and columns that this package does not declare.
 
 import type { DatabaseSchema, MemoryDatabase, OvsColumn, OvsSchema } from "ovsdb-client-ts";
-import { isJsonObject, parseConstantSchema } from "ovsdb-client-ts";
+import { isJsonObject, parseConstantSchema } from "ovsdb-client-ts/internal";
 import type { IcDatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import type { DatabaseDump } from "#deployment/state/database-dump";

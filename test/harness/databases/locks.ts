@@ -1,4 +1,4 @@
-import { isJsonObject, Session } from "ovsdb-client-ts";
+import { isJsonObject, Session } from "ovsdb-client-ts/internal";
 import { SCHEMAS } from "#core/model/index";
 import { WAIT_TIMEOUT_MS } from "../wait.ts";
 

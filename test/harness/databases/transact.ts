@@ -1,6 +1,6 @@
 /** Raw RFC 7047 operations and their results. */
 import type { JsonValue, OvsdbClient, OvsSchema } from "ovsdb-client-ts";
-import { isJsonObject } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import { assertTransactSucceeded } from "#client/src/testing/programs";
 
 /** A row or an operation result, in wire format. */

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { compareAtoms, OvsdbClient, parseSchema, setHas } from "ovsdb-client-ts";
+import { OvsdbClient, parseSchema } from "ovsdb-client-ts";
+import { compareAtoms, setHas } from "ovsdb-client-ts/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { startStandalone } from "../fixtures/index.ts";
 import { zoo } from "../fixtures/zoo.ts";

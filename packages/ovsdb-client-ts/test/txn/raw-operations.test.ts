@@ -1,6 +1,7 @@
 // Raw operations, value encoding and client-chosen UUIDs.
 
-import { decodeDatum, encodeDatum, isJsonObject, normalizeDatum, OvsdbClient } from "ovsdb-client-ts";
+import { decodeDatum, encodeDatum, OvsdbClient } from "ovsdb-client-ts";
+import { isJsonObject, normalizeDatum } from "ovsdb-client-ts/internal";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import type { Server } from "../fixtures/index.ts";
 import { startRewritingProxy, startStandalone, transact } from "../fixtures/index.ts";

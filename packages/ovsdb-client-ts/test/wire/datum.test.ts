@@ -3,7 +3,8 @@
 
 import fc from "fast-check";
 import type { Replica, Uuid } from "ovsdb-client-ts";
-import { compareAtoms, makeMap, makeSet, OvsdbClient } from "ovsdb-client-ts";
+import { OvsdbClient } from "ovsdb-client-ts";
+import { compareAtoms, makeMap, makeSet } from "ovsdb-client-ts/internal";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Server } from "../fixtures/index.ts";
 import { ovsdbClient, startStandalone } from "../fixtures/index.ts";

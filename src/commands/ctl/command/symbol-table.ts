@@ -3,7 +3,7 @@
  * may use a name before defining it.
  */
 import type { BaseType, Uuid } from "ovsdb-client-ts";
-import { ZERO_UUID } from "ovsdb-client-ts";
+import { ZERO_UUID } from "ovsdb-client-ts/internal";
 import { CommandError } from "#commands/shared/index";
 
 interface RowSymbol {

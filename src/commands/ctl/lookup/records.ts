@@ -3,7 +3,8 @@
  * or by the value of a name column.
  */
 import type { ColumnSchema, Condition, TableSchema, Uuid } from "ovsdb-client-ts";
-import { compareAtoms, isUuid } from "ovsdb-client-ts";
+import { isUuid } from "ovsdb-client-ts";
+import { compareAtoms } from "ovsdb-client-ts/internal";
 import { CommandError } from "#commands/shared/index";
 import type { AnyRow, CommandContext, PrerequisiteContext } from "../command/index.ts";
 

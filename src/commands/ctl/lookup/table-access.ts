@@ -1,6 +1,6 @@
 /** Table and row helpers for schema-specific commands. */
 import type { Uuid } from "ovsdb-client-ts";
-import { compareAtoms } from "ovsdb-client-ts";
+import { compareAtoms } from "ovsdb-client-ts/internal";
 import type { AnyRow, CommandContext, PrerequisiteContext } from "../command/index.ts";
 
 /**

@@ -1,5 +1,5 @@
 /** Follows a live deployment: replicates its databases, probes its components, and keeps its health up to date. */
-import { onAbort } from "ovsdb-client-ts";
+import { onAbort } from "ovsdb-client-ts/internal";
 import type { Mute } from "#analysis/doctor/index";
 import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";

@@ -2,7 +2,8 @@
 
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
-import { ConnectionError, parseRemotes } from "ovsdb-client-ts";
+import { ConnectionError } from "ovsdb-client-ts";
+import { parseRemotes } from "ovsdb-client-ts/internal";
 import type { DatabaseEndpoint, DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoints";
 import type { DatabaseName } from "#core/model/index";
 import type { Environment } from "#core/util/default-remotes";

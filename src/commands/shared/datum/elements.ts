@@ -1,6 +1,6 @@
 /** Represents scalars, optional values, sets and maps uniformly as lists of elements. */
 import type { Atom, ColumnKind, Datum } from "ovsdb-client-ts";
-import { compareAtoms, makeMap, makeSet } from "ovsdb-client-ts";
+import { compareAtoms, makeMap, makeSet } from "ovsdb-client-ts/internal";
 
 /** One element: an atom, or a key with its value. */
 export type DatumElement = readonly [key: Atom, value?: Atom];

@@ -1,6 +1,7 @@
 /** Parses atoms, sets and maps (ovs-vsctl(8), "Database Values"). */
 import type { Atom, BaseType, ColumnKind, Datum } from "ovsdb-client-ts";
-import { compareAtoms, isUuid, normalizeInteger } from "ovsdb-client-ts";
+import { isUuid } from "ovsdb-client-ts";
+import { compareAtoms, normalizeInteger } from "ovsdb-client-ts/internal";
 import { CommandError } from "../index.ts";
 import { checkConstraints } from "./constraints.ts";
 import type { DatumElement } from "./elements.ts";

@@ -1,6 +1,6 @@
 /** The query with which the controller and doctor check that a database with RBAC tables restricts zones. */
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
-import { isJsonObject } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import { RBAC_LISTENER_KEY } from "#core/schema/keys/index";
 import { ZONE_ROLE } from "./policy.ts";
 

@@ -1,5 +1,6 @@
 /** Responds to liveness challenges. `src/core/model/liveness-protocol.ts` describes the protocol. */
-import type { Connection, Lock, Session } from "ovsdb-client-ts";
+import type { Lock, Session } from "ovsdb-client-ts";
+import type { Connection } from "ovsdb-client-ts/internal";
 import type { ChallengeLocks } from "#core/model/liveness-protocol";
 
 /** Responds to the challenges on one connection. It sends nothing while there is no challenge. */

@@ -10,7 +10,8 @@ import type {
   TableRequests,
   Transaction,
 } from "ovsdb-client-ts";
-import { OvsdbClient, ProtocolError, parseRemotes, UnsuitableServerError } from "ovsdb-client-ts";
+import { OvsdbClient, ProtocolError, UnsuitableServerError } from "ovsdb-client-ts";
+import { parseRemotes } from "ovsdb-client-ts/internal";
 import { MAX_MESSAGE_BYTES } from "#core/connection/server-connection";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { DATA_PLANE_COLUMNS, SERVER_CONFIG_TABLES } from "#core/model/index";

@@ -1,4 +1,4 @@
-import { onAbort } from "ovsdb-client-ts";
+import { onAbort } from "ovsdb-client-ts/internal";
 import type { DatabaseName, Diagnostic, TableKey, ZoneSources } from "#core/model/index";
 import {
   changesMisownedRows,

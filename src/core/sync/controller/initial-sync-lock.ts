@@ -7,8 +7,9 @@
  * The lock is taken on the server or relay that sends the dump. It is advisory and protects no data, so a
  * waiting controller proceeds without it after a timeout.
  */
-import type { Connection, JsonValue, Session } from "ovsdb-client-ts";
-import { isJsonObject } from "ovsdb-client-ts";
+import type { JsonValue, Session } from "ovsdb-client-ts";
+import type { Connection } from "ovsdb-client-ts/internal";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 
 export const INITIAL_SYNC_LOCK = "ovn_ic_dump";
 

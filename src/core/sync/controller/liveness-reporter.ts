@@ -1,6 +1,6 @@
 /** Gives evidence of whether the active instance can work: it responds to challenges and publishes its status. */
 import type { Lock } from "ovsdb-client-ts";
-import { parseRemotes } from "ovsdb-client-ts";
+import { parseRemotes } from "ovsdb-client-ts/internal";
 import { DATABASE_NAMES } from "#core/model/index";
 import type { ChallengeLocks } from "#core/model/liveness-protocol";
 import {

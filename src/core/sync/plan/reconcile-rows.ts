@@ -6,7 +6,8 @@
  * several rows have the same key, the first of those rows is used.
  */
 import type { Datum, DatumInput, Insert } from "ovsdb-client-ts";
-import { datumEquals, makeMap, makeSet } from "ovsdb-client-ts";
+import { datumEquals } from "ovsdb-client-ts";
+import { makeMap, makeSet } from "ovsdb-client-ts/internal";
 import type { DatabaseName, RowOf, Schemas, TableOf, ZoneView } from "#core/model/index";
 import { groupByKeys } from "#core/model/index";
 import type {

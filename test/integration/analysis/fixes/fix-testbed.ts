@@ -1,6 +1,6 @@
 /** Loads doctor test cases into real servers, and runs suggested commands on them. */
 import type { JsonValue } from "ovsdb-client-ts";
-import { isJsonObject } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import { expect } from "vitest";
 import { findRedirectBinding } from "#core/model/chassis";
 import { findPreferredGateway, resolvePortGateways } from "#core/model/gateways";

@@ -1,7 +1,7 @@
 // Changes that run at the same time: the writer lock, and the verification of one change among several.
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { Session } from "ovsdb-client-ts";
+import { Session } from "ovsdb-client-ts/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { icNb } from "#core/schema/ic-nb";
 import * as library from "#operations/index";

@@ -1,7 +1,7 @@
 /** Generates every kind of write from a schema, and checks which writes a server accepts from a zone. */
 import { randomUUID } from "node:crypto";
 import type { JsonObject, JsonValue, OvsdbClient, OvsSchema, OvsTable } from "ovsdb-client-ts";
-import { isJsonObject } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import { expect } from "vitest";
 import { reduceSchema } from "#core/model/rbac/index";
 import { getRowUuid, getSelectedRows, selectAll, transact } from "#test/harness/databases/transact";

@@ -1,5 +1,5 @@
 /** Controller instances whose periodic checks a test triggers. The test must fake `setInterval`. */
-import { Session } from "ovsdb-client-ts";
+import { Session } from "ovsdb-client-ts/internal";
 import { vi } from "vitest";
 import type { DatabaseName } from "#core/model/databases";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/databases";

@@ -5,7 +5,8 @@
  * `OVSDB_TEST_SEED` selects the generated deployments, and `OVSDB_TEST_WORLDS` sets the number of deployments.
  */
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
-import { isJsonObject, ProtocolError } from "ovsdb-client-ts";
+import { ProtocolError } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { compareDeployments } from "#analysis/events/index";

@@ -1,5 +1,5 @@
 // Tests the server, certificate and schema checks by varying the IC-SB servers.
-import { isJsonObject } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import { expect, test } from "vitest";
 import type { DoctorProblem } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";

@@ -1,5 +1,5 @@
 import type { AnyRow, OvsSchema, ReplicaTable, TableSchema } from "ovsdb-client-ts";
-import { parseConstantSchema } from "ovsdb-client-ts";
+import { parseConstantSchema } from "ovsdb-client-ts/internal";
 import type { DeploymentCheck } from "#analysis/doctor/framework/check";
 import { listDatabases } from "#analysis/doctor/shared/databases";
 import { chassisSettingFix, icSbctlFix } from "#analysis/fixes/fixes";

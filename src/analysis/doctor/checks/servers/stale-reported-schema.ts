@@ -1,4 +1,4 @@
-import { parseConstantSchema } from "ovsdb-client-ts";
+import { parseConstantSchema } from "ovsdb-client-ts/internal";
 import type { DeploymentCheck } from "#analysis/doctor/framework/check";
 import { createServerFinding, listDatabases, listServerStates } from "#analysis/doctor/shared/databases";
 import type { DatabaseName } from "#core/model/index";

@@ -8,7 +8,8 @@ import type {
   TableSchema,
   Uuid,
 } from "ovsdb-client-ts";
-import { datumEquals, isUuid, parseConstantSchema } from "ovsdb-client-ts";
+import { datumEquals, isUuid } from "ovsdb-client-ts";
+import { parseConstantSchema } from "ovsdb-client-ts/internal";
 import { datumToElements, formatAtom, formatDatum } from "#commands/shared/datum/index";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";

@@ -1,7 +1,8 @@
 // Saved plans. A plan file is never executed directly. Instead, the command computes the plan again and
 // checks that the new plan matches the saved plan.
 
-import { isJsonObject, parseJson } from "ovsdb-client-ts";
+import { parseJson } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import { CommandError } from "#commands/shared/index";
 import { readInputFile } from "../files.ts";
 

@@ -3,7 +3,7 @@
  * to remove existing learned routes, so advertised routes produce no work keys.
  */
 import type { Uuid } from "ovsdb-client-ts";
-import { setHas } from "ovsdb-client-ts";
+import { setHas } from "ovsdb-client-ts/internal";
 import type { ChangeBatchContext, RowChange, ZoneView } from "#core/model/index";
 import {
   affectsRoutes,

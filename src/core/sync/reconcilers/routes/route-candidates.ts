@@ -1,5 +1,5 @@
 /** Finds the routes that routers could advertise, together with the source row of each route. */
-import { compareAtoms } from "ovsdb-client-ts";
+import { compareAtoms } from "ovsdb-client-ts/internal";
 import type { Aggregate, TransitPort, ZoneView } from "#core/model/index";
 import {
   DYNAMIC_ROUTES_BY_NETWORK,

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import type { BaseType, Datum } from "ovsdb-client-ts";
-import { makeMap, makeSet } from "ovsdb-client-ts";
+import { makeMap, makeSet } from "ovsdb-client-ts/internal";
 import { describe, expect, test } from "vitest";
 import { formatAtom, formatDatum, formatJsonDatum } from "#commands/shared/datum/format";
 import type { DatumParseType } from "#commands/shared/datum/parse";

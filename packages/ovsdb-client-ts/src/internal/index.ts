@@ -1,0 +1,27 @@
+/**
+ * Parts of the client that `ovn-ic-tools` shares. They are not a public API, and can change in any release.
+ *
+ * @packageDocumentation
+ */
+
+export { Connection } from "../jsonrpc/connection.ts";
+export { Framer } from "../jsonrpc/framer.ts";
+export { isJsonObject } from "../jsonrpc/json.ts";
+export { getPeerCertificates } from "../jsonrpc/peer-certificates.ts";
+export {
+  compareAtoms,
+  makeMap,
+  makeSet,
+  normalizeInteger,
+  setHas,
+  toUuid,
+  ZERO_UUID,
+} from "../schema/atom.ts";
+export { parseConstantSchema } from "../schema/schema.ts";
+export { Session } from "../session/session.ts";
+export { onAbort } from "../support/abort.ts";
+export { waitFor } from "../support/wait.ts";
+export { fetchPeerCertificates } from "../transport/connect.ts";
+export { formatRemote, type PassiveRemote, parseRemotes } from "../transport/remote.ts";
+export { checkCredentials } from "../transport/tls.ts";
+export { normalizeDatum } from "../wire/datum.ts";
