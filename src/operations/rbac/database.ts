@@ -2,7 +2,8 @@
 // because the schema changes during an operation.
 
 import type { JsonObject, JsonValue, OvsSchema, Session } from "ovsdb-client-ts";
-import { isJsonObject, OvsdbError } from "ovsdb-client-ts";
+import { OvsdbError } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import { getErrorCode } from "#core/connection/client-errors";
 import { checkForSplit } from "#core/connection/cluster-guard";
 import type { ConnectionLimits } from "#core/connection/connection-pool";

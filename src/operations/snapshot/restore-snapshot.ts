@@ -1,10 +1,9 @@
 // Validates a snapshot, and restores the IC databases from it through the change pipeline.
 
-import { SchemaError } from "ovsdb-client-ts";
-import { SnapshotError } from "#deployment/state/dump-codec";
 import { randomUUID } from "node:crypto";
 import type { AnyRow, OvsdbClient, OvsSchema, Transaction } from "ovsdb-client-ts";
-import { MemoryDatabase, parseConstantSchema } from "ovsdb-client-ts";
+import { MemoryDatabase, SchemaError } from "ovsdb-client-ts";
+import { parseConstantSchema } from "ovsdb-client-ts/internal";
 import { wrapClientError } from "#core/connection/client-errors";
 import type { CompleteEdit, DatabaseEdit } from "#core/model/database-edit";
 import type { IcDatabaseName } from "#core/model/index";
@@ -16,6 +15,7 @@ import { ProblemError } from "#core/util/problem";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { SnapshotError } from "#deployment/state/dump-codec";
 import { hasRedactedValues } from "#deployment/state/redact";
 import type { ChangeOptions, ChangeRequest, ChangeResult, ChangeSession } from "../pipeline/index.ts";
 import { applyChange, listZoneScopes } from "../pipeline/index.ts";
@@ -258,7 +258,9 @@ function describeRestoredZone(zone: AnyRow, { rows }: SavedDatabase): Problem {
 function requireSavedDatabase(dumps: DeploymentDumps, database: IcDatabaseName): SavedDatabase {
   const dump = dumps[database];
   if (!isDatabaseDump(dump))
-    throw new SnapshotError(`the snapshot does not contain ${SCHEMAS[database].name}, which was unavailable when it was saved`);
+    throw new SnapshotError(
+      `the snapshot does not contain ${SCHEMAS[database].name}, which was unavailable when it was saved`,
+    );
   try {
     return loadSavedDatabase(database, dump);
   } catch (error) {
