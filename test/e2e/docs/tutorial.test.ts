@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { restartControllerFix } from "#analysis/fixes/fixes";
 import { findInstallation } from "#sandbox/installation";
 import { BIN_DIRECTORY } from "#test/harness/programs/built-programs";
 import { buildDaemonEnv, createTempDirectory, ROOT, runProgram } from "#test/harness/programs/ic-daemon";
@@ -29,7 +30,7 @@ function createHostShell(namespace: Namespace, directory: string): HostShell {
   };
   const exported: string[] = [];
   return async (line) => {
-    const script = [...exported, line].join("\n");
+    const script = [...exported, line].join("\n").replaceAll("/etc/ovn/", `${directory}/ovn/`);
     const { status, stdout, stderr } = await runProgram(namespace.inside(["sh", "-ec", script]), env);
     expect(status, `${line}\n${stdout}${stderr}`).toBe(0);
     if (line.startsWith("export ")) exported.push(line);
@@ -86,6 +87,10 @@ test("the tutorial connects two zones, each from its own node", async () => {
     const output = await shells[host]?.(line);
     for (const part of documented.split("…\n")) expect(output, line).toContain(part);
   }
+
+  // The suggested fix has no options, so the restarted controller must find its remotes in the stored file.
+  await az1.run(restartControllerFix("az1").argv.join(" "));
+  await az1.run("ovn-icctl wait --zone az1");
 
   for (const { run } of [az1, az2])
     expect(await run("ovn-appctl -t ovn-ic version")).toContain("ovn-ic-tools");

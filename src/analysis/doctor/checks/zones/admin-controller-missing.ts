@@ -40,7 +40,8 @@ export const adminControllerMissing: DeploymentCheck = {
             "restart_ic",
           ],
           placeholders: ["IC_NB", "IC_SB"],
-          condition: "IC_NB and IC_SB are unrestricted listeners",
+          condition:
+            "IC_NB and IC_SB are unrestricted listeners, and /etc/ovn/ovn-ic-db-params.conf does not override them",
           host: "the ovn-ic host of a trusted zone",
         },
       ],
