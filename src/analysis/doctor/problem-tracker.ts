@@ -9,7 +9,6 @@ import { isBroken, summarizeReachability } from "../reachability/index.ts";
 import type { PathGroup, PathNetwork, PathSet } from "../reachability/paths.ts";
 import { brokenPath } from "./checks/routes/broken-path.ts";
 import type { DoctorCheck } from "./framework/check.ts";
-import { getCronAllowance } from "./framework/pending-changes.ts";
 import type { DoctorProblem } from "./framework/problem.ts";
 import type { DoctorReport, InspectOptions } from "./run-checks.ts";
 import { inspectDeployment } from "./run-checks.ts";
@@ -24,7 +23,7 @@ interface TrackedReport {
   readonly pathsByProblem: ReadonlyMap<string, readonly PathSet[]>;
   /** The keys of the changes that are pending, but not yet overdue. A run from cron is not awaited. */
   readonly awaited: ReadonlySet<string>;
-  /** The keys of the changes that have been pending for the whole timeout, by problem ID. */
+  /** The keys of the changes that have been pending for the whole timeout, or whose cron job is overdue, by problem ID. */
   readonly overdue: ReadonlyMap<string, readonly string[]>;
   /** When the result can change although no row does, on the caller's clock; `Infinity` if it cannot. */
   readonly expiresAt: number;
@@ -46,8 +45,7 @@ const CONFIRMATION_DELAY_MS = 500;
 export class ProblemTracker {
   readonly #timeout: number;
   readonly #options: TrackerOptions;
-  /** When each pending change was first observed, and when it becomes overdue. */
-  #pendingSince = new Map<string, number>();
+  /** When each pending change becomes overdue. */
   #deadlines = new Map<string, number>();
   #earlierFaults: ReadonlySet<string> = new Set();
   #wasBroken = createPathMatcher([]);
@@ -76,12 +74,12 @@ export class ProblemTracker {
       },
     );
     const shown = this.listShown(report).filter(({ id }) => pending.has(id));
-    const changes = new Map(shown.map(({ id }) => [id, pending.get(id) ?? []]));
-    const allowances = new Map(
-      shown.map(({ id, zone }) => [id, scheduled.has(id) ? getCronAllowance(deployment, zone) : 0]),
+    const changes = new Map(
+      shown.flatMap(({ id }) => (scheduled.has(id) ? [] : [[id, pending.get(id) ?? []]])),
     );
-    const { overdue, nextDeadline } = this.#trackChanges(changes, allowances, expired, now);
-    for (const id of scheduled) changes.delete(id);
+    const { overdue, nextDeadline } = this.#trackChanges(changes, expired, now);
+    for (const { id } of shown)
+      if (scheduled.get(id)?.state === "overdue") overdue.set(id, pending.get(id) ?? []);
     const awaited = new Set([...changes.values()].flat().filter((key) => !expired.has(key)));
     const isSettled = awaited.size === 0;
 
@@ -112,27 +110,20 @@ export class ProblemTracker {
     };
   }
 
-  /** @param allowances the time that is added to the timeout, by problem ID */
-  #trackChanges(
-    changes: ReadonlyMap<string, readonly string[]>,
-    allowances: ReadonlyMap<string, number>,
-    expired: ReadonlySet<string>,
-    now: number,
-  ) {
-    const earlier = this.#pendingSince;
-    this.#pendingSince = new Map();
+  #trackChanges(changes: ReadonlyMap<string, readonly string[]>, expired: ReadonlySet<string>, now: number) {
+    const earlier = this.#deadlines;
     this.#deadlines = new Map();
     let nextDeadline = Number.POSITIVE_INFINITY;
-    for (const [id, keys] of changes)
-      for (const key of keys) {
-        const since = earlier.get(key) ?? now;
-        const deadline = since + this.#timeout + (allowances.get(id) ?? 0);
-        this.#pendingSince.set(key, since);
-        this.#deadlines.set(key, deadline);
-        if (!expired.has(key)) nextDeadline = Math.min(nextDeadline, deadline);
-      }
+    for (const key of [...changes.values()].flat()) {
+      const deadline = earlier.get(key) ?? now + this.#timeout;
+      this.#deadlines.set(key, deadline);
+      if (!expired.has(key)) nextDeadline = Math.min(nextDeadline, deadline);
+    }
     const overdue = [...changes].map(([id, keys]) => [id, keys.filter((key) => expired.has(key))] as const);
-    return { overdue: new Map(overdue.filter(([, keys]) => keys.length > 0)), nextDeadline };
+    return {
+      overdue: new Map<string, readonly string[]>(overdue.filter(([, keys]) => keys.length > 0)),
+      nextDeadline,
+    };
   }
 }
 

@@ -103,6 +103,7 @@ export { adminControllerMissing } from "./checks/zones/admin-controller-missing.
 export { controllerMiswired } from "./checks/zones/controller-miswired.ts";
 export { controllerNotResponding } from "./checks/zones/controller-not-responding.ts";
 export { controllerNotRunning } from "./checks/zones/controller-not-running.ts";
+export { cronJobOverdue } from "./checks/zones/cron-job-overdue.ts";
 export { drainReverted } from "./checks/zones/drain-reverted.ts";
 export { duplicateZoneName } from "./checks/zones/duplicate-zone-name.ts";
 export { foreignIcDatabase } from "./checks/zones/foreign-ic-database.ts";

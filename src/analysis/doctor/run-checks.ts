@@ -1,3 +1,4 @@
+import type { CronJob } from "#core/model/cron-job";
 import { IC_DATABASES } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { SEVERITIES } from "#core/util/severity";
@@ -28,7 +29,7 @@ import type { OverdueChanges } from "./framework/pending-changes.ts";
 import { canMakeProgress, putOverdueFirst } from "./framework/pending-changes.ts";
 import type { Detection, DoctorProblem } from "./framework/problem.ts";
 import { toProblem } from "./framework/problem.ts";
-import { assessProblem, waitsForCron } from "./framework/severity.ts";
+import { assessProblem, findAwaitedCronJob } from "./framework/severity.ts";
 import { selectSupportedFixes } from "./framework/supported-fixes.ts";
 import type { ZoneDryRun } from "./framework/zone-dry-run.ts";
 import { ZoneDryRuns } from "./framework/zone-dry-run.ts";
@@ -98,8 +99,8 @@ interface Inspection {
   readonly report: DoctorReport;
   /** The keys of the changes, by problem ID. Changes that wait for a failed component are omitted. */
   readonly pending: ReadonlyMap<string, readonly string[]>;
-  /** The IDs of the problems that the next `sync` from cron clears. */
-  readonly scheduled: ReadonlySet<string>;
+  /** The cron jobs whose next run clears a problem, by problem ID. */
+  readonly scheduled: ReadonlyMap<string, CronJob>;
   /** Whether the check `broken-path` ran. */
   readonly reportsPaths: boolean;
   /** The verdicts of all paths. */
@@ -221,8 +222,11 @@ export function inspectDeployment(
       ...(assertions.length > 0 && { assertions: countAssertions(assertions) }),
     };
     const waiting = detections.filter((one) => one.pending.length > 0);
-    const forCron = waiting.filter((one) => waitsForCron(deployment, getCheck(one.problem.code), one));
-    const scheduled = new Set(forCron.map(({ problem }) => problem.id));
+    const scheduled = new Map<string, CronJob>();
+    for (const one of waiting) {
+      const job = findAwaitedCronJob(deployment, getCheck(one.problem.code), one);
+      if (job !== undefined) scheduled.set(one.problem.id, job);
+    }
     const pending = new Map(waiting.map((one) => [one.problem.id, one.pending]));
     return { report, pending, scheduled, reportsPaths, groups, pathsByProblem };
   });
@@ -234,14 +238,16 @@ function completeProblem(
   overdue: OverdueChanges | undefined,
 ): DoctorProblem {
   const { problem, pending } = detection;
-  const isOverdue = overdue !== undefined && pending.some((key) => overdue.keys.has(key));
-  const delay = isOverdue ? ` (unchanged after ${Number((overdue.timeout / 1000).toFixed(1))} s)` : "";
-  const cronDelay = isOverdue ? "; the sync from cron is overdue" : "; waiting for the next sync from cron";
   const check = getCheck(problem.code);
+  const job = findAwaitedCronJob(deployment, check, detection);
+  const isExpired = overdue !== undefined && pending.some((key) => overdue.keys.has(key));
+  const isOverdue = job === undefined ? isExpired : job.state === "overdue";
+  const delay = isExpired ? ` (unchanged after ${Number((overdue.timeout / 1000).toFixed(1))} s)` : "";
+  const cronDelay = isOverdue ? "; the sync from cron is overdue" : "; waiting for the next sync from cron";
   return {
     ...problem,
     ...assessProblem(deployment, check, detection, isOverdue),
-    text: problem.text + (waitsForCron(deployment, check, detection) ? cronDelay : delay),
+    text: problem.text + (job === undefined ? delay : cronDelay),
     fix: selectSupportedFixes(deployment, problem.fix).map(requireReviewOfPlaceholders),
   };
 }

@@ -1,6 +1,7 @@
 /** Keeps the health of a changing deployment up to date by evaluating only the routing domains that have changed. */
 import { isDeepStrictEqual } from "node:util";
 import type { Change } from "ovsdb-client-ts";
+import { CRON_LAST_RUN_KEY } from "#core/schema/keys/index";
 import { exceedsSharedLimit } from "#deployment/scope/select-domains";
 import type { DatabaseId } from "#deployment/state/database-id";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -268,11 +269,10 @@ function countSeeds({ switches, routers }: DomainSeeds): number {
 
 /** Checks whether a change is one of the periodic writes to global rows, which would invalidate every shard. */
 function isHeartbeat({ table, old, new: row, changed }: Change): boolean {
-  // Neutron records the time of each liveness check of its agents in NB_Global.
+  // Neutron records the time of each liveness check of its agents. The liveness analysis reads the time of a cron run.
+  const isPeriodic = (key: string) => key.startsWith("neutron:") || key === CRON_LAST_RUN_KEY.name;
   const listOtherIds = (ids: unknown) =>
-    JSON.stringify(
-      ids instanceof Map && [...ids].filter(([key]) => !String(key).startsWith("neutron:")).sort(),
-    );
+    JSON.stringify(ids instanceof Map && [...ids].filter(([key]) => !isPeriodic(String(key))).sort());
   return [...changed].every((column) =>
     table === "NB_Global" && column === "external_ids"
       ? listOtherIds(old?.[column]) === listOtherIds(row?.[column])

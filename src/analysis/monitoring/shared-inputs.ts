@@ -39,6 +39,7 @@ export function describeSharedInputs(deployment: DeploymentState, mutes: readonl
     zone.name,
     zone.kind === "ignored" ? zone.reason : undefined,
     zone.liveness.activeController,
+    zone.liveness.cronJob?.state,
     listZoneComponents(zone).map(({ chassis, liveness }) => [chassis, { ...liveness, text: "", hint: "" }]),
   ]);
   const certificates = listCertificates(deployment).map(({ certificate: { from, until }, observedAt }) => [

@@ -1,5 +1,6 @@
 /** Assigns each `doctor` check to a `status` stage, and describes the stages that have no problems. */
 
+import { describeCronJob } from "#core/model/cron-job";
 import { findRoutersByStaticRoute, isAggregateRoute, isDrained, isLearnedRoute } from "#core/model/index";
 import { resolveRouteNexthop } from "#core/model/next-hops";
 import { formatCountedNoun } from "#core/util/counted-noun";
@@ -102,9 +103,9 @@ export function countStaticTransitRoutes(zone: ZoneState): number {
   ).length;
 }
 
-function describeController({ activeController, controller }: ZoneLiveness): string {
+function describeController({ activeController, controller, cronJob }: ZoneLiveness): string {
   if (controller.state === "not-working")
     return `${controller.cause === "stopped" ? "not running" : "not working"} (muted)`;
-  if (activeController === "cron") return "runs from cron";
+  if (cronJob !== undefined) return `runs from cron ${describeCronJob(cronJob)}`;
   return controller.state === "unknown" && activeController === null ? "no evidence" : "running";
 }

@@ -243,8 +243,8 @@ function deriveZoneStatus(
     ),
   ]) ?? { state: normal, text: modeText ?? summary.map(({ text }) => text).join(", ") };
   const drainedGateways = isLoaded(zone) ? listGatewayDrains(deployment, zone.view) : null;
-  const { activeController, controller, northd, gateways } = zone.liveness;
-  const liveness = { activeController, controller, northd, gateways };
+  const { activeController, controller, cronJob, northd, gateways } = zone.liveness;
+  const liveness = { activeController, controller, ...(cronJob && { cronJob }), northd, gateways };
   return {
     zone: zone.name,
     ...health,

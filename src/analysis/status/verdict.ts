@@ -40,6 +40,7 @@ const REASONS: Readonly<Record<Degradation, string>> = {
   "failure-foreseeable": "failure foreseeable",
   "no-routes": "routes missing",
   "paths-waiting": "paths wait for a change",
+  "sync-overdue": "sync from cron overdue",
 };
 
 const TENANT_NOUNS = {

@@ -15,7 +15,7 @@
  * one lock for each kind of unfinished work, and releases the others.
  */
 import { createHash } from "node:crypto";
-import { CERTIFICATE_EXPIRY_KEY, CONTROLLER_MODE_KEY, CONTROLLER_PROBLEM_KEY } from "../schema/keys/index.ts";
+import { CERTIFICATE_EXPIRY_KEY, CONTROLLER_PROBLEM_KEY } from "../schema/keys/index.ts";
 import type { NBGlobal } from "../schema/nb.ts";
 
 /** The names of the locks that carry the challenges for one responder. */
@@ -77,7 +77,6 @@ export function getPendingMoveLock(zone: string, gateway: string | null): string
 export interface PublishedControllerStatus {
   readonly problem: string | null;
   readonly certificateExpiry: string | null;
-  readonly runsFromCron: boolean;
 }
 
 /** Reads the published status from `NB_Global.external_ids`. An invalid date is treated as absent. */
@@ -88,6 +87,5 @@ export function readControllerStatus(
   return {
     problem: CONTROLLER_PROBLEM_KEY.get(global) || null,
     certificateExpiry: Number.isNaN(Date.parse(expiry)) ? null : expiry,
-    runsFromCron: CONTROLLER_MODE_KEY.get(global) === "cron",
   };
 }

@@ -63,6 +63,11 @@ export const NORTHD_BEHAVIORS = {
    * counting as static.
    */
   "connected-dynamic-origin": { since: ["26.09.0"], source: "ovn-nb(5), dynamic-routing-redistribute" },
+  /** A change of `NB_Global.external_ids` causes a full recompute. */
+  "recomputes-on-global-ids": {
+    until: ["25.03.0"],
+    source: "23.03.1, 25.03.0 and 26.03.1; assumed for the releases before 25.03",
+  },
   /** A route with `options:override-connected` outranks a connected network. */
   "override-connected": { since: ["26.09.0"], source: "ovn-nb(5), Logical_Router_Static_Route" },
 } as const satisfies Record<string, ReleaseRange>;

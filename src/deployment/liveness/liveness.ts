@@ -1,6 +1,7 @@
 /** The result of the liveness analysis: whether each process that must pass on a change is working. */
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
+import type { CronJob } from "#core/model/cron-job";
 
 /**
  * The program that synchronizes a zone now: this project's controller, OVN's controller, or
@@ -16,6 +17,8 @@ export interface ZoneLiveness {
   readonly configIndex: number | null;
   readonly activeController: ActiveController;
   readonly controller: ComponentLiveness;
+  /** The job that runs `sync` instead of a daemon, also during one of its runs. Absent if none was found. */
+  readonly cronJob?: CronJob;
   readonly northd: ComponentLiveness;
   /** The `ovn-controller` of each interconnection gateway in the zone's SB, sorted by chassis name. */
   readonly gateways: readonly { readonly name: string; readonly liveness: ComponentLiveness }[];

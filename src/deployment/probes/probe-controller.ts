@@ -2,6 +2,8 @@
 
 import type { ComponentLiveness, LivenessCause } from "#core/connection/component-liveness";
 import type { PoolLimits } from "#core/connection/connection-pool";
+import type { CronJob } from "#core/model/cron-job";
+import { describeCronJob } from "#core/model/cron-job";
 import { configLag, ZONE_LOCK } from "#core/model/index";
 import {
   CURRENT_PROBLEM_LOCK,
@@ -44,6 +46,8 @@ export interface ControllerProbeContext extends ControllerDemands {
   readonly nb: LeaderClient<"nb">;
   readonly sb: LeaderClient<"sb">;
   readonly icSb: LeaderClient<"icSb">;
+  /** The cron job that is recorded in the zone's NB, or null. */
+  readonly cronJob: CronJob | null;
   /** The value of `nb_ic_cfg` to wait for; null if the schemas have none. */
   readonly request: Promise<SequenceRequest | LeaderError | null>;
   readonly increment: boolean;
@@ -54,7 +58,7 @@ export interface ControllerProbeContext extends ControllerDemands {
 export async function probeController(
   context: ControllerProbeContext,
   options: PoolLimits,
-): Promise<Pick<ZoneLiveness, "activeController" | "controller">> {
+): Promise<Pick<ZoneLiveness, "activeController" | "controller" | "cronJob">> {
   const probe = new ControllerProbe(context);
   const timeout =
     context.isPeer && !context.increment
@@ -63,7 +67,10 @@ export async function probeController(
   const controller = await settle([context.nb, context.sb, context.icSb], { ...options, timeout }, () =>
     probe.observe(),
   ).finally(() => probe.end());
-  return { activeController: probe.activeController, controller };
+  const [{ activeController }, { cronJob }] = [probe, context];
+  // This project's daemon removes the record of a job that it replaces, but OVN's controller does not.
+  const isCurrent = cronJob !== null && (activeController === "cron" || activeController === "ovn-ic-tools");
+  return { activeController, controller, ...(isCurrent && { cronJob }) };
 }
 
 class ControllerProbe {
@@ -133,11 +140,16 @@ class ControllerProbe {
     return sb.run(({ session }) => isLockHeld(session, name, sb.limits));
   }
 
-  async #observeStopped(stopped: LivenessObservation): Promise<LivenessObservation> {
-    if (!(await this.#readStatus()).runsFromCron) return stopped;
+  #observeStopped(stopped: LivenessObservation): LivenessObservation {
+    const { cronJob } = this.#context;
+    if (cronJob === null) return stopped;
     this.activeController = "cron";
-    const hint = "wait for the next run, or run ovn-icctl sync with the job's --config and --zone options";
-    return { liveness: { state: "unknown", text: "runs only from cron", hint, isUntestable: true } };
+    const text = `runs only from cron ${describeCronJob(cronJob)}`;
+    const hint =
+      cronJob.state === "overdue"
+        ? "check that the job is scheduled and that its runs succeed"
+        : "wait for the next run, or run ovn-icctl sync with the job's --config and --zone options";
+    return { liveness: { state: "unknown", text, hint, isUntestable: true } };
   }
 
   /** Uses the evidence in IC-SB alone, for a zone whose SB cannot be read. */
@@ -182,7 +194,7 @@ class ControllerProbe {
         "is not responding: it holds the zone lock, but is frozen or overloaded",
       );
     const isCurrent = await this.#isSbLockHeld(CURRENT_PROBLEM_LOCK);
-    const problem = isCurrent ? (await this.#readStatus()).problem : null;
+    const problem = isCurrent ? readControllerStatus(await this.#readNbGlobal()).problem : null;
     if (problem !== null)
       return { liveness: { state: "not-working", cause: "impaired", text: `is not working: ${problem}` } };
     if (viaIcSb instanceof LeaderError) return observeLeaderError(viaIcSb);
@@ -284,10 +296,6 @@ class ControllerProbe {
     const global = await this.#readNbGlobal();
     const version = global ? getNorthdVersion(global) : null;
     return version !== null && !versionHasBehavior(version, "sequence-numbers");
-  }
-
-  async #readStatus() {
-    return readControllerStatus(await this.#readNbGlobal());
   }
 
   /** Returns undefined if NB cannot be read, because its contents only refine the result. */

@@ -3,6 +3,7 @@ import { withPool } from "#core/connection/connection-pool";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
 import type { DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoints";
 import { getResponseTimeout } from "#core/connection/timeouts";
+import { assessCronJob } from "#core/model/cron-job";
 import type { IcDatabaseName } from "#core/model/index";
 import { DATABASE_LABELS } from "#core/model/index";
 import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
@@ -85,20 +86,22 @@ async function probeDeployment(
 
   const identify = async ({ name: label, ...own }: ZoneEndpoints, configIndex: number | null) => {
     const [nb, sb] = [new LeaderClient("nb", own.nb, limits), new LeaderClient("sb", own.sb, limits)];
+    // Read the clock first, so that a slow reply does not make a cron job overdue.
+    const now = Date.now();
     const rows = await readFromLeader(limits, () =>
-      nb.run((client) => client.select("NB_Global", { columns: ["name"], ...limits })),
+      nb.run((client) => client.select("NB_Global", { columns: ["name", "external_ids"], ...limits })),
     );
-    const zone = (rows instanceof LeaderError ? "" : rows[0]?.name) || label;
-    return { zone, configIndex, nb, sb };
+    const [global] = rows instanceof LeaderError ? [] : rows;
+    return { zone: global?.name || label, configIndex, nb, sb, cronJob: assessCronJob(global, now) };
   };
   const probeZone = async (identity: ReturnType<typeof identify>): Promise<ZoneLiveness[]> => {
-    const { zone, configIndex, nb, sb } = await identity;
+    const { zone, configIndex, nb, sb, cronJob } = await identity;
     if (!isSelected(zone)) return [];
     const [controller, dataPlane] = await Promise.all([
       controllers?.includes(zone ?? "") === false
         ? SKIPPED_CONTROLLER
         : probeController(
-            { ...options, zone, nb, sb, icSb, request, increment, isPeer: configIndex === null },
+            { ...options, zone, nb, sb, icSb, cronJob, request, increment, isPeer: configIndex === null },
             limits,
           ),
       probeDataPlane(nb, sb, increment, { ...limits, gateways }),

@@ -10,6 +10,8 @@ import type {
   ProbeReport,
   ServerState,
 } from "#core/connection/server-status";
+import type { CronJob } from "#core/model/cron-job";
+import { CRON_JOB_STATES } from "#core/model/cron-job";
 import { DATABASE_NAMES } from "#core/model/index";
 import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
 import type { DatabaseDump, DumpResult } from "./database-dump.ts";
@@ -152,16 +154,29 @@ function decodeDatabaseLiveness(json: JsonValue | undefined): DatabaseLiveness {
 }
 
 function decodeZoneLiveness(json: JsonValue): ZoneLiveness {
+  const activeController = getChoice(json, "activeController", ["ovn-ic-tools", "ovn", "cron"]);
+  const cronJob = getJsonMember(json, "cronJob");
   return {
     zone: getString(json, "zone"),
     configIndex: getNumber(json, "configIndex"),
-    activeController: getChoice(json, "activeController", ["ovn-ic-tools", "ovn", "cron"]),
+    activeController,
+    ...((cronJob !== undefined || activeController === "cron") && { cronJob: decodeCronJob(cronJob) }),
     controller: decodeComponentLiveness(getJsonMember(json, "controller")),
     northd: decodeComponentLiveness(getJsonMember(json, "northd")),
     gateways: getArray(json, "gateways").map((gateway) => ({
       name: getString(gateway, "name") ?? "",
       liveness: decodeComponentLiveness(getJsonMember(gateway, "liveness")),
     })),
+  };
+}
+
+function decodeCronJob(json: JsonValue | undefined): CronJob {
+  return {
+    state: getChoice(json, "state", CRON_JOB_STATES) ?? "unknown",
+    intervalSeconds: getNumber(json, "intervalSeconds"),
+    lastRun: getString(json, "lastRun"),
+    ageSeconds: getNumber(json, "ageSeconds"),
+    resolutionSeconds: getNumber(json, "resolutionSeconds") ?? 0,
   };
 }
 

@@ -24,6 +24,7 @@ const SKIPPED_CHECKS = new Set([
   "route-option-off",
   "controller-not-responding",
   "controller-not-running",
+  "cron-job-overdue",
   "gateway-not-responding",
   "zone-out-of-date",
   "port-binding-outdated",

@@ -3,6 +3,7 @@
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { joinKey } from "#core/model/index";
 import type { Problem } from "#core/util/problem";
+import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import type { LivenessOptions } from "#deployment/probes/probe-liveness";
 import { probeLiveness } from "#deployment/probes/probe-liveness";
 import type { Component, InvolvedComponent, LocatedComponent } from "./change.ts";
@@ -44,13 +45,25 @@ export async function probeComponents<C extends LocatedComponent>(
     const { kind, chassis, configIndex } = component;
     const zone = zones.find((candidate) => candidate.configIndex === configIndex);
     const gateway = zone?.gateways.find(({ name }) => name === chassis);
-    const liveness = kind === "gateway" ? gateway?.liveness : (zone?.[kind] ?? UNNAMED);
+    const liveness = kind === "gateway" ? gateway?.liveness : getProcessLiveness(zone, kind);
     const runsFromCron = kind === "controller" && zone?.activeController === "cron";
     if (liveness === undefined) return [];
     const isIcSbFault =
       kind === "controller" && liveness.state !== "not-working" && icSb.liveness.state === "not-working";
     return { ...component, liveness: isIcSbFault ? icSb.liveness : liveness, runsFromCron, isIcSbFault };
   });
+}
+
+/** Counts an overdue cron job as a stopped controller, because the zone would fail with a pending change. */
+function getProcessLiveness(
+  zone: ZoneLiveness | undefined,
+  kind: "controller" | "northd",
+): ComponentLiveness {
+  if (zone === undefined) return UNNAMED;
+  const isOverdue = zone.activeController === "cron" && zone.cronJob?.state === "overdue";
+  return kind === "controller" && isOverdue
+    ? { state: "not-working", cause: "stopped", text: zone.controller.text }
+    : zone[kind];
 }
 
 const UNNAMED: ComponentLiveness = {
@@ -140,7 +153,8 @@ export function describeFault(fault: Probed): Problem {
 }
 
 /** Returns the code with which doctor reports a component that is not working. */
-function getFindingCode({ kind, liveness }: Probed): string {
+function getFindingCode({ kind, liveness, runsFromCron }: Probed): string {
+  if (runsFromCron) return "IC0221";
   const isStopped = liveness.state === "not-working" && liveness.cause === "stopped";
   return { controller: isStopped ? "IC0215" : "IC0205", northd: "IC0209", gateway: "IC0108" }[kind];
 }

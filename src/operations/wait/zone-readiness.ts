@@ -7,6 +7,7 @@ import type { PoolLimits } from "#core/connection/connection-pool";
 import type { DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoints";
 import { DEFAULT_TIMEOUT_MS } from "#core/connection/timeouts";
 import { readZoneName } from "#core/connection/zone-name";
+import { describeCronJob } from "#core/model/cron-job";
 import { DATABASE_LABELS } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { dumpDeployment } from "#deployment/databases/dump-deployment";
@@ -212,8 +213,17 @@ export class ZoneReadiness implements ZoneResults {
     return fault;
   }
 
-  /** Returns null unless the zone runs `sync` from cron and may have pending changes. */
-  async #judgeCronZone(zone: ZoneEndpoints, { activeController }: ZoneLiveness): Promise<WaitResult | null> {
+  /** Returns null unless the zone runs `sync` from cron, and its job is overdue or changes may be pending. */
+  async #judgeCronZone(
+    zone: ZoneEndpoints,
+    { activeController, cronJob }: ZoneLiveness,
+  ): Promise<WaitResult | null> {
+    // The text omits the age, because each new text is reported.
+    if (cronJob?.state === "overdue")
+      return {
+        state: "missing",
+        text: `the sync from cron in zone ${zone.name} is overdue: its last recorded success was at ${cronJob.lastRun}`,
+      };
     if (activeController !== "cron") return null;
     const options = { pool: this.#options.pool, timeout: DEFAULT_TIMEOUT_MS, liveness: "none" } as const;
     const deployment = new DeploymentState(
@@ -270,7 +280,7 @@ function judgeComponents(name: string, liveness: ZoneLiveness): WaitResult | nul
 
 /** @param increment the probe that incremented the sequence numbers */
 function describeReadyZone(name: string, liveness: ZoneLiveness, increment: ZoneLiveness): WaitResult {
-  const { activeController, gateways } = liveness;
+  const { activeController, cronJob, gateways } = liveness;
   const { controller } = increment;
   const isCron = activeController === "cron";
   const isTested = !isCron && controller.state !== "unknown";
@@ -282,12 +292,13 @@ function describeReadyZone(name: string, liveness: ZoneLiveness, increment: Zone
   ];
   const untested = gateways.length - tested;
   const facts = [
+    ...(cronJob ? [`sync runs from cron ${describeCronJob(cronJob)}`] : []),
     ...(isCron ? ["no changes are pending"] : []),
     `${responders.join(", ").replace(/, (?!.*, )/, " and ")} responded`,
     ...(untested === 0 ? [] : [`${formatCountedNoun(untested, "gateway")} not tested`]),
   ];
   const text = `zone ${name}: ${facts.join("; ")}`;
-  if (isTested || isCron) return { state: "reached", text };
+  if (isTested || (isCron && cronJob?.state !== "unknown")) return { state: "reached", text };
   const warning = describeZoneComponent({
     zone: name,
     kind: "controller",

@@ -31,7 +31,8 @@ export function getCheckGroup(code: CheckCode): CheckGroup {
 }
 
 /** The reason why a warning makes a zone or a tenant `degraded`. */
-export type Degradation = "redundancy-lost" | "failure-foreseeable" | "no-routes" | "paths-waiting";
+export type Degradation =
+  "redundancy-lost" | "failure-foreseeable" | "no-routes" | "paths-waiting" | "sync-overdue";
 
 /** The description of a check. A check's code and name are public, so never change or reuse them. */
 export interface CheckMetadata {

@@ -2,7 +2,6 @@
 
 import type { RowRef } from "#core/model/index";
 import { joinKey } from "#core/model/index";
-import { CRON_INTERVAL_KEY } from "#core/schema/keys/index";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { hasFailedIcDatabase } from "../shared/zone-liveness.ts";
 import type { CheckMetadata } from "./check.ts";
@@ -37,16 +36,6 @@ export function canMakeProgress(
 ): boolean {
   if (awaits === "controller" && hasFailedIcDatabase(deployment)) return false;
   return awaits !== undefined && liveness[awaits].state !== "not-working";
-}
-
-/**
- * Returns how much longer than usual a change may wait for a zone's cron job, in milliseconds. One run may be missed.
- * Without a stated interval, the change is never overdue.
- */
-export function getCronAllowance({ loadedZones }: DeploymentState, zone: string | null): number {
-  const global = loadedZones.get(zone)?.view.nb.NB_Global.first();
-  const seconds = Number(CRON_INTERVAL_KEY.get(global));
-  return seconds > 0 ? 2 * seconds * 1000 : Number.POSITIVE_INFINITY;
 }
 
 /** The changes that have been pending for a whole timeout. */

@@ -1,5 +1,6 @@
 /** Decides the severity and the state of a problem. No other code changes the severity that a check has declared. */
 
+import type { CronJob } from "#core/model/cron-job";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DoctorCheck } from "./check.ts";
@@ -14,7 +15,7 @@ export function assessProblem(
   isOverdue: boolean,
 ): Pick<DoctorProblem, "severity" | "degrades"> {
   const severity =
-    !isOverdue && waitsForCron(deployment, check, detection)
+    !isOverdue && findAwaitedCronJob(deployment, check, detection) !== undefined
       ? "warning"
       : decideSeverity(deployment, check, detection, isOverdue);
   const degrades = detection.problem.paths === undefined ? check.degrades : "paths-waiting";
@@ -27,14 +28,15 @@ export function getProblemState({ severity, degrades }: DoctorProblem): "failed"
   return degrades === undefined ? "healthy" : "degraded";
 }
 
-/** Checks whether the next `sync` from cron clears a problem. */
-export function waitsForCron(
+/** Returns the cron job whose next run clears a problem, if there is one. */
+export function findAwaitedCronJob(
   { zones }: DeploymentState,
   { awaits }: DoctorCheck,
   { problem, pending }: Detection,
-): boolean {
-  const controller = zones.get(problem.zone)?.liveness.activeController;
-  return awaits === "controller" && controller === "cron" && pending.length > 0;
+): CronJob | undefined {
+  return awaits === "controller" && pending.length > 0
+    ? zones.get(problem.zone)?.liveness.cronJob
+    : undefined;
 }
 
 /**

@@ -17,6 +17,8 @@ export const MONITOR_METRICS = {
   ovn_ic_peer: "1 for each zone (az) that is not configured, even while IC-SB shows that it has failed.",
   ovn_ic_component_state:
     "1 for the current state of each controller, northd and gateway (az, component, chassis): working, not-working or unknown.",
+  ovn_ic_cron_last_run_age_seconds:
+    "Time since the last recorded successful run of sync from cron at the latest probe, by az. Absent if it is unknown.",
   ovn_ic_database_state:
     "1 for the current state of each database (az, database): working, not-working (no quorum, or split) or unknown.",
   ovn_ic_database_members: "Number of configured servers, by az, database and state.",
@@ -80,6 +82,11 @@ function registerInfrastructureMetrics(series: MonitorSeries, read: () => Monito
       countByState({ az: one.zone, component: one.kind, chassis: one.chassis ?? "" }, LIVENESS_STATES, [
         one.liveness,
       ]),
+    ),
+  );
+  series.gauge("ovn_ic_cron_last_run_age_seconds", ["az"], () =>
+    [...read().deployment.loadedZones.values()].flatMap(({ name: az, liveness: { cronJob } }) =>
+      cronJob?.ageSeconds == null ? [] : [[{ az }, cronJob.ageSeconds] as const],
     ),
   );
   const listDatabases = () =>

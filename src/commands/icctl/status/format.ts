@@ -10,6 +10,7 @@ import { listTenantFaults, summarizeStatus } from "#analysis/status/verdict";
 import type { TerminalPalette, TextStyle } from "#commands/shared/colours";
 import { formatShortTable } from "#commands/shared/format/shorten";
 import { formatTextTable } from "#commands/shared/format/table";
+import { describeCronJob } from "#core/model/cron-job";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { compareNatural } from "#core/util/natural-order";
 import { shellQuote, toPrintable } from "#core/util/printable";
@@ -73,6 +74,9 @@ export function formatStatus(
   const untested = unreachable.length === 0 ? describeUntested(zones) : null;
   const atFault = toPrintable(otherZonesAtFault.toSorted(compareNatural).join(", "));
   const notes = [
+    ...zones.flatMap(({ zone, liveness: { cronJob } }) =>
+      cronJob ? toPrintable(`Zone ${zone} runs sync from cron ${describeCronJob(cronJob)}.`) : [],
+    ),
     ...zones.flatMap(({ zone, drainedGateways }) =>
       (drainedGateways ?? []).map(({ name, state }) =>
         toPrintable(`Gateway ${name} in ${zone} is ${DRAIN_STATE_TEXTS[state]}.`),

@@ -67,6 +67,10 @@ export const CERTIFICATE_EXPIRY_KEY = zoneIds.string("interconn-cert-expiry");
 export const CONTROLLER_MODE_KEY = zoneIds.string("interconn-mode");
 /** The seconds between two runs of `sync --once`. Absent if the operator has not stated them. */
 export const CRON_INTERVAL_KEY = zoneIds.string("interconn-cron-interval");
+/** The end of the cron job's last recorded successful run: ISO 8601, UTC. */
+export const CRON_LAST_RUN_KEY = zoneIds.string("interconn-cron-last-run");
+/** The seconds after that time in which successful runs are not recorded. Absent if each of them is. */
+export const CRON_RESOLUTION_KEY = zoneIds.string("interconn-cron-resolution");
 
 const switchConfig = defineColumn<LogicalSwitch, "other_config">("other_config");
 /** The name of the transit switch that the switch represents. The controller writes it. */

@@ -301,6 +301,15 @@ export class Controller {
     return this.state === "paused";
   }
 
+  /**
+   * @internal Records in NB that a run in the mode `cron` has succeeded. A rejected write goes to `onStatusError`.
+   * @throws `signal.reason` if the signal is aborted.
+   */
+  async recordCronRun(signal: AbortSignal): Promise<void> {
+    this.#liveness.publishCronRun();
+    await this.waitUntil(() => !this.#liveness.isPublishing, signal);
+  }
+
   /** Queues every work item for a full reconciliation pass. */
   recompute(): void {
     if (this.#tracksChanges) this.scheduler.enqueueAll();

@@ -1,6 +1,7 @@
 /** Gives evidence of whether the active instance can work: it responds to challenges and publishes its status. */
 import type { Lock } from "ovsdb-client-ts";
 import { parseRemotes } from "ovsdb-client-ts";
+import { buildCronRunRecord } from "#core/model/cron-job";
 import { DATABASE_NAMES } from "#core/model/index";
 import type { ChallengeLocks } from "#core/model/liveness-protocol";
 import {
@@ -11,6 +12,7 @@ import {
   SB_CHALLENGE_LOCKS,
   STANDBY_CHALLENGE_LOCKS,
 } from "#core/model/liveness-protocol";
+import { hasBehavior } from "#core/model/releases";
 import type { ControllerView } from "../plan/controller-view.ts";
 import { CertificateFile } from "./certificate-file.ts";
 import { ChallengeResponder } from "./challenge-responder.ts";
@@ -128,7 +130,16 @@ export class LivenessReporter {
   /** Publishes that the instance is paused. Call it before the zone lock is released. */
   publishPause(): void {
     if (this.#host.locks.holdsZoneLock && this.#mode !== "once")
-      this.#publisher.publishFinal({ problem: PAUSED_PROBLEM });
+      this.#publisher.publishFinal({ problem: PAUSED_PROBLEM }, null);
+  }
+
+  /** Publishes the time of a successful run. Does nothing unless the mode is `cron`. */
+  publishCronRun(): void {
+    if (this.#mode !== "cron") return;
+    const { view } = this.#host.scheduler;
+    const limitsWrites = hasBehavior(view, "recomputes-on-global-ids");
+    const record = buildCronRunRecord(view.nb.NB_Global.first(), Date.now(), limitsWrites);
+    if (record !== null) this.#publisher.publishFinal(record, this.#host.locks.lease);
   }
 
   /** Applies the current state of the instance. Call it after each change. */
@@ -221,6 +232,7 @@ export class LivenessReporter {
         certificateExpiry: this.#certificate === null ? null : this.#certificate.expiry,
         mode: this.#mode === "cron" ? "cron" : null,
         cronInterval: this.#cronInterval,
+        ...(this.#mode === "daemon" && { cronLastRun: null, cronResolution: null }),
       },
       this.#host.locks.lease,
     );

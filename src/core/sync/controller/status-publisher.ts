@@ -8,6 +8,8 @@ import {
   CONTROLLER_MODE_KEY,
   CONTROLLER_PROBLEM_KEY,
   CRON_INTERVAL_KEY,
+  CRON_LAST_RUN_KEY,
+  CRON_RESOLUTION_KEY,
 } from "#core/schema/keys/index";
 import type { DatabaseConnections } from "./connections.ts";
 import type { ZoneLockLease } from "./zone-lock-lease.ts";
@@ -21,6 +23,8 @@ const STATUS_KEYS = {
   certificateExpiry: CERTIFICATE_EXPIRY_KEY,
   mode: CONTROLLER_MODE_KEY,
   cronInterval: CRON_INTERVAL_KEY,
+  cronLastRun: CRON_LAST_RUN_KEY,
+  cronResolution: CRON_RESOLUTION_KEY,
 } as const;
 
 type StatusField = keyof typeof STATUS_KEYS;
@@ -64,9 +68,13 @@ export class StatusPublisher {
     if (!this.isWriting && performance.now() >= this.#retryAt) void this.#write(status, lease);
   }
 
-  /** Publishes the status of an instance that is about to release the zone lock. It is not retried. */
-  publishFinal(status: DesiredStatus): void {
-    void this.#write(status, null);
+  /**
+   * Publishes the status of an instance that is about to release the zone lock. It is not retried.
+   *
+   * @param lease null if the caller releases the lock without waiting for the write
+   */
+  publishFinal(status: DesiredStatus, lease: ZoneLockLease | null): void {
+    void this.#write(status, lease);
   }
 
   async #write(status: DesiredStatus, lease: ZoneLockLease | null): Promise<void> {

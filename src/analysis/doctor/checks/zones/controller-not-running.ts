@@ -9,7 +9,7 @@ export const controllerNotRunning: ZoneCheck = {
   name: "controller-not-running",
   severity: "error",
   title: "no controller is running in a zone",
-  // A zone that runs from cron is judged by its pending changes.
+  // A zone that runs from cron is judged by its last run (IC0221).
   skipReason: ({ liveness: { activeController, controller } }) =>
     activeController === "cron" ? null : skipIfUnknown("the controller", controller),
   *findIn(zone) {
