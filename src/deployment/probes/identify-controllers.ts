@@ -4,13 +4,14 @@ import type { ConnectionPool } from "#core/connection/connection-pool";
 import { assessDatabase } from "#core/connection/database-liveness";
 import type { ProbeLimits } from "#core/connection/database-servers";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
+import { LeaderError } from "#core/connection/leader-error";
+import { isLockHeld } from "#core/connection/lock-probes";
 import { getResponseTimeout } from "#core/connection/timeouts";
 import { ZONE_LOCK } from "#core/model/index";
 import { SB_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
 import type { ActiveController, DeploymentLiveness } from "../liveness/liveness.ts";
 import { createUnknownZoneLiveness } from "../liveness/liveness.ts";
-import { LeaderClient, LeaderError } from "./leader-client.ts";
-import { isLockHeld } from "./lock-probes.ts";
+import { LeaderClient } from "./leader-client.ts";
 
 /**
  * Returns a liveness result in which only `activeController` is known. It is null for a zone whose controller is

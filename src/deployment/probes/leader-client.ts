@@ -2,27 +2,11 @@ import { OvsdbError } from "ovsdb-client-ts";
 import type { PoolLimits } from "#core/connection/connection-pool";
 import type { DatabaseServers, ProbeLimits } from "#core/connection/database-servers";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
+import { LeaderError } from "#core/connection/leader-error";
 import type { ControlClient } from "#core/connection/probe-schemas";
 import { isLeader } from "#core/connection/server-connection";
 import { DATABASE_LABELS } from "#core/model/index";
 import type { DatabaseName } from "#core/util/default-remotes";
-
-const NO_LEADER_HINT = "configure all servers of the database, and make its leader reachable from this host";
-
-/** Thrown if a database has no usable leader, or if a request to the leader fails. */
-export class LeaderError extends Error {
-  override readonly name = "LeaderError";
-  /** Whether another attempt may succeed, as it does after an election. */
-  readonly isTransient: boolean;
-  /** The suggested fix. */
-  readonly hint: string;
-
-  constructor(message: string, isTransient: boolean, hint = NO_LEADER_HINT) {
-    super(message);
-    this.hint = hint;
-    this.isTransient = isTransient;
-  }
-}
 
 /** Finds a database's leader on first use, and again after its connection was lost. */
 export class LeaderClient<D extends DatabaseName> {

@@ -2,6 +2,9 @@
 
 import type { ComponentLiveness, LivenessCause } from "#core/connection/component-liveness";
 import type { PoolLimits } from "#core/connection/connection-pool";
+import { LeaderError } from "#core/connection/leader-error";
+import type { ChallengeState } from "#core/connection/lock-probes";
+import { Challenge, isLockHeld } from "#core/connection/lock-probes";
 import type { CronJob } from "#core/model/cron-job";
 import { describeCronJob } from "#core/model/cron-job";
 import { configLag, ZONE_LOCK } from "#core/model/index";
@@ -19,9 +22,6 @@ import { getNorthdVersion, getRelease, versionHasBehavior } from "#core/model/re
 import type { ActiveController, ZoneLiveness } from "../liveness/liveness.ts";
 import { identifyController } from "./identify-controllers.ts";
 import type { LeaderClient } from "./leader-client.ts";
-import { LeaderError } from "./leader-client.ts";
-import type { ChallengeState } from "./lock-probes.ts";
-import { Challenge, isLockHeld } from "./lock-probes.ts";
 import { observeStoppedProcess } from "./probe-data-plane.ts";
 import type { SequenceRequest } from "./sequence-numbers.ts";
 import { observeAcknowledgement } from "./sequence-numbers.ts";

@@ -2,11 +2,11 @@
 
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import type { ProbeLimits } from "#core/connection/database-servers";
+import { LeaderError } from "#core/connection/leader-error";
+import { isLockHeld } from "#core/connection/lock-probes";
 import { IS_INTERCONN_KEY, IS_REMOTE_KEY } from "#core/schema/keys/index";
 import type { ZoneLiveness } from "../liveness/liveness.ts";
 import type { LeaderClient } from "./leader-client.ts";
-import { LeaderError } from "./leader-client.ts";
-import { isLockHeld } from "./lock-probes.ts";
 import { observeAcknowledgement, requestSbCfg } from "./sequence-numbers.ts";
 import type { LivenessObservation } from "./settle.ts";
 import { readFromLeader, settle } from "./settle.ts";

@@ -5,11 +5,11 @@ import { isJsonObject, TimeoutError } from "ovsdb-client-ts";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
 import { assessDatabase } from "#core/connection/database-liveness";
 import type { DatabaseServers, ProbeLimits } from "#core/connection/database-servers";
+import { LeaderError } from "#core/connection/leader-error";
 import type { IcDatabaseName } from "#core/model/index";
 import { IC_GLOBAL_TABLES } from "#core/model/index";
 import { WRITE_TEST_KEY } from "#core/schema/keys/index";
 import type { LeaderClient } from "./leader-client.ts";
-import { LeaderError } from "./leader-client.ts";
 import { readFromLeader } from "./settle.ts";
 
 /**

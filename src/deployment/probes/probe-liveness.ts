@@ -2,12 +2,13 @@ import type { ConnectionLimits, ConnectionPool } from "#core/connection/connecti
 import { withPool } from "#core/connection/connection-pool";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
 import type { DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoints";
+import { LeaderError } from "#core/connection/leader-error";
 import { getResponseTimeout } from "#core/connection/timeouts";
 import { assessCronJob } from "#core/model/cron-job";
 import type { IcDatabaseName } from "#core/model/index";
 import { DATABASE_LABELS } from "#core/model/index";
 import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
-import { LeaderClient, LeaderError } from "./leader-client.ts";
+import { LeaderClient } from "./leader-client.ts";
 import type { ControllerDemands } from "./probe-controller.ts";
 import { probeController } from "./probe-controller.ts";
 import { probeDataPlane } from "./probe-data-plane.ts";

@@ -5,7 +5,8 @@ import type { ComponentLiveness } from "#core/connection/component-liveness";
 import type { PoolLimits } from "#core/connection/connection-pool";
 import type { ProbeLimits } from "#core/connection/database-servers";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
-import { LeaderClient, LeaderError } from "./leader-client.ts";
+import { LeaderError } from "#core/connection/leader-error";
+import { LeaderClient } from "./leader-client.ts";
 import type { LivenessObservation } from "./settle.ts";
 import { observeLeaderError, readFromLeader, settle } from "./settle.ts";
 

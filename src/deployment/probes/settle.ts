@@ -2,9 +2,9 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import type { ProbeLimits } from "#core/connection/database-servers";
+import { LeaderError } from "#core/connection/leader-error";
 import type { DatabaseName } from "#core/util/default-remotes";
 import type { LeaderClient } from "./leader-client.ts";
-import { LeaderError } from "./leader-client.ts";
 
 /** The state of a component at one moment. */
 export interface LivenessObservation {

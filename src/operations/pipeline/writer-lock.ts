@@ -17,10 +17,10 @@ import type { ConnectionLimits } from "#core/connection/connection-pool";
 import { ConnectionPool } from "#core/connection/connection-pool";
 import type { DatabaseServers } from "#core/connection/database-servers";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
+import { requestAndRelease } from "#core/connection/lock-probes";
 import { isLeader } from "#core/connection/server-connection";
 import { ConflictError } from "#core/model/database-edit";
 import { ProblemError } from "#core/util/problem";
-import { requestAndRelease } from "#deployment/probes/lock-probes";
 
 /** The name of the lock in IC-NB. */
 export const WRITER_LOCK = "ovn_ic_writer";

@@ -1,9 +1,9 @@
 /** Probes that use only OVSDB locks, and therefore write nothing. */
 import type { Session } from "ovsdb-client-ts";
 import { ConnectionError, isJsonObject, ProtocolError, RequestError } from "ovsdb-client-ts";
-import type { ProbeLimits } from "#core/connection/database-servers";
 import type { ChallengeLocks } from "#core/model/liveness-protocol";
-import { LeaderError } from "./leader-client.ts";
+import type { ProbeLimits } from "./database-servers.ts";
+import { LeaderError } from "./leader-error.ts";
 
 /**
  * Checks whether another client holds a lock. OVSDB cannot query a lock, so the function requests and releases it
