@@ -9,6 +9,8 @@ import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { expectEventually, waitUntil } from "#test/harness/wait";
 import { startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
 
+const OLD_RUN = 'external_ids:interconn-cron-last-run="2020-01-01T00:00:00Z"';
+
 test("status, doctor and wait report a killed ovn-ic, and a snapshot records it", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"] });
   const controller = await sandbox.startController("az1", "c");
@@ -88,7 +90,12 @@ test("a cron zone is healthy after a probe, and a change that waits for its next
   const withStep = (step: object) => ({
     zones: [{ steps: expect.arrayContaining([expect.objectContaining(step)]) }],
   });
-  expect(await readZone()).toMatchObject(withStep({ state: "healthy", text: "runs from cron" }));
+  expect(await readZone()).toMatchObject(
+    withStep({
+      state: "healthy",
+      text: expect.stringMatching(/^runs from cron .*; last successful run .* ago/),
+    }),
+  );
   await nbctl("az1", "lr-route-add", "lr1", "172.16.0.0/16", "10.0.1.9");
   expect(await readZone()).not.toMatchObject(withStep({ state: "failed", code: "IC0206" }));
   expect(await runOvnIc(sandbox, "doctor", "--check=IC0206")).toMatchObject({
@@ -102,12 +109,12 @@ test("a cron zone is healthy after a probe, and a change that waits for its next
     });
 }, 60_000);
 
-test("attach succeeds in a cron zone, and monitor reports the change if the job has stopped", async () => {
+test("attach succeeds in a cron zone, and status and monitor report the change once the job is overdue", async () => {
   const { sandbox, az1, nbctl } = await startTwoZones();
   await az1.close();
-  await runSyncCommand(sandbox, "--cron=0.5");
+  await runSyncCommand(sandbox, "--cron=600");
   await nbctl("az1", ..."lr-add lr9 -- lrp-add lr9 lr9-ls 0a:00:00:00:09:01 10.0.9.1/24".split(" "));
-  const monitor = await startMonitor(sandbox.env, "--timeout=3");
+  const monitor = await startMonitor(sandbox.env, "--timeout=3", "--interval=1");
   expect(await runOvnIc(sandbox, "attach", "az1/lr9", "ts1", "--yes")).toMatchObject({
     status: 0,
     stderr: expect.stringContaining("Applied, and waiting for the next sync from cron"),
@@ -116,8 +123,54 @@ test("attach succeeds in a cron zone, and monitor reports the change if the job 
     status: 2,
     stdout: expect.stringContaining("; waiting for the next sync from cron"),
   });
+  await nbctl("az1", "set", "NB_Global", ".", OLD_RUN);
+  expect(await runOvnIc(sandbox, "status")).toMatchObject({
+    status: 2,
+    stdout: expect.stringMatching(/^az1 has failed/),
+  });
   await waitUntil(() => monitor.readLog().includes("the sync from cron is overdue"), "the change is overdue");
   await expectEventually(async () => Object.keys(await monitor.read("ovn_ic_overdue_changes")), ["az1"]);
-  await runSyncCommand(sandbox, "--cron=0.5");
+  expect((await monitor.read("ovn_ic_cron_last_run_age_seconds")).az1).toBeGreaterThan(86_400);
+  await runSyncCommand(sandbox, "--cron=600");
   await waitUntil(() => monitor.readLog().includes("no longer reported: IC0206"), "the error ends");
+}, 60_000);
+
+test("an overdue job degrades an idle zone, also in a snapshot, and stops wait and attach", async () => {
+  const { sandbox, az1, nbctl } = await startTwoZones();
+  await az1.close();
+  await nbctl("az1", ..."lr-add lr9 -- lrp-add lr9 lr9-ls 0a:00:00:00:09:01 10.0.9.1/24".split(" "));
+  await runSyncCommand(sandbox, "--cron=600");
+  await nbctl("az1", "set", "NB_Global", ".", OLD_RUN);
+  const file = join(createTempDirectory(), "snapshot");
+  await runOvnIc(sandbox, "snapshot", "save", file);
+  const overdue = {
+    steps: expect.arrayContaining([expect.objectContaining({ state: "degraded", reason: "sync-overdue" })]),
+    liveness: { cronJob: { state: "overdue", intervalSeconds: 600, lastRun: "2020-01-01T00:00:00Z" } },
+  };
+  const readStatus = async (...args: string[]) =>
+    parseJsonOutput((await runOvnIc(sandbox, "status", "--zone=az1", "--json", ...args)).stdout);
+  expect(await readStatus()).toMatchObject({ zones: [overdue] });
+  const saved = await readStatus(`--from=${file}`);
+  expect(saved).toMatchObject({ zones: [overdue] });
+
+  expect(await runOvnIc(sandbox, "wait", "--zone=az1", "--timeout=5")).toMatchObject({
+    status: 4,
+    stderr: expect.stringContaining("the sync from cron in zone az1 is overdue"),
+  });
+  expect(await runOvnIc(sandbox, "attach", "az1/lr9", "ts1", "--yes")).toMatchObject({
+    status: 1,
+    stderr: expect.stringMatching(/and is overdue; last successful run \d+ days ago.*--allow IC0221/s),
+  });
+  // The age in a snapshot does not grow.
+  expect(await readStatus(`--from=${file}`)).toEqual(saved);
+}, 60_000);
+
+test("the record of a job is ignored once OVN's controller has replaced it", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"] });
+  await runSyncCommand(sandbox, "--cron=60");
+  await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", OLD_RUN], "az1");
+  const diagnose = async () => (await runOvnIc(sandbox, "doctor", "--check=IC0221")).stdout;
+  expect(await diagnose()).toContain("warning IC0221");
+  await sandbox.startController("az1", "c");
+  await waitUntil(async () => (await diagnose()).startsWith("No problems found."), "the finding ends");
 }, 60_000);

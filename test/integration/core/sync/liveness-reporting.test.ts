@@ -7,6 +7,7 @@ import { copyFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { makeCertificates } from "ovsdb-client-ts/testing";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
+import { assessCronJob } from "#core/model/cron-job";
 import { DATABASE_NAMES } from "#core/model/databases";
 import type { Sandbox } from "#sandbox/index";
 import { switchToBackupMode } from "#test/harness/databases/backup-mode";
@@ -195,7 +196,7 @@ it("records cron mode only in that mode, and a single run leaves the record", as
   for (const mode of ["once", "cron", "once", "daemon"] as const) {
     const zone = await startInstance(sandbox, { mode });
     await zone.waitUntilSettled();
-    recorded.push(zone.readStatus().runsFromCron);
+    recorded.push(assessCronJob(zone.controller.view.nb.NB_Global.first(), Date.now()) !== null);
     await zone.controller.close();
   }
   expect(recorded).toEqual([false, true, true, false]);

@@ -6,6 +6,7 @@
 import { serialize } from "node:v8";
 import type { OvsSchema } from "ovsdb-client-ts";
 import { assessDatabase } from "#core/connection/database-liveness";
+import type { CronJob } from "#core/model/cron-job";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import { extendSchema, RBAC_POLICIES, reduceSchema } from "#core/model/rbac/index";
@@ -239,6 +240,19 @@ export class DeploymentFixture {
   setLiveness(zone: string, components: Partial<ZoneComponents>): this {
     this.liveness.set(zone, { ...WORKING_ZONE, ...components });
     return this;
+  }
+
+  /** Makes a zone run `sync` from cron every minute. */
+  runFromCron(zone: string, state: CronJob["state"]): this {
+    const ageSeconds = { "on-time": 30, overdue: 600, "no-interval": 600, unknown: null }[state];
+    const lastRun =
+      ageSeconds === null ? null : new Date(Date.parse(DUMP_TIME) - ageSeconds * 1000).toISOString();
+    const intervalSeconds = state === "no-interval" ? null : 60;
+    return this.setLiveness(zone, {
+      activeController: "cron",
+      controller: { state: "unknown", text: "runs only from cron", hint: "wait", isUntestable: true },
+      cronJob: { state, intervalSeconds, lastRun, ageSeconds, resolutionSeconds: 0 },
+    });
   }
 
   stopController(zone: string): this {

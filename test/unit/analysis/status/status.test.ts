@@ -222,29 +222,37 @@ test("a fault fails the zone that can repair it, and the other zone is affected"
   expect(await format(fixture)).toMatch(/^az1 has failed; az2 is affected\.\n/);
 });
 
-test("paths that wait for a run from cron never become a failure without a stated interval", () => {
-  const { dumps } = setRoutes(createDeploymentWithVms(), "drop").setLiveness("az1", {
-    activeController: "cron",
-  });
-  const [deployment, tracker] = [new DeploymentState(dumps), new ProblemTracker(1000)];
-  for (const now of [0, 2000]) {
-    const { report } = tracker.observe(deployment, DOCTOR_CHECKS, now);
-    expect(deriveStatus(deployment, report).zones[0]).toMatchObject({
-      state: "degraded",
-      reason: "paths-waiting",
-    });
-  }
-});
+test.each([
+  ["on-time", false, { state: "healthy" }],
+  ["on-time", true, { state: "degraded", reason: "paths-waiting" }],
+  ["no-interval", false, { state: "healthy" }],
+  ["no-interval", true, { state: "degraded", reason: "paths-waiting" }],
+  ["unknown", false, { state: "unknown" }],
+  ["unknown", true, { state: "unknown" }],
+  ["overdue", false, { state: "degraded", reason: "sync-overdue", code: "IC0221" }],
+  ["overdue", true, { state: "failed", code: "IC0206" }],
+] as const)(
+  "a cron job that is %s (pending change: %s) gives %j, however long it is observed",
+  (job, isPending, health) => {
+    const fixture = createDeploymentWithVms().runFromCron("az1", job);
+    const deployment = new DeploymentState((isPending ? setRoutes(fixture, "drop") : fixture).dumps);
+    expect(deriveStatus(deployment, runChecks(deployment, DOCTOR_CHECKS)).zones[0]).toMatchObject(health);
+    const tracker = new ProblemTracker(1000);
+    for (const now of [0, 1_000_000]) {
+      const observation = tracker.observe(deployment, DOCTOR_CHECKS, now);
+      expect(observation.awaited).toEqual(new Set());
+      expect(deriveStatus(deployment, observation.report).zones[0]).toMatchObject(health);
+      const { overdueChanges } = summarizeHealth(deployment, deployment, observation, []);
+      expect(overdueChanges.length > 0).toBe(health.state === "failed");
+    }
+  },
+);
 
-test("a change for a cron job is overdue after two intervals and the timeout, and is never awaited", () => {
-  const { dumps } = setRoutes(createDeploymentWithVms(), "drop")
-    .set("az1.nb", "NB_Global", "az1", { external_ids: { "interconn-cron-interval": "60" } })
-    .setLiveness("az1", { activeController: "cron" });
-  const [deployment, tracker] = [new DeploymentState(dumps), new ProblemTracker(1000)];
-  const observe = (now: number) => tracker.observe(deployment, DOCTOR_CHECKS, now);
-  expect(observe(0)).toMatchObject({ awaited: new Set(), expiresAt: 121_000 });
-  expect(deriveStatus(deployment, observe(120_999).report).zones[0]?.state).toBe("degraded");
-  expect(deriveStatus(deployment, observe(121_000).report).zones[0]?.state).toBe("failed");
+test("the overview shows the age of a cron job's last run", async () => {
+  const text = await format(createDeploymentWithVms().runFromCron("az1", "overdue"));
+  expect(text.replaceAll("\n", " ")).toContain(
+    "Zone az1 runs sync from cron every 60 s, and is overdue; last successful run 10 min ago.",
+  );
 });
 
 test("the monitor counts neither a muted fault nor its paths", () => {

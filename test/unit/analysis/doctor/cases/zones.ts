@@ -193,6 +193,12 @@ export const ZONE_CASES: readonly CheckCase[] = [
     (fixture) => fixture.liveness.delete("az1"),
   ],
   [
+    "IC0221",
+    (fixture) => fixture.runFromCron("az1", "overdue"),
+    ["az1: crontab -l ?", "az1: systemctl status ovn-ic-sync.timer ovn-ic-sync.service ?"],
+    (fixture) => fixture.runFromCron("az1", "no-interval"),
+  ],
+  [
     "IC0216",
     (fixture) =>
       fixture.set("az1.nb", "NB_Global", "az1", {
