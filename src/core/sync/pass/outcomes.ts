@@ -24,7 +24,7 @@ export function decideOutcome(controller: Controller): SyncOutcome {
   if (controller.state === "standby")
     return {
       status: "standby",
-      message: "another controller is active for this zone; restart that controller if it is unresponsive",
+      message: "another controller is active for this zone",
     };
   const excluded = checkZoneParticipation(controller);
   if (excluded !== null) return excluded;

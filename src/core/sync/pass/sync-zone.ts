@@ -20,6 +20,7 @@ import { CONTROLLER_RULES, FORMER_ZONE_REASON, SIMULATION_RULES } from "../recon
 import type { Simulation } from "../simulation/index.ts";
 import { simulate } from "../simulation/index.ts";
 import { checkDatabases } from "./check-databases.ts";
+import { describeFrozenHolder } from "./lock-holder.ts";
 import type { SyncOutcome } from "./outcomes.ts";
 import {
   checkZoneParticipation,
@@ -51,7 +52,8 @@ export interface SimulateZoneOptions extends ZoneOptions {
 export interface SyncZoneOptions extends SimulateZoneOptions {
   /**
    * Records in NB that a periodic job reconciles the zone instead of a daemon. The value is the interval of the job
-   * in seconds, or true if the interval is unknown. Default: the pass records nothing.
+   * in seconds, or true if the interval is unknown. A pass that converges also records its time, from which
+   * `computeStatus` detects a job that has stopped. Default: the pass records nothing.
    */
   readonly cron?: number | true | undefined;
 }
@@ -59,10 +61,12 @@ export interface SyncZoneOptions extends SimulateZoneOptions {
 /**
  * Reconciles a zone with the IC databases until no changes remain, like `ovn-icctl sync`. This includes the changes
  * that must wait for `ovn-northd`. The pass takes the zone lock, so it is safe to run beside a daemon or another pass.
+ * If another controller holds the lock, the pass waits up to 20 seconds for that controller to respond to a challenge.
  *
  * @param signal ends the pass early, in the same way as the timeout
  * @returns the changes, and the status `in-sync`, `standby` or `not-converged`
- * @throws SyncError if a database did not respond (`unreachable`), or if the zone cannot converge
+ * @throws SyncError if a database did not respond (`unreachable`), if the zone cannot converge, or if the
+ * controller that holds the lock is frozen (`failed`)
  * @throws ProblemError if the options or the config file do not lead to the databases of one zone
  * @see ovn-icctl-sync(8)
  * @example
@@ -136,13 +140,20 @@ class SyncPass {
       onStatusError: this.#warn,
       onProblem: (problem) => this.#warn(describeProblem(problem)),
     });
-    const isDone = () => controller.state === "standby" || controller.settled || controller.stuck;
+    // A controller that has the lock remains a standby until its relays have caught up.
+    const isStandby = () => controller.state === "standby" && !controller.status.locked;
+    const isDone = () => isStandby() || controller.settled || controller.stuck;
     return this.#run(controller, async (signal) => {
       await controller.waitUntil(isDone, signal);
       await waitForPortBindings(controller, signal);
       // Writes to a distant server can outlast the wait for ovn-northd.
       while (!isDone()) await controller.waitUntil(isDone, signal);
-      return decideOutcome(controller);
+      const outcome = decideOutcome(controller);
+      if (outcome.status === "in-sync") await controller.recordCronRun(signal);
+      if (outcome.status !== "standby") return outcome;
+      // The deadline of the pass does not apply, because a challenge that is cut short proves nothing.
+      const frozen = await describeFrozenHolder(controller, { timeout: this.#timeout, signal: this.#signal });
+      return frozen === null ? outcome : createErrorOutcome("failed", frozen);
     });
   }
 

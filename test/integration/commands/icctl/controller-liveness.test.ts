@@ -126,7 +126,7 @@ test("attach succeeds in a cron zone, and status and monitor report the change o
   await nbctl("az1", "set", "NB_Global", ".", OLD_RUN);
   expect(await runOvnIc(sandbox, "status")).toMatchObject({
     status: 2,
-    stdout: expect.stringMatching(/^az1 has failed/),
+    stdout: expect.stringMatching(/^az1 +FAILED .*; the sync from cron is overdue/m),
   });
   await waitUntil(() => monitor.readLog().includes("the sync from cron is overdue"), "the change is overdue");
   await expectEventually(async () => Object.keys(await monitor.read("ovn_ic_overdue_changes")), ["az1"]);

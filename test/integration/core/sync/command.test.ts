@@ -95,8 +95,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(refused).toEqual({
       status: 3,
       stdout: "",
-      stderr:
-        "ovn-icctl sync: another controller is active for this zone; restart that controller if it is unresponsive\n",
+      stderr: "ovn-icctl sync: another controller is active for this zone\n",
     });
     const ended = collectOutput(active);
     active.kill("SIGTERM");
