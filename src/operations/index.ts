@@ -28,6 +28,7 @@ export type { TraceQuery } from "#analysis/trace/trace-traffic";
 export { traceTraffic } from "#analysis/trace/trace-traffic";
 export type { DeploymentEndpoints } from "#core/connection/endpoints";
 export type { Assertion } from "#core/model/assertions";
+export type { CronJob } from "#core/model/cron-job";
 export type { DumpOptions } from "#deployment/databases/dump-database";
 export { dumpDatabase } from "#deployment/databases/dump-database";
 export type { DeploymentLiveness } from "#deployment/liveness/liveness";
