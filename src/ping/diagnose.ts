@@ -2,6 +2,7 @@
 
 import { addressKey } from "#core/model/keys";
 import { shellQuote } from "#core/util/printable";
+import { suggestCommand } from "#core/util/suggested-commands";
 import { canCarryDatapathKey, getTunnelOverhead } from "#deployment/tunnels";
 import type { TunnelHostState } from "./host-state.ts";
 import type { LocalGateway, TunnelPort } from "./local-gateway.ts";
@@ -35,7 +36,9 @@ export interface PingContext {
   readonly measurements: readonly PingMeasurement[];
 }
 
-const RUN_DOCTOR = "run `ovn-icctl doctor`";
+function suggestDoctor(): string {
+  return `run \`${suggestCommand("doctor")}\``;
+}
 
 /** Interprets a measurement. Only a target that replied to every request can be healthy. */
 export function diagnosePing(measurement: PingMeasurement, context: PingContext): PingDiagnosis {
@@ -47,9 +50,10 @@ export function diagnosePing(measurement: PingMeasurement, context: PingContext)
       "failed",
       `port ${remotePort} is in IC-SB but not in this zone's SB`,
       "check that this zone's ovn-ic and ovn-northd are running",
-      RUN_DOCTOR,
+      suggestDoctor(),
     );
-  if (remote === null) return diagnosis("failed", `port ${remotePort} is not bound to a gateway`, RUN_DOCTOR);
+  if (remote === null)
+    return diagnosis("failed", `port ${remotePort} is not bound to a gateway`, suggestDoctor());
   if (tunnel === null && context.gateway.hasFlowBasedTunnels)
     return diagnosis("unknown", "not tested: flow-based tunnels are not supported");
   if (tunnel === null)
@@ -69,7 +73,7 @@ export function diagnosePing(measurement: PingMeasurement, context: PingContext)
     return diagnosis(
       "unknown",
       `not tested: ${target.local.routerPort.logical_port} and ${remotePort} have no common subnet`,
-      RUN_DOCTOR,
+      suggestDoctor(),
     );
   if (sent === 0)
     return diagnosis(
@@ -94,7 +98,7 @@ export function diagnosePing(measurement: PingMeasurement, context: PingContext)
       "failed",
       `the tunnel works, but ${local} drops the replies before they reach the router`,
       `check that ${target.local.routerPort.logical_port} is enabled, and that no ACL on ${target.local.transitSwitch} drops ICMP`,
-      RUN_DOCTOR,
+      suggestDoctor(),
     );
   if (received < sent)
     return diagnosis(
@@ -131,7 +135,7 @@ function listNoReplyHints({ target }: PingMeasurement, tunnel: TunnelPort, conte
   if (publishedGateway !== null && publishedGateway !== gateway.name)
     return [
       `other zones do not reply to ${gateway.name}, because IC-SB binds ${routerPort.logical_port} to ${publishedGateway || "no gateway"}`,
-      RUN_DOCTOR,
+      suggestDoctor(),
     ];
   const filters = `check that ICMP is not dropped by an ACL on ${transitSwitch} or by a policy on the remote router`;
   if (!canCarryDatapathKey(tunnel.type, switchKey))
@@ -139,7 +143,7 @@ function listNoReplyHints({ target }: PingMeasurement, tunnel: TunnelPort, conte
       `the tunnel key of ${transitSwitch} (${switchKey}) is too large for VXLAN; use Geneve on both gateways`,
     ];
   if (measurements.some((other) => other.tunnel === tunnel && (other.received ?? 0) > 0))
-    return [`the tunnel works for other addresses; ${filters}`, RUN_DOCTOR];
+    return [`the tunnel works for other addresses; ${filters}`, suggestDoctor()];
   // The address can be missing for a valid reason, such as NAT in the underlay, so the other hints still apply.
   const addressHints = listEncapIps(tunnel)
     .filter((ip) => !hostAddresses.includes(ip))
@@ -152,7 +156,7 @@ function listNoReplyHints({ target }: PingMeasurement, tunnel: TunnelPort, conte
     formatFirewallHint(tunnel),
     `check that ${tunnel.chassis} has the address ${tunnel.remoteIp}, and runs ovs-vswitchd and ovn-controller; run \`ovn-icctl gateway ping\` there`,
     filters,
-    `${RUN_DOCTOR} to check that both zones use the same tunnel keys, MAC addresses and IPsec setting`,
+    `${suggestDoctor()} to check that both zones use the same tunnel keys, MAC addresses and IPsec setting`,
   ];
 }
 
@@ -172,7 +176,7 @@ function listRouteHints(tunnel: TunnelPort, { gateway, hostAddresses, hostStates
 function listIpsecHints(tunnel: TunnelPort, { gateway, hostStates }: PingContext): string[] {
   if (hostStates.get(tunnel)?.securityAssociation.state !== "absent") return [];
   return [
-    `${RUN_DOCTOR} to check that both zones enable IPsec`,
+    `${suggestDoctor()} to check that both zones enable IPsec`,
     `check that ovs-monitor-ipsec and the IKE daemon run on ${gateway.name} and ${tunnel.chassis}, and check their logs for rejected certificates`,
     formatFirewallHint(tunnel),
   ];

@@ -8,6 +8,7 @@ import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { hostKey } from "#core/net/port-addresses";
 import { defineColumn } from "#core/schema/keys/index";
 import { ProblemError } from "#core/util/problem";
+import { suggestCommand } from "#core/util/suggested-commands";
 import { getTunnelPort } from "#deployment/tunnels";
 
 const STRING = { type: "string" } as const;
@@ -217,7 +218,7 @@ function createNotGatewayError(reason: string): ProblemError {
     `this host is not an interconnection gateway: external_ids:${reason} in Open vSwitch`,
     {
       code: "failed-precondition",
-      hints: ["run this command on a host that `ovn-icctl gateway list` shows"],
+      hints: [`run this command on a host that \`${suggestCommand("gateway", "list")}\` shows`],
     },
   );
 }

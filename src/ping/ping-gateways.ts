@@ -6,6 +6,7 @@ import type { ConnectionPool } from "#core/connection/connection-pool";
 import { withPool } from "#core/connection/connection-pool";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { ProblemError } from "#core/util/problem";
+import { suggestCommand } from "#core/util/suggested-commands";
 import { readHostStates } from "./host-state.ts";
 import type { LocalGateway } from "./local-gateway.ts";
 import { createSbUnreadableError, listHostAddresses, readLocalGateway } from "./local-gateway.ts";
@@ -116,14 +117,14 @@ async function selectTargets(
       `nothing to test: no transit switch port is active on ${gateway.name}, and transit routers are not tested`,
       {
         code: "failed-precondition",
-        hints: ["run this command on an active gateway; see `ovn-icctl gateway list`"],
+        hints: [`run this command on an active gateway; see \`${suggestCommand("gateway", "list")}\``],
       },
     );
   for (const zone of zones) {
     if (!directory?.zones.includes(zone))
       throw new ProblemError(`unknown zone "${zone}"`, {
         code: "unknown-zone",
-        hints: ["run `ovn-icctl status`"],
+        hints: [`run \`${suggestCommand("status")}\``],
       });
     if (!targets.some((target) => target.zone === zone))
       throw new ProblemError(
@@ -134,7 +135,7 @@ async function selectTargets(
   if (targets.length === 0)
     throw new ProblemError(`nothing to test: the transit switches on ${gateway.name} have no remote ports`, {
       code: "failed-precondition",
-      hints: ["run `ovn-icctl status`"],
+      hints: [`run \`${suggestCommand("status")}\``],
     });
   if (zones.length === 0)
     return { targets, untestedZones: directory && listUntestedZones(directory, targets) };

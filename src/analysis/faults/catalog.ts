@@ -4,6 +4,7 @@ import type { Fault, FaultKind } from "#core/model/faults";
 import type { RowRef } from "#core/model/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
+import { suggestArgv } from "#core/util/suggested-commands";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 import {
@@ -292,7 +293,7 @@ export function suggestFaultFixes(
   const entry = FAULT_CATALOG[cause];
   if (entry.verdict !== "broken") return [];
   const zone = zones.get(name);
-  if (row === undefined) return [{ zone: null, argv: ["ovn-icctl", "reachability"] }];
+  if (row === undefined) return [{ zone: null, argv: suggestArgv("reachability") }];
   const fixes = isLoaded(zone) && entry.fix ? entry.fix(zone, row) : [];
   return fixes.length > 0 ? fixes : [showRowFix(name, row)];
 }

@@ -28,6 +28,7 @@ import {
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Chassis, ServiceMonitor } from "#core/schema/sb";
 import type { Fix } from "#core/util/problem";
+import { suggestArgv } from "#core/util/suggested-commands";
 import { detectController, hasControllerBehavior, supportsOption } from "#deployment/controller-release";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
@@ -124,12 +125,12 @@ export function controllerStatusFix(zone: string): Fix {
 
 /** Reconciles a zone once. */
 export function syncOnceFix(zone: string): Fix {
-  return { zone, argv: ["ovn-icctl", "sync", "--once"] };
+  return { zone, argv: suggestArgv("sync", "--once") };
 }
 
 /** Returns whether a fix was built by `syncOnceFix`. */
 export function isSyncOnceFix({ argv }: Fix): boolean {
-  return argv.join(" ") === "ovn-icctl sync --once";
+  return argv.join(" ") === suggestArgv("sync", "--once").join(" ");
 }
 
 /**
@@ -145,7 +146,7 @@ export function attachFix(
 ): Fix {
   const options = port === undefined ? [] : ["--router-port", port.name];
   const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
-  return { zone, argv: ["ovn-icctl", "attach", "--yes", ...options, record, transitSwitch] };
+  return { zone, argv: suggestArgv("attach", "--yes", ...options, record, transitSwitch) };
 }
 
 const SCHEMA_FILES: Readonly<Record<DatabaseName, string>> = {
@@ -167,7 +168,7 @@ export function convertSchemaFix(zone: string | null, database: DatabaseName, re
 
 /** Resumes route advertisement in a drained zone. */
 export function undrainFix(zone: string): Fix {
-  return { zone: null, argv: ["ovn-icctl", "az", "undrain", zone] };
+  return { zone: null, argv: suggestArgv("az", "undrain", zone) };
 }
 
 /** Sets an option of a row in a zone's northbound database. */

@@ -3,6 +3,7 @@
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
 import { SCHEMAS } from "#core/model/index";
+import { suggestCommand } from "#core/util/suggested-commands";
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import { listZoneComponents } from "#deployment/liveness/zone-components";
 import { isDatabaseDump } from "#deployment/state/database-dump";
@@ -75,6 +76,6 @@ function discountIfUnread(liveness: ComponentLiveness, wasRead: boolean): Compon
   return {
     state: "unknown",
     text: "was not checked: a database cannot be read",
-    hint: "run ovn-icctl doctor",
+    hint: `run ${suggestCommand("doctor")}`,
   };
 }

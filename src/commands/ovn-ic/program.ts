@@ -1,6 +1,7 @@
 import { Command } from "commander";
 import { formatHintLines } from "#commands/shared/hints";
 import { ProblemError } from "#core/util/problem";
+import { setSuggestedConfig } from "#core/util/suggested-commands";
 import { installJsonErrorHandlers, recordFailure, requestsJson } from "../shared/json-errors.ts";
 import { print } from "../shared/output.ts";
 import { addHelpFooter, formatMainHelp } from "./help.ts";
@@ -13,6 +14,9 @@ export async function runCommandLine(
   words: readonly string[],
 ): Promise<void> {
   const program = await createProgram(subcommand);
+  program.hook("preAction", (_, action) =>
+    setSuggestedConfig(action.optsWithGlobals<{ config?: string }>().config ?? null),
+  );
   if (requestsJson(words)) installJsonErrorHandlers(findCommandPath(program, words).join(" "));
   try {
     await program.parseAsync(words, { from: "user" });

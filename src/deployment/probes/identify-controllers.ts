@@ -9,6 +9,7 @@ import { isLockHeld } from "#core/connection/lock-probes";
 import { getResponseTimeout } from "#core/connection/timeouts";
 import { ZONE_LOCK } from "#core/model/index";
 import { SB_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
+import { suggestCommand } from "#core/util/suggested-commands";
 import type { ActiveController, DeploymentLiveness } from "../liveness/liveness.ts";
 import { createUnknownZoneLiveness } from "../liveness/liveness.ts";
 import { LeaderClient } from "./leader-client.ts";
@@ -26,7 +27,11 @@ export async function identifyControllers(
 ): Promise<DeploymentLiveness> {
   const results = zones.map(async ({ name, sb }, configIndex) => {
     const identity = { zone: name, configIndex };
-    const unknown = createUnknownZoneLiveness(identity, "no probe was sent", "run ovn-icctl status");
+    const unknown = createUnknownZoneLiveness(
+      identity,
+      "no probe was sent",
+      `run ${suggestCommand("status")}`,
+    );
     const client = new LeaderClient("sb", sb, { pool, timeout: getResponseTimeout(timeout) });
     try {
       return {

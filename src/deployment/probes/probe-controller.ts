@@ -19,6 +19,7 @@ import {
 } from "#core/model/liveness-protocol";
 import { CONTROLLER_BEHAVIORS } from "#core/model/release-table";
 import { getNorthdVersion, getRelease, versionHasBehavior } from "#core/model/releases";
+import { suggestCommand } from "#core/util/suggested-commands";
 import type { ActiveController, ZoneLiveness } from "../liveness/liveness.ts";
 import { identifyController } from "./identify-controllers.ts";
 import type { LeaderClient } from "./leader-client.ts";
@@ -173,7 +174,7 @@ class ControllerProbe {
     if (!this.#context.increment)
       return response?.liveness.state === "working"
         ? response
-        : { liveness: SILENT_PEER, isPending: viaIcSb !== null };
+        : { liveness: describeSilentPeer(), isPending: viaIcSb !== null };
     if (viaIcSb !== null) return response ?? pendingFault("unresponsive", "is not responding");
     const request = await this.#context.request;
     if (request instanceof LeaderError) return { liveness: observeLeaderError(request).liveness };
@@ -315,12 +316,14 @@ const BLOCKED: LivenessObservation = {
   isPending: true,
 };
 
-const SILENT_PEER: ComponentLiveness = {
-  state: "unknown",
-  text: "did not respond through IC-SB, which is normal for OVN's ovn-ic",
-  hint: "run ovn-icctl status --probe",
-  isUntestable: true,
-};
+function describeSilentPeer(): ComponentLiveness {
+  return {
+    state: "unknown",
+    text: "did not respond through IC-SB, which is normal for OVN's ovn-ic",
+    hint: `run ${suggestCommand("status", "--probe")}`,
+    isUntestable: true,
+  };
+}
 
 const UNTESTABLE_PEER: ComponentLiveness = {
   state: "unknown",

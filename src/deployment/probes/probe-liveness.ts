@@ -8,6 +8,7 @@ import { getResponseTimeout } from "#core/connection/timeouts";
 import { assessCronJob } from "#core/model/cron-job";
 import type { IcDatabaseName } from "#core/model/index";
 import { DATABASE_LABELS } from "#core/model/index";
+import { suggestCommand } from "#core/util/suggested-commands";
 import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
 import { LeaderClient } from "./leader-client.ts";
 import type { ControllerDemands } from "./probe-controller.ts";
@@ -39,10 +40,16 @@ export interface LivenessOptions extends ConnectionLimits, ControllerDemands {
   readonly signal?: AbortSignal | undefined;
 }
 
-const SKIPPED_CONTROLLER: Pick<ZoneLiveness, "activeController" | "controller"> = {
-  activeController: null,
-  controller: { state: "unknown", text: "was not checked", hint: "run ovn-icctl status --probe" },
-};
+function describeSkippedController(): Pick<ZoneLiveness, "activeController" | "controller"> {
+  return {
+    activeController: null,
+    controller: {
+      state: "unknown",
+      text: "was not checked",
+      hint: `run ${suggestCommand("status", "--probe")}`,
+    },
+  };
+}
 
 /**
  * Probes the IC databases, and the controller, ovn-northd and the gateways of each zone. Resolves as soon as all
@@ -108,7 +115,7 @@ async function probeDeployment(
     if (!isSelected(zone)) return [];
     const [controller, dataPlane] = await Promise.all([
       controllers?.includes(zone ?? "") === false
-        ? SKIPPED_CONTROLLER
+        ? describeSkippedController()
         : probeController(
             { ...options, zone, nb, sb, icSb, cronJob, request, increment, isPeer: configIndex === null },
             limits,

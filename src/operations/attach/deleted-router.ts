@@ -5,6 +5,7 @@ import { PreconditionError } from "#core/model/database-edit";
 import { ROUTER_PORT_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import { findClosestMatch } from "#core/util/nearest";
 import type { Problem } from "#core/util/problem";
+import { suggestArgv } from "#core/util/suggested-commands";
 import { requireAddressPool } from "../ipam/reservations.ts";
 import type { ChangeRequest, ChangeSession } from "../pipeline/index.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
@@ -63,7 +64,7 @@ export function formatRemovalHint(
 ) {
   return {
     text: `if it belonged to ${deleted}`,
-    argv: ["ovn-icctl", "detach", `${zone}/${router}`, transit, "--router-port", port],
+    argv: suggestArgv("detach", `${zone}/${router}`, transit, "--router-port", port),
   };
 }
 

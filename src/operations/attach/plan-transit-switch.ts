@@ -8,6 +8,7 @@ import {
   FILTER_LEARN_OPTION,
   ROUTE_TAG_OPTION,
 } from "#core/schema/keys/index";
+import { suggestArgv } from "#core/util/suggested-commands";
 import { applyGatewayDrains } from "../gateway/gateway-drain.ts";
 import { requireAddressPool } from "../ipam/reservations.ts";
 import type { ChangeRequest } from "../pipeline/index.ts";
@@ -108,7 +109,7 @@ function selectPorts(
   if (first !== undefined && matches.length === 0)
     throw new PreconditionError(
       `the router is already attached with port ${first.router.name} and switch port ${first.switch.name}`,
-      { code: "already-exists", hints: [{ argv: ["ovn-icctl", "detach", `${zone}/${router}`, ts] }] },
+      { code: "already-exists", hints: [{ argv: suggestArgv("detach", `${zone}/${router}`, ts) }] },
     );
   return matches[0];
 }

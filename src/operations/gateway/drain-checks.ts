@@ -18,8 +18,8 @@ import { findGatewayFault } from "#core/model/router-link-faults";
 import { findTransitSwitchOfRouterPort } from "#core/model/transit-ports";
 import { ROUTER_CHASSIS_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
-import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
+import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import { findGatewayUse } from "#deployment/gateway-drains";
 import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/port-copies";
@@ -125,7 +125,7 @@ export function findDrainErrors(deployment: DeploymentState, zone: LoadedZone, c
         hints: [
           drained === undefined
             ? { text: "add a standby gateway first", argv: addGatewayFix(zone, row).argv }
-            : { argv: ["ovn-icctl", "gateway", "undrain", drained.chassis] },
+            : { argv: suggestArgv("gateway", "undrain", drained.chassis) },
         ],
       };
     });
@@ -280,7 +280,7 @@ export function describePendingDrain(
     const { active } = gateways;
     const standby = predictFailover(gateways, chassis).standby?.chassis;
     if (active === null)
-      return `no standby gateway has claimed port ${port}; to move the port back, run ${shellQuote(["ovn-icctl", "gateway", "undrain", chassis])}`;
+      return `no standby gateway has claimed port ${port}; to move the port back, run ${suggestCommand("gateway", "undrain", chassis)}`;
     if (hasGatewayDrainRecord(view, active))
       return `port ${port} is still active on drained gateway ${active}; ${standby === undefined ? "the port has no standby gateway" : `check that ${standby} is up and runs ovn-controller`}`;
   }

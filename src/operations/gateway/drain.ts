@@ -5,9 +5,9 @@ import { listGatewayChassis } from "#core/model/chassis";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { listDrainedGateways } from "#core/model/index";
 import { findClosestMatch } from "#core/util/nearest";
-import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
+import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 import { findView, isLoaded, isPeer } from "#deployment/state/deployment-state";
@@ -207,7 +207,7 @@ async function rollBackDrain(
     if (signal?.aborted && error === signal.reason) return verification;
     if (!(error instanceof ProblemError || error instanceof OvsdbError)) throw error;
     const text = `cannot restore the previous priorities: ${error.message}`;
-    const hints = [{ argv: ["ovn-icctl", "gateway", "undrain", chassis] }];
+    const hints = [{ argv: suggestArgv("gateway", "undrain", chassis) }];
     return { ...verification, problems: [...verification.problems, { zone, text, hints }] };
   }
 }
@@ -365,10 +365,12 @@ function resolveGateway(
   const matches = named.length > 0 ? named : gateways.filter(({ hostname }) => hostname === name);
   const [match] = matches;
   if (match === undefined && zones.has(name)) {
-    const command = shellQuote(["ovn-icctl", "az", isDrain ? "drain" : "undrain", name]);
+    const command = suggestCommand("az", isDrain ? "drain" : "undrain", name);
     throw new ProblemError(`"${name}" is a zone, not a gateway`, {
       code: "invalid-argument",
-      hints: [`for the whole zone, run ${command}; to find a gateway, run ovn-icctl gateway list`],
+      hints: [
+        `for the whole zone, run ${command}; to find a gateway, run ${suggestCommand("gateway", "list")}`,
+      ],
     });
   }
   if (match === undefined) {
@@ -377,7 +379,7 @@ function resolveGateway(
       gateways.flatMap(({ chassis, hostname }) => [chassis, hostname]),
     );
     const hint =
-      closest === undefined ? { argv: ["ovn-icctl", "gateway", "list"] } : `did you mean "${closest}"?`;
+      closest === undefined ? { argv: suggestArgv("gateway", "list") } : `did you mean "${closest}"?`;
     throw new ProblemError(`unknown gateway "${name}"`, { code: "unknown-gateway", hints: [hint] });
   }
   if (matches.length > 1) {

@@ -6,6 +6,7 @@ import { findClosestMatch } from "#core/util/nearest";
 import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
+import { suggestCommand } from "#core/util/suggested-commands";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer } from "#deployment/state/deployment-state";
 import type {
@@ -157,7 +158,7 @@ function findOtherOwners(
 ): Problem[] {
   const owners = listAllOwners(deployment);
   for (const manifest of manifests) owners.delete(getManifestName(manifest));
-  const command = shellQuote(["ovn-icctl", "apply", "--prune", ...(zones ? ["--zone", zones.join()] : [])]);
+  const command = suggestCommand("apply", "--prune", ...(zones ? ["--zone", zones.join()] : []));
   return [...owners].sort(compareNatural).map((name) => ({
     zone: null,
     text: `manifest "${name}" owns objects or settings, but has no file here`,

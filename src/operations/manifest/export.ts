@@ -5,6 +5,7 @@ import { isSharedTransit } from "#core/model/shared-transits";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import { compareNatural } from "#core/util/natural-order";
 import { ProblemError } from "#core/util/problem";
+import { suggestCommand } from "#core/util/suggested-commands";
 import { listSelectedDomains } from "#deployment/scope/select-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
@@ -37,7 +38,7 @@ export function exportManifest(
   if (!deployment.isAvailable("icNb"))
     throw new ProblemError("cannot read IC-NB", {
       code: "unreachable",
-      hints: ["run `ovn-icctl status` for details"],
+      hints: [`run \`${suggestCommand("status")}\` for details`],
     });
   if (deployment.scope !== null)
     throw new ProblemError("cannot export a state that contains only some routing domains", {

@@ -2,6 +2,7 @@
 
 import { createHash } from "node:crypto";
 import type { DatabaseEdit } from "#core/model/database-edit";
+import { suggestArgv } from "#core/util/suggested-commands";
 import { isDomainTable } from "#deployment/scope/scoped-database";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { getTable } from "#deployment/state/deployment-state";
@@ -91,7 +92,7 @@ export function applyUndo(
   const warnings = [
     { zone, text: `the change is not validated, and does not take the writer lock: ${outage}` },
   ];
-  const hints = [{ text: "when the databases are reachable", argv: ["ovn-icctl", "status", "--probe"] }];
+  const hints = [{ text: "when the databases are reachable", argv: suggestArgv("status", "--probe") }];
   const problems = [{ zone, text: `the outcome is unverified: ${outage}`, hints }];
   return executeChange<EditPlan>(
     {

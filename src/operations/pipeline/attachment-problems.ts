@@ -15,8 +15,8 @@ import { isBroadcast, parsePrefix, prefixesOverlap } from "#core/net/prefix";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
-import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
+import { suggestCommand } from "#core/util/suggested-commands";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /**
@@ -103,8 +103,8 @@ function findReservedAddresses({ ic }: DeploymentState, changed: ChangedPort): P
     const other = reservations.find(({ owner }) => !ownNames.includes(owner));
     if (other === undefined) return [];
     const text = `address ${address} of port ${port.name} is already allocated to ${other.owner}`;
-    const list = shellQuote(["ovn-icctl", "ipam", "list", transitSwitch]);
-    const free = shellQuote(["ovn-icctl", "ipam", "free", transitSwitch, other.address]);
+    const list = suggestCommand("ipam", "list", transitSwitch);
+    const free = suggestCommand("ipam", "free", transitSwitch, other.address);
     // `ipam free` cannot release an Incus allocation.
     const canFree = ts.external_ids.has(formatReservationKey(other.address));
     return [

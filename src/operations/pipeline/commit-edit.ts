@@ -2,14 +2,16 @@ import type { OvsSchema, Replica } from "ovsdb-client-ts";
 import { TimeoutError } from "ovsdb-client-ts";
 import { PreconditionError } from "#core/model/database-edit";
 import { PERMISSION_ERROR } from "#core/model/rbac/index";
+import { suggestCommand } from "#core/util/suggested-commands";
 import type { EditWrites } from "./simulate-edit.ts";
 
 /** The maximum number of attempts to commit an edit that keeps conflicting with concurrent writes. */
 const MAX_ATTEMPTS = 100;
 /** How long to wait for the conflicting update before retrying. */
 const UPDATE_WAIT_MS = 500;
-const PERMISSION_HINT =
-  "a zone's credentials cannot make this change; connect to the unrestricted listeners, which `ovn-icctl rbac status` lists";
+function formatPermissionHint(): string {
+  return `a zone's credentials cannot make this change; connect to the unrestricted listeners, which \`${suggestCommand("rbac", "status")}\` lists`;
+}
 
 /**
  * Commits an edit, retrying if the rows that it depends on change concurrently.
@@ -47,7 +49,7 @@ export async function commitEdit<S extends OvsSchema>(
         if (error === PERMISSION_ERROR)
           throw new PreconditionError(`permission denied: ${details ?? message}`, {
             code: "permission-denied",
-            hints: [PERMISSION_HINT],
+            hints: [formatPermissionHint()],
           });
         if (message === lastError)
           throw new PreconditionError(`the server rejected the transaction: ${message}`, { code: "failed" });

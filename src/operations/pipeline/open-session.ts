@@ -1,29 +1,31 @@
 import type { TlsOptions } from "ovsdb-client-ts";
-import type { DatabaseEndpoint } from "#core/connection/endpoints";
+import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/connection/endpoints";
 import { requireValidRemotes } from "#core/connection/remotes";
+import type { DatabaseOptions } from "#core/connection/resolve-endpoints";
+import { EndpointResolver } from "#core/connection/resolve-endpoints";
 import { DEFAULT_TIMEOUT_MS, requireValidTimeout } from "#core/connection/timeouts";
 import { ProblemError } from "#core/util/problem";
 import { ChangeSession } from "./session.ts";
 
-/** The locations of a deployment's databases. Each is a comma-separated list of remotes, as in ovsdb(7). */
-export interface SessionOptions {
+/**
+ * The locations of a deployment's databases. Each is a comma-separated list of remotes, as in ovsdb(7). If `icNb`,
+ * `icSb` and `zones` are all omitted, the databases are those of the config file or the environment, as for
+ * `ovn-icctl`. Otherwise, only these options are used.
+ */
+export interface SessionOptions extends Pick<DatabaseOptions, "config" | "environment" | "tls" | "maxMessageSize"> {
   /** The remotes of IC-NB. */
-  readonly icNb: string;
+  readonly icNb?: string;
   /** The remotes of IC-SB. */
-  readonly icSb: string;
+  readonly icSb?: string;
   /**
    * The remotes of each zone's NB and SB, by the zone's `NB_Global.name`. A zone's `tls` replaces the common one.
-   * An omitted zone is a peer: changes are validated against its rows in IC-SB. Default: no zones.
+   * An omitted zone is a peer: changes are validated against its rows in IC-SB.
    */
   readonly zones?: Readonly<
     Record<string, { readonly nb: string; readonly sb: string; readonly tls?: TlsOptions }>
   >;
-  /** Credentials for `ssl:` remotes. */
-  readonly tls?: TlsOptions;
   /** The time limit for each server response and for verification, in milliseconds. Default: 30,000. */
   readonly timeout?: number;
-  /** The size limit for a message from a server, in bytes. */
-  readonly maxMessageSize?: number;
 }
 
 /**
@@ -31,18 +33,24 @@ export interface SessionOptions {
  * after an outage, also to a zone that was unreachable when the session was opened.
  *
  * @throws ProblemError if an option is missing or invalid, or if an IC database cannot be read
- * @example await using session = await openSession({ icNb, icSb, zones: { az1: { nb, sb } } });
+ * @example
+ * await using configured = await openSession();
+ * await using explicit = await openSession({ icNb, icSb, zones: { az1: { nb, sb } } });
  */
-export async function openSession(options: SessionOptions): Promise<ChangeSession> {
-  const {
-    icNb,
-    icSb,
-    zones = {},
-    tls: commonTls = {},
-    timeout = DEFAULT_TIMEOUT_MS,
-    maxMessageSize,
-  } = options;
+export async function openSession(options: SessionOptions = {}): Promise<ChangeSession> {
+  const { timeout = DEFAULT_TIMEOUT_MS, maxMessageSize } = options;
   requireValidTimeout(timeout);
+  // A property that is undefined by mistake must not select the configured deployment.
+  const isExplicit = ["icNb", "icSb", "zones"].some((name) => name in options);
+  const endpoints = isExplicit ? toEndpoints(options) : new EndpointResolver(options).resolveDeployment();
+  return ChangeSession.open(endpoints, { timeout, maxMessageSize });
+}
+
+function toEndpoints({ icNb, icSb, zones = {}, tls: commonTls = {}, config }: SessionOptions): DeploymentEndpoints {
+  if (config !== undefined)
+    throw new ProblemError("a session takes either a config file or remotes, but not both", {
+      code: "invalid-argument",
+    });
   const toEndpoint = (database: string, remotes: unknown, tls = commonTls): DatabaseEndpoint => {
     if (typeof remotes !== "string")
       throw new ProblemError(`no remotes are given for ${database}`, { code: "invalid-config" });
@@ -50,7 +58,7 @@ export async function openSession(options: SessionOptions): Promise<ChangeSessio
     requireValidRemotes([remotes]);
     return { remotes, tls };
   };
-  const endpoints = {
+  return {
     icNb: toEndpoint("IC-NB", icNb),
     icSb: toEndpoint("IC-SB", icSb),
     zones: Object.entries(zones).map(([name, { nb, sb, tls }]) => ({
@@ -59,5 +67,4 @@ export async function openSession(options: SessionOptions): Promise<ChangeSessio
       sb: toEndpoint(`the SB of zone ${name}`, sb, tls),
     })),
   };
-  return ChangeSession.open(endpoints, { timeout, maxMessageSize });
 }

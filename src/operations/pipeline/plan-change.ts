@@ -4,6 +4,7 @@ import { diffForwarding } from "#core/sync/impact/forwarding-state";
 import { summarizeImpact } from "#core/sync/impact/impact";
 import { yieldToIo } from "#core/util/event-loop";
 import type { Problem } from "#core/util/problem";
+import { suggestArgv } from "#core/util/suggested-commands";
 import { DeploymentState, isLoaded, isPeer } from "#deployment/state/deployment-state";
 import { predictAssertionEffects } from "./assertion-effects.ts";
 import { findAttachmentProblems } from "./attachment-problems.ts";
@@ -27,11 +28,13 @@ import {
   listAffectedZones,
 } from "./validate.ts";
 
-const NOT_CONVERGING: Problem = {
-  zone: null,
-  text: "the effect of the change is unknown, because the simulated controllers do not converge",
-  hints: [{ argv: ["ovn-icctl", "doctor"] }],
-};
+function createNotConvergingProblem(): Problem {
+  return {
+    zone: null,
+    text: "the effect of the change is unknown, because the simulated controllers do not converge",
+    hints: [{ argv: suggestArgv("doctor") }],
+  };
+}
 
 /**
  * Simulates a change in all zones and validates the result.
@@ -137,7 +140,7 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
       ...editErrors,
       ...attachments.errors,
       ...conflicts.errors,
-      ...(converged ? [] : [NOT_CONVERGING]),
+      ...(converged ? [] : [createNotConvergingProblem()]),
       ...findDependencyErrors(after, forwarding, diff),
       ...(isIcOnly ? [] : drainedUses),
       // Errors are usually caused by invalid values, but doctor lists invalid values last because it reports

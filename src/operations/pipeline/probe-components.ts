@@ -3,6 +3,7 @@
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { joinKey } from "#core/model/index";
 import type { Problem } from "#core/util/problem";
+import { suggestArgv } from "#core/util/suggested-commands";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import type { LivenessOptions } from "#deployment/probes/probe-liveness";
 import { probeLiveness } from "#deployment/probes/probe-liveness";
@@ -132,7 +133,7 @@ export function describeComponent(
     northd: "ovn-northd",
     gateway: `ovn-controller on gateway ${chassis}`,
   }[kind];
-  const hint = liveness.state === "unknown" ? liveness.hint : { argv: ["ovn-icctl", "status", "--probe"] };
+  const hint = liveness.state === "unknown" ? liveness.hint : { argv: suggestArgv("status", "--probe") };
   return { zone, text: `${subject} ${liveness.text}`, hints: [hint] };
 }
 

@@ -10,8 +10,8 @@ import type { ForwardingDiff, ForwardingEntry, ForwardingState } from "#core/syn
 import { summarizeImpact } from "#core/sync/impact/impact";
 import type { RowDescription } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
+import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer } from "#deployment/state/deployment-state";
@@ -139,7 +139,7 @@ export function findDrainedGatewayUses(
         zone,
         text: `port ${port} would become active on drained gateway ${chassis}`,
         waiver: "IC0418",
-        hints: [`choose another gateway, or run ${shellQuote(["ovn-icctl", "gateway", "undrain", chassis])}`],
+        hints: [`choose another gateway, or run ${suggestCommand("gateway", "undrain", chassis)}`],
       })),
   );
 }
@@ -200,7 +200,7 @@ export function findMismatchErrors(edited: DeploymentState): Problem[] {
   return [...findInconsistentZones(edited)].map(([zone, text]) => ({
     zone,
     text,
-    hints: [{ argv: ["ovn-icctl", "doctor"] }],
+    hints: [{ argv: suggestArgv("doctor") }],
   }));
 }
 

@@ -6,6 +6,7 @@ import { OWNER_COLUMN } from "#core/model/rbac/index";
 import { IC_NB_UUID_KEY, ROUTER_PORT_OPTION } from "#core/schema/keys/index";
 import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
+import { suggestArgv } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { findView, isPeer } from "#deployment/state/deployment-state";
@@ -127,7 +128,7 @@ function describePortRecovery(
   }
   const names = [`--router-port=${name}`, `--switch-port=${port}`];
   const addresses = [`--address=${networks.join(",")}`, `--mac=${mac}`];
-  const argv = ["ovn-icctl", "attach", `${saved.name}/${router.name}`, transitSwitch, ...names, ...addresses];
+  const argv = suggestArgv("attach", `${saved.name}/${router.name}`, transitSwitch, ...names, ...addresses);
   return `after the restore, run: ${shellQuote(argv)}`;
 }
 

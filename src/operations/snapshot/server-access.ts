@@ -7,6 +7,7 @@ import { DATABASE_LABELS, IC_DATABASES, IC_GLOBAL_TABLES, SERVER_CONFIG_TABLES }
 import { ZONE_ROLE } from "#core/model/rbac/index";
 import { RBAC_ENABLED_OPTION, RBAC_LISTENER_KEY } from "#core/schema/keys/index";
 import type { Problem } from "#core/util/problem";
+import { suggestArgv } from "#core/util/suggested-commands";
 import { isDefaultValue } from "../pipeline/index.ts";
 import { parseListener } from "../rbac/probe-listener.ts";
 import type { SavedDatabase } from "./saved-database.ts";
@@ -121,12 +122,13 @@ export function listRbacSteps(plans: Readonly<Record<IcDatabaseName, AccessPlan>
     return rbacFault === null ? [] : `${DATABASE_LABELS[database]}: ${rbacFault}`;
   });
   if (faults.length === 0) return [];
-  const argv = [
-    ...["ovn-icctl", "rbac", "enable"],
+  const argv = suggestArgv(
+    "rbac",
+    "enable",
     `--ic-nb-listen=${plans.icNb.restrictedListener ?? "NB_LISTENER"}`,
     `--ic-sb-listen=${plans.icSb.restrictedListener ?? "SB_LISTENER"}`,
     "--schema-dir=.",
-  ];
+  );
   const text = `cannot restore RBAC, so the restricted zones are locked out or unrestricted (${faults.join("; ")})`;
   const hints = [
     { text: "after the restore, run", argv },

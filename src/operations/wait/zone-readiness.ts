@@ -10,6 +10,7 @@ import { readZoneName } from "#core/connection/zone-name";
 import { describeCronJob } from "#core/model/cron-job";
 import { DATABASE_LABELS } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { suggestCommand } from "#core/util/suggested-commands";
 import { dumpDeployment } from "#deployment/databases/dump-deployment";
 import type { DeploymentLiveness, ZoneLiveness } from "#deployment/liveness/liveness";
 import { describeZoneComponent, listZoneComponents } from "#deployment/liveness/zone-components";
@@ -161,7 +162,7 @@ export class ZoneReadiness implements ZoneResults {
       const evidence =
         controller?.state === "working"
           ? "its controller responded"
-          : "the state of its controller is unknown (run ovn-icctl status --probe)";
+          : `the state of its controller is unknown (run ${suggestCommand("status", "--probe")})`;
       const text = `peer ${peer.name} is registered; its NB and SB were not checked; ${evidence}`;
       this.#publish(peer, judgeDatabases(deployment) ?? { state: "reached", text });
     }

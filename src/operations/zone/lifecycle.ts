@@ -9,9 +9,9 @@ import { ADVERTISE_OPTION, DRAINED_OPTION, isTrue } from "#core/schema/keys/inde
 import type { NBGlobal } from "#core/schema/nb";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { findClosestMatch } from "#core/util/nearest";
-import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
+import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
@@ -206,7 +206,7 @@ export async function decommissionZone(
       findZonePaths(deployment, zone),
       zone,
     ).concat(isDown ? [] : describeLayer2Dependents(deployment, zone));
-    const drain = `run ${shellQuote(["ovn-icctl", "az", "drain", zone])} while the zone's controller is running`;
+    const drain = `run ${suggestCommand("az", "drain", zone)} while the zone's controller is running`;
     const inUse = {
       zone,
       text: `still in use: ${reasons.join("; ")}`,
@@ -216,7 +216,7 @@ export async function decommissionZone(
     const undrained = isDown && dependents.advertised > 0 ? [{ zone, text }] : [];
     // An unknown name is not an error, because an interrupted run may have removed the zone already.
     const closest = findClosestMatch(zone, deployment.zones.keys());
-    const hint = closest === undefined ? { argv: ["ovn-icctl", "status"] } : `did you mean "${closest}"?`;
+    const hint = closest === undefined ? { argv: suggestArgv("status") } : `did you mean "${closest}"?`;
     const reminder: Problem = {
       zone,
       text: "the zone is still configured",
@@ -323,7 +323,7 @@ export async function renameZone(
       findPendingReason: ({ ic: { icSbIndexes } }) =>
         icSbIndexes.zoneByName.has(next) && !icSbIndexes.zoneByName.has(name)
           ? null
-          : `the zone is still registered as ${name}; if its controller is stopped, run ${shellQuote(["ovn-icctl", "az", "adopt", name, next])}`,
+          : `the zone is still registered as ${name}; if its controller is stopped, run ${suggestCommand("az", "adopt", name, next)}`,
     };
   };
   return applyChange(session, buildRequest, options);
@@ -350,7 +350,7 @@ export async function adoptZone(
   if (former === name)
     throw new ProblemError("the old and new names are the same", {
       code: "invalid-argument",
-      hints: [{ argv: ["ovn-icctl", "status"] }],
+      hints: [{ argv: suggestArgv("status") }],
     });
   const checkController = createControllerCheck(session, former, options);
   const buildRequest = async (): Promise<ChangeRequest> => {
@@ -378,7 +378,7 @@ function findAdoptionConflicts(deployment: DeploymentState, former: string, name
     conflicts.push({
       zone: former,
       text: "a configured zone still has this name in its NB",
-      hints: [`to rename that zone, run ${shellQuote(["ovn-icctl", "az", "rename", former, name])}`],
+      hints: [`to rename that zone, run ${suggestCommand("az", "rename", former, name)}`],
     });
   // When a controller restarts under a new name, it registers the new name, but the zone's gateways and ports
   // remain under the former name. Therefore, if the new name already has gateways or ports, that name belongs
@@ -393,7 +393,7 @@ function findAdoptionConflicts(deployment: DeploymentState, former: string, name
     conflicts.push({
       zone: name,
       text: `already registered with ${owned.join(" and ")}, which would be deleted`,
-      hints: [`to remove ${former} instead, run ${shellQuote(["ovn-icctl", "az", "decommission", former])}`],
+      hints: [`to remove ${former} instead, run ${suggestCommand("az", "decommission", former)}`],
     });
   return conflicts;
 }

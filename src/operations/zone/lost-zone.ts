@@ -4,15 +4,18 @@ import type { DatabaseEdit } from "#core/model/database-edit";
 import { normalizeRouteName } from "#core/model/index";
 import type { Route } from "#core/schema/ic-sb";
 import type { Problem } from "#core/util/problem";
+import { suggestArgv } from "#core/util/suggested-commands";
 import { probeLiveness } from "#deployment/probes/probe-liveness";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ChangeOptions, ChangeRequest, ChangeSession } from "../pipeline/index.ts";
 
-const RBAC_WARNING: Problem = {
-  zone: null,
-  text: "with RBAC, withdrawing another zone's routes requires an administrator's credentials",
-  hints: [{ text: "connect to the unrestricted listeners", argv: ["ovn-icctl", "rbac", "status"] }],
-};
+function createRbacWarning(): Problem {
+  return {
+    zone: null,
+    text: "with RBAC, withdrawing another zone's routes requires an administrator's credentials",
+    hints: [{ text: "connect to the unrestricted listeners", argv: suggestArgv("rbac", "status") }],
+  };
+}
 
 /** Checks whether a zone's controller responds to the challenge in IC-SB or, except in a dry run, to `nb_ic_cfg`. */
 export async function isControllerResponding(
@@ -53,7 +56,7 @@ export function planRouteWithdrawal(
   const responding = {
     zone,
     text: "its controller responds through the IC databases, and would advertise the routes again",
-    hints: [{ text: `run in ${zone}`, argv: ["ovn-icctl", "az", "drain", zone] }],
+    hints: [{ text: `run in ${zone}`, argv: suggestArgv("az", "drain", zone) }],
   };
   const silent = {
     zone,
@@ -64,7 +67,7 @@ export function planRouteWithdrawal(
     errors: isResponding ? [responding] : [],
     warnings: [
       ...(isResponding ? [] : [silent]),
-      ...(ic.hasRbac ? [RBAC_WARNING] : []),
+      ...(ic.hasRbac ? [createRbacWarning()] : []),
       ...lost.sort().map((destination) => ({ zone, text: `no other zone advertises ${destination}` })),
     ],
     retiredZones: [zone],

@@ -12,6 +12,7 @@ import {
 import { OWNER_COLUMN } from "#core/model/rbac/index";
 import type { AvailabilityZone } from "#core/schema/ic-sb";
 import { ADVERTISE_OPTION, DRAINED_OPTION } from "#core/schema/keys/index";
+import { suggestCommand } from "#core/util/suggested-commands";
 
 type NbTransaction = Transaction<Schemas["nb"]>;
 type IcSbTransaction = Transaction<Schemas["icSb"]>;
@@ -49,7 +50,7 @@ export function setZoneName(txn: NbTransaction, name: string, registered: Iterab
   for (const { _uuid, name: now } of txn.rows("NB_Global")) {
     if (now === name) continue;
     if ([...registered].some((zone) => zone.name === name))
-      throw new PreconditionError(`zone name ${name} is already in use; see ovn-icctl status`, {
+      throw new PreconditionError(`zone name ${name} is already in use; see ${suggestCommand("status")}`, {
         code: "already-exists",
       });
     txn.update("NB_Global", _uuid, { name });
@@ -88,7 +89,7 @@ export function adoptZoneRow(txn: IcSbTransaction, former: string, name: string)
  */
 export function renameZoneRow(txn: IcSbTransaction, former: string, name: string): void {
   if ([former, name].every((one) => [...txn.find("Availability_Zone", "name", one)].length > 0))
-    throw new PreconditionError(`zone name ${name} is already in use; see ovn-icctl status`, {
+    throw new PreconditionError(`zone name ${name} is already in use; see ${suggestCommand("status")}`, {
       code: "already-exists",
     });
   adoptZoneRow(txn, former, name);

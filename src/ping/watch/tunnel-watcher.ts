@@ -3,6 +3,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { groupByKeys } from "#core/util/group-by";
 import { ProblemError } from "#core/util/problem";
+import { suggestCommand } from "#core/util/suggested-commands";
 import type { PingDiagnosis } from "../diagnose.ts";
 import { diagnosePing } from "../diagnose.ts";
 import { readHostStates } from "../host-state.ts";
@@ -188,7 +189,7 @@ function diagnoseMove(target: PingTarget, { gateway, directory }: GatewayView): 
       return {
         verdict: "unknown",
         reason: `port ${port} is bound to ${bound} in SB, but to ${published || "no gateway"} in IC-SB`,
-        hints: ["run `ovn-icctl status` to check this zone's controller"],
+        hints: [`run \`${suggestCommand("status")}\` to check this zone's controller`],
       };
   }
   return null;

@@ -4,7 +4,7 @@ import type { Fix } from "#core/util/problem";
 import { detectController, getOptionRelease, supportsOption } from "#deployment/controller-release";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
-import { holdsZoneLock, listCronJobOptions } from "../shared/zone-liveness.ts";
+import { holdsZoneLock, listZoneOptions } from "../shared/zone-liveness.ts";
 
 /**
  * Omits a fix if it sets an option that the zone's controller ignores. Adds a condition to the fix if it is
@@ -15,8 +15,8 @@ export function selectSupportedFixes({ zones }: DeploymentState, fixes: readonly
     const zone = zones.get(fix.zone);
     if (zone !== undefined && isSyncOnceFix(fix) && holdsZoneLock(zone))
       return controllerStatusFix(zone.name);
-    if (isSyncOnceFix(fix) && zone?.liveness.activeController === "cron")
-      return { ...fix, argv: [...fix.argv, ...listCronJobOptions(zone)] };
+    if (zone !== undefined && isSyncOnceFix(fix))
+      return { ...fix, argv: [...fix.argv, ...listZoneOptions(zone)] };
     const [, verb, table = "", , setting = ""] = fix.argv;
     const option = /^options:([^=]+)=/.exec(setting)?.[1];
     if (!isLoaded(zone) || verb !== "set" || option === undefined) return fix;

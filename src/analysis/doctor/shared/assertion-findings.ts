@@ -2,6 +2,7 @@ import type { Finding } from "#analysis/fixes/finding";
 import type { AssertionResult } from "#analysis/reachability/assertions";
 import { describeAssertionResult, evaluateAssertions } from "#analysis/reachability/assertions";
 import type { Assertion } from "#core/model/assertions";
+import { suggestArgv } from "#core/util/suggested-commands";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /** Lists the violated assertions of one kind. */
@@ -13,6 +14,6 @@ export function findViolations(deployment: DeploymentState, expect: Assertion["e
 
 export function toAssertionFinding(result: AssertionResult): Finding {
   const { zone, key, transitSwitch, trace } = result;
-  const fix = trace ? [{ zone: null, argv: ["ovn-icctl", "trace", ...trace] }] : [];
+  const fix = trace ? [{ zone: null, argv: suggestArgv("trace", ...trace) }] : [];
   return { zone, key, text: describeAssertionResult(result), rows: [transitSwitch], fix };
 }

@@ -9,15 +9,18 @@ import {
 } from "#core/model/index";
 import { IC_NB_UUID_KEY, REQUESTED_CHASSIS_OPTION, TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import type { Fix } from "#core/util/problem";
+import { suggestArgv } from "#core/util/suggested-commands";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 
 /** A restore also recovers the subnets and address reservations, which the zones do not have. */
-const RESTORE_FIX: Fix = {
-  zone: null,
-  argv: ["ovn-icctl", "snapshot", "restore", "FILE"],
-  placeholders: ["FILE"],
-  condition: "the IC database was lost and a snapshot exists",
-};
+function restoreSnapshotFix(): Fix {
+  return {
+    zone: null,
+    argv: suggestArgv("snapshot", "restore", "FILE"),
+    placeholders: ["FILE"],
+    condition: "the IC database was lost and a snapshot exists",
+  };
+}
 
 /**
  * An IC database that no longer contains rows that a zone copied earlier. Either the wrong database is
@@ -60,7 +63,7 @@ function detectForeignIcNb(zone: LoadedZone, hasOtherTransits: boolean): Foreign
     database: "icNb",
     text: `missing ${formatOrphans(lacks)} of zone ${name}`,
     fix: [
-      RESTORE_FIX,
+      restoreSnapshotFix(),
       ...switches.map((one) => ({ ...icNbctlFix("ts-add", one), condition })),
       ...routers.map((one) => ({ ...icNbctlFix("tr-add", one), condition })),
       ...ports.flatMap((one) => addRouterPortFixes(view, one)).map((fix) => ({ ...fix, condition })),

@@ -2,6 +2,7 @@ import type { RowOf, RowRef, ZoneOwnedTable } from "#core/model/index";
 import { getRowName } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Fix } from "#core/util/problem";
+import { suggestArgv } from "#core/util/suggested-commands";
 import { detectController } from "#deployment/controller-release";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
@@ -13,19 +14,20 @@ export function isControllerRestricted(zone: LoadedZone): boolean {
   return zone.view.restricted && detectController(zone).kind === "ovn-ic-tools";
 }
 
-/** The command that repairs the RBAC configuration and sets missing owners. */
-export const ENABLE_RBAC_FIX: Fix = {
-  zone: null,
-  argv: [
-    "ovn-icctl",
-    "rbac",
-    "enable",
-    "--ic-nb-listen=NB_LISTENER",
-    "--ic-sb-listen=SB_LISTENER",
-    "--schema-dir=DIR",
-  ],
-  placeholders: ["NB_LISTENER", "SB_LISTENER", "DIR"],
-};
+/** Builds the command that repairs the RBAC configuration and sets missing owners. */
+export function enableRbacFix(): Fix {
+  return {
+    zone: null,
+    argv: suggestArgv(
+      "rbac",
+      "enable",
+      "--ic-nb-listen=NB_LISTENER",
+      "--ic-sb-listen=SB_LISTENER",
+      "--schema-dir=DIR",
+    ),
+    placeholders: ["NB_LISTENER", "SB_LISTENER", "DIR"],
+  };
+}
 
 /** The maximum number of rows in a finding about row owners. A zone can have 100,000 rows. */
 export const MAX_OWNER_FINDING_ROWS = 20;

@@ -15,8 +15,8 @@ export function holdsZoneLock({ liveness: { activeController } }: ZoneState): bo
   return activeController !== null && activeController !== "cron";
 }
 
-/** Lists the options with which a cron job selects a zone. Without `--zone`, `sync` ignores the config file. */
-export function listCronJobOptions(zone: ZoneState): string[] {
+/** Lists the options with which `sync` selects a zone, because the config file can list several. */
+export function listZoneOptions(zone: ZoneState): string[] {
   return isPeer(zone) || zone.dumps.name === null ? [] : ["--zone", zone.dumps.name];
 }
 

@@ -3,7 +3,8 @@ import { writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS, print } from "#commands/shared/output";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { shellQuote, toPrintable } from "#core/util/printable";
+import { toPrintable } from "#core/util/printable";
+import { suggestCommand } from "#core/util/suggested-commands";
 import { MAX_LISTED_NAMES } from "#core/util/summarize-names";
 import { listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { SettledRoutes } from "#operations/attach/wait-for-routes";
@@ -61,7 +62,7 @@ function formatSettledRoutes(
 ): string {
   if (count === 0) return toPrintable(`${zone}/${router} has no routes to advertise yet.`);
   const more = count - explanations.length;
-  const listCommand = shellQuote(["ovn-icctl", "route", "list", "--zone", zone]);
+  const listCommand = suggestCommand("route", "list", "--zone", zone);
   return [
     ...explanations.map(formatRouteVerdict),
     ...(more > 0 ? [`${formatCountedNoun(more, "more route")}: ${listCommand}`] : []),

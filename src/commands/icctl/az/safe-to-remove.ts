@@ -3,7 +3,8 @@ import { shortenLines } from "#commands/shared/format/shorten";
 import { CommandError } from "#commands/shared/index";
 import { EXIT_STATUS, print, printJson } from "#commands/shared/output";
 import { requireKnownNames } from "#core/util/known-names";
-import { shellQuote, toPrintable } from "#core/util/printable";
+import { toPrintable } from "#core/util/printable";
+import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 import { isZoneDown } from "#operations/zone/controller-check";
 import { checkZoneRemoval } from "#operations/zone/removal-check";
 import type { QueryOptions } from "../shared/change/options.ts";
@@ -18,7 +19,7 @@ export async function checkSafeToRemove(
 ): Promise<number> {
   const deployment = await readDeployment(options, process.env);
   if (!deployment.isAvailable("icSb"))
-    throw new CommandError("cannot read OVN_IC_Southbound", { hints: [{ argv: ["ovn-icctl", "status"] }] });
+    throw new CommandError("cannot read OVN_IC_Southbound", { hints: [{ argv: suggestArgv("status") }] });
   requireKnownNames("zone", [name], deployment.zones.keys());
   const { safe, reasons, unknown, faults, isRegistered, advertisesRoutes } = checkZoneRemoval(
     deployment,
@@ -41,7 +42,7 @@ export async function checkSafeToRemove(
     // An unreachable zone cannot be drained, but may still carry traffic.
     const next = isZoneDown(deployment, name)
       ? `check the connection to ${name}; if the zone is permanently lost, see man ovn-icctl-az`
-      : shellQuote(["ovn-icctl", "az", "drain", name]);
+      : suggestCommand("az", "drain", name);
     if (advertisesRoutes) print(`\nNext: ${toPrintable(next)}\n`);
   }
   // Exit with a nonzero status if some zones could not be checked, so that a script does not remove the zone

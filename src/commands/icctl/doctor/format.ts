@@ -9,6 +9,7 @@ import { shellQuote, toPrintable } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
 import type { Severity } from "#core/util/severity";
 import { SEVERITIES } from "#core/util/severity";
+import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 import { formatNameList } from "#core/util/summarize-names";
 import { describeAssertionCounts, describePathCounts, describePeers } from "../shared/format/coverage.ts";
 import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
@@ -129,7 +130,7 @@ function describeBrokenPaths({ count, example }: BrokenPaths): string {
 }
 
 function listNextSteps({ fix, paths }: DoctorProblem): readonly Fix[] {
-  return paths === undefined ? fix : [{ zone: null, argv: ["ovn-icctl", "trace", ...paths.trace] }, ...fix];
+  return paths === undefined ? fix : [{ zone: null, argv: suggestArgv("trace", ...paths.trace) }, ...fix];
 }
 
 /** Returns a problem's text prefixed with the zone name, unless the text already contains that name. */
@@ -161,7 +162,7 @@ function formatSkippedChecks({ zone, reason, checks }: SkippedChecks, total: num
 function formatMute({ mute: { code, row, until }, problems }: MuteState): string {
   const name = toPrintable(row === null ? code : `${code} for ${row}`);
   if (problems === 0) {
-    const argv = ["ovn-icctl", "doctor", "unmute", row === null ? code : `${code}=${row}`];
+    const argv = suggestArgv("doctor", "unmute", row === null ? code : `${code}=${row}`);
     return `${name} is muted but no longer occurs. Remove the mute: ${shellQuote(argv)}`;
   }
   return `${name}: ${formatCountedNoun(problems, "problem")} muted${until === null ? "" : ` until ${until}`}.`;
@@ -175,7 +176,7 @@ function formatNextStep(
 ): string {
   const [worst] = diagnosis.problems;
   if (worst !== undefined && worst.severity !== "info")
-    return palette.heading(`Next: ovn-icctl doctor --explain ${worst.code}`);
+    return palette.heading(`Next: ${suggestCommand("doctor", "--explain", worst.code)}`);
   if (hasUnreachableDatabase(diagnosis))
     return palette.heading("Next: check that the database servers are running, then retry");
   const { assertions, paths } = diagnosis;

@@ -3,6 +3,7 @@ import { formatTextTable } from "#commands/shared/format/table";
 import { formatHintLines } from "#commands/shared/hints";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
+import { suggestCommand } from "#core/util/suggested-commands";
 import { PING_VERDICTS } from "#ping/diagnose";
 import type { PingReport } from "#ping/report";
 
@@ -54,9 +55,10 @@ function formatScope({ gateway, untestedZones }: PingReport): string {
   const zones = (untestedZones ?? []).map((zone) =>
     toPrintable(`Not tested: zone ${zone} shares no transit switch with the active ports of ${gateway}.`),
   );
-  return [...zones, "Not tested: routes, policies, NAT and transit routers. Run `ovn-icctl doctor`.\n"].join(
-    "\n",
-  );
+  return [
+    ...zones,
+    `Not tested: routes, policies, NAT and transit routers. Run \`${suggestCommand("doctor")}\`.\n`,
+  ].join("\n");
 }
 
 function formatSummary({ gateway, verdict, paths }: PingReport): string {

@@ -3,6 +3,7 @@
 import { listDatabaseStates } from "#analysis/monitoring/infrastructure";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { suggestCommand } from "#core/util/suggested-commands";
 import { isPeer } from "#deployment/state/deployment-state";
 
 /** One fault of a gateway can cause an error for each of 1,000 tenants. */
@@ -27,6 +28,7 @@ export function createTransitionLog(log: (line: string) => void): (report: Monit
     known = current;
     for (const line of lines.slice(0, MAX_LINES_PER_UPDATE)) log(line);
     const omitted = lines.length - MAX_LINES_PER_UPDATE;
-    if (omitted > 0) log(`${formatCountedNoun(omitted, "more change")} omitted; run ovn-icctl doctor`);
+    if (omitted > 0)
+      log(`${formatCountedNoun(omitted, "more change")} omitted; run ${suggestCommand("doctor")}`);
   };
 }

@@ -1,6 +1,7 @@
 import { formatTextTable } from "#commands/shared/format/table";
 import { formatHintLines } from "#commands/shared/hints";
 import { toPrintable } from "#core/util/printable";
+import { suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { RbacStatus } from "#operations/rbac/status";
 
@@ -29,9 +30,13 @@ export function formatRbacStatus({ state, problems, listeners, zones }: RbacStat
     drifted: "RBAC has drifted: the configuration is incomplete or was changed.",
   };
   const hints = {
-    enabled: problems.length > 0 ? ["run ovn-icctl doctor"] : [],
-    lost: ["run ovn-icctl rbac enable again, and give ovn-ctl the schema options that it prints"],
-    drifted: ["run ovn-icctl rbac enable again, or finish an interrupted ovn-icctl rbac disable"],
+    enabled: problems.length > 0 ? [`run ${suggestCommand("doctor")}`] : [],
+    lost: [
+      `run ${suggestCommand("rbac", "enable")} again, and give ovn-ctl the schema options that it prints`,
+    ],
+    drifted: [
+      `run ${suggestCommand("rbac", "enable")} again, or finish an interrupted ${suggestCommand("rbac", "disable")}`,
+    ],
   };
   const listenerRows = listeners.map(({ database, target, role, restricted }) => [
     database,

@@ -15,6 +15,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { compareNatural } from "#core/util/natural-order";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
+import { suggestCommand } from "#core/util/suggested-commands";
 import {
   describeAssertionCounts,
   describePathCounts,
@@ -182,7 +183,7 @@ function suggestCommands(
     return [
       heading("Next: set the zone's name and run its controller:"),
       "  ovn-nbctl set NB_Global . name=az1",
-      "  ovn-icctl sync",
+      `  ${suggestCommand("sync")}`,
     ];
   const all: readonly (Health & { readonly zone: string })[] = [
     { ...ic, zone: "the IC databases" },
@@ -208,7 +209,7 @@ function suggestCommands(
   const unattached = zones.find(({ mode }) => mode === "unattached");
   return unattached === undefined
     ? []
-    : [heading(`Next: ${shellQuote(["ovn-icctl", "attach", `${unattached.zone}/ROUTER`, "SWITCH"])}`)];
+    : [heading(`Next: ${suggestCommand("attach", `${unattached.zone}/ROUTER`, "SWITCH")}`)];
 }
 
 /** Formats a fix as a comment and a command on separate lines, so that the comment can be wrapped. */

@@ -14,6 +14,7 @@ import {
 } from "#core/model/index";
 import { isTimeoutReason } from "#core/util/abort-reason";
 import { ProblemError } from "#core/util/problem";
+import { suggestCommand } from "#core/util/suggested-commands";
 import type { ControllerView, IcSbAccess } from "../plan/controller-view.ts";
 import type { CommitOutcome, FailoverReconciler, PlannedTransaction } from "../plan/index.ts";
 import { describeNameMismatch } from "../plan/name-mismatch.ts";
@@ -473,7 +474,7 @@ export class Controller {
     const errors = this.#lostRbac.map(
       (problem) =>
         `${problem}. The database was probably converted to the stock schema at startup. ` +
-        "To restore the protection: ovn-icctl rbac enable",
+        `To restore the protection: ${suggestCommand("rbac", "enable")}`,
     );
     const mismatch = describeNameMismatch(this.view);
     if (mismatch !== null) errors.push(mismatch.text);

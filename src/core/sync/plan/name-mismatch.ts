@@ -1,6 +1,6 @@
 import type { Diagnostic } from "#core/model/diagnostic";
 import { nbGlobalRef } from "#core/model/zone-options";
-import { shellQuote } from "#core/util/printable";
+import { suggestCommand } from "#core/util/suggested-commands";
 import type { ControllerView } from "./controller-view.ts";
 
 /**
@@ -24,6 +24,6 @@ export function describeNameMismatch(view: ControllerView): Diagnostic | null {
   if (registered === name) return null;
   return describe(
     `the zone is named ${name} (NB_Global.name) but is registered as ${registered}, and RBAC does not allow a zone to rename itself`,
-    `To rename the zone in IC-SB: ${shellQuote(["ovn-icctl", "az", "adopt", registered, name])}`,
+    `To rename the zone in IC-SB: ${suggestCommand("az", "adopt", registered, name)}`,
   );
 }

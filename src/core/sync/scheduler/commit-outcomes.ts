@@ -2,6 +2,7 @@
 import type { DatabaseName } from "#core/model/index";
 import { groupByKeys } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
+import { suggestCommand } from "#core/util/suggested-commands";
 import type { ControllerView } from "../plan/controller-view.ts";
 import type { CommitOutcome, PlannedOperation, PlannedTransaction } from "../plan/index.ts";
 import { hasTunnelKeyConflict } from "../plan/index.ts";
@@ -230,8 +231,8 @@ export class CommitOutcomeHandler {
     this.#backoff.retryTogether(database, items, now + computeBackoffMs(times));
     const lacksOwner = parts[0]?.operations.some((one) => "old" in one && one.old[OWNER_COLUMN] === "");
     const fix = lacksOwner
-      ? "the row has no owner; to assign owners, run: ovn-icctl rbac enable"
-      : "to check the role, run: ovn-icctl rbac status";
+      ? `the row has no owner; to assign owners, run: ${suggestCommand("rbac", "enable")}`
+      : `to check the role, run: ${suggestCommand("rbac", "status")}`;
     this.#options.problems.report(items, `${database}: ${outcome.text ?? outcome.status} (${fix})`);
   }
 

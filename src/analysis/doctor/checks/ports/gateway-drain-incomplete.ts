@@ -1,5 +1,6 @@
 import type { ZoneCheck } from "#analysis/doctor/framework/check";
 import { nbGlobalRef } from "#core/model/index";
+import { suggestArgv } from "#core/util/suggested-commands";
 import { listGatewayDrains } from "#deployment/gateway-drains";
 
 export const gatewayDrainIncomplete: ZoneCheck = {
@@ -14,7 +15,7 @@ export const gatewayDrainIncomplete: ZoneCheck = {
       if (state !== "reverted" && state !== "still-active") continue;
       const fix = (verb: string, condition: string) => ({
         zone: null,
-        argv: ["ovn-icctl", "gateway", verb, name],
+        argv: suggestArgv("gateway", verb, name),
         condition,
       });
       const more = ports.length > 1 ? ` and ${ports.length - 1} more` : "";

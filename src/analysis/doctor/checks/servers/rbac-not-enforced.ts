@@ -1,5 +1,5 @@
 import type { DeploymentCheck } from "#analysis/doctor/framework/check";
-import { ENABLE_RBAC_FIX } from "#analysis/doctor/shared/rbac";
+import { enableRbacFix } from "#analysis/doctor/shared/rbac";
 import { describeLostRbac, IC_DATABASES } from "#core/model/index";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 
@@ -14,7 +14,7 @@ export const rbacNotEnforced: DeploymentCheck = {
     for (const database of IC_DATABASES) {
       const dump = dumps[database];
       const text = isDatabaseDump(dump) ? describeLostRbac(ic, database, dump.hasZoneRole) : null;
-      if (text !== null) yield { zone: null, text, rows: [], key: database, fix: [ENABLE_RBAC_FIX] };
+      if (text !== null) yield { zone: null, text, rows: [], key: database, fix: [enableRbacFix()] };
     }
   },
 };

@@ -1,7 +1,8 @@
 import type { ZoneCheck } from "#analysis/doctor/framework/check";
-import { listCronJobOptions, listZoneRows, skipIfUnknown } from "#analysis/doctor/shared/zone-liveness";
+import { listZoneOptions, listZoneRows, skipIfUnknown } from "#analysis/doctor/shared/zone-liveness";
 import { restartControllerFix } from "#analysis/fixes/fixes";
 import { createLagId } from "#core/model/faults";
+import { suggestArgv } from "#core/util/suggested-commands";
 
 export const controllerNotRunning: ZoneCheck = {
   code: "IC0215",
@@ -27,7 +28,7 @@ export const controllerNotRunning: ZoneCheck = {
         {
           zone: name,
           host: "the host of the cron job",
-          argv: ["ovn-icctl", "sync", "--cron", ...listCronJobOptions(zone)],
+          argv: suggestArgv("sync", "--cron", ...listZoneOptions(zone)),
           condition: "the zone runs sync from cron; also add --cron to that job",
         },
       ],

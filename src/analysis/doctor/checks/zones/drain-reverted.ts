@@ -1,5 +1,6 @@
 import type { ZoneCheck } from "#analysis/doctor/framework/check";
 import { isDrainReverted, nbGlobalRef } from "#core/model/index";
+import { suggestArgv } from "#core/util/suggested-commands";
 
 export const drainReverted: ZoneCheck = {
   code: "IC0216",
@@ -9,7 +10,7 @@ export const drainReverted: ZoneCheck = {
   title: "a drained zone advertises routes again",
   *findIn({ name, view }) {
     if (!isDrainReverted(view)) return;
-    const argv = ["ovn-icctl", "az", "drain", name];
+    const argv = suggestArgv("az", "drain", name);
     yield {
       zone: name,
       text: `drain reverted: another client set ic-route-adv=true in zone ${name}`,

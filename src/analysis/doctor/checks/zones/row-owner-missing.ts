@@ -1,6 +1,6 @@
 import type { ZoneCheck } from "#analysis/doctor/framework/check";
 import {
-  ENABLE_RBAC_FIX,
+  enableRbacFix,
   isControllerRestricted,
   MAX_OWNER_FINDING_ROWS,
   ownedRowRef,
@@ -37,7 +37,7 @@ export const rowOwnerMissing: ZoneCheck = {
       rows: rows.slice(0, MAX_OWNER_FINDING_ROWS),
       key: name,
       faults: [createLagId(name)],
-      fix: [ENABLE_RBAC_FIX],
+      fix: [enableRbacFix()],
     };
   },
 };

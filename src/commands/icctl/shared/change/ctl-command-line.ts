@@ -14,6 +14,7 @@ import { datumToElements, formatAtom, formatDatum } from "#commands/shared/datum
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
+import { suggestArgv } from "#core/util/suggested-commands";
 import { isDefaultValue } from "#operations/pipeline/index";
 import type { SimulatedEdit } from "#operations/pipeline/simulate-edit";
 
@@ -46,7 +47,7 @@ export function buildCtlCommandLine(
     .some((word) => word.startsWith(`${OWNER_COLUMN}=`) || /^(RBAC_|role=)/.test(word));
   const subcommand = usesRbac ? RBAC_SUBCOMMANDS[database] : undefined;
   return [
-    ...(subcommand === undefined ? [CTL_PROGRAMS[database]] : ["ovn-icctl", subcommand]),
+    ...(subcommand === undefined ? [CTL_PROGRAMS[database]] : suggestArgv(subcommand)),
     ...beginning,
     ...commands.flatMap((command, i) => (i === 0 ? command : ["--", ...command])),
   ];

@@ -15,6 +15,7 @@ import type { RowDescription } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
+import { suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import { isOwnershipKey, namesCreatorKey } from "#operations/manifest/ownership";
 import type { ChangeResult, EditPlan, EditStep, Verification } from "#operations/pipeline/index";
@@ -195,7 +196,7 @@ export function formatVerification(
     ...notes.map((note) => `${toPrintable(note, Number.POSITIVE_INFINITY)}\n`),
     ...observed.map((line) => `${line}\n`),
     ...(result === "pending" || result === "failed" || result === "rolled-back"
-      ? ["Next: ovn-icctl doctor\n"]
+      ? [`Next: ${suggestCommand("doctor")}\n`]
       : []),
   ].join("");
 }

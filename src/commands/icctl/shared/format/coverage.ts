@@ -8,6 +8,7 @@ import type { PathVerdict } from "#analysis/reachability/paths";
 import type { ZoneStatus } from "#analysis/status/status";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { toPrintable } from "#core/util/printable";
+import { suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { ActiveController } from "#deployment/liveness/liveness";
 import type { SelectionOptions } from "./selection.ts";
@@ -47,7 +48,7 @@ export function describeUntested(zones: readonly Pick<ZoneStatus, "liveness">[])
     controller.isUntestable;
   if (all.some(isSilentPeer)) names.push("the controllers of peers that did not respond");
   if (names.length === 0) return null;
-  return `Not tested: ${names.join(", ")}; ${canProbe ? "run ovn-icctl status --probe" : "see ovn-icctl status -v"}.`;
+  return `Not tested: ${names.join(", ")}; ${canProbe ? `run ${suggestCommand("status", "--probe")}` : `see ${suggestCommand("status", "-v")}`}.`;
 }
 
 /** Returns a sentence with the number of assertions in each state, if there are any. */

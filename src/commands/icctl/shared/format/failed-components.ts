@@ -1,5 +1,6 @@
 import type { TerminalPalette } from "#commands/shared/colours";
-import { shellQuote, toPrintable } from "#core/util/printable";
+import { toPrintable } from "#core/util/printable";
+import { suggestCommand } from "#core/util/suggested-commands";
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import { describeZoneComponent } from "#deployment/liveness/zone-components";
 
@@ -18,7 +19,5 @@ export function formatFailedComponents(failed: readonly ZoneComponent[], palette
 
 /** Returns a "Next:" line for each zone that has a failed component. */
 export function suggestStatusCommands(failed: readonly ZoneComponent[]): string[] {
-  return [
-    ...new Set(failed.map(({ zone }) => `Next: ${shellQuote(["ovn-icctl", "status", "--zone", zone])}`)),
-  ];
+  return [...new Set(failed.map(({ zone }) => `Next: ${suggestCommand("status", "--zone", zone)}`))];
 }

@@ -4,7 +4,8 @@ import type { PathSet } from "#analysis/reachability/index";
 import { countAllPaths, describePathSet } from "#analysis/reachability/index";
 import { shortenList } from "#commands/shared/format/shorten";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { shellQuote, toPrintable } from "#core/util/printable";
+import { toPrintable } from "#core/util/printable";
+import { suggestCommand } from "#core/util/suggested-commands";
 
 const MAX_LISTED_SETS = 3;
 /** The number of causes up to which all are shown, and the number of lines for more of them. */
@@ -32,7 +33,7 @@ export function formatPathLines(
   return [
     ...shown.map((set) => toPrintable(describePathSet(set))),
     ...(more === 0 ? [] : [`and ${formatCountedNoun(more, "more path")}`]),
-    ...(trace === null ? [] : [`Next: ${shellQuote(["ovn-icctl", "trace", ...trace, ...source])}`]),
+    ...(trace === null ? [] : [`Next: ${suggestCommand("trace", ...trace, ...source)}`]),
   ].map((line) => `  ${line}`);
 }
 

@@ -7,6 +7,7 @@ import { listFailedRules, PARTICIPATION_RULES, prefersDynamicRoute } from "#anal
 import { networkKey } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
+import { suggestCommand } from "#core/util/suggested-commands";
 import { formatNameList, MAX_LISTED_NAMES } from "#core/util/summarize-names";
 import type { SelectionOptions } from "./selection.ts";
 import { formatFollowUp } from "./selection.ts";
@@ -236,7 +237,7 @@ export function suggestRouteCommands(found: RouteExplanation, selection: Selecti
   const { paths, routers, staticPaths, verdict, prefix, aggregate } = found;
   if (aggregate?.relation === "unused") return suggest("route", "explain", aggregate.prefix);
   if (found.unattached !== null)
-    return [`Next: ${shellQuote(["ovn-icctl", "attach", formatRouterName(found.unattached), "SWITCH"])}`];
+    return [`Next: ${suggestCommand("attach", formatRouterName(found.unattached), "SWITCH")}`];
   const [held] = found.held;
   if (held !== undefined) return suggest("route", "explain", held.replacement);
   if (verdict === "not-found" && routers.length > 0) return suggest("doctor");

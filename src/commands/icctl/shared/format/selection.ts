@@ -1,6 +1,7 @@
 // Keeps the output of a command with `--switch` or `--router` from referring to the whole deployment.
 
-import { shellQuote, toPrintable } from "#core/util/printable";
+import { toPrintable } from "#core/util/printable";
+import { suggestCommand } from "#core/util/suggested-commands";
 import { formatNameList } from "#core/util/summarize-names";
 import type { ScopeOptions } from "../databases/scope-options.ts";
 
@@ -38,5 +39,5 @@ export function formatFollowUp(words: readonly string[], options: SelectionOptio
     value === undefined ? [] : `--${name}=${value.join(",")}`,
   );
   const sources = options.from?.map((file) => `--from=${file}`) ?? [];
-  return shellQuote(["ovn-icctl", ...words, ...kept, ...sources]);
+  return suggestCommand(...words, ...kept, ...sources);
 }

@@ -12,6 +12,7 @@ import type { AvailabilityZone } from "#core/schema/ic-sb";
 import type { LogicalRouter } from "#core/schema/nb";
 import type { Plan } from "#core/sync/plan/index";
 import { shellQuote } from "#core/util/printable";
+import { suggestArgv } from "#core/util/suggested-commands";
 
 /** Returns the diagnostic for a zone whose NB_Global.name is empty. */
 export function describeUnnamedZone({ nb }: ZoneView): Diagnostic {
@@ -119,7 +120,7 @@ export function suggestFormerZoneFix(
   if (view.hasRbac)
     return {
       advice: `If ${row.name} is this zone's former name, adopt its rows`,
-      command: ["ovn-icctl", "az", "adopt", row.name, name],
+      command: suggestArgv("az", "adopt", row.name, name),
     };
   // A zone row cannot be destroyed while other rows refer to it.
   const emptied =

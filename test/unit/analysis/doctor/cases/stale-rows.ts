@@ -258,7 +258,7 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
         .set("ic.sb", "Datapath_Binding", "ts2", { tunnel_key: 16711690 })
         .set("az1.sb", "Datapath_Binding", "ts1", { tunnel_key: 7 })
         .set("az1.sb", "Datapath_Binding", "ts2", { tunnel_key: 16711682 }),
-    ["az1: ovn-icctl sync --once", "az1: ovn-appctl -t ovn-northd inc-engine/recompute"],
+    ["az1: ovn-icctl sync --once --zone az1", "az1: ovn-appctl -t ovn-northd inc-engine/recompute"],
     addSwitchWithKey(16711682),
   ],
   ["IC0807", vxlanSwitches(2765), [], vxlanSwitches(2764)],

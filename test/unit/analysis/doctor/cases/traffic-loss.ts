@@ -93,7 +93,7 @@ const addGeneve = (n: number) => (fixture: DeploymentFixture) =>
     })
     .set("ic.sb", "Gateway", `gw${n}`, { encaps: [`gw${n}`, `geneve${n}`] });
 
-const SYNC_AZ1 = ["az1: ovn-icctl sync --once"];
+const SYNC_AZ1 = ["az1: ovn-icctl sync --once --zone az1"];
 const USE_TRANSIT_ADDRESS = [`az1: ovn-nbctl set NAT ${nbUuid("NAT", "snat")} external_ip=169.254.100.1 ?`];
 
 export const TRAFFIC_LOSS_CASES: readonly CheckCase[] = [
@@ -139,7 +139,7 @@ export const TRAFFIC_LOSS_CASES: readonly CheckCase[] = [
   [
     "IC0416",
     (fixture) => fixture.set("az2.sb", "Port_Binding", "ts1-az1", { chassis: null }),
-    ["az2: ovn-icctl sync --once"],
+    ["az2: ovn-icctl sync --once --zone az2"],
     // No controller can bind a port to a chassis that is not a registered gateway.
     (fixture) =>
       fixture

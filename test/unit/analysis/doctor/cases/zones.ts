@@ -113,7 +113,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
   [
     "IC0107",
     (fixture) => fixture.drop("ic.sb", "Gateway", "gw1").drop("ic.sb", "Encap", "gw1"),
-    ["az1: ovn-icctl sync --once"],
+    ["az1: ovn-icctl sync --once --zone az1"],
     (fixture) => fixture.set("ic.sb", "Port_Binding", "ts1-az1", { address: "", gateway: "" }),
   ],
   [
@@ -170,7 +170,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
         .drop("ic.sb", "Gateway", "gw1")
         .drop("ic.sb", "Encap", "gw1")
         .drop("ic.sb", "Availability_Zone", "az1"),
-    ["az1: ovn-icctl sync --once ?"],
+    ["az1: ovn-icctl sync --once --zone az1 ?"],
     (fixture) => fixture.drop("ic.sb", "Route", "az1"),
   ],
   [
@@ -213,7 +213,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
   [
     "IC0206",
     (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.7.1/24"] }),
-    ["az1: ovn-icctl sync --once"],
+    ["az1: ovn-icctl sync --once --zone az1"],
     // If the zone's controller is not responding, the check does not report this pending change.
     (fixture) =>
       fixture
@@ -327,13 +327,13 @@ export const ZONE_CASES: readonly CheckCase[] = [
         .drop("ic.sb", "Gateway")
         .drop("ic.sb", "Encap")
         .drop("ic.sb", "Availability_Zone"),
-    ["az1: ovn-icctl sync --once ?"],
+    ["az1: ovn-icctl sync --once --zone az1 ?"],
     noChange,
   ],
   [
     "IC0212",
     (fixture) => fixture.drop("az1.nb", "Logical_Switch").drop("az1.nb", "Logical_Switch_Port"),
-    ["az1: ovn-icctl sync --once", "az1: ovn-icctl attach --yes --router-port lr1-ts1 lr1 ts1"],
+    ["az1: ovn-icctl sync --once --zone az1", "az1: ovn-icctl attach --yes --router-port lr1-ts1 lr1 ts1"],
     // Only the zone's port on the switch was deleted.
     (fixture) =>
       fixture
