@@ -8,8 +8,8 @@ import type {
 } from "#analysis/explain/index";
 import { findNextFailedRule, listFailedRules } from "#analysis/explain/index";
 import type { TerminalPalette } from "#commands/shared/colours";
-import { formatShortTable, takeFitting } from "#commands/shared/format/shorten";
-import { formatTextTable } from "#commands/shared/format/table";
+import { takeFitting } from "#commands/shared/format/shorten";
+import { formatShortTable, formatTextTable } from "#commands/shared/format/table";
 import { networkKey, normalizeRouteName } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { MAX_LISTED_NAMES } from "#core/util/summarize-names";

@@ -1,7 +1,7 @@
 import type { ListedRoute } from "#analysis/explain/index";
 import { ROUTE_STATES } from "#analysis/explain/index";
 import type { TerminalPalette } from "#commands/shared/colours";
-import { formatShortTable } from "#commands/shared/format/shorten";
+import { formatShortTable } from "#commands/shared/format/table";
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, compareAddresses, formatPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
 import { formatCountedNoun } from "#core/util/counted-noun";

@@ -8,8 +8,7 @@ import type {
 import { HEALTH_STATES } from "#analysis/status/status";
 import { listTenantFaults, summarizeStatus } from "#analysis/status/verdict";
 import type { TerminalPalette, TextStyle } from "#commands/shared/colours";
-import { formatShortTable } from "#commands/shared/format/shorten";
-import { formatTextTable } from "#commands/shared/format/table";
+import { formatShortTable, formatTextTable } from "#commands/shared/format/table";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { compareNatural } from "#core/util/natural-order";
 import { shellQuote, toPrintable } from "#core/util/printable";

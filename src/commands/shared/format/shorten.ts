@@ -1,8 +1,6 @@
 // Shortens the lists that grow with the number of tenants, so that the default output fits on a screen.
 
 import { groupByKeys } from "#core/util/group-by";
-import type { TerminalPalette, TextStyle } from "../colours.ts";
-import { formatTextTable } from "./table.ts";
 
 /** The limits and the format of a list. */
 interface ShortListSpec<T> {
@@ -48,7 +46,7 @@ export function takeFitting<T>(
 }
 
 /** The limit of a list whose items have one line each. */
-interface LineLimit extends Pick<ShortListSpec<unknown>, "verbose" | "maxItems"> {
+export interface LineLimit extends Pick<ShortListSpec<unknown>, "verbose" | "maxItems"> {
   /** The plural noun for the items. */
   readonly noun: string;
   /** The options that show the omitted items. Default: "use -v". */
@@ -65,19 +63,8 @@ export function shortenLines(lines: readonly string[], limit: LineLimit): string
   return [...shown, ...rest];
 }
 
-/** Like `formatTextTable`, but replaces the rows beyond the limit with their number. */
-export function formatShortTable(
-  head: readonly string[],
-  rows: readonly (readonly string[])[],
-  limit: LineLimit,
-  palette: TerminalPalette,
-  styles?: ReadonlyMap<string, TextStyle>,
-): string {
-  const [shown, rest] = splitAtLimit(rows, limit);
-  return formatTextTable(head, shown, palette, styles) + rest.map((line) => `${line}\n`).join("");
-}
-
-function splitAtLimit<T>(
+/** Returns the items to show, and the line that counts the others if there are any. */
+export function splitAtLimit<T>(
   items: readonly T[],
   { verbose, maxItems, noun, advice = "use -v" }: LineLimit,
 ): [shown: readonly T[], rest: string[]] {

@@ -2,6 +2,8 @@ import Table from "cli-table3";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette, TextStyle } from "../colours.ts";
 import { isPrintableAscii, PLAIN_PALETTE } from "../colours.ts";
+import type { LineLimit } from "./shorten.ts";
+import { splitAtLimit } from "./shorten.ts";
 
 const COLUMN_GAP = 2;
 
@@ -47,6 +49,18 @@ export function formatTextTable(
     return `${start.trimEnd()}\n${" ".repeat(CONTINUATION_INDENT)}${palette.wrap(last, CONTINUATION_INDENT)}`;
   });
   return `${lines.join("\n")}\n`;
+}
+
+/** Like `formatTextTable`, but replaces the rows beyond the limit with their number. */
+export function formatShortTable(
+  head: readonly string[],
+  rows: readonly (readonly string[])[],
+  limit: LineLimit,
+  palette: TerminalPalette,
+  styles?: ReadonlyMap<string, TextStyle>,
+): string {
+  const [shown, rest] = splitAtLimit(rows, limit);
+  return formatTextTable(head, shown, palette, styles) + rest.map((line) => `${line}\n`).join("");
 }
 
 type CellStyle = (cell: string, column: number) => string;
