@@ -6,8 +6,8 @@
 // - The TypeScript compiler writes the libraries to packages/ovsdb-client-ts/dist and dist/lib.
 // - build/programs.mjs writes each program to dist/NAME.
 import { execFileSync } from "node:child_process";
-import { readdirSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
 import { buildPrograms } from "./build/programs.mjs";
 
 const root = join(import.meta.dirname, "..");
@@ -25,16 +25,33 @@ function buildLibrary(project, output) {
   execFileSync(tsc, ["-p", join(root, project), "--noCheck"], { stdio: "inherit" });
 }
 
+/** Matches the specifier of a static or dynamic import that uses an alias, such as `#core/model/index`. */
+const ALIAS_PATTERN = /(?<=\b(?:from |import |import\()["'])#([\w/-]+)/g;
+
+/**
+ * Replaces the aliases in compiled modules and declarations by relative paths. package.json maps the aliases to the
+ * source files, which are not published.
+ *
+ * @param {string} directory the compiled counterpart of src
+ */
+function resolveAliases(directory) {
+  const names = readdirSync(directory, { recursive: true }).filter((name) => /\.(js|d\.ts)$/.test(name));
+  for (const name of names) {
+    const file = join(directory, name);
+    const toRelativePath = (_alias, target) => {
+      const path = relative(dirname(file), join(directory, `${target}.js`));
+      return path.startsWith("../") ? path : `./${path}`;
+    };
+    writeFileSync(file, readFileSync(file, "utf8").replace(ALIAS_PATTERN, toRelativePath));
+  }
+}
+
 if (!process.argv.includes("--programs")) {
   // Build the OVSDB client first, because the core library's type declarations import the client's
   // declarations.
   buildLibrary("packages/ovsdb-client-ts", "packages/ovsdb-client-ts/dist");
   buildLibrary("tsconfig.lib.json", "dist/lib");
-  // Redefine the aliases, such as `#core/*`. The root package.json maps them to the source files, which are not
-  // published.
-  const aliases = readdirSync(join(root, "dist/lib")).map((name) => [`#${name}/*`, `./${name}/*.js`]);
-  const scope = { type: "module", imports: Object.fromEntries(aliases) };
-  writeFileSync(join(root, "dist/lib/package.json"), JSON.stringify(scope));
+  resolveAliases(join(root, "dist/lib"));
 }
 for (const { name, bytes } of await buildPrograms())
   console.log(`dist/${name} ${Math.ceil(bytes / 1024)} kB`);
