@@ -22,7 +22,7 @@ done
 scripts/setup.sh --check --npm
 npm version "$version" --workspaces --include-workspace-root --no-workspaces-update \
   --no-git-tag-version --allow-same-version >/dev/null
-npm pkg set "peerDependencies.ovsdb-client-ts=$version"
+npm pkg set "dependencies.ovsdb-client-ts=$version"
 npm install --package-lock-only --ignore-scripts --no-audit --no-fund >/dev/null
 sed -i "s/^## Unreleased.*/## $version: $(date -u +%F)/" CHANGELOG.md
 sed -i "s|\(registry.example/ovn-ic\):.*|\1:$version|" contrib/kubernetes/*.yaml

@@ -10,6 +10,7 @@ files=(
   test/integration/commands/ctl/tls.test.ts
   test/integration/commands/daemon/startup.test.ts
   test/integration/commands/icctl/arguments.test.ts
+  test/integration/package/licenses.test.ts
   test/integration/sandbox/sandbox.test.ts
   test/integration/core/sync/command.test.ts
 )

@@ -20,7 +20,7 @@ const FAST_TIER = [
   "test/integration/commands/daemon/startup.test.ts",
   "test/integration/commands/icctl/arguments.test.ts",
   "test/integration/commands/icctl/doctor-routing.test.ts",
-  "test/integration/commands/sync-modules.test.ts",
+  "test/integration/commands/loaded-modules.test.ts",
   "test/integration/core/rbac/controller.test.ts",
   "test/integration/core/sync/address-sets.test.ts",
   "test/integration/core/sync/command.test.ts",

@@ -19,11 +19,10 @@ function others() {
  * @param {number} since start of the build, in milliseconds since the epoch
  * @param {string[]} inputs module paths relative to the repository
  * @param {string[]} outputs files in dist
- * @param {string[]} libraries directories of the bundled packages that the sources import directly
  */
-export function rememberBuild(since, inputs, outputs, libraries) {
+export function rememberBuild(since, inputs, outputs) {
   const files = inputs.filter((path) => existsSync(join(root, path)));
-  writeFileSync(list, JSON.stringify({ node: process.version, since, files, outputs, libraries }));
+  writeFileSync(list, JSON.stringify({ node: process.version, since, files, outputs }));
 }
 
 /** @returns {boolean} */

@@ -22,11 +22,16 @@ export const loadBuiltinsLazily = {
       if (namespace === "lazy-builtin") return { path, external: true };
       return lazyBuiltins.includes(path) ? { path, namespace: "lazy-builtin" } : undefined;
     });
-    onLoad({ filter: /.*/, namespace: "lazy-builtin" }, async ({ path }) => {
-      const names = Object.keys(await import(path)).filter((name) => name !== "default");
-      const load = `require(${JSON.stringify(path)})`;
-      const define = `Object.defineProperty(exports, name, { enumerable: true, get: () => ${load}[name] })`;
-      return { contents: `for (const name of ${JSON.stringify(names)}) ${define};`, loader: "js" };
-    });
+    onLoad({ filter: /.*/, namespace: "lazy-builtin" }, async ({ path }) => ({
+      contents: await generateLazyModule(path),
+    }));
   },
 };
+
+/** Returns the source of a module whose named exports call `require(specifier)` when they are used. */
+export async function generateLazyModule(specifier) {
+  const names = Object.keys(await import(specifier)).filter((name) => name !== "default");
+  const load = `require(${JSON.stringify(specifier)})`;
+  const define = `Object.defineProperty(exports, name, { enumerable: true, get: () => ${load}[name] })`;
+  return `for (const name of ${JSON.stringify(names)}) ${define};`;
+}

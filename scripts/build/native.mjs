@@ -1,14 +1,15 @@
-// Builds all programs as one executable, dist/native/ovn-ic. The executable needs
+// Builds all programs as one executable, dist/native/ovn-ic. The executable contains all dependencies, and needs
 // neither Node.js nor koffi. The other programs (ovn-icctl, ovn-ic-nbctl and ovn-ic-sbctl) are symbolic links
-// to the executable.
+// to the executable. dist/native/THIRD-PARTY-LICENSES.txt has the licenses of its contents.
 //
 // ARCH=arm64 or ARCH=x64 selects the target architecture. The default is the host architecture.
 //
 // `scripts/setup.sh --native` installs Bun into node_modules/.native.
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
+import { formatLicenses } from "./licenses.mjs";
 import { buildPage } from "./page.mjs";
 import { BUNDLED, builtIn } from "./programs.mjs";
 
@@ -43,6 +44,7 @@ const compile = { outfile: join(out, "ovn-ic"), ...alone, ...foreign };
 // load.
 const chunks = join(tools, "chunks");
 rmSync(chunks, { recursive: true, force: true });
+const inputs = Object.keys(page.inputs);
 const PROGRAM = /^\.\/([\w-]+)\/main\.ts$/;
 /** @type {import("esbuild").Plugin} */
 const programsApart = {
@@ -51,7 +53,9 @@ const programsApart = {
     onResolve({ filter: PROGRAM }, async ({ path }) => {
       const name = PROGRAM.exec(path)[1];
       const entryPoints = [`src/commands/${name}/main.ts`];
-      await build({ ...BUNDLED, entryPoints, outdir: join(chunks, name), define });
+      const outdir = join(chunks, name);
+      const { metafile } = await build({ ...BUNDLED, entryPoints, outdir, define, metafile: true });
+      inputs.push(...Object.keys(metafile.inputs));
       return { path: `./${name}/main.js`, external: true };
     });
   },
@@ -80,4 +84,9 @@ writeFileSync(file, script);
 execFileSync(bun, ["run", file], { cwd: root, stdio: "inherit" });
 
 for (const name of ["ovn-icctl", "ovn-ic-nbctl", "ovn-ic-sbctl"]) symlinkSync("ovn-ic", join(out, name));
+const runtimeLicenses = ["bun.txt", "lgpl-2.1.txt"].map((name) =>
+  readFileSync(join(import.meta.dirname, "licenses", name), "utf8"),
+);
+const licenses = [formatLicenses(inputs), ...runtimeLicenses];
+writeFileSync(join(out, "THIRD-PARTY-LICENSES.txt"), licenses.join("\n----\n\n"));
 console.log(`dist/native/ovn-ic ${Math.ceil(statSync(join(out, "ovn-ic")).size / 2 ** 20)} MiB`);

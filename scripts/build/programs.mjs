@@ -1,10 +1,13 @@
-// Bundles each program as ES modules: dist/NAME/main.mjs, plus chunks for its dynamic imports.
+// Bundles each program as ES modules: dist/NAME/main.mjs, plus chunks for its dynamic imports. The bundles
+// contain the code of this repository and the web UI. They load other packages from node_modules.
 import { mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join, relative } from "node:path";
 import { build } from "esbuild";
+import { keepDependenciesExternal } from "./external-dependencies.mjs";
 import { rememberBuild } from "./freshness.mjs";
 import { IS_CORE_ONLY } from "./layers.mjs";
 import { loadBuiltinsLazily } from "./lazy-builtins.mjs";
+import { formatLicenses } from "./licenses.mjs";
 import { buildPage } from "./page.mjs";
 import { replaceFile } from "./replace-file.mjs";
 
@@ -37,37 +40,6 @@ export function builtIn() {
   };
 }
 
-/** The separately licensed components that are included in each package. */
-const WITHIN = {
-  "@hpcc-js/wasm-graphviz": [
-    { name: "Graphviz", license: "EPL-1.0", file: "graphviz.txt" },
-    { name: "Expat", license: "MIT", file: "expat.txt" },
-  ],
-};
-
-/** Lists the directories of the installed packages that contain the given modules. */
-function listPackages(paths) {
-  const directories = paths.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []);
-  return [...new Set(directories)].sort();
-}
-
-/** Collects the licenses of the bundled packages. These licenses must be distributed with the code. */
-function licensesOf(inputs) {
-  return listPackages(inputs)
-    .flatMap((path) => {
-      const { name, version, license } = JSON.parse(readFileSync(join(root, path, "package.json"), "utf8"));
-      const file = readdirSync(join(root, path)).find((entry) => /^licen[cs]e/i.test(entry));
-      if (file === undefined) throw new Error(`${path} is bundled, but has no license file`);
-      const own = `${name} ${version} (${license})\n\n${readFileSync(join(root, path, file), "utf8").trim()}\n`;
-      const inner = (WITHIN[name] ?? []).map((one) => {
-        const text = readFileSync(join(import.meta.dirname, "licenses", one.file), "utf8").trim();
-        return `${one.name}, in ${name} (${one.license})\n\n${text}\n`;
-      });
-      return [own, ...inner];
-    })
-    .join("\n----\n\n");
-}
-
 /** The esbuild options shared by the Node.js build and the executable. */
 export const BUNDLED = {
   absWorkingDir: root,
@@ -87,6 +59,11 @@ export const BUNDLED = {
   logLevel: "warning",
 };
 
+/** The plugins generate calls of `require`, which an ES module lacks. */
+const DEFINE_REQUIRE =
+  "const require = (id) => process.getBuiltinModule(id) ?? " +
+  'process.getBuiltinModule("node:module").createRequire(import.meta.url)(id);';
+
 /** Builds one program into dist/NAME and removes the stale chunks of earlier builds. */
 async function buildProgram(name, entry, define) {
   const outdir = join(dist, name);
@@ -95,8 +72,8 @@ async function buildProgram(name, entry, define) {
     entryPoints: { main: entry },
     outdir,
     outExtension: { ".js": ".mjs" },
-    // Bundled CommonJS packages call `require`, but only for built-in modules.
-    banner: { js: "const require = process.getBuiltinModule;" },
+    plugins: [...BUNDLED.plugins, keepDependenciesExternal],
+    banner: { js: DEFINE_REQUIRE },
     sourcemap: "linked",
     sourcesContent: false,
     metafile: true,
@@ -123,13 +100,9 @@ export async function buildPrograms() {
   const built = await Promise.all(
     Object.entries(programs).map(([name, entry]) => buildProgram(name, entry, define)),
   );
-  const modules = [page, ...built].flatMap((bundle) => Object.entries(bundle.inputs));
-  const inputs = modules.map(([path]) => path);
-  const directImports = modules
-    .filter(([path]) => !path.includes("node_modules/"))
-    .flatMap(([, { imports }]) => imports.map(({ path }) => path));
+  const inputs = [page, ...built].flatMap((bundle) => Object.keys(bundle.inputs));
   const outputs = built.flatMap((program) => program.outputs);
-  replaceFile(join(dist, "THIRD-PARTY-LICENSES.txt"), licensesOf(inputs));
-  rememberBuild(since, inputs, outputs, listPackages(directImports));
+  replaceFile(join(dist, "THIRD-PARTY-LICENSES.txt"), formatLicenses(inputs));
+  rememberBuild(since, inputs, outputs);
   return built.map(({ name, bytes }) => ({ name, bytes }));
 }

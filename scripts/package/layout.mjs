@@ -89,13 +89,7 @@ export function layOut(prefix) {
       // The API reference exists only after `npm run docs`, and these packages have no library.
       filter: (source) => source !== join(root, "docs/api"),
     });
-  const licenses = [
-    "dist/THIRD-PARTY-LICENSES.txt",
-    "scripts/build/licenses/bun.txt",
-    "scripts/build/licenses/lgpl-2.1.txt",
-  ];
-  const text = licenses.map((path) => readFileSync(join(root, path), "utf8"));
-  writeFileSync(place("share/doc/ovn-ic-tools/THIRD-PARTY-LICENSES.txt"), text.join("\n----\n\n"));
+  copy("dist/native/THIRD-PARTY-LICENSES.txt", "share/doc/ovn-ic-tools/THIRD-PARTY-LICENSES.txt");
 }
 
 /** Writes the checksums of all built packages, for `sha256sum --check SHA256SUMS`. */

@@ -4,6 +4,7 @@
  */
 import { cpSync } from "node:fs";
 import { join } from "node:path";
+import { listProductionPackages } from "./dependencies.ts";
 
 export type BuiltProgram = "ovn-ic" | "ovn-icctl" | "ovn-ic-nbctl" | "ovn-ic-sbctl";
 
@@ -36,11 +37,14 @@ export function programShellCommand(program: BuiltProgram): string {
 }
 
 /**
- * Installs the Node.js build of a program in `directory`, without the koffi package. Returns the command that
- * starts the program.
+ * Installs the Node.js build of a program in `directory`, without the optional koffi package. Returns the
+ * command that starts the program.
  */
 export function installProgram(program: BuiltProgram, directory: string): [file: string, script: string] {
-  for (const path of ["bin", `dist/${program === "ovn-icctl" ? "ovn-ic" : program}`])
-    cpSync(join(ROOT, path), join(directory, path), { recursive: true });
+  const packages = listProductionPackages(ROOT).flatMap(({ path, isOptional }) => (isOptional ? [] : [path]));
+  // Most files are type declarations and source maps, which the program does not need.
+  const filter = (path: string) => !/\.(ts|map)$/.test(path);
+  for (const path of ["bin", `dist/${program === "ovn-icctl" ? "ovn-ic" : program}`, ...packages])
+    cpSync(join(ROOT, path), join(directory, path), { recursive: true, dereference: true, filter });
   return [process.execPath, join(directory, "bin", program)];
 }

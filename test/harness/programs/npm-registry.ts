@@ -1,11 +1,12 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { basename, dirname, join } from "node:path";
 import { onTestFinished } from "vitest";
 import { ROOT } from "./built-programs.ts";
+import { listProductionPackages } from "./dependencies.ts";
 
 const readJson = (...path: string[]) => JSON.parse(readFileSync(join(ROOT, ...path), "utf8"));
 
@@ -16,10 +17,7 @@ const readJson = (...path: string[]) => JSON.parse(readFileSync(join(ROOT, ...pa
  * @returns the registry's URL
  */
 export async function startNpmRegistry(): Promise<string> {
-  const locked: Record<string, { dev?: boolean; link?: boolean }> = readJson("package-lock.json").packages;
-  const paths = Object.entries(locked)
-    .filter(([path, { dev, link }]) => !dev && !link && existsSync(join(ROOT, path, "package.json")))
-    .map(([path]) => path);
+  const paths = listProductionPackages(ROOT).map(({ path }) => path);
   const server = createServer(({ url = "", headers }, response) => {
     const name = decodeURIComponent(url.slice(1));
     const packed = paths.find((path) => name === `${path}.tgz`);

@@ -2,22 +2,24 @@
 
 import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { startSandbox } from "#sandbox/index";
-import { copyCheckout } from "#test/harness/programs/checkout";
+import type { PackedTarball } from "#test/harness/programs/checkout";
+import { copyCheckout, PACK_TIMEOUT_MS, packPackage } from "#test/harness/programs/checkout";
+import { listLoadedFiles, listPackageDirectories } from "#test/harness/programs/dependencies";
 import { startNpmRegistry } from "#test/harness/programs/npm-registry";
 import { claimGatewayPorts } from "#test/harness/zones/gateway-claims";
 import { addRouter, createTestController, settle } from "#test/harness/zones/zones";
 
 const run = promisify(execFile);
 const repository = join(import.meta.dirname, "../../..");
-const manifest: { version: string; bin: Record<string, string> } = JSON.parse(
+const manifest: { version: string; bin: Record<string, string>; dependencies: object } = JSON.parse(
   readFileSync(join(repository, "package.json"), "utf8"),
 );
-const PACK_TIMEOUT_MS = 120_000;
 
 let directory = "";
 let checkout = "";
@@ -28,36 +30,27 @@ beforeAll(() => {
 }, PACK_TIMEOUT_MS);
 afterAll(() => rmSync(directory, { recursive: true, force: true }), PACK_TIMEOUT_MS);
 
-interface PackedTarball {
-  readonly tarball: string;
-  readonly files: string[];
-}
-
 const packages = new Map<string, Promise<PackedTarball>>();
 
 /** Packs a package and returns the tarball's path and file list. */
 function pack(path: string): Promise<PackedTarball> {
-  const before = packages.get(path) ?? packUncached(path);
+  const before = packages.get(path) ?? packPackage(join(checkout, path), directory);
   packages.set(path, before);
   return before;
-}
-
-async function packUncached(path: string): Promise<PackedTarball> {
-  const { stdout } = await run("npm", ["pack", "--json", "--pack-destination", directory], {
-    cwd: join(checkout, path),
-  });
-  // The output of the prepack script precedes npm's JSON.
-  const [packed]: { filename: string; files: { path: string }[] }[] = JSON.parse(
-    stdout.slice(stdout.search(/^\[$/m)),
-  );
-  if (packed === undefined) throw new Error(`npm pack printed no package: ${stdout}`);
-  const { filename, files } = packed;
-  return { tarball: join(directory, filename), files: files.map((file) => file.path) };
 }
 
 async function install(cwd: string, ...args: string[]): Promise<void> {
   const source = [`--registry=${await startNpmRegistry()}`, `--cache=${join(directory, "cache")}`];
   await run("npm", ["install", "--no-audit", "--noproxy=127.0.0.1", ...source, ...args], { cwd });
+}
+
+/** Creates an empty project and installs the tarball of ovn-ic-tools in it. Returns the project's directory. */
+async function createProject(name: string): Promise<string> {
+  const project = join(directory, name);
+  mkdirSync(project);
+  writeFileSync(join(project, "package.json"), JSON.stringify({ private: true, type: "module" }));
+  await install(project, (await pack(".")).tarball);
+  return project;
 }
 
 /** Files whose names change with the layout of the sources, keyed by the line that stands for them. */
@@ -73,12 +66,15 @@ const CLIENT_FILE_GROUPS: FileGroups = {
   "src/MODULE.ts": /^src\/(?!index\.)[\w/-]+\.ts$/,
 };
 
+const BUNDLED_CLIENT = "node_modules/ovsdb-client-ts/";
+
 /**
  * Compares the files of the package in `path` with the list in `package-files/NAME.txt`. A group has one line
- * in that list, and the package must contain every file of the group that the checkout has.
+ * in that list, and the package must contain every file of the group that the checkout has. The bundled client
+ * is not listed.
  */
 async function expectFileList(path: string, name: string, groups: FileGroups): Promise<void> {
-  const { files } = await pack(path);
+  const files = (await pack(path)).files.filter((file) => !file.startsWith(BUNDLED_CLIENT));
   const findGroup = (file: string) => Object.entries(groups).find(([, pattern]) => pattern.test(file))?.[0];
   const lines = [...new Set(files.map((file) => findGroup(file) ?? file))].sort();
   await expect(`${lines.join("\n")}\n`).toMatchFileSnapshot(`package-files/${name}.txt`);
@@ -111,6 +107,18 @@ async function compile(project: string): Promise<void> {
   ]).catch((error: { stdout?: string }) => ({ stdout: error.stdout || String(error) }));
   expect(result.stdout).toBe("");
 }
+
+/** A program that imports every entry point of ovn-ic-tools. */
+const LIBRARY_SOURCE = `
+import { SCHEMAS } from "ovn-ic-tools/core";
+import "ovn-ic-tools/deployment";
+import { OvsdbClient } from "ovn-ic-tools/ovsdb";
+
+await using client = await OvsdbClient.connect({ remotes: process.env.OVN_IC_NB_DB ?? "", schema: SCHEMAS.icNb });
+// @ts-expect-error: there is no such table
+const wrong = () => client.select("Transit_Swich");
+console.log((await client.select("Transit_Switch")).length + " transit switches");
+`;
 
 describe("ovn-ic-tools", () => {
   test(
@@ -148,6 +156,52 @@ describe("ovn-ic-tools", () => {
       expect(files.filter((path) => sources.test(path))).toEqual([]);
       const explained = await run(join(prefix, "bin/ovn-ic"), ["doctor", "--explain", "IC0101"]);
       expect(explained.stdout).toMatch(/^IC0101 gateway-missing\n/);
+    },
+    PACK_TIMEOUT_MS,
+  );
+
+  test(
+    "bundles the files of the client's own tarball",
+    async () => {
+      const bundled = (await pack(".")).files.filter((path) => path.startsWith(BUNDLED_CLIENT));
+      const { files } = await pack("packages/ovsdb-client-ts");
+      expect(bundled.sort()).toEqual(files.map((path) => BUNDLED_CLIENT + path).sort());
+    },
+    PACK_TIMEOUT_MS,
+  );
+
+  test(
+    "loads every declared dependency from node_modules, and the libraries share one typed client",
+    async () => {
+      const project = await createProject("dependencies");
+      const sandbox = await startSandbox({ azs: ["az1"], northd: false });
+      onTestFinished(() => sandbox.stop());
+      const coverage = join(project, "coverage");
+      const options = { cwd: project, env: { ...process.env, ...sandbox.env, NODE_V8_COVERAGE: coverage } };
+
+      writeFileSync(join(project, "use.ts"), LIBRARY_SOURCE);
+      await compile(project);
+      expect((await run(process.execPath, ["use.js"], options)).stdout).toBe("0 transit switches\n");
+      const commands = [
+        "ovn-icctl export >manifest.yaml",
+        "ovn-icctl apply --dry-run manifest.yaml",
+        "ovn-icctl topology --format svg",
+        "ovn-icctl doctor --explain IC0101",
+        "ovn-icctl monitor --help",
+        "ovn-icctl status --help",
+      ];
+      // Colours and wrapping need a terminal.
+      const line = commands.map((command) => `node_modules/.bin/${command}`).join(" && ");
+      await run("script", ["-qec", line, "/dev/null"], options);
+
+      const loaded = listPackageDirectories(listLoadedFiles(coverage));
+      const client = join(project, "node_modules/ovn-ic-tools/node_modules/ovsdb-client-ts");
+      expect(loaded.filter((path) => path.endsWith("/ovsdb-client-ts"))).toEqual([client]);
+      // A package that only another dependency has loaded, in a different version, does not count.
+      const { resolve } = createRequire(join(project, "node_modules/ovn-ic-tools/package.json"));
+      const isLoaded = (name: string) =>
+        listPackageDirectories([resolve(name)]).some((path) => loaded.includes(path));
+      expect(Object.keys(manifest.dependencies).filter((name) => !isLoaded(name))).toEqual([]);
     },
     PACK_TIMEOUT_MS,
   );
@@ -211,11 +265,7 @@ test(
     const page = join(repository, "docs/library.md");
     const text = readFileSync(page, "utf8");
     const codes = [...text.matchAll(EXAMPLE_PATTERN)].map(({ groups }) => groups?.["code"] ?? "");
-    const project = join(directory, "core");
-    mkdirSync(project);
-    writeFileSync(join(project, "package.json"), JSON.stringify({ private: true, type: "module" }));
-    const both = [(await pack(".")).tarball, (await pack("packages/ovsdb-client-ts")).tarball];
-    await install(project, ...both);
+    const project = await createProject("core");
     for (const [i, code] of codes.entries()) writeFileSync(join(project, `example${i}.ts`), code);
     await compile(project);
 

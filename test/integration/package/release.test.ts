@@ -51,7 +51,7 @@ test("release sets one version everywhere, rejects a dirty tree and warns about 
   expect(readFileSync(join(cwd, "CHANGELOG.md"), "utf8")).toMatch(/^## 0\.2\.0: \d{4}-\d\d-\d\d$/m);
   expect(JSON.parse(readFileSync(join(cwd, "package.json"), "utf8"))).toMatchObject({
     version: "0.2.0",
-    peerDependencies: { "ovsdb-client-ts": "0.2.0" },
+    dependencies: { "ovsdb-client-ts": "0.2.0" },
   });
   expect((await run("git", ["status", "--porcelain"], { cwd })).stdout).toBe("");
   expect(await release("0.2.0")).toContain("there is a tag v0.2.0 already");
