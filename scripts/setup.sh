@@ -5,9 +5,9 @@
 #   scripts/setup.sh --npm       only Node.js packages: enough to build, lint and check types
 #   scripts/setup.sh --demo      Node.js packages and the OVN packages for the demo
 #   scripts/setup.sh --native    Node.js packages and Bun, to build the executable (for ARCH=arm64 or x64, if set)
-#   scripts/setup.sh --tools     Node.js packages and the tools for `npm run docs` and `scripts/check-package.sh`
+#   scripts/setup.sh --tools     Node.js packages and the tools for `npm run docs` and `scripts/check-runtimes.sh`
 #   scripts/setup.sh --guest     Node.js packages and QEMU, for the kernel test in `npm run test:long`
-#   scripts/setup.sh --package   everything needed to build and test the Debian package and the Kubernetes files
+#   scripts/setup.sh --package   everything needed to build and test the npm and Debian packages and the Kubernetes files
 #
 # With --check as the first argument, it installs nothing and fails with a hint if a dependency is missing.
 #
@@ -256,6 +256,7 @@ case $mode in
   --guest) install_debian_packages qemu-system-x86:qemu-system-x86_64 kmod:depmod ;;
   --package)
     install_bun
+    install_node_packages tools/package
     install_debian_packages "${package_needs[@]}"
     install_kubernetes
     ;;

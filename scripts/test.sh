@@ -9,7 +9,7 @@
 #   all         the checks and both tiers
 #   long        the files that test-long.sh passes
 #   native      the tests that start programs, on the standalone executable
-#   package     the tests of the Debian package and the Kubernetes files
+#   package     the tests of the npm and Debian packages and the Kubernetes files
 #
 # A path selects its tests whatever their tier: `npm test -- test/faults`.
 #
