@@ -1,5 +1,7 @@
 import { Command } from "commander";
-import { formatHintLines, ProblemError } from "#core/util/problem";
+import { formatHintLines } from "#commands/shared/hints";
+import { ProblemError } from "#core/util/problem";
+import { setSuggestedConfig } from "#core/util/suggested-commands";
 import { installJsonErrorHandlers, recordFailure, requestsJson } from "../shared/json-errors.ts";
 import { print } from "../shared/output.ts";
 import { addHelpFooter, formatMainHelp } from "./help.ts";
@@ -12,6 +14,9 @@ export async function runCommandLine(
   words: readonly string[],
 ): Promise<void> {
   const program = await createProgram(subcommand);
+  program.hook("preAction", (_, action) =>
+    setSuggestedConfig(action.optsWithGlobals<{ config?: string }>().config ?? null),
+  );
   if (requestsJson(words)) installJsonErrorHandlers(findCommandPath(program, words).join(" "));
   try {
     await program.parseAsync(words, { from: "user" });
@@ -58,7 +63,10 @@ function configureErrors(command: Command, name: string): void {
     .configureOutput({
       writeOut: print,
       outputError: (text, write) => {
-        recordFailure("usage", new ProblemError(text.replace(/^error: /, "").trim(), { hints }));
+        recordFailure(
+          "usage",
+          new ProblemError(text.replace(/^error: /, "").trim(), { code: "invalid-argument", hints }),
+        );
         write(text.replace(/^error: /, `${name}: `));
       },
     })

@@ -28,7 +28,9 @@ export interface DeploymentConfig {
 export const EMPTY_CONFIG: DeploymentConfig = { tls: {}, icNb: null, icSb: null, zones: new Map() };
 
 /** The error thrown when a config file is unreadable or invalid. */
-class ConfigError extends Error {}
+class ConfigError extends Error {
+  override readonly name = "ConfigError";
+}
 
 const SYSTEM_CONFIG_PATH = "/etc/ovn/ovn-ic.toml";
 

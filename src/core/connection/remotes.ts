@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import type { TlsOptions } from "ovsdb-client-ts";
-import { ConnectionError, checkCredentials, formatRemote, parseRemotes } from "ovsdb-client-ts";
+import { ConnectionError } from "ovsdb-client-ts";
+import { checkCredentials, formatRemote, parseRemotes } from "ovsdb-client-ts/internal";
 import { ProblemError } from "../util/problem.ts";
 
 /** Resolves relative socket paths in `remotes` against `directory`. */

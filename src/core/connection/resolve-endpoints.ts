@@ -58,7 +58,9 @@ interface SelectedZone extends ZoneEndpoints {
 }
 
 /** The options select no zone, and there is more than one candidate. */
-export class AmbiguousZoneError extends ProblemError {}
+export class AmbiguousZoneError extends ProblemError {
+  override readonly name = "AmbiguousZoneError";
+}
 
 /** Applies the order of precedence to each database. All members throw ProblemError for invalid settings. */
 export class EndpointResolver {

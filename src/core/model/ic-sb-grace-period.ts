@@ -6,17 +6,13 @@
  * records the new identity only after the period. A run that is killed, or a record that is lost or invalid, can
  * therefore prolong the period, but cannot shorten it.
  */
-import {
-  CRON_INTERVAL_KEY,
-  IC_SB_GRACE_PERIOD_KEY,
-  IC_SB_INSTANCE_KEY,
-  IC_SB_UUID_KEY,
-} from "../schema/keys/index.ts";
+import { IC_SB_GRACE_PERIOD_KEY, IC_SB_INSTANCE_KEY, IC_SB_UUID_KEY } from "../schema/keys/index.ts";
 import { formatCountedNoun } from "../util/counted-noun.ts";
 import { formatNameList } from "../util/summarize-names.ts";
+import type { CronJob } from "./cron-job.ts";
+import { assessCronJob } from "./cron-job.ts";
 import type { Diagnostic } from "./diagnostic.ts";
 import { getIcDatabaseIdentity, isIcDatabaseReplaced } from "./ic-database-reset.ts";
-import { readControllerStatus } from "./liveness-protocol.ts";
 import { nbGlobalRef } from "./zone-options.ts";
 import type { ZoneView } from "./zone-view.ts";
 
@@ -65,7 +61,8 @@ export function findIcSbGracePeriod(view: ZoneView, isDaemon: boolean, now: numb
   // No zone can register while a recreated IC-NB suspends the writes, so a new IC-NB also starts a new period.
   const uuids = [getIcDatabaseIdentity(view, "icNb").current, getIcDatabaseIdentity(view, "icSb").current];
   const databases = [...uuids, instance].map((uuid) => uuid ?? NO_UUID).join(" ");
-  const seconds = getRequiredSeconds(view, cause, isDaemon);
+  const job = assessCronJob(global, now);
+  const seconds = isDaemon && job === null ? MIN_PERIOD_SECONDS : getJobPeriodSeconds(job, cause);
   // A start in the future means that the clock was set back.
   if (record?.databases !== databases || record.start > now) return { cause, databases, start: now, seconds };
   return { cause, databases, start: record.start, seconds: Math.max(record.seconds, seconds) };
@@ -117,11 +114,10 @@ export function describeHeldRows(
   };
 }
 
-function getRequiredSeconds(view: ZoneView, cause: IcSbGracePeriod["cause"], isDaemon: boolean): number {
-  const global = view.nb.NB_Global.first();
-  if (isDaemon && !readControllerStatus(global).runsFromCron) return MIN_PERIOD_SECONDS;
-  const interval = Number(CRON_INTERVAL_KEY.get(global));
-  const twoIntervals = interval > 0 ? Math.ceil(2 * interval) : DEFAULT_JOB_PERIOD_SECONDS;
+/** @param job null for a single run in a zone that has recorded no job */
+function getJobPeriodSeconds(job: CronJob | null, cause: IcSbGracePeriod["cause"]): number {
+  const interval = job?.intervalSeconds ?? null;
+  const twoIntervals = interval === null ? DEFAULT_JOB_PERIOD_SECONDS : Math.ceil(2 * interval);
   // The other zones may run less often than this one. A restart gets no such allowance: it rarely loses rows, and
   // the period also delays real withdrawals.
   const minimum = cause === "recreated" ? DEFAULT_JOB_PERIOD_SECONDS : MIN_PERIOD_SECONDS;

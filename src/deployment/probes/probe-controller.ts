@@ -2,6 +2,11 @@
 
 import type { ComponentLiveness, LivenessCause } from "#core/connection/component-liveness";
 import type { PoolLimits } from "#core/connection/connection-pool";
+import { LeaderError } from "#core/connection/leader-error";
+import type { ChallengeState } from "#core/connection/lock-probes";
+import { Challenge, isLockHeld } from "#core/connection/lock-probes";
+import type { CronJob } from "#core/model/cron-job";
+import { describeCronJob } from "#core/model/cron-job";
 import { configLag, ZONE_LOCK } from "#core/model/index";
 import {
   CURRENT_PROBLEM_LOCK,
@@ -14,12 +19,10 @@ import {
 } from "#core/model/liveness-protocol";
 import { CONTROLLER_BEHAVIORS } from "#core/model/release-table";
 import { getNorthdVersion, getRelease, versionHasBehavior } from "#core/model/releases";
+import { suggestCommand } from "#core/util/suggested-commands";
 import type { ActiveController, ZoneLiveness } from "../liveness/liveness.ts";
 import { identifyController } from "./identify-controllers.ts";
 import type { LeaderClient } from "./leader-client.ts";
-import { LeaderError } from "./leader-client.ts";
-import type { ChallengeState } from "./lock-probes.ts";
-import { Challenge, isLockHeld } from "./lock-probes.ts";
 import { observeStoppedProcess } from "./probe-data-plane.ts";
 import type { SequenceRequest } from "./sequence-numbers.ts";
 import { observeAcknowledgement } from "./sequence-numbers.ts";
@@ -44,6 +47,8 @@ export interface ControllerProbeContext extends ControllerDemands {
   readonly nb: LeaderClient<"nb">;
   readonly sb: LeaderClient<"sb">;
   readonly icSb: LeaderClient<"icSb">;
+  /** The cron job that is recorded in the zone's NB, or null. */
+  readonly cronJob: CronJob | null;
   /** The value of `nb_ic_cfg` to wait for; null if the schemas have none. */
   readonly request: Promise<SequenceRequest | LeaderError | null>;
   readonly increment: boolean;
@@ -54,7 +59,7 @@ export interface ControllerProbeContext extends ControllerDemands {
 export async function probeController(
   context: ControllerProbeContext,
   options: PoolLimits,
-): Promise<Pick<ZoneLiveness, "activeController" | "controller">> {
+): Promise<Pick<ZoneLiveness, "activeController" | "controller" | "cronJob">> {
   const probe = new ControllerProbe(context);
   const timeout =
     context.isPeer && !context.increment
@@ -63,7 +68,10 @@ export async function probeController(
   const controller = await settle([context.nb, context.sb, context.icSb], { ...options, timeout }, () =>
     probe.observe(),
   ).finally(() => probe.end());
-  return { activeController: probe.activeController, controller };
+  const [{ activeController }, { cronJob }] = [probe, context];
+  // This project's daemon removes the record of a job that it replaces, but OVN's controller does not.
+  const isCurrent = cronJob !== null && (activeController === "cron" || activeController === "ovn-ic-tools");
+  return { activeController, controller, ...(isCurrent && { cronJob }) };
 }
 
 class ControllerProbe {
@@ -133,11 +141,16 @@ class ControllerProbe {
     return sb.run(({ session }) => isLockHeld(session, name, sb.limits));
   }
 
-  async #observeStopped(stopped: LivenessObservation): Promise<LivenessObservation> {
-    if (!(await this.#readStatus()).runsFromCron) return stopped;
+  #observeStopped(stopped: LivenessObservation): LivenessObservation {
+    const { cronJob } = this.#context;
+    if (cronJob === null) return stopped;
     this.activeController = "cron";
-    const hint = "wait for the next run, or run ovn-icctl sync with the job's --config and --zone options";
-    return { liveness: { state: "unknown", text: "runs only from cron", hint, isUntestable: true } };
+    const text = `runs only from cron ${describeCronJob(cronJob)}`;
+    const hint =
+      cronJob.state === "overdue"
+        ? "check that the job is scheduled and that its runs succeed"
+        : "wait for the next run, or run ovn-icctl sync with the same options as the cron job";
+    return { liveness: { state: "unknown", text, hint, isUntestable: true } };
   }
 
   /** Uses the evidence in IC-SB alone, for a zone whose SB cannot be read. */
@@ -161,7 +174,7 @@ class ControllerProbe {
     if (!this.#context.increment)
       return response?.liveness.state === "working"
         ? response
-        : { liveness: SILENT_PEER, isPending: viaIcSb !== null };
+        : { liveness: describeSilentPeer(), isPending: viaIcSb !== null };
     if (viaIcSb !== null) return response ?? pendingFault("unresponsive", "is not responding");
     const request = await this.#context.request;
     if (request instanceof LeaderError) return { liveness: observeLeaderError(request).liveness };
@@ -182,7 +195,7 @@ class ControllerProbe {
         "is not responding: it holds the zone lock, but is frozen or overloaded",
       );
     const isCurrent = await this.#isSbLockHeld(CURRENT_PROBLEM_LOCK);
-    const problem = isCurrent ? (await this.#readStatus()).problem : null;
+    const problem = isCurrent ? readControllerStatus(await this.#readNbGlobal()).problem : null;
     if (problem !== null)
       return { liveness: { state: "not-working", cause: "impaired", text: `is not working: ${problem}` } };
     if (viaIcSb instanceof LeaderError) return observeLeaderError(viaIcSb);
@@ -286,10 +299,6 @@ class ControllerProbe {
     return version !== null && !versionHasBehavior(version, "sequence-numbers");
   }
 
-  async #readStatus() {
-    return readControllerStatus(await this.#readNbGlobal());
-  }
-
   /** Returns undefined if NB cannot be read, because its contents only refine the result. */
   async #readNbGlobal() {
     const { nb } = this.#context;
@@ -307,12 +316,14 @@ const BLOCKED: LivenessObservation = {
   isPending: true,
 };
 
-const SILENT_PEER: ComponentLiveness = {
-  state: "unknown",
-  text: "did not respond through IC-SB, which is normal for OVN's ovn-ic",
-  hint: "run ovn-icctl status --probe",
-  isUntestable: true,
-};
+function describeSilentPeer(): ComponentLiveness {
+  return {
+    state: "unknown",
+    text: "did not respond through IC-SB, which is normal for OVN's ovn-ic",
+    hint: `run ${suggestCommand("status", "--probe")}`,
+    isUntestable: true,
+  };
+}
 
 const UNTESTABLE_PEER: ComponentLiveness = {
   state: "unknown",

@@ -1,6 +1,8 @@
 /** JSON encoding of database dumps in snapshots. */
+
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
-import { isJsonObject, parseJson } from "ovsdb-client-ts";
+import { parseJson } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
 import type {
@@ -10,18 +12,27 @@ import type {
   ProbeReport,
   ServerState,
 } from "#core/connection/server-status";
+import type { CronJob } from "#core/model/cron-job";
+import { CRON_JOB_STATES } from "#core/model/cron-job";
 import { DATABASE_NAMES } from "#core/model/index";
+import type { ProblemErrorOptions } from "#core/util/problem";
+import { ProblemError } from "#core/util/problem";
 import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
 import type { DatabaseDump, DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
 
 /**
- * Thrown when a snapshot file is invalid or cannot be read.
+ * Thrown when a snapshot file is invalid or cannot be read. The code is `invalid-snapshot`.
  * @example if (error instanceof SnapshotError) console.error(error.message);
  */
-export class SnapshotError extends Error {
+export class SnapshotError extends ProblemError {
   /** The name of the class. */
   override readonly name = "SnapshotError";
+
+  /** @param message why the snapshot is invalid */
+  constructor(message: string, options: Omit<ProblemErrorOptions, "code"> = {}) {
+    super(message, { ...options, code: "invalid-snapshot" });
+  }
 }
 
 /** Converts a database dump to a JSON object, which is one line of a snapshot. */
@@ -155,16 +166,29 @@ function decodeDatabaseLiveness(json: JsonValue | undefined): DatabaseLiveness {
 }
 
 function decodeZoneLiveness(json: JsonValue): ZoneLiveness {
+  const activeController = getChoice(json, "activeController", ["ovn-ic-tools", "ovn", "cron"]);
+  const cronJob = getJsonMember(json, "cronJob");
   return {
     zone: getString(json, "zone"),
     configIndex: getNumber(json, "configIndex"),
-    activeController: getChoice(json, "activeController", ["ovn-ic-tools", "ovn", "cron"]),
+    activeController,
+    ...((cronJob !== undefined || activeController === "cron") && { cronJob: decodeCronJob(cronJob) }),
     controller: decodeComponentLiveness(getJsonMember(json, "controller")),
     northd: decodeComponentLiveness(getJsonMember(json, "northd")),
     gateways: getArray(json, "gateways").map((gateway) => ({
       name: getString(gateway, "name") ?? "",
       liveness: decodeComponentLiveness(getJsonMember(gateway, "liveness")),
     })),
+  };
+}
+
+function decodeCronJob(json: JsonValue | undefined): CronJob {
+  return {
+    state: getChoice(json, "state", CRON_JOB_STATES) ?? "unknown",
+    intervalSeconds: getNumber(json, "intervalSeconds"),
+    lastRun: getString(json, "lastRun"),
+    ageSeconds: getNumber(json, "ageSeconds"),
+    resolutionSeconds: getNumber(json, "resolutionSeconds") ?? 0,
   };
 }
 

@@ -10,7 +10,8 @@ import { once } from "node:events";
 import { buffer } from "node:stream/consumers";
 import { createGunzip, createGzip } from "node:zlib";
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
-import { Framer, isJsonObject, ProtocolError, stringifyJson } from "ovsdb-client-ts";
+import { ProtocolError, stringifyJson } from "ovsdb-client-ts";
+import { Framer, isJsonObject } from "ovsdb-client-ts/internal";
 import type { DatabaseName } from "#core/model/index";
 import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
@@ -215,7 +216,7 @@ async function* decompress(bytes: Buffer): AsyncGenerator<Buffer, void, void> {
     for await (const chunk of zip) yield chunk;
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    throw new SnapshotError(`file is truncated or is not a snapshot: ${reason}`);
+    throw new SnapshotError(`file is truncated or is not a snapshot: ${reason}`, { cause: error });
   }
 }
 

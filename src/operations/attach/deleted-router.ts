@@ -5,6 +5,7 @@ import { PreconditionError } from "#core/model/database-edit";
 import { ROUTER_PORT_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import { findClosestMatch } from "#core/util/nearest";
 import type { Problem } from "#core/util/problem";
+import { suggestArgv } from "#core/util/suggested-commands";
 import { requireAddressPool } from "../ipam/reservations.ts";
 import type { ChangeRequest, ChangeSession } from "../pipeline/index.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
@@ -63,7 +64,7 @@ export function formatRemovalHint(
 ) {
   return {
     text: `if it belonged to ${deleted}`,
-    argv: ["ovn-icctl", "detach", `${zone}/${router}`, transit, "--router-port", port],
+    argv: suggestArgv("detach", `${zone}/${router}`, transit, "--router-port", port),
   };
 }
 
@@ -82,6 +83,7 @@ export function findFormerZone(session: ChangeSession, link: RouterLink): string
   });
   if (found.length > 1)
     throw new PreconditionError(`router ${router} existed in several zones: ${found.join(", ")}`, {
+      code: "invalid-argument",
       hints: ["use ZONE/ROUTER"],
     });
   return found[0] ?? zones[0] ?? "";
@@ -121,7 +123,7 @@ function findSwitchLeftovers(context: AttachmentContext, { transit, routerPort }
     database: "nb",
     zone,
     fill: (txn) => {
-      if (local !== undefined)
+      if (local !== undefined && txn.get("Logical_Switch", local._uuid) !== undefined)
         txn.mutate(
           "Logical_Switch",
           local._uuid,

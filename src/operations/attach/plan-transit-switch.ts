@@ -8,6 +8,7 @@ import {
   FILTER_LEARN_OPTION,
   ROUTE_TAG_OPTION,
 } from "#core/schema/keys/index";
+import { suggestArgv } from "#core/util/suggested-commands";
 import { applyGatewayDrains } from "../gateway/gateway-drain.ts";
 import { requireAddressPool } from "../ipam/reservations.ts";
 import type { ChangeRequest } from "../pipeline/index.ts";
@@ -101,13 +102,14 @@ function selectPorts(
     [...new Set(list.map((ports) => ports.router.name))].sort();
   if (listNames(matches).length > 1)
     throw new PreconditionError(`${router} has several ports on ${ts}: ${listNames(matches).join(", ")}`, {
-      hints: ["select one with --router-port"],
+      code: "invalid-argument",
+      hints: [{ parts: ["select one with ", { option: "routerPort" }] }],
     });
   const [first] = all;
   if (first !== undefined && matches.length === 0)
     throw new PreconditionError(
       `the router is already attached with port ${first.router.name} and switch port ${first.switch.name}`,
-      { hints: [{ argv: ["ovn-icctl", "detach", `${zone}/${router}`, ts] }] },
+      { code: "already-exists", hints: [{ argv: suggestArgv("detach", `${zone}/${router}`, ts) }] },
     );
   return matches[0];
 }

@@ -6,6 +6,7 @@ import { findClosestMatch } from "#core/util/nearest";
 import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
+import { suggestCommand } from "#core/util/suggested-commands";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer } from "#deployment/state/deployment-state";
 import type {
@@ -74,7 +75,11 @@ export async function applyManifest(
     return await applyChange(session, () => buildRequest(session, manifests, options), options);
   } catch (error) {
     if (!(error instanceof ManifestError) || options.locate === undefined) throw error;
-    throw new ProblemError(`${options.locate(...error.location)}: ${error.message}`, { hints: error.hints });
+    throw new ProblemError(`${options.locate(...error.location)}: ${error.message}`, {
+      code: error.code,
+      cause: error,
+      hints: error.hints,
+    });
   }
 }
 
@@ -153,7 +158,7 @@ function findOtherOwners(
 ): Problem[] {
   const owners = listAllOwners(deployment);
   for (const manifest of manifests) owners.delete(getManifestName(manifest));
-  const command = shellQuote(["ovn-icctl", "apply", "--prune", ...(zones ? ["--zone", zones.join()] : [])]);
+  const command = suggestCommand("apply", "--prune", ...(zones ? ["--zone", zones.join()] : []));
   return [...owners].sort(compareNatural).map((name) => ({
     zone: null,
     text: `manifest "${name}" owns objects or settings, but has no file here`,
@@ -220,6 +225,8 @@ function requireReadableZone(session: ChangeSession, zone: string): void {
   if (!isKnown && findClosestMatch(zone, names) !== undefined)
     throw createUnknownNameError("zone", zone, names);
   const readable = listZoneScopes(session.deployment()).map((scope) => scope.zone);
-  const argv = ["--zone", readable.join(",") || "ZONE"];
-  session.requireZone(["nb", "sb"], zone, { text: "to apply only the part of other zones, use", argv });
+  const values = readable.length > 0 ? readable : ["ZONE"];
+  session.requireZone(["nb", "sb"], zone, {
+    parts: ["to apply only the part of other zones, use ", { option: "zones", values }],
+  });
 }

@@ -2,6 +2,7 @@
 
 import { createHash } from "node:crypto";
 import type { DatabaseEdit } from "#core/model/database-edit";
+import { suggestArgv } from "#core/util/suggested-commands";
 import { isDomainTable } from "#deployment/scope/scoped-database";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { getTable } from "#deployment/state/deployment-state";
@@ -45,6 +46,7 @@ export async function applyChange(
   return executeChange<EditPlan>(
     {
       canReplan: true,
+      closedSignal: session.pool.closedSignal,
       acquireLock: (lockOptions) =>
         acquireWriterLock(session.endpoints.icNb, { ...lockOptions, timeout, pool: session.pool }),
       async prepare() {
@@ -60,7 +62,7 @@ export async function applyChange(
       },
       commit: (step, confirmLock) => commitStep(session, step, timeout, confirmLock),
       rollBack: (step) => rollBackStep(session, step, timeout),
-      async verify(plan) {
+      async verify(plan, signal) {
         const prediction = predictions.get(plan);
         if (prediction === undefined) throw new Error("cannot verify a plan of another change");
         const expected = prediction.isWritten
@@ -90,11 +92,12 @@ export function applyUndo(
   const warnings = [
     { zone, text: `the change is not validated, and does not take the writer lock: ${outage}` },
   ];
-  const hints = [{ text: "when the databases are reachable", argv: ["ovn-icctl", "status", "--probe"] }];
+  const hints = [{ text: "when the databases are reachable", argv: suggestArgv("status", "--probe") }];
   const problems = [{ zone, text: `the outcome is unverified: ${outage}`, hints }];
   return executeChange<EditPlan>(
     {
       canReplan: true,
+      closedSignal: session.pool.closedSignal,
       acquireLock: async () => ({ confirm: async () => {}, release: async () => {} }),
       async prepare() {
         const target = session.openTarget(edit);

@@ -10,8 +10,8 @@ import type { ForwardingDiff, ForwardingEntry, ForwardingState } from "#core/syn
 import { summarizeImpact } from "#core/sync/impact/impact";
 import type { RowDescription } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
+import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer } from "#deployment/state/deployment-state";
@@ -139,7 +139,7 @@ export function findDrainedGatewayUses(
         zone,
         text: `port ${port} would become active on drained gateway ${chassis}`,
         waiver: "IC0418",
-        hints: [`choose another gateway, or run ${shellQuote(["ovn-icctl", "gateway", "undrain", chassis])}`],
+        hints: [`choose another gateway, or run ${suggestCommand("gateway", "undrain", chassis)}`],
       })),
   );
 }
@@ -181,12 +181,13 @@ export function createUnreadableZoneError(zone: ZoneState): Problem {
   const text = "the change can affect this zone, but its databases";
   const waiver = getZoneWaiver(name);
   return unreachable.length > 0
-    ? { zone: name, text: `${text} cannot be read: ${unreachable[0]}`, waiver }
+    ? { zone: name, text: `${text} cannot be read: ${unreachable[0]}`, errorCode: "unreachable", waiver }
     : {
         zone: name,
         text: `${text} are not configured`,
+        errorCode: "unknown-zone",
         waiver,
-        hints: ["add the zone's NB and SB to the config file"],
+        hints: [{ parts: ["add the zone's NB and SB to ", { option: "configuredZones", values: [name] }] }],
       };
 }
 
@@ -199,7 +200,7 @@ export function findMismatchErrors(edited: DeploymentState): Problem[] {
   return [...findInconsistentZones(edited)].map(([zone, text]) => ({
     zone,
     text,
-    hints: [{ argv: ["ovn-icctl", "doctor"] }],
+    hints: [{ argv: suggestArgv("doctor") }],
   }));
 }
 

@@ -59,7 +59,7 @@ export class DatabaseResetGuard {
     return this.#isBlocked;
   }
 
-  /** The monotonic time at which the held items are released, or null if there are none. */
+  /** The monotonic time at which the held items are released. Null if no item is held. */
   get deadline(): number | null {
     return this.#held.size === 0 ? null : this.#end;
   }

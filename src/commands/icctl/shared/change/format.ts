@@ -9,12 +9,13 @@ import {
   formatPlanSummary,
 } from "#commands/shared/format/plan";
 import { putDistinctFirst, shortenList } from "#commands/shared/format/shorten";
+import { formatCommandHint, formatHintLines, toProblemJson } from "#commands/shared/hints";
 import { SCHEMAS } from "#core/model/index";
 import type { RowDescription } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
-import { formatHint, formatHintLines, toProblemJson } from "#core/util/problem";
+import { suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import { isOwnershipKey, namesCreatorKey } from "#operations/manifest/ownership";
 import type { ChangeResult, EditPlan, EditStep, Verification } from "#operations/pipeline/index";
@@ -147,7 +148,7 @@ function formatProblem(
   palette: TerminalPalette,
 ): string[] {
   const line = `${zone === null ? "" : `${zone}: `}${text}${code === undefined ? "" : ` (${code})`}`;
-  const printableHints = hints.map((hint) => toPrintable(formatHint(hint)));
+  const printableHints = hints.map((hint) => toPrintable(formatCommandHint(hint)));
   return [
     palette.wrap(prefix + toPrintable(line, Number.POSITIVE_INFINITY), 4),
     ...formatHintLines(printableHints, "    "),
@@ -195,7 +196,7 @@ export function formatVerification(
     ...notes.map((note) => `${toPrintable(note, Number.POSITIVE_INFINITY)}\n`),
     ...observed.map((line) => `${line}\n`),
     ...(result === "pending" || result === "failed" || result === "rolled-back"
-      ? ["Next: ovn-icctl doctor\n"]
+      ? [`Next: ${suggestCommand("doctor")}\n`]
       : []),
   ].join("");
 }

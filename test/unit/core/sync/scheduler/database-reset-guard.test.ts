@@ -169,12 +169,14 @@ describe("the grace period of a recreated IC-SB", () => {
     ["cron", "3600", 7200],
     ["once", "3600", 7200],
     ["cron", "soon", 600],
-    ["cron", "1e99", 14 * 86_400],
+    ["cron", "999999999", 14 * 86_400],
     ["daemon", undefined, 30],
   ] as const)(
     "spans runs in mode %s with interval %s, and lasts %i seconds",
     async (mode, interval, seconds) => {
-      const zone = new RestartedZone(interval === undefined ? {} : { "interconn-cron-interval": interval });
+      const zone = new RestartedZone(
+        interval === undefined ? {} : { "interconn-mode": "cron", "interconn-cron-interval": interval },
+      );
       await zone.run(0, mode);
       await zone.expectDeletionAt(seconds, mode);
     },
