@@ -12,7 +12,8 @@ import { ChangeSession } from "./session.ts";
  * `icSb` and `zones` are all omitted, the databases are those of the config file or the environment, as for
  * `ovn-icctl`. Otherwise, only these options are used.
  */
-export interface SessionOptions extends Pick<DatabaseOptions, "config" | "environment" | "tls" | "maxMessageSize"> {
+export interface SessionOptions
+  extends Pick<DatabaseOptions, "config" | "environment" | "tls" | "maxMessageSize"> {
   /** The remotes of IC-NB. */
   readonly icNb?: string;
   /** The remotes of IC-SB. */
@@ -46,7 +47,13 @@ export async function openSession(options: SessionOptions = {}): Promise<ChangeS
   return ChangeSession.open(endpoints, { timeout, maxMessageSize });
 }
 
-function toEndpoints({ icNb, icSb, zones = {}, tls: commonTls = {}, config }: SessionOptions): DeploymentEndpoints {
+function toEndpoints({
+  icNb,
+  icSb,
+  zones = {},
+  tls: commonTls = {},
+  config,
+}: SessionOptions): DeploymentEndpoints {
   if (config !== undefined)
     throw new ProblemError("a session takes either a config file or remotes, but not both", {
       code: "invalid-argument",

@@ -1,6 +1,6 @@
 // Packs a fresh checkout and installs the tarballs without network access.
 
-import { execFile } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
@@ -13,7 +13,7 @@ import { copyCheckout, PACK_TIMEOUT_MS, packPackage } from "#test/harness/progra
 import { listLoadedFiles, listPackageDirectories } from "#test/harness/programs/dependencies";
 import { startNpmRegistry } from "#test/harness/programs/npm-registry";
 import { claimGatewayPorts } from "#test/harness/zones/gateway-claims";
-import { addRouter, createTestController, settle } from "#test/harness/zones/zones";
+import { createTestController, settle, startTwoSyncedZones } from "#test/harness/zones/zones";
 
 const run = promisify(execFile);
 const repository = join(import.meta.dirname, "../../..");
@@ -213,6 +213,11 @@ import { OvsdbClient } from "ovsdb-client-ts";
 import { startStandalone } from "ovsdb-client-ts/testing";
 import type { TransitSwitch } from "./ic-nb.js";
 import { icNb } from "./ic-nb.js";
+import { once } from "node:events";
+import type { IncomingMessage } from "node:http";
+import { request } from "node:http";
+import { text as readText } from "node:stream/consumers";
+import { joinCtlCommands } from "#test/harness/command-line";
 
 const describe = ({ name, other_config }: TransitSwitch) => name + " " + other_config.has("subnet");
 await using server = await startStandalone<typeof icNb>({
@@ -258,6 +263,28 @@ describe("ovsdb-client-ts", () => {
 });
 
 const EXAMPLE_PATTERN = /^```ts\n(?<code>.*?)^```\n\n```text\n(?<output>.*?)^```\n/gms;
+const REQUEST_PATTERN = /^\$ curl .* -X (?<method>\w+) localhost(?<path>\S+)\n(?:[^$`].*\n)*/gm;
+
+/** Starts an example that runs until the test ends, and returns its first output. */
+async function startExample(file: string, options: { cwd: string; env: NodeJS.ProcessEnv }): Promise<string> {
+  const child = spawn(process.execPath, [file], { ...options, stdio: ["ignore", "pipe", "inherit"] });
+  const exited = once(child, "exit");
+  onTestFinished(async () => {
+    child.kill("SIGTERM");
+    await exited;
+  });
+  return String(await Promise.race([once(child.stdout, "data"), exited]));
+}
+
+/** Sends a request to the guide's service, and formats the response as the guide's curl command does. */
+async function sendRequest(project: string, options: { method?: string; path?: string }): Promise<string> {
+  const response = await new Promise<IncomingMessage>((resolve, reject) =>
+    request({ socketPath: join(project, "service.sock"), ...options }, resolve)
+      .on("error", reject)
+      .end(),
+  );
+  return `${await readText(response)} ${response.statusCode}\n`;
+}
 
 test(
   "the examples of docs/library.md compile and print the documented output",
@@ -265,30 +292,41 @@ test(
     const page = join(repository, "docs/library.md");
     const text = readFileSync(page, "utf8");
     const codes = [...text.matchAll(EXAMPLE_PATTERN)].map(({ groups }) => groups?.["code"] ?? "");
+    expect(codes[0]?.trim().split("\n").length).toBeLessThanOrEqual(8);
     const project = await createProject("core");
     for (const [i, code] of codes.entries()) writeFileSync(join(project, `example${i}.ts`), code);
     await compile(project);
 
-    const sandbox = await startSandbox({ azs: ["az1"] });
-    onTestFinished(() => sandbox.stop());
+    const sandbox = await startTwoSyncedZones();
     const zone = sandbox.azs.get("az1");
     const env = { ...process.env, ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb };
-    const outputs: string[] = [];
-    for (const [i, code] of codes.entries()) {
-      // The earlier examples show an empty zone.
-      if (code.includes("attachRouter")) {
-        await addRouter(sandbox, "az1", 1);
-        await claimGatewayPorts(sandbox, "az1", "gw1");
-        const controller = createTestController(sandbox, "az1");
-        controller.start();
-        await settle(sandbox, controller);
-      }
-      outputs.push((await run(process.execPath, [`example${i}.js`], { cwd: project, env })).stdout);
-    }
-    const printed = text.replace(
-      EXAMPLE_PATTERN,
-      (_whole, code: string) => `\`\`\`ts\n${code}\`\`\`\n\n\`\`\`text\n${outputs.shift()}\`\`\`\n`,
+    const options = { cwd: project, env };
+    const tables = await run(process.execPath, ["example0.js"], options);
+    const outputs = [`${tables.stdout.trim().split("\n").sort().join("\n")}\n`];
+
+    await sandbox.run("ovn-nbctl", ["lr-route-add", "lr1", "10.99.0.0/16", "10.0.2.2"], "az2");
+    const az2 = createTestController(sandbox, "az2");
+    az2.start();
+    await settle(sandbox, az2);
+    outputs.push((await run(process.execPath, ["example1.js"], options)).stdout);
+
+    const conflictingRouter = joinCtlCommands(
+      "lr-add lr3",
+      "lrp-add lr3 lr3-ls3 aa:aa:aa:aa:03:01 10.0.2.1/24",
     );
+    await sandbox.run("ovn-nbctl", conflictingRouter, "az1");
+    for (const n of [1, 2]) await claimGatewayPorts(sandbox, `az${n}`, `gw${n}`);
+    outputs.push(await startExample("example2.js", options), await startExample("example3.js", options));
+    const responses: string[] = [];
+    for (const { groups } of text.matchAll(REQUEST_PATTERN))
+      responses.push(await sendRequest(project, { ...groups }));
+
+    const printed = text
+      .replace(
+        EXAMPLE_PATTERN,
+        (_whole, code: string) => `\`\`\`ts\n${code}\`\`\`\n\n\`\`\`text\n${outputs.shift()}\`\`\`\n`,
+      )
+      .replace(REQUEST_PATTERN, (whole) => `${whole.split("\n")[0]}\n${responses.shift()}`);
     await expect(printed).toMatchFileSnapshot(page);
   },
   PACK_TIMEOUT_MS,
