@@ -66,7 +66,9 @@ export function predictPathEffects(
     ),
   );
   const isOwnFault = (cause: PathCause) => attached.has(cause.zone ?? "") && !awaitsKubeOvn(after, cause);
-  const groups = broken.filter(({ wasUsed, causes }) => wasUsed || causes.some(isOwnFault));
+  // A path to a zone that has not registered again is unknown, and therefore counts as used.
+  const mayBeNew = ({ zone }: PathCause) => !recovering.includes(zone ?? "");
+  const groups = broken.filter(({ wasUsed, causes }) => causes.some(wasUsed ? mayBeNew : isOwnFault));
   const connectedRouters = connected
     .filter(({ before }) => before !== "connected")
     .map(({ routers }) => routers.map(({ label }) => label))
