@@ -2,7 +2,7 @@
 // have already been applied are omitted from a plan, so an interrupted operation can be run again. The plan that is
 // committed is always computed under the writer lock.
 
-import { onAbort, waitFor } from "ovsdb-client-ts";
+import { onAbort, waitFor } from "ovsdb-client-ts/internal";
 import { wrapClientError } from "#core/connection/client-errors";
 import { requireValidTimeout } from "#core/connection/timeouts";
 import { ConflictError } from "#core/model/database-edit";
