@@ -1,13 +1,18 @@
 // Packs a fresh checkout and installs the tarballs without network access.
 
 import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import type { IncomingMessage } from "node:http";
+import { request } from "node:http";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { text as readText } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { startSandbox } from "#sandbox/index";
+import { joinCtlCommands } from "#test/harness/command-line";
 import type { PackedTarball } from "#test/harness/programs/checkout";
 import { copyCheckout, PACK_TIMEOUT_MS, packPackage } from "#test/harness/programs/checkout";
 import { listLoadedFiles, listPackageDirectories } from "#test/harness/programs/dependencies";
@@ -213,11 +218,6 @@ import { OvsdbClient } from "ovsdb-client-ts";
 import { startStandalone } from "ovsdb-client-ts/testing";
 import type { TransitSwitch } from "./ic-nb.js";
 import { icNb } from "./ic-nb.js";
-import { once } from "node:events";
-import type { IncomingMessage } from "node:http";
-import { request } from "node:http";
-import { text as readText } from "node:stream/consumers";
-import { joinCtlCommands } from "#test/harness/command-line";
 
 const describe = ({ name, other_config }: TransitSwitch) => name + " " + other_config.has("subnet");
 await using server = await startStandalone<typeof icNb>({
