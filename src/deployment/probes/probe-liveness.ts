@@ -2,6 +2,7 @@ import type { ConnectionLimits, ConnectionPool } from "#core/connection/connecti
 import { withPool } from "#core/connection/connection-pool";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
 import type { DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoints";
+import { requireValidRemotes } from "#core/connection/remotes";
 import { getResponseTimeout } from "#core/connection/timeouts";
 import type { IcDatabaseName } from "#core/model/index";
 import { DATABASE_LABELS } from "#core/model/index";
@@ -45,12 +46,19 @@ const SKIPPED_CONTROLLER: Pick<ZoneLiveness, "activeController" | "controller"> 
  * Probes the IC databases, and the controller, ovn-northd and the gateways of each zone. Resolves as soon as all
  * have responded. Database errors are reported as `unknown`, not thrown.
  *
+ * @throws ProblemError if a remote is invalid
  * @example const { zones } = await probeLiveness(endpoints, { timeout: 30_000, increment: true });
  */
-export function probeLiveness(
+export async function probeLiveness(
   targets: DeploymentEndpoints,
   options: LivenessOptions,
 ): Promise<DeploymentLiveness> {
+  const { icNb, icSb, zones } = targets;
+  requireValidRemotes([
+    icNb.remotes,
+    icSb.remotes,
+    ...zones.flatMap(({ nb, sb }) => [nb?.remotes, sb?.remotes]),
+  ]);
   return withPool(options, (pool) => probeDeployment(targets, options, pool));
 }
 
