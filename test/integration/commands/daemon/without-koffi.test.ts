@@ -21,7 +21,8 @@ test("without koffi, the daemon runs with a warning and its pidfile still blocks
     stderr: `ovn-ic: ${daemon.pidfile}: already running as pid ${daemon.pid}, aborting\n`,
   });
   expect(await runProgram(["ovs-appctl", "-t", daemon.socket, "status"], daemon.env)).toEqual({
-    stdout: "Status: standby\n",
+    // After five seconds, the status also lists the missing databases.
+    stdout: expect.stringMatching(/^Status: standby\n(not connected: .*\n)?$/),
     stderr: "",
     status: 0,
   });
