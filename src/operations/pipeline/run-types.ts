@@ -179,14 +179,17 @@ export interface ChangeResult<Plan extends PreparedPlan = EditPlan> {
  *
  * @example if (error instanceof ChangeError) console.log(error.result.status, error.result.plan.errors);
  */
-export class ChangeError<Plan extends PreparedPlan = EditPlan> extends ProblemError {
+export class ChangeError extends ProblemError {
   /** The name of the class. */
   override readonly name = "ChangeError";
-  /** The plan, and the steps that remain written. */
-  readonly result: ChangeResult<Plan>;
+  /**
+   * The plan, and the steps that remain written. The plan has the type that the operation would have returned. The
+   * class is not generic, because `instanceof` would then narrow this property to `any`.
+   */
+  readonly result: ChangeResult<PreparedPlan>;
 
   /** Takes the message, the code and the hints from `cause`. */
-  constructor(cause: ProblemError, result: ChangeResult<Plan>) {
+  constructor(cause: ProblemError, result: ChangeResult<PreparedPlan>) {
     super(cause.message, { code: cause.code, cause, hints: cause.hints });
     this.result = result;
   }

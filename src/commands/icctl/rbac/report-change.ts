@@ -39,9 +39,11 @@ export async function reportRbacChange(
   };
   const result = await operation({ force, dryRun, reporter }).catch((error: unknown) => {
     if (!(error instanceof ChangeError)) throw error;
-    const { status, steps }: RbacResult = error.result;
+    // The cast is safe because the error comes from `operation`.
+    const failed = error.result as RbacResult;
+    const { status, steps } = failed;
     const isStepFailure = steps.some(({ written }) => written === null);
-    if (json && (status === "refused" || isStepFailure)) printJson(command, describeResult(error.result));
+    if (json && (status === "refused" || isStepFailure)) printJson(command, describeResult(failed));
     throw describeFailure(error, isStepFailure);
   });
   const { status, plan, verification } = result;
@@ -78,7 +80,7 @@ function describeResult({ status, plan, steps, verification }: RbacResult): obje
 }
 
 /** Returns an error that also states how many steps were completed. */
-function describeFailure(error: ChangeError<RbacPlan>, isStepFailure: boolean): Error {
+function describeFailure(error: ChangeError, isStepFailure: boolean): Error {
   const { message, hints, cause, result } = error;
   if (result.status === "refused") return new CommandError(`${message}\nNothing was written.`, { hints });
   const completed = result.steps.filter(({ written }) => written).length;

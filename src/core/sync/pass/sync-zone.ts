@@ -60,7 +60,7 @@ export interface SyncZoneOptions extends SimulateZoneOptions {
 
 /**
  * Reconciles a zone with the IC databases until no changes remain, like `ovn-icctl sync`. This includes the changes
- * that must wait for `ovn-northd`. The pass takes the zone lock, so it is safe to run beside a daemon or another pass.
+ * that must wait for `ovn-northd`. The pass takes the zone lock, so it does not conflict with a daemon or another pass.
  * If another controller holds the lock, the pass waits up to 20 seconds for that controller to respond to a challenge.
  *
  * @param signal ends the pass early, in the same way as the timeout

@@ -76,7 +76,7 @@ test("a pass has not converged while the remote port of an interrupted pass has 
   await expectBoundRemotePort(sandbox);
 });
 
-test("a pass beside an active controller returns standby and writes nothing", async () => {
+test("while a controller is active, a pass returns standby and writes nothing", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   await using controller = createController(inAz1(sandbox));
   controller.start();

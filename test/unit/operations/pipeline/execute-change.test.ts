@@ -57,7 +57,7 @@ async function runSteps({
   };
   const result: ChangeResult<Plan> = await executeChange(driver, options).catch((error: unknown) => {
     if (!(error instanceof ChangeError)) throw error;
-    return error.result;
+    return error.result as ChangeResult<Plan>;
   });
   expect(result.steps.flatMap((entry) => (entry.written ? entry.step : []))).toEqual([...written]);
   return [result.status, ...result.steps.map((entry) => entry.written)];

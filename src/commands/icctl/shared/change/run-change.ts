@@ -60,7 +60,8 @@ export async function runOperation<Result extends ChangeResult>(
     return { result, exitStatus: reporter.signalExitStatus ?? getExitStatus(result) };
   } catch (error) {
     if (!(error instanceof ChangeError)) throw error;
-    const result: ChangeResult = error.result;
+    // The cast is safe because the error comes from `operation`.
+    const result = error.result as ChangeResult;
     reportJson(command, result, options);
     const isOutdated = expectedDigest !== undefined && expectedDigest !== result.plan.digest;
     throw describeFailure(isOutdated ? createOutdatedPlanError(planFile) : error, result);

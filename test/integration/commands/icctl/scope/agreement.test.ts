@@ -99,7 +99,7 @@ async function plan(
   const session = await ChangeSession.open(getEndpoints(sandbox), { ...SETTINGS, domains });
   try {
     const result = await operation(session).catch((error: unknown) => {
-      if (error instanceof ChangeError) return error.result;
+      if (error instanceof ChangeError) return error.result as ChangeResult;
       throw error;
     });
     // The digest covers the rows and the paths.
