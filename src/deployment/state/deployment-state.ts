@@ -1,10 +1,10 @@
 import type { DatabaseSchema, OvsSchema, ReplicaTable } from "ovsdb-client-ts";
-import { MemoryDatabase } from "ovsdb-client-ts";
-import { wrapClientError } from "#core/connection/client-errors";
+import { MemoryDatabase, SchemaError } from "ovsdb-client-ts";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
 import { assessDatabase } from "#core/connection/database-liveness";
 import type { DatabaseName, RowOf, RowSource, Schemas, ZoneSources } from "#core/model/index";
 import { memoizeByIdentity, SCHEMAS, ZoneView } from "#core/model/index";
+import { ProblemError } from "#core/util/problem";
 import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
 import { createUnknownZoneLiveness } from "../liveness/liveness.ts";
 import type { DatabaseDump, DumpResult } from "./database-dump.ts";
@@ -264,7 +264,8 @@ export function loadDeploymentRows(
     try {
       return loadDump<Schemas[D]>(SCHEMAS[database], dump, started);
     } catch (error) {
-      throw wrapClientError(error);
+      if (!(error instanceof SchemaError)) throw error;
+      throw new ProblemError(error.message, { code: "failed", cause: error });
     }
   };
   return {
