@@ -9,12 +9,14 @@ const SOURCE = join(import.meta.dirname, "../../../src");
 const LIBRARY_LAYERS = ["core", "deployment", "analysis", "operations"];
 /** The findings of doctor and their fixes are advice for an operator at a shell. */
 const FINDINGS = /^analysis\/(doctor|fixes|compatibility)\//;
-/** These modules name the config file that they have read. */
-const CONFIG_READERS = /^core\/connection\/(config-file|resolve-endpoints)\.ts$/;
+/** These modules name the config file only if the caller has used one. */
+const CONFIG_READERS = /\/(config-file|resolve-endpoints|open-session)\.ts$/;
 
 const PROGRAM = String.raw`\bov(?:n|s|sdb)-[a-z-]+`;
 /** A program, at most two words, and options: a command that the reader can run. */
 const SUGGESTED_COMMAND = new RegExp(String.raw`${PROGRAM}(?: [\w-]+){0,2}(?: --\S+)+`, "g");
+const PROGRAM_NAME = new RegExp(`^${PROGRAM}$`);
+const COMMAND_BUILDER = /"suggest(Argv|Command)"/;
 const OVN_CTL_OPTION = /--db-ic-[ns]b-schema/g;
 const OPTION = /(?<![\w-])--[a-zA-Z$]/;
 const CONFIG_FILE = /config(uration)? file/;
@@ -40,7 +42,8 @@ function findCommandLineTerms(source: string, readsConfig = false): string[] {
   if (!OPTION.test(source) && !CONFIG_FILE.test(source)) return [];
   return parseSync(source, { syntax: "typescript" }).body.flatMap((declaration) => {
     const strings = listStrings(declaration);
-    const buildsCommand = strings.some((text) => new RegExp(`^${PROGRAM}$`).test(text));
+    const buildsCommand =
+      COMMAND_BUILDER.test(JSON.stringify(declaration)) || strings.some((text) => PROGRAM_NAME.test(text));
     return strings.filter((text) => {
       const isArgument = !text.includes(" ") && (buildsCommand || text.startsWith("--X="));
       const prose = text.replace(SUGGESTED_COMMAND, "").replace(OVN_CTL_OPTION, "");
@@ -62,6 +65,7 @@ test.each([
 test.each([
   'const hint = { argv: ["ovn-icctl", "status", "--probe"] };',
   'const hint = "run ovn-icctl status --probe";',
+  'const hint = { argv: suggestArgv("status", "--probe") };',
   "// like --force\n--count;",
 ])("accepts %s", (source) => {
   expect(findCommandLineTerms(source)).toEqual([]);
