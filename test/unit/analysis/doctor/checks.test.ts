@@ -43,6 +43,14 @@ test("finds no problems in two healthy zones", () => {
   expect(findProblems(new DeploymentFixture())).toEqual([]);
 });
 
+test("a remote port that a recreated IC-SB lacks is held, and is neither stale nor a broken path", () => {
+  const fixture = new DeploymentFixture()
+    .drop("ic.sb", "Port_Binding", "ts1-az2")
+    .set("az1.nb", "NB_Global", "az1", { external_ids: { "interconn-sb": "another" } });
+  const problems = findProblems(fixture).filter(({ zone }) => zone === "az1");
+  expect(problems.map(({ code }) => code)).toEqual(["IC0222"]);
+});
+
 test.each(CASES)("%s", (code, wrong, fix, almost) => {
   const problems = getCaseProblems(wrong).filter((problem) => problem.code === code);
   expect(problems[0]?.fix.map(formatFix)).toEqual(fix);
@@ -85,7 +93,7 @@ const MANUAL_CHECKS = `
   IC0109 IC0305 IC0306 IC0416 IC0417 IC0418 IC0419 IC0627 IC0808
   IC0215 IC0216 IC0217 IC0218 IC0219 IC0220 IC0221 IC0913
   IC0633 IC0634 IC0635 IC0636 IC0638 IC0640 IC0641
-  IC0511 IC0108 IC0650 IC0809
+  IC0511 IC0108 IC0650 IC0809 IC0222
   IC0651 IC0652 IC0653
 `
   .trim()
