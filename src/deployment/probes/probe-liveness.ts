@@ -2,12 +2,15 @@ import type { ConnectionLimits, ConnectionPool } from "#core/connection/connecti
 import { withPool } from "#core/connection/connection-pool";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
 import type { DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoints";
+import { LeaderError } from "#core/connection/leader-error";
 import { requireValidRemotes } from "#core/connection/remotes";
 import { getResponseTimeout } from "#core/connection/timeouts";
+import { assessCronJob } from "#core/model/cron-job";
 import type { IcDatabaseName } from "#core/model/index";
 import { DATABASE_LABELS } from "#core/model/index";
+import { suggestCommand } from "#core/util/suggested-commands";
 import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
-import { LeaderClient, LeaderError } from "./leader-client.ts";
+import { LeaderClient } from "./leader-client.ts";
 import type { ControllerDemands } from "./probe-controller.ts";
 import { probeController } from "./probe-controller.ts";
 import { probeDataPlane } from "./probe-data-plane.ts";
@@ -37,10 +40,16 @@ export interface LivenessOptions extends ConnectionLimits, ControllerDemands {
   readonly signal?: AbortSignal | undefined;
 }
 
-const SKIPPED_CONTROLLER: Pick<ZoneLiveness, "activeController" | "controller"> = {
-  activeController: null,
-  controller: { state: "unknown", text: "was not checked", hint: "run ovn-icctl status --probe" },
-};
+function describeSkippedController(): Pick<ZoneLiveness, "activeController" | "controller"> {
+  return {
+    activeController: null,
+    controller: {
+      state: "unknown",
+      text: "was not checked",
+      hint: `run ${suggestCommand("status", "--probe")}`,
+    },
+  };
+}
 
 /**
  * Probes the IC databases, and the controller, ovn-northd and the gateways of each zone. Resolves as soon as all
@@ -93,20 +102,22 @@ async function probeDeployment(
 
   const identify = async ({ name: label, ...own }: ZoneEndpoints, configIndex: number | null) => {
     const [nb, sb] = [new LeaderClient("nb", own.nb, limits), new LeaderClient("sb", own.sb, limits)];
+    // Read the clock first, so that a slow reply does not make a cron job overdue.
+    const now = Date.now();
     const rows = await readFromLeader(limits, () =>
-      nb.run((client) => client.select("NB_Global", { columns: ["name"], ...limits })),
+      nb.run((client) => client.select("NB_Global", { columns: ["name", "external_ids"], ...limits })),
     );
-    const zone = (rows instanceof LeaderError ? "" : rows[0]?.name) || label;
-    return { zone, configIndex, nb, sb };
+    const [global] = rows instanceof LeaderError ? [] : rows;
+    return { zone: global?.name || label, configIndex, nb, sb, cronJob: assessCronJob(global, now) };
   };
   const probeZone = async (identity: ReturnType<typeof identify>): Promise<ZoneLiveness[]> => {
-    const { zone, configIndex, nb, sb } = await identity;
+    const { zone, configIndex, nb, sb, cronJob } = await identity;
     if (!isSelected(zone)) return [];
     const [controller, dataPlane] = await Promise.all([
       controllers?.includes(zone ?? "") === false
-        ? SKIPPED_CONTROLLER
+        ? describeSkippedController()
         : probeController(
-            { ...options, zone, nb, sb, icSb, request, increment, isPeer: configIndex === null },
+            { ...options, zone, nb, sb, icSb, cronJob, request, increment, isPeer: configIndex === null },
             limits,
           ),
       probeDataPlane(nb, sb, increment, { ...limits, gateways }),

@@ -7,8 +7,10 @@ import type { PoolLimits } from "#core/connection/connection-pool";
 import type { DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoints";
 import { DEFAULT_TIMEOUT_MS } from "#core/connection/timeouts";
 import { readZoneName } from "#core/connection/zone-name";
+import { describeCronJob } from "#core/model/cron-job";
 import { DATABASE_LABELS } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { suggestCommand } from "#core/util/suggested-commands";
 import { dumpDeployment } from "#deployment/databases/dump-deployment";
 import type { DeploymentLiveness, ZoneLiveness } from "#deployment/liveness/liveness";
 import { describeZoneComponent, listZoneComponents } from "#deployment/liveness/zone-components";
@@ -160,7 +162,7 @@ export class ZoneReadiness implements ZoneResults {
       const evidence =
         controller?.state === "working"
           ? "its controller responded"
-          : "the state of its controller is unknown (run ovn-icctl status --probe)";
+          : `the state of its controller is unknown (run ${suggestCommand("status", "--probe")})`;
       const text = `peer ${peer.name} is registered; its NB and SB were not checked; ${evidence}`;
       this.#publish(peer, judgeDatabases(deployment) ?? { state: "reached", text });
     }
@@ -212,8 +214,17 @@ export class ZoneReadiness implements ZoneResults {
     return fault;
   }
 
-  /** Returns null unless the zone runs `sync` from cron and may have pending changes. */
-  async #judgeCronZone(zone: ZoneEndpoints, { activeController }: ZoneLiveness): Promise<WaitResult | null> {
+  /** Returns null unless the zone runs `sync` from cron, and its job is overdue or changes may be pending. */
+  async #judgeCronZone(
+    zone: ZoneEndpoints,
+    { activeController, cronJob }: ZoneLiveness,
+  ): Promise<WaitResult | null> {
+    // The text omits the age, because each new text is reported.
+    if (cronJob?.state === "overdue")
+      return {
+        state: "missing",
+        text: `the sync from cron in zone ${zone.name} is overdue: its last recorded success was at ${cronJob.lastRun}`,
+      };
     if (activeController !== "cron") return null;
     const options = { pool: this.#options.pool, timeout: DEFAULT_TIMEOUT_MS, liveness: "none" } as const;
     const deployment = new DeploymentState(
@@ -270,7 +281,7 @@ function judgeComponents(name: string, liveness: ZoneLiveness): WaitResult | nul
 
 /** @param increment the probe that incremented the sequence numbers */
 function describeReadyZone(name: string, liveness: ZoneLiveness, increment: ZoneLiveness): WaitResult {
-  const { activeController, gateways } = liveness;
+  const { activeController, cronJob, gateways } = liveness;
   const { controller } = increment;
   const isCron = activeController === "cron";
   const isTested = !isCron && controller.state !== "unknown";
@@ -282,12 +293,13 @@ function describeReadyZone(name: string, liveness: ZoneLiveness, increment: Zone
   ];
   const untested = gateways.length - tested;
   const facts = [
+    ...(cronJob ? [`sync runs from cron ${describeCronJob(cronJob)}`] : []),
     ...(isCron ? ["no changes are pending"] : []),
     `${responders.join(", ").replace(/, (?!.*, )/, " and ")} responded`,
     ...(untested === 0 ? [] : [`${formatCountedNoun(untested, "gateway")} not tested`]),
   ];
   const text = `zone ${name}: ${facts.join("; ")}`;
-  if (isTested || isCron) return { state: "reached", text };
+  if (isTested || (isCron && cronJob?.state !== "unknown")) return { state: "reached", text };
   const warning = describeZoneComponent({
     zone: name,
     kind: "controller",

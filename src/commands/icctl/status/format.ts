@@ -9,10 +9,12 @@ import { HEALTH_STATES } from "#analysis/status/status";
 import { listTenantFaults, summarizeStatus } from "#analysis/status/verdict";
 import type { TerminalPalette, TextStyle } from "#commands/shared/colours";
 import { formatShortTable, formatTextTable } from "#commands/shared/format/table";
+import { describeCronJob } from "#core/model/cron-job";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { compareNatural } from "#core/util/natural-order";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
+import { suggestCommand } from "#core/util/suggested-commands";
 import {
   describeAssertionCounts,
   describePathCounts,
@@ -72,6 +74,9 @@ export function formatStatus(
   const untested = unreachable.length === 0 ? describeUntested(zones) : null;
   const atFault = toPrintable(otherZonesAtFault.toSorted(compareNatural).join(", "));
   const notes = [
+    ...zones.flatMap(({ zone, liveness: { cronJob } }) =>
+      cronJob ? toPrintable(`Zone ${zone} runs sync from cron ${describeCronJob(cronJob)}.`) : [],
+    ),
     ...zones.flatMap(({ zone, drainedGateways }) =>
       (drainedGateways ?? []).map(({ name, state }) =>
         toPrintable(`Gateway ${name} in ${zone} is ${DRAIN_STATE_TEXTS[state]}.`),
@@ -177,7 +182,7 @@ function suggestCommands(
     return [
       heading("Next: set the zone's name and run its controller:"),
       "  ovn-nbctl set NB_Global . name=az1",
-      "  ovn-icctl sync",
+      `  ${suggestCommand("sync")}`,
     ];
   const all: readonly (Health & { readonly zone: string })[] = [
     { ...ic, zone: "the IC databases" },
@@ -203,7 +208,7 @@ function suggestCommands(
   const unattached = zones.find(({ mode }) => mode === "unattached");
   return unattached === undefined
     ? []
-    : [heading(`Next: ${shellQuote(["ovn-icctl", "attach", `${unattached.zone}/ROUTER`, "SWITCH"])}`)];
+    : [heading(`Next: ${suggestCommand("attach", `${unattached.zone}/ROUTER`, "SWITCH")}`)];
 }
 
 /** Formats a fix as a comment and a command on separate lines, so that the comment can be wrapped. */

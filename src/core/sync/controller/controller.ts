@@ -1,4 +1,4 @@
-import { onAbort } from "ovsdb-client-ts";
+import { onAbort } from "ovsdb-client-ts/internal";
 import type { DatabaseName, Diagnostic, TableKey, ZoneSources } from "#core/model/index";
 import {
   changesMisownedRows,
@@ -14,6 +14,7 @@ import {
 } from "#core/model/index";
 import { isTimeoutReason } from "#core/util/abort-reason";
 import { ProblemError } from "#core/util/problem";
+import { suggestCommand } from "#core/util/suggested-commands";
 import type { ControllerView, IcSbAccess } from "../plan/controller-view.ts";
 import type { CommitOutcome, FailoverReconciler, PlannedTransaction } from "../plan/index.ts";
 import { describeNameMismatch } from "../plan/name-mismatch.ts";
@@ -305,6 +306,15 @@ export class Controller {
     return this.state === "paused";
   }
 
+  /**
+   * @internal Records in NB that a run in the mode `cron` has succeeded. A rejected write goes to `onStatusError`.
+   * @throws `signal.reason` if the signal is aborted.
+   */
+  async recordCronRun(signal: AbortSignal): Promise<void> {
+    this.#liveness.publishCronRun();
+    await this.waitUntil(() => !this.#liveness.isPublishing, signal);
+  }
+
   /** Queues every work item for a full reconciliation pass. */
   recompute(): void {
     if (this.#tracksChanges) this.scheduler.enqueueAll();
@@ -464,7 +474,7 @@ export class Controller {
     const errors = this.#lostRbac.map(
       (problem) =>
         `${problem}. The database was probably converted to the stock schema at startup. ` +
-        "To restore the protection: ovn-icctl rbac enable",
+        `To restore the protection: ${suggestCommand("rbac", "enable")}`,
     );
     const mismatch = describeNameMismatch(this.view);
     if (mismatch !== null) errors.push(mismatch.text);

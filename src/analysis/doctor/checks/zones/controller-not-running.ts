@@ -1,7 +1,8 @@
 import type { ZoneCheck } from "#analysis/doctor/framework/check";
-import { listCronJobOptions, listZoneRows, skipIfUnknown } from "#analysis/doctor/shared/zone-liveness";
+import { listZoneOptions, listZoneRows, skipIfUnknown } from "#analysis/doctor/shared/zone-liveness";
 import { restartControllerFix } from "#analysis/fixes/fixes";
 import { createLagId } from "#core/model/faults";
+import { suggestArgv } from "#core/util/suggested-commands";
 
 export const controllerNotRunning: ZoneCheck = {
   code: "IC0215",
@@ -9,7 +10,7 @@ export const controllerNotRunning: ZoneCheck = {
   name: "controller-not-running",
   severity: "error",
   title: "no controller is running in a zone",
-  // A zone that runs from cron is judged by its pending changes.
+  // A zone that runs from cron is judged by its last run (IC0221).
   skipReason: ({ liveness: { activeController, controller } }) =>
     activeController === "cron" ? null : skipIfUnknown("the controller", controller),
   *findIn(zone) {
@@ -27,7 +28,7 @@ export const controllerNotRunning: ZoneCheck = {
         {
           zone: name,
           host: "the host of the cron job",
-          argv: ["ovn-icctl", "sync", "--cron", ...listCronJobOptions(zone)],
+          argv: suggestArgv("sync", "--cron", ...listZoneOptions(zone)),
           condition: "the zone runs sync from cron; also add --cron to that job",
         },
       ],
