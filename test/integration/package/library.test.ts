@@ -124,7 +124,7 @@ test("a closed session and a session that fails to open leave no sockets", async
   await expect(library.detachRouter(session, link, { dryRun: true })).rejects.toThrow(
     "the session is closed",
   );
-  await expect(library.openSession(JSON.parse("{}"))).rejects.toThrow("no remotes are given for IC-NB");
+  await expect(library.openSession({ icSb: options.icSb })).rejects.toThrow("no remotes are given for IC-NB");
   await expect(library.openSession({ ...options, icSb: "unix:/nonexistent" })).rejects.toThrow(
     "cannot read OVN_IC_Southbound",
   );

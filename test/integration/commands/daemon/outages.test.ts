@@ -146,9 +146,12 @@ async function startHttpPeer(): Promise<string> {
 test("a non-OVSDB peer is reported in one line", async () => {
   const remote = await startHttpPeer();
   const output = `${remote}: the peer does not speak OVSDB: `;
-  const env = buildDaemonEnv(createTempDirectory(), { ...getDatabaseEnv(), OVN_IC_SB_DB: remote });
+  const env = buildDaemonEnv(createTempDirectory(), getDatabaseEnv());
   for (const form of [["sync"], ["sync", "--dry-run"], ["sync", "--timeout=0"]]) {
-    const { stdout, stderr, status } = await runProgram([...OVN_IC_COMMAND, ...form], env);
+    const { stdout, stderr, status } = await runProgram(
+      [...OVN_IC_COMMAND, ...form, `--ic-sb-db=${remote}`],
+      env,
+    );
     expect({ stdout, status }).toEqual({ stdout: "", status: 1 });
     expect(stderr).toMatch(
       /^ovn-icctl sync: not connected: OVN_IC_Southbound \(tcp:.*\); nothing was written\n$/,
