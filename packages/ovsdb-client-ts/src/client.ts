@@ -27,7 +27,7 @@ import { Session } from "./session/session.ts";
 import type { Log, SessionOptions, SessionParticipant } from "./session/types.ts";
 import { monotonicNow } from "./support/clock.ts";
 import type { OvsdbError } from "./support/errors.ts";
-import { asOvsdbError, ConnectionError, ProtocolError, SchemaError } from "./support/errors.ts";
+import { asOvsdbError, ConnectionError, ProtocolError, SchemaError, UsageError } from "./support/errors.ts";
 import type { WaitOptions } from "./support/wait.ts";
 import { waitFor, withRemainingTimeout } from "./support/wait.ts";
 import { formatRemote, parseRemotes } from "./transport/remote.ts";
@@ -313,6 +313,8 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     table: T,
     options: SelectOptions<ColumnName<S, T>, C> = {},
   ): Promise<PartialRow<S, T, C>[]> {
+    // Conditions in place of the options would be ignored, so every row would match.
+    if (Array.isArray(options)) throw new UsageError("cannot select rows: pass the conditions as { where }");
     return this.#readWithRetry(options, async (connection, remaining) => {
       const server = this.serverSchema.tables.get(table);
       if (server === undefined) return [];

@@ -53,7 +53,8 @@ export function waitForPredicate<R>(
           for (const unsubscribe of unsubscribers) unsubscribe();
         };
       },
-      timeoutMessage: (milliseconds) => `${source}: condition not met within ${milliseconds} ms`,
+      timeoutMessage: (milliseconds) =>
+        `${source}: ${replica.complete ? "condition not met" : "replica not in sync"} within ${milliseconds} ms`,
     },
   );
 }

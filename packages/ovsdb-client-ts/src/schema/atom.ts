@@ -37,7 +37,12 @@ export type Atom = string | number | bigint | boolean;
 export type Datum = Atom | null | readonly Atom[] | ReadonlyMap<Atom, Atom>;
 
 export const EMPTY_SET: readonly never[] = Object.freeze([]);
-export const EMPTY_MAP: ReadonlyMap<never, never> = new Map<never, never>();
+/** All empty map columns share this instance, so a key that a JavaScript caller adds would appear in all of them. */
+export const EMPTY_MAP: ReadonlyMap<never, never> = Object.defineProperty(new Map<never, never>(), "set", {
+  value: () => {
+    throw new TypeError("cannot add a key: the maps of a row are read-only; copy the map first");
+  },
+});
 export const ZERO_UUID = "00000000-0000-0000-0000-000000000000";
 
 const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;

@@ -188,3 +188,14 @@ describe("when", () => {
     await expect(replica.when(async () => false)).rejects.toMatchObject({ code: "usage" });
   });
 });
+
+test("select rejects conditions in place of its options", async () => {
+  // @ts-expect-error
+  await expect(client.select("Cage", [["label", "==", "none"]])).rejects.toMatchObject({ code: "usage" });
+});
+
+test("a key cannot be added to the map that all empty columns share", async () => {
+  const { value: uuid } = await replica.transact((txn) => txn.insert("Cage", { label: "empty", few: ["f"] }));
+  // @ts-expect-error
+  expect(() => replica.table("Cage").get(uuid)?.options.set("lock", "open")).toThrow("read-only");
+});
