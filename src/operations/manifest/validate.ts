@@ -32,11 +32,13 @@ const IC_GLOBAL_OPTIONS = [VXLAN_MODE_OPTION.name, PROBE_INTERVAL_OPTION.name];
 /** The transit port options that are not route options. `doctor` does not check them. */
 const PORT_OPTIONS = [ROUTE_TABLE_OPTION.name, GATEWAY_MTU_OPTION.name];
 
-/** Reports new IC-NB keys that look like misspellings, or that belong in a zone. */
-export function findIcErrors(manifest: Manifest, { ic }: DeploymentState): LocatedProblem[] {
+/** Reports empty names, and new IC-NB keys that look like misspellings or that belong in a zone. */
+export function findIcErrors(manifest: Manifest, deployment: DeploymentState): LocatedProblem[] {
+  const { ic } = deployment;
   const owner = getManifestName(manifest);
   const options = ic.icNb.IC_NB_Global.first()?.options;
   return [
+    ...findUnnamedTransits(manifest, deployment),
     ...findMisspelledKeys(
       { zone: null, location: [owner, "options"] },
       "IC_NB_Global",
@@ -59,6 +61,23 @@ export function findIcErrors(manifest: Manifest, { ic }: DeploymentState): Locat
       return findMisspelledKeys(place, `Transit_Switch ${name}`, spec?.other_config, current, ["subnet"]);
     }),
   ];
+}
+
+/** An existing row is accepted, so that an exported manifest can always be applied. */
+function findUnnamedTransits(manifest: Manifest, { ic }: DeploymentState): LocatedProblem[] {
+  const sections = [
+    ["transit_switches", "transit switch", ic.icNb.Transit_Switch],
+    ["transit_routers", "transit router", ic.icNb.Transit_Router],
+  ] as const;
+  return sections
+    .filter(([section]) => Object.hasOwn(manifest[section] ?? {}, ""))
+    .filter(([, , rows]) => ![...rows].some(({ name }) => name === ""))
+    .map(([section, kind]) => ({
+      zone: null,
+      location: [getManifestName(manifest), section, ""],
+      errorCode: "invalid-argument",
+      text: `the name of a ${kind} must not be empty`,
+    }));
 }
 
 /** Reports misspelled port options and invalid addresses. */
