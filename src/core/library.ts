@@ -7,7 +7,8 @@ import { CONTROLLER_RULES } from "./sync/reconcilers/index.ts";
 
 /**
  * Creates the controller that the `ovn-ic` daemon runs. It does not connect until `start()` is called, and runs
- * until it is closed. To reconcile a zone once, call `syncZone` instead.
+ * until it is closed. Like the daemon, it takes the zone's name from NB, and does not compare it with the option
+ * `zone`. To reconcile a zone once, call `syncZone` instead.
  *
  * @throws ProblemError if the options or the config file do not lead to the databases of one zone
  * @see ovn-ic(8)

@@ -4,7 +4,7 @@
  * separate, so that a probe never waits behind a large reply.
  */
 
-import type { OvsSchema, Session, WaitOptions } from "ovsdb-client-ts";
+import type { OvsSchema, Session, SessionOptions, WaitOptions } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import type { Schemas } from "../model/index.ts";
 import { SCHEMAS } from "../model/index.ts";
@@ -35,6 +35,8 @@ export interface PoolLimits extends ProbeLimits {
 interface PoolOptions extends Omit<ConnectionLimits, "pool"> {
   /** Whether the timeout of a read applies to silence instead of the whole reply. Default: false. */
   readonly measuresSilence?: boolean;
+  /** The delay between the connection attempts of a data client. Default: that of the OVSDB client. */
+  readonly backoff?: SessionOptions["backoff"];
 }
 
 interface DataClientOptions {
@@ -158,6 +160,7 @@ export class ConnectionPool {
       leaderOnly: false,
       attemptDelay: 0,
       retry,
+      backoff: this.#options.backoff,
       // A server answers no probe while it builds a large reply, and there is no other server to fail over to.
       probeInterval: probeInterval ?? (retry || hasSeveral ? options.probeInterval : 0),
       checkServer: async (remote) => {

@@ -4,13 +4,16 @@ import type { ColumnName, Condition, OvsdbClient, Transaction } from "ovsdb-clie
 import type { DatabaseName, IcNb, RowOf, Schemas, TableOf } from "../model/databases.ts";
 import { DATABASE_LABELS, DATABASE_NAMES, IC_DATABASES, SCHEMAS } from "../model/databases.ts";
 import { createUnknownNameError } from "../util/known-names.ts";
+import type { OptionNames } from "../util/known-options.ts";
+import { requireKnownOptions } from "../util/known-options.ts";
 import { toPrintable } from "../util/printable.ts";
 import { ProblemError } from "../util/problem.ts";
 import { wrapClientError } from "./client-errors.ts";
 import { ConnectionPool } from "./connection-pool.ts";
 import { requireValidRemotes } from "./remotes.ts";
 import type { DatabaseOptions } from "./resolve-endpoints.ts";
-import { EndpointResolver } from "./resolve-endpoints.ts";
+import { DATABASE_OPTION_NAMES, EndpointResolver } from "./resolve-endpoints.ts";
+import { listRemotes } from "./server-connection.ts";
 import { DEFAULT_TIMEOUT_MS, requireValidTimeout } from "./timeouts.ts";
 import { requireSelectedZone } from "./zone-name.ts";
 
@@ -19,6 +22,8 @@ export interface ConnectOptions extends DatabaseOptions {
   /** The time limit for each request, in milliseconds. Default: 30,000. */
   readonly timeout?: number;
 }
+
+const OPTION_NAMES: OptionNames<ConnectOptions> = { ...DATABASE_OPTION_NAMES, timeout: true };
 
 /**
  * Connects to the IC databases. The databases and the TLS settings are found in the same way as by `ovn-icctl`.
@@ -31,6 +36,7 @@ export interface ConnectOptions extends DatabaseOptions {
  * await ic.addTransitSwitch("ts1");
  */
 export async function connect(options: ConnectOptions = {}): Promise<InterconnectClient> {
+  requireKnownOptions("options", options, OPTION_NAMES);
   const client = new InterconnectClient(options);
   try {
     await Promise.all(IC_DATABASES.map((database) => client.getOvsdbClient(database)));
@@ -77,6 +83,10 @@ export class InterconnectClient {
     return this.#use(database, "read", async (client) => {
       if (!Object.hasOwn(SCHEMAS[database].tables, table))
         throw createUnknownNameError("table", table, Object.keys(SCHEMAS[database].tables));
+      if (!isArrayOfArrays(where))
+        throw new ProblemError("invalid conditions: expected an array of [column, function, value]", {
+          code: "invalid-argument",
+        });
       return client.select(table, { where, timeout: this.#timeout });
     });
   }
@@ -193,6 +203,12 @@ export class InterconnectClient {
       await requireSelectedZone(this.#resolver, { pool: this.#pool, timeout: this.#timeout });
       this.#isZoneVerified = true;
     }
-    return this.#pool.open(database, endpoint);
+    // By default, the pool does not probe a single remote, so all calls would time out on a half-open connection.
+    const hasSeveral = listRemotes(endpoint.remotes).length > 1;
+    return this.#pool.open(database, endpoint, hasSeveral ? {} : { probeInterval: this.#timeout });
   }
+}
+
+function isArrayOfArrays(value: unknown): boolean {
+  return Array.isArray(value) && value.every(Array.isArray);
 }

@@ -9,6 +9,8 @@ import { DATABASE_LABELS, DATABASE_NAMES } from "../model/databases.ts";
 import type { DatabaseName, Environment } from "../util/default-remotes.ts";
 import { getDefaultRemote, getDefaultSocket, REMOTE_VARIABLES } from "../util/default-remotes.ts";
 import { createUnknownNameError } from "../util/known-names.ts";
+import type { OptionNames } from "../util/known-options.ts";
+import { requireKnownOptions } from "../util/known-options.ts";
 import { toPrintable } from "../util/printable.ts";
 import { ProblemError } from "../util/problem.ts";
 import type { DeploymentConfig } from "./config-file.ts";
@@ -44,6 +46,16 @@ export interface DatabaseOptions {
   readonly addedZones?: readonly (ZoneEndpoints & { readonly name: string })[];
 }
 
+export const DATABASE_OPTION_NAMES: OptionNames<DatabaseOptions> = {
+  config: true,
+  zone: true,
+  remotes: true,
+  tls: true,
+  environment: true,
+  maxMessageSize: true,
+  addedZones: true,
+};
+
 /** The four databases of a zone's controller, which uses the same TLS settings for all of them. */
 export interface ControllerEndpoints {
   readonly remotes: Readonly<Record<DatabaseName, string>>;
@@ -72,6 +84,7 @@ export class EndpointResolver {
 
   constructor(options: DatabaseOptions) {
     const { config, zone, remotes = {}, environment = process.env, addedZones = [] } = options;
+    requireKnownOptions("remotes", remotes, { nb: true, sb: true, icNb: true, icSb: true });
     const isComplete = (config ?? zone) === undefined && DATABASE_NAMES.every((name) => remotes[name]);
     this.#options = options;
     this.#environment = environment;
@@ -130,7 +143,7 @@ export class EndpointResolver {
     const resolve = (database: "nb" | "sb"): DatabaseEndpoint => {
       const remotes = this.#options.remotes?.[database];
       const configured = zone[database];
-      if (remotes !== undefined) return { remotes, tls: configured?.tls ?? this.#config.tls };
+      if (remotes !== undefined) return { remotes, tls: configured?.tls ?? {} };
       if (configured !== null) return configured;
       const subject = zone.name === null ? `the zone at ${zone.nb?.remotes}` : `zone ${zone.name}`;
       throw new ProblemError(
@@ -215,24 +228,24 @@ export class EndpointResolver {
   }
 
   #getLocalZone(name: string | null): SelectedZone {
-    const { tls } = this.#config;
     return {
       name,
-      nb: { remotes: getDefaultRemote("nb", this.#environment), tls },
-      sb: { remotes: getDefaultRemote("sb", this.#environment), tls },
+      nb: { remotes: getDefaultRemote("nb", this.#environment), tls: {} },
+      sb: { remotes: getDefaultRemote("sb", this.#environment), tls: {} },
     };
   }
 
   #resolveIcDatabase(database: IcDatabaseName): DatabaseEndpoint {
     const remotes = this.#options.remotes?.[database];
-    if (remotes !== undefined) return this.#complete({ remotes, tls: {} });
+    if (remotes !== undefined) return this.#complete({ remotes, tls: this.#config[database]?.tls ?? {} });
     const fallback = { remotes: getDefaultRemote(database, this.#environment), tls: {} };
     return this.#complete(this.#config[database] ?? fallback);
   }
 
   #complete(endpoint: DatabaseEndpoint): DatabaseEndpoint {
     requireValidRemotes([endpoint.remotes]);
-    return { ...endpoint, tls: { ...endpoint.tls, ...this.#options.tls } };
+    const overrides = Object.entries(this.#options.tls ?? {}).filter(([, value]) => value !== undefined);
+    return { ...endpoint, tls: { ...this.#config.tls, ...endpoint.tls, ...Object.fromEntries(overrides) } };
   }
 
   #locateLabel(label: string): string {

@@ -8,6 +8,13 @@ export const DEFAULT_TIMEOUT_MS = 30_000;
 /** The longest supported timeout, 24 days. A timer with a delay above 2^31 ms would fire immediately. */
 export const MAX_TIMEOUT_MS = 24 * 86_400_000;
 
+/**
+ * The delay between connection attempts of a controller or a session. The maximum is lower than OVN's 8 seconds,
+ * because gateway failover and changes wait for the reconnection. Jitter prevents the controllers of all zones
+ * from reconnecting at the same time.
+ */
+export const RECONNECT_BACKOFF = { min: 250, max: 1000, jitter: 0.25 };
+
 /** The shortest default time for a response. It covers a Raft election and the reconnection that follows. */
 const MIN_RESPONSE_TIMEOUT_MS = 5000;
 /** The longest time for a response, which applies if the command has no timeout. */

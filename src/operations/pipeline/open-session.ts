@@ -4,6 +4,8 @@ import { requireValidRemotes } from "#core/connection/remotes";
 import type { DatabaseOptions } from "#core/connection/resolve-endpoints";
 import { EndpointResolver } from "#core/connection/resolve-endpoints";
 import { DEFAULT_TIMEOUT_MS, requireValidTimeout } from "#core/connection/timeouts";
+import type { OptionNames } from "#core/util/known-options";
+import { requireKnownOptions } from "#core/util/known-options";
 import { ProblemError } from "#core/util/problem";
 import { ChangeSession } from "./session.ts";
 
@@ -29,6 +31,17 @@ export interface SessionOptions
   readonly timeout?: number;
 }
 
+const OPTION_NAMES: OptionNames<SessionOptions> = {
+  config: true,
+  environment: true,
+  tls: true,
+  maxMessageSize: true,
+  icNb: true,
+  icSb: true,
+  zones: true,
+  timeout: true,
+};
+
 /**
  * Connects to a deployment and loads its databases. The caller must close the session. The session reconnects
  * after an outage, also to a zone that was unreachable when the session was opened.
@@ -39,11 +52,13 @@ export interface SessionOptions
  * await using explicit = await openSession({ icNb, icSb, zones: { az1: { nb, sb } } });
  */
 export async function openSession(options: SessionOptions = {}): Promise<ChangeSession> {
+  requireKnownOptions("options", options, OPTION_NAMES);
   const { timeout = DEFAULT_TIMEOUT_MS, maxMessageSize } = options;
   requireValidTimeout(timeout);
   // A property that is undefined by mistake must not select the configured deployment.
   const isExplicit = ["icNb", "icSb", "zones"].some((name) => name in options);
   const endpoints = isExplicit ? toEndpoints(options) : new EndpointResolver(options).resolveDeployment();
+  for (const { remotes, tls } of [endpoints.icNb, endpoints.icSb]) requireValidRemotes([remotes], tls);
   return ChangeSession.open(endpoints, { timeout, maxMessageSize });
 }
 

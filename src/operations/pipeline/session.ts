@@ -7,6 +7,7 @@ import type { ConnectionLimits } from "#core/connection/connection-pool";
 import { ConnectionPool } from "#core/connection/connection-pool";
 import type { DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoints";
 import { createUnconfiguredZoneError } from "#core/connection/endpoints";
+import { RECONNECT_BACKOFF } from "#core/connection/timeouts";
 import { requireMatchingLabel } from "#core/connection/zone-name";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
@@ -76,7 +77,7 @@ export class ChangeSession {
   ) {
     this.endpoints = icTables === undefined ? endpoints : { ...endpoints, zones: [] };
     this.timeout = timeout;
-    const pool = shared ?? new ConnectionPool({ timeout, maxMessageSize });
+    const pool = shared ?? new ConnectionPool({ timeout, maxMessageSize, backoff: RECONNECT_BACKOFF });
     this.pool = pool;
     this.#ownsPool = shared === undefined;
     // Do not retry the first connection: an interactive command should fail at once.

@@ -150,6 +150,10 @@ test("each expected failure has the code of its cause", async () => {
     ["already-exists", () => library.renameZone(session, "az1", "az2")],
     ["conflict", () => library.detachRouter(session, link, { expectedDigest: "other" })],
     ["invalid-config", () => library.openSession({ ...options, icSb: "nonsense" })],
+    ["invalid-config", () => library.openSession({ ...options, icSb: "ssl:127.0.0.1:1" })],
+    ["invalid-argument", () => library.applyManifest(session, { version: 1, transit_switches: { "": {} } })],
+    // @ts-expect-error: unlike `connect`, a session takes `icNb`
+    ["invalid-argument", () => library.openSession({ remotes: { icNb: "unix:/nonexistent" } })],
     ["invalid-config", () => library.dumpDatabase("icSb", "nonsense")],
     ["unreachable", () => library.openSession({ ...options, icSb: "unix:/nonexistent" })],
     ["invalid-snapshot", () => library.readSnapshot(Buffer.from("text"))],

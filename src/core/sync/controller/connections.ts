@@ -13,6 +13,7 @@ import type {
 import { OvsdbClient, ProtocolError, UnsuitableServerError } from "ovsdb-client-ts";
 import { parseRemotes } from "ovsdb-client-ts/internal";
 import { MAX_MESSAGE_BYTES } from "#core/connection/server-connection";
+import { RECONNECT_BACKOFF } from "#core/connection/timeouts";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { DATA_PLANE_COLUMNS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { icNb } from "#core/schema/ic-nb";
@@ -23,13 +24,6 @@ import type { MonitorCondition } from "../plan/index.ts";
 import { listConditionalTables } from "../plan/index.ts";
 import { InitialSyncLock } from "./initial-sync-lock.ts";
 import type { ControllerConnectOptions } from "./options.ts";
-
-/**
- * The delay between connection attempts, in milliseconds. The maximum is lower than OVN's 8 seconds, because
- * a gateway failover cannot propagate until the controller has reconnected. Jitter prevents the controllers
- * of all zones from reconnecting at the same time.
- */
-const RECONNECT_BACKOFF = { min: 250, max: 1000, jitter: 0.25 };
 
 /**
  * The minimum number of rows for which a dump requires the initial sync lock. Sending a smaller dump is

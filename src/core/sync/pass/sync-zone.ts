@@ -2,11 +2,13 @@
 
 import type { Log, LogLevel, LogModule } from "ovsdb-client-ts";
 import { requireValidRemotes } from "#core/connection/remotes";
-import { EndpointResolver } from "#core/connection/resolve-endpoints";
+import { DATABASE_OPTION_NAMES, EndpointResolver } from "#core/connection/resolve-endpoints";
 import { MAX_TIMEOUT_MS } from "#core/connection/timeouts";
 import type { Diagnostic } from "#core/model/index";
 import { IC_NB_RESET_REASON } from "#core/model/index";
 import { isTimeoutReason } from "#core/util/abort-reason";
+import type { OptionNames } from "#core/util/known-options";
+import { requireKnownOptions } from "#core/util/known-options";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
 import { FindingTracker } from "../controller/finding-tracker.ts";
@@ -58,6 +60,16 @@ export interface SyncZoneOptions extends SimulateZoneOptions {
   readonly cron?: number | true | undefined;
 }
 
+const OPTION_NAMES: OptionNames<SyncZoneOptions> = {
+  ...DATABASE_OPTION_NAMES,
+  readFrom: true,
+  log: true,
+  timeout: true,
+  onWarning: true,
+  onProgress: true,
+  cron: true,
+};
+
 /**
  * Reconciles a zone with the IC databases until no changes remain, like `ovn-icctl sync`. This includes the changes
  * that must wait for `ovn-northd`. The pass takes the zone lock, so it does not conflict with a daemon or another pass.
@@ -67,13 +79,15 @@ export interface SyncZoneOptions extends SimulateZoneOptions {
  * @returns the changes, and the status `in-sync`, `standby` or `not-converged`
  * @throws SyncError if a database did not respond (`unreachable`), if the zone cannot converge, or if the
  * controller that holds the lock is frozen (`failed`)
- * @throws ProblemError if the options or the config file do not lead to the databases of one zone
+ * @throws ProblemError if the options or the config file do not lead to the databases of one zone, or if the NB of
+ * a zone that is selected by name cannot be read (`unreachable`)
  * @see ovn-icctl-sync(8)
  * @example
  * const { status, rows } = await syncZone({ zone: "az1" });
  * if (status === "not-converged") process.exitCode = 1;
  */
 export async function syncZone(options: SyncZoneOptions = {}, signal?: AbortSignal): Promise<SyncResult> {
+  requireKnownOptions("options", options, OPTION_NAMES);
   const { cron } = options;
   if (cron !== undefined && cron !== true && !(Number.isFinite(cron) && cron >= 0))
     throw new ProblemError(`invalid cron interval ${cron}: expected a number of seconds, or true`, {
@@ -95,6 +109,7 @@ export async function simulateZone(
   options: SimulateZoneOptions = {},
   signal?: AbortSignal,
 ): Promise<SyncResult> {
+  requireKnownOptions("options", options, OPTION_NAMES);
   const result = await new SyncPass({ ...options, cron: undefined }, signal).simulate();
   // The caller must not mistake an interrupted dry run for an empty plan.
   if (result.status === "not-converged") throw new SyncError(result, { code: "timeout" });
@@ -105,6 +120,8 @@ class SyncPass {
   readonly #options: SyncZoneOptions;
   readonly #timeout: number;
   readonly #signal: AbortSignal;
+  /** Includes the time for the checks that precede the reconciliation. */
+  readonly #deadline: AbortSignal;
   readonly #transactions: PlannedTransaction[] = [];
   readonly #notes = new Map<string, Diagnostic>();
   readonly #findings = new FindingTracker();
@@ -125,6 +142,7 @@ class SyncPass {
     this.#options = options;
     this.#timeout = Math.min(Math.ceil(timeout) || MAX_TIMEOUT_MS, MAX_TIMEOUT_MS);
     this.#signal = signal;
+    this.#deadline = AbortSignal.timeout(this.#timeout);
   }
 
   async reconcile(): Promise<SyncResult> {
@@ -228,7 +246,7 @@ class SyncPass {
     controller: Controller,
     work: (signal: AbortSignal) => Promise<SyncOutcome>,
   ): Promise<SyncOutcome> {
-    const deadline = AbortSignal.timeout(this.#timeout);
+    const deadline = this.#deadline;
     const unusable = signalUnusableRemotes(controller);
     try {
       return await work(AbortSignal.any([deadline, this.#signal, unusable]));

@@ -1,5 +1,8 @@
-import { expect, test } from "vitest";
-import { connect } from "#core/index";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { startProxy } from "#client/test/fixtures/proxy";
+import { connect, createController, simulateZone, syncZone } from "#core/index";
+import { waitUntil } from "#test/harness/wait";
 import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones";
 
 const listNames = (rows: readonly { readonly name: string }[]) => rows.map(({ name }) => name).sort();
@@ -64,4 +67,70 @@ test("calls fail during an outage, succeed after it, and fail after close", asyn
   await ic.addTransitSwitch("ts1");
   await ic.close();
   await expect(ic.select("icNb", "Transit_Switch")).rejects.toMatchObject({ code: "closed" });
+});
+
+async function connectThroughProxy(timeout: number) {
+  const { env: environment } = await startTestSandbox({ azs: ["az1"], northd: false });
+  const proxy = await startProxy({ target: environment["OVN_IC_NB_DB"] ?? "" });
+  onTestFinished(() => proxy.stop());
+  const ic = await connect({ environment, remotes: { icNb: proxy.remote }, timeout });
+  onTestFinished(() => ic.close());
+  return { ic, proxy };
+}
+
+test("a transaction whose reply is lost fails with outcome-unknown", async () => {
+  const { ic, proxy } = await connectThroughProxy(30_000);
+  void proxy.cutWhen(({ from, text }) => from === "client" && text.includes('"op":"insert"'));
+  await expect(ic.addTransitSwitch("ts1")).rejects.toMatchObject({ code: "outcome-unknown" });
+});
+
+test("a half-open connection times out, and a later call replaces it", async () => {
+  const { ic, proxy } = await connectThroughProxy(3000);
+  const { session } = await ic.getOvsdbClient("icNb");
+  proxy.stall();
+  await expect(ic.addTransitSwitch("ts1")).rejects.toMatchObject({
+    code: "timeout",
+    message: expect.stringMatching(/^cannot change IC-NB: .*replica not in sync/),
+  });
+  await waitUntil(() => session.state === "closed", "the client has dropped the connection");
+  proxy.resume();
+  await ic.addTransitSwitch("ts1");
+});
+
+test("a write that RBAC prohibits fails with permission-denied", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false, rbac: true });
+  const port = /pssl:(\d+)/.exec(await sandbox.run("ovn-ic-nbctl", ["get-connection"]))?.[1];
+  const locate = (file: string) => join(sandbox.layout.icDir, "..", file);
+  await using ic = await connect({
+    environment: sandbox.env,
+    remotes: { icNb: `ssl:127.0.0.1:${port}` },
+    tls: {
+      privateKey: locate("az1/key.pem"),
+      certificate: locate("az1/cert.pem"),
+      caCert: locate("ic/ca-cert.pem"),
+    },
+  });
+  await expect(ic.addTransitSwitch("ts1")).rejects.toMatchObject({ code: "permission-denied" });
+});
+
+test("a misplaced option is rejected instead of selecting the configured databases", async () => {
+  const { env: environment } = await startTestSandbox({ azs: ["az1"], northd: false });
+  await using ic = await connect({ environment });
+  const icNb = "unix:/nonexistent";
+  const calls = [
+    // @ts-expect-error: the remotes belong in `remotes`
+    () => connect({ environment, icNb }),
+    // @ts-expect-error: the name of the database is misspelled
+    () => connect({ environment, remotes: { icnb: icNb } }),
+    // @ts-expect-error: `remotes` is an object
+    async () => createController({ environment, remotes: icNb }),
+    // @ts-expect-error: the dry run is `simulateZone`
+    () => syncZone({ environment, dryRun: true }),
+    // @ts-expect-error: the zone is an option
+    () => simulateZone("az1"),
+    // @ts-expect-error: the conditions are an array
+    () => ic.select("icNb", "Transit_Switch", { name: "ts1" }),
+  ];
+  for (const call of calls)
+    await expect(call(), String(call)).rejects.toMatchObject({ code: "invalid-argument" });
 });

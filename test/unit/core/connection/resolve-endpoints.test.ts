@@ -118,3 +118,24 @@ test.each(CASES)("zone selection: $title", (selection) => {
     typeof expected === "string" ? expected : expect.stringMatching(expected),
   );
 });
+
+test("the TLS settings of the config file also apply to remotes from options and variables", () => {
+  const config = join(createTempDirectory(), "config.toml");
+  writeFileSync(
+    config,
+    '[tls]\nca-cert = "/ca"\n[ic]\nnb = "ssl:192.0.2.9"\n[ic.tls]\ncertificate = "/cert"\n',
+  );
+  const { icNb, icSb, zones } = new EndpointResolver({
+    config,
+    remotes: { icNb: "ssl:192.0.2.8" },
+    environment: { OVN_IC_SB_DB: "ssl:192.0.2.7" },
+    addedZones: [ADDED],
+    tls: { privateKey: "/key", caCert: undefined },
+  }).resolveDeployment();
+  const common = { caCert: "/ca", privateKey: "/key" };
+  expect([icNb.tls, icSb.tls, zones[0]?.nb?.tls]).toEqual([
+    { ...common, certificate: "/cert" },
+    common,
+    common,
+  ]);
+});
