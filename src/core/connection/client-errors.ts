@@ -1,5 +1,13 @@
 /** Converts the errors of the OVSDB client at the boundary of the library. */
-import { ConnectionError, OvsdbError, TimeoutError } from "ovsdb-client-ts";
+import {
+  ConnectionError,
+  OvsdbError,
+  TimeoutError,
+  TransactionConflictError,
+  TransactionError,
+  UnknownOutcomeError,
+} from "ovsdb-client-ts";
+import { PERMISSION_ERROR } from "../model/rbac/policy.ts";
 import type { ErrorCode } from "../util/error-code.ts";
 import { ProblemError } from "../util/problem.ts";
 
@@ -7,6 +15,9 @@ import { ProblemError } from "../util/problem.ts";
 export function getErrorCode(error: ProblemError | OvsdbError): ErrorCode {
   if (error instanceof ProblemError) return error.code;
   if (error instanceof TimeoutError) return "timeout";
+  if (error instanceof UnknownOutcomeError) return "outcome-unknown";
+  if (error instanceof TransactionConflictError) return "conflict";
+  if (error instanceof TransactionError && error.error === PERMISSION_ERROR) return "permission-denied";
   return error instanceof ConnectionError ? "unreachable" : "failed";
 }
 

@@ -8,6 +8,7 @@ import { toPrintable } from "../util/printable.ts";
 import { ProblemError } from "../util/problem.ts";
 import { wrapClientError } from "./client-errors.ts";
 import { ConnectionPool } from "./connection-pool.ts";
+import type { DatabaseEndpoint } from "./endpoints.ts";
 import { requireValidRemotes } from "./remotes.ts";
 import type { DatabaseOptions } from "./resolve-endpoints.ts";
 import { EndpointResolver } from "./resolve-endpoints.ts";
@@ -52,7 +53,8 @@ export class InterconnectClient {
   readonly #resolver: EndpointResolver;
   readonly #pool: ConnectionPool;
   readonly #timeout: number;
-  #isZoneVerified = false;
+  /** The databases in use. They are not resolved again, because a local server removes its socket when it stops. */
+  readonly #endpoints = new Map<DatabaseName, DatabaseEndpoint>();
 
   /** @internal */
   constructor(options: ConnectOptions) {
@@ -172,7 +174,8 @@ export class InterconnectClient {
     const pool = this.#pool;
     try {
       pool.closedSignal.throwIfAborted();
-      const client = await this.#open(database);
+      const endpoint = this.#endpoints.get(database) ?? (await this.#findEndpoint(database));
+      const client = await pool.open(database, endpoint);
       await client.ready({ timeout: this.#timeout });
       return await work(client);
     } catch (error) {
@@ -182,17 +185,16 @@ export class InterconnectClient {
     }
   }
 
-  async #open<D extends DatabaseName>(database: D): Promise<OvsdbClient<Schemas[D]>> {
+  async #findEndpoint(database: DatabaseName): Promise<DatabaseEndpoint> {
     if (!DATABASE_NAMES.includes(database))
       throw new ProblemError(`unknown database "${database}": expected ${DATABASE_NAMES.join(", ")}`, {
         code: "invalid-argument",
       });
     const endpoint = this.#resolver.resolveDatabase(database);
     requireValidRemotes([endpoint.remotes], endpoint.tls);
-    if ((database === "nb" || database === "sb") && !this.#isZoneVerified) {
+    if (database === "nb" || database === "sb")
       await requireSelectedZone(this.#resolver, { pool: this.#pool, timeout: this.#timeout });
-      this.#isZoneVerified = true;
-    }
-    return this.#pool.open(database, endpoint);
+    this.#endpoints.set(database, endpoint);
+    return endpoint;
   }
 }

@@ -1,4 +1,6 @@
-import { expect, test } from "vitest";
+import { dirname } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { startProxy } from "#client/test/fixtures/proxy";
 import { connect } from "#core/index";
 import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones";
 
@@ -64,4 +66,21 @@ test("calls fail during an outage, succeed after it, and fail after close", asyn
   await ic.addTransitSwitch("ts1");
   await ic.close();
   await expect(ic.select("icNb", "Transit_Switch")).rejects.toMatchObject({ code: "closed" });
+});
+
+test("a local server that has removed its socket is unreachable, not misconfigured", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const directory = dirname(sandbox.icNb.replace("unix:", ""));
+  await using ic = await connect({ config: "/dev/null", environment: { OVN_RUNDIR: directory } });
+  await sandbox.processes.get("ic-nb")?.stop();
+  await expect(ic.select("icNb", "Transit_Switch")).rejects.toMatchObject({ code: "unreachable" });
+});
+
+test("a change whose reply is lost has an unknown outcome", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const proxy = await startProxy({ target: sandbox.icNb });
+  onTestFinished(() => proxy.stop());
+  await using ic = await connect({ environment: sandbox.env, remotes: { icNb: proxy.remote } });
+  void proxy.cutWhen(({ from, text }) => from === "client" && text.includes('"insert"'));
+  await expect(ic.addTransitSwitch("ts1")).rejects.toMatchObject({ code: "outcome-unknown" });
 });
