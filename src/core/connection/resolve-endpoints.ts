@@ -130,7 +130,7 @@ export class EndpointResolver {
     const resolve = (database: "nb" | "sb"): DatabaseEndpoint => {
       const remotes = this.#options.remotes?.[database];
       const configured = zone[database];
-      if (remotes !== undefined) return { remotes, tls: configured?.tls ?? this.#config.tls };
+      if (remotes !== undefined) return { remotes, tls: configured?.tls ?? {} };
       if (configured !== null) return configured;
       const subject = zone.name === null ? `the zone at ${zone.nb?.remotes}` : `zone ${zone.name}`;
       throw new ProblemError(
@@ -187,15 +187,18 @@ export class EndpointResolver {
       const added = addedZones.map(({ name }) => name).join(", ");
       throw this.#createAmbiguityError(`${added}, and the zone of $${REMOTE_VARIABLES.nb}`);
     }
-    // The remotes identify the zone, so its label may be out of date.
-    if (named !== undefined) return { ...named, name: null };
-    const local = this.#getLocalZone(null);
+    const localSb = this.#getLocalZone(null).sb;
     // The local SB socket may belong to one of the named zones, whose rows the controller would then change.
     const isSbKnown =
       Boolean(this.#environment[REMOTE_VARIABLES.sb]) ||
       this.#namedZones.length === 0 ||
       nb === `unix:${getDefaultSocket("nb", this.#environment)}`;
-    return { ...local, nb: { ...local.nb, remotes: nb }, sb: isSbKnown ? local.sb : null };
+    // The remotes identify the zone, so its label may be out of date.
+    return {
+      name: null,
+      nb: named?.nb ?? { remotes: nb, tls: {} },
+      sb: named?.sb ?? (isSbKnown ? localSb : null),
+    };
   }
 
   #findNamedZoneAt(nb: string): ZoneEndpoints | undefined {
@@ -215,11 +218,10 @@ export class EndpointResolver {
   }
 
   #getLocalZone(name: string | null): SelectedZone {
-    const { tls } = this.#config;
     return {
       name,
-      nb: { remotes: getDefaultRemote("nb", this.#environment), tls },
-      sb: { remotes: getDefaultRemote("sb", this.#environment), tls },
+      nb: { remotes: getDefaultRemote("nb", this.#environment), tls: {} },
+      sb: { remotes: getDefaultRemote("sb", this.#environment), tls: {} },
     };
   }
 
@@ -232,7 +234,7 @@ export class EndpointResolver {
 
   #complete(endpoint: DatabaseEndpoint): DatabaseEndpoint {
     requireValidRemotes([endpoint.remotes]);
-    return { ...endpoint, tls: { ...endpoint.tls, ...this.#options.tls } };
+    return { ...endpoint, tls: { ...this.#config.tls, ...endpoint.tls, ...this.#options.tls } };
   }
 
   #locateLabel(label: string): string {

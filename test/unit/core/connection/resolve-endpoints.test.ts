@@ -64,6 +64,12 @@ const CASES: readonly SelectionCase[] = [
     expected: OTHER.OVN_SB_DB,
   },
   {
+    title: "OVN_SB_DB completes a listed zone that has only an NB",
+    file: `${IC}[zones.az7]\nnb = "${OTHER.OVN_NB_DB}"\n`,
+    variables: OTHER,
+    expected: OTHER.OVN_SB_DB,
+  },
+  {
     title: "a name selects the environment's zone if the file has no zones",
     file: IC,
     options: { zone: "az7", addedZones: [ADDED] },
@@ -117,4 +123,15 @@ test.each(CASES)("zone selection: $title", (selection) => {
   expect(resolveSb(selection)).toEqual(
     typeof expected === "string" ? expected : expect.stringMatching(expected),
   );
+});
+
+test.each<DatabaseOptions>([
+  { remotes: { nb: "ssl:192.0.2.7:6641", sb: "ssl:192.0.2.7:6642" } },
+  { addedZones: [{ ...ADDED, nb: { remotes: "ssl:192.0.2.8:6641", tls: {} } }] },
+])("the [tls] table applies to remotes from the environment and from %j", (options) => {
+  const config = join(createTempDirectory(), "config.toml");
+  writeFileSync(config, '[tls]\nca-cert = "/ca.pem"\n');
+  const environment = { OVN_IC_NB_DB: "ssl:192.0.2.9:6645", OVN_IC_SB_DB: "ssl:192.0.2.9:6646" };
+  const resolver = new EndpointResolver({ config, environment, ...options });
+  expect(resolver.resolveController().tls).toEqual({ caCert: "/ca.pem" });
 });
