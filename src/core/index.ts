@@ -23,7 +23,6 @@ export type {
   ProbeReport,
   ServerState,
 } from "./connection/server-status.ts";
-export { createController } from "./library.ts";
 export type { DatabaseName, IcNb, IcSb, Nb, RowOf, Sb, Schemas, TableOf } from "./model/databases.ts";
 export { DATABASE_NAMES, SCHEMAS } from "./model/databases.ts";
 export type { DecidingRow, Diagnostic, RowRef } from "./model/diagnostic.ts";
@@ -33,6 +32,7 @@ export type { ReasonCode, RouteReason } from "./model/reason-codes.ts";
 export type { NorthdRelease } from "./model/releases.ts";
 export type { Controller, ControllerOptions } from "./sync/controller/index.ts";
 export type { ControllerState, ControllerStatus, ZoneOptions } from "./sync/controller/options.ts";
+export { createController } from "./sync/create-controller.ts";
 export type { ForwardingKind } from "./sync/impact/forwarding-state.ts";
 export type { Impact } from "./sync/impact/impact.ts";
 export type { SyncResult, SyncStatus } from "./sync/pass/result.ts";

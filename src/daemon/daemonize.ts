@@ -10,7 +10,7 @@ export interface DaemonizeOptions {
    * Runs the daemon until it exits. After startup, the daemon calls `ready` so that the `--detach` parent
    * process can exit.
    *
-   * @throws DaemonError if startup fails.
+   * @throws ProblemError if startup fails.
    */
   readonly serve: (ready: () => void) => Promise<void>;
   /** Formats a startup error for the `--detach` parent. */
@@ -23,7 +23,7 @@ export interface DaemonizeOptions {
  * Runs a daemon in this process, or starts the daemon in a child process.
  *
  * @returns the exit status, or the child's startup error if this process is the `--detach` parent.
- * @throws DaemonError if startup fails and there is no parent process to receive the error.
+ * @throws ProblemError if startup fails and there is no parent process to receive the error.
  */
 export async function daemonize(
   options: DaemonizeOptions,

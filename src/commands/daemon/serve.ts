@@ -1,19 +1,18 @@
 import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { requireValidRemotes } from "#core/connection/remotes";
+import { requireValidControllerRemotes } from "#core/connection/remotes";
 import { FindingTracker } from "#core/sync/controller/finding-tracker";
 import { Controller } from "#core/sync/controller/index";
 import { CONTROLLER_RULES } from "#core/sync/reconcilers/index";
 import type { Environment } from "#core/util/default-remotes";
 import { getRunDirectory } from "#core/util/default-remotes";
 import { toPrintable } from "#core/util/printable";
-import { ProblemError } from "#core/util/problem";
 import { dropPrivileges } from "#daemon/drop-privileges";
 import type { HttpServer } from "#daemon/http-server";
 import type { Logger } from "#daemon/logger";
 import type { Pidfile } from "#daemon/pidfile";
-import { createExitCommand, createPidfile, DaemonError, openControlSocket } from "#daemon/startup";
+import { createExitCommand, createPidfile, openControlSocket } from "#daemon/startup";
 import { SystemdNotifier } from "#daemon/systemd-notifier";
 import type { UnixctlCommand } from "#daemon/unixctl-server";
 import { createVlogCommands } from "#daemon/vlog-commands";
@@ -41,7 +40,7 @@ const SHUTDOWN_TIMEOUT_MS = 1000;
  * Runs the controller and its control socket until an `exit` command or a signal arrives.
  *
  * @param ready called once the pidfile is written and the control socket is listening.
- * @throws DaemonError if startup fails.
+ * @throws ProblemError if startup fails.
  */
 export async function runControllerDaemon(
   settings: DaemonSettings,
@@ -55,7 +54,7 @@ export async function runControllerDaemon(
   // switches to the user given with --user.
   if (settings.metricsListen !== null) await importMetrics();
   if (settings.user !== null) dropPrivileges(settings.user, log);
-  validateConnectionSettings(settings);
+  requireValidControllerRemotes(settings);
   const directory = getRunDirectory(environment);
   const pidfile = await createDaemonPidfile(settings, directory, log);
   let exit: () => void = () => undefined;
@@ -120,18 +119,6 @@ export function createUnixctlCommands(
     ],
     close: () => coverage.close(),
   };
-}
-
-/** @throws DaemonError if a remote or the TLS configuration is invalid. */
-function validateConnectionSettings(settings: DaemonSettings): void {
-  try {
-    requireValidRemotes(
-      [...Object.values(settings.remotes), ...Object.values(settings.readFrom)],
-      settings.tls,
-    );
-  } catch (error) {
-    throw error instanceof ProblemError ? new DaemonError(error.message) : error;
-  }
 }
 
 interface DaemonContext extends UnixctlContext {

@@ -1,7 +1,7 @@
 import { EndpointResolver } from "#core/connection/resolve-endpoints";
-import { createController } from "#core/library";
 import { FindingTracker } from "#core/sync/controller/finding-tracker";
 import type { Controller, ControllerState } from "#core/sync/controller/index";
+import { createController } from "#core/sync/create-controller";
 import { checkDatabases } from "#core/sync/pass/check-databases";
 import type { SyncResult } from "#core/sync/pass/result";
 import {

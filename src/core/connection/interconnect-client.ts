@@ -175,7 +175,7 @@ export class InterconnectClient {
     try {
       pool.closedSignal.throwIfAborted();
       const endpoint = this.#endpoints.get(database) ?? (await this.#findEndpoint(database));
-      const client = await pool.open(database, endpoint);
+      const client = pool.open(database, endpoint);
       await client.ready({ timeout: this.#timeout });
       return await work(client);
     } catch (error) {

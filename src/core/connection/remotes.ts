@@ -37,3 +37,16 @@ export function requireValidRemotes(lists: Iterable<string | undefined>, tls?: R
     throw new ProblemError(error.message, { code: "invalid-config", cause: error });
   }
 }
+
+/** Calls `requireValidRemotes` for the databases of a controller and for their relays. */
+export function requireValidControllerRemotes({
+  remotes,
+  readFrom = {},
+  tls,
+}: {
+  readonly remotes: Readonly<Record<string, string>>;
+  readonly readFrom?: Readonly<Record<string, string | undefined>> | undefined;
+  readonly tls: Readonly<TlsOptions>;
+}): void {
+  requireValidRemotes([...Object.values(remotes), ...Object.values(readFrom)], tls);
+}

@@ -53,13 +53,10 @@ export async function readUntilSilent<R>(
   }
 }
 
-/** The longest delay that a Node.js timer supports. */
-const MAX_TIMER_DELAY_MS = 2 ** 31 - 1;
-
 /** @throws ProblemError if a timeout is given and a timer cannot wait for that many milliseconds */
 export function requireValidTimeout(timeout: number | undefined): void {
-  if (timeout !== undefined && !(Number.isInteger(timeout) && timeout > 0 && timeout <= MAX_TIMER_DELAY_MS))
-    throw new ProblemError(`invalid timeout ${timeout}: expected 1 to ${MAX_TIMER_DELAY_MS} milliseconds`, {
+  if (timeout !== undefined && !(Number.isInteger(timeout) && timeout > 0 && timeout <= MAX_TIMEOUT_MS))
+    throw new ProblemError(`invalid timeout ${timeout}: expected 1 to ${MAX_TIMEOUT_MS} milliseconds`, {
       code: "invalid-argument",
     });
 }

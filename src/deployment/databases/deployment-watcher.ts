@@ -1,6 +1,6 @@
 import type { Uuid } from "ovsdb-client-ts";
-import { onAbort } from "ovsdb-client-ts/internal";
 import type { DeploymentClients } from "#core/connection/connection-pool";
+import { interruptibleSleep } from "#core/util/interruptible-sleep";
 import type { ChangedRowIds } from "../state/database-id.ts";
 import type { DeploymentLookups } from "../state/row-lookups.ts";
 import type { TableSelection } from "../state/table-selection.ts";
@@ -112,23 +112,4 @@ export class DeploymentWatcher {
     rows.add(uuid);
     this.invalidate();
   }
-}
-
-/** Resolves on timeout, on abort, or when the callback passed to `registerWake` is called. */
-export function interruptibleSleep(
-  milliseconds: number,
-  signal: AbortSignal | undefined,
-  registerWake: (end: () => void) => void = () => {},
-): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal?.aborted) return resolve();
-    const end = () => {
-      clearTimeout(timer);
-      leave();
-      resolve();
-    };
-    const timer = setTimeout(end, Math.max(0, milliseconds));
-    const leave = onAbort(signal, end);
-    registerWake(end);
-  });
 }

@@ -11,7 +11,6 @@ import { getErrorHints, ProblemError } from "#core/util/problem";
 import type { Detachment, PlanStep } from "./change.ts";
 import { commitEdit } from "./commit-edit.ts";
 import { describeEdit, getRowSignature } from "./describe-edit.ts";
-import { UnknownOutcomeError } from "./execute-change.ts";
 import { planLeftoverRouteRemoval } from "./leftover-routes.ts";
 import type { ChangeSession, OpenDatabase } from "./session.ts";
 import { simulateEdit } from "./simulate-edit.ts";
@@ -27,8 +26,7 @@ const PREREQUISITE_WAIT_MS = 2000;
  *
  * @param confirmLock awaited before each attempt to send the transaction
  * @throws ConflictError if the rows have changed since planning, or if the writer lock was lost
- * @throws UnknownOutcomeError if the connection fails during the transaction
- * @throws ProblemError if the transaction fails
+ * @throws ProblemError if the transaction fails; its code is `outcome-unknown` if the connection failed meanwhile
  */
 export async function commitStep(
   session: ChangeSession,
@@ -62,7 +60,10 @@ export async function commitStep(
   } catch (error) {
     const name = `${SCHEMAS[edit.database].name}${edit.zone === null ? "" : ` of zone ${edit.zone}`}`;
     throw isSent && error instanceof OvsdbError
-      ? new UnknownOutcomeError(`no result from ${name}: ${error.message}`, { cause: error })
+      ? new ProblemError(`no result from ${name}: ${error.message}`, {
+          code: "outcome-unknown",
+          cause: error,
+        })
       : wrapClientError(error, `cannot write to ${name}`);
   }
 }

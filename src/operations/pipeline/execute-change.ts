@@ -7,7 +7,7 @@ import { wrapClientError } from "#core/connection/client-errors";
 import { requireValidTimeout } from "#core/connection/timeouts";
 import { ConflictError } from "#core/model/database-edit";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import type { Hint, ProblemErrorOptions } from "#core/util/problem";
+import type { Hint } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import type { ChangeOptions, ChangeResult, LockEvent, PreparedPlan, Verification } from "./run-types.ts";
 import { ChangeError } from "./run-types.ts";
@@ -20,15 +20,6 @@ import { LockLostError, LockUnavailableError } from "./writer-lock.ts";
  * a client that does not take the lock.
  */
 const MAX_PLAN_ATTEMPTS = 10;
-
-/** Thrown by `ChangeDriver.commit` if the step may or may not have been written. */
-export class UnknownOutcomeError extends ProblemError {
-  override readonly name = "UnknownOutcomeError";
-
-  constructor(message: string, options: Omit<ProblemErrorOptions, "code"> = {}) {
-    super(message, { ...options, code: "outcome-unknown" });
-  }
-}
 
 /** A change that is not applied because it failed validation or differs from the expected plan. */
 class RefusalError extends ProblemError {
@@ -50,7 +41,7 @@ export interface ChangeDriver<Plan extends PreparedPlan> {
    *
    * @param confirmLock must be awaited immediately before the write
    * @throws ConflictError if the step is out of date
-   * @throws UnknownOutcomeError if the step may have been written
+   * @throws ProblemError with the code `outcome-unknown` if the step may have been written
    */
   commit(step: Plan["steps"][number], confirmLock: () => Promise<void>): Promise<void>;
   /** Reverts a written step after a later step has failed. Returns false if the step remains written. */
@@ -229,7 +220,7 @@ class ChangeRun<Plan extends PreparedPlan> {
     try {
       await this.#driver.commit(step, () => this.#confirmLock());
     } catch (error) {
-      if (error instanceof UnknownOutcomeError) this.#uncertain = step;
+      if (error instanceof ProblemError && error.code === "outcome-unknown") this.#uncertain = step;
       throw error;
     }
     this.#written.add(step);

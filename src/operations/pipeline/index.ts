@@ -5,7 +5,7 @@ export type { ChangeRequest, ChangeScope, Detachment } from "./change.ts";
 export { summarizeForwarding } from "./deployment-forwarding.ts";
 export { isDefaultValue } from "./describe-edit.ts";
 export type { ChangeDriver } from "./execute-change.ts";
-export { executeChange, UnknownOutcomeError } from "./execute-change.ts";
+export { executeChange } from "./execute-change.ts";
 export type { PathImpact } from "./path-effects.ts";
 export { planChange } from "./plan-change.ts";
 export { probeComponents } from "./probe-components.ts";

@@ -19,9 +19,9 @@ import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { requestAndRelease } from "#core/connection/lock-probes";
 import { isLeader } from "#core/connection/server-connection";
 import { ConflictError } from "#core/model/database-edit";
+import { interruptibleSleep } from "#core/util/interruptible-sleep";
 import type { Hint } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
-import { interruptibleSleep } from "#deployment/databases/deployment-watcher";
 
 /** The name of the lock in IC-NB. */
 export const WRITER_LOCK = "ovn_ic_writer";

@@ -11,7 +11,7 @@ import type {
   PreparedPlan,
   Verification,
 } from "../pipeline/index.ts";
-import { acquireWriterLock, executeChange, UnknownOutcomeError } from "../pipeline/index.ts";
+import { acquireWriterLock, executeChange } from "../pipeline/index.ts";
 import type { RbacConnection, RbacState } from "./database.ts";
 import { readRbacStates } from "./database.ts";
 import { parseListener } from "./probe-listener.ts";
@@ -77,7 +77,7 @@ export async function applyRbacChange(
       } catch (error) {
         if (!(error instanceof ProblemError)) throw error;
         // A step can consist of several transactions.
-        throw new UnknownOutcomeError(error.message, { cause: error, hints: error.hints });
+        throw new ProblemError(error.message, { code: "outcome-unknown", cause: error, hints: error.hints });
       }
     },
     verify,

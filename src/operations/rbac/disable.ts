@@ -4,8 +4,8 @@
 import type { JsonObject } from "ovsdb-client-ts";
 import { reduceSchema } from "#core/model/rbac/index";
 import { RBAC_ENABLED_OPTION } from "#core/schema/keys/index";
+import { interruptibleSleep } from "#core/util/interruptible-sleep";
 import type { Problem } from "#core/util/problem";
-import { interruptibleSleep } from "#deployment/databases/deployment-watcher";
 import type { ChangeOptions, ChangeResult, ChangeSession } from "../pipeline/index.ts";
 import type { RbacPlan, RbacStep } from "./change.ts";
 import { applyRbacChange } from "./change.ts";

@@ -368,7 +368,7 @@ export class Controller {
     });
   }
 
-  /** @internal Names the databases that are unavailable or owe a reply to a transaction. Returns "" if there are none. */
+  /** @internal Names the databases that are unavailable or have a transaction in flight, or returns "". */
   describeAwaitedDatabases(): string {
     const unavailable = this.listUnavailableDatabases();
     const committing = new Set([...this.#commitsInFlight].map(({ database }) => SCHEMAS[database].name));

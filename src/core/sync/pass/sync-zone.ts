@@ -1,9 +1,9 @@
 // One reconciliation of a zone, from the first connection to the result.
 
 import type { Log, LogLevel, LogModule } from "ovsdb-client-ts";
-import { requireValidRemotes } from "#core/connection/remotes";
+import { requireValidControllerRemotes } from "#core/connection/remotes";
 import { EndpointResolver } from "#core/connection/resolve-endpoints";
-import { MAX_TIMEOUT_MS } from "#core/connection/timeouts";
+import { requireValidTimeout } from "#core/connection/timeouts";
 import type { Diagnostic } from "#core/model/index";
 import { IC_NB_RESET_REASON } from "#core/model/index";
 import { isTimeoutReason } from "#core/util/abort-reason";
@@ -40,7 +40,7 @@ const PROGRESS_INTERVAL_MS = 200;
 
 /** Options of `simulateZone`. The callbacks must not throw. */
 export interface SimulateZoneOptions extends ZoneOptions {
-  /** The time limit for the pass, in milliseconds; 0 disables it. Default: 60,000. */
+  /** The time limit for the pass, in milliseconds. Default: 60,000. */
   readonly timeout?: number | undefined;
   /** Called with one line of text for each warning, as soon as it occurs. */
   readonly onWarning?: ((text: string) => void) | undefined;
@@ -118,12 +118,9 @@ class SyncPass {
 
   constructor(options: SyncZoneOptions, signal = new AbortController().signal) {
     const { timeout = DEFAULT_SYNC_TIMEOUT_MS } = options;
-    if (typeof timeout !== "number" || !(timeout >= 0))
-      throw new ProblemError(`invalid timeout ${timeout}: expected a number of milliseconds`, {
-        code: "invalid-argument",
-      });
+    requireValidTimeout(timeout);
     this.#options = options;
-    this.#timeout = Math.min(Math.ceil(timeout) || MAX_TIMEOUT_MS, MAX_TIMEOUT_MS);
+    this.#timeout = timeout;
     this.#signal = signal;
   }
 
@@ -175,10 +172,7 @@ class SyncPass {
     const { readFrom, maxMessageSize, cron } = this.#options;
     const resolver = new EndpointResolver(this.#options);
     const endpoints = resolver.resolveController();
-    requireValidRemotes(
-      [...Object.values(endpoints.remotes), ...Object.values(readFrom ?? {})],
-      endpoints.tls,
-    );
+    requireValidControllerRemotes({ ...endpoints, readFrom });
     const checked = checkDatabases(resolver, {
       timeout: this.#timeout,
       maxMessageSize,

@@ -25,7 +25,7 @@ export interface ReconcileContext {
   readonly pendingPorts?: ReadonlySet<string>;
   /** The access of the controller's IC-SB connection. Undefined if the connection was not probed. */
   readonly access?: IcSbAccess | undefined;
-  /** How the controller is run; see `ControllerOptions.mode`. Default: `daemon`. */
+  /** How the controller is run; see `ControllerConfig.mode`. Default: `daemon`. */
   readonly mode?: "daemon" | "cron" | "once" | undefined;
   /** By default, no rows are held. */
   readonly icSbReset?: IcSbResetState;

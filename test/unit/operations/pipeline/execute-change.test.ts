@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
 import { ConflictError, PreconditionError } from "#core/model/database-edit";
 import type { ErrorCode } from "#core/util/error-code";
+import { ProblemError } from "#core/util/problem";
 import type { ChangeDriver, ChangeOptions, ChangeResult, PreparedPlan } from "#operations/pipeline/index";
-import { ChangeError, executeChange, UnknownOutcomeError } from "#operations/pipeline/index";
+import { ChangeError, executeChange } from "#operations/pipeline/index";
 import { LockLostError, LockUnavailableError } from "#operations/pipeline/writer-lock";
 
 type Plan = PreparedPlan<string>;
@@ -101,7 +102,7 @@ test.each<[string, Scenario, unknown[]]>([
   ],
   [
     "a step with an unknown outcome keeps the earlier step",
-    { failure: new UnknownOutcomeError("connection lost") },
+    { failure: new ProblemError("connection lost", { code: "outcome-unknown" }) },
     ["failed", true, null],
   ],
   [

@@ -1,9 +1,9 @@
 /** The public function that runs the built-in reconcilers. The reconcilers themselves are not part of the public API. */
-import { requireValidRemotes } from "./connection/remotes.ts";
-import { EndpointResolver } from "./connection/resolve-endpoints.ts";
-import type { ControllerOptions } from "./sync/controller/index.ts";
-import { Controller } from "./sync/controller/index.ts";
-import { CONTROLLER_RULES } from "./sync/reconcilers/index.ts";
+import { requireValidControllerRemotes } from "#core/connection/remotes";
+import { EndpointResolver } from "#core/connection/resolve-endpoints";
+import type { ControllerOptions } from "./controller/index.ts";
+import { Controller } from "./controller/index.ts";
+import { CONTROLLER_RULES } from "./reconcilers/index.ts";
 
 /**
  * Creates the controller that the `ovn-ic` daemon runs. It does not connect until `start()` is called, and runs
@@ -17,9 +17,7 @@ import { CONTROLLER_RULES } from "./sync/reconcilers/index.ts";
  */
 export function createController(options: ControllerOptions = {}): Controller {
   const endpoints = new EndpointResolver(options).resolveController();
-  requireValidRemotes(
-    [...Object.values(endpoints.remotes), ...Object.values(options.readFrom ?? {})],
-    endpoints.tls,
-  );
-  return new Controller({ ...options, ...endpoints, rules: CONTROLLER_RULES });
+  const config = { ...options, ...endpoints, rules: CONTROLLER_RULES };
+  requireValidControllerRemotes(config);
+  return new Controller(config);
 }
