@@ -7,7 +7,7 @@ import {
   TransactionError,
   UnknownOutcomeError,
 } from "ovsdb-client-ts";
-import { PERMISSION_ERROR } from "../model/rbac/index.ts";
+import { PERMISSION_ERROR } from "../model/rbac/policy.ts";
 import type { ErrorCode } from "../util/error-code.ts";
 import { ProblemError } from "../util/problem.ts";
 

@@ -10,6 +10,7 @@ import { toPrintable } from "../util/printable.ts";
 import { ProblemError } from "../util/problem.ts";
 import { wrapClientError } from "./client-errors.ts";
 import { ConnectionPool } from "./connection-pool.ts";
+import type { DatabaseEndpoint } from "./endpoints.ts";
 import { requireValidRemotes } from "./remotes.ts";
 import type { DatabaseOptions } from "./resolve-endpoints.ts";
 import { DATABASE_OPTION_NAMES, EndpointResolver } from "./resolve-endpoints.ts";
@@ -58,7 +59,8 @@ export class InterconnectClient {
   readonly #resolver: EndpointResolver;
   readonly #pool: ConnectionPool;
   readonly #timeout: number;
-  #isZoneVerified = false;
+  /** The databases in use. They are not resolved again, because a local server removes its socket when it stops. */
+  readonly #endpoints = new Map<DatabaseName, DatabaseEndpoint>();
 
   /** @internal */
   constructor(options: ConnectOptions) {
@@ -182,7 +184,10 @@ export class InterconnectClient {
     const pool = this.#pool;
     try {
       pool.closedSignal.throwIfAborted();
-      const client = await this.#open(database);
+      const endpoint = this.#endpoints.get(database) ?? (await this.#findEndpoint(database));
+      // By default, the pool does not probe a single remote, so all calls would time out on a half-open connection.
+      const hasSeveral = listRemotes(endpoint.remotes).length > 1;
+      const client = pool.open(database, endpoint, hasSeveral ? {} : { probeInterval: this.#timeout });
       await client.ready({ timeout: this.#timeout });
       return await work(client);
     } catch (error) {
@@ -192,20 +197,17 @@ export class InterconnectClient {
     }
   }
 
-  async #open<D extends DatabaseName>(database: D): Promise<OvsdbClient<Schemas[D]>> {
+  async #findEndpoint(database: DatabaseName): Promise<DatabaseEndpoint> {
     if (!DATABASE_NAMES.includes(database))
       throw new ProblemError(`unknown database "${database}": expected ${DATABASE_NAMES.join(", ")}`, {
         code: "invalid-argument",
       });
     const endpoint = this.#resolver.resolveDatabase(database);
     requireValidRemotes([endpoint.remotes], endpoint.tls);
-    if ((database === "nb" || database === "sb") && !this.#isZoneVerified) {
+    if (database === "nb" || database === "sb")
       await requireSelectedZone(this.#resolver, { pool: this.#pool, timeout: this.#timeout });
-      this.#isZoneVerified = true;
-    }
-    // By default, the pool does not probe a single remote, so all calls would time out on a half-open connection.
-    const hasSeveral = listRemotes(endpoint.remotes).length > 1;
-    return this.#pool.open(database, endpoint, hasSeveral ? {} : { probeInterval: this.#timeout });
+    this.#endpoints.set(database, endpoint);
+    return endpoint;
   }
 }
 

@@ -200,15 +200,18 @@ export class EndpointResolver {
       const added = addedZones.map(({ name }) => name).join(", ");
       throw this.#createAmbiguityError(`${added}, and the zone of $${REMOTE_VARIABLES.nb}`);
     }
-    // The remotes identify the zone, so its label may be out of date.
-    if (named !== undefined) return { ...named, name: null };
-    const local = this.#getLocalZone(null);
+    const localSb = this.#getLocalZone(null).sb;
     // The local SB socket may belong to one of the named zones, whose rows the controller would then change.
     const isSbKnown =
       Boolean(this.#environment[REMOTE_VARIABLES.sb]) ||
       this.#namedZones.length === 0 ||
       nb === `unix:${getDefaultSocket("nb", this.#environment)}`;
-    return { ...local, nb: { ...local.nb, remotes: nb }, sb: isSbKnown ? local.sb : null };
+    // The remotes identify the zone, so its label may be out of date.
+    return {
+      name: null,
+      nb: named?.nb ?? { remotes: nb, tls: {} },
+      sb: named?.sb ?? (isSbKnown ? localSb : null),
+    };
   }
 
   #findNamedZoneAt(nb: string): ZoneEndpoints | undefined {

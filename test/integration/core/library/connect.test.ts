@@ -1,4 +1,4 @@
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { startProxy } from "#client/test/fixtures/proxy";
 import { connect, createController, simulateZone, syncZone } from "#core/index";
@@ -69,23 +69,32 @@ test("calls fail during an outage, succeed after it, and fail after close", asyn
   await expect(ic.select("icNb", "Transit_Switch")).rejects.toMatchObject({ code: "closed" });
 });
 
-async function connectThroughProxy(timeout: number) {
-  const { env: environment } = await startTestSandbox({ azs: ["az1"], northd: false });
-  const proxy = await startProxy({ target: environment["OVN_IC_NB_DB"] ?? "" });
-  onTestFinished(() => proxy.stop());
-  const ic = await connect({ environment, remotes: { icNb: proxy.remote }, timeout });
-  onTestFinished(() => ic.close());
-  return { ic, proxy };
-}
+test("a local server that has removed its socket is unreachable, not misconfigured", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const directory = dirname(sandbox.icNb.replace("unix:", ""));
+  await using ic = await connect({ config: "/dev/null", environment: { OVN_RUNDIR: directory } });
+  await sandbox.processes.get("ic-nb")?.stop();
+  await expect(ic.select("icNb", "Transit_Switch")).rejects.toMatchObject({ code: "unreachable" });
+});
 
-test("a transaction whose reply is lost fails with outcome-unknown", async () => {
-  const { ic, proxy } = await connectThroughProxy(30_000);
-  void proxy.cutWhen(({ from, text }) => from === "client" && text.includes('"op":"insert"'));
+test("a change whose reply is lost has an unknown outcome", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const proxy = await startProxy({ target: sandbox.icNb });
+  onTestFinished(() => proxy.stop());
+  await using ic = await connect({ environment: sandbox.env, remotes: { icNb: proxy.remote } });
+  void proxy.cutWhen(({ from, text }) => from === "client" && text.includes('"insert"'));
   await expect(ic.addTransitSwitch("ts1")).rejects.toMatchObject({ code: "outcome-unknown" });
 });
 
 test("a half-open connection times out, and a later call replaces it", async () => {
-  const { ic, proxy } = await connectThroughProxy(3000);
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const proxy = await startProxy({ target: sandbox.icNb });
+  onTestFinished(() => proxy.stop());
+  await using ic = await connect({
+    environment: sandbox.env,
+    remotes: { icNb: proxy.remote },
+    timeout: 3000,
+  });
   const { session } = await ic.getOvsdbClient("icNb");
   proxy.stall();
   await expect(ic.addTransitSwitch("ts1")).rejects.toMatchObject({
