@@ -204,6 +204,16 @@ groups:
           summary: "{{ $labels.role }} certificate of {{ or $labels.subject $labels.az }} is valid only until {{ $value | humanizeTimestamp }}"
           runbook_url: docs/runbook.md#ovniccertificateexpiring
 
+      # The finding already allows for a missed run.
+      - alert: OvnIcCronJobOverdue
+        expr: group by (az) (ovn_ic_doctor_findings{check="cron-job-overdue"})
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the sync from cron in zone {{ $labels.az }} is overdue"
+          runbook_url: docs/runbook.md#ovniccronjoboverdue
+
       - alert: OvnIcDoctorErrors
         expr: >-
           max by (code, check) (sum without (az) (

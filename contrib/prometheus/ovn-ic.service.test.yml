@@ -451,6 +451,25 @@ tests:
           - { labels: '{alertname="OvnIcTunnelsNotProbed", severity="warning", instance="g2"}', value: 1 }
           - { labels: '{alertname="OvnIcTunnelsNotProbed", severity="warning", instance="g3"}', value: 1 }
           - { labels: '{alertname="OvnIcTunnelsNotProbed", severity="warning", instance="g4"}', value: 1 }
+  - name: an overdue cron job warns although no change is pending
+    interval: 10s
+    input_series:
+      - *m1
+      - *ping
+      - { series: 'ovn_ic_doctor_findings{az="az1", code="IC0221", check="cron-job-overdue", severity="warning", instance="m1"}', values: "1x60" }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="OvnIcCronJobOverdue", severity="warning", az="az1"}', value: 1 }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: OvnIcCronJobOverdue
+        exp_alerts:
+          - exp_labels: { severity: warning, az: az1 }
+            exp_annotations:
+              summary: "the sync from cron in zone az1 is overdue"
+              runbook_url: docs/runbook.md#ovniccronjoboverdue
   - name: a lost member, an expiring certificate and an unknown zone warn
     interval: 10s
     input_series:
