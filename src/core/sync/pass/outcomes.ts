@@ -2,13 +2,12 @@
 
 import { describeOrphans, summarizeMissingDatapaths } from "#core/model/index";
 import type { ErrorCode } from "#core/util/error-code";
-import { summarizeNames } from "#core/util/summarize-names";
 import type { Controller } from "../controller/index.ts";
 import { describeProblem } from "../plan/index.ts";
 import { describeNameMismatch } from "../plan/name-mismatch.ts";
 import { describeFormerZone, describeUnnamedZone, findFormerZone } from "../reconcilers/index.ts";
 import type { SyncResult } from "./result.ts";
-import { listUnboundPorts } from "./wait-for-northd.ts";
+import { describeMissingBindings } from "./wait-for-bindings.ts";
 
 export interface SyncOutcome extends Pick<SyncResult, "status" | "message"> {
   /** Set if the pass throws a `SyncError`. */
@@ -37,12 +36,8 @@ export function decideOutcome(controller: Controller): SyncOutcome {
       "permission-denied",
       `no tunnel key is allocated for ${waiting}, and RBAC restricts this connection; run a controller on the unrestricted listeners`,
     );
-  const [ports] = summarizeNames("remote port", listUnboundPorts(view));
-  if (ports === undefined) return { status: "in-sync" };
-  return {
-    status: "not-converged",
-    message: `ovn-northd has not created a binding for ${ports}; check that ovn-northd is running`,
-  };
+  const message = describeMissingBindings(controller);
+  return message === null ? { status: "in-sync" } : { status: "not-converged", message };
 }
 
 /**

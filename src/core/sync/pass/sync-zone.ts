@@ -31,7 +31,7 @@ import {
 } from "./outcomes.ts";
 import type { SyncResult } from "./result.ts";
 import { SyncError } from "./result.ts";
-import { waitForPortBindings } from "./wait-for-northd.ts";
+import { waitForBindings } from "./wait-for-bindings.ts";
 
 export const DEFAULT_SYNC_TIMEOUT_MS = 60_000;
 /** The delay before unresponsive servers are reported. It allows for a healthy server one second away. */
@@ -145,8 +145,8 @@ class SyncPass {
     const isDone = () => isStandby() || controller.settled || controller.stuck;
     return this.#run(controller, async (signal) => {
       await controller.waitUntil(isDone, signal);
-      await waitForPortBindings(controller, signal);
-      // Writes to a distant server can outlast the wait for ovn-northd.
+      await waitForBindings(controller, signal);
+      // Writes to a distant server can outlast the wait for the bindings.
       while (!isDone()) await controller.waitUntil(isDone, signal);
       const outcome = decideOutcome(controller);
       if (outcome.status === "in-sync") await controller.recordCronRun(signal);

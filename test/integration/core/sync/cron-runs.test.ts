@@ -2,12 +2,15 @@
 import type { ChildProcess } from "node:child_process";
 import { expect, onTestFinished, test } from "vitest";
 import { SB_CHALLENGE_LOCKS, STANDBY_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
+import { availabilityZoneReconciler } from "#core/sync/reconcilers/availability-zone/availability-zone";
+import { CONTROLLER_RULES } from "#core/sync/reconcilers/registry";
 import type { Sandbox } from "#sandbox/index";
 import { isSbLockHeld } from "#test/harness/databases/locks";
 import { countTransactions } from "#test/harness/databases/transaction-log";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { runSyncCommand, startSyncCommand } from "#test/harness/programs/sync-command";
 import { waitUntil } from "#test/harness/wait";
+import { createTestController, startTwoSyncedZones } from "#test/harness/zones/zones";
 import { startInstance, startZone } from "./liveness-instance.ts";
 
 const setGlobal = (sandbox: Sandbox, setting: string) =>
@@ -116,3 +119,29 @@ test("--quiet is silent while OVN's controller, which cannot be challenged, hold
   await waitUntil(() => isSbLockHeld(sandbox.azs.get("az1")?.sb ?? "", "ovn_ic"), "ovn-ic holds the lock");
   expect(await runSyncCommand(sandbox, "--quiet")).toEqual({ status: 3, stdout: "", stderr: "" });
 });
+
+test("a run does not converge while another zone holds the IC-SB lock and allocates no tunnel key", async () => {
+  const sandbox = await startTwoSyncedZones();
+  const holder = createTestController(sandbox, "az2", {
+    rules: { ...CONTROLLER_RULES, reconcilers: [availabilityZoneReconciler] },
+  });
+  holder.start();
+  await waitUntil(() => holder.settled && holder.holdsIcLock, "az2 holds the IC-SB lock");
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts9"]);
+  expect(await runSyncCommand(sandbox, "--cron=60", "--quiet")).toMatchObject({
+    status: 4,
+    stderr: expect.stringContaining("has not allocated a tunnel key for transit switch ts9"),
+  });
+  expect(await readRecord(sandbox, "last-run")).toBe("");
+
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts10"]);
+  const run = runSyncCommand(sandbox, "--cron=60", "--quiet");
+  await waitUntil(
+    async () => (await sandbox.run("ovn-nbctl", ["ls-list"], "az1")).includes("ts10"),
+    "the run creates ts10",
+  );
+  await holder.close();
+  expect(await run).toEqual({ status: 0, stdout: "", stderr: "" });
+  const key = ["get", "Logical_Switch", "ts10", "other_config:requested-tnl-key"];
+  expect(await sandbox.run("ovn-nbctl", key, "az1")).toMatch(/\d/);
+}, 60_000);
