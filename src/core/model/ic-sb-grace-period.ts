@@ -6,7 +6,13 @@
  * records the new identity only after the period. A run that is killed, or a record that is lost or invalid, can
  * therefore prolong the period, but cannot shorten it.
  */
-import { IC_SB_GRACE_PERIOD_KEY, IC_SB_INSTANCE_KEY, IC_SB_UUID_KEY } from "../schema/keys/index.ts";
+import {
+  IC_SB_GRACE_PERIOD_KEY,
+  IC_SB_INSTANCE_KEY,
+  IC_SB_UUID_KEY,
+  PEER_GRACE_KEY,
+  REQUESTED_GRACE_KEY,
+} from "../schema/keys/index.ts";
 import { formatCountedNoun } from "../util/counted-noun.ts";
 import { formatNameList } from "../util/summarize-names.ts";
 import type { CronJob } from "./cron-job.ts";
@@ -62,7 +68,9 @@ export function findIcSbGracePeriod(view: ZoneView, isDaemon: boolean, now: numb
   const uuids = [getIcDatabaseIdentity(view, "icNb").current, getIcDatabaseIdentity(view, "icSb").current];
   const databases = [...uuids, instance].map((uuid) => uuid ?? NO_UUID).join(" ");
   const job = assessCronJob(global, now);
-  const seconds = isDaemon && job === null ? MIN_PERIOD_SECONDS : getJobPeriodSeconds(job, cause);
+  const ownSeconds = isDaemon && job === null ? MIN_PERIOD_SECONDS : getJobPeriodSeconds(job, cause);
+  const peerSeconds = isRecreated ? (PEER_GRACE_KEY.get(global) ?? 0) : 0;
+  const seconds = Math.min(Math.max(ownSeconds, peerSeconds), MAX_PERIOD_SECONDS);
   // A start in the future means that the clock was set back.
   if (record?.databases !== databases || record.start > now) return { cause, databases, start: now, seconds };
   return { cause, databases, start: record.start, seconds: Math.max(record.seconds, seconds) };
@@ -77,6 +85,21 @@ export function findRunningGracePeriod(view: ZoneView, isDaemon = true): IcSbGra
   const now = Date.now();
   const period = findIcSbGracePeriod(view, isDaemon, now);
   return period !== null && now < getGracePeriodEnd(period) ? period : null;
+}
+
+/** Returns the seconds for which other zones should keep this zone's rows, or null if the zone has no cron job. */
+export function getRequestedGraceSeconds(view: ZoneView): number | null {
+  const job = assessCronJob(view.nb.NB_Global.first(), Date.now());
+  return job === null ? null : getJobPeriodSeconds(job, "recreated");
+}
+
+/** Returns the longest period that another zone requests in IC-SB, in seconds, or null if there is no request. */
+export function findPeerGraceSeconds({ icSb, zone }: ZoneView): number | null {
+  let longest = 0;
+  for (const gateway of icSb.Gateway)
+    if (gateway.availability_zone !== zone)
+      longest = Math.max(longest, REQUESTED_GRACE_KEY.get(gateway) ?? 0);
+  return longest || null;
 }
 
 /** Returns the end of a period, in milliseconds since the Unix epoch. */

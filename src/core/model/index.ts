@@ -75,8 +75,10 @@ export type { IcSbGracePeriod } from "./ic-sb-grace-period.ts";
 export {
   describeHeldRows,
   findIcSbGracePeriod,
+  findPeerGraceSeconds,
   findRunningGracePeriod,
   formatGracePeriod,
+  getRequestedGraceSeconds,
 } from "./ic-sb-grace-period.ts";
 export {
   addressKey,

@@ -72,8 +72,8 @@ export class CronTestbed {
   }
 
   /** Runs a zone's job until it has finished or cannot proceed. */
-  async run(zone: Zone): Promise<void> {
-    const controller = this.startRun(zone);
+  async run(zone: Zone, options: Partial<ControllerConfig> = {}): Promise<void> {
+    const controller = this.startRun(zone, options);
     await waitForEnd(controller);
     await controller.close();
   }

@@ -63,6 +63,8 @@ export const IC_SB_UUID_KEY = zoneIds.string("interconn-sb");
 export const IC_SB_INSTANCE_KEY = zoneIds.string("interconn-sb-instance");
 /** The grace period after a reset of IC-SB: its start (ISO 8601), its seconds, and the IC databases' identities. */
 export const IC_SB_GRACE_PERIOD_KEY = zoneIds.string("interconn-sb-grace");
+/** The longest grace period, in seconds, that another zone had requested in IC-SB before any reset. */
+export const PEER_GRACE_KEY = zoneIds.number("interconn-peer-grace-seconds");
 /** Why the controller cannot work, as a phrase such as `cannot connect to IC-SB: ...`. Absent if it can. */
 export const CONTROLLER_PROBLEM_KEY = zoneIds.string("interconn-problem");
 /** The expiry date of the controller's certificate: ISO 8601, UTC. Absent without TLS. */

@@ -6,6 +6,7 @@ import { availabilityZoneReconciler } from "./availability-zone/availability-zon
 import { chassisReservationReconciler } from "./gateways/chassis-reservations.ts";
 import { gatewayReconciler } from "./gateways/gateways.ts";
 import { icNbUuidReconciler, icSbUuidReconciler } from "./interconnection/ic-database-uuids.ts";
+import { requestedGracePeriodReconciler } from "./interconnection/requested-grace-period.ts";
 import { gatewayMoveReconciler, newGatewayReconciler } from "./ports/gateway-failover.ts";
 import { portBindingReconciler } from "./ports/port-bindings.ts";
 import { transitRouterPortReconciler } from "./ports/transit-router-ports.ts";
@@ -48,6 +49,7 @@ export const CONTROLLER_RULES: ControllerRules = {
     rowOwnerReconciler,
     restrictedOptionReconciler,
     icNbUuidReconciler,
+    requestedGracePeriodReconciler,
     icSbUuidReconciler,
   ],
   conditions: [...new Set(RECONCILERS.flatMap(({ conditions = [] }) => conditions))],

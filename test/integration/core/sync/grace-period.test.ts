@@ -50,3 +50,47 @@ it("a restart of IC-SB that loses nothing does not delay a later withdrawal", as
   for (const zone of ["az2", "az1"] as const) await testbed.run(zone);
   await testbed.expectConverged("after the withdrawal");
 });
+
+it.each(["cron", "daemon"] as const)(
+  "a %s zone keeps the rows of an hourly job for two hours after IC-SB is recreated",
+  async (mode) => {
+    const testbed = await CronTestbed.start();
+    const { sandbox } = testbed;
+    const runPeer = () => testbed.run("az1", mode === "cron" ? {} : { mode, cronInterval: undefined });
+    await testbed.run("az2", { cronInterval: 3600 });
+    await runPeer();
+    await resetDatabase(sandbox, "sb", false);
+    const counts: number[] = [];
+    for (const seconds of [0, 7199, 1]) {
+      testbed.advanceClock(seconds);
+      await runPeer();
+      counts.push((await listLearnedRoutes(sandbox, "az1")).length);
+    }
+    expect(counts).toEqual([1, 1, 0]);
+  },
+);
+
+it("a daemon that replaces a job withdraws the job's request for a grace period", async () => {
+  const testbed = await CronTestbed.start();
+  const readIds = async () =>
+    JSON.stringify(await selectRows(testbed.sandbox, "az1.nb", "NB_Global", "external_ids"));
+  await testbed.run("az1");
+  expect(await readIds()).toContain("interconn-peer-grace-seconds");
+  await testbed.run("az2", { mode: "daemon", cronInterval: undefined });
+  await testbed.run("az1");
+  expect(await readIds()).not.toContain("interconn-peer-grace-seconds");
+});
+
+it("a job gives an IC-SB without a global row an identity, so that a daemon detects a reset", async () => {
+  const testbed = await CronTestbed.start();
+  const { sandbox } = testbed;
+  const daemon = { mode: "daemon", cronInterval: undefined } as const;
+  await sandbox.run("ovn-ic-sbctl", ["--all", "destroy", "IC_SB_Global"]);
+  for (const zone of ["az1", "az2"])
+    await sandbox.run("ovn-nbctl", ["remove", "NB_Global", ".", "external_ids", "interconn-sb"], zone);
+  await testbed.run("az2");
+  await testbed.run("az1", daemon);
+  await resetDatabase(sandbox, "sb", false);
+  await testbed.run("az1", daemon);
+  expect(testbed.listWrongDeletions()).toEqual([]);
+});

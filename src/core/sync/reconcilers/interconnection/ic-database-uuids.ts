@@ -3,12 +3,19 @@
  * reset from a database whose rows were deleted. Each reconciler has one work item.
  */
 import type { ZoneView } from "#core/model/index";
-import { isIcDatabaseReplaced, SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
+import {
+  findPeerGraceSeconds,
+  isIcDatabaseReplaced,
+  oldAndNewRows,
+  SEQUENCE_NUMBERS_FEATURE,
+} from "#core/model/index";
 import {
   IC_NB_UUID_KEY,
   IC_SB_GRACE_PERIOD_KEY,
   IC_SB_INSTANCE_KEY,
   IC_SB_UUID_KEY,
+  PEER_GRACE_KEY,
+  REQUESTED_GRACE_KEY,
 } from "#core/schema/keys/index";
 import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { Plan, Reconciler } from "#core/sync/plan/index";
@@ -38,14 +45,21 @@ export const icNbUuidReconciler: Reconciler = {
 
 /**
  * Records the grace period of IC-SB while rows are held. The new identity hides the reset, so it is recorded only
- * after all other work, including the held deletions, is complete.
+ * after all other work, including the held deletions, is complete. The same applies to the period that other zones
+ * request, because a recreated IC-SB has lost their requests.
  */
 export const icSbUuidReconciler: Reconciler = {
   name: "ic-sb-uuid",
   writes: ["nb", "icSb"],
   dependsOnLeader: false,
   runsLast: true,
-  watches: { nb: { NB_Global: () => ALL_KEYS }, icSb: { IC_SB_Global: () => ALL_KEYS } },
+  watches: {
+    nb: { NB_Global: () => ALL_KEYS },
+    icSb: {
+      IC_SB_Global: () => ALL_KEYS,
+      Gateway: (change) => (oldAndNewRows(change).some(REQUESTED_GRACE_KEY.has) ? ALL_KEYS : []),
+    },
+  },
   keys: () => [""],
   plan(_key, view, plan) {
     const { holdsRows, record } = view.icSbReset;
@@ -57,6 +71,7 @@ export const icSbUuidReconciler: Reconciler = {
         [IC_SB_UUID_KEY.name]: uuid,
         [IC_SB_INSTANCE_KEY.name]: selectIcSbInstance(view),
         [IC_SB_GRACE_PERIOD_KEY.name]: null,
+        [PEER_GRACE_KEY.name]: findPeerGraceSeconds(view)?.toString() ?? null,
       });
   },
 };
@@ -68,18 +83,13 @@ const getIcNbUuid = ({ icNb }: ZoneView) => icNb.IC_NB_Global.first()?._uuid;
 const getIcSbUuid = ({ icSb }: ZoneView) => icSb.IC_SB_Global.first()?._uuid;
 
 /**
- * Gives a recreated IC-SB an identity, without which it would count as recreated forever. With newer schemas, the
- * reconciler of the sequence numbers inserts the row.
+ * Gives IC-SB an identity. A recreated database would otherwise count as recreated forever, and the peers of a cron
+ * job could not detect a reset. With newer schemas, the reconciler of the sequence numbers inserts the row.
  */
-function insertGlobalRow(view: ZoneView, plan: Plan): void {
+function insertGlobalRow(view: ControllerView, plan: Plan): void {
   if (view.zone === null || view.restricted || view.supports(SEQUENCE_NUMBERS_FEATURE)) return;
-  if (isIcDatabaseReplaced(view, "icSb"))
-    plan.insert(
-      "icSb",
-      "IC_SB_Global",
-      {},
-      { why: "interconnection: the recreated IC-SB has no global row" },
-    );
+  if (view.mode === "cron" || isIcDatabaseReplaced(view, "icSb"))
+    plan.insert("icSb", "IC_SB_Global", {}, { why: "interconnection: IC-SB has no global row" });
 }
 
 /**
