@@ -40,11 +40,11 @@ function planAll(
   reconcilers: readonly Reconciler[],
   options: FullPassOptions,
 ): PlannedTransaction[] {
-  const tunnelKeys = new TunnelKeyAllocator(view);
   const parts = new Map<string, WorkItemOperations[]>(DATABASE_NAMES.map((database) => [database, []]));
   view.refreshIdentity();
   if (findOrphans(view) !== null) return [];
   const period = findRunningGracePeriod(view, view.mode === "daemon");
+  const tunnelKeys = new TunnelKeyAllocator(view, period !== null);
   const heldRows: string[] = [];
   const hasChanges = () => [...parts.values()].some((list) => list.length > 0);
   const planItems = (reconciler: Reconciler) => {

@@ -5,6 +5,9 @@
  * is recreated. Otherwise it allocates the lowest free key. As a result, racing controllers choose the same
  * key, and the server accepts only one of their transactions. Each allocator must be used to plan only one
  * set of transactions.
+ *
+ * After a reset of IC-SB, the keys of the zone's other NB rows are not free: the rows may be registered again, and
+ * a changed key interrupts traffic until every zone has copied it.
  */
 import type { ZoneView } from "#core/model/index";
 import { joinKey, sortByTunnelKey } from "#core/model/index";
@@ -28,19 +31,25 @@ type RowOptions = ReadonlyMap<string, string> | undefined;
 
 export class TunnelKeyAllocator {
   readonly #view: ZoneView;
+  readonly #isIcSbReset: boolean;
   readonly #allocated = new Map<string, Set<number>>();
+  readonly #reserved = new Map<string, ReadonlySet<number>>();
   readonly #nextKey = new Map<string, number>();
   #failedAllocations = 0;
 
-  constructor(view: ZoneView) {
+  /** @param isIcSbReset whether the zone has a grace period for IC-SB */
+  constructor(view: ZoneView, isIcSbReset = false) {
     this.#view = view;
+    this.#isIcSbReset = isIcSbReset;
   }
 
   /** Allocates a datapath key. Returns null if all keys are in use. */
   allocateDatapathKey(vxlanMode: boolean, options: RowOptions): number | null {
     const range = vxlanMode ? VXLAN_DATAPATH_KEY_RANGE : DATAPATH_KEY_RANGE;
     const used = (key: number) => this.#view.icSbIndexes.datapathByKey.has(key);
-    return this.#allocate(`datapath ${range.min}`, range, used, options);
+    return this.#allocate(`datapath ${range.min}`, range, used, options, () =>
+      listDatapathOptions(this.#view),
+    );
   }
 
   /**
@@ -50,28 +59,36 @@ export class TunnelKeyAllocator {
   allocatePortKey(transitSwitch: string, options: RowOptions): number | null {
     const { portBySwitchAndKey } = this.#view.icSbIndexes;
     const used = (key: number) => portBySwitchAndKey.has(joinKey(transitSwitch, String(key)));
-    return this.#allocate(`port ${transitSwitch}`, PORT_KEY_RANGE, used, options);
+    return this.#allocate(`port ${transitSwitch}`, PORT_KEY_RANGE, used, options, () =>
+      listPortOptions(this.#view, transitSwitch),
+    );
   }
 
+  /** @param listNbOptions returns the options of the NB rows whose keys are in the scope */
   #allocate(
     scope: string,
     range: KeyRange,
     used: (key: number) => boolean,
     options: RowOptions,
+    listNbOptions: () => readonly RowOptions[],
   ): number | null {
     const allocated = this.#allocated.get(scope) ?? new Set();
     this.#allocated.set(scope, allocated);
     const free = (key: number) => !allocated.has(key) && !used(key);
-    const inUse = Number(options?.get(TUNNEL_KEY_OPTION.name));
+    const inUse = getRequestedKey(options);
     if (Number.isInteger(inUse) && inUse >= range.min && inUse <= range.max && free(inUse)) {
       allocated.add(inUse);
       return inUse;
     }
+    const reserved =
+      this.#reserved.get(scope) ?? new Set(this.#isIcSbReset ? listNbOptions().map(getRequestedKey) : []);
+    this.#reserved.set(scope, reserved);
+    const isAvailable = (key: number) => !reserved.has(key) && free(key);
     const from = this.#nextKey.get(scope) ?? range.start;
     let found: number | null = null;
-    for (let key = from; key <= range.max && found === null; key++) if (free(key)) found = key;
+    for (let key = from; key <= range.max && found === null; key++) if (isAvailable(key)) found = key;
     this.#nextKey.set(scope, found ?? range.max + 1);
-    for (let key = range.min; key < range.start && found === null; key++) if (free(key)) found = key;
+    for (let key = range.min; key < range.start && found === null; key++) if (isAvailable(key)) found = key;
     if (found === null) this.#failedAllocations++;
     else allocated.add(found);
     return found;
@@ -81,6 +98,27 @@ export class TunnelKeyAllocator {
   get failedAllocations(): number {
     return this.#failedAllocations;
   }
+}
+
+/** Returns the tunnel key of an NB row, or NaN if it has none. */
+function getRequestedKey(options: RowOptions): number {
+  return Number(options?.get(TUNNEL_KEY_OPTION.name));
+}
+
+function listDatapathOptions({ nb }: ZoneView): RowOptions[] {
+  return [
+    ...Array.from(nb.Logical_Switch, (row) => row.other_config),
+    ...Array.from(nb.Logical_Router, (row) => row.options),
+  ];
+}
+
+/** Returns the options of the NB ports of a transit switch or router. */
+function listPortOptions({ nb, nbIndexes }: ZoneView, name: string): RowOptions[] {
+  const ports = [
+    ...nbIndexes.switchByTransitSwitch.find(name).flatMap((row) => nb.Logical_Switch_Port.follow(row.ports)),
+    ...nbIndexes.routerByTransitRouter.find(name).flatMap((row) => nb.Logical_Router_Port.follow(row.ports)),
+  ];
+  return ports.map(({ options }) => options);
 }
 
 /** Checks whether an operation inserts a port with a tunnel key that is no longer free. */
@@ -115,7 +153,7 @@ export function selectDatapathKey(
  * deleted.
  */
 export function isKeyPendingRelease(view: ZoneView, options: RowOptions): boolean {
-  const holders = [...view.icSbIndexes.datapathByKey.find(Number(options?.get(TUNNEL_KEY_OPTION.name)))];
+  const holders = [...view.icSbIndexes.datapathByKey.find(getRequestedKey(options))];
   return (
     holders.length > 0 && holders.every((row) => row.type === "transit-router" && !hasTransitOwner(view, row))
   );

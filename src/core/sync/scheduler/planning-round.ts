@@ -40,7 +40,7 @@ export class PlanningRound {
   #sparePlan: Plan | null = null;
 
   constructor(view: ControllerView, options: Partial<Pick<PlanOptions, "warn" | "explain" | "finding">>) {
-    this.tunnelKeys = new TunnelKeyAllocator(view);
+    this.tunnelKeys = new TunnelKeyAllocator(view, view.icSbReset.record !== undefined);
     this.#view = view;
     this.#options = options;
   }

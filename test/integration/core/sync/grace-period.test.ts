@@ -1,5 +1,6 @@
 /** Single runs after IC-SB has lost rows. */
 import { expect, it } from "vitest";
+import { joinCtlCommands } from "#test/harness/command-line";
 import { CronTestbed, INTERVAL_SECONDS } from "#test/harness/cron/cron-testbed";
 import { backUpDatabase, resetDatabase, whileStopped } from "#test/harness/databases/reset";
 import { runSyncCommand } from "#test/harness/programs/sync-command";
@@ -93,4 +94,28 @@ it("a job gives an IC-SB without a global row an identity, so that a daemon dete
   await resetDatabase(sandbox, "sb", false);
   await testbed.run("az1", daemon);
   expect(testbed.listWrongDeletions()).toEqual([]);
+});
+
+it("a new switch and a new port do not take the tunnel keys that a recreated IC-SB has lost", async () => {
+  const testbed = await CronTestbed.start();
+  const { sandbox } = testbed;
+  await testbed.addPort("az2");
+  for (const zone of ["az2", "az1"] as const) await testbed.run(zone);
+  const readKeys = async () => [
+    ...(await selectRows(sandbox, "az1.nb", "Logical_Switch", "name,other_config")),
+    ...(await selectRows(sandbox, "az1.nb", "Logical_Switch_Port", "name,options")),
+  ];
+  const before = await readKeys();
+  await resetDatabase(sandbox, "sb", false);
+  // The controller plans the switches in no particular order, so one new switch could come last by chance.
+  await sandbox.run(
+    "ovn-ic-nbctl",
+    joinCtlCommands(...Array.from({ length: 20 }, (_, i) => `ts-add new${i}`)),
+  );
+  await testbed.addPort("az1");
+  const { stdout } = await runSyncCommand(sandbox, "--dry-run", "--verbose");
+  expect(stdout).not.toMatch(/~ Logical_Switch ts/);
+  for (const zone of ["az1", "az2", "az1"] as const) await testbed.run(zone);
+  expect(await readKeys()).toEqual(expect.arrayContaining(before));
+  await testbed.expectConverged("after both zones have run");
 });
