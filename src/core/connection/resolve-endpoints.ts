@@ -144,6 +144,18 @@ export class EndpointResolver {
     return { name: zone.name, nb: resolve("nb"), sb: resolve("sb") };
   }
 
+  /**
+   * Returns the NB of the local sockets if the config file's only zone was selected by default, and has other remotes.
+   * Only the names in the two databases show whether they are the same zone.
+   */
+  findUnlistedLocalNb(): DatabaseEndpoint | null {
+    const { zone, addedZones = [] } = this.#options;
+    if (zone !== undefined || addedZones.length > 0 || this.selectZone().name === null) return null;
+    if (!this.#hasDefaultRemote("nb")) return null;
+    const local = { remotes: `unix:${getDefaultSocket("nb", this.#environment)}`, tls: {} };
+    return this.#findNamedZoneAt(local.remotes) === undefined ? local : null;
+  }
+
   /** Whether a zone has this label in the config file or in `addedZones`. */
   hasLabel(label: string): boolean {
     return this.#namedZones.some(({ name }) => name === label);

@@ -43,7 +43,7 @@ export function requireMatchingLabel(
   throw new ProblemError(toPrintable(message), { code: "invalid-config", hints: [toPrintable(hint)] });
 }
 
-/** Checks that NB belongs to the zone that was selected by name. */
+/** Checks that NB belongs to the selected zone, and that a default does not hide the zone of this host. */
 export async function requireSelectedZone(resolver: EndpointResolver, limits: PoolLimits): Promise<void> {
   const label = resolver.selectZone().name;
   if (label === null) return;
@@ -54,4 +54,16 @@ export async function requireSelectedZone(resolver: EndpointResolver, limits: Po
   if (resolver.hasLabel(label))
     requireMatchingLabel(resolver.resolveDeployment(), { label, name, remotes: nb.remotes });
   else if (name !== "" && name !== label) throw createUnknownNameError("zone", label, [name]);
+  const localNb = resolver.findUnlistedLocalNb();
+  const localName = localNb && (await readZoneName(localNb, limits));
+  if (typeof localName === "string" && localName !== "" && localName !== name)
+    throw new ProblemError(
+      toPrintable(
+        `no zone is selected: the configured zone is ${label}, but the local sockets belong to ${localName}`,
+      ),
+      {
+        code: "invalid-argument",
+        hints: [`select ${toPrintable(label)} by name, or set OVN_NB_DB to the local socket`],
+      },
+    );
 }

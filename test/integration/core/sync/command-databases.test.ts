@@ -1,7 +1,10 @@
 // How `ovn-icctl sync` finds its databases. The unit tests of `EndpointResolver` cover the order of precedence.
+
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { programCommand } from "#test/harness/programs/built-programs";
-import { runProgram } from "#test/harness/programs/ic-daemon";
+import { createTempDirectory, runProgram } from "#test/harness/programs/ic-daemon";
 import { startTestSandbox } from "#test/harness/zones/zones";
 
 const runSync = (environment: NodeJS.ProcessEnv, ...args: string[]) =>
@@ -38,4 +41,20 @@ test("--zone selects the environment's zone by the name in its NB", async () => 
     stderr: 'ovn-icctl sync: unknown zone "east"\nhint: expected one of az1\n',
   });
   expect(await runSync(environment, "--zone=az1")).toMatchObject({ status: 0 });
+});
+
+test("the only zone of the config file is not the default if the local sockets belong to another zone", async () => {
+  const { env, azs, icNb, icSb } = await startTestSandbox({ northd: false });
+  const az2 = azs.get("az2");
+  const config = join(createTempDirectory(), "config.toml");
+  writeFileSync(
+    config,
+    `[ic]\nnb = "${icNb}"\nsb = "${icSb}"\n[zones.az2]\nnb = "${az2?.nb}"\nsb = "${az2?.sb}"\n`,
+  );
+  const onHostOfAz1 = { OVN_IC_CONFIG: config, OVN_RUNDIR: env["OVN_RUNDIR_az1"] };
+  expect(await runSync(onHostOfAz1)).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("the configured zone is az2, but the local sockets belong to az1"),
+  });
+  expect(await runSync(onHostOfAz1, "--zone=az2")).toMatchObject({ status: 0 });
 });
