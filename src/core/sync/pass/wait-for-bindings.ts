@@ -19,7 +19,7 @@ function listUnboundPorts(view: ZoneView): string[] {
   return [...view.icSb.Port_Binding].map(({ logical_port }) => logical_port).filter(isUnbound);
 }
 
-/** Describes the bindings that another process has yet to create. Returns null if there are none. */
+/** Describes the bindings that another process has yet to create. Returns null if all of them exist. */
 export function describeMissingBindings({ view }: Controller): string | null {
   // A restricted controller never gets the lock, and a holder that lacks a free key reports that itself.
   const datapaths = view.leader || view.restricted ? null : summarizeMissingDatapaths(view);
