@@ -1,5 +1,6 @@
 /** Single runs after IC-SB has lost rows. */
 import { expect, it } from "vitest";
+import { joinCtlCommands } from "#test/harness/command-line";
 import { CronTestbed, INTERVAL_SECONDS } from "#test/harness/cron/cron-testbed";
 import { backUpDatabase, resetDatabase, whileStopped } from "#test/harness/databases/reset";
 import { runSyncCommand } from "#test/harness/programs/sync-command";
@@ -49,4 +50,72 @@ it("a restart of IC-SB that loses nothing does not delay a later withdrawal", as
   for (const prefix of testbed.routes.az2) await testbed.removeRoute("az2", prefix);
   for (const zone of ["az2", "az1"] as const) await testbed.run(zone);
   await testbed.expectConverged("after the withdrawal");
+});
+
+it.each(["cron", "daemon"] as const)(
+  "a %s zone keeps the rows of an hourly job for two hours after IC-SB is recreated",
+  async (mode) => {
+    const testbed = await CronTestbed.start();
+    const { sandbox } = testbed;
+    const runPeer = () => testbed.run("az1", mode === "cron" ? {} : { mode, cronInterval: undefined });
+    await testbed.run("az2", { cronInterval: 3600 });
+    await runPeer();
+    await resetDatabase(sandbox, "sb", false);
+    const counts: number[] = [];
+    for (const seconds of [0, 7199, 1]) {
+      testbed.advanceClock(seconds);
+      await runPeer();
+      counts.push((await listLearnedRoutes(sandbox, "az1")).length);
+    }
+    expect(counts).toEqual([1, 1, 0]);
+  },
+);
+
+it("a daemon that replaces a job withdraws the job's request for a grace period", async () => {
+  const testbed = await CronTestbed.start();
+  const readIds = async () =>
+    JSON.stringify(await selectRows(testbed.sandbox, "az1.nb", "NB_Global", "external_ids"));
+  await testbed.run("az1");
+  expect(await readIds()).toContain("interconn-peer-grace-seconds");
+  await testbed.run("az2", { mode: "daemon", cronInterval: undefined });
+  await testbed.run("az1");
+  expect(await readIds()).not.toContain("interconn-peer-grace-seconds");
+});
+
+it("a job gives an IC-SB without a global row an identity, so that a daemon detects a reset", async () => {
+  const testbed = await CronTestbed.start();
+  const { sandbox } = testbed;
+  const daemon = { mode: "daemon", cronInterval: undefined } as const;
+  await sandbox.run("ovn-ic-sbctl", ["--all", "destroy", "IC_SB_Global"]);
+  for (const zone of ["az1", "az2"])
+    await sandbox.run("ovn-nbctl", ["remove", "NB_Global", ".", "external_ids", "interconn-sb"], zone);
+  await testbed.run("az2");
+  await testbed.run("az1", daemon);
+  await resetDatabase(sandbox, "sb", false);
+  await testbed.run("az1", daemon);
+  expect(testbed.listWrongDeletions()).toEqual([]);
+});
+
+it("a new switch and a new port do not take the tunnel keys that a recreated IC-SB has lost", async () => {
+  const testbed = await CronTestbed.start();
+  const { sandbox } = testbed;
+  await testbed.addPort("az2");
+  for (const zone of ["az2", "az1"] as const) await testbed.run(zone);
+  const readKeys = async () => [
+    ...(await selectRows(sandbox, "az1.nb", "Logical_Switch", "name,other_config")),
+    ...(await selectRows(sandbox, "az1.nb", "Logical_Switch_Port", "name,options")),
+  ];
+  const before = await readKeys();
+  await resetDatabase(sandbox, "sb", false);
+  // The controller plans the switches in no particular order, so one new switch could come last by chance.
+  await sandbox.run(
+    "ovn-ic-nbctl",
+    joinCtlCommands(...Array.from({ length: 20 }, (_, i) => `ts-add new${i}`)),
+  );
+  await testbed.addPort("az1");
+  const { stdout } = await runSyncCommand(sandbox, "--dry-run", "--verbose");
+  expect(stdout).not.toMatch(/~ Logical_Switch ts/);
+  for (const zone of ["az1", "az2", "az1"] as const) await testbed.run(zone);
+  expect(await readKeys()).toEqual(expect.arrayContaining(before));
+  await testbed.expectConverged("after both zones have run");
 });
