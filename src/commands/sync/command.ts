@@ -73,10 +73,12 @@ async function runPass(options: SyncCommandOptions, signals: TerminationSignals)
   };
   const { zoneOptions } = resolveSyncZone(options, process.env);
   const common = { ...zoneOptions, timeout: toTimeoutMs(options.timeout), onProgress, onWarning };
+  const mode = options.cron === undefined ? "once" : "cron";
+  const cronInterval = options.cron === true ? undefined : options.cron;
   try {
     return await (options.dryRun
       ? simulateZone(common, signal)
-      : syncZone({ ...common, cron: options.cron }, signal));
+      : syncZone({ ...common, mode, cronInterval }, signal));
   } finally {
     line.end();
   }

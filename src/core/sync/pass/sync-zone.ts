@@ -53,11 +53,15 @@ export interface SimulateZoneOptions extends ZoneOptions {
 /** Options of `syncZone`. */
 export interface SyncZoneOptions extends SimulateZoneOptions {
   /**
-   * Records in NB that a periodic job reconciles the zone instead of a daemon. The value is the interval of the job
-   * in seconds, or true if the interval is unknown. A pass that converges also records its time, from which
-   * `computeStatus` detects a job that has stopped. Default: the pass records nothing.
+   * How the pass is run.
+   *
+   * - `once` (default): records nothing, because a manual pass does not describe the zone's usual controller.
+   * - `cron`: records in NB that a periodic job reconciles the zone instead of a daemon. A pass that converges also
+   *   records its time, from which `computeStatus` detects a job that has stopped.
    */
-  readonly cron?: number | true | undefined;
+  readonly mode?: "once" | "cron" | undefined;
+  /** The seconds between two passes, for the mode `cron`. Default: unknown, so the job is never overdue. */
+  readonly cronInterval?: number | undefined;
 }
 
 const OPTION_NAMES: OptionNames<SyncZoneOptions> = {
@@ -67,7 +71,8 @@ const OPTION_NAMES: OptionNames<SyncZoneOptions> = {
   timeout: true,
   onWarning: true,
   onProgress: true,
-  cron: true,
+  mode: true,
+  cronInterval: true,
 };
 
 /**
@@ -88,11 +93,7 @@ const OPTION_NAMES: OptionNames<SyncZoneOptions> = {
  */
 export async function syncZone(options: SyncZoneOptions = {}, signal?: AbortSignal): Promise<SyncResult> {
   requireKnownOptions("options", options, OPTION_NAMES);
-  const { cron } = options;
-  if (cron !== undefined && cron !== true && !(Number.isFinite(cron) && cron >= 0))
-    throw new ProblemError(`invalid cron interval ${cron}: expected a number of seconds, or true`, {
-      code: "invalid-argument",
-    });
+  requireValidMode(options);
   return new SyncPass(options, signal).reconcile();
 }
 
@@ -110,10 +111,19 @@ export async function simulateZone(
   signal?: AbortSignal,
 ): Promise<SyncResult> {
   requireKnownOptions("options", options, OPTION_NAMES);
-  const result = await new SyncPass({ ...options, cron: undefined }, signal).simulate();
+  const result = await new SyncPass({ ...options, mode: "once" }, signal).simulate();
   // The caller must not mistake an interrupted dry run for an empty plan.
   if (result.status === "not-converged") throw new SyncError(result, { code: "timeout" });
   return result;
+}
+
+function requireValidMode({ mode = "once", cronInterval }: SyncZoneOptions): void {
+  const reject = (message: string) => new ProblemError(message, { code: "invalid-argument" });
+  if (mode !== "once" && mode !== "cron") throw reject(`invalid mode "${mode}": expected once or cron`);
+  if (cronInterval === undefined) return;
+  if (mode !== "cron") throw reject("cronInterval requires the mode cron");
+  if (!Number.isFinite(cronInterval) || cronInterval < 0)
+    throw reject(`invalid cronInterval ${cronInterval}: expected a number of seconds`);
 }
 
 class SyncPass {
@@ -143,11 +153,11 @@ class SyncPass {
   }
 
   async reconcile(): Promise<SyncResult> {
-    const { cron } = this.#options;
+    const { mode = "once", cronInterval } = this.#options;
     const controller = await this.#startController({
       ...this.#planning,
-      mode: cron === undefined ? "once" : "cron",
-      cronInterval: cron === true ? undefined : cron,
+      mode,
+      cronInterval,
       // The failover rules are for a controller that has lost a database, whereas a pass requires all four.
       rules: { ...CONTROLLER_RULES, failover: undefined },
       onCommitted: (transaction) => this.#transactions.push(transaction),
@@ -187,7 +197,7 @@ class SyncPass {
 
   /** Connects while the databases are checked. The controller locks and writes nothing until the checks pass. */
   async #startController(config: Omit<ControllerConfig, "remotes">): Promise<Controller> {
-    const { readFrom, maxMessageSize, cron } = this.#options;
+    const { readFrom, maxMessageSize, mode } = this.#options;
     const resolver = new EndpointResolver(this.#options);
     const endpoints = resolver.resolveController();
     requireValidControllerRemotes({ ...endpoints, readFrom });
@@ -196,7 +206,7 @@ class SyncPass {
       maxMessageSize,
       signal: this.#signal,
       // A periodic job must keep running, and selects the cluster that the zone has used before.
-      onSplit: cron === undefined ? undefined : ({ message }) => this.#warn(message),
+      onSplit: mode === "cron" ? ({ message }) => this.#warn(message) : undefined,
     });
     const rejection = checked.then(() => null, String);
     const session = { attemptDelay: 0, checkServer: () => rejection };

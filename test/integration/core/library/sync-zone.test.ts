@@ -102,9 +102,14 @@ test("a pass in a zone without a name throws failed-precondition", async () => {
   await expect(syncZone(inAz1(sandbox))).rejects.toMatchObject({ code: "failed-precondition" });
 });
 
-test.each([{ timeout: -1 }, { timeout: 0 }, { timeout: Number.NaN }, { cron: -1 }])(
-  "%o is an invalid argument",
-  (options) => expect(syncZone(options)).rejects.toMatchObject({ code: "invalid-argument" }),
+test.each([
+  { timeout: -1 },
+  { timeout: 0 },
+  { timeout: Number.NaN },
+  { cronInterval: 60 },
+  { mode: "cron", cronInterval: -1 } as const,
+])("%o is an invalid argument", (options) =>
+  expect(syncZone(options)).rejects.toMatchObject({ code: "invalid-argument" }),
 );
 
 function startUnconnectedController() {
