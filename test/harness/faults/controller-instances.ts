@@ -30,6 +30,8 @@ export class InProcessInstance implements ControllerInstance {
   constructor(remotes: ZoneRemotes, more: Pick<ControllerConnectOptions, "tls" | "readFrom"> = {}) {
     this.controller = new Controller({ remotes, ...more, rules: CONTROLLER_RULES });
     this.active = this.controller.waitUntil(() => this.controller.state === "active");
+    // Some tests stop an instance that never became active, without waiting for this promise.
+    this.active.catch(() => undefined);
     this.controller.start();
   }
 

@@ -292,10 +292,13 @@ test("sandbox commands ignore ctl daemons of other databases", async () => {
 test("a controller in a sandbox requires a zone and ignores an inherited one", async () => {
   const env = { ...process.env, OVN_NB_DB: "unix:/nix", OVN_SB_DB: "unix:/nix", OVN_RUNDIR: "/nix" };
   const program = programShellCommand("ovn-ic");
-  const inside = [
-    ...["sync", "sync --watch", "", "sync --ovnnb-db=$OVN_NB_DB_a", "--ovnnb-db=$OVN_NB_DB_a"],
-    "sync --ovnsb-db=$OVN_SB_DB_a",
-  ].map((args) => `${program} ${args}; `);
+  const ambiguous = ["sync", "sync --watch", "sync --ovnsb-db=$OVN_SB_DB_a"].map(
+    (args) => `${program} ${args}; `,
+  );
+  // Without a config file, the zone's SB would be the local socket of the host.
+  const incomplete = ["", "--ovnnb-db=$OVN_NB_DB_a", "sync --config=/dev/null --ovnnb-db=$OVN_NB_DB_a"].map(
+    (args) => `${program} ${args}; `,
+  );
   const named = `in_a ${program} sync --quiet && OVN_RUNDIR=$OVN_RUNDIR_a ${program} sync --quiet && echo synced`;
   const zones = ["--no-northd", "--zone", "a"];
   const { stderr, stdout } = await runSandboxWithEnv(
@@ -306,10 +309,13 @@ test("a controller in a sandbox requires a zone and ignores an inherited one", a
     "--",
     "sh",
     "-c",
-    inside.join("") + named,
+    [...ambiguous, ...incomplete, named].join(""),
   );
   const question = /^ovn-ic.*: no zone selected in sandbox \S+\nhint: prefix the command with in_ZONE/gm;
-  expect(stderr.match(question)).toHaveLength(inside.length);
+  expect(stderr.match(question)).toHaveLength(incomplete.length);
+  expect(stderr.match(/none is selected: a, b\n.*\n.*prefix the command with in_ZONE/g)).toHaveLength(
+    ambiguous.length,
+  );
   expect(stdout).toBe("synced\n");
   // This sandbox has a single zone.
   expect(await runSandboxWithEnv(env, ...zones, "--", "sh", "-c", `${program} sync --quiet`)).toMatchObject({
