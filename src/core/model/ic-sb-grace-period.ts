@@ -41,6 +41,8 @@ export interface IcSbGracePeriod {
   readonly cause: "recreated" | "restarted";
   /** The start, in milliseconds since the Unix epoch. */
   readonly start: number;
+  /** False if no controller has started the period yet. `start` is then the time of the observation. */
+  readonly hasStarted: boolean;
   readonly seconds: number;
   /** Identifies the IC databases to which the period applies. Another reset starts another period. */
   readonly databases: string;
@@ -72,8 +74,15 @@ export function findIcSbGracePeriod(view: ZoneView, isDaemon: boolean, now: numb
   const peerSeconds = isRecreated ? (PEER_GRACE_KEY.get(global) ?? 0) : 0;
   const seconds = Math.min(Math.max(ownSeconds, peerSeconds), MAX_PERIOD_SECONDS);
   // A start in the future means that the clock was set back.
-  if (record?.databases !== databases || record.start > now) return { cause, databases, start: now, seconds };
-  return { cause, databases, start: record.start, seconds: Math.max(record.seconds, seconds) };
+  if (record?.databases !== databases || record.start > now)
+    return { cause, databases, start: now, hasStarted: false, seconds };
+  return {
+    cause,
+    databases,
+    start: record.start,
+    hasStarted: true,
+    seconds: Math.max(record.seconds, seconds),
+  };
 }
 
 /**
@@ -124,8 +133,11 @@ export function describeHeldRows(
 ): Diagnostic {
   const event = period.cause === "recreated" ? "was recreated" : "was restarted, possibly from a backup";
   const end = new Date(getGracePeriodEnd(period)).toISOString().replace(/\.\d+/, "");
+  const duration = period.hasStarted
+    ? `until ${end}`
+    : `for ${period.seconds} seconds from the next reconciliation`;
   const summary =
-    `IC-SB ${event}: keeping ${formatCountedNoun(rows.length, "row")} until ${end}, ` +
+    `IC-SB ${event}: keeping ${formatCountedNoun(rows.length, "row")} ${duration}, ` +
     `so that the other zones can register again: ${formatNameList(rows.toSorted())}`;
   return {
     reason: "ic-sb-recreated",

@@ -122,7 +122,7 @@ export class DatabaseResetGuard {
     if (found === null) this.#period = null;
     else if (found.databases === known?.databases)
       this.#period = { ...known, seconds: Math.max(known.seconds, found.seconds) };
-    else this.#period = { ...found, monotonicStart: now - (time - found.start) };
+    else this.#period = { ...found, hasStarted: true, monotonicStart: now - (time - found.start) };
   }
 
   /** The end of the grace period in monotonic time. */

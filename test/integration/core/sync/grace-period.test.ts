@@ -31,7 +31,9 @@ it("a job keeps a route that a restored IC-SB lacks for two intervals, and a dry
   await testbed.addRoute("az2");
   for (const zone of ["az2", "az1"] as const) await testbed.run(zone);
   await restore();
-  const stderr = expect.stringContaining("possibly from a backup: keeping 1 row");
+  const stderr = expect.stringContaining(
+    "possibly from a backup: keeping 1 row for 120 seconds from the next",
+  );
   expect(await runSyncCommand(sandbox, "--dry-run")).toMatchObject({ status: 0, stderr });
   const counts: number[] = [];
   for (let run = 0; run < 3; run++) {
