@@ -1,6 +1,8 @@
 /** The controller's commands on the control socket (ovn-ic(8), "Runtime Management Commands"). */
+
 import { performance } from "node:perf_hooks";
 import type { Session } from "ovsdb-client-ts";
+import { formatDuration } from "ovsdb-client-ts/internal";
 import { DATABASE_NAMES, hasSchemaVersion, SCHEMAS } from "#core/model/index";
 import type { Controller } from "#core/sync/controller/index";
 import type { DatabaseName } from "#core/util/default-remotes";
@@ -94,7 +96,7 @@ function describeRelays({ connections }: Controller): string[] {
     if (source === null) return [];
     const { remote, isRelay, lagMs } = source;
     const what = isRelay
-      ? `relay, ${lagMs === null ? "not connected" : `${Math.ceil(lagMs)} ms behind`}`
+      ? `relay, ${lagMs === null ? "not connected" : `${formatDuration(lagMs)} behind`}`
       : "no relay available";
     return `${SCHEMAS[name].name} is read from ${remote} (${what})`;
   });

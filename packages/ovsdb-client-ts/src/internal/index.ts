@@ -20,6 +20,7 @@ export {
 export { parseConstantSchema } from "../schema/schema.ts";
 export { Session } from "../session/session.ts";
 export { onAbort } from "../support/abort.ts";
+export { formatDuration } from "../support/clock.ts";
 export { waitFor } from "../support/wait.ts";
 export { fetchPeerCertificates } from "../transport/connect.ts";
 export { formatRemote, type PassiveRemote, parseRemotes } from "../transport/remote.ts";

@@ -174,8 +174,7 @@ export class Connection {
     this.#handlers.message?.("send", message);
     return new Promise((resolve, reject) => {
       const cancel = (reason: unknown) => this.#cancel(id, reason);
-      const timeoutMessage = (milliseconds: number) =>
-        `${this.remote}: no reply to ${method} within ${milliseconds} ms`;
+      const timeoutMessage = (duration: string) => `${this.remote}: no reply to ${method} within ${duration}`;
       const dispose = onTimeoutOrAbort(options, cancel, timeoutMessage);
       this.#pending.set(id, { method, onResult, resolve, reject, dispose });
       this.#stream.write(text);

@@ -53,8 +53,8 @@ export function waitForPredicate<R>(
           for (const unsubscribe of unsubscribers) unsubscribe();
         };
       },
-      timeoutMessage: (milliseconds) =>
-        `${source}: ${replica.complete ? "condition not met" : "replica not in sync"} within ${milliseconds} ms`,
+      timeoutMessage: (duration) =>
+        `${source}: ${replica.complete ? "condition not met" : "replica not in sync"} within ${duration}`,
     },
   );
 }

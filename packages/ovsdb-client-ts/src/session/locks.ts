@@ -116,7 +116,7 @@ class SessionLock implements Lock {
           this.#waiting.delete(reject);
         };
       },
-      timeoutMessage: (milliseconds) => `lock ${this.name} not acquired within ${milliseconds} ms`,
+      timeoutMessage: (duration) => `lock ${this.name} not acquired within ${duration}`,
     });
   }
 

@@ -226,8 +226,7 @@ export class Session {
         check();
         return this.onStateChange(check);
       },
-      timeoutMessage: (milliseconds) =>
-        this.#notConnectedError(`not connected within ${milliseconds} ms`).message,
+      timeoutMessage: (duration) => this.#notConnectedError(`not connected within ${duration}`).message,
     });
   }
 

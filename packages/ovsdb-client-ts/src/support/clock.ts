@@ -25,3 +25,13 @@ export function startTimer(milliseconds: number, callback: () => void): () => vo
   wait(milliseconds);
   return () => clearTimeout(timer);
 }
+
+/**
+ * Formats a duration for a message, in seconds unless it is shorter than a second.
+ *
+ * @example formatDuration(30_000); // "30 s"
+ */
+export function formatDuration(milliseconds: number): string {
+  const whole = Math.ceil(milliseconds);
+  return whole < 1000 ? `${whole} ms` : `${Number((whole / 1000).toFixed(1))} s`;
+}

@@ -1,5 +1,5 @@
 import { onAbort } from "./abort.ts";
-import { monotonicNow, startTimer } from "./clock.ts";
+import { formatDuration, monotonicNow, startTimer } from "./clock.ts";
 import { TimeoutError } from "./errors.ts";
 
 /** Timeout and cancellation options. */
@@ -21,8 +21,8 @@ export function withRemainingTimeout<O extends WaitOptions>(options: O, startedA
   return timeout ? { ...options, timeout: Math.max(1, timeout - (monotonicNow() - startedAt)) } : options;
 }
 
-/** Builds the message for a TimeoutError. */
-export type TimeoutMessage = (milliseconds: number) => string;
+/** Builds the message for a TimeoutError from the formatted timeout, such as "30 s". */
+export type TimeoutMessage = (duration: string) => string;
 
 /**
  * Calls `onCancel` with a TimeoutError when the timeout expires, or with `signal.reason` when the signal is
@@ -34,9 +34,9 @@ export type TimeoutMessage = (milliseconds: number) => string;
 export function onTimeoutOrAbort(
   { signal, timeout }: WaitOptions,
   onCancel: (reason: unknown) => void,
-  timeoutMessage: TimeoutMessage = (milliseconds) => `timed out after ${milliseconds} ms`,
+  timeoutMessage: TimeoutMessage = (duration) => `timed out after ${duration}`,
 ): () => void {
-  const onTimeout = () => onCancel(new TimeoutError(timeoutMessage(Math.ceil(timeout ?? 0))));
+  const onTimeout = () => onCancel(new TimeoutError(timeoutMessage(formatDuration(timeout ?? 0))));
   const cancel = timeout ? startTimer(timeout, onTimeout) : undefined;
   const removeAbortListener = onAbort(signal, () => onCancel(signal?.reason));
   return () => {
@@ -63,7 +63,7 @@ export interface WaitSource<T> {
  * @example
  * await waitFor<void>(options, {
  *   listen: (resolve) => lock.onChange((held) => held && resolve()),
- *   timeoutMessage: (milliseconds) => `lock not acquired within ${milliseconds} ms`,
+ *   timeoutMessage: (duration) => `lock not acquired within ${duration}`,
  * });
  */
 export function waitFor<T>(options: WaitOptions, source: WaitSource<T>): Promise<T> {

@@ -65,7 +65,7 @@ test("does not subscribe if the signal is already aborted", async () => {
 
 test("rejects with TimeoutError after the timeout", async () => {
   const source = new FakeEventSource();
-  const late = (milliseconds: number) => `nothing within ${milliseconds} ms`;
+  const late = (duration: string) => `nothing within ${duration}`;
   const wait = waitFor<string>({ timeout: 0.5 }, { listen: source.listen, timeoutMessage: late });
   await expect(wait).rejects.toThrow(new TimeoutError("nothing within 1 ms"));
   expect(source.stopped).toHaveBeenCalledTimes(1);

@@ -4,6 +4,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
+import { formatDuration } from "ovsdb-client-ts/internal";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { formatJsonOutput } from "#commands/shared/json-output";
 import { runSubcommand } from "#commands/shared/output";
@@ -81,7 +82,10 @@ function findControlSockets(directory: string): string[] {
 
 async function runAppctlCommand(socket: string, appctlCommand: string): Promise<string> {
   const late = new Promise<never>((_, reject) => {
-    setTimeout(() => reject(new Error(`timed out after ${APPCTL_TIMEOUT_MS} ms`)), APPCTL_TIMEOUT_MS).unref();
+    setTimeout(
+      () => reject(new Error(`timed out after ${formatDuration(APPCTL_TIMEOUT_MS)}`)),
+      APPCTL_TIMEOUT_MS,
+    ).unref();
   });
   try {
     const reply = await Promise.race([callUnixctl(socket, appctlCommand, []), late]);

@@ -126,7 +126,7 @@ describe("a read relay", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     const status = async () => (await daemon.appctl("status")).stdout;
     await expect
       .poll(status, { timeout: WAIT_TIMEOUT_MS })
-      .toMatch(/^Status: active\nOVN_IC_Southbound is read from unix:\S+ \(relay, \d+ ms behind\)\n$/);
+      .toMatch(/^Status: active\nOVN_IC_Southbound is read from unix:\S+ \(relay, [\d.]+ m?s behind\)\n$/);
     await relay.kill("SIGKILL");
     await expect
       .poll(status, { timeout: WAIT_TIMEOUT_MS })

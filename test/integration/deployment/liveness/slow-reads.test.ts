@@ -41,7 +41,7 @@ test("a reply that keeps arriving outlasts the default limit, but not an explici
   const [byDefault, explicit] = await Promise.all([connectSlowly(true), connectSlowly(false)]);
   expect(await Promise.all([byDefault.dump(), explicit.dump()])).toMatchObject([
     { tables: { Transit_Switch: [{}] } },
-    { reason: expect.stringContaining("no reply to transact within 2000 ms") },
+    { reason: expect.stringContaining("no reply to transact within 2 s") },
   ]);
   // Without these requests, the server's inactivity probe would end a longer transfer.
   expect(byDefault.link.connections[0]?.sent).toContain('"echo"');
