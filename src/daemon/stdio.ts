@@ -5,10 +5,16 @@ import { IS_STANDALONE_EXECUTABLE } from "#platform/self-exec";
 
 let hasStdoutFailed = false;
 let outputListener: (() => void) | null = null;
+let writeListener: ((descriptor: 1 | 2) => void) | null = null;
 
 /** Sets the function that is called once, before the next write to stdout. */
 export function onNextOutput(listener: () => void): void {
   outputListener = listener;
+}
+
+/** Sets the function that is called before each write to stdout or stderr. */
+export function setWriteListener(listener: ((descriptor: 1 | 2) => void) | null): void {
+  writeListener = listener;
 }
 
 /**
@@ -21,6 +27,7 @@ export function onNextOutput(listener: () => void): void {
  */
 export function writeStdio(descriptor: 1 | 2, text: string): boolean {
   if (descriptor === 1 && hasStdoutFailed) return false;
+  if (text !== "") writeListener?.(descriptor);
   if (descriptor === 1 && text !== "") {
     outputListener?.();
     outputListener = null;

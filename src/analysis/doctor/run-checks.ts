@@ -1,6 +1,7 @@
 import type { CronJob } from "#core/model/cron-job";
 import { IC_DATABASES } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
+import { reportProgress } from "#core/util/progress";
 import { SEVERITIES } from "#core/util/severity";
 import { IGNORED_ZONE_REASONS } from "#deployment/scope/ignored-zones";
 import type { UnreachableDatabase } from "#deployment/state/database-dump";
@@ -163,6 +164,7 @@ export function inspectDeployment(
   );
   const peers = listPeerZones(deployment);
   const runCheck = (check: DoctorCheck) => {
+    reportProgress();
     // Both IC databases are required for per-zone checks and for paths.
     const away = findUnreachableIcDatabase(
       deployment,

@@ -3,6 +3,7 @@
 import { joinKey, switchPortRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
+import { reportProgress } from "#core/util/progress";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PacketPath, TraceEndpoint, TraceService, TraceStep } from "../trace/index.ts";
 import { tracePacket } from "../trace/index.ts";
@@ -103,6 +104,7 @@ export function runProbe(
   lookups: Lookup[] = [],
   host?: Address,
 ): ProbeResult {
+  reportProgress();
   const skipped = findSharedNetwork(source, destination) ?? findClosedPort(destination, probe);
   if (skipped !== null) return createFailure(skipped);
   const [from, to] = [locate(source, probe.source), locate(destination, probe.destination)];

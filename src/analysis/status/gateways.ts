@@ -14,6 +14,7 @@ import type { FaultZone } from "#core/model/router-link-faults";
 import type { PortBinding } from "#core/schema/ic-sb";
 import type { LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { reportProgress } from "#core/util/progress";
 import type { Severity } from "#core/util/severity";
 import type { GatewayDrainState } from "#deployment/gateway-drains";
 import { listGatewayDrains } from "#deployment/gateway-drains";
@@ -141,6 +142,7 @@ function listZonePorts(deployment: DeploymentState, zone: ZoneState): AssessedPo
   for (const port of listZoneTransitPorts(deployment, zone))
     for (const row of [describeRouterPort(zone, port), describeRegisteredPort(deployment, zone, port)]) {
       if (row === null || listed.has(row.name)) continue;
+      reportProgress();
       const own = { ...row, ...judgeActiveGateway(zone, row) };
       const judged = { ...own, ...judgeAttachedZones(deployment, port, own) };
       listed.set(row.name, {

@@ -9,6 +9,7 @@ import { formatError } from "./hints.ts";
 import { writeEscaped } from "./index.ts";
 import { recordFailure } from "./json-errors.ts";
 import { formatJsonOutput } from "./json-output.ts";
+import { hideProgress } from "./progress.ts";
 
 /** The exit statuses of all subcommands. `EXIT_STATUS_HELP` describes them. */
 export const EXIT_STATUS = {
@@ -82,5 +83,7 @@ export async function runSubcommand(name: string, work: () => Promise<number>): 
     recordFailure("failed", error);
     writeEscaped(2, `ovn-icctl ${name}: ${formatError(error)}\n`);
     process.exitCode = EXIT_STATUS.unknown;
+  } finally {
+    hideProgress();
   }
 }

@@ -1,4 +1,6 @@
 import type { WriteStream } from "node:tty";
+import { setProgressListener } from "#core/util/progress";
+import { setWriteListener } from "#daemon/stdio";
 
 /** The delay before the progress line first appears. Commands that finish sooner show no progress line. */
 const INITIAL_DELAY_MS = 500;
@@ -6,37 +8,29 @@ const REFRESH_INTERVAL_MS = 200;
 
 const ERASE_LINE = "\r\u001b[K";
 
-/**
- * A progress line that is redrawn in place on a terminal and erased at the end. Call `clear` before writing
- * other output.
- */
+/** A progress line that is redrawn in place on a terminal. Call `clear` before other output, and at the end. */
 export class ProgressLine {
   readonly #output: WriteStream;
   readonly #enabled: boolean;
   readonly #text: () => string;
-  readonly #timer: NodeJS.Timeout | null = null;
-  #nextUpdateAt = performance.now() + INITIAL_DELAY_MS;
+  #nextUpdateAt: number;
   #shown = false;
 
   /**
    * @param text returns the current text
-   * @param when if "manual", the line is redrawn only when `update` is called. Use this mode if the caller
-   * reads input from the same terminal.
+   * @param silentSince the `performance.now()` time from which the initial delay is counted
    */
-  constructor(output: WriteStream, enabled: boolean, text: () => string, when: "timer" | "manual" = "timer") {
+  constructor(output: WriteStream, enabled: boolean, text: () => string, silentSince = performance.now()) {
     this.#output = output;
     this.#enabled = enabled && output.isTTY === true;
     this.#text = text;
-    if (!this.#enabled || when === "manual") return;
-    this.#timer = setInterval(() => this.update(), REFRESH_INTERVAL_MS);
-    this.#timer.unref();
+    this.#nextUpdateAt = silentSince + INITIAL_DELAY_MS;
   }
 
   /** Redraws the progress line, unless it is too early for the next update. */
   update(): void {
     if (!this.#enabled || performance.now() < this.#nextUpdateAt) return;
-    // Timer-driven updates need no rate limit.
-    if (this.#timer === null) this.#nextUpdateAt = performance.now() + REFRESH_INTERVAL_MS;
+    this.#nextUpdateAt = performance.now() + REFRESH_INTERVAL_MS;
     this.#shown = true;
     this.#output.write(`${ERASE_LINE}${this.#text().slice(0, Math.max(this.#output.columns - 1, 20))}`);
   }
@@ -46,29 +40,38 @@ export class ProgressLine {
     if (this.#shown) this.#output.write(ERASE_LINE);
     this.#shown = false;
   }
-
-  end(): void {
-    if (this.#timer !== null) clearInterval(this.#timer);
-    this.clear();
-  }
 }
 
-/** The time for which a read shows no progress, in addition to `INITIAL_DELAY_MS`. */
-const QUIET_READ_MS = 1500;
+/** The progress line of the running subcommand. */
+let current: { readonly line: ProgressLine; readonly timer: NodeJS.Timeout } | null = null;
+let activity = "";
+let isFirstLine = true;
 
-/** Awaits a read of the databases. If it takes long, shows the elapsed time on a terminal. */
-export async function showReadProgress<T>(read: Promise<T>): Promise<T> {
-  if (process.stderr.isTTY !== true) return read;
-  const began = performance.now();
-  const describe = () => `Reading the databases (${Math.floor((performance.now() - began) / 1000)} s)`;
-  let line: ProgressLine | undefined;
-  const timer = setTimeout(() => {
-    line = new ProgressLine(process.stderr, true, describe);
-  }, QUIET_READ_MS);
-  try {
-    return await read;
-  } finally {
-    clearTimeout(timer);
-    line?.end();
-  }
+/**
+ * Shows an activity and the elapsed time on stderr, if that is a terminal. The line is erased before any other
+ * output, and ends with the next output to stdout or with `hideProgress`.
+ *
+ * @example showProgress("Reading the databases"); // "Reading the databases (3 s)"
+ */
+export function showProgress(text: string, terminal: WriteStream = process.stderr): void {
+  activity = text;
+  if (current !== null || terminal.isTTY !== true) return;
+  // The terminal has been blank since the start of the process, which is the origin of the clock.
+  const startedAt = isFirstLine ? 0 : performance.now();
+  isFirstLine = false;
+  const describe = () => `${activity} (${Math.floor((performance.now() - startedAt) / 1000)} s)`;
+  const line = new ProgressLine(terminal, true, describe, startedAt);
+  current = { line, timer: setInterval(() => line.update(), REFRESH_INTERVAL_MS / 2).unref() };
+  setProgressListener(() => line.update());
+  setWriteListener((descriptor) => (descriptor === 1 ? hideProgress() : line.clear()));
+}
+
+/** Erases the line of `showProgress`, if there is one. */
+export function hideProgress(): void {
+  if (current === null) return;
+  clearInterval(current.timer);
+  current.line.clear();
+  current = null;
+  setProgressListener(null);
+  setWriteListener(null);
 }

@@ -62,7 +62,7 @@ async function runPass(options: SyncCommandOptions, signals: TerminationSignals)
   const { signal } = abort;
   signals.onSignal = (name) => abort.abort(name);
   let progress = "";
-  const line = new ProgressLine(process.stderr, !options.quiet && !options.json, () => progress, "manual");
+  const line = new ProgressLine(process.stderr, !options.quiet && !options.json, () => progress);
   const onProgress = (text: string) => {
     progress = text;
     line.update();
@@ -80,7 +80,7 @@ async function runPass(options: SyncCommandOptions, signals: TerminationSignals)
       ? simulateZone(common, signal)
       : syncZone({ ...common, mode, cronInterval }, signal));
   } finally {
-    line.end();
+    line.clear();
   }
 }
 

@@ -5,6 +5,7 @@ import { assessDatabase } from "#core/connection/database-liveness";
 import type { DatabaseName, RowOf, RowSource, Schemas, ZoneSources } from "#core/model/index";
 import { memoizeByIdentity, SCHEMAS, ZoneView } from "#core/model/index";
 import { ProblemError } from "#core/util/problem";
+import { reportProgress } from "#core/util/progress";
 import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
 import { createUnknownZoneLiveness } from "../liveness/liveness.ts";
 import type { DatabaseDump, DumpResult } from "./database-dump.ts";
@@ -234,6 +235,11 @@ export class DeploymentState {
 /** Display name of a zone that has neither an NB_Global.name nor a configured name. */
 export const UNNAMED_ZONE = "(no name)";
 
+/** Returns the words for a zone in a sentence. Only the local zone can be configured without a name. */
+export function nameZone(zone: string): string {
+  return zone === UNNAMED_ZONE ? "the local zone" : zone;
+}
+
 /**
  * Returns the first non-empty name that is not already in use. If there is no such name, creates a unique
  * name by adding a numeric suffix.
@@ -259,6 +265,7 @@ export function loadDeploymentRows(
 ): DeploymentRows {
   const load = <D extends DatabaseName>(database: D, dump: DumpResult): RowSource<Schemas[D]> => {
     if (!isDatabaseDump(dump)) return createEmptyRowSource(database);
+    reportProgress();
     // The cast is safe because the loader chooses the client schema by the dump's database name.
     const started = loader?.databases.get(dump.schema) as MemoryDatabase<Schemas[D]> | undefined;
     try {

@@ -79,7 +79,6 @@ class BatchRunner {
       process.stderr,
       true,
       () => `${name}: ${this.#completedLines} lines done`,
-      "manual",
     );
   }
 
@@ -123,7 +122,7 @@ class BatchRunner {
   }
 
   end(): void {
-    this.#progress.end();
+    this.#progress.clear();
     void this.#connection?.client.close();
   }
 

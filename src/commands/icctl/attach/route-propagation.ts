@@ -1,6 +1,7 @@
 import type { RouteExplanation, RouterSelector } from "#analysis/explain/index";
 import { writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS, print } from "#commands/shared/output";
+import { showProgress } from "#commands/shared/progress";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
@@ -26,6 +27,7 @@ export async function reportRoutePropagation(
 ): Promise<number> {
   const signals = new TerminationSignals();
   let lastReason: string | null = null;
+  showProgress("Waiting for the routes");
   const result = await waitForRoutes(session, from, transitSwitch, {
     maxExplanations: MAX_LISTED_NAMES,
     signal: signals.abortSignal,

@@ -6,6 +6,7 @@ import { formatError } from "#commands/shared/hints";
 import { writeEscaped } from "#commands/shared/index";
 import { formatJsonOutput } from "#commands/shared/json-output";
 import { EXIT_STATUS, print } from "#commands/shared/output";
+import { showProgress } from "#commands/shared/progress";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
 import type { RepairSpec } from "#operations/repair/apply-fixes";
@@ -42,6 +43,7 @@ export function runFixes(spec: RepairSpec, options: WriteOptions): Promise<FixRe
         .join("");
       if (options.json !== true && list !== shown && list !== "") print(`Findings to fix:\n${list}\n`);
       shown = list;
+      showProgress("Planning the changes");
     };
     const onResult = (result: object) => {
       change = JSON.parse(formatJsonOutput("doctor", result));

@@ -7,6 +7,7 @@ import type { MetricsOptions } from "#commands/shared/metrics/options";
 import { addMetricsOptions } from "#commands/shared/metrics/options";
 import { zoneOption } from "#commands/shared/names";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
+import { showProgress } from "#commands/shared/progress";
 import { toTimeoutMs } from "#commands/shared/seconds";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import type { PingReporter } from "#ping/ping-gateways";
@@ -64,6 +65,7 @@ async function runPing(options: PingOptions): Promise<number> {
       signals.onSignal = () => abort.abort();
     },
   };
+  showProgress("Testing the tunnels");
   let report: PingReport;
   try {
     report = await pingRemoteGateways(resolveDeploymentEndpoints(options, process.env).icSb, {

@@ -4,6 +4,7 @@ import { selectPalette } from "#commands/shared/colours";
 import { toProblemJson } from "#commands/shared/hints";
 import { CommandError } from "#commands/shared/index";
 import { EXIT_STATUS, print, printError, printJson } from "#commands/shared/output";
+import { showProgress } from "#commands/shared/progress";
 import { ConflictError } from "#core/model/database-edit";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
@@ -34,9 +35,11 @@ export async function reportRbacChange(
     onPlan({ steps, errors }) {
       if (!json && steps.length > 0) print(`Planned changes:\n${steps.map(formatStep).join("")}\n`);
       printError(formatProblems(force ? "warning" : "error", errors, palette, true));
+      if (!dryRun) showProgress("Applying the changes");
     },
     ...(!yes && { confirm: confirmChanges }),
   };
+  showProgress("Planning the changes");
   const result = await operation({ force, dryRun, reporter }).catch((error: unknown) => {
     if (!(error instanceof ChangeError)) throw error;
     // The cast is safe because the error comes from `operation`.

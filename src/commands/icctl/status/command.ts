@@ -4,6 +4,7 @@ import { CommandError, writeEscaped } from "#commands/shared/index";
 import { formatJsonOutput } from "#commands/shared/json-output";
 import { zoneOption } from "#commands/shared/names";
 import { EXIT_STATUS, failOnOption, print, printJson, runSubcommand } from "#commands/shared/output";
+import { hideProgress } from "#commands/shared/progress";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import { toPrintable } from "#core/util/printable";
 import { describeUnreachable } from "#deployment/state/database-dump";
@@ -59,6 +60,7 @@ async function watchStatus(options: StatusCommandOptions): Promise<number> {
   for (let last = ""; ; ) {
     const began = process.cpuUsage();
     const { shown, text } = await collectStatus(options);
+    hideProgress();
     if (text !== last) {
       const next = process.stdout.isTTY ? `${CLEAR_SCREEN}${text}` : `${last === "" ? "" : "\n"}${text}`;
       // As with `tail -f`, a closed pipe is not detected until the next write.

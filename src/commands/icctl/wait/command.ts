@@ -6,6 +6,7 @@ import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { collectNames, collectValues, zoneOption } from "#commands/shared/names";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
+import { showProgress } from "#commands/shared/progress";
 import { parseSeconds, toTimeoutMs } from "#commands/shared/seconds";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import { parsePrefix } from "#core/net/prefix";
@@ -63,6 +64,7 @@ async function runWait(options: WaitCommandOptions): Promise<number> {
   const { pool } = getConnections();
   const signals = new TerminationSignals();
   const began = performance.now();
+  showProgress("Waiting");
   try {
     const limits = {
       timeout: toTimeoutMs(options.timeout),
@@ -81,7 +83,7 @@ async function runWait(options: WaitCommandOptions): Promise<number> {
     const end = await waitForConditions(goals, {
       ...limits,
       any: options.any === true,
-      findUnsatisfiableReason: () => findUnsatisfiableReason(options),
+      findUnsatisfiableReason: () => findUnsatisfiableReason(options).finally(() => showProgress("Waiting")),
       onUnmet: (text) => writeEscaped(2, `ovn-icctl wait: ${toPrintable(text)}\n`),
     });
     if (signals.firstSignal !== undefined) return signals.exitStatus;

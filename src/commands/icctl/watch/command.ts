@@ -7,6 +7,7 @@ import type { EndpointOptions } from "#commands/shared/databases/endpoints";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
+import { hideProgress } from "#commands/shared/progress";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { requireKnownNames } from "#core/util/known-names";
@@ -88,5 +89,7 @@ async function listChangesSince(
   if (options.compare === undefined) return [];
   const before = await readDeployment({ from: [options.compare], timeout: 0 }, process.env);
   printer.filter.updateDomains(before);
-  return buildChangeEvents(compareDeployments(before, now).differences, now, new Date().toISOString());
+  const { differences } = compareDeployments(before, now);
+  hideProgress();
+  return buildChangeEvents(differences, now, new Date().toISOString());
 }

@@ -1,6 +1,8 @@
 /** A full reconciliation pass without a scheduler, for dry runs and convergence checks. */
+
 import type { Diagnostic } from "#core/model/index";
 import { DATABASE_NAMES, describeHeldRows, findOrphans, findRunningGracePeriod } from "#core/model/index";
+import { reportProgress } from "#core/util/progress";
 import type { ControllerView } from "./controller-view.ts";
 import { listRowsToHold } from "./held-rows.ts";
 import { Plan } from "./plan.ts";
@@ -49,6 +51,7 @@ function planAll(
   const hasChanges = () => [...parts.values()].some((list) => list.length > 0);
   const planItems = (reconciler: Reconciler) => {
     for (const key of listAllKeys(reconciler, view, options.explain !== undefined)) {
+      reportProgress();
       const plan = new Plan({
         warn: options.warn ?? (() => {}),
         explain: options.explain ?? null,

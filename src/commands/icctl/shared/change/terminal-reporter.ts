@@ -3,7 +3,7 @@
 import { selectPalette } from "#commands/shared/colours";
 import { writeEscaped } from "#commands/shared/index";
 import { print, printError } from "#commands/shared/output";
-import { ProgressLine } from "#commands/shared/progress";
+import { hideProgress, showProgress } from "#commands/shared/progress";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import { toPrintable } from "#core/util/printable";
 import type { ChangeReporter, EditPlan, LockEvent } from "#operations/pipeline/index";
@@ -22,11 +22,16 @@ export interface ReportOptions extends WriteOptions {
 }
 
 /** Asks on the terminal whether to apply the plan that has just been shown. */
-export function confirmChanges(): Promise<boolean> {
-  return promptConfirmation("Apply these changes?", "cannot prompt without a terminal; use --yes");
+export async function confirmChanges(): Promise<boolean> {
+  const isConfirmed = await promptConfirmation(
+    "Apply these changes?",
+    "cannot prompt without a terminal; use --yes",
+  );
+  if (isConfirmed) showProgress("Applying the changes");
+  return isConfirmed;
 }
 
-/** Prints plans, and shows a progress line during verification. Call `end` before printing the result. */
+/** Prints plans, and shows a progress line. Call `end` before printing the result. */
 export class TerminalReporter implements ChangeReporter {
   readonly confirm?: () => Promise<boolean>;
   readonly #command: string;
@@ -35,8 +40,6 @@ export class TerminalReporter implements ChangeReporter {
   readonly #abort = new AbortController();
   /** Signals are caught only during verification. Until then, they terminate the process. */
   #signals: TerminationSignals | null = null;
-  #progress: ProgressLine | null = null;
-  #status = "";
   #hasWritten = false;
 
   constructor(command: string, options: ReportOptions) {
@@ -44,6 +47,7 @@ export class TerminalReporter implements ChangeReporter {
     this.#lockNotices = new LockNotices(command);
     this.#options = options;
     if (options.yes !== true) this.confirm = confirmChanges;
+    showProgress("Planning the changes");
   }
 
   /** Aborted when a termination signal interrupts the verification. */
@@ -77,6 +81,7 @@ export class TerminalReporter implements ChangeReporter {
         formatProblems("warning", manualSteps, stderr, verbose) +
         formatProblems("error", plan.errors, stderr, verbose),
     );
+    if (!dryRun) showProgress("Applying the changes");
   }
 
   onCommitted(): void {
@@ -84,6 +89,7 @@ export class TerminalReporter implements ChangeReporter {
   }
 
   onReplan(): void {
+    showProgress("Planning the changes");
     if (this.#options.omit !== "all")
       writeEscaped(
         2,
@@ -92,15 +98,14 @@ export class TerminalReporter implements ChangeReporter {
   }
 
   onVerifying(awaited: string | null): void {
-    this.#status = awaited === null ? "Verifying" : `Waiting: ${toPrintable(awaited)}`;
-    this.#progress ??= new ProgressLine(process.stderr, true, () => this.#status);
+    showProgress(awaited === null ? "Verifying" : `Waiting: ${toPrintable(awaited)}`);
     this.#signals ??= new TerminationSignals();
     this.#signals.onSignal = () => this.#abort.abort();
   }
 
   /** Erases the progress line, and stops catching signals. */
   end(): void {
-    this.#progress?.end();
+    hideProgress();
     this.#signals?.release();
   }
 }

@@ -2,7 +2,7 @@ import { OvsdbError } from "ovsdb-client-ts";
 import { getConnections } from "#commands/shared/databases/connections";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { CommandError } from "#commands/shared/index";
-import { showReadProgress } from "#commands/shared/progress";
+import { showProgress } from "#commands/shared/progress";
 import { hasManyDomains } from "#deployment/databases/read-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import type { IcTableSelection } from "#operations/pipeline/index";
@@ -34,14 +34,14 @@ export async function withChangeSession<T>(
 ): Promise<T> {
   setUpV8();
   const endpoints = resolveDeploymentEndpoints(options, process.env);
-  const opening = ChangeSession.open(endpoints, {
+  showProgress("Reading the databases");
+  const session = await ChangeSession.open(endpoints, {
     ...getConnections(),
     waivedZones: listWaivedZones(options.allow),
     ...part,
     domains:
       domains !== undefined && (await hasManyDomains(endpoints, getConnections())) ? domains : undefined,
   });
-  const session = await showReadProgress(opening);
   try {
     return await work(session);
   } catch (error) {

@@ -5,7 +5,7 @@ import type { EndpointOptions } from "#commands/shared/databases/endpoints";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { CommandError } from "#commands/shared/index";
 import { collectValues } from "#commands/shared/names";
-import { showReadProgress } from "#commands/shared/progress";
+import { showProgress } from "#commands/shared/progress";
 import { parseSeconds } from "#commands/shared/seconds";
 import { findSplitError } from "#core/connection/cluster-guard";
 import type { Environment } from "#core/util/default-remotes";
@@ -93,6 +93,13 @@ export async function readDatabases(
   return dumps;
 }
 
+async function showReadProgress<T>(read: Promise<T>): Promise<T> {
+  showProgress("Reading the databases");
+  const result = await read;
+  showProgress("Analyzing the deployment");
+  return result;
+}
+
 function rejectSplit(dumps: DeploymentDumps, { diagnosesSplit }: DeploymentOptions): void {
   for (const database of ["icSb", "icNb"] as const) {
     const split = findSplitError(database, dumps[database].probe?.servers ?? []);
@@ -126,6 +133,7 @@ export async function readNamedDomains(
   environment: Environment,
 ): Promise<DeploymentState | null> {
   if (options.from !== undefined || toDomainSelector(options) !== null) return null;
+  showProgress("Reading the databases");
   if (!(await hasManyDomains(resolveDeploymentEndpoints(options, environment), getConnections())))
     return null;
   try {
