@@ -1,7 +1,8 @@
 /** Summarizes a deployment in one line, for the first line of `status` and the title of the web UI. */
 
-import { formatCountedNoun } from "#core/util/counted-noun";
-import { formatNameList } from "#core/util/summarize-names";
+import { formatAllOf, formatCountedNoun } from "#core/util/counted-noun";
+import { formatNameList, MAX_LISTED_NAMES } from "#core/util/summarize-names";
+import { nameZone, UNNAMED_ZONE } from "#deployment/state/deployment-state";
 import type { Degradation } from "../doctor/index.ts";
 import type { DeploymentStatus, Health, HealthState, TenantStatus, ZoneStatus } from "./status.ts";
 import { HEALTH_STATES } from "./status.ts";
@@ -14,7 +15,7 @@ export interface DeploymentVerdict {
   readonly text: string;
 }
 
-/** The singular and plural phrase for each group of zones or tenants, in output order. */
+/** The singular and plural phrase for each group of zones or tenants. */
 const PHRASES = {
   failed: ["has failed", "have failed"],
   unknown: ["could not be fully checked", "could not be fully checked"],
@@ -49,8 +50,18 @@ const TENANT_NOUNS = {
   router: ["detached router", "detached routers"],
 } as const;
 
-/** More zones with the same state are only counted. */
-const MAX_NAMED_ZONES = 3;
+/** A part of the verdict. */
+interface Clause {
+  readonly topic: (typeof TOPICS)[number];
+  /** The text at the start of the verdict. */
+  readonly text: string;
+  /** Set if the first word is not a name, and is therefore in lower case after another clause. */
+  readonly isCapitalized?: boolean;
+}
+
+const FAULT_TOPICS = ["failed", "unknown", "degraded", "paths", "affected"] as const;
+/** The order of the clauses. */
+const TOPICS = [...FAULT_TOPICS, "healthy", "peer", "drained", "unattached"] as const;
 
 /** Lists the transit switches, transit routers and detached routers that have a fault of their own, worst first. */
 export function listTenantFaults({ transits, detachedRouters }: DeploymentStatus): TenantStatus[] {
@@ -59,48 +70,92 @@ export function listTenantFaults({ transits, detachedRouters }: DeploymentStatus
 }
 
 /**
- * Returns the worst state, and one clause for each state. The text is not escaped.
+ * Returns the worst state, and one clause for each state. The faults come first. The text is not escaped.
  *
- * @param isSelected whether only some routing domains were read; the text then starts with their states
+ * @param isSelected whether only some routing domains were read; the text then names them even if they are healthy
  */
 export function summarizeStatus(status: DeploymentStatus, isSelected = false): DeploymentVerdict {
-  const { zones, ic, paths, unreachable } = status;
+  const { zones, ic, unreachable } = status;
   const states = [ic, ...zones, ...listTenantFaults(status)].map(({ state }) => state);
   if (zones.length === 0) states.push("unknown");
   const state = HEALTH_STATES.find((one) => states.includes(one)) ?? "unknown";
   if (unreachable.length > 0 && state !== "failed")
-    return {
-      state,
-      text: `Status unknown: cannot read ${unreachable.length === 1 ? "one of " : ""}the IC databases`,
-    };
-  const tenants = (isSelected ? describeSelectedTenants : describeTenantFaults)(status);
-  const ofZones = describeZones(status, isSelected, tenants.length > 0);
-  const clauses = isSelected ? [...tenants, ...ofZones] : [...ofZones, ...tenants];
-  if (paths !== null && paths.unknown > 0)
-    clauses.push(`${formatCountedNoun(paths.unknown, "path is", "paths are")} unknown`);
-  const sentences = [clauses.join("; ")];
-  if (ic.state === "failed") sentences.unshift("The IC databases have an error");
-  if (ic.state === "degraded") sentences.unshift(`The IC databases are degraded${describeReasons([ic])}`);
-  return { state, text: sentences.join(". ") };
+    return { state, text: `Status unknown: cannot read ${nameUnreachable(status)}` };
+  return { state, text: joinClauses(listClauses(status, isSelected), TOPICS) };
 }
 
-function describeZones({ zones }: DeploymentStatus, isSelected: boolean, namesTenants: boolean): string[] {
-  if (zones.length === 0) return ["No availability zone has registered yet"];
-  return Object.entries(isSelected ? SELECTION_PHRASES : PHRASES).flatMap(([group, phrases]) => {
-    const own = zones.filter((zone) => getZoneGroup(zone) === group);
-    if (own.length === 0) return [];
-    const names = own
-      .map(({ zone, mode }) => (mode === "peer" && group !== "peer" ? `${zone} (peer)` : zone))
-      .join(", ");
-    const phrase = selectPhrase(phrases, own);
-    // "All zones are healthy" must not open the verdict of a deployment that has a fault.
-    if (own.length === zones.length && (group !== "healthy" || !namesTenants)) {
-      const [zone, all] = isSelected && namesTenants ? ["zone", "all"] : ["Zone", "All"];
-      return `${own.length === 1 ? `${zone} ${names}` : `${all} ${own.length} zones`} ${phrase}`;
-    }
+/** Returns the clauses of `summarizeStatus` about faults, or an empty string if there are none. */
+export function summarizeFaults(status: DeploymentStatus, isSelected = false): string {
+  return status.unreachable.length > 0
+    ? summarizeStatus(status, isSelected).text
+    : joinClauses(listClauses(status, isSelected), FAULT_TOPICS);
+}
+
+function listClauses(status: DeploymentStatus, isSelected: boolean): Clause[] {
+  const ic = describeIcDatabases(status);
+  const zones = describeZones(status, isSelected);
+  const paths = describePaths(status);
+  return isSelected
+    ? [...ic, ...describeSelectedTenants(status), ...zones, ...paths]
+    : [...ic, ...zones, ...describeTenantFaults(status), ...paths];
+}
+
+function joinClauses(clauses: readonly Clause[], topics: readonly Clause["topic"][]): string {
+  return topics
+    .flatMap((wanted) => clauses.filter(({ topic }) => topic === wanted))
+    .map(({ text, isCapitalized }, i) => (i > 0 && isCapitalized ? lowerFirst(text) : text))
+    .join("; ");
+}
+
+const lowerFirst = (text: string) => text.charAt(0).toLowerCase() + text.slice(1);
+const upperFirst = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
+
+function createSentence(topic: Clause["topic"], text: string): Clause {
+  return { topic, text: upperFirst(text), isCapitalized: true };
+}
+
+function nameUnreachable({ unreachable }: DeploymentStatus): string {
+  return `${unreachable.length === 1 ? "one of " : ""}the IC databases`;
+}
+
+function describeIcDatabases(status: DeploymentStatus): Clause[] {
+  const { ic } = status;
+  if (ic.state === "failed") return [createSentence("failed", "the IC databases have an error")];
+  if (ic.state === "unknown") return [createSentence("unknown", `cannot read ${nameUnreachable(status)}`)];
+  if (ic.state !== "degraded") return [];
+  return [createSentence("degraded", `the IC databases are degraded${describeReasons([ic])}`)];
+}
+
+function describePaths({ paths }: DeploymentStatus): Clause[] {
+  if (paths === null) return [];
+  const counts = { broken: paths.broken + paths["partly-broken"], unknown: paths.unknown };
+  return Object.entries(counts).flatMap(([verdict, count]) =>
+    count === 0
+      ? []
+      : { topic: "paths", text: `${formatCountedNoun(count, "path is", "paths are")} ${verdict}` },
+  );
+}
+
+function describeZones({ zones }: DeploymentStatus, isSelected: boolean): Clause[] {
+  if (zones.length === 0) return [createSentence("unknown", "no availability zone has registered yet")];
+  return TOPICS.flatMap((topic) => {
+    const own = zones.filter((zone) => getZoneGroup(zone) === topic);
+    const [first] = own;
+    if (topic === "paths" || first === undefined) return [];
+    const phrase = selectPhrase((isSelected ? SELECTION_PHRASES : PHRASES)[topic], own);
+    if (own.length === zones.length && own.length > 1)
+      return createSentence(topic, `${formatAllOf(own.length, "zones")} ${phrase}`);
     const isCounted =
-      (group === "healthy" && !zones.some(({ mode }) => mode === "peer")) || own.length > MAX_NAMED_ZONES;
-    return `${isCounted ? formatCountedNoun(own.length, "zone") : names} ${phrase}`;
+      topic === "healthy" && own.length < zones.length && !zones.some(({ mode }) => mode === "peer");
+    if (isCounted || own.length > MAX_LISTED_NAMES)
+      return { topic, text: `${formatCountedNoun(own.length, "zone")} ${phrase}` };
+    const names = own
+      .map(({ zone, mode }) => (mode === "peer" && topic !== "peer" ? `${zone} (peer)` : nameZone(zone)))
+      .join(", ");
+    if (first.zone === UNNAMED_ZONE) return createSentence(topic, `${names} ${phrase}`);
+    return zones.length === 1
+      ? createSentence(topic, `zone ${names} ${phrase}`)
+      : { topic, text: `${names} ${phrase}` };
   });
 }
 
@@ -111,7 +166,7 @@ function getZoneGroup({ state, mode, isAffected }: ZoneStatus): keyof typeof PHR
 }
 
 /** Returns clauses such as "1 of 300 transit switches has failed: ts-t106". */
-function describeTenantFaults(status: DeploymentStatus): string[] {
+function describeTenantFaults(status: DeploymentStatus): Clause[] {
   const faults = listTenantFaults(status);
   return HEALTH_STATES.flatMap((state) =>
     Object.entries(TENANT_NOUNS).flatMap(([kind, [noun, nouns]]) => {
@@ -120,19 +175,23 @@ function describeTenantFaults(status: DeploymentStatus): string[] {
       const total = status.transits.filter((one) => one.kind === kind).length;
       const subject =
         total > 1 ? `${own.length} of ${total} ${nouns}` : formatCountedNoun(own.length, noun, nouns);
-      return `${subject} ${selectPhrase(PHRASES[state], own)}: ${formatNameList(own.map(({ name }) => name))}`;
+      const names = formatNameList(own.map(({ name }) => name));
+      return { topic: state, text: `${subject} ${selectPhrase(PHRASES[state], own)}: ${names}` };
     }),
   );
 }
 
 /** Returns clauses such as "ts1 is healthy". */
-function describeSelectedTenants({ transits, detachedRouters }: DeploymentStatus): string[] {
+function describeSelectedTenants({ transits, detachedRouters }: DeploymentStatus): Clause[] {
   return HEALTH_STATES.flatMap((state) => {
     const own = [...transits, ...detachedRouters].filter((one) => one.state === state);
     if (own.length === 0) return [];
     const phrases =
       state === "peer" ? (["is used only by peers", "are used only by peers"] as const) : PHRASES[state];
-    return `${formatNameList(own.map(({ name }) => name))} ${selectPhrase(phrases, own)}`;
+    return {
+      topic: state,
+      text: `${formatNameList(own.map(({ name }) => name))} ${selectPhrase(phrases, own)}`,
+    };
   });
 }
 

@@ -143,7 +143,7 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
   it("reports a working tunnel as healthy for IPv4 and IPv6, and removes its flows", async () => {
     const { stdout, stderr, status } = await runPing("--zone=az2");
     expect(stdout.split("\n")).toEqual([
-      "All 2 paths from gw1 are healthy.",
+      "Both paths from gw1 are healthy.",
       "",
       "ZONE  GATEWAY  ENDPOINT       FROM     TO             SENT  RECEIVED  VERDICT",
       "az2   gw2      192.168.100.2  lr1-ts1  169.254.100.2  5     5         healthy",

@@ -3,6 +3,7 @@ import type { UpgradePlan } from "#analysis/compatibility/upgrade-plan";
 import { planUpgrade } from "#analysis/compatibility/upgrade-plan";
 import type { DoctorCheck, DoctorReport } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS } from "#analysis/doctor/index";
+import { deriveStatus } from "#analysis/status/status";
 import { selectPalette } from "#commands/shared/colours";
 import { CommandError } from "#commands/shared/index";
 import type { FailOnSeverity } from "#commands/shared/output";
@@ -19,9 +20,8 @@ import { addDryRunOptions, addPlanOptions } from "../shared/change/options.ts";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addScopeOptions, toDomainSelector } from "../shared/databases/scope-options.ts";
-import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
-import { readAndDiagnose } from "../shared/diagnose.ts";
-import { describeUntested } from "../shared/format/coverage.ts";
+import { countRemainingRows, reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
+import { readAndDiagnose, selectShownStatus } from "../shared/diagnose.ts";
 import { getMuteFilePath, readMutes } from "../shared/mute-file.ts";
 import type { FixResult } from "./fix.ts";
 import { formatDiagnosis, formatManualCount } from "./format.ts";
@@ -94,9 +94,16 @@ async function doctor(options: Options): Promise<number> {
     printJson("doctor", { ...diagnosis, mutes, upgrade, ...(fixed && { change: fixed.change }) });
   else {
     const palette = await selectPalette(process.stdout, process.env);
-    const untested = describeUntested([...deployment.zones.values()]);
+    const status = selectShownStatus(deployment, deriveStatus(deployment, diagnosis));
+    const maxRows = countRemainingRows(deployment.dumps);
     if (upgrade !== undefined) print(formatUpgradePlan(upgrade, palette));
-    print(formatDiagnosis(diagnosis, mutes, palette, options.verbose === true, untested, options));
+    print(
+      formatDiagnosis(
+        diagnosis,
+        { status, mutes, verbose: options.verbose, maxRows, selection: options },
+        palette,
+      ),
+    );
     if (fixed !== undefined) print(formatManualCount(diagnosis));
   }
   const status = reportUnreadableZones(

@@ -1,8 +1,20 @@
 import type { BrokenPaths } from "#analysis/doctor/framework/problem";
 import type { DoctorProblem, DoctorReport, MuteState, SkippedChecks } from "#analysis/doctor/index";
+import { getProblemState } from "#analysis/doctor/index";
 import { listFixEdits } from "#analysis/fixes/automatic-fixes";
+import type { DeploymentStatus } from "#analysis/status/status";
+import { summarizeFaults } from "#analysis/status/verdict";
 import type { TerminalPalette, TextStyle } from "#commands/shared/colours";
-import { shortenList } from "#commands/shared/format/shorten";
+import {
+  formatFitting,
+  ITEM_LIMITS,
+  MAX_TEXT_LENGTH,
+  SCREEN_ROWS,
+  shortenLines,
+  shortenText,
+  splitAtLimit,
+  takeFitting,
+} from "#commands/shared/format/shorten";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { shellQuote, toPrintable } from "#core/util/printable";
@@ -11,59 +23,112 @@ import type { Severity } from "#core/util/severity";
 import { SEVERITIES } from "#core/util/severity";
 import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 import { formatNameList } from "#core/util/summarize-names";
-import { describeAssertionCounts, describePathCounts, describePeers } from "../shared/format/coverage.ts";
+import { nameZone } from "#deployment/state/deployment-state";
+import {
+  describeAssertionCounts,
+  describePathCounts,
+  describePeers,
+  describeUntested,
+  summarizeUntested,
+} from "../shared/format/coverage.ts";
 import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
 import type { SelectionOptions } from "../shared/format/selection.ts";
-import { describeSelection } from "../shared/format/selection.ts";
+import { describeSelection, hasSelection } from "../shared/format/selection.ts";
 import { formatFixLines } from "../shared/format/shell-command.ts";
 
-/** The number of problems up to which all are shown without `--verbose`. */
+/** The number of problems up to which a report that cannot fit on a screen shows all of them. */
 const MAX_PROBLEMS = 10;
 /** The number of lines that the checks of a longer report share. */
 const MAX_PROBLEM_LINES = 38;
+/** The number of commands of a fix that are shown in any layout. */
+const MIN_COMMANDS = 3;
+
+interface FormatOptions {
+  /** The status that follows from the report. */
+  readonly status: DeploymentStatus;
+  /** Default: none. */
+  readonly mutes?: readonly MuteState[];
+  /** Shows all findings and texts in full. By default, they are shortened until the output fits in `maxRows`. */
+  readonly verbose?: boolean | undefined;
+  /** Default: `SCREEN_ROWS`. */
+  readonly maxRows?: number;
+  /** Default: the whole deployment. */
+  readonly selection?: SelectionOptions;
+}
+
+/** The amount of detail in a report. */
+interface Layout {
+  /** The number of findings of each check, and of items in the other lists. */
+  readonly maxItems: number;
+  /** The number of lines after which the remaining checks are only counted. Default: no limit. */
+  readonly maxLines?: number;
+  /** Only counts the notes, and the warnings that change no state. */
+  readonly omitsAdvice?: boolean;
+}
 
 /**
  * Formats the `doctor` report: the verdict, the problems (grouped by severity and check), the skipped checks and the
  * suggested next step.
- *
- * @param untested the result of `describeUntested`
  */
 export function formatDiagnosis(
   diagnosis: DoctorReport,
-  mutes: readonly MuteState[],
+  options: FormatOptions,
   palette: TerminalPalette,
-  verbose: boolean,
-  untested: string | null,
-  selection: SelectionOptions = {},
 ): string {
-  const groups = [
-    ...groupByKeys(diagnosis.problems, ({ severity, code }) => [`${severity} ${code}`]).values(),
-  ];
-  const isComplete = verbose || diagnosis.problems.length <= MAX_PROBLEMS;
-  // A group also has a heading and the number of its omitted problems.
-  const linesPerGroup = MAX_PROBLEM_LINES / groups.length - 2;
-  const sections = shortenList(groups, {
-    verbose: isComplete,
-    maxItems: 1,
-    maxLines: MAX_PROBLEM_LINES,
-    format: (problems) => formatProblems(problems, palette, isComplete, linesPerGroup),
-    describeOmitted: (omitted) => {
-      const codes = formatNameList([...new Set(omitted.flat().map(({ code }) => code))]);
-      return palette.wrap(
-        `... and ${formatCountedNoun(omitted.flat().length, "more finding")} of ${codes} (use -v)`,
-      );
-    },
-  });
+  const { verbose, maxRows = SCREEN_ROWS } = options;
+  const { problems } = diagnosis;
+  const format = (layout: Layout) => formatWithLayout(diagnosis, options, layout, palette);
+  if (verbose === true) return format({ maxItems: Number.POSITIVE_INFINITY });
+  const layouts: Layout[] = ITEM_LIMITS.map((maxItems) => ({ maxItems }));
+  if (!problems.every(isAdvice)) layouts.push({ maxItems: 1, omitsAdvice: true });
+  return (
+    formatFitting(layouts, format, maxRows, palette) ??
+    format(
+      problems.length <= MAX_PROBLEMS
+        ? { maxItems: MAX_PROBLEMS }
+        : { maxItems: 1, maxLines: MAX_PROBLEM_LINES },
+    )
+  );
+}
+
+const isAdvice = (problem: DoctorProblem) => getProblemState(problem) === "healthy";
+
+function formatWithLayout(
+  diagnosis: DoctorReport,
+  options: FormatOptions,
+  layout: Layout,
+  palette: TerminalPalette,
+): string {
+  const { status, mutes = [], verbose = false, selection = {} } = options;
+  const { maxItems } = layout;
+  const wrapLines = (lines: readonly string[]) => lines.map((line) => palette.wrap(line)).join("\n");
+  const faults = summarizeFaults(status, hasSelection(selection));
   const paragraphs = [
-    [formatHeadline(diagnosis, palette), ...describeSelection(selection), ...describePeers(diagnosis.peers)]
-      .map((line) => palette.wrap(line))
-      .join("\n"),
-    ...sections.map((lines) => lines.join("\n")),
-    formatCheckSummary(diagnosis, palette, verbose),
-    mutes.map((mute) => palette.wrap(formatMute(mute))).join("\n"),
-    formatNextStep(diagnosis, untested, selection, palette),
+    wrapLines([formatHeadline(diagnosis, faults, palette), ...describeSelection(selection)]),
+    ...formatSections(diagnosis.problems, layout, palette),
+    formatCheckSummary(diagnosis, verbose, maxItems, palette),
+    wrapLines(shortenLines(mutes.map(formatMute), { verbose, maxItems, noun: "mutes" })),
+    [wrapLines(describeEvidence(diagnosis, options)), formatNextStep(diagnosis, palette)].join("\n").trim(),
   ];
   return `${paragraphs.filter((paragraph) => paragraph !== "").join("\n\n")}\n`;
+}
+
+/** Returns a paragraph for each check and severity, and one that counts the omitted findings. */
+function formatSections(
+  problems: readonly DoctorProblem[],
+  { maxItems, maxLines = Number.POSITIVE_INFINITY, omitsAdvice }: Layout,
+  palette: TerminalPalette,
+): string[] {
+  const wanted = omitsAdvice === true ? problems.filter((problem) => !isAdvice(problem)) : problems;
+  const sections = [...groupByKeys(wanted, ({ severity, code }) => [`${severity} ${code}`]).values()].map(
+    (group) => ({ group, text: formatProblems(group, maxItems, palette).join("\n") }),
+  );
+  const shown = takeFitting(sections, maxLines, ({ text }) => text.split("\n").length);
+  const covered = new Set(shown.flatMap(({ group }) => group));
+  const omitted = problems.filter((problem) => !covered.has(problem));
+  const codes = formatNameList([...new Set(omitted.map(({ code }) => code))]);
+  const rest = `... and ${formatCountedNoun(omitted.length, "more finding")} of ${codes} (use -v)`;
+  return [...shown.map(({ text }) => text), ...(omitted.length === 0 ? [] : [palette.wrap(rest)])];
 }
 
 /** Formats the number of findings that `--fix` cannot fix; returns an empty string if there are none. */
@@ -84,45 +149,60 @@ function getSeverityStyle(severity: Severity, palette: TerminalPalette): TextSty
 
 const hasUnreachableDatabase = ({ skipped }: DoctorReport): boolean => skipped.some(({ failed }) => failed);
 
-function formatHeadline(diagnosis: DoctorReport, palette: TerminalPalette): string {
+/** @param faults the result of `summarizeFaults` */
+function formatHeadline(diagnosis: DoctorReport, faults: string, palette: TerminalPalette): string {
+  const severity = diagnosis.problems[0]?.severity ?? "info";
+  const isHealthy = severity === "info" && faults === "" && !hasUnreachableDatabase(diagnosis);
+  const style = severity === "error" ? palette.failed : isHealthy ? palette.healthy : palette.warning;
+  return style(`${faults === "" ? "" : `${toPrintable(faults)}. `}${countFindings(diagnosis)}.`);
+}
+
+function countFindings(diagnosis: DoctorReport): string {
   const { problems, skipped } = diagnosis;
   const counts = [...SEVERITIES].reverse().flatMap((severity) => {
     const count = problems.filter((problem) => problem.severity === severity).length;
     return count === 0 ? [] : [formatCountedNoun(count, SEVERITY_LABELS[severity])];
   });
-  const severity = problems[0]?.severity ?? "info";
-  const style = severity === "error" ? palette.failed : palette.warning;
   if (hasUnreachableDatabase(diagnosis))
-    return style(`Results are incomplete: the checks that ran found ${counts.join(", ") || "no problems"}.`);
-  if (severity !== "info") return style(`${counts.join(", ")}.`);
-  const skippedCount = new Set(skipped.flatMap(({ checks }) => checks)).size;
-  if (skippedCount > 0) counts.push(`${formatCountedNoun(skippedCount, "check")} skipped`);
-  return palette.healthy(`No problems found${counts.length === 0 ? "" : ` (${counts.join(", ")})`}.`);
+    return `Results are incomplete: the checks that ran found ${counts.join(", ") || "no problems"}`;
+  if (hasProblems(diagnosis)) return counts.join(", ");
+  if (skipped.length > 0) counts.push(`${formatCountedNoun(countChecks(skipped), "check")} skipped`);
+  return `No problems found${counts.length === 0 ? "" : ` (${counts.join(", ")})`}`;
 }
+
+const hasProblems = ({ problems }: DoctorReport) => problems.some(({ severity }) => severity !== "info");
+const countChecks = (skipped: readonly SkippedChecks[]) =>
+  new Set(skipped.flatMap(({ checks }) => checks)).size;
 
 function formatProblems(
   problems: readonly DoctorProblem[],
+  maxItems: number,
   palette: TerminalPalette,
-  verbose: boolean,
-  maxLines: number,
 ): string[] {
   const [first] = problems;
   if (first === undefined) return [];
   const label = getSeverityStyle(first.severity, palette)(SEVERITY_LABELS[first.severity]);
-  const lines = shortenList(problems, {
-    verbose,
-    maxItems: 1,
-    maxLines,
-    format: (problem) => [
-      `  ${palette.wrap(formatProblemText(problem), 2)}`,
-      ...(problem.paths === undefined ? [] : [`  ${palette.wrap(describeBrokenPaths(problem.paths), 2)}`]),
-      ...listNextSteps(problem)
-        .flatMap((fix) => formatFixLines(fix, palette))
-        .map((line) => `    ${line}`),
-    ],
-    describeOmitted: ({ length }) => `  and ${length} more (use -v)`,
-  });
-  return [`${label} ${palette.heading(`${first.code} ${first.name}`)}`, ...lines.flat()];
+  const shorten = Number.isFinite(maxItems) ? shortenText : (text: string) => text;
+  const lines = problems
+    .slice(0, maxItems)
+    .flatMap((problem) => [
+      palette.wrap(shorten(formatProblemText(problem)), 2),
+      ...(problem.paths === undefined ? [] : [palette.wrap(describeBrokenPaths(problem.paths), 2)]),
+      ...formatCommands(listNextSteps(problem), maxItems, palette).map((line) => `  ${line}`),
+    ]);
+  if (problems.length > maxItems) lines.push(`and ${problems.length - maxItems} more (use -v)`);
+  return [`${label} ${palette.heading(`${first.code} ${first.name}`)}`, ...lines.map((line) => `  ${line}`)];
+}
+
+/** Formats the first commands. A command is never cut, because a part of it could have another effect. */
+function formatCommands(commands: readonly Fix[], maxItems: number, palette: TerminalPalette): string[] {
+  const limit = { verbose: false, maxItems: Math.max(maxItems, MIN_COMMANDS), noun: "commands" };
+  const [shown, rest] = splitAtLimit(commands, limit);
+  const format = (fix: Fix) =>
+    Number.isFinite(maxItems) && shellQuote(fix.argv).length > MAX_TEXT_LENGTH
+      ? palette.dim(`# a long ${fix.argv[0]} command is not shown (use -v)`)
+      : formatFixLines(fix, palette);
+  return [...shown.flatMap(format), ...rest.map((line) => palette.dim(`# ${line}`))];
 }
 
 function describeBrokenPaths({ count, example }: BrokenPaths): string {
@@ -136,22 +216,28 @@ function listNextSteps({ fix, paths }: DoctorProblem): readonly Fix[] {
 /** Returns a problem's text prefixed with the zone name, unless the text already contains that name. */
 function formatProblemText({ zone, text }: DoctorProblem): string {
   const isNamed = zone === null || text.split(/[\s,:;()]+/).includes(zone);
-  return toPrintable(isNamed ? text : `${zone}: ${text}`);
+  return toPrintable(isNamed ? text : `${nameZone(zone)}: ${text}`);
+}
+
+/** Checks whether the reason for skipped checks calls for action, and is therefore shown without `--verbose`. */
+function isGap({ failed, transit, checks }: SkippedChecks, report: DoctorReport): boolean {
+  return failed || transit !== undefined || checks.length === report.checks.length;
 }
 
 function formatCheckSummary(
-  { checks, skipped }: DoctorReport,
-  palette: TerminalPalette,
+  diagnosis: DoctorReport,
   verbose: boolean,
+  maxItems: number,
+  palette: TerminalPalette,
 ): string {
-  // If the OVN release does not support a check, the check is skipped on every run. List such checks only
-  // with --verbose. The summary line still counts them.
-  const shown = skipped.filter(
-    (group) => verbose || group.failed || group.zone !== null || group.checks.length === checks.length,
-  );
+  const { checks, skipped } = diagnosis;
+  const shown = skipped.filter((group) => verbose || isGap(group, diagnosis));
   if (shown.length === 0) return verbose ? `Ran ${formatCountedNoun(checks.length, "check")}.` : "";
-  const lines = shown.map((group) => `  ${palette.wrap(formatSkippedChecks(group, checks.length), 2)}`);
-  return ["Skipped checks:", ...lines].join("\n");
+  const lines = shortenLines(
+    shown.map((group) => formatSkippedChecks(group, checks.length)),
+    { verbose, maxItems, noun: "reasons" },
+  );
+  return ["Skipped checks:", ...lines.map((line) => `  ${palette.wrap(line, 2)}`)].join("\n");
 }
 
 function formatSkippedChecks({ zone, reason, checks }: SkippedChecks, total: number): string {
@@ -168,24 +254,38 @@ function formatMute({ mute: { code, row, until }, problems }: MuteState): string
   return `${name}: ${formatCountedNoun(problems, "problem")} muted${until === null ? "" : ` until ${until}`}.`;
 }
 
-function formatNextStep(
-  diagnosis: DoctorReport,
-  untested: string | null,
-  selection: SelectionOptions,
-  palette: TerminalPalette,
-): string {
+/** Returns the lines about the parts that were verified, and those that were not tested. */
+function describeEvidence(diagnosis: DoctorReport, { status, verbose, selection }: FormatOptions): string[] {
+  const { assertions, paths, peers, skipped } = diagnosis;
+  // Untested components matter only if they could contradict the verdict.
+  const isClean = !hasProblems(diagnosis) && !hasUnreachableDatabase(diagnosis);
+  const zones = isClean ? status.zones : [];
+  const verified = isClean
+    ? [
+        ...(paths === null ? [] : [describePathCounts(paths, selection)]),
+        ...describeAssertionCounts(assertions),
+      ]
+    : [];
+  if (verbose === true)
+    return [
+      verified,
+      describePeers(peers),
+      describeUntested(zones) ?? [],
+      isClean ? UNDERLAY_NOTE : [],
+    ].flat();
+  const inZones = skipped.filter((group) => group.zone !== null && !isGap(group, diagnosis));
+  const others = [
+    ...(isClean ? ["the underlay"] : []),
+    ...(inZones.length > 0 ? [formatCountedNoun(countChecks(inZones), "check")] : []),
+  ];
+  return [...verified, ...summarizeUntested({ peers, zones, others })];
+}
+
+function formatNextStep(diagnosis: DoctorReport, palette: TerminalPalette): string {
   const [worst] = diagnosis.problems;
   if (worst !== undefined && worst.severity !== "info")
     return palette.heading(`Next: ${suggestCommand("doctor", "--explain", worst.code)}`);
-  if (hasUnreachableDatabase(diagnosis))
-    return palette.heading("Next: check that the database servers are running, then retry");
-  const { assertions, paths } = diagnosis;
-  return [
-    paths && describePathCounts(paths, selection),
-    ...describeAssertionCounts(assertions),
-    untested,
-    UNDERLAY_NOTE,
-  ]
-    .flatMap((note) => (note === null ? [] : palette.wrap(note)))
-    .join("\n");
+  return hasUnreachableDatabase(diagnosis)
+    ? palette.heading("Next: check that the database servers are running, then retry")
+    : "";
 }

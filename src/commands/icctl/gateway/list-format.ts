@@ -2,7 +2,7 @@ import type { GatewayList, ListedGateway, ListedTransitPort } from "#analysis/st
 import type { TerminalPalette } from "#commands/shared/colours";
 import { shortenList } from "#commands/shared/format/shorten";
 import { wrapText } from "#commands/shared/format/wrap";
-import { formatCountedNoun } from "#core/util/counted-noun";
+import { formatAllOf, formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { toPrintable } from "#core/util/printable";
 import type { UnavailableDatabase } from "#deployment/state/deployment-state";
@@ -111,7 +111,9 @@ function formatVerdict(
   if (ports.length === 0) return `${formatCountedNoun(gateways.length, "gateway")}, no transit ports.`;
   if (count("peer") === ports.length) return "Only peers have transit ports.";
   if (count("peer") > 0) return palette.healthy("All transit ports of the configured zones can fail over.");
-  return palette.healthy(`${ports.length > 1 ? "All " : ""}${total} can fail over.`);
+  return palette.healthy(
+    `${ports.length > 1 ? formatAllOf(ports.length, "transit ports") : total} can fail over.`,
+  );
 }
 
 function formatGateway(

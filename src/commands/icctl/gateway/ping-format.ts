@@ -1,7 +1,7 @@
 import type { TerminalPalette } from "#commands/shared/colours";
 import { formatTextTable } from "#commands/shared/format/table";
 import { formatHintLines } from "#commands/shared/hints";
-import { formatCountedNoun } from "#core/util/counted-noun";
+import { formatAllOf, formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { PING_VERDICTS } from "#ping/diagnose";
@@ -66,7 +66,7 @@ function formatSummary({ gateway, verdict, paths }: PingReport): string {
   if (verdict === "healthy")
     return paths.length === 1
       ? `The path ${from} is healthy.`
-      : `All ${paths.length} paths ${from} are healthy.`;
+      : `${formatAllOf(paths.length, "paths")} ${from} are healthy.`;
   const count = (wanted: string) => paths.filter((path) => path.verdict === wanted).length;
   const state = verdict === "failed" ? verdict : `${count(verdict) === 1 ? "is" : "are"} ${verdict}`;
   const others = PING_VERDICTS.filter(

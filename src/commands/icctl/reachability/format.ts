@@ -12,7 +12,7 @@ import { countAllPaths } from "#analysis/reachability/summary";
 import { formatVerdict, VERDICT_ORDER } from "#analysis/topology/path-verdicts";
 import type { TerminalPalette } from "#commands/shared/colours";
 import { formatTextTable } from "#commands/shared/format/table";
-import { formatCountedNoun } from "#core/util/counted-noun";
+import { formatAllOf, formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { toPrintable } from "#core/util/printable";
 import { summarizeNames } from "#core/util/summarize-names";
@@ -81,7 +81,7 @@ function formatHeadline({ verdict, counts }: ReachabilityReport): string {
   if (verdict === "unknown") return `Reachability unknown: ${details || "no path could be evaluated"}.`;
   if (total === 0) return "No paths between zones.";
   if (counts.reachable < total) return `No broken paths: ${details}.`;
-  return total === 1 ? "The only path is reachable." : `All ${total} paths are reachable.`;
+  return total === 1 ? "The only path is reachable." : `${formatAllOf(total, "paths")} are reachable.`;
 }
 
 function formatUnreadDatabases({ unavailable }: ReachabilityReport, palette: TerminalPalette): string[] {

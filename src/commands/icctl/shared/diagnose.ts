@@ -2,7 +2,8 @@
 
 import type { DoctorCheck, DoctorReport, Mute, MuteState } from "#analysis/doctor/index";
 import { applyMutes, confirmProblems, runChecks } from "#analysis/doctor/index";
-import { omitOtherTenants } from "#analysis/status/attribution";
+import { createSelectionTest, omitOtherTenants } from "#analysis/status/attribution";
+import type { DeploymentStatus } from "#analysis/status/status";
 import { toTimeoutMs } from "#commands/shared/seconds";
 import { getResponseTimeout } from "#core/connection/timeouts";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -48,4 +49,24 @@ export async function readAndDiagnose(
     selectShown: (one) => hideMuted(one).diagnosis.problems,
   });
   return { deployment, ...hideMuted(omitOtherTenants(deployment, report)) };
+}
+
+/**
+ * Omits the zones and transit datapaths that the user has not selected.
+ *
+ * @param names the selected zones; by default, all that are not ignored
+ */
+export function selectShownStatus(
+  deployment: DeploymentState,
+  status: DeploymentStatus,
+  names: readonly string[] = [],
+): DeploymentStatus {
+  const isSelected = createSelectionTest(deployment);
+  const isShown = (zone: string) =>
+    names.length === 0 ? deployment.zones.get(zone)?.kind !== "ignored" : names.includes(zone);
+  return {
+    ...status,
+    zones: status.zones.filter(({ zone }) => isShown(zone)),
+    transits: status.transits.filter(({ name }) => isSelected(name)),
+  };
 }

@@ -2,7 +2,6 @@
 
 import type { DoctorReport } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, getProblemState } from "#analysis/doctor/index";
-import { createSelectionTest } from "#analysis/status/attribution";
 import type { DeploymentStatus } from "#analysis/status/status";
 import { deriveStatus } from "#analysis/status/status";
 import { summarizeStatus } from "#analysis/status/verdict";
@@ -12,7 +11,8 @@ import { decideExitStatus } from "#commands/shared/output";
 import { requireKnownNames } from "#core/util/known-names";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
-import { readAndDiagnose } from "../shared/diagnose.ts";
+import { countRemainingRows } from "../shared/databases/unreadable-zones.ts";
+import { readAndDiagnose, selectShownStatus } from "../shared/diagnose.ts";
 import { getMuteFilePath, readMutes } from "../shared/mute-file.ts";
 import { formatStatus } from "./format.ts";
 
@@ -53,14 +53,7 @@ export async function collectStatus(options: StatusCommandOptions): Promise<Stat
   const { transits, detachedRouters } =
     names.length === 0 ? all : deriveStatus(deployment, { ...report, problems });
   const isIgnored = (zone: string) => deployment.zones.get(zone)?.kind === "ignored";
-  const zones = all.zones.filter(({ zone }) => (names.length === 0 ? !isIgnored(zone) : isShown(zone)));
-  const isSelected = createSelectionTest(deployment);
-  const shown: DeploymentStatus = {
-    ...all,
-    zones,
-    transits: transits.filter(({ name }) => isSelected(name)),
-    detachedRouters,
-  };
+  const shown = selectShownStatus(deployment, { ...all, transits, detachedRouters }, names);
   const severities = problems.map(({ severity }) => severity);
   const isIncomplete =
     names.some(isIgnored) || report.skipped.some(({ zone, failed }) => failed && isShown(zone));
@@ -77,7 +70,8 @@ export async function collectStatus(options: StatusCommandOptions): Promise<Stat
       shown,
       {
         verbose: isDetailed,
-        listsAllTenants: options.verbose,
+        isComplete: options.verbose,
+        maxRows: countRemainingRows(deployment.dumps),
         selection: options,
         live: options.from === undefined,
         muted,

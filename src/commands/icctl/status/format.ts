@@ -6,20 +6,34 @@ import type {
   ZoneStatus,
 } from "#analysis/status/status";
 import { HEALTH_STATES } from "#analysis/status/status";
-import { listTenantFaults, summarizeStatus } from "#analysis/status/verdict";
+import { listTenantFaults, summarizeFaults, summarizeStatus } from "#analysis/status/verdict";
 import type { TerminalPalette, TextStyle } from "#commands/shared/colours";
-import { formatShortTable, formatTextTable } from "#commands/shared/format/table";
+import type { LineLimit } from "#commands/shared/format/shorten";
+import {
+  formatFitting,
+  ITEM_LIMITS,
+  MAX_TEXT_LENGTH,
+  putDistinctFirst,
+  SCREEN_ROWS,
+  shortenLines,
+  shortenText,
+  splitAtLimit,
+} from "#commands/shared/format/shorten";
+import { formatTextTable } from "#commands/shared/format/table";
 import { describeCronJob } from "#core/model/cron-job";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { compareNatural } from "#core/util/natural-order";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
+import { formatNameList } from "#core/util/summarize-names";
+import { nameZone } from "#deployment/state/deployment-state";
 import {
   describeAssertionCounts,
   describePathCounts,
   describePeers,
   describeUntested,
+  summarizeUntested,
 } from "../shared/format/coverage.ts";
 import { DRAIN_STATE_TEXTS } from "../shared/format/gateways.ts";
 import type { SelectionOptions } from "../shared/format/selection.ts";
@@ -30,8 +44,10 @@ import { describeIcServers, listIcHints } from "./ic-databases.ts";
 
 interface FormatOptions {
   readonly verbose: boolean;
-  /** Lists every tenant that has a fault. Default: only the first few. */
-  readonly listsAllTenants?: boolean | undefined;
+  /** Shows all lists and texts in full. By default, they are shortened until the output fits in `maxRows`. */
+  readonly isComplete?: boolean | undefined;
+  /** Default: `SCREEN_ROWS`. */
+  readonly maxRows?: number;
   /** Default: the whole deployment. */
   readonly selection?: SelectionOptions;
   /** False if the data comes from a file. */
@@ -47,18 +63,26 @@ interface FormatOptions {
 /** The maximum number of problems that are printed with a fix, and of commands in such a fix. */
 const MAX_LISTED = 3;
 
+/** The limit of the lists next to the stages of `--zone`, which are not meant to fit on a screen. */
+const MAX_DETAILED_ITEMS = 10;
+
 /** Formats the verdict, a table of zones and the suggested next commands. */
 export function formatStatus(
   status: DeploymentStatus,
-  {
-    verbose,
-    listsAllTenants,
-    selection = {},
-    live,
-    muted,
-    advice = 0,
-    otherZonesAtFault = [],
-  }: FormatOptions,
+  options: FormatOptions,
+  palette: TerminalPalette,
+): string {
+  const { verbose, isComplete, maxRows = SCREEN_ROWS } = options;
+  const format = (maxItems: number) => formatWithLimit(status, options, maxItems, palette);
+  if (isComplete === true) return format(Number.POSITIVE_INFINITY);
+  if (verbose) return format(MAX_DETAILED_ITEMS);
+  return formatFitting(ITEM_LIMITS, format, maxRows, palette) ?? format(1);
+}
+
+function formatWithLimit(
+  status: DeploymentStatus,
+  { verbose, selection = {}, live, muted, advice = 0, otherZonesAtFault = [] }: FormatOptions,
+  maxItems: number,
   palette: TerminalPalette,
 ): string {
   const { zones, ic, paths, unreachable } = status;
@@ -66,41 +90,44 @@ export function formatStatus(
   const doctor = formatFollowUp(["doctor"], selection);
   const icLabel = isSelected && ic.state === "healthy" ? "Selected" : "IC databases";
   const parts = [`${palette.wrap(formatHeadline(status, isSelected, palette))}\n`];
-  if (zones.length > 0) parts.push((verbose ? formatDetailTable : formatOverviewTable)(zones, palette));
+  if (zones.length > 0 && !verbose) parts.push(formatOverviewTable(zones, maxItems, palette));
   if (zones.length > 0 && verbose)
-    parts.push(formatComponentTable(zones, palette), formatVersionTable(zones, palette));
+    parts.push(
+      formatDetailTable(zones, palette),
+      formatComponentTable(zones, palette),
+      formatVersionTable(zones, palette),
+    );
   const faults = listTenantFaults(status);
-  if (faults.length > 0) parts.push(formatTenantTable(faults, listsAllTenants, palette));
-  const untested = unreachable.length === 0 ? describeUntested(zones) : null;
-  const atFault = toPrintable(otherZonesAtFault.toSorted(compareNatural).join(", "));
+  if (faults.length > 0) parts.push(formatTenantTable(faults, maxItems, palette));
+  const peers = zones.flatMap(({ zone, mode }) => (mode === "peer" ? zone : []));
+  const probed = unreachable.length === 0 ? zones : [];
+  const atFault = toPrintable(formatNameList(otherZonesAtFault.toSorted(compareNatural)));
+  const icText = toPrintable(Number.isFinite(maxItems) ? shortenText(ic.text) : ic.text);
   const notes = [
-    ...zones.flatMap(({ zone, liveness: { cronJob } }) =>
-      cronJob ? toPrintable(`Zone ${zone} runs sync from cron ${describeCronJob(cronJob)}.`) : [],
-    ),
-    ...zones.flatMap(({ zone, drainedGateways }) =>
-      (drainedGateways ?? []).map(({ name, state }) =>
-        toPrintable(`Gateway ${name} in ${zone} is ${DRAIN_STATE_TEXTS[state]}.`),
-      ),
-    ),
-    ...(unreachable.length === 0 ? [`${icLabel}: ${toPrintable(ic.text)}.`] : []),
+    ...describeCronJobsAndDrains(zones, maxItems),
+    ...(unreachable.length === 0 ? [`${icLabel}: ${icText}.`] : []),
     ...describeIcServers(ic),
     ...(unreachable.length === 0 ? [describePathCounts(paths, selection)] : []),
     ...(atFault === "" ? [] : [`Paths are broken by a problem in ${atFault}; see ${doctor}.`]),
     ...describeAssertionCounts(status.assertions),
-    ...describePeers(zones.flatMap(({ zone, mode }) => (mode === "peer" ? zone : []))),
-    ...(untested === null ? [] : [untested]),
+    ...(verbose
+      ? [...describePeers(peers), describeUntested(probed) ?? []].flat()
+      : summarizeUntested({ peers, zones: probed })),
     ...(advice === 0 ? [] : [`Advice: ${formatCountedNoun(advice, "warning")}; see ${doctor}.`]),
     ...(muted === 0 ? [] : [`${formatCountedNoun(muted, "finding")} muted; see ${doctor}.`]),
   ];
   if (notes.length > 0) parts.push(notes.map((note) => `${palette.wrap(note)}\n`).join(""));
-  const next = suggestCommands(status, live, selection, palette);
+  const next = suggestCommands(status, live, selection, maxItems, palette);
   if (next.length > 0) parts.push(`${next.join("\n")}\n`);
   return parts.join("\n");
 }
 
 function formatHeadline(status: DeploymentStatus, isSelected: boolean, palette: TerminalPalette): string {
   const { state, text } = summarizeStatus(status, isSelected);
-  return palette[state === "failed" || state === "healthy" ? state : "warning"](`${toPrintable(text)}.`);
+  // Paths can be broken or unknown although every zone that is shown is healthy.
+  const isHealthy = state === "healthy" && summarizeFaults(status, isSelected) === "";
+  const style = state === "failed" ? palette.failed : isHealthy ? palette.healthy : palette.warning;
+  return style(`${toPrintable(text)}.`);
 }
 
 function formatState(state: HealthState): string {
@@ -112,30 +139,75 @@ function getStateStyles({ healthy, failed, warning, dim }: TerminalPalette): Map
   return new Map(HEALTH_STATES.map((state) => [formatState(state), styles[state]]));
 }
 
-function formatOverviewTable(zones: readonly ZoneStatus[], palette: TerminalPalette): string {
-  const rows = zones.map(({ zone, state, isAffected, text }) => [
-    zone,
-    isAffected ? "affected" : formatState(state),
-    text,
-  ]);
-  return formatTextTable(["ZONE", "STATE", "DETAILS"], rows, palette, getStateStyles(palette));
+function describeCronJobsAndDrains(zones: readonly ZoneStatus[], maxItems: number): string[] {
+  const jobs = zones.flatMap(({ zone, liveness: { cronJob } }) =>
+    cronJob ? `Zone ${zone} runs sync from cron ${describeCronJob(cronJob)}.` : [],
+  );
+  const drains = zones.flatMap(({ zone, drainedGateways }) =>
+    (drainedGateways ?? []).map(
+      ({ name, state }) => `Gateway ${name} in ${zone} is ${DRAIN_STATE_TEXTS[state]}.`,
+    ),
+  );
+  return [
+    ...shortenLines(jobs, { verbose: false, maxItems, noun: "zones with a cron job" }),
+    ...shortenLines(drains, { verbose: false, maxItems, noun: "drained gateways" }),
+  ].map((line) => toPrintable(line));
 }
 
-const MAX_TENANT_ROWS = 10;
+/** A row of the table of zones or tenants. */
+interface HealthRow extends Health {
+  readonly name: string;
+  readonly isAffected?: true;
+}
+
+const getCause = ({ state, code }: Health) => `${state} ${code}`;
+const hasFault = ({ state }: Health) => state !== "healthy" && state !== "peer";
+const countCauses = (faults: readonly Health[]) => new Set(faults.map(getCause)).size;
+
+/** Formats the rows with the worst states, in their given order. Each cause keeps a row, whatever the limit. */
+function formatHealthTable(
+  title: string,
+  rows: readonly HealthRow[],
+  { maxItems, noun }: Pick<LineLimit, "maxItems" | "noun">,
+  palette: TerminalPalette,
+): string {
+  const affectedFirst = [
+    ...rows.filter(({ isAffected }) => isAffected),
+    ...rows.filter(({ isAffected }) => !isAffected),
+  ];
+  const sorted = HEALTH_STATES.flatMap((wanted) => affectedFirst.filter(({ state }) => state === wanted));
+  const faults = putDistinctFirst(sorted.filter(hasFault), getCause);
+  const worstFirst = [...faults, ...sorted.filter((row) => !hasFault(row))];
+  const limit = { verbose: false, maxItems: Math.max(maxItems, countCauses(faults)), noun };
+  const [kept, rest] = splitAtLimit(worstFirst, limit);
+  const shown = new Set(kept);
+  const cells = rows
+    .filter((row) => shown.has(row))
+    .map(({ name, state, isAffected, text }) => [
+      name,
+      isAffected ? "affected" : formatState(state),
+      Number.isFinite(maxItems) ? shortenText(text) : text,
+    ]);
+  const table = formatTextTable([title, "STATE", "DETAILS"], cells, palette, getStateStyles(palette));
+  return table + rest.map((line) => `${line}\n`).join("");
+}
+
+function formatOverviewTable(
+  zones: readonly ZoneStatus[],
+  maxItems: number,
+  palette: TerminalPalette,
+): string {
+  const rows = zones.map((status) => ({ ...status, name: status.zone }));
+  return formatHealthTable("ZONE", rows, { maxItems, noun: "zones" }, palette);
+}
 
 function formatTenantTable(
   faults: readonly TenantStatus[],
-  verbose: boolean | undefined,
+  maxItems: number,
   palette: TerminalPalette,
 ): string {
-  const head = [
-    faults.every(({ kind }) => kind === "transit-switch") ? "SWITCH" : "NAME",
-    "STATE",
-    "DETAILS",
-  ];
-  const rows = faults.map(({ name, state, text }) => [name, formatState(state), text]);
-  const limits = { verbose, maxItems: MAX_TENANT_ROWS, noun: "with a fault" };
-  return formatShortTable(head, rows, limits, palette, getStateStyles(palette));
+  const title = faults.every(({ kind }) => kind === "transit-switch") ? "SWITCH" : "NAME";
+  return formatHealthTable(title, faults, { maxItems, noun: "with a fault" }, palette);
 }
 
 function formatDetailTable(zones: readonly ZoneStatus[], palette: TerminalPalette): string {
@@ -156,6 +228,7 @@ function suggestCommands(
   status: DeploymentStatus,
   live: boolean,
   selection: SelectionOptions,
+  maxItems: number,
   palette: TerminalPalette,
 ): string[] {
   const { zones, ic, unreachable } = status;
@@ -193,11 +266,20 @@ function suggestCommands(
   const problems = HEALTH_STATES.flatMap((state) =>
     all.filter((one) => one.state === state && one.code !== undefined),
   );
-  const fixes = problems
-    .filter(({ fix = [] }) => fix.length > 0 && fix.length <= MAX_LISTED)
-    .slice(0, MAX_LISTED)
+  const isShort = ({ argv }: Fix) => shellQuote(argv).length <= MAX_TEXT_LENGTH;
+  const fixable = problems.filter(
+    ({ fix = [] }) => fix.length > 0 && fix.length <= MAX_LISTED && fix.every(isShort),
+  );
+  const kept = new Set(
+    putDistinctFirst(fixable, getCause).slice(
+      0,
+      Math.min(MAX_LISTED, Math.max(maxItems, countCauses(fixable))),
+    ),
+  );
+  const fixes = fixable
+    .filter((one) => kept.has(one))
     .flatMap(({ zone, code, fix = [] }) => [
-      heading(`Next, for ${toPrintable(zone)} (${code}):`),
+      heading(`Next, for ${toPrintable(nameZone(zone))} (${code}):`),
       ...fix.flatMap((one) => formatCommand(one, palette)),
     ]);
   if (problems.length > 0)

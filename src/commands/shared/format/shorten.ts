@@ -1,6 +1,7 @@
 // Shortens the lists that grow with the number of tenants, so that the default output fits on a screen.
 
 import { groupByKeys } from "#core/util/group-by";
+import type { TerminalPalette } from "../colours.ts";
 
 /** The limits and the format of a list. */
 interface ShortListSpec<T> {
@@ -78,4 +79,40 @@ export function splitAtLimit<T>(
 export function putDistinctFirst<T>(items: readonly T[], getKind: (item: T) => string): T[] {
   const groups = [...groupByKeys(items, (item) => [getKind(item)]).values()];
   return [...groups.flatMap((group) => group.slice(0, 1)), ...groups.flatMap((group) => group.slice(1))];
+}
+
+/** The number of rows that the output of `status` and `doctor` should not exceed. */
+export const SCREEN_ROWS = 25;
+
+/** The limits for the number of items in each list, in the order in which `formatFitting` should try them. */
+export const ITEM_LIMITS = [20, 15, 10, 7, 5, 3, 2, 1] as const;
+
+/**
+ * Formats a report with the first layout that needs at most `maxRows` rows, including those of lines that the
+ * terminal wraps. Returns undefined if no layout fits.
+ */
+export function formatFitting<Layout>(
+  layouts: readonly Layout[],
+  format: (layout: Layout) => string,
+  maxRows: number,
+  { columns, measure }: TerminalPalette,
+): string | undefined {
+  for (const layout of layouts) {
+    const text = format(layout);
+    const rows = text
+      .trimEnd()
+      .split("\n")
+      .map((line) => Math.max(1, Math.ceil(measure(line) / columns)));
+    if (rows.reduce((sum, count) => sum + count, 0) <= maxRows) return text;
+  }
+  return undefined;
+}
+
+/** The length of the longest text or command that is shown without `-v`: six rows of 80 columns. */
+export const MAX_TEXT_LENGTH = 480;
+
+/** Cuts a text that is longer than `MAX_TEXT_LENGTH` at a word boundary. */
+export function shortenText(text: string): string {
+  if (text.length <= MAX_TEXT_LENGTH) return text;
+  return `${text.slice(0, MAX_TEXT_LENGTH).replace(/ \S*$/, "")} ... (use -v)`;
 }

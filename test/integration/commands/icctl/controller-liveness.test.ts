@@ -17,11 +17,7 @@ test("status, doctor and wait report a killed ovn-ic, and a snapshot records it"
   const check = ["doctor", "--check=IC0215"];
   expect(await runOvnIc(sandbox, ...check)).toMatchObject({
     status: 0,
-    stdout: [
-      "No problems found.\n",
-      "Not tested: OVN's ovn-ic, ovn-northd; run ovn-icctl status --probe.",
-      "The underlay was not tested; run ovn-icctl gateway ping on a gateway.\n",
-    ].join("\n"),
+    stdout: "No problems found.\n\nNot tested: 2 components, the underlay (use -v).\n",
   });
   expect(await runOvnIc(sandbox, "wait", "--all")).toMatchObject({
     status: 0,

@@ -133,7 +133,7 @@ test("doctor reports an unreachable zone first and does not report success", asy
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const { stdout, status } = await doctor(sandbox, "--az=az9,nb=unix:/none/nb,sb=unix:/none/sb");
   expect(status).not.toBe(0);
-  expect(stdout).toMatch(/^Results are incomplete: the checks that ran found /);
+  expect(stdout).toMatch(/^.*\. Results are incomplete: the checks that ran found /);
   expect(stdout).toContain(" in az9: NB: unix:/none/nb: No such file or directory\n");
 });
 

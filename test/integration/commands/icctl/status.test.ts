@@ -16,7 +16,7 @@ test("status of a new sandbox shows no registered zones and the next step", asyn
   const sandbox = await startTestSandbox();
   const { stdout, stderr, status } = await runOvnIc(sandbox, "status");
   expect([stderr, status]).toEqual(["", 2]);
-  expect(stdout).toContain("All 2 zones have failed.\n");
+  expect(stdout).toContain("Both zones have failed.\n");
   expect(stdout).toContain(
     "az1   FAILED  zone az1 is not registered in IC-SB: its controller (ovn-ic) has not run\n",
   );
@@ -76,9 +76,9 @@ test("a fresh deployment gets no note and no next step", async () => {
     "-c",
     script,
   ]);
-  expect(stdout).toMatch(/^All 2 zones are healthy\.$/m);
+  expect(stdout).toMatch(/^Both zones are healthy\.$/m);
   expect(stdout).toMatch(
-    /\nNo problems found\.\n\nPaths between zones: 2 reachable\.\nNot tested: ovn-northd, gateways; .*\nThe underlay was not tested; .*\n$/,
+    /\nNo problems found\.\n\nPaths between zones: 2 reachable\.\nNot tested: 4 components, the underlay \(use -v\)\.\n$/,
   );
   expect(stdout).not.toContain("Next");
   expect(status).toBe(0);
@@ -93,7 +93,7 @@ test.each(["kube-ovn", "incus", "neutron"])("status reports the %s example as he
     "--",
     ...status,
   ]);
-  expect(stdout).toMatch(/^All 2 zones are healthy\.$/m);
+  expect(stdout).toMatch(/^Both zones are healthy\.$/m);
 });
 
 test("status and doctor accept a zone without transit ports", async () => {

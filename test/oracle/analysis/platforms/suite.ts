@@ -192,7 +192,7 @@ export function defineLayoutTests(release: OvnRelease, runsAll: boolean): void {
     describe.each(controllers)(`${platform} with OVN ${release} and the %s controller`, (controller) => {
       test("no command raises an alarm on the healthy layout", async () => {
         const [zone, peer] = await buildLayout(platform, controller);
-        expect.soft(await runWithoutAlarm("status")).toMatch(/^All 2 zones are healthy\.$/m);
+        expect.soft(await runWithoutAlarm("status")).toMatch(/^Both zones are healthy\.$/m);
         await runWithoutAlarm("doctor", "--fail-on=warning");
         await checkPaths(platform, zone, peer);
         await checkPaths(platform, peer, zone);

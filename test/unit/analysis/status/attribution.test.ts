@@ -81,7 +81,7 @@ test.each([
 test("a disabled port remains the tenant's fault while a controller is stopped", () => {
   const { status } = getStatus(disablePort(buildTenants()).stopController("az2"));
   expect(summarizeStatus(status).text).toBe(
-    "az2 has failed; 1 zone is healthy; 1 of 2 transit switches has failed: ts1",
+    "az2 has failed; 1 of 2 transit switches has failed: ts1; 1 zone is healthy",
   );
 });
 
@@ -93,7 +93,7 @@ test("a disabled port fails the zone if there is one routing domain", () => {
 
 test("the topology starts with the failed transit switch", () => {
   expect(getStatus(disablePort(buildTenants())).topology).toMatchObject({
-    verdict: { state: "failed", text: "2 zones are healthy; 1 of 2 transit switches has failed: ts1" },
+    verdict: { state: "failed", text: "1 of 2 transit switches has failed: ts1; both zones are healthy" },
     transits: [{ name: "ts1", fault: { state: "failed" } }, { name: "ts0" }],
   });
 });

@@ -6,6 +6,7 @@ import { applyMutes, DOCTOR_CHECKS, ProblemTracker, runChecks } from "#analysis/
 import { summarizeHealth } from "#analysis/monitoring/health-summary";
 import { countStaticTransitRoutes } from "#analysis/status/stages";
 import { computeStatus, deriveStatus } from "#analysis/status/status";
+import { summarizeStatus } from "#analysis/status/verdict";
 import { formatStatus } from "#commands/icctl/status/format";
 import { selectPalette } from "#commands/shared/colours";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
@@ -42,7 +43,7 @@ function withoutRoutes(): DeploymentFixture {
 test("two connected zones are healthy", async () => {
   expect(await format(new DeploymentFixture())).toBe(
     [
-      "All 2 zones are healthy.",
+      "Both zones are healthy.",
       "",
       "ZONE  STATE    DETAILS",
       "az1   healthy  1 gateway, 1 port, 1 route advertised, 1 learned",
@@ -211,7 +212,7 @@ test("a warning that affects no traffic leaves the zone healthy", () => {
 
 test("the zones are unknown if none of their paths can be evaluated, but a failure outranks that", async () => {
   const fixture = addAcl(createDeploymentWithVms(), "reg0 == 1");
-  expect(await format(fixture)).toMatch(/^All 2 zones could not be fully checked; 2 paths are unknown\.\n/);
+  expect(await format(fixture)).toMatch(/^Both zones could not be fully checked; 2 paths are unknown\.\n/);
   expect(getStates(fixture.stopController("az2").dumps)).toEqual(["unknown", "failed"]);
 });
 
@@ -219,7 +220,7 @@ test("a fault fails the zone that can repair it, and the other zone is affected"
   const fixture = createDeploymentWithVms().set("az1.nb", "Logical_Router_Port", "lr1-ts1", {
     enabled: false,
   });
-  expect(await format(fixture)).toMatch(/^az1 has failed; az2 is affected\.\n/);
+  expect(await format(fixture)).toMatch(/^az1 has failed; 2 paths are broken; az2 is affected\.\n/);
 });
 
 test.each([
@@ -281,4 +282,24 @@ test("an unbound port of a zone that was not read is one finding", () => {
   expect(
     problems.filter(({ severity }) => severity === "error").map(({ code, zone }) => `${code} ${zone}`),
   ).toEqual(["IC0404 az2"]);
+});
+
+test("broken paths open the first line even if their finding is muted", () => {
+  const { dumps } = createDeploymentWithVms().set("az1.nb", "Logical_Router_Port", "lr1-ts1", {
+    enabled: false,
+  });
+  const deployment = new DeploymentState(dumps);
+  const status = deriveStatus(deployment, { ...runChecks(deployment, DOCTOR_CHECKS), problems: [] });
+  expect(summarizeStatus(status).text).toBe("2 paths are broken; both zones are healthy");
+});
+
+test("a zone without a name is called the local zone", async () => {
+  const { dumps } = new DeploymentFixture().set("az1.nb", "NB_Global", "az1", { name: "" });
+  const status = getStatus({
+    ...dumps,
+    zones: dumps.zones.slice(0, 1).map((zone) => ({ ...zone, name: null })),
+  });
+  const text = formatStatus(status, { verbose: false, live: true, muted: 0 }, await selectPalette({}, {}));
+  expect(text).toMatch(/^The local zone has failed/);
+  expect(text).toContain("Next, for the local zone (IC0201):\n  # in the local zone\n");
 });

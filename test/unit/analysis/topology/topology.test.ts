@@ -109,7 +109,7 @@ test("lists unavailable databases and omits the results that depend on them", ()
   expect(transits[0]?.ports[1]).toMatchObject({ active: { name: "gw2", drained: null }, standby: null });
   expect(verdict).toEqual({
     state: "unknown",
-    text: "az2 could not be fully checked; 1 zone is healthy; 1 path is unknown",
+    text: "az2 could not be fully checked; 1 path is unknown; 1 zone is healthy",
   });
   expect(unavailable).toEqual([{ zone: "az2", reason: expect.stringContaining("no server") }]);
   expect(routes.map(({ ruleChain, outcomes }) => [ruleChain === null, outcomes.length])).toEqual([
@@ -173,9 +173,9 @@ describe("the gateways of a port", () => {
 });
 
 test.each([
-  [[], "healthy", "All 2 zones are healthy"],
+  [[], "healthy", "Both zones are healthy"],
   [["az1"], "failed", "az1 has failed; 1 zone is healthy"],
-  [["az1", "az2"], "failed", "All 2 zones have failed"],
+  [["az1", "az2"], "failed", "Both zones have failed"],
 ])("with the controllers of %j stopped, the verdict is %s: %s", (stopped, state, text) => {
   const fixture = new DeploymentFixture();
   for (const zone of stopped) fixture.stopController(zone);

@@ -7,6 +7,7 @@ import { isControllerRestricted } from "#analysis/doctor/shared/rbac";
 import { hasFailedIcDatabase, listZoneRows } from "#analysis/doctor/shared/zone-liveness";
 import { syncOnceFix } from "#analysis/fixes/fixes";
 import { createLagId } from "#core/model/faults";
+import { normalizeRouteName } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
 export const zoneOutOfDate: ZoneCheck = {
@@ -36,17 +37,24 @@ export const zoneOutOfDate: ZoneCheck = {
     // Skip a zone whose gateways are not registered, because check IC0107 already reports an error for such a
     // zone.
     if (listUnregisteredGateways(zone).length > 0) return;
-    const what = `${first.action} ${first.table} ${first.name} (${first.why})`;
     const more = pending.length === 1 ? "" : `, and ${pending.length - 1} more`;
     yield {
       zone: name,
       // One observation does not show for how long a change has been pending.
       severity: "warning",
       pending: pending.map((change) => getChangeKey(name, change)),
-      text: `the controller of zone ${name} has ${formatCountedNoun(pending.length, "pending change")}: ${what}${more}`,
+      text: `the controller of zone ${name} has ${formatCountedNoun(pending.length, "pending change")}: ${describeChange(first)}${more}`,
       rows: listZoneRows(zone),
       faults: [createLagId(name)],
       fix: [syncOnceFix(name)],
     };
   },
 };
+
+/** Describes a change and its reason, without the name of the reconciler. */
+function describeChange({ action, table, name, why = "" }: PlannedRowChange): string {
+  const reason = why.replace(/^[a-z-]+: /, "");
+  // The reason for a copied row names the original, which has the same name.
+  const isNamed = ` ${reason.split(" ").map(normalizeRouteName).join(" ")} `.includes(` ${name} `);
+  return `${action} ${table}${isNamed ? "" : ` ${name}`} (${reason})`;
+}

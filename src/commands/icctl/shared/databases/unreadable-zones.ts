@@ -1,6 +1,8 @@
+import { SCREEN_ROWS, shortenLines } from "#commands/shared/format/shorten";
 import { writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS } from "#commands/shared/output";
 import { toPrintable } from "#core/util/printable";
+import { suggestCommand } from "#core/util/suggested-commands";
 import { IGNORED_ZONE_REASONS } from "#deployment/scope/ignored-zones";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
@@ -21,6 +23,22 @@ export function listUnreadableZoneDatabases({ zones }: ZoneList): string[] {
   );
 }
 
+const MAX_LISTED_DATABASES = 2;
+
+function listUnreadableZoneMessages(dumps: ZoneList): string[] {
+  return shortenLines([...new Set(listUnreadableZoneDatabases(dumps))], {
+    verbose: false,
+    maxItems: MAX_LISTED_DATABASES,
+    noun: "databases",
+    advice: `see ${suggestCommand("status", "-v")}`,
+  });
+}
+
+/** Returns the rows of a screen that remain for the result, if each message of `reportUnreadableZones` takes two. */
+export function countRemainingRows(dumps: ZoneList): number {
+  return SCREEN_ROWS - 2 * listUnreadableZoneMessages(dumps).length;
+}
+
 /**
  * Prints the names of the unreadable zone databases on standard error.
  *
@@ -33,9 +51,9 @@ export function reportUnreadableZones(command: string, dumps: ZoneList, status: 
     const zone = name === null ? "the local zone" : `zone ${toPrintable(name)}`;
     writeEscaped(2, `ovn-icctl ${command}: warning: ignoring ${zone}: ${IGNORED_ZONE_REASONS[ignored]}\n`);
   }
-  const problems = new Set(listUnreadableZoneDatabases(dumps));
+  const problems = listUnreadableZoneMessages(dumps);
   for (const problem of problems) writeEscaped(2, `ovn-icctl ${command}: ${toPrintable(problem)}\n`);
-  return problems.size > 0 && status === EXIT_STATUS.ok ? EXIT_STATUS.unknown : status;
+  return problems.length > 0 && status === EXIT_STATUS.ok ? EXIT_STATUS.unknown : status;
 }
 
 /** Reports each unreadable IC database on standard error. Returns true if any IC database is unreadable. */

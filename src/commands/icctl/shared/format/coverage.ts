@@ -7,6 +7,7 @@ import { PATH_VERDICTS } from "#analysis/reachability/index";
 import type { PathVerdict } from "#analysis/reachability/paths";
 import type { ZoneStatus } from "#analysis/status/status";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
@@ -40,15 +41,51 @@ export function describeUntested(zones: readonly Pick<ZoneStatus, "liveness">[])
     ...(all.some(({ northd }) => isPassive(northd)) ? ["ovn-northd"] : []),
   ];
   const canProbe = names.length > 0 || gateways.some(isPassive);
-  if (gateways.some((gateway) => isPassive(gateway) || gateway.state === "unknown")) names.push("gateways");
-  const isSilentPeer = ({ activeController, controller, northd }: ZoneStatus["liveness"]) =>
-    activeController !== "cron" &&
-    northd.state === "unknown" &&
-    controller.state === "unknown" &&
-    controller.isUntestable;
+  if (gateways.some(isUntestedGateway)) names.push("gateways");
   if (all.some(isSilentPeer)) names.push("the controllers of peers that did not respond");
   if (names.length === 0) return null;
   return `Not tested: ${names.join(", ")}; ${canProbe ? `run ${suggestCommand("status", "--probe")}` : `see ${suggestCommand("status", "-v")}`}.`;
+}
+
+/** The parts of a deployment for which a verdict has no evidence. */
+interface UntestedParts {
+  readonly peers: readonly string[];
+  /** The zones whose untested components are counted. */
+  readonly zones: readonly Pick<ZoneStatus, "liveness">[];
+  /** Further phrases, such as "the underlay". */
+  readonly others?: readonly string[];
+}
+
+/**
+ * Returns the line that replaces `describePeers` and `describeUntested` without `-v`, if any part was not tested.
+ *
+ * @example summarizeUntested({ peers: ["az3"], zones }); // ["Not tested: peer az3, 5 components (use -v)."]
+ */
+export function summarizeUntested({ peers, zones, others = [] }: UntestedParts): string[] {
+  const components = zones.flatMap(({ liveness }) => [
+    ...[liveness.controller, liveness.northd].filter(isPassive),
+    ...liveness.gateways.filter((gateway) => isUntestedGateway(gateway.liveness)),
+    ...(isSilentPeer(liveness) ? [liveness.controller] : []),
+  ]);
+  const parts = [
+    ...(peers.length > 1 ? [`${peers.length} peers`] : summarizeNames("peer", peers)),
+    ...(components.length > 0 ? [formatCountedNoun(components.length, "component")] : []),
+    ...others,
+  ];
+  return parts.length === 0 ? [] : [toPrintable(`Not tested: ${parts.join(", ")} (use -v).`)];
+}
+
+function isUntestedGateway(gateway: ComponentLiveness): boolean {
+  return isPassive(gateway) || gateway.state === "unknown";
+}
+
+function isSilentPeer({ activeController, controller, northd }: ZoneStatus["liveness"]): boolean {
+  return (
+    activeController !== "cron" &&
+    northd.state === "unknown" &&
+    controller.state === "unknown" &&
+    controller.isUntestable === true
+  );
 }
 
 /** Returns a sentence with the number of assertions in each state, if there are any. */

@@ -2,6 +2,7 @@ import type { TerminalPalette } from "#commands/shared/colours";
 import { PLAIN_PALETTE } from "#commands/shared/colours";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
+import { nameZone } from "#deployment/state/deployment-state";
 
 /**
  * Formats a command so that it can be pasted into a shell. A trailing comment states where to run the
@@ -27,7 +28,7 @@ export function formatTransaction(fix: Omit<Fix, "condition">): string {
 export function listFixLocations({ zone, host }: Fix): string[] {
   return [
     ...(host === undefined ? [] : [`on ${quoteInComment(host)}`]),
-    ...(zone === null ? [] : [`in ${quoteInComment(zone)}`]),
+    ...(zone === null ? [] : [`in ${quoteInComment(nameZone(zone))}`]),
   ];
 }
 

@@ -9,7 +9,7 @@ test("sandbox --example=tenants creates three healthy tenants", async () => {
   const script = "ovn-icctl status && ovn-icctl doctor";
   const sandbox = [...OVN_ICCTL_COMMAND, "sandbox", "--example=tenants"];
   const { stdout, status } = await runProgram([...sandbox, "--", "sh", "-c", script]);
-  expect(stdout).toMatch(/^All 2 zones are healthy\.$/m);
+  expect(stdout).toMatch(/^Both zones are healthy\.$/m);
   expect(stdout).toContain("\nNo problems found.\n\nPaths between zones: 6 reachable.\n");
   expect(status).toBe(0);
 });

@@ -1,7 +1,12 @@
 import { expect, test } from "vitest";
+import { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
 import type { DoctorProblem } from "#analysis/doctor/index";
+import { computeStatus, deriveStatus } from "#analysis/status/status";
 import { formatDiagnosis } from "#commands/icctl/doctor/format";
 import { PLAIN_PALETTE, selectPalette } from "#commands/shared/colours";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
+import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
 
 const PROBLEM: DoctorProblem = {
   id: "1",
@@ -15,22 +20,28 @@ const PROBLEM: DoctorProblem = {
   fix: [],
 };
 
+const HEALTHY = computeStatus(new DeploymentState(new DeploymentFixture().dumps));
+
 const format = (problems: DoctorProblem[], palette = PLAIN_PALETTE) =>
   formatDiagnosis(
     { problems, checks: ["IC0403"], skipped: [], peers: [], paths: null },
-    [],
+    { status: HEALTHY },
     palette,
-    false,
-    null,
   );
 
-const NOTE = "The underlay was not tested; run ovn-icctl gateway ping on a gateway.\n";
+function diagnose({ dumps }: DeploymentFixture, verbose = false): string {
+  const deployment = new DeploymentState(dumps);
+  const report = diagnoseDeployment(deployment);
+  return formatDiagnosis(report, { status: deriveStatus(deployment, report), verbose }, PLAIN_PALETTE);
+}
+
+const NOTE = "Not tested: the underlay (use -v).\n";
 
 test("a healthy deployment gets the verdict and the note about the underlay", () => {
   expect(format([])).toBe(`No problems found.\n\n${NOTE}`);
 });
 
-test("a report without problems states which paths and components were not verified", () => {
+test("a report without problems starts with the unknown paths, and has one line about the untested parts", () => {
   const paths = {
     broken: 0,
     "partly-broken": 0,
@@ -40,13 +51,27 @@ test("a report without problems states which paths and components were not verif
     peer: 0,
     reachable: 4,
   };
-  const report = { problems: [], checks: [], skipped: [], peers: [], paths };
-  expect(formatDiagnosis(report, [], PLAIN_PALETTE, false, "Not tested: ovn-northd.")).toBe(`\
-No problems found.
+  const report = { problems: [], checks: [], skipped: [], peers: ["az3", "az4"], paths };
+  expect(formatDiagnosis(report, { status: { ...HEALTHY, paths } }, PLAIN_PALETTE)).toBe(`\
+2 paths are unknown. No problems found.
 
 Paths between zones: 2 unknown, 1 not connected, 4 reachable; see ovn-icctl reachability.
-Not tested: ovn-northd.
-${NOTE}`);
+Not tested: 2 peers, the underlay (use -v).
+`);
+});
+
+test("-v names the components that the short line counts", () => {
+  const northd = { state: "working", evidence: "passive", text: "holds its lock" } as const;
+  const fixture = new DeploymentFixture().setLiveness("az1", { northd });
+  expect(diagnose(fixture)).toMatch(/\nNot tested: 1 component, the underlay \(use -v\)\.\n$/);
+  expect(diagnose(fixture, true)).toMatch(
+    /\nNot tested: ovn-northd; .* --probe\.\nThe underlay was not tested; /,
+  );
+});
+
+test("a failed zone opens the first line, before the number of findings", () => {
+  const fixture = createDeploymentWithVms().set("az2.sb", "Port_Binding", "cr-lr2-ts1", { chassis: null });
+  expect(diagnose(fixture)).toMatch(/^az2 has failed; 2 paths are broken; az1 is affected\. 1 error\b/);
 });
 
 test("notes get no next step", () => {
@@ -88,4 +113,13 @@ test("the errors and warnings of one check get separate headings", () => {
     "error IC0403",
     "warning IC0403",
   ]);
+});
+
+test("a pending learned route is stated once", () => {
+  const fixture = new DeploymentFixture()
+    .drop("az2.nb", "Logical_Router_Static_Route")
+    .set("az2.nb", "Logical_Router", "lr2", { static_routes: [] });
+  expect(diagnose(fixture)).toContain(
+    "1 pending change: insert Logical_Router_Static_Route (IC-SB Route 10.0.1.0/24 via 169.254.100.1 from az1 on ts1)\n",
+  );
 });
