@@ -1,7 +1,7 @@
 export { isAwaitingKubeOvn } from "./checks/routes/route-overridden.ts";
 export { confirmProblems } from "./confirm-problems.ts";
-export type { Degradation, DoctorCheck } from "./framework/check.ts";
-export { CHECK_GROUPS, getCheckGroup } from "./framework/check.ts";
+export type { Degradation, DoctorCheck, StatusStage } from "./framework/check.ts";
+export { CHECK_GROUPS } from "./framework/check.ts";
 export type { DoctorProblem } from "./framework/problem.ts";
 export { getProblemState } from "./framework/severity.ts";
 export { ZoneDryRuns } from "./framework/zone-dry-run.ts";
@@ -10,4 +10,4 @@ export type { Mute, MuteState } from "./mutes.ts";
 export { applyMutes, omitExpiredMutes } from "./mutes.ts";
 export { ProblemTracker } from "./problem-tracker.ts";
 export type { DoctorReport, SkippedChecks } from "./run-checks.ts";
-export { DOCTOR_CHECKS, runChecks } from "./run-checks.ts";
+export { DOCTOR_CHECKS, getCheck, runChecks } from "./run-checks.ts";

@@ -181,7 +181,7 @@ export function inspectDeployment(
         if (inconsistency !== undefined) skip(check, zone.name, inconsistency, true);
         else if (shared.has(zone.name)) skip(check, zone.name, DUPLICATE_NAME_REASON, true);
         else if (isLoaded(zone)) {
-          const reason = check.skipReason?.(zone) ?? null;
+          const reason = check.skipReasonIn?.(zone) ?? null;
           if (reason !== null) skip(check, zone.name, reason, false);
           else
             collect(

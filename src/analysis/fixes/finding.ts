@@ -3,10 +3,19 @@ import type { RowRef } from "#core/model/index";
 import type { Fix, Problem } from "#core/util/problem";
 
 /**
+ * The kind of thing that a finding is about.
+ * - `interconnection`: databases, controllers, gateways, tunnels, keys and transit ports, whose correct state is known.
+ * - `tenant`: routes, filters, policies, NAT rules, load balancers and VMs, whose intent is not known.
+ */
+export type FindingSubject = "interconnection" | "tenant";
+
+/**
  * A problem as a check reports it. The check supplies the code and the default severity, and its help page takes the
  * place of hints.
  */
 export interface Finding extends Omit<Problem, "code" | "hints"> {
+  /** Overrides the subject of the check. */
+  readonly subject?: FindingSubject;
   /** Rows involved, starting with the cause. */
   readonly rows: readonly RowRef[];
   readonly fix: readonly Fix[];

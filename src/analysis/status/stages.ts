@@ -8,47 +8,12 @@ import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { findView, isLoaded, isPeer, listPeerZones } from "#deployment/state/deployment-state";
 import { usesIpsec } from "#deployment/tunnels";
-import { DOCTOR_CHECKS, getCheckGroup } from "../doctor/index.ts";
+import type { StatusStage } from "../doctor/index.ts";
 
 export const STATUS_STAGES = ["databases", "controller", "gateways", "ports", "routes"] as const;
 
-/** A part of a zone for which health is reported separately. */
-export type StatusStage = "databases" | "controller" | "gateways" | "ports" | "routes";
-
 /** Whether a zone is meant to carry traffic between zones. A drained or unattached zone can be healthy. */
 export type ZoneMode = "active" | "drained" | "unattached" | "peer";
-
-const STAGE_BY_GROUP: Readonly<Record<ReturnType<typeof getCheckGroup>, StatusStage>> = {
-  servers: "databases",
-  zones: "controller",
-  stale: "controller",
-  gateways: "gateways",
-  switches: "ports",
-  ports: "ports",
-  keys: "ports",
-  filters: "routes",
-  routes: "routes",
-};
-
-/** The checks whose stage differs from the stage of their group. */
-const STAGE_BY_CHECK: Readonly<Record<string, StatusStage>> = {
-  "northd-behind": "databases",
-  "nb-sb-mismatch": "databases",
-  "foreign-ic-database": "databases",
-  "transit-switch-missing": "databases",
-  "zone-label-mismatch": "databases",
-  "drain-reverted": "routes",
-  "gateway-drain-incomplete": "gateways",
-};
-
-const STAGE_BY_CODE = new Map<string, StatusStage>(
-  DOCTOR_CHECKS.map(({ code, name }) => [code, STAGE_BY_CHECK[name] ?? STAGE_BY_GROUP[getCheckGroup(code)]]),
-);
-
-/** Returns the stage under which a check's findings are shown. */
-export function getStageOfCheck(code: string): StatusStage | undefined {
-  return STAGE_BY_CODE.get(code);
-}
 
 /** Returns a zone's mode. The mode is `active` if the zone's databases cannot be read. */
 export function getZoneMode(deployment: DeploymentState, zone: ZoneState): ZoneMode {

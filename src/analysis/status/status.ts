@@ -19,14 +19,14 @@ import type { UnreachableDatabase } from "#deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { getDatabaseLiveness, isLoaded } from "#deployment/state/deployment-state";
-import type { Degradation, DoctorReport } from "../doctor/index.ts";
-import { DOCTOR_CHECKS, getProblemState, runChecks } from "../doctor/index.ts";
+import type { Degradation, DoctorReport, StatusStage } from "../doctor/index.ts";
+import { DOCTOR_CHECKS, getCheck, getProblemState, runChecks } from "../doctor/index.ts";
 import type { AssertionCounts } from "../reachability/assertions.ts";
 import type { PathCounts } from "../reachability/summary.ts";
 import type { AttributedProblem } from "./attribution.ts";
 import { attributeProblems, hasTenants } from "./attribution.ts";
-import type { StatusStage, ZoneMode } from "./stages.ts";
-import { describeStage, getStageOfCheck, getZoneMode, STATUS_STAGES } from "./stages.ts";
+import type { ZoneMode } from "./stages.ts";
+import { describeStage, getZoneMode, STATUS_STAGES } from "./stages.ts";
 import type { ZoneVersions } from "./versions.ts";
 import { detectVersions } from "./versions.ts";
 
@@ -218,7 +218,7 @@ function deriveZoneStatus(
   const mode = getZoneMode(deployment, zone);
   const normal = mode === "peer" ? "peer" : "healthy";
   const steps = STATUS_STAGES.map((stage): StageResult => {
-    const isInStage = (code: string | undefined) => code !== undefined && getStageOfCheck(code) === stage;
+    const isInStage = (code: string | undefined) => code !== undefined && getCheck(code).stage === stage;
     const results: Health[] = [
       ...findings.filter(({ code }) => isInStage(code)),
       ...gaps.filter(({ checks }) => checks.some(isInStage)).map(({ reason }) => unknown(reason)),

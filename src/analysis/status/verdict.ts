@@ -39,6 +39,7 @@ const REASONS: Readonly<Record<Degradation, string>> = {
   "redundancy-lost": "redundancy lost",
   "failure-foreseeable": "failure foreseeable",
   "no-routes": "routes missing",
+  "paths-broken": "paths broken",
   "paths-waiting": "paths wait for a change",
   "sync-overdue": "sync from cron overdue",
 };

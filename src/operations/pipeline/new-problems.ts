@@ -1,54 +1,13 @@
 /** Runs doctor's checks on the states before and after a change, and compares the results. */
 
 import type { DoctorProblem, ZoneDryRuns } from "#analysis/doctor/index";
-import { DOCTOR_CHECKS, getCheckGroup, isAwaitingKubeOvn, runChecks } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, getCheck, isAwaitingKubeOvn, runChecks } from "#analysis/doctor/index";
 import type { Problem } from "#core/util/problem";
 import { SEVERITIES } from "#core/util/severity";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
-/**
- * The checks that are not used to validate a change. Most of them report a daemon's progress or compare
- * tunnel keys, and neither is simulated. The others are excluded for these reasons:
- * - `nexthop-unreachable`: if two zones have static routes to each other, this check would prevent attaching
- * the first zone. Instead, `findDependencyErrors` reports the static routes that a change breaks.
- * - `zone-label-mismatch`: `az rename` reports this problem itself and includes the config file line.
- * - `route-option-off`: the pipeline compares the paths before and after the change instead.
- * - `release-incompatible`: simulated rows do not show the releases. See `findReleaseConflicts`.
- * - The checks of assertions need all paths. See `predictAssertionEffects`.
- */
-const SKIPPED_CHECKS = new Set([
-  "required-path-missing",
-  "forbidden-path-open",
-  "assertion-invalid",
-  "release-incompatible",
-  "route-option-off",
-  "controller-not-responding",
-  "controller-not-running",
-  "cron-job-overdue",
-  "gateway-not-responding",
-  "zone-out-of-date",
-  "port-binding-outdated",
-  "northd-behind",
-  "tunnel-key-mismatch",
-  "nexthop-unreachable",
-  "zone-label-mismatch",
-]);
-
-/**
- * The warnings that report invalid values. An invalid value that is already in the database may be harmless,
- * but a command must not write a new invalid value.
- */
-const INVALID_INPUT_CHECKS = new Set([
-  "aggregate-invalid",
-  "filter-entry-invalid",
-  "option-invalid",
-  "option-unsupported",
-  "gateway-chassis-unusable",
-]);
-
 const CHECKS = DOCTOR_CHECKS.filter(
-  ({ code, name, severity }) =>
-    severity !== "info" && getCheckGroup(code) !== "servers" && !SKIPPED_CHECKS.has(name),
+  ({ group, severity, validation }) => severity !== "info" && group !== "servers" && validation !== "skip",
 );
 
 /**
@@ -71,13 +30,13 @@ export function findProblems(deployment: DeploymentState, dryRuns?: ZoneDryRuns)
   return problems
     .filter((problem) => problem.severity !== "info" && !isAwaitingKubeOvn(problem))
     .map((problem) => {
-      const { id, code, name, zone, text, rows } = problem;
+      const { id, code, zone, text, rows } = problem;
       const rowKey = [
         code,
         deployment.getConfigIndex(zone ?? ""),
         ...rows.map(({ uuid }) => uuid).sort(),
       ].join(" ");
-      const otherKeys = INVALID_INPUT_CHECKS.has(name) ? [] : rows.length === 0 ? [id] : [id, rowKey];
+      const otherKeys = isInvalidInput(problem) ? [] : rows.length === 0 ? [id] : [id, rowKey];
       return { ...problem, keys: [`${code} ${text}`, ...otherKeys] };
     });
 }
@@ -101,8 +60,12 @@ export function subtractProblems(
 }
 
 /** Checks whether a new problem is a reason to refuse a change. */
-export function isBlocking({ severity, name }: DoctorProblem): boolean {
-  return severity === "error" || INVALID_INPUT_CHECKS.has(name);
+export function isBlocking(problem: DoctorProblem): boolean {
+  return problem.severity === "error" || isInvalidInput(problem);
+}
+
+function isInvalidInput({ code }: DoctorProblem): boolean {
+  return getCheck(code).validation === "invalid-input";
 }
 
 /** Omits the rows and the fix of a problem, because they can refer to rows that exist only in the simulation. */

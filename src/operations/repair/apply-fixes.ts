@@ -1,7 +1,7 @@
 // Applies the automatic fixes of the doctor checks through the change pipeline.
 
 import type { DoctorCheck, DoctorProblem, Mute } from "#analysis/doctor/index";
-import { applyMutes, DOCTOR_CHECKS, getCheckGroup, runChecks } from "#analysis/doctor/index";
+import { applyMutes, DOCTOR_CHECKS, getCheck, runChecks } from "#analysis/doctor/index";
 import { listFixEdits } from "#analysis/fixes/automatic-fixes";
 import { omitOtherTenants } from "#analysis/status/attribution";
 import type { DatabaseEdit } from "#core/model/database-edit";
@@ -50,7 +50,7 @@ export async function applyFixes(
 ): Promise<RepairResult> {
   // The server checks need database schemas and probe results, which a session does not read. None of them has
   // an automatic fix, and neither has a broken path.
-  const rowChecks = checks.filter((check) => getCheckGroup(check.code) !== "servers");
+  const rowChecks = checks.filter((check) => check.group !== "servers");
   let skipped: readonly DoctorProblem[] = [];
   const buildRequest = async (): Promise<ChangeRequest> => {
     const deployment = domains === null ? session.deployment() : selectDomains(session.deployment(), domains);
@@ -60,7 +60,9 @@ export async function applyFixes(
       mutes,
       new Date(),
     );
-    const fixable = diagnosis.problems.filter(({ fix }) => listFixEdits(fix).length > 0);
+    const fixable = diagnosis.problems.filter(
+      ({ code, fix }) => getCheck(code).fixable && listFixEdits(fix).length > 0,
+    );
     const refusals = await findRefusals(session, fixable, options);
     const accepted = fixable.filter((problem) => !refusals.has(problem));
     skipped = [...refusals.keys()];

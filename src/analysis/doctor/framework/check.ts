@@ -1,4 +1,4 @@
-import type { Finding } from "#analysis/fixes/finding";
+import type { Finding, FindingSubject } from "#analysis/fixes/finding";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 import type { ZoneDryRun } from "./zone-dry-run.ts";
@@ -18,35 +18,60 @@ export const CHECK_GROUPS = [
   "servers",
 ] as const;
 
-/** The subject of a doctor check, which is derived from its code. */
+/** The group of a doctor check, which is derived from its code. */
 export type CheckGroup = (typeof CHECK_GROUPS)[number];
 
 /** The code of a doctor check, such as `IC0408`. */
 export type CheckCode = `IC0${number}`;
 
-export function getCheckGroup(code: CheckCode): CheckGroup {
+function getCheckGroup(code: CheckCode): CheckGroup {
   const group = CHECK_GROUPS[Number(code.slice(2, 4)) - 1];
   if (group === undefined) throw new RangeError(`check code ${code} does not belong to a group`);
   return group;
 }
 
+/** A part of a zone for which health is reported separately. */
+export type StatusStage = "databases" | "controller" | "gateways" | "ports" | "routes";
+
+const STAGE_BY_GROUP: Readonly<Record<CheckGroup, StatusStage>> = {
+  servers: "databases",
+  zones: "controller",
+  stale: "controller",
+  gateways: "gateways",
+  switches: "ports",
+  ports: "ports",
+  keys: "ports",
+  filters: "routes",
+  routes: "routes",
+};
+
 /** The reason why a warning makes a zone or a tenant `degraded`. */
 export type Degradation =
-  "redundancy-lost" | "failure-foreseeable" | "no-routes" | "paths-waiting" | "sync-overdue";
+  "redundancy-lost" | "failure-foreseeable" | "no-routes" | "paths-broken" | "paths-waiting" | "sync-overdue";
 
 /** The description of a check. A check's code and name are public, so never change or reuse them. */
 export interface CheckMetadata {
   readonly code: CheckCode;
   readonly name: string;
-  /**
-   * The highest severity that the check reports; a finding can set a lower one. Unintended loss of traffic is
-   * always an error.
-   */
+  /** Decides which evidence an error needs. A finding can set another subject. */
+  readonly subject: FindingSubject;
+  /** The highest severity that the check reports; a finding can set a lower one. See `assessProblem`. */
   readonly severity: Severity;
   /** Why the check's warnings degrade the state. Without a reason they are advice, and leave it healthy. */
   readonly degrades?: Degradation;
   /** One-line description of the problem. */
   readonly title: string;
+  /** The stage under which `status` shows the findings. By default, it follows from the group. */
+  readonly stage?: StatusStage;
+  /**
+   * How write commands use the check. By default, they refuse a change that adds an error.
+   * - `skip`: the check does not run, usually because it reports a daemon's progress, which is not simulated.
+   * - `invalid-input`: a new warning is refused too. An invalid value that is already in the database may be
+   *   harmless, but a command must not write a new one.
+   */
+  readonly validation?: "skip" | "invalid-input";
+  /** Whether `doctor --fix` may apply the check's fixes. */
+  readonly fixable?: true;
   /**
    * The code of a check that reports a possible symptom of this problem. If there are several such checks,
    * use the lowest code. The report uses this field to list a cause before its symptom.
@@ -57,11 +82,6 @@ export interface CheckMetadata {
    * it, and raises a finding to an error if it remains. Only a `ZoneCheck` may set this field.
    */
   readonly awaits?: "controller" | "northd";
-  /**
-   * Whether a finding is an error only because it predicts lost traffic between zones. It is lowered to a warning if
-   * the paths of its router or zone were evaluated, and none is broken, blocked or unknown.
-   */
-  readonly predictsLoss?: true;
   /** Whether the failure of a gateway causes a finding for each router port that is assigned to it. */
   readonly dependsOnGateway?: true;
   /** Whether the check counts the rows of all routing domains. It is skipped if only some domains are selected. */
@@ -88,14 +108,26 @@ export interface DeploymentCheck extends CheckMetadata {
 /** A check that runs once for each loaded zone. */
 export interface ZoneCheck extends CheckMetadata {
   /** Returns a reason to skip the check in a zone, or null if the check should run. */
-  readonly skipReason?: (zone: LoadedZone) => string | null;
+  readonly skipReasonIn?: (zone: LoadedZone) => string | null;
   /** Returns the findings that the IC databases show for a zone whose own databases were not read. */
   readonly findInUnread?: (zone: ZoneState, deployment: DeploymentState) => Iterable<Finding>;
   readonly findIn: (zone: LoadedZone, planned: ZoneDryRun, deployment: DeploymentState) => Iterable<Finding>;
 }
 
-export type DoctorCheck = DeploymentCheck | ZoneCheck;
+/** The properties that `defineCheck` derives. */
+interface DerivedProperties {
+  readonly group: CheckGroup;
+  readonly stage: StatusStage;
+}
 
-export function isDeploymentCheck(check: DoctorCheck): check is DeploymentCheck {
+export type DoctorCheck = (DeploymentCheck | ZoneCheck) & DerivedProperties;
+
+/** Declares a check with all of its properties. Export the result from `registry.ts` to run it. */
+export function defineCheck(check: DeploymentCheck | ZoneCheck): DoctorCheck {
+  const group = getCheckGroup(check.code);
+  return { group, stage: STAGE_BY_GROUP[group], ...check };
+}
+
+export function isDeploymentCheck(check: DoctorCheck): check is DeploymentCheck & DerivedProperties {
   return "find" in check;
 }

@@ -15,9 +15,9 @@ import type { RoutingDomain } from "#deployment/routing-domains";
 import { listRowDomains } from "#deployment/row-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DoctorCheck } from "./check.ts";
-import { toFinding } from "./fault-check.ts";
 import type { Detection, DoctorProblem } from "./problem.ts";
 import { toProblem } from "./problem.ts";
+import { toFinding } from "./report-port-faults.ts";
 
 interface PathAssessment {
   /** The given detections with their paths, followed by the faults that no check has reported. */

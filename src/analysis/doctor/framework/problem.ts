@@ -1,10 +1,9 @@
-import type { Finding } from "#analysis/fixes/finding";
+import type { Finding, FindingSubject } from "#analysis/fixes/finding";
 import type { FaultId } from "#core/model/faults";
 import type { RowRef } from "#core/model/index";
 import type { Fix, Problem } from "#core/util/problem";
 import type { Severity } from "#core/util/severity";
 import type { CheckCode, CheckGroup, Degradation, DoctorCheck } from "./check.ts";
-import { getCheckGroup } from "./check.ts";
 
 /** A problem with the check that reported it, and with the rows involved. */
 export interface DoctorProblem extends Problem {
@@ -13,6 +12,7 @@ export interface DoctorProblem extends Problem {
   readonly code: CheckCode;
   readonly name: string;
   readonly group: CheckGroup;
+  readonly subject: FindingSubject;
   readonly severity: Severity;
   /** Why a warning degrades its zone or tenant. Absent for errors and for advice. */
   readonly degrades?: Degradation;
@@ -46,8 +46,11 @@ export interface Detection {
 }
 
 /** Adds the identity and the default severity of a check to one of its findings. */
-export function toProblem({ code, name, severity }: DoctorCheck, found: Finding): DoctorProblem {
+export function toProblem(
+  { code, name, group, subject, severity }: DoctorCheck,
+  found: Finding,
+): DoctorProblem {
   const { key, verboseOnly: _verboseOnly, pending: _pending, faults: _faults, ...finding } = found;
   const id = `${code} ${key ?? [finding.zone ?? "", ...finding.rows.map(({ uuid }) => uuid)].join(" ")}`;
-  return { id, code, name, group: getCheckGroup(code), severity, ...finding };
+  return { id, code, name, group, subject, severity, ...finding };
 }

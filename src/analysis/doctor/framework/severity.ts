@@ -17,7 +17,7 @@ export function assessProblem(
   const severity =
     !isOverdue && findAwaitedCronJob(deployment, check, detection) !== undefined
       ? "warning"
-      : decideSeverity(deployment, check, detection, isOverdue);
+      : decideSeverity(deployment, detection, isOverdue);
   const degrades = detection.problem.paths === undefined ? check.degrades : "paths-waiting";
   return severity === "warning" && degrades !== undefined ? { severity, degrades } : { severity };
 }
@@ -48,13 +48,12 @@ export function findAwaitedCronJob(
  */
 function decideSeverity(
   deployment: DeploymentState,
-  check: DoctorCheck,
   { problem, pending }: Detection,
   isOverdue: boolean,
 ): Severity {
   const { severity, paths } = problem;
   if (pending.length > 0) return isOverdue ? "error" : severity;
   if (paths !== undefined) return "error";
-  const isPrediction = severity === "error" && check.predictsLoss === true;
+  const isPrediction = severity === "error" && problem.subject === "tenant";
   return isPrediction && isLossRefuted(deployment, problem) ? "warning" : severity;
 }

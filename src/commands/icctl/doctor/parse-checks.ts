@@ -2,7 +2,7 @@
 // a group name.
 
 import type { DoctorCheck } from "#analysis/doctor/index";
-import { CHECK_GROUPS, DOCTOR_CHECKS, getCheckGroup } from "#analysis/doctor/index";
+import { CHECK_GROUPS, DOCTOR_CHECKS } from "#analysis/doctor/index";
 import { CommandError } from "#commands/shared/index";
 
 /**
@@ -14,8 +14,7 @@ import { CommandError } from "#commands/shared/index";
 export function parseChecks(text: string, before: readonly DoctorCheck[] = []): readonly DoctorCheck[] {
   const named = text.split(",").flatMap((word) => {
     const found = DOCTOR_CHECKS.filter(
-      (check) =>
-        check.code === word.toUpperCase() || check.name === word || getCheckGroup(check.code) === word,
+      (check) => check.code === word.toUpperCase() || check.name === word || check.group === word,
     );
     if (found.length > 0) return found;
     throw new CommandError(

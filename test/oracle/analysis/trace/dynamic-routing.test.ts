@@ -1,6 +1,6 @@
 /** Tests the analyses on routers that use BGP, with a real ovn-northd. The test writes the SB Learned_Route rows. */
 import { beforeAll, beforeEach, expect, test } from "vitest";
-import { DOCTOR_CHECKS, getCheckGroup, runChecks } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { explainRoute } from "#analysis/explain/index";
 import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#analysis/trace/index";
 import { formatRouteExplanation } from "#commands/icctl/route/format";
@@ -13,7 +13,7 @@ import { ATTACHED_TOPOLOGY, dynamicRouteCommands } from "#test/harness/lab/topol
 import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
 
 const PREFIX = "203.0.113.0/24";
-const ROUTE_CHECKS = DOCTOR_CHECKS.filter(({ code }) => getCheckGroup(code) === "routes");
+const ROUTE_CHECKS = DOCTOR_CHECKS.filter(({ group }) => group === "routes");
 
 let lab: Lab;
 

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { DOCTOR_CHECKS, getCheckGroup } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS } from "#analysis/doctor/index";
 
 const DIRECTORY = "src/analysis/doctor/checks";
 
@@ -8,13 +8,13 @@ test("the checks directory holds GROUP/NAME.ts and GROUP/NAME.md of each registe
   const files = readdirSync(DIRECTORY, { encoding: "utf8", recursive: true }).filter((path) =>
     path.includes("/"),
   );
-  const stems = DOCTOR_CHECKS.map(({ code, name }) => `${getCheckGroup(code)}/${name}`);
+  const stems = DOCTOR_CHECKS.map(({ group, name }) => `${group}/${name}`);
   expect(files.sort()).toEqual(stems.flatMap((stem) => [`${stem}.md`, `${stem}.ts`]).sort());
 });
 
 test("each help page has the code and name of its check as its title", () => {
-  for (const { code, name } of DOCTOR_CHECKS) {
-    const [title] = readFileSync(`${DIRECTORY}/${getCheckGroup(code)}/${name}.md`, "utf8").split("\n");
+  for (const { code, group, name } of DOCTOR_CHECKS) {
+    const [title] = readFileSync(`${DIRECTORY}/${group}/${name}.md`, "utf8").split("\n");
     expect(title).toBe(`# ${code} ${name}`);
   }
 });

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { usesStaticRouting } from "#analysis/doctor/shared/static-routing";
 import { isRejectionEnforced, suggestRouteFix } from "#analysis/explain/index";
 import type { Finding } from "#analysis/fixes/finding";
@@ -30,9 +30,10 @@ import { getDomainRows } from "#deployment/domain-rows";
 import { listRowDomains } from "#deployment/row-domains";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 
-export const allRoutesFiltered: ZoneCheck = {
+export const allRoutesFiltered = defineCheck({
   code: "IC0508",
   name: "all-routes-filtered",
+  subject: "tenant",
   severity: "warning",
   degrades: "no-routes",
   title: "a filter blocks all routes to a router or from a zone",
@@ -41,7 +42,7 @@ export const allRoutesFiltered: ZoneCheck = {
     for (const router of zone.view.nb.Logical_Router) yield* findFilteredOffers(zone, router);
     yield* findFilteredAdvertisements(zone, unadvertised, deployment);
   },
-};
+});
 
 /** The reasons for which `ic-route-usable-only` withdraws a route that the filters may accept. */
 const UNUSABLE_REASONS: ReadonlySet<ReasonCode> = new Set([

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import {
   ALLOW_LIST_OPTIONS,
   createFilterFinding,
@@ -14,9 +14,10 @@ import { getDomainRows, listRouterDomains } from "#deployment/domain-rows";
 const DEFAULT_PREFIXES = { 4: "0.0.0.0/0", 6: "::/0" } as const;
 
 /** A route passes if it matches the allow list of either the port or its router. */
-export const filterBlocksFamily: ZoneCheck = {
+export const filterBlocksFamily = defineCheck({
   code: "IC0503",
   name: "filter-blocks-family",
+  subject: "tenant",
   severity: "warning",
   degrades: "no-routes",
   title: "an allow list blocks all IPv4 or all IPv6 routes",
@@ -54,7 +55,7 @@ export const filterBlocksFamily: ZoneCheck = {
       }
     }
   },
-};
+});
 
 function firstPrefixPerFamily(texts: Iterable<string>): { 4?: string; 6?: string } {
   const first: { 4?: string; 6?: string } = {};

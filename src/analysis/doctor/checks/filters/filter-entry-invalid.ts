@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import {
   ALLOW_LIST_OPTIONS,
   createFilterFinding,
@@ -9,11 +9,13 @@ import {
   ZONE_DENY_LIST_OPTIONS,
 } from "#analysis/doctor/shared/prefix-filters";
 
-export const filterEntryInvalid: ZoneCheck = {
+export const filterEntryInvalid = defineCheck({
   code: "IC0501",
   name: "filter-entry-invalid",
+  subject: "tenant",
   severity: "error",
   title: "a prefix list has an invalid entry",
+  validation: "invalid-input",
   *findIn({ name, view }) {
     for (const filter of listFilters(
       view,
@@ -34,4 +36,4 @@ export const filterEntryInvalid: ZoneCheck = {
       };
     }
   },
-};
+});

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import {
   ALLOW_LIST_OPTIONS,
   createFilterFinding,
@@ -13,16 +13,17 @@ import { networkKey } from "#core/model/index";
 import { clearHostBits, formatPrefix, parsePrefix } from "#core/net/prefix";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
-export const filterEntryTooBroad: ZoneCheck = {
+export const filterEntryTooBroad = defineCheck({
   code: "IC0507",
   name: "filter-entry-too-broad",
+  subject: "tenant",
   severity: "warning",
   title: "a prefix list entry matches more than intended",
   *findIn(zone) {
     yield* findShortPrefixEntries(zone);
     yield* findDenyAllEntries(zone);
   },
-};
+});
 
 /**
  * Finds deny list entries with prefix length 0. `0.0.0.0/0` matches every IPv4 route, not only the default

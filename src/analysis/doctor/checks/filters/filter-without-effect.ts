@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import {
   createFilterFinding,
   DENY_LIST_OPTIONS,
@@ -15,9 +15,10 @@ import { ADVERTISE_OPTION, BLACKLIST_OPTION, DENYLIST_OPTION, LEARN_OPTION } fro
  * Reports filters that have no effect. The check runs only if both route advertising and route learning are
  * enabled, because otherwise some deny lists are never evaluated.
  */
-export const filterWithoutEffect: ZoneCheck = {
+export const filterWithoutEffect = defineCheck({
   code: "IC0504",
   name: "filter-without-effect",
+  subject: "tenant",
   severity: "info",
   title: "a deny list matches no routes",
   needsAllDomains: true,
@@ -43,4 +44,4 @@ export const filterWithoutEffect: ZoneCheck = {
       ]);
     }
   },
-};
+});

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import type { Finding } from "#analysis/fixes/finding";
 import { removeOptionFix, setOptionFix } from "#analysis/fixes/fixes";
 import type { Diagnostic, RowRef } from "#core/model/index";
@@ -38,11 +38,13 @@ const BOOLEAN_OPTIONS = [
 /** Values that are clearly intended to disable an option. */
 const FALSE_PATTERN = /^(false|no|off|0|)$/i;
 
-export const optionInvalid: ZoneCheck = {
+export const optionInvalid = defineCheck({
   code: "IC0506",
   name: "option-invalid",
+  subject: "interconnection",
   severity: "warning",
   title: "an option is unknown, is set in the wrong table, or has an invalid value",
+  validation: "invalid-input",
   *findIn(zone, { diagnostics }) {
     for (const diagnostic of diagnostics)
       if (diagnostic.reason === "invalid-option") yield describeRejectedValue(zone, diagnostic);
@@ -60,7 +62,7 @@ export const optionInvalid: ZoneCheck = {
           yield { zone: zone.name, rows: [subject], key: `${subject.uuid} ${option}`, ...found };
       }
   },
-};
+});
 
 type OptionFinding = Pick<Finding, "text" | "fix">;
 

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { isOptionSet } from "#analysis/doctor/shared/prefix-filters";
 import type { Finding } from "#analysis/fixes/finding";
 import { removeOptionFix, setOptionFix } from "#analysis/fixes/fixes";
@@ -12,13 +12,14 @@ import {
 import { acceptsTag, getTagRules } from "#core/sync/reconcilers/index";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
-export const optionSuperseded: ZoneCheck = {
+export const optionSuperseded = defineCheck({
   code: "IC0505",
   name: "option-superseded",
+  subject: "interconnection",
   severity: "warning",
   title: "a deprecated option is ignored because its replacement is also set",
   findIn: (zone) => [...findIgnoredBlacklist(zone), ...findIgnoredTags(zone)],
-};
+});
 
 function* findIgnoredBlacklist({ name, view }: LoadedZone): Generator<Finding> {
   if (!isOptionSet(view, DENYLIST_OPTION) || !isOptionSet(view, BLACKLIST_OPTION)) return;

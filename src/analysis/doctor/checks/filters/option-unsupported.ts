@@ -1,4 +1,4 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { listIgnoredOptions } from "#analysis/explain/index";
 import { removeOptionFix, setOptionFix } from "#analysis/fixes/fixes";
 import type { OptionRef } from "#core/model/index";
@@ -13,11 +13,13 @@ import {
 } from "#deployment/controller-release";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
-export const optionUnsupported: DeploymentCheck = {
+export const optionUnsupported = defineCheck({
   code: "IC0511",
   name: "option-unsupported",
+  subject: "interconnection",
   severity: "warning",
   title: "a zone's controller ignores an option that is set",
+  validation: "invalid-input",
   requires: ["icNb", "icSb"],
   *find(deployment, rawDeployment) {
     for (const zone of rawDeployment.loadedZones.values()) {
@@ -40,7 +42,7 @@ export const optionUnsupported: DeploymentCheck = {
       }
     }
   },
-};
+});
 
 function suggestFixes(zone: LoadedZone, ignored: OptionRef): Fix[] {
   const remove = removeOptionFix(zone, ignored, ignored.option);

@@ -1,15 +1,19 @@
-import { defineDiagnosticCheck } from "#analysis/doctor/framework/diagnostic-check";
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
 import { chassisSettingFix, getChassisHost, sbctlFix } from "#analysis/fixes/fixes";
 
-export const duplicateGatewayName = defineDiagnosticCheck({
+export const duplicateGatewayName = defineCheck({
   code: "IC0104",
   name: "duplicate-gateway-name",
+  subject: "interconnection",
   severity: "error",
   title: "gateways in two zones have the same name",
-  reasons: ["gateway-name-taken"],
-  getKey: ({ subject }) => subject.name,
-  fix: ({ subject: { name } }, zone) => [
-    chassisSettingFix(zone.name, getChassisHost(zone, name), "system-id=NAME", { placeholders: ["NAME"] }),
-    sbctlFix(zone.name, "--if-exists", "chassis-del", name),
-  ],
+  findIn: reportDiagnostics({
+    reasons: ["gateway-name-taken"],
+    getKey: ({ subject }) => subject.name,
+    fix: ({ subject: { name } }, zone) => [
+      chassisSettingFix(zone.name, getChassisHost(zone, name), "system-id=NAME", { placeholders: ["NAME"] }),
+      sbctlFix(zone.name, "--if-exists", "chassis-del", name),
+    ],
+  }),
 });

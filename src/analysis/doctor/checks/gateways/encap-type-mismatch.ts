@@ -1,4 +1,4 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { chassisSettingFix } from "#analysis/fixes/fixes";
 import { createFaultId } from "#core/model/faults";
 import { icGatewayRef } from "#core/model/index";
@@ -8,9 +8,10 @@ import { listEncapTypes, selectEncapType } from "#deployment/tunnels";
  * Reports zones whose encapsulation types do not match. Two zones are compared only if they share a transit
  * switch.
  */
-export const encapTypeMismatch: DeploymentCheck = {
+export const encapTypeMismatch = defineCheck({
   code: "IC0105",
   name: "encap-type-mismatch",
+  subject: "interconnection",
   severity: "error",
   title: "gateways in two zones have no encapsulation type in common",
   requires: ["icSb"],
@@ -50,4 +51,4 @@ export const encapTypeMismatch: DeploymentCheck = {
       }
     }
   },
-};
+});

@@ -1,30 +1,34 @@
-import { defineDiagnosticCheck } from "#analysis/doctor/framework/diagnostic-check";
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
 import { insertZoneName } from "#analysis/doctor/shared/gateways";
 import { removeOptionFix } from "#analysis/fixes/fixes";
 
-export const gatewayFiltered = defineDiagnosticCheck({
+export const gatewayFiltered = defineCheck({
   code: "IC0106",
   name: "gateway-filtered",
+  subject: "interconnection",
   severity: "warning",
   title: "a zone's gateway filter or limit rejects a remote gateway",
-  reasons: ["encap-filter", "too-many-gateways", "chassis-reserved"],
-  formatMessage: insertZoneName,
-  // The configuration explicitly rejects the gateway, so this is not an error even if a port loses
-  // connectivity.
-  getSeverity: ({ subject }, { view }) => {
-    const isUsed = [...view.icSb.Port_Binding].some(
-      ({ gateway, logical_port: port }) =>
-        gateway === subject.name && view.nbIndexes.switchPortByName.has(port),
-    );
-    return isUsed && !view.sbIndexes.chassisByName.has(subject.name) ? "warning" : "info";
-  },
-  fix: ({ decidedBy }, zone) =>
-    decidedBy?.option === undefined
-      ? []
-      : [
-          {
-            ...removeOptionFix(zone, decidedBy, decidedBy.option),
-            condition: "the zone should accept all gateways that this option rejects",
-          },
-        ],
+  findIn: reportDiagnostics({
+    reasons: ["encap-filter", "too-many-gateways", "chassis-reserved"],
+    formatMessage: insertZoneName,
+    // The configuration explicitly rejects the gateway, so this is not an error even if a port loses
+    // connectivity.
+    getSeverity: ({ subject }, { view }) => {
+      const isUsed = [...view.icSb.Port_Binding].some(
+        ({ gateway, logical_port: port }) =>
+          gateway === subject.name && view.nbIndexes.switchPortByName.has(port),
+      );
+      return isUsed && !view.sbIndexes.chassisByName.has(subject.name) ? "warning" : "info";
+    },
+    fix: ({ decidedBy }, zone) =>
+      decidedBy?.option === undefined
+        ? []
+        : [
+            {
+              ...removeOptionFix(zone, decidedBy, decidedBy.option),
+              condition: "the zone should accept all gateways that this option rejects",
+            },
+          ],
+  }),
 });

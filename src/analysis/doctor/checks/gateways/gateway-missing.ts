@@ -1,12 +1,13 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { chassisSettingFix } from "#analysis/fixes/fixes";
 import { listGatewayChassis } from "#core/model/chassis";
 import { isLocalChassis } from "#core/model/index";
 import { findView } from "#deployment/state/deployment-state";
 
-export const gatewayMissing: DeploymentCheck = {
+export const gatewayMissing = defineCheck({
   code: "IC0101",
   name: "gateway-missing",
+  subject: "interconnection",
   severity: "error",
   title: "a zone has no interconnection gateway",
   requires: ["icSb"],
@@ -38,4 +39,4 @@ export const gatewayMissing: DeploymentCheck = {
       };
     }
   },
-};
+});

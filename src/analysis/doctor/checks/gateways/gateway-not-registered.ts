@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { listUnregisteredGateways } from "#analysis/doctor/shared/gateways";
 import { restartControllerFix, syncOnceFix } from "#analysis/fixes/fixes";
 import { findRedirectChassis } from "#core/model/chassis";
@@ -10,9 +10,10 @@ import { findConnectedRouterPort } from "#deployment/resolved-ports";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
 /** A controller that registers ports but no gateways is probably connected to another zone's SB. */
-export const gatewayNotRegistered: ZoneCheck = {
+export const gatewayNotRegistered = defineCheck({
   code: "IC0107",
   name: "gateway-not-registered",
+  subject: "interconnection",
   severity: "error",
   awaits: "controller",
   title: "a zone's gateways are not registered in IC-SB",
@@ -42,7 +43,7 @@ export const gatewayNotRegistered: ZoneCheck = {
             ],
     };
   },
-};
+});
 
 /** Finds a port that is bound to a chassis in the zone's SB but has no address or gateway in IC-SB. */
 function findPortRegisteredWithoutSb({ row, view }: LoadedZone): PortBinding | undefined {

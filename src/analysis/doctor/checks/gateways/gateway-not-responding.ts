@@ -1,13 +1,15 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { findActiveGateway } from "#core/model/gateways";
 import { listInterconnectionPorts } from "#deployment/resolved-ports";
 
-export const gatewayNotResponding: ZoneCheck = {
+export const gatewayNotResponding = defineCheck({
   code: "IC0108",
   name: "gateway-not-responding",
+  subject: "interconnection",
   severity: "error",
   degrades: "redundancy-lost",
   title: "ovn-controller on a gateway is not responding",
+  validation: "skip",
   *findIn({ name: zone, view, liveness: { gateways } }) {
     for (const { name, liveness } of gateways) {
       const chassis = view.sbIndexes.chassisByName.get(name);
@@ -35,4 +37,4 @@ export const gatewayNotResponding: ZoneCheck = {
       };
     }
   },
-};
+});

@@ -1,13 +1,17 @@
-import { defineDiagnosticCheck } from "#analysis/doctor/framework/diagnostic-check";
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
 import { changeEncapIpFix, insertZoneName } from "#analysis/doctor/shared/gateways";
 
-export const gatewayWithoutTunnel = defineDiagnosticCheck({
+export const gatewayWithoutTunnel = defineCheck({
   code: "IC0102",
   name: "gateway-without-tunnel",
+  subject: "interconnection",
   severity: "error",
   title: "a gateway has no usable tunnel encapsulation",
-  reasons: ["no-encap", "encap-type-unknown", "encap-ip-invalid"],
-  formatMessage: insertZoneName,
-  getKey: ({ reason, subject }) => `${reason} ${subject.name}`,
-  fix: ({ subject }, zone, deployment) => [changeEncapIpFix(deployment, zone, subject)],
+  findIn: reportDiagnostics({
+    reasons: ["no-encap", "encap-type-unknown", "encap-ip-invalid"],
+    formatMessage: insertZoneName,
+    getKey: ({ reason, subject }) => `${reason} ${subject.name}`,
+    fix: ({ subject }, zone, deployment) => [changeEncapIpFix(deployment, zone, subject)],
+  }),
 });

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { nbctlFix } from "#analysis/fixes/fixes";
 import { nbGlobalRef } from "#core/model/index";
 import { formatNameList } from "#core/util/summarize-names";
@@ -8,9 +8,10 @@ import { isLoaded } from "#deployment/state/deployment-state";
 import { usesIpsec } from "#deployment/tunnels";
 
 /** Reports each pair of zones separately, so that a change that connects another such pair has a new finding. */
-export const ipsecMismatch: ZoneCheck = {
+export const ipsecMismatch = defineCheck({
   code: "IC0109",
   name: "ipsec-mismatch",
+  subject: "interconnection",
   severity: "error",
   title: "only one of two connected zones uses IPsec",
   *findIn(zone, _planned, deployment) {
@@ -37,4 +38,4 @@ export const ipsecMismatch: ZoneCheck = {
         fix: [],
       };
   },
-};
+});

@@ -1,12 +1,13 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { getMaxDatapathKeys } from "#analysis/doctor/shared/tunnel-keys";
 import { nbGlobalRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
-export const datapathKeysExhausted: ZoneCheck = {
+export const datapathKeysExhausted = defineCheck({
   code: "IC0802",
   leadsTo: "IC0209",
   name: "datapath-keys-exhausted",
+  subject: "interconnection",
   severity: "error",
   degrades: "failure-foreseeable",
   title: "a zone is running out of datapath tunnel keys",
@@ -28,4 +29,4 @@ export const datapathKeysExhausted: ZoneCheck = {
       fix: [],
     };
   },
-};
+});

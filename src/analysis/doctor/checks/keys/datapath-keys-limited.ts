@@ -3,18 +3,20 @@ import {
   findUnneededVxlanKeys,
   REPORTED_KEY_USAGE,
 } from "#analysis/compatibility/compatibility-table";
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { getMaxDatapathKeys } from "#analysis/doctor/shared/tunnel-keys";
 import { recomputeNorthdFix } from "#analysis/fixes/fixes";
 import { VXLAN_MODE_KEY } from "#core/schema/keys/index";
 
 const VXLAN_DATAPATH_KEY_LIMIT = 4096;
 
-export const datapathKeysLimited: ZoneCheck = {
+export const datapathKeysLimited = defineCheck({
   code: "IC0801",
   name: "datapath-keys-limited",
+  subject: "interconnection",
   severity: "warning",
   title: "ovn-northd limits datapath tunnel keys although VXLAN is not in use",
+  fixable: true,
   needsAllDomains: true,
   *findIn({ name, view }) {
     const { rows, fix } = findUnneededVxlanKeys(name, view);
@@ -43,4 +45,4 @@ export const datapathKeysLimited: ZoneCheck = {
       fix: used < keys ? fix : [...fix, recomputeNorthdFix(name)],
     };
   },
-};
+});

@@ -1,4 +1,4 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { getSbDatapathKeys } from "#analysis/doctor/shared/tunnel-keys";
 import { icSbctlFix } from "#analysis/fixes/fixes";
 import type { RowRef, ZoneView } from "#core/model/index";
@@ -11,9 +11,10 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 
 /** Newer IC-SB schemas do not require unique tunnel keys, and OVN's controller does not repair a duplicate. */
-export const duplicateTunnelKey: DeploymentCheck = {
+export const duplicateTunnelKey = defineCheck({
   code: "IC0809",
   name: "duplicate-tunnel-key",
+  subject: "interconnection",
   severity: "error",
   title: "two transit switches or routers have the same tunnel key in IC-SB",
   requires: ["icNb", "icSb"],
@@ -58,7 +59,7 @@ export const duplicateTunnelKey: DeploymentCheck = {
         };
     }
   },
-};
+});
 
 /** Deletes a datapath. The controller that holds the IC-SB lock recreates it with a free key. */
 function releaseKeyFix(datapath: string): Fix {

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { removeKeyFix } from "#analysis/fixes/automatic-fixes";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { routerPortRef, routerRef, switchPortRef, switchRef } from "#core/model/index";
@@ -15,12 +15,14 @@ interface KeyRequest {
  * Reports requested tunnel keys that are out of range. ovn-northd writes such a key to the SB without
  * validating it, and the SB server then rejects the whole transaction.
  */
-export const keyOutOfRange: ZoneCheck = {
+export const keyOutOfRange = defineCheck({
   code: "IC0806",
   leadsTo: "IC0209",
   name: "key-out-of-range",
+  subject: "interconnection",
   severity: "error",
   title: "a requested tunnel key is out of range and blocks ovn-northd",
+  fixable: true,
   *findIn({ name: zone, view }) {
     for (const { subject, key, max } of listKeyRequests(view)) {
       if (key === undefined || !(Number(key) > max)) continue;
@@ -33,7 +35,7 @@ export const keyOutOfRange: ZoneCheck = {
       };
     }
   },
-};
+});
 
 function* listKeyRequests({ nb, schemas }: ZoneView): Generator<KeyRequest> {
   const getMaxKey = (table: string) => Number(schemas.columnOf("sb", table, "tunnel_key")?.key.max);

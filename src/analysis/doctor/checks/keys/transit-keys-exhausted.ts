@@ -1,12 +1,16 @@
-import { defineDiagnosticCheck } from "#analysis/doctor/framework/diagnostic-check";
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
 
-export const transitKeysExhausted = defineDiagnosticCheck({
+export const transitKeysExhausted = defineCheck({
   code: "IC0803",
   name: "transit-keys-exhausted",
+  subject: "interconnection",
   severity: "error",
   title: "no tunnel key is available for a transit switch, transit router or port",
   needsAllDomains: true,
-  reasons: ["no-free-tunnel-key"],
-  getKey: ({ subject }) => subject.name,
-  fix: () => [],
+  findIn: reportDiagnostics({
+    reasons: ["no-free-tunnel-key"],
+    getKey: ({ subject }) => subject.name,
+    fix: () => [],
+  }),
 });

@@ -1,9 +1,10 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { getDatapathKeyUsage } from "#core/sync/plan/index";
 
-export const transitKeysLow: DeploymentCheck = {
+export const transitKeysLow = defineCheck({
   code: "IC0807",
   name: "transit-keys-low",
+  subject: "interconnection",
   severity: "warning",
   degrades: "failure-foreseeable",
   title: "tunnel keys for transit switches and routers are running low",
@@ -20,4 +21,4 @@ export const transitKeysLow: DeploymentCheck = {
       fix: [],
     };
   },
-};
+});

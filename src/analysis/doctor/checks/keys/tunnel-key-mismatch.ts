@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { getSbDatapathKeys } from "#analysis/doctor/shared/tunnel-keys";
 import type { Finding } from "#analysis/fixes/finding";
 import { nbctlFix, recomputeNorthdFix, syncOnceFix } from "#analysis/fixes/fixes";
@@ -15,14 +15,16 @@ import { listKeyOwners } from "#core/sync/plan/index";
 import type { Fix } from "#core/util/problem";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
-export const tunnelKeyMismatch: ZoneCheck = {
+export const tunnelKeyMismatch = defineCheck({
   code: "IC0804",
   name: "tunnel-key-mismatch",
+  subject: "interconnection",
   severity: "error",
   awaits: "northd",
   title: "a transit switch or its port has different tunnel keys in a zone and in IC-SB",
+  validation: "skip",
   findIn: (zone) => [...findSwitchMismatches(zone), ...findPortMismatches(zone)],
-};
+});
 
 function* findSwitchMismatches({ name: zone, view }: LoadedZone): Generator<Finding> {
   const keys = getSbDatapathKeys(view);

@@ -1,4 +1,4 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { chassisSettingFix, icNbctlFix, syncOnceFix } from "#analysis/fixes/fixes";
 import { createFaultId } from "#core/model/faults";
 import type { ZoneView } from "#core/model/index";
@@ -11,9 +11,10 @@ import {
   selectEncapType,
 } from "#deployment/tunnels";
 
-export const vxlanKeyTooLarge: DeploymentCheck = {
+export const vxlanKeyTooLarge = defineCheck({
   code: "IC0808",
   name: "vxlan-key-too-large",
+  subject: "interconnection",
   severity: "error",
   title: "the tunnel key of a transit switch or router does not fit into a VXLAN header",
   requires: ["icNb", "icSb"],
@@ -44,7 +45,7 @@ export const vxlanKeyTooLarge: DeploymentCheck = {
       };
     }
   },
-};
+});
 
 /**
  * Finds two active gateways that have only VXLAN encapsulation in common. The gateways must be on the same

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { deleteExtraSwitchPortFix, listExtraSwitchPorts } from "#analysis/doctor/shared/extra-switch-ports";
 import { nbctlFix } from "#analysis/fixes/fixes";
 import {
@@ -12,9 +12,10 @@ import {
  * If a router has several ports on one transit switch, OVN's ovn-ic learns a copy of each route for every
  * port.
  */
-export const duplicateRouterPort: ZoneCheck = {
+export const duplicateRouterPort = defineCheck({
   code: "IC0411",
   name: "duplicate-router-port",
+  subject: "interconnection",
   severity: "warning",
   title: "a router has multiple ports on the same transit switch",
   *findIn({ name: zone, view }) {
@@ -50,4 +51,4 @@ export const duplicateRouterPort: ZoneCheck = {
       }
     }
   },
-};
+});

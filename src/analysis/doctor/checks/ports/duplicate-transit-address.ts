@@ -1,4 +1,4 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { deleteExtraSwitchPortFix, listExtraSwitchPorts } from "#analysis/doctor/shared/extra-switch-ports";
 import {
   buildAddressFix,
@@ -23,9 +23,10 @@ interface AddressConflict {
   readonly addresses: string[];
 }
 
-export const duplicateTransitAddress: DeploymentCheck = {
+export const duplicateTransitAddress = defineCheck({
   code: "IC0408",
   name: "duplicate-transit-address",
+  subject: "interconnection",
   severity: "error",
   title: "two ports on a transit switch have the same address",
   requires: ["icSb"],
@@ -65,7 +66,7 @@ export const duplicateTransitAddress: DeploymentCheck = {
       };
     }
   },
-};
+});
 
 /** Returns the name of the extra switch port if two ports are connected to the same router port. */
 function findExtraSwitchPort(

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { addCondition } from "#analysis/fixes/fixes";
 import { removeGatewayFix } from "#analysis/fixes/gateway-fixes";
 import { describeUnusableChassis } from "#core/model/chassis";
@@ -8,13 +8,15 @@ import { isLocalChassis, routerPortRef } from "#core/model/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import { listInterconnectionPorts } from "#deployment/resolved-ports";
 
-export const gatewayChassisUnusable: ZoneCheck = {
+export const gatewayChassisUnusable = defineCheck({
   code: "IC0415",
   name: "gateway-chassis-unusable",
+  subject: "interconnection",
   severity: "error",
   dependsOnGateway: true,
   degrades: "redundancy-lost",
   title: "a transit port lists a gateway chassis that cannot carry traffic between zones",
+  validation: "invalid-input",
   leadsTo: "IC0404",
   *findIn(zone) {
     const { view } = zone;
@@ -38,7 +40,7 @@ export const gatewayChassisUnusable: ZoneCheck = {
         }
       }
   },
-};
+});
 
 /**
  * Returns the reason why a chassis cannot serve a transit port. Returns null if the chassis is usable or if

@@ -1,14 +1,16 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { nbGlobalRef } from "#core/model/index";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { listGatewayDrains } from "#deployment/gateway-drains";
 
-export const gatewayDrainIncomplete: ZoneCheck = {
+export const gatewayDrainIncomplete = defineCheck({
   code: "IC0418",
   name: "gateway-drain-incomplete",
+  subject: "interconnection",
   severity: "warning",
   degrades: "failure-foreseeable",
   title: "a drained gateway is still active, or has the highest priority again",
+  stage: "gateways",
   *findIn({ name: zone, view }, _planned, deployment) {
     for (const { name, state, ports } of listGatewayDrains(deployment, view)) {
       // Check IC0416 reports an outdated binding in IC-SB or in another zone.
@@ -32,4 +34,4 @@ export const gatewayDrainIncomplete: ZoneCheck = {
       };
     }
   },
-};
+});

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { useRouterAddressesFix } from "#analysis/fixes/automatic-fixes";
 import { nbctlFix } from "#analysis/fixes/fixes";
 import { createFaultId } from "#core/model/faults";
@@ -10,11 +10,13 @@ import { findConnectedRouterPort } from "#deployment/resolved-ports";
  * Reports switch ports whose address differs from the address of the connected router port. A mismatch
  * matters because other routers in the zone send packets to the switch port's MAC address.
  */
-export const portAddressMismatch: ZoneCheck = {
+export const portAddressMismatch = defineCheck({
   code: "IC0409",
   name: "port-address-mismatch",
+  subject: "interconnection",
   severity: "error",
   title: "a switch port's address does not match its router port",
+  fixable: true,
   *findIn({ name, view }) {
     for (const port of view.nbIndexes.switchPortByType.find("router")) {
       const routerPort = findConnectedRouterPort(view, port.name);
@@ -45,4 +47,4 @@ export const portAddressMismatch: ZoneCheck = {
       };
     }
   },
-};
+});

@@ -1,9 +1,12 @@
-import { defineFaultCheck } from "#analysis/doctor/framework/fault-check";
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { reportPortFaults } from "#analysis/doctor/framework/report-port-faults";
 
-export const portBindingMissing = defineFaultCheck({
+export const portBindingMissing = defineCheck({
   code: "IC0402",
   name: "port-binding-missing",
+  subject: "interconnection",
   severity: "error",
   awaits: "northd",
   title: "a transit switch port has no SB port binding",
+  findIn: reportPortFaults("IC0402"),
 });

@@ -1,8 +1,11 @@
-import { defineFaultCheck } from "#analysis/doctor/framework/fault-check";
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { reportPortFaults } from "#analysis/doctor/framework/report-port-faults";
 
-export const portDisabled = defineFaultCheck({
+export const portDisabled = defineCheck({
   code: "IC0412",
   name: "port-disabled",
+  subject: "interconnection",
   severity: "error",
   title: "a port or router that connects zones is disabled",
+  findIn: reportPortFaults("IC0412"),
 });

@@ -1,22 +1,17 @@
-import { defineFaultCheck, toFinding } from "#analysis/doctor/framework/fault-check";
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { reportPortFaults, toFinding } from "#analysis/doctor/framework/report-port-faults";
 import { findPreferredGateway, resolvePortGateways } from "#core/model/gateways";
 import { icPortRef } from "#core/model/index";
 import { listZoneTransitPorts } from "#deployment/resolved-ports";
 
-export const portNotBound = defineFaultCheck({
+export const portNotBound = defineCheck({
   code: "IC0404",
   name: "port-not-bound",
+  subject: "interconnection",
   severity: "error",
   awaits: "northd",
   dependsOnGateway: true,
   title: "a router port is not claimed by any gateway chassis",
-  // Waiting helps only if a working gateway is about to claim the port.
-  refine: ({ row }, { view, liveness }) => {
-    const port = view.nb.Logical_Router_Port.get(row.uuid);
-    const preferred = port && findPreferredGateway(resolvePortGateways(view, port));
-    const gateway = liveness.gateways.find(({ name }) => name === preferred?.chassis);
-    return gateway?.liveness.state === "working" ? {} : { pending: [] };
-  },
   findInUnread: (zone, deployment) =>
     listZoneTransitPorts(deployment, zone).flatMap(({ name, kind, transit, binding }) => {
       if (kind !== "router" || binding?.gateway !== "") return [];
@@ -28,4 +23,13 @@ export const portNotBound = defineFaultCheck({
         text,
       });
     }),
+  findIn: reportPortFaults(
+    "IC0404", // Waiting helps only if a working gateway is about to claim the port.
+    ({ row }, { view, liveness }) => {
+      const port = view.nb.Logical_Router_Port.get(row.uuid);
+      const preferred = port && findPreferredGateway(resolvePortGateways(view, port));
+      const gateway = liveness.gateways.find(({ name }) => name === preferred?.chassis);
+      return gateway?.liveness.state === "working" ? {} : { pending: [] };
+    },
+  ),
 });

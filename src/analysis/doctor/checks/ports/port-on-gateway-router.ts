@@ -1,16 +1,18 @@
-import { defineFaultCheck } from "#analysis/doctor/framework/fault-check";
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { reportPortFaults } from "#analysis/doctor/framework/report-port-faults";
 import { translatesAddresses } from "#analysis/fixes/gateway-fixes";
 
-export const portOnGatewayRouter = defineFaultCheck({
+export const portOnGatewayRouter = defineCheck({
   code: "IC0406",
   name: "port-on-gateway-router",
+  subject: "interconnection",
   severity: "error",
   title: "a gateway router is attached to a transit switch",
-  refine: ({ row, text }, { view }) => {
+  findIn: reportPortFaults("IC0406", ({ row, text }, { view }) => {
     const router = view.nbIndexes.routerByPort.get(row.uuid);
     if (router === undefined || !translatesAddresses(router)) return {};
     return {
       text: `${text}; the router's NAT rules or load balancers depend on that option, so attach a separate distributed router instead`,
     };
-  },
+  }),
 });

@@ -1,9 +1,12 @@
-import { defineFaultCheck } from "#analysis/doctor/framework/fault-check";
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { reportPortFaults } from "#analysis/doctor/framework/report-port-faults";
 
-export const portOnNonIcGateway = defineFaultCheck({
+export const portOnNonIcGateway = defineCheck({
   code: "IC0405",
   name: "port-on-non-ic-gateway",
+  subject: "interconnection",
   severity: "error",
   dependsOnGateway: true,
   title: "a port's gateway chassis is not an interconnection gateway",
+  findIn: reportPortFaults("IC0405"),
 });

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { addCondition, nbctlFix, uniqueNameOrUuid } from "#analysis/fixes/fixes";
 import { replaceGatewaysFixes } from "#analysis/fixes/gateway-fixes";
 import { findRedirectChassis, getPinnedChassis } from "#core/model/chassis";
@@ -8,9 +8,10 @@ import { ROUTER_CHASSIS_OPTION } from "#core/schema/keys/index";
 import { listInterconnectionPorts } from "#deployment/resolved-ports";
 
 /** Other zones' gateways appear as chassis in this zone's SB, so a CMS can select them by mistake. */
-export const portOnRemoteChassis: ZoneCheck = {
+export const portOnRemoteChassis = defineCheck({
   code: "IC0417",
   name: "port-on-remote-chassis",
+  subject: "interconnection",
   severity: "error",
   degrades: "redundancy-lost",
   title: "a local router or router port is scheduled on a chassis of another zone",
@@ -51,4 +52,4 @@ export const portOnRemoteChassis: ZoneCheck = {
       }
     }
   },
-};
+});

@@ -1,4 +1,5 @@
-import { defineDiagnosticCheck } from "#analysis/doctor/framework/diagnostic-check";
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
 import {
   buildAddressFix,
   buildNetworkCommands,
@@ -15,17 +16,20 @@ import type { Fix } from "#core/util/problem";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 
-export const portOutsideNetwork = defineDiagnosticCheck({
+export const portOutsideNetwork = defineCheck({
   code: "IC0410",
   name: "port-outside-network",
+  subject: "interconnection",
   severity: "error",
   title: "a router port is not in the same subnet as the other zones' ports",
-  reasons: ["nexthop-not-on-network"],
-  // Report one finding per port instead of one per route, because a single port can affect thousands of
-  // routes.
-  getKey: ({ decidedBy }) => decidedBy?.uuid ?? "",
-  fix: suggestAddress,
-  reassign: reassignToAdvertiser,
+  findIn: reportDiagnostics({
+    reasons: ["nexthop-not-on-network"],
+    // Report one finding per port instead of one per route, because a single port can affect thousands of
+    // routes.
+    getKey: ({ decidedBy }) => decidedBy?.uuid ?? "",
+    fix: suggestAddress,
+    reassign: reassignToAdvertiser,
+  }),
 });
 
 /** A port outside the common subnet also makes every other zone reject the routes of its router. */

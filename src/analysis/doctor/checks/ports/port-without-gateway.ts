@@ -1,8 +1,12 @@
-import { defineFaultCheck } from "#analysis/doctor/framework/fault-check";
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { reportPortFaults } from "#analysis/doctor/framework/report-port-faults";
 
-export const portWithoutGateway = defineFaultCheck({
+export const portWithoutGateway = defineCheck({
   code: "IC0403",
   name: "port-without-gateway",
+  subject: "interconnection",
   severity: "error",
   title: "a router port on a transit switch has no gateway chassis",
+  fixable: true,
+  findIn: reportPortFaults("IC0403"),
 });

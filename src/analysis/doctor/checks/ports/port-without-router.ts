@@ -1,8 +1,11 @@
-import { defineFaultCheck } from "#analysis/doctor/framework/fault-check";
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { reportPortFaults } from "#analysis/doctor/framework/report-port-faults";
 
-export const portWithoutRouter = defineFaultCheck({
+export const portWithoutRouter = defineCheck({
   code: "IC0401",
   name: "port-without-router",
+  subject: "interconnection",
   severity: "error",
   title: "a switch port is not connected to a router",
+  findIn: reportPortFaults("IC0401"),
 });

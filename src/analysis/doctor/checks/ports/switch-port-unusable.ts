@@ -1,8 +1,11 @@
-import { defineFaultCheck } from "#analysis/doctor/framework/fault-check";
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { reportPortFaults } from "#analysis/doctor/framework/report-port-faults";
 
-export const switchPortUnusable = defineFaultCheck({
+export const switchPortUnusable = defineCheck({
   code: "IC0419",
   name: "switch-port-unusable",
+  subject: "interconnection",
   severity: "error",
   title: "other zones cannot reach a port of type switch",
+  findIn: reportPortFaults("IC0419"),
 });

@@ -1,4 +1,4 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { icNbctlFix } from "#analysis/fixes/fixes";
 import { listDeclaredPorts } from "#deployment/resolved-ports";
 
@@ -6,9 +6,10 @@ import { listDeclaredPorts } from "#deployment/resolved-ports";
  * A transit router port is bound by the zone that owns the port's chassis. If the chassis was deleted or the
  * chassis name is misspelled, no zone binds the port.
  */
-export const transitRouterPortUnbound: DeploymentCheck = {
+export const transitRouterPortUnbound = defineCheck({
   code: "IC0413",
   name: "transit-router-port-unbound",
+  subject: "interconnection",
   severity: "error",
   title: "a transit router port is not bound in any zone",
   requires: ["icNb", "icSb"],
@@ -28,4 +29,4 @@ export const transitRouterPortUnbound: DeploymentCheck = {
       };
     }
   },
-};
+});

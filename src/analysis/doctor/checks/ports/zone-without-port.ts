@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { listDisconnectedGatewayPorts } from "#analysis/doctor/shared/disconnected-ports";
 import { attachFix, icNbctlFix } from "#analysis/fixes/fixes";
 import { findFormerSwitch } from "#analysis/fixes/former-switches";
@@ -12,9 +12,10 @@ import type { LoadedZone } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 
 /** Reports the router ports that remain after a transit switch or its switch port was deleted. */
-export const zoneWithoutPort: ZoneCheck = {
+export const zoneWithoutPort = defineCheck({
   code: "IC0414",
   name: "zone-without-port",
+  subject: "interconnection",
   severity: "error",
   degrades: "redundancy-lost",
   title: "a router has lost its connection to a transit switch",
@@ -49,7 +50,7 @@ export const zoneWithoutPort: ZoneCheck = {
       };
     }
   },
-};
+});
 
 function sharesSubnet(port: LogicalRouterPort, networks: readonly string[]): boolean {
   return port.networks.some((own) => networks.some((other) => networkKey(own) === networkKey(other)));

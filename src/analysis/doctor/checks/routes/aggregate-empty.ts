@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { removeAggregateFix } from "#analysis/doctor/shared/aggregates";
 import {
   findIcRoutesOnSwitch,
@@ -12,9 +12,10 @@ import { ADVERTISE_OPTION, ROUTE_ROUTER_KEY } from "#core/schema/keys/index";
 import { listContributors } from "#core/sync/reconcilers/index";
 
 /** Reports the aggregates that have no contributor on any of the transit ports to which they apply. */
-export const aggregateEmpty: ZoneCheck = {
+export const aggregateEmpty = defineCheck({
   code: "IC0638",
   name: "aggregate-empty",
+  subject: "tenant",
   severity: "warning",
   title: "an aggregate is not advertised because it contains no route",
   *findIn({ name: zone, view }) {
@@ -48,4 +49,4 @@ export const aggregateEmpty: ZoneCheck = {
       }
     }
   },
-};
+});

@@ -1,4 +1,4 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { getAdvertisedNetworks, getZoneName } from "#analysis/doctor/shared/advertised-networks";
 import type { ActiveAggregate, AggregatePeer } from "#analysis/doctor/shared/aggregates";
 import { createSubnetLookup, listActiveAggregates, listPeers } from "#analysis/doctor/shared/aggregates";
@@ -27,9 +27,10 @@ type Router = Omit<AggregatePeer, "results">;
  * Reports the less specific routes that no longer apply to the unused addresses in an aggregate. The routes
  * can be on the advertising router or on a router that learned the aggregate.
  */
-export const aggregateHidesRoute: DeploymentCheck = {
+export const aggregateHidesRoute = defineCheck({
   code: "IC0634",
   name: "aggregate-hides-route",
+  subject: "tenant",
   severity: "warning",
   title: "an aggregate drops traffic that a less specific route would forward",
   requires: ["icNb", "icSb"],
@@ -52,7 +53,7 @@ export const aggregateHidesRoute: DeploymentCheck = {
         });
       });
     }),
-};
+});
 
 function isDiscarded({ view, port, route }: ActiveAggregate, prefix: Prefix): boolean {
   return lookupCoveringRoutes(view, port.router, prefix, route.route_table).some((choice) =>

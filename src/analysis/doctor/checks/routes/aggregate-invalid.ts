@@ -1,13 +1,15 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { setOptionFix } from "#analysis/fixes/fixes";
 import { parseAggregates, routerPortRef, routerRef } from "#core/model/index";
 import { AGGREGATE_OPTION } from "#core/schema/keys/index";
 
-export const aggregateInvalid: ZoneCheck = {
+export const aggregateInvalid = defineCheck({
   code: "IC0633",
   name: "aggregate-invalid",
+  subject: "tenant",
   severity: "warning",
   title: "a route aggregate is invalid and is ignored",
+  validation: "invalid-input",
   *findIn({ name: zone, view }) {
     const rows = [
       ...[...view.nb.Logical_Router].map((row) => ({ subject: routerRef(row), row })),
@@ -34,4 +36,4 @@ export const aggregateInvalid: ZoneCheck = {
       };
     }
   },
-};
+});

@@ -1,4 +1,4 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import type { ActiveAggregate, AggregatePeer } from "#analysis/doctor/shared/aggregates";
 import { createSubnetLookup, listActiveAggregates, listPeers } from "#analysis/doctor/shared/aggregates";
 import { leadsToAggregator, listFailedRules, redistributesOrigin } from "#analysis/explain/index";
@@ -32,11 +32,11 @@ interface Learner extends AggregatePeer {
  * Reports the routers that would learn a route if it were not suppressed, but cannot reach the route's
  * network through the aggregate.
  */
-export const aggregateNotUsed: DeploymentCheck = {
+export const aggregateNotUsed = defineCheck({
   code: "IC0636",
   name: "aggregate-not-used",
+  subject: "tenant",
   severity: "error",
-  predictsLoss: true,
   title: "a router cannot reach the networks that an aggregate suppresses",
   requires: ["icNb", "icSb"],
   find: (deployment) =>
@@ -67,7 +67,7 @@ export const aggregateNotUsed: DeploymentCheck = {
         });
       });
     }),
-};
+});
 
 /**
  * Lists the route tables to which a router would apply the suppressed routes. A connected route in the main

@@ -1,4 +1,4 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import type { AdvertisedNetwork } from "#analysis/doctor/shared/advertised-networks";
 import {
   describeSwitches,
@@ -17,17 +17,17 @@ import type { DomainRows } from "#deployment/domain-rows";
 import { listTransitDomainRows } from "#deployment/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
-export const aggregateOverlaps: DeploymentCheck = {
+export const aggregateOverlaps = defineCheck({
   code: "IC0635",
   leadsTo: "IC0636",
   name: "aggregate-overlaps",
+  subject: "tenant",
   severity: "error",
-  predictsLoss: true,
   title: "an aggregate overlaps another zone's aggregate or network",
   requires: ["icSb"],
   find: (deployment) =>
     listTransitDomainRows(deployment).flatMap((domain) => [...findOverlaps(deployment, domain)]),
-};
+});
 
 function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generator<Finding> {
   const aggregates = [...getAdvertisedNetworks(domain).values()]

@@ -1,13 +1,16 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { toAssertionFinding } from "#analysis/doctor/shared/assertion-findings";
 import { evaluateAssertions } from "#analysis/reachability/assertions";
 import { listStoredAssertions } from "#core/model/assertions";
 
-export const assertionInvalid: DeploymentCheck = {
+export const assertionInvalid = defineCheck({
   code: "IC0653",
   name: "assertion-invalid",
+  subject: "tenant",
   severity: "warning",
   title: "an assertion cannot be read, or names a router that does not exist",
+  // See `predictAssertionEffects`.
+  validation: "skip",
   requires: ["icNb", "icSb"],
   *find(deployment) {
     yield* evaluateAssertions(deployment)
@@ -24,4 +27,4 @@ export const assertionInvalid: DeploymentCheck = {
             fix: [],
           };
   },
-};
+});

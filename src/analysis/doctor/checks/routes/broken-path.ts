@@ -1,8 +1,11 @@
-import { defineFaultCheck } from "#analysis/doctor/framework/fault-check";
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { reportPortFaults } from "#analysis/doctor/framework/report-port-faults";
 
-export const brokenPath = defineFaultCheck({
+export const brokenPath = defineCheck({
   code: "IC0650",
   name: "broken-path",
+  subject: "tenant",
   severity: "error",
   title: "a fault stops traffic between the networks of two zones",
+  findIn: reportPortFaults("IC0650"),
 });

@@ -1,4 +1,4 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import type { Finding } from "#analysis/fixes/finding";
 import type { RowRef } from "#core/model/index";
 import { listLoadBalancers, loadBalancerRef, networkKey } from "#core/model/index";
@@ -22,14 +22,15 @@ interface ClaimConflict {
   readonly addresses: string[];
 }
 
-export const duplicateExternalAddress: DeploymentCheck = {
+export const duplicateExternalAddress = defineCheck({
   code: "IC0621",
   name: "duplicate-external-address",
+  subject: "tenant",
   severity: "info",
   title: "two zones use the same NAT address or load balancer VIP",
   requires: [],
   find: (deployment) => listTransitDomainRows(deployment).flatMap((domain) => [...findConflicts(domain)]),
-};
+});
 
 function* findConflicts(domain: DomainRows): Generator<Finding> {
   const first = new Map<string, AddressClaim>();

@@ -1,4 +1,4 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import {
   describeSwitches,
   getAdvertisedNetworks,
@@ -15,15 +15,16 @@ import type { DomainRows } from "#deployment/domain-rows";
 import { listTransitDomainRows } from "#deployment/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
-export const duplicatePrefix: DeploymentCheck = {
+export const duplicatePrefix = defineCheck({
   code: "IC0608",
   name: "duplicate-prefix",
+  subject: "tenant",
   severity: "warning",
   title: "multiple zones advertise the same prefix",
   requires: ["icSb"],
   find: (deployment) =>
     listTransitDomainRows(deployment).flatMap((domain) => [...findDuplicates(deployment, domain)]),
-};
+});
 
 function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Generator<Finding> {
   let found = 0;

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { addCondition, denyRouteFixes } from "#analysis/fixes/fixes";
 import {
   getLearnedRouteSource,
@@ -9,9 +9,10 @@ import {
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
 
-export const dynamicRouteConflict: ZoneCheck = {
+export const dynamicRouteConflict = defineCheck({
   code: "IC0614",
   name: "dynamic-route-conflict",
+  subject: "tenant",
   severity: "warning",
   title: "a prefix is learned from another zone and also from a routing protocol such as BGP",
   *findIn(zone) {
@@ -37,4 +38,4 @@ export const dynamicRouteConflict: ZoneCheck = {
       }
     }
   },
-};
+});

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { disableDynamicLearningFix } from "#analysis/fixes/fixes";
 import { selectBestRoute } from "#analysis/routing/best-route";
 import { createFaultId } from "#core/model/faults";
@@ -10,9 +10,10 @@ import type { LearnedRoute } from "#core/schema/sb";
 import { summarizeNames } from "#core/util/summarize-names";
 import { listInterconnectionPorts } from "#deployment/resolved-ports";
 
-export const dynamicRouteOnTransitPort: ZoneCheck = {
+export const dynamicRouteOnTransitPort = defineCheck({
   code: "IC0640",
   name: "dynamic-route-on-transit-port",
+  subject: "tenant",
   severity: "error",
   degrades: "failure-foreseeable",
   title: "a route from a routing protocol such as BGP uses a transit port that does not lead to its next hop",
@@ -46,7 +47,7 @@ export const dynamicRouteOnTransitPort: ZoneCheck = {
       }
     }
   },
-};
+});
 
 /** Checks whether the next hop of one of a router's dynamic routes is on another link than the route's port. */
 function isOffLink(port: LogicalRouterPort, route: LearnedRoute, routes: readonly LearnedRoute[]): boolean {

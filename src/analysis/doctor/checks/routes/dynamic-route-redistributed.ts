@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { getZoneName } from "#analysis/doctor/shared/advertised-networks";
 import { isRedistributed } from "#analysis/explain/index";
 import {
@@ -12,9 +12,10 @@ import {
 } from "#core/model/index";
 import { summarizeNames } from "#core/util/summarize-names";
 
-export const dynamicRouteRedistributed: ZoneCheck = {
+export const dynamicRouteRedistributed = defineCheck({
   code: "IC0641",
   name: "dynamic-route-redistributed",
+  subject: "tenant",
   severity: "warning",
   degrades: "failure-foreseeable",
   title: "a route can circulate between the zones and a routing protocol such as BGP",
@@ -40,4 +41,4 @@ export const dynamicRouteRedistributed: ZoneCheck = {
       }
     }
   },
-};
+});

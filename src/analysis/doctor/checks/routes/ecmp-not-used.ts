@@ -1,12 +1,13 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { isLearnedRoute, listStaticRoutes, networkKey, routerRef } from "#core/model/index";
 import { detectNorthdRelease, hasBehavior } from "#core/model/releases";
 import { ORIGIN_OPTION } from "#core/schema/keys/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
-export const ecmpNotUsed: ZoneCheck = {
+export const ecmpNotUsed = defineCheck({
   code: "IC0611",
   name: "ecmp-not-used",
+  subject: "tenant",
   severity: "info",
   title: "a prefix is learned over multiple transit switches, but only one path is used",
   *findIn({ name, view }) {
@@ -29,4 +30,4 @@ export const ecmpNotUsed: ZoneCheck = {
       };
     }
   },
-};
+});

@@ -1,11 +1,14 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { findViolations } from "#analysis/doctor/shared/assertion-findings";
 
-export const forbiddenPathOpen: DeploymentCheck = {
+export const forbiddenPathOpen = defineCheck({
   code: "IC0652",
   name: "forbidden-path-open",
+  subject: "tenant",
   severity: "error",
   title: "traffic that an assertion forbids is delivered",
+  // Assertions need all paths. See `predictAssertionEffects`.
+  validation: "skip",
   requires: ["icNb", "icSb"],
   find: (deployment) => findViolations(deployment, "unreachable"),
-};
+});

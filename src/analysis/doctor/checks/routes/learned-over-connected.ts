@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { selectBestRoute } from "#analysis/explain/index";
 import { addCondition, denyRouteFixes } from "#analysis/fixes/fixes";
 import type { ZoneView } from "#core/model/index";
@@ -18,9 +18,10 @@ import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
  * A learned route can divert traffic from a connected network only if the route's prefix is equal to or more
  * specific than the network's prefix.
  */
-export const learnedOverConnected: ZoneCheck = {
+export const learnedOverConnected = defineCheck({
   code: "IC0610",
   name: "learned-over-connected",
+  subject: "tenant",
   severity: "error",
   title: "a learned route overrides a connected network",
   *findIn(zone) {
@@ -50,7 +51,7 @@ export const learnedOverConnected: ZoneCheck = {
       }
     }
   },
-};
+});
 
 /** Returns whether the router prefers this route over its other routes to the same network. */
 function isBestRoute(

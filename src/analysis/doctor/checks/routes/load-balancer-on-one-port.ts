@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { isGatewayRouter } from "#core/model/chassis";
 import { createFaultId } from "#core/model/faults";
 import {
@@ -13,9 +13,10 @@ import { listInterconnectionPorts } from "#deployment/resolved-ports";
 
 const FIXED_BEHAVIOR = "load-balancer-on-all-gateway-ports";
 
-export const loadBalancerOnOnePort: ZoneCheck = {
+export const loadBalancerOnOnePort = defineCheck({
   code: "IC0624",
   name: "load-balancer-on-one-port",
+  subject: "tenant",
   severity: "error",
   title: "ovn-northd serves a load balancer on only one of a router's gateway ports",
   *findIn({ name: zone, view }) {
@@ -45,4 +46,4 @@ export const loadBalancerOnOnePort: ZoneCheck = {
       };
     }
   },
-};
+});

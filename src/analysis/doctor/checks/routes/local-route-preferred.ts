@@ -1,15 +1,19 @@
-import { defineRejectedRouteCheck } from "#analysis/doctor/framework/rejected-route-check";
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { reportRejectedRoutes } from "#analysis/doctor/framework/report-rejected-routes";
 import { removeRouteFixes } from "#analysis/fixes/fixes";
 
-export const localRoutePreferred = defineRejectedRouteCheck({
+export const localRoutePreferred = defineCheck({
   code: "IC0606",
   name: "local-route-preferred",
+  subject: "tenant",
   severity: "info",
   title: "a route is not learned because a local route takes precedence",
-  reasons: ["own-static-route-wins", "own-load-balancer-wins"],
-  because: ({ decidedBy }) => `local ${decidedBy?.table} ${decidedBy?.name} takes precedence`,
-  fix: ({ decidedBy }, { name, view }) =>
-    removeRouteFixes(name, view, decidedBy?.uuid ?? "", {
-      condition: "the remote route should be preferred",
-    }),
+  findIn: reportRejectedRoutes({
+    reasons: ["own-static-route-wins", "own-load-balancer-wins"],
+    because: ({ decidedBy }) => `local ${decidedBy?.table} ${decidedBy?.name} takes precedence`,
+    fix: ({ decidedBy }, { name, view }) =>
+      removeRouteFixes(name, view, decidedBy?.uuid ?? "", {
+        condition: "the remote route should be preferred",
+      }),
+  }),
 });

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { nbctlFix } from "#analysis/fixes/fixes";
 import { isGatewayRouter } from "#core/model/chassis";
 import { hasGatewayChassis, listNatPorts, listRouterPorts, routerRef } from "#core/model/index";
@@ -7,9 +7,10 @@ import type { Fix } from "#core/util/problem";
 import { listInterconnectionPorts } from "#deployment/resolved-ports";
 
 /** A transit port is usually a router's second gateway port, which changes where NAT rules apply. */
-export const natRuleIgnored: ZoneCheck = {
+export const natRuleIgnored = defineCheck({
   code: "IC0623",
   name: "nat-rule-ignored",
+  subject: "tenant",
   severity: "error",
   title: "ovn-northd ignores a NAT rule of a router with several gateway ports",
   *findIn({ name: zone, view }) {
@@ -40,7 +41,7 @@ export const natRuleIgnored: ZoneCheck = {
       }
     }
   },
-};
+});
 
 function setGatewayPortFix(zone: string, rule: NAT, externalPorts: readonly LogicalRouterPort[]): Fix {
   const name = externalPorts.length === 1 ? externalPorts[0]?.name : undefined;

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { findSwitchMissingNexthop } from "#analysis/doctor/shared/missing-nexthops";
 import { changeNexthopFix } from "#analysis/fixes/fixes";
 import { createFaultId } from "#core/model/faults";
@@ -7,13 +7,15 @@ import type { LogicalRouterStaticRoute } from "#core/schema/nb";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
 /** Checks manually configured routes and reports one finding per next hop. */
-export const nexthopUnreachable: ZoneCheck = {
+export const nexthopUnreachable = defineCheck({
   code: "IC0620",
   leadsTo: "IC0610",
   name: "nexthop-unreachable",
+  subject: "interconnection",
   severity: "error",
-  predictsLoss: true,
   title: "a static route's next hop does not exist on the transit switch",
+  // Two zones with static routes to each other could otherwise never attach. See `findDependencyErrors`.
+  validation: "skip",
   *findIn({ name: zone, view }, _planned, deployment) {
     for (const router of view.nb.Logical_Router) {
       const lost = new Map<string, LogicalRouterStaticRoute[]>();
@@ -41,4 +43,4 @@ export const nexthopUnreachable: ZoneCheck = {
       }
     }
   },
-};
+});

@@ -1,12 +1,13 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { isLearnedRoute, listStaticRoutes, networkKey, routerRef } from "#core/model/index";
 import { detectNorthdRelease, hasBehavior } from "#core/model/releases";
 import { ORIGIN_OPTION } from "#core/schema/keys/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
-export const originUnknown: ZoneCheck = {
+export const originUnknown = defineCheck({
   code: "IC0615",
   name: "origin-unknown",
+  subject: "interconnection",
   severity: "info",
   title: "ovn-northd treats learned routes with an unsupported origin as static",
   *findIn({ name, view }) {
@@ -28,4 +29,4 @@ export const originUnknown: ZoneCheck = {
       };
     }
   },
-};
+});

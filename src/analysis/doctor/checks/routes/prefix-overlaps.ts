@@ -1,4 +1,4 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import type { AdvertisedNetwork } from "#analysis/doctor/shared/advertised-networks";
 import {
   describeSwitches,
@@ -14,15 +14,16 @@ import type { DomainRows } from "#deployment/domain-rows";
 import { listTransitDomainRows } from "#deployment/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
-export const prefixOverlaps: DeploymentCheck = {
+export const prefixOverlaps = defineCheck({
   code: "IC0609",
   name: "prefix-overlaps",
+  subject: "tenant",
   severity: "info",
   title: "a zone advertises a subnet of another zone's prefix",
   requires: ["icSb"],
   find: (deployment) =>
     listTransitDomainRows(deployment).flatMap((domain) => [...findOverlaps(deployment, domain)]),
-};
+});
 
 function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generator<Finding> {
   // In this order, a network precedes its subnets.

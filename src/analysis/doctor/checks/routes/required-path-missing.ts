@@ -1,11 +1,14 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { findViolations } from "#analysis/doctor/shared/assertion-findings";
 
-export const requiredPathMissing: DeploymentCheck = {
+export const requiredPathMissing = defineCheck({
   code: "IC0651",
   name: "required-path-missing",
+  subject: "tenant",
   severity: "error",
   title: "traffic that an assertion requires does not arrive",
+  // Assertions need all paths. See `predictAssertionEffects`.
+  validation: "skip",
   requires: ["icNb", "icSb"],
   find: (deployment) => findViolations(deployment, "reachable"),
-};
+});

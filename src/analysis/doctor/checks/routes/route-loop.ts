@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { denyRouteFixes } from "#analysis/fixes/fixes";
 import type { ForwardingChoice } from "#analysis/routing/route-lookup";
 import { lookupRoutes } from "#analysis/routing/route-lookup";
@@ -26,12 +26,12 @@ interface Hop {
  * zone, and that router sends the traffic back through a learned or static route to the same network. A
  * connected route, a more specific route or a policy can break the loop.
  */
-export const routeLoop: ZoneCheck = {
+export const routeLoop = defineCheck({
   code: "IC0619",
   leadsTo: "IC0610",
   name: "route-loop",
+  subject: "tenant",
   severity: "error",
-  predictsLoss: true,
   title: "two zones form a routing loop",
   *findIn(zone, _planned, deployment) {
     const { name, view } = zone;
@@ -57,7 +57,7 @@ export const routeLoop: ZoneCheck = {
         };
       }
   },
-};
+});
 
 /**
  * Lists the routes on the next-hop router that send a packet back to the router where `route` is configured.

@@ -1,4 +1,5 @@
-import { defineRejectedRouteCheck } from "#analysis/doctor/framework/rejected-route-check";
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { reportRejectedRoutes } from "#analysis/doctor/framework/report-rejected-routes";
 import {
   findMissingRoutes,
   hasStaticTransitRoute,
@@ -18,32 +19,37 @@ import {
 import { detectController, supportsOption } from "#deployment/controller-release";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 
-export const routeOptionOff = defineRejectedRouteCheck({
+export const routeOptionOff = defineCheck({
   code: "IC0601",
   name: "route-option-off",
+  subject: "interconnection",
   severity: "warning",
   degrades: "no-routes",
   title: "a zone does not advertise or learn routes because an option is disabled",
-  reasons: ["advertising-off", "learning-off", "default-route-not-allowed", "load-balancer-not-allowed"],
-  shouldReport: ({ decidedBy }, zone, deployment) => mayBeNeeded(decidedBy?.option, zone, deployment),
-  findImpact: ({ reason }, zone, deployment) => {
-    const missing = findMissingRoutes(reason, zone, deployment);
-    return missing && `router ${missing.router} in ${missing.from} has no route to ${missing.to}`;
-  },
-  because: ({ reason, decidedBy }, zone) => {
-    if (reason === "advertising-off" && isDrained(zone.view)) return "the zone is drained";
-    const option = decidedBy?.option ?? "";
-    return supportsOption(detectController(zone), option, "NB_Global") === false
-      ? `the zone's controller does not support ${option}`
-      : `${option} is not enabled`;
-  },
-  fix: ({ reason, decidedBy }, zone) => {
-    const fix =
-      reason === "advertising-off" && isDrained(zone.view)
-        ? undrainFix(zone.name)
-        : setOptionFix(zone, nbGlobalRef(zone.view), decidedBy?.option ?? "", "true");
-    return [{ ...fix, condition: "the routes are needed" }];
-  },
+  // Write commands compare the paths before and after the change instead.
+  validation: "skip",
+  findIn: reportRejectedRoutes({
+    reasons: ["advertising-off", "learning-off", "default-route-not-allowed", "load-balancer-not-allowed"],
+    shouldReport: ({ decidedBy }, zone, deployment) => mayBeNeeded(decidedBy?.option, zone, deployment),
+    findImpact: ({ reason }, zone, deployment) => {
+      const missing = findMissingRoutes(reason, zone, deployment);
+      return missing && `router ${missing.router} in ${missing.from} has no route to ${missing.to}`;
+    },
+    because: ({ reason, decidedBy }, zone) => {
+      if (reason === "advertising-off" && isDrained(zone.view)) return "the zone is drained";
+      const option = decidedBy?.option ?? "";
+      return supportsOption(detectController(zone), option, "NB_Global") === false
+        ? `the zone's controller does not support ${option}`
+        : `${option} is not enabled`;
+    },
+    fix: ({ reason, decidedBy }, zone) => {
+      const fix =
+        reason === "advertising-off" && isDrained(zone.view)
+          ? undrainFix(zone.name)
+          : setOptionFix(zone, nbGlobalRef(zone.view), decidedBy?.option ?? "", "true");
+      return [{ ...fix, condition: "the routes are needed" }];
+    },
+  }),
 });
 
 /** Checks whether the rest of the configuration suggests that a disabled option should be enabled. */

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import type { DoctorProblem } from "#analysis/doctor/framework/problem";
 import type { Finding } from "#analysis/fixes/finding";
 import { nbctlFix, uniqueNameOrUuid } from "#analysis/fixes/fixes";
@@ -17,11 +17,11 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Fix } from "#core/util/problem";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
-export const routeOverridden: ZoneCheck = {
+export const routeOverridden = defineCheck({
   code: "IC0616",
   name: "route-overridden",
+  subject: "tenant",
   severity: "error",
-  predictsLoss: true,
   title: "a router policy or src-ip route overrides a route to another zone",
   *findIn(zone) {
     for (const router of zone.view.nb.Logical_Router) {
@@ -33,7 +33,7 @@ export const routeOverridden: ZoneCheck = {
         if (first !== undefined) yield describeSimilar(zone, router, first, others);
     }
   },
-};
+});
 
 const KUBE_OVN_KEY = "kube-ovn";
 

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { removeOptionFix } from "#analysis/fixes/fixes";
 import { isSeparateTable, lookupRoutes } from "#analysis/routing/route-lookup";
 import { getRouteTable } from "#analysis/routing/router-decision";
@@ -13,9 +13,10 @@ import { formatPrefix } from "#core/net/prefix";
 import { ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 
-export const routeTableWithoutLearned: ZoneCheck = {
+export const routeTableWithoutLearned = defineCheck({
   code: "IC0617",
   name: "route-table-without-learned",
+  subject: "tenant",
   severity: "warning",
   degrades: "no-routes",
   title: "a router port uses a route table that lacks routes to other zones",
@@ -48,7 +49,7 @@ export const routeTableWithoutLearned: ZoneCheck = {
       }
     }
   },
-};
+});
 
 /**
  * Finds a route that leads to another zone and is missing from a route table. The route does not count as

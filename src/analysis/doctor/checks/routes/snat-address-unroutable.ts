@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { nbctlFix, quoteCtlValue } from "#analysis/fixes/fixes";
 import { lookupRoutes } from "#analysis/routing/route-lookup";
 import { createFaultId } from "#core/model/faults";
@@ -26,11 +26,11 @@ interface Peer extends TransitPort {
   readonly view: ZoneView;
 }
 
-export const snatAddressUnroutable: ZoneCheck = {
+export const snatAddressUnroutable = defineCheck({
   code: "IC0627",
   name: "snat-address-unroutable",
+  subject: "tenant",
   severity: "error",
-  predictsLoss: true,
   title: "other zones have no route back to a router's SNAT address",
   *findIn({ name: zone, view }, _planned, deployment) {
     if (isDrained(view)) return;
@@ -65,7 +65,7 @@ export const snatAddressUnroutable: ZoneCheck = {
         }
     }
   },
-};
+});
 
 /** Returns whether a rule translates the source address regardless of the destination. */
 function isUnconditionalSnat(rule: NAT): boolean {

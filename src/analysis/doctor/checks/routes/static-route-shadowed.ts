@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { findSwitchMissingNexthop } from "#analysis/doctor/shared/missing-nexthops";
 import { selectBestRoute } from "#analysis/explain/index";
 import { addCondition, denyRouteFixes, removeRouteFixes } from "#analysis/fixes/fixes";
@@ -13,9 +13,10 @@ import {
 import { hostKey } from "#core/net/port-addresses";
 
 /** ovn-northd ranks another zone's connected routes above static routes. */
-export const staticRouteShadowed: ZoneCheck = {
+export const staticRouteShadowed = defineCheck({
   code: "IC0618",
   name: "static-route-shadowed",
+  subject: "tenant",
   severity: "warning",
   title: "a learned route overrides a static route",
   *findIn(zone, _planned, deployment) {
@@ -55,4 +56,4 @@ export const staticRouteShadowed: ZoneCheck = {
       }
     }
   },
-};
+});

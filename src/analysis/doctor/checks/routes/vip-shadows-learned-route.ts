@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { listActiveAggregates } from "#analysis/doctor/shared/aggregates";
 import { isAggregateDiscard } from "#analysis/routing/aggregate-discards";
 import { lookupCoveringRoutes } from "#analysis/routing/route-lookup";
@@ -18,9 +18,10 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
  * Reports load balancer VIPs that are inside a learned network. Load balancing happens before routing, so
  * traffic to such a VIP does not follow the learned route.
  */
-export const vipShadowsLearnedRoute: ZoneCheck = {
+export const vipShadowsLearnedRoute = defineCheck({
   code: "IC0622",
   name: "vip-shadows-learned-route",
+  subject: "tenant",
   severity: "warning",
   title: "a load balancer VIP is inside another zone's network",
   *findIn({ name: zone, view }, _planned, deployment) {
@@ -38,7 +39,7 @@ export const vipShadowsLearnedRoute: ZoneCheck = {
           };
         }
   },
-};
+});
 
 /** Checks whether a learned network is an aggregate whose router would discard the traffic to a VIP. */
 function isInUnusedAggregatePart(deployment: DeploymentState, network: string, key: string): boolean {

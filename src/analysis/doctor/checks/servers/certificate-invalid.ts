@@ -1,4 +1,4 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import type { ObservedCertificate } from "#analysis/doctor/shared/certificates";
 import { listCertificates } from "#analysis/doctor/shared/certificates";
 import { skipUnlessProbed } from "#analysis/doctor/shared/databases";
@@ -6,9 +6,10 @@ import type { Finding } from "#analysis/fixes/finding";
 import { EXPIRY_WARNING_MS } from "#core/connection/server-status";
 import type { Fix } from "#core/util/problem";
 
-export const certificateInvalid: DeploymentCheck = {
+export const certificateInvalid = defineCheck({
   code: "IC0904",
   name: "certificate-invalid",
+  subject: "interconnection",
   severity: "error",
   degrades: "failure-foreseeable",
   title: "a certificate has expired, expires within 30 days, or is not yet valid",
@@ -34,7 +35,7 @@ export const certificateInvalid: DeploymentCheck = {
       };
     }
   },
-};
+});
 
 function checkValidity({
   certificate,

@@ -1,4 +1,4 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import {
   assessServers,
   createDatabaseFinding,
@@ -8,9 +8,10 @@ import {
 import { isSplit } from "#core/connection/database-liveness";
 import type { Fix } from "#core/util/problem";
 
-export const clusterIdMismatch: DeploymentCheck = {
+export const clusterIdMismatch = defineCheck({
   code: "IC0909",
   name: "cluster-id-mismatch",
+  subject: "interconnection",
   severity: "error",
   title: "the servers configured for a database belong to different clusters",
   requires: [],
@@ -21,7 +22,7 @@ export const clusterIdMismatch: DeploymentCheck = {
       if (isSplit(servers)) yield createDatabaseFinding(database, servers.liveness.text, [STOP_SERVER_FIX]);
     }
   },
-};
+});
 
 /** The check cannot determine which side has the current data, so the fix names no server. */
 const STOP_SERVER_FIX: Fix = {

@@ -1,6 +1,6 @@
 import type { AnyRow, OvsSchema, ReplicaTable, TableSchema } from "ovsdb-client-ts";
 import { parseConstantSchema } from "ovsdb-client-ts/internal";
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { listDatabases } from "#analysis/doctor/shared/databases";
 import { chassisSettingFix, icSbctlFix } from "#analysis/fixes/fixes";
 import type { DatabaseName } from "#core/model/index";
@@ -15,9 +15,10 @@ interface ConversionBlocker {
   readonly fix: readonly Fix[];
 }
 
-export const conversionBlocked: DeploymentCheck = {
+export const conversionBlocked = defineCheck({
   code: "IC0911",
   name: "conversion-blocked",
+  subject: "interconnection",
   severity: "warning",
   title: "existing rows block conversion to a newer schema",
   requires: [],
@@ -45,7 +46,7 @@ export const conversionBlocked: DeploymentCheck = {
       }
     }
   },
-};
+});
 
 /** Finds rows with enum values that the newer schema no longer allows. */
 function* findRemovedEnumValues(

@@ -1,13 +1,14 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { createDatabaseFinding } from "#analysis/doctor/shared/databases";
 import { createLagId } from "#core/model/faults";
 import { IC_DATABASES } from "#core/model/index";
 
 /** Reports a failed write test. The test runs only on request, so the check is silent otherwise. */
-export const databaseNotWritable: DeploymentCheck = {
+export const databaseNotWritable = defineCheck({
   code: "IC0914",
   leadsTo: "IC0209",
   name: "database-not-writable",
+  subject: "interconnection",
   severity: "error",
   title: "an IC database cannot commit transactions",
   requires: [],
@@ -21,4 +22,4 @@ export const databaseNotWritable: DeploymentCheck = {
         };
     }
   },
-};
+});

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import type { RowRef } from "#core/model/index";
 import { getZoneFilter, nbGlobalRef, routerRef } from "#core/model/index";
 import type { ControllerBehavior } from "#core/model/releases";
@@ -43,9 +43,10 @@ const KNOWN_BUGS: readonly KnownBug[] = [
  * OVN's ovn-ic does not report its version, so this check assumes that ovn-ic and ovn-northd are from the
  * same release.
  */
-export const knownReleaseBug: ZoneCheck = {
+export const knownReleaseBug = defineCheck({
   code: "IC0912",
   name: "known-release-bug",
+  subject: "interconnection",
   severity: "warning",
   degrades: "failure-foreseeable",
   title: "a known bug in the zone's OVN release affects this configuration",
@@ -65,4 +66,4 @@ export const knownReleaseBug: ZoneCheck = {
       };
     }
   },
-};
+});

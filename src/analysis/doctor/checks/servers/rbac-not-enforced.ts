@@ -1,11 +1,12 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { enableRbacFix } from "#analysis/doctor/shared/rbac";
 import { describeLostRbac, IC_DATABASES } from "#core/model/index";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 
-export const rbacNotEnforced: DeploymentCheck = {
+export const rbacNotEnforced = defineCheck({
   code: "IC0913",
   name: "rbac-not-enforced",
+  subject: "interconnection",
   severity: "warning",
   degrades: "failure-foreseeable",
   title: "RBAC was enabled, but an IC database no longer enforces it",
@@ -17,4 +18,4 @@ export const rbacNotEnforced: DeploymentCheck = {
       if (text !== null) yield { zone: null, text, rows: [], key: database, fix: [enableRbacFix()] };
     }
   },
-};
+});

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { convertSchemaFix } from "#analysis/fixes/fixes";
 import type { SchemaFeature, ZoneView } from "#core/model/index";
 import { DATABASE_NAMES, findMissingFeatures, TRANSIT_ROUTERS_FEATURE } from "#core/model/index";
@@ -16,9 +16,10 @@ function listRequestedFeatures(view: ZoneView): SchemaFeature[] {
   ];
 }
 
-export const schemaOld: ZoneCheck = {
+export const schemaOld = defineCheck({
   code: "IC0901",
   name: "schema-old",
+  subject: "interconnection",
   severity: "info",
   title: "an old database schema disables some features",
   *findIn({ name, dumps, view }, _planned, deployment) {
@@ -39,4 +40,4 @@ export const schemaOld: ZoneCheck = {
       };
     }
   },
-};
+});

@@ -1,4 +1,4 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import {
   createServerFinding,
   listProbedDatabases,
@@ -6,9 +6,10 @@ import {
 } from "#analysis/doctor/shared/databases";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
-export const serverBehind: DeploymentCheck = {
+export const serverBehind = defineCheck({
   code: "IC0908",
   name: "server-behind",
+  subject: "interconnection",
   severity: "warning",
   degrades: "redundancy-lost",
   title: "a cluster member lags behind the others",
@@ -32,4 +33,4 @@ export const serverBehind: DeploymentCheck = {
       }
     }
   },
-};
+});

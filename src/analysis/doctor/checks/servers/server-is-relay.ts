@@ -1,13 +1,14 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { createServerFinding, listDatabases, listServerStates } from "#analysis/doctor/shared/databases";
 import type { DatabaseName } from "#core/model/index";
 
 /** Databases in which controllers hold locks. */
 const LOCK_DATABASES: readonly DatabaseName[] = ["sb", "icSb"];
 
-export const serverIsRelay: DeploymentCheck = {
+export const serverIsRelay = defineCheck({
   code: "IC0902",
   name: "server-is-relay",
+  subject: "interconnection",
   severity: "warning",
   title: "an SB or IC-SB database is accessed through a relay, which does not share locks",
   requires: [],
@@ -22,4 +23,4 @@ export const serverIsRelay: DeploymentCheck = {
       }
     }
   },
-};
+});

@@ -1,9 +1,10 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { listProbedDatabases, skipUnlessProbed } from "#analysis/doctor/shared/databases";
 
-export const serverNotVerified: DeploymentCheck = {
+export const serverNotVerified = defineCheck({
   code: "IC0906",
   name: "server-not-verified",
+  subject: "interconnection",
   severity: "warning",
   title: "server certificates are not verified",
   requires: [],
@@ -21,4 +22,4 @@ export const serverNotVerified: DeploymentCheck = {
       };
     }
   },
-};
+});

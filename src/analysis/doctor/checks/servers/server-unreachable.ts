@@ -1,4 +1,4 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import type { ConfiguredDatabase } from "#analysis/doctor/shared/databases";
 import {
   assessServers,
@@ -9,9 +9,10 @@ import {
 import { SCHEMAS } from "#core/model/index";
 import type { Fix } from "#core/util/problem";
 
-export const serverUnreachable: DeploymentCheck = {
+export const serverUnreachable = defineCheck({
   code: "IC0907",
   name: "server-unreachable",
+  subject: "interconnection",
   severity: "warning",
   degrades: "redundancy-lost",
   title: "some of a database's servers are unreachable",
@@ -40,7 +41,7 @@ export const serverUnreachable: DeploymentCheck = {
       );
     }
   },
-};
+});
 
 /**
  * Builds a command that shows the cluster's own view of its members. A server that is slow or unreachable from this

@@ -1,12 +1,13 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { assessServers, createServerFinding, listDatabases } from "#analysis/doctor/shared/databases";
 import { listMembers } from "#core/connection/database-liveness";
 
 /** Reports cluster members that have no quorum, and relay servers that are disconnected from their source. */
-export const serverWithoutQuorum: DeploymentCheck = {
+export const serverWithoutQuorum = defineCheck({
   code: "IC0903",
   leadsTo: "IC0209",
   name: "server-without-quorum",
+  subject: "interconnection",
   severity: "error",
   degrades: "redundancy-lost",
   title: "a database server is disconnected from its cluster",
@@ -31,4 +32,4 @@ export const serverWithoutQuorum: DeploymentCheck = {
       yield { ...createServerFinding(database, cutOff, `${what}: ${end}`), severity };
     }
   },
-};
+});

@@ -1,5 +1,5 @@
 import { parseConstantSchema } from "ovsdb-client-ts/internal";
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { createServerFinding, listDatabases, listServerStates } from "#analysis/doctor/shared/databases";
 import type { DatabaseName } from "#core/model/index";
 import { isDatabaseDump } from "#deployment/state/database-dump";
@@ -20,9 +20,10 @@ const SCHEMA_OPTIONS: Readonly<Partial<Record<DatabaseName, string>>> = {
  * After an online schema conversion, a standalone server keeps reporting the old schema to OVN's C clients
  * until the server is restarted.
  */
-export const staleReportedSchema: DeploymentCheck = {
+export const staleReportedSchema = defineCheck({
   code: "IC0910",
   name: "stale-reported-schema",
+  subject: "interconnection",
   severity: "warning",
   title: "a server still reports its old schema to OVN's programs after a schema conversion",
   requires: [],
@@ -47,4 +48,4 @@ export const staleReportedSchema: DeploymentCheck = {
       );
     }
   },
-};
+});

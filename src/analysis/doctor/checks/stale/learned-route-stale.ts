@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import type { StaleRowKind } from "#analysis/doctor/framework/stale-rows";
 import { findStaleRows } from "#analysis/doctor/framework/stale-rows";
 import type { AdvertiseResult } from "#analysis/explain/index";
@@ -18,14 +18,16 @@ import { listRowDomains } from "#deployment/row-domains";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { isLoaded, withMemoization } from "#deployment/state/deployment-state";
 
-export const learnedRouteStale: ZoneCheck = {
+export const learnedRouteStale = defineCheck({
   code: "IC0701",
   name: "learned-route-stale",
+  subject: "interconnection",
   severity: "error",
   title: "a learned route is no longer advertised or accepted",
+  fixable: true,
   awaits: "controller",
   findIn: (zone, planned, deployment) => findStaleRows(LEARNED_ROUTES, zone, planned, deployment),
-};
+});
 
 const LEARNED_ROUTES: StaleRowKind = {
   table: "Logical_Router_Static_Route",

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import type { StaleRowKind } from "#analysis/doctor/framework/stale-rows";
 import { findStaleRows } from "#analysis/doctor/framework/stale-rows";
 import { deleteChassisFix } from "#analysis/fixes/automatic-fixes";
@@ -7,15 +7,17 @@ import type { RowRef } from "#core/model/index";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 
-export const remoteChassisStale: ZoneCheck = {
+export const remoteChassisStale = defineCheck({
   code: "IC0702",
   name: "remote-chassis-stale",
+  subject: "interconnection",
   severity: "warning",
   title: "a remote chassis remains after its gateway was deleted",
+  fixable: true,
   needsAllDomains: true,
   awaits: "controller",
   findIn: (zone, planned, deployment) => findStaleRows(REMOTE_CHASSIS, zone, planned, deployment),
-};
+});
 
 const REMOTE_CHASSIS: StaleRowKind = {
   table: "Chassis",

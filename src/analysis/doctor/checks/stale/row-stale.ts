@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import type { StaleRowKind } from "#analysis/doctor/framework/stale-rows";
 import { findStaleRows } from "#analysis/doctor/framework/stale-rows";
 import { excludeLostSwitchRows } from "#analysis/doctor/shared/lost-transit-switches";
@@ -6,16 +6,18 @@ import { deleteDatapathFix, deleteRouterFix, deleteSwitchFix } from "#analysis/f
 import { icSbctlFix, removeRouteFixes } from "#analysis/fixes/fixes";
 import { isAggregateDiscardRow } from "#analysis/routing/aggregate-discards";
 
-export const rowStale: ZoneCheck = {
+export const rowStale = defineCheck({
   code: "IC0704",
   name: "row-stale",
+  subject: "interconnection",
   severity: "warning",
   title: "a row remains after its gateway, port, transit switch, transit router or aggregate was deleted",
+  fixable: true,
   awaits: "controller",
   *findIn(zone, planned, deployment) {
     for (const kind of KINDS) yield* findStaleRows(kind, zone, planned, deployment);
   },
-};
+});
 
 const KINDS: readonly StaleRowKind[] = [
   {

@@ -1,8 +1,11 @@
-import { defineFaultCheck } from "#analysis/doctor/framework/fault-check";
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { reportPortFaults } from "#analysis/doctor/framework/report-port-faults";
 
-export const aclDropsReplies = defineFaultCheck({
+export const aclDropsReplies = defineCheck({
   code: "IC0306",
   name: "acl-drops-replies",
+  subject: "tenant",
   severity: "warning",
   title: "a stateless ACL drops the replies to requests that another ACL allows",
+  findIn: reportPortFaults("IC0306"),
 });

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { evaluateMatch } from "#analysis/routing/match-expression";
 import type { LogicalPorts } from "#analysis/routing/packet";
 import { resolveNamedSet } from "#analysis/routing/packet";
@@ -24,9 +24,10 @@ interface PortRule {
  * On a transit switch, the sending zone runs the ingress pipeline and the receiving zone runs the egress
  * pipeline. A zone therefore evaluates a rule only at its own ports.
  */
-export const ruleNeverMatches: ZoneCheck = {
+export const ruleNeverMatches = defineCheck({
   code: "IC0305",
   name: "rule-never-matches",
+  subject: "tenant",
   severity: "warning",
   title: "an ACL, QoS rule, mirror or port security setting on a transit switch never matches",
   *findIn({ name: zone, view }) {
@@ -44,7 +45,7 @@ export const ruleNeverMatches: ZoneCheck = {
       }
     }
   },
-};
+});
 
 /** Returns the reason why a rule matches at none of a switch's ports, or null if the rule may match. */
 function explainNoMatch(

@@ -1,22 +1,26 @@
-import { defineDiagnosticCheck } from "#analysis/doctor/framework/diagnostic-check";
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
 import { nbctlFix } from "#analysis/fixes/fixes";
 import { TRANSIT_ROUTER_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 
-export const switchClaimedTwice = defineDiagnosticCheck({
+export const switchClaimedTwice = defineCheck({
   code: "IC0302",
   name: "switch-claimed-twice",
+  subject: "interconnection",
   severity: "error",
   title: "two logical switches or routers are marked as the same transit switch or router",
-  reasons: ["duplicate-transit-marker"],
-  getSeverity: ({ subject: { table, uuid } }, { view: { nb } }) => {
-    const hasRouterPort = nb.Logical_Switch.get(uuid)?.ports.some(
-      (port) => nb.Logical_Switch_Port.get(port)?.type === "router",
-    );
-    return table === "Logical_Router" || hasRouterPort === true ? "error" : "warning";
-  },
-  fix: ({ subject: { table, uuid } }, { name }) => [
-    table === "Logical_Switch"
-      ? nbctlFix(name, ["remove", table, uuid, "other_config", TRANSIT_SWITCH_KEY.name])
-      : nbctlFix(name, ["remove", table, uuid, "options", TRANSIT_ROUTER_OPTION.name]),
-  ],
+  findIn: reportDiagnostics({
+    reasons: ["duplicate-transit-marker"],
+    getSeverity: ({ subject: { table, uuid } }, { view: { nb } }) => {
+      const hasRouterPort = nb.Logical_Switch.get(uuid)?.ports.some(
+        (port) => nb.Logical_Switch_Port.get(port)?.type === "router",
+      );
+      return table === "Logical_Router" || hasRouterPort === true ? "error" : "warning";
+    },
+    fix: ({ subject: { table, uuid } }, { name }) => [
+      table === "Logical_Switch"
+        ? nbctlFix(name, ["remove", table, uuid, "other_config", TRANSIT_SWITCH_KEY.name])
+        : nbctlFix(name, ["remove", table, uuid, "options", TRANSIT_ROUTER_OPTION.name]),
+    ],
+  }),
 });

@@ -1,12 +1,13 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { nbctlFix, quoteCtlValue } from "#analysis/fixes/fixes";
 import { findSwitchForTransitSwitch, switchRef } from "#core/model/index";
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 
 /** If two switches have the same name, the name is ambiguous, so `ovn-nbctl` commands that use it fail. */
-export const switchNameConflict: ZoneCheck = {
+export const switchNameConflict = defineCheck({
   code: "IC0301",
   name: "switch-name-conflict",
+  subject: "interconnection",
   severity: "warning",
   title: "a local logical switch has the same name as a transit switch",
   *findIn({ name: zone, view }) {
@@ -27,4 +28,4 @@ export const switchNameConflict: ZoneCheck = {
       };
     }
   },
-};
+});

@@ -1,9 +1,10 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { detectForeignIcDatabases } from "#analysis/doctor/shared/foreign-ic-databases";
 
-export const switchUnused: DeploymentCheck = {
+export const switchUnused = defineCheck({
   code: "IC0303",
   name: "switch-unused",
+  subject: "interconnection",
   severity: "info",
   title: "a transit switch connects fewer than two zones",
   requires: ["icNb", "icSb"],
@@ -29,4 +30,4 @@ export const switchUnused: DeploymentCheck = {
       };
     }
   },
-};
+});

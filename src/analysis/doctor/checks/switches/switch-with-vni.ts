@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { nbctlFix, uniqueNameOrUuid } from "#analysis/fixes/fixes";
 import { switchRef } from "#core/model/index";
 import { EVPN_VNI_KEY, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
@@ -7,9 +7,10 @@ import { EVPN_VNI_KEY, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
  * Reports transit switches that have a VNI. Such a switch connects the zones twice: at layer 2 and at layer
  * 3.
  */
-export const switchWithVni: ZoneCheck = {
+export const switchWithVni = defineCheck({
   code: "IC0304",
   name: "switch-with-vni",
+  subject: "interconnection",
   severity: "warning",
   degrades: "failure-foreseeable",
   title: "a transit switch is also part of an EVPN, which can cause loops",
@@ -34,4 +35,4 @@ export const switchWithVni: ZoneCheck = {
       };
     }
   },
-};
+});

@@ -1,12 +1,13 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { isControllerRestricted } from "#analysis/doctor/shared/rbac";
 import { summarizeMissingDatapaths } from "#core/model/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 
-export const adminControllerMissing: DeploymentCheck = {
+export const adminControllerMissing = defineCheck({
   code: "IC0217",
   name: "admin-controller-missing",
+  subject: "interconnection",
   severity: "error",
   degrades: "failure-foreseeable",
   title: "no controller can allocate tunnel keys, because all running controllers are restricted",
@@ -47,7 +48,7 @@ export const adminControllerMissing: DeploymentCheck = {
       ],
     };
   },
-};
+});
 
 type ControllerState = "restricted" | "unrestricted" | "stopped" | "unknown";
 

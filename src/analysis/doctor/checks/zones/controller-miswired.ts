@@ -1,11 +1,12 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { detectMiswiredControllers } from "#analysis/doctor/shared/miswired-controllers";
 import { restartControllerFix } from "#analysis/fixes/fixes";
 
-export const controllerMiswired: DeploymentCheck = {
+export const controllerMiswired = defineCheck({
   code: "IC0213",
   leadsTo: "IC0205",
   name: "controller-miswired",
+  subject: "interconnection",
   severity: "error",
   title: "a controller uses the NB of one zone and the SB of another",
   requires: ["icSb"],
@@ -25,4 +26,4 @@ export const controllerMiswired: DeploymentCheck = {
       };
     }
   },
-};
+});

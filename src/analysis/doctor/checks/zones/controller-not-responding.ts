@@ -1,15 +1,17 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { listZoneRows } from "#analysis/doctor/shared/zone-liveness";
 import { controllerStatusFix, restartControllerFix } from "#analysis/fixes/fixes";
 import { createLagId } from "#core/model/faults";
 import { isPeer } from "#deployment/state/deployment-state";
 
-export const controllerNotResponding: DeploymentCheck = {
+export const controllerNotResponding = defineCheck({
   code: "IC0205",
   leadsTo: "IC0101",
   name: "controller-not-responding",
+  subject: "interconnection",
   severity: "error",
   title: "a zone's controller is not responding or cannot work",
+  validation: "skip",
   // No controller can respond without the IC databases.
   requires: ["icNb", "icSb"],
   *find({ zones }) {
@@ -31,4 +33,4 @@ export const controllerNotResponding: DeploymentCheck = {
       };
     }
   },
-};
+});

@@ -1,17 +1,19 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { listZoneOptions, listZoneRows, skipIfUnknown } from "#analysis/doctor/shared/zone-liveness";
 import { restartControllerFix } from "#analysis/fixes/fixes";
 import { createLagId } from "#core/model/faults";
 import { suggestArgv } from "#core/util/suggested-commands";
 
-export const controllerNotRunning: ZoneCheck = {
+export const controllerNotRunning = defineCheck({
   code: "IC0215",
   leadsTo: "IC0101",
   name: "controller-not-running",
+  subject: "interconnection",
   severity: "error",
   title: "no controller is running in a zone",
+  validation: "skip",
   // A zone that runs from cron is judged by its last run (IC0221).
-  skipReason: ({ liveness: { activeController, controller } }) =>
+  skipReasonIn: ({ liveness: { activeController, controller } }) =>
     activeController === "cron" ? null : skipIfUnknown("the controller", controller),
   *findIn(zone) {
     const { name, row } = zone;
@@ -34,4 +36,4 @@ export const controllerNotRunning: ZoneCheck = {
       ],
     };
   },
-};
+});

@@ -1,15 +1,17 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { listZoneRows } from "#analysis/doctor/shared/zone-liveness";
 import { describeCronJob } from "#core/model/cron-job";
 
-export const cronJobOverdue: ZoneCheck = {
+export const cronJobOverdue = defineCheck({
   code: "IC0221",
   leadsTo: "IC0206",
   name: "cron-job-overdue",
+  subject: "interconnection",
   severity: "warning",
   degrades: "sync-overdue",
   title: "the cron job of a zone has not completed a run in time",
-  skipReason: ({ liveness: { cronJob } }) =>
+  validation: "skip",
+  skipReasonIn: ({ liveness: { cronJob } }) =>
     cronJob?.state === "unknown" ? `sync runs from cron ${describeCronJob(cronJob)}` : null,
   *findIn(zone) {
     const { name } = zone;
@@ -31,4 +33,4 @@ export const cronJobOverdue: ZoneCheck = {
       ],
     };
   },
-};
+});

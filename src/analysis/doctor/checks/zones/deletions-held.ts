@@ -1,12 +1,16 @@
-import { defineDiagnosticCheck } from "#analysis/doctor/framework/diagnostic-check";
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
 
-export const deletionsHeld = defineDiagnosticCheck({
+export const deletionsHeld = defineCheck({
   code: "IC0222",
   name: "deletions-held",
+  subject: "interconnection",
   severity: "warning",
   title: "a zone keeps rows during the grace period after a reset of IC-SB",
-  reasons: ["ic-sb-recreated"],
-  formatMessage: (fact, _diagnostic, zone) => `zone ${zone.name}: ${fact}`,
-  getKey: ({ subject }) => subject.uuid,
-  fix: () => [],
+  findIn: reportDiagnostics({
+    reasons: ["ic-sb-recreated"],
+    formatMessage: (fact, _diagnostic, zone) => `zone ${zone.name}: ${fact}`,
+    getKey: ({ subject }) => subject.uuid,
+    fix: () => [],
+  }),
 });

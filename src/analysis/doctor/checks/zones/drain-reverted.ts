@@ -1,13 +1,15 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { isDrainReverted, nbGlobalRef } from "#core/model/index";
 import { suggestArgv } from "#core/util/suggested-commands";
 
-export const drainReverted: ZoneCheck = {
+export const drainReverted = defineCheck({
   code: "IC0216",
   name: "drain-reverted",
+  subject: "interconnection",
   severity: "warning",
   degrades: "failure-foreseeable",
   title: "a drained zone advertises routes again",
+  stage: "routes",
   *findIn({ name, view }) {
     if (!isDrainReverted(view)) return;
     const argv = suggestArgv("az", "drain", name);
@@ -18,4 +20,4 @@ export const drainReverted: ZoneCheck = {
       fix: [{ zone: null, argv, condition: "the zone should stay drained" }],
     };
   },
-};
+});

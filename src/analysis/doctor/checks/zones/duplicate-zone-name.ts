@@ -1,11 +1,12 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { listDuplicateNamePairs, renameZoneFix } from "#analysis/doctor/shared/zones";
 import { createLagId } from "#core/model/faults";
 
-export const duplicateZoneName: DeploymentCheck = {
+export const duplicateZoneName = defineCheck({
   code: "IC0202",
   leadsTo: "IC0205",
   name: "duplicate-zone-name",
+  subject: "interconnection",
   severity: "error",
   title: "two OVN deployments have the same zone name",
   requires: [],
@@ -27,4 +28,4 @@ export const duplicateZoneName: DeploymentCheck = {
       };
     }
   },
-};
+});

@@ -1,13 +1,15 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { detectForeignIcDatabases } from "#analysis/doctor/shared/foreign-ic-databases";
 import { nbGlobalRef } from "#core/model/index";
 
-export const foreignIcDatabase: DeploymentCheck = {
+export const foreignIcDatabase = defineCheck({
   code: "IC0211",
   leadsTo: "IC0205",
   name: "foreign-ic-database",
+  subject: "interconnection",
   severity: "error",
   title: "an IC database was recreated or belongs to a different OVN-IC deployment",
+  stage: "databases",
   requires: ["icNb", "icSb"],
   *find(_deployment, rawDeployment) {
     for (const { zone, database, text, fix } of detectForeignIcDatabases(rawDeployment)) {
@@ -21,4 +23,4 @@ export const foreignIcDatabase: DeploymentCheck = {
       };
     }
   },
-};
+});

@@ -1,13 +1,14 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { buildBackendZoneArgs, nbctlFix } from "#analysis/fixes/fixes";
 import { TARGET_ZONE_OPTION } from "#core/schema/keys/index";
 
 /**
  * A health check runs in the backend's own zone. If that zone does not exist, the backend is not monitored.
  */
-export const monitorZoneUnknown: ZoneCheck = {
+export const monitorZoneUnknown = defineCheck({
   code: "IC0208",
   name: "monitor-zone-unknown",
+  subject: "tenant",
   severity: "warning",
   title: "a load balancer backend is mapped to an unknown zone",
   *findIn({ name, view }) {
@@ -24,4 +25,4 @@ export const monitorZoneUnknown: ZoneCheck = {
       };
     }
   },
-};
+});

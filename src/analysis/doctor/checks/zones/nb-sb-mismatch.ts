@@ -1,15 +1,17 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { detectDatabaseMismatches } from "#analysis/doctor/shared/mismatched-databases";
 import { restartNorthdFix } from "#analysis/fixes/fixes";
 import { nbGlobalRef } from "#core/model/index";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 
-export const nbSbMismatch: DeploymentCheck = {
+export const nbSbMismatch = defineCheck({
   code: "IC0210",
   leadsTo: "IC0205",
   name: "nb-sb-mismatch",
+  subject: "interconnection",
   severity: "error",
   title: "the NB and SB configured for a zone do not belong together",
+  stage: "databases",
   requires: [],
   *find(_deployment, rawDeployment) {
     for (const { zone, owner } of detectDatabaseMismatches(rawDeployment)) {
@@ -30,4 +32,4 @@ export const nbSbMismatch: DeploymentCheck = {
       };
     }
   },
-};
+});

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { getNorthdRowKey } from "#analysis/doctor/framework/pending-changes";
 import { listPendingNorthdRows } from "#analysis/doctor/shared/northd-progress";
 import { skipIfUnknown } from "#analysis/doctor/shared/zone-liveness";
@@ -6,14 +6,17 @@ import { restartNorthdFix } from "#analysis/fixes/fixes";
 import { createLagId } from "#core/model/faults";
 import type { RowRef } from "#core/model/index";
 
-export const northdBehind: ZoneCheck = {
+export const northdBehind = defineCheck({
   code: "IC0209",
   leadsTo: "IC0101",
   name: "northd-behind",
+  subject: "interconnection",
   severity: "error",
   awaits: "northd",
   title: "ovn-northd is not working, or has not processed changes in the NB",
-  skipReason: ({ liveness, view }) =>
+  stage: "databases",
+  validation: "skip",
+  skipReasonIn: ({ liveness, view }) =>
     listPendingNorthdRows(view).length > 0 ? null : skipIfUnknown("ovn-northd", liveness.northd),
   *findIn({ name: zone, liveness: { northd } }, { northdRows: missing }) {
     const rows = describeRows(missing);
@@ -34,7 +37,7 @@ export const northdBehind: ZoneCheck = {
         text: `ovn-northd has not processed ${rows}: it is stopped, hung or lagging`,
       };
   },
-};
+});
 
 function describeRows([first, ...others]: readonly RowRef[]): string | null {
   if (first === undefined) return null;

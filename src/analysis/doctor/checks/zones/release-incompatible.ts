@@ -1,6 +1,6 @@
 import { findIncompatibilities } from "#analysis/compatibility/compatibility-table";
 import { detectReleaseMix } from "#analysis/compatibility/release-mix";
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { isOvnLeftover } from "#analysis/doctor/framework/ovn-differences";
 import { isSignificantChange } from "#analysis/doctor/framework/pending-changes";
 import type { PlannedRowChange } from "#analysis/doctor/framework/zone-dry-run";
@@ -19,13 +19,16 @@ const SEVERITY_BY_HARM = {
   none: "info",
 } as const;
 
-export const releaseIncompatible: DeploymentCheck = {
+export const releaseIncompatible = defineCheck({
   code: "IC0220",
   leadsTo: "IC0205",
   name: "release-incompatible",
+  subject: "interconnection",
   severity: "error",
   degrades: "failure-foreseeable",
   title: "a zone's OVN release is incompatible with another zone, a schema or a feature",
+  // Simulated rows do not show the releases. See `findReleaseConflicts`.
+  validation: "skip",
   requires: ["icNb", "icSb"],
   find(deployment) {
     const found = findIncompatibilities({ deployment, mix: detectReleaseMix(deployment), listWrites });
@@ -42,7 +45,7 @@ export const releaseIncompatible: DeploymentCheck = {
       };
     });
   },
-};
+});
 
 function listWrites(zone: ZoneState, database: DatabaseName): PlannedRowChange[] {
   if (!isLoaded(zone)) return [];

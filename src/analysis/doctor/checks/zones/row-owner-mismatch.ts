@@ -1,12 +1,13 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { MAX_OWNER_FINDING_ROWS, ownedRowRef, summarizeRows } from "#analysis/doctor/shared/rbac";
 import { icSbctlFix } from "#analysis/fixes/fixes";
 import { describeMisownership, joinKey, listMisownedRows } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 
-export const rowOwnerMismatch: DeploymentCheck = {
+export const rowOwnerMismatch = defineCheck({
   code: "IC0218",
   name: "row-owner-mismatch",
+  subject: "interconnection",
   severity: "error",
   title: "an IC-SB row refers to a zone other than its RBAC owner",
   requires: ["icSb"],
@@ -27,4 +28,4 @@ export const rowOwnerMismatch: DeploymentCheck = {
       };
     }
   },
-};
+});

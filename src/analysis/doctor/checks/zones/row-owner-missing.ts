@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import {
   enableRbacFix,
   isControllerRestricted,
@@ -10,10 +10,11 @@ import { createLagId } from "#core/model/faults";
 import { isOwnedByZone, ZONE_OWNED_TABLES } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
 
-export const rowOwnerMissing: ZoneCheck = {
+export const rowOwnerMissing = defineCheck({
   code: "IC0219",
   leadsTo: "IC0101",
   name: "row-owner-missing",
+  subject: "interconnection",
   severity: "error",
   title: "a restricted controller cannot change its zone's rows, because they have no RBAC owner",
   *findIn(state) {
@@ -40,4 +41,4 @@ export const rowOwnerMissing: ZoneCheck = {
       fix: [enableRbacFix()],
     };
   },
-};
+});

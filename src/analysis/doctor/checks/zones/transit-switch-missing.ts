@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { isTransitSwitchMissingLocally } from "#analysis/doctor/shared/lost-transit-switches";
 import { attachFix, syncOnceFix } from "#analysis/fixes/fixes";
 import { isBindingOfPort } from "#analysis/fixes/former-switches";
@@ -8,12 +8,14 @@ import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import type { Fix } from "#core/util/problem";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
-export const transitSwitchMissing: ZoneCheck = {
+export const transitSwitchMissing = defineCheck({
   code: "IC0212",
   name: "transit-switch-missing",
+  subject: "interconnection",
   severity: "error",
   awaits: "controller",
   title: "a transit switch is missing from the NB of a zone that has a port on it",
+  stage: "databases",
   *findIn(loaded) {
     const { name: zone, view } = loaded;
     if (view.zone === null) return;
@@ -28,7 +30,7 @@ export const transitSwitchMissing: ZoneCheck = {
       };
     }
   },
-};
+});
 
 /** Reattaches the router. If the router port still exists, the port is reused. */
 function reattachFixes(zone: LoadedZone, binding: PortBinding): Fix[] {

@@ -1,8 +1,9 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 
-export const zoneEmpty: DeploymentCheck = {
+export const zoneEmpty = defineCheck({
   code: "IC0207",
   name: "zone-empty",
+  subject: "interconnection",
   severity: "warning",
   title: "a registered zone has no gateways, ports or routes",
   requires: ["icSb"],
@@ -17,4 +18,4 @@ export const zoneEmpty: DeploymentCheck = {
       };
     }
   },
-};
+});

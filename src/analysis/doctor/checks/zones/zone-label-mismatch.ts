@@ -1,11 +1,15 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { isPeer } from "#deployment/state/deployment-state";
 
-export const zoneLabelMismatch: DeploymentCheck = {
+export const zoneLabelMismatch = defineCheck({
   code: "IC0214",
   name: "zone-label-mismatch",
+  subject: "interconnection",
   severity: "warning",
   title: "a zone is configured under a name that differs from its NB_Global.name",
+  stage: "databases",
+  // `az rename` reports this problem itself, with the line of the config file.
+  validation: "skip",
   requires: [],
   *find({ zones }) {
     for (const zone of zones.values()) {
@@ -25,4 +29,4 @@ export const zoneLabelMismatch: DeploymentCheck = {
       };
     }
   },
-};
+});

@@ -1,13 +1,17 @@
-import { defineDiagnosticCheck } from "#analysis/doctor/framework/diagnostic-check";
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
 import { renameZoneFix } from "#analysis/doctor/shared/zones";
 import { UNNAMED_ZONE_REASON } from "#core/sync/reconcilers/index";
 
-export const zoneNameMissing = defineDiagnosticCheck({
+export const zoneNameMissing = defineCheck({
   code: "IC0201",
   leadsTo: "IC0205",
   name: "zone-name-missing",
+  subject: "interconnection",
   severity: "error",
   title: "a zone has no name, so it cannot be registered in IC-SB",
-  reasons: [UNNAMED_ZONE_REASON],
-  fix: (_diagnostic, zone) => [renameZoneFix(zone, zone.dumps.name)],
+  findIn: reportDiagnostics({
+    reasons: [UNNAMED_ZONE_REASON],
+    fix: (_diagnostic, zone) => [renameZoneFix(zone, zone.dumps.name)],
+  }),
 });

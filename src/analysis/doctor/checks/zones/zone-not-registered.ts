@@ -1,11 +1,12 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { syncOnceFix } from "#analysis/fixes/fixes";
 import { createLagId } from "#core/model/faults";
 import { wasRegistered } from "#deployment/scope/ignored-zones";
 
-export const zoneNotRegistered: ZoneCheck = {
+export const zoneNotRegistered = defineCheck({
   code: "IC0204",
   name: "zone-not-registered",
+  subject: "interconnection",
   severity: "error",
   awaits: "controller",
   title: "a zone is not registered in IC-SB",
@@ -35,4 +36,4 @@ export const zoneNotRegistered: ZoneCheck = {
       fix: [{ ...syncOnceFix(name), condition: "the zone should rejoin the interconnection" }],
     };
   },
-};
+});

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { getChangeKey, isSignificantChange } from "#analysis/doctor/framework/pending-changes";
 import { isStaleRowDeletion } from "#analysis/doctor/framework/stale-rows";
 import type { PlannedRowChange } from "#analysis/doctor/framework/zone-dry-run";
@@ -9,12 +9,14 @@ import { syncOnceFix } from "#analysis/fixes/fixes";
 import { createLagId } from "#core/model/faults";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
-export const zoneOutOfDate: ZoneCheck = {
+export const zoneOutOfDate = defineCheck({
   code: "IC0206",
   name: "zone-out-of-date",
+  subject: "interconnection",
   severity: "error",
   awaits: "controller",
   title: "a zone has pending changes that its controller has not applied",
+  validation: "skip",
   *findIn(zone, { changes, diagnostics }, deployment) {
     const { name, row } = zone;
     const { controller } = zone.liveness;
@@ -49,4 +51,4 @@ export const zoneOutOfDate: ZoneCheck = {
       fix: [syncOnceFix(name)],
     };
   },
-};
+});

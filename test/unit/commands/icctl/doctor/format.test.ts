@@ -8,6 +8,7 @@ const PROBLEM: DoctorProblem = {
   code: "IC0403",
   name: "example",
   group: "ports",
+  subject: "interconnection",
   severity: "error",
   zone: "az1",
   text: "port ts1-az1 has no gateway",

@@ -1,4 +1,4 @@
-/** Builds doctor checks from reconciler diagnostics. Each check adds a severity and a suggested fix. */
+/** Converts reconciler diagnostics to findings. */
 
 import type { FaultId } from "#core/model/faults";
 import { createFaultId, createLagId, createMissingGatewayId } from "#core/model/faults";
@@ -8,9 +8,9 @@ import { FORMER_ZONE_REASON, UNNAMED_ZONE_REASON } from "#core/sync/reconcilers/
 import type { Fix } from "#core/util/problem";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
-import type { CheckMetadata, ZoneCheck } from "./check.ts";
+import type { ZoneCheck } from "./check.ts";
 
-interface DiagnosticCheckSpec extends CheckMetadata {
+interface DiagnosticReportSpec {
   /** The diagnostic reasons that are reported by this check. */
   readonly reasons: readonly ReasonCode[];
   readonly fix: (diagnostic: Diagnostic, zone: LoadedZone, deployment: DeploymentState) => readonly Fix[];
@@ -31,33 +31,30 @@ interface DiagnosticCheckSpec extends CheckMetadata {
   ) => readonly [Diagnostic, LoadedZone] | null;
 }
 
-export function defineDiagnosticCheck({
+/** Builds the `findIn` of a check that reports the diagnostics of a dry run. */
+export function reportDiagnostics({
   reasons,
   fix,
   formatMessage,
   getSeverity,
   getKey: keyOf,
   reassign,
-  ...about
-}: DiagnosticCheckSpec): ZoneCheck {
-  return {
-    ...about,
-    *findIn(observer, { diagnostics }, deployment) {
-      for (const observed of diagnostics) {
-        if (!reasons.includes(observed.reason)) continue;
-        const [diagnostic, zone] = reassign?.(observed, observer, deployment) ?? [observed, observer];
-        const { subject, decidedBy, text, summary: fact = text } = diagnostic;
-        yield {
-          zone: zone.name,
-          text: formatMessage?.(fact, diagnostic, zone) ?? fact,
-          severity: getSeverity?.(diagnostic, zone) ?? about.severity,
-          rows: decidedBy === undefined ? [subject] : [subject, toRowRef(decidedBy)],
-          fix: fix(diagnostic, zone, deployment),
-          faults: listFaults(observer.name, observed),
-          ...(keyOf === undefined ? {} : { key: keyOf(diagnostic) }),
-        };
-      }
-    },
+}: DiagnosticReportSpec): ZoneCheck["findIn"] {
+  return function* (observer, { diagnostics }, deployment) {
+    for (const observed of diagnostics) {
+      if (!reasons.includes(observed.reason)) continue;
+      const [diagnostic, zone] = reassign?.(observed, observer, deployment) ?? [observed, observer];
+      const { subject, decidedBy, text, summary: fact = text } = diagnostic;
+      yield {
+        zone: zone.name,
+        text: formatMessage?.(fact, diagnostic, zone) ?? fact,
+        ...(getSeverity && { severity: getSeverity(diagnostic, zone) }),
+        rows: decidedBy === undefined ? [subject] : [subject, toRowRef(decidedBy)],
+        fix: fix(diagnostic, zone, deployment),
+        faults: listFaults(observer.name, observed),
+        ...(keyOf === undefined ? {} : { key: keyOf(diagnostic) }),
+      };
+    }
   };
 }
 

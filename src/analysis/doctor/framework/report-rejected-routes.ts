@@ -1,17 +1,12 @@
-/**
- * A framework for checks that report rejected routes. Such a check reports one finding for each row or option
- * that rejects routes.
- */
-
 import type { ReasonCode } from "#core/model/index";
 import { toRowRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Fix } from "#core/util/problem";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
-import type { CheckMetadata, ZoneCheck } from "./check.ts";
+import type { ZoneCheck } from "./check.ts";
 import type { RejectionGroup } from "./zone-dry-run.ts";
 
-interface RejectedRouteCheckSpec extends CheckMetadata {
+interface RejectionReportSpec {
   /** The rejection reasons that are reported by this check. */
   readonly reasons: readonly ReasonCode[];
   /** Selects the rejections to report. Default: all. */
@@ -32,33 +27,30 @@ interface RejectedRouteCheckSpec extends CheckMetadata {
   readonly fix: (dropped: RejectionGroup, zone: LoadedZone) => readonly Fix[];
 }
 
-export function defineRejectedRouteCheck({
+/** Builds the `findIn` of a check that reports one finding for each row or option that rejects routes. */
+export function reportRejectedRoutes({
   reasons,
   shouldReport,
   because,
   findImpact,
   fix,
-  ...about
-}: RejectedRouteCheckSpec): ZoneCheck {
-  return {
-    ...about,
-    *findIn(zone, { rejections: dropped }, deployment) {
-      for (const one of dropped) {
-        const { reason, decidedBy, example, count: all } = one;
-        if (!reasons.includes(reason)) continue;
-        const impact = findImpact?.(one, zone, deployment);
-        if (!impact && shouldReport?.(one, zone, deployment) === false) continue;
-        const more = all === 1 ? "" : ` (and ${formatCountedNoun(all - 1, "more route", "more routes")})`;
-        const row = toRowRef(decidedBy ?? example.subject);
-        yield {
-          zone: zone.name,
-          text: `${example.text}${more}: ${because(one, zone)}${impact ? `, so ${impact}` : ""}`,
-          severity: impact === null ? "info" : about.severity,
-          rows: [row],
-          key: [zone.name, row.uuid, decidedBy?.option ?? []].flat().join(" "),
-          fix: fix(one, zone),
-        };
-      }
-    },
+}: RejectionReportSpec): ZoneCheck["findIn"] {
+  return function* (zone, { rejections: dropped }, deployment) {
+    for (const one of dropped) {
+      const { reason, decidedBy, example, count: all } = one;
+      if (!reasons.includes(reason)) continue;
+      const impact = findImpact?.(one, zone, deployment);
+      if (!impact && shouldReport?.(one, zone, deployment) === false) continue;
+      const more = all === 1 ? "" : ` (and ${formatCountedNoun(all - 1, "more route", "more routes")})`;
+      const row = toRowRef(decidedBy ?? example.subject);
+      yield {
+        zone: zone.name,
+        text: `${example.text}${more}: ${because(one, zone)}${impact ? `, so ${impact}` : ""}`,
+        ...(impact === null && { severity: "info" }),
+        rows: [row],
+        key: [zone.name, row.uuid, decidedBy?.option ?? []].flat().join(" "),
+        fix: fix(one, zone),
+      };
+    }
   };
 }

@@ -11,25 +11,22 @@ import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/port-cop
 import { listPortFaults } from "#deployment/port-faults";
 import { findZoneByUuid } from "#deployment/resolved-ports";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
-import type { CheckMetadata, ZoneCheck } from "./check.ts";
-
-interface FaultCheckSpec extends CheckMetadata, Pick<ZoneCheck, "findInUnread"> {
-  /** Returns the members of a finding that differ from those of its fault. */
-  readonly refine?: (fault: PortFault, zone: LoadedZone) => Partial<Finding>;
-}
+import type { CheckCode, ZoneCheck } from "./check.ts";
 
 /**
- * Defines a check for the faults of transit ports, which are reported even if no path uses the port. `assessPaths`
- * adds the faults of the same kinds that only a path reveals.
+ * Builds the `findIn` of a check for the faults of transit ports, which are reported even if no path uses the port.
+ * `assessPaths` adds the faults of the same kinds that only a path reveals.
+ *
+ * @param refine returns the members of a finding that differ from those of its fault
  */
-export function defineFaultCheck({ refine, ...about }: FaultCheckSpec): ZoneCheck {
-  return {
-    ...about,
-    findIn: (zone, _planned, deployment) =>
-      listZoneFaults(zone.view, zone, deployment)
-        .filter(({ cause }) => getFaultCode(cause) === about.code)
-        .map((fault) => ({ ...toFinding(deployment, fault), ...refine?.(fault, zone) })),
-  };
+export function reportPortFaults(
+  code: CheckCode,
+  refine?: (fault: PortFault, zone: LoadedZone) => Partial<Finding>,
+): ZoneCheck["findIn"] {
+  return (zone, _planned, deployment) =>
+    listZoneFaults(zone.view, zone, deployment)
+      .filter(({ cause }) => getFaultCode(cause) === code)
+      .map((fault) => ({ ...toFinding(deployment, fault), ...refine?.(fault, zone) }));
 }
 
 export function toFinding(deployment: DeploymentState, fault: Fault): Finding {
