@@ -2,18 +2,21 @@
  * An OVN daemon that receives commands through its control socket. The daemon is either ovn-ic or a ctl
  * program in daemon mode. Daemon mode avoids starting a process for each command.
  */
+import { existsSync } from "node:fs";
 import { connect } from "node:net";
 import { RequestError } from "ovsdb-client-ts";
 import { Connection } from "#client/src/jsonrpc/connection";
 import { deferred } from "#client/src/support/deferred";
-import { WAIT_TIMEOUT_MS } from "../wait.ts";
+import { WAIT_TIMEOUT_MS, waitUntil } from "../wait.ts";
 import type { PersistentShell } from "./persistent-shell.ts";
 
 export class UpstreamDaemon {
   readonly #control: Connection;
   readonly #ended: Promise<void>;
+  readonly #pidfile: string;
 
-  private constructor(path: string) {
+  private constructor(path: string, pidfile: string) {
+    this.#pidfile = pidfile;
     const { promise, resolve } = deferred<void>();
     this.#ended = promise;
     this.#control = new Connection(connect({ path }), { closed: () => resolve() }, { remote: path });
@@ -32,8 +35,9 @@ export class UpstreamDaemon {
   ): Promise<UpstreamDaemon> {
     const control = `${base}.ctl`;
     const options = [`--unixctl=${control}`, `--log-file=${base}.log`, "-vconsole:off", "-vsyslog:off"];
-    await shell.startDaemon([...args, ...options], `${base}.pid`, env);
-    return new UpstreamDaemon(control);
+    const pidfile = `${base}.pid`;
+    await shell.startDaemon([...args, ...options], pidfile, env);
+    return new UpstreamDaemon(control, pidfile);
   }
 
   /**
@@ -62,5 +66,7 @@ export class UpstreamDaemon {
   async stop(): Promise<void> {
     await this.run("exit");
     await this.#ended;
+    // A daemon closes its control socket first. Until it has removed its pidfile, a successor refuses to start.
+    await waitUntil(async () => !existsSync(this.#pidfile), `the removal of ${this.#pidfile}`);
   }
 }
