@@ -20,7 +20,10 @@ groups:
           ) == 1
 
       - record: transit_switch:ovn_ic_broken_paths:max
-        expr: max by (transit_switch) (sum without (verdict) (ovn_ic_transit_paths{verdict=~"broken|partly-broken"}))
+        expr: max by (transit_switch) (ovn_ic_transit_broken_paths{severity="error"})
+
+      - record: transit_switch:ovn_ic_degraded_paths:max
+        expr: max by (transit_switch) (ovn_ic_transit_broken_paths{severity="warning"})
 
       - record: name:ovn_ic_tenant_disconnected:group
         expr: group by (name) (ovn_ic_tenant_fault{state="failed", check=~"zone-without-port|port-without-router"})
@@ -33,7 +36,7 @@ groups:
       - alert: OvnIcPathsBroken
         expr: >-
           (transit_switch:ovn_ic_broken_paths:max and on () count(transit_switch:ovn_ic_broken_paths:max) <= 5)
-          or on () max(sum without (verdict) (ovn_ic_paths{verdict=~"broken|partly-broken"})) > 0
+          or on () max(ovn_ic_broken_paths{severity="error"}) > 0
         for: 10s
         keep_firing_for: 1m
         labels:
@@ -154,10 +157,23 @@ groups:
           summary: "no ovn-icctl monitor has current results: broken paths cannot be detected"
           runbook_url: docs/runbook.md#ovnicmonitordown
 
-  # Lost redundancy, gaps in the monitoring, and faults that do not break a path yet.
+  # Lost redundancy, gaps in the monitoring, and faults that are not errors.
   - name: ovn-ic-risks
     interval: 5s
     rules:
+      # A tenant's own configuration breaks these paths, and may be intended. The alerts are combined as in OvnIcPathsBroken.
+      - alert: OvnIcPathsDegraded
+        expr: >-
+          (transit_switch:ovn_ic_degraded_paths:max and on () count(transit_switch:ovn_ic_degraded_paths:max) <= 5)
+          or on () max(ovn_ic_broken_paths{severity="warning"}) > 0
+        for: 30s
+        keep_firing_for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "a tenant's configuration breaks {{ $value }} path{{ if ne $value 1.0 }}s{{ end }} between zones{{ with $labels.transit_switch }} on {{ . }}{{ end }}"
+          runbook_url: docs/runbook.md#ovnicpathsdegraded
+
       - alert: OvnIcDatabaseMemberLost
         expr: >-
           max by (az, database) (sum without (state) (ovn_ic_database_members{state=~"disconnected|unreachable"})

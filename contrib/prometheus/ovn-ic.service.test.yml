@@ -9,7 +9,7 @@ tests:
     input_series:
       - &m1 { series: 'ovn_ic_analysis_timestamp_seconds{instance="m1"}', values: "1+10x60" }
       - &ping { series: 'up{job="ovn-ic-gateway-ping", instance="g1"}', values: "1x60" }
-      - { series: 'ovn_ic_paths{verdict="broken", instance="m1"}', values: "0 4 0x58" }
+      - { series: 'ovn_ic_broken_paths{severity="error", instance="m1"}', values: "0 4 0x58" }
       - { series: 'ovn_ic_paths{verdict="blocked", instance="m1"}', values: "9x60" }
       - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g2", remote_az="az2", state="down", instance="g1"}', values: "0 1 0x58" }
       - { series: 'ovn_ic_component_state{az="az1", component="controller", state="not-working", instance="m1"}', values: "0 1 1 0x57" }
@@ -28,10 +28,10 @@ tests:
       - *m1
       - &m2 { series: 'ovn_ic_analysis_timestamp_seconds{instance="m2"}', values: "1+10x60" }
       - *ping
-      - { series: 'ovn_ic_paths{verdict="partly-broken", instance="m1"}', values: "2 2 stale 2 stale" }
-      - { series: 'ovn_ic_transit_paths{transit_switch="ts1", verdict="partly-broken", instance="m1"}', values: "2 2 stale 2 stale" }
-      - { series: 'ovn_ic_paths{verdict="partly-broken", instance="m2"}', values: "2 2 stale 2 stale" }
-      - { series: 'ovn_ic_transit_paths{transit_switch="ts1", verdict="partly-broken", instance="m2"}', values: "2 2 stale 2 stale" }
+      - { series: 'ovn_ic_broken_paths{severity="error", instance="m1"}', values: "2 2 stale 2 stale" }
+      - { series: 'ovn_ic_transit_broken_paths{transit_switch="ts1", severity="error", instance="m1"}', values: "2 2 stale 2 stale" }
+      - { series: 'ovn_ic_broken_paths{severity="error", instance="m2"}', values: "2 2 stale 2 stale" }
+      - { series: 'ovn_ic_transit_broken_paths{transit_switch="ts1", severity="error", instance="m2"}', values: "2 2 stale 2 stale" }
     promql_expr_test:
       - expr: *firing
         eval_time: 10s
@@ -52,6 +52,27 @@ tests:
             exp_annotations:
               summary: "2 paths between zones are broken on ts1"
               runbook_url: docs/runbook.md#ovnicpathsbroken
+  - name: paths that a warning breaks raise a warning, and do not page
+    interval: 10s
+    input_series:
+      - *m1
+      - *ping
+      - { series: 'ovn_ic_broken_paths{severity="error", instance="m1"}', values: "0x60" }
+      - { series: 'ovn_ic_broken_paths{severity="warning", instance="m1"}', values: "2x60" }
+      - { series: 'ovn_ic_transit_broken_paths{transit_switch="ts1", severity="warning", instance="m1"}', values: "2x60" }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="OvnIcPathsDegraded", severity="warning", transit_switch="ts1"}', value: 1 }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: OvnIcPathsDegraded
+        exp_alerts:
+          - exp_labels: { severity: warning, transit_switch: ts1 }
+            exp_annotations:
+              summary: "a tenant's configuration breaks 2 paths between zones on ts1"
+              runbook_url: docs/runbook.md#ovnicpathsdegraded
   - name: six blocked tenants share one alert, and a leak beside them has its own
     interval: 10s
     input_series:
@@ -82,13 +103,13 @@ tests:
     input_series:
       - *m1
       - *ping
-      - { series: 'ovn_ic_paths{verdict="broken", instance="m1"}', values: "5x5 6x54" }
-      - { series: 'ovn_ic_transit_paths{transit_switch="ts1", verdict="broken", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_transit_paths{transit_switch="ts2", verdict="broken", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_transit_paths{transit_switch="ts3", verdict="broken", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_transit_paths{transit_switch="ts4", verdict="broken", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_transit_paths{transit_switch="ts5", verdict="broken", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_transit_paths{transit_switch="ts6", verdict="broken", instance="m1"}', values: "_x6 1x54" }
+      - { series: 'ovn_ic_broken_paths{severity="error", instance="m1"}', values: "5x5 6x54" }
+      - { series: 'ovn_ic_transit_broken_paths{transit_switch="ts1", severity="error", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_transit_broken_paths{transit_switch="ts2", severity="error", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_transit_broken_paths{transit_switch="ts3", severity="error", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_transit_broken_paths{transit_switch="ts4", severity="error", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_transit_broken_paths{transit_switch="ts5", severity="error", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_transit_broken_paths{transit_switch="ts6", severity="error", instance="m1"}', values: "_x6 1x54" }
     promql_expr_test:
       - expr: *firing
         eval_time: 10s
@@ -172,7 +193,7 @@ tests:
       - *m1
       - *ping
       - { series: 'ovn_ic_doctor_findings{az="az1", code="IC0414", check="zone-without-port", severity="error", instance="m1"}', values: "1x60" }
-      - { series: 'ovn_ic_paths{verdict="broken", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_broken_paths{severity="error", instance="m1"}', values: "1x60" }
     promql_expr_test:
       - expr: *firing
         eval_time: 10s
@@ -259,7 +280,7 @@ tests:
     input_series:
       - *m1
       - *ping
-      - { series: 'ovn_ic_paths{verdict="broken", instance="m1"}', values: "302x60" }
+      - { series: 'ovn_ic_broken_paths{severity="error", instance="m1"}', values: "302x60" }
       - { series: 'ovn_ic_doctor_findings{az="az1", check="port-not-bound", severity="error", instance="m1"}', values: "151x60" }
       - { series: 'ovn_ic_overdue_changes{az="az1", instance="m1"}', values: "151x60" }
       - { series: 'ovn_ic_doctor_findings{az="az2", check="port-not-bound", severity="error", instance="m1"}', values: "1x60" }

@@ -7,6 +7,7 @@ import type { Fix } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
+import type { FindingSubject } from "../fixes/finding.ts";
 import {
   chassisSettingFix,
   getChassisHost,
@@ -43,6 +44,8 @@ type CatalogEntry = {
     }
   | {
       readonly verdict: "broken";
+      /** `by-row` is a fault of the interconnection if it is at a transit port. See `getFaultSubject`. */
+      readonly subject: FindingSubject | "by-row";
       /** The check under which `doctor` lists the fault. */
       readonly code: `IC0${number}`;
       /** null if the fix depends on the operator's intent. The next step is then to inspect the subject. */
@@ -54,103 +57,126 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
   // Ports and gateways
   "port-disabled": {
     verdict: "broken",
+    subject: "by-row",
     code: "IC0412",
     text: "A switch port is disabled.",
     fix: enableRowFixes,
   },
   "router-port-disabled": {
     verdict: "broken",
+    subject: "by-row",
     code: "IC0412",
     text: "A router port is disabled.",
     fix: enableRowFixes,
   },
   "router-disabled": {
     verdict: "broken",
+    subject: "by-row",
     code: "IC0412",
     text: "A router is disabled.",
     fix: enableRowFixes,
   },
   "no-router": {
     verdict: "broken",
+    subject: "by-row",
     code: "IC0401",
     text: "A switch port is not connected to a router.",
     fix: setRouterPortFixes,
   },
   "no-switch-port": {
     verdict: "broken",
+    subject: "tenant",
     code: "IC0650",
     text: "A router port is not connected to a switch.",
     fix: null,
   },
   "router-mac-missing": {
     verdict: "broken",
+    subject: "by-row",
     code: "IC0409",
     text: "The addresses of a switch port lack the MAC of its router port.",
     fix: (zone, { name }) => [nbctlFix(zone.name, ["lsp-set-addresses", name, "router"])],
   },
   "port-not-bound": {
     verdict: "broken",
+    subject: "by-row",
     code: "IC0650",
     text: "No chassis has claimed a port, for example because the VM is not running.",
     fix: null,
   },
-  "port-security": { verdict: "broken", code: "IC0650", text: "Port security drops the packet.", fix: null },
+  "port-security": {
+    verdict: "broken",
+    subject: "by-row",
+    code: "IC0650",
+    text: "Port security drops the packet.",
+    fix: null,
+  },
   "no-southbound-port-binding": {
     verdict: "broken",
+    subject: "by-row",
     code: "IC0402",
     text: "ovn-northd has not created the SB Port_Binding of a port.",
     fix: ({ name }) => [restartNorthdFix(name)],
   },
   "no-gateway-chassis": {
     verdict: "broken",
+    subject: "interconnection",
     code: "IC0403",
     text: "A router port on a transit switch has no gateway chassis.",
     fix: forRouterPort(assignGatewayFixes),
   },
   "gateway-not-bound": {
     verdict: "broken",
+    subject: "by-row",
     code: "IC0404",
     text: "No gateway chassis has claimed a router port.",
     fix: forRouterPort(claimPortFixes),
   },
   "gateway-not-interconn": {
     verdict: "broken",
+    subject: "interconnection",
     code: "IC0405",
     text: "The chassis of a transit port is not an interconnection gateway.",
     fix: forRouterPort(useIcGatewayFixes),
   },
   "gateway-router": {
     verdict: "broken",
+    subject: "interconnection",
     code: "IC0406",
     text: "A router on a transit switch is pinned to a chassis.",
     fix: forRouterPort(unpinRouterFixes),
   },
   "switch-port-unusable": {
     verdict: "broken",
+    subject: "interconnection",
     code: "IC0419",
     text: "A transit port of type switch lacks a peer, or a gateway that has flows for it.",
     fix: repairSwitchLinkFixes,
   },
   "datapath-not-local": {
     verdict: "broken",
+    subject: "interconnection",
     code: "IC0650",
     text: "A port is pinned to a chassis that has no VM or gateway port on a connected switch or router.",
     fix: null,
   },
   "no-localnet-port": {
     verdict: "broken",
+    subject: "tenant",
     code: "IC0650",
     text: "A packet needs a localnet port to reach a gateway chassis, and the switch has none.",
     fix: null,
   },
   "no-bridge-mapping": {
     verdict: "broken",
+    subject: "tenant",
     code: "IC0650",
     text: "A chassis has no bridge for a physical network that the packet must cross.",
     fix: null,
   },
   "duplicate-address": {
     verdict: "broken",
+    subject: "tenant",
     code: "IC0650",
     text: "Another port has the destination address, or a router has the source address.",
     fix: null,
@@ -159,42 +185,49 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
   // Copies and tunnels between zones
   "gateway-mismatch": {
     verdict: "broken",
+    subject: "interconnection",
     code: "IC0416",
     text: "IC-SB or the sending zone has an outdated gateway for a port.",
     fix: syncZoneFixes,
   },
   "mac-mismatch": {
     verdict: "broken",
+    subject: "interconnection",
     code: "IC0416",
     text: "IC-SB or the sending zone has an outdated MAC address for a port.",
     fix: syncZoneFixes,
   },
   "remote-port-missing": {
     verdict: "broken",
+    subject: "interconnection",
     code: "IC0416",
     text: "A port exists in only one of the two zones.",
     fix: syncZoneFixes,
   },
   "tunnel-key-mismatch": {
     verdict: "broken",
+    subject: "interconnection",
     code: "IC0650",
     text: "Two zones have different tunnel keys for a port.",
     fix: ({ name }) => [recomputeNorthdFix(name)],
   },
   "duplicate-mac": {
     verdict: "broken",
+    subject: "interconnection",
     code: "IC0408",
     text: "Two routers on a transit switch have the same MAC address.",
     fix: null,
   },
   "no-tunnel": {
     verdict: "broken",
+    subject: "interconnection",
     code: "IC0650",
     text: "Two chassis have no encapsulation type, address family, destination port or transport zone in common, or an end of their tunnel is missing.",
     fix: (zone, { table, name }) => (table === "Chassis" ? [showChassisSettingsFix(zone, name)] : []),
   },
   "vxlan-key-range": {
     verdict: "broken",
+    subject: "interconnection",
     code: "IC0650",
     text: "Two chassis use VXLAN, and the tunnel key of the datapath exceeds 12 bits.",
     fix: (zone, { name }) => [
@@ -205,50 +238,64 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
   // Routing and translation
   "no-route": {
     verdict: "broken",
+    subject: "tenant",
     code: "IC0650",
     text: "The router has no route to the destination, or only a less specific route that leads elsewhere.",
     fix: null,
   },
   "no-neighbour": {
     verdict: "broken",
+    subject: "by-row",
     code: "IC0650",
     text: "No port on the switch has the address of the next hop.",
     fix: null,
   },
   "policy-diverts": {
     verdict: "broken",
+    subject: "tenant",
     code: "IC0650",
     text: "A router policy overrides the route to another zone.",
     fix: null,
   },
-  loop: { verdict: "broken", code: "IC0650", text: "The packet loops.", fix: null },
-  "hop-limit": { verdict: "broken", code: "IC0650", text: "The packet crosses too many routers.", fix: null },
+  loop: { verdict: "broken", subject: "tenant", code: "IC0650", text: "The packet loops.", fix: null },
+  "hop-limit": {
+    verdict: "broken",
+    subject: "tenant",
+    code: "IC0650",
+    text: "The packet crosses too many routers.",
+    fix: null,
+  },
   "no-service": {
     verdict: "broken",
+    subject: "tenant",
     code: "IC0650",
     text: "The packet is TCP or UDP for an address of a router, which answers only ICMP echo requests.",
     fix: null,
   },
   "no-backend": {
     verdict: "broken",
+    subject: "tenant",
     code: "IC0650",
     text: "A load balancer has no backend that passes the health check.",
     fix: null,
   },
   "not-translated": {
     verdict: "broken",
+    subject: "tenant",
     code: "IC0650",
     text: "The router does not translate a NAT address or VIP at this port or chassis.",
     fix: null,
   },
   "reply-mismatch": {
     verdict: "broken",
+    subject: "tenant",
     code: "IC0650",
     text: "The reply has a different address or port than the source expects.",
     fix: (zone, subject) => [...removeForcedSnatFixes(zone, subject), ...withdrawUplinkFixes(zone, subject)],
   },
   "untracked-reply": {
     verdict: "broken",
+    subject: "tenant",
     code: "IC0650",
     text: "A reply passes stateful ACLs that did not track the request, as with asymmetric routing.",
     fix: null,

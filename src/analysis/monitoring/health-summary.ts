@@ -6,11 +6,11 @@ import { SEVERITIES } from "#core/util/severity";
 import { findRoutingDomain } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DoctorProblem, DoctorReport, Mute, ProblemTracker } from "../doctor/index.ts";
-import { applyMutes, getProblemState } from "../doctor/index.ts";
+import { applyMutes } from "../doctor/index.ts";
 import { createPathMatcher } from "../doctor/problem-tracker.ts";
 import type { PathCounts, PathGroup } from "../reachability/index.ts";
 import { isBroken } from "../reachability/index.ts";
-import { countByVerdict } from "../reachability/summary.ts";
+import { countAllPaths, countByVerdict } from "../reachability/summary.ts";
 import type { ListedTransitPort } from "../status/gateways.ts";
 import { listGateways } from "../status/gateways.ts";
 import type { TenantStatus, ZoneStatus } from "../status/status.ts";
@@ -31,7 +31,10 @@ export interface HealthSummary {
   /** The paths by the first of their `transits`, so that each path counts once. */
   readonly paths: readonly {
     readonly transit: string;
+    /** Omits the broken paths that raise no alert. */
     readonly counts: PathCounts;
+    /** The number of broken and partly broken paths, by the highest severity of their causes. */
+    readonly broken: Readonly<Record<"error" | "warning", number>>;
     readonly groups: readonly PathGroup[];
   }[];
   readonly ports: readonly Pick<ListedTransitPort, "zone" | "name" | "state">[];
@@ -58,8 +61,16 @@ export function summarizeHealth(
   const { problems } = diagnosis;
   const { zones, ic, transits, detachedRouters } = deriveStatus(deployment, diagnosis, unscoped);
   // The paths of a muted problem, and those that wait for cron, must not raise an alert.
-  const failures = problems.filter((problem) => getProblemState(problem) === "failed");
-  const hasFailed = createPathMatcher(failures.flatMap(({ id }) => pathsByProblem.get(id) ?? []));
+  const matchPaths = (causes: readonly DoctorProblem[]) =>
+    createPathMatcher(causes.flatMap(({ id }) => pathsByProblem.get(id) ?? []));
+  const hasError = matchPaths(problems.filter(({ severity }) => severity === "error"));
+  const hasWarning = matchPaths(problems.filter(({ degrades }) => degrades === "paths-broken"));
+  const countPaths = (own: readonly PathGroup[]) => {
+    const shown = own.filter((group) => !isBroken(group.verdict) || hasError(group) || hasWarning(group));
+    const broken = shown.filter(({ verdict }) => isBroken(verdict));
+    const error = countAllPaths(broken.filter(hasError));
+    return { counts: countByVerdict(shown), broken: { error, warning: countAllPaths(broken) - error } };
+  };
   const isKnown = ({ code }: Pick<ZoneStatus, "code">) => reportsPaths || code !== undefined;
   const listZones = ({ kind, name }: TenantStatus) => {
     const domain = kind === "router" ? null : findRoutingDomain(deployment, { kind, name });
@@ -73,7 +84,7 @@ export function summarizeHealth(
       .map((one) => ({ ...one, zones: listZones(one) })),
     paths: [...groupByKeys(groups, ({ transits }) => transits.slice(0, 1))].map(([transit, own]) => ({
       transit,
-      counts: countByVerdict(own.filter((group) => !isBroken(group.verdict) || hasFailed(group))),
+      ...countPaths(own),
       groups: own,
     })),
     ports: reportsPaths
@@ -93,6 +104,7 @@ export function toUnknownHealth({ tenants, paths, ports }: HealthSummary): Healt
     paths: paths.map(({ transit, counts, groups }) => ({
       transit,
       counts: { ...countByVerdict([]), unknown: Object.values(counts).reduce((a, b) => a + b) },
+      broken: { error: 0, warning: 0 },
       groups: groups.map((group) => ({ ...group, verdict: "unknown", causes: [], crossings: [] })),
     })),
     ports: ports.map((port) => ({ ...port, state: "unknown" })),

@@ -61,7 +61,11 @@ export function subtractProblems(
 
 /** Checks whether a new problem is a reason to refuse a change. */
 export function isBlocking(problem: DoctorProblem): boolean {
-  return problem.severity === "error" || isInvalidInput(problem);
+  return (
+    problem.severity === "error" ||
+    isInvalidInput(problem) ||
+    getCheck(problem.code).validation === "local-harm"
+  );
 }
 
 function isInvalidInput({ code }: DoctorProblem): boolean {

@@ -55,8 +55,10 @@ export interface CheckMetadata {
   readonly name: string;
   /** Decides which evidence an error needs. A finding can set another subject. */
   readonly subject: FindingSubject;
-  /** The highest severity that the check reports; a finding can set a lower one. See `assessProblem`. */
+  /** The severity of a finding that breaks no path; a finding can set a lower one. See `assessProblem`. */
   readonly severity: Severity;
+  /** Whether the findings are violated assertions. They state a tenant's intent, so they need no further evidence. */
+  readonly reportsViolations?: true;
   /** Why the check's warnings degrade the state. Without a reason they are advice, and leave it healthy. */
   readonly degrades?: Degradation;
   /** One-line description of the problem. */
@@ -68,8 +70,9 @@ export interface CheckMetadata {
    * - `skip`: the check does not run, usually because it reports a daemon's progress, which is not simulated.
    * - `invalid-input`: a new warning is refused too. An invalid value that is already in the database may be
    *   harmless, but a command must not write a new one.
+   * - `local-harm`: a new warning is refused too, because it stops traffic that no path between zones includes.
    */
-  readonly validation?: "skip" | "invalid-input";
+  readonly validation?: "skip" | "invalid-input" | "local-harm";
   /** Whether `doctor --fix` may apply the check's fixes. */
   readonly fixable?: true;
   /**

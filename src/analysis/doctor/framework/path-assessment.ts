@@ -6,16 +6,13 @@ import { analyzeReachability } from "#analysis/reachability/index";
 import type { PathCause, PathGroup, PathNetwork, PathSet } from "#analysis/reachability/paths";
 import { isBroken } from "#analysis/reachability/paths";
 import { countAllPaths, sortPathSets } from "#analysis/reachability/summary";
+import { findTotalLosses } from "#analysis/reachability/total-loss";
 import type { Fault, FaultId } from "#core/model/faults";
 import { getFaultId } from "#core/model/faults";
-import { memoizeByIdentity } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
-import { listRouterDomains } from "#deployment/domain-rows";
-import type { RoutingDomain } from "#deployment/routing-domains";
-import { listRowDomains } from "#deployment/row-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DoctorCheck } from "./check.ts";
-import type { Detection, DoctorProblem } from "./problem.ts";
+import type { Detection } from "./problem.ts";
 import { toProblem } from "./problem.ts";
 import { toFinding } from "./report-port-faults.ts";
 
@@ -57,6 +54,7 @@ export function assessPaths(
   // These findings get no paths, because a blocked path is not an outage.
   for (const cause of groups.flatMap(({ causes }) => causes).filter(isDroppedReply)) findDetection(cause);
   const stopsByDetection = groupByKeys(stops, ({ detection }) => [detection]);
+  const totalLosses = stops.length === 0 ? new Set() : findTotalLosses(groups);
   const pathsByProblem = new Map<string, PathGroup[]>();
   const detections = [...found, ...added.values()].map((detection) => {
     const own = stopsByDetection.get(detection) ?? [];
@@ -65,6 +63,7 @@ export function assessPaths(
     pathsByProblem.set(detection.problem.id, sets);
     const paths = {
       count: countAllPaths(sets),
+      isTotalLoss: sets.some((set) => totalLosses.has(set)),
       zones: [...new Set(sets.flatMap(listEnds).map(({ zone }) => zone))].sort(),
       transits: [...new Set(sets.flatMap(({ transits }) => transits))].sort(),
       example: describePathSet(own[0].group),
@@ -81,41 +80,6 @@ function isFault(cause: PathCause): cause is PathCause & Fault {
 
 function isDroppedReply(cause: PathCause): cause is PathCause & Fault {
   return cause.verdict === "blocked" && cause.cause === "stateless-acl";
-}
-
-const getGroupDomains = memoizeByIdentity((deployment: DeploymentState) =>
-  memoizeByIdentity((set: PathSet) =>
-    listEnds(set).flatMap(({ zone, router }) =>
-      router === null ? [] : listRouterDomains(deployment, zone, router),
-    ),
-  ),
-);
-
-/** Checks whether two lists have a common domain. An empty list stands for an object such as a zone or a gateway. */
-function mayShareDomain(a: readonly RoutingDomain[], b: readonly RoutingDomain[]): boolean {
-  return a.length === 0 || b.length === 0 || a.some((domain) => b.includes(domain));
-}
-
-/**
- * Checks whether the paths of a problem's router, or else of its zone, are known to work. A blocked path refutes
- * nothing, because a check can show that a drop policy or a filter stops more traffic than intended.
- */
-export function isLossRefuted(deployment: DeploymentState, { zone, rows }: DoctorProblem): boolean {
-  const { groups: all, unreadZones } = analyzeReachability(deployment);
-  // The paths that start in a zone that was not read are not evaluated.
-  if (unreadZones.length > 0) return false;
-  const domains = rows.flatMap((row) => listRowDomains(deployment, row));
-  const groups = all.filter((group) => mayShareDomain(domains, getGroupDomains(deployment)(group)));
-  const router = zone === null ? undefined : rows.find(({ table }) => table === "Logical_Router")?.name;
-  const isOwn = (end: PathNetwork) =>
-    end.zone === (zone ?? end.zone) && end.router === (router ?? end.router);
-  const own = groups.filter(
-    (group) => listEnds(group).some(isOwn) || group.causes.some((cause) => cause.zone === zone),
-  );
-  return (
-    own.some(({ verdict }) => verdict === "reachable" || verdict === "peer") &&
-    own.every(({ verdict }) => verdict === "reachable" || verdict === "peer" || verdict === "not-connected")
-  );
 }
 
 /** Returns one source and one destination, which represent the zones and routers of a set. */

@@ -12,6 +12,7 @@ export interface DoctorProblem extends Problem {
   readonly code: CheckCode;
   readonly name: string;
   readonly group: CheckGroup;
+  /** Decides which evidence an error needs. See "Severity" in docs/monitoring.md. */
   readonly subject: FindingSubject;
   readonly severity: Severity;
   /** Why a warning degrades its zone or tenant. Absent for errors and for advice. */
@@ -26,6 +27,8 @@ export interface DoctorProblem extends Problem {
 /** The paths that one problem breaks. */
 export interface BrokenPaths {
   readonly count: number;
+  /** Whether some of the paths are between two routers that have no working path in that direction. */
+  readonly isTotalLoss: boolean;
   /** The zones at the ends of the paths, sorted. */
   readonly zones: readonly string[];
   /** The transit switches and routers of the paths, sorted. See `PathGroup.transits`. */

@@ -1,6 +1,7 @@
 /** Reports the faults that `src/deployment` detects, each under the check that the fault catalog names. */
 
 import { getFaultCode, suggestFaultFixes } from "#analysis/faults/catalog";
+import { getFaultSubject } from "#analysis/faults/fault-subject";
 import type { Finding } from "#analysis/fixes/finding";
 import type { Fault } from "#core/model/faults";
 import { getFaultId } from "#core/model/faults";
@@ -33,7 +34,8 @@ export function toFinding(deployment: DeploymentState, fault: Fault): Finding {
   const { zone, text, row } = fault;
   const id = getFaultId(fault);
   const rows = row === undefined ? [] : [toRowRef(row)];
-  return { zone, text, rows, key: id, faults: [id], fix: suggestFaultFixes(deployment, fault) };
+  const subject = getFaultSubject(deployment, fault);
+  return { zone, subject, text, rows, key: id, faults: [id], fix: suggestFaultFixes(deployment, fault) };
 }
 
 /** Omits the effects of other faults, because their own checks report those. */

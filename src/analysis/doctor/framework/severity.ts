@@ -4,7 +4,6 @@ import type { CronJob } from "#core/model/cron-job";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DoctorCheck } from "./check.ts";
-import { isLossRefuted } from "./path-assessment.ts";
 import type { Detection, DoctorProblem } from "./problem.ts";
 
 /** Returns the severity of a problem and, for a warning that is more than advice, why it degrades the state. */
@@ -17,8 +16,9 @@ export function assessProblem(
   const severity =
     !isOverdue && findAwaitedCronJob(deployment, check, detection) !== undefined
       ? "warning"
-      : decideSeverity(deployment, detection, isOverdue);
-  const degrades = detection.problem.paths === undefined ? check.degrades : "paths-waiting";
+      : decideSeverity(check, detection, isOverdue);
+  const ofPaths = detection.pending.length > 0 ? "paths-waiting" : "paths-broken";
+  const degrades = detection.problem.paths === undefined ? check.degrades : ofPaths;
   return severity === "warning" && degrades !== undefined ? { severity, degrades } : { severity };
 }
 
@@ -43,17 +43,14 @@ export function findAwaitedCronJob(
  * Returns the severity of a detected problem.
  *
  * - A change that is on its way keeps its declared severity, even if paths wait for it, until it is overdue.
- * - Any other problem that breaks a path is an error.
- * - A predicted loss is only a warning if the paths are known to work.
+ * - Any other fault of the interconnection is an error if it is declared as one, or if it breaks a path.
+ * - A tenant's intent is not known, so an error needs a violated assertion or a total loss.
  */
-function decideSeverity(
-  deployment: DeploymentState,
-  { problem, pending }: Detection,
-  isOverdue: boolean,
-): Severity {
-  const { severity, paths } = problem;
+function decideSeverity(check: DoctorCheck, { problem, pending }: Detection, isOverdue: boolean): Severity {
+  const { subject, severity, paths } = problem;
   if (pending.length > 0) return isOverdue ? "error" : severity;
-  if (paths !== undefined) return "error";
-  const isPrediction = severity === "error" && problem.subject === "tenant";
-  return isPrediction && isLossRefuted(deployment, problem) ? "warning" : severity;
+  if (subject === "interconnection" || check.reportsViolations)
+    return paths === undefined ? severity : "error";
+  if (paths !== undefined) return paths.isTotalLoss ? "error" : "warning";
+  return severity === "error" ? "warning" : severity;
 }

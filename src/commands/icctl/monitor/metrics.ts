@@ -29,6 +29,9 @@ export const MONITOR_METRICS = {
   ovn_ic_paths: "Number of paths between zones, by verdict.",
   ovn_ic_transit_paths:
     "Number of broken, partly-broken and unknown paths, by transit_switch and verdict. Absent while zero.",
+  ovn_ic_broken_paths:
+    "Number of broken and partly-broken paths, by the severity of their cause: error or warning.",
+  ovn_ic_transit_broken_paths: "The same number, by transit_switch and severity. Absent while zero.",
   ovn_ic_violated_assertions:
     "Number of violated assertions, by transit_switch and expect: reachable or unreachable. Absent while zero.",
   ovn_ic_transits: "Number of transit switches and transit routers, by state.",
@@ -50,6 +53,7 @@ const LIVENESS_STATES = ["working", "not-working", "unknown"] as const;
 const MEMBER_STATES = ["leader", "follower", "up", "disconnected", "unreachable"] as const;
 const PORT_STATES = ["redundant", "no-failover", "down", "unknown", "peer"] as const;
 const FAULTY_VERDICTS = ["broken", "partly-broken", "unknown"] as const;
+const PATH_SEVERITIES = ["error", "warning"] as const;
 const ASSERTION_CODES = { reachable: "IC0651", unreachable: "IC0652" } as const;
 
 const CHECK_NAMES = new Map<string, string>(DOCTOR_CHECKS.map(({ code, name }) => [code, name]));
@@ -139,6 +143,21 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
       read()
         .health.paths.filter(({ counts }) => counts[verdict] > 0)
         .map(({ transit, counts }) => [{ transit_switch: transit, verdict }, counts[verdict]] as const),
+    ),
+  );
+  series.gauge("ovn_ic_broken_paths", ["severity"], () =>
+    ifEvaluated(
+      (canCountPaths(read()) ? PATH_SEVERITIES : []).map(
+        (severity) =>
+          [{ severity }, read().health.paths.reduce((sum, { broken }) => sum + broken[severity], 0)] as const,
+      ),
+    ),
+  );
+  series.gauge("ovn_ic_transit_broken_paths", ["transit_switch", "severity"], () =>
+    PATH_SEVERITIES.flatMap((severity) =>
+      read()
+        .health.paths.filter(({ broken }) => broken[severity] > 0)
+        .map(({ transit, broken }) => [{ transit_switch: transit, severity }, broken[severity]] as const),
     ),
   );
   series.gauge("ovn_ic_violated_assertions", ["transit_switch", "expect"], () =>

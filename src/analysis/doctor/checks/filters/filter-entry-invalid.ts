@@ -13,7 +13,7 @@ export const filterEntryInvalid = defineCheck({
   code: "IC0501",
   name: "filter-entry-invalid",
   subject: "tenant",
-  severity: "error",
+  severity: "warning",
   title: "a prefix list has an invalid entry",
   validation: "invalid-input",
   *findIn({ name, view }) {
@@ -32,7 +32,6 @@ export const filterEntryInvalid = defineCheck({
         : `${describeFilter(filter)}: ${entries} ${invalid.length === 1 ? "is not a valid prefix" : "are not valid prefixes"}`;
       yield {
         ...createFilterFinding(name, filter, text, [replaceInvalidEntriesFix({ name, view }, filter)]),
-        severity: blocksAll ? "error" : "warning",
       };
     }
   },

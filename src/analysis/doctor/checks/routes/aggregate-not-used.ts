@@ -36,7 +36,7 @@ export const aggregateNotUsed = defineCheck({
   code: "IC0636",
   name: "aggregate-not-used",
   subject: "tenant",
-  severity: "error",
+  severity: "warning",
   title: "a router cannot reach the networks that an aggregate suppresses",
   requires: ["icNb", "icSb"],
   find: (deployment) =>
@@ -123,7 +123,6 @@ function reportLostRedistribution(active: ActiveAggregate, peer: AggregatePeer):
   return [
     {
       zone,
-      severity: "warning",
       text: `router ${router.name} does not redistribute ${networkKey(lost.route.ip_prefix)} in aggregate ${aggregate.text} of zone ${active.zone}: dynamic-routing-redistribute includes connected, but not static`,
       rows: [routerRef(router)],
       key: `${router._uuid} ${port.router._uuid} ${aggregate.text} redistribute`,
@@ -177,8 +176,6 @@ function reportLostRoutes(
   return [
     {
       zone,
-      // If another zone advertises the same network, that zone may serve the traffic equally well.
-      severity: first.isShared ? "warning" : "error",
       text: `router ${router.name} cannot reach ${first.network}${more} in aggregate ${aggregate.text} of zone ${active.zone}: ${cause}`,
       rows: [...(row === undefined ? [] : [toRowRef(row)]), routerRef(router)],
       key: `${router._uuid} ${port.router._uuid} ${aggregate.text}`,

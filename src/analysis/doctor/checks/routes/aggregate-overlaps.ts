@@ -22,7 +22,7 @@ export const aggregateOverlaps = defineCheck({
   leadsTo: "IC0636",
   name: "aggregate-overlaps",
   subject: "tenant",
-  severity: "error",
+  severity: "warning",
   title: "an aggregate overlaps another zone's aggregate or network",
   requires: ["icSb"],
   find: (deployment) =>
@@ -45,7 +45,6 @@ function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generat
       const isLost = isIdentical && !mayBeIntended(deployment, outer.route, inner.route);
       yield {
         zone: null,
-        severity: isLost ? "error" : "warning",
         text: isIdentical
           ? `zones ${outer.zone} and ${inner.zone} advertise the same aggregate ${large} on ${switches}: ${isLost ? "each zone drops the traffic for the other zone's networks" : "traffic may reach either zone"}`
           : `aggregate ${small} of zone ${inner.zone} is within aggregate ${large} of zone ${outer.zone} on ${switches}: other zones cannot reach networks of zone ${outer.zone} in ${small}`,
@@ -75,7 +74,6 @@ function reportForeignNetworks(
     return [
       {
         zone: null,
-        severity: "warning",
         text: `aggregate ${route.ip_prefix} of zone ${zone} on ${route.transit_switch} contains networks of other zones, such as ${network} of zone ${getZoneName(deployment, other)}: routers that do not learn such a network send its traffic to zone ${zone}`,
         rows: [route, other].map(icRouteRef),
         key: `${route.ip_prefix} ${zone} ${route.transit_switch}`,

@@ -4,7 +4,8 @@ import { reportPortFaults } from "#analysis/doctor/framework/report-port-faults"
 export const brokenPath = defineCheck({
   code: "IC0650",
   name: "broken-path",
-  subject: "tenant",
+  // Each finding takes the subject of its fault.
+  subject: "interconnection",
   severity: "error",
   title: "a fault stops traffic between the networks of two zones",
   findIn: reportPortFaults("IC0650"),

@@ -1,8 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { disableDynamicLearningFix } from "#analysis/fixes/fixes";
-import { selectBestRoute } from "#analysis/routing/best-route";
 import { createFaultId } from "#core/model/faults";
-import { listDynamicRoutes, networkKey, routerPortRef } from "#core/model/index";
+import { listDynamicRoutes, routerPortRef } from "#core/model/index";
 import { isOnPortNetwork } from "#core/model/next-hops";
 import { isLinkLocalNexthop, parseNexthop } from "#core/net/prefix";
 import type { LogicalRouterPort } from "#core/schema/nb";
@@ -14,7 +13,7 @@ export const dynamicRouteOnTransitPort = defineCheck({
   code: "IC0640",
   name: "dynamic-route-on-transit-port",
   subject: "tenant",
-  severity: "error",
+  severity: "warning",
   degrades: "failure-foreseeable",
   title: "a route from a routing protocol such as BGP uses a transit port that does not lead to its next hop",
   *findIn(zone) {
@@ -22,10 +21,6 @@ export const dynamicRouteOnTransitPort = defineCheck({
     for (const router of view.nb.Logical_Router) {
       const routes = listDynamicRoutes(view, router);
       if (routes.length === 0) continue;
-      const isSelected = ({ _uuid, ip_prefix: prefix }: LearnedRoute) =>
-        selectBestRoute(view, router, networkKey(prefix)).candidates.some(
-          ({ row, best }) => best && row.uuid === _uuid,
-        );
       for (const port of listInterconnectionPorts(view, router)) {
         const binding = view.sbIndexes.portByName.get(port.name);
         const misplaced = routes.filter(
@@ -36,7 +31,6 @@ export const dynamicRouteOnTransitPort = defineCheck({
         const prefixes = [...new Set(misplaced.map((route) => route.ip_prefix))].sort();
         yield {
           zone: name,
-          severity: misplaced.some(isSelected) ? "error" : "warning",
           text:
             `router ${router.name} has learned ${summarizeNames("route", prefixes)} from a routing protocol ` +
             `at transit port ${port.name}, which does not lead to next hop ${first.nexthop}`,

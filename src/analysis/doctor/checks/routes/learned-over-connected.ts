@@ -22,8 +22,9 @@ export const learnedOverConnected = defineCheck({
   code: "IC0610",
   name: "learned-over-connected",
   subject: "tenant",
-  severity: "error",
+  severity: "warning",
   title: "a learned route overrides a connected network",
+  validation: "local-harm",
   *findIn(zone) {
     const { name, view } = zone;
     for (const router of view.nb.Logical_Router) {

@@ -17,8 +17,9 @@ export const loadBalancerOnOnePort = defineCheck({
   code: "IC0624",
   name: "load-balancer-on-one-port",
   subject: "tenant",
-  severity: "error",
+  severity: "warning",
   title: "ovn-northd serves a load balancer on only one of a router's gateway ports",
+  validation: "local-harm",
   *findIn({ name: zone, view }) {
     if (hasBehavior(view, FIXED_BEHAVIOR)) return;
     const { release, certain } = detectNorthdRelease(view);

@@ -11,8 +11,9 @@ export const natRuleIgnored = defineCheck({
   code: "IC0623",
   name: "nat-rule-ignored",
   subject: "tenant",
-  severity: "error",
+  severity: "warning",
   title: "ovn-northd ignores a NAT rule of a router with several gateway ports",
+  validation: "local-harm",
   *findIn({ name: zone, view }) {
     const hasColumn = view.has("nb", "NAT", "gateway_port");
     for (const router of view.nb.Logical_Router) {

@@ -31,7 +31,7 @@ export const routeLoop = defineCheck({
   leadsTo: "IC0610",
   name: "route-loop",
   subject: "tenant",
-  severity: "error",
+  severity: "warning",
   title: "two zones form a routing loop",
   *findIn(zone, _planned, deployment) {
     const { name, view } = zone;

@@ -21,7 +21,7 @@ export const routeOverridden = defineCheck({
   code: "IC0616",
   name: "route-overridden",
   subject: "tenant",
-  severity: "error",
+  severity: "warning",
   title: "a router policy or src-ip route overrides a route to another zone",
   *findIn(zone) {
     for (const router of zone.view.nb.Logical_Router) {
@@ -61,7 +61,6 @@ function describeSimilar(
   const isLost = first.effect === "lost";
   const kind = lacksKubeOvnPolicy(router, first) ? KUBE_OVN_KEY : first.effect;
   return {
-    severity: isLost ? "error" : "warning",
     zone: zone.name,
     text:
       `router ${router.name} has a route to ${example} in another zone, but ` +

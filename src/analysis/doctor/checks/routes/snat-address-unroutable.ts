@@ -14,7 +14,7 @@ import {
 } from "#core/model/index";
 import { listPolicyNexthops, selectOutputPort } from "#core/model/next-hops";
 import type { Address } from "#core/net/prefix";
-import { formatAddress, parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
+import { formatAddress, parseAddress, parsePrefix } from "#core/net/prefix";
 import { ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouterPort, NAT } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
@@ -30,7 +30,7 @@ export const snatAddressUnroutable = defineCheck({
   code: "IC0627",
   name: "snat-address-unroutable",
   subject: "tenant",
-  severity: "error",
+  severity: "warning",
   title: "other zones have no route back to a router's SNAT address",
   *findIn({ name: zone, view }, _planned, deployment) {
     if (isDrained(view)) return;
@@ -49,8 +49,6 @@ export const snatAddressUnroutable = defineCheck({
             if (isRouted(external)) continue;
             yield {
               zone,
-              // If the original addresses are not routed either, they may be hidden from other zones on purpose.
-              severity: listSourceAddresses(rule, ports, own.routerPort).some(isRouted) ? "error" : "warning",
               text:
                 `router ${router.name} translates ${rule.logical_ip} to ${rule.external_ip} on ${transitSwitch}, ` +
                 "but no other zone routes that address back: replies are lost",
@@ -98,21 +96,6 @@ function listPeers(
 
 function listPortAddresses({ networks }: LogicalRouterPort) {
   return networks.flatMap((network) => parsePrefix(network) ?? []);
-}
-
-/**
- * Returns sample addresses that a NAT rule translates: the address in the rule's `logical_ip`, and the
- * router's own addresses within that network.
- */
-function listSourceAddresses(
-  rule: NAT,
-  ports: readonly LogicalRouterPort[],
-  transitPort: LogicalRouterPort,
-): Address[] {
-  const network = parsePrefix(rule.logical_ip);
-  if (network === null) return [];
-  const local = ports.filter((port) => port !== transitPort).flatMap(listPortAddresses);
-  return [network, ...local.filter((address) => prefixContains(network, address))];
 }
 
 /** Returns whether a route or a policy can send a packet from any of the peer's ports to a transit port. */
