@@ -27,9 +27,9 @@ function isRunnable(command: string): boolean {
 
 /** The cases with a runnable command. The title is the code, and the position among the cases of that code. */
 const RUNNABLE_CASES = CASES.map((one) => {
-  const [code, mutate, commands] = one;
+  const { code, mutate, fix: commands } = one;
   return {
-    title: `${code}/${CASES.filter(([other]) => other === code).indexOf(one) + 1}`,
+    title: `${code}/${CASES.filter((other) => other.code === code).indexOf(one) + 1}`,
     code,
     mutate,
     commands,

@@ -13,6 +13,7 @@ import { planChange } from "#operations/pipeline/index";
 import { ROOT } from "#test/harness/programs/ic-daemon";
 import { CASES } from "./cases/all.ts";
 import type { FixtureMutation } from "./cases/mutations.ts";
+import { listFindings } from "./cases/mutations.ts";
 import { addHosts } from "./cases/ports.ts";
 import { DeploymentFixture } from "./deployment-fixture.ts";
 
@@ -51,14 +52,26 @@ test("a remote port that a recreated IC-SB lacks is held, and is neither stale n
   expect(problems.map(({ code }) => code)).toEqual(["IC0222"]);
 });
 
-test.each(CASES)("%s", (code, wrong, fix, almost) => {
-  const problems = getCaseProblems(wrong).filter((problem) => problem.code === code);
-  expect(problems[0]?.fix.map(formatFix)).toEqual(fix);
-  expect(getCaseProblems(almost).filter((problem) => problem.code === code)).toEqual([]);
-});
+test.each(CASES)(
+  "$code reports its fault and suggests the fix (case %$)",
+  ({ code, mutate, findings, fix }) => {
+    const problems = getCaseProblems(mutate);
+    expect(listFindings(problems)).toEqual(findings);
+    expect(problems.find((problem) => problem.code === code)?.fix.map(formatFix)).toEqual(fix);
+  },
+);
+
+test.each(CASES)(
+  "$code accepts a similar deployment (case %$)",
+  ({ code, nearMiss, nearMissFindings = [] }) => {
+    const problems = getCaseProblems(nearMiss);
+    expect(problems.filter((problem) => problem.code === code)).toEqual([]);
+    expect(listFindings(problems)).toEqual(nearMissFindings);
+  },
+);
 
 test("every upper-case word in a command is a placeholder, and such a command has no --yes and no edit", () => {
-  const fixes = CASES.flatMap(([, wrong]) => getCaseProblems(wrong).flatMap(({ fix }) => fix));
+  const fixes = CASES.flatMap(({ mutate }) => getCaseProblems(mutate).flatMap(({ fix }) => fix));
   for (const fix of fixes) {
     const { argv, placeholders = [] } = fix;
     const words = argv.flatMap((word) => word.match(/(?<![\w-])[A-Z][A-Z_]+(?![\w-])/g) ?? []);
@@ -67,8 +80,8 @@ test("every upper-case word in a command is a placeholder, and such a command ha
   }
 });
 
-test.each(CASES)("status is not healthier than doctor for %s", (_code, wrong) => {
-  const deployment = new DeploymentState(buildFixture(wrong).dumps);
+test.each(CASES)("status is not healthier than doctor for $code (case %$)", ({ mutate }) => {
+  const deployment = new DeploymentState(buildFixture(mutate).dumps);
   const report = runChecks(deployment, DOCTOR_CHECKS);
   const { zones, ic } = deriveStatus(deployment, report);
   for (const { zone, severity, code } of report.problems) {
@@ -79,45 +92,30 @@ test.each(CASES)("status is not healthier than doctor for %s", (_code, wrong) =>
   }
 });
 
-/** The checks whose fixes `doctor --fix` can apply. See src/analysis/fixes/automatic-fixes.ts for the rules. */
-const AUTOMATIC_CHECKS = "IC0403 IC0409 IC0701 IC0702 IC0704 IC0801 IC0806".split(" ");
+const AUTOMATIC_CASES = CASES.filter(({ isAutomatic }) => isAutomatic);
 
-const MANUAL_CHECKS = `
-  IC0101 IC0102 IC0103 IC0104 IC0105 IC0106 IC0107 IC0201 IC0202 IC0203 IC0204 IC0205 IC0206 IC0207
-  IC0208 IC0209 IC0210 IC0211 IC0212 IC0213 IC0214 IC0301 IC0302 IC0303 IC0304 IC0401 IC0402 IC0404
-  IC0405 IC0406 IC0407 IC0408 IC0410 IC0411 IC0412 IC0413 IC0414 IC0415 IC0501 IC0503 IC0504
-  IC0505 IC0506 IC0507 IC0508 IC0601 IC0605 IC0606 IC0607 IC0608
-  IC0609 IC0610 IC0611 IC0614 IC0615 IC0616 IC0617 IC0618 IC0619 IC0620 IC0621 IC0622
-  IC0623 IC0624 IC0703 IC0802 IC0803 IC0804 IC0807 IC0901 IC0902 IC0903 IC0904
-  IC0906 IC0907 IC0908 IC0909 IC0910 IC0911 IC0912 IC0914
-  IC0109 IC0305 IC0306 IC0416 IC0417 IC0418 IC0419 IC0627 IC0808
-  IC0215 IC0216 IC0217 IC0218 IC0219 IC0220 IC0221 IC0913
-  IC0633 IC0634 IC0635 IC0636 IC0638 IC0640 IC0641
-  IC0511 IC0108 IC0650 IC0809 IC0222
-  IC0651 IC0652 IC0653
-`
-  .trim()
-  .split(/\s+/);
+const hasEdits = ({ fix }: DoctorProblem) => listFixEdits(fix).length > 0;
 
-test("every check is classified as automatic or manual", () => {
-  expect([...AUTOMATIC_CHECKS, ...MANUAL_CHECKS].sort()).toEqual(DOCTOR_CHECKS.map(({ code }) => code));
+test("only the automatic cases have edits, and only their checks have edits in other cases", () => {
+  const withEdits = CASES.filter(({ code, mutate }) =>
+    getCaseProblems(mutate).some((problem) => problem.code === code && hasEdits(problem)),
+  );
+  expect(withEdits).toEqual(AUTOMATIC_CASES);
+  const problems = CASES.flatMap(({ mutate }) => getCaseProblems(mutate)).filter(hasEdits);
+  expect(new Set(problems.map(({ code }) => code))).toEqual(new Set(AUTOMATIC_CASES.map(({ code }) => code)));
 });
 
-test("only the automatic checks have edits, and each edit passes validation and stays out of JSON", async () => {
-  const automatic = new Set<string>();
-  for (const [caseCode, wrong] of CASES) {
-    for (const { code, fix } of getCaseProblems(wrong)) {
+test.each(AUTOMATIC_CASES)(
+  "the edits of $code pass validation and stay out of JSON (case %$)",
+  async ({ code, mutate }) => {
+    for (const { fix } of getCaseProblems(mutate).filter((one) => one.code === code && hasEdits(one))) {
       const edits = listFixEdits(fix);
-      if (edits.length === 0) continue;
-      automatic.add(code);
-      if (code !== caseCode) continue;
-      const { steps, errors } = await planChange(new DeploymentState(buildFixture(wrong).dumps), { edits });
-      expect([steps.length, errors], code).toEqual([edits.length, []]);
+      const { steps, errors } = await planChange(new DeploymentState(buildFixture(mutate).dumps), { edits });
+      expect([steps.length, errors]).toEqual([edits.length, []]);
       expect(JSON.stringify(fix)).toBe(JSON.stringify(fix, ["zone", "argv"]));
     }
-  }
-  expect([...automatic].sort()).toEqual(AUTOMATIC_CHECKS);
-});
+  },
+);
 
 test.each([
   ["name", "gw2", "10.255.0.9"],
@@ -231,5 +229,5 @@ test("every check has a case, except the server checks in servers.test.ts", () =
   const codes = DOCTOR_CHECKS.map(({ code }) => code).filter(
     (code) => !code.startsWith("IC09") || code === "IC0912",
   );
-  expect([...new Set(CASES.map(([code]) => code))].sort()).toEqual(codes);
+  expect([...new Set(CASES.map(({ code }) => code))].sort()).toEqual(codes);
 });

@@ -120,9 +120,9 @@ const PLATFORM_CASES: readonly (readonly [PlatformName, severity: string, fault:
     ["incus", "warning", "a drop policy above the layout's policies", addDropPolicy],
   ];
 
-const NUMBERED_CASES = CASES.map(([code, wrong], index) => {
-  const number = CASES.slice(0, index + 1).filter(([other]) => other === code).length;
-  return { id: `${code}#${number}`, code, wrong };
+const NUMBERED_CASES = CASES.map(({ code, mutate }, index) => {
+  const number = CASES.slice(0, index + 1).filter((other) => other.code === code).length;
+  return { id: `${code}#${number}`, code, mutate };
 });
 
 /** Applies a mutation to a platform's fixture, runs the given checks, and returns the reported codes. */
@@ -145,19 +145,19 @@ describe.each(PLATFORMS)("%s", (platform) => {
     expect({ problems, skipped }).toEqual({ problems: [], skipped: [] });
   });
 
-  for (const { id, code, wrong } of NUMBERED_CASES) {
+  for (const { id, code, mutate } of NUMBERED_CASES) {
     const isListed = ({ ids, platforms }: SilentCases) => ids.includes(id) && platforms.includes(platform);
     const silent = NOT_APPLICABLE.find(isListed);
     if (silent === undefined) {
       test(`${id} triggers its check`, () => {
-        expect(listReportedCodes(platform, wrong, [code])).toEqual([code]);
+        expect(listReportedCodes(platform, mutate, [code])).toEqual([code]);
       });
       continue;
     }
     // Listed cases also run, so that an outdated entry fails.
     test(`${id} does not apply: ${silent.reason}`, () => {
       const expected = silent.reportedBy === undefined ? [] : [silent.reportedBy];
-      expect(listReportedCodes(platform, wrong, [code, ...expected])).toEqual(expected);
+      expect(listReportedCodes(platform, mutate, [code, ...expected])).toEqual(expected);
     });
   }
 });

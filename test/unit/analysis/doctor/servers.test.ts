@@ -6,6 +6,8 @@ import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { nextUuid } from "#test/unit/deployment/state/dump-fixtures";
+import type { ExpectedFinding } from "./cases/mutations.ts";
+import { listFindings } from "./cases/mutations.ts";
 import { DeploymentFixture, DUMP_TIME } from "./deployment-fixture.ts";
 
 const { icSb, ...others } = new DeploymentFixture().dumps;
@@ -69,106 +71,134 @@ const [encap, ...encaps] = getRows("Encap");
 const oldSchema = JSON.parse(JSON.stringify(icSb.schema));
 delete oldSchema.tables.Address_Set;
 
-const CASES: readonly (readonly [code: string, wrong: object, text: string, almost: object])[] = [
-  [
-    "IC0901",
-    { schema: { ...oldSchema, version: "2.4.0" }, probe: undefined, server: null },
-    "address sets are disabled: OVN_IC_Southbound 2.4.0 has no Address_Set",
-    {},
-  ],
-  [
-    "IC0902",
-    cluster(server(a, { model: "relay", cid: null, index: null })),
-    `${a} is a relay and does not share locks with its upstream server, so controllers must not use it`,
-    cluster(server(a)),
-  ],
-  [
-    "IC0903",
-    cluster(server(a, { connected: false }), server(b, { connected: false })),
-    `${a}, ${b} are disconnected from their cluster or relay source: writes are rejected`,
-    cluster(server(a), server(b)),
-  ],
-  [
-    "IC0904",
-    withCertificate("2026-01-01T00:00:00.000Z", "2026-12-17T23:59:59.000Z"),
-    "ssl:a:6646: server certificate CN=db expired on 2026-12-17",
-    withCertificate("2026-01-01T00:00:00.000Z", "2030-01-01T00:00:00.000Z"),
-  ],
-  [
-    "IC0904",
-    withCertificate("2026-01-01T00:00:00.000Z", "2026-12-18T00:00:01.000Z"),
-    "ssl:a:6646: server certificate CN=db expires on 2026-12-18",
-    withCertificate("2026-01-01T00:00:00.000Z", "2030-01-01T00:00:00.000Z"),
-  ],
-  [
-    "IC0904",
-    withCertificate("2026-12-18T00:00:01.000Z", "2030-01-01T00:00:00.000Z"),
-    "ssl:a:6646: server certificate CN=db is not valid before 2026-12-18; check the system clock",
-    withCertificate(DUMP_TIME, "2030-01-01T00:00:00.000Z"),
-  ],
-  [
-    "IC0904",
-    withCertificate("2026-01-01T00:00:00.000Z", "2027-01-16T23:59:59.000Z"),
-    "ssl:a:6646: server certificate CN=db expires on 2027-01-16",
-    withCertificate("2026-01-01T00:00:00.000Z", "2027-01-17T00:00:00.000Z"),
-  ],
-  [
-    "IC0906",
-    { probe: { ...probe, unverified: true, servers: [server("ssl:a:6646")] } },
-    "ssl:a:6646: the server certificate is not verified (--ca-cert=none), so the server can be impersonated",
-    { probe: { ...probe, servers: [server("ssl:a:6646")] } },
-  ],
-  [
-    "IC0907",
-    cluster(server(a), server(b), unreachableServer(c)),
-    `${c} is unreachable (Connection refused): 2 servers remain, with no redundancy`,
-    cluster(server(a), server(b)),
-  ],
-  [
-    "IC0907",
-    cluster(server(a, { connected: false }), unreachableServer(b), unreachableServer(c)),
-    `${b}, ${c} are unreachable (Connection refused): the cluster has no quorum and rejects writes`,
+/** A change to the dump of IC-SB that a check must report, and a similar change that it must accept. */
+interface ServerCase {
+  readonly code: string;
+  readonly change: object;
+  /** The findings of all checks after `change`, sorted and without duplicates. */
+  readonly findings: readonly ExpectedFinding[];
+  readonly text: string;
+  readonly nearMiss: object;
+}
+
+const CASES: readonly ServerCase[] = [
+  {
+    code: "IC0901",
+    change: { schema: { ...oldSchema, version: "2.4.0" }, probe: undefined, server: null },
+    findings: ["IC0901 info"],
+    text: "address sets are disabled: OVN_IC_Southbound 2.4.0 has no Address_Set",
+    nearMiss: {},
+  },
+  {
+    code: "IC0902",
+    change: cluster(server(a, { model: "relay", cid: null, index: null })),
+    findings: ["IC0902 warning"],
+    text: `${a} is a relay and does not share locks with its upstream server, so controllers must not use it`,
+    nearMiss: cluster(server(a)),
+  },
+  {
+    code: "IC0903",
+    change: cluster(server(a, { connected: false }), server(b, { connected: false })),
+    findings: ["IC0903 error"],
+    text: `${a}, ${b} are disconnected from their cluster or relay source: writes are rejected`,
+    nearMiss: cluster(server(a), server(b)),
+  },
+  {
+    code: "IC0904",
+    change: withCertificate("2026-01-01T00:00:00.000Z", "2026-12-17T23:59:59.000Z"),
+    findings: ["IC0904 error"],
+    text: "ssl:a:6646: server certificate CN=db expired on 2026-12-17",
+    nearMiss: withCertificate("2026-01-01T00:00:00.000Z", "2030-01-01T00:00:00.000Z"),
+  },
+  {
+    code: "IC0904",
+    change: withCertificate("2026-01-01T00:00:00.000Z", "2026-12-18T00:00:01.000Z"),
+    findings: ["IC0904 warning"],
+    text: "ssl:a:6646: server certificate CN=db expires on 2026-12-18",
+    nearMiss: withCertificate("2026-01-01T00:00:00.000Z", "2030-01-01T00:00:00.000Z"),
+  },
+  {
+    code: "IC0904",
+    change: withCertificate("2026-12-18T00:00:01.000Z", "2030-01-01T00:00:00.000Z"),
+    findings: ["IC0904 error"],
+    text: "ssl:a:6646: server certificate CN=db is not valid before 2026-12-18; check the system clock",
+    nearMiss: withCertificate(DUMP_TIME, "2030-01-01T00:00:00.000Z"),
+  },
+  {
+    code: "IC0904",
+    change: withCertificate("2026-01-01T00:00:00.000Z", "2027-01-16T23:59:59.000Z"),
+    findings: ["IC0904 warning"],
+    text: "ssl:a:6646: server certificate CN=db expires on 2027-01-16",
+    nearMiss: withCertificate("2026-01-01T00:00:00.000Z", "2027-01-17T00:00:00.000Z"),
+  },
+  {
+    code: "IC0906",
+    change: { probe: { ...probe, unverified: true, servers: [server("ssl:a:6646")] } },
+    findings: ["IC0906 warning"],
+    text: "ssl:a:6646: the server certificate is not verified (--ca-cert=none), so the server can be impersonated",
+    nearMiss: { probe: { ...probe, servers: [server("ssl:a:6646")] } },
+  },
+  {
+    code: "IC0907",
+    change: cluster(server(a), server(b), unreachableServer(c)),
+    findings: ["IC0907 warning"],
+    text: `${c} is unreachable (Connection refused): 2 servers remain, with no redundancy`,
+    nearMiss: cluster(server(a), server(b)),
+  },
+  {
+    code: "IC0907",
+    change: cluster(server(a, { connected: false }), unreachableServer(b), unreachableServer(c)),
+    findings: ["IC0903 error", "IC0907 warning"],
+    text: `${b}, ${c} are unreachable (Connection refused): the cluster has no quorum and rejects writes`,
     // With all servers down, the database is reported as unreachable instead.
-    cluster(unreachableServer(a), unreachableServer(b)),
-  ],
-  [
-    "IC0908",
-    cluster(server(a), server(b, { index: 63 })),
-    `${b} is 7 changes behind the other servers`,
-    cluster(server(a), server(b, { index: 71 })),
-  ],
-  [
-    "IC0909",
-    cluster(server(a), server(b, { cid: "c2" })),
-    `OVN_IC_Southbound is split: the remotes belong to different clusters: ${a} (cluster c1); ${b} (cluster c2)`,
-    cluster(server(a), server(b, { model: "relay", cid: null })),
-  ],
-  [
-    "IC0910",
-    cluster(server(a, { model: "standalone", schemaVersion: "1.1.1" })),
-    `${a} has schema 2.7.0 but reports 1.1.1 to OVN's programs: they ignore new tables and columns until the server restarts`,
-    cluster(server(a, { schemaVersion: null })),
-  ],
-  [
-    "IC0911",
-    withOldSchema({ Encap: [{ ...encap, type: "stt" }, ...encaps] }),
-    "1 row of Encap has type stt: conversion to a newer schema (ovsdb-client convert) will fail",
-    withOldSchema({}),
-  ],
-  [
-    "IC0911",
-    withOldSchema({ Route: [...getRows("Route"), { ...route, _uuid: ["uuid", nextUuid()] }] }),
-    "Route has 1 duplicate row: conversion to a newer schema (ovsdb-client convert) will fail",
-    withOldSchema({
+    nearMiss: cluster(unreachableServer(a), unreachableServer(b)),
+  },
+  {
+    code: "IC0908",
+    change: cluster(server(a), server(b, { index: 63 })),
+    findings: ["IC0908 warning"],
+    text: `${b} is 7 changes behind the other servers`,
+    nearMiss: cluster(server(a), server(b, { index: 71 })),
+  },
+  {
+    code: "IC0909",
+    change: cluster(server(a), server(b, { cid: "c2" })),
+    findings: ["IC0909 error"],
+    text: `OVN_IC_Southbound is split: the remotes belong to different clusters: ${a} (cluster c1); ${b} (cluster c2)`,
+    nearMiss: cluster(server(a), server(b, { model: "relay", cid: null })),
+  },
+  {
+    code: "IC0910",
+    change: cluster(server(a, { model: "standalone", schemaVersion: "1.1.1" })),
+    findings: ["IC0910 warning"],
+    text: `${a} has schema 2.7.0 but reports 1.1.1 to OVN's programs: they ignore new tables and columns until the server restarts`,
+    nearMiss: cluster(server(a, { schemaVersion: null })),
+  },
+  {
+    code: "IC0911",
+    change: withOldSchema({ Encap: [{ ...encap, type: "stt" }, ...encaps] }),
+    findings: ["IC0102 error", "IC0105 error", "IC0206 warning", "IC0911 warning"],
+    text: "1 row of Encap has type stt: conversion to a newer schema (ovsdb-client convert) will fail",
+    nearMiss: withOldSchema({}),
+  },
+  {
+    code: "IC0911",
+    change: withOldSchema({ Route: [...getRows("Route"), { ...route, _uuid: ["uuid", nextUuid()] }] }),
+    findings: ["IC0206 warning", "IC0703 error", "IC0911 warning"],
+    text: "Route has 1 duplicate row: conversion to a newer schema (ovsdb-client convert) will fail",
+    nearMiss: withOldSchema({
       Route: [...getRows("Route"), { ...route, _uuid: ["uuid", nextUuid()], nexthop: "169.254.100.7" }],
     }),
-  ],
+  },
 ];
 
-test.each(CASES)("%s: %#", (code, wrong, text, almost) => {
-  const of = (change: object) => findProblems(change).filter((problem) => problem.code === code);
-  expect(of(wrong).map((problem) => problem.text.replace("OVN_IC_Southbound: ", ""))).toEqual([text]);
-  expect(of(almost)).toEqual([]);
+test.each(CASES)("$code reports its fault and accepts a similar server (case %$)", (serverCase) => {
+  const { code, change, findings, text, nearMiss } = serverCase;
+  const problems = findProblems(change);
+  expect(listFindings(problems)).toEqual(findings);
+  const own = problems.filter((problem) => problem.code === code);
+  expect(own.map((problem) => problem.text.replace("OVN_IC_Southbound: ", ""))).toEqual([text]);
+  expect(findProblems(nearMiss).filter((problem) => problem.code === code)).toEqual([]);
 });
 
 test.each([
@@ -183,7 +213,7 @@ test.each([
 
 test("every server check has a case, except those in checks.test.ts, rbac.test.ts and the fault tests", () => {
   const codes = DOCTOR_CHECKS.map(({ code }) => code).filter((code) => code.startsWith("IC09"));
-  expect([...new Set(CASES.map(([code]) => code)), "IC0912", "IC0913", "IC0914"]).toEqual(codes);
+  expect([...new Set(CASES.map(({ code }) => code)), "IC0912", "IC0913", "IC0914"]).toEqual(codes);
 });
 
 test("skips the server checks for a snapshot without server information", () => {

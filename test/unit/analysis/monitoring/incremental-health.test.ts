@@ -94,8 +94,8 @@ function listCodes(problems: readonly { code: string; zone: string | null; sever
 const OUTSIDE_ANY_DOMAIN = /backend 10\.0\.2\.5 |switch ls8:/;
 
 test.each(CASES)(
-  "the fault of %s gives the findings of doctor, and its repair clears them",
-  (_code, mutate) => {
+  "the fault of $code gives the findings of doctor, and its repair clears them (case %$)",
+  ({ mutate }) => {
     const follower = new Follower();
     const healthy = follower.incremental.health;
     const faulty = buildDeployment(mutate);

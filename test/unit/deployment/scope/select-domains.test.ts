@@ -35,13 +35,13 @@ function listSelectors({ ic, loadedZones }: DeploymentState): DomainSelector[] {
 /** The findings about rows that no router or transit switch leads to: a service monitor and a switch of the cases. */
 const OUTSIDE_ANY_DOMAIN = /^IC0208 .* backend 10\.0\.2\.5 |^IC0209 .* switch ls8:/;
 
-const SCOPED_CASES = CASES.filter(([code]) => SCOPED_CHECKS.some((check) => check.code === code));
+const SCOPED_CASES = CASES.filter(({ code }) => SCOPED_CHECKS.some((check) => check.code === code));
 
 test.each(SCOPED_CASES)(
-  "the domains together have the same findings as the deployment for %s",
-  (_code, wrong) => {
+  "the domains together have the same findings as the deployment for $code (case %$)",
+  ({ mutate }) => {
     const fixture = new DeploymentFixture();
-    wrong(fixture);
+    mutate(fixture);
     const deployment = new DeploymentState(fixture.dumps);
     const scoped = listSelectors(deployment).flatMap((selector) =>
       listFindings(selectDomains(deployment, selector)),

@@ -68,68 +68,95 @@ const unsetAggregateInAz2 = (fixture: DeploymentFixture) =>
 
 export const AGGREGATE_CASES: readonly CheckCase[] = [
   // The aggregate is stale only if no route replaces it.
-  [
-    "IC0703",
-    (fixture) =>
+  {
+    code: "IC0703",
+    mutate: (fixture) =>
       unsetAggregateInAz2(fixture).set("az2.nb", "Logical_Router_Port", "lr2-ls1", { networks: [] }),
-    [`ic: ovn-ic-sbctl --if-exists destroy Route ${labelToUuid("icSb", "Route", "az2")}`],
-    unsetAggregateInAz2,
-  ],
-  [
-    "IC0633",
-    setPortOptions({ "ic-route-aggregate": "10.8.0.0/16,10.9.0.1/16" }),
-    [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-aggregate="10.8.0.0/16,10.9.0.0/16" ?`],
-    setPortOptions({ "ic-route-aggregate": "10.8.0.0/16, fd00::/48" }),
-  ],
-  [
-    "IC0633",
-    setPortOptions({ "ic-route-aggregate": "10.8.0.0/16,10.9.0.0/33" }),
-    [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-aggregate="10.8.0.0/16,PREFIX" ?`],
-    setPortOptions({ "ic-route-aggregate": "10.9.0.0/32" }),
-  ],
-  [
-    "IC0634",
-    (fixture) => addLocalRoute(aggregateInAz2(fixture), 2, "10.0.0.0/8", "10.0.2.9"),
-    [],
-    (fixture) =>
+    findings: ["IC0703 error"],
+    fix: [`ic: ovn-ic-sbctl --if-exists destroy Route ${labelToUuid("icSb", "Route", "az2")}`],
+    nearMiss: unsetAggregateInAz2,
+    nearMissFindings: ["IC0206 warning"],
+  },
+  {
+    code: "IC0633",
+    mutate: setPortOptions({ "ic-route-aggregate": "10.8.0.0/16,10.9.0.1/16" }),
+    findings: ["IC0633 warning", "IC0638 warning"],
+    fix: [
+      `az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-aggregate="10.8.0.0/16,10.9.0.0/16" ?`,
+    ],
+    nearMiss: setPortOptions({ "ic-route-aggregate": "10.8.0.0/16, fd00::/48" }),
+    nearMissFindings: ["IC0605 warning", "IC0638 warning"],
+  },
+  {
+    code: "IC0633",
+    mutate: setPortOptions({ "ic-route-aggregate": "10.8.0.0/16,10.9.0.0/33" }),
+    findings: ["IC0633 warning", "IC0638 warning"],
+    fix: [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-aggregate="10.8.0.0/16,PREFIX" ?`],
+    nearMiss: setPortOptions({ "ic-route-aggregate": "10.9.0.0/32" }),
+    nearMissFindings: ["IC0638 warning"],
+  },
+  {
+    code: "IC0634",
+    mutate: (fixture) => addLocalRoute(aggregateInAz2(fixture), 2, "10.0.0.0/8", "10.0.2.9"),
+    findings: ["IC0634 warning"],
+    fix: [],
+    nearMiss: (fixture) =>
       addLocalRoute(aggregateInAz2(fixture), 2, "10.0.0.0/8", "10.0.2.9").set(
         "az2.nb",
         "Logical_Router_Port",
         "lr2-ls1",
         { networks: ["10.0.2.1/24", "10.0.3.1/24"] },
       ),
-  ],
-  ["IC0635", markAz1RouteAsAggregate("10.0.0.0/22"), [REMOVE_IN_AZ2], markAz1RouteAsAggregate("10.0.4.0/22")],
-  ["IC0635", (fixture) => aggregateInAz2(fixture, "10.0.0.0/22"), [REMOVE_IN_AZ2], aggregateInAz2],
-  [
-    "IC0638",
-    setPortOptions({ "ic-route-aggregate": "10.0.0.0/23,10.11.0.0/22" }),
-    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-aggregate=10.0.0.0/23 ?"],
-    (fixture) =>
+  },
+  {
+    code: "IC0635",
+    mutate: markAz1RouteAsAggregate("10.0.0.0/22"),
+    findings: ["IC0206 warning", "IC0635 error"],
+    fix: [REMOVE_IN_AZ2],
+    nearMiss: markAz1RouteAsAggregate("10.0.4.0/22"),
+    nearMissFindings: ["IC0206 warning", "IC0703 error"],
+  },
+  {
+    code: "IC0635",
+    mutate: (fixture) => aggregateInAz2(fixture, "10.0.0.0/22"),
+    findings: ["IC0635 warning"],
+    fix: [REMOVE_IN_AZ2],
+    nearMiss: aggregateInAz2,
+  },
+  {
+    code: "IC0638",
+    mutate: setPortOptions({ "ic-route-aggregate": "10.0.0.0/23,10.11.0.0/22" }),
+    findings: ["IC0206 warning", "IC0638 warning"],
+    fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-aggregate=10.0.0.0/23 ?"],
+    nearMiss: (fixture) =>
       setPortOptions({ "ic-route-aggregate": "10.11.0.0/22" })(fixture).set("az1.nb", "NB_Global", "az1", {
         options: { "ic-route-adv": "false" },
       }),
-  ],
-  [
-    "IC0636",
-    (fixture) => rejectInAz1(aggregateInAz2(fixture), { "ic-route-filter-learn": "10.0.2.0/24" }),
-    [
+    nearMissFindings: ["IC0601 warning", "IC0703 error"],
+  },
+  {
+    code: "IC0636",
+    mutate: (fixture) => rejectInAz1(aggregateInAz2(fixture), { "ic-route-filter-learn": "10.0.2.0/24" }),
+    findings: ["IC0508 warning", "IC0636 error"],
+    fix: [
       `az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-filter-learn="10.0.2.0/24,10.0.2.0/23" ?`,
     ],
-    (fixture) => rejectInAz1(aggregateInAz2(fixture), { "ic-route-filter-learn": "10.9.0.0/16" }),
-  ],
-  [
-    "IC0704",
+    nearMiss: (fixture) => rejectInAz1(aggregateInAz2(fixture), { "ic-route-filter-learn": "10.9.0.0/16" }),
+    nearMissFindings: ["IC0508 warning"],
+  },
+  {
+    code: "IC0704",
     // OVN 26.03 takes over the IC-SB row as the advertisement of the discard route.
-    (fixture) =>
+    mutate: (fixture) =>
       aggregateInAz2(fixture)
         .runOvnController("az2", "26.03.1")
         .set("ic.sb", "Route", "az2", {
           external_ids: { "nb-id": nbUuid("Logical_Router_Static_Route", "discard") },
         }),
-    [
+    findings: ["IC0206 warning", "IC0511 warning", "IC0704 warning"],
+    fix: [
       `az2: ovn-nbctl remove Logical_Router lr2 static_routes ${nbUuid("Logical_Router_Static_Route", "discard")}`,
     ],
-    aggregateInAz2,
-  ],
+    nearMiss: aggregateInAz2,
+  },
 ];

@@ -57,48 +57,65 @@ const drainWithPriority =
       .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: ["first", "second"] });
 
 export const GATEWAY_PORT_CASES: readonly CheckCase[] = [
-  [
-    "IC0418",
-    drainWithPriority(20),
-    ["ic: ovn-icctl gateway drain gw1 ?", "ic: ovn-icctl gateway undrain gw1 ?"],
-    drainWithPriority(20, "gw3"),
-  ],
-  [
-    "IC0418",
-    drainWithPriority(0),
-    ["ic: ovn-icctl gateway drain gw1 ?", "ic: ovn-icctl gateway undrain gw1 ?"],
-    drainWithPriority(20, "gw3"),
-  ],
-  [
-    "IC0415",
-    setGateway("lr1-ts1", "gw9"),
-    [
+  {
+    code: "IC0418",
+    mutate: drainWithPriority(20),
+    findings: ["IC0418 warning"],
+    fix: ["ic: ovn-icctl gateway drain gw1 ?", "ic: ovn-icctl gateway undrain gw1 ?"],
+    nearMiss: drainWithPriority(20, "gw3"),
+  },
+  {
+    code: "IC0418",
+    mutate: drainWithPriority(0),
+    findings: ["IC0418 warning"],
+    fix: ["ic: ovn-icctl gateway drain gw1 ?", "ic: ovn-icctl gateway undrain gw1 ?"],
+    nearMiss: drainWithPriority(20, "gw3"),
+  },
+  {
+    code: "IC0415",
+    mutate: setGateway("lr1-ts1", "gw9"),
+    findings: ["IC0415 error"],
+    fix: [
       `az1: ovn-nbctl remove Logical_Router_Port lr1-ts1 gateway_chassis ${nbUuid("Gateway_Chassis", "lr1-ts1-gw9")} ?`,
     ],
-    setGateway("lr1-ls1", "gw9"),
-  ],
-  [
-    "IC0415",
-    setGroup("gw2"),
-    ["az1: ovn-nbctl ha-chassis-group-remove-chassis group1 gw2 ?"],
-    setGroup("gw1"),
-  ],
-  [
-    "IC0415",
-    addHypervisor,
-    [
+    nearMiss: setGateway("lr1-ls1", "gw9"),
+    nearMissFindings: ["IC0209 error"],
+  },
+  {
+    code: "IC0415",
+    mutate: setGroup("gw2"),
+    findings: ["IC0415 error"],
+    fix: ["az1: ovn-nbctl ha-chassis-group-remove-chassis group1 gw2 ?"],
+    nearMiss: setGroup("gw1"),
+  },
+  {
+    code: "IC0415",
+    mutate: addHypervisor,
+    findings: ["IC0415 error"],
+    fix: [
       `az1: ovn-nbctl remove Logical_Router_Port lr1-ts1 gateway_chassis ${nbUuid("Gateway_Chassis", "lr1-ts1-hv")} ?`,
     ],
     // IC0405 reports the active chassis.
-    (fixture) => addHypervisor(fixture).set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis: "hv" }),
-  ],
-  [
-    "IC0623",
-    addSnat({}),
-    [
+    nearMiss: (fixture) =>
+      addHypervisor(fixture).set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis: "hv" }),
+    nearMissFindings: ["IC0206 warning", "IC0405 error"],
+  },
+  {
+    code: "IC0623",
+    mutate: addSnat({}),
+    findings: ["IC0209 error", "IC0623 error"],
+    fix: [
       `az1: ovn-nbctl -- --id=@port get Logical_Router_Port lr1-ls1 -- set NAT ${nbUuid("NAT", "snat")} gateway_port=@port ?`,
     ],
-    addSnat({ external_ip: "10.0.1.9" }),
-  ],
-  ["IC0624", addLoadBalancer("23.03.1"), [], addLoadBalancer("26.03.1")],
+    nearMiss: addSnat({ external_ip: "10.0.1.9" }),
+    nearMissFindings: ["IC0209 error"],
+  },
+  {
+    code: "IC0624",
+    mutate: addLoadBalancer("23.03.1"),
+    findings: ["IC0209 error", "IC0624 error"],
+    fix: [],
+    nearMiss: addLoadBalancer("26.03.1"),
+    nearMissFindings: ["IC0209 error"],
+  },
 ];

@@ -1,19 +1,41 @@
 /** Helpers for the doctor test cases. Each case mutates a healthy two-zone deployment. */
+import type { CheckCode } from "#analysis/doctor/framework/check";
+import type { DoctorProblem } from "#analysis/doctor/index";
+import type { Severity } from "#core/util/severity";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { DeploymentFixture } from "../deployment-fixture.ts";
 
 export type FixtureMutation = (fixture: DeploymentFixture) => unknown;
 
-/**
- * A test case. It consists of a check code, a mutation that triggers the check, and the expected fixes. It
- * also includes a similar mutation that must not trigger the check.
- */
-export type CheckCase = readonly [
-  code: string,
-  wrong: FixtureMutation,
-  fix: readonly string[],
-  almost: FixtureMutation,
-];
+/** A code and a severity that doctor reports, such as `IC0408 error`. */
+export type ExpectedFinding = `${CheckCode} ${Severity}`;
+
+/** Lists the codes and severities of problems, sorted and without duplicates. */
+export function listFindings(problems: readonly DoctorProblem[]): string[] {
+  return [...new Set(problems.map(({ code, severity }) => `${code} ${severity}`))].sort();
+}
+
+/** A fault that a check must report, and a similar deployment that it must accept. */
+export interface CheckCase {
+  /** The check under test. */
+  readonly code: CheckCode;
+  /** Introduces the fault. */
+  readonly mutate: FixtureMutation;
+  /** The findings of all checks after `mutate`, sorted and without duplicates. */
+  readonly findings: readonly ExpectedFinding[];
+  /** The commands of the check's first finding, as `az1: ovn-nbctl ...`. A final `?` marks a placeholder or condition. */
+  readonly fix: readonly string[];
+  /** Whether `doctor --fix` can apply the fix. src/analysis/fixes/automatic-fixes.ts has the rules. */
+  readonly isAutomatic?: true;
+  /** A similar mutation that must not trigger the check. */
+  readonly nearMiss: FixtureMutation;
+  /**
+   * The findings of the other checks after `nearMiss`, sorted and without duplicates.
+   *
+   * @default []
+   */
+  readonly nearMissFindings?: readonly ExpectedFinding[];
+}
 
 /** A mutation that does nothing. It is used by test cases that have no similar healthy configuration. */
 export const noChange: FixtureMutation = () => {};

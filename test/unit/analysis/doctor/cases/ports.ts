@@ -74,101 +74,136 @@ const allowInbound = (dropped: string) => (fixture: DeploymentFixture) =>
     .set("az2.nb", "Logical_Switch", "ts1", { acls: ["in", "out"] });
 
 export const PORT_CASES: readonly CheckCase[] = [
-  [
-    "IC0301",
-    (fixture) => fixture.add("az1.nb", "Logical_Switch", { _uuid: "mine", name: "ts1" }),
-    [`az1: ovn-nbctl set Logical_Switch ${nbUuid("Logical_Switch", "mine")} name=az1-ts1 ?`],
-    (fixture) => fixture.add("az1.nb", "Logical_Switch", { name: "ts2" }),
-  ],
-  [
-    "IC0302",
-    (fixture) =>
+  {
+    code: "IC0301",
+    mutate: (fixture) => fixture.add("az1.nb", "Logical_Switch", { _uuid: "mine", name: "ts1" }),
+    findings: ["IC0209 error", "IC0301 warning"],
+    fix: [`az1: ovn-nbctl set Logical_Switch ${nbUuid("Logical_Switch", "mine")} name=az1-ts1 ?`],
+    nearMiss: (fixture) => fixture.add("az1.nb", "Logical_Switch", { name: "ts2" }),
+    nearMissFindings: ["IC0209 error"],
+  },
+  {
+    code: "IC0302",
+    mutate: (fixture) =>
       fixture.add("az1.nb", "Logical_Switch_Port", { name: "vm1" }).add("az1.nb", "Logical_Switch", {
         name: "mine",
         other_config: { "interconn-ts": "ts1" },
         ports: ["vm1"],
       }),
-    [`az1: ovn-nbctl remove Logical_Switch ${nbUuid("Logical_Switch", "mine")} other_config interconn-ts`],
-    (fixture) => fixture.add("az1.nb", "Logical_Switch", { name: "mine", other_config: {} }),
-  ],
-  ["IC0303", (fixture) => fixture.add("ic.nb", "Transit_Switch", { name: "ts2" }), [], noChange],
-  [
-    "IC0304",
-    (fixture) =>
+    findings: ["IC0209 error", "IC0302 warning"],
+    fix: [
+      `az1: ovn-nbctl remove Logical_Switch ${nbUuid("Logical_Switch", "mine")} other_config interconn-ts`,
+    ],
+    nearMiss: (fixture) => fixture.add("az1.nb", "Logical_Switch", { name: "mine", other_config: {} }),
+    nearMissFindings: ["IC0209 error"],
+  },
+  {
+    code: "IC0303",
+    mutate: (fixture) => fixture.add("ic.nb", "Transit_Switch", { name: "ts2" }),
+    findings: ["IC0206 warning", "IC0303 info"],
+    fix: [],
+    nearMiss: noChange,
+  },
+  {
+    code: "IC0304",
+    mutate: (fixture) =>
       fixture.set("az1.nb", "Logical_Switch", "ts1", { other_config: { "dynamic-routing-vni": "7" } }),
-    [`az1: ovn-nbctl remove Logical_Switch ts1 other_config dynamic-routing-vni`],
-    (fixture) =>
+    findings: ["IC0304 warning"],
+    fix: [`az1: ovn-nbctl remove Logical_Switch ts1 other_config dynamic-routing-vni`],
+    nearMiss: (fixture) =>
       fixture.add("az1.nb", "Logical_Switch", { name: "ls1", other_config: { "dynamic-routing-vni": "7" } }),
-  ],
-  [
-    "IC0401",
-    (fixture) =>
+    nearMissFindings: ["IC0209 error"],
+  },
+  {
+    code: "IC0401",
+    mutate: (fixture) =>
       fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { options: { "router-port": "lr1-ts9" } }),
-    ["az1: ovn-nbctl set Logical_Switch_Port ts1-az1 options:router-port=lr1-ts1"],
-    (fixture) =>
+    findings: ["IC0401 error", "IC0701 error", "IC0703 error"],
+    fix: ["az1: ovn-nbctl set Logical_Switch_Port ts1-az1 options:router-port=lr1-ts1"],
+    nearMiss: (fixture) =>
       fixture.add("az1.nb", "Logical_Router_Port").add("az1.nb", "Logical_Router", { name: "lr9" }),
-  ],
-  [
-    "IC0402",
-    (fixture) => fixture.drop("az1.sb", "Port_Binding", "ts1-az1"),
-    ["az1: /usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd"],
-    noChange,
-  ],
-  [
-    "IC0403",
-    (fixture) => fixture.drop("az1.sb", "Port_Binding", "cr-lr1-ts1"),
-    ["az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1"],
-    noChange,
-  ],
-  [
-    "IC0404",
-    (fixture) => fixture.set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis: null }),
-    ["az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1"],
-    noChange,
-  ],
-  [
-    "IC0405",
-    (fixture) =>
+    nearMissFindings: ["IC0209 error"],
+  },
+  {
+    code: "IC0402",
+    mutate: (fixture) => fixture.drop("az1.sb", "Port_Binding", "ts1-az1"),
+    findings: ["IC0402 error", "IC0704 warning"],
+    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd"],
+    nearMiss: noChange,
+  },
+  {
+    code: "IC0403",
+    mutate: (fixture) => fixture.drop("az1.sb", "Port_Binding", "cr-lr1-ts1"),
+    findings: ["IC0206 warning", "IC0403 error"],
+    fix: ["az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1"],
+    isAutomatic: true,
+    nearMiss: noChange,
+  },
+  {
+    code: "IC0404",
+    mutate: (fixture) => fixture.set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis: null }),
+    findings: ["IC0206 warning", "IC0404 error"],
+    fix: ["az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1"],
+    nearMiss: noChange,
+  },
+  {
+    code: "IC0405",
+    mutate: (fixture) =>
       fixture
         .add("az1.sb", "Encap", { _uuid: "hv", type: "geneve", ip: "10.255.0.8", chassis_name: "hv" })
         .add("az1.sb", "Chassis", { name: "hv", encaps: ["hv"] })
         .set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis: "hv" }),
-    ["az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-is-interconn=true"],
-    noChange,
-  ],
-  [
-    "IC0406",
-    (fixture) =>
+    findings: ["IC0206 warning", "IC0405 error"],
+    fix: ["az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-is-interconn=true"],
+    nearMiss: noChange,
+  },
+  {
+    code: "IC0406",
+    mutate: (fixture) =>
       fixture
         .set("az1.nb", "Logical_Router", "lr1", { options: { chassis: "gw1" } })
         .drop("az1.sb", "Port_Binding", "cr-lr1-ts1"),
-    [
+    findings: ["IC0206 warning", "IC0406 error"],
+    fix: [
       `az1: ovn-nbctl remove Logical_Router lr1 options chassis ?`,
       "az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1 ?",
     ],
-    (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "edge", options: { chassis: "gw1" } }),
-  ],
-  [
-    "IC0407",
-    (fixture) =>
+    nearMiss: (fixture) =>
+      fixture.add("az1.nb", "Logical_Router", { name: "edge", options: { chassis: "gw1" } }),
+    nearMissFindings: ["IC0209 error"],
+  },
+  {
+    code: "IC0407",
+    mutate: (fixture) =>
       fixture.set("ic.sb", "Port_Binding", "ts1-az1", {
         availability_zone: "az2",
         external_ids: { "router-id": undefined },
       }),
-    [`az1: ovn-nbctl set Logical_Switch_Port ${nbUuid("Logical_Switch_Port", "ts1-az1")} name=az1-ts1-az1 ?`],
-    noChange,
-  ],
-  [
-    "IC0408",
-    (fixture) =>
+    findings: [
+      "IC0206 warning",
+      "IC0303 info",
+      "IC0407 error",
+      "IC0701 error",
+      "IC0703 error",
+      "IC0704 warning",
+    ],
+    fix: [
+      `az1: ovn-nbctl set Logical_Switch_Port ${nbUuid("Logical_Switch_Port", "ts1-az1")} name=az1-ts1-az1 ?`,
+    ],
+    nearMiss: noChange,
+  },
+  {
+    code: "IC0408",
+    mutate: (fixture) =>
       fixture
         .set("az2.nb", "Logical_Router_Port", "lr2-ts1", { networks: ["169.254.100.1/24", "fd00::2/64"] })
         .set("ic.sb", "Port_Binding", "ts1-az2", { address: "aa:aa:aa:aa:aa:01 169.254.100.1/24" }),
-    [
+    findings: ["IC0206 warning", "IC0408 error", "IC0416 error", "IC0703 error"],
+    fix: [
       'az2: ovn-nbctl set Logical_Router_Port lr2-ts1 mac="aa:aa:aa:aa:aa:02" -- add Logical_Router_Port lr2-ts1 networks 169.254.100.2/24 -- remove Logical_Router_Port lr2-ts1 networks 169.254.100.1/24',
     ],
     // The same address on a different switch is not a conflict.
-    (fixture) =>
+    nearMiss: (fixture) =>
       fixture.add("ic.sb", "Port_Binding", {
         logical_port: "ts2-az2",
         transit_switch: "ts2",
@@ -176,102 +211,127 @@ export const PORT_CASES: readonly CheckCase[] = [
         tunnel_key: 1,
         address: "aa:aa:aa:aa:aa:01 169.254.100.1/24",
       }),
-  ],
-  [
+    nearMissFindings: ["IC0704 warning"],
+  },
+  {
     // If two ports have the same address, the address stays with the port that reserved it in IC-NB.
-    "IC0408",
-    (fixture) =>
+    code: "IC0408",
+    mutate: (fixture) =>
       fixture
         .set("ic.nb", "Transit_Switch", "ts1", {
           external_ids: { "ovn-ic-address:169.254.100.1/24": "az2/lr2" },
         })
         .set("ic.sb", "Port_Binding", "ts1-az2", { address: "aa:aa:aa:aa:aa:02 169.254.100.1/24" }),
-    [
+    findings: ["IC0206 warning", "IC0408 error", "IC0703 error"],
+    fix: [
       "az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks 169.254.100.2/24 -- remove Logical_Router_Port lr1-ts1 networks 169.254.100.1/24",
     ],
-    noChange,
-  ],
-  [
-    "IC0409",
-    (fixture) =>
+    nearMiss: noChange,
+  },
+  {
+    code: "IC0409",
+    mutate: (fixture) =>
       fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", {
         addresses: ["aa:aa:aa:aa:aa:09 169.254.100.9"],
       }),
-    ["az1: ovn-nbctl lsp-set-addresses ts1-az1 router"],
-    (fixture) =>
+    findings: ["IC0409 warning"],
+    fix: ["az1: ovn-nbctl lsp-set-addresses ts1-az1 router"],
+    nearMiss: (fixture) =>
       fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", {
         addresses: ["AA:aa:aa:aa:aa:1 169.254.100.1"],
       }),
-  ],
-  [
-    "IC0409",
-    (fixture) => fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { addresses: [] }),
-    ["az1: ovn-nbctl lsp-set-addresses ts1-az1 router"],
-    noChange,
-  ],
-  [
-    "IC0410",
-    (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { networks: ["169.254.101.1/24"] }),
-    [
+  },
+  {
+    code: "IC0409",
+    mutate: (fixture) => fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { addresses: [] }),
+    findings: ["IC0409 warning"],
+    fix: ["az1: ovn-nbctl lsp-set-addresses ts1-az1 router"],
+    isAutomatic: true,
+    nearMiss: noChange,
+  },
+  {
+    code: "IC0410",
+    mutate: (fixture) =>
+      fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { networks: ["169.254.101.1/24"] }),
+    findings: ["IC0410 error", "IC0701 error"],
+    fix: [
       "az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks 169.254.100.1/24 -- remove Logical_Router_Port lr1-ts1 networks 169.254.101.1/24",
     ],
-    (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { networks: ["169.254.100.1/16"] }),
-  ],
-  [
-    "IC0411",
-    (fixture) => addSecondPort(fixture, "ts1"),
-    ["az1: ovn-nbctl lsp-del ts1-az1b -- lrp-del lr1-ts1b ?"],
-    (fixture) => addSecondPort(fixture, "ts2"),
-  ],
-  ["IC0306", allowInbound("ip4"), [], allowInbound("udp")],
-  [
-    "IC0651",
-    (fixture) =>
+    nearMiss: (fixture) =>
+      fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { networks: ["169.254.100.1/16"] }),
+  },
+  {
+    code: "IC0411",
+    mutate: (fixture) => addSecondPort(fixture, "ts1"),
+    findings: ["IC0206 warning", "IC0402 error", "IC0411 warning", "IC0704 warning"],
+    fix: ["az1: ovn-nbctl lsp-del ts1-az1b -- lrp-del lr1-ts1b ?"],
+    nearMiss: (fixture) => addSecondPort(fixture, "ts2"),
+    nearMissFindings: ["IC0206 warning", "IC0209 error", "IC0303 info", "IC0402 error", "IC0704 warning"],
+  },
+  {
+    code: "IC0306",
+    mutate: allowInbound("ip4"),
+    findings: ["IC0306 warning"],
+    fix: [],
+    nearMiss: allowInbound("udp"),
+  },
+  {
+    code: "IC0651",
+    mutate: (fixture) =>
       addAssertion(addHosts(fixture), {}).set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false }),
-    [TRACE],
-    (fixture) => addAssertion(addHosts(fixture), {}),
-  ],
-  [
-    "IC0652",
-    (fixture) => addAssertion(addHosts(fixture), { expect: "unreachable" }),
-    [TRACE],
-    (fixture) => addAssertion(addHosts(fixture), {}),
-  ],
-  [
-    "IC0653",
-    (fixture) => addAssertion(fixture, { to: "az2/lr9" }),
-    [],
-    (fixture) => addAssertion(fixture, {}),
-  ],
-  [
-    "IC0650",
-    (fixture) => addHosts(fixture).set("az1.sb", "Chassis", "gw1", { transport_zones: ["edge"] }),
-    ["az1: ovs-vsctl get Open_vSwitch . external_ids"],
-    addHosts,
-  ],
-  [
-    "IC0412",
-    (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false }),
-    ["az1: ovn-nbctl lrp-set-enabled lr1-ts1 enabled ?"],
-    (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { enabled: false }),
-  ],
-  [
-    "IC0412",
-    (fixture) => fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { enabled: false }),
-    ["az1: ovn-nbctl lsp-set-enabled ts1-az1 enabled ?"],
-    (fixture) => fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { enabled: true }),
-  ],
-  [
-    "IC0412",
-    (fixture) => fixture.set("az1.nb", "Logical_Router", "lr1", { enabled: false }),
-    ["az1: ovn-nbctl set Logical_Router lr1 enabled=true ?"],
-    (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "lr9", enabled: false }),
-  ],
-  [
-    "IC0413",
-    addTransitRouterPort,
-    ["ic: ovn-ic-nbctl set Transit_Router_Port trp1 chassis=CHASSIS ?"],
-    (fixture) =>
+    findings: ["IC0412 error", "IC0651 error"],
+    fix: [TRACE],
+    nearMiss: (fixture) => addAssertion(addHosts(fixture), {}),
+  },
+  {
+    code: "IC0652",
+    mutate: (fixture) => addAssertion(addHosts(fixture), { expect: "unreachable" }),
+    findings: ["IC0652 error"],
+    fix: [TRACE],
+    nearMiss: (fixture) => addAssertion(addHosts(fixture), {}),
+  },
+  {
+    code: "IC0653",
+    mutate: (fixture) => addAssertion(fixture, { to: "az2/lr9" }),
+    findings: ["IC0653 warning"],
+    fix: [],
+    nearMiss: (fixture) => addAssertion(fixture, {}),
+    nearMissFindings: ["IC0651 error"],
+  },
+  {
+    code: "IC0650",
+    mutate: (fixture) => addHosts(fixture).set("az1.sb", "Chassis", "gw1", { transport_zones: ["edge"] }),
+    findings: ["IC0650 error"],
+    fix: ["az1: ovs-vsctl get Open_vSwitch . external_ids"],
+    nearMiss: addHosts,
+  },
+  {
+    code: "IC0412",
+    mutate: (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false }),
+    findings: ["IC0412 error"],
+    fix: ["az1: ovn-nbctl lrp-set-enabled lr1-ts1 enabled ?"],
+    nearMiss: (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { enabled: false }),
+  },
+  {
+    code: "IC0412",
+    mutate: (fixture) => fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { enabled: false }),
+    findings: ["IC0412 error"],
+    fix: ["az1: ovn-nbctl lsp-set-enabled ts1-az1 enabled ?"],
+    nearMiss: (fixture) => fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { enabled: true }),
+  },
+  {
+    code: "IC0412",
+    mutate: (fixture) => fixture.set("az1.nb", "Logical_Router", "lr1", { enabled: false }),
+    findings: ["IC0412 error", "IC0701 error"],
+    fix: ["az1: ovn-nbctl set Logical_Router lr1 enabled=true ?"],
+    nearMiss: (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "lr9", enabled: false }),
+  },
+  {
+    code: "IC0413",
+    mutate: addTransitRouterPort,
+    findings: ["IC0206 warning", "IC0413 error"],
+    fix: ["ic: ovn-ic-nbctl set Transit_Router_Port trp1 chassis=CHASSIS ?"],
+    nearMiss: (fixture) =>
       addTransitRouterPort(fixture).add("ic.sb", "Port_Binding", {
         logical_port: "trp1",
         transit_switch: "tr1",
@@ -279,21 +339,26 @@ export const PORT_CASES: readonly CheckCase[] = [
         tunnel_key: 1,
         type: "transit-router-port",
       }),
-  ],
-  [
-    "IC0419",
-    (fixture) => addLeafSwitch(fixture, 1, null),
-    ["az1: ovn-nbctl set Logical_Switch_Port down1 options:requested-chassis=CHASSIS ?"],
-    (fixture) => addLeafSwitch(fixture, 1),
-  ],
-  [
-    "IC0414",
-    (fixture) =>
+    nearMissFindings: ["IC0206 warning"],
+  },
+  {
+    code: "IC0419",
+    mutate: (fixture) => addLeafSwitch(fixture, 1, null),
+    findings: ["IC0206 warning", "IC0209 error", "IC0419 error"],
+    fix: ["az1: ovn-nbctl set Logical_Switch_Port down1 options:requested-chassis=CHASSIS ?"],
+    nearMiss: (fixture) => addLeafSwitch(fixture, 1),
+    nearMissFindings: ["IC0206 warning", "IC0209 error"],
+  },
+  {
+    code: "IC0414",
+    mutate: (fixture) =>
       detachZone(fixture)
         .add("az1.nb", "Gateway_Chassis", { name: "lr1-ts1-gw1", chassis_name: "gw1" })
         .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: ["lr1-ts1-gw1"] }),
-    ["az1: ovn-icctl attach --yes --router-port lr1-ts1 lr1 ts1 ?"],
+    findings: ["IC0206 warning", "IC0303 info", "IC0414 error", "IC0701 error", "IC0703 error"],
+    fix: ["az1: ovn-icctl attach --yes --router-port lr1-ts1 lr1 ts1 ?"],
     // The zone was never attached.
-    detachZone,
-  ],
+    nearMiss: detachZone,
+    nearMissFindings: ["IC0206 warning", "IC0303 info", "IC0701 error", "IC0703 error"],
+  },
 ];

@@ -16,22 +16,28 @@ export const addOwnedRoute = (owner: string) => (fixture: DeploymentFixture) =>
   });
 
 export const RBAC_CASES: readonly CheckCase[] = [
-  [
-    "IC0217",
-    (fixture) => fixture.enableRbac("az1", "az2"),
-    ["ic: /usr/share/ovn/scripts/ovn-ctl --ovn-ic-nb-db=IC_NB --ovn-ic-sb-db=IC_SB restart_ic ?"],
-    (fixture) => fixture.enableRbac("az2"),
-  ],
-  [
-    "IC0218",
-    addOwnedRoute("az2"),
-    [`ic: ovn-ic-sbctl --if-exists destroy Route ${labelToUuid("icSb", "Route", "extra")}`],
-    addOwnedRoute("az1"),
-  ],
-  [
-    "IC0219",
-    (fixture) => fixture.enableRbac("az2").set("ic.sb", "Encap", "gw2", { rbac_owner: "" }),
-    ["ic: ovn-icctl rbac enable --ic-nb-listen=NB_LISTENER --ic-sb-listen=SB_LISTENER --schema-dir=DIR ?"],
-    (fixture) => fixture.enableRbac("az2").set("ic.sb", "Route", "az1", { rbac_owner: "" }),
-  ],
+  {
+    code: "IC0217",
+    mutate: (fixture) => fixture.enableRbac("az1", "az2"),
+    findings: ["IC0217 warning"],
+    fix: ["ic: /usr/share/ovn/scripts/ovn-ctl --ovn-ic-nb-db=IC_NB --ovn-ic-sb-db=IC_SB restart_ic ?"],
+    nearMiss: (fixture) => fixture.enableRbac("az2"),
+  },
+  {
+    code: "IC0218",
+    mutate: addOwnedRoute("az2"),
+    findings: ["IC0218 error"],
+    fix: [`ic: ovn-ic-sbctl --if-exists destroy Route ${labelToUuid("icSb", "Route", "extra")}`],
+    nearMiss: addOwnedRoute("az1"),
+    nearMissFindings: ["IC0206 warning", "IC0703 error"],
+  },
+  {
+    code: "IC0219",
+    mutate: (fixture) => fixture.enableRbac("az2").set("ic.sb", "Encap", "gw2", { rbac_owner: "" }),
+    findings: ["IC0219 error"],
+    fix: [
+      "ic: ovn-icctl rbac enable --ic-nb-listen=NB_LISTENER --ic-sb-listen=SB_LISTENER --schema-dir=DIR ?",
+    ],
+    nearMiss: (fixture) => fixture.enableRbac("az2").set("ic.sb", "Route", "az1", { rbac_owner: "" }),
+  },
 ];

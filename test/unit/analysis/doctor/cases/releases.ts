@@ -23,17 +23,21 @@ export const limitKeysAfterUpgrade = (count: number) => (fixture: DeploymentFixt
 };
 
 export const RELEASE_CASES: readonly CheckCase[] = [
-  [
-    "IC0220",
-    (fixture) =>
+  {
+    code: "IC0220",
+    mutate: (fixture) =>
       loseLearnedRoutes(fixture.runOvnController("az1", "25.03.0").runOvnController("az2", "23.03.1")),
-    [],
-    (fixture) => loseLearnedRoutes(fixture.runOvnController("az1", "25.03.0")),
-  ],
-  [
-    "IC0801",
-    limitKeysAfterUpgrade(800),
-    ["az1: ovn-nbctl remove Logical_Switch ts1 other_config ic-vxlan_mode"],
-    limitKeysAfterUpgrade(700),
-  ],
+    findings: ["IC0206 warning", "IC0220 error", "IC0220 info"],
+    fix: [],
+    nearMiss: (fixture) => loseLearnedRoutes(fixture.runOvnController("az1", "25.03.0")),
+    nearMissFindings: ["IC0206 warning"],
+  },
+  {
+    code: "IC0801",
+    mutate: limitKeysAfterUpgrade(800),
+    findings: ["IC0801 warning"],
+    fix: ["az1: ovn-nbctl remove Logical_Switch ts1 other_config ic-vxlan_mode"],
+    isAutomatic: true,
+    nearMiss: limitKeysAfterUpgrade(700),
+  },
 ];

@@ -149,206 +149,289 @@ const addVip = (vip: string) => (fixture: DeploymentFixture) =>
     .set("az1.nb", "Logical_Router", "lr1", { load_balancer: ["web"] });
 
 export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
-  [
-    "IC0601",
-    combine(addStaticRoute("0.0.0.0/0", "10.0.1.9"), setPeerOptions({ "ic-route-learn-default": "true" })),
-    ["az1: ovn-nbctl set NB_Global . options:ic-route-adv-default=true ?"],
-    addStaticRoute("0.0.0.0/0", "10.0.1.9"),
-  ],
-  [
-    "IC0601",
-    combine(addLoadBalancer, setPeerOptions({ "ic-route-learn-lb": "true" })),
-    ["az1: ovn-nbctl set NB_Global . options:ic-route-adv-lb=true ?"],
-    addLoadBalancer,
-  ],
-  [
-    "IC0614",
-    addBgpRoute("10.0.2.0/24"),
-    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.2.0/24 ?"],
-    addBgpRoute("10.0.2.0/25"),
-  ],
-  [
-    "IC0640",
-    addBgpRoute("203.0.113.0/24", "10.0.1.9"),
-    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:dynamic-routing-no-learning=true"],
-    addBgpRoute("203.0.113.0/24"),
-  ],
-  ["IC0641", redistributeBgpRouteOfAz2("connected"), [], redistributeBgpRouteOfAz2("static")],
-  [
-    "IC0615",
-    combine(setNorthdRelease("26.03.1"), setLearnedOrigin("connected-dynamic")),
-    [],
-    combine(setNorthdRelease("26.09.0"), setLearnedOrigin("connected-dynamic")),
-  ],
-  [
-    "IC0616",
+  {
+    code: "IC0601",
+    mutate: combine(
+      addStaticRoute("0.0.0.0/0", "10.0.1.9"),
+      setPeerOptions({ "ic-route-learn-default": "true" }),
+    ),
+    findings: ["IC0601 info"],
+    fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-adv-default=true ?"],
+    nearMiss: addStaticRoute("0.0.0.0/0", "10.0.1.9"),
+  },
+  {
+    code: "IC0601",
+    mutate: combine(addLoadBalancer, setPeerOptions({ "ic-route-learn-lb": "true" })),
+    findings: ["IC0601 info"],
+    fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-adv-lb=true ?"],
+    nearMiss: addLoadBalancer,
+  },
+  {
+    code: "IC0614",
+    mutate: addBgpRoute("10.0.2.0/24"),
+    findings: ["IC0206 warning", "IC0614 warning"],
+    fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.2.0/24 ?"],
+    nearMiss: addBgpRoute("10.0.2.0/25"),
+    nearMissFindings: ["IC0206 warning"],
+  },
+  {
+    code: "IC0640",
+    mutate: addBgpRoute("203.0.113.0/24", "10.0.1.9"),
+    findings: ["IC0206 warning", "IC0640 error"],
+    fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:dynamic-routing-no-learning=true"],
+    nearMiss: addBgpRoute("203.0.113.0/24"),
+    nearMissFindings: ["IC0206 warning"],
+  },
+  {
+    code: "IC0641",
+    mutate: redistributeBgpRouteOfAz2("connected"),
+    findings: ["IC0641 warning"],
+    fix: [],
+    nearMiss: redistributeBgpRouteOfAz2("static"),
+  },
+  {
+    code: "IC0615",
+    mutate: combine(setNorthdRelease("26.03.1"), setLearnedOrigin("connected-dynamic")),
+    findings: ["IC0206 warning", "IC0615 info"],
+    fix: [],
+    nearMiss: combine(setNorthdRelease("26.09.0"), setLearnedOrigin("connected-dynamic")),
+    nearMissFindings: ["IC0206 warning"],
+  },
+  {
+    code: "IC0616",
     // Whitespace in the policy's match expression is ignored.
-    addPolicies([100, "ip4.src==10.0.1.0/24", "reroute"], [90, "ip4.dst == 10.0.2.0/24", "allow"]),
-    ["az1: ovn-nbctl lr-policy-add lr1 101 ip4.dst == 10.0.2.0/24 allow ?"],
-    addPolicies(
+    mutate: addPolicies([100, "ip4.src==10.0.1.0/24", "reroute"], [90, "ip4.dst == 10.0.2.0/24", "allow"]),
+    findings: ["IC0616 error"],
+    fix: ["az1: ovn-nbctl lr-policy-add lr1 101 ip4.dst == 10.0.2.0/24 allow ?"],
+    nearMiss: addPolicies(
       [100, "ip4.src == 10.0.1.0/24", "reroute"],
       [110, "ip4.dst == {10.0.0.0/8, 11.0.0.0/8}", "allow"],
       [120, 'inport == "lr1-ts1" || ip6', "drop"],
       [130, "ip4 && ip4.dst == 10.0.2.128/25", "drop"],
     ),
-  ],
-  [
-    "IC0616",
+  },
+  {
+    code: "IC0616",
     // The anti-spoofing policies omit the local network. An allow policy would disable the spoofing
     // protection.
-    addSpoofingProtection("10.0.7.0/24"),
-    [],
-    addSpoofingProtection("10.0.1.0/24"),
-  ],
-  [
-    "IC0616",
+    mutate: addSpoofingProtection("10.0.7.0/24"),
+    findings: ["IC0616 error"],
+    fix: [],
+    nearMiss: addSpoofingProtection("10.0.1.0/24"),
+  },
+  {
+    code: "IC0616",
     // An allow policy with a higher priority than the reroute policy would also bypass the drop policy.
-    addPolicies([100, "ip4.src == 10.0.1.0/25", "reroute"], [50, "ip4.src == 10.0.7.0/24", "drop"]),
-    [],
-    addPolicies([100, "ip4.src == 10.0.7.0/25", "reroute"], [50, "tcp.dst == 22", "drop"]),
-  ],
-  [
-    "IC0616",
+    mutate: addPolicies([100, "ip4.src == 10.0.1.0/25", "reroute"], [50, "ip4.src == 10.0.7.0/24", "drop"]),
+    findings: ["IC0616 error"],
+    fix: [],
+    nearMiss: addPolicies([100, "ip4.src == 10.0.7.0/25", "reroute"], [50, "tcp.dst == 22", "drop"]),
+  },
+  {
+    code: "IC0616",
     // kube-ovn adds no allow policy for a static route.
-    combine(addStaticRoute("10.9.0.0/16", "169.254.100.2"), addKubeOvnPolicies("10.0.2.0/24")),
-    ["az1: ovn-nbctl lr-policy-add lr1 29001 ip4.dst == 10.9.0.0/16 allow ?"],
-    combine(addStaticRoute("10.9.0.0/16", "169.254.100.2"), addKubeOvnPolicies("{10.0.2.0/24, 10.9.0.0/16}")),
-  ],
-  [
-    "IC0616",
-    addStaticRoute("10.0.1.13", "10.0.1.9", "src-ip"),
-    ["az1: ovn-nbctl lr-policy-add lr1 1 ip4.dst == 10.0.2.0/24 reroute 169.254.100.2 ?"],
+    mutate: combine(addStaticRoute("10.9.0.0/16", "169.254.100.2"), addKubeOvnPolicies("10.0.2.0/24")),
+    findings: ["IC0206 warning", "IC0616 error"],
+    fix: ["az1: ovn-nbctl lr-policy-add lr1 29001 ip4.dst == 10.9.0.0/16 allow ?"],
+    nearMiss: combine(
+      addStaticRoute("10.9.0.0/16", "169.254.100.2"),
+      addKubeOvnPolicies("{10.0.2.0/24, 10.9.0.0/16}"),
+    ),
+    nearMissFindings: ["IC0206 warning"],
+  },
+  {
+    code: "IC0616",
+    mutate: addStaticRoute("10.0.1.13", "10.0.1.9", "src-ip"),
+    findings: ["IC0616 error"],
+    fix: ["az1: ovn-nbctl lr-policy-add lr1 1 ip4.dst == 10.0.2.0/24 reroute 169.254.100.2 ?"],
     // If the prefix lengths are equal, the destination-based route takes precedence.
-    addStaticRoute("10.0.1.0/24", "10.0.1.9", "src-ip"),
-  ],
-  [
-    "IC0616",
-    addStaticRoute("10.0.1.13", "discard", "src-ip"),
-    [],
-    addStaticRoute("10.0.1.13", "169.254.100.2", "src-ip"),
-  ],
-  [
-    "IC0616",
-    addPolicies([100, "ip4.dst == 10.0.2.0/24", "drop"]),
-    [],
-    addPolicies([100, "ip4.dst == 10.0.2.128/25", "drop"], [90, "tcp.dst == 22", "drop"]),
-  ],
-  [
-    "IC0616",
-    addPolicies([100, "tcp.dst == 443", "allow"], [90, "ip4", "reroute"]),
-    [],
-    addPolicies([100, "ip4", "allow"], [90, "ip4", "reroute"]),
-  ],
-  [
-    "IC0616",
-    addKubeOvnPolicies("10.0.7.0/24"),
-    ["az1: ovn-nbctl lr-policy-add lr1 29001 ip4.dst == 10.0.2.0/24 allow ?"],
-    addKubeOvnPolicies("10.0.2.0/24"),
-  ],
-  [
-    "IC0601",
-    combine(setZoneOptions({ "ic-route-adv": "false" }), addPeerStaticRoute("10.9.0.0/16", "10.0.2.9")),
-    ["az1: ovn-nbctl set NB_Global . options:ic-route-adv=true ?"],
-    combine(setZoneOptions({ "ic-route-adv": "false" }), addPeerStaticRoute("10.0.1.0/24", "169.254.100.1")),
-  ],
-  [
-    "IC0601",
-    combine(setZoneOptions({ "ic-route-learn": "false" }), addStaticRoute("10.9.0.0/16", "10.0.1.9")),
-    ["az1: ovn-nbctl set NB_Global . options:ic-route-learn=true ?"],
-    combine(setZoneOptions({ "ic-route-learn": "false" }), addStaticRoute("10.0.2.0/24", "169.254.100.2")),
-  ],
-  [
-    "IC0619",
-    combine(
+    nearMiss: addStaticRoute("10.0.1.0/24", "10.0.1.9", "src-ip"),
+  },
+  {
+    code: "IC0616",
+    mutate: addStaticRoute("10.0.1.13", "discard", "src-ip"),
+    findings: ["IC0616 error"],
+    fix: [],
+    nearMiss: addStaticRoute("10.0.1.13", "169.254.100.2", "src-ip"),
+  },
+  {
+    code: "IC0616",
+    mutate: addPolicies([100, "ip4.dst == 10.0.2.0/24", "drop"]),
+    findings: ["IC0616 warning"],
+    fix: [],
+    nearMiss: addPolicies([100, "ip4.dst == 10.0.2.128/25", "drop"], [90, "tcp.dst == 22", "drop"]),
+  },
+  {
+    code: "IC0616",
+    mutate: addPolicies([100, "tcp.dst == 443", "allow"], [90, "ip4", "reroute"]),
+    findings: ["IC0616 warning"],
+    fix: [],
+    nearMiss: addPolicies([100, "ip4", "allow"], [90, "ip4", "reroute"]),
+  },
+  {
+    code: "IC0616",
+    mutate: addKubeOvnPolicies("10.0.7.0/24"),
+    findings: ["IC0616 error"],
+    fix: ["az1: ovn-nbctl lr-policy-add lr1 29001 ip4.dst == 10.0.2.0/24 allow ?"],
+    nearMiss: addKubeOvnPolicies("10.0.2.0/24"),
+  },
+  {
+    code: "IC0601",
+    mutate: combine(
+      setZoneOptions({ "ic-route-adv": "false" }),
+      addPeerStaticRoute("10.9.0.0/16", "10.0.2.9"),
+    ),
+    findings: ["IC0206 warning", "IC0601 warning", "IC0703 error"],
+    fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-adv=true ?"],
+    nearMiss: combine(
+      setZoneOptions({ "ic-route-adv": "false" }),
+      addPeerStaticRoute("10.0.1.0/24", "169.254.100.1"),
+    ),
+    nearMissFindings: ["IC0206 warning", "IC0703 error"],
+  },
+  {
+    code: "IC0601",
+    mutate: combine(setZoneOptions({ "ic-route-learn": "false" }), addStaticRoute("10.9.0.0/16", "10.0.1.9")),
+    findings: ["IC0206 warning", "IC0601 warning", "IC0701 error"],
+    fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-learn=true ?"],
+    nearMiss: combine(
+      setZoneOptions({ "ic-route-learn": "false" }),
+      addStaticRoute("10.0.2.0/24", "169.254.100.2"),
+    ),
+    nearMissFindings: ["IC0206 warning", "IC0701 error"],
+  },
+  {
+    code: "IC0619",
+    mutate: combine(
       addStaticRoute("10.9.0.0/16", "169.254.100.2"),
       addPeerStaticRoute("10.9.0.0/16", "169.254.100.1"),
     ),
-    [],
+    findings: ["IC0206 warning", "IC0619 error"],
+    fix: [],
     // A policy drops the traffic before it can loop.
-    combine(addReturnRoute("169.254.100.2"), addPolicies([100, "ip4.dst == 10.9.0.0/16", "drop"])),
-  ],
-  [
-    "IC0617",
-    combine(setNorthdRelease("23.03.1"), setLearnedOrigin("static"), setRouteTable),
-    ["az1: ovn-nbctl remove Logical_Router_Port lr1-ls1 options route_table ?"],
+    nearMiss: combine(addReturnRoute("169.254.100.2"), addPolicies([100, "ip4.dst == 10.9.0.0/16", "drop"])),
+    nearMissFindings: ["IC0616 warning"],
+  },
+  {
+    code: "IC0617",
+    mutate: combine(setNorthdRelease("23.03.1"), setLearnedOrigin("static"), setRouteTable),
+    findings: ["IC0206 warning", "IC0617 warning"],
+    fix: ["az1: ovn-nbctl remove Logical_Router_Port lr1-ls1 options route_table ?"],
     // Learned connected routes apply to all route tables.
-    combine(setNorthdRelease("23.03.1"), setRouteTable),
-  ],
-  ["IC0608", addReturnRoute("10.0.1.9", "10.0.2.0/24"), [], addReturnRoute("169.254.100.2", "10.0.2.0/24")],
-  [
-    "IC0608",
-    combine(addReturnRoute("10.0.1.9", "10.0.2.0/24"), addOtherTenantPort("10.0.1.9")),
-    [],
-    addOtherTenantPort("10.0.1.9"),
-  ],
-  [
-    "IC0619",
-    addReturnRoute("169.254.100.2"),
-    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
+    nearMiss: combine(setNorthdRelease("23.03.1"), setRouteTable),
+  },
+  {
+    code: "IC0608",
+    mutate: addReturnRoute("10.0.1.9", "10.0.2.0/24"),
+    findings: ["IC0608 warning"],
+    fix: [],
+    nearMiss: addReturnRoute("169.254.100.2", "10.0.2.0/24"),
+  },
+  {
+    code: "IC0608",
+    mutate: combine(addReturnRoute("10.0.1.9", "10.0.2.0/24"), addOtherTenantPort("10.0.1.9")),
+    findings: ["IC0608 warning", "IC0704 warning"],
+    fix: [],
+    nearMiss: addOtherTenantPort("10.0.1.9"),
+    nearMissFindings: ["IC0704 warning"],
+  },
+  {
+    code: "IC0619",
+    mutate: addReturnRoute("169.254.100.2"),
+    findings: ["IC0619 error"],
+    fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
     // Zone az2 learns a route to its own network, but prefers the connected route.
-    addReturnRoute("169.254.100.2", "10.0.2.0/24"),
-  ],
-  [
-    "IC0618",
-    combine(setNorthdRelease("25.03.1"), addStaticRoute("10.0.2.0/24", "169.254.100.9")),
+    nearMiss: addReturnRoute("169.254.100.2", "10.0.2.0/24"),
+  },
+  {
+    code: "IC0618",
+    mutate: combine(setNorthdRelease("25.03.1"), addStaticRoute("10.0.2.0/24", "169.254.100.9")),
+    findings: ["IC0206 warning", "IC0618 warning", "IC0620 error"],
     // The static route's next hop does not exist, so only the learned route works.
-    [
+    fix: [
       `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "own")} ?`,
     ],
-    combine(setNorthdRelease("25.03.1"), addStaticRoute("10.0.2.0/24", "169.254.100.2")),
-  ],
-  [
-    "IC0618",
-    combine(setNorthdRelease("25.03.1"), addStaticRoute("10.0.2.0/24", "10.0.1.9")),
-    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.2.0/24 ?"],
-    combine(setLearnedOrigin("static"), addStaticRoute("10.0.2.0/24", "10.0.1.9")),
-  ],
-  [
-    "IC0619",
-    addReturnRoute("169.254.100.2"),
-    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
-    addReturnRoute("10.0.1.9"),
-  ],
-  [
-    "IC0619",
+    nearMiss: combine(setNorthdRelease("25.03.1"), addStaticRoute("10.0.2.0/24", "169.254.100.2")),
+    nearMissFindings: ["IC0206 warning"],
+  },
+  {
+    code: "IC0618",
+    mutate: combine(setNorthdRelease("25.03.1"), addStaticRoute("10.0.2.0/24", "10.0.1.9")),
+    findings: ["IC0206 warning", "IC0618 warning"],
+    fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.2.0/24 ?"],
+    nearMiss: combine(setLearnedOrigin("static"), addStaticRoute("10.0.2.0/24", "10.0.1.9")),
+    nearMissFindings: ["IC0206 warning", "IC0650 error"],
+  },
+  {
+    code: "IC0619",
+    mutate: addReturnRoute("169.254.100.2"),
+    findings: ["IC0619 error"],
+    fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
+    nearMiss: addReturnRoute("10.0.1.9"),
+  },
+  {
+    code: "IC0619",
     // The connected network covers only a part of the prefix, so traffic to the other addresses loops.
-    combine(addReturnRoute("169.254.100.2"), addPeerNetworks("10.9.0.1/24")),
-    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
-    combine(addReturnRoute("169.254.100.2"), addPeerNetworks("10.9.0.1/16")),
-  ],
-  [
-    "IC0619",
-    combine(addReturnRoute("169.254.100.2"), addPeerNetworks("10.9.0.1/8")),
-    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
-    combine(addReturnRoute("169.254.100.2"), addPeerNetworks("10.9.0.1/17", "10.9.128.1/17")),
-  ],
-  [
-    "IC0619",
+    mutate: combine(addReturnRoute("169.254.100.2"), addPeerNetworks("10.9.0.1/24")),
+    findings: ["IC0206 warning", "IC0619 error"],
+    fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
+    nearMiss: combine(addReturnRoute("169.254.100.2"), addPeerNetworks("10.9.0.1/16")),
+    nearMissFindings: ["IC0206 warning"],
+  },
+  {
+    code: "IC0619",
+    mutate: combine(addReturnRoute("169.254.100.2"), addPeerNetworks("10.9.0.1/8")),
+    findings: ["IC0206 warning", "IC0610 error", "IC0619 error"],
+    fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
+    nearMiss: combine(addReturnRoute("169.254.100.2"), addPeerNetworks("10.9.0.1/17", "10.9.128.1/17")),
+    nearMissFindings: ["IC0206 warning"],
+  },
+  {
+    code: "IC0619",
     // A deny list entry for 0.0.0.0/0 would block every IPv4 route.
-    combine(addReturnRoute("169.254.100.2", "0.0.0.0/0"), exchangeDefaultRoutes),
-    ["az1: ovn-nbctl set NB_Global . options:ic-route-adv-default=false ?"],
-    combine(addReturnRoute("10.0.1.9", "0.0.0.0/0"), exchangeDefaultRoutes),
-  ],
+    mutate: combine(addReturnRoute("169.254.100.2", "0.0.0.0/0"), exchangeDefaultRoutes),
+    findings: ["IC0619 error"],
+    fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-adv-default=false ?"],
+    nearMiss: combine(addReturnRoute("10.0.1.9", "0.0.0.0/0"), exchangeDefaultRoutes),
+  },
   // A deny list entry for 10.0.0.0/8 would also block the connected network 10.0.1.0/24.
-  ["IC0619", addReturnRoute("169.254.100.2", "10.0.0.0/8"), [], addReturnRoute("10.0.1.9", "10.0.0.0/8")],
-  [
-    "IC0620",
-    addStaticRoute("10.9.0.0/16", "169.254.100.9"),
-    [
+  {
+    code: "IC0619",
+    mutate: addReturnRoute("169.254.100.2", "10.0.0.0/8"),
+    findings: ["IC0609 info", "IC0619 error"],
+    fix: [],
+    nearMiss: addReturnRoute("10.0.1.9", "10.0.0.0/8"),
+    nearMissFindings: ["IC0609 info"],
+  },
+  {
+    code: "IC0620",
+    mutate: addStaticRoute("10.9.0.0/16", "169.254.100.9"),
+    findings: ["IC0206 warning", "IC0620 error"],
+    fix: [
       `az1: ovn-nbctl set Logical_Router_Static_Route ${nbUuid("Logical_Router_Static_Route", "own")} nexthop=ADDRESS ?`,
     ],
     // A router in another zone uses the address as a load balancer VIP.
-    combine(addStaticRoute("10.9.0.0/16", "169.254.100.9"), (fixture) =>
+    nearMiss: combine(addStaticRoute("10.9.0.0/16", "169.254.100.9"), (fixture) =>
       fixture
         .add("az2.nb", "Load_Balancer", { name: "web", vips: { "169.254.100.9:80": "10.0.2.5:80" } })
         .set("az2.nb", "Logical_Router", "lr2", { load_balancer: ["web"] }),
     ),
-  ],
-  [
-    "IC0621",
-    (fixture) => addNat("az2.nb", "lr2", "203.0.113.5")(addNat("az1.nb", "lr1", "203.0.113.5")(fixture)),
-    [],
-    (fixture) => addNat("az2.nb", "lr2", "203.0.113.6")(addNat("az1.nb", "lr1", "203.0.113.5")(fixture)),
-  ],
-  ["IC0622", addVip("10.0.2.50:80"), [], addVip("10.0.3.50:80")],
+    nearMissFindings: ["IC0206 warning"],
+  },
+  {
+    code: "IC0621",
+    mutate: (fixture) =>
+      addNat("az2.nb", "lr2", "203.0.113.5")(addNat("az1.nb", "lr1", "203.0.113.5")(fixture)),
+    findings: ["IC0621 info"],
+    fix: [],
+    nearMiss: (fixture) =>
+      addNat("az2.nb", "lr2", "203.0.113.6")(addNat("az1.nb", "lr1", "203.0.113.5")(fixture)),
+  },
+  {
+    code: "IC0622",
+    mutate: addVip("10.0.2.50:80"),
+    findings: ["IC0622 warning"],
+    fix: [],
+    nearMiss: addVip("10.0.3.50:80"),
+  },
 ];

@@ -2,7 +2,7 @@
 
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { DeploymentFixture } from "../deployment-fixture.ts";
-import type { CheckCase, FixtureMutation } from "./mutations.ts";
+import type { CheckCase } from "./mutations.ts";
 import { nbUuid, setPortOptions, setZoneOptions } from "./mutations.ts";
 
 /** Adds a route advertised by az2. */
@@ -43,223 +43,293 @@ const denyAdvertising = (prefixes: string) => (fixture: DeploymentFixture) =>
     .set("az1.nb", "Logical_Router", "lr1", { ports: ["lr1-ts1", "lr1-ls1", "lr1-ls9"] })
     .drop("ic.sb", "Route", "az1");
 
-/** The faults for which `ic-route-usable-only` withdraws 10.0.1.0/24. */
-const UNUSABLE_PORTS: readonly FixtureMutation[] = [
-  (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { enabled: false }),
-  (fixture) => fixture.set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" }),
-];
-
 export const ROUTE_CASES: readonly CheckCase[] = [
-  [
-    "IC0501",
-    setPortOptions({ "ic-route-deny-learn": "10.9.0.0/16,10.8.0.0/99" }),
-    [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn="10.9.0.0/16,PREFIX" ?`],
-    setPortOptions({ "ic-route-deny-learn": "10.9.0.0/16,,10.8.0.0/16" }),
-  ],
-  [
-    "IC0501",
-    setPortOptions({ "ic-route-filter-learn": "10.0.0.0/88" }),
-    [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-filter-learn=PREFIX ?`],
-    setPortOptions({ "ic-route-filter-learn": "," }),
-  ],
-  [
-    "IC0503",
-    (fixture) => {
+  {
+    code: "IC0501",
+    mutate: setPortOptions({ "ic-route-deny-learn": "10.9.0.0/16,10.8.0.0/99" }),
+    findings: ["IC0501 warning", "IC0504 info"],
+    fix: [
+      `az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn="10.9.0.0/16,PREFIX" ?`,
+    ],
+    nearMiss: setPortOptions({ "ic-route-deny-learn": "10.9.0.0/16,,10.8.0.0/16" }),
+    nearMissFindings: ["IC0504 info"],
+  },
+  {
+    code: "IC0501",
+    mutate: setPortOptions({ "ic-route-filter-learn": "10.0.0.0/88" }),
+    findings: ["IC0501 error", "IC0701 error"],
+    fix: [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-filter-learn=PREFIX ?`],
+    nearMiss: setPortOptions({ "ic-route-filter-learn": "," }),
+  },
+  {
+    code: "IC0503",
+    mutate: (fixture) => {
       setPortOptions({ "ic-route-filter-adv": "10.0.0.0/8" })(fixture);
       fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.1.1/24", "fd01::1/64"] });
     },
-    [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-filter-adv="10.0.0.0/8,::/0" ?`],
-    setPortOptions({ "ic-route-filter-adv": "10.0.0.0/8" }),
-  ],
-  [
-    "IC0504",
-    setZoneOptions({ "ic-route-denylist": "192.168.0.0/16" }),
-    ["az1: ovn-nbctl remove NB_Global . options ic-route-denylist ?"],
-    setZoneOptions({ "ic-route-denylist": "10.0.0.0/8" }),
-  ],
-  [
-    "IC0511",
-    (fixture) =>
+    findings: ["IC0503 warning"],
+    fix: [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-filter-adv="10.0.0.0/8,::/0" ?`],
+    nearMiss: setPortOptions({ "ic-route-filter-adv": "10.0.0.0/8" }),
+  },
+  {
+    code: "IC0504",
+    mutate: setZoneOptions({ "ic-route-denylist": "192.168.0.0/16" }),
+    findings: ["IC0504 info"],
+    fix: ["az1: ovn-nbctl remove NB_Global . options ic-route-denylist ?"],
+    nearMiss: setZoneOptions({ "ic-route-denylist": "10.0.0.0/8" }),
+    nearMissFindings: ["IC0701 error", "IC0703 error"],
+  },
+  {
+    code: "IC0511",
+    mutate: (fixture) =>
       setZoneOptions({ "ic-route-denylist": "10.9.0.0/16" })(fixture.runOvnController("az1", "23.03.1")),
-    [
+    findings: ["IC0220 info", "IC0511 warning"],
+    fix: [
       "az1: ovn-nbctl set NB_Global . options:ic-route-blacklist=10.9.0.0/16 ?",
       "az1: ovn-nbctl remove NB_Global . options ic-route-denylist",
     ],
-    (fixture) =>
+    nearMiss: (fixture) =>
       setZoneOptions({ "ic-route-denylist": "10.9.0.0/16" })(fixture.runOvnController("az1", "24.09.0")),
-  ],
-  [
-    "IC0505",
-    setZoneOptions({ "ic-route-denylist": "10.0.0.0/8", "ic-route-blacklist": "10.0.0.0/8, 10.9.0.0/16" }),
-    [
+    nearMissFindings: ["IC0504 info"],
+  },
+  {
+    code: "IC0505",
+    mutate: setZoneOptions({
+      "ic-route-denylist": "10.0.0.0/8",
+      "ic-route-blacklist": "10.0.0.0/8, 10.9.0.0/16",
+    }),
+    findings: ["IC0505 warning", "IC0701 error", "IC0703 error"],
+    fix: [
       `az1: ovn-nbctl set NB_Global . options:ic-route-denylist="10.0.0.0/8,10.9.0.0/16" ?`,
       "az1: ovn-nbctl remove NB_Global . options ic-route-blacklist",
     ],
-    setZoneOptions({ "ic-route-denylist": "", "ic-route-blacklist": "10.9.0.0/16" }),
-  ],
-  [
-    "IC0506",
-    setZoneOptions({ "ic-max-routes": "many" }),
-    ["az1: ovn-nbctl remove NB_Global . options ic-max-routes"],
-    setZoneOptions({ "ic-max-routes": "1000" }),
-  ],
-  [
-    "IC0506",
-    setPortOptions({ "ic-route-learn-tag-rules": "BLOCK:red" }),
-    ["az1: ovn-nbctl remove Logical_Router_Port lr1-ts1 options ic-route-learn-tag-rules"],
-    setPortOptions({ "ic-route-learn-tag-rules": "block:red" }),
-  ],
-  [
-    "IC0505",
-    setPortOptions({ "ic-route-filter-tag": "red", "ic-route-learn-tag-rules": "block:blue" }),
-    ["az1: ovn-nbctl remove Logical_Router_Port lr1-ts1 options ic-route-filter-tag ?"],
-    setPortOptions({ "ic-route-filter-tag": "red", "ic-route-learn-tag-rules": "block:blue,red" }),
-  ],
-  [
-    "IC0507",
-    setPortOptions({ "ic-route-deny-learn": "10.9.0.0/16,10.0.1.0/2" }),
-    [
+    nearMiss: setZoneOptions({ "ic-route-denylist": "", "ic-route-blacklist": "10.9.0.0/16" }),
+    nearMissFindings: ["IC0504 info"],
+  },
+  {
+    code: "IC0506",
+    mutate: setZoneOptions({ "ic-max-routes": "many" }),
+    findings: ["IC0506 warning"],
+    fix: ["az1: ovn-nbctl remove NB_Global . options ic-max-routes"],
+    nearMiss: setZoneOptions({ "ic-max-routes": "1000" }),
+  },
+  {
+    code: "IC0506",
+    mutate: setPortOptions({ "ic-route-learn-tag-rules": "BLOCK:red" }),
+    findings: ["IC0506 warning"],
+    fix: ["az1: ovn-nbctl remove Logical_Router_Port lr1-ts1 options ic-route-learn-tag-rules"],
+    nearMiss: setPortOptions({ "ic-route-learn-tag-rules": "block:red" }),
+  },
+  {
+    code: "IC0505",
+    mutate: setPortOptions({ "ic-route-filter-tag": "red", "ic-route-learn-tag-rules": "block:blue" }),
+    findings: ["IC0505 warning"],
+    fix: ["az1: ovn-nbctl remove Logical_Router_Port lr1-ts1 options ic-route-filter-tag ?"],
+    nearMiss: setPortOptions({ "ic-route-filter-tag": "red", "ic-route-learn-tag-rules": "block:blue,red" }),
+  },
+  {
+    code: "IC0507",
+    mutate: setPortOptions({ "ic-route-deny-learn": "10.9.0.0/16,10.0.1.0/2" }),
+    findings: ["IC0507 warning", "IC0701 error"],
+    fix: [
       `az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn="10.9.0.0/16,10.0.1.0/24" ?`,
     ],
-    setPortOptions({ "ic-route-deny-learn": "10.9.0.0/16,10.0.1.1/24,fd00::1/64" }),
-  ],
-  [
-    "IC0508",
-    (fixture) =>
+    nearMiss: setPortOptions({ "ic-route-deny-learn": "10.9.0.0/16,10.0.1.1/24,fd00::1/64" }),
+    nearMissFindings: ["IC0504 info"],
+  },
+  {
+    code: "IC0508",
+    mutate: (fixture) =>
       setZoneOptions({ "ic-route-denylist": "10.0.2.0/23,172.16.0.0/12" })(
         fixture
           .drop("az1.nb", "Logical_Router_Static_Route")
           .set("az1.nb", "Logical_Router", "lr1", { static_routes: [] }),
       ),
-    ["az1: ovn-nbctl set NB_Global . options:ic-route-denylist=172.16.0.0/12 ?"],
-    setZoneOptions({ "ic-route-denylist": "10.0.2.0/23,172.16.0.0/12" }),
-  ],
-  ...UNUSABLE_PORTS.map(
-    (makeUnusable): CheckCase => [
-      "IC0508",
-      denyAdvertising("10.0.1.0/24,10.0.9.0/24"),
-      ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.0.9.0/24 ?"],
-      (fixture) => makeUnusable(denyAdvertising("10.0.9.0/24")(fixture)),
-    ],
-  ),
-  [
-    "IC0506",
-    setPortOptions({ "ic-route-denny-learn": "10.9.0.0/16" }),
-    [
+    findings: ["IC0508 warning"],
+    fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-denylist=172.16.0.0/12 ?"],
+    nearMiss: setZoneOptions({ "ic-route-denylist": "10.0.2.0/23,172.16.0.0/12" }),
+    nearMissFindings: ["IC0701 error"],
+  },
+  {
+    code: "IC0508",
+    mutate: denyAdvertising("10.0.1.0/24,10.0.9.0/24"),
+    findings: ["IC0508 warning", "IC0701 error"],
+    fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.0.9.0/24 ?"],
+    // `ic-route-usable-only` withdraws 10.0.1.0/24 because its port is disabled.
+    nearMiss: (fixture) =>
+      denyAdvertising("10.0.9.0/24")(fixture).set("az1.nb", "Logical_Router_Port", "lr1-ls1", {
+        enabled: false,
+      }),
+  },
+  {
+    code: "IC0508",
+    mutate: denyAdvertising("10.0.1.0/24,10.0.9.0/24"),
+    findings: ["IC0508 warning", "IC0701 error"],
+    fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.0.9.0/24 ?"],
+    // `ic-route-usable-only` withdraws 10.0.1.0/24 because the transit port has no gateway.
+    nearMiss: (fixture) =>
+      denyAdvertising("10.0.9.0/24")(fixture).set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" }),
+    nearMissFindings: ["IC0206 warning", "IC0416 error"],
+  },
+  {
+    code: "IC0506",
+    mutate: setPortOptions({ "ic-route-denny-learn": "10.9.0.0/16" }),
+    findings: ["IC0506 warning"],
+    fix: [
       "az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.9.0.0/16 ?",
       "az1: ovn-nbctl remove Logical_Router_Port lr1-ts1 options ic-route-denny-learn ?",
     ],
-    setPortOptions({ "ic-route-deny-learn": "10.9.0.0/16" }),
-  ],
-  [
-    "IC0506",
-    setZoneOptions({ ic_route_learn: "true" }),
-    [
+    nearMiss: setPortOptions({ "ic-route-deny-learn": "10.9.0.0/16" }),
+    nearMissFindings: ["IC0504 info"],
+  },
+  {
+    code: "IC0506",
+    mutate: setZoneOptions({ ic_route_learn: "true" }),
+    findings: ["IC0506 warning"],
+    fix: [
       "az1: ovn-nbctl set NB_Global . options:ic-route-learn=true ?",
       "az1: ovn-nbctl remove NB_Global . options ic_route_learn ?",
     ],
-    setZoneOptions({ ic_other: "true" }),
-  ],
-  [
-    "IC0506",
-    setZoneOptions({ "ic-route-adv": "ture" }),
-    ["az1: ovn-nbctl set NB_Global . options:ic-route-adv=true ?"],
-    setZoneOptions({ "ic-route-adv": "No" }),
-  ],
-  [
-    "IC0506",
-    setPortOptions({ "ic-route-usable-only": "yes" }),
-    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-usable-only=true ?"],
-    setPortOptions({ "ic-route-usable-only": "true" }),
-  ],
-  [
-    "IC0601",
-    setZoneOptions({ "ic-route-adv": "no" }),
-    ["az1: ovn-nbctl set NB_Global . options:ic-route-adv=true ?"],
-    setZoneOptions({ "ic-route-adv": "TRUE" }),
-  ],
-  [
-    "IC0601",
-    setZoneOptions({ "ic-route-learn": undefined }),
-    ["az1: ovn-nbctl set NB_Global . options:ic-route-learn=true ?"],
-    setZoneOptions({ "ic-route-learn": "True" }),
-  ],
-  [
-    "IC0601",
-    advertise("0.0.0.0/0"),
-    ["az1: ovn-nbctl set NB_Global . options:ic-route-learn-default=true ?"],
-    (fixture) => setZoneOptions({ "ic-route-learn-default": "true" })(advertise("0.0.0.0/0")(fixture)),
-  ],
-  [
-    "IC0601",
-    advertise("10.0.2.100/32", { origin: "loadbalancer" }),
-    ["az1: ovn-nbctl set NB_Global . options:ic-route-learn-lb=true ?"],
-    advertise("10.0.2.100/32"),
-  ],
-  [
-    "IC0605",
-    (fixture) =>
+    nearMiss: setZoneOptions({ ic_other: "true" }),
+  },
+  {
+    code: "IC0506",
+    mutate: setZoneOptions({ "ic-route-adv": "ture" }),
+    findings: ["IC0506 warning", "IC0601 warning", "IC0703 error"],
+    fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-adv=true ?"],
+    nearMiss: setZoneOptions({ "ic-route-adv": "No" }),
+    nearMissFindings: ["IC0601 warning", "IC0703 error"],
+  },
+  {
+    code: "IC0506",
+    mutate: setPortOptions({ "ic-route-usable-only": "yes" }),
+    findings: ["IC0506 warning"],
+    fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-usable-only=true ?"],
+    nearMiss: setPortOptions({ "ic-route-usable-only": "true" }),
+  },
+  {
+    code: "IC0601",
+    mutate: setZoneOptions({ "ic-route-adv": "no" }),
+    findings: ["IC0601 warning", "IC0703 error"],
+    fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-adv=true ?"],
+    nearMiss: setZoneOptions({ "ic-route-adv": "TRUE" }),
+  },
+  {
+    code: "IC0601",
+    mutate: setZoneOptions({ "ic-route-learn": undefined }),
+    findings: ["IC0601 warning", "IC0701 error"],
+    fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-learn=true ?"],
+    nearMiss: setZoneOptions({ "ic-route-learn": "True" }),
+  },
+  {
+    code: "IC0601",
+    mutate: advertise("0.0.0.0/0"),
+    findings: ["IC0601 info", "IC0703 error"],
+    fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-learn-default=true ?"],
+    nearMiss: (fixture) =>
+      setZoneOptions({ "ic-route-learn-default": "true" })(advertise("0.0.0.0/0")(fixture)),
+    nearMissFindings: ["IC0206 warning", "IC0703 error"],
+  },
+  {
+    code: "IC0601",
+    mutate: advertise("10.0.2.100/32", { origin: "loadbalancer" }),
+    findings: ["IC0601 info", "IC0703 error"],
+    fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-learn-lb=true ?"],
+    nearMiss: advertise("10.0.2.100/32"),
+    nearMissFindings: ["IC0206 warning", "IC0703 error"],
+  },
+  {
+    code: "IC0605",
+    mutate: (fixture) =>
       fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.1.1/24", "fd01::1/64"] }),
-    ["az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks ADDRESS ?"],
+    findings: ["IC0605 warning"],
+    fix: ["az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks ADDRESS ?"],
     // No finding is expected: link-local networks are never advertised, and the transit port's address is
     // empty only because it is not registered yet.
-    (fixture) =>
+    nearMiss: (fixture) =>
       fixture
         .set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.1.1/24", "fe80::1/64"] })
         .set("ic.sb", "Port_Binding", "ts1-az1", { address: "" }),
-  ],
-  [
-    "IC0606",
-    addStaticRoute("10.0.2.1/24"),
-    [
+    nearMissFindings: ["IC0206 warning", "IC0701 error", "IC0703 error"],
+  },
+  {
+    code: "IC0606",
+    mutate: addStaticRoute("10.0.2.1/24"),
+    findings: ["IC0206 warning", "IC0606 info", "IC0701 error"],
+    fix: [
       `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "own")} ?`,
     ],
-    addStaticRoute("10.0.2.0/24"),
-  ],
-  [
-    "IC0606",
-    (fixture) => addStaticRoute("10.0.2.0/24")(setZoneOptions({ "ic-strict": "true" })(fixture)),
-    [
+    nearMiss: addStaticRoute("10.0.2.0/24"),
+    nearMissFindings: ["IC0206 warning"],
+  },
+  {
+    code: "IC0606",
+    mutate: (fixture) => addStaticRoute("10.0.2.0/24")(setZoneOptions({ "ic-strict": "true" })(fixture)),
+    findings: ["IC0206 warning", "IC0606 info", "IC0701 error"],
+    fix: [
       `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "own")} ?`,
     ],
-    addStaticRoute("10.0.2.0/25"),
-  ],
-  [
-    "IC0607",
-    addStaticRoute("10.0.300.0/24"),
-    [
+    nearMiss: addStaticRoute("10.0.2.0/25"),
+    nearMissFindings: ["IC0206 warning"],
+  },
+  {
+    code: "IC0607",
+    mutate: addStaticRoute("10.0.300.0/24"),
+    findings: ["IC0206 warning", "IC0607 warning"],
+    fix: [
       `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "own")} ?`,
     ],
-    addStaticRoute("10.0.30.0/255.255.255.0"),
-  ],
-  ["IC0608", advertise("10.0.1.0/24"), [], advertise("10.0.1.0/25")],
-  ["IC0609", advertise("10.0.1.128/25"), [], advertise("10.0.3.128/25")],
-  [
-    "IC0610",
-    addLearnedRoute("10.0.1.128/25", "static"),
-    [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.1.128/25 ?`],
+    nearMiss: addStaticRoute("10.0.30.0/255.255.255.0"),
+    nearMissFindings: ["IC0206 warning"],
+  },
+  {
+    code: "IC0608",
+    mutate: advertise("10.0.1.0/24"),
+    findings: ["IC0206 warning", "IC0608 warning", "IC0703 error"],
+    fix: [],
+    nearMiss: advertise("10.0.1.0/25"),
+    nearMissFindings: ["IC0206 warning", "IC0609 info", "IC0703 error"],
+  },
+  {
+    code: "IC0609",
+    mutate: advertise("10.0.1.128/25"),
+    findings: ["IC0206 warning", "IC0609 info", "IC0703 error"],
+    fix: [],
+    nearMiss: advertise("10.0.3.128/25"),
+    nearMissFindings: ["IC0206 warning", "IC0703 error"],
+  },
+  {
+    code: "IC0610",
+    mutate: addLearnedRoute("10.0.1.128/25", "static"),
+    findings: ["IC0609 info", "IC0610 error", "IC0703 error"],
+    fix: [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.1.128/25 ?`],
     // The connected route is more specific and wins.
-    addLearnedRoute("10.0.0.0/16", "static"),
-  ],
-  [
-    "IC0610",
-    addLearnedRoute("10.0.1.0/24", "connected"),
-    [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.1.0/24 ?`],
+    nearMiss: addLearnedRoute("10.0.0.0/16", "static"),
+    nearMissFindings: ["IC0609 info", "IC0703 error"],
+  },
+  {
+    code: "IC0610",
+    mutate: addLearnedRoute("10.0.1.0/24", "connected"),
+    findings: ["IC0608 warning", "IC0610 error", "IC0650 error", "IC0703 error"],
+    fix: [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.1.0/24 ?`],
     // ovn-northd prefers the connected route.
-    addLearnedRoute("10.0.1.0/24", "static"),
-  ],
-  [
-    "IC0611",
-    (fixture) =>
+    nearMiss: addLearnedRoute("10.0.1.0/24", "static"),
+    nearMissFindings: ["IC0608 warning", "IC0703 error"],
+  },
+  {
+    code: "IC0611",
+    mutate: (fixture) =>
       addLearnedRoute(
         "10.0.2.0/24",
         "connected",
       )(setZoneOptions({ northd_internal_version: "25.03.1-20.37.0-80.1" })(fixture)),
-    [],
-    (fixture) =>
+    findings: ["IC0611 info", "IC0703 error"],
+    fix: [],
+    nearMiss: (fixture) =>
       addLearnedRoute(
         "10.0.2.0/24",
         "connected",
       )(setZoneOptions({ northd_internal_version: "24.09.2-20.37.0-80.1" })(fixture)),
-  ],
+    nearMissFindings: ["IC0703 error"],
+  },
 ];

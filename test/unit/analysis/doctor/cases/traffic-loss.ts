@@ -97,110 +97,170 @@ const SYNC_AZ1 = ["az1: ovn-icctl sync --once --zone az1"];
 const USE_TRANSIT_ADDRESS = [`az1: ovn-nbctl set NAT ${nbUuid("NAT", "snat")} external_ip=169.254.100.1 ?`];
 
 export const TRAFFIC_LOSS_CASES: readonly CheckCase[] = [
-  [
-    "IC0305",
-    addAcl("to-lport", 'outport == "ts1-az2" && ip4'),
-    [],
-    addAcl("to-lport", 'inport == "ts1-az2" && ip4'),
-  ],
-  [
-    "IC0305",
-    addAcl("from-lport", 'inport == "ts1-az2"'),
-    [],
-    addAcl("from-lport", 'inport == "ts1-az2" || tcp'),
-  ],
-  ["IC0305", addQos("to-lport", 'outport == "ts1-az2"'), [], addQos("to-lport", 'inport == "ts1-az2"')],
-  ["IC0305", addQos("from-lport", 'outport == "ts1-az2"'), [], addQos("from-lport", 'inport == "ts1-az1"')],
+  {
+    code: "IC0305",
+    mutate: addAcl("to-lport", 'outport == "ts1-az2" && ip4'),
+    findings: ["IC0305 warning"],
+    fix: [],
+    nearMiss: addAcl("to-lport", 'inport == "ts1-az2" && ip4'),
+  },
+  {
+    code: "IC0305",
+    mutate: addAcl("from-lport", 'inport == "ts1-az2"'),
+    findings: ["IC0305 warning"],
+    fix: [],
+    nearMiss: addAcl("from-lport", 'inport == "ts1-az2" || tcp'),
+  },
+  {
+    code: "IC0305",
+    mutate: addQos("to-lport", 'outport == "ts1-az2"'),
+    findings: ["IC0305 warning"],
+    fix: [],
+    nearMiss: addQos("to-lport", 'inport == "ts1-az2"'),
+  },
+  {
+    code: "IC0305",
+    mutate: addQos("from-lport", 'outport == "ts1-az2"'),
+    findings: ["IC0305 warning"],
+    fix: [],
+    nearMiss: addQos("from-lport", 'inport == "ts1-az1"'),
+  },
   ...[addGroupAcl, addMirror, setPortSecurity].map(
-    (addRule): CheckCase => ["IC0305", addRule("ts1-az2"), [], addRule("ts1-az1")],
+    (addRule): CheckCase => ({
+      code: "IC0305",
+      mutate: addRule("ts1-az2"),
+      findings: ["IC0305 warning"],
+      fix: [],
+      nearMiss: addRule("ts1-az1"),
+    }),
   ),
-  [
-    "IC0405",
-    (fixture) =>
+  {
+    code: "IC0405",
+    mutate: (fixture) =>
       setGateways(
         "lr1-ts1",
         "gw1b",
       )(failOver(fixture)).set("az1.sb", "Chassis", "gw1b", {
         other_config: { "is-interconn": "false" },
       }),
-    [
+    findings: ["IC0206 warning", "IC0405 error"],
+    fix: [
       "az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-is-interconn=true ?",
       "az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1 0 ?",
       `az1: ovn-nbctl remove Logical_Router_Port lr1-ts1 gateway_chassis ${nbUuid("Gateway_Chassis", "lr1-ts1-gw1b")} ?`,
     ],
-    failOver,
-  ],
-  [
-    "IC0416",
-    failOver,
-    SYNC_AZ1,
-    (fixture) => fixture.set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis: null }),
-  ],
-  [
-    "IC0416",
-    (fixture) => fixture.set("az2.sb", "Port_Binding", "ts1-az1", { chassis: null }),
-    ["az2: ovn-icctl sync --once --zone az2"],
+    nearMiss: failOver,
+    nearMissFindings: ["IC0206 warning", "IC0416 error"],
+  },
+  {
+    code: "IC0416",
+    mutate: failOver,
+    findings: ["IC0206 warning", "IC0416 error"],
+    fix: SYNC_AZ1,
+    nearMiss: (fixture) => fixture.set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis: null }),
+    nearMissFindings: ["IC0206 warning", "IC0404 error"],
+  },
+  {
+    code: "IC0416",
+    mutate: (fixture) => fixture.set("az2.sb", "Port_Binding", "ts1-az1", { chassis: null }),
+    findings: ["IC0206 warning", "IC0416 error"],
+    fix: ["az2: ovn-icctl sync --once --zone az2"],
     // No controller can bind a port to a chassis that is not a registered gateway.
-    (fixture) =>
+    nearMiss: (fixture) =>
       fixture
         .set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "hv" })
         .set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis: null }),
-  ],
-  ["IC0416", (fixture) => fixture.set("az1.sb", "Encap", "gw1", { ip: "10.255.0.9" }), SYNC_AZ1, noChange],
-  [
-    "IC0416",
-    (fixture) =>
+    nearMissFindings: ["IC0206 warning", "IC0404 error"],
+  },
+  {
+    code: "IC0416",
+    mutate: (fixture) => fixture.set("az1.sb", "Encap", "gw1", { ip: "10.255.0.9" }),
+    findings: ["IC0206 warning", "IC0416 error"],
+    fix: SYNC_AZ1,
+    nearMiss: noChange,
+  },
+  {
+    code: "IC0416",
+    mutate: (fixture) =>
       fixture
         .set("az1.sb", "Port_Binding", "lr1-ts1", { mac: ["aa:aa:aa:aa:aa:09 169.254.100.1/24"] })
         .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { mac: "aa:aa:aa:aa:aa:09" }),
-    SYNC_AZ1,
-    (fixture) =>
+    findings: ["IC0206 warning", "IC0416 error"],
+    fix: SYNC_AZ1,
+    nearMiss: (fixture) =>
       fixture
         .set("az1.sb", "Port_Binding", "lr1-ts1", { mac: ["AA:AA:AA:AA:AA:01 169.254.100.1/24"] })
         .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { mac: "AA:AA:AA:AA:AA:01" }),
-  ],
-  [
-    "IC0417",
-    setGateways("lr1-ls1", "gw2"),
-    [
+    nearMissFindings: ["IC0206 warning"],
+  },
+  {
+    code: "IC0417",
+    mutate: setGateways("lr1-ls1", "gw2"),
+    findings: ["IC0209 error", "IC0417 error"],
+    fix: [
       "az1: ovn-nbctl lrp-set-gateway-chassis lr1-ls1 CHASSIS 0 ?",
       `az1: ovn-nbctl remove Logical_Router_Port lr1-ls1 gateway_chassis ${nbUuid("Gateway_Chassis", "lr1-ls1-gw2")} ?`,
     ],
-    setGateways("lr1-ts1", "gw2"),
-  ],
-  [
-    "IC0417",
-    (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "edge", options: { chassis: "gw2" } }),
-    ["az1: ovn-nbctl set Logical_Router edge options:chassis=CHASSIS ?"],
-    (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "edge", options: { chassis: "gw1" } }),
-  ],
-  ["IC0627", addTransitSnat({}), USE_TRANSIT_ADDRESS, addTransitSnat({ external_ip: "169.254.100.1" })],
-  ["IC0627", addPeerPolicy("10.0.2.9"), USE_TRANSIT_ADDRESS, addPeerPolicy("169.254.100.1")],
-  [
-    "IC0627",
-    addPeerRoute("0.0.0.0/0", "10.0.2.9"),
-    USE_TRANSIT_ADDRESS,
-    addPeerRoute("198.51.100.0/24", "169.254.100.1"),
-  ],
-  [
-    "IC0627",
-    addTransitSnat({ type: "dnat_and_snat", logical_ip: "10.0.1.2" }),
-    [],
-    addTransitSnat({ match: "udp" }),
-  ],
-  [
-    "IC0808",
-    (fixture) => addGeneve(1)(useVxlan(fixture)),
-    [
+    nearMiss: setGateways("lr1-ts1", "gw2"),
+    nearMissFindings: ["IC0415 error"],
+  },
+  {
+    code: "IC0417",
+    mutate: (fixture) =>
+      fixture.add("az1.nb", "Logical_Router", { name: "edge", options: { chassis: "gw2" } }),
+    findings: ["IC0209 error", "IC0417 error"],
+    fix: ["az1: ovn-nbctl set Logical_Router edge options:chassis=CHASSIS ?"],
+    nearMiss: (fixture) =>
+      fixture.add("az1.nb", "Logical_Router", { name: "edge", options: { chassis: "gw1" } }),
+    nearMissFindings: ["IC0209 error"],
+  },
+  {
+    code: "IC0627",
+    mutate: addTransitSnat({}),
+    findings: ["IC0627 error"],
+    fix: USE_TRANSIT_ADDRESS,
+    nearMiss: addTransitSnat({ external_ip: "169.254.100.1" }),
+  },
+  {
+    code: "IC0627",
+    mutate: addPeerPolicy("10.0.2.9"),
+    findings: ["IC0627 error"],
+    fix: USE_TRANSIT_ADDRESS,
+    nearMiss: addPeerPolicy("169.254.100.1"),
+  },
+  {
+    code: "IC0627",
+    mutate: addPeerRoute("0.0.0.0/0", "10.0.2.9"),
+    findings: ["IC0627 error"],
+    fix: USE_TRANSIT_ADDRESS,
+    nearMiss: addPeerRoute("198.51.100.0/24", "169.254.100.1"),
+    nearMissFindings: ["IC0206 warning"],
+  },
+  {
+    code: "IC0627",
+    mutate: addTransitSnat({ type: "dnat_and_snat", logical_ip: "10.0.1.2" }),
+    findings: ["IC0627 error"],
+    fix: [],
+    nearMiss: addTransitSnat({ match: "udp" }),
+  },
+  {
+    code: "IC0808",
+    mutate: (fixture) => addGeneve(1)(useVxlan(fixture)),
+    findings: ["IC0206 warning", "IC0808 error"],
+    fix: [
       "az2: ovs-vsctl set Open_vSwitch . external_ids:ovn-encap-type=geneve,vxlan ?",
       "ic: ovn-ic-nbctl set IC_NB_Global . options:vxlan_mode=true ?",
     ],
-    (fixture) => addGeneve(2)(addGeneve(1)(useVxlan(fixture))),
-  ],
-  [
-    "IC0808",
-    (fixture) => useVxlan(fixture).set("ic.nb", "IC_NB_Global", "", { options: { vxlan_mode: "true" } }),
-    SYNC_AZ1,
-    (fixture) => useVxlan(fixture).set("ic.sb", "Datapath_Binding", "", { tunnel_key: 4095 }),
-  ],
+    nearMiss: (fixture) => addGeneve(2)(addGeneve(1)(useVxlan(fixture))),
+    nearMissFindings: ["IC0206 warning"],
+  },
+  {
+    code: "IC0808",
+    mutate: (fixture) =>
+      useVxlan(fixture).set("ic.nb", "IC_NB_Global", "", { options: { vxlan_mode: "true" } }),
+    findings: ["IC0206 warning", "IC0808 error"],
+    fix: SYNC_AZ1,
+    nearMiss: (fixture) => useVxlan(fixture).set("ic.sb", "Datapath_Binding", "", { tunnel_key: 4095 }),
+    nearMissFindings: ["IC0206 warning"],
+  },
 ];

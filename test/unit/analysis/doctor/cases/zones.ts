@@ -56,102 +56,126 @@ const addUnregisteredChassis = (global: string) => (fixture: DeploymentFixture) 
     });
 
 export const ZONE_CASES: readonly CheckCase[] = [
-  ["IC0222", addUnregisteredChassis("another"), [], addUnregisteredChassis("IC_SB_Global")],
-  [
-    "IC0101",
-    (fixture) =>
+  {
+    code: "IC0222",
+    mutate: addUnregisteredChassis("another"),
+    findings: ["IC0222 warning"],
+    fix: [],
+    nearMiss: addUnregisteredChassis("IC_SB_Global"),
+    nearMissFindings: ["IC0702 warning"],
+  },
+  {
+    code: "IC0101",
+    mutate: (fixture) =>
       fixture
         .drop("ic.sb", "Gateway", "gw1")
         .drop("ic.sb", "Encap", "gw1")
         .set("az1.sb", "Chassis", "gw1", { other_config: { "is-interconn": "false" } }),
-    ["az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-is-interconn=true"],
+    findings: ["IC0101 error", "IC0405 error", "IC0702 warning"],
+    fix: ["az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-is-interconn=true"],
     // The chassis is a gateway but is not registered yet.
-    (fixture) => fixture.drop("ic.sb", "Gateway", "gw1").drop("ic.sb", "Encap", "gw1"),
-  ],
-  [
-    "IC0102",
-    (fixture) => fixture.set("ic.sb", "Encap", "gw1", { ip: "nowhere" }),
-    ["az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-encap-ip=ADDRESS ?"],
-    (fixture) => fixture.set("ic.sb", "Encap", "gw1", { ip: "10.255.0.9" }),
-  ],
-  [
-    "IC0103",
-    (fixture) => fixture.set("ic.sb", "Encap", "gw2", { ip: "10.255.0.1", type: "vxlan" }),
-    ["az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-encap-ip=ADDRESS ?"],
-    (fixture) => fixture.set("ic.sb", "Encap", "gw2", { ip: "10.255.0.9", type: "vxlan" }),
-  ],
-  [
-    "IC0104",
-    (fixture) =>
+    nearMiss: (fixture) => fixture.drop("ic.sb", "Gateway", "gw1").drop("ic.sb", "Encap", "gw1"),
+    nearMissFindings: ["IC0107 error"],
+  },
+  {
+    code: "IC0102",
+    mutate: (fixture) => fixture.set("ic.sb", "Encap", "gw1", { ip: "nowhere" }),
+    findings: ["IC0102 error", "IC0206 warning"],
+    fix: ["az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-encap-ip=ADDRESS ?"],
+    nearMiss: (fixture) => fixture.set("ic.sb", "Encap", "gw1", { ip: "10.255.0.9" }),
+    nearMissFindings: ["IC0206 warning", "IC0416 error"],
+  },
+  {
+    code: "IC0103",
+    mutate: (fixture) => fixture.set("ic.sb", "Encap", "gw2", { ip: "10.255.0.1", type: "vxlan" }),
+    findings: ["IC0103 error", "IC0105 error", "IC0206 warning", "IC0416 error"],
+    fix: ["az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-encap-ip=ADDRESS ?"],
+    nearMiss: (fixture) => fixture.set("ic.sb", "Encap", "gw2", { ip: "10.255.0.9", type: "vxlan" }),
+    nearMissFindings: ["IC0105 error", "IC0206 warning", "IC0416 error"],
+  },
+  {
+    code: "IC0104",
+    mutate: (fixture) =>
       fixture
         .set("az1.sb", "Chassis", "gw2", {
           other_config: { "is-remote": undefined, "is-interconn": "true" },
           encaps: ["gw2"],
         })
         .set("az1.sb", "Encap", "gw2", { ip: "10.255.0.7" }),
-    [
+    findings: ["IC0104 error", "IC0206 warning", "IC0416 error"],
+    fix: [
       "az1: ovs-vsctl set Open_vSwitch . external_ids:system-id=NAME ?",
       "az1: ovn-sbctl --if-exists chassis-del gw2",
     ],
-    (fixture) => fixture.set("az1.sb", "Chassis", "gw2", { hostname: "other" }),
-  ],
-  [
-    "IC0109",
-    (fixture) => fixture.set("az1.nb", "NB_Global", "az1", { ipsec: true }),
-    ["az2: ovn-nbctl set NB_Global . ipsec=true ?"],
-    (fixture) =>
+    nearMiss: (fixture) => fixture.set("az1.sb", "Chassis", "gw2", { hostname: "other" }),
+    nearMissFindings: ["IC0206 warning"],
+  },
+  {
+    code: "IC0109",
+    mutate: (fixture) => fixture.set("az1.nb", "NB_Global", "az1", { ipsec: true }),
+    findings: ["IC0109 error"],
+    fix: ["az2: ovn-nbctl set NB_Global . ipsec=true ?"],
+    nearMiss: (fixture) =>
       fixture
         .set("az1.nb", "NB_Global", "az1", { ipsec: true })
         .set("az2.nb", "NB_Global", "az2", { ipsec: true }),
-  ],
-  [
-    "IC0105",
-    (fixture) => fixture.set("ic.sb", "Encap", "gw2", { type: "vxlan" }),
-    ["az2: ovs-vsctl set Open_vSwitch . external_ids:ovn-encap-type=geneve,vxlan"],
-    (fixture) =>
+  },
+  {
+    code: "IC0105",
+    mutate: (fixture) => fixture.set("ic.sb", "Encap", "gw2", { type: "vxlan" }),
+    findings: ["IC0105 error", "IC0206 warning"],
+    fix: ["az2: ovs-vsctl set Open_vSwitch . external_ids:ovn-encap-type=geneve,vxlan"],
+    nearMiss: (fixture) =>
       fixture
         .set("ic.sb", "Encap", "gw2", { type: "vxlan" })
         .add("ic.sb", "Encap", { _uuid: "too", type: "geneve", ip: "10.255.0.2", gateway_name: "gw2" })
         .set("ic.sb", "Gateway", "gw2", { encaps: ["gw2", "too"] }),
-  ],
-  [
-    "IC0106",
-    setZoneOptions({ "ic-encap-filter": "10.1.0.0/16" }),
-    ["az1: ovn-nbctl remove NB_Global . options ic-encap-filter ?"],
-    setZoneOptions({ "ic-encap-filter": "10.255.0.0/16" }),
-  ],
-  [
-    "IC0107",
-    (fixture) => fixture.drop("ic.sb", "Gateway", "gw1").drop("ic.sb", "Encap", "gw1"),
-    ["az1: ovn-icctl sync --once --zone az1"],
-    (fixture) => fixture.set("ic.sb", "Port_Binding", "ts1-az1", { address: "", gateway: "" }),
-  ],
-  [
+    nearMissFindings: ["IC0206 warning"],
+  },
+  {
+    code: "IC0106",
+    mutate: setZoneOptions({ "ic-encap-filter": "10.1.0.0/16" }),
+    findings: ["IC0106 info"],
+    fix: ["az1: ovn-nbctl remove NB_Global . options ic-encap-filter ?"],
+    nearMiss: setZoneOptions({ "ic-encap-filter": "10.255.0.0/16" }),
+  },
+  {
+    code: "IC0107",
+    mutate: (fixture) => fixture.drop("ic.sb", "Gateway", "gw1").drop("ic.sb", "Encap", "gw1"),
+    findings: ["IC0107 error"],
+    fix: ["az1: ovn-icctl sync --once --zone az1"],
+    nearMiss: (fixture) => fixture.set("ic.sb", "Port_Binding", "ts1-az1", { address: "", gateway: "" }),
+    nearMissFindings: ["IC0206 warning", "IC0416 error", "IC0701 error", "IC0703 error"],
+  },
+  {
     // This state results from running a controller against another zone's SB.
-    "IC0107",
-    (fixture) =>
+    code: "IC0107",
+    mutate: (fixture) =>
       fixture
         .drop("ic.sb", "Gateway", "gw1")
         .drop("ic.sb", "Encap", "gw1")
         .set("ic.sb", "Port_Binding", "ts1-az1", { address: "", gateway: "" }),
-    ["az1: /usr/share/ovn/scripts/ovn-ctl restart_ic ?"],
-    noChange,
-  ],
-  [
-    "IC0108",
-    (fixture) => fixture.setLiveness("az1", { gateways: [{ name: "gw1", liveness: UNRESPONSIVE }] }),
-    ["az1: /usr/share/ovn/scripts/ovn-ctl restart_controller"],
-    (fixture) => fixture.setLiveness("az1", { gateways: [{ name: "gw1", liveness: WORKING }] }),
-  ],
-  [
-    "IC0201",
-    (fixture) => fixture.set("az1.nb", "NB_Global", "az1", { name: "" }),
-    ["az1: ovn-nbctl set NB_Global . name=az1"],
-    noChange,
-  ],
-  [
-    "IC0202",
-    (fixture) =>
+    findings: ["IC0107 error", "IC0206 warning", "IC0701 error", "IC0703 error"],
+    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl restart_ic ?"],
+    nearMiss: noChange,
+  },
+  {
+    code: "IC0108",
+    mutate: (fixture) => fixture.setLiveness("az1", { gateways: [{ name: "gw1", liveness: UNRESPONSIVE }] }),
+    findings: ["IC0108 error"],
+    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl restart_controller"],
+    nearMiss: (fixture) => fixture.setLiveness("az1", { gateways: [{ name: "gw1", liveness: WORKING }] }),
+  },
+  {
+    code: "IC0201",
+    mutate: (fixture) => fixture.set("az1.nb", "NB_Global", "az1", { name: "" }),
+    findings: ["IC0201 error"],
+    fix: ["az1: ovn-nbctl set NB_Global . name=az1"],
+    nearMiss: noChange,
+  },
+  {
+    code: "IC0202",
+    mutate: (fixture) =>
       fixture
         .set("az2.nb", "NB_Global", "az2", { _uuid: "another", name: "az1" })
         .drop("az2.sb", "Port_Binding", "cr-lr2-ts1", "ts1-az1")
@@ -162,143 +186,170 @@ export const ZONE_CASES: readonly CheckCase[] = [
         .drop("ic.sb", "Gateway", "gw2")
         .drop("ic.sb", "Encap", "gw2")
         .drop("ic.sb", "Availability_Zone", "az2"),
-    ["az2: ovn-nbctl set NB_Global . name=az2"],
-    (fixture) => fixture.set("az2.nb", "NB_Global", "az2", { name: "az3" }),
-  ],
-  [
-    "IC0203",
-    (fixture) => fixture.set("az1.nb", "NB_Global", "az1", { name: "paris" }),
-    ["ic: ovn-ic-sbctl set Availability_Zone az1 name=paris ?"],
-    noChange,
-  ],
-  [
-    "IC0204",
-    (fixture) =>
+    findings: ["IC0202 error", "IC0303 info"],
+    fix: ["az2: ovn-nbctl set NB_Global . name=az2"],
+    nearMiss: (fixture) => fixture.set("az2.nb", "NB_Global", "az2", { name: "az3" }),
+    nearMissFindings: ["IC0203 error", "IC0204 error", "IC0214 warning"],
+  },
+  {
+    code: "IC0203",
+    mutate: (fixture) => fixture.set("az1.nb", "NB_Global", "az1", { name: "paris" }),
+    findings: ["IC0203 error", "IC0204 error", "IC0214 warning"],
+    fix: ["ic: ovn-ic-sbctl set Availability_Zone az1 name=paris ?"],
+    nearMiss: noChange,
+  },
+  {
+    code: "IC0204",
+    mutate: (fixture) =>
       fixture
         .drop("ic.sb", "Route", "az1")
         .drop("ic.sb", "Port_Binding", "ts1-az1")
         .drop("ic.sb", "Gateway", "gw1")
         .drop("ic.sb", "Encap", "gw1")
         .drop("ic.sb", "Availability_Zone", "az1"),
-    ["az1: ovn-icctl sync --once --zone az1 ?"],
-    (fixture) => fixture.drop("ic.sb", "Route", "az1"),
-  ],
-  [
-    "IC0205",
-    (fixture) => fixture.setLiveness("az1", { activeController: "ovn", controller: UNRESPONSIVE }),
-    ["az1: /usr/share/ovn/scripts/ovn-ctl restart_ic"],
-    (fixture) => fixture.stopController("az1"),
-  ],
-  [
-    "IC0205",
-    (fixture) => fixture.setLiveness("az1", { controller: { ...UNRESPONSIVE, cause: "impaired" } }),
-    ["az1: ovn-appctl --timeout=5 -t ovn-ic status"],
+    findings: ["IC0204 error", "IC0206 warning", "IC0303 info"],
+    fix: ["az1: ovn-icctl sync --once --zone az1 ?"],
+    nearMiss: (fixture) => fixture.drop("ic.sb", "Route", "az1"),
+    nearMissFindings: ["IC0206 warning"],
+  },
+  {
+    code: "IC0205",
+    mutate: (fixture) => fixture.setLiveness("az1", { activeController: "ovn", controller: UNRESPONSIVE }),
+    findings: ["IC0205 error"],
+    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl restart_ic"],
+    nearMiss: (fixture) => fixture.stopController("az1"),
+    nearMissFindings: ["IC0215 error"],
+  },
+  {
+    code: "IC0205",
+    mutate: (fixture) => fixture.setLiveness("az1", { controller: { ...UNRESPONSIVE, cause: "impaired" } }),
+    findings: ["IC0205 error"],
+    fix: ["az1: ovn-appctl --timeout=5 -t ovn-ic status"],
     // The sequence number in the dump may be on its way, so only the probe decides.
-    (fixture) => fixture.set("ic.nb", "IC_NB_Global", "", { nb_ic_cfg: 2 }),
-  ],
-  [
-    "IC0215",
-    (fixture) => fixture.stopController("az1"),
-    ["az1: /usr/share/ovn/scripts/ovn-ctl restart_ic", "az1: ovn-icctl sync --cron --zone az1 ?"],
-    (fixture) => fixture.liveness.delete("az1"),
-  ],
-  [
-    "IC0221",
-    (fixture) => fixture.runFromCron("az1", "overdue"),
-    ["az1: crontab -l ?", "az1: systemctl status ovn-ic-sync.timer ovn-ic-sync.service ?"],
-    (fixture) => fixture.runFromCron("az1", "no-interval"),
-  ],
-  [
-    "IC0216",
-    (fixture) =>
+    nearMiss: (fixture) => fixture.set("ic.nb", "IC_NB_Global", "", { nb_ic_cfg: 2 }),
+  },
+  {
+    code: "IC0215",
+    mutate: (fixture) => fixture.stopController("az1"),
+    findings: ["IC0215 error"],
+    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl restart_ic", "az1: ovn-icctl sync --cron --zone az1 ?"],
+    nearMiss: (fixture) => fixture.liveness.delete("az1"),
+  },
+  {
+    code: "IC0221",
+    mutate: (fixture) => fixture.runFromCron("az1", "overdue"),
+    findings: ["IC0221 warning"],
+    fix: ["az1: crontab -l ?", "az1: systemctl status ovn-ic-sync.timer ovn-ic-sync.service ?"],
+    nearMiss: (fixture) => fixture.runFromCron("az1", "no-interval"),
+  },
+  {
+    code: "IC0216",
+    mutate: (fixture) =>
       fixture.set("az1.nb", "NB_Global", "az1", {
         options: { "ovn-ic-drained": "true", "ic-route-adv": "true" },
       }),
-    ["ic: ovn-icctl az drain az1 ?"],
-    (fixture) =>
+    findings: ["IC0216 warning"],
+    fix: ["ic: ovn-icctl az drain az1 ?"],
+    nearMiss: (fixture) =>
       fixture.set("az1.nb", "NB_Global", "az1", {
         options: { "ovn-ic-drained": "true", "ic-route-adv": "false" },
       }),
-  ],
-  [
-    "IC0206",
-    (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.7.1/24"] }),
-    ["az1: ovn-icctl sync --once --zone az1"],
+    nearMissFindings: ["IC0601 info", "IC0703 error"],
+  },
+  {
+    code: "IC0206",
+    mutate: (fixture) =>
+      fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.7.1/24"] }),
+    findings: ["IC0206 warning", "IC0703 error"],
+    fix: ["az1: ovn-icctl sync --once --zone az1"],
     // If the zone's controller is not responding, the check does not report this pending change.
-    (fixture) =>
+    nearMiss: (fixture) =>
       fixture
         .set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.7.1/24"] })
         .setLiveness("az1", { controller: UNRESPONSIVE }),
-  ],
-  [
-    "IC0207",
-    (fixture) => fixture.add("ic.sb", "Availability_Zone", { name: "az9", nb_ic_cfg: 1 }),
-    [],
-    (fixture) =>
+    nearMissFindings: ["IC0205 error", "IC0703 error"],
+  },
+  {
+    code: "IC0207",
+    mutate: (fixture) => fixture.add("ic.sb", "Availability_Zone", { name: "az9", nb_ic_cfg: 1 }),
+    findings: ["IC0207 warning"],
+    fix: [],
+    nearMiss: (fixture) =>
       fixture
         .add("ic.sb", "Availability_Zone", { name: "az9", nb_ic_cfg: 1 })
         .add("ic.sb", "Encap", { _uuid: "gw9", type: "geneve", ip: "10.255.0.9", gateway_name: "gw9" })
         .add("ic.sb", "Gateway", { name: "gw9", availability_zone: "az9", encaps: ["gw9"] }),
-  ],
-  [
-    "IC0208",
-    addServiceMonitor("az9"),
-    [
+    nearMissFindings: ["IC0206 warning"],
+  },
+  {
+    code: "IC0208",
+    mutate: addServiceMonitor("az9"),
+    findings: ["IC0208 warning"],
+    fix: [
       `az1: ovn-nbctl set Load_Balancer ${nbUuid("Load_Balancer", "web")} ip_port_mappings:10.0.2.5="vm5:10.0.1.254:ZONE" ?`,
     ],
-    addServiceMonitor("az2"),
-  ],
-  [
-    "IC0209",
-    (fixture) => fixture.add("az1.nb", "Logical_Switch", { name: "ls8" }),
-    ["az1: /usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd"],
-    (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "lr8", enabled: false }),
-  ],
-  [
-    "IC0209",
-    (fixture) => fixture.setLiveness("az1", { northd: STOPPED }),
-    ["az1: /usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd"],
-    (fixture) => fixture.liveness.delete("az1"),
-  ],
-  [
-    "IC0210",
-    addSbDatapath("lr2"),
-    [],
+    nearMiss: addServiceMonitor("az2"),
+  },
+  {
+    code: "IC0209",
+    mutate: (fixture) => fixture.add("az1.nb", "Logical_Switch", { name: "ls8" }),
+    findings: ["IC0209 error"],
+    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd"],
+    nearMiss: (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "lr8", enabled: false }),
+  },
+  {
+    code: "IC0209",
+    mutate: (fixture) => fixture.setLiveness("az1", { northd: STOPPED }),
+    findings: ["IC0209 error"],
+    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd"],
+    nearMiss: (fixture) => fixture.liveness.delete("az1"),
+  },
+  {
+    code: "IC0210",
+    mutate: addSbDatapath("lr2"),
+    findings: ["IC0210 error"],
+    fix: [],
     // The check is not triggered if only one NB row is waiting to be processed by ovn-northd.
-    (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "lr8" }),
-  ],
-  [
-    "IC0210",
-    addSbDatapath("lr8"),
-    ["az1: /usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd ?"],
-    noChange,
-  ],
-  [
-    "IC0211",
-    (fixture) => fixture.runOvnController("az1", "26.03.1").drop("ic.nb", "Transit_Switch"),
-    ["ic: ovn-icctl snapshot restore FILE ?", "ic: ovn-ic-nbctl ts-add ts1 ?"],
+    nearMiss: (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "lr8" }),
+    nearMissFindings: ["IC0209 error"],
+  },
+  {
+    code: "IC0210",
+    mutate: addSbDatapath("lr8"),
+    findings: ["IC0210 error"],
+    fix: ["az1: /usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd ?"],
+    nearMiss: noChange,
+  },
+  {
+    code: "IC0211",
+    mutate: (fixture) => fixture.runOvnController("az1", "26.03.1").drop("ic.nb", "Transit_Switch"),
+    findings: ["IC0206 warning", "IC0211 error", "IC0703 error", "IC0704 warning"],
+    fix: ["ic: ovn-icctl snapshot restore FILE ?", "ic: ovn-ic-nbctl ts-add ts1 ?"],
     // Only one of several transit switches was deleted.
-    (fixture) =>
+    nearMiss: (fixture) =>
       fixture.add("az1.nb", "Logical_Switch", { name: "ts9", other_config: { "interconn-ts": "ts9" } }),
-  ],
-  [
-    "IC0211",
-    (fixture) =>
+    nearMissFindings: ["IC0209 error", "IC0704 warning"],
+  },
+  {
+    code: "IC0211",
+    mutate: (fixture) =>
       recordIcIdentity("another")(fixture).add("az1.nb", "Logical_Switch", {
         name: "ts9",
         other_config: { "interconn-ts": "ts9" },
       }),
-    [
+    findings: ["IC0211 error"],
+    fix: [
       "ic: ovn-icctl snapshot restore FILE ?",
       "ic: ovn-ic-nbctl ts-add ts9 ?",
       "az1: ovn-nbctl remove NB_Global . external_ids interconn-nb ?",
     ],
     // All transit switches were deleted, but IC-NB still has the UUID that the zones recorded.
-    (fixture) => recordIcIdentity("IC_NB_Global")(fixture).drop("ic.nb", "Transit_Switch"),
-  ],
-  [
-    "IC0211",
-    (fixture) =>
+    nearMiss: (fixture) => recordIcIdentity("IC_NB_Global")(fixture).drop("ic.nb", "Transit_Switch"),
+    nearMissFindings: ["IC0206 warning", "IC0703 error", "IC0704 warning"],
+  },
+  {
+    code: "IC0211",
+    mutate: (fixture) =>
       recordIcIdentity("another")(fixture)
         .add("ic.nb", "Transit_Router", { name: "tr1" })
         .add("az1.nb", "Logical_Router_Port", {
@@ -312,13 +363,14 @@ export const ZONE_CASES: readonly CheckCase[] = [
           options: { "interconn-tr": "tr1" },
           ports: ["trp1"],
         }),
-    [
+    findings: ["IC0206 warning", "IC0211 error"],
+    fix: [
       "ic: ovn-icctl snapshot restore FILE ?",
       "ic: ovn-ic-nbctl trp-add tr1 trp1 aa:aa:aa:00:00:01 10.99.0.1/24 chassis=gw1 ?",
       "az1: ovn-nbctl remove NB_Global . external_ids interconn-nb ?",
     ],
     // Router ports that the administrator created do not trigger the check.
-    (fixture) =>
+    nearMiss: (fixture) =>
       recordIcIdentity("another")(fixture)
         .add("ic.nb", "Transit_Router", { name: "tr1" })
         .add("az1.nb", "Logical_Router_Port", { name: "own", mac: "aa:aa:aa:00:00:01" })
@@ -327,44 +379,55 @@ export const ZONE_CASES: readonly CheckCase[] = [
           options: { "interconn-tr": "tr1" },
           ports: ["own"],
         }),
-  ],
-  [
-    "IC0211",
-    (fixture) =>
+    nearMissFindings: ["IC0206 warning", "IC0209 error"],
+  },
+  {
+    code: "IC0211",
+    mutate: (fixture) =>
       fixture
         .drop("ic.sb", "Route")
         .drop("ic.sb", "Port_Binding")
         .drop("ic.sb", "Gateway")
         .drop("ic.sb", "Encap")
         .drop("ic.sb", "Availability_Zone"),
-    ["az1: ovn-icctl sync --once --zone az1 ?"],
-    noChange,
-  ],
-  [
-    "IC0212",
-    (fixture) => fixture.drop("az1.nb", "Logical_Switch").drop("az1.nb", "Logical_Switch_Port"),
-    ["az1: ovn-icctl sync --once --zone az1", "az1: ovn-icctl attach --yes --router-port lr1-ts1 lr1 ts1"],
+    findings: ["IC0211 error"],
+    fix: ["az1: ovn-icctl sync --once --zone az1 ?"],
+    nearMiss: noChange,
+  },
+  {
+    code: "IC0212",
+    mutate: (fixture) => fixture.drop("az1.nb", "Logical_Switch").drop("az1.nb", "Logical_Switch_Port"),
+    findings: ["IC0206 warning", "IC0212 error", "IC0701 error"],
+    fix: [
+      "az1: ovn-icctl sync --once --zone az1",
+      "az1: ovn-icctl attach --yes --router-port lr1-ts1 lr1 ts1",
+    ],
     // Only the zone's port on the switch was deleted.
-    (fixture) =>
+    nearMiss: (fixture) =>
       fixture
         .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] })
         .drop("az1.nb", "Logical_Switch_Port", "ts1-az1"),
-  ],
-  [
-    "IC0213",
-    (fixture) => fixture.set("ic.sb", "Gateway", "gw1", { availability_zone: "az2" }),
-    ["az1", "az2"].map((zone) => `${zone}: /usr/share/ovn/scripts/ovn-ctl restart_ic ?`),
+    nearMissFindings: ["IC0701 error", "IC0703 error", "IC0704 warning"],
+  },
+  {
+    code: "IC0213",
+    mutate: (fixture) => fixture.set("ic.sb", "Gateway", "gw1", { availability_zone: "az2" }),
+    findings: ["IC0101 error", "IC0213 error"],
+    fix: ["az1", "az2"].map((zone) => `${zone}: /usr/share/ovn/scripts/ovn-ctl restart_ic ?`),
     // The zone was previously named az3.
-    (fixture) =>
+    nearMiss: (fixture) =>
       fixture
         .add("ic.sb", "Availability_Zone", { name: "az3" })
         .set("ic.sb", "Gateway", "gw1", { availability_zone: "az3" }),
-  ],
-  [
-    "IC0214",
-    (fixture) => fixture.set("az2.nb", "NB_Global", "az2", { name: "west" }),
-    [],
+    nearMissFindings: ["IC0107 error", "IC0203 error", "IC0206 warning"],
+  },
+  {
+    code: "IC0214",
+    mutate: (fixture) => fixture.set("az2.nb", "NB_Global", "az2", { name: "west" }),
+    findings: ["IC0203 error", "IC0204 error", "IC0214 warning"],
+    fix: [],
     // IC0202 reports two zones with the same name.
-    (fixture) => fixture.set("az2.nb", "NB_Global", "az2", { name: "az1" }),
-  ],
+    nearMiss: (fixture) => fixture.set("az2.nb", "NB_Global", "az2", { name: "az1" }),
+    nearMissFindings: ["IC0203 error"],
+  },
 ];
