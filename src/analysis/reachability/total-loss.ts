@@ -5,21 +5,23 @@ import { groupByKeys } from "#core/util/group-by";
 import type { PathCause, PathGroup, PathNetwork } from "./paths.ts";
 
 /**
- * Returns the broken paths that are part of a total loss: in one direction between two routers that route to each
+ * Returns a test for the paths that are part of a total loss: in one direction between two routers that route to each
  * other, some path is broken, and none works, is unknown or ends at a peer. The routers of a peer count as one.
  */
-export function findTotalLosses(groups: readonly PathGroup[]): Set<PathGroup> {
+export function createTotalLossTest(groups: readonly PathGroup[]): (group: PathGroup) => boolean {
   const byDirection = groupByKeys(groups, ({ sources: [from], destinations: [to] }) =>
     isOfRouter(from) && isOfRouter(to) ? [getDirectionKey(from, to)] : [],
   );
-  const routesBack = ({ sources: [from], destinations: [to] }: PathGroup) =>
-    // A router without a source network has no paths, and only the replies test its routes.
-    byDirection.get(getDirectionKey(to, from))?.some(isRouted) ?? true;
-  return new Set(
-    [...byDirection.values()]
-      .filter((own) => !own.some(mayWork))
-      .flatMap((own) => own.filter((group) => group.verdict === "broken" && routesBack(group))),
-  );
+  const selectDirections = (isSelected: (own: readonly PathGroup[]) => boolean) =>
+    new Set([...byDirection].flatMap(([key, own]) => (isSelected(own) ? key : [])));
+  const stopped = selectDirections((own) => !own.some(mayWork));
+  const unrouted = selectDirections((own) => !own.some(isRouted));
+  return ({ verdict, sources: [from], destinations: [to] }) =>
+    verdict === "broken" &&
+    isOfRouter(from) &&
+    isOfRouter(to) &&
+    stopped.has(getDirectionKey(from, to)) &&
+    !unrouted.has(getDirectionKey(to, from));
 }
 
 function isOfRouter(network: PathNetwork | undefined): boolean {

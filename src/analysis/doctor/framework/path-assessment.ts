@@ -6,7 +6,7 @@ import { analyzeReachability } from "#analysis/reachability/index";
 import type { PathCause, PathGroup, PathNetwork, PathSet } from "#analysis/reachability/paths";
 import { isBroken } from "#analysis/reachability/paths";
 import { countAllPaths, sortPathSets } from "#analysis/reachability/summary";
-import { findTotalLosses } from "#analysis/reachability/total-loss";
+import { createTotalLossTest } from "#analysis/reachability/total-loss";
 import type { Fault, FaultId } from "#core/model/faults";
 import { getFaultId } from "#core/model/faults";
 import { groupByKeys } from "#core/util/group-by";
@@ -54,7 +54,7 @@ export function assessPaths(
   // These findings get no paths, because a blocked path is not an outage.
   for (const cause of groups.flatMap(({ causes }) => causes).filter(isDroppedReply)) findDetection(cause);
   const stopsByDetection = groupByKeys(stops, ({ detection }) => [detection]);
-  const totalLosses = stops.length === 0 ? new Set() : findTotalLosses(groups);
+  const isTotalLoss = createTotalLossTest(stops.length === 0 ? [] : groups);
   const pathsByProblem = new Map<string, PathGroup[]>();
   const detections = [...found, ...added.values()].map((detection) => {
     const own = stopsByDetection.get(detection) ?? [];
@@ -63,7 +63,7 @@ export function assessPaths(
     pathsByProblem.set(detection.problem.id, sets);
     const paths = {
       count: countAllPaths(sets),
-      isTotalLoss: sets.some((set) => totalLosses.has(set)),
+      isTotalLoss: sets.some(isTotalLoss),
       zones: [...new Set(sets.flatMap(listEnds).map(({ zone }) => zone))].sort(),
       transits: [...new Set(sets.flatMap(({ transits }) => transits))].sort(),
       example: describePathSet(own[0].group),
