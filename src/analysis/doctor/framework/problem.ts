@@ -1,10 +1,9 @@
-import type { Finding } from "#analysis/fixes/finding";
+import type { Finding, FindingSubject } from "#analysis/fixes/finding";
 import type { FaultId } from "#core/model/faults";
 import type { RowRef } from "#core/model/index";
 import type { Fix, Problem } from "#core/util/problem";
 import type { Severity } from "#core/util/severity";
 import type { CheckCode, CheckGroup, Degradation, DoctorCheck } from "./check.ts";
-import { getCheckGroup } from "./check.ts";
 
 /** A problem with the check that reported it, and with the rows involved. */
 export interface DoctorProblem extends Problem {
@@ -13,6 +12,8 @@ export interface DoctorProblem extends Problem {
   readonly code: CheckCode;
   readonly name: string;
   readonly group: CheckGroup;
+  /** Decides which evidence an error needs. See "Severity" in docs/monitoring.md. */
+  readonly subject: FindingSubject;
   readonly severity: Severity;
   /** Why a warning degrades its zone or tenant. Absent for errors and for advice. */
   readonly degrades?: Degradation;
@@ -26,6 +27,8 @@ export interface DoctorProblem extends Problem {
 /** The paths that one problem breaks. */
 export interface BrokenPaths {
   readonly count: number;
+  /** Whether some of the paths are between two routers that have no working path in that direction. */
+  readonly isTotalLoss: boolean;
   /** The zones at the ends of the paths, sorted. */
   readonly zones: readonly string[];
   /** The transit switches and routers of the paths, sorted. See `PathGroup.transits`. */
@@ -46,8 +49,11 @@ export interface Detection {
 }
 
 /** Adds the identity and the default severity of a check to one of its findings. */
-export function toProblem({ code, name, severity }: DoctorCheck, found: Finding): DoctorProblem {
+export function toProblem(
+  { code, name, group, subject, severity }: DoctorCheck,
+  found: Finding,
+): DoctorProblem {
   const { key, verboseOnly: _verboseOnly, pending: _pending, faults: _faults, ...finding } = found;
   const id = `${code} ${key ?? [finding.zone ?? "", ...finding.rows.map(({ uuid }) => uuid)].join(" ")}`;
-  return { id, code, name, group: getCheckGroup(code), severity, ...finding };
+  return { id, code, name, group, subject, severity, ...finding };
 }

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import {
   ALLOW_LIST_OPTIONS,
   createFilterFinding,
@@ -9,11 +9,13 @@ import {
   ZONE_DENY_LIST_OPTIONS,
 } from "#analysis/doctor/shared/prefix-filters";
 
-export const filterEntryInvalid: ZoneCheck = {
+export const filterEntryInvalid = defineCheck({
   code: "IC0501",
   name: "filter-entry-invalid",
-  severity: "error",
+  subject: "tenant",
+  severity: "warning",
   title: "a prefix list has an invalid entry",
+  validation: "invalid-input",
   *findIn({ name, view }) {
     for (const filter of listFilters(
       view,
@@ -30,8 +32,7 @@ export const filterEntryInvalid: ZoneCheck = {
         : `${describeFilter(filter)}: ${entries} ${invalid.length === 1 ? "is not a valid prefix" : "are not valid prefixes"}`;
       yield {
         ...createFilterFinding(name, filter, text, [replaceInvalidEntriesFix({ name, view }, filter)]),
-        severity: blocksAll ? "error" : "warning",
       };
     }
   },
-};
+});

@@ -1,4 +1,4 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import type { ActiveAggregate, AggregatePeer } from "#analysis/doctor/shared/aggregates";
 import { createSubnetLookup, listActiveAggregates, listPeers } from "#analysis/doctor/shared/aggregates";
 import { leadsToAggregator, listFailedRules, redistributesOrigin } from "#analysis/explain/index";
@@ -32,11 +32,11 @@ interface Learner extends AggregatePeer {
  * Reports the routers that would learn a route if it were not suppressed, but cannot reach the route's
  * network through the aggregate.
  */
-export const aggregateNotUsed: DeploymentCheck = {
+export const aggregateNotUsed = defineCheck({
   code: "IC0636",
   name: "aggregate-not-used",
-  severity: "error",
-  predictsLoss: true,
+  subject: "tenant",
+  severity: "warning",
   title: "a router cannot reach the networks that an aggregate suppresses",
   requires: ["icNb", "icSb"],
   find: (deployment) =>
@@ -67,7 +67,7 @@ export const aggregateNotUsed: DeploymentCheck = {
         });
       });
     }),
-};
+});
 
 /**
  * Lists the route tables to which a router would apply the suppressed routes. A connected route in the main
@@ -123,7 +123,6 @@ function reportLostRedistribution(active: ActiveAggregate, peer: AggregatePeer):
   return [
     {
       zone,
-      severity: "warning",
       text: `router ${router.name} does not redistribute ${networkKey(lost.route.ip_prefix)} in aggregate ${aggregate.text} of zone ${active.zone}: dynamic-routing-redistribute includes connected, but not static`,
       rows: [routerRef(router)],
       key: `${router._uuid} ${port.router._uuid} ${aggregate.text} redistribute`,
@@ -177,8 +176,6 @@ function reportLostRoutes(
   return [
     {
       zone,
-      // If another zone advertises the same network, that zone may serve the traffic equally well.
-      severity: first.isShared ? "warning" : "error",
       text: `router ${router.name} cannot reach ${first.network}${more} in aggregate ${aggregate.text} of zone ${active.zone}: ${cause}`,
       rows: [...(row === undefined ? [] : [toRowRef(row)]), routerRef(router)],
       key: `${router._uuid} ${port.router._uuid} ${aggregate.text}`,

@@ -1,4 +1,4 @@
-import type { DeploymentCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import type { AdvertisedNetwork } from "#analysis/doctor/shared/advertised-networks";
 import {
   describeSwitches,
@@ -17,17 +17,17 @@ import type { DomainRows } from "#deployment/domain-rows";
 import { listTransitDomainRows } from "#deployment/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
-export const aggregateOverlaps: DeploymentCheck = {
+export const aggregateOverlaps = defineCheck({
   code: "IC0635",
   leadsTo: "IC0636",
   name: "aggregate-overlaps",
-  severity: "error",
-  predictsLoss: true,
+  subject: "tenant",
+  severity: "warning",
   title: "an aggregate overlaps another zone's aggregate or network",
   requires: ["icSb"],
   find: (deployment) =>
     listTransitDomainRows(deployment).flatMap((domain) => [...findOverlaps(deployment, domain)]),
-};
+});
 
 function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generator<Finding> {
   const aggregates = [...getAdvertisedNetworks(domain).values()]
@@ -45,7 +45,6 @@ function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generat
       const isLost = isIdentical && !mayBeIntended(deployment, outer.route, inner.route);
       yield {
         zone: null,
-        severity: isLost ? "error" : "warning",
         text: isIdentical
           ? `zones ${outer.zone} and ${inner.zone} advertise the same aggregate ${large} on ${switches}: ${isLost ? "each zone drops the traffic for the other zone's networks" : "traffic may reach either zone"}`
           : `aggregate ${small} of zone ${inner.zone} is within aggregate ${large} of zone ${outer.zone} on ${switches}: other zones cannot reach networks of zone ${outer.zone} in ${small}`,
@@ -75,7 +74,6 @@ function reportForeignNetworks(
     return [
       {
         zone: null,
-        severity: "warning",
         text: `aggregate ${route.ip_prefix} of zone ${zone} on ${route.transit_switch} contains networks of other zones, such as ${network} of zone ${getZoneName(deployment, other)}: routers that do not learn such a network send its traffic to zone ${zone}`,
         rows: [route, other].map(icRouteRef),
         key: `${route.ip_prefix} ${zone} ${route.transit_switch}`,

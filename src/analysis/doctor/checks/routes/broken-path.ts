@@ -1,8 +1,12 @@
-import { defineFaultCheck } from "#analysis/doctor/framework/fault-check";
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { reportPortFaults } from "#analysis/doctor/framework/report-port-faults";
 
-export const brokenPath = defineFaultCheck({
+export const brokenPath = defineCheck({
   code: "IC0650",
   name: "broken-path",
+  // Each finding takes the subject of its fault.
+  subject: "interconnection",
   severity: "error",
   title: "a fault stops traffic between the networks of two zones",
+  findIn: reportPortFaults("IC0650"),
 });

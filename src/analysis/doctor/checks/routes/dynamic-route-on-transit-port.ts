@@ -1,8 +1,7 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { disableDynamicLearningFix } from "#analysis/fixes/fixes";
-import { selectBestRoute } from "#analysis/routing/best-route";
 import { createFaultId } from "#core/model/faults";
-import { listDynamicRoutes, networkKey, routerPortRef } from "#core/model/index";
+import { listDynamicRoutes, routerPortRef } from "#core/model/index";
 import { isOnPortNetwork } from "#core/model/next-hops";
 import { isLinkLocalNexthop, parseNexthop } from "#core/net/prefix";
 import type { LogicalRouterPort } from "#core/schema/nb";
@@ -10,10 +9,11 @@ import type { LearnedRoute } from "#core/schema/sb";
 import { summarizeNames } from "#core/util/summarize-names";
 import { listInterconnectionPorts } from "#deployment/resolved-ports";
 
-export const dynamicRouteOnTransitPort: ZoneCheck = {
+export const dynamicRouteOnTransitPort = defineCheck({
   code: "IC0640",
   name: "dynamic-route-on-transit-port",
-  severity: "error",
+  subject: "tenant",
+  severity: "warning",
   degrades: "failure-foreseeable",
   title: "a route from a routing protocol such as BGP uses a transit port that does not lead to its next hop",
   *findIn(zone) {
@@ -21,10 +21,6 @@ export const dynamicRouteOnTransitPort: ZoneCheck = {
     for (const router of view.nb.Logical_Router) {
       const routes = listDynamicRoutes(view, router);
       if (routes.length === 0) continue;
-      const isSelected = ({ _uuid, ip_prefix: prefix }: LearnedRoute) =>
-        selectBestRoute(view, router, networkKey(prefix)).candidates.some(
-          ({ row, best }) => best && row.uuid === _uuid,
-        );
       for (const port of listInterconnectionPorts(view, router)) {
         const binding = view.sbIndexes.portByName.get(port.name);
         const misplaced = routes.filter(
@@ -35,7 +31,6 @@ export const dynamicRouteOnTransitPort: ZoneCheck = {
         const prefixes = [...new Set(misplaced.map((route) => route.ip_prefix))].sort();
         yield {
           zone: name,
-          severity: misplaced.some(isSelected) ? "error" : "warning",
           text:
             `router ${router.name} has learned ${summarizeNames("route", prefixes)} from a routing protocol ` +
             `at transit port ${port.name}, which does not lead to next hop ${first.nexthop}`,
@@ -46,7 +41,7 @@ export const dynamicRouteOnTransitPort: ZoneCheck = {
       }
     }
   },
-};
+});
 
 /** Checks whether the next hop of one of a router's dynamic routes is on another link than the route's port. */
 function isOffLink(port: LogicalRouterPort, route: LearnedRoute, routes: readonly LearnedRoute[]): boolean {

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { selectBestRoute } from "#analysis/explain/index";
 import { addCondition, denyRouteFixes } from "#analysis/fixes/fixes";
 import type { ZoneView } from "#core/model/index";
@@ -18,11 +18,13 @@ import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
  * A learned route can divert traffic from a connected network only if the route's prefix is equal to or more
  * specific than the network's prefix.
  */
-export const learnedOverConnected: ZoneCheck = {
+export const learnedOverConnected = defineCheck({
   code: "IC0610",
   name: "learned-over-connected",
-  severity: "error",
+  subject: "tenant",
+  severity: "warning",
   title: "a learned route overrides a connected network",
+  validation: "local-harm",
   *findIn(zone) {
     const { name, view } = zone;
     for (const router of view.nb.Logical_Router) {
@@ -50,7 +52,7 @@ export const learnedOverConnected: ZoneCheck = {
       }
     }
   },
-};
+});
 
 /** Returns whether the router prefers this route over its other routes to the same network. */
 function isBestRoute(

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { isGatewayRouter } from "#core/model/chassis";
 import { createFaultId } from "#core/model/faults";
 import {
@@ -13,11 +13,13 @@ import { listInterconnectionPorts } from "#deployment/resolved-ports";
 
 const FIXED_BEHAVIOR = "load-balancer-on-all-gateway-ports";
 
-export const loadBalancerOnOnePort: ZoneCheck = {
+export const loadBalancerOnOnePort = defineCheck({
   code: "IC0624",
   name: "load-balancer-on-one-port",
-  severity: "error",
+  subject: "tenant",
+  severity: "warning",
   title: "ovn-northd serves a load balancer on only one of a router's gateway ports",
+  validation: "local-harm",
   *findIn({ name: zone, view }) {
     if (hasBehavior(view, FIXED_BEHAVIOR)) return;
     const { release, certain } = detectNorthdRelease(view);
@@ -45,4 +47,4 @@ export const loadBalancerOnOnePort: ZoneCheck = {
       };
     }
   },
-};
+});

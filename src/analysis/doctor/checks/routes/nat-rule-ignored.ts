@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { nbctlFix } from "#analysis/fixes/fixes";
 import { isGatewayRouter } from "#core/model/chassis";
 import { hasGatewayChassis, listNatPorts, listRouterPorts, routerRef } from "#core/model/index";
@@ -7,11 +7,13 @@ import type { Fix } from "#core/util/problem";
 import { listInterconnectionPorts } from "#deployment/resolved-ports";
 
 /** A transit port is usually a router's second gateway port, which changes where NAT rules apply. */
-export const natRuleIgnored: ZoneCheck = {
+export const natRuleIgnored = defineCheck({
   code: "IC0623",
   name: "nat-rule-ignored",
-  severity: "error",
+  subject: "tenant",
+  severity: "warning",
   title: "ovn-northd ignores a NAT rule of a router with several gateway ports",
+  validation: "local-harm",
   *findIn({ name: zone, view }) {
     const hasColumn = view.has("nb", "NAT", "gateway_port");
     for (const router of view.nb.Logical_Router) {
@@ -40,7 +42,7 @@ export const natRuleIgnored: ZoneCheck = {
       }
     }
   },
-};
+});
 
 function setGatewayPortFix(zone: string, rule: NAT, externalPorts: readonly LogicalRouterPort[]): Fix {
   const name = externalPorts.length === 1 ? externalPorts[0]?.name : undefined;

@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import type { DoctorProblem } from "#analysis/doctor/framework/problem";
 import type { Finding } from "#analysis/fixes/finding";
 import { nbctlFix, uniqueNameOrUuid } from "#analysis/fixes/fixes";
@@ -17,11 +17,11 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Fix } from "#core/util/problem";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
-export const routeOverridden: ZoneCheck = {
+export const routeOverridden = defineCheck({
   code: "IC0616",
   name: "route-overridden",
-  severity: "error",
-  predictsLoss: true,
+  subject: "tenant",
+  severity: "warning",
   title: "a router policy or src-ip route overrides a route to another zone",
   *findIn(zone) {
     for (const router of zone.view.nb.Logical_Router) {
@@ -33,7 +33,7 @@ export const routeOverridden: ZoneCheck = {
         if (first !== undefined) yield describeSimilar(zone, router, first, others);
     }
   },
-};
+});
 
 const KUBE_OVN_KEY = "kube-ovn";
 
@@ -61,7 +61,6 @@ function describeSimilar(
   const isLost = first.effect === "lost";
   const kind = lacksKubeOvnPolicy(router, first) ? KUBE_OVN_KEY : first.effect;
   return {
-    severity: isLost ? "error" : "warning",
     zone: zone.name,
     text:
       `router ${router.name} has a route to ${example} in another zone, but ` +

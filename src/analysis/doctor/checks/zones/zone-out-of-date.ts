@@ -1,4 +1,4 @@
-import type { ZoneCheck } from "#analysis/doctor/framework/check";
+import { defineCheck } from "#analysis/doctor/framework/check";
 import { getChangeKey, isSignificantChange } from "#analysis/doctor/framework/pending-changes";
 import { isStaleRowDeletion } from "#analysis/doctor/framework/stale-rows";
 import type { PlannedRowChange } from "#analysis/doctor/framework/zone-dry-run";
@@ -10,12 +10,14 @@ import { createLagId } from "#core/model/faults";
 import { normalizeRouteName } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
-export const zoneOutOfDate: ZoneCheck = {
+export const zoneOutOfDate = defineCheck({
   code: "IC0206",
   name: "zone-out-of-date",
+  subject: "interconnection",
   severity: "error",
   awaits: "controller",
   title: "a zone has pending changes that its controller has not applied",
+  validation: "skip",
   *findIn(zone, { changes, diagnostics }, deployment) {
     const { name, row } = zone;
     const { controller } = zone.liveness;
@@ -49,7 +51,7 @@ export const zoneOutOfDate: ZoneCheck = {
       fix: [syncOnceFix(name)],
     };
   },
-};
+});
 
 /** Describes a change and its reason, without the name of the reconciler. */
 function describeChange({ action, table, name, why = "" }: PlannedRowChange): string {

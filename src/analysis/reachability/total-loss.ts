@@ -1,0 +1,53 @@
+/** Finds the directions between two routers in which no traffic can work. */
+
+import { joinKey } from "#core/model/index";
+import { groupByKeys } from "#core/util/group-by";
+import type { PathCause, PathGroup, PathNetwork } from "./paths.ts";
+
+/**
+ * Returns a test for the paths that are part of a total loss: in one direction between two routers that route to each
+ * other, some path is broken, and none works, is unknown or ends at a peer. The routers of a peer count as one.
+ */
+export function createTotalLossTest(groups: readonly PathGroup[]): (group: PathGroup) => boolean {
+  const byDirection = groupByKeys(groups, ({ sources: [from], destinations: [to] }) =>
+    isOfRouter(from) && isOfRouter(to) ? [getDirectionKey(from, to)] : [],
+  );
+  const selectDirections = (isSelected: (own: readonly PathGroup[]) => boolean) =>
+    new Set([...byDirection].flatMap(([key, own]) => (isSelected(own) ? key : [])));
+  const stopped = selectDirections((own) => !own.some(mayWork));
+  const unrouted = selectDirections((own) => !own.some(isRouted));
+  return ({ verdict, sources: [from], destinations: [to] }) =>
+    verdict === "broken" &&
+    isOfRouter(from) &&
+    isOfRouter(to) &&
+    stopped.has(getDirectionKey(from, to)) &&
+    !unrouted.has(getDirectionKey(to, from));
+}
+
+function isOfRouter(network: PathNetwork | undefined): boolean {
+  return network !== undefined && network.switch === undefined;
+}
+
+function getDirectionKey(from: PathNetwork | undefined, to: PathNetwork | undefined): string {
+  return joinKey(from?.zone ?? "", from?.router ?? "", to?.zone ?? "", to?.router ?? "");
+}
+
+/** A verdict describes the worst traffic of a path, so a blocked or broken path can carry other traffic. */
+function mayWork({ verdict, causes, crossings }: PathGroup): boolean {
+  const works = verdict === "reachable" || verdict === "peer" || verdict === "partly-broken";
+  return works || crossings.length > 0 || causes.some((cause) => cause.verdict === "unknown");
+}
+
+function isRouted(group: PathGroup): boolean {
+  return mayWork(group) || !group.causes.every(isIntendedLackOfRoute);
+}
+
+function isIntendedLackOfRoute({ verdict, cause }: PathCause): boolean {
+  return verdict === "not-connected" || (verdict === "blocked" && ROUTE_CAUSES.has(cause));
+}
+
+const ROUTE_CAUSES: ReadonlySet<PathCause["cause"]> = new Set([
+  "no-route",
+  "not-advertised",
+  "discard-route",
+]);
