@@ -59,7 +59,7 @@ test("status --zone fails for a fault of another zone only if it breaks the zone
 
   await nbctl("az2", "--wait=sb", "lrp-set-enabled", "lr1-ts1", "disabled");
   const { status, stdout } = await runOvnIc(sandbox, "status", "--zone=az1");
-  expect(stdout).toMatch(/^Zone az1 is affected\.\n/);
+  expect(stdout).toMatch(/^2 paths are broken; zone az1 is affected\.\n/);
   expect(status).toBe(2);
   expect(stdout).toContain("Paths are broken by a problem in az2; see ovn-icctl doctor.\n");
 });

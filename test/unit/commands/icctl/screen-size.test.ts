@@ -41,6 +41,7 @@ function createProblem(n: number): DoctorProblem {
     fix: [{ zone: "az1", argv: ["ovn-nbctl", "lrp-set-gateway-chassis", port, "gateway-1.az1.example.com"] }],
     paths: {
       count: 2,
+      isTotalLoss: true,
       zones: ["az1", "az2"],
       transits: [`ts-t${n}`],
       example: `az1/vpc-t${n} 10.1.0.0/24 to az2/vpc-t${n} 10.2.0.0/24`,
@@ -102,13 +103,13 @@ const OUTAGES: Readonly<Record<string, Outage>> = {
     status: {
       zones: createZones((n) => ({
         ...(n === 1 && toFailure(createProblem(1))),
-        drainedGateways: [{ name: `gw${n}`, state: "drained" }],
+        drainedGateways: [{ name: `gw${n}`, state: "drained", ports: [] }],
       })),
     },
     report: {
       problems: [
         createProblem(1),
-        ...repeat(8, (n): DoctorProblem => ({ ...createProblem(n), code: `IC060${n}`, severity: "info" })),
+        ...repeat(8, (n): DoctorProblem => ({ ...createProblem(n), code: `IC0${600 + n}`, severity: "info" })),
       ],
     },
     firstWords: "az1 has failed; 2000 paths are broken",
