@@ -8,7 +8,7 @@
  */
 
 export { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
-export type { CheckCode, CheckGroup, Degradation, StatusStage } from "#analysis/doctor/framework/check";
+export type { CheckCode, CheckGroup, StatusStage } from "#analysis/doctor/framework/check";
 export type { BrokenPaths, DoctorProblem } from "#analysis/doctor/framework/problem";
 export type { DoctorReport, SkippedChecks } from "#analysis/doctor/run-checks";
 export type { AdvertiseResult } from "#analysis/explain/advertise-results";
@@ -30,7 +30,7 @@ export type { RouteFix } from "#analysis/explain/route-fixes";
 export type { RouteOverride } from "#analysis/explain/route-overrides";
 export type { RuleResult } from "#analysis/explain/rule-results";
 export type { StaticPath } from "#analysis/explain/static-paths";
-export type { FindingSubject } from "#analysis/fixes/finding";
+export type { Degradation, FindingSubject } from "#analysis/fixes/finding";
 export type { AssertionCounts, AssertionState } from "#analysis/reachability/assertions";
 export type { ReachabilityChangeSummary } from "#analysis/reachability/descriptions";
 export { summarizeReachabilityChanges } from "#analysis/reachability/descriptions";

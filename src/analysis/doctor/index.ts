@@ -1,6 +1,7 @@
+export type { Degradation } from "../fixes/finding.ts";
 export { isAwaitingKubeOvn } from "./checks/routes/route-overridden.ts";
 export { confirmProblems } from "./confirm-problems.ts";
-export type { Degradation, DoctorCheck, StatusStage } from "./framework/check.ts";
+export type { DoctorCheck, StatusStage } from "./framework/check.ts";
 export { CHECK_GROUPS } from "./framework/check.ts";
 export type { DoctorProblem } from "./framework/problem.ts";
 export { getProblemState } from "./framework/severity.ts";

@@ -9,6 +9,10 @@ import type { Fix, Problem } from "#core/util/problem";
  */
 export type FindingSubject = "interconnection" | "tenant";
 
+/** The reason why a warning makes a zone or a tenant `degraded`. */
+export type Degradation =
+  "redundancy-lost" | "failure-foreseeable" | "no-routes" | "paths-broken" | "paths-waiting" | "sync-overdue";
+
 /**
  * A problem as a check reports it. The check supplies the code and the default severity, and its help page takes the
  * place of hints.
@@ -16,6 +20,8 @@ export type FindingSubject = "interconnection" | "tenant";
 export interface Finding extends Omit<Problem, "code" | "hints"> {
   /** Overrides the subject of the check. */
   readonly subject?: FindingSubject;
+  /** Why this warning degrades the state, if the check's other warnings are advice. */
+  readonly degrades?: Degradation;
   /** Rows involved, starting with the cause. */
   readonly rows: readonly RowRef[];
   readonly fix: readonly Fix[];

@@ -1,4 +1,4 @@
-import type { Finding, FindingSubject } from "#analysis/fixes/finding";
+import type { Degradation, Finding, FindingSubject } from "#analysis/fixes/finding";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 import type { ZoneDryRun } from "./zone-dry-run.ts";
@@ -44,10 +44,6 @@ const STAGE_BY_GROUP: Readonly<Record<CheckGroup, StatusStage>> = {
   filters: "routes",
   routes: "routes",
 };
-
-/** The reason why a warning makes a zone or a tenant `degraded`. */
-export type Degradation =
-  "redundancy-lost" | "failure-foreseeable" | "no-routes" | "paths-broken" | "paths-waiting" | "sync-overdue";
 
 /** The description of a check. A check's code and name are public, so never change or reuse them. */
 export interface CheckMetadata {

@@ -1,9 +1,9 @@
-import type { Finding, FindingSubject } from "#analysis/fixes/finding";
+import type { Degradation, Finding, FindingSubject } from "#analysis/fixes/finding";
 import type { FaultId } from "#core/model/faults";
 import type { RowRef } from "#core/model/index";
 import type { Fix, Problem } from "#core/util/problem";
 import type { Severity } from "#core/util/severity";
-import type { CheckCode, CheckGroup, Degradation, DoctorCheck } from "./check.ts";
+import type { CheckCode, CheckGroup, DoctorCheck } from "./check.ts";
 
 /** A problem with the check that reported it, and with the rows involved. */
 export interface DoctorProblem extends Problem {

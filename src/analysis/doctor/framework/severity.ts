@@ -6,20 +6,21 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DoctorCheck } from "./check.ts";
 import type { Detection, DoctorProblem } from "./problem.ts";
 
-/** Returns the severity of a problem and, for a warning that is more than advice, why it degrades the state. */
+/** Returns a problem with its final severity and, for a warning that is more than advice, why it degrades the state. */
 export function assessProblem(
   deployment: DeploymentState,
   check: DoctorCheck,
   detection: Detection,
   isOverdue: boolean,
-): Pick<DoctorProblem, "severity" | "degrades"> {
+): DoctorProblem {
+  const { degrades: declared = check.degrades, ...problem } = detection.problem;
   const severity =
     !isOverdue && findAwaitedCronJob(deployment, check, detection) !== undefined
       ? "warning"
       : decideSeverity(check, detection, isOverdue);
   const ofPaths = detection.pending.length > 0 ? "paths-waiting" : "paths-broken";
-  const degrades = detection.problem.paths === undefined ? check.degrades : ofPaths;
-  return severity === "warning" && degrades !== undefined ? { severity, degrades } : { severity };
+  const degrades = problem.paths === undefined ? declared : ofPaths;
+  return { ...problem, severity, ...(severity === "warning" && degrades !== undefined && { degrades }) };
 }
 
 /** Returns the state that an assessed problem gives to the zone or tenant that can repair it. */

@@ -83,42 +83,41 @@ const addDropPolicy: FixtureMutation = (fixture) =>
     .set("az1.nb", "Logical_Router", "lr1", { policies: ["drop"] });
 
 /** Replacements for the policy cases above that take the layout's own policies into account. */
-const PLATFORM_CASES: readonly (readonly [PlatformName, severity: string, fault: string, FixtureMutation])[] =
+const PLATFORM_CASES: readonly (readonly [PlatformName, fault: string, FixtureMutation])[] = [
   [
-    [
-      "kube-ovn",
-      "warning",
-      "a static route that no path uses, without an allow policy",
-      (fixture) =>
-        fixture
-          .add("az1.nb", "Logical_Router_Static_Route", {
-            _uuid: "own",
-            ip_prefix: "10.9.0.0/16",
-            nexthop: "169.254.100.2",
-          })
-          .set("az1.nb", "Logical_Router", "lr1", { static_routes: ["10.0.2.1/24", "own"] }),
-    ],
-    ["kube-ovn", "warning", "a drop policy above the layout's policies", addDropPolicy],
-    [
-      "kube-ovn",
-      "error",
-      "a learned route without an allow policy",
-      (fixture) =>
-        fixture
-          .drop("az1.nb", "Logical_Router_Policy", "29500 ip4.dst == 10.0.2.1/24")
-          .set("az1.nb", "Logical_Router", "lr1", { policies: [] }),
-    ],
-    [
-      "incus",
-      "error",
-      "an anti-spoofing address set without the local network",
-      (fixture) => {
-        for (const database of ["az1.nb", "az1.sb"] as const)
-          fixture.set(database, "Address_Set", "incus_net2_routes_ip4", { addresses: ["10.0.7.0/24"] });
-      },
-    ],
-    ["incus", "warning", "a drop policy above the layout's policies", addDropPolicy],
-  ];
+    "kube-ovn",
+
+    "a static route that no path uses, without an allow policy",
+    (fixture) =>
+      fixture
+        .add("az1.nb", "Logical_Router_Static_Route", {
+          _uuid: "own",
+          ip_prefix: "10.9.0.0/16",
+          nexthop: "169.254.100.2",
+        })
+        .set("az1.nb", "Logical_Router", "lr1", { static_routes: ["10.0.2.1/24", "own"] }),
+  ],
+  ["kube-ovn", "a drop policy above the layout's policies", addDropPolicy],
+  [
+    "kube-ovn",
+
+    "a learned route without an allow policy",
+    (fixture) =>
+      fixture
+        .drop("az1.nb", "Logical_Router_Policy", "29500 ip4.dst == 10.0.2.1/24")
+        .set("az1.nb", "Logical_Router", "lr1", { policies: [] }),
+  ],
+  [
+    "incus",
+
+    "an anti-spoofing address set without the local network",
+    (fixture) => {
+      for (const database of ["az1.nb", "az1.sb"] as const)
+        fixture.set(database, "Address_Set", "incus_net2_routes_ip4", { addresses: ["10.0.7.0/24"] });
+    },
+  ],
+  ["incus", "a drop policy above the layout's policies", addDropPolicy],
+];
 
 const NUMBERED_CASES = CASES.map(({ code, mutate }, index) => {
   const number = CASES.slice(0, index + 1).filter((other) => other.code === code).length;
@@ -162,12 +161,15 @@ describe.each(PLATFORMS)("%s", (platform) => {
   }
 });
 
-test.each(PLATFORM_CASES)("%s: IC0616 has severity %s for %s", (platform, severity, _fault, wrong) => {
-  const fixture = new PlatformFixture(platform);
-  wrong(fixture);
-  const checks = DOCTOR_CHECKS.filter(({ code }) => code === "IC0616");
-  expect(runChecks(new DeploymentState(fixture.dumps), checks).problems[0]?.severity).toBe(severity);
-});
+test.each(PLATFORM_CASES)(
+  "%s: IC0616 is a warning for %s while no network has a VM",
+  (platform, _fault, wrong) => {
+    const fixture = new PlatformFixture(platform);
+    wrong(fixture);
+    const checks = DOCTOR_CHECKS.filter(({ code }) => code === "IC0616");
+    expect(runChecks(new DeploymentState(fixture.dumps), checks).problems[0]?.severity).toBe("warning");
+  },
+);
 
 test("every listed case exists", () => {
   const listed = NOT_APPLICABLE.flatMap(({ ids }) => ids);

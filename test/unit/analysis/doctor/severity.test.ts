@@ -111,7 +111,7 @@ test.each<[string, string, string[], FixtureMutation[]]>([
   [
     "an allow list without a valid entry",
     "IC0501",
-    ["error"],
+    ["warning"],
     [setPortOptions({ "ic-route-filter-learn": "10.0.0.0/88" })],
   ],
   [
@@ -134,8 +134,8 @@ test.each<[string, string, string[], FixtureMutation[]]>([
   ],
   ["a learned route next to a BGP route", "IC0614", ["warning"], [addBgpRoute("10.0.2.0/24")]],
   ["a backup for a BGP route", "IC0614", [], [addBgpRoute("10.0.2.1/24")]],
-  ["SNAT of an advertised network", "IC0627", ["error"], [addTransitSnat({})]],
-  ["SNAT of all addresses", "IC0627", ["error"], [addTransitSnat({ logical_ip: "0.0.0.0/0" })]],
+  ["SNAT of an advertised network without VMs", "IC0627", ["warning"], [addTransitSnat({})]],
+  ["SNAT of all addresses without VMs", "IC0627", ["warning"], [addTransitSnat({ logical_ip: "0.0.0.0/0" })]],
   [
     "SNAT of a network that is not advertised",
     "IC0627",
@@ -159,6 +159,14 @@ test("a failover that IC-SB does not show is an error that names both gateways",
     severity: "error",
     text: expect.stringContaining("is on gateway gw1b, but IC-SB has gw1"),
   });
+});
+
+test.each([
+  ["10.0.0.0/88", "no-routes"],
+  ["10.0.0.0/8,11.0.0.0/88", undefined],
+])("the allow list %s degrades its zone with the reason %s", (list, degrades) => {
+  const problems = diagnose(setPortOptions({ "ic-route-filter-learn": list }));
+  expect(problems.filter(({ code }) => code === "IC0501").map((one) => one.degrades)).toEqual([degrades]);
 });
 
 test("a nonexistent gateway comes before the unclaimed port", () => {

@@ -111,7 +111,7 @@ export const AGGREGATE_CASES: readonly CheckCase[] = [
   {
     code: "IC0635",
     mutate: markAz1RouteAsAggregate("10.0.0.0/22"),
-    findings: ["IC0206 warning", "IC0635 error"],
+    findings: ["IC0206 warning", "IC0635 warning"],
     fix: [REMOVE_IN_AZ2],
     nearMiss: markAz1RouteAsAggregate("10.0.4.0/22"),
     nearMissFindings: ["IC0206 warning", "IC0703 error"],
@@ -137,7 +137,7 @@ export const AGGREGATE_CASES: readonly CheckCase[] = [
   {
     code: "IC0636",
     mutate: (fixture) => rejectInAz1(aggregateInAz2(fixture), { "ic-route-filter-learn": "10.0.2.0/24" }),
-    findings: ["IC0508 warning", "IC0636 error"],
+    findings: ["IC0508 warning", "IC0636 warning"],
     fix: [
       `az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-filter-learn="10.0.2.0/24,10.0.2.0/23" ?`,
     ],

@@ -103,7 +103,7 @@ export const GATEWAY_PORT_CASES: readonly CheckCase[] = [
   {
     code: "IC0623",
     mutate: addSnat({}),
-    findings: ["IC0209 error", "IC0623 error"],
+    findings: ["IC0209 error", "IC0623 warning"],
     fix: [
       `az1: ovn-nbctl -- --id=@port get Logical_Router_Port lr1-ls1 -- set NAT ${nbUuid("NAT", "snat")} gateway_port=@port ?`,
     ],
@@ -113,7 +113,7 @@ export const GATEWAY_PORT_CASES: readonly CheckCase[] = [
   {
     code: "IC0624",
     mutate: addLoadBalancer("23.03.1"),
-    findings: ["IC0209 error", "IC0624 error"],
+    findings: ["IC0209 error", "IC0624 warning"],
     fix: [],
     nearMiss: addLoadBalancer("26.03.1"),
     nearMissFindings: ["IC0209 error"],

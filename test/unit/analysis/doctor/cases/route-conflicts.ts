@@ -177,7 +177,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   {
     code: "IC0640",
     mutate: addBgpRoute("203.0.113.0/24", "10.0.1.9"),
-    findings: ["IC0206 warning", "IC0640 error"],
+    findings: ["IC0206 warning", "IC0640 warning"],
     fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:dynamic-routing-no-learning=true"],
     nearMiss: addBgpRoute("203.0.113.0/24"),
     nearMissFindings: ["IC0206 warning"],
@@ -201,7 +201,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     code: "IC0616",
     // Whitespace in the policy's match expression is ignored.
     mutate: addPolicies([100, "ip4.src==10.0.1.0/24", "reroute"], [90, "ip4.dst == 10.0.2.0/24", "allow"]),
-    findings: ["IC0616 error"],
+    findings: ["IC0616 warning"],
     fix: ["az1: ovn-nbctl lr-policy-add lr1 101 ip4.dst == 10.0.2.0/24 allow ?"],
     nearMiss: addPolicies(
       [100, "ip4.src == 10.0.1.0/24", "reroute"],
@@ -215,7 +215,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     // The anti-spoofing policies omit the local network. An allow policy would disable the spoofing
     // protection.
     mutate: addSpoofingProtection("10.0.7.0/24"),
-    findings: ["IC0616 error"],
+    findings: ["IC0616 warning"],
     fix: [],
     nearMiss: addSpoofingProtection("10.0.1.0/24"),
   },
@@ -223,7 +223,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     code: "IC0616",
     // An allow policy with a higher priority than the reroute policy would also bypass the drop policy.
     mutate: addPolicies([100, "ip4.src == 10.0.1.0/25", "reroute"], [50, "ip4.src == 10.0.7.0/24", "drop"]),
-    findings: ["IC0616 error"],
+    findings: ["IC0616 warning"],
     fix: [],
     nearMiss: addPolicies([100, "ip4.src == 10.0.7.0/25", "reroute"], [50, "tcp.dst == 22", "drop"]),
   },
@@ -231,7 +231,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     code: "IC0616",
     // kube-ovn adds no allow policy for a static route.
     mutate: combine(addStaticRoute("10.9.0.0/16", "169.254.100.2"), addKubeOvnPolicies("10.0.2.0/24")),
-    findings: ["IC0206 warning", "IC0616 error"],
+    findings: ["IC0206 warning", "IC0616 warning"],
     fix: ["az1: ovn-nbctl lr-policy-add lr1 29001 ip4.dst == 10.9.0.0/16 allow ?"],
     nearMiss: combine(
       addStaticRoute("10.9.0.0/16", "169.254.100.2"),
@@ -242,7 +242,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   {
     code: "IC0616",
     mutate: addStaticRoute("10.0.1.13", "10.0.1.9", "src-ip"),
-    findings: ["IC0616 error"],
+    findings: ["IC0616 warning"],
     fix: ["az1: ovn-nbctl lr-policy-add lr1 1 ip4.dst == 10.0.2.0/24 reroute 169.254.100.2 ?"],
     // If the prefix lengths are equal, the destination-based route takes precedence.
     nearMiss: addStaticRoute("10.0.1.0/24", "10.0.1.9", "src-ip"),
@@ -250,7 +250,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   {
     code: "IC0616",
     mutate: addStaticRoute("10.0.1.13", "discard", "src-ip"),
-    findings: ["IC0616 error"],
+    findings: ["IC0616 warning"],
     fix: [],
     nearMiss: addStaticRoute("10.0.1.13", "169.254.100.2", "src-ip"),
   },
@@ -271,7 +271,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   {
     code: "IC0616",
     mutate: addKubeOvnPolicies("10.0.7.0/24"),
-    findings: ["IC0616 error"],
+    findings: ["IC0616 warning"],
     fix: ["az1: ovn-nbctl lr-policy-add lr1 29001 ip4.dst == 10.0.2.0/24 allow ?"],
     nearMiss: addKubeOvnPolicies("10.0.2.0/24"),
   },
@@ -306,7 +306,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
       addStaticRoute("10.9.0.0/16", "169.254.100.2"),
       addPeerStaticRoute("10.9.0.0/16", "169.254.100.1"),
     ),
-    findings: ["IC0206 warning", "IC0619 error"],
+    findings: ["IC0206 warning", "IC0619 warning"],
     fix: [],
     // A policy drops the traffic before it can loop.
     nearMiss: combine(addReturnRoute("169.254.100.2"), addPolicies([100, "ip4.dst == 10.9.0.0/16", "drop"])),
@@ -338,7 +338,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   {
     code: "IC0619",
     mutate: addReturnRoute("169.254.100.2"),
-    findings: ["IC0619 error"],
+    findings: ["IC0619 warning"],
     fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
     // Zone az2 learns a route to its own network, but prefers the connected route.
     nearMiss: addReturnRoute("169.254.100.2", "10.0.2.0/24"),
@@ -360,12 +360,12 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     findings: ["IC0206 warning", "IC0618 warning"],
     fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.2.0/24 ?"],
     nearMiss: combine(setLearnedOrigin("static"), addStaticRoute("10.0.2.0/24", "10.0.1.9")),
-    nearMissFindings: ["IC0206 warning", "IC0650 error"],
+    nearMissFindings: ["IC0206 warning", "IC0650 warning"],
   },
   {
     code: "IC0619",
     mutate: addReturnRoute("169.254.100.2"),
-    findings: ["IC0619 error"],
+    findings: ["IC0619 warning"],
     fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
     nearMiss: addReturnRoute("10.0.1.9"),
   },
@@ -373,7 +373,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     code: "IC0619",
     // The connected network covers only a part of the prefix, so traffic to the other addresses loops.
     mutate: combine(addReturnRoute("169.254.100.2"), addPeerNetworks("10.9.0.1/24")),
-    findings: ["IC0206 warning", "IC0619 error"],
+    findings: ["IC0206 warning", "IC0619 warning"],
     fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
     nearMiss: combine(addReturnRoute("169.254.100.2"), addPeerNetworks("10.9.0.1/16")),
     nearMissFindings: ["IC0206 warning"],
@@ -381,7 +381,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   {
     code: "IC0619",
     mutate: combine(addReturnRoute("169.254.100.2"), addPeerNetworks("10.9.0.1/8")),
-    findings: ["IC0206 warning", "IC0610 error", "IC0619 error"],
+    findings: ["IC0206 warning", "IC0610 warning", "IC0619 warning"],
     fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
     nearMiss: combine(addReturnRoute("169.254.100.2"), addPeerNetworks("10.9.0.1/17", "10.9.128.1/17")),
     nearMissFindings: ["IC0206 warning"],
@@ -390,7 +390,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     code: "IC0619",
     // A deny list entry for 0.0.0.0/0 would block every IPv4 route.
     mutate: combine(addReturnRoute("169.254.100.2", "0.0.0.0/0"), exchangeDefaultRoutes),
-    findings: ["IC0619 error"],
+    findings: ["IC0619 warning"],
     fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-adv-default=false ?"],
     nearMiss: combine(addReturnRoute("10.0.1.9", "0.0.0.0/0"), exchangeDefaultRoutes),
   },
@@ -398,7 +398,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   {
     code: "IC0619",
     mutate: addReturnRoute("169.254.100.2", "10.0.0.0/8"),
-    findings: ["IC0609 info", "IC0619 error"],
+    findings: ["IC0609 info", "IC0619 warning"],
     fix: [],
     nearMiss: addReturnRoute("10.0.1.9", "10.0.0.0/8"),
     nearMissFindings: ["IC0609 info"],

@@ -57,7 +57,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
   {
     code: "IC0501",
     mutate: setPortOptions({ "ic-route-filter-learn": "10.0.0.0/88" }),
-    findings: ["IC0501 error", "IC0701 error"],
+    findings: ["IC0501 warning", "IC0701 error"],
     fix: [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-filter-learn=PREFIX ?`],
     nearMiss: setPortOptions({ "ic-route-filter-learn": "," }),
   },
@@ -301,7 +301,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
   {
     code: "IC0610",
     mutate: addLearnedRoute("10.0.1.128/25", "static"),
-    findings: ["IC0609 info", "IC0610 error", "IC0703 error"],
+    findings: ["IC0609 info", "IC0610 warning", "IC0703 error"],
     fix: [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.1.128/25 ?`],
     // The connected route is more specific and wins.
     nearMiss: addLearnedRoute("10.0.0.0/16", "static"),
@@ -310,7 +310,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
   {
     code: "IC0610",
     mutate: addLearnedRoute("10.0.1.0/24", "connected"),
-    findings: ["IC0608 warning", "IC0610 error", "IC0650 error", "IC0703 error"],
+    findings: ["IC0608 warning", "IC0610 warning", "IC0650 warning", "IC0703 error"],
     fix: [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.1.0/24 ?`],
     // ovn-northd prefers the connected route.
     nearMiss: addLearnedRoute("10.0.1.0/24", "static"),

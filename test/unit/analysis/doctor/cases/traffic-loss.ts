@@ -217,21 +217,21 @@ export const TRAFFIC_LOSS_CASES: readonly CheckCase[] = [
   {
     code: "IC0627",
     mutate: addTransitSnat({}),
-    findings: ["IC0627 error"],
+    findings: ["IC0627 warning"],
     fix: USE_TRANSIT_ADDRESS,
     nearMiss: addTransitSnat({ external_ip: "169.254.100.1" }),
   },
   {
     code: "IC0627",
     mutate: addPeerPolicy("10.0.2.9"),
-    findings: ["IC0627 error"],
+    findings: ["IC0627 warning"],
     fix: USE_TRANSIT_ADDRESS,
     nearMiss: addPeerPolicy("169.254.100.1"),
   },
   {
     code: "IC0627",
     mutate: addPeerRoute("0.0.0.0/0", "10.0.2.9"),
-    findings: ["IC0627 error"],
+    findings: ["IC0627 warning"],
     fix: USE_TRANSIT_ADDRESS,
     nearMiss: addPeerRoute("198.51.100.0/24", "169.254.100.1"),
     nearMissFindings: ["IC0206 warning"],
@@ -239,7 +239,7 @@ export const TRAFFIC_LOSS_CASES: readonly CheckCase[] = [
   {
     code: "IC0627",
     mutate: addTransitSnat({ type: "dnat_and_snat", logical_ip: "10.0.1.2" }),
-    findings: ["IC0627 error"],
+    findings: ["IC0627 warning"],
     fix: [],
     nearMiss: addTransitSnat({ match: "udp" }),
   },
