@@ -23,54 +23,53 @@ export function judgePair({ members: [a, b], together }: MutationPair): string[]
 }
 
 function* findNamingMisses(together: DeploymentState, own: PairMember, other: PairMember): Generator<string> {
-  const others = listErrors(other.alone, other.ownPaths).map(formatSubject);
+  const others = listCauses(other.alone, other.ownPaths).map(formatSubject);
   for (const path of own.ownPaths) {
-    const expected = listErrors(own.alone, [path]).map(formatSubject);
-    const found = listErrors(together, [path]).map(formatSubject);
-    if (expected.length === 0) return yield `no error has the path ${path}`;
+    const expected = listCauses(own.alone, [path]).map(formatSubject);
+    const found = listCauses(together, [path]).map(formatSubject);
+    if (expected.length === 0) return yield `no finding has the path ${path}`;
     // A mutation can divert its path, so that the packets meet the other fault too.
     const isExplained = found.every((one) => expected.includes(one) || others.includes(one));
     if (!isExplained || !expected.every((one) => found.includes(one)))
-      return yield `${path} has the errors [${found.join(", ")}] instead of [${expected.join(", ")}]`;
+      return yield `${path} has the causes [${found.join(", ")}] instead of [${expected.join(", ")}]`;
   }
 }
 
 function* findMutingMisses(together: DeploymentState, own: PairMember, other: PairMember): Generator<string> {
   const { report } = inspect(together);
-  const errors = listOwnErrors(together, own);
+  const causes = listOwnCauses(together, own);
   const mute = (problems: readonly DoctorProblem[]) => {
     const mutes = problems.map(({ code, id }) => ({ code, row: null, until: null, ids: [id] }));
     return applyMutes(report, mutes, new Date()).diagnosis;
   };
-  const left = mute(listOwnErrors(together, other)).problems;
-  for (const error of errors)
-    if (!left.some(({ id, paths }) => id === error.id && paths?.count === error.paths?.count))
-      yield `muting the other fault hides ${formatSubject(error)}`;
+  const left = mute(listOwnCauses(together, other)).problems;
+  for (const cause of causes)
+    if (!left.some(({ id, paths }) => id === cause.id && paths?.count === cause.paths?.count))
+      yield `muting the other fault hides ${formatSubject(cause)}`;
   // A generated deployment can have errors of its own, which would keep the state failed.
   const { ic, zones, transits } = deriveStatus(
     together,
-    mute(report.problems.filter((one) => !errors.includes(one))),
+    mute(report.problems.filter((one) => !causes.includes(one))),
   );
-  if (![ic, ...zones, ...transits].some(({ state }) => state === "failed"))
-    yield "the state is not failed once all other problems are muted";
+  const expected = causes.some(({ severity }) => severity === "error") ? "failed" : "degraded";
+  if (![ic, ...zones, ...transits].some(({ state }) => state === expected))
+    yield `the state is not ${expected} once all other problems are muted`;
 }
 
-/** Lists the errors of a pair that a mutation also causes alone. */
-function listOwnErrors(together: DeploymentState, { alone, ownPaths }: PairMember): DoctorProblem[] {
-  const subjects = listErrors(alone, ownPaths).map(formatSubject);
-  return listErrors(together, ownPaths).filter((one) => subjects.includes(formatSubject(one)));
+/** Lists the findings of a pair that a mutation also causes alone. */
+function listOwnCauses(together: DeploymentState, { alone, ownPaths }: PairMember): DoctorProblem[] {
+  const subjects = listCauses(alone, ownPaths).map(formatSubject);
+  return listCauses(together, ownPaths).filter((one) => subjects.includes(formatSubject(one)));
 }
 
-/** Lists the errors that break at least one of the paths. */
-function listErrors(deployment: DeploymentState, paths: readonly string[]): DoctorProblem[] {
+/** Lists the findings that break at least one of the paths. */
+function listCauses(deployment: DeploymentState, paths: readonly string[]): DoctorProblem[] {
   const { report, pathsByProblem } = inspect(deployment);
-  return report.problems.filter(
-    ({ id, severity }) =>
-      severity === "error" &&
-      pathsByProblem
-        .get(id)
-        ?.flatMap(formatPaths)
-        .some((path) => paths.includes(path)),
+  return report.problems.filter(({ id }) =>
+    pathsByProblem
+      .get(id)
+      ?.flatMap(formatPaths)
+      .some((path) => paths.includes(path)),
   );
 }
 

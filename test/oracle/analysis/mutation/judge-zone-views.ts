@@ -8,7 +8,7 @@ import { memoizeByIdentity } from "#core/model/index";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listZoneViews } from "#test/harness/analysis/zone-view";
-import { hasFlow, hasStatusError, listBrokenPaths } from "./judge.ts";
+import { hasFlow, isReportedByStatus, listBrokenPaths } from "./judge.ts";
 import type { MutationInstance } from "./mutation.ts";
 import type { WorkingFlow } from "./mutation-testbed.ts";
 
@@ -41,7 +41,7 @@ export function judgeZoneViews(
   const [old, own] = [before, after].map((one) => getViews(one).find((view) => getZone(view) === mutated));
   if (!old || !own || kind !== "fault" || lost.length === 0) return { falseClaims, isFound: null };
   const baseline = { deployment: old, brokenPaths: listBrokenPaths(old) };
-  return { falseClaims, isFound: hasStatusError(baseline, own, lost) };
+  return { falseClaims, isFound: isReportedByStatus(baseline, own, lost) };
 }
 
 function listUnsupportedPaths(

@@ -1,9 +1,11 @@
 /** Compares the reachability analysis and the checks with the flows that a mutation has lost. */
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { inspectDeployment } from "#analysis/doctor/run-checks";
 import type { PathNetwork } from "#analysis/reachability/index";
 import { analyzeReachability, compareReachability, isBroken } from "#analysis/reachability/index";
 import type { PathSet } from "#analysis/reachability/paths";
 import { deriveStatus } from "#analysis/status/status";
+import { summarizeStatus } from "#analysis/status/verdict";
 import { memoizeByIdentity } from "#core/model/index";
 import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -42,19 +44,25 @@ export function findUnnamedFlows(
 }
 
 /**
- * Checks whether the status has an error because of a mutation. A generated deployment can have errors of its own,
- * so an error counts only if it is new, or if it is the broken path of a lost flow.
+ * Checks whether the status reports a mutation. A generated deployment can have errors of its own, so an error counts
+ * only if it is new. A warning counts only with its broken paths, which must be new or contain a lost flow.
  */
-export function hasStatusError(
+export function isReportedByStatus(
   before: Baseline,
   after: DeploymentState,
   lost: readonly WorkingFlow[],
 ): boolean {
-  const isLost = ({ source, destination }: BrokenPath) =>
-    lost.some((flow) => hasFlow({ sources: [source], destinations: [destination] }, flow));
-  if (listBrokenPaths(after).some(isLost) || listNewlyBrokenPaths(before, after).length > 0) return true;
-  const old = listErrors(before.deployment);
-  return listErrors(after).some((error) => !old.includes(error));
+  const { report, pathsByProblem } = inspectDeployment(after, DOCTOR_CHECKS, {});
+  const old = new Set(before.brokenPaths.map(formatPath));
+  const isNew = ({ sources, destinations }: PathSet) =>
+    sources.some((source) =>
+      destinations.some((destination) => !old.has(formatPath({ source, destination }))),
+    );
+  const broken = report.problems.flatMap(({ id }) => pathsByProblem.get(id) ?? []);
+  if (broken.some((set) => isNew(set) || lost.some((flow) => hasFlow(set, flow))))
+    return summarizeStatus(deriveStatus(after, report)).state !== "healthy";
+  const oldErrors = listErrors(before.deployment);
+  return listErrors(after).some((error) => !oldErrors.includes(error));
 }
 
 /** Lists the paths that are broken after a mutation, and were not broken before it. */

@@ -8,7 +8,7 @@ import {
   containsEnd,
   describeVerdicts,
   findUnnamedFlows,
-  hasStatusError,
+  isReportedByStatus,
   listBrokenPaths,
   listNewlyBrokenPaths,
 } from "./judge.ts";
@@ -31,7 +31,7 @@ const OUTCOMES = {
   rehashed: "the lost flows have moved to an ECMP route that fails without the mutation too",
   discarded: "the lost flows do not work without the mutation either",
   "not-named": "MISS: the comparison omits the path of a lost flow",
-  "no-error": "MISS: flows are lost, but the status has no error",
+  "not-reported": "MISS: flows are lost, but the status has neither an error nor a broken path",
   "false-alarm": "MISS: a path becomes broken, but no flow is lost",
 } as const;
 
@@ -168,10 +168,10 @@ async function runMutation(
   const missed = omitted.filter((flow) => !rehashed.includes(flow));
   if (missed.length > 0) return report("not-named", missed);
   if (rehashed.length === lost.length) return finish("rehashed");
-  // The status cannot have an error for a path whose verdict is unknown.
+  // The status cannot report a path whose verdict is unknown.
   const certain = lost.filter((flow) => !unknown.includes(flow) && !rehashed.includes(flow));
-  if (mutation.kind === "fault" && certain.length > 0 && !hasStatusError(before, after, certain))
-    return report("no-error", certain);
+  if (mutation.kind === "fault" && certain.length > 0 && !isReportedByStatus(before, after, certain))
+    return report("not-reported", certain);
   return report(unknown.length > 0 ? "unknown" : "reported", unknown);
 }
 
