@@ -109,7 +109,10 @@ const OUTAGES: Readonly<Record<string, Outage>> = {
     report: {
       problems: [
         createProblem(1),
-        ...repeat(8, (n): DoctorProblem => ({ ...createProblem(n), code: `IC0${600 + n}`, severity: "info" })),
+        ...repeat(
+          8,
+          (n): DoctorProblem => ({ ...createProblem(n), code: `IC0${600 + n}`, severity: "info" }),
+        ),
       ],
     },
     firstWords: "az1 has failed; 2000 paths are broken",
