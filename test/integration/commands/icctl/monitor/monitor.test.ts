@@ -99,6 +99,21 @@ test("the web UI merges the shards into the verdict, zones and paths that `topol
   expect(summarize(JSON.parse(served))).toEqual(summarize(JSON.parse(stdout)));
 });
 
+test("a policy that diverts half of a network degrades its tenant, and its paths count as broken by a warning", async () => {
+  const monitor = await startMonitor((await getSandbox()).env, "--interval=600");
+  await expectHealthy(monitor);
+  await nbctl("lr-policy-add vpc-t5 10 ip4.dst==10.2.0.128/25 reroute 10.1.0.99");
+  onTestFinished(() => nbctl("lr-policy-del vpc-t5"));
+  await expectMetric(monitor, "transit_broken_paths", { "ts-t5 warning": 2 });
+  await expectMetric(monitor, "broken_paths", { warning: 2 });
+  await expectMetric(monitor, "transit_paths", { "ts-t5 partly-broken": 2 });
+  await expectMetric(monitor, "tenant_fault", {
+    "transit-switch ts-t5 degraded tenant IC0616 route-overridden": 1,
+  });
+  expect(await monitor.stop()).toBe(0);
+  expect(monitor.readLog()).toMatch(/: warning: IC0616 az1: /);
+});
+
 test("a disabled port is reported for its tenant, and the other shards are not evaluated", async () => {
   const monitor = await startMonitor((await getSandbox()).env, "--interval=600");
   await expectHealthy(monitor);
@@ -111,6 +126,7 @@ test("a disabled port is reported for its tenant, and the other shards are not e
     `lrp-set-enabled ${getTenant(7).routerPort} disabled`,
   );
   await expectMetric(monitor, "transit_paths", { "ts-t7 broken": 2 });
+  await expectMetric(monitor, "transit_broken_paths", { "ts-t7 error": 2 });
   // One shard, and possibly the checks that count all domains.
   expect((await countEvaluations()) - before).toBeLessThanOrEqual(2);
   await expectMetric(monitor, "tenant_fault", {
