@@ -108,10 +108,10 @@ test("a policy that diverts half of a network degrades its tenant, and its paths
   await expectMetric(monitor, "broken_paths", { warning: 2 });
   await expectMetric(monitor, "transit_paths", { "ts-t5 partly-broken": 2 });
   await expectMetric(monitor, "tenant_fault", {
-    "transit-switch ts-t5 degraded tenant IC0616 route-overridden": 1,
+    "transit-switch ts-t5 degraded tenant IC0650 broken-path": 1,
   });
   expect(await monitor.stop()).toBe(0);
-  expect(monitor.readLog()).toMatch(/: warning: IC0616 az1: /);
+  expect(monitor.readLog()).toMatch(/: warning: IC0650 az1: /);
 });
 
 test("a disabled port is reported for its tenant, and the other shards are not evaluated", async () => {
