@@ -1,8 +1,8 @@
 /** Resolves an address to the port that receives its packets, across the zones that were read. */
 
 import type { ZoneView } from "#core/model/index";
-import { listLoadBalancers, memoizePerPass } from "#core/model/index";
-import { findConfiguredPort, resolveNexthop } from "#core/model/next-hops";
+import { findIcRoutesOnSwitch, listLoadBalancers, memoizePerPass, networkKey } from "#core/model/index";
+import { findAdvertisingPort, findConfiguredPort, resolveNexthop } from "#core/model/next-hops";
 import { findPeerRouterPort, listSwitchPorts } from "#core/model/switch-ports";
 import { hostKeys } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
@@ -54,7 +54,7 @@ export function resolveNeighbor(
   let opaque: LogicalSwitchPort | undefined;
   for (const { view: own, ls: linked, via } of walkLinkedSwitches(deployment, view, ls)) {
     const port =
-      findConfiguredPort(own, linked, key) ??
+      findConfiguredPort(own, linked, address) ??
       listLinkPorts(own, linked).find((one) => hasNatOrVipAddress(deployment, own, one, key));
     if (port !== undefined) return { state: "found", port: via ?? port };
     const candidate = listLinkPorts(own, linked).find(
@@ -66,7 +66,7 @@ export function resolveNeighbor(
   return opaque === undefined ? { state: "absent" } : { state: "unknown", via: opaque };
 }
 
-/** IC-SB has all addresses of a peer's router, except for NAT addresses and VIPs, which are not used as next hops. */
+/** IC-SB has all addresses of a peer's router, except for NAT addresses and VIPs, which are rarely next hops. */
 function isPeerRouterPort(deployment: DeploymentState, { name }: LogicalSwitchPort): boolean {
   const binding = deployment.ic.icSbIndexes.portByName.get(name);
   return PORT_ROUTER_KEY.has(binding) && isPeer(findPortOwner(deployment, name));
@@ -97,11 +97,22 @@ function hasNatOrVipAddress(
 ): boolean {
   if (port.type === "remote") {
     const own = findOriginalPort(deployment, view, port);
-    return own !== undefined && hasNatOrVipAddress(deployment, own.view, own.port, key);
+    return own === undefined
+      ? advertisesVip(view, port, key)
+      : hasNatOrVipAddress(deployment, own.view, own.port, key);
   }
   const routerPort = findPeerRouterPort(view, port);
   const router = routerPort && view.nbIndexes.routerByPort.get(routerPort._uuid);
   return router !== undefined && getNatAndVipAddresses(view, router).has(key);
+}
+
+/** Checks whether IC-SB has a route to a VIP through a port. IC-SB has no other record of VIPs or NAT addresses. */
+function advertisesVip(view: ZoneView, { name }: LogicalSwitchPort, key: string): boolean {
+  const binding = view.icSbIndexes.portByName.get(name);
+  if (binding === undefined) return false;
+  return findIcRoutesOnSwitch(view, binding.transit_switch, networkKey(key)).some(
+    (route) => route.origin === "loadbalancer" && findAdvertisingPort(view, route) === binding,
+  );
 }
 
 const getNatAndVipAddresses = memoizePerPass(

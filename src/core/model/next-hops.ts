@@ -7,7 +7,7 @@
  * - `resolveNeighbor` uses the sending zone's NB. It identifies the port to which that zone delivers a packet.
  */
 
-import { hostKeys } from "../net/port-addresses.ts";
+import { getLinkLocalMac, hostKeys } from "../net/port-addresses.ts";
 import type { Address } from "../net/prefix.ts";
 import { formatAddress, parseNexthop, parsePrefix, prefixContains, unmapIpv4 } from "../net/prefix.ts";
 import type { PortBinding, Route } from "../schema/ic-sb.ts";
@@ -206,8 +206,8 @@ export function findAdjacentRouterPort(
     const ls = findAttachedSwitch(view, other);
     return ls !== undefined && ls._uuid === findAttachedSwitch(view, port)?._uuid;
   };
-  return view.nbIndexes.routerPortByAddress
-    .find(formatAddress(address))
+  return listRouterPortKeys(address)
+    .flatMap((key) => view.nbIndexes.routerPortByAddress.find(key))
     .find((other) => other._uuid !== port._uuid && (other.name === port.peer || sharesSwitch(other)));
 }
 
@@ -218,7 +218,7 @@ export function findAdjacentRouterPort(
 export function hasAdjacentPort(view: ZoneView, port: LogicalRouterPort, address: Address): boolean {
   if (findAdjacentRouterPort(view, port, address) !== undefined) return true;
   const ls = findAttachedSwitch(view, port);
-  const found = ls && findConfiguredPort(view, ls, formatAddress(address));
+  const found = ls && findConfiguredPort(view, ls, address);
   return found !== undefined && findPeerRouterPort(view, found)?._uuid !== port._uuid;
 }
 
@@ -264,18 +264,29 @@ function findTransitRouterEnd({ nbIndexes }: ZoneView, port: LogicalRouterPort) 
 /** Lists the registered ports of a transit switch that have an address, sorted by name. */
 function listPortsWithAddress(view: ZoneView, transitSwitch: string, address: Address | null): PortBinding[] {
   if (address === null) return [];
-  const key = joinKey(transitSwitch, formatAddress(unmapIpv4(address)));
-  const ports = getIndexes(view).portBySwitchAndAddress.find(key);
-  return [...ports].sort((a, b) => (a.logical_port < b.logical_port ? -1 : 1));
+  return listRouterPortKeys(unmapIpv4(address))
+    .flatMap((key) => getIndexes(view).portBySwitchAndAddress.find(joinKey(transitSwitch, key)))
+    .sort((a, b) => (a.logical_port < b.logical_port ? -1 : 1));
 }
 
-/** Finds the port of a switch whose own addresses, or whose router port's addresses, include `key`. */
+/** Lists the index keys under which a router port with an address can be found. */
+function listRouterPortKeys(address: Address): string[] {
+  const mac = getLinkLocalMac(address);
+  return mac === null ? [formatAddress(address)] : [formatAddress(address), mac];
+}
+
+/** Finds the port of a switch whose own addresses, or whose router port's addresses, include `address`. */
 export function findConfiguredPort(
   view: ZoneView,
   ls: LogicalSwitch,
-  key: string,
+  address: Address,
 ): LogicalSwitchPort | undefined {
-  return getAddressOwners(view, key).get(ls._uuid);
+  const configured = getAddressOwners(view, formatAddress(address)).get(ls._uuid);
+  const mac = getLinkLocalMac(address);
+  if (configured !== undefined || mac === null) return configured;
+  // A VM chooses its own link-local address.
+  const derived = getAddressOwners(view, mac).get(ls._uuid);
+  return derived?.type === "router" || derived?.type === "remote" ? derived : undefined;
 }
 
 /**

@@ -2,8 +2,8 @@
  * Parses port addresses of the form `MAC [IP[/LENGTH]]…`, as in Logical_Switch_Port.addresses and
  * Port_Binding.mac (ovn-nb(5)).
  */
-import type { Prefix } from "./prefix.ts";
-import { formatAddress, parseAddress, parsePrefix } from "./prefix.ts";
+import type { Address, Prefix } from "./prefix.ts";
+import { formatAddress, isLinkLocalNexthop, parseAddress, parsePrefix } from "./prefix.ts";
 
 const MAC_PATTERN = /^(?:[0-9a-fA-F]{1,2}:){5}[0-9a-fA-F]{1,2}$/;
 /** A MAC or IPv4 address in canonical form, which is the common case and needs no parsing. */
@@ -63,6 +63,20 @@ export function hostKey(text: string): string | null {
   }
   const prefix = parsePrefix(text);
   return prefix === null ? null : formatAddress(prefix);
+}
+
+/**
+ * Returns the index key of the MAC from which a link-local address is derived (RFC 4291, appendix A). Every router
+ * port has such an address, although no column lists it.
+ *
+ * @returns null if the address is not derived from a MAC.
+ * @example getLinkLocalMac(parseAddress("fe80::800:ff:fe00:6402")); // "0a:00:00:00:64:02"
+ */
+export function getLinkLocalMac(address: Address): string | null {
+  const [, , high = 0, low = 0] = address.words;
+  if (!isLinkLocalNexthop(address) || (high & 0xff) !== 0xff || low >>> 24 !== 0xfe) return null;
+  const bytes = [(high >>> 24) ^ 0x02, high >>> 16, high >>> 8, low >>> 16, low >>> 8, low];
+  return bytes.map((byte) => (byte & 0xff).toString(16).padStart(2, "0")).join(":");
 }
 
 /** Checks whether the index key of an address represents a MAC address. */
