@@ -14,7 +14,7 @@ import { listPolicyNexthops, resolveRouteNexthop, selectOutputPort } from "#core
 import { hostKey, hostKeys } from "#core/net/port-addresses";
 import type { PortBinding, Route } from "#core/schema/ic-sb";
 import { PORT_ROUTER_KEY, TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
-import type { LogicalRouter } from "#core/schema/nb";
+import type { LogicalRouter, LogicalRouterPolicy } from "#core/schema/nb";
 import { getDomainRows } from "./domain-rows.ts";
 import { findZoneByUuid } from "./resolved-ports.ts";
 import type { RoutingDomain } from "./routing-domains.ts";
@@ -81,7 +81,7 @@ export const listStaticTransitRoutes = memoizePerPass((view: ZoneView, router: L
 function listPolicyRoutes({ nb }: ZoneView, { policies }: LogicalRouter) {
   return policies.flatMap((uuid) => {
     const row = nb.Logical_Router_Policy.get(uuid);
-    const prefix = row?.match.match(/^ip[46]\.dst *== *([\w.:/]+)$/)?.[1];
+    const prefix = row && findPolicyDestination(row);
     if (row?.action !== "reroute" || prefix === undefined) return [];
     return listPolicyNexthops(row).map((nexthop) => ({
       ip_prefix: prefix,
@@ -90,6 +90,11 @@ function listPolicyRoutes({ nb }: ZoneView, { policies }: LogicalRouter) {
       policy: null,
     }));
   });
+}
+
+/** Returns the destination prefix of a policy that matches nothing else. */
+export function findPolicyDestination({ match }: LogicalRouterPolicy): string | undefined {
+  return match.match(/^ip[46]\.dst *== *([\w.:/]+)$/)?.[1];
 }
 
 /** A renamed zone can leave its earlier registration behind, which looks like a peer. */

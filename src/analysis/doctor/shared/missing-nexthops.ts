@@ -1,29 +1,28 @@
 import type { ZoneView } from "#core/model/index";
-import { findTransitSwitchOfPort, isTransitPort } from "#core/model/index";
-import { findOutputPort } from "#core/model/next-hops";
+import { findTransitSwitchOfPort } from "#core/model/index";
 import { findPortSwitch } from "#core/model/switch-ports";
 import { parseNexthop } from "#core/net/prefix";
-import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
+import type { LogicalRouterPort } from "#core/schema/nb";
 import { resolveNeighbor } from "#deployment/neighbors";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /**
- * Returns the name of a route's transit switch if the route's next hop definitely does not exist on that
- * switch. Otherwise returns null.
+ * Returns the name of the transit switch behind an output port if no port on that switch has the next hop. Otherwise
+ * returns null.
  */
 export function findSwitchMissingNexthop(
   deployment: DeploymentState,
   view: ZoneView,
-  router: LogicalRouter,
-  route: LogicalRouterStaticRoute,
+  port: LogicalRouterPort | null | undefined,
+  nexthop: string,
 ): string | null {
-  const [port, nexthop] = [findOutputPort(view, router, route), parseNexthop(route.nexthop)];
-  if (port === undefined || nexthop === null || !isTransitPort(view, router, port)) return null;
+  const address = parseNexthop(nexthop);
+  if (!port || address === null) return null;
   for (const switchPort of view.nbIndexes.switchPortByRouterPort.find(port.name)) {
     const transitSwitch = findTransitSwitchOfPort(view, switchPort);
     const ls = findPortSwitch(view, switchPort);
     if (transitSwitch === undefined || ls === undefined) continue;
-    return resolveNeighbor(deployment, view, ls, nexthop, true).state === "absent" ? transitSwitch : null;
+    return resolveNeighbor(deployment, view, ls, address, true).state === "absent" ? transitSwitch : null;
   }
   return null;
 }

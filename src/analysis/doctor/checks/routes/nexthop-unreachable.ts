@@ -1,46 +1,148 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { findSwitchMissingNexthop } from "#analysis/doctor/shared/missing-nexthops";
-import { changeNexthopFix } from "#analysis/fixes/fixes";
+import { changeNexthopFix, showRowFix } from "#analysis/fixes/fixes";
+import { analyzeReachability } from "#analysis/reachability/index";
+import type { PathGroup } from "#analysis/reachability/paths";
+import { listPolicies, resolveRerouteNexthops } from "#analysis/routing/router-decision";
 import { createFaultId } from "#core/model/faults";
-import { listOwnStaticRoutes } from "#core/model/index";
-import type { LogicalRouterStaticRoute } from "#core/schema/nb";
+import type { RowRef, ZoneView } from "#core/model/index";
+import {
+  groupByKeys,
+  joinKey,
+  listOwnStaticRoutes,
+  memoizeByIdentity,
+  staticRouteRef,
+} from "#core/model/index";
+import { findOutputPort } from "#core/model/next-hops";
+import type { Prefix } from "#core/net/prefix";
+import { formatAddress, parseNetwork, prefixContains, prefixesOverlap } from "#core/net/prefix";
+import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { findPolicyDestination } from "#deployment/peer-networks";
+import { findRoutingDomain } from "#deployment/routing-domains";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 
-/** Checks manually configured routes and reports one finding per next hop. */
+/** One next hop of a static route or a reroute policy. */
+interface ForwardingRule {
+  readonly row: RowRef;
+  readonly port: LogicalRouterPort | null | undefined;
+  readonly nexthop: string;
+  /** undefined for a policy that matches more than a destination. */
+  readonly prefix: string | undefined;
+  /** The ends of paths that `prefix` selects. */
+  readonly side: "sources" | "destinations";
+}
+
+/** Checks manually configured routes and policies, and reports one finding per next hop. */
 export const nexthopUnreachable = defineCheck({
   code: "IC0620",
   leadsTo: "IC0610",
   name: "nexthop-unreachable",
   subject: "interconnection",
   severity: "error",
-  title: "a static route's next hop does not exist on the transit switch",
+  title: "the next hop of a static route or a policy does not exist on the transit switch",
   // Two zones with static routes to each other could otherwise never attach. See `findDependencyErrors`.
   validation: "skip",
   *findIn({ name: zone, view }, _planned, deployment) {
     for (const router of view.nb.Logical_Router) {
-      const lost = new Map<string, LogicalRouterStaticRoute[]>();
-      for (const route of listOwnStaticRoutes(view, router)) {
-        const transitSwitch = findSwitchMissingNexthop(deployment, view, router, route);
-        if (transitSwitch === null) continue;
-        const key = `${route.nexthop} on ${transitSwitch}`;
-        lost.set(key, [...(lost.get(key) ?? []), route]);
-      }
-      for (const [where, [first, ...others]] of lost) {
+      const lost = groupByKeys(listForwardingRules(view, router), ({ port, nexthop }) => {
+        const transitSwitch = findSwitchMissingNexthop(deployment, view, port, nexthop);
+        return transitSwitch === null ? [] : [`${nexthop} on ${transitSwitch}`];
+      });
+      for (const [where, rules] of lost) {
+        const [first, ...others] = rules;
         if (first === undefined) continue;
+        const traffic = first.prefix ?? `the traffic of policy ${first.row.name}`;
         const more = others.length === 0 ? "" : ` (and ${formatCountedNoun(others.length, "more network")})`;
+        const rows = rules.map(({ row }) => row);
         yield {
           zone,
-          text: `router ${router.name} routes ${first.ip_prefix}${more} via ${where}, but no port on the switch has that address`,
-          rows: [first, ...others].map(({ _uuid: uuid, ip_prefix: name }) => ({
-            database: "nb",
-            table: "Logical_Router_Static_Route",
-            uuid,
-            name,
-          })),
-          faults: [first, ...others].map(({ _uuid }) => createFaultId("no-neighbour", zone, _uuid)),
-          fix: [first, ...others].map(({ _uuid: uuid }) => changeNexthopFix(zone, uuid)),
+          severity: rules.every((rule) => allPathsWork(deployment, zone, router, rule)) ? "warning" : "error",
+          text: `router ${router.name} routes ${traffic}${more} via ${where}, but no port on the switch has that address`,
+          rows,
+          faults: rows.map(({ uuid }) => createFaultId("no-neighbour", zone, uuid)),
+          fix: rows.map((row) =>
+            row.table === "Logical_Router_Policy" ? showRowFix(zone, row) : changeNexthopFix(zone, row.uuid),
+          ),
         };
       }
     }
   },
 });
+
+function listForwardingRules(view: ZoneView, router: LogicalRouter): ForwardingRule[] {
+  const routes = listOwnStaticRoutes(view, router).map(
+    (route): ForwardingRule => ({
+      row: staticRouteRef(route),
+      port: findOutputPort(view, router, route),
+      nexthop: route.nexthop,
+      prefix: route.ip_prefix,
+      side: route.policy === "src-ip" ? "sources" : "destinations",
+    }),
+  );
+  // BFD or an output port can keep a policy from using its next hop on the transit switch.
+  const policies = listPolicies(view, router)
+    .filter(
+      (policy) =>
+        policy.action === "reroute" && listUnsupportedSettings(policy.row.table, policy).length === 0,
+    )
+    .flatMap((policy) =>
+      resolveRerouteNexthops(view, router, policy).map(
+        ({ port, nexthop }): ForwardingRule => ({
+          row: policy.row,
+          port,
+          nexthop: formatAddress(nexthop),
+          prefix: findPolicyDestination(policy),
+          side: "destinations",
+        }),
+      ),
+    );
+  return [...routes, ...policies];
+}
+
+/**
+ * Checks whether all paths of a rule's prefix are known to work. A missing next hop can also remove paths from the
+ * analysis, because the networks of a peer that advertises nothing are known only from the routes to its port.
+ */
+function allPathsWork(
+  deployment: DeploymentState,
+  zone: string,
+  router: LogicalRouter,
+  { prefix: text, side }: ForwardingRule,
+): boolean {
+  const domain = findRoutingDomain(deployment, { kind: "router", zone, uuid: router._uuid });
+  if (domain === null) return false;
+  const byRouter = groupPathsBySource(deployment);
+  // A router without networks of its own forwards the traffic of the zone's other routers.
+  const outgoing =
+    byRouter.get(joinKey(zone, router.name)) ??
+    domain.routers.flatMap((one) => (one.zone === zone && byRouter.get(joinKey(zone, one.name ?? ""))) || []);
+  const prefix = text === undefined ? null : parseNetwork(text);
+  const hasEnd = (group: PathGroup, matches: (network: Prefix, prefix: Prefix) => boolean) =>
+    group[side].some((end) => {
+      const network = parseNetwork(end.prefix);
+      return prefix !== null && network !== null && matches(network, prefix);
+    });
+  const paths = outgoing.filter(
+    (group) => group.verdict !== "not-connected" && (prefix === null || hasEnd(group, prefixesOverlap)),
+  );
+  // Without any working path, the router that had the next hop has probably been detached.
+  if (paths.length === 0) return domain.unreadZones.length === 0 && outgoing.some(isWorking);
+  if (!paths.every(isWorking)) return false;
+  // Part of the prefix can be in a zone that was not read, unless a known network covers all of it.
+  if (side === "destinations" && paths.some((group) => hasEnd(group, prefixContains))) return true;
+  const reached = new Set(outgoing.filter(isWorking).map(({ destinations }) => destinations[0]?.zone));
+  return domain.unreadZones.every((unread) => reached.has(unread));
+}
+
+function isWorking({ verdict }: PathGroup): boolean {
+  return verdict === "reachable" || verdict === "peer";
+}
+
+/** Groups the paths by the zone and router at which they start. */
+const groupPathsBySource = memoizeByIdentity((deployment: DeploymentState) =>
+  groupByKeys(analyzeReachability(deployment).groups, ({ sources: [first] }) =>
+    first?.router ? [joinKey(first.zone, first.router)] : [],
+  ),
+);

@@ -10,6 +10,7 @@ import {
   routerRef,
   staticRouteRef,
 } from "#core/model/index";
+import { findOutputPort } from "#core/model/next-hops";
 import { hostKey } from "#core/net/port-addresses";
 
 /** ovn-northd ranks another zone's connected routes above static routes. */
@@ -45,7 +46,8 @@ export const staticRouteShadowed = defineCheck({
           rows: [row, routerRef(router)],
           // Without the learned route, the traffic would go to the static route's next hop.
           fix:
-            findSwitchMissingNexthop(deployment, view, router, own) === null
+            findSwitchMissingNexthop(deployment, view, findOutputPort(view, router, own), own.nexthop) ===
+            null
               ? denyRouteFixes("learn", zone, router, getLearnedRouteSource(learned), learned.ip_prefix).map(
                   (fix) => addCondition(fix, `the traffic should go to ${own.nexthop}`),
                 )
