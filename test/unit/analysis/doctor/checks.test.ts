@@ -96,13 +96,15 @@ const AUTOMATIC_CASES = CASES.filter(({ isAutomatic }) => isAutomatic);
 
 const hasEdits = ({ fix }: DoctorProblem) => listFixEdits(fix).length > 0;
 
-test("only the automatic cases have edits, and only their checks have edits in other cases", () => {
+test("only the automatic cases have edits, and exactly the fixable checks have edits", () => {
   const withEdits = CASES.filter(({ code, mutate }) =>
     getCaseProblems(mutate).some((problem) => problem.code === code && hasEdits(problem)),
   );
   expect(withEdits).toEqual(AUTOMATIC_CASES);
   const problems = CASES.flatMap(({ mutate }) => getCaseProblems(mutate)).filter(hasEdits);
-  expect(new Set(problems.map(({ code }) => code))).toEqual(new Set(AUTOMATIC_CASES.map(({ code }) => code)));
+  const fixable = new Set(DOCTOR_CHECKS.filter((check) => check.fixable).map(({ code }) => code));
+  expect(new Set(problems.map(({ code }) => code))).toEqual(fixable);
+  expect(new Set(AUTOMATIC_CASES.map(({ code }) => code))).toEqual(fixable);
 });
 
 test.each(AUTOMATIC_CASES)(
