@@ -1,12 +1,14 @@
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { groupByCause } from "./causes.ts";
 import type { DoctorReport } from "./run-checks.ts";
 import { DOCTOR_CHECKS, runChecks } from "./run-checks.ts";
 
 /**
- * Runs all checks of `ovn-icctl doctor`. No findings are muted.
+ * Runs all checks of `ovn-icctl doctor`. Findings with one cause are combined, and none is muted.
  *
  * @example for (const { code, zone, text } of diagnoseDeployment(deployment).problems) console.log(code, zone, text);
  */
 export function diagnoseDeployment(deployment: DeploymentState): DoctorReport {
-  return runChecks(deployment, DOCTOR_CHECKS);
+  const report = runChecks(deployment, DOCTOR_CHECKS);
+  return { ...report, problems: groupByCause(deployment, report.problems) };
 }

@@ -1,8 +1,9 @@
+export { groupByCause } from "./causes.ts";
 export { isAwaitingKubeOvn } from "./checks/routes/route-overridden.ts";
 export { confirmProblems } from "./confirm-problems.ts";
 export type { Degradation, DoctorCheck, StatusStage } from "./framework/check.ts";
 export { CHECK_GROUPS } from "./framework/check.ts";
-export type { DoctorProblem } from "./framework/problem.ts";
+export type { DoctorProblem, Occurrences } from "./framework/problem.ts";
 export { getProblemState } from "./framework/severity.ts";
 export { ZoneDryRuns } from "./framework/zone-dry-run.ts";
 export { findInconsistentZones } from "./inconsistent-zones.ts";

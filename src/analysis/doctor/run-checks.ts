@@ -237,7 +237,7 @@ function completeProblem(
   detection: Detection,
   overdue: OverdueChanges | undefined,
 ): DoctorProblem {
-  const { problem, pending } = detection;
+  const { problem, pending, faults } = detection;
   const check = getCheck(problem.code);
   const job = findAwaitedCronJob(deployment, check, detection);
   const isExpired = overdue !== undefined && pending.some((key) => overdue.keys.has(key));
@@ -246,6 +246,7 @@ function completeProblem(
   const cronDelay = isOverdue ? "; the sync from cron is overdue" : "; waiting for the next sync from cron";
   return {
     ...problem,
+    ...(faults.length > 0 && { faults }),
     ...assessProblem(deployment, check, detection, isOverdue),
     text: problem.text + (job === undefined ? delay : cronDelay),
     fix: selectSupportedFixes(deployment, problem.fix).map(requireReviewOfPlaceholders),

@@ -22,6 +22,11 @@ export interface Finding extends Omit<Problem, "code" | "hints"> {
   /** The faults that the finding reports. It is listed with the paths that stop at one of them, or at its effect. */
   readonly faults?: readonly FaultId[];
   /**
+   * The fault of which the finding is an effect, followed by the faults that would explain that one. Findings with one
+   * cause are shown as one. Default: the lag of the component that the check `awaits`, unless `pending` is empty.
+   */
+  readonly causedBy?: readonly FaultId[];
+  /**
    * The deduplication key. Findings with the same key are merged, so that a problem is reported only once
    * even if it is visible from several zones. By default, the key consists of the zone and the UUIDs of the
    * affected rows.

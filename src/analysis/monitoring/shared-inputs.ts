@@ -1,5 +1,7 @@
 /** The inputs of the analyses other than rows. All routing domains depend on them. */
+
 import { listZoneComponents } from "#deployment/liveness/zone-components";
+import { findPortOutages } from "#deployment/port-outages";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { Mute } from "../doctor/index.ts";
@@ -11,7 +13,7 @@ export interface SharedInputs {
   readonly mutes: readonly Mute[];
   /** Identifies the databases that can be read. */
   readonly readable: string;
-  /** Also covers the mutes, schemas, liveness and certificates, but no sequence number and no choice of a leader. */
+  /** Also covers the mutes, schemas, liveness, outages and certificates, but no sequence number and no choice of a leader. */
   readonly key: string;
 }
 
@@ -40,6 +42,8 @@ export function describeSharedInputs(deployment: DeploymentState, mutes: readonl
     zone.kind === "ignored" ? zone.reason : undefined,
     zone.liveness.activeController,
     zone.liveness.cronJob?.state,
+    // The port of one routing domain can decide whether the faults of all others count against the zone.
+    [...new Set(Array.from(findPortOutages(deployment, zone).values(), ({ id }) => id))].sort(),
     listZoneComponents(zone).map(({ chassis, liveness }) => [chassis, { ...liveness, text: "", hint: "" }]),
   ]);
   const certificates = listCertificates(deployment).map(({ certificate: { from, until }, observedAt }) => [

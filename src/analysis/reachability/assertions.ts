@@ -2,6 +2,8 @@
 
 import type { Assertion } from "#core/model/assertions";
 import { describeAssertion, listStoredAssertions, splitEnd } from "#core/model/assertions";
+import type { FaultId } from "#core/model/faults";
+import { getFaultId } from "#core/model/faults";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { findRoutersByName, getNeutronRouterName, memoizeByIdentity } from "#core/model/index";
 import { formatAddress, parsePrefix } from "#core/net/prefix";
@@ -18,6 +20,7 @@ import type { AssertedEnd, AssertedRequests } from "./asserted-traffic.ts";
 import { isUnroutedPrivatePrefix, traceAssertedTraffic } from "./asserted-traffic.ts";
 import { describeCause } from "./descriptions.ts";
 import { decodeAddress, encodePrefix } from "./packets/encoding.ts";
+import type { PathCause } from "./paths.ts";
 
 /**
  * The states of an assertion, from worst to best.
@@ -38,6 +41,8 @@ interface AssertionOutcome {
   readonly reason?: string;
   /** For a violation, the arguments of the `ovn-icctl trace` command that shows it. */
   readonly trace?: readonly string[] | null;
+  /** For a required path, the fault that stops it. See `Finding.causedBy`. */
+  readonly causedBy?: readonly FaultId[];
 }
 
 export interface AssertionResult extends AssertionOutcome {
@@ -162,10 +167,16 @@ function decideSeparateDomains({ zones }: DeploymentState, domain: RoutingDomain
 
 function decideReachable({ result: { causes, works, usesPeer }, trace }: AssertedRequests): AssertionOutcome {
   const certain = causes.find(({ verdict, cause }) => verdict !== "unknown" && cause !== "not-advertised");
-  if (certain !== undefined) return { state: "violated", reason: describeCause(certain), trace };
+  if (certain !== undefined)
+    return { state: "violated", reason: describeCause(certain), trace, causedBy: listFaultIds(certain) };
   const unknown = causes.find(({ verdict }) => verdict === "unknown");
   if (unknown !== undefined) return { state: "unknown", reason: describeCause(unknown) };
   return works && !usesPeer && causes.length === 0 ? SATISFIED : UNDECIDED;
+}
+
+function listFaultIds({ cause, causedBy = [], ...fault }: PathCause): FaultId[] {
+  const isFault = cause !== "shared-network" && cause !== "no-path";
+  return isFault ? [getFaultId({ cause, ...fault }), ...causedBy] : [];
 }
 
 /**

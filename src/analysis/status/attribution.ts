@@ -1,22 +1,18 @@
 /** Decides whether a finding is the fault of a zone or of a tenant, which has its own transit switches or routers. */
 
-import { describeUnusableGateway } from "#core/model/chassis";
-import { listAssignedGateways } from "#core/model/gateways";
-import { memoizeByIdentity, routerPortRef } from "#core/model/index";
-import type { LogicalRouterPort } from "#core/schema/nb";
+import { isFaultOfKind } from "#core/model/faults";
 import { groupByKeys } from "#core/util/group-by";
 import { hasTransit } from "#deployment/domain-rows";
-import { listInterconnectionPorts } from "#deployment/resolved-ports";
 import type { RoutingDomain } from "#deployment/routing-domains";
 import { findRoutingDomain, listRoutingDomains } from "#deployment/routing-domains";
 import { listRowDomains, listRowMembers } from "#deployment/row-domains";
+import { isDomainTable } from "#deployment/scope/scoped-database";
 import { listSelectedMembers } from "#deployment/scope/select-domains";
-import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
-import { isLoaded } from "#deployment/state/deployment-state";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listNearestTransits, listTransits, preferPrivate } from "#deployment/tenant-transits";
+import { createCauseFinder } from "../doctor/causes.ts";
 import type { DoctorProblem } from "../doctor/index.ts";
 import type { DoctorReport } from "../doctor/run-checks.ts";
-import { getCheck } from "../doctor/run-checks.ts";
 import { countAssertions, evaluateAssertions } from "../reachability/assertions.ts";
 
 /** A finding, with the routing domains that its rows belong to. */
@@ -25,22 +21,17 @@ export interface AttributedProblem {
   readonly domains: readonly RoutingDomain[];
   /** The transit switches and routers that the finding counts against. */
   readonly transits: readonly string[];
-  /** False if the finding counts against its zone, or against the IC databases. */
+  /** False if the finding counts against `zone`. */
   readonly isTenantFault: boolean;
+  /** The zone that can repair the finding; null for the IC databases. */
+  readonly zone: string | null;
 }
 
-/** The groups of checks, and the tables, that describe components which all tenants share. */
-const SHARED_GROUPS = new Set(["gateways", "zones", "servers"]);
-const SHARED_TABLES = new Set(["NB_Global", "Availability_Zone", "Chassis", "Gateway", "Encap"]);
-
-/** A conflict involves two domains. A finding about more of them has a common cause. */
-const MAX_DOMAINS_PER_FAULT = 2;
-
 /**
- * Attributes each finding. A finding is a tenant's fault if its rows belong to that tenant, unless it is the
- * symptom of a shared component that has failed.
+ * Attributes each finding by its cause. It is a tenant's fault unless the cause is a component or a setting that all
+ * tenants share, or is part of the failure of a whole zone or gateway.
  *
- * @param unscoped the state from which `deployment` was selected, which shows whether other tenants use a gateway
+ * @param unscoped the state from which `deployment` was selected, which has the ports of the other tenants
  */
 export function attributeProblems(
   deployment: DeploymentState,
@@ -49,33 +40,29 @@ export function attributeProblems(
 ): AttributedProblem[] {
   if (problems.length === 0) return [];
   const hasSeveralTenants = hasTenants(deployment);
-  const located = problems.map((problem) => {
-    const domains = listProblemDomains(deployment, problem);
-    const isShared =
-      SHARED_GROUPS.has(problem.group) ||
-      problem.rows.some(({ table }) => SHARED_TABLES.has(table)) ||
-      domains.length === 0 ||
-      domains.length > MAX_DOMAINS_PER_FAULT;
-    return { problem, isShared, domains };
+  const findCause = createCauseFinder(unscoped, problems);
+  return problems.map((problem) => {
+    const { root, outage } = findCause(problem);
+    const isOwnShared = isSharedFault(deployment, problem);
+    const isCauseShared = outage !== undefined || (root !== problem && isSharedFault(deployment, root));
+    return {
+      problem,
+      domains: listProblemDomains(deployment, problem),
+      transits: listProblemTransits(deployment, problem),
+      isTenantFault: hasSeveralTenants && !isOwnShared && !isCauseShared,
+      zone: isCauseShared && !isOwnShared ? root.zone : problem.zone,
+    };
   });
-  const failedZones = new Set(
-    located.flatMap(({ problem, isShared }) =>
-      isShared && problem.severity === "error" ? [problem.zone] : [],
-    ),
+}
+
+/** Checks whether a controller or ovn-northd is at fault, or a row that belongs to no routing domain. */
+function isSharedFault(deployment: DeploymentState, problem: DoctorProblem): boolean {
+  const { faults = [], causedBy = [], rows } = problem;
+  return (
+    [...faults, ...causedBy.slice(0, 1)].some((id) => isFaultOfKind(id, "behind")) ||
+    rows.some(({ database, table }) => !isDomainTable(database, table)) ||
+    !rows.some((row) => listRowDomains(deployment, row).length > 0)
   );
-  const isSymptom = ({ code, zone, rows }: DoctorProblem) => {
-    const check = getCheck(code);
-    if (check.awaits !== undefined && (failedZones.has(zone) || failedZones.has(null))) return true;
-    const state = unscoped.zones.get(zone);
-    if (check.dependsOnGateway !== true || state === undefined) return false;
-    return rows.some(({ uuid }) => getPortsOfFailedGateways(unscoped)(state).has(uuid));
-  };
-  return located.map(({ problem, domains, isShared }) => ({
-    problem,
-    domains,
-    transits: listProblemTransits(deployment, problem),
-    isTenantFault: hasSeveralTenants && !isShared && !isSymptom(problem),
-  }));
 }
 
 export function hasTenants(deployment: DeploymentState): boolean {
@@ -149,34 +136,4 @@ function isInUse(domain: RoutingDomain): boolean {
 function listProblemDomains(deployment: DeploymentState, { rows }: DoctorProblem): RoutingDomain[] {
   const domains = [...new Set(rows.flatMap((row) => listRowDomains(deployment, row)))];
   return domains.some(hasTransit) ? domains.filter(hasTransit) : domains;
-}
-
-const getPortsOfFailedGateways = memoizeByIdentity((deployment: DeploymentState) =>
-  memoizeByIdentity((zone: ZoneState) => findPortsOfFailedGateways(deployment, zone)),
-);
-
-/**
- * Returns the UUIDs of the router ports that are assigned to a failed gateway of the zone. A chassis that is missing
- * or is not a gateway counts only if several domains use it, because it is otherwise one tenant's mistake. A state
- * with only some domains cannot rule out other users.
- */
-function findPortsOfFailedGateways(deployment: DeploymentState, zone: ZoneState): Set<string> {
-  if (!isLoaded(zone)) return new Set();
-  const { view, liveness } = zone;
-  const portsByGateway = groupByKeys(
-    [...view.nb.Logical_Router].flatMap((router) => listInterconnectionPorts(view, router)),
-    (port) => listAssignedGateways(view, port).map(({ chassis }) => chassis),
-  );
-  const isShared = (ports: readonly LogicalRouterPort[]) => {
-    const domains = new Set<RoutingDomain>();
-    return ports.some((port) =>
-      listRowDomains(deployment, routerPortRef(port)).some((one) => domains.add(one).size > 1),
-    );
-  };
-  const failed = [...portsByGateway].filter(
-    ([gateway, ports]) =>
-      liveness.gateways.some((one) => one.name === gateway && one.liveness.state === "not-working") ||
-      (describeUnusableGateway(view, gateway) !== null && (deployment.scope !== null || isShared(ports))),
-  );
-  return new Set(failed.flatMap(([, ports]) => ports.map(({ _uuid }) => _uuid)));
 }

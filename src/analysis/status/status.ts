@@ -19,8 +19,8 @@ import type { UnreachableDatabase } from "#deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { getDatabaseLiveness, isLoaded } from "#deployment/state/deployment-state";
-import type { Degradation, DoctorReport, StatusStage } from "../doctor/index.ts";
-import { DOCTOR_CHECKS, getCheck, getProblemState, runChecks } from "../doctor/index.ts";
+import type { Degradation, DoctorProblem, DoctorReport, Occurrences, StatusStage } from "../doctor/index.ts";
+import { DOCTOR_CHECKS, getCheck, getProblemState, groupByCause, runChecks } from "../doctor/index.ts";
 import type { AssertionCounts } from "../reachability/assertions.ts";
 import type { PathCounts } from "../reachability/summary.ts";
 import type { AttributedProblem } from "./attribution.ts";
@@ -50,6 +50,8 @@ export interface Health {
   readonly code?: string;
   /** The commands that fix the problem. */
   readonly fix?: readonly Fix[];
+  /** Present if the problem stands for several findings with one cause. */
+  readonly occurrences?: Occurrences;
 }
 
 /** The health of one part of a zone. */
@@ -140,10 +142,10 @@ export function deriveStatus(
   const breaking = groupByKeys(attributed, ({ problem, isTenantFault }) =>
     isTenantFault ? [] : (problem.paths?.zones ?? []),
   );
-  const byZone = groupByKeys(attributed, ({ problem: { zone }, isTenantFault }) =>
+  const byZone = groupByKeys(attributed, ({ zone, isTenantFault }) =>
     isTenantFault ? [] : [zone !== null && deployment.zones.has(zone) ? zone : null],
   );
-  const getFindings = (zone: string | null) => (byZone.get(zone) ?? []).map(toHealth);
+  const getFindings = (zone: string | null) => (byZone.get(zone) ?? []).map(({ problem }) => problem);
   const unreachable = [deployment.dumps.icNb, deployment.dumps.icSb].flatMap((dump) =>
     isDatabaseDump(dump) ? [] : [{ database: dump.database, remote: dump.remote, reason: dump.reason }],
   );
@@ -152,7 +154,10 @@ export function deriveStatus(
     formatCountedNoun(icNb.Transit_Router.size, "transit router"),
     formatCountedNoun(icSb.Route.size, "route"),
   ];
-  const icResults = [...getFindings(null), ...unreachable.map((dump) => unknown(describeUnreachable(dump)))];
+  const icResults = [
+    ...listCauses(deployment, getFindings(null)),
+    ...unreachable.map((dump) => unknown(describeUnreachable(dump))),
+  ];
   const icHealth = findWorst(icResults) ?? { state: "healthy", text: transits.join(", ") };
   // Like a finding, a domain with unknown paths counts against its zones only if it is not one of several tenants.
   const isTenantGap = skipped.some(({ transit }) => transit !== undefined) && hasTenants(deployment);
@@ -211,7 +216,7 @@ const MODE_TEXTS: Readonly<Record<ZoneMode, string | null>> = {
 function deriveZoneStatus(
   deployment: DeploymentState,
   zone: ZoneState,
-  findings: readonly Health[],
+  findings: readonly DoctorProblem[],
   skipped: DoctorReport["skipped"],
 ): ZoneStatus {
   const gaps = skipped.filter((one) => one.zone === zone.name || (one.zone === null && one.failed));
@@ -220,7 +225,10 @@ function deriveZoneStatus(
   const steps = STATUS_STAGES.map((stage): StageResult => {
     const isInStage = (code: string | undefined) => code !== undefined && getCheck(code).stage === stage;
     const results: Health[] = [
-      ...findings.filter(({ code }) => isInStage(code)),
+      ...listCauses(
+        deployment,
+        findings.filter(({ code }) => isInStage(code)),
+      ),
       ...gaps.filter(({ checks }) => checks.some(isInStage)).map(({ reason }) => unknown(reason)),
     ];
     if (zone.row === undefined && stage !== "databases") results.push(unknown("the zone is not registered"));
@@ -237,7 +245,7 @@ function deriveZoneStatus(
   const summary = steps.filter(({ stage }) => stage !== "databases" && stage !== "controller");
   // The findings come first, because `doctor` lists a cause before its effects.
   const health = findWorst([
-    ...findings,
+    ...listCauses(deployment, findings),
     ...steps.flatMap(({ state, text, code }) =>
       state === normal || code !== undefined ? [] : [{ state, text }],
     ),
@@ -305,11 +313,11 @@ function deriveTenantHealth(
   ];
   const ownGaps = doubts.length > 0 ? [] : gaps;
   const own = findWorst([
-    ...findings.filter(({ isTenantFault }) => isTenantFault).map(toHealth),
+    ...findings.filter(({ isTenantFault }) => isTenantFault).map(({ problem }) => toHealth(problem)),
     ...ownGaps.map(({ reason }) => unknown(reason)),
   ]);
   const inherited = findWorst([
-    ...findings.filter(({ isTenantFault }) => !isTenantFault).map(toHealth),
+    ...findings.filter(({ isTenantFault }) => !isTenantFault).map(({ problem }) => toHealth(problem)),
     ...doubts.map(unknown),
   ]);
   let health: Omit<TenantStatus, "kind" | "name"> = {
@@ -339,14 +347,25 @@ function findWorst(results: readonly Health[]): Health | undefined {
 
 function markIfAffected(status: ZoneStatus, faults: readonly AttributedProblem[]): ZoneStatus {
   if (status.state !== "healthy" || faults.length === 0) return status;
-  const owners = new Set(faults.map(({ problem }) => problem.zone ?? "the IC databases"));
+  const owners = new Set(faults.map(({ zone }) => zone ?? "the IC databases"));
   const names = [...owners].sort(compareNatural).join(", ");
   return { ...status, isAffected: true, text: `paths are broken by a problem in ${names}` };
 }
 
-function toHealth({ problem }: AttributedProblem): Health {
-  const { degrades: reason, text, code, fix } = problem;
-  return { state: getProblemState(problem), ...(reason && { reason }), text, code, fix };
+function listCauses(deployment: DeploymentState, problems: readonly DoctorProblem[]): Health[] {
+  return groupByCause(deployment, problems).map(toHealth);
+}
+
+function toHealth(problem: DoctorProblem): Health {
+  const { degrades: reason, text, code, fix, occurrences } = problem;
+  return {
+    state: getProblemState(problem),
+    ...(reason && { reason }),
+    text,
+    code,
+    fix,
+    ...(occurrences && { occurrences }),
+  };
 }
 
 function unknown(text: string): Health {

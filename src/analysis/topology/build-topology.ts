@@ -11,6 +11,7 @@ import {
 } from "#deployment/state/deployment-state";
 import { usesIpsec } from "#deployment/tunnels";
 import type { DoctorProblem, DoctorReport } from "../doctor/index.ts";
+import { groupByCause } from "../doctor/index.ts";
 import type { PathGroup } from "../reachability/index.ts";
 import { analyzeReachability } from "../reachability/index.ts";
 import type { DeploymentStatus, ZoneStatus } from "../status/status.ts";
@@ -33,9 +34,10 @@ export function buildTopology(deployment: DeploymentState, report: DoctorReport)
 export function assembleTopology(
   deployment: DeploymentState,
   status: DeploymentStatus,
-  problems: readonly DoctorProblem[],
+  findings: readonly DoctorProblem[],
   paths: readonly PathGroup[],
 ): Topology {
+  const problems = groupByCause(deployment, findings);
   const problemIndex = new ProblemIndex(problems);
   const zones = status.zones.map((zone) => buildZone(deployment, zone, problemIndex));
   const faults = new Map(

@@ -92,6 +92,11 @@ export function createLagId(zone: string, component: "controller" | "northd" = "
   return `behind ${zone} ${component}`;
 }
 
+/** Checks whether an identity is that of a kind of fault. The kind of `createLagId` is `behind`. */
+export function isFaultOfKind(id: FaultId, kind: FaultKind | "behind"): boolean {
+  return id.startsWith(`${kind} `);
+}
+
 /** Builds the identity of the fault that a gateway is not registered in IC-SB, or is rejected by another zone. */
 export function createMissingGatewayId(gateway: string): FaultId {
   return createFaultId("gateway-unknown", null, gateway);

@@ -82,8 +82,6 @@ export interface CheckMetadata {
    * it, and raises a finding to an error if it remains. Only a `ZoneCheck` may set this field.
    */
   readonly awaits?: "controller" | "northd";
-  /** Whether the failure of a gateway causes a finding for each router port that is assigned to it. */
-  readonly dependsOnGateway?: true;
   /** Whether the check counts the rows of all routing domains. It is skipped if only some domains are selected. */
   readonly needsAllDomains?: true;
 }

@@ -1,5 +1,6 @@
 import type { Finding, FindingSubject } from "#analysis/fixes/finding";
 import type { FaultId } from "#core/model/faults";
+import { createLagId } from "#core/model/faults";
 import type { RowRef } from "#core/model/index";
 import type { Fix, Problem } from "#core/util/problem";
 import type { Severity } from "#core/util/severity";
@@ -21,6 +22,20 @@ export interface DoctorProblem extends Problem {
   readonly fix: readonly Fix[];
   /** Absent if the problem breaks no path between zones. */
   readonly paths?: BrokenPaths;
+  /** The faults that the problem reports. Absent if no other analysis refers to them. */
+  readonly faults?: readonly FaultId[];
+  /** The fault of which the problem is an effect, followed by the faults that would explain that one. */
+  readonly causedBy?: readonly FaultId[];
+  /** Present if the problem stands for several findings with one cause. It then has the rows and paths of all. */
+  readonly occurrences?: Occurrences;
+}
+
+/** The findings that one problem stands for. */
+export interface Occurrences {
+  /** The number of findings, including the one that reports the cause. */
+  readonly count: number;
+  /** The texts of up to three of them. A text starts with its code if that differs from the problem's. */
+  readonly examples: readonly string[];
 }
 
 /** The paths that one problem breaks. */
@@ -47,10 +62,13 @@ export interface Detection {
 
 /** Adds the identity and the default severity of a check to one of its findings. */
 export function toProblem(
-  { code, name, group, subject, severity }: DoctorCheck,
+  { code, name, group, subject, severity, awaits }: DoctorCheck,
   found: Finding,
 ): DoctorProblem {
-  const { key, verboseOnly: _verboseOnly, pending: _pending, faults: _faults, ...finding } = found;
+  const { key, verboseOnly: _verboseOnly, pending, faults: _faults, ...finding } = found;
   const id = `${code} ${key ?? [finding.zone ?? "", ...finding.rows.map(({ uuid }) => uuid)].join(" ")}`;
-  return { id, code, name, group, subject, severity, ...finding };
+  const { zone } = finding;
+  const isWaiting = awaits !== undefined && zone !== null && pending?.length !== 0;
+  const lag = isWaiting && { causedBy: [createLagId(zone, awaits)] };
+  return { id, code, name, group, subject, severity, ...lag, ...finding };
 }

@@ -23,6 +23,8 @@ interface DiagnosticReportSpec {
   readonly getSeverity?: (diagnostic: Diagnostic, zone: LoadedZone) => Severity;
   /** See `Finding.key`. */
   readonly getKey?: (diagnostic: Diagnostic) => string;
+  /** See `Finding.causedBy`. By default, the diagnostics that one row or option decides have one cause. */
+  readonly getCause?: (diagnostic: Diagnostic) => FaultId | null;
   /** Restates a diagnostic that another zone must repair. The other functions receive the result. */
   readonly reassign?: (
     diagnostic: Diagnostic,
@@ -38,6 +40,7 @@ export function reportDiagnostics({
   formatMessage,
   getSeverity,
   getKey: keyOf,
+  getCause,
   reassign,
 }: DiagnosticReportSpec): ZoneCheck["findIn"] {
   return function* (observer, { diagnostics }, deployment) {
@@ -45,13 +48,16 @@ export function reportDiagnostics({
       if (!reasons.includes(observed.reason)) continue;
       const [diagnostic, zone] = reassign?.(observed, observer, deployment) ?? [observed, observer];
       const { subject, decidedBy, text, summary: fact = text } = diagnostic;
+      const faults = listFaults(observer.name, observed);
+      const cause = getCause ? getCause(diagnostic) : decidedBy && faults[0];
       yield {
         zone: zone.name,
         text: formatMessage?.(fact, diagnostic, zone) ?? fact,
         ...(getSeverity && { severity: getSeverity(diagnostic, zone) }),
         rows: decidedBy === undefined ? [subject] : [subject, toRowRef(decidedBy)],
         fix: fix(diagnostic, zone, deployment),
-        faults: listFaults(observer.name, observed),
+        faults,
+        ...(cause && { causedBy: [cause] }),
         ...(keyOf === undefined ? {} : { key: keyOf(diagnostic) }),
       };
     }

@@ -9,6 +9,7 @@ import { findTransitSwitchOfPort, memoizePerPass, toRowRef } from "#core/model/i
 import type { PortFault } from "#core/model/router-link-faults";
 import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/port-copies";
 import { listPortFaults } from "#deployment/port-faults";
+import { findGatewayCause } from "#deployment/port-outages";
 import { findZoneByUuid } from "#deployment/resolved-ports";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import type { CheckCode, ZoneCheck } from "./check.ts";
@@ -33,7 +34,9 @@ export function toFinding(deployment: DeploymentState, fault: Fault): Finding {
   const { zone, text, row } = fault;
   const id = getFaultId(fault);
   const rows = row === undefined ? [] : [toRowRef(row)];
-  return { zone, text, rows, key: id, faults: [id], fix: suggestFaultFixes(deployment, fault) };
+  const cause = findGatewayCause(deployment, fault);
+  const fix = suggestFaultFixes(deployment, fault);
+  return { zone, text, rows, key: id, faults: [id], ...(cause && { causedBy: [cause] }), fix };
 }
 
 /** Omits the effects of other faults, because their own checks report those. */

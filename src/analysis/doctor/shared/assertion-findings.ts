@@ -13,7 +13,14 @@ export function findViolations(deployment: DeploymentState, expect: Assertion["e
 }
 
 export function toAssertionFinding(result: AssertionResult): Finding {
-  const { zone, key, transitSwitch, trace } = result;
+  const { zone, key, transitSwitch, trace, causedBy } = result;
   const fix = trace ? [{ zone: null, argv: suggestArgv("trace", ...trace) }] : [];
-  return { zone, key, text: describeAssertionResult(result), rows: [transitSwitch], fix };
+  return {
+    zone,
+    key,
+    text: describeAssertionResult(result),
+    rows: [transitSwitch],
+    ...(causedBy && { causedBy }),
+    fix,
+  };
 }

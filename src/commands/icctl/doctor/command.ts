@@ -2,7 +2,7 @@ import { Command, Option } from "commander";
 import type { UpgradePlan } from "#analysis/compatibility/upgrade-plan";
 import { planUpgrade } from "#analysis/compatibility/upgrade-plan";
 import type { DoctorCheck, DoctorReport } from "#analysis/doctor/index";
-import { DOCTOR_CHECKS } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, groupByCause } from "#analysis/doctor/index";
 import { selectPalette } from "#commands/shared/colours";
 import { CommandError } from "#commands/shared/index";
 import type { FailOnSeverity } from "#commands/shared/output";
@@ -89,14 +89,25 @@ async function doctor(options: Options): Promise<number> {
   }
   const fixed = options.fix === true ? await fix(options) : undefined;
   const { deployment, diagnosis, mutes } = await readAndDiagnose(options, selectChecks(options));
+  const problems =
+    options.verbose === true ? diagnosis.problems : groupByCause(deployment, diagnosis.problems);
   const upgrade = options.upgradeTo === undefined ? undefined : planUpgrade(deployment, options.upgradeTo);
   if (options.json === true)
-    printJson("doctor", { ...diagnosis, mutes, upgrade, ...(fixed && { change: fixed.change }) });
+    printJson("doctor", { ...diagnosis, problems, mutes, upgrade, ...(fixed && { change: fixed.change }) });
   else {
     const palette = await selectPalette(process.stdout, process.env);
     const untested = describeUntested([...deployment.zones.values()]);
     if (upgrade !== undefined) print(formatUpgradePlan(upgrade, palette));
-    print(formatDiagnosis(diagnosis, mutes, palette, options.verbose === true, untested, options));
+    print(
+      formatDiagnosis(
+        { ...diagnosis, problems },
+        mutes,
+        palette,
+        options.verbose === true,
+        untested,
+        options,
+      ),
+    );
     if (fixed !== undefined) print(formatManualCount(diagnosis));
   }
   const status = reportUnreadableZones(

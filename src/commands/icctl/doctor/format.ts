@@ -115,6 +115,7 @@ function formatProblems(
     maxLines,
     format: (problem) => [
       `  ${palette.wrap(formatProblemText(problem), 2)}`,
+      ...describeOccurrences(problem).map((line) => `  ${palette.wrap(line, 2)}`),
       ...(problem.paths === undefined ? [] : [`  ${palette.wrap(describeBrokenPaths(problem.paths), 2)}`]),
       ...listNextSteps(problem)
         .flatMap((fix) => formatFixLines(fix, palette))
@@ -123,6 +124,12 @@ function formatProblems(
     describeOmitted: ({ length }) => `  and ${length} more (use -v)`,
   });
   return [`${label} ${palette.heading(`${first.code} ${first.name}`)}`, ...lines.flat()];
+}
+
+function describeOccurrences({ occurrences }: DoctorProblem): string[] {
+  if (occurrences === undefined) return [];
+  const examples = occurrences.examples.map((text) => `- ${toPrintable(text)}`);
+  return [`${occurrences.count} findings have this cause (use -v for all), such as:`, ...examples];
 }
 
 function describeBrokenPaths({ count, example }: BrokenPaths): string {

@@ -113,10 +113,10 @@ function getStateStyles({ healthy, failed, warning, dim }: TerminalPalette): Map
 }
 
 function formatOverviewTable(zones: readonly ZoneStatus[], palette: TerminalPalette): string {
-  const rows = zones.map(({ zone, state, isAffected, text }) => [
+  const rows = zones.map(({ zone, state, isAffected, text, occurrences }) => [
     zone,
     isAffected ? "affected" : formatState(state),
-    text,
+    occurrences === undefined ? text : `${text} [${occurrences.count} findings]`,
   ]);
   return formatTextTable(["ZONE", "STATE", "DETAILS"], rows, palette, getStateStyles(palette));
 }

@@ -2,6 +2,7 @@ import { defineCheck } from "#analysis/doctor/framework/check";
 import { chassisSettingFix } from "#analysis/fixes/fixes";
 import { listGatewayChassis } from "#core/model/chassis";
 import { isLocalChassis } from "#core/model/index";
+import { createNoGatewayId } from "#deployment/port-outages";
 import { findView } from "#deployment/state/deployment-state";
 
 export const gatewayMissing = defineCheck({
@@ -31,6 +32,7 @@ export const gatewayMissing = defineCheck({
         zone: name,
         text: `zone ${name} is unreachable: it has ${view === undefined ? "no registered gateway" : `no interconnection gateway (${known})`}`,
         rows: [{ database: "icSb", table: "Availability_Zone", uuid: row._uuid, name }],
+        faults: [createNoGatewayId(name)],
         fix: [
           view === undefined
             ? { ...fix, condition: "the controller is running and no chassis sets ovn-is-interconn" }

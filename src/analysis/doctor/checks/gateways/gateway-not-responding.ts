@@ -1,4 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
+import { createFaultId } from "#core/model/faults";
 import { findActiveGateway } from "#core/model/gateways";
 import { listInterconnectionPorts } from "#deployment/resolved-ports";
 
@@ -27,6 +28,7 @@ export const gatewayNotResponding = defineCheck({
         severity: port === undefined ? "warning" : "error",
         text: `ovn-controller on gateway ${name} ${liveness.text}; ${role}`,
         rows: [{ database: "sb", table: "Chassis", uuid: chassis._uuid, name }],
+        faults: [createFaultId("gateway-not-working", zone, name)],
         fix: [
           {
             zone,

@@ -1,5 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { getMaxDatapathKeys } from "#analysis/doctor/shared/tunnel-keys";
+import { createLagId } from "#core/model/faults";
 import { nbGlobalRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
@@ -26,6 +27,7 @@ export const datapathKeysExhausted = defineCheck({
       severity: without === "" ? "warning" : "error",
       text: `zone ${name} uses ${used} of ${keys} datapath tunnel keys${without}`,
       rows: [nbGlobalRef(view)],
+      faults: without === "" ? [] : [createLagId(name, "northd")],
       fix: [],
     };
   },

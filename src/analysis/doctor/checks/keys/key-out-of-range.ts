@@ -1,5 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { removeKeyFix } from "#analysis/fixes/automatic-fixes";
+import { createLagId } from "#core/model/faults";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { routerPortRef, routerRef, switchPortRef, switchRef } from "#core/model/index";
 import { SWITCH_TUNNEL_KEY, TUNNEL_KEY_OPTION } from "#core/schema/keys/index";
@@ -31,6 +32,7 @@ export const keyOutOfRange = defineCheck({
         zone,
         text: `${table} ${name} requests tunnel key ${key}, but the maximum is ${max}: all ovn-northd transactions fail`,
         rows: [subject],
+        faults: [createLagId(zone, "northd")],
         fix: [removeKeyFix(zone, subject, TUNNEL_KEY_OPTION.name)],
       };
     }

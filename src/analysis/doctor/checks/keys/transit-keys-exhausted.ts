@@ -1,5 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
+import { createFaultId } from "#core/model/faults";
 
 export const transitKeysExhausted = defineCheck({
   code: "IC0803",
@@ -11,6 +12,11 @@ export const transitKeysExhausted = defineCheck({
   findIn: reportDiagnostics({
     reasons: ["no-free-tunnel-key"],
     getKey: ({ subject }) => subject.name,
+    // Each transit datapath has its own port keys, but all share the datapath keys.
+    getCause: ({ reason, subject: { table } }) =>
+      table === "Transit_Switch" || table === "Transit_Router"
+        ? createFaultId(reason, null, "datapath")
+        : null,
     fix: () => [],
   }),
 });

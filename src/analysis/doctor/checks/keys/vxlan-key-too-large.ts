@@ -41,6 +41,7 @@ export const vxlanKeyTooLarge = defineCheck({
         rows: [{ database: "icSb", table: "Datapath_Binding", uuid, name }],
         key: name,
         faults: [createFaultId("vxlan-key-range", null, String(key))],
+        causedBy: [createFaultId("vxlan-key-range", null, pair.map((gateway) => gateway.name).join(" "))],
         fix: ic.vxlanMode ? [syncOnceFix(zoneOf(pair[0]))] : [...useGeneve, useVxlanMode],
       };
     }

@@ -6,6 +6,7 @@ import { findActiveGateway, listAssignedGateways } from "#core/model/gateways";
 import type { ZoneView } from "#core/model/index";
 import { isLocalChassis, routerPortRef } from "#core/model/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
+import { findUnusableGatewayFault } from "#deployment/port-outages";
 import { listInterconnectionPorts } from "#deployment/resolved-ports";
 
 export const gatewayChassisUnusable = defineCheck({
@@ -13,7 +14,6 @@ export const gatewayChassisUnusable = defineCheck({
   name: "gateway-chassis-unusable",
   subject: "interconnection",
   severity: "error",
-  dependsOnGateway: true,
   degrades: "redundancy-lost",
   title: "a transit port lists a gateway chassis that cannot carry traffic between zones",
   validation: "invalid-input",
@@ -28,12 +28,14 @@ export const gatewayChassisUnusable = defineCheck({
           return reason === null ? [] : { chassis, reason };
         });
         for (const { chassis, reason } of unusable) {
+          const cause = findUnusableGatewayFault(zone, chassis);
           const condition = `${chassis} will not become an interconnection gateway of this zone`;
           yield {
             zone: zone.name,
             severity: unusable.length === gateways.length ? "error" : "warning",
             text: `gateway chassis ${chassis} of port ${port.name} on router ${router.name} ${reason}`,
             rows: [routerPortRef(port)],
+            ...(cause && { causedBy: [cause] }),
             key: `${port.name} ${chassis}`,
             fix: [addCondition(removeGatewayFix(zone, port, chassis), condition)],
           };

@@ -1,7 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { reportPortFaults, toFinding } from "#analysis/doctor/framework/report-port-faults";
 import { findPreferredGateway, resolvePortGateways } from "#core/model/gateways";
-import { icPortRef } from "#core/model/index";
+import { findUnreadPortFault } from "#deployment/port-outages";
 import { listZoneTransitPorts } from "#deployment/resolved-ports";
 
 export const portNotBound = defineCheck({
@@ -10,19 +10,11 @@ export const portNotBound = defineCheck({
   subject: "interconnection",
   severity: "error",
   awaits: "northd",
-  dependsOnGateway: true,
   title: "a router port is not claimed by any gateway chassis",
   findInUnread: (zone, deployment) =>
-    listZoneTransitPorts(deployment, zone).flatMap(({ name, kind, transit, binding }) => {
-      if (kind !== "router" || binding?.gateway !== "") return [];
-      const text = `port ${name} on ${transit} is not bound to a gateway`;
-      return toFinding(deployment, {
-        cause: "port-not-bound",
-        zone: zone.name,
-        row: icPortRef(binding),
-        text,
-      });
-    }),
+    listZoneTransitPorts(deployment, zone)
+      .flatMap((port) => findUnreadPortFault(zone, port) ?? [])
+      .map((fault) => toFinding(deployment, fault)),
   findIn: reportPortFaults(
     "IC0404", // Waiting helps only if a working gateway is about to claim the port.
     ({ row }, { view, liveness }) => {

@@ -6,7 +6,6 @@ export const portOnNonIcGateway = defineCheck({
   name: "port-on-non-ic-gateway",
   subject: "interconnection",
   severity: "error",
-  dependsOnGateway: true,
   title: "a port's gateway chassis is not an interconnection gateway",
   findIn: reportPortFaults("IC0405"),
 });

@@ -1,0 +1,110 @@
+/**
+ * Combines the findings that have one cause. This is the last step before a report is shown: mutes, selections, fixes
+ * and the monitor's shards all work on the single findings.
+ */
+
+import type { FaultId } from "#core/model/faults";
+import { groupByKeys } from "#core/util/group-by";
+import type { PortOutage } from "#deployment/port-outages";
+import { findPortOutages } from "#deployment/port-outages";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { requiredPathMissing } from "./checks/routes/required-path-missing.ts";
+import type { BrokenPaths, DoctorProblem } from "./framework/problem.ts";
+import { compareProblems } from "./run-checks.ts";
+
+const MAX_EXAMPLES = 3;
+
+/** The cause of a finding. */
+export interface ProblemCause {
+  /** Equal for the findings that have the same cause. */
+  readonly key: string;
+  /** The finding at the start of the chain of causes. It is the finding itself if no other one explains it. */
+  readonly root: DoctorProblem;
+  /** The failure of a zone or a gateway that `root` is part of. */
+  readonly outage: PortOutage | undefined;
+}
+
+/**
+ * Returns a function that finds the cause of each of `problems`.
+ *
+ * @param deployment the state with the most routing domains that the caller has
+ */
+export function createCauseFinder(
+  deployment: DeploymentState,
+  problems: readonly DoctorProblem[],
+): (problem: DoctorProblem) => ProblemCause {
+  // Several checks can report a fault. Those that only observe its effects name it as their cause too.
+  const ranked = problems.toSorted(
+    (a, b) =>
+      Number(a.causedBy !== undefined) - Number(b.causedBy !== undefined) || a.code.localeCompare(b.code),
+  );
+  const reporters = groupByKeys(ranked, ({ faults = [] }) => faults);
+  const findRoot = (problem: DoctorProblem, visited: readonly DoctorProblem[] = []): DoctorProblem => {
+    const next = problem.causedBy?.map((id) => reporters.get(id)?.[0]).find((one) => one !== undefined);
+    return next === undefined || visited.includes(next) ? problem : findRoot(next, [...visited, problem]);
+  };
+  return (problem) => {
+    const root = findRoot(problem);
+    const fault: FaultId | undefined = root.causedBy?.[0] ?? root.faults?.[0];
+    const zone = deployment.zones.get(root.zone);
+    const outage = zone && fault && findPortOutages(deployment, zone).get(fault);
+    return { key: outage?.id ?? root.causedBy?.[0] ?? root.id, root, outage };
+  };
+}
+
+/** Returns one finding for each cause, most severe first. */
+export function groupByCause(
+  deployment: DeploymentState,
+  problems: readonly DoctorProblem[],
+): DoctorProblem[] {
+  const findCause = createCauseFinder(deployment, problems);
+  // A violated assertion is a statement of the operator, so it does not disappear behind the code of its cause.
+  const groups = groupByKeys(problems.toSorted(compareProblems), (problem) => [
+    `${problem.code === requiredPathMissing.code} ${findCause(problem).key}`,
+  ]);
+  return [...groups.values()]
+    .flatMap(([first, ...others]) => (first ? mergeProblems([first, ...others], findCause) : []))
+    .sort(compareProblems);
+}
+
+function mergeProblems(
+  members: readonly [DoctorProblem, ...DoctorProblem[]],
+  findCause: (problem: DoctorProblem) => ProblemCause,
+): DoctorProblem {
+  const [worst] = members;
+  if (members.length === 1) return worst;
+  const { root, outage } = findCause(worst);
+  const head = members.includes(root) ? root : worst;
+  // A finding that explains all others describes the cause better than its effect on the ports does.
+  const isExplained = members.every((one) => findCause(one).root === root);
+  const text = isExplained || head !== root ? head.text : (outage?.text ?? head.text);
+  const { degrades: _degrades, paths: _paths, ...identity } = head;
+  const degrades = worst.severity === "warning" && members.find((one) => one.degrades)?.degrades;
+  const paths = mergePaths(members.flatMap((one) => one.paths ?? []));
+  const rows = [head, ...members].flatMap((one) => one.rows);
+  const examples = members
+    .filter((one) => one.text !== text)
+    .slice(0, MAX_EXAMPLES)
+    .map((one) => (one.code === head.code ? one.text : `${one.code} ${one.text}`));
+  return {
+    ...identity,
+    severity: worst.severity,
+    ...(degrades && { degrades }),
+    text,
+    rows: [...new Map(rows.map((row) => [row.uuid, row])).values()],
+    ...(paths && { paths }),
+    occurrences: { count: members.length, examples },
+  };
+}
+
+function mergePaths(all: readonly BrokenPaths[]): BrokenPaths | undefined {
+  const [first] = all;
+  return (
+    first && {
+      ...first,
+      count: all.reduce((sum, { count }) => sum + count, 0),
+      zones: [...new Set(all.flatMap(({ zones }) => zones))].sort(),
+      transits: [...new Set(all.flatMap(({ transits }) => transits))].sort(),
+    }
+  );
+}
