@@ -37,7 +37,9 @@ export function listUnpublishedChanges(owner: FaultZone, name: string): PortFaul
   const published = binding !== undefined && view.isOwnRow(binding) ? readIcLocation(view, name) : null;
   if (published === null) return [createMissingCopyFault(owner, name, "not registered in IC-SB")];
   const faults = compareLocations(owner, name, actual, published, "IC-SB");
-  return view.icSbIndexes.gatewayByZone.has(view.zone) ? faults : attributeToGateway(faults, actual);
+  return view.icSbIndexes.gatewayByZone.has(view.zone)
+    ? faults
+    : attributeToGateway(faults, actual, owner.name);
 }
 
 /**
@@ -66,17 +68,22 @@ export function listOutdatedCopies(
     return [{ cause: "gateway-not-interconn", zone: owner.name, row: getPortRef(view, name), reason, text }];
   }
   const unpublished = isLoaded(owner) ? listUnpublishedChanges(owner, name) : [];
+  const source = view.icSbIndexes.gatewayByName.has(actual.gateway) ? sender : (owner ?? sender);
   const own = view.sbIndexes.chassisByName.has(actual.gateway)
     ? differences
-    : attributeToGateway(differences, actual);
+    : attributeToGateway(differences, actual, source.name);
   return own.map((fault) => unpublished.find(({ cause }) => cause === fault.cause) ?? fault);
 }
 
-/** A port cannot refer to a gateway that was not copied. */
-function attributeToGateway(faults: readonly PortFault[], { gateway }: PortLocation): PortFault[] {
+/** A port cannot refer to a gateway that the controller of `zone` has not copied. */
+function attributeToGateway(
+  faults: readonly PortFault[],
+  { gateway }: PortLocation,
+  zone: string,
+): PortFault[] {
   return faults.map((fault) => ({
     ...fault,
-    causedBy: [createMissingGatewayId(gateway), createLagId(fault.zone)],
+    causedBy: [createMissingGatewayId(gateway), createLagId(zone)],
   }));
 }
 

@@ -115,19 +115,22 @@ function assessPort(deployment: DeploymentState, zone: ZoneState, port: Resolved
 
 type OutageEntry = readonly [FaultId, PortOutage];
 
-/** Finds out whether all ports of a zone have the same kind of fault. */
+/** Finds out whether all ports of a zone are down, and most for one reason. A few may have been down before. */
 function findZoneOutage({ name }: ZoneState, ports: readonly AssessedPort[]): OutageEntry[] {
-  const first = ports[0]?.down?.fault;
-  if (first === undefined || ports.some(({ down }) => down?.fault.cause !== first.cause)) return [];
-  const isSameText = ports.every(({ down }) => down?.fault.reason === first.reason);
-  const text = `all ${ports.length} transit ports of zone ${name} are down${isSameText ? `: ${first.reason}` : ""}`;
+  const failed = ports.flatMap(({ down }) => down ?? []);
+  if (failed.length < ports.length) return [];
+  const byKind = groupByKeys(failed, ({ fault }) => [fault.cause]);
+  const common = [...byKind.values()].find(({ length }) => length > ports.length / 2) ?? [];
+  const first = common[0]?.fault;
+  if (first === undefined) return [];
+  const reason = common.every(({ fault }) => fault.reason === first.reason) ? first.reason : first.text;
+  const count = common.length < ports.length ? `, ${common.length} for one reason` : "";
+  const text = `all ${ports.length} transit ports of zone ${name} are down${count}: ${reason}`;
   const outage = { id: createFaultId(first.cause, name, "*"), text: ports.length > 1 ? text : null };
-  return ports.flatMap(({ down }): OutageEntry[] => {
-    if (down === null) return [];
-    const { cause, fault } = down;
+  return common.map(({ cause, fault }) => {
     // Two gateways that have stopped, or that are misconfigured, remain two causes.
     const isUnexplained = cause === getFaultId(fault) || isFaultOfKind(cause, "gateway-not-bound");
-    return [[cause, isUnexplained ? outage : { id: cause, text: null }]];
+    return [cause, isUnexplained ? outage : { id: cause, text: null }];
   });
 }
 

@@ -1,4 +1,5 @@
 // Compares the incremental results with those of `doctor` and `status`, for the failing case of each check.
+
 import type { AnyRow, Change } from "ovsdb-client-ts";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Mute } from "#analysis/doctor/index";
@@ -6,6 +7,7 @@ import { DOCTOR_CHECKS, ProblemTracker, runChecks } from "#analysis/doctor/index
 import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
 import type { MonitorReport } from "#analysis/monitoring/monitor-report";
 import { buildMonitorTopology } from "#analysis/monitoring/monitor-topology";
+import { computeStatus } from "#analysis/status/status";
 import { SCHEMAS } from "#core/model/index";
 import { DeploymentState, getTable } from "#deployment/state/deployment-state";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
@@ -13,6 +15,7 @@ import { CASES } from "../doctor/cases/all.ts";
 import type { FixtureMutation } from "../doctor/cases/mutations.ts";
 import { addAssertion } from "../doctor/cases/ports.ts";
 import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import { buildTenantFixture, releasePort } from "../doctor/tenant-fixture.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 
 const TIMEOUT_MS = 10_000;
@@ -144,6 +147,26 @@ test("a zone's failure that only one shard shows makes the tenants of the other 
   expect(zones).toMatchObject([{ state: "failed" }, { state: "healthy" }]);
   expect(tenants).toMatchObject([{ name: "ts1", state: "unknown", cause: "zone" }]);
   expect(follower.change(buildDeployment()).incremental.health.tenants).toMatchObject([{ state: "healthy" }]);
+});
+
+test("the last port of a zone decides whether the unclaimed ports of all shards count against the zone", () => {
+  const count = 9;
+  const follower = new Follower();
+  for (const released of [count - 1, count, count - 1]) {
+    const fixture = buildTenantFixture(count);
+    for (let tenant = 1; tenant <= released; tenant++) releasePort(fixture, tenant);
+    const deployment = new DeploymentState(fixture.dumps);
+    const { health } = follower.change(deployment).advance(TIMEOUT_MS).advance(TIMEOUT_MS).incremental;
+    const { zones, transits } = computeStatus(deployment);
+    const describe = (tenants: typeof transits) =>
+      tenants.map((one) => `${one.name} ${one.state} ${one.cause}`).sort();
+    expect(zones[0]?.state).toBe(released === count ? "failed" : "healthy");
+    expect(health.zones.map(({ state }) => state)).toEqual(zones.map(({ state }) => state));
+    expect(describe(health.tenants)).toEqual(describe(transits));
+    expect(buildMonitorTopology(follower.report).problems).toMatchObject([
+      { occurrences: { count: released } },
+    ]);
+  }
 });
 
 test("a fault next to a pending change is reported without waiting for that change", () => {

@@ -5,50 +5,33 @@ import { summarizeStatus } from "#analysis/status/verdict";
 import { buildTopology } from "#analysis/topology/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture, UNRESPONSIVE } from "../doctor/deployment-fixture.ts";
+import { buildTenantFixture } from "../doctor/tenant-fixture.ts";
 
-/** Two zones on ts1, and a second routing domain, ts0, with one router in az1. */
-function buildTenants(): DeploymentFixture {
-  const peer = {
-    name: "ts0-az1",
-    type: "router",
-    addresses: ["router"],
-    options: { "router-port": "lr0-ts0" },
-  };
-  return new DeploymentFixture()
-    .add("ic.nb", "Transit_Switch", { name: "ts0" })
-    .add("az1.nb", "Logical_Switch", {
-      name: "ts0",
-      ports: ["ts0-az1"],
-      other_config: { "interconn-ts": "ts0" },
-    })
-    .add("az1.nb", "Logical_Switch_Port", peer)
-    .add("az1.nb", "Logical_Router", { name: "lr0", ports: ["lr0-ts0"] })
-    .add("az1.nb", "Logical_Router_Port", { name: "lr0-ts0", mac: "aa:aa:aa:aa:aa:09" });
-}
+const buildTenants = () => buildTenantFixture(2);
 
 const disablePort = (fixture: DeploymentFixture) =>
   fixture.set("az2.nb", "Logical_Router_Port", "lr2-ts1", { enabled: false });
 const leaveStaleRoute = (fixture: DeploymentFixture) =>
   fixture.drop("ic.sb", "Route", "az1").set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: [] });
 const unbindPort = (fixture: DeploymentFixture) =>
-  fixture.set("az2.sb", "Port_Binding", "cr-lr2-ts1", { chassis: null });
+  fixture
+    .set("az2.sb", "Port_Binding", "cr-lr2-ts1", { chassis: null })
+    .set("ic.sb", "Port_Binding", "ts1-az2", { gateway: "" })
+    .set("az1.sb", "Port_Binding", "ts1-az2", { chassis: null })
+    .set("az1.nb", "Logical_Switch_Port", "ts1-az2", { up: false });
 const assignGateway = (fixture: DeploymentFixture, chassis: string) =>
   fixture
     .add("az2.nb", "Gateway_Chassis", { name: "assigned", chassis_name: chassis, priority: 1 })
     .set("az2.nb", "Logical_Router_Port", "lr2-ts1", { gateway_chassis: ["assigned"] });
 
-/** Derives the status from the findings in az2, because the rows of ts0 in az1 are incomplete. */
 function getStatus({ dumps }: DeploymentFixture) {
   const deployment = new DeploymentState(dumps);
   const report = runChecks(deployment, DOCTOR_CHECKS);
-  const problems = report.problems.filter(({ zone, text }) => zone === "az2" && !text.includes("ts0"));
-  const own = { ...report, problems };
-  return { status: deriveStatus(deployment, own), topology: buildTopology(deployment, own) };
+  return { status: deriveStatus(deployment, report), topology: buildTopology(deployment, report) };
 }
 
 test.each([
   ["a disabled port", disablePort],
-  ["a stale learned route", leaveStaleRoute],
   [
     "a gateway chassis that does not exist",
     (one: DeploymentFixture) => unbindPort(assignGateway(one, "typo")),
@@ -56,7 +39,7 @@ test.each([
 ])("%s counts against the transit switch", (_title, breakTenant) => {
   const { zones, transits } = getStatus(breakTenant(buildTenants())).status;
   expect(zones[1]?.state).toBe("healthy");
-  expect(transits).toMatchObject([{ state: "healthy" }, { name: "ts1", cause: "tenant" }]);
+  expect(transits).toMatchObject([{ name: "ts1", cause: "tenant" }, { state: "healthy" }]);
 });
 
 test.each([
@@ -75,7 +58,11 @@ test.each([
 ])("%s counts against the zone, and its tenants are not healthy", (_title, breakZone) => {
   const { zones, transits } = getStatus(breakZone(buildTenants())).status;
   expect(zones[1]?.state).toBe("failed");
-  expect(transits[1]).toMatchObject({ state: expect.stringMatching(/failed|unknown/), cause: "zone" });
+  expect(transits[0]).toMatchObject({ state: expect.stringMatching(/failed|unknown/), cause: "zone" });
+});
+
+test("a stale learned route counts against the zone, whose controller has not removed it", () => {
+  expect(getStatus(leaveStaleRoute(buildTenants())).status.zones[1]?.state).toBe("failed");
 });
 
 test("a disabled port remains the tenant's fault while a controller is stopped", () => {
@@ -94,6 +81,6 @@ test("a disabled port fails the zone if there is one routing domain", () => {
 test("the topology starts with the failed transit switch", () => {
   expect(getStatus(disablePort(buildTenants())).topology).toMatchObject({
     verdict: { state: "failed", text: "2 zones are healthy; 1 of 2 transit switches has failed: ts1" },
-    transits: [{ name: "ts1", fault: { state: "failed" } }, { name: "ts0" }],
+    transits: [{ name: "ts1", fault: { state: "failed" } }, { name: "ts2" }],
   });
 });

@@ -2,6 +2,7 @@ import { defineCheck } from "#analysis/doctor/framework/check";
 import { usesStaticRouting } from "#analysis/doctor/shared/static-routing";
 import { isRejectionEnforced, suggestRouteFix } from "#analysis/explain/index";
 import type { Finding } from "#analysis/fixes/finding";
+import { createFaultId } from "#core/model/faults";
 import type { Diagnostic, ReasonCode, RowRef, ZoneView } from "#core/model/index";
 import {
   isDrained,
@@ -122,6 +123,7 @@ function reportFilter(
       text: `${example}${more}: blocked by ${decidedBy.option}=${decidedBy.value}, so ${effect}`,
       rows: [row],
       key: `${zone} ${row.uuid} ${decidedBy.option}`,
+      causedBy: [createFaultId(reason, zone, `${decidedBy.uuid} ${decidedBy.option}`)],
       fix: fix === null ? [] : [{ zone, argv: fix.command, condition: "the route is needed" }],
     },
   ];

@@ -1,0 +1,179 @@
+import { expect, test } from "vitest";
+import { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
+import { applyMutes, DOCTOR_CHECKS, groupByCause, runChecks } from "#analysis/doctor/index";
+import { computeStatus } from "#analysis/status/status";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { setEncapType } from "#test/unit/deployment/gateway-mutations";
+import type { DeploymentFixture } from "./deployment-fixture.ts";
+import { STOPPED, UNRESPONSIVE } from "./deployment-fixture.ts";
+import { buildTenantFixture, getTenantNames, releasePort } from "./tenant-fixture.ts";
+
+const ALL = [1, 2, 3, 4, 5, 6];
+const ON_GW3 = [5, 6];
+
+type Mutation = (fixture: DeploymentFixture) => unknown;
+
+const forTenants =
+  (
+    tenants: number[],
+    mutate: (fixture: DeploymentFixture, names: ReturnType<typeof getTenantNames>) => unknown,
+  ): Mutation =>
+  (fixture) =>
+    tenants.map((tenant) => mutate(fixture, getTenantNames(tenant, 1)));
+const release =
+  (tenants: number[]): Mutation =>
+  (fixture) =>
+    tenants.map((one) => releasePort(fixture, one));
+const disable = (tenants: number[]) =>
+  forTenants(tenants, (fixture, { port }) =>
+    fixture.set("az1.nb", "Logical_Router_Port", port, { enabled: false }),
+  );
+const stopGateways =
+  (...names: string[]): Mutation =>
+  (fixture) =>
+    fixture.setLiveness("az1", { gateways: names.map((name) => ({ name, liveness: UNRESPONSIVE })) });
+const unregister =
+  (name: string): Mutation =>
+  (fixture) => {
+    fixture.drop("ic.sb", "Gateway", name).drop("ic.sb", "Encap", name);
+    fixture.drop("az2.sb", "Chassis", name).drop("az2.sb", "Encap", name);
+  };
+const deleteChassis =
+  (name: string): Mutation =>
+  (fixture) =>
+    unregister(name)(fixture.drop("az1.sb", "Chassis", name).drop("az1.sb", "Encap", name));
+const loseGw3: Mutation = (fixture) => {
+  unregister("gw3")(fixture);
+  forTenants(ON_GW3, (one, { switchPort }) =>
+    one.set("az2.sb", "Port_Binding", switchPort, { chassis: null }),
+  )(fixture);
+};
+const demoteGw3: Mutation = (fixture) =>
+  fixture.set("az1.sb", "Chassis", "gw3", { other_config: { "is-interconn": "false" } });
+const stopController: Mutation = (fixture) => fixture.stopController("az1");
+const filterRoutes =
+  (options: object): Mutation =>
+  (fixture) => {
+    fixture.set("az1.nb", "NB_Global", "az1", { options }).drop("az1.nb", "Logical_Router_Static_Route");
+    forTenants(ALL, (one, { router }) => one.set("az1.nb", "Logical_Router", router, { static_routes: [] }))(
+      fixture,
+    );
+  };
+const changeMacs = forTenants(ALL, (fixture, { port }) =>
+  fixture.set("az1.nb", "Logical_Router_Port", port, { mac: "aa:aa:aa:aa:bb:01" }),
+);
+const changeKeys = forTenants(ALL, (fixture, { transit }) =>
+  fixture.set("az1.sb", "Datapath_Binding", transit, { tunnel_key: 100 + Number(transit.slice(2)) }),
+);
+const requirePaths = forTenants(ALL, (fixture, { transit, router }) => {
+  const assertion = { from: `az2/${router.replace("lr1", "lr2")}`, to: `az1/${router}`, expect: "reachable" };
+  const ids = { "ovn-ic-assertions-test": JSON.stringify([assertion]) };
+  fixture.set("ic.nb", "Transit_Switch", transit, { external_ids: ids });
+});
+
+/** Builds the deployment as it appears to an operator who can read `zones`. */
+function build(mutations: Mutation[], zones = ["az1", "az2"]): DeploymentState {
+  const fixture = buildTenantFixture(ALL.length, ON_GW3);
+  for (const mutate of mutations) mutate(fixture);
+  const { liveness, ...dumps } = fixture.dumps;
+  const read = dumps.zones.filter(({ name }) => zones.includes(name ?? ""));
+  return new DeploymentState({ ...dumps, zones: read, ...(read.length === 2 && liveness && { liveness }) });
+}
+
+const listFaults = (deployment: DeploymentState) =>
+  diagnoseDeployment(deployment).problems.filter(({ severity }) => severity !== "info");
+
+test.each<[string, Mutation[], string[], string]>([
+  ["no fault", [], [], "healthy"],
+  ["no claim of any port", [release(ALL)], ["IC0404"], "failed"],
+  ["no claim of any port of one gateway", [release(ON_GW3)], ["IC0404"], "failed"],
+  ["no claim of some ports of a gateway", [release([1, 2])], ["IC0404"], "healthy"],
+  ["no claim by a gateway, and of one other port", [release([1, ...ON_GW3])], ["IC0404", "IC0404"], "failed"],
+  ["no claim, and one disabled port", [release(ALL), disable([1])], ["IC0404", "IC0412"], "failed"],
+  ["no claim, with assertions", [release(ALL), requirePaths], ["IC0404", "IC0651"], "failed"],
+  ["an unresponsive gateway", [release(ON_GW3), stopGateways("gw3")], ["IC0108"], "failed"],
+  ["two unresponsive gateways", [release(ALL), stopGateways("gw1", "gw3")], ["IC0108", "IC0108"], "failed"],
+  ["a deleted gateway", [release(ON_GW3), deleteChassis("gw3")], ["IC0415"], "failed"],
+  [
+    "the deletion of all gateways",
+    [release(ALL), deleteChassis("gw1"), deleteChassis("gw3")],
+    ["IC0101"],
+    "failed",
+  ],
+  ["a gateway without ovn-is-interconn", [demoteGw3, loseGw3], ["IC0405"], "failed"],
+  ["disabling all ports", [disable(ALL)], ["IC0412"], "failed"],
+  ["disabling two ports", [disable([1, 2])], ["IC0412", "IC0412"], "healthy"],
+  ["a stopped controller", [changeMacs, stopController], ["IC0215"], "failed"],
+  [
+    "a stopped ovn-northd",
+    [changeKeys, (one) => one.setLiveness("az1", { northd: STOPPED })],
+    ["IC0209"],
+    "failed",
+  ],
+  ["a gateway that has only VXLAN", [setEncapType("gw3", "vxlan")], ["IC0650"], "failed"],
+  [
+    "a zone that has only VXLAN",
+    [setEncapType("gw1", "vxlan"), setEncapType("gw3", "vxlan")],
+    ["IC0105"],
+    "failed",
+  ],
+  [
+    "only VXLAN between two pairs of gateways",
+    ["gw1", "gw2", "gw3"].map((one) => setEncapType(one, "vxlan")),
+    ["IC0808", "IC0808"],
+    "healthy",
+  ],
+  [
+    "a zone that does not learn routes",
+    [filterRoutes({ "ic-route-learn": "false" })],
+    ["IC0601"],
+    "degraded",
+  ],
+  ["a zone's deny list", [filterRoutes({ "ic-route-denylist": "10.0.2.0/24" })], ["IC0508"], "healthy"],
+  ["wrong tunnel keys", [changeKeys], ["IC0804"], "failed"],
+  ["a gateway that a stopped controller has not registered", [loseGw3, stopController], ["IC0215"], "failed"],
+])("%s gives one finding for each cause", (_title, mutations, codes, state) => {
+  const deployment = build(mutations);
+  expect(listFaults(deployment).map(({ code }) => code)).toEqual(codes);
+  expect(computeStatus(deployment).zones[0]?.state).toBe(state);
+});
+
+test.each([[["az1", "az2"]], [["az1"]], [["az2"]]])(
+  "a zone without a claimed port has failed if %j can be read",
+  (zones) => {
+    const deployment = build([release(ALL)], zones);
+    const status = computeStatus(deployment);
+    expect(status.zones.find(({ zone }) => zone === "az1")).toMatchObject({
+      state: "failed",
+      text: expect.stringMatching(/^all 6 transit ports of zone az1 are down: not /),
+      occurrences: { count: 6 },
+    });
+    expect(status.transits.map(({ state, cause }) => `${state} ${cause}`)).toEqual(
+      ALL.map(() => "failed zone"),
+    );
+    expect(listFaults(deployment)).toHaveLength(1);
+  },
+);
+
+test("a peer whose ports name an unregistered gateway has failed", () => {
+  const { zones } = computeStatus(build([loseGw3], ["az2"]));
+  expect(zones.find(({ zone }) => zone === "az1")).toMatchObject({
+    state: "failed",
+    occurrences: { count: 2 },
+  });
+});
+
+test("a combined finding has the rows and the paths of all its findings", () => {
+  const [problem] = listFaults(build([release(ALL)]));
+  expect(problem?.rows).toHaveLength(6);
+  expect(problem?.paths).toMatchObject({ count: 12, transits: ALL.map((tenant) => `ts${tenant}`) });
+  expect(problem?.occurrences?.examples).toHaveLength(3);
+});
+
+test("a mute of the cause leaves its effects visible", () => {
+  const deployment = build([release(ON_GW3), stopGateways("gw3")]);
+  const ids = listFaults(deployment).map(({ id }) => id);
+  const mutes = [{ code: "IC0108", row: null, until: null, ids }];
+  const { problems } = applyMutes(runChecks(deployment, DOCTOR_CHECKS), mutes, new Date()).diagnosis;
+  expect(groupByCause(deployment, problems)[0]).toMatchObject({ code: "IC0404", occurrences: { count: 2 } });
+});
