@@ -245,9 +245,8 @@ function completeProblem(
   const delay = isExpired ? ` (unchanged after ${Number((overdue.timeout / 1000).toFixed(1))} s)` : "";
   const cronDelay = isOverdue ? "; the sync from cron is overdue" : "; waiting for the next sync from cron";
   return {
-    ...problem,
-    ...(faults.length > 0 && { faults }),
     ...assessProblem(deployment, check, detection, isOverdue),
+    ...(faults.length > 0 && { faults }),
     text: problem.text + (job === undefined ? delay : cronDelay),
     fix: selectSupportedFixes(deployment, problem.fix).map(requireReviewOfPlaceholders),
   };
