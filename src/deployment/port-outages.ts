@@ -10,7 +10,8 @@ import type { LogicalRouterPort } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import { listPortFaults } from "./port-faults.ts";
 import type { ResolvedTransitPort } from "./resolved-ports.ts";
-import { listZoneTransitPorts } from "./resolved-ports.ts";
+import { listInterconnectionPorts, listZoneTransitPorts, resolveRegisteredPort } from "./resolved-ports.ts";
+import type { RoutingDomain } from "./routing-domains.ts";
 import { listRowDomains } from "./row-domains.ts";
 import type { DeploymentState, LoadedZone, ZoneState } from "./state/deployment-state.ts";
 import { isLoaded } from "./state/deployment-state.ts";
@@ -74,23 +75,20 @@ export function findUnreadPortFault(zone: ZoneState, port: ResolvedTransitPort):
   return { cause: "port-not-bound", zone: zone.name, row: icPortRef(binding), reason, text };
 }
 
-/** A transit port, with its first fault and the identity of that fault's cause. */
-interface AssessedPort {
-  readonly routerPort: LogicalRouterPort | undefined;
-  readonly down: { readonly fault: PortFault; readonly cause: FaultId } | null;
-}
-
 const getOutages = memoizeByIdentity((deployment: DeploymentState) =>
   memoizeByIdentity((zone: ZoneState) => {
-    const ports = listZoneTransitPorts(deployment, zone).map((port) => assessPort(deployment, zone, port));
     // The ports of some routing domains do not show that all ports are down.
     const isComplete = deployment.scope === null;
+    const ofZone = isComplete ? findZoneOutage(deployment, zone) : [];
+    if (!isLoaded(zone)) return new Map([...ofZone, ...findUnregisteredGateways(deployment, zone)]);
+    const { view } = zone;
+    const ports = [...view.nb.Logical_Router]
+      .flatMap((router) => listInterconnectionPorts(view, router))
+      .map((row) => ({ row, gateways: listAssignedGateways(view, row).map(({ chassis }) => chassis) }));
     return new Map([
-      ...(isComplete && isLoaded(zone) ? findIdleGateways(zone, ports) : []),
-      ...(isComplete ? findZoneOutage(zone, ports) : []),
-      ...(isLoaded(zone)
-        ? findUnusableGateways(deployment, zone, ports)
-        : findUnregisteredGateways(deployment, zone)),
+      ...(isComplete ? findIdleGateways(zone, ports) : []),
+      ...ofZone,
+      ...findUnusableGateways(deployment, zone, ports),
     ]);
   }),
 );
@@ -103,50 +101,57 @@ export function findPortOutages(
   return getOutages(deployment)(zone);
 }
 
-function assessPort(deployment: DeploymentState, zone: ZoneState, port: ResolvedTransitPort): AssessedPort {
-  const { kind, switchPort, routerPort } = port;
-  const isLocal = switchPort !== undefined && (kind === "router" || kind === "switch");
-  const fault = isLoaded(zone)
-    ? isLocal && listPortFaults(zone, switchPort)[0]
-    : findUnreadPortFault(zone, port);
-  if (!fault) return { routerPort, down: null };
-  return { routerPort, down: { fault, cause: findGatewayCause(deployment, fault) ?? getFaultId(fault) } };
-}
-
 type OutageEntry = readonly [FaultId, PortOutage];
 
+function findFirstFault(zone: ZoneState, port: ResolvedTransitPort): PortFault | null {
+  if (!isLoaded(zone)) return findUnreadPortFault(zone, port);
+  const { kind, switchPort } = port;
+  if (switchPort === undefined || (kind !== "router" && kind !== "switch")) return null;
+  return listPortFaults(zone, switchPort)[0] ?? null;
+}
+
 /** Finds out whether all ports of a zone are down, and most for one reason. A few may have been down before. */
-function findZoneOutage({ name }: ZoneState, ports: readonly AssessedPort[]): OutageEntry[] {
-  const failed = ports.flatMap(({ down }) => down ?? []);
-  if (failed.length < ports.length) return [];
-  const byKind = groupByKeys(failed, ({ fault }) => [fault.cause]);
+function findZoneOutage(deployment: DeploymentState, zone: ZoneState): OutageEntry[] {
+  const { name, row } = zone;
+  // The monitor calls this after every change, and one working port saves the resolution of all others.
+  const registered = deployment.ic.icSbIndexes.portByZone.find(row?._uuid);
+  if (registered.some((one) => findFirstFault(zone, resolveRegisteredPort(deployment, one)) === null))
+    return [];
+  const ports = listZoneTransitPorts(deployment, zone);
+  const faults = ports.flatMap((port) => findFirstFault(zone, port) ?? []);
+  const byKind = groupByKeys(faults, ({ cause }) => [cause]);
   const common = [...byKind.values()].find(({ length }) => length > ports.length / 2) ?? [];
-  const first = common[0]?.fault;
-  if (first === undefined) return [];
-  const reason = common.every(({ fault }) => fault.reason === first.reason) ? first.reason : first.text;
+  const [first] = common;
+  if (first === undefined || faults.length < ports.length) return [];
+  const reason = common.every((fault) => fault.reason === first.reason) ? first.reason : first.text;
   const count = common.length < ports.length ? `, ${common.length} for one reason` : "";
   const text = `all ${ports.length} transit ports of zone ${name} are down${count}: ${reason}`;
   const outage = { id: createFaultId(first.cause, name, "*"), text: ports.length > 1 ? text : null };
-  return common.map(({ cause, fault }) => {
+  return common.map((fault) => {
+    const id = findGatewayCause(deployment, fault);
     // Two gateways that have stopped, or that are misconfigured, remain two causes.
-    const isUnexplained = cause === getFaultId(fault) || isFaultOfKind(cause, "gateway-not-bound");
-    return [cause, isUnexplained ? outage : { id: cause, text: null }];
+    if (id !== null && !isFaultOfKind(id, "gateway-not-bound")) return [id, { id, text: null }];
+    return [id ?? getFaultId(fault), outage];
   });
 }
 
-/** Finds the gateways that have claimed none of the ports that prefer them, while no other gateway has either. */
-function findIdleGateways(zone: LoadedZone, ports: readonly AssessedPort[]): OutageEntry[] {
+/** A router port that connects zones, and the names of its gateway chassis by decreasing priority. */
+interface GatewayPort {
+  readonly row: LogicalRouterPort;
+  readonly gateways: readonly string[];
+}
+
+/** Finds the gateways that have claimed no port, if no other gateway has taken over the ports that prefer them. */
+function findIdleGateways(zone: LoadedZone, ports: readonly GatewayPort[]): OutageEntry[] {
   const { name, view } = zone;
-  const causes = new Set(ports.map(({ down }) => down?.cause));
-  const byGateway = groupByKeys(listRouterPorts(ports), (port) => {
-    const gateways = listAssignedGateways(view, port).map(({ chassis }) => chassis);
-    return gateways.filter((one) => findUnusableGatewayFault(zone, one) === null).slice(0, 1);
-  });
-  const active = new Set(listRouterPorts(ports).map((port) => findActiveGateway(view, port)?.name));
+  const active = new Set(ports.map(({ row }) => findActiveGateway(view, row)?.name));
+  if (!active.has(undefined)) return [];
+  const byGateway = groupByKeys(ports, ({ gateways }) =>
+    gateways.filter((one) => findUnusableGatewayFault(zone, one) === null).slice(0, 1),
+  );
   return [...byGateway].flatMap(([gateway, own]) => {
+    if (active.has(gateway) || own.some(({ row }) => findActiveGateway(view, row))) return [];
     const id = createFaultId("gateway-not-bound", name, gateway);
-    if (!causes.has(id) || active.has(gateway) || own.some((port) => findActiveGateway(view, port)))
-      return [];
     const text = `gateway ${gateway} of zone ${name} has claimed none of its ${own.length} transit ports`;
     return [[id, { id, text: own.length > 1 ? text : null }] as const];
   });
@@ -159,17 +164,18 @@ function findIdleGateways(zone: LoadedZone, ports: readonly AssessedPort[]): Out
 function findUnusableGateways(
   deployment: DeploymentState,
   zone: LoadedZone,
-  ports: readonly AssessedPort[],
+  ports: readonly GatewayPort[],
 ): OutageEntry[] {
   const { name, view } = zone;
-  const byChassis = groupByKeys(listRouterPorts(ports), (port) =>
-    listAssignedGateways(view, port).map(({ chassis }) => chassis),
-  );
-  return [...byChassis].flatMap(([chassis, own]) => {
+  const isShared = (own: readonly GatewayPort[]) => {
+    const domains = new Set<RoutingDomain>();
+    return own.some(({ row }) =>
+      listRowDomains(deployment, routerPortRef(row)).some((one) => domains.add(one).size > 1),
+    );
+  };
+  return [...groupByKeys(ports, ({ gateways }) => gateways)].flatMap(([chassis, own]) => {
     const id = findUnusableGatewayFault(zone, chassis);
-    if (id === null) return [];
-    const domains = new Set(own.flatMap((port) => listRowDomains(deployment, routerPortRef(port))));
-    if (domains.size < 2 && deployment.scope === null) return [];
+    if (id === null || (deployment.scope === null && (own.length < 2 || !isShared(own)))) return [];
     const text = `gateway chassis ${chassis} of zone ${name} ${describeUnusableChassis(view, chassis)}, but ${own.length} transit ports use it`;
     return [[id, { id, text: own.length > 1 ? text : null }] as const];
   });
@@ -183,8 +189,4 @@ function findUnregisteredGateways({ ic }: DeploymentState, { name, row }: ZoneSt
     .filter((gateway) => gateway !== "" && !gatewayByName.has(gateway))
     .map((gateway) => createFaultId("gateway-not-interconn", name, gateway))
     .map((id) => [id, { id, text: null }]);
-}
-
-function listRouterPorts(ports: readonly AssessedPort[]): LogicalRouterPort[] {
-  return ports.flatMap(({ routerPort }) => routerPort ?? []);
 }

@@ -103,6 +103,7 @@ function mergePaths(all: readonly BrokenPaths[]): BrokenPaths | undefined {
     first && {
       ...first,
       count: all.reduce((sum, { count }) => sum + count, 0),
+      isTotalLoss: all.some(({ isTotalLoss }) => isTotalLoss),
       zones: [...new Set(all.flatMap(({ zones }) => zones))].sort(),
       transits: [...new Set(all.flatMap(({ transits }) => transits))].sort(),
     }

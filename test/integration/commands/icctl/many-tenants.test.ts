@@ -124,7 +124,9 @@ describe("faults", { timeout: TIMEOUT_MS }, () => {
     expect(text).toMatch(/^az1 has failed; az2 is affected; 1 of 44 transit switches has failed: ts-t42;/);
     expect(status).toBe(2);
     expect((await runShort("gateway list")).text).toMatch(/^Ports with a problem\n.*: DOWN/m);
-    expect((await runShort("doctor")).text).toContain("more (use -v)");
+    expect((await runShort("doctor")).text).toContain(
+      "gateway chassis az1-gw1 of zone az1 does not exist in the zone's SB, but 44 transit ports use it",
+    );
     expect((await runShort("reachability")).text).toContain("more causes not shown (use -v).");
     expect((await runShort(`snapshot diff ${before}`)).text).toContain("(use -v)");
     expect((await runShort("gateway drain az1-gw2 --dry-run")).text).toMatch(/^error: /m);

@@ -20,9 +20,7 @@ const unbindPort = (fixture: DeploymentFixture) =>
     .set("az1.sb", "Port_Binding", "ts1-az2", { chassis: null })
     .set("az1.nb", "Logical_Switch_Port", "ts1-az2", { up: false });
 const assignGateway = (fixture: DeploymentFixture, chassis: string) =>
-  fixture
-    .add("az2.nb", "Gateway_Chassis", { name: "assigned", chassis_name: chassis, priority: 1 })
-    .set("az2.nb", "Logical_Router_Port", "lr2-ts1", { gateway_chassis: ["assigned"] });
+  fixture.set("az2.nb", "Gateway_Chassis", "lr2-ts1", { chassis_name: chassis });
 
 function getStatus({ dumps }: DeploymentFixture) {
   const deployment = new DeploymentState(dumps);

@@ -72,9 +72,8 @@ test("a stopped controller fails its zone, is shown before its stale rows, and s
   expect(getStatus(dumps).zones[1]).toMatchObject({
     state: "failed",
     code: "IC0215",
-    text: expect.stringMatching(
-      /^no controller \(ovn-ic\) is running in zone az2 \(and \d more problems?\)$/,
-    ),
+    text: "no controller (ovn-ic) is running in zone az2",
+    occurrences: { examples: expect.arrayContaining([expect.stringMatching(/^IC070\d /)]) },
   });
 });
 
