@@ -55,11 +55,13 @@ export function attributeProblems(
   });
 }
 
-/** Checks whether a controller or ovn-northd is at fault, or a row that belongs to no routing domain. */
+/** Checks whether a controller, ovn-northd or a gateway is at fault, or a row that belongs to no routing domain. */
 function isSharedFault(deployment: DeploymentState, problem: DoctorProblem): boolean {
   const { faults = [], causedBy = [], rows } = problem;
   return (
-    [...faults, ...causedBy.slice(0, 1)].some((id) => isFaultOfKind(id, "behind")) ||
+    [...faults, ...causedBy.slice(0, 1)].some(
+      (id) => isFaultOfKind(id, "behind") || isFaultOfKind(id, "gateway-not-working"),
+    ) ||
     rows.some(({ database, table }) => !isDomainTable(database, table)) ||
     !rows.some((row) => listRowDomains(deployment, row).length > 0)
   );
