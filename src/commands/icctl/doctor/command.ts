@@ -2,7 +2,7 @@ import { Command, Option } from "commander";
 import type { UpgradePlan } from "#analysis/compatibility/upgrade-plan";
 import { planUpgrade } from "#analysis/compatibility/upgrade-plan";
 import type { DoctorCheck, DoctorReport } from "#analysis/doctor/index";
-import { DOCTOR_CHECKS } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, groupByCause } from "#analysis/doctor/index";
 import { deriveStatus } from "#analysis/status/status";
 import { selectPalette } from "#commands/shared/colours";
 import { CommandError } from "#commands/shared/index";
@@ -89,9 +89,11 @@ async function doctor(options: Options): Promise<number> {
   }
   const fixed = options.fix === true ? await fix(options) : undefined;
   const { deployment, diagnosis, mutes } = await readAndDiagnose(options, selectChecks(options));
+  const problems =
+    options.verbose === true ? diagnosis.problems : groupByCause(deployment, diagnosis.problems);
   const upgrade = options.upgradeTo === undefined ? undefined : planUpgrade(deployment, options.upgradeTo);
   if (options.json === true)
-    printJson("doctor", { ...diagnosis, mutes, upgrade, ...(fixed && { change: fixed.change }) });
+    printJson("doctor", { ...diagnosis, problems, mutes, upgrade, ...(fixed && { change: fixed.change }) });
   else {
     const palette = await selectPalette(process.stdout, process.env);
     const status = selectShownStatus(deployment, deriveStatus(deployment, diagnosis));
@@ -99,7 +101,7 @@ async function doctor(options: Options): Promise<number> {
     if (upgrade !== undefined) print(formatUpgradePlan(upgrade, palette));
     print(
       formatDiagnosis(
-        diagnosis,
+        { ...diagnosis, problems },
         { status, mutes, verbose: options.verbose, maxRows, selection: options },
         palette,
       ),

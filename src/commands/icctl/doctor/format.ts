@@ -80,7 +80,9 @@ export function formatDiagnosis(
   const format = (layout: Layout) => formatWithLayout(diagnosis, options, layout, palette);
   if (verbose === true) return format({ maxItems: Number.POSITIVE_INFINITY });
   const layouts: Layout[] = ITEM_LIMITS.map((maxItems) => ({ maxItems }));
-  if (!problems.every(isAdvice)) layouts.push({ maxItems: 1, omitsAdvice: true });
+  // Advice must not push a single fault off the screen. With several faults, a longer report is more useful.
+  const faultCodes = new Set(problems.filter((problem) => !isAdvice(problem)).map(({ code }) => code));
+  if (faultCodes.size === 1) layouts.push({ maxItems: 1, omitsAdvice: true });
   return (
     formatFitting(layouts, format, maxRows, palette) ??
     format(
@@ -187,6 +189,7 @@ function formatProblems(
     .slice(0, maxItems)
     .flatMap((problem) => [
       palette.wrap(shorten(formatProblemText(problem)), 2),
+      ...describeOccurrences(problem, maxItems).map((line) => palette.wrap(shorten(line), 2)),
       ...(problem.paths === undefined ? [] : [palette.wrap(describeBrokenPaths(problem.paths), 2)]),
       ...formatCommands(listNextSteps(problem), maxItems, palette).map((line) => `  ${line}`),
     ]);
@@ -203,6 +206,12 @@ function formatCommands(commands: readonly Fix[], maxItems: number, palette: Ter
       ? palette.dim(`# a long ${fix.argv[0]} command is not shown (use -v)`)
       : formatFixLines(fix, palette);
   return [...shown.flatMap(format), ...rest.map((line) => palette.dim(`# ${line}`))];
+}
+
+function describeOccurrences({ occurrences }: DoctorProblem, maxItems: number): string[] {
+  if (occurrences === undefined) return [];
+  const examples = occurrences.examples.slice(0, maxItems).map((text) => `- ${toPrintable(text)}`);
+  return [`${occurrences.count} findings have this cause (use -v for all), such as:`, ...examples];
 }
 
 function describeBrokenPaths({ count, example }: BrokenPaths): string {

@@ -183,10 +183,11 @@ function formatHealthTable(
   const shown = new Set(kept);
   const cells = rows
     .filter((row) => shown.has(row))
-    .map(({ name, state, isAffected, text }) => [
+    .map(({ name, state, isAffected, text, occurrences }) => [
       name,
       isAffected ? "affected" : formatState(state),
-      Number.isFinite(maxItems) ? shortenText(text) : text,
+      (Number.isFinite(maxItems) ? shortenText(text) : text) +
+        (occurrences === undefined ? "" : ` [${occurrences.count} findings]`),
     ]);
   const table = formatTextTable([title, "STATE", "DETAILS"], cells, palette, getStateStyles(palette));
   return table + rest.map((line) => `${line}\n`).join("");

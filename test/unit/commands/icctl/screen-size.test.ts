@@ -69,6 +69,7 @@ function createTenants(getHealth: (n: number) => Health): TenantStatus[] {
 
 const LONG_PROBLEM: DoctorProblem = {
   ...createProblem(1),
+  occurrences: { count: TENANTS, examples: repeat(3, (n) => createProblem(n).text) },
   text: `no gateway chassis for ${repeat(TENANTS, (n) => `lrp-t${n}`).join(", ")}`,
   fix: [
     { zone: "az1", argv: ["ovn-nbctl", ...repeat(TENANTS, (n) => ["--", "lrp-del", `lrp-t${n}`]).flat()] },
