@@ -34,6 +34,7 @@ function createProblem(n: number): DoctorProblem {
     code: "IC0403",
     name: "example",
     group: "ports",
+    subject: "interconnection",
     severity: "error",
     zone: "az1",
     text: `router port ${port} of router vpc-t${n} on transit switch ts-t${n} has no gateway chassis, so other zones cannot send traffic to it`,
