@@ -6,13 +6,20 @@
  * - `not-working`: `text` is the cause.
  * - `unknown`: `text` is the reason, and `hint` states what is needed to find out. With `isUntestable`, the
  *   probe itself succeeded, but the component offers no evidence, so another probe would have the same result.
+ *   With `cause`, it has responded to an earlier probe but not to this one, which does not prove a failure.
  *
  * `text` is a phrase that follows the name of the component, as in "ovn-northd is not running".
  */
 export type ComponentLiveness =
   | { readonly state: "working"; readonly evidence: "response" | "passive"; readonly text: string }
   | { readonly state: "not-working"; readonly cause: LivenessCause; readonly text: string }
-  | { readonly state: "unknown"; readonly text: string; readonly hint: string; readonly isUntestable?: true };
+  | {
+      readonly state: "unknown";
+      readonly text: string;
+      readonly hint: string;
+      readonly cause?: "unresponsive";
+      readonly isUntestable?: true;
+    };
 
 /**
  * Why a component is not working.

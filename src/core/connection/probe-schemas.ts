@@ -30,7 +30,7 @@ const SB_PROBE_SCHEMA = {
 const IC_NB_PROBE_SCHEMA = {
   name: SCHEMAS.icNb.name,
   version: SCHEMAS.icNb.version,
-  tables: { IC_NB_Global: { columns: { nb_ic_cfg: INTEGER } } },
+  tables: { IC_NB_Global: { columns: { nb_ic_cfg: INTEGER, external_ids: MAP } } },
 } as const satisfies OvsSchema;
 
 const IC_SB_PROBE_SCHEMA = {
@@ -39,6 +39,7 @@ const IC_SB_PROBE_SCHEMA = {
   tables: {
     IC_SB_Global: { columns: { nb_ic_cfg: INTEGER } },
     Availability_Zone: { columns: { name: STRING, nb_ic_cfg: INTEGER } },
+    Gateway: { columns: { availability_zone: { type: "uuid" }, external_ids: MAP } },
   },
 } as const satisfies OvsSchema;
 

@@ -23,6 +23,7 @@ import { suggestCommand } from "#core/util/suggested-commands";
 import type { ActiveController, ZoneLiveness } from "../liveness/liveness.ts";
 import { identifyController } from "./identify-controllers.ts";
 import type { LeaderClient } from "./leader-client.ts";
+import { readPeerHistory, recordPeerResponse } from "./peer-history.ts";
 import { observeStoppedProcess } from "./probe-data-plane.ts";
 import type { SequenceRequest } from "./sequence-numbers.ts";
 import { observeAcknowledgement } from "./sequence-numbers.ts";
@@ -46,6 +47,7 @@ export interface ControllerProbeContext extends ControllerDemands {
   readonly zone: string | null;
   readonly nb: LeaderClient<"nb">;
   readonly sb: LeaderClient<"sb">;
+  readonly icNb: LeaderClient<"icNb">;
   readonly icSb: LeaderClient<"icSb">;
   /** The cron job that is recorded in the zone's NB, or null. */
   readonly cronJob: CronJob | null;
@@ -175,10 +177,29 @@ class ControllerProbe {
       return response?.liveness.state === "working"
         ? response
         : { liveness: describeSilentPeer(), isPending: viaIcSb !== null };
-    if (viaIcSb !== null) return response ?? pendingFault("unresponsive", "is not responding");
-    const request = await this.#context.request;
-    if (request instanceof LeaderError) return { liveness: observeLeaderError(request).liveness };
-    return (await this.#observeAcknowledgement()) ?? { liveness: UNTESTABLE_PEER };
+    if (viaIcSb === null) return this.#observePeerWithoutResponder();
+    if (response?.liveness.state === "working" && (await this.#context.request) === null)
+      await recordPeerResponse(this.#context).catch(returnLeaderError);
+    return response ?? pendingFault("unresponsive", "is not responding");
+  }
+
+  /** Observes a peer that holds no lock in IC-SB. Its silence counts only if it is known to be able to respond. */
+  async #observePeerWithoutResponder(): Promise<LivenessObservation> {
+    const acknowledgement = await this.#observeAcknowledgement();
+    if (acknowledgement?.liveness.state === "working") return acknowledgement;
+    const [request, history] = await Promise.all([this.#context.request, readPeerHistory(this.#context)]);
+    const canRespond = history?.hasResponded === true && !history.runsFromCron;
+    if (request instanceof LeaderError) {
+      const [text, { hint }] = [`was not checked: ${request.message}`, request];
+      return { liveness: { state: "unknown", text, hint, ...(canRespond && { cause: "unresponsive" }) } };
+    }
+    if (!canRespond)
+      return { liveness: describeUntestablePeer(history?.runsFromCron), isPending: acknowledgement !== null };
+    if (acknowledgement !== null) return acknowledgement;
+    // The peer may have returned to OVN's controller, which cannot respond with these schemas.
+    const text = "did not respond through IC-SB, but has responded to an earlier probe";
+    const hint = `if that zone now runs OVN's ovn-ic, run ovn-ic-nbctl remove IC_NB_Global . external_ids ${history.key}`;
+    return { liveness: { state: "unknown", cause: "unresponsive", text, hint }, isPending: true };
   }
 
   /** Observes this project's controller. */
@@ -283,13 +304,7 @@ class ControllerProbe {
     const [ackedByAll, ackedByZone] = [Number(global?.nb_ic_cfg ?? 0), Number(row.nb_ic_cfg)];
     const lag = configLag({ requested: request.value, ackedByAll, ackedByZone });
     if (lag > 0 && this.activeController !== "ovn-ic-tools" && (await this.#isOldRelease())) return null;
-    const observed = observeAcknowledgement("nb_ic_cfg", request.value - lag, request);
-    if (!observed.isPending || !this.#context.isPeer || this.activeController !== null) return observed;
-    if (ackedByZone === 0) return { liveness: UNTESTABLE_PEER, isPending: true };
-    return pendingFault(
-      "unresponsive",
-      `${observed.liveness.text}; it may have stopped, or may run from cron`,
-    );
+    return observeAcknowledgement("nb_ic_cfg", request.value - lag, request);
   }
 
   /** OVN's controller does not report its release, so the release of the zone's ovn-northd is used. */
@@ -325,12 +340,14 @@ function describeSilentPeer(): ComponentLiveness {
   };
 }
 
-const UNTESTABLE_PEER: ComponentLiveness = {
-  state: "unknown",
-  text: "did not respond through IC-SB, and has never acknowledged nb_ic_cfg",
-  hint: "run ovn-icctl status in that zone",
-  isUntestable: true,
-};
+function describeUntestablePeer(runsFromCron = false): ComponentLiveness {
+  return {
+    state: "unknown",
+    text: `did not respond through IC-SB, and ${runsFromCron ? "runs only from cron" : "is not known to have responded before"}`,
+    hint: "run ovn-icctl status in that zone",
+    isUntestable: true,
+  };
+}
 
 function pendingFault(cause: LivenessCause, text: string): LivenessObservation {
   const liveness: ComponentLiveness = { state: "not-working", cause, text };

@@ -27,7 +27,8 @@ export interface LivenessOptions extends ConnectionLimits, ControllerDemands {
   readonly timeout: number;
   /**
    * Whether to increment `nb_ic_cfg` and each zone's `nb_cfg`, which tests ovn-northd, the gateways and OVN's
-   * controller, and to test a write to each IC database. Default: false, and nothing is written.
+   * controller, and to test a write to each IC database. If the schemas have no `nb_ic_cfg`, the peers that respond
+   * are recorded in `IC_NB_Global.external_ids`. Default: false, and nothing is written.
    */
   readonly increment?: boolean | undefined;
   /** The names of the zones to probe. Default: all configured and all registered zones. */
@@ -117,7 +118,18 @@ async function probeDeployment(
       controllers?.includes(zone ?? "") === false
         ? describeSkippedController()
         : probeController(
-            { ...options, zone, nb, sb, icSb, cronJob, request, increment, isPeer: configIndex === null },
+            {
+              ...options,
+              zone,
+              nb,
+              sb,
+              icNb,
+              icSb,
+              cronJob,
+              request,
+              increment,
+              isPeer: configIndex === null,
+            },
             limits,
           ),
       probeDataPlane(nb, sb, increment, { ...limits, gateways }),

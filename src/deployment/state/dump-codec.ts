@@ -200,6 +200,7 @@ function decodeComponentLiveness(json: JsonValue | undefined): ComponentLiveness
   const cause = getChoice(json, "cause", ["stopped", "unresponsive", "impaired"]);
   if (state === "not-working" && cause !== null) return { state, cause, text };
   const unknown = { state: "unknown", text, hint: getString(json, "hint") ?? "save a new snapshot" } as const;
+  if (cause === "unresponsive") return { ...unknown, cause };
   return getJsonMember(json, "isUntestable") === true ? { ...unknown, isUntestable: true } : unknown;
 }
 

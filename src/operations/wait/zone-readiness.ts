@@ -10,7 +10,6 @@ import { readZoneName } from "#core/connection/zone-name";
 import { describeCronJob } from "#core/model/cron-job";
 import { DATABASE_LABELS } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { suggestCommand } from "#core/util/suggested-commands";
 import { dumpDeployment } from "#deployment/databases/dump-deployment";
 import type { DeploymentLiveness, ZoneLiveness } from "#deployment/liveness/liveness";
 import { describeZoneComponent, listZoneComponents } from "#deployment/liveness/zone-components";
@@ -113,10 +112,7 @@ export class ZoneReadiness implements ZoneResults {
         this.#publish(zone, describeReadyZone(zone.name, liveness, zone.increment));
       else if (performance.now() >= zone.nextIncrementAt) due.push(located);
     }
-    for (const [zone] of due) {
-      zone.nextIncrementAt = performance.now() + zone.backoffMs;
-      zone.backoffMs = Math.min(2 * zone.backoffMs, MAX_INCREMENT_BACKOFF_MS);
-    }
+    for (const [zone] of due) scheduleNextIncrement(zone);
     for (const [[zone], liveness] of await this.#probe(due, true)) {
       if (isAwaitingResponses(liveness)) zone.increment = liveness;
       this.#publish(
@@ -149,23 +145,34 @@ export class ZoneReadiness implements ZoneResults {
       this.#publish(zone, { state: "unknown", text, isFinal: error === undefined });
       return [];
     });
-    if (peers.length > 0) await this.#probePeers(peers);
+    await this.#probePeers(peers);
     return located;
   }
 
-  /** Silence is not a fault, because OVN's controller never responds to a challenge. */
-  async #probePeers(peers: readonly AwaitedZone[]): Promise<void> {
-    const options = { ...this.#limits, zones: peers.map(({ name }) => name) };
+  /** Only a probe with an increment can judge a peer. The probes without writes detect that a responder has changed. */
+  async #probePeers(peers: readonly AwaitedZone[], increment = false): Promise<void> {
+    if (peers.length === 0 || !this.#isActive) return;
+    const options = { ...this.#limits, increment, zones: peers.map(({ name }) => name) };
     const deployment = await probeLiveness({ ...this.#endpoints, zones: [] }, options);
+    const fault = judgeDatabases(deployment);
+    const due: AwaitedZone[] = [];
     for (const peer of peers) {
-      const controller = deployment.zones.find(({ zone }) => zone === peer.name)?.controller;
-      const evidence =
-        controller?.state === "working"
-          ? "its controller responded"
-          : `the state of its controller is unknown (run ${suggestCommand("status", "--probe")})`;
-      const text = `peer ${peer.name} is registered; its NB and SB were not checked; ${evidence}`;
-      this.#publish(peer, judgeDatabases(deployment) ?? { state: "reached", text });
+      const liveness = deployment.zones.find(({ zone }) => zone === peer.name);
+      if (fault !== null || liveness === undefined) {
+        peer.increment = null;
+        this.#publish(peer, fault ?? { state: "missing", text: `zone ${peer.name} is not registered` });
+      } else if (increment) {
+        const result = judgePeer(peer.name, liveness.controller);
+        peer.increment = result.state === "reached" ? liveness : null;
+        this.#publish(peer, result);
+      } else if (peer.increment?.activeController !== liveness.activeController) {
+        if (performance.now() >= peer.nextIncrementAt) due.push(peer);
+        else if (liveness.controller.state === "working")
+          this.#publish(peer, judgePeer(peer.name, liveness.controller));
+      }
     }
+    due.forEach(scheduleNextIncrement);
+    await this.#probePeers(due, true);
   }
 
   /** Returns the zones that could be probed, and publishes a result for the others. */
@@ -247,6 +254,20 @@ export class ZoneReadiness implements ZoneResults {
     zone.result = result;
     for (const listener of [...this.#listeners]) listener();
   }
+}
+
+function scheduleNextIncrement(zone: AwaitedZone): void {
+  zone.nextIncrementAt = performance.now() + zone.backoffMs;
+  zone.backoffMs = Math.min(2 * zone.backoffMs, MAX_INCREMENT_BACKOFF_MS);
+}
+
+/** A peer is ready unless its controller is known to be able to respond, and does not. */
+function judgePeer(zone: string, liveness: ComponentLiveness): WaitResult {
+  const text = `peer ${zone} is registered; its NB and SB were not checked`;
+  if (liveness.state === "working") return { state: "reached", text: `${text}; its controller responded` };
+  const silence = describeZoneComponent({ zone, kind: "controller", chassis: null, liveness });
+  if (liveness.cause === undefined) return { state: "reached", text, warning: silence };
+  return { state: liveness.state === "unknown" ? "unknown" : "missing", text: silence };
 }
 
 function isUntestable(liveness: ComponentLiveness): boolean {

@@ -275,7 +275,7 @@ test("a drain needs the confirmation of a peer, unless the peer is waived or the
   expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 20, gwb: 10 });
 
   await az2.close();
-  expect(await run("gateway drain gw1 --yes")).toMatchObject({
+  expect(await run("gateway drain gw1 --yes --timeout 3")).toMatchObject({
     stderr: expect.stringContaining("--allow unreachable-zone=az2"),
     status: 1,
   });
@@ -290,7 +290,7 @@ test("a drain needs the confirmation of a peer, unless the peer is waived or the
   });
   await sbctl("az1", "create", "Chassis_Private", "name=gw1");
   expect(await run("gateway drain gw1 --yes --timeout 3")).toMatchObject(warned);
-}, 120_000);
+}, 180_000);
 
 test.for([
   {

@@ -68,7 +68,7 @@ test("a zone without configured databases is probed through IC-SB, and an increm
   expect(zones[0]?.gateways).toMatchObject([{ name: "gw1", liveness: { state: "unknown" } }]);
 }, 60_000);
 
-test("a silent peer fails only a probe with an increment, and only if it has acknowledged one before", async () => {
+test("a silent peer fails only a probe with an increment, and only if it has acknowledged one and does not run from cron", async () => {
   const { sandbox, az1, az2 } = await startTwoZones({}, { schemas: writeNewestSchemas() });
   const probe = async (increment: boolean, limit: number, ...zones: string[]) =>
     (
@@ -81,7 +81,7 @@ test("a silent peer fails only a probe with an increment, and only if it has ack
   await az2.close();
   expect(await probe(true, 2000, "az1", "az2")).toMatchObject([
     silent,
-    { state: "not-working", text: expect.stringContaining("may run from cron") },
+    { state: "not-working", text: expect.stringContaining("is not responding (nb_ic_cfg") },
   ]);
   // A frozen controller keeps its request lock.
   const frozen = new Session({ remotes: sandbox.icSb, database: SCHEMAS.icSb.name });
@@ -89,6 +89,11 @@ test("a silent peer fails only a probe with an increment, and only if it has ack
   frozen.start();
   await frozen.lock(getIcSbChallengeLocks("az1").request).acquire();
   expect(await probe(false, timeout, "az1", "az2")).toMatchObject([silent, silent]);
+  // A zone that runs from cron publishes this key.
+  await sandbox.run("ovn-ic-sbctl", ["set", "Gateway", "gw2", "external_ids:interconn-grace-seconds=300"]);
+  expect(await probe(true, 2000, "az2")).toMatchObject([
+    { ...silent, text: expect.stringContaining("cron") },
+  ]);
 }, 60_000);
 
 test("a controller that never finishes its route changes responds, and confirms a gateway", async () => {
