@@ -9,7 +9,7 @@
 
 export { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
 export type { CheckCode, CheckGroup, Degradation, StatusStage } from "#analysis/doctor/framework/check";
-export type { BrokenPaths, DoctorProblem } from "#analysis/doctor/framework/problem";
+export type { BrokenPaths, DoctorProblem, PeerContact } from "#analysis/doctor/framework/problem";
 export type { DoctorReport, SkippedChecks } from "#analysis/doctor/run-checks";
 export type { AdvertiseResult } from "#analysis/explain/advertise-results";
 export type { RelatedAggregate } from "#analysis/explain/aggregates";

@@ -25,6 +25,7 @@ import { countByVerdict } from "../reachability/summary.ts";
 import type { CheckCode, DoctorCheck } from "./framework/check.ts";
 import { isDeploymentCheck } from "./framework/check.ts";
 import { assessPaths } from "./framework/path-assessment.ts";
+import { referToPeer } from "./framework/peer-contact.ts";
 import type { OverdueChanges } from "./framework/pending-changes.ts";
 import { canMakeProgress, putOverdueFirst } from "./framework/pending-changes.ts";
 import type { Detection, DoctorProblem } from "./framework/problem.ts";
@@ -35,6 +36,7 @@ import type { ZoneDryRun } from "./framework/zone-dry-run.ts";
 import { ZoneDryRuns } from "./framework/zone-dry-run.ts";
 import { findInconsistentZones } from "./inconsistent-zones.ts";
 import * as registry from "./registry.ts";
+import { describeIcOutage } from "./shared/zone-liveness.ts";
 import { listDuplicateNamePairs } from "./shared/zones.ts";
 
 /** All checks, sorted by code. */
@@ -65,6 +67,8 @@ export interface DoctorReport {
   readonly skipped: readonly SkippedChecks[];
   /** The zones that are not configured. Only their rows in IC-SB were checked. */
   readonly peers: readonly string[];
+  /** The effect on traffic, as a sentence. Set if an IC database is unreachable or not working. */
+  readonly icImpact?: string;
   /**
    * The number of paths between zones with each verdict. Null if the check `broken-path` did not run, or if it found no
    * path and an attached zone was not read.
@@ -206,13 +210,16 @@ export function inspectDeployment(
     const canCount =
       reportsPaths && (groups.length > 0 || analyzeReachability(deployment).unreadZones.length === 0);
     const assertions = hasPaths ? evaluateAssertions(deployment) : [];
+    const icImpact = describeIcOutage(deployment);
     const report = {
       problems: detections
         .filter(({ problem }) => selected.has(problem.code))
         .map((detection) => completeProblem(deployment, detection, overdue))
+        .map((problem) => referToPeer(problem, peers))
         .sort(compareProblems),
       checks: [...selected],
       peers,
+      ...(icImpact && { icImpact }),
       skipped: [
         ...skipped.values(),
         ...(reportsPaths ? listUnknownDomains(deployment, groups) : []),

@@ -19,8 +19,9 @@ import type { UnreachableDatabase } from "#deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { getDatabaseLiveness, isLoaded } from "#deployment/state/deployment-state";
-import type { Degradation, DoctorReport, StatusStage } from "../doctor/index.ts";
-import { DOCTOR_CHECKS, getCheck, getProblemState, runChecks } from "../doctor/index.ts";
+import type { Degradation, DoctorReport, PeerContact, StatusStage } from "../doctor/index.ts";
+import { buildPeerContact, DOCTOR_CHECKS, getCheck, getProblemState, runChecks } from "../doctor/index.ts";
+import { describeIcOutage } from "../doctor/shared/zone-liveness.ts";
 import type { AssertionCounts } from "../reachability/assertions.ts";
 import type { PathCounts } from "../reachability/summary.ts";
 import type { AttributedProblem } from "./attribution.ts";
@@ -50,6 +51,8 @@ export interface Health {
   readonly code?: string;
   /** The commands that fix the problem. */
   readonly fix?: readonly Fix[];
+  /** The next step if a peer must act. */
+  readonly contact?: PeerContact;
 }
 
 /** The health of one part of a zone. */
@@ -63,6 +66,8 @@ export interface ZoneStatus extends Health {
   readonly mode: ZoneMode;
   /** Set if the zone is healthy, but a problem of another zone or of the IC databases breaks its paths. */
   readonly isAffected?: true;
+  /** Set if the zone is a peer whose controller did not respond to `--probe`, and is not known to have failed. */
+  readonly isSilent?: true;
   /** The value is null if the zone's databases were not read. */
   readonly drainedGateways: readonly DrainedGateway[] | null;
   readonly steps: readonly StageResult[];
@@ -91,6 +96,8 @@ export interface IcStatus extends Health {
   readonly routes: number;
   /** The sequence number that zones must acknowledge, or null if the schemas have no sequence number. */
   readonly nbIcCfg: number | null;
+  /** The effect on traffic, as a sentence. Set if an IC database is unreachable or not working. */
+  readonly impact?: string;
   /** The quorum and the members of each database. */
   readonly databases: Readonly<Record<"icNb" | "icSb", DatabaseLiveness>>;
 }
@@ -172,10 +179,12 @@ export function deriveStatus(
       return { kind, name, ...deriveTenantHealth(findings ?? [], gaps.get(name) ?? [], shared) };
     });
   });
+  const impact = describeIcOutage(deployment);
   return {
     zones,
     ic: {
       ...icHealth,
+      ...(impact && { impact }),
       transitSwitches: icNb.Transit_Switch.size,
       transitRouters: icNb.Transit_Router.size,
       routes: icSb.Route.size,
@@ -217,11 +226,14 @@ function deriveZoneStatus(
   const gaps = skipped.filter((one) => one.zone === zone.name || (one.zone === null && one.failed));
   const mode = getZoneMode(deployment, zone);
   const normal = mode === "peer" ? "peer" : "healthy";
+  const isProbed = deployment.dumps.liveness?.incremented === true;
+  const isSilent = mode === "peer" && isProbed && zone.liveness.controller.state === "unknown";
   const steps = STATUS_STAGES.map((stage): StageResult => {
     const isInStage = (code: string | undefined) => code !== undefined && getCheck(code).stage === stage;
     const results: Health[] = [
       ...findings.filter(({ code }) => isInStage(code)),
       ...gaps.filter(({ checks }) => checks.some(isInStage)).map(({ reason }) => unknown(reason)),
+      ...(isSilent && stage === "controller" ? assessSilentPeer(zone) : []),
     ];
     if (zone.row === undefined && stage !== "databases") results.push(unknown("the zone is not registered"));
     return {
@@ -238,8 +250,8 @@ function deriveZoneStatus(
   // The findings come first, because `doctor` lists a cause before its effects.
   const health = findWorst([
     ...findings,
-    ...steps.flatMap(({ state, text, code }) =>
-      state === normal || code !== undefined ? [] : [{ state, text }],
+    ...steps.flatMap(({ stage: _stage, ...step }) =>
+      step.state === normal || step.code !== undefined ? [] : [step],
     ),
   ]) ?? { state: normal, text: modeText ?? summary.map(({ text }) => text).join(", ") };
   const drainedGateways = isLoaded(zone) ? listGatewayDrains(deployment, zone.view) : null;
@@ -248,12 +260,20 @@ function deriveZoneStatus(
   return {
     zone: zone.name,
     ...health,
+    ...(isSilent && { isSilent }),
     mode,
     drainedGateways,
     steps,
     versions: detectVersions(zone),
     liveness,
   };
+}
+
+/** A silent peer is unknown if it is known to be able to respond. Otherwise, its silence is normal. */
+function assessSilentPeer({ name, liveness: { controller } }: ZoneState): Health[] {
+  if (controller.state !== "unknown" || controller.cause === undefined) return [];
+  const text = `the controller ${controller.text}`;
+  return [{ ...unknown(`${text}; ${controller.hint}`), contact: buildPeerContact(name, { text }) }];
 }
 
 /**
@@ -345,8 +365,15 @@ function markIfAffected(status: ZoneStatus, faults: readonly AttributedProblem[]
 }
 
 function toHealth({ problem }: AttributedProblem): Health {
-  const { degrades: reason, text, code, fix } = problem;
-  return { state: getProblemState(problem), ...(reason && { reason }), text, code, fix };
+  const { degrades: reason, text, code, fix, contact } = problem;
+  return {
+    state: getProblemState(problem),
+    ...(reason && { reason }),
+    text,
+    code,
+    fix,
+    ...(contact && { contact }),
+  };
 }
 
 function unknown(text: string): Health {

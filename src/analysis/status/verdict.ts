@@ -17,10 +17,15 @@ export interface DeploymentVerdict {
 /** The singular and plural phrase for each group of zones or tenants, in output order. */
 const PHRASES = {
   failed: ["has failed", "have failed"],
+  lost: [
+    "did not respond to the probe, and may have failed",
+    "did not respond to the probe, and may have failed",
+  ],
   unknown: ["could not be fully checked", "could not be fully checked"],
   degraded: ["is degraded", "are degraded"],
   affected: ["is affected", "are affected"],
   healthy: ["is healthy", "are healthy"],
+  silent: ["is a peer that did not respond to the probe", "are peers that did not respond to the probe"],
   peer: ["is a peer", "are peers"],
   drained: ["is drained", "are drained"],
   unattached: ["is not attached to a transit switch", "are not attached to a transit switch"],
@@ -91,7 +96,7 @@ function describeZones({ zones }: DeploymentStatus, isSelected: boolean, namesTe
     const own = zones.filter((zone) => getZoneGroup(zone) === group);
     if (own.length === 0) return [];
     const names = own
-      .map(({ zone, mode }) => (mode === "peer" && group !== "peer" ? `${zone} (peer)` : zone))
+      .map(({ zone, mode, state }) => (mode === "peer" && state !== "peer" ? `${zone} (peer)` : zone))
       .join(", ");
     const phrase = selectPhrase(phrases, own);
     // "All zones are healthy" must not open the verdict of a deployment that has a fault.
@@ -105,7 +110,9 @@ function describeZones({ zones }: DeploymentStatus, isSelected: boolean, namesTe
   });
 }
 
-function getZoneGroup({ state, mode, isAffected }: ZoneStatus): keyof typeof PHRASES {
+function getZoneGroup({ state, mode, isAffected, isSilent, contact }: ZoneStatus): keyof typeof PHRASES {
+  if (isSilent && state === "peer") return "silent";
+  if (isSilent && state === "unknown" && contact !== undefined) return "lost";
   if (state !== "healthy") return state;
   if (isAffected) return "affected";
   return mode === "active" ? state : mode;

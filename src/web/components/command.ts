@@ -2,6 +2,17 @@ import type { DoctorProblem } from "#analysis/topology/model";
 import { shellQuote } from "#core/util/printable";
 import { h } from "../util/dom.ts";
 
+/** Renders the message for the operator of a peer. Returns null if no peer must act. */
+export function renderContact(contact: DoctorProblem["contact"]): HTMLElement | null {
+  if (contact === undefined) return null;
+  return h(
+    "p",
+    { class: "command" },
+    h("small", {}, `Contact the operator of ${contact.zone}, and send:`),
+    h("code", {}, contact.message),
+  );
+}
+
 /**
  * Renders a suggested command. The zone, host and condition come first, so that the user reads them before
  * the command.

@@ -3,7 +3,7 @@ import type { DoctorProblem } from "#analysis/topology/model";
 import { groupByKeys } from "#core/util/group-by";
 import { h, icon } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
-import { renderCommand } from "./command.ts";
+import { renderCommand, renderContact } from "./command.ts";
 import { renderMarkdown } from "./markdown.ts";
 
 /** The number of findings shown for each check while the check's group of findings is collapsed. */
@@ -25,8 +25,8 @@ function renderFindingGroup(problems: readonly DoctorProblem[], open: boolean): 
   const [first] = problems;
   if (first === undefined) return null;
   const { code, name, severity } = first;
-  const items = problems.map(({ text, fix: fixes }) =>
-    h("li", {}, h("p", {}, text), ...fixes.map(renderCommand)),
+  const items = problems.map(({ text, fix: fixes, contact }) =>
+    h("li", {}, h("p", {}, text), renderContact(contact), ...fixes.map(renderCommand)),
   );
   const more = items.splice(MAX_VISIBLE_FINDINGS);
   return h(

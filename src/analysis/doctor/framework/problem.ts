@@ -22,6 +22,16 @@ export interface DoctorProblem extends Problem {
   readonly fix: readonly Fix[];
   /** Absent if the problem breaks no path between zones. */
   readonly paths?: BrokenPaths;
+  /** The next step if a peer must act. `fix` then omits the commands that run in a peer. */
+  readonly contact?: PeerContact;
+}
+
+/** A request to the operator of a peer, which is a zone whose databases are not configured. */
+export interface PeerContact {
+  /** The name of the peer. */
+  readonly zone: string;
+  /** The text to send. It is not escaped. */
+  readonly message: string;
 }
 
 /** The paths that one problem breaks. */

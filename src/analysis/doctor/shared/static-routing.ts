@@ -6,8 +6,12 @@ import type { ReasonCode, ZoneView } from "#core/model/index";
 import { isDrained, listAttachedTransitSwitches, listOwnStaticRoutes } from "#core/model/index";
 import { findOutputPort } from "#core/model/next-hops";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
+import type { PortBinding } from "#core/schema/ic-sb";
+import { LEARN_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
-import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+import { compareNatural } from "#core/util/natural-order";
+import { listStaticTransitRoutes } from "#deployment/peer-networks";
+import type { DeploymentState, LoadedZone, PeerZone } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 
 /** Checks whether a zone has a manually added route or a reroute policy whose next hop is on a transit switch. */
@@ -56,6 +60,34 @@ export function findMissingRoutes(reason: ReasonCode, zone: LoadedZone, deployme
     if (router !== undefined) return { router: router.name, from: from.name, to: to.name };
   }
   return null;
+}
+
+/**
+ * Finds a port of a peer that advertises nothing to one of the readable routers on that port's transit switch. A
+ * router needs no routes if it has a static route to the peer, or if its zone uses static routes instead of learning.
+ */
+export function findPortWithoutRoutes(
+  { row }: PeerZone,
+  { ic, loadedZones }: DeploymentState,
+): PortBinding | undefined {
+  const { portByZone, routeByZone } = ic.icSbIndexes;
+  const peer = row?._uuid ?? "";
+  const advertised = new Set(routeByZone.find(peer).map((route) => route.transit_switch));
+  const idle = portByZone.find(peer).filter((port) => !advertised.has(port.transit_switch));
+  if (idle.length === 0) return undefined;
+  const waiting = new Set<string>();
+  for (const { view } of loadedZones.values())
+    for (const router of view.nb.Logical_Router) {
+      const switches = listAttachedTransitSwitches(view, router._uuid);
+      const hasRoutes =
+        switches.some((name) => advertised.has(name)) ||
+        listStaticTransitRoutes(view, router).some(([, port]) => port.availability_zone === peer) ||
+        (!LEARN_OPTION.get(view) && usesStaticRouting(view, router));
+      if (!hasRoutes) for (const name of switches) waiting.add(name);
+    }
+  return idle
+    .filter((port) => waiting.has(port.transit_switch))
+    .sort((a, b) => compareNatural(a.transit_switch, b.transit_switch))[0];
 }
 
 /** Finds a router on one of the transit switches that has neither static routing nor a learned default route. */

@@ -25,6 +25,22 @@ export function hasFailedIcDatabase(deployment: DeploymentState): boolean {
   return IC_DATABASES.some((name) => getDatabaseLiveness(deployment, name).liveness.state === "not-working");
 }
 
+/**
+ * Returns the effect of an outage of the IC databases, or undefined if there is none. A standby gateway still claims
+ * the port, but the other zones follow the move only through IC-SB. Not every controller publishes it without IC-NB.
+ */
+export function describeIcOutage(deployment: DeploymentState): string | undefined {
+  const down = IC_DATABASES.filter(
+    (name) =>
+      !deployment.isAvailable(name) || getDatabaseLiveness(deployment, name).liveness.state === "not-working",
+  );
+  if (down.length === 0) return undefined;
+  const subject =
+    down.length > 1 ? "the IC databases are" : `${down.includes("icSb") ? "IC-SB" : "IC-NB"} is`;
+  const failover = down.includes("icSb") ? "cannot" : "may be unable to";
+  return `While ${subject} down, existing traffic continues, but gateways ${failover} fail over.`;
+}
+
 /** Returns the zone's Availability_Zone row, or no row if the zone is not registered. */
 export function listZoneRows({ name, row }: ZoneState): RowRef[] {
   return row === undefined ? [] : [{ database: "icSb", table: "Availability_Zone", uuid: row._uuid, name }];

@@ -15,7 +15,7 @@ import { describeAssertionCounts, describePathCounts, describePeers } from "../s
 import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
 import type { SelectionOptions } from "../shared/format/selection.ts";
 import { describeSelection } from "../shared/format/selection.ts";
-import { formatFixLines } from "../shared/format/shell-command.ts";
+import { formatContactLines, formatFixLines } from "../shared/format/shell-command.ts";
 
 /** The number of problems up to which all are shown without `--verbose`. */
 const MAX_PROBLEMS = 10;
@@ -55,7 +55,12 @@ export function formatDiagnosis(
     },
   });
   const paragraphs = [
-    [formatHeadline(diagnosis, palette), ...describeSelection(selection), ...describePeers(diagnosis.peers)]
+    [
+      formatHeadline(diagnosis, palette),
+      ...(diagnosis.icImpact === undefined ? [] : [diagnosis.icImpact]),
+      ...describeSelection(selection),
+      ...describePeers(diagnosis.peers),
+    ]
       .map((line) => palette.wrap(line))
       .join("\n"),
     ...sections.map((lines) => lines.join("\n")),
@@ -116,9 +121,10 @@ function formatProblems(
     format: (problem) => [
       `  ${palette.wrap(formatProblemText(problem), 2)}`,
       ...(problem.paths === undefined ? [] : [`  ${palette.wrap(describeBrokenPaths(problem.paths), 2)}`]),
-      ...listNextSteps(problem)
-        .flatMap((fix) => formatFixLines(fix, palette))
-        .map((line) => `    ${line}`),
+      ...[
+        ...(problem.contact === undefined ? [] : formatContactLines(problem.contact, palette)),
+        ...listNextSteps(problem).flatMap((fix) => formatFixLines(fix, palette)),
+      ].map((line) => `    ${line}`),
     ],
     describeOmitted: ({ length }) => `  and ${length} more (use -v)`,
   });
@@ -175,6 +181,10 @@ function formatNextStep(
   palette: TerminalPalette,
 ): string {
   const [worst] = diagnosis.problems;
+  if (worst?.contact !== undefined && worst.severity !== "info")
+    return palette.heading(
+      `Next: send the message above to the operator of ${toPrintable(worst.contact.zone)}`,
+    );
   if (worst !== undefined && worst.severity !== "info")
     return palette.heading(`Next: ${suggestCommand("doctor", "--explain", worst.code)}`);
   if (hasUnreachableDatabase(diagnosis))

@@ -24,7 +24,7 @@ import {
 import { DRAIN_STATE_TEXTS } from "../shared/format/gateways.ts";
 import type { SelectionOptions } from "../shared/format/selection.ts";
 import { formatFollowUp, hasSelection } from "../shared/format/selection.ts";
-import { listFixLocations } from "../shared/format/shell-command.ts";
+import { formatContactLines, listFixLocations } from "../shared/format/shell-command.ts";
 import { formatComponentTable } from "./components.ts";
 import { describeIcServers, listIcHints } from "./ic-databases.ts";
 
@@ -74,6 +74,7 @@ export function formatStatus(
   const untested = unreachable.length === 0 ? describeUntested(zones) : null;
   const atFault = toPrintable(otherZonesAtFault.toSorted(compareNatural).join(", "));
   const notes = [
+    ...(ic.impact === undefined ? [] : [ic.impact]),
     ...zones.flatMap(({ zone, liveness: { cronJob } }) =>
       cronJob ? toPrintable(`Zone ${zone} runs sync from cron ${describeCronJob(cronJob)}.`) : [],
     ),
@@ -191,17 +192,19 @@ function suggestCommands(
     ...new Map(listTenantFaults(status).map((one) => [one.text, { ...one, zone: one.name }])).values(),
   ];
   const problems = HEALTH_STATES.flatMap((state) =>
-    all.filter((one) => one.state === state && one.code !== undefined),
+    all.filter((one) => one.state === state && (one.code ?? one.contact) !== undefined),
   );
   const fixes = problems
-    .filter(({ fix = [] }) => fix.length > 0 && fix.length <= MAX_LISTED)
+    .filter(({ fix = [], contact }) => contact !== undefined || (fix.length > 0 && fix.length <= MAX_LISTED))
     .slice(0, MAX_LISTED)
-    .flatMap(({ zone, code, fix = [] }) => [
-      heading(`Next, for ${toPrintable(zone)} (${code}):`),
+    .flatMap(({ zone, code, fix = [], contact }) => [
+      heading(`Next, for ${toPrintable(zone)}${code === undefined ? "" : ` (${code})`}:`),
+      ...(contact === undefined ? [] : formatContactLines(contact, palette).map((line) => `  ${line}`)),
       ...fix.flatMap((one) => formatCommand(one, palette)),
     ]);
-  if (problems.length > 0)
+  if (problems.some(({ code }) => code !== undefined))
     return [...fixes, heading(`For all findings, run: ${formatFollowUp(["doctor"], selection)}`)];
+  if (fixes.length > 0) return fixes;
   // A zone need not take part in the selected routing domains.
   if (hasSelection(selection)) return [];
   if (ic.transitSwitches + ic.transitRouters === 0) return [heading("Next: ovn-ic-nbctl ts-add ts1")];

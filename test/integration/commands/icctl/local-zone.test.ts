@@ -78,16 +78,30 @@ test("wait checks a peer only through IC-SB", async () => {
   });
 });
 
-test("wait reports the controller of a peer as unknown after it has stopped", async () => {
-  const { sandbox, az2 } = await startTwoZones();
-  const wait = () => runIn(sandbox, "az1", "wait", "--zone=az2");
-  expect(await wait()).toMatchObject({ status: 0, stdout: containing("its controller responded") });
+test("with schemas before 24.03, a silent peer is unknown only if it has responded to an earlier probe", async () => {
+  const { sandbox, az2, settled } = await startTwoZones();
+  for (const n of [1, 2]) await setGateway(sandbox, `az${n}`, `gw${n}`);
+  await settled();
+  const probe = (timeout: number) =>
+    runIn(sandbox, "az1", "status", "--probe", "--zone=az2", "--fail-on=warning", `--timeout=${timeout}`);
+  const wait = (timeout: number) => runIn(sandbox, "az1", "wait", "--zone=az2", `--timeout=${timeout}`);
+  expect(await wait(30)).toMatchObject({ status: 0, stdout: containing("its controller responded") });
   await az2.close();
-  expect(await wait()).toMatchObject({
+  const [lost, waited] = await Promise.all([probe(10), wait(10)]);
+  expect(waited).toMatchObject({ status: 1, stderr: containing("has responded to an earlier probe") });
+  expect(lost).toMatchObject({ status: 2, stdout: containing("# contact the operator of az2") });
+  expect(lost.stdout).toMatch(/^.*az2 \(peer\) did not respond to the probe, and may have failed/);
+
+  const [key = ""] = /interconn-responder-\S+/.exec(lost.stdout) ?? [];
+  await sandbox.run("ovn-ic-nbctl", ["remove", "IC_NB_Global", ".", "external_ids", key]);
+  expect(await wait(30)).toMatchObject({
     status: 0,
-    stdout: containing("the state of its controller is unknown (run ovn-icctl status --probe)"),
+    stderr: containing("warning: the controller of zone az2"),
   });
-});
+  const silent = await probe(30);
+  expect(silent.stdout).toMatch(/^.*az2 is a peer that did not respond to the probe\./);
+  expect(silent.status).toBe(0);
+}, 120_000);
 
 test("a transit address that a peer also uses is reported as a duplicate, and not as a missing route", async () => {
   const { sandbox, nbctl, settled } = await startTwoZones();

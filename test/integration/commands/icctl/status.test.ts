@@ -120,6 +120,7 @@ test("no zone is reported healthy while an IC database is unreachable", async ()
   const { stdout, status } = await runOvnIc(sandbox, "status");
   expect(status).toBe(1);
   expect(stdout).toMatch(/^Status unknown: cannot read one of the IC databases\.\n/);
+  expect(stdout).toContain("While IC-SB is down, existing traffic continues, but gateways cannot fail over.");
   expect(stdout).toMatch(/^Next: check that the database servers are running/m);
 });
 

@@ -2,9 +2,11 @@ import { defineCheck } from "#analysis/doctor/framework/check";
 import { reportRejectedRoutes } from "#analysis/doctor/framework/report-rejected-routes";
 import {
   findMissingRoutes,
+  findPortWithoutRoutes,
   hasStaticTransitRoute,
   isReachedByStaticRoutes,
 } from "#analysis/doctor/shared/static-routing";
+import { listZoneRows } from "#analysis/doctor/shared/zone-liveness";
 import { setOptionFix, undrainFix } from "#analysis/fixes/fixes";
 import { isDrained, nbGlobalRef } from "#core/model/index";
 import type { ZoneOption } from "#core/schema/keys/index";
@@ -18,6 +20,7 @@ import {
 } from "#core/schema/keys/index";
 import { detectController, supportsOption } from "#deployment/controller-release";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+import { isPeer } from "#deployment/state/deployment-state";
 
 export const routeOptionOff = defineCheck({
   code: "IC0601",
@@ -28,6 +31,17 @@ export const routeOptionOff = defineCheck({
   title: "a zone does not advertise or learn routes because an option is disabled",
   // Write commands compare the paths before and after the change instead.
   validation: "skip",
+  *findInUnread(zone, deployment) {
+    const port = isPeer(zone) ? findPortWithoutRoutes(zone, deployment) : undefined;
+    if (port === undefined) return;
+    yield {
+      zone: zone.name,
+      text: `peer ${zone.name} has a port on ${port.transit_switch}, but advertises no routes there; ${ADVERTISE_OPTION.name} may be disabled`,
+      severity: "info",
+      rows: listZoneRows(zone),
+      fix: [],
+    };
+  },
   findIn: reportRejectedRoutes({
     reasons: ["advertising-off", "learning-off", "default-route-not-allowed", "load-balancer-not-allowed"],
     shouldReport: ({ decidedBy }, zone, deployment) => mayBeNeeded(decidedBy?.option, zone, deployment),

@@ -2,7 +2,6 @@ import { defineCheck } from "#analysis/doctor/framework/check";
 import { listZoneRows } from "#analysis/doctor/shared/zone-liveness";
 import { controllerStatusFix, restartControllerFix } from "#analysis/fixes/fixes";
 import { createLagId } from "#core/model/faults";
-import { isPeer } from "#deployment/state/deployment-state";
 
 export const controllerNotResponding = defineCheck({
   code: "IC0205",
@@ -23,13 +22,9 @@ export const controllerNotResponding = defineCheck({
         zone: name,
         text: `the controller of zone ${name} ${controller.text}`,
         rows: listZoneRows(zone),
-        // A restart does not repair a certificate or a connection, and a peer may run from cron.
+        // A restart does not repair a certificate or a connection.
         faults: [createLagId(name)],
-        fix: [
-          controller.cause === "impaired" || isPeer(zone)
-            ? controllerStatusFix(name)
-            : restartControllerFix(name),
-        ],
+        fix: [controller.cause === "impaired" ? controllerStatusFix(name) : restartControllerFix(name)],
       };
     }
   },

@@ -1,3 +1,4 @@
+import type { PeerContact } from "#analysis/doctor/index";
 import type { TerminalPalette } from "#commands/shared/colours";
 import { PLAIN_PALETTE } from "#commands/shared/colours";
 import { shellQuote, toPrintable } from "#core/util/printable";
@@ -12,6 +13,14 @@ export function formatFixLines(fix: Fix, palette: TerminalPalette): string[] {
   return fix.condition === undefined
     ? [command]
     : [palette.dim(`# if ${toPrintable(fix.condition)}:`), command];
+}
+
+/** Formats the message for the operator of a peer. It is not wrapped, so that it can be copied. */
+export function formatContactLines({ zone, message }: PeerContact, palette: TerminalPalette): string[] {
+  return [
+    palette.dim(`# contact the operator of ${quoteInComment(zone)}, and send:`),
+    `"${toPrintable(message)}"`,
+  ];
 }
 
 /** Formats a ctl command line with a continuation line for each `--`. */
