@@ -26,7 +26,7 @@ export function hasFailedIcDatabase(deployment: DeploymentState): boolean {
 }
 
 /**
- * Returns the effect of an outage of the IC databases, or undefined if there is none. A standby gateway still claims
+ * Returns the effect of an outage of the IC databases, or undefined if both work. A standby gateway still claims
  * the port, but the other zones follow the move only through IC-SB. Not every controller publishes it without IC-NB.
  */
 export function describeIcOutage(deployment: DeploymentState): string | undefined {
