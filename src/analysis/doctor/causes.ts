@@ -9,6 +9,7 @@ import type { PortOutage } from "#deployment/port-outages";
 import { findPortOutages } from "#deployment/port-outages";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { requiredPathMissing } from "./checks/routes/required-path-missing.ts";
+import { buildPeerContact } from "./framework/peer-contact.ts";
 import type { BrokenPaths, DoctorProblem } from "./framework/problem.ts";
 import { compareProblems } from "./run-checks.ts";
 
@@ -93,6 +94,9 @@ function mergeProblems(
     text,
     rows: [...new Map(rows.map((row) => [row.uuid, row])).values()],
     ...(paths && { paths }),
+    ...(head.contact && {
+      contact: buildPeerContact(head.contact.zone, { ...head, text, ...(paths && { paths }) }),
+    }),
     occurrences: { count: members.length, examples },
   };
 }

@@ -29,6 +29,8 @@ export interface DoctorProblem extends Problem {
   readonly causedBy?: readonly FaultId[];
   /** Present if the problem stands for several findings with one cause. It then has the rows and paths of all. */
   readonly occurrences?: Occurrences;
+  /** The next step if a peer must act. `fix` then omits the commands that run in a peer. */
+  readonly contact?: PeerContact;
 }
 
 /** The findings that one problem stands for. */
@@ -37,6 +39,14 @@ export interface Occurrences {
   readonly count: number;
   /** The texts of up to three of them. A text starts with its code if that differs from the problem's. */
   readonly examples: readonly string[];
+}
+
+/** A request to the operator of a peer, which is a zone whose databases are not configured. */
+export interface PeerContact {
+  /** The name of the peer. */
+  readonly zone: string;
+  /** The text to send. It is not escaped. */
+  readonly message: string;
 }
 
 /** The paths that one problem breaks. */
