@@ -18,10 +18,15 @@ export interface DeploymentVerdict {
 /** The singular and plural phrase for each group of zones or tenants. */
 const PHRASES = {
   failed: ["has failed", "have failed"],
+  lost: [
+    "did not respond to the probe, and may have failed",
+    "did not respond to the probe, and may have failed",
+  ],
   unknown: ["could not be fully checked", "could not be fully checked"],
   degraded: ["is degraded", "are degraded"],
   affected: ["is affected", "are affected"],
   healthy: ["is healthy", "are healthy"],
+  silent: ["is a peer that did not respond to the probe", "are peers that did not respond to the probe"],
   peer: ["is a peer", "are peers"],
   drained: ["is drained", "are drained"],
   unattached: ["is not attached to a transit switch", "are not attached to a transit switch"],
@@ -60,9 +65,9 @@ interface Clause {
   readonly isCapitalized?: boolean;
 }
 
-const FAULT_TOPICS = ["failed", "unknown", "degraded", "paths", "affected"] as const;
+const FAULT_TOPICS = ["failed", "lost", "unknown", "degraded", "paths", "affected"] as const;
 /** The order of the clauses. */
-const TOPICS = [...FAULT_TOPICS, "healthy", "peer", "drained", "unattached"] as const;
+const TOPICS = [...FAULT_TOPICS, "healthy", "silent", "peer", "drained", "unattached"] as const;
 
 /** Lists the transit switches, transit routers and detached routers that have a fault of their own, worst first. */
 export function listTenantFaults({ transits, detachedRouters }: DeploymentStatus): TenantStatus[] {
@@ -151,7 +156,9 @@ function describeZones({ zones }: DeploymentStatus, isSelected: boolean): Clause
     if (isCounted || own.length > MAX_LISTED_NAMES)
       return { topic, text: `${formatCountedNoun(own.length, "zone")} ${phrase}` };
     const names = own
-      .map(({ zone, mode }) => (mode === "peer" && topic !== "peer" ? `${zone} (peer)` : nameZone(zone)))
+      .map(({ zone, mode, state }) =>
+        mode === "peer" && state !== "peer" ? `${zone} (peer)` : nameZone(zone),
+      )
       .join(", ");
     if (first.zone === UNNAMED_ZONE) return createSentence(topic, `${names} ${phrase}`);
     return zones.length === 1
@@ -160,7 +167,9 @@ function describeZones({ zones }: DeploymentStatus, isSelected: boolean): Clause
   });
 }
 
-function getZoneGroup({ state, mode, isAffected }: ZoneStatus): keyof typeof PHRASES {
+function getZoneGroup({ state, mode, isAffected, isSilent, contact }: ZoneStatus): keyof typeof PHRASES {
+  if (isSilent && state === "peer") return "silent";
+  if (isSilent && state === "unknown" && contact !== undefined) return "lost";
   if (state !== "healthy") return state;
   if (isAffected) return "affected";
   return mode === "active" ? state : mode;

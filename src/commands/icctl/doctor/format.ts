@@ -34,7 +34,7 @@ import {
 import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
 import type { SelectionOptions } from "../shared/format/selection.ts";
 import { describeSelection, hasSelection } from "../shared/format/selection.ts";
-import { formatFixLines } from "../shared/format/shell-command.ts";
+import { formatContactLines, formatFixLines } from "../shared/format/shell-command.ts";
 
 /** The number of problems up to which a report that cannot fit on a screen shows all of them. */
 const MAX_PROBLEMS = 10;
@@ -106,7 +106,11 @@ function formatWithLayout(
   const wrapLines = (lines: readonly string[]) => lines.map((line) => palette.wrap(line)).join("\n");
   const faults = summarizeFaults(status, hasSelection(selection));
   const paragraphs = [
-    wrapLines([formatHeadline(diagnosis, faults, palette), ...describeSelection(selection)]),
+    wrapLines([
+      formatHeadline(diagnosis, faults, palette),
+      ...(diagnosis.icImpact === undefined ? [] : [diagnosis.icImpact]),
+      ...describeSelection(selection),
+    ]),
     ...formatSections(diagnosis.problems, layout, palette),
     formatCheckSummary(diagnosis, verbose, maxItems, palette),
     wrapLines(shortenLines(mutes.map(formatMute), { verbose, maxItems, noun: "mutes" })),
@@ -191,7 +195,10 @@ function formatProblems(
       palette.wrap(shorten(formatProblemText(problem)), 2),
       ...describeOccurrences(problem, maxItems).map((line) => palette.wrap(shorten(line), 2)),
       ...(problem.paths === undefined ? [] : [palette.wrap(describeBrokenPaths(problem.paths), 2)]),
-      ...formatCommands(listNextSteps(problem), maxItems, palette).map((line) => `  ${line}`),
+      ...[
+        ...(problem.contact === undefined ? [] : formatContactLines(problem.contact, palette)),
+        ...formatCommands(listNextSteps(problem), maxItems, palette),
+      ].map((line) => `  ${line}`),
     ]);
   if (problems.length > maxItems) lines.push(`and ${problems.length - maxItems} more (use -v)`);
   return [`${label} ${palette.heading(`${first.code} ${first.name}`)}`, ...lines.map((line) => `  ${line}`)];
@@ -292,6 +299,10 @@ function describeEvidence(diagnosis: DoctorReport, { status, verbose, selection 
 
 function formatNextStep(diagnosis: DoctorReport, palette: TerminalPalette): string {
   const [worst] = diagnosis.problems;
+  if (worst?.contact !== undefined && worst.severity !== "info")
+    return palette.heading(
+      `Next: send the message above to the operator of ${toPrintable(worst.contact.zone)}`,
+    );
   if (worst !== undefined && worst.severity !== "info")
     return palette.heading(`Next: ${suggestCommand("doctor", "--explain", worst.code)}`);
   return hasUnreachableDatabase(diagnosis)

@@ -38,7 +38,7 @@ import {
 import { DRAIN_STATE_TEXTS } from "../shared/format/gateways.ts";
 import type { SelectionOptions } from "../shared/format/selection.ts";
 import { formatFollowUp, hasSelection } from "../shared/format/selection.ts";
-import { listFixLocations } from "../shared/format/shell-command.ts";
+import { formatContactLines, listFixLocations } from "../shared/format/shell-command.ts";
 import { formatComponentTable } from "./components.ts";
 import { describeIcServers, listIcHints } from "./ic-databases.ts";
 
@@ -104,6 +104,7 @@ function formatWithLimit(
   const atFault = toPrintable(formatNameList(otherZonesAtFault.toSorted(compareNatural)));
   const icText = toPrintable(Number.isFinite(maxItems) ? shortenText(ic.text) : ic.text);
   const notes = [
+    ...(ic.impact === undefined ? [] : [ic.impact]),
     ...describeCronJobsAndDrains(zones, maxItems),
     ...(unreachable.length === 0 ? [`${icLabel}: ${icText}.`] : []),
     ...describeIcServers(ic),
@@ -265,11 +266,12 @@ function suggestCommands(
     ...new Map(listTenantFaults(status).map((one) => [one.text, { ...one, zone: one.name }])).values(),
   ];
   const problems = HEALTH_STATES.flatMap((state) =>
-    all.filter((one) => one.state === state && one.code !== undefined),
+    all.filter((one) => one.state === state && (one.code ?? one.contact) !== undefined),
   );
   const isShort = ({ argv }: Fix) => shellQuote(argv).length <= MAX_TEXT_LENGTH;
   const fixable = problems.filter(
-    ({ fix = [] }) => fix.length > 0 && fix.length <= MAX_LISTED && fix.every(isShort),
+    ({ fix = [], contact }) =>
+      contact !== undefined || (fix.length > 0 && fix.length <= MAX_LISTED && fix.every(isShort)),
   );
   const kept = new Set(
     putDistinctFirst(fixable, getCause).slice(
@@ -279,12 +281,14 @@ function suggestCommands(
   );
   const fixes = fixable
     .filter((one) => kept.has(one))
-    .flatMap(({ zone, code, fix = [] }) => [
-      heading(`Next, for ${toPrintable(nameZone(zone))} (${code}):`),
+    .flatMap(({ zone, code, fix = [], contact }) => [
+      heading(`Next, for ${toPrintable(nameZone(zone))}${code === undefined ? "" : ` (${code})`}:`),
+      ...(contact === undefined ? [] : formatContactLines(contact, palette).map((line) => `  ${line}`)),
       ...fix.flatMap((one) => formatCommand(one, palette)),
     ]);
-  if (problems.length > 0)
+  if (problems.some(({ code }) => code !== undefined))
     return [...fixes, heading(`For all findings, run: ${formatFollowUp(["doctor"], selection)}`)];
+  if (fixes.length > 0) return fixes;
   // A zone need not take part in the selected routing domains.
   if (hasSelection(selection)) return [];
   if (ic.transitSwitches + ic.transitRouters === 0) return [heading("Next: ovn-ic-nbctl ts-add ts1")];
