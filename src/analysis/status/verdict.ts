@@ -90,7 +90,7 @@ export function summarizeStatus(status: DeploymentStatus, isSelected = false): D
   return { state, text: joinClauses(listClauses(status, isSelected), TOPICS) };
 }
 
-/** Returns the clauses of `summarizeStatus` about faults, or an empty string if there are none. */
+/** Returns the clauses of `summarizeStatus` about faults. The text is empty without a fault. */
 export function summarizeFaults(status: DeploymentStatus, isSelected = false): string {
   return status.unreachable.length > 0
     ? summarizeStatus(status, isSelected).text
