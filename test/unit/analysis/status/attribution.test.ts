@@ -78,7 +78,10 @@ test("a disabled port fails the zone if there is one routing domain", () => {
 
 test("the topology starts with the failed transit switch", () => {
   expect(getStatus(disablePort(buildTenants())).topology).toMatchObject({
-    verdict: { state: "failed", text: "1 of 2 transit switches has failed: ts1; 2 paths are broken; both zones are healthy" },
+    verdict: {
+      state: "failed",
+      text: "1 of 2 transit switches has failed: ts1; 2 paths are broken; both zones are healthy",
+    },
     transits: [{ name: "ts1", fault: { state: "failed" } }, { name: "ts2" }],
   });
 });
