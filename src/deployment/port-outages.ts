@@ -61,9 +61,11 @@ function findResponsibleGateway(zone: LoadedZone, port: LogicalRouterPort): Faul
     ({ name, liveness }) => names.includes(name) && liveness.state === "not-working",
   );
   if (stopped !== undefined) return createFaultId("gateway-not-working", zone.name, stopped.name);
-  const usable = names.find((name) => findUnusableGatewayFault(zone, name) === null);
-  if (usable !== undefined) return createFaultId("gateway-not-bound", zone.name, usable);
-  return names[0] === undefined ? null : findUnusableGatewayFault(zone, names[0]);
+  const [preferred] = names;
+  if (preferred === undefined) return null;
+  return (
+    findUnusableGatewayFault(zone, preferred) ?? createFaultId("gateway-not-bound", zone.name, preferred)
+  );
 }
 
 /** Returns the fault that IC-SB shows for a port of a zone that was not read. */
@@ -146,9 +148,7 @@ function findIdleGateways(zone: LoadedZone, ports: readonly GatewayPort[]): Outa
   const { name, view } = zone;
   const active = new Set(ports.map(({ row }) => findActiveGateway(view, row)?.name));
   if (!active.has(undefined)) return [];
-  const byGateway = groupByKeys(ports, ({ gateways }) =>
-    gateways.filter((one) => findUnusableGatewayFault(zone, one) === null).slice(0, 1),
-  );
+  const byGateway = groupByKeys(ports, ({ gateways }) => gateways.slice(0, 1));
   return [...byGateway].flatMap(([gateway, own]) => {
     if (active.has(gateway) || own.some(({ row }) => findActiveGateway(view, row))) return [];
     const id = createFaultId("gateway-not-bound", name, gateway);
