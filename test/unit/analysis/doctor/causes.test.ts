@@ -71,7 +71,7 @@ const requirePaths = forTenants(ALL, (fixture, { transit, router }) => {
   fixture.set("ic.nb", "Transit_Switch", transit, { external_ids: ids });
 });
 
-/** Builds the deployment as it appears to an operator who can read `zones`. */
+/** Builds the deployment with the databases of `zones`. The other zones are peers. */
 function build(mutations: Mutation[], zones = ["az1", "az2"]): DeploymentState {
   const fixture = buildTenantFixture(ALL.length, ON_GW3);
   for (const mutate of mutations) mutate(fixture);
