@@ -9,8 +9,9 @@ import type { PortOutage } from "#deployment/port-outages";
 import { findPortOutages } from "#deployment/port-outages";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { requiredPathMissing } from "./checks/routes/required-path-missing.ts";
+import { mergeBrokenPaths } from "./framework/broken-paths.ts";
 import { buildPeerContact } from "./framework/peer-contact.ts";
-import type { BrokenPaths, DoctorProblem } from "./framework/problem.ts";
+import type { DoctorProblem } from "./framework/problem.ts";
 import { compareProblems } from "./run-checks.ts";
 
 const MAX_EXAMPLES = 3;
@@ -81,7 +82,7 @@ function mergeProblems(
   const text = isExplained || head !== root ? head.text : (outage?.text ?? head.text);
   const { degrades: _degrades, paths: _paths, ...identity } = head;
   const degrades = worst.severity === "warning" && members.find((one) => one.degrades)?.degrades;
-  const paths = mergePaths(members.flatMap((one) => one.paths ?? []));
+  const paths = mergeBrokenPaths(members.flatMap((one) => one.paths ?? []));
   const rows = [head, ...members].flatMap((one) => one.rows);
   const examples = members
     .filter((one) => one.text !== text)
@@ -99,17 +100,4 @@ function mergeProblems(
     }),
     occurrences: { count: members.length, examples },
   };
-}
-
-function mergePaths(all: readonly BrokenPaths[]): BrokenPaths | undefined {
-  const [first] = all;
-  return (
-    first && {
-      ...first,
-      count: all.reduce((sum, { count }) => sum + count, 0),
-      isTotalLoss: all.some(({ isTotalLoss }) => isTotalLoss),
-      zones: [...new Set(all.flatMap(({ zones }) => zones))].sort(),
-      transits: [...new Set(all.flatMap(({ transits }) => transits))].sort(),
-    }
-  );
 }

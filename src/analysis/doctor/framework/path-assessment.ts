@@ -1,16 +1,16 @@
 /** Combines the findings of the checks with the reachability analysis, which decides whether traffic is lost. */
 
 import { getFaultCode } from "#analysis/faults/catalog";
-import { describePathSet } from "#analysis/reachability/descriptions";
 import { analyzeReachability } from "#analysis/reachability/index";
-import type { PathCause, PathGroup, PathNetwork, PathSet } from "#analysis/reachability/paths";
+import type { PathCause, PathGroup, PathSet } from "#analysis/reachability/paths";
 import { isBroken } from "#analysis/reachability/paths";
-import { countAllPaths, sortPathSets } from "#analysis/reachability/summary";
+import { sortPathSets } from "#analysis/reachability/summary";
 import { createTotalLossTest } from "#analysis/reachability/total-loss";
 import type { Fault, FaultId } from "#core/model/faults";
 import { getFaultId } from "#core/model/faults";
 import { groupByKeys } from "#core/util/group-by";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { summarizeBrokenPaths } from "./broken-paths.ts";
 import type { DoctorCheck } from "./check.ts";
 import type { Detection } from "./problem.ts";
 import { toProblem } from "./problem.ts";
@@ -61,14 +61,10 @@ export function assessPaths(
     if (own[0] === undefined) return detection;
     const sets = [...new Set(own.map(({ group }) => group))];
     pathsByProblem.set(detection.problem.id, sets);
-    const paths = {
-      count: countAllPaths(sets),
+    const paths = summarizeBrokenPaths(sets, {
       isTotalLoss: sets.some(isTotalLoss),
-      zones: [...new Set(sets.flatMap(listEnds).map(({ zone }) => zone))].sort(),
-      transits: [...new Set(sets.flatMap(({ transits }) => transits))].sort(),
-      example: describePathSet(own[0].group),
       trace: own[0].trace ?? [],
-    };
+    });
     return { ...detection, problem: { ...detection.problem, paths } };
   });
   return { detections, groups, pathsByProblem };
@@ -80,9 +76,4 @@ function isFault(cause: PathCause): cause is PathCause & Fault {
 
 function isDroppedReply(cause: PathCause): cause is PathCause & Fault {
   return cause.verdict === "blocked" && cause.cause === "stateless-acl";
-}
-
-/** Returns one source and one destination, which represent the zones and routers of a set. */
-function listEnds({ sources, destinations }: PathSet): PathNetwork[] {
-  return [...sources.slice(0, 1), ...destinations.slice(0, 1)];
 }

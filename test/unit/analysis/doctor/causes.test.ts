@@ -177,3 +177,14 @@ test("a mute of the cause leaves its effects visible", () => {
   const { problems } = applyMutes(runChecks(deployment, DOCTOR_CHECKS), mutes, new Date()).diagnosis;
   expect(groupByCause(deployment, problems)[0]).toMatchObject({ code: "IC0404", occurrences: { count: 2 } });
 });
+
+test("a path that several findings of one cause break is counted once", () => {
+  const deployment = build([disable([1])]);
+  const [problem] = runChecks(deployment, DOCTOR_CHECKS).problems;
+  const branches = ["a", "b"].flatMap((id) =>
+    problem ? { ...problem, id, causedBy: ["gateway-not-bound az1 gw1" as const] } : [],
+  );
+  expect(groupByCause(deployment, branches)).toMatchObject([
+    { occurrences: { count: 2 }, paths: { count: 2 } },
+  ]);
+});

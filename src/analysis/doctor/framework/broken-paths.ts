@@ -1,0 +1,42 @@
+/** Summarizes the paths that one finding, or several findings with one cause, break. */
+
+import { describePathSet } from "#analysis/reachability/descriptions";
+import type { PathGroup } from "#analysis/reachability/paths";
+import { countAllPaths } from "#analysis/reachability/summary";
+import type { BrokenPaths } from "./problem.ts";
+
+/** A symbol keeps the paths, which can be many thousands, out of JSON. */
+const GROUPS = Symbol("groups");
+
+interface TrackedPaths extends BrokenPaths {
+  readonly [GROUPS]?: readonly PathGroup[];
+}
+
+export function summarizeBrokenPaths(
+  groups: readonly PathGroup[],
+  evidence: Pick<BrokenPaths, "isTotalLoss" | "trace">,
+): TrackedPaths {
+  const ends = groups.flatMap(({ sources, destinations }) => [
+    ...sources.slice(0, 1),
+    ...destinations.slice(0, 1),
+  ]);
+  return {
+    count: countAllPaths(groups),
+    isTotalLoss: evidence.isTotalLoss,
+    zones: [...new Set(ends.map(({ zone }) => zone))].sort(),
+    transits: [...new Set(groups.flatMap(({ transits }) => transits))].sort(),
+    example: groups.slice(0, 1).map(describePathSet).join(),
+    trace: evidence.trace,
+    [GROUPS]: groups,
+  };
+}
+
+/** Combines the paths of several findings. A path counts once, even if each of its ECMP branches has a finding. */
+export function mergeBrokenPaths(all: readonly TrackedPaths[]): BrokenPaths | undefined {
+  const [first] = all;
+  const groups = [...new Set(all.flatMap((one) => one[GROUPS] ?? []))];
+  return (
+    first &&
+    summarizeBrokenPaths(groups, { trace: first.trace, isTotalLoss: all.some((one) => one.isTotalLoss) })
+  );
+}
