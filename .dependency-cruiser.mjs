@@ -136,7 +136,8 @@ export default {
       ["pass"],
     ]),
     ...ordered("src/analysis", [
-      ["routing", "fixes"],
+      ["routing"],
+      ["fixes"],
       ["explain", "faults"],
       ["trace", "events", "compatibility"],
       ["reachability"],

@@ -1,4 +1,5 @@
 /** Finds an order in which the IC databases and the zones can be upgraded without a harmful mix of releases. */
+
 import { NEWEST_KNOWN_RELEASE } from "#core/model/release-table";
 import { detectSchemaRelease, getRelease } from "#core/model/releases";
 import { compareNatural } from "#core/util/natural-order";
@@ -7,6 +8,7 @@ import { supportsOption } from "#deployment/controller-release";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listPeerZones, listUnavailableDatabases, withMemoization } from "#deployment/state/deployment-state";
 import { listIgnoredOptions, omitIgnoredOptions } from "../explain/index.ts";
+import { gateFixes } from "../fixes/fix-gate.ts";
 import { findIncompatibilities, isHarmful, subtractIncompatibilities } from "./compatibility-table.ts";
 import type { Incompatibility } from "./incompatibility.ts";
 import type { ReleaseMix } from "./release-mix.ts";
@@ -56,7 +58,7 @@ export function planUpgrade(rawDeployment: DeploymentState, target: string): Upg
     const next = applyStep(mix, zone, target);
     const found = evaluate(next);
     const added = subtractIncompatibilities(found, known);
-    const step = { zone, problems: added.map(toStepProblem) };
+    const step = { zone, problems: added.map((one) => toStepProblem(deployment, one)) };
     if (added.some(isHarmful)) {
       blocked.push(step);
       continue;
@@ -128,6 +130,10 @@ const SEVERITY_BY_HARM = {
   none: "info",
 } as const;
 
-function toStepProblem({ zone, harm, text, hint, fix }: Incompatibility): UpgradeStep["problems"][number] {
-  return { zone, severity: SEVERITY_BY_HARM[harm], text, hints: [hint], fix };
+function toStepProblem(
+  deployment: DeploymentState,
+  { zone, harm, text, hint, fix }: Incompatibility,
+): UpgradeStep["problems"][number] {
+  const severity = SEVERITY_BY_HARM[harm];
+  return { zone, severity, text, hints: [hint], fix: gateFixes(deployment, { severity, fix }) };
 }

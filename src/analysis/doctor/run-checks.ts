@@ -16,6 +16,7 @@ import {
 import { omitIgnoredOptions } from "../explain/index.ts";
 import { requireReviewOfPlaceholders } from "../fixes/automatic-fixes.ts";
 import type { Finding } from "../fixes/finding.ts";
+import { gateFixes } from "../fixes/fix-gate.ts";
 import type { AssertionCounts, AssertionResult } from "../reachability/assertions.ts";
 import { countAssertions, describeAssertionResult, evaluateAssertions } from "../reachability/assertions.ts";
 import type { PathGroup, PathSet } from "../reachability/paths.ts";
@@ -244,12 +245,13 @@ function completeProblem(
   const isOverdue = job === undefined ? isExpired : job.state === "overdue";
   const delay = isExpired ? ` (unchanged after ${Number((overdue.timeout / 1000).toFixed(1))} s)` : "";
   const cronDelay = isOverdue ? "; the sync from cron is overdue" : "; waiting for the next sync from cron";
-  return {
+  const assessed = {
     ...problem,
     ...assessProblem(deployment, check, detection, isOverdue),
     text: problem.text + (job === undefined ? delay : cronDelay),
     fix: selectSupportedFixes(deployment, problem.fix).map(requireReviewOfPlaceholders),
   };
+  return { ...assessed, fix: gateFixes(deployment, assessed) };
 }
 
 const CHECK_BY_CODE = new Map<string | null, DoctorCheck>(DOCTOR_CHECKS.map((check) => [check.code, check]));

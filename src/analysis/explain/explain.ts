@@ -5,7 +5,6 @@
 
 import type { RowRef } from "#core/model/index";
 import {
-  findRoutersByStaticRoute,
   groupByKeys,
   isLearnedRoute,
   joinKey,
@@ -13,8 +12,6 @@ import {
   networkKey,
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
-import { findOutputPort } from "#core/model/next-hops";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { parseAddress } from "#core/net/prefix";
 import { getDryRunView } from "#core/sync/plan/controller-view";
 import type { HeldRoute } from "#core/sync/reconcilers/index";
@@ -50,6 +47,7 @@ import { checkLongestMatch, evaluateSuppressingAggregates, findRelatedAggregate 
 import { omitIgnoredOptions } from "./ignored-options.ts";
 import type { LearnResult, LearnState, RouterSelector } from "./learn-results.ts";
 import { evaluateLearning, matchesSelector, prefersDynamicRoute } from "./learn-results.ts";
+import { isTransitRoute, omitUnrelatedFixes } from "./path-advice.ts";
 import type { NearbyPrefix } from "./prefix-lookup.ts";
 import {
   createLazyNetworks,
@@ -227,7 +225,7 @@ export function explainRoute(
       query: text,
       prefix: network,
       verdict: isDiscarded ? "not-found" : isStatic ? "static" : unattached === null ? verdict : "rejected",
-      paths,
+      paths: omitUnrelatedFixes(deployment, paths, query.owner ?? null),
       aggregate,
       // The overrides apply to other parts of the aggregate, not to the unused addresses.
       routers: isDiscarded ? routers.map((router) => ({ ...router, overrides: [] })) : routers,
@@ -297,16 +295,6 @@ function findHeldRoutes(
         .filter(({ router }) => router !== null || matchesSelector(from, zone, null))
         .map((route) => ({ zone, ...route })),
     );
-}
-
-/** Checks whether a path starts at a static route that leads to another zone. */
-function isTransitRoute({ loadedZones }: DeploymentState, { zone, source }: RoutePath): boolean {
-  const view = loadedZones.get(zone)?.view;
-  const route = view?.nb.Logical_Router_Static_Route.get(source.uuid);
-  if (view === undefined || route === undefined) return false;
-  return findRoutersByStaticRoute(view, route).some((router) =>
-    isOnTransitSwitch(view, findOutputPort(view, router, route)),
-  );
 }
 
 /** An explanation without the per-router outcomes. */

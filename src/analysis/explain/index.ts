@@ -16,7 +16,7 @@ export type { ListedRoute, RouteState } from "./list-routes.ts";
 export { getRouteState, listRoutes, ROUTE_STATES } from "./list-routes.ts";
 export { listRoutePropagations } from "./propagation.ts";
 export { isRedistributed, redistributesOrigin } from "./redistribution.ts";
-export { ROUTE_REJECTIONS, suggestRouteFix } from "./route-fixes.ts";
+export { ROUTE_REJECTIONS } from "./route-fixes.ts";
 export { requireRouterSelector, resolveRouterSelector } from "./router-selector.ts";
 export type { FailedRule, RuleResult } from "./rule-results.ts";
 export { findNextFailedRule, listFailedRules } from "./rule-results.ts";

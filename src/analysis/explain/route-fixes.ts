@@ -1,14 +1,21 @@
 /** The verdict and the fix of each reason for which a route is rejected. */
 
 import type { DecidingRow, RouteReason, ZoneView } from "#core/model/index";
-import { isDrained } from "#core/model/index";
+import { isDrained, networkKey } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, formatPrefix, parsePrefix } from "#core/net/prefix";
 import { parsePrefixList, prefixListMatches } from "#core/net/prefix-list";
-import { FILTER_TAG_OPTION, TAG_RULES_OPTION } from "#core/schema/keys/index";
+import {
+  ADVERTISE_OPTION,
+  BLACKLIST_OPTION,
+  DENYLIST_OPTION,
+  FILTER_TAG_OPTION,
+  TAG_RULES_OPTION,
+} from "#core/schema/keys/index";
 import type { RouteRejection } from "#core/sync/reconcilers/index";
 import { getTagRules } from "#core/sync/reconcilers/index";
 import { quoteCtlValue, undrainFix, uniqueNameOrUuid } from "../fixes/fixes.ts";
+import { hasStaticTransitRoute } from "../routing/static-routing.ts";
 
 /** A change to one value in the zone's NB. */
 export interface RouteFix {
@@ -21,12 +28,14 @@ export interface RouteFix {
   readonly value: string | null;
   /** The argv of a command that makes the change. */
   readonly command: readonly string[];
+  /** The other routes that the change admits, such as `all routes with tag red`. Absent if it changes no rule. */
+  readonly admits?: string;
 }
 
-type ColumnChange = Pick<RouteFix, "column" | "key" | "value">;
+type ColumnChange = Pick<RouteFix, "column" | "key" | "value" | "admits">;
 
-function optionChange(key: string | undefined, value: string | null): ColumnChange | null {
-  return key === undefined ? null : { column: "options", key, value };
+function optionChange(key: string | undefined, value: string | null, admits: string): ColumnChange | null {
+  return key === undefined ? null : { column: "options", key, value, admits };
 }
 
 /** The route that a rule rejected. */
@@ -61,16 +70,22 @@ export const ROUTE_REJECTIONS: Readonly<Record<RouteReason, RejectionHandling>> 
   // The rules report a drain as `advertising-off`, which supplies the fix.
   "zone-drained": { verdict: "blocked", fix: null },
   "prefix-too-short": { verdict: "blocked", fix: lowerMinPrefixLength },
-  "overlaps-connected-network": { verdict: "blocked", fix: disableOption },
+  "overlaps-connected-network": {
+    verdict: "blocked",
+    fix: disableOption("all routes that overlap a connected network"),
+  },
 
   "no-transit-port": { verdict: "not-connected", fix: null },
-  "default-route-not-allowed": { verdict: "not-connected", fix: enableOption },
-  "load-balancer-not-allowed": { verdict: "not-connected", fix: enableOption },
+  "default-route-not-allowed": { verdict: "not-connected", fix: enableOption("all default routes") },
+  "load-balancer-not-allowed": {
+    verdict: "not-connected",
+    fix: enableOption("the VIPs of all load balancers"),
+  },
   "route-table-mismatch": { verdict: "not-connected", fix: null },
-  "advertising-off": { verdict: "not-connected", fix: enableOption },
+  "advertising-off": { verdict: "not-connected", fix: enableExchange },
   "no-ipv4-address-on-port": { verdict: "not-connected", fix: null },
   "no-ipv6-address-on-port": { verdict: "not-connected", fix: null },
-  "learning-off": { verdict: "not-connected", fix: enableOption },
+  "learning-off": { verdict: "not-connected", fix: enableExchange },
 
   "zone-not-registered": { verdict: "broken", fix: null, awaits: "controller" },
   "port-without-router": { verdict: "broken", fix: null, awaits: "controller" },
@@ -113,41 +128,56 @@ export const ROUTE_REJECTIONS: Readonly<Record<RouteReason, RejectionHandling>> 
   "dynamic-route-wins": { verdict: "broken", fix: null },
   "nexthop-not-on-network": { verdict: "broken", fix: null },
   "nexthop-is-own-address": { verdict: "broken", fix: null },
-  "nexthop-zone-mismatch": { verdict: "broken", fix: disableOption },
+  "nexthop-zone-mismatch": {
+    verdict: "broken",
+    fix: disableOption("all routes whose next hop belongs to another zone"),
+  },
 };
 
 function removeFromDenyList({ option, value, prefix }: FixContext): ColumnChange | null {
-  const entries = splitEntries(value).filter((entry) => !prefixListMatches(parsePrefixList(entry), prefix));
-  return optionChange(option, entries.length === 0 ? null : entries.join());
+  const removed = splitEntries(value).filter((entry) => prefixListMatches(parsePrefixList(entry), prefix));
+  const kept = splitEntries(value).filter((entry) => !removed.includes(entry));
+  const isTwoWay = option === DENYLIST_OPTION.name || option === BLACKLIST_OPTION.name;
+  const networks = removed.map((entry) => networkKey(entry.trim())).join(", ");
+  const admits = `all ${isTwoWay ? "advertised and learned " : ""}routes within ${networks}`;
+  return optionChange(option, kept.length === 0 ? null : kept.join(), admits);
 }
 
 function addToAllowList({ option, value, prefix }: FixContext): ColumnChange | null {
-  return optionChange(option, [...splitEntries(value), formatPrefix(clearHostBits(prefix))].join());
+  const network = formatPrefix(clearHostBits(prefix));
+  return optionChange(option, [...splitEntries(value), network].join(), `all routes within ${network}`);
 }
 
-function lowerMinPrefixLength({ option, prefix }: FixContext): ColumnChange | null {
-  return optionChange(option, String(prefix.length));
+function lowerMinPrefixLength({ option, prefix: { family, length } }: FixContext): ColumnChange | null {
+  return optionChange(option, String(length), `all IPv${family} prefixes of length ${length} or more`);
 }
 
 function raiseRouteLimit({ option, route: { routes = 0 } }: FixContext): ColumnChange | null {
   // The current number of routes may not include the rejected route yet.
-  return optionChange(option, String(routes + 1));
+  return optionChange(option, String(routes + 1), `up to ${routes + 1} routes from each zone`);
 }
 
 function enableRow(): ColumnChange {
   return { column: "enabled", key: null, value: "true" };
 }
 
-function enableOption({ option }: FixContext): ColumnChange | null {
-  return optionChange(option, "true");
+function enableOption(admits: string): RejectionHandling["fix"] {
+  return ({ option }) => optionChange(option, "true", admits);
+}
+
+/** Returns null for a zone that uses static routes, unless a drain has disabled the option. */
+function enableExchange({ view, option }: FixContext): ColumnChange | null {
+  const isRestored = option === ADVERTISE_OPTION.name && isDrained(view);
+  if (!isRestored && hasStaticTransitRoute(view)) return null;
+  return optionChange(option, "true", "all routes that no filter rejects");
 }
 
 /**
  * Returns the change that disables an option. A Boolean option is set to false instead of being removed,
  * because a removed option would inherit its value from the router or the zone.
  */
-function disableOption({ option }: FixContext): ColumnChange | null {
-  return optionChange(option, "false");
+function disableOption(admits: string): RejectionHandling["fix"] {
+  return ({ option }) => optionChange(option, "false", admits);
 }
 
 /** Returns the change that makes a router port accept a tag, or null if that would affect other tags too. */
@@ -155,12 +185,13 @@ function acceptTag({ view, uuid, route: { tag = "" } }: FixContext): ColumnChang
   const port = view.nb.Logical_Router_Port.get(uuid);
   if (port === undefined || tag === "") return null;
   const rules = getTagRules(port);
-  if (rules === null) return optionChange(FILTER_TAG_OPTION.name, null);
+  const admits = `all routes with tag ${tag}`;
+  if (rules === null) return optionChange(FILTER_TAG_OPTION.name, null, admits);
   if (tag.includes(",")) return null;
   const tags = rules.action === "allow" ? [...rules.tags, tag] : [...rules.tags].filter((one) => one !== tag);
-  if (tags.length > 0) return optionChange(TAG_RULES_OPTION.name, `${rules.action}:${tags.join()}`);
+  if (tags.length > 0) return optionChange(TAG_RULES_OPTION.name, `${rules.action}:${tags.join()}`, admits);
   // Without the rules, the deprecated option would apply again.
-  return FILTER_TAG_OPTION.has(port) ? null : optionChange(TAG_RULES_OPTION.name, null);
+  return FILTER_TAG_OPTION.has(port) ? null : optionChange(TAG_RULES_OPTION.name, null, admits);
 }
 
 function splitEntries(value: string | undefined): string[] {
@@ -179,7 +210,13 @@ export function suggestRouteFix(
   if (change === null) return null;
   const isWithdrawn = reason === "advertising-off" && isDrained(view);
   const command = isWithdrawn ? undrainFix(decidedBy.name).argv : buildFixCommand(view, decidedBy, change);
-  return { table, uuid, ...change, command };
+  const admits = change.admits && `${change.admits}, ${describeScope(decidedBy)}`;
+  return { table, uuid, ...change, command, ...(admits && { admits }) };
+}
+
+function describeScope({ table, name }: DecidingRow): string {
+  if (table === "NB_Global") return "on every router of the zone";
+  return table === "Logical_Router" ? `on every transit port of router ${name}` : `on port ${name}`;
 }
 
 function buildFixCommand(

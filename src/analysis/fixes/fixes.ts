@@ -15,14 +15,16 @@ import {
 } from "#core/model/index";
 import type { FaultZone } from "#core/model/router-link-faults";
 import { hostKey } from "#core/net/port-addresses";
-import { isDefaultRoute, parseRoutePrefix, prefixContains } from "#core/net/prefix";
+import { isDefaultRoute, parsePrefix, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import {
   ADVERTISE_DEFAULT_OPTION,
+  ADVERTISE_OPTION,
   BLACKLIST_OPTION,
   DENY_ADVERTISE_OPTION,
   DENY_LEARN_OPTION,
   DENYLIST_OPTION,
   LEARN_DEFAULT_OPTION,
+  LEARN_OPTION,
   NO_DYNAMIC_LEARNING_OPTION,
 } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
@@ -85,11 +87,32 @@ export function showChassisSettingsFix(zone: LoadedZone, name: string): Fix {
 /** Builds a command that shows a row. */
 export function showRowFix(zone: string | null, { database, table, uuid, name }: RowRef): Fix {
   const program = { nb: "ovn-nbctl", sb: "ovn-sbctl", icNb: "ovn-ic-nbctl", icSb: "ovn-ic-sbctl" }[database];
+  if (table === "NB_Global") return { zone, argv: [program, "list", table] };
   if (table === "Logical_Switch" || table === "Logical_Router")
     return { zone, argv: [program, "show", uuid] };
   const hasUniqueName = table === "Logical_Switch_Port" || table === "Logical_Router_Port";
   const argv = [program, "list", table, hasUniqueName && isPlainName(name) ? name : uuid];
   return { zone: database === "nb" || database === "sb" ? zone : null, argv };
+}
+
+/**
+ * Builds a command that shows the rules that accept or reject a route.
+ *
+ * @param route text that starts with the prefix, such as the name of a route; otherwise the command has a placeholder
+ */
+export function explainRouteFix(route = ""): Fix {
+  const [prefix = ""] = route.split(" ");
+  const isValid = parsePrefix(prefix) !== null;
+  const argv = suggestArgv("route", "explain", isValid ? networkKey(prefix) : "PREFIX");
+  return { zone: null, argv, ...(!isValid && { placeholders: ["PREFIX"] }) };
+}
+
+/** Builds the next steps for a row that decides which routes are exchanged. Only the operator knows its intent. */
+export function inspectRouteFixes(zone: string, row: RowRef, route?: string): Fix[] {
+  // `ovn-nbctl show` omits the options of a router.
+  const show =
+    row.table === "Logical_Router" ? nbctlFix(zone, ["list", row.table, row.uuid]) : showRowFix(zone, row);
+  return [show, explainRouteFix(route)];
 }
 
 const NORTHD_HOST = "the ovn-northd host";
@@ -134,7 +157,7 @@ export function isSyncOnceFix({ argv }: Fix): boolean {
 }
 
 /**
- * Attaches a router to a transit switch.
+ * Attaches a router to a transit switch, without starting the exchange of routes in the zone.
  *
  * @param port the existing router port to reuse, if any
  */
@@ -145,6 +168,7 @@ export function attachFix(
   transitSwitch: string,
 ): Fix {
   const options = port === undefined ? [] : ["--router-port", port.name];
+  if (!ADVERTISE_OPTION.get(view) || !LEARN_OPTION.get(view)) options.push("--no-routes");
   const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
   return { zone, argv: suggestArgv("attach", "--yes", ...options, record, transitSwitch) };
 }

@@ -5,12 +5,11 @@ import { isLearnedRoute, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { formatPrefix, parsePrefix } from "#core/net/prefix";
 import { describeRejection } from "#core/sync/reconcilers/index";
-import { suggestArgv } from "#core/util/suggested-commands";
 import type { RoutePath } from "../explain/explain.ts";
 import type { FailedRule, RouteExplanation } from "../explain/index.ts";
 import { listFailedRules, ROUTE_REJECTIONS } from "../explain/index.ts";
 import { FAULT_CATALOG } from "../faults/catalog.ts";
-import { showRowFix } from "../fixes/fixes.ts";
+import { explainRouteFix, showRowFix } from "../fixes/fixes.ts";
 import { isAggregateDiscardRow } from "../routing/aggregate-discards.ts";
 import { lookupCoveringRoutes } from "../routing/route-lookup.ts";
 import type { TraceObstacle } from "../trace/index.ts";
@@ -56,7 +55,7 @@ export function assessObstacle(
   if (verdict !== "broken")
     return decidedBy?.option === undefined ? assessed : { ...assessed, text, row: decidedBy };
   const { awaits } = ROUTE_REJECTIONS[reason];
-  const explain = { zone: null, argv: suggestArgv("route", "explain", explanation?.prefix ?? target.key) };
+  const explain = explainRouteFix(explanation?.prefix ?? target.key);
   if (awaits !== undefined) return { ...assessed, fix: explain, causedBy: [createLagId(zone, awaits)] };
   if (decidedBy === undefined) return { ...assessed, text, fix: explain };
   return {

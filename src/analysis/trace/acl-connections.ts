@@ -6,7 +6,7 @@ import { hasBehavior } from "#core/model/releases";
 import { findPeerRouterPort } from "#core/model/switch-ports";
 import { CT_INVALID_MATCH_OPTION, ROUTER_PORT_ACL_OPTION } from "#core/schema/keys/index";
 import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
-import { setOptionFix } from "../fixes/fixes.ts";
+import { addCondition, setOptionFix } from "../fixes/fixes.ts";
 import { reversePacket } from "../routing/packet.ts";
 import type { AclStage } from "./acls.ts";
 import { isStateless, listSwitchAcls, tracksConnections } from "./acls.ts";
@@ -92,10 +92,13 @@ export function explainDroppedReply(
     allowed.action === "allow-related" &&
     !hasRouterPortAcls(view, port) &&
     findUnsupportedCondition(view, ls, port) === undefined;
+  const track = setOptionFix(zone, switchPortRef(port), ROUTER_PORT_ACL_OPTION.name, "true");
   return {
     cause: "stateless-acl",
     text: `an ACL allows the request (${allowed.row.name}), but the reply is not tracked, and is ${drop}`,
-    ...(canTrack && { fix: setOptionFix(zone, switchPortRef(port), ROUTER_PORT_ACL_OPTION.name, "true") }),
+    ...(canTrack && {
+      fix: addCondition(track, `the replies to all allow-related ACLs may pass port ${port.name}`),
+    }),
   };
 }
 

@@ -61,13 +61,11 @@ export function createUnknownNameError(
 }
 
 /**
- * Formats the hint for a missing object. The hint gives the closest known name, if any, and then the command
- * to create the object.
+ * Formats the hint for a missing object. The name may be misspelled, so the hint asks to check it before it gives the
+ * command that creates the object.
  */
 export function formatCreationHint(name: string, known: Iterable<string>, create: readonly string[]): string {
   const closest = findClosestMatch(name, known);
-  const command = shellQuote(create);
-  return closest === undefined
-    ? command
-    : `did you mean "${toPrintable(closest)}"? To create ${toPrintable(name)} instead, run ${command}`;
+  const check = closest === undefined ? "check the name." : `did you mean "${toPrintable(closest)}"?`;
+  return `${check} To create ${toPrintable(name)} instead, run ${shellQuote(create)}`;
 }

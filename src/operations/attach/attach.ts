@@ -132,7 +132,7 @@ export function findAttachment(txn: NbTransaction, name: string, transitSwitch: 
   const end = findLocalSwitch(txn, transitSwitch);
   if (end === undefined)
     throw new PreconditionError(
-      `transit switch ${transitSwitch} not found in the zone's NB; the controller creates it after you run: ovn-ic-nbctl ts-add ${transitSwitch}`,
+      `transit switch ${transitSwitch} not found in the zone's NB; check the name, and that the zone's controller is running`,
       { code: "unknown-transit-switch" },
     );
   const ports = findCandidatePorts(txn, end, router).flatMap((uuid): AttachmentPorts[] => {

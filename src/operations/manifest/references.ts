@@ -53,7 +53,7 @@ export function requireKnownReferences(
       code: "unknown-transit-switch",
       hints: [
         ...suggestClosestName(transitSwitch, candidates),
-        "to create it, list it in the top-level transit_switches",
+        "check the name; to create the switch instead, list it in the top-level transit_switches",
       ],
     });
   }

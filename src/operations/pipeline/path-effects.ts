@@ -1,5 +1,6 @@
 /** Compares the reachability with and without a change. */
 import { getFaultCode } from "#analysis/faults/catalog";
+import { gateFixes } from "#analysis/fixes/fix-gate";
 import {
   describeCause,
   describePathSet,
@@ -83,7 +84,7 @@ export function predictPathEffects(
       sets: own.map(({ sources, destinations }) => ({ sources, destinations })),
       ...(effect === "gained" && { connectedRouters }),
     })),
-    errors: summarizeReachability({ groups }).causes.map(describeBrokenPaths),
+    errors: summarizeReachability({ groups }).causes.map((cause) => describeBrokenPaths(after, cause)),
   };
 }
 
@@ -104,7 +105,7 @@ function isZoneRenamed(before: DeploymentState, after: DeploymentState): boolean
 }
 
 /** Omits the `trace` command and most fixes, because their rows may exist only in the simulated state. */
-function describeBrokenPaths(cause: CausePaths): Problem {
+function describeBrokenPaths(after: DeploymentState, cause: CausePaths): Problem {
   const { pathCount, paths } = cause;
   const example = paths.slice(0, 1).map(describePathSet).join();
   const count = `${formatCountedNoun(pathCount, "path")} (${example}${paths.length > 1 ? ", ..." : ""})`;
@@ -113,6 +114,10 @@ function describeBrokenPaths(cause: CausePaths): Problem {
     cause.cause === "shared-network" || cause.cause === "no-path" ? null : getFaultCode(cause.cause);
   const problem = { zone: null, text, waiver: code ?? "IC0650" };
   if (!cause.fix?.argv.some((word) => word.startsWith("options:"))) return problem;
-  const hint = { text: `if you proceed, then repair the paths in ${cause.fix.zone}`, argv: cause.fix.argv };
-  return { ...problem, hints: [hint] };
+  const { fix } = cause;
+  const hints = gateFixes(after, { severity: "error", fix: [fix] }).map((step) => ({
+    text: `if you proceed, then ${step === fix ? "repair" : "examine"} the paths in ${fix.zone}`,
+    argv: step.argv,
+  }));
+  return { ...problem, hints };
 }

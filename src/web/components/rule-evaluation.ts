@@ -62,6 +62,9 @@ function renderRejection(
         ? null
         : h("span", { class: "row" }, `only more-specific prefixes are allowed: ${moreSpecific.join(", ")}`),
       ...(argv === undefined ? [] : targets.map((zone) => renderCommand({ argv, zone }))),
+      isRejected && fix?.admits !== undefined
+        ? h("span", { class: "row" }, `This admits ${fix.admits}.`)
+        : null,
     ),
   );
 }

@@ -1,5 +1,5 @@
 import type { Finding } from "#analysis/fixes/finding";
-import { setOptionFix } from "#analysis/fixes/fixes";
+import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import type { PrefixFilter, RowRef, ZoneView } from "#core/model/index";
 import { createPrefixFilter, getZoneFilter, routerPortRef, routerRef, toRowRef } from "#core/model/index";
 import type { RouterOption, ZoneOption } from "#core/schema/keys/index";
@@ -12,11 +12,10 @@ import {
   FILTER_LEARN_OPTION,
 } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
-import type { Fix } from "#core/util/problem";
 import type { DomainRows } from "#deployment/domain-rows";
 import { getAllDomainRows, getDomainRows } from "#deployment/domain-rows";
 import { listRowDomains } from "#deployment/row-domains";
-import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 
 export const ALLOW_LIST_OPTIONS = [FILTER_ADVERTISE_OPTION, FILTER_LEARN_OPTION];
 
@@ -53,16 +52,6 @@ export function* listFilters(
   for (const filter of all) if (filter.list.exists) yield filter;
 }
 
-/** Builds a command that rewrites a prefix filter. Each invalid entry is replaced with a placeholder. */
-export function replaceInvalidEntriesFix(
-  zone: Pick<LoadedZone, "name" | "view">,
-  { subject, option, value, list }: PrefixFilter,
-): Fix {
-  const bad = new Set(list.invalid);
-  const entries = value.split(",").map((entry) => (bad.has(entry.trimStart()) ? "PREFIX" : entry.trim()));
-  return { ...setOptionFix(zone, subject, option, entries.join(",")), placeholders: ["PREFIX"] };
-}
-
 /** Returns the rows that a filter can affect: all rows for NB_Global, and otherwise those of its routing domain. */
 export function getFilteredRows(deployment: DeploymentState, subject: RowRef): DomainRows {
   return subject.table === "NB_Global"
@@ -78,9 +67,10 @@ export function createFilterFinding(
   zone: string,
   filter: PrefixFilter,
   text: string,
-  fix: readonly Fix[],
+  route?: string,
 ): Finding {
   const { subject, option } = filter;
+  const fix = inspectRouteFixes(zone, subject, route);
   return { zone, text, rows: [toRowRef(subject)], key: `${subject.uuid} ${option}`, fix };
 }
 

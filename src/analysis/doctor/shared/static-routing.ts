@@ -1,33 +1,12 @@
-/** Detects zones that use static routes instead of advertising and learning routes. */
+/** Decides whether a zone needs to advertise and learn routes. */
 
-import { resolveRerouteNexthops } from "#analysis/routing/router-decision";
+import { hasStaticTransitRoute, usesStaticRouting } from "#analysis/routing/static-routing";
 import { listTransitRoutes } from "#analysis/routing/transit-routes";
 import type { ReasonCode, ZoneView } from "#core/model/index";
-import { isDrained, listAttachedTransitSwitches, listOwnStaticRoutes } from "#core/model/index";
-import { findOutputPort } from "#core/model/next-hops";
-import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { isDrained, listAttachedTransitSwitches } from "#core/model/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
-
-/** Checks whether a zone has a manually added route or a reroute policy whose next hop is on a transit switch. */
-export function hasStaticTransitRoute(view: ZoneView): boolean {
-  return [...view.nb.Logical_Router].some((router) => usesStaticRouting(view, router));
-}
-
-export function usesStaticRouting(view: ZoneView, router: LogicalRouter): boolean {
-  return (
-    listOwnStaticRoutes(view, router).some((route) =>
-      isOnTransitSwitch(view, findOutputPort(view, router, route)),
-    ) || hasTransitReroutePolicy(view, router)
-  );
-}
-
-function hasTransitReroutePolicy(view: ZoneView, router: LogicalRouter): boolean {
-  return view.nb.Logical_Router_Policy.follow(router.policies)
-    .flatMap((policy) => (policy.action === "reroute" ? resolveRerouteNexthops(view, router, policy) : []))
-    .some(({ port }) => isOnTransitSwitch(view, port));
-}
 
 /**
  * Checks whether all neighbors of `zone` use static routes. A neighbor is a readable zone that shares a

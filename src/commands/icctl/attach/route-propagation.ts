@@ -12,7 +12,7 @@ import { waitForRoutes } from "#operations/attach/wait-for-routes";
 import type { ChangeSession } from "#operations/pipeline/index";
 import { listWaivedZones } from "#operations/pipeline/index";
 import type { WriteOptions } from "../shared/change/options.ts";
-import { formatRouteVerdict, suggestRouteCommands } from "../shared/format/route-explanation.ts";
+import { formatRouteVerdict } from "../shared/format/route-explanation.ts";
 
 /**
  * Waits until the router has no pending routes, and then prints the verdict for each route. Returns the exit
@@ -66,6 +66,11 @@ function formatSettledRoutes(
   return [
     ...explanations.map(formatRouteVerdict),
     ...(more > 0 ? [`${formatCountedNoun(more, "more route")}: ${listCommand}`] : []),
-    ...new Set(explanations.flatMap((one) => suggestRouteCommands(one))),
+    ...explanations
+      .filter(({ verdict }) => verdict === "rejected")
+      .slice(0, 1)
+      .map(
+        ({ query }) => `Next: ${suggestCommand("route", "explain", query, "--source", `${zone}/${router}`)}`,
+      ),
   ].join("\n");
 }

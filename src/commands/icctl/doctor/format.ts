@@ -130,7 +130,10 @@ function describeBrokenPaths({ count, example }: BrokenPaths): string {
 }
 
 function listNextSteps({ fix, paths }: DoctorProblem): readonly Fix[] {
-  return paths === undefined ? fix : [{ zone: null, argv: suggestArgv("trace", ...paths.trace) }, ...fix];
+  const hasTrace = fix.some(({ argv }) => argv[1] === "trace");
+  return paths === undefined || hasTrace
+    ? fix
+    : [{ zone: null, argv: suggestArgv("trace", ...paths.trace) }, ...fix];
 }
 
 /** Returns a problem's text prefixed with the zone name, unless the text already contains that name. */

@@ -301,8 +301,9 @@ function suggestCommands(
         ...suggestRouteCommands(first.explanation),
       ];
     if (first?.fix === undefined) return [];
-    const { zone, argv, host } = first.fix;
+    const { zone, argv, host, condition } = first.fix;
     const where = host === undefined ? (zone === null ? "" : `, in ${zone}`) : `, on ${host}`;
-    return [`Next${toPrintable(where)}: ${shellQuote(argv)}`];
+    const caveat = condition === undefined ? "" : `\n  Only if ${toPrintable(condition)}.`;
+    return [`Next${toPrintable(where)}: ${shellQuote(argv)}${caveat}`];
   });
 }

@@ -21,6 +21,7 @@ export { findLearnRejection, isLearningEnabled } from "./routes/learning-rules.t
 export { listContributors } from "./routes/route-candidates.ts";
 export type { EvaluatedCandidate } from "./routes/route-evaluation.ts";
 export { evaluateCandidates, evaluateOffers } from "./routes/route-evaluation.ts";
+export { getDenyListOption } from "./routes/route-filters.ts";
 export { ROUTE_QUOTA } from "./routes/route-guards.ts";
 export { acceptsTag, getTagRules } from "./routes/tag-rules.ts";
 export { SERVICE_MONITORS_FEATURE } from "./service-monitors/tables.ts";

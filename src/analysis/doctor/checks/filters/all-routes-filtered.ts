@@ -1,12 +1,12 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { usesStaticRouting } from "#analysis/doctor/shared/static-routing";
-import { isRejectionEnforced, suggestRouteFix } from "#analysis/explain/index";
+import { isRejectionEnforced } from "#analysis/explain/index";
 import type { Finding } from "#analysis/fixes/finding";
+import { inspectRouteFixes } from "#analysis/fixes/fixes";
+import { usesStaticRouting } from "#analysis/routing/static-routing";
 import type { Diagnostic, ReasonCode, RowRef, ZoneView } from "#core/model/index";
 import {
   isDrained,
   isLearnedRoute,
-  isRouteReason,
   listAttachedTransitSwitches,
   listStaticRoutes,
   normalizeRouteName,
@@ -14,7 +14,6 @@ import {
   toRowRef,
 } from "#core/model/index";
 import { isExternalPort } from "#core/model/next-hops";
-import { ROUTE_TAG_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import {
   DISCARD_WARNINGS,
@@ -106,13 +105,10 @@ function reportFilter(
   const [first, ...others] = rejections
     .filter((one) => isFiltered(view, one))
     .sort((a, b) => compareNatural(a.text, b.text));
-  if (first?.decidedBy === undefined || !isRouteReason(first.reason)) return [];
+  if (first?.decidedBy === undefined) return [];
   if (rejections.some(({ reason }) => UNUSABLE_REASONS.has(reason))) return [];
-  const { reason, decidedBy, subject } = first;
+  const { decidedBy, subject } = first;
   const example = normalizeRouteName(first.text);
-  const [prefix = ""] = example.split(" ");
-  const tag = ROUTE_TAG_KEY.get(view.icSb.Route.get(subject.uuid));
-  const fix = suggestRouteFix(view, { reason, decidedBy }, { prefix, tag });
   const more = others.length === 0 ? "" : ` (and ${formatCountedNoun(others.length, "more route")})`;
   // A zone's filter counts against the tenants that it disconnects.
   const row = router ?? (decidedBy.table === "NB_Global" ? subject : toRowRef(decidedBy));
@@ -122,7 +118,7 @@ function reportFilter(
       text: `${example}${more}: blocked by ${decidedBy.option}=${decidedBy.value}, so ${effect}`,
       rows: [row],
       key: `${zone} ${row.uuid} ${decidedBy.option}`,
-      fix: fix === null ? [] : [{ zone, argv: fix.command, condition: "the route is needed" }],
+      fix: inspectRouteFixes(zone, decidedBy, example),
     },
   ];
 }

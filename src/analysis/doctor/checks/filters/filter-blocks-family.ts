@@ -6,12 +6,9 @@ import {
   getPortFilter,
   getRouterFilter,
 } from "#analysis/doctor/shared/prefix-filters";
-import { setOptionFix } from "#analysis/fixes/fixes";
 import { isTransitPort, listRouterPorts, networkKey } from "#core/model/index";
 import { FILTER_ADVERTISE_OPTION } from "#core/schema/keys/index";
 import { getDomainRows, listRouterDomains } from "#deployment/domain-rows";
-
-const DEFAULT_PREFIXES = { 4: "0.0.0.0/0", 6: "::/0" } as const;
 
 /** A route passes if it matches the allow list of either the port or its router. */
 export const filterBlocksFamily = defineCheck({
@@ -44,13 +41,7 @@ export const filterBlocksFamily = defineCheck({
           )[other];
           if (blocked === undefined) continue;
           const text = `${describeFilter(filter)} has no IPv${other} prefix and blocks all IPv${other} routes, e.g. ${networkKey(blocked)}`;
-          const all = `${filter.value},${DEFAULT_PREFIXES[other]}`;
-          yield createFilterFinding(name, filter, text, [
-            {
-              ...setOptionFix({ name, view }, filter.subject, option.name, all),
-              condition: `all IPv${other} routes should pass`,
-            },
-          ]);
+          yield createFilterFinding(name, filter, text, blocked);
         }
       }
     }

@@ -5,7 +5,6 @@ import {
   DENY_LIST_OPTIONS,
   describeFilter,
   listFilters,
-  replaceInvalidEntriesFix,
   ZONE_DENY_LIST_OPTIONS,
 } from "#analysis/doctor/shared/prefix-filters";
 
@@ -31,7 +30,7 @@ export const filterEntryInvalid = defineCheck({
         ? `${describeFilter(filter)} has no valid prefix and blocks all routes`
         : `${describeFilter(filter)}: ${entries} ${invalid.length === 1 ? "is not a valid prefix" : "are not valid prefixes"}`;
       yield {
-        ...createFilterFinding(name, filter, text, [replaceInvalidEntriesFix({ name, view }, filter)]),
+        ...createFilterFinding(name, filter, text),
         severity: blocksAll ? "error" : "warning",
       };
     }

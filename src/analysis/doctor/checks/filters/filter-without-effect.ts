@@ -8,7 +8,6 @@ import {
   listFilters,
   ZONE_DENY_LIST_OPTIONS,
 } from "#analysis/doctor/shared/prefix-filters";
-import { removeOptionFix } from "#analysis/fixes/fixes";
 import { ADVERTISE_OPTION, BLACKLIST_OPTION, DENYLIST_OPTION, LEARN_OPTION } from "#core/schema/keys/index";
 
 /**
@@ -37,11 +36,8 @@ export const filterWithoutEffect = defineCheck({
         [...getFilteredRows(deployment, subject).listRoutes()].every((route) => view.isOwnRow(route))
       )
         continue;
-      const remove = removeOptionFix({ name, view }, subject, option);
       const text = `${describeFilter(filter)} currently matches no routes`;
-      yield createFilterFinding(name, filter, text, [
-        { ...remove, condition: "the deny list is no longer needed" },
-      ]);
+      yield createFilterFinding(name, filter, text);
     }
   },
 });

@@ -1,13 +1,12 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import type { Finding } from "#analysis/fixes/finding";
-import { removeOptionFix, setOptionFix } from "#analysis/fixes/fixes";
+import { inspectRouteFixes, setOptionFix } from "#analysis/fixes/fixes";
 import type { Diagnostic, RowRef } from "#core/model/index";
 import { nbGlobalRef, routerPortRef, routerRef, toRowRef } from "#core/model/index";
 import { OPTION_RELEASES } from "#core/model/release-table";
 import { isNewerThanTable } from "#core/model/releases";
 import { isTrue, STRICT_OPTION, USABLE_ONLY_OPTION } from "#core/schema/keys/index";
 import { findClosestMatch } from "#core/util/nearest";
-import type { Fix } from "#core/util/problem";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
 /** All route options, in any table, that are supported by this controller or by OVN's ovn-ic. */
@@ -73,8 +72,7 @@ function describeRejectedValue(zone: LoadedZone, { subject, decidedBy, text, sum
     text: summary ?? text,
     rows: decidedBy === undefined ? [subject] : [subject, toRowRef(decidedBy)],
     key: `${subject.uuid} ${option}`,
-    // A newer release may accept the value.
-    fix: option === undefined || isNewerThanTable(zone.view) ? [] : [removeOptionFix(zone, subject, option)],
+    fix: inspectRouteFixes(zone.name, decidedBy ?? subject),
   };
 }
 
@@ -99,15 +97,11 @@ function checkName(zone: LoadedZone, subject: RowRef, option: string, value: str
   const mayBeValid = isNewerThanTable(zone.view);
   const caveat = mayBeValid ? "; the zone's OVN release is newer than this program and may support it" : "";
   const { text, meant } = mistake;
-  const fix: Fix[] = [];
-  if (meant !== undefined)
-    fix.push({
-      ...setOptionFix(zone, subject, meant, value),
-      condition: `the intended option is ${meant}`,
-    });
-  if (!mayBeValid)
-    fix.push({ ...removeOptionFix(zone, subject, option), condition: "the option was set by mistake" });
-  return { text: `${subject.table} ${subject.name} has ${text}${caveat}`, fix };
+  const guess = meant === undefined ? "" : ` (did you mean ${meant}?)`;
+  return {
+    text: `${subject.table} ${subject.name} has ${text}${guess}${caveat}`,
+    fix: inspectRouteFixes(zone.name, subject),
+  };
 }
 
 /** Describes an unknown or misplaced option. Returns null if the option is valid or unrelated to routes. */

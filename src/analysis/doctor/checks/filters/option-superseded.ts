@@ -1,7 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { isOptionSet } from "#analysis/doctor/shared/prefix-filters";
 import type { Finding } from "#analysis/fixes/finding";
-import { removeOptionFix, setOptionFix } from "#analysis/fixes/fixes";
+import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import { nbGlobalRef, routerPortRef } from "#core/model/index";
 import {
   BLACKLIST_OPTION,
@@ -25,19 +25,12 @@ function* findIgnoredBlacklist({ name, view }: LoadedZone): Generator<Finding> {
   if (!isOptionSet(view, DENYLIST_OPTION) || !isOptionSet(view, BLACKLIST_OPTION)) return;
   const current = DENYLIST_OPTION.get(view) ?? "";
   const old = BLACKLIST_OPTION.get(view) ?? "";
-  const both = [...new Set([...current.split(","), ...old.split(",")].map((entry) => entry.trim()))];
   const subject = nbGlobalRef(view);
   yield {
     zone: name,
     text: `ic-route-blacklist (${old}) is ignored because ic-route-denylist (${current}) is also set`,
     rows: [subject],
-    fix: [
-      {
-        ...setOptionFix({ name, view }, subject, DENYLIST_OPTION.name, both.join(",")),
-        condition: `all routers of the zone should filter ${old}`,
-      },
-      removeOptionFix({ name, view }, subject, BLACKLIST_OPTION.name),
-    ],
+    fix: inspectRouteFixes(name, subject),
   };
 }
 
@@ -48,12 +41,11 @@ function* findIgnoredTags(zone: LoadedZone): Generator<Finding> {
     // Blocking a tag with both options is correct during an upgrade.
     if (rules === null || !acceptsTag(rules, tag)) continue;
     const subject = routerPortRef(port);
-    const remove = removeOptionFix(zone, subject, FILTER_TAG_OPTION.name);
     yield {
       zone: zone.name,
       text: `${FILTER_TAG_OPTION.name}=${tag} on ${port.name} is ignored because ${TAG_RULES_OPTION.name}=${TAG_RULES_OPTION.get(port)} is also set`,
       rows: [subject],
-      fix: [{ ...remove, condition: `routes with tag ${tag} should be learned` }],
+      fix: inspectRouteFixes(zone.name, subject),
     };
   }
 }

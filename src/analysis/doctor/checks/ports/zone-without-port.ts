@@ -77,7 +77,11 @@ function reattachFixes(
   const placeholders = ["SWITCH"];
   const create = icNbctlFix("--may-exist", "ts-add", "SWITCH");
   return [
-    { ...create, placeholders, condition: "the transit switch was deleted by mistake" },
+    {
+      ...create,
+      placeholders,
+      condition: "you have checked the name, and the transit switch was deleted by mistake",
+    },
     { ...attach, placeholders },
   ];
 }

@@ -1,5 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { removeAggregateFix } from "#analysis/doctor/shared/aggregates";
+import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import {
   findIcRoutesOnSwitch,
   getPortAggregates,
@@ -39,12 +39,7 @@ export const aggregateEmpty = defineCheck({
           text: `aggregate ${text} is not advertised: it contains no route of ${router.name} that can be advertised`,
           rows: [toRowRef(aggregate.decidedBy)],
           key: `${router._uuid} ${text}`,
-          fix: [
-            {
-              ...removeAggregateFix({ name: zone, view }, aggregate),
-              condition: "the aggregate is not needed",
-            },
-          ],
+          fix: inspectRouteFixes(zone, aggregate.decidedBy, text),
         };
       }
     }

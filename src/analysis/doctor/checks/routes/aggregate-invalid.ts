@@ -1,5 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { setOptionFix } from "#analysis/fixes/fixes";
+import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import { parseAggregates, routerPortRef, routerRef } from "#core/model/index";
 import { AGGREGATE_OPTION } from "#core/schema/keys/index";
 
@@ -21,18 +21,11 @@ export const aggregateInvalid = defineCheck({
       const [first] = invalid;
       if (first === undefined) continue;
       const more = invalid.length === 1 ? "" : ` (and ${invalid.length - 1} more)`;
-      const bad = new Map(invalid.map(({ entry, suggestion }) => [entry, suggestion ?? "PREFIX"]));
-      const entries = value.split(",").map((entry) => bad.get(entry.trim()) ?? entry.trim());
-      const fix = setOptionFix({ name: zone, view }, subject, AGGREGATE_OPTION.name, entries.join());
       yield {
         zone,
         text: `${AGGREGATE_OPTION.name} on ${subject.name} has the invalid entry ${JSON.stringify(first.entry)}${more}: ${first.problem}`,
         rows: [subject],
-        fix: [
-          entries.includes("PREFIX")
-            ? { ...fix, placeholders: ["PREFIX"] }
-            : { ...fix, condition: "the prefix length is correct" },
-        ],
+        fix: inspectRouteFixes(zone, subject, first.suggestion ?? undefined),
       };
     }
   },

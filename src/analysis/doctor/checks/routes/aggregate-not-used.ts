@@ -3,6 +3,7 @@ import type { ActiveAggregate, AggregatePeer } from "#analysis/doctor/shared/agg
 import { createSubnetLookup, listActiveAggregates, listPeers } from "#analysis/doctor/shared/aggregates";
 import { leadsToAggregator, listFailedRules, redistributesOrigin } from "#analysis/explain/index";
 import type { Finding } from "#analysis/fixes/finding";
+import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import type { ForwardingChoice } from "#analysis/routing/route-lookup";
 import { lookupCoveringRoutes } from "#analysis/routing/route-lookup";
 import { getRouteTable } from "#analysis/routing/router-decision";
@@ -182,16 +183,7 @@ function reportLostRoutes(
       text: `router ${router.name} cannot reach ${first.network}${more} in aggregate ${aggregate.text} of zone ${active.zone}: ${cause}`,
       rows: [...(row === undefined ? [] : [toRowRef(row)]), routerRef(router)],
       key: `${router._uuid} ${port.router._uuid} ${aggregate.text}`,
-      fix:
-        stop?.fix === undefined
-          ? []
-          : [
-              {
-                zone,
-                argv: stop.fix.command,
-                condition: `the router is allowed to learn all of ${aggregate.text}`,
-              },
-            ],
+      fix: inspectRouteFixes(zone, row ?? routerRef(router), first.network),
     },
   ];
 }

@@ -1,12 +1,12 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { addCondition, denyRouteFixes } from "#analysis/fixes/fixes";
+import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import {
-  getLearnedRouteSource,
   isLearnedRoute,
   isStrict,
   listDynamicRoutes,
   networkKey,
   STATIC_ROUTES_BY_NETWORK,
+  staticRouteRef,
 } from "#core/model/index";
 
 export const dynamicRouteConflict = defineCheck({
@@ -26,14 +26,11 @@ export const dynamicRouteConflict = defineCheck({
           (route) => isLearnedRoute(route) && !byPrefix.has(route.ip_prefix),
         );
         if (learned === undefined) continue;
-        const condition = "the router needs no backup route through the other zone";
         yield {
           zone: name,
           text: `router ${router.name} has learned ${networkKey(learned.ip_prefix)} from another zone and ${prefix} from a routing protocol`,
           rows: [{ database: "sb", table: "Learned_Route", uuid: dynamic._uuid, name: prefix }],
-          fix: denyRouteFixes("learn", zone, router, getLearnedRouteSource(learned), prefix).map((command) =>
-            addCondition(command, condition),
-          ),
+          fix: inspectRouteFixes(name, staticRouteRef(learned), prefix),
         };
       }
     }

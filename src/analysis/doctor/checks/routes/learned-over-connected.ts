@@ -1,4 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
+import { getZoneName } from "#analysis/doctor/shared/advertised-networks";
 import { selectBestRoute } from "#analysis/explain/index";
 import { addCondition, denyRouteFixes } from "#analysis/fixes/fixes";
 import type { ZoneView } from "#core/model/index";
@@ -12,6 +13,7 @@ import {
 } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { isDefaultRoute, parsePrefix, parseRoutePrefix, prefixContains } from "#core/net/prefix";
+import { OVERRIDE_CONNECTED_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 
 /**
@@ -24,7 +26,7 @@ export const learnedOverConnected = defineCheck({
   subject: "tenant",
   severity: "error",
   title: "a learned route overrides a connected network",
-  *findIn(zone) {
+  *findIn(zone, _planned, deployment) {
     const { name, view } = zone;
     for (const router of view.nb.Logical_Router) {
       const connected = router.ports.flatMap((uuid) => {
@@ -39,11 +41,18 @@ export const learnedOverConnected = defineCheck({
         // If a learned route and a connected route have the same prefix, ovn-northd usually prefers the
         // connected route.
         if (prefix === null || !hit || !isLearnedRoute(route) || !isBestRoute(view, router, route)) continue;
-        const subject = staticRouteRef(route);
+        const rows = [staticRouteRef(route), routerPortRef(hit.port)];
+        const text = `router ${router.name} learned ${networkKey(route.ip_prefix)} via ${route.nexthop}, which overrides connected network ${hit.port.networks.join(" ")} on port ${hit.port.name}`;
+        const source = view.icSb.Route.get(getLearnedRouteSource(route));
+        if (source !== undefined && OVERRIDE_CONNECTED_OPTION.get(route)) {
+          const intent = `zone ${getZoneName(deployment, source)} advertises it with ${OVERRIDE_CONNECTED_OPTION.name}`;
+          yield { zone: name, severity: "info", text: `${text}: ${intent}`, rows, fix: [] };
+          continue;
+        }
         yield {
           zone: name,
-          text: `router ${router.name} learned ${networkKey(route.ip_prefix)} via ${route.nexthop}, which overrides connected network ${hit.port.networks.join(" ")} on port ${hit.port.name}`,
-          rows: [subject, routerPortRef(hit.port)],
+          text,
+          rows,
           fix: denyRouteFixes("learn", zone, router, getLearnedRouteSource(route), route.ip_prefix).map(
             (fix) => addCondition(fix, "the router does not need to reach these addresses in the other zone"),
           ),

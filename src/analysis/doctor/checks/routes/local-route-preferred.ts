@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { reportRejectedRoutes } from "#analysis/doctor/framework/report-rejected-routes";
-import { removeRouteFixes } from "#analysis/fixes/fixes";
+import { inspectRouteFixes } from "#analysis/fixes/fixes";
 
 export const localRoutePreferred = defineCheck({
   code: "IC0606",
@@ -11,9 +11,7 @@ export const localRoutePreferred = defineCheck({
   findIn: reportRejectedRoutes({
     reasons: ["own-static-route-wins", "own-load-balancer-wins"],
     because: ({ decidedBy }) => `local ${decidedBy?.table} ${decidedBy?.name} takes precedence`,
-    fix: ({ decidedBy }, { name, view }) =>
-      removeRouteFixes(name, view, decidedBy?.uuid ?? "", {
-        condition: "the remote route should be preferred",
-      }),
+    fix: ({ decidedBy, example }, { name }) =>
+      inspectRouteFixes(name, decidedBy ?? example.subject, example.text),
   }),
 });

@@ -1,6 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
-import { removeRouteFixes } from "#analysis/fixes/fixes";
+import { inspectRouteFixes } from "#analysis/fixes/fixes";
 
 export const routeInvalid = defineCheck({
   code: "IC0607",
@@ -11,10 +11,6 @@ export const routeInvalid = defineCheck({
   findIn: reportDiagnostics({
     reasons: ["invalid-prefix", "invalid-nexthop", "link-local-nexthop"],
     getKey: ({ subject }) => subject.uuid,
-    // OVN still forwards by some malformed prefixes.
-    fix: ({ subject }, { name, view }) =>
-      removeRouteFixes(name, view, subject.uuid, {
-        condition: "the route carries no traffic that is needed",
-      }),
+    fix: ({ subject }, { name }) => inspectRouteFixes(name, subject, subject.name),
   }),
 });

@@ -1,11 +1,8 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { reportRejectedRoutes } from "#analysis/doctor/framework/report-rejected-routes";
-import {
-  findMissingRoutes,
-  hasStaticTransitRoute,
-  isReachedByStaticRoutes,
-} from "#analysis/doctor/shared/static-routing";
+import { findMissingRoutes, isReachedByStaticRoutes } from "#analysis/doctor/shared/static-routing";
 import { setOptionFix, undrainFix } from "#analysis/fixes/fixes";
+import { hasStaticTransitRoute } from "#analysis/routing/static-routing";
 import { isDrained, nbGlobalRef } from "#core/model/index";
 import type { ZoneOption } from "#core/schema/keys/index";
 import {

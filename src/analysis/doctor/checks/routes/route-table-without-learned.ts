@@ -1,5 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { removeOptionFix } from "#analysis/fixes/fixes";
+import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import { isSeparateTable, lookupRoutes } from "#analysis/routing/route-lookup";
 import { getRouteTable } from "#analysis/routing/router-decision";
 import type { TransitRoute } from "#analysis/routing/transit-routes";
@@ -10,7 +10,6 @@ import { networkKey, routerPortRef, routerRef } from "#core/model/index";
 import { detectNorthdRelease } from "#core/model/releases";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { formatPrefix } from "#core/net/prefix";
-import { ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 
 export const routeTableWithoutLearned = defineCheck({
@@ -39,12 +38,7 @@ export const routeTableWithoutLearned = defineCheck({
             `e.g. ${networkKey(example.ip_prefix)}`,
           rows: [subject, routerRef(router)],
           faults: [createFaultId("no-route", zone, uuid)],
-          fix: [
-            {
-              ...removeOptionFix({ name: zone, view }, subject, ROUTE_TABLE_OPTION.name),
-              condition: "hosts on this port need to reach other zones",
-            },
-          ],
+          fix: inspectRouteFixes(zone, subject, example.ip_prefix),
         };
       }
     }

@@ -1,9 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { findSwitchMissingNexthop } from "#analysis/doctor/shared/missing-nexthops";
 import { selectBestRoute } from "#analysis/explain/index";
-import { addCondition, denyRouteFixes, removeRouteFixes } from "#analysis/fixes/fixes";
+import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import {
-  getLearnedRouteSource,
   isAggregateRoute,
   listOwnStaticRoutes,
   networkKey,
@@ -19,7 +17,7 @@ export const staticRouteShadowed = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "a learned route overrides a static route",
-  *findIn(zone, _planned, deployment) {
+  *findIn(zone) {
     const { name, view } = zone;
     for (const router of view.nb.Logical_Router) {
       for (const own of listOwnStaticRoutes(view, router)) {
@@ -43,15 +41,7 @@ export const staticRouteShadowed = defineCheck({
             `static route ${own.ip_prefix} via ${own.nexthop} on router ${router.name} ` +
             `is overridden by learned route ${networkKey(learned.ip_prefix)} via ${learned.nexthop}`,
           rows: [row, routerRef(router)],
-          // Without the learned route, the traffic would go to the static route's next hop.
-          fix:
-            findSwitchMissingNexthop(deployment, view, router, own) === null
-              ? denyRouteFixes("learn", zone, router, getLearnedRouteSource(learned), learned.ip_prefix).map(
-                  (fix) => addCondition(fix, `the traffic should go to ${own.nexthop}`),
-                )
-              : removeRouteFixes(name, view, own._uuid, {
-                  condition: `next hop ${own.nexthop} will not return`,
-                }),
+          fix: inspectRouteFixes(name, row, network),
         };
       }
     }

@@ -2,7 +2,7 @@
 // `wait` and other subcommands.
 
 import type { ChangeCause } from "#analysis/events/index";
-import type { RouteExplanation, RoutePath, RouterOutcome } from "#analysis/explain/index";
+import type { RouteExplanation, RoutePath, RouterOutcome, RuleResult } from "#analysis/explain/index";
 import { listFailedRules, PARTICIPATION_RULES, prefersDynamicRoute } from "#analysis/explain/index";
 import { networkKey } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
@@ -231,6 +231,11 @@ const DOCTOR_REASONS: ReadonlySet<string> = new Set([
   "transit-port-without-gateway",
 ]);
 
+function formatRouteFix(zone: string, { command, admits }: NonNullable<RuleResult["fix"]>): string {
+  const effect = admits === undefined ? "" : `\n  This admits ${toPrintable(admits)}.`;
+  return `Next, in ${toPrintable(zone)}: ${shellQuote(command)}${effect}`;
+}
+
 /** Returns the "Next:" lines for a route explanation. */
 export function suggestRouteCommands(found: RouteExplanation, selection: SelectionOptions = {}): string[] {
   const suggest = (...words: string[]) => [`Next: ${formatFollowUp(words, selection)}`];
@@ -249,7 +254,7 @@ export function suggestRouteCommands(found: RouteExplanation, selection: Selecti
   const steps = paths.flatMap((path) =>
     [path, ...path.learnResults].flatMap(({ zone, checks }) => {
       const stop = checks.find(({ state }) => state === "rejected");
-      if (stop?.fix !== undefined) return [`Next, in ${toPrintable(zone)}: ${shellQuote(stop.fix.command)}`];
+      if (stop?.fix !== undefined) return [formatRouteFix(zone, stop.fix)];
       if (stop === undefined) return [];
       const isUpToZone = PARTICIPATION_RULES.includes(stop.rule) && stop.rule !== "controller";
       if (isUpToZone) return suggest("status", "--zone", zone);

@@ -1,0 +1,96 @@
+/** Limits the fixes of a route explanation to the routers that carry the traffic. */
+
+import type { RowRef } from "#core/model/index";
+import { findRoutersByStaticRoute, joinKey } from "#core/model/index";
+import { findOutputPort } from "#core/model/next-hops";
+import { findPortSwitch } from "#core/model/switch-ports";
+import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { LEARN_OPTION } from "#core/schema/keys/index";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { hasStaticTransitRoute } from "../routing/static-routing.ts";
+import type { AdvertiseResult } from "./advertise-results.ts";
+import type { LearnResult } from "./learn-results.ts";
+import type { RuleResult } from "./rule-results.ts";
+
+type Path = AdvertiseResult & { readonly learnResults: readonly LearnResult[] };
+
+/** Checks whether a path starts at a static route that leads to another zone. */
+export function isTransitRoute({ loadedZones }: DeploymentState, { zone, source }: AdvertiseResult): boolean {
+  const view = loadedZones.get(zone)?.view;
+  const route = view?.nb.Logical_Router_Static_Route.get(source.uuid);
+  if (view === undefined || route === undefined) return false;
+  return findRoutersByStaticRoute(view, route).some((router) =>
+    isOnTransitSwitch(view, findOutputPort(view, router, route)),
+  );
+}
+
+/**
+ * Removes the fixes that would advertise or learn the prefix from a router that is not on the path: another owner of
+ * the same prefix, or a router that forwards to the owner for a learner that has a direct link.
+ *
+ * @param destination the port that has the address, if it is known
+ */
+export function omitUnrelatedFixes(
+  deployment: DeploymentState,
+  paths: readonly Path[],
+  destination: RowRef | null,
+): Path[] {
+  const origins = paths.filter((path) => !isTransitRoute(deployment, path));
+  const owners = selectOwnerPaths(deployment, origins, destination);
+  const direct = new Set(owners.flatMap((path) => [path, ...listAttachedLearners(path)]).map(getRouterKey));
+  return paths.map((path) => {
+    const isNeeded = (learner: LearnResult) =>
+      origins.includes(path) ? owners.includes(path) : !direct.has(getRouterKey(learner));
+    const learners = path.learnResults.filter(isNeeded);
+    const isOnPath = owners.includes(path) || owners.length === 0 || learners.length > 0;
+    const isUnwanted =
+      learners.length > 0 && learners.every(({ zone }) => usesOnlyStaticRoutes(deployment, zone));
+    return {
+      ...path,
+      checks: isOnPath && !isUnwanted ? path.checks : path.checks.map(omitFix),
+      learnResults: path.learnResults.map((one) =>
+        isNeeded(one) ? one : { ...one, checks: one.checks.map(omitFix) },
+      ),
+    };
+  });
+}
+
+/** Selects the paths from the network of the destination, or else from its zone. Without a match, all are possible. */
+function selectOwnerPaths(
+  { loadedZones }: DeploymentState,
+  paths: readonly Path[],
+  destination: RowRef | null,
+): readonly Path[] {
+  if (destination === null) return paths;
+  const { uuid } = destination;
+  const inZone = paths.filter(({ zone }) => {
+    const nb = loadedZones.get(zone)?.view.nb;
+    return (nb?.Logical_Switch_Port.get(uuid) ?? nb?.Logical_Router_Port.get(uuid)) !== undefined;
+  });
+  const onNetwork = inZone.filter(({ zone, source }) => {
+    const view = loadedZones.get(zone)?.view;
+    const link = view?.nbIndexes.switchPortByRouterPort.get(source.name);
+    return (
+      source.uuid === uuid ||
+      (view && link && findPortSwitch(view, link))?.ports.some((port) => port === uuid)
+    );
+  });
+  return [onNetwork, inZone].find(({ length }) => length > 0) ?? paths;
+}
+
+function usesOnlyStaticRoutes({ loadedZones }: DeploymentState, zone: string): boolean {
+  const view = loadedZones.get(zone)?.view;
+  return view !== undefined && !LEARN_OPTION.get(view) && hasStaticTransitRoute(view);
+}
+
+function listAttachedLearners({ learnResults }: Path): LearnResult[] {
+  return learnResults.filter(({ port }) => port !== null);
+}
+
+function getRouterKey({ zone, router }: Pick<LearnResult, "zone" | "router">): string {
+  return joinKey(zone, router ?? "");
+}
+
+function omitFix({ fix: _fix, ...result }: RuleResult): RuleResult {
+  return result;
+}

@@ -1,0 +1,54 @@
+/**
+ * Withholds the fixes that need the operator's intent. A command that was not asked about specific traffic cannot
+ * distinguish a mistake from a security boundary.
+ */
+
+import type { RowRef } from "#core/model/index";
+import type { Fix } from "#core/util/problem";
+import type { Severity } from "#core/util/severity";
+import { suggestArgv } from "#core/util/suggested-commands";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { NbWrite } from "./fix-effects.ts";
+import { classifyFix } from "./fix-effects.ts";
+import { explainRouteFix, showRowFix } from "./fixes.ts";
+
+/** A problem with its final severity. */
+interface AssessedProblem {
+  readonly severity: Severity;
+  readonly fix: readonly Fix[];
+  readonly rows?: readonly RowRef[];
+  /** `trace` holds the arguments of the command that shows a broken path. */
+  readonly paths?: { readonly trace: readonly string[] };
+}
+
+/**
+ * Returns the commands that may be printed for a problem. No command may widen a filter, and only those for an error
+ * may change forwarding. The commands of a fix can depend on each other, so either all or none are withheld. The
+ * replacements show the row and its effect on traffic.
+ */
+export function gateFixes(deployment: DeploymentState, problem: AssessedProblem): readonly Fix[] {
+  const { severity, fix, rows = [] } = problem;
+  for (const command of fix) {
+    const write = classifyFix(deployment, command).find(
+      ({ effect }) => effect === "widens-filter" || (effect === "changes-forwarding" && severity !== "error"),
+    );
+    if (write === undefined) continue;
+    return [...showWrittenRow(command.zone, write, rows), suggestAnalysis(problem, write)];
+  }
+  return fix;
+}
+
+function showWrittenRow(zone: string | null, write: NbWrite, [cause]: readonly RowRef[]): Fix[] {
+  const { table, record, column, key } = write;
+  if (table === "") return cause === undefined ? [] : [showRowFix(zone, cause)];
+  const row = column === "static_routes" ? ["Logical_Router_Static_Route", key] : [table, record];
+  return [{ zone, argv: ["ovn-nbctl", "list", ...row] }];
+}
+
+function suggestAnalysis({ paths, rows = [] }: AssessedProblem, { key }: NbWrite): Fix {
+  if (paths !== undefined) return { zone: null, argv: suggestArgv("trace", ...paths.trace) };
+  const route = rows.find(({ table }) => table.endsWith("Route"));
+  if (route !== undefined || key.startsWith("ic-route-")) return explainRouteFix(route?.name);
+  const placeholders = ["SOURCE", "DESTINATION"];
+  return { zone: null, argv: suggestArgv("trace", ...placeholders), placeholders };
+}
