@@ -14,6 +14,7 @@ import {
   toRowRef,
 } from "#core/model/index";
 import { isExternalPort } from "#core/model/next-hops";
+import { ROUTE_TAG_KEY, ROUTE_TAG_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import {
   DISCARD_WARNINGS,
@@ -102,9 +103,13 @@ function reportFilter(
   effect: string,
   router?: RowRef,
 ): Finding[] {
+  // On a switch that tenants share, the example should not be another tenant's route.
+  const hasOtherTag = ({ subject, decidedBy }: Diagnostic) =>
+    ROUTE_TAG_KEY.get(view.icSb.Route.get(subject.uuid)) !==
+    ROUTE_TAG_OPTION.get(view.nb.Logical_Router_Port.get(decidedBy?.uuid));
   const [first, ...others] = rejections
     .filter((one) => isFiltered(view, one))
-    .sort((a, b) => compareNatural(a.text, b.text));
+    .sort((a, b) => Number(hasOtherTag(a)) - Number(hasOtherTag(b)) || compareNatural(a.text, b.text));
   if (first?.decidedBy === undefined) return [];
   if (rejections.some(({ reason }) => UNUSABLE_REASONS.has(reason))) return [];
   const { decidedBy, subject } = first;

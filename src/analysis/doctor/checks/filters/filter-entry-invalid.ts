@@ -12,7 +12,7 @@ export const filterEntryInvalid = defineCheck({
   code: "IC0501",
   name: "filter-entry-invalid",
   subject: "tenant",
-  severity: "error",
+  severity: "warning",
   title: "a prefix list has an invalid entry",
   validation: "invalid-input",
   *findIn({ name, view }) {
@@ -29,10 +29,7 @@ export const filterEntryInvalid = defineCheck({
       const text = blocksAll
         ? `${describeFilter(filter)} has no valid prefix and blocks all routes`
         : `${describeFilter(filter)}: ${entries} ${invalid.length === 1 ? "is not a valid prefix" : "are not valid prefixes"}`;
-      yield {
-        ...createFilterFinding(name, filter, text),
-        severity: blocksAll ? "error" : "warning",
-      };
+      yield createFilterFinding(name, filter, text);
     }
   },
 });

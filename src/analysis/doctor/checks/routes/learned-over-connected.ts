@@ -1,7 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { getZoneName } from "#analysis/doctor/shared/advertised-networks";
 import { selectBestRoute } from "#analysis/explain/index";
-import { addCondition, denyRouteFixes } from "#analysis/fixes/fixes";
+import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import type { ZoneView } from "#core/model/index";
 import {
   getLearnedRouteSource,
@@ -24,8 +24,9 @@ export const learnedOverConnected = defineCheck({
   code: "IC0610",
   name: "learned-over-connected",
   subject: "tenant",
-  severity: "error",
+  severity: "warning",
   title: "a learned route overrides a connected network",
+  validation: "local-harm",
   *findIn(zone, _planned, deployment) {
     const { name, view } = zone;
     for (const router of view.nb.Logical_Router) {
@@ -53,9 +54,7 @@ export const learnedOverConnected = defineCheck({
           zone: name,
           text,
           rows,
-          fix: denyRouteFixes("learn", zone, router, getLearnedRouteSource(route), route.ip_prefix).map(
-            (fix) => addCondition(fix, "the router does not need to reach these addresses in the other zone"),
-          ),
+          fix: inspectRouteFixes(name, staticRouteRef(route), route.ip_prefix),
         };
       }
     }
