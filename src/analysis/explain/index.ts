@@ -22,7 +22,7 @@ export type { FailedRule, RuleResult } from "./rule-results.ts";
 export { findNextFailedRule, listFailedRules } from "./rule-results.ts";
 export {
   collectStoredPrefixes,
-  hasRouteLimit,
+  needsAllRoutes,
   PREFIX_TABLES,
   ROUTE_TABLES,
   selectTablesForNetwork,

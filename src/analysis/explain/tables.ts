@@ -6,6 +6,7 @@
 import { isJsonObject } from "ovsdb-client-ts/internal";
 import { networkKey } from "#core/model/index";
 import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
+import { ADVERTISE_OPTION, LEARN_OPTION } from "#core/schema/keys/index";
 import { ROUTE_QUOTA } from "#core/sync/reconcilers/index";
 import type { DeploymentDumps, DeploymentState } from "#deployment/state/deployment-state";
 import { iterateDumps } from "#deployment/state/deployment-state";
@@ -113,9 +114,11 @@ export function selectTablesForNetwork(
 }
 
 /**
- * Whether any zone has a limit on the number of learned routes. All routes must be read to evaluate such a
- * limit.
+ * Checks whether an explanation needs the routes to other networks. A limit on the number of learned routes counts
+ * them, and they show whether a zone that exchanges no routes uses static routes instead.
  */
-export function hasRouteLimit({ loadedZones }: DeploymentState): boolean {
-  return [...loadedZones.values()].some(({ view }) => ROUTE_QUOTA.isSet(view));
+export function needsAllRoutes({ loadedZones }: DeploymentState): boolean {
+  return [...loadedZones.values()].some(
+    ({ view }) => ROUTE_QUOTA.isSet(view) || !ADVERTISE_OPTION.get(view) || !LEARN_OPTION.get(view),
+  );
 }

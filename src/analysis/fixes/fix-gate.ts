@@ -6,11 +6,10 @@
 import type { RowRef } from "#core/model/index";
 import type { Fix } from "#core/util/problem";
 import type { Severity } from "#core/util/severity";
-import { suggestArgv } from "#core/util/suggested-commands";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { NbWrite } from "./fix-effects.ts";
 import { classifyFix } from "./fix-effects.ts";
-import { explainRouteFix, showRowFix } from "./fixes.ts";
+import { explainRouteFix, showRowFix, traceFix } from "./fixes.ts";
 
 /** A problem with its final severity. */
 interface AssessedProblem {
@@ -45,10 +44,8 @@ function showWrittenRow(zone: string | null, write: NbWrite, [cause]: readonly R
   return [{ zone, argv: ["ovn-nbctl", "list", ...row] }];
 }
 
-function suggestAnalysis({ paths, rows = [] }: AssessedProblem, { key }: NbWrite): Fix {
-  if (paths !== undefined) return { zone: null, argv: suggestArgv("trace", ...paths.trace) };
-  const route = rows.find(({ table }) => table.endsWith("Route"));
-  if (route !== undefined || key.startsWith("ic-route-")) return explainRouteFix(route?.name);
-  const placeholders = ["SOURCE", "DESTINATION"];
-  return { zone: null, argv: suggestArgv("trace", ...placeholders), placeholders };
+function suggestAnalysis({ paths, rows = [] }: AssessedProblem, { key, column }: NbWrite): Fix {
+  const isAboutRoutes = key.startsWith("ic-route-") || column === "static_routes";
+  if (paths !== undefined || !isAboutRoutes) return traceFix(paths?.trace);
+  return explainRouteFix(rows.find(({ table }) => table.endsWith("Route"))?.name);
 }

@@ -87,7 +87,7 @@ export function showChassisSettingsFix(zone: LoadedZone, name: string): Fix {
 /** Builds a command that shows a row. */
 export function showRowFix(zone: string | null, { database, table, uuid, name }: RowRef): Fix {
   const program = { nb: "ovn-nbctl", sb: "ovn-sbctl", icNb: "ovn-ic-nbctl", icSb: "ovn-ic-sbctl" }[database];
-  if (table === "NB_Global") return { zone, argv: [program, "list", table] };
+  if (table === "NB_Global") return { zone, argv: [program, "list", table, "."] };
   if (table === "Logical_Switch" || table === "Logical_Router")
     return { zone, argv: [program, "show", uuid] };
   const hasUniqueName = table === "Logical_Switch_Port" || table === "Logical_Router_Port";
@@ -105,6 +105,16 @@ export function explainRouteFix(route = ""): Fix {
   const isValid = parsePrefix(prefix) !== null;
   const argv = suggestArgv("route", "explain", isValid ? networkKey(prefix) : "PREFIX");
   return { zone: null, argv, ...(!isValid && { placeholders: ["PREFIX"] }) };
+}
+
+/** Builds a command that follows a packet. Without arguments, the command has placeholders. */
+export function traceFix(args?: readonly string[]): Fix {
+  const placeholders = ["SOURCE", "DESTINATION"];
+  return {
+    zone: null,
+    argv: suggestArgv("trace", ...(args ?? placeholders)),
+    ...(!args && { placeholders }),
+  };
 }
 
 /** Builds the next steps for a row that decides which routes are exchanged. Only the operator knows its intent. */

@@ -2,7 +2,6 @@
 
 import type { LearnResult } from "#analysis/explain/index";
 import { evaluateLearning } from "#analysis/explain/index";
-import { removeOptionFix, setOptionFix } from "#analysis/fixes/fixes";
 import type { Aggregate, TransitPort, ZoneView } from "#core/model/index";
 import {
   findIcRoutesOnSwitch,
@@ -13,16 +12,14 @@ import {
   listRouterPorts,
   listTransitPorts,
   memoizeByIdentity,
-  networkKey,
 } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import { findContainingPrefix, findOutermostPrefixes } from "#core/net/prefix-list";
 import type { Route } from "#core/schema/ic-sb";
-import { AGGREGATE_OPTION, ROUTE_ROUTER_KEY } from "#core/schema/keys/index";
+import { ROUTE_ROUTER_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
-import type { Fix } from "#core/util/problem";
-import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /** An aggregate that a readable zone advertises on one transit port. */
 export interface ActiveAggregate {
@@ -52,20 +49,6 @@ export const listActiveAggregates = memoizeByIdentity(({ loadedZones }: Deployme
       ),
   ),
 );
-
-/** Creates the command that removes an aggregate from its option. The option's other entries are kept. */
-export function removeAggregateFix(
-  zone: Pick<LoadedZone, "name" | "view">,
-  { text, decidedBy }: Aggregate,
-): Fix {
-  const kept = (decidedBy.value ?? "")
-    .split(",")
-    .map((entry) => entry.trim())
-    .filter((entry) => entry !== "" && networkKey(entry) !== text);
-  return kept.length === 0
-    ? removeOptionFix(zone, decidedBy, AGGREGATE_OPTION.name)
-    : setOptionFix(zone, decidedBy, AGGREGATE_OPTION.name, kept.join());
-}
 
 /** A router that could learn an aggregate. */
 export interface AggregatePeer {

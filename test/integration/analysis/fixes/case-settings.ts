@@ -1,6 +1,5 @@
 /** Settings for the doctor test cases on real servers. A key is a code and the position among the cases of that code. */
 import type { FixtureMutation } from "#test/unit/analysis/doctor/cases/mutations";
-import { setZoneOptions } from "#test/unit/analysis/doctor/cases/mutations";
 import { setGateways } from "#test/unit/analysis/doctor/cases/traffic-loss";
 import type { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
 import { BYSTANDER, BYSTANDER_PATHS } from "./bystander.ts";
@@ -10,8 +9,11 @@ export const CHECKS_WITHOUT_RUNNABLE_FIX: Readonly<Record<string, string>> = {
   "suggests no change": `
     IC0207 IC0214 IC0220 IC0303 IC0305 IC0608 IC0609 IC0611 IC0615 IC0621 IC0622 IC0624 IC0634 IC0641 IC0802
     IC0803 IC0807 IC0902 IC0903 IC0906 IC0908 IC0912 IC0914 IC0222`,
+  "the change needs the operator's intent, so the commands only show the row and its effect": `
+    IC0106 IC0501 IC0503 IC0504 IC0505 IC0507 IC0508 IC0511 IC0606 IC0607 IC0610 IC0614 IC0616 IC0617 IC0618
+    IC0619 IC0623 IC0627 IC0633 IC0635 IC0636 IC0638 IC0640`,
   "the command has a placeholder": `
-    IC0102 IC0103 IC0208 IC0217 IC0219 IC0413 IC0419 IC0501 IC0605 IC0620 IC0904 IC0907 IC0909 IC0913`,
+    IC0102 IC0103 IC0208 IC0217 IC0219 IC0413 IC0419 IC0605 IC0620 IC0904 IC0907 IC0909 IC0913`,
   "the command acts on a process or a chassis, not on a database":
     "IC0101 IC0105 IC0108 IC0205 IC0209 IC0210 IC0213 IC0221 IC0402 IC0910",
   "the finding needs a server with an older schema": "IC0901 IC0911",
@@ -28,11 +30,8 @@ export const SKIPPED_CASES: Readonly<Record<string, string>> = {
   "IC0416/2": "the fault is in SB rows that are not loaded",
   "IC0416/4": "the fault is in SB rows that are not loaded",
   "IC0418/2": "the testbed moves the port at once, so the drain is never incomplete",
-  "IC0508/2": "the check applies to the whole zone, in which the bystander still advertises routes",
-  "IC0508/3": "the check applies to the whole zone, in which the bystander still advertises routes",
   "IC0804/1": "ovn-northd gives the key to the transit switch, so the keys do not differ",
   "IC0804/3": "ovn-northd gives the key to either switch, so the finding does not always occur",
-  "IC0511/1": "needs OVN's controller from 23.03",
   "IC0806/1": "ovn-northd cannot load the deployment; commands/doctor.test.ts runs the fix",
 };
 
@@ -50,7 +49,7 @@ export const UNCONVERGED_CASES: readonly string[] = [
 ];
 
 /** Gives az2's router a static route, which its controller advertises. */
-const addPeerRoute = (prefix: string) => (fixture: DeploymentFixture) =>
+const _addPeerRoute = (prefix: string) => (fixture: DeploymentFixture) =>
   fixture
     .add("az2.nb", "Logical_Router_Static_Route", {
       _uuid: "source",
@@ -60,10 +59,10 @@ const addPeerRoute = (prefix: string) => (fixture: DeploymentFixture) =>
     .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["10.0.1.1/24", "source"] })
     .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-adv-default": "true" } });
 
-const addPodAddressSet: FixtureMutation = (fixture) =>
+const _addPodAddressSet: FixtureMutation = (fixture) =>
   fixture.add("az1.nb", "Address_Set", { name: "node1_ip4", addresses: ["10.0.1.13"] });
 
-const enableDynamicRouting: FixtureMutation = (fixture) =>
+const _enableDynamicRouting: FixtureMutation = (fixture) =>
   fixture.set("az1.nb", "Logical_Router", "lr1", { options: { "dynamic-routing": "true" } });
 
 const useVxlanInZones: FixtureMutation = (fixture) => {
@@ -87,24 +86,14 @@ export const PREPARATIONS: Readonly<Record<string, FixtureMutation>> = {
       .set("az1.nb", "Logical_Router_Port", `${BYSTANDER}-uplink`, {
         gateway_chassis: [BYSTANDER, "standby"],
       }),
-  "IC0505/1": setZoneOptions({ "ic-route-denylist": "172.16.0.0/12", "ic-route-blacklist": "10.9.0.0/16" }),
-  "IC0616/4": addPodAddressSet,
-  "IC0617/1": addPeerRoute("10.9.0.0/16"),
-  "IC0616/9": addPodAddressSet,
   "IC0404/1": setGateways("lr1-ts1", "gone"),
   "IC0408/2": (fixture) =>
     fixture.set("az2.nb", "Logical_Router_Port", "lr2-ts1", { networks: ["169.254.100.1/24"] }),
-  "IC0601/3": addPeerRoute("0.0.0.0/0"),
   "IC0601/4": (fixture) =>
     fixture
       .add("az2.nb", "Load_Balancer", { name: "web", vips: { "10.0.2.100:80": "10.0.2.10:80" } })
       .set("az2.nb", "Logical_Router", "lr2", { load_balancer: ["web"] })
       .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-adv-lb": "true" } }),
-  "IC0610/1": addPeerRoute("10.0.1.128/25"),
-  "IC0610/2": (fixture) =>
-    fixture.set("az2.nb", "Logical_Router_Port", "lr2-ls1", { networks: ["10.0.2.1/24", "10.0.1.2/24"] }),
-  "IC0614/1": enableDynamicRouting,
-  "IC0640/1": enableDynamicRouting,
   "IC0808/1": useVxlanInZones,
   "IC0808/2": useVxlanInZones,
   // The zones still have the earlier key of ts2. If two new switches request one key, ovn-northd gives it to either.
@@ -125,12 +114,6 @@ const TENANT_PATHS = ["lr1 10.0.1.0/24 > lr2 10.0.2.0/24", "lr2 10.0.2.0/24 > lr
 export const INTENDED_LOSSES: Readonly<Record<string, readonly string[]>> = {
   // The zone is drained again.
   "IC0216/1": [...BYSTANDER_PATHS, ...TENANT_PATHS],
-  // OVN reads the malformed prefix as this network.
-  "IC0607/1": ["lr2 10.0.2.0/24 > lr1 10.0.44.0/24"],
-  // The router uses its connected network, its route from BGP, or its static route instead of the learned one.
-  "IC0610/1": ["lr1 10.0.1.0/24 > lr2 10.0.1.128/25"],
-  "IC0614/1": TENANT_PATHS,
-  "IC0618/2": TENANT_PATHS,
   // The other zone has stopped advertising.
   "IC0701/2": [...BYSTANDER_PATHS, ...TENANT_PATHS],
 };

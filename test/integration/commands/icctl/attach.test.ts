@@ -183,7 +183,7 @@ test("an invalid request prints a one-line error and writes nothing", async () =
   // The zone is inferred if only one zone has the router.
   for (const router of ["lr1", "az1/lr1"])
     expect(await output("attach", router, "ts1", "--yes")).toMatch(
-      /^ovn-icctl attach: unknown transit switch "ts1"\nhint: ovn-ic-nbctl ts-add ts1\n$/,
+      /^ovn-icctl attach: unknown transit switch "ts1"\nhint: check the name\. To create ts1 instead, run ovn-ic-nbctl ts-add ts1\n$/,
     );
   expect(await output("attach", "lr9", "ts1")).toBe(
     'ovn-icctl attach: unknown router "lr9"\nhint: searched zones az1, az2\n',

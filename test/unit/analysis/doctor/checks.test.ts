@@ -185,14 +185,14 @@ test("reports a disabled router as disabled, not as missing a gateway", () => {
   expect(ofPorts.map(({ code }) => code)).toEqual(["IC0412"]);
 });
 
-test("suggests removing only the zero-length entry from a deny list", () => {
+test("reports the zero-length entry of a deny list", () => {
   const fixture = new DeploymentFixture();
-  fixture.set("az1.nb", "NB_Global", "az1", { options: { "ic-route-denylist": "0.0.0.0/0, 172.16.0.0/12" } });
+  fixture.set("az1.nb", "NB_Global", "az1", { options: { "ic-route-denylist": "172.16.0.0/12, 0.0.0.0/0" } });
   fixture.set("az2.nb", "Logical_Router_Port", "lr2-ts1", { options: { "ic-route-deny-learn": "::/0" } });
   const problems = findProblems(fixture).filter(({ code }) => code === "IC0507");
-  expect(problems.map(({ fix }) => fix.map(formatFix))).toEqual([
-    ["az1: ovn-nbctl set NB_Global . options:ic-route-denylist=172.16.0.0/12 ?"],
-    ["az2: ovn-nbctl remove Logical_Router_Port lr2-ts1 options ic-route-deny-learn ?"],
+  expect(problems.map(({ text }) => text)).toEqual([
+    expect.stringContaining(": 0.0.0.0/0 blocks all IPv4 routes"),
+    expect.stringContaining(": ::/0 blocks all IPv6 routes"),
   ]);
 });
 

@@ -8,13 +8,12 @@ test.each([
   ["an unknown option", "IC0506", setPortOptions({ "ic-route-communities": "65000:1" })],
   ["a misspelled option", "IC0506", setPortOptions({ "ic-route-tags": "red" })],
   ["tag rules on NB_Global", "IC0506", setZoneOptions({ "ic-route-learn-tag-rules": "block:red" })],
-  ["tag rules of an unknown kind", "IC0506", setPortOptions({ "ic-route-learn-tag-rules": "match:r*" })],
-])("suggests removing %s on 26.09, but not on an unknown release", (_, code, mutate) => {
-  const suggestsRemoval = (version: string) => {
+])("reports that %s may be valid on an unknown release, but not on 26.09", (_, code, mutate) => {
+  const mayBeValid = (version: string) => {
     const fixture = new DeploymentFixture();
     mutate(setZoneOptions({ northd_internal_version: `${version}-21.13.0-90.0` })(fixture));
     const { problems } = runChecks(new DeploymentState(fixture.dumps), DOCTOR_CHECKS);
-    return problems.find((problem) => problem.code === code)?.fix.some(({ argv }) => argv.includes("remove"));
+    return problems.find((problem) => problem.code === code)?.text.includes("may support it");
   };
-  expect(["26.09.0", "40.03.0"].map(suggestsRemoval)).toEqual([true, false]);
+  expect(["26.09.0", "40.03.0"].map(mayBeValid)).toEqual([false, true]);
 });

@@ -93,7 +93,9 @@ test("a rejected aggregate makes the suppressed route unreachable, and the fix a
   expect(formatRouteVerdict(found)).toMatch(
     /^10.0.2.0\/24 is suppressed by aggregate 10.0.2.0\/23. The aggregate from az2\/lr2 is not learned by az1\/lr1: prefix-too-short/,
   );
-  expect(suggestRouteCommands(found)).toEqual([expect.stringMatching(/az1: .*min-plen=23$/)]);
+  expect(suggestRouteCommands(found)).toEqual([
+    expect.stringMatching(/az1: .*min-plen=23\n {2}This admits all IPv4 prefixes of length 23 or more, on /),
+  ]);
   expect(diagnose(fixture)).toEqual([
     "error IC0636 router lr1 cannot reach 10.0.2.0/24 in aggregate 10.0.2.0/23 of zone az2: it rejects the aggregate (prefix-too-short: ic-route-learn-min-plen=24)",
   ]);

@@ -6,8 +6,8 @@ import { expect, test } from "vitest";
 import {
   collectStoredPrefixes,
   explainRoute,
-  hasRouteLimit,
   listRoutes,
+  needsAllRoutes,
   PREFIX_TABLES,
   ROUTE_TABLES,
   selectTablesForNetwork,
@@ -44,7 +44,7 @@ test.each(Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i))(
     const written = collectStoredPrefixes(read(PREFIX_TABLES));
     for (const text of [...prefixes, "10.2.0.77", "10.9.9.0/24", "fd02::5"]) {
       const some = new DeploymentState(read(selectTablesForNetwork(written, text)));
-      const world = hasRouteLimit(some) ? new DeploymentState(read(ROUTE_TABLES)) : some;
+      const world = needsAllRoutes(some) ? new DeploymentState(read(ROUTE_TABLES)) : some;
       const question = { text, from: null, to: null };
       expect(explainRoute(world, question, written.destinations)).toEqual(explainRoute(whole, question));
     }

@@ -1,7 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { reportDiagnostics } from "#analysis/doctor/framework/report-diagnostics";
 import { insertZoneName } from "#analysis/doctor/shared/gateways";
-import { removeOptionFix } from "#analysis/fixes/fixes";
+import { showRowFix, traceFix } from "#analysis/fixes/fixes";
 
 export const gatewayFiltered = defineCheck({
   code: "IC0106",
@@ -21,14 +21,7 @@ export const gatewayFiltered = defineCheck({
       );
       return isUsed && !view.sbIndexes.chassisByName.has(subject.name) ? "warning" : "info";
     },
-    fix: ({ decidedBy }, zone) =>
-      decidedBy?.option === undefined
-        ? []
-        : [
-            {
-              ...removeOptionFix(zone, decidedBy, decidedBy.option),
-              condition: "the zone should accept all gateways that this option rejects",
-            },
-          ],
+    fix: ({ decidedBy }, { name }) =>
+      decidedBy?.option === undefined ? [] : [showRowFix(name, decidedBy), traceFix()],
   }),
 });

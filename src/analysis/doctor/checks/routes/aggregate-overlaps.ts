@@ -6,8 +6,9 @@ import {
   getZoneName,
   MAX_FINDINGS,
 } from "#analysis/doctor/shared/advertised-networks";
-import { listActiveAggregates, removeAggregateFix } from "#analysis/doctor/shared/aggregates";
+import { listActiveAggregates } from "#analysis/doctor/shared/aggregates";
 import type { Finding } from "#analysis/fixes/finding";
+import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import { icRouteRef, isAggregateRoute, networkKey } from "#core/model/index";
 import { prefixContains } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
@@ -50,9 +51,7 @@ function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generat
           : `aggregate ${small} of zone ${inner.zone} is within aggregate ${large} of zone ${outer.zone} on ${switches}: other zones cannot reach networks of zone ${outer.zone} in ${small}`,
         rows: [inner.route, outer.route].map(icRouteRef),
         key: `${small} ${inner.zone} ${large} ${outer.zone} ${outer.route.transit_switch}`,
-        fix: (isIdentical ? [outer, inner] : [outer]).flatMap(({ route }) =>
-          suggestRemoval(deployment, route),
-        ),
+        fix: inspectAggregateFixes(deployment, outer.route),
       };
     }
   for (const outer of aggregates.slice(0, MAX_FINDINGS))
@@ -77,21 +76,18 @@ function reportForeignNetworks(
         text: `aggregate ${route.ip_prefix} of zone ${zone} on ${route.transit_switch} contains networks of other zones, such as ${network} of zone ${getZoneName(deployment, other)}: routers that do not learn such a network send its traffic to zone ${zone}`,
         rows: [route, other].map(icRouteRef),
         key: `${route.ip_prefix} ${zone} ${route.transit_switch}`,
-        fix: suggestRemoval(deployment, route),
+        fix: inspectAggregateFixes(deployment, route),
       },
     ];
   }
   return [];
 }
 
-function suggestRemoval(deployment: DeploymentState, route: Route): Fix[] {
+function inspectAggregateFixes(deployment: DeploymentState, route: Route): Fix[] {
   return listActiveAggregates(deployment)
     .filter((active) => active.route._uuid === route._uuid)
     .slice(0, 1)
-    .map(({ zone, view, aggregate }) => ({
-      ...removeAggregateFix({ name: zone, view }, aggregate),
-      condition: `zone ${zone} should advertise its specific routes instead`,
-    }));
+    .flatMap(({ zone, aggregate }) => inspectRouteFixes(zone, aggregate.decidedBy, aggregate.text));
 }
 
 function listAggregateRoutes({ prefix, routes }: AdvertisedNetwork) {

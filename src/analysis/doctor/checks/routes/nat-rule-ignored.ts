@@ -1,9 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { nbctlFix } from "#analysis/fixes/fixes";
+import { showRowFix, traceFix } from "#analysis/fixes/fixes";
 import { isGatewayRouter } from "#core/model/chassis";
 import { hasGatewayChassis, listNatPorts, listRouterPorts, routerRef } from "#core/model/index";
-import type { LogicalRouterPort, NAT } from "#core/schema/nb";
-import type { Fix } from "#core/util/problem";
 import { listInterconnectionPorts } from "#deployment/resolved-ports";
 
 /** A transit port is usually a router's second gateway port, which changes where NAT rules apply. */
@@ -22,7 +20,6 @@ export const natRuleIgnored = defineCheck({
       const gatewayPorts = ports.filter(hasGatewayChassis);
       const transitPorts = listInterconnectionPorts(view, router);
       if (gatewayPorts.length < 2 || transitPorts.length === 0) continue;
-      const externalPorts = gatewayPorts.filter((port) => !transitPorts.includes(port));
       for (const rule of view.nb.NAT.follow(router.nat)) {
         if (hasColumn && listNatPorts(router, ports, rule).length > 0) continue;
         const reason = !hasColumn
@@ -30,25 +27,14 @@ export const natRuleIgnored = defineCheck({
           : rule.gateway_port === null
             ? "the router has several gateway ports, and the rule has no gateway_port"
             : "the rule's gateway_port is not a gateway port of the router";
+        const row = { database: "nb", table: "NAT", uuid: rule._uuid, name: rule.external_ip } as const;
         yield {
           zone,
           text: `ovn-northd ignores ${rule.type} ${rule.external_ip} for ${rule.logical_ip} on router ${router.name}: ${reason}`,
-          rows: [
-            { database: "nb", table: "NAT", uuid: rule._uuid, name: rule.external_ip },
-            routerRef(router),
-          ],
-          fix: hasColumn ? [setGatewayPortFix(zone, rule, externalPorts)] : [],
+          rows: [row, routerRef(router)],
+          fix: [showRowFix(zone, row), traceFix()],
         };
       }
     }
   },
 });
-
-function setGatewayPortFix(zone: string, rule: NAT, externalPorts: readonly LogicalRouterPort[]): Fix {
-  const name = externalPorts.length === 1 ? externalPorts[0]?.name : undefined;
-  const getPort = ["--", "--id=@port", "get", "Logical_Router_Port", name ?? "PORT"];
-  const fix = nbctlFix(zone, [...getPort, "--", "set", "NAT", rule._uuid, "gateway_port=@port"]);
-  return name === undefined
-    ? { ...fix, placeholders: ["PORT"] }
-    : { ...fix, condition: `the rule should apply to traffic through ${name}` };
-}

@@ -1,7 +1,7 @@
 import {
   collectStoredPrefixes,
-  hasRouteLimit,
   isWithinConfiguredAggregate,
+  needsAllRoutes,
   PREFIX_TABLES,
   ROUTE_TABLES,
   selectTablesForNetwork,
@@ -55,7 +55,7 @@ export async function readDeploymentForPrefix(
   const deployment = await read(selectTablesForNetwork(stored, text, namesRouter));
   return {
     deployment:
-      hasRouteLimit(deployment) || isWithinConfiguredAggregate(getAllDomainRows(deployment), text)
+      needsAllRoutes(deployment) || isWithinConfiguredAggregate(getAllDomainRows(deployment), text)
         ? await read(ROUTE_TABLES)
         : deployment,
     knownPrefixes: stored.destinations,
