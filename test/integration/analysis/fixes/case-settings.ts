@@ -48,23 +48,6 @@ export const UNCONVERGED_CASES: readonly string[] = [
   "IC0809/1",
 ];
 
-/** Gives az2's router a static route, which its controller advertises. */
-const _addPeerRoute = (prefix: string) => (fixture: DeploymentFixture) =>
-  fixture
-    .add("az2.nb", "Logical_Router_Static_Route", {
-      _uuid: "source",
-      ip_prefix: prefix,
-      nexthop: "10.0.2.10",
-    })
-    .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["10.0.1.1/24", "source"] })
-    .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-adv-default": "true" } });
-
-const _addPodAddressSet: FixtureMutation = (fixture) =>
-  fixture.add("az1.nb", "Address_Set", { name: "node1_ip4", addresses: ["10.0.1.13"] });
-
-const _enableDynamicRouting: FixtureMutation = (fixture) =>
-  fixture.set("az1.nb", "Logical_Router", "lr1", { options: { "dynamic-routing": "true" } });
-
 const useVxlanInZones: FixtureMutation = (fixture) => {
   for (const database of ["az1.sb", "az2.sb"] as const)
     for (const gateway of ["gw1", "gw2"]) fixture.set(database, "Encap", gateway, { type: "vxlan" });

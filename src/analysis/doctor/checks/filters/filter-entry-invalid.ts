@@ -29,7 +29,10 @@ export const filterEntryInvalid = defineCheck({
       const text = blocksAll
         ? `${describeFilter(filter)} has no valid prefix and blocks all routes`
         : `${describeFilter(filter)}: ${entries} ${invalid.length === 1 ? "is not a valid prefix" : "are not valid prefixes"}`;
-      yield createFilterFinding(name, filter, text);
+      yield {
+        ...createFilterFinding(name, filter, text),
+        ...(blocksAll && { degrades: "no-routes" }),
+      };
     }
   },
 });
