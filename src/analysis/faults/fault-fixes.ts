@@ -157,7 +157,7 @@ export function withdrawUplinkFixes(zone: LoadedZone, { uuid }: RowRef): Fix[] {
     const prefix = route.origin === "connected" ? parsePrefix(route.ip_prefix) : null;
     if (prefix === null || !prefixContains(prefix, address)) return [];
     if (listTransitPorts(view, router, route.transit_switch).length === 0) return [];
-    return denyRouteFixes("adv", zone, router, route._uuid, route.ip_prefix);
+    return denyRouteFixes(zone, router, route._uuid, route.ip_prefix);
   });
 }
 

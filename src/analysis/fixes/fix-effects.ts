@@ -110,8 +110,6 @@ const EXCHANGE_KEYS = getNames(
   keys.LEARN_LB_OPTION,
 );
 
-const DEFAULT_ROUTE_KEYS = getNames(keys.ADVERTISE_DEFAULT_OPTION, keys.LEARN_DEFAULT_OPTION);
-
 const ZONE_DENY_LIST_KEYS = getNames(keys.DENYLIST_OPTION, keys.BLACKLIST_OPTION);
 
 const DENY_LIST_KEYS = getNames(keys.DENY_ADVERTISE_OPTION, keys.DENY_LEARN_OPTION);
@@ -186,7 +184,7 @@ function removesOperatorRows(view: ZoneView, { verb, record, key }: NbWrite): bo
 /** Checks whether a write disables default routes, or sets a deny list that covers all entries of the current one. */
 function onlyDeniesMore(view: ZoneView, { verb, table, record, key, value }: NbWrite): boolean {
   if (verb !== "set") return false;
-  if (DEFAULT_ROUTE_KEYS.has(key)) return value === "false";
+  if (key === keys.ADVERTISE_DEFAULT_OPTION.name) return value === "false";
   const keepsEntries = (current: string | undefined) =>
     parsePrefixList(current).prefixes.every((prefix) => prefixListMatches(parsePrefixList(value), prefix));
   if (ZONE_DENY_LIST_KEYS.has(key)) return keepsEntries(getDenyListOption(view).get(view));

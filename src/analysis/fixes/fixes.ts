@@ -21,9 +21,7 @@ import {
   ADVERTISE_OPTION,
   BLACKLIST_OPTION,
   DENY_ADVERTISE_OPTION,
-  DENY_LEARN_OPTION,
   DENYLIST_OPTION,
-  LEARN_DEFAULT_OPTION,
   LEARN_OPTION,
   NO_DYNAMIC_LEARNING_OPTION,
 } from "#core/schema/keys/index";
@@ -269,15 +267,14 @@ export function removeRouteFixes(
 }
 
 /**
- * Builds the commands that block an IC-SB route. The commands add the route's prefix to the deny list of each
+ * Builds the commands that withdraw an IC-SB route. The commands add the route's prefix to the deny list of each
  * router port on the route's transit switch. If the controller does not support per-port lists, the commands
  * use the zone's deny list.
  * A deny list entry also blocks all longer prefixes within it. A default route is therefore blocked with a
  * dedicated option. For any other route, no command is returned if the entry would also block a more specific
- * route in the same direction (advertised or learned).
+ * route of the zone.
  */
 export function denyRouteFixes(
-  direction: "adv" | "learn",
   zone: LoadedZone,
   router: LogicalRouter,
   icRoute: string | undefined,
@@ -289,19 +286,16 @@ export function denyRouteFixes(
   const network = parseRoutePrefix(prefix);
   if (network === null) return [];
   if (isDefaultRoute(network)) {
-    const option = direction === "adv" ? ADVERTISE_DEFAULT_OPTION : LEARN_DEFAULT_OPTION;
-    const fix = setOptionFix(zone, nbGlobalRef(view), option.name, "false");
-    const verb = direction === "adv" ? "advertise" : "learn";
-    return [{ ...fix, condition: `no router in the zone needs to ${verb} a default route` }];
+    const fix = setOptionFix(zone, nbGlobalRef(view), ADVERTISE_DEFAULT_OPTION.name, "false");
+    return [{ ...fix, condition: "no router in the zone needs to advertise a default route" }];
   }
   const blocksOtherRoute = [...view.icSb.Route].some((route) => {
-    const isOwn = route.availability_zone === view.zone;
-    if (route.transit_switch !== transitSwitch || isOwn !== (direction === "adv")) return false;
+    if (route.transit_switch !== transitSwitch || route.availability_zone !== view.zone) return false;
     const other = parseRoutePrefix(route.ip_prefix);
     return other !== null && other.length > network.length && prefixContains(network, other);
   });
   if (blocksOtherRoute) return [];
-  const option = direction === "adv" ? DENY_ADVERTISE_OPTION : DENY_LEARN_OPTION;
+  const option = DENY_ADVERTISE_OPTION;
   if (supportsOption(detectController(zone), option.name, "Logical_Router_Port") === false)
     return denyInZoneFixes(zone, networkKey(prefix));
   return listTransitPorts(view, router, transitSwitch).map(({ routerPort }) => {

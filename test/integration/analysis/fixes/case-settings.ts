@@ -1,7 +1,6 @@
 /** Settings for the doctor test cases on real servers. A key is a code and the position among the cases of that code. */
 import type { FixtureMutation } from "#test/unit/analysis/doctor/cases/mutations";
 import { setGateways } from "#test/unit/analysis/doctor/cases/traffic-loss";
-import type { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
 import { BYSTANDER, BYSTANDER_PATHS } from "./bystander.ts";
 
 /** The checks that suggest no command that a test can run as it is, by reason. */

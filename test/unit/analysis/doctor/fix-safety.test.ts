@@ -29,7 +29,7 @@ function addProbeRoutes(fixture: DeploymentFixture): DeploymentFixture {
       transit_switch: "ts1",
       availability_zone: "az2",
       ip_prefix: prefix,
-      nexthop: "169.254.100.2",
+      nexthop: "169.254.100.22",
       origin: "static",
       external_ids: { "ic-route-tag": "red" },
     });

@@ -1,8 +1,10 @@
 // Tests that `doctor` and `route explain` take into account both a zone's rows and the controller that the
 // zone runs.
-import { expect, test } from "vitest";
+import { assert, expect, test } from "vitest";
+import { selectSupportedFixes } from "#analysis/doctor/framework/supported-fixes";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { explainRoute, listRoutes } from "#analysis/explain/index";
+import { denyRouteFixes } from "#analysis/fixes/fixes";
 import { formatRouteVerdict } from "#commands/icctl/shared/format/route-explanation";
 import { detectController } from "#deployment/controller-release";
 import { DeploymentState } from "#deployment/state/deployment-state";
@@ -124,18 +126,28 @@ test("attributes a route with a link-local next hop to its router, and does not 
 });
 
 test.each([
-  ["23.03.1", "NB_Global . options:ic-route-blacklist=10.0.2.0/24", /does not need to advertise or learn/],
   [
-    "26.03.1",
-    "Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.2.0/24",
-    /^the router does not need to reach these addresses in the other zone$/,
+    "23.03.1",
+    "10.0.1.0/24",
+    "NB_Global . options:ic-route-blacklist=10.0.1.0/24",
+    /does not need to advertise or learn/,
   ],
-  ["unknown", "Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.2.0/24", /OVN 26.03 or later/],
-])("for overlapping networks under OVN release %s, suggests setting %s", (release, setting, condition) => {
-  const fixture = buildOvnDeployment(release).set("az1.nb", "Logical_Router_Port", "lr1-ls1", {
-    networks: ["10.0.1.1/16"],
-  });
-  const [fix] = diagnose(fixture).find(({ code, zone }) => code === "IC0610" && zone === "az1")?.fix ?? [];
+  ["26.03.1", "10.0.1.0/24", "Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.0.1.0/24", /^$/],
+  [
+    "unknown",
+    "10.0.1.0/24",
+    "Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.0.1.0/24",
+    /OVN 26.03 or later/,
+  ],
+  // A deny list entry for 0.0.0.0/0 would block every IPv4 route.
+  ["26.03.1", "0.0.0.0/0", "NB_Global . options:ic-route-adv-default=false", /advertise a default route/],
+])("under OVN release %s, the fix that withdraws %s sets %s", (release, prefix, setting, condition) => {
+  const deployment = new DeploymentState(buildOvnDeployment(release).dumps);
+  const zone = deployment.loadedZones.get("az1");
+  const router = zone?.view.nb.Logical_Router.first();
+  assert(zone !== undefined && router !== undefined);
+  const fixes = denyRouteFixes(zone, router, labelToUuid("icSb", "Route", "az1"), prefix);
+  const [fix] = selectSupportedFixes(deployment, fixes);
   expect(fix?.argv.join(" ")).toBe(`ovn-nbctl set ${setting}`);
   expect(fix?.condition ?? "").toMatch(condition);
 });

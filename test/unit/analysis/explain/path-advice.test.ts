@@ -20,6 +20,7 @@ const buildUnlearned = () =>
 
 const addStaticRoute = (fixture: DeploymentFixture, n: 1 | 2) =>
   fixture
+    .drop(`az${n}.nb`, "Logical_Router_Static_Route")
     .add(`az${n}.nb`, "Logical_Router_Static_Route", {
       _uuid: "own",
       ip_prefix: "10.9.0.0/16",

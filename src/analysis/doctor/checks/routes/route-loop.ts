@@ -52,7 +52,7 @@ export const routeLoop = defineCheck({
           key: (isLearned ? [route._uuid] : [route._uuid, back.route._uuid].sort()).join(" "),
           faults: [createFaultId("loop", name, route._uuid)],
           fix: isLearned
-            ? denyRouteFixes("adv", zone, router, getLearnedRouteSource(back.route), route.ip_prefix)
+            ? denyRouteFixes(zone, router, getLearnedRouteSource(back.route), route.ip_prefix)
             : [],
         };
       }

@@ -58,8 +58,6 @@ const markAz1RouteAsAggregate = (prefix: string) => (fixture: DeploymentFixture)
     external_ids: { "ic-aggregate": "true" },
   });
 
-const REMOVE_IN_AZ2 = "az2: ovn-nbctl remove Logical_Router lr2 options ic-route-aggregate ?";
-
 /** Removes the aggregate of az2 from its configuration, but not yet from IC-SB. */
 const unsetAggregateInAz2 = (fixture: DeploymentFixture) =>
   aggregateInAz2(fixture).set("az2.nb", "Logical_Router", "lr2", {
@@ -81,9 +79,7 @@ export const AGGREGATE_CASES: readonly CheckCase[] = [
     code: "IC0633",
     mutate: setPortOptions({ "ic-route-aggregate": "10.8.0.0/16,10.9.0.1/16" }),
     findings: ["IC0633 warning", "IC0638 warning"],
-    fix: [
-      `az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-aggregate="10.8.0.0/16,10.9.0.0/16" ?`,
-    ],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain 10.9.0.0/16"],
     nearMiss: setPortOptions({ "ic-route-aggregate": "10.8.0.0/16, fd00::/48" }),
     nearMissFindings: ["IC0605 warning", "IC0638 warning"],
   },
@@ -91,7 +87,7 @@ export const AGGREGATE_CASES: readonly CheckCase[] = [
     code: "IC0633",
     mutate: setPortOptions({ "ic-route-aggregate": "10.8.0.0/16,10.9.0.0/33" }),
     findings: ["IC0633 warning", "IC0638 warning"],
-    fix: [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-aggregate="10.8.0.0/16,PREFIX" ?`],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain PREFIX ?"],
     nearMiss: setPortOptions({ "ic-route-aggregate": "10.9.0.0/32" }),
     nearMissFindings: ["IC0638 warning"],
   },
@@ -112,7 +108,7 @@ export const AGGREGATE_CASES: readonly CheckCase[] = [
     code: "IC0635",
     mutate: markAz1RouteAsAggregate("10.0.0.0/22"),
     findings: ["IC0206 warning", "IC0635 warning"],
-    fix: [REMOVE_IN_AZ2],
+    fix: [],
     nearMiss: markAz1RouteAsAggregate("10.0.4.0/22"),
     nearMissFindings: ["IC0206 warning", "IC0703 error"],
   },
@@ -120,14 +116,17 @@ export const AGGREGATE_CASES: readonly CheckCase[] = [
     code: "IC0635",
     mutate: (fixture) => aggregateInAz2(fixture, "10.0.0.0/22"),
     findings: ["IC0635 warning"],
-    fix: [REMOVE_IN_AZ2],
+    fix: [
+      `az2: ovn-nbctl list Logical_Router ${nbUuid("Logical_Router", "lr2")}`,
+      "ic: ovn-icctl route explain 10.0.0.0/22",
+    ],
     nearMiss: aggregateInAz2,
   },
   {
     code: "IC0638",
     mutate: setPortOptions({ "ic-route-aggregate": "10.0.0.0/23,10.11.0.0/22" }),
     findings: ["IC0206 warning", "IC0638 warning"],
-    fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-aggregate=10.0.0.0/23 ?"],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain 10.11.0.0/22"],
     nearMiss: (fixture) =>
       setPortOptions({ "ic-route-aggregate": "10.11.0.0/22" })(fixture).set("az1.nb", "NB_Global", "az1", {
         options: { "ic-route-adv": "false" },
@@ -138,9 +137,7 @@ export const AGGREGATE_CASES: readonly CheckCase[] = [
     code: "IC0636",
     mutate: (fixture) => rejectInAz1(aggregateInAz2(fixture), { "ic-route-filter-learn": "10.0.2.0/24" }),
     findings: ["IC0508 warning", "IC0636 warning"],
-    fix: [
-      `az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-filter-learn="10.0.2.0/24,10.0.2.0/23" ?`,
-    ],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain 10.0.2.0/24"],
     nearMiss: (fixture) => rejectInAz1(aggregateInAz2(fixture), { "ic-route-filter-learn": "10.9.0.0/16" }),
     nearMissFindings: ["IC0508 warning"],
   },

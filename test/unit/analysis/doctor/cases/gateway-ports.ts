@@ -104,9 +104,7 @@ export const GATEWAY_PORT_CASES: readonly CheckCase[] = [
     code: "IC0623",
     mutate: addSnat({}),
     findings: ["IC0209 error", "IC0623 warning"],
-    fix: [
-      `az1: ovn-nbctl -- --id=@port get Logical_Router_Port lr1-ls1 -- set NAT ${nbUuid("NAT", "snat")} gateway_port=@port ?`,
-    ],
+    fix: [`az1: ovn-nbctl list NAT ${nbUuid("NAT", "snat")}`, "ic: ovn-icctl trace SOURCE DESTINATION ?"],
     nearMiss: addSnat({ external_ip: "10.0.1.9" }),
     nearMissFindings: ["IC0209 error"],
   },

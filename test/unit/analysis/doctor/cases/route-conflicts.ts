@@ -156,7 +156,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
       setPeerOptions({ "ic-route-learn-default": "true" }),
     ),
     findings: ["IC0601 info"],
-    fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-adv-default=true ?"],
+    fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain PREFIX ?"],
     nearMiss: addStaticRoute("0.0.0.0/0", "10.0.1.9"),
   },
   {
@@ -170,7 +170,10 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     code: "IC0614",
     mutate: addBgpRoute("10.0.2.0/24"),
     findings: ["IC0206 warning", "IC0614 warning"],
-    fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.2.0/24 ?"],
+    fix: [
+      `az1: ovn-nbctl list Logical_Router_Static_Route ${nbUuid("Logical_Router_Static_Route", "10.0.2.1/24")}`,
+      "ic: ovn-icctl route explain 10.0.2.0/24",
+    ],
     nearMiss: addBgpRoute("10.0.2.0/25"),
     nearMissFindings: ["IC0206 warning"],
   },
@@ -178,7 +181,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     code: "IC0640",
     mutate: addBgpRoute("203.0.113.0/24", "10.0.1.9"),
     findings: ["IC0206 warning", "IC0640 warning"],
-    fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:dynamic-routing-no-learning=true"],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl trace SOURCE DESTINATION ?"],
     nearMiss: addBgpRoute("203.0.113.0/24"),
     nearMissFindings: ["IC0206 warning"],
   },
@@ -202,7 +205,10 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     // Whitespace in the policy's match expression is ignored.
     mutate: addPolicies([100, "ip4.src==10.0.1.0/24", "reroute"], [90, "ip4.dst == 10.0.2.0/24", "allow"]),
     findings: ["IC0616 warning"],
-    fix: ["az1: ovn-nbctl lr-policy-add lr1 101 ip4.dst == 10.0.2.0/24 allow ?"],
+    fix: [
+      `az1: ovn-nbctl list Logical_Router_Policy ${nbUuid("Logical_Router_Policy", "100")}`,
+      "ic: ovn-icctl trace SOURCE DESTINATION ?",
+    ],
     nearMiss: addPolicies(
       [100, "ip4.src == 10.0.1.0/24", "reroute"],
       [110, "ip4.dst == {10.0.0.0/8, 11.0.0.0/8}", "allow"],
@@ -232,7 +238,10 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     // kube-ovn adds no allow policy for a static route.
     mutate: combine(addStaticRoute("10.9.0.0/16", "169.254.100.2"), addKubeOvnPolicies("10.0.2.0/24")),
     findings: ["IC0206 warning", "IC0616 warning"],
-    fix: ["az1: ovn-nbctl lr-policy-add lr1 29001 ip4.dst == 10.9.0.0/16 allow ?"],
+    fix: [
+      `az1: ovn-nbctl list Logical_Router_Policy ${nbUuid("Logical_Router_Policy", "29000")}`,
+      "ic: ovn-icctl trace SOURCE DESTINATION ?",
+    ],
     nearMiss: combine(
       addStaticRoute("10.9.0.0/16", "169.254.100.2"),
       addKubeOvnPolicies("{10.0.2.0/24, 10.9.0.0/16}"),
@@ -243,7 +252,10 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     code: "IC0616",
     mutate: addStaticRoute("10.0.1.13", "10.0.1.9", "src-ip"),
     findings: ["IC0616 warning"],
-    fix: ["az1: ovn-nbctl lr-policy-add lr1 1 ip4.dst == 10.0.2.0/24 reroute 169.254.100.2 ?"],
+    fix: [
+      `az1: ovn-nbctl list Logical_Router_Static_Route ${nbUuid("Logical_Router_Static_Route", "own")}`,
+      "ic: ovn-icctl trace SOURCE DESTINATION ?",
+    ],
     // If the prefix lengths are equal, the destination-based route takes precedence.
     nearMiss: addStaticRoute("10.0.1.0/24", "10.0.1.9", "src-ip"),
   },
@@ -272,7 +284,10 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     code: "IC0616",
     mutate: addKubeOvnPolicies("10.0.7.0/24"),
     findings: ["IC0616 warning"],
-    fix: ["az1: ovn-nbctl lr-policy-add lr1 29001 ip4.dst == 10.0.2.0/24 allow ?"],
+    fix: [
+      `az1: ovn-nbctl list Logical_Router_Policy ${nbUuid("Logical_Router_Policy", "29000")}`,
+      "ic: ovn-icctl trace SOURCE DESTINATION ?",
+    ],
     nearMiss: addKubeOvnPolicies("10.0.2.0/24"),
   },
   {
@@ -316,7 +331,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     code: "IC0617",
     mutate: combine(setNorthdRelease("23.03.1"), setLearnedOrigin("static"), setRouteTable),
     findings: ["IC0206 warning", "IC0617 warning"],
-    fix: ["az1: ovn-nbctl remove Logical_Router_Port lr1-ls1 options route_table ?"],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ls1", "ic: ovn-icctl route explain 10.0.2.0/24"],
     // Learned connected routes apply to all route tables.
     nearMiss: combine(setNorthdRelease("23.03.1"), setRouteTable),
   },
@@ -339,7 +354,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     code: "IC0619",
     mutate: addReturnRoute("169.254.100.2"),
     findings: ["IC0619 warning"],
-    fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain 10.9.0.0/16"],
     // Zone az2 learns a route to its own network, but prefers the connected route.
     nearMiss: addReturnRoute("169.254.100.2", "10.0.2.0/24"),
   },
@@ -347,9 +362,9 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     code: "IC0618",
     mutate: combine(setNorthdRelease("25.03.1"), addStaticRoute("10.0.2.0/24", "169.254.100.9")),
     findings: ["IC0206 warning", "IC0618 warning", "IC0620 error"],
-    // The static route's next hop does not exist, so only the learned route works.
     fix: [
-      `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "own")} ?`,
+      `az1: ovn-nbctl list Logical_Router_Static_Route ${nbUuid("Logical_Router_Static_Route", "own")}`,
+      "ic: ovn-icctl route explain 10.0.2.0/24",
     ],
     nearMiss: combine(setNorthdRelease("25.03.1"), addStaticRoute("10.0.2.0/24", "169.254.100.2")),
     nearMissFindings: ["IC0206 warning"],
@@ -358,7 +373,10 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     code: "IC0618",
     mutate: combine(setNorthdRelease("25.03.1"), addStaticRoute("10.0.2.0/24", "10.0.1.9")),
     findings: ["IC0206 warning", "IC0618 warning"],
-    fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.2.0/24 ?"],
+    fix: [
+      `az1: ovn-nbctl list Logical_Router_Static_Route ${nbUuid("Logical_Router_Static_Route", "own")}`,
+      "ic: ovn-icctl route explain 10.0.2.0/24",
+    ],
     nearMiss: combine(setLearnedOrigin("static"), addStaticRoute("10.0.2.0/24", "10.0.1.9")),
     nearMissFindings: ["IC0206 warning", "IC0650 warning"],
   },
@@ -366,7 +384,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     code: "IC0619",
     mutate: addReturnRoute("169.254.100.2"),
     findings: ["IC0619 warning"],
-    fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain 10.9.0.0/16"],
     nearMiss: addReturnRoute("10.0.1.9"),
   },
   {
@@ -374,7 +392,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     // The connected network covers only a part of the prefix, so traffic to the other addresses loops.
     mutate: combine(addReturnRoute("169.254.100.2"), addPeerNetworks("10.9.0.1/24")),
     findings: ["IC0206 warning", "IC0619 warning"],
-    fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain 10.9.0.0/16"],
     nearMiss: combine(addReturnRoute("169.254.100.2"), addPeerNetworks("10.9.0.1/16")),
     nearMissFindings: ["IC0206 warning"],
   },
@@ -382,16 +400,15 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     code: "IC0619",
     mutate: combine(addReturnRoute("169.254.100.2"), addPeerNetworks("10.9.0.1/8")),
     findings: ["IC0206 warning", "IC0610 warning", "IC0619 warning"],
-    fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain 10.9.0.0/16"],
     nearMiss: combine(addReturnRoute("169.254.100.2"), addPeerNetworks("10.9.0.1/17", "10.9.128.1/17")),
     nearMissFindings: ["IC0206 warning"],
   },
   {
     code: "IC0619",
-    // A deny list entry for 0.0.0.0/0 would block every IPv4 route.
     mutate: combine(addReturnRoute("169.254.100.2", "0.0.0.0/0"), exchangeDefaultRoutes),
     findings: ["IC0619 warning"],
-    fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-adv-default=false ?"],
+    fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain 0.0.0.0/0"],
     nearMiss: combine(addReturnRoute("10.0.1.9", "0.0.0.0/0"), exchangeDefaultRoutes),
   },
   // A deny list entry for 10.0.0.0/8 would also block the connected network 10.0.1.0/24.

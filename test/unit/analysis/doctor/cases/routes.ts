@@ -48,9 +48,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     code: "IC0501",
     mutate: setPortOptions({ "ic-route-deny-learn": "10.9.0.0/16,10.8.0.0/99" }),
     findings: ["IC0501 warning", "IC0504 info"],
-    fix: [
-      `az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn="10.9.0.0/16,PREFIX" ?`,
-    ],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain PREFIX ?"],
     nearMiss: setPortOptions({ "ic-route-deny-learn": "10.9.0.0/16,,10.8.0.0/16" }),
     nearMissFindings: ["IC0504 info"],
   },
@@ -58,7 +56,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     code: "IC0501",
     mutate: setPortOptions({ "ic-route-filter-learn": "10.0.0.0/88" }),
     findings: ["IC0501 warning", "IC0701 error"],
-    fix: [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-filter-learn=PREFIX ?`],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain PREFIX ?"],
     nearMiss: setPortOptions({ "ic-route-filter-learn": "," }),
   },
   {
@@ -68,14 +66,14 @@ export const ROUTE_CASES: readonly CheckCase[] = [
       fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.1.1/24", "fd01::1/64"] });
     },
     findings: ["IC0503 warning"],
-    fix: [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-filter-adv="10.0.0.0/8,::/0" ?`],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain fd01::/64"],
     nearMiss: setPortOptions({ "ic-route-filter-adv": "10.0.0.0/8" }),
   },
   {
     code: "IC0504",
     mutate: setZoneOptions({ "ic-route-denylist": "192.168.0.0/16" }),
     findings: ["IC0504 info"],
-    fix: ["az1: ovn-nbctl remove NB_Global . options ic-route-denylist ?"],
+    fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain PREFIX ?"],
     nearMiss: setZoneOptions({ "ic-route-denylist": "10.0.0.0/8" }),
     nearMissFindings: ["IC0701 error", "IC0703 error"],
   },
@@ -84,10 +82,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     mutate: (fixture) =>
       setZoneOptions({ "ic-route-denylist": "10.9.0.0/16" })(fixture.runOvnController("az1", "23.03.1")),
     findings: ["IC0220 info", "IC0511 warning"],
-    fix: [
-      "az1: ovn-nbctl set NB_Global . options:ic-route-blacklist=10.9.0.0/16 ?",
-      "az1: ovn-nbctl remove NB_Global . options ic-route-denylist",
-    ],
+    fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain PREFIX ?"],
     nearMiss: (fixture) =>
       setZoneOptions({ "ic-route-denylist": "10.9.0.0/16" })(fixture.runOvnController("az1", "24.09.0")),
     nearMissFindings: ["IC0504 info"],
@@ -99,10 +94,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
       "ic-route-blacklist": "10.0.0.0/8, 10.9.0.0/16",
     }),
     findings: ["IC0505 warning", "IC0701 error", "IC0703 error"],
-    fix: [
-      `az1: ovn-nbctl set NB_Global . options:ic-route-denylist="10.0.0.0/8,10.9.0.0/16" ?`,
-      "az1: ovn-nbctl remove NB_Global . options ic-route-blacklist",
-    ],
+    fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain PREFIX ?"],
     nearMiss: setZoneOptions({ "ic-route-denylist": "", "ic-route-blacklist": "10.9.0.0/16" }),
     nearMissFindings: ["IC0504 info"],
   },
@@ -110,30 +102,28 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     code: "IC0506",
     mutate: setZoneOptions({ "ic-max-routes": "many" }),
     findings: ["IC0506 warning"],
-    fix: ["az1: ovn-nbctl remove NB_Global . options ic-max-routes"],
+    fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain PREFIX ?"],
     nearMiss: setZoneOptions({ "ic-max-routes": "1000" }),
   },
   {
     code: "IC0506",
     mutate: setPortOptions({ "ic-route-learn-tag-rules": "BLOCK:red" }),
     findings: ["IC0506 warning"],
-    fix: ["az1: ovn-nbctl remove Logical_Router_Port lr1-ts1 options ic-route-learn-tag-rules"],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain PREFIX ?"],
     nearMiss: setPortOptions({ "ic-route-learn-tag-rules": "block:red" }),
   },
   {
     code: "IC0505",
     mutate: setPortOptions({ "ic-route-filter-tag": "red", "ic-route-learn-tag-rules": "block:blue" }),
     findings: ["IC0505 warning"],
-    fix: ["az1: ovn-nbctl remove Logical_Router_Port lr1-ts1 options ic-route-filter-tag ?"],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain PREFIX ?"],
     nearMiss: setPortOptions({ "ic-route-filter-tag": "red", "ic-route-learn-tag-rules": "block:blue,red" }),
   },
   {
     code: "IC0507",
     mutate: setPortOptions({ "ic-route-deny-learn": "10.9.0.0/16,10.0.1.0/2" }),
     findings: ["IC0507 warning", "IC0701 error"],
-    fix: [
-      `az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn="10.9.0.0/16,10.0.1.0/24" ?`,
-    ],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain PREFIX ?"],
     nearMiss: setPortOptions({ "ic-route-deny-learn": "10.9.0.0/16,10.0.1.1/24,fd00::1/64" }),
     nearMissFindings: ["IC0504 info"],
   },
@@ -146,7 +136,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
           .set("az1.nb", "Logical_Router", "lr1", { static_routes: [] }),
       ),
     findings: ["IC0508 warning"],
-    fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-denylist=172.16.0.0/12 ?"],
+    fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain 10.0.2.0/24"],
     nearMiss: setZoneOptions({ "ic-route-denylist": "10.0.2.0/23,172.16.0.0/12" }),
     nearMissFindings: ["IC0701 error"],
   },
@@ -154,7 +144,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     code: "IC0508",
     mutate: denyAdvertising("10.0.1.0/24,10.0.9.0/24"),
     findings: ["IC0508 warning", "IC0701 error"],
-    fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.0.9.0/24 ?"],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain 10.0.1.0/24"],
     // `ic-route-usable-only` withdraws 10.0.1.0/24 because its port is disabled.
     nearMiss: (fixture) =>
       denyAdvertising("10.0.9.0/24")(fixture).set("az1.nb", "Logical_Router_Port", "lr1-ls1", {
@@ -165,7 +155,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     code: "IC0508",
     mutate: denyAdvertising("10.0.1.0/24,10.0.9.0/24"),
     findings: ["IC0508 warning", "IC0701 error"],
-    fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.0.9.0/24 ?"],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain 10.0.1.0/24"],
     // `ic-route-usable-only` withdraws 10.0.1.0/24 because the transit port has no gateway.
     nearMiss: (fixture) =>
       denyAdvertising("10.0.9.0/24")(fixture).set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" }),
@@ -175,10 +165,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     code: "IC0506",
     mutate: setPortOptions({ "ic-route-denny-learn": "10.9.0.0/16" }),
     findings: ["IC0506 warning"],
-    fix: [
-      "az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.9.0.0/16 ?",
-      "az1: ovn-nbctl remove Logical_Router_Port lr1-ts1 options ic-route-denny-learn ?",
-    ],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain PREFIX ?"],
     nearMiss: setPortOptions({ "ic-route-deny-learn": "10.9.0.0/16" }),
     nearMissFindings: ["IC0504 info"],
   },
@@ -186,10 +173,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     code: "IC0506",
     mutate: setZoneOptions({ ic_route_learn: "true" }),
     findings: ["IC0506 warning"],
-    fix: [
-      "az1: ovn-nbctl set NB_Global . options:ic-route-learn=true ?",
-      "az1: ovn-nbctl remove NB_Global . options ic_route_learn ?",
-    ],
+    fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain PREFIX ?"],
     nearMiss: setZoneOptions({ ic_other: "true" }),
   },
   {
@@ -204,7 +188,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     code: "IC0506",
     mutate: setPortOptions({ "ic-route-usable-only": "yes" }),
     findings: ["IC0506 warning"],
-    fix: ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-usable-only=true ?"],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain PREFIX ?"],
     nearMiss: setPortOptions({ "ic-route-usable-only": "true" }),
   },
   {
@@ -225,7 +209,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     code: "IC0601",
     mutate: advertise("0.0.0.0/0"),
     findings: ["IC0601 info", "IC0703 error"],
-    fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-learn-default=true ?"],
+    fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain PREFIX ?"],
     nearMiss: (fixture) =>
       setZoneOptions({ "ic-route-learn-default": "true" })(advertise("0.0.0.0/0")(fixture)),
     nearMissFindings: ["IC0206 warning", "IC0703 error"],
@@ -257,7 +241,8 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     mutate: addStaticRoute("10.0.2.1/24"),
     findings: ["IC0206 warning", "IC0606 info", "IC0701 error"],
     fix: [
-      `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "own")} ?`,
+      `az1: ovn-nbctl list Logical_Router_Static_Route ${nbUuid("Logical_Router_Static_Route", "own")}`,
+      "ic: ovn-icctl route explain 10.0.2.0/24",
     ],
     nearMiss: addStaticRoute("10.0.2.0/24"),
     nearMissFindings: ["IC0206 warning"],
@@ -267,7 +252,8 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     mutate: (fixture) => addStaticRoute("10.0.2.0/24")(setZoneOptions({ "ic-strict": "true" })(fixture)),
     findings: ["IC0206 warning", "IC0606 info", "IC0701 error"],
     fix: [
-      `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "own")} ?`,
+      `az1: ovn-nbctl list Logical_Router_Static_Route ${nbUuid("Logical_Router_Static_Route", "own")}`,
+      "ic: ovn-icctl route explain 10.0.2.0/24",
     ],
     nearMiss: addStaticRoute("10.0.2.0/25"),
     nearMissFindings: ["IC0206 warning"],
@@ -277,7 +263,8 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     mutate: addStaticRoute("10.0.300.0/24"),
     findings: ["IC0206 warning", "IC0607 warning"],
     fix: [
-      `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "own")} ?`,
+      `az1: ovn-nbctl list Logical_Router_Static_Route ${nbUuid("Logical_Router_Static_Route", "own")}`,
+      "ic: ovn-icctl route explain PREFIX ?",
     ],
     nearMiss: addStaticRoute("10.0.30.0/255.255.255.0"),
     nearMissFindings: ["IC0206 warning"],
@@ -302,7 +289,10 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     code: "IC0610",
     mutate: addLearnedRoute("10.0.1.128/25", "static"),
     findings: ["IC0609 info", "IC0610 warning", "IC0703 error"],
-    fix: [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.1.128/25 ?`],
+    fix: [
+      `az1: ovn-nbctl list Logical_Router_Static_Route ${nbUuid("Logical_Router_Static_Route", "own")}`,
+      "ic: ovn-icctl route explain 10.0.1.128/25",
+    ],
     // The connected route is more specific and wins.
     nearMiss: addLearnedRoute("10.0.0.0/16", "static"),
     nearMissFindings: ["IC0609 info", "IC0703 error"],
@@ -311,7 +301,10 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     code: "IC0610",
     mutate: addLearnedRoute("10.0.1.0/24", "connected"),
     findings: ["IC0608 warning", "IC0610 warning", "IC0650 warning", "IC0703 error"],
-    fix: [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.1.0/24 ?`],
+    fix: [
+      `az1: ovn-nbctl list Logical_Router_Static_Route ${nbUuid("Logical_Router_Static_Route", "own")}`,
+      "ic: ovn-icctl route explain 10.0.1.0/24",
+    ],
     // ovn-northd prefers the connected route.
     nearMiss: addLearnedRoute("10.0.1.0/24", "static"),
     nearMissFindings: ["IC0608 warning", "IC0703 error"],

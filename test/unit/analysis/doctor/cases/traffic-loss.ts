@@ -94,7 +94,10 @@ const addGeneve = (n: number) => (fixture: DeploymentFixture) =>
     .set("ic.sb", "Gateway", `gw${n}`, { encaps: [`gw${n}`, `geneve${n}`] });
 
 const SYNC_AZ1 = ["az1: ovn-icctl sync --once --zone az1"];
-const USE_TRANSIT_ADDRESS = [`az1: ovn-nbctl set NAT ${nbUuid("NAT", "snat")} external_ip=169.254.100.1 ?`];
+const SHOW_NAT_RULE = [
+  `az1: ovn-nbctl list NAT ${nbUuid("NAT", "snat")}`,
+  "ic: ovn-icctl trace SOURCE DESTINATION ?",
+];
 
 export const TRAFFIC_LOSS_CASES: readonly CheckCase[] = [
   {
@@ -218,21 +221,21 @@ export const TRAFFIC_LOSS_CASES: readonly CheckCase[] = [
     code: "IC0627",
     mutate: addTransitSnat({}),
     findings: ["IC0627 warning"],
-    fix: USE_TRANSIT_ADDRESS,
+    fix: SHOW_NAT_RULE,
     nearMiss: addTransitSnat({ external_ip: "169.254.100.1" }),
   },
   {
     code: "IC0627",
     mutate: addPeerPolicy("10.0.2.9"),
     findings: ["IC0627 warning"],
-    fix: USE_TRANSIT_ADDRESS,
+    fix: SHOW_NAT_RULE,
     nearMiss: addPeerPolicy("169.254.100.1"),
   },
   {
     code: "IC0627",
     mutate: addPeerRoute("0.0.0.0/0", "10.0.2.9"),
     findings: ["IC0627 warning"],
-    fix: USE_TRANSIT_ADDRESS,
+    fix: SHOW_NAT_RULE,
     nearMiss: addPeerRoute("198.51.100.0/24", "169.254.100.1"),
     nearMissFindings: ["IC0206 warning"],
   },

@@ -136,7 +136,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
     code: "IC0106",
     mutate: setZoneOptions({ "ic-encap-filter": "10.1.0.0/16" }),
     findings: ["IC0106 info"],
-    fix: ["az1: ovn-nbctl remove NB_Global . options ic-encap-filter ?"],
+    fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl trace SOURCE DESTINATION ?"],
     nearMiss: setZoneOptions({ "ic-encap-filter": "10.255.0.0/16" }),
   },
   {
