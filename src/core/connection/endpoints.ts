@@ -37,7 +37,7 @@ export function createUnconfiguredZoneError(name: string, zones: readonly ZoneEn
     name,
     zones.flatMap((zone) => (zone.nb && zone.name) ?? []),
   );
-  const suggestion = closest === undefined ? "" : `did you mean "${toPrintable(closest)}"? Otherwise `;
+  const suggestion = closest === undefined ? "check the name, or " : `did you mean "${toPrintable(closest)}"? Otherwise `;
   const hint: Hint = { parts: [`${suggestion}add it to `, { option: "configuredZones", values: [name] }] };
   return new ProblemError(`unknown zone "${toPrintable(name)}"`, { code: "unknown-zone", hints: [hint] });
 }

@@ -14,11 +14,11 @@ const doctor = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
   runProgram([...OVN_IC_COMMAND, "doctor", ...args], { ...process.env, ...sandbox.env });
 
 /**
- * Runs each printed command except `trace`, which fixes nothing. The comment at the end of a command specifies
- * the zone in which to run it. Returns the number of commands.
+ * Runs each printed command except `trace` and `route explain`, which fix nothing. The comment at the end of a command
+ * specifies the zone in which to run it. Returns the number of commands that do more than show a row.
  */
 async function runSuggestedCommands(sandbox: Sandbox, text: string): Promise<number> {
-  const lines = text.split("\n").filter((line) => /^ {4,}(?!ovn-icctl trace )ov[ns]/.test(line));
+  const lines = text.split("\n").filter((line) => /^ {4,}(?!ovn-icctl (trace|route) )ov[ns]/.test(line));
   const zoneOf = (line: string) => / {2}# (?:.*, )?in (\w+)/.exec(line)?.[1] ?? "";
   for (let done = 0; done < lines.length; ) {
     const zone = zoneOf(lines[done] ?? "");
@@ -36,7 +36,7 @@ async function runSuggestedCommands(sandbox: Sandbox, text: string): Promise<num
     done += pasted.length;
   }
   await syncAndClaimPorts(sandbox);
-  return lines.length;
+  return lines.filter((line) => !line.includes("ctl list ")).length;
 }
 
 /** Waits for northd, then claims each gateway port. A sandbox has no ovn-controller to claim the ports. */
@@ -105,7 +105,7 @@ const MISCONFIGURATIONS: readonly Misconfiguration[] = [
   ["IC0704", "az2", "ovn-nbctl", "-- --id=@s create Logical_Switch name=ts9 other_config:interconn-ts=ts9"],
 ];
 
-test("doctor finds eight injected faults, and its fixes repair all of them", async () => {
+test("doctor finds eight injected faults, and its fixes repair all but the filter", async () => {
   const sandbox = await startTwoSyncedZones();
   for (const [i, zone] of ["az1", "az2"].entries())
     await sandbox.run("ovn-nbctl", ["lrp-set-gateway-chassis", "lr1-ts1", `gw${i + 1}`], zone);
@@ -126,6 +126,8 @@ test("doctor finds eight injected faults, and its fixes repair all of them", asy
       await doctor(sandbox, ...args),
     );
 
+  expect((await applyFixes(sandbox)).match(/^\w+ IC\d+/gm)).toEqual(["warning IC0505"]);
+  await sandbox.run("ovn-nbctl", ["remove", "NB_Global", ".", "options", "ic-route-blacklist"], "az1");
   expect(await applyFixes(sandbox)).toMatch(/^No problems found/);
 });
 
@@ -164,7 +166,10 @@ const BLOCKING_MISCONFIGURATIONS: readonly Misconfiguration[] = [
   ["IC0806", "az1", "ovn-nbctl", "set Logical_Switch ls1 other_config:requested-tnl-key=99999999"],
 ];
 
-test("the suggested fixes repair misdirected routes and stale rows", async () => {
+/** The checks whose findings here need a decision about a filter, a route or a policy. */
+const MANUAL_CODES = ["IC0507", "IC0601", "IC0616", "IC0617", "IC0619"];
+
+test("the suggested fixes repair ports and stale rows, and leave filters, routes and policies", async () => {
   const sandbox = await startTwoSyncedZones({ schemas: writeNewestSchemas() });
   for (const [i, zone] of ["az1", "az2"].entries())
     await sandbox.run("ovn-nbctl", ["lrp-set-gateway-chassis", "lr1-ts1", `gw${i + 1}`], zone);
@@ -174,7 +179,8 @@ test("the suggested fixes repair misdirected routes and stale rows", async () =>
     const { stdout } = await doctor(sandbox, "-v");
     for (const [code] of misconfigurations) expect(stdout, code).toContain(` ${code} `);
     const left = await applyFixes(sandbox);
-    for (const [code] of misconfigurations) expect(left, code).not.toContain(` ${code} `);
+    for (const [code] of misconfigurations)
+      expect(left.includes(` ${code} `), code).toBe(MANUAL_CODES.includes(code));
   };
   await misconfigure(sandbox, ROUTING_MISCONFIGURATIONS);
   await syncAndClaimPorts(sandbox);
