@@ -1,9 +1,11 @@
 export type { Degradation } from "../fixes/finding.ts";
+export { groupByCause } from "./causes.ts";
 export { isAwaitingKubeOvn } from "./checks/routes/route-overridden.ts";
 export { confirmProblems } from "./confirm-problems.ts";
 export type { DoctorCheck, StatusStage } from "./framework/check.ts";
 export { CHECK_GROUPS } from "./framework/check.ts";
-export type { DoctorProblem } from "./framework/problem.ts";
+export { buildPeerContact } from "./framework/peer-contact.ts";
+export type { DoctorProblem, Occurrences, PeerContact } from "./framework/problem.ts";
 export { getProblemState } from "./framework/severity.ts";
 export { ZoneDryRuns } from "./framework/zone-dry-run.ts";
 export { findInconsistentZones } from "./inconsistent-zones.ts";

@@ -26,6 +26,7 @@ import { countByVerdict } from "../reachability/summary.ts";
 import type { CheckCode, DoctorCheck } from "./framework/check.ts";
 import { isDeploymentCheck } from "./framework/check.ts";
 import { assessPaths } from "./framework/path-assessment.ts";
+import { referToPeer } from "./framework/peer-contact.ts";
 import type { OverdueChanges } from "./framework/pending-changes.ts";
 import { canMakeProgress, putOverdueFirst } from "./framework/pending-changes.ts";
 import type { Detection, DoctorProblem } from "./framework/problem.ts";
@@ -36,6 +37,7 @@ import type { ZoneDryRun } from "./framework/zone-dry-run.ts";
 import { ZoneDryRuns } from "./framework/zone-dry-run.ts";
 import { findInconsistentZones } from "./inconsistent-zones.ts";
 import * as registry from "./registry.ts";
+import { describeIcOutage } from "./shared/zone-liveness.ts";
 import { listDuplicateNamePairs } from "./shared/zones.ts";
 
 /** All checks, sorted by code. */
@@ -66,6 +68,8 @@ export interface DoctorReport {
   readonly skipped: readonly SkippedChecks[];
   /** The zones that are not configured. Only their rows in IC-SB were checked. */
   readonly peers: readonly string[];
+  /** The effect on traffic, as a sentence. Set if an IC database is unreachable or not working. */
+  readonly icImpact?: string;
   /**
    * The number of paths between zones with each verdict. Null if the check `broken-path` did not run, or if it found no
    * path and an attached zone was not read.
@@ -207,13 +211,16 @@ export function inspectDeployment(
     const canCount =
       reportsPaths && (groups.length > 0 || analyzeReachability(deployment).unreadZones.length === 0);
     const assertions = hasPaths ? evaluateAssertions(deployment) : [];
+    const icImpact = describeIcOutage(deployment);
     const report = {
       problems: detections
         .filter(({ problem }) => selected.has(problem.code))
         .map((detection) => completeProblem(deployment, detection, overdue))
+        .map((problem) => referToPeer(problem, peers))
         .sort(compareProblems),
       checks: [...selected],
       peers,
+      ...(icImpact && { icImpact }),
       skipped: [
         ...skipped.values(),
         ...(reportsPaths ? listUnknownDomains(deployment, groups) : []),
@@ -238,7 +245,7 @@ function completeProblem(
   detection: Detection,
   overdue: OverdueChanges | undefined,
 ): DoctorProblem {
-  const { problem, pending } = detection;
+  const { problem, pending, faults } = detection;
   const check = getCheck(problem.code);
   const job = findAwaitedCronJob(deployment, check, detection);
   const isExpired = overdue !== undefined && pending.some((key) => overdue.keys.has(key));
@@ -247,6 +254,7 @@ function completeProblem(
   const cronDelay = isOverdue ? "; the sync from cron is overdue" : "; waiting for the next sync from cron";
   const assessed = {
     ...assessProblem(deployment, check, detection, isOverdue),
+    ...(faults.length > 0 && { faults }),
     text: problem.text + (job === undefined ? delay : cronDelay),
     fix: selectSupportedFixes(deployment, problem.fix).map(requireReviewOfPlaceholders),
   };

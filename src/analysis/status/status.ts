@@ -19,8 +19,23 @@ import type { UnreachableDatabase } from "#deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { getDatabaseLiveness, isLoaded } from "#deployment/state/deployment-state";
-import type { Degradation, DoctorReport, StatusStage } from "../doctor/index.ts";
-import { DOCTOR_CHECKS, getCheck, getProblemState, runChecks } from "../doctor/index.ts";
+import type {
+  Degradation,
+  DoctorProblem,
+  DoctorReport,
+  Occurrences,
+  PeerContact,
+  StatusStage,
+} from "../doctor/index.ts";
+import {
+  buildPeerContact,
+  DOCTOR_CHECKS,
+  getCheck,
+  getProblemState,
+  groupByCause,
+  runChecks,
+} from "../doctor/index.ts";
+import { describeIcOutage } from "../doctor/shared/zone-liveness.ts";
 import type { AssertionCounts } from "../reachability/assertions.ts";
 import type { PathCounts } from "../reachability/summary.ts";
 import type { AttributedProblem } from "./attribution.ts";
@@ -50,6 +65,10 @@ export interface Health {
   readonly code?: string;
   /** The commands that fix the problem. */
   readonly fix?: readonly Fix[];
+  /** Present if the problem stands for several findings with one cause. */
+  readonly occurrences?: Occurrences;
+  /** The next step if a peer must act. */
+  readonly contact?: PeerContact;
 }
 
 /** The health of one part of a zone. */
@@ -63,6 +82,8 @@ export interface ZoneStatus extends Health {
   readonly mode: ZoneMode;
   /** Set if the zone is healthy, but a problem of another zone or of the IC databases breaks its paths. */
   readonly isAffected?: true;
+  /** Set if the zone is a peer whose controller did not respond to `--probe`, and is not known to have failed. */
+  readonly isSilent?: true;
   /** The value is null if the zone's databases were not read. */
   readonly drainedGateways: readonly DrainedGateway[] | null;
   readonly steps: readonly StageResult[];
@@ -91,6 +112,8 @@ export interface IcStatus extends Health {
   readonly routes: number;
   /** The sequence number that zones must acknowledge, or null if the schemas have no sequence number. */
   readonly nbIcCfg: number | null;
+  /** The effect on traffic, as a sentence. Set if an IC database is unreachable or not working. */
+  readonly impact?: string;
   /** The quorum and the members of each database. */
   readonly databases: Readonly<Record<"icNb" | "icSb", DatabaseLiveness>>;
 }
@@ -140,10 +163,10 @@ export function deriveStatus(
   const breaking = groupByKeys(attributed, ({ problem, isTenantFault }) =>
     isTenantFault ? [] : (problem.paths?.zones ?? []),
   );
-  const byZone = groupByKeys(attributed, ({ problem: { zone }, isTenantFault }) =>
+  const byZone = groupByKeys(attributed, ({ zone, isTenantFault }) =>
     isTenantFault ? [] : [zone !== null && deployment.zones.has(zone) ? zone : null],
   );
-  const getFindings = (zone: string | null) => (byZone.get(zone) ?? []).map(toHealth);
+  const getFindings = (zone: string | null) => (byZone.get(zone) ?? []).map(({ problem }) => problem);
   const unreachable = [deployment.dumps.icNb, deployment.dumps.icSb].flatMap((dump) =>
     isDatabaseDump(dump) ? [] : [{ database: dump.database, remote: dump.remote, reason: dump.reason }],
   );
@@ -152,7 +175,10 @@ export function deriveStatus(
     formatCountedNoun(icNb.Transit_Router.size, "transit router"),
     formatCountedNoun(icSb.Route.size, "route"),
   ];
-  const icResults = [...getFindings(null), ...unreachable.map((dump) => unknown(describeUnreachable(dump)))];
+  const icResults = [
+    ...listCauses(deployment, getFindings(null)),
+    ...unreachable.map((dump) => unknown(describeUnreachable(dump))),
+  ];
   const icHealth = findWorst(icResults) ?? { state: "healthy", text: transits.join(", ") };
   // Like a finding, a domain with unknown paths counts against its zones only if it is not one of several tenants.
   const isTenantGap = skipped.some(({ transit }) => transit !== undefined) && hasTenants(deployment);
@@ -172,10 +198,12 @@ export function deriveStatus(
       return { kind, name, ...deriveTenantHealth(findings ?? [], gaps.get(name) ?? [], shared) };
     });
   });
+  const impact = describeIcOutage(deployment);
   return {
     zones,
     ic: {
       ...icHealth,
+      ...(impact && { impact }),
       transitSwitches: icNb.Transit_Switch.size,
       transitRouters: icNb.Transit_Router.size,
       routes: icSb.Route.size,
@@ -211,17 +239,23 @@ const MODE_TEXTS: Readonly<Record<ZoneMode, string | null>> = {
 function deriveZoneStatus(
   deployment: DeploymentState,
   zone: ZoneState,
-  findings: readonly Health[],
+  findings: readonly DoctorProblem[],
   skipped: DoctorReport["skipped"],
 ): ZoneStatus {
   const gaps = skipped.filter((one) => one.zone === zone.name || (one.zone === null && one.failed));
   const mode = getZoneMode(deployment, zone);
   const normal = mode === "peer" ? "peer" : "healthy";
+  const isProbed = deployment.dumps.liveness?.incremented === true;
+  const isSilent = mode === "peer" && isProbed && zone.liveness.controller.state === "unknown";
   const steps = STATUS_STAGES.map((stage): StageResult => {
     const isInStage = (code: string | undefined) => code !== undefined && getCheck(code).stage === stage;
     const results: Health[] = [
-      ...findings.filter(({ code }) => isInStage(code)),
+      ...listCauses(
+        deployment,
+        findings.filter(({ code }) => isInStage(code)),
+      ),
       ...gaps.filter(({ checks }) => checks.some(isInStage)).map(({ reason }) => unknown(reason)),
+      ...(isSilent && stage === "controller" ? assessSilentPeer(zone) : []),
     ];
     if (zone.row === undefined && stage !== "databases") results.push(unknown("the zone is not registered"));
     return {
@@ -237,9 +271,9 @@ function deriveZoneStatus(
   const summary = steps.filter(({ stage }) => stage !== "databases" && stage !== "controller");
   // The findings come first, because `doctor` lists a cause before its effects.
   const health = findWorst([
-    ...findings,
-    ...steps.flatMap(({ state, text, code }) =>
-      state === normal || code !== undefined ? [] : [{ state, text }],
+    ...listCauses(deployment, findings),
+    ...steps.flatMap(({ stage: _stage, ...step }) =>
+      step.state === normal || step.code !== undefined ? [] : [step],
     ),
   ]) ?? { state: normal, text: modeText ?? summary.map(({ text }) => text).join(", ") };
   const drainedGateways = isLoaded(zone) ? listGatewayDrains(deployment, zone.view) : null;
@@ -248,12 +282,20 @@ function deriveZoneStatus(
   return {
     zone: zone.name,
     ...health,
+    ...(isSilent && { isSilent }),
     mode,
     drainedGateways,
     steps,
     versions: detectVersions(zone),
     liveness,
   };
+}
+
+/** A silent peer is unknown if it is known to be able to respond. Otherwise, its silence is normal. */
+function assessSilentPeer({ name, liveness: { controller } }: ZoneState): Health[] {
+  if (controller.state !== "unknown" || controller.cause === undefined) return [];
+  const text = `the controller ${controller.text}`;
+  return [{ ...unknown(`${text}; ${controller.hint}`), contact: buildPeerContact(name, { text }) }];
 }
 
 /**
@@ -305,11 +347,11 @@ function deriveTenantHealth(
   ];
   const ownGaps = doubts.length > 0 ? [] : gaps;
   const own = findWorst([
-    ...findings.filter(({ isTenantFault }) => isTenantFault).map(toHealth),
+    ...findings.filter(({ isTenantFault }) => isTenantFault).map(({ problem }) => toHealth(problem)),
     ...ownGaps.map(({ reason }) => unknown(reason)),
   ]);
   const inherited = findWorst([
-    ...findings.filter(({ isTenantFault }) => !isTenantFault).map(toHealth),
+    ...findings.filter(({ isTenantFault }) => !isTenantFault).map(({ problem }) => toHealth(problem)),
     ...doubts.map(unknown),
   ]);
   let health: Omit<TenantStatus, "kind" | "name"> = {
@@ -339,14 +381,26 @@ function findWorst(results: readonly Health[]): Health | undefined {
 
 function markIfAffected(status: ZoneStatus, faults: readonly AttributedProblem[]): ZoneStatus {
   if (status.state !== "healthy" || faults.length === 0) return status;
-  const owners = new Set(faults.map(({ problem }) => problem.zone ?? "the IC databases"));
+  const owners = new Set(faults.map(({ zone }) => zone ?? "the IC databases"));
   const names = [...owners].sort(compareNatural).join(", ");
   return { ...status, isAffected: true, text: `paths are broken by a problem in ${names}` };
 }
 
-function toHealth({ problem }: AttributedProblem): Health {
-  const { degrades: reason, text, code, fix } = problem;
-  return { state: getProblemState(problem), ...(reason && { reason }), text, code, fix };
+function listCauses(deployment: DeploymentState, problems: readonly DoctorProblem[]): Health[] {
+  return groupByCause(deployment, problems).map(toHealth);
+}
+
+function toHealth(problem: DoctorProblem): Health {
+  const { degrades: reason, text, code, fix, occurrences, contact } = problem;
+  return {
+    state: getProblemState(problem),
+    ...(reason && { reason }),
+    text,
+    code,
+    fix,
+    ...(occurrences && { occurrences }),
+    ...(contact && { contact }),
+  };
 }
 
 function unknown(text: string): Health {

@@ -3,6 +3,7 @@ import { isRejectionEnforced } from "#analysis/explain/index";
 import type { Finding } from "#analysis/fixes/finding";
 import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import { usesStaticRouting } from "#analysis/routing/static-routing";
+import { createFaultId } from "#core/model/faults";
 import type { Diagnostic, ReasonCode, RowRef, ZoneView } from "#core/model/index";
 import {
   isDrained,
@@ -112,7 +113,7 @@ function reportFilter(
     .sort((a, b) => Number(hasOtherTag(a)) - Number(hasOtherTag(b)) || compareNatural(a.text, b.text));
   if (first?.decidedBy === undefined) return [];
   if (rejections.some(({ reason }) => UNUSABLE_REASONS.has(reason))) return [];
-  const { decidedBy, subject } = first;
+  const { reason, decidedBy, subject } = first;
   const example = normalizeRouteName(first.text);
   const more = others.length === 0 ? "" : ` (and ${formatCountedNoun(others.length, "more route")})`;
   // A zone's filter counts against the tenants that it disconnects.
@@ -123,6 +124,7 @@ function reportFilter(
       text: `${example}${more}: blocked by ${decidedBy.option}=${decidedBy.value}, so ${effect}`,
       rows: [row],
       key: `${zone} ${row.uuid} ${decidedBy.option}`,
+      causedBy: [createFaultId(reason, zone, `${decidedBy.uuid} ${decidedBy.option}`)],
       fix: inspectRouteFixes(zone, decidedBy, example),
     },
   ];
