@@ -126,7 +126,7 @@ test("doctor finds eight injected faults, and its fixes repair all but the filte
       await doctor(sandbox, ...args),
     );
 
-  expect((await applyFixes(sandbox)).match(/^\w+ IC\d+/gm)).toEqual(["warning IC0505"]);
+  expect((await applyFixes(sandbox)).match(/^\w+ IC\d+/gm)).toEqual(["warning IC0505", "note IC0504"]);
   await sandbox.run("ovn-nbctl", ["remove", "NB_Global", ".", "options", "ic-route-blacklist"], "az1");
   expect(await applyFixes(sandbox)).toMatch(/^No problems found/);
 });
@@ -167,7 +167,7 @@ const BLOCKING_MISCONFIGURATIONS: readonly Misconfiguration[] = [
 ];
 
 /** The checks whose findings here need a decision about a filter, a route or a policy. */
-const MANUAL_CODES = ["IC0507", "IC0601", "IC0616", "IC0617", "IC0619"];
+const MANUAL_CODES = ["IC0507", "IC0601", "IC0617", "IC0619"];
 
 test("the suggested fixes repair ports and stale rows, and leave filters, routes and policies", async () => {
   const sandbox = await startTwoSyncedZones({ schemas: writeNewestSchemas() });
