@@ -15,14 +15,14 @@ import {
 } from "#core/model/index";
 import type { FaultZone } from "#core/model/router-link-faults";
 import { hostKey } from "#core/net/port-addresses";
-import { isDefaultRoute, parseRoutePrefix, prefixContains } from "#core/net/prefix";
+import { isDefaultRoute, parsePrefix, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import {
   ADVERTISE_DEFAULT_OPTION,
+  ADVERTISE_OPTION,
   BLACKLIST_OPTION,
   DENY_ADVERTISE_OPTION,
-  DENY_LEARN_OPTION,
   DENYLIST_OPTION,
-  LEARN_DEFAULT_OPTION,
+  LEARN_OPTION,
   NO_DYNAMIC_LEARNING_OPTION,
 } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
@@ -85,11 +85,42 @@ export function showChassisSettingsFix(zone: LoadedZone, name: string): Fix {
 /** Builds a command that shows a row. */
 export function showRowFix(zone: string | null, { database, table, uuid, name }: RowRef): Fix {
   const program = { nb: "ovn-nbctl", sb: "ovn-sbctl", icNb: "ovn-ic-nbctl", icSb: "ovn-ic-sbctl" }[database];
+  if (table === "NB_Global") return { zone, argv: [program, "list", table, "."] };
   if (table === "Logical_Switch" || table === "Logical_Router")
     return { zone, argv: [program, "show", uuid] };
   const hasUniqueName = table === "Logical_Switch_Port" || table === "Logical_Router_Port";
   const argv = [program, "list", table, hasUniqueName && isPlainName(name) ? name : uuid];
   return { zone: database === "nb" || database === "sb" ? zone : null, argv };
+}
+
+/**
+ * Builds a command that shows the rules that accept or reject a route.
+ *
+ * @param route text that starts with the prefix, such as the name of a route; otherwise the command has a placeholder
+ */
+export function explainRouteFix(route = ""): Fix {
+  const [prefix = ""] = route.split(" ");
+  const isValid = parsePrefix(prefix) !== null;
+  const argv = suggestArgv("route", "explain", isValid ? networkKey(prefix) : "PREFIX");
+  return { zone: null, argv, ...(!isValid && { placeholders: ["PREFIX"] }) };
+}
+
+/** Builds a command that follows a packet. Without arguments, the command has placeholders. */
+export function traceFix(args?: readonly string[]): Fix {
+  const placeholders = ["SOURCE", "DESTINATION"];
+  return {
+    zone: null,
+    argv: suggestArgv("trace", ...(args ?? placeholders)),
+    ...(!args && { placeholders }),
+  };
+}
+
+/** Builds the next steps for a row that decides which routes are exchanged. Only the operator knows its intent. */
+export function inspectRouteFixes(zone: string, row: RowRef, route?: string): Fix[] {
+  // `ovn-nbctl show` omits the options of a router.
+  const show =
+    row.table === "Logical_Router" ? nbctlFix(zone, ["list", row.table, row.uuid]) : showRowFix(zone, row);
+  return [show, explainRouteFix(route)];
 }
 
 const NORTHD_HOST = "the ovn-northd host";
@@ -134,7 +165,7 @@ export function isSyncOnceFix({ argv }: Fix): boolean {
 }
 
 /**
- * Attaches a router to a transit switch.
+ * Attaches a router to a transit switch, without starting the exchange of routes in the zone.
  *
  * @param port the existing router port to reuse, if any
  */
@@ -145,6 +176,7 @@ export function attachFix(
   transitSwitch: string,
 ): Fix {
   const options = port === undefined ? [] : ["--router-port", port.name];
+  if (!ADVERTISE_OPTION.get(view) || !LEARN_OPTION.get(view)) options.push("--no-routes");
   const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
   return { zone, argv: suggestArgv("attach", "--yes", ...options, record, transitSwitch) };
 }
@@ -235,15 +267,14 @@ export function removeRouteFixes(
 }
 
 /**
- * Builds the commands that block an IC-SB route. The commands add the route's prefix to the deny list of each
+ * Builds the commands that withdraw an IC-SB route. The commands add the route's prefix to the deny list of each
  * router port on the route's transit switch. If the controller does not support per-port lists, the commands
  * use the zone's deny list.
  * A deny list entry also blocks all longer prefixes within it. A default route is therefore blocked with a
  * dedicated option. For any other route, no command is returned if the entry would also block a more specific
- * route in the same direction (advertised or learned).
+ * route of the zone.
  */
 export function denyRouteFixes(
-  direction: "adv" | "learn",
   zone: LoadedZone,
   router: LogicalRouter,
   icRoute: string | undefined,
@@ -255,19 +286,16 @@ export function denyRouteFixes(
   const network = parseRoutePrefix(prefix);
   if (network === null) return [];
   if (isDefaultRoute(network)) {
-    const option = direction === "adv" ? ADVERTISE_DEFAULT_OPTION : LEARN_DEFAULT_OPTION;
-    const fix = setOptionFix(zone, nbGlobalRef(view), option.name, "false");
-    const verb = direction === "adv" ? "advertise" : "learn";
-    return [{ ...fix, condition: `no router in the zone needs to ${verb} a default route` }];
+    const fix = setOptionFix(zone, nbGlobalRef(view), ADVERTISE_DEFAULT_OPTION.name, "false");
+    return [{ ...fix, condition: "no router in the zone needs to advertise a default route" }];
   }
   const blocksOtherRoute = [...view.icSb.Route].some((route) => {
-    const isOwn = route.availability_zone === view.zone;
-    if (route.transit_switch !== transitSwitch || isOwn !== (direction === "adv")) return false;
+    if (route.transit_switch !== transitSwitch || route.availability_zone !== view.zone) return false;
     const other = parseRoutePrefix(route.ip_prefix);
     return other !== null && other.length > network.length && prefixContains(network, other);
   });
   if (blocksOtherRoute) return [];
-  const option = direction === "adv" ? DENY_ADVERTISE_OPTION : DENY_LEARN_OPTION;
+  const option = DENY_ADVERTISE_OPTION;
   if (supportsOption(detectController(zone), option.name, "Logical_Router_Port") === false)
     return denyInZoneFixes(zone, networkKey(prefix));
   return listTransitPorts(view, router, transitSwitch).map(({ routerPort }) => {

@@ -3,11 +3,11 @@ import { reportRejectedRoutes } from "#analysis/doctor/framework/report-rejected
 import {
   findMissingRoutes,
   findPortWithoutRoutes,
-  hasStaticTransitRoute,
   isReachedByStaticRoutes,
 } from "#analysis/doctor/shared/static-routing";
 import { listZoneRows } from "#analysis/doctor/shared/zone-liveness";
 import { setOptionFix, undrainFix } from "#analysis/fixes/fixes";
+import { hasStaticTransitRoute } from "#analysis/routing/static-routing";
 import { isDrained, nbGlobalRef } from "#core/model/index";
 import type { ZoneOption } from "#core/schema/keys/index";
 import {
