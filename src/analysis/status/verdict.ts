@@ -41,11 +41,12 @@ const SELECTION_PHRASES = {
   ],
 } as const;
 
-const REASONS: Readonly<Record<Degradation, string>> = {
+const REASONS: Readonly<Record<Degradation, string | null>> = {
   "redundancy-lost": "redundancy lost",
   "failure-foreseeable": "failure foreseeable",
   "no-routes": "routes missing",
-  "paths-broken": "paths broken",
+  // Another clause counts the broken paths.
+  "paths-broken": null,
   "paths-waiting": "paths wait for a change",
   "sync-overdue": "sync from cron overdue",
 };
@@ -210,6 +211,6 @@ function selectPhrase([singular, plural]: readonly [string, string], subjects: r
 }
 
 function describeReasons(subjects: readonly Health[]): string {
-  const reasons = new Set(subjects.flatMap(({ reason }) => (reason === undefined ? [] : REASONS[reason])));
+  const reasons = new Set(subjects.flatMap(({ reason }) => (reason && REASONS[reason]) ?? []));
   return reasons.size === 0 ? "" : ` (${[...reasons].join(", ")})`;
 }
