@@ -13,3 +13,9 @@ export function groupByKeys<T, K>(items: Iterable<T>, getKeys: (item: T) => read
   }
   return groups;
 }
+
+/** Moves the first item of each kind to the front, so that a repeated item does not displace the other kinds. */
+export function putDistinctFirst<T>(items: readonly T[], getKind: (item: T) => string): T[] {
+  const groups = [...groupByKeys(items, (item) => [getKind(item)]).values()];
+  return [...groups.flatMap((group) => group.slice(0, 1)), ...groups.flatMap((group) => group.slice(1))];
+}

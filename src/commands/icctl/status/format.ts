@@ -1,3 +1,4 @@
+import { getCauseKey, listIcHints, listRepairSteps, UNREACHABLE_IC_HINT } from "#analysis/status/next-steps";
 import type {
   DeploymentStatus,
   Health,
@@ -12,8 +13,6 @@ import type { LineLimit } from "#commands/shared/format/shorten";
 import {
   formatFitting,
   ITEM_LIMITS,
-  MAX_TEXT_LENGTH,
-  putDistinctFirst,
   SCREEN_ROWS,
   shortenLines,
   shortenText,
@@ -22,12 +21,12 @@ import {
 import { formatTextTable } from "#commands/shared/format/table";
 import { describeCronJob } from "#core/model/cron-job";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { putDistinctFirst } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { formatNameList } from "#core/util/summarize-names";
-import { nameZone } from "#deployment/state/deployment-state";
 import {
   describeAssertionCounts,
   describePathCounts,
@@ -40,7 +39,7 @@ import type { SelectionOptions } from "../shared/format/selection.ts";
 import { formatFollowUp, hasSelection } from "../shared/format/selection.ts";
 import { formatContactLines, listFixLocations } from "../shared/format/shell-command.ts";
 import { formatComponentTable } from "./components.ts";
-import { describeIcServers, listIcHints } from "./ic-databases.ts";
+import { describeIcServers } from "./ic-databases.ts";
 
 interface FormatOptions {
   readonly verbose: boolean;
@@ -59,9 +58,6 @@ interface FormatOptions {
   /** The zones that are not shown, but whose faults break paths of the zones that are. Default: none. */
   readonly otherZonesAtFault?: readonly string[];
 }
-
-/** The maximum number of problems that are printed with a fix, and of commands in such a fix. */
-const MAX_LISTED = 3;
 
 /** The limit of the lists next to the stages of `--zone`, which are not meant to fit on a screen. */
 const MAX_DETAILED_ITEMS = 10;
@@ -161,9 +157,8 @@ interface HealthRow extends Health {
   readonly isAffected?: true;
 }
 
-const getCause = ({ state, code }: Health) => `${state} ${code}`;
 const hasFault = ({ state }: Health) => state !== "healthy" && state !== "peer";
-const countCauses = (faults: readonly Health[]) => new Set(faults.map(getCause)).size;
+const countCauses = (faults: readonly Health[]) => new Set(faults.map(getCauseKey)).size;
 
 /** Formats the rows with the worst states, in their given order. Each cause keeps a row, whatever the limit. */
 function formatHealthTable(
@@ -177,7 +172,7 @@ function formatHealthTable(
     ...rows.filter(({ isAffected }) => !isAffected),
   ];
   const sorted = HEALTH_STATES.flatMap((wanted) => affectedFirst.filter(({ state }) => state === wanted));
-  const faults = putDistinctFirst(sorted.filter(hasFault), getCause);
+  const faults = putDistinctFirst(sorted.filter(hasFault), getCauseKey);
   const worstFirst = [...faults, ...sorted.filter((row) => !hasFault(row))];
   const limit = { verbose: false, maxItems: Math.max(maxItems, countCauses(faults)), noun };
   const [kept, rest] = splitAtLimit(worstFirst, limit);
@@ -235,7 +230,7 @@ function suggestCommands(
 ): string[] {
   const { zones, ic, unreachable } = status;
   const heading = (text: string) => palette.heading(palette.wrap(text));
-  const hints = listIcHints(ic);
+  const hints = listIcHints(status).map((hint) => toPrintable(hint));
   if (hints.length > 0) return hints.map((hint, i) => heading(`${i === 0 ? "Next" : "Then"}: ${hint}`));
   if (unreachable.length > 0) {
     if (!live) return [];
@@ -244,8 +239,7 @@ function suggestCommands(
     const usesDefaultRemotes = unreachable.every(
       ({ remote }) => remote === null || (remote.startsWith("unix:") && !remote.includes(",")),
     );
-    if (!usesDefaultRemotes || unreachable.length < 2)
-      return [heading("Next: check that the database servers are running, then retry")];
+    if (!usesDefaultRemotes || unreachable.length < 2) return [heading(`Next: ${UNREACHABLE_IC_HINT}`)];
     return [
       heading(
         "Next: set OVN_IC_NB_DB and OVN_IC_SB_DB (or --ic-nb-db and --ic-sb-db), or start the IC databases on this host:",
@@ -259,34 +253,12 @@ function suggestCommands(
       "  ovn-nbctl set NB_Global . name=az1",
       `  ${suggestCommand("sync")}`,
     ];
-  const all: readonly (Health & { readonly zone: string })[] = [
-    { ...ic, zone: "the IC databases" },
-    ...zones,
-    // All transit datapaths of a routing domain have the same findings.
-    ...new Map(listTenantFaults(status).map((one) => [one.text, { ...one, zone: one.name }])).values(),
-  ];
-  const problems = HEALTH_STATES.flatMap((state) =>
-    all.filter((one) => one.state === state && (one.code ?? one.contact) !== undefined),
-  );
-  const isShort = ({ argv }: Fix) => shellQuote(argv).length <= MAX_TEXT_LENGTH;
-  const fixable = problems.filter(
-    ({ fix = [], contact }) =>
-      contact !== undefined || (fix.length > 0 && fix.length <= MAX_LISTED && fix.every(isShort)),
-  );
-  const kept = new Set(
-    putDistinctFirst(fixable, getCause).slice(
-      0,
-      Math.min(MAX_LISTED, Math.max(maxItems, countCauses(fixable))),
-    ),
-  );
-  const fixes = fixable
-    .filter((one) => kept.has(one))
-    .flatMap(({ zone, code, fix = [], contact }) => [
-      heading(`Next, for ${toPrintable(nameZone(zone))}${code === undefined ? "" : ` (${code})`}:`),
-      ...(contact === undefined ? [] : formatContactLines(contact, palette).map((line) => `  ${line}`)),
-      ...fix.flatMap((one) => formatCommand(one, palette)),
-    ]);
-  if (problems.some(({ code }) => code !== undefined))
+  const fixes = listRepairSteps(status, maxItems).flatMap(({ text, fix, contact }) => [
+    heading(`Next, ${toPrintable(text)}:`),
+    ...(contact === undefined ? [] : formatContactLines(contact, palette).map((line) => `  ${line}`)),
+    ...fix.flatMap((one) => formatCommand(one, palette)),
+  ]);
+  if ([ic, ...zones, ...listTenantFaults(status)].some(({ code }) => code !== undefined))
     return [...fixes, heading(`For all findings, run: ${formatFollowUp(["doctor"], selection)}`)];
   if (fixes.length > 0) return fixes;
   // A zone need not take part in the selected routing domains.

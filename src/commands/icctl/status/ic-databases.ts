@@ -13,8 +13,3 @@ export function describeIcServers({ databases: { icNb, icSb } }: IcStatus): stri
     .filter(([, { writeTest }]) => writeTest !== "failed")
     .map(([label, { liveness }]) => toPrintable(`${label} ${liveness.text}.`));
 }
-
-/** Returns the steps that repair the databases that are not working, without duplicates. */
-export function listIcHints({ databases: { icNb, icSb } }: IcStatus): string[] {
-  return [...new Set([...icNb.hints, ...icSb.hints])].map((hint) => toPrintable(hint));
-}

@@ -1,6 +1,5 @@
 // Shortens the lists that grow with the number of tenants, so that the default output fits on a screen.
 
-import { groupByKeys } from "#core/util/group-by";
 import type { TerminalPalette } from "../colours.ts";
 
 /** The limits and the format of a list. */
@@ -73,12 +72,6 @@ export function splitAtLimit<T>(
   // A single item takes no more space than the line that would replace it.
   if (verbose === true || omitted <= 1) return [items, []];
   return [items.slice(0, maxItems), [`... and ${omitted} more ${noun} (${advice})`]];
-}
-
-/** Moves the first item of each kind to the front, so that a repeated item does not displace the other kinds. */
-export function putDistinctFirst<T>(items: readonly T[], getKind: (item: T) => string): T[] {
-  const groups = [...groupByKeys(items, (item) => [getKind(item)]).values()];
-  return [...groups.flatMap((group) => group.slice(0, 1)), ...groups.flatMap((group) => group.slice(1))];
 }
 
 /** The number of rows that the output of `status` and `doctor` should not exceed. */

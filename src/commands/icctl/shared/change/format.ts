@@ -8,11 +8,12 @@ import {
   formatImpact,
   formatPlanSummary,
 } from "#commands/shared/format/plan";
-import { putDistinctFirst, shortenList } from "#commands/shared/format/shorten";
+import { shortenList } from "#commands/shared/format/shorten";
 import { formatCommandHint, formatHintLines, toProblemJson } from "#commands/shared/hints";
 import { SCHEMAS } from "#core/model/index";
 import type { RowDescription } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { putDistinctFirst } from "#core/util/group-by";
 import { toPrintable } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";

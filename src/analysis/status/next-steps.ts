@@ -1,0 +1,71 @@
+/** Selects the next steps that `status` and the web UI show. */
+
+import { putDistinctFirst } from "#core/util/group-by";
+import { shellQuote } from "#core/util/printable";
+import type { Fix } from "#core/util/problem";
+import { nameZone } from "#deployment/state/deployment-state";
+import type { PeerContact } from "../doctor/index.ts";
+import type { DeploymentStatus, Health } from "./status.ts";
+import { HEALTH_STATES } from "./status.ts";
+import { listTenantFaults } from "./verdict.ts";
+
+/** An action that the operator should take. */
+export interface NextStep {
+  /** The subject of the commands, such as `for az1 (IC0404)`, or an instruction that has no command. */
+  readonly text: string;
+  readonly fix: readonly Fix[];
+  readonly contact?: PeerContact;
+}
+
+/** The maximum number of faults that get a step, and of commands in such a step. */
+const MAX_LISTED = 3;
+/** Only `doctor` shows longer commands. */
+const MAX_COMMAND_LENGTH = 480;
+
+export const UNREACHABLE_IC_HINT = "check that the database servers are running, then retry";
+
+/** Lists the next steps. The IC databases must work before any other fault can be repaired. */
+export function listNextSteps(status: DeploymentStatus): NextStep[] {
+  const hints = listIcHints(status);
+  if (hints.length === 0 && status.unreachable.length > 0) hints.push(UNREACHABLE_IC_HINT);
+  return hints.length > 0 ? hints.map((text) => ({ text, fix: [] })) : listRepairSteps(status);
+}
+
+/** Returns the steps that repair the IC databases that are not working, without duplicates. */
+export function listIcHints({ ic: { databases } }: DeploymentStatus): string[] {
+  return [...new Set([...databases.icNb.hints, ...databases.icSb.hints])];
+}
+
+/**
+ * Lists the fixes for the worst faults.
+ *
+ * @param maxSteps a limit that omits only steps for a cause that already has one
+ */
+export function listRepairSteps(status: DeploymentStatus, maxSteps = MAX_LISTED): NextStep[] {
+  const all: readonly (Health & { readonly zone: string })[] = [
+    { ...status.ic, zone: "the IC databases" },
+    ...status.zones,
+    // All transit datapaths of a routing domain have the same findings.
+    ...new Map(listTenantFaults(status).map((one) => [one.text, { ...one, zone: one.name }])).values(),
+  ];
+  const fixable = HEALTH_STATES.flatMap((state) => all.filter((one) => one.state === state && hasStep(one)));
+  const limit = Math.min(MAX_LISTED, Math.max(maxSteps, new Set(fixable.map(getCauseKey)).size));
+  const kept = new Set(putDistinctFirst(fixable, getCauseKey).slice(0, limit));
+  return fixable
+    .filter((one) => kept.has(one))
+    .map(({ zone, code, fix = [], contact }) => ({
+      text: `for ${nameZone(zone)}${code === undefined ? "" : ` (${code})`}`,
+      fix,
+      ...(contact && { contact }),
+    }));
+}
+
+/** Returns a key that is equal for the faults that one check reports with the same state. */
+export function getCauseKey({ state, code }: Health): string {
+  return `${state} ${code}`;
+}
+
+function hasStep({ fix = [], contact }: Health): boolean {
+  const isShort = ({ argv }: Fix) => shellQuote(argv).length <= MAX_COMMAND_LENGTH;
+  return contact !== undefined || (fix.length > 0 && fix.length <= MAX_LISTED && fix.every(isShort));
+}
