@@ -114,7 +114,7 @@ export class WebApp {
     if (this.#topologyIndex === null) return;
     const view = buildView(this.#topologyIndex, this.#location);
     const sections = this.#buildSections(view);
-    if (sections.length !== this.#sections.length) {
+    if (describeLayout(view) !== describeLayout(this.#view)) {
       const top = scrollY;
       this.#render();
       scrollTo(0, top);
@@ -163,6 +163,9 @@ export class WebApp {
         ? {
             ...topology,
             verdict: DISCONNECTED_VERDICT,
+            causes: [],
+            violatedAssertions: [],
+            nextSteps: [],
             zones: withdrawZoneStates(topology.zones),
             destinations: withdrawVerdicts(topology.destinations),
           }
@@ -203,17 +206,30 @@ export class WebApp {
     document.title = formatDocumentTitle(view);
     this.#sections = this.#buildSections(view);
     const elements = this.#sections.map(({ element }) => element);
-    const above = elements.splice(0, diagram === null ? 1 : 2);
+    const lead = h(
+      "div",
+      { class: "lead" },
+      h("div", {}, ...elements.splice(0, 2)),
+      diagram && (elements.shift() ?? null),
+    );
     const events = this.#location.view === "overview" ? [this.#eventLog.element] : [];
-    this.#main.replaceChildren(...above, ...events, h("div", { class: "details" }, ...elements));
+    this.#main.replaceChildren(lead, ...events, h("div", { class: "details" }, ...elements));
     diagram?.mount();
   }
 
   /**
-   * Builds the sections of a view: the title, the diagram (if the view has a diagram), and the remaining
+   * Builds the sections of a view: the title, the summary, the diagram (if the view has a diagram), and the remaining
    * content.
    */
-  #buildSections({ kind, title, state, facts, diagram, sections: parts }: WebView): RenderedSection[] {
+  #buildSections({
+    kind,
+    title,
+    state,
+    facts,
+    summary,
+    diagram,
+    sections: parts,
+  }: WebView): RenderedSection[] {
     const head = h(
       "div",
       { class: "title" },
@@ -227,6 +243,7 @@ export class WebApp {
     };
     return [
       toSection(head),
+      toSection(summary ?? h("div")),
       // The HTML markup does not include the contents of the canvas. To detect changes to the diagram, also
       // compare its SVG version.
       ...(diagram === null ? [] : [toSection(diagram.element, () => diagram.toSvg())]),
@@ -271,6 +288,11 @@ interface RenderedSection {
    * compared with the newly rendered markup to detect changes.
    */
   readonly markup: string;
+}
+
+/** Sections can be replaced in place only while this value stays the same. The summary narrows the diagram. */
+function describeLayout(view: WebView | null): string {
+  return [Boolean(view?.summary), Boolean(view?.diagram), view?.sections.filter(Boolean).length].join();
 }
 
 function formatDocumentTitle({ title }: WebView): string {

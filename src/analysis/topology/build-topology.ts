@@ -14,12 +14,21 @@ import type { DoctorProblem, DoctorReport } from "../doctor/index.ts";
 import { groupByCause } from "../doctor/index.ts";
 import type { PathGroup } from "../reachability/index.ts";
 import { analyzeReachability } from "../reachability/index.ts";
+import { listNextSteps } from "../status/next-steps.ts";
 import type { DeploymentStatus, ZoneStatus } from "../status/status.ts";
 import { deriveStatus, HEALTH_STATES } from "../status/status.ts";
 import { listTenantFaults, summarizeStatus } from "../status/verdict.ts";
+import { listCauses, listViolatedAssertions } from "./causes.ts";
 import { buildDestinations } from "./destinations.ts";
 import { orderMatrix } from "./matrix-order.ts";
-import type { Topology, TopologyGateway, TopologyZone, TransitDatapath, TransitRoute } from "./model.ts";
+import type {
+  Topology,
+  TopologyCause,
+  TopologyGateway,
+  TopologyZone,
+  TransitDatapath,
+  TransitRoute,
+} from "./model.ts";
 import { ProblemIndex } from "./problem-index.ts";
 import { buildTransitRoutes } from "./routes.ts";
 import { buildTransits } from "./transits.ts";
@@ -39,7 +48,6 @@ export function assembleTopology(
 ): Topology {
   const problems = groupByCause(deployment, findings);
   const problemIndex = new ProblemIndex(problems);
-  const zones = status.zones.map((zone) => buildZone(deployment, zone, problemIndex));
   const faults = new Map(
     listTenantFaults(status).map(({ kind, name, state, text }) => [`${kind} ${name}`, { state, text }]),
   );
@@ -47,11 +55,22 @@ export function assembleTopology(
     const fault = faults.get(`transit-${transit.kind} ${transit.name}`);
     return fault === undefined ? transit : { ...transit, fault };
   });
+  const isIgnored = ({ zone }: ZoneStatus) => deployment.zones.get(zone)?.kind === "ignored";
+  const judged = { ...status, zones: status.zones.filter((zone) => !isIgnored(zone)) };
+  const causes = listCauses(judged, problems);
+  const zones = status.zones.map((zone) => ({
+    ...buildZone(deployment, zone, problemIndex),
+    ...summarizeZone(status, zone, transits, causes),
+  }));
   const { routes, ruleChains } = buildTransitRoutes(deployment, transits);
   const timestamps = [...iterateDumps(deployment.dumps)].map(([, dump]) => dump.timestamp).sort();
   return {
     timestamp: timestamps.at(-1) ?? null,
-    verdict: summarizeStatus(status),
+    verdict: summarizeStatus(judged),
+    causes,
+    violatedAssertions: listViolatedAssertions(findings),
+    ...(status.ic.impact && { impact: status.ic.impact }),
+    nextSteps: listNextSteps(judged),
     ...arrangeTopology(zones, transits),
     ruleChains,
     routes: routes.toSorted(byPrefix),
@@ -61,11 +80,34 @@ export function assembleTopology(
   };
 }
 
+function summarizeZone(
+  status: DeploymentStatus,
+  zone: ZoneStatus,
+  transits: readonly TransitDatapath[],
+  causes: readonly TopologyCause[],
+): Pick<TopologyZone, "verdict" | "nextSteps"> {
+  const attached = transits.filter(({ ports }) => ports.some((port) => port.zone === zone.zone));
+  const names = new Set(attached.map(({ name }) => name));
+  const own = {
+    ...status,
+    zones: [zone],
+    // The counts are those of all zones.
+    paths: null,
+    transits: status.transits.filter(({ name }) => names.has(name)),
+    detachedRouters: status.detachedRouters.filter(({ name }) => name.startsWith(`${zone.zone}/`)),
+  };
+  const atFault = causes.flatMap(({ zones, affectedZones }) =>
+    affectedZones.includes(zone.zone) ? zones : [],
+  );
+  const others = status.zones.filter((other) => other !== zone && atFault.includes(other.zone));
+  return { verdict: summarizeStatus(own), nextSteps: listNextSteps({ ...own, zones: [zone, ...others] }) };
+}
+
 function buildZone(
   deployment: DeploymentState,
   { zone: name, state, steps }: ZoneStatus,
   problemIndex: ProblemIndex,
-): TopologyZone {
+): Omit<TopologyZone, "verdict" | "nextSteps"> {
   const { icSb, icSbIndexes } = deployment.ic;
   const zone = deployment.zones.get(name);
   const row = zone?.row;

@@ -5,6 +5,7 @@ import type { DoctorProblem } from "../doctor/index.ts";
 import type { ResourceDiff } from "../events/index.ts";
 import type { RouteState, RuleResult } from "../explain/index.ts";
 import type { PathNetwork, PathVerdict } from "../reachability/paths.ts";
+import type { NextStep } from "../status/next-steps.ts";
 import type { HealthState, StageResult } from "../status/status.ts";
 import type { DeploymentVerdict } from "../status/verdict.ts";
 
@@ -45,6 +46,10 @@ export interface TopologyZone extends TopologyElement {
   /** Set if the zone is not configured, so that only its rows in IC-SB are known. */
   readonly peer?: true;
   readonly state: HealthState;
+  /** The health of the zone and of the transit datapaths on which it has ports. */
+  readonly verdict: DeploymentVerdict;
+  /** The next steps for that verdict, and for the faults of other zones that break the zone's paths. */
+  readonly nextSteps: readonly NextStep[];
   /** The zone's stages; see `computeStatus`. */
   readonly steps: readonly StageResult[];
   /** The states of the controller, ovn-northd and the gateways. */
@@ -143,6 +148,26 @@ export interface TopologySource extends PathNetwork {
   readonly receivingPorts: readonly string[];
 }
 
+/** A reason why a zone, a tenant or the IC databases are not healthy. */
+export interface TopologyCause {
+  readonly state: HealthState;
+  readonly text: string;
+  /** The zones in which the cause was found; empty for the IC databases. */
+  readonly zones: readonly string[];
+  /** The zones at the ends of the paths that the cause breaks. */
+  readonly affectedZones: readonly string[];
+  /** Index into `Topology.problems`. Absent if the cause is that something could not be checked. */
+  readonly problem?: number;
+}
+
+/** An assertion that the configuration violates. */
+export interface ViolatedAssertion {
+  /** The transit switch on which the assertion is stored. */
+  readonly transitSwitch: string;
+  /** @example "ts1: az1/red must not reach az2/blue, but requests are delivered" */
+  readonly text: string;
+}
+
 /** The differences from an earlier topology. */
 export interface TopologyChanges {
   /** The timestamp of the earlier topology. */
@@ -157,6 +182,14 @@ export interface Topology {
   readonly timestamp: string | null;
   /** The health of the whole deployment. Filters do not change it. */
   readonly verdict: DeploymentVerdict;
+  /** The reasons for the verdict, worst first, except for violated assertions. */
+  readonly causes: readonly TopologyCause[];
+  /** Includes the violations that `problems` combines with their cause. */
+  readonly violatedAssertions: readonly ViolatedAssertion[];
+  /** The effect on traffic, as a sentence. Set if an IC database is unreachable or not working. */
+  readonly impact?: string;
+  /** The next steps that `ovn-icctl status` prints. */
+  readonly nextSteps: readonly NextStep[];
   /** Zones and transit datapaths are ordered so that connected elements are next to each other. */
   readonly zones: readonly TopologyZone[];
   readonly transits: readonly TransitDatapath[];
@@ -171,7 +204,16 @@ export interface Topology {
   readonly changes?: TopologyChanges;
 }
 
-export type { DoctorProblem, HealthState, PathVerdict, ResourceDiff, RouteState, RuleResult, StageResult };
+export type {
+  DoctorProblem,
+  HealthState,
+  NextStep,
+  PathVerdict,
+  ResourceDiff,
+  RouteState,
+  RuleResult,
+  StageResult,
+};
 
 /** An entry of the event log. */
 export interface ActivityEntry {

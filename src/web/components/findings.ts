@@ -21,12 +21,32 @@ export function renderFindings(
   return h("section", { class: "findings" }, h("h2", {}, title), ...kinds);
 }
 
+/** Renders the count and the examples of a finding that stands for several. Returns null for any other finding. */
+export function renderOccurrences({ occurrences }: DoctorProblem): HTMLElement | null {
+  if (occurrences === undefined) return null;
+  const { count, examples } = occurrences;
+  const label = `${formatQuantity(count, "finding")} have this cause`;
+  return h(
+    "details",
+    { class: "occurrences" },
+    h("summary", {}, label),
+    ...examples.map((text) => h("div", {}, text)),
+  );
+}
+
 function renderFindingGroup(problems: readonly DoctorProblem[], open: boolean): HTMLElement | null {
   const [first] = problems;
   if (first === undefined) return null;
   const { code, name, severity } = first;
-  const items = problems.map(({ text, fix: fixes, contact }) =>
-    h("li", {}, h("p", {}, text), renderContact(contact), ...fixes.map(renderCommand)),
+  const items = problems.map((problem) =>
+    h(
+      "li",
+      {},
+      h("p", {}, problem.text),
+      renderOccurrences(problem),
+      renderContact(problem.contact),
+      ...problem.fix.map(renderCommand),
+    ),
   );
   const more = items.splice(MAX_VISIBLE_FINDINGS);
   return h(

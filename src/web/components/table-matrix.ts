@@ -25,12 +25,13 @@ export class TableMatrix implements Diagram {
   readonly element: HTMLElement;
   readonly #topologyIndex: TopologyIndex;
 
-  constructor(index: TopologyIndex) {
+  /** @param form `compact` shows only the marker and the active gateway of a cell, on one line */
+  constructor(index: TopologyIndex, form: "detailed" | "compact") {
     const { zones, transits } = index.topology;
     const palette = readPalette();
     const content = h(
       "table",
-      { class: "matrix" },
+      { class: `matrix ${form}` },
       h("caption", {}, "Zones and their transit switches and routers"),
       h("thead", {}, h("tr", {}, h("td"), ...zones.map((zone) => renderZoneHeader(index, zone)))),
       h("tbody", {}, ...transits.map((transit) => renderTransitRow(index, transit, palette))),

@@ -26,6 +26,8 @@ export const NARROW_SCREEN = matchMedia("(max-width: 45rem)");
 const MARGIN_PX = 18;
 /** How far the diagram moves each time an arrow key is pressed. */
 const PAN_STEP_PX = 60;
+/** The height of the tallest diagram that a phone shows without panning. */
+const MAX_PHONE_SCREENS = 1.5;
 
 export class GraphDiagram implements Diagram {
   readonly element: HTMLElement;
@@ -76,9 +78,10 @@ export class GraphDiagram implements Diagram {
     const scene = this.#layout(availableWidth / largest);
     const zoom = Math.max(Math.min(availableWidth / scene.width, largest), 0.5);
     const height = scene.height * zoom + 2 * MARGIN_PX;
-    // On a phone, show the whole diagram, because panning it would prevent scrolling the page.
-    const fullHeight = `${Math.ceil(height)}px`;
-    this.#frame.style.height = NARROW_SCREEN.matches ? fullHeight : `min(${fullHeight}, max(75vh, 45rem))`;
+    // On a phone, avoid panning where possible, because it prevents scrolling the page.
+    const phoneLimit = height <= MAX_PHONE_SCREENS * innerHeight ? "none" : "70vh";
+    this.#frame.style.maxHeight = NARROW_SCREEN.matches ? phoneLimit : "max(75vh, 45rem)";
+    this.#frame.style.height = `${Math.ceil(height)}px`;
     const canvas = drawGraph(this.#frame, scene, readPalette());
     canvas.zoom(zoom);
     canvas.pan({ x: Math.max(MARGIN_PX, (this.#frame.clientWidth - scene.width * zoom) / 2), y: MARGIN_PX });

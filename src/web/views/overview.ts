@@ -1,4 +1,3 @@
-import { renderFindings } from "../components/findings.ts";
 import { renderLink } from "../components/link.ts";
 import { renderComponentOverview } from "../components/liveness.ts";
 import { renderMatrixLegend } from "../components/matrix-legend.ts";
@@ -8,6 +7,7 @@ import {
   renderZoneTable,
 } from "../components/overview-tables.ts";
 import { renderReachabilityMatrix } from "../components/reachability.ts";
+import { renderSummary } from "../components/summary.ts";
 import { TableMatrix } from "../components/table-matrix.ts";
 import { CanvasMatrix } from "../draw/canvas-matrix.ts";
 import type { Diagram } from "../draw/diagram.ts";
@@ -19,16 +19,19 @@ import { h } from "../util/dom.ts";
 import { formatQuantity, formatUtcDate } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 
-/** The number of findings shown in the overview. The remaining findings are available through a link. */
-const MAX_OVERVIEW_FINDINGS = 3;
-
-/** The size limits for showing the matrix as an HTML table. Larger topologies are drawn on a canvas. */
-const TABLE_MATRIX_LIMITS = { zones: 8, ports: 150 };
+/**
+ * The size limits of the two forms of the HTML table. Larger topologies are drawn on a canvas. Five detailed rows
+ * fill a screen, and four compact columns fit beside the summary.
+ */
+const DETAILED_MATRIX_LIMITS = { zones: 8, transits: 5 };
+const COMPACT_MATRIX_LIMITS = { zones: 4, transits: 400 };
 
 function createMatrixDiagram(index: TopologyIndex): Diagram {
-  const few =
-    index.topology.zones.length <= TABLE_MATRIX_LIMITS.zones && index.ports.size <= TABLE_MATRIX_LIMITS.ports;
-  if (few && !NARROW_SCREEN.matches) return new TableMatrix(index);
+  const { zones, transits } = index.topology;
+  const fits = (limits: typeof DETAILED_MATRIX_LIMITS) =>
+    !NARROW_SCREEN.matches && zones.length <= limits.zones && transits.length <= limits.transits;
+  if (fits(DETAILED_MATRIX_LIMITS)) return new TableMatrix(index, "detailed");
+  if (fits(COMPACT_MATRIX_LIMITS)) return new TableMatrix(index, "compact");
   return new CanvasMatrix(index, renderMatrixLegend(index, readPalette()));
 }
 
@@ -38,8 +41,7 @@ export function buildOverview(index: TopologyIndex): WebView {
   const switches = transits.filter((transit) => transit.kind === "switch" && isPresent(transit)).length;
   const routers = transits.filter((transit) => transit.kind === "router" && isPresent(transit)).length;
   const ports = [...index.ports.values()].filter(({ port }) => isPresent(port)).length;
-  const errorsAndWarnings = problems.filter(({ severity }) => severity !== "info");
-  const more = errorsAndWarnings.length - MAX_OVERVIEW_FINDINGS;
+  const findings = problems.filter(({ severity }) => severity !== "info").length;
   const unreadZones = [...new Set(unavailable.flatMap(({ zone }) => zone ?? []))];
   const peers = zones.filter(({ name, peer }) => peer && !unreadZones.includes(name)).length;
   const diagram = transits.length === 0 ? null : createMatrixDiagram(index);
@@ -55,21 +57,15 @@ export function buildOverview(index: TopologyIndex): WebView {
       ...(routers === 0 ? [] : [formatQuantity(routers, "transit router")]),
       formatQuantity(ports, "port"),
       formatQuantity(routes.filter(isAdvertised).length, "advertised route"),
+      ...(findings === 0
+        ? []
+        : [renderLink({ view: "findings", code: null }, formatQuantity(findings, "finding"))]),
       ...(changes === undefined ? [] : [renderLink({ view: "changes" }, "Changes")]),
     ],
+    summary: renderSummary(index, index.topology),
     diagram,
     sections: [
-      ...unavailable.flatMap(({ zone, reason }) =>
-        zone === null ? [h("p", { class: "none" }, `Cannot read an IC database: ${reason}`)] : [],
-      ),
-      transits.length === 0 && unavailable.every(({ zone }) => zone !== null)
-        ? h("p", {}, "No transit switches. To create one, run: ", h("code", {}, "ovn-ic-nbctl ts-add ts1"))
-        : null,
       renderTransitFaultTable(index),
-      renderFindings(errorsAndWarnings.slice(0, MAX_OVERVIEW_FINDINGS), "Findings"),
-      more > 0
-        ? h("p", {}, renderLink({ view: "findings", code: null }, `All ${errorsAndWarnings.length} findings`))
-        : null,
       renderReachabilityMatrix(index.topology),
       zones.length === 0 ? null : renderComponentOverview(zones),
       // Screen readers cannot read a canvas, so also provide the data as tables. A matrix that is rendered as

@@ -12,6 +12,8 @@ export interface WebView {
   readonly state?: HealthState;
   /** Summary items under the title. */
   readonly facts: readonly (Node | string)[];
+  /** The causes and next steps, which precede the diagram. */
+  readonly summary?: HTMLElement | null;
   readonly diagram: Diagram | null;
   readonly sections: readonly (Node | null)[];
 }

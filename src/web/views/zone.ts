@@ -1,12 +1,15 @@
+import type { TopologyZone } from "#analysis/topology/model";
 import { renderFindings } from "../components/findings.ts";
 import { renderGatewayTable } from "../components/gateways.ts";
 import { renderChangeBadge } from "../components/link.ts";
 import { renderComponentTable } from "../components/liveness.ts";
 import { renderPortTable } from "../components/port-table.ts";
 import { renderIncomingRoutes, renderOutgoingRoutes } from "../components/route-table.ts";
+import { renderSummary } from "../components/summary.ts";
 import { renderZoneChecks } from "../components/zone-checks.ts";
 import { GraphDiagram } from "../draw/diagram.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
+import { isPresent } from "../model/topology-index.ts";
 import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 import { buildNotFoundView } from "./view.ts";
@@ -17,27 +20,34 @@ import { buildNotFoundView } from "./view.ts";
  */
 const MAX_PEER_PORTS = 60;
 
+/** A zone with more ports has no diagram, because only a small part of it would fit on the screen. */
+const MAX_DIAGRAM_PORTS = 6;
+
 export function buildZoneView(index: TopologyIndex, name: string): WebView {
   const zone = index.zones.get(name);
   if (zone === undefined) return buildNotFoundView(`zone ${name}`);
-  const { gateways, change } = zone;
+  const { gateways, change, verdict } = zone;
   const ports = index.getPorts(name);
+  const summary = renderZoneSummary(index, zone);
+  // A zone whose paths are broken by another zone is healthy, but its title must not look as if nothing is wrong.
+  const state = verdict.state === "healthy" && summary !== null ? "degraded" : verdict.state;
   return {
     kind: "Availability zone",
-    title: name,
+    // The verdict of a removed zone is that of the earlier snapshot.
+    ...(isPresent(zone) ? { title: verdict.text, state, summary } : { title: name }),
     facts: [
       formatQuantity(gateways.length, "gateway"),
       formatQuantity(ports.length, "port"),
       ...(zone.loaded ? [] : [zone.peer ? "peer: only IC-SB was read" : "databases unavailable"]),
       ...(change === undefined ? [] : [renderChangeBadge(change) ?? ""]),
     ],
-    diagram: createPortDiagram(index, ports, name),
+    diagram: ports.length > MAX_DIAGRAM_PORTS ? null : createPortDiagram(index, ports, name),
     sections: [
       renderZoneChecks(zone),
-      renderFindings(index.getFindings(zone), "Findings"),
       renderComponentTable(zone),
-      ports.length === 0 ? null : renderPortTable(index, "Ports", ports, "zone"),
       renderGatewayTable(index, zone),
+      renderFindings(index.getFindings(zone), "Findings"),
+      ports.length === 0 ? null : renderPortTable(index, "Ports", ports, "zone"),
       renderOutgoingRoutes(
         index,
         ports.flatMap(({ port }) => index.getRoutesFromPort(port.name)),
@@ -46,6 +56,29 @@ export function buildZoneView(index: TopologyIndex, name: string): WebView {
       renderIncomingRoutes(index, index.getIncomingRoutes(ports), "zone"),
     ],
   };
+}
+
+/** Shows the causes in the zone, on its paths, of its tenants' faults, and in the IC databases. */
+function renderZoneSummary(
+  index: TopologyIndex,
+  { name, verdict, nextSteps }: TopologyZone,
+): HTMLElement | null {
+  const transits = index.getPorts(name).map(({ transit }) => transit);
+  const withFault = transits.filter(({ fault }) => fault !== undefined);
+  const ofTenants = new Set(
+    withFault.flatMap((transit) => [transit, ...transit.ports]).flatMap(({ problems }) => problems),
+  );
+  const causes = index.topology.causes.filter(
+    ({ zones, affectedZones, problem }) =>
+      zones.includes(name) ||
+      affectedZones.includes(name) ||
+      (problem !== undefined && ofTenants.has(problem)) ||
+      (zones.length === 0 && verdict.state !== "healthy"),
+  );
+  const violatedAssertions = index.topology.violatedAssertions.filter(({ transitSwitch }) =>
+    transits.some((transit) => transit.name === transitSwitch),
+  );
+  return renderSummary(index, { causes, violatedAssertions, nextSteps });
 }
 
 /**

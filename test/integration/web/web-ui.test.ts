@@ -361,7 +361,10 @@ test("reports unreachable IC databases instead of suggesting ts-add", async () =
   const page = await openView("", {}, path);
   const text = await page.locator("main").textContent();
   expect(await title(page)).toBe("Status unknown: cannot read the IC databases");
-  expect(text).toContain("Cannot read an IC database");
+  expect(await page.locator(".cause p").allTextContents()).toEqual([
+    "IC-NB: unix:/none: No such file or directory",
+    "IC-SB: unix:/none: No such file or directory",
+  ]);
   expect(text).not.toContain("ts-add");
 });
 

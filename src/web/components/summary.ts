@@ -1,0 +1,83 @@
+/** The causes of a verdict, the next steps and the violated assertions. */
+import type { NextStep, Topology, TopologyCause, ViolatedAssertion } from "#analysis/topology/model";
+import type { TopologyIndex } from "../model/topology-index.ts";
+import { h, icon } from "../util/dom.ts";
+import { formatQuantity } from "../util/format.ts";
+import { renderCommand, renderContact } from "./command.ts";
+import { renderOccurrences } from "./findings.ts";
+import { renderLink } from "./link.ts";
+import { HEALTH_ICONS } from "./zone-checks.ts";
+
+/** Further items of a list are collapsed, so that the lists below it stay on the first screen. */
+const MAX_VISIBLE_ITEMS = { causes: 3, steps: 2, assertions: 3 };
+
+/** Renders the next steps after the first list of causes. Returns null if there is no cause and no next step. */
+export function renderSummary(
+  index: TopologyIndex,
+  {
+    causes,
+    violatedAssertions,
+    nextSteps,
+    impact,
+  }: Pick<Topology, "impact" | "causes" | "violatedAssertions" | "nextSteps">,
+): HTMLElement | null {
+  const [first = null, ...others] = [
+    renderList(
+      "Cause",
+      causes.map((cause) => renderCause(index, cause)),
+      MAX_VISIBLE_ITEMS.causes,
+    ),
+    renderList("Violated assertion", violatedAssertions.map(renderViolation), MAX_VISIBLE_ITEMS.assertions),
+  ].filter((list) => list !== null);
+  const next = renderList("Next step", nextSteps.map(renderStep), MAX_VISIBLE_ITEMS.steps);
+  return first === null && next === null
+    ? null
+    : h(
+        "div",
+        { class: "summary" },
+        impact === undefined ? null : h("p", {}, impact),
+        first,
+        next,
+        ...others,
+      );
+}
+
+function renderList(noun: string, items: readonly HTMLElement[], limit: number): HTMLElement | null {
+  if (items.length === 0) return null;
+  const more = items.slice(limit);
+  const label = formatQuantity(more.length, `more ${noun.toLowerCase()}`);
+  return h(
+    "section",
+    {},
+    h("h2", {}, items.length === 1 ? noun : `${noun}s`),
+    h("ul", {}, ...items.slice(0, limit)),
+    more.length === 0 ? null : h("details", {}, h("summary", {}, label), h("ul", {}, ...more)),
+  );
+}
+
+function renderCause({ topology }: TopologyIndex, cause: TopologyCause): HTMLElement {
+  const { state, text, zones } = cause;
+  const problem = cause.problem === undefined ? undefined : topology.problems[cause.problem];
+  const details = [
+    ...zones.map((zone) => renderLink({ view: "zone", zone }, zone)),
+    problem?.paths && formatQuantity(problem.paths.count, "broken path"),
+    problem && renderLink({ view: "findings", code: problem.code }, problem.code),
+  ];
+  return h(
+    "li",
+    { class: `cause ${state}` },
+    icon(HEALTH_ICONS[state], state),
+    h("p", {}, text),
+    h("small", {}, ...details.flatMap((detail) => (detail ? h("span", {}, detail) : []))),
+    problem === undefined ? null : renderOccurrences(problem),
+  );
+}
+
+function renderViolation({ transitSwitch: name, text }: ViolatedAssertion): HTMLElement {
+  const link = renderLink({ view: "switch", name }, text);
+  return h("li", { class: "cause failed" }, icon("failed", "violated"), h("p", {}, link));
+}
+
+function renderStep({ text, fix, contact }: NextStep): HTMLElement {
+  return h("li", { class: "next-step" }, h("p", {}, text), renderContact(contact), ...fix.map(renderCommand));
+}

@@ -1,0 +1,153 @@
+// The first screen of the web UI during an outage with many tenants.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Locator, Page } from "playwright-core";
+import { expect, onTestFinished, test } from "vitest";
+import type { Sandbox } from "#sandbox/index";
+import { joinCtlCommands } from "#test/harness/command-line";
+import { shareTenants } from "#test/harness/icctl/tenants";
+import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
+import { openTopology, startBrowser } from "#test/harness/web/browser";
+
+const TENANTS = 30;
+const LAPTOP = { width: 1280, height: 720 };
+const SCREENS = [{ width: 1440, height: 900 }, LAPTOP];
+
+const getTenants = shareTenants({ tenants: TENANTS });
+const listNumbers = (count: number) => Array.from({ length: count }, (_, i) => i + 1);
+
+/** Runs `commands`, and runs `undo` when the test ends. */
+async function changeForTest(
+  sandbox: Sandbox,
+  program: Parameters<Sandbox["run"]>[0],
+  { commands, undo, zone }: { commands: string[]; undo: string[]; zone?: string },
+): Promise<void> {
+  await sandbox.run(program, joinCtlCommands(...commands), zone);
+  onTestFinished(async () => void (await sandbox.run(program, joinCtlCommands(...undo), zone)));
+}
+
+function unbindAllPorts(sandbox: Sandbox): Promise<void> {
+  const getPort = (n: number) => `cr-lrp-vpc-t${n}-ts-t${n}`;
+  return changeForTest(sandbox, "ovn-sbctl", {
+    zone: "az1",
+    commands: listNumbers(TENANTS).map((n) => `lsp-unbind ${getPort(n)}`),
+    undo: listNumbers(TENANTS).map((n) => `lsp-bind ${getPort(n)} az1-gw${2 - (n % 2)}`),
+  });
+}
+
+/** Opens the web UI, and returns it with the output of `status` for the same snapshot. */
+async function openPage(sandbox: Sandbox): Promise<{ page: Page; status: string }> {
+  const directory = createTempDirectory();
+  const [snapshot, file] = [join(directory, "outage.snap"), join(directory, "outage.html")];
+  expect(await runOvnIc(sandbox, "wait", "--all")).toMatchObject({ status: 0 });
+  expect(await runOvnIc(sandbox, "snapshot", "save", snapshot)).toMatchObject({ status: 0 });
+  writeFileSync(file, (await runOvnIc(sandbox, "topology", "--format=html", `--from=${snapshot}`)).stdout);
+  const browser = await startBrowser();
+  onTestFinished(() => browser.close());
+  const page = await browser.newPage({ viewport: LAPTOP });
+  await openTopology(page, file);
+  return { page, status: (await runOvnIc(sandbox, "status", `--from=${snapshot}`)).stdout };
+}
+
+/** Returns the texts of the elements that are completely visible without scrolling, from top to bottom. */
+function listOnScreen(elements: Locator): Promise<string[]> {
+  return elements.evaluateAll((all) =>
+    all
+      .filter((element) => {
+        const { left, right, bottom } = element.getBoundingClientRect();
+        return element.contains(document.elementFromPoint((left + right) / 2, bottom - 2));
+      })
+      .sort((a, b) => a.getBoundingClientRect().top - b.getBoundingClientRect().top)
+      .map((element) => element.textContent ?? ""),
+  );
+}
+
+const listSummary = (page: Page) => listOnScreen(page.locator("h1, .summary h2, .cause p"));
+
+async function openZone(page: Page, zone: string): Promise<void> {
+  await page.locator(".matrix").getByRole("link", { name: zone, exact: true }).click();
+  await page.getByText("Availability zone", { exact: true }).waitFor();
+}
+
+test("a zone without an active gateway shows the verdict, one cause, the next step and 20 switches", async () => {
+  const sandbox = await getTenants();
+  await unbindAllPorts(sandbox);
+  const { page, status } = await openPage(sandbox);
+  const verdict = status.slice(0, status.indexOf(".\n"));
+  expect(verdict).toMatch(/^az1 has failed/);
+  const cause = expect.stringContaining(`${TENANTS} transit ports`);
+  for (const screen of SCREENS) {
+    await page.setViewportSize(screen);
+    expect(await listSummary(page)).toEqual([verdict, "Cause", cause, "Next step"]);
+    const commands = await listOnScreen(page.locator(".next-step code"));
+    expect(commands).not.toEqual([]);
+    for (const command of commands) expect(status).toContain(command);
+    expect((await listOnScreen(page.locator(".matrix tbody th"))).length).toBeGreaterThanOrEqual(20);
+  }
+
+  const step = await page.locator(".next-step").textContent();
+  for (const [zone, state] of [
+    ["az1", "has failed"],
+    ["az2", "is affected"],
+  ] as const) {
+    await openZone(page, zone);
+    const title = expect.stringContaining(`${zone} ${state}`);
+    expect(await listSummary(page)).toEqual([title, "Cause", cause, "Next step"]);
+    expect(await listOnScreen(page.locator(".next-step"))).toEqual([step]);
+    expect(await page.locator("figure").count()).toBe(0);
+    await page.goBack();
+  }
+});
+
+test("a tenant's fault and a violated assertion are on the first screen, and their switches come first", async () => {
+  const sandbox = await getTenants();
+  const enable = "lrp-set-enabled lrp-vpc-t27-ts-t27 enabled";
+  await changeForTest(sandbox, "ovn-nbctl", {
+    zone: "az2",
+    commands: ["lrp-set-enabled lrp-vpc-t27-ts-t27 disabled"],
+    undo: [enable],
+  });
+  const assertions = JSON.stringify([{ from: "az1/vpc-t29", to: "az2/vpc-t29", expect: "unreachable" }]);
+  await changeForTest(sandbox, "ovn-ic-nbctl", {
+    commands: [
+      `set Transit_Switch ts-t29 'external_ids:ovn-ic-assertions-net=${JSON.stringify(assertions)}'`,
+    ],
+    undo: ["remove Transit_Switch ts-t29 external_ids ovn-ic-assertions-net"],
+  });
+  const { page } = await openPage(sandbox);
+  const expected = [
+    expect.stringMatching(/^2 of 30 transit switches have failed/),
+    "Cause",
+    "router port lrp-vpc-t27-ts-t27 is disabled",
+    "Next steps",
+    "Violated assertion",
+    expect.stringMatching(/^ts-t29: az1\/vpc-t29 must not reach az2\/vpc-t29/),
+  ];
+  expect(await listSummary(page)).toEqual(expected);
+  expect(await listOnScreen(page.locator(".next-step code"))).toContain(`ovn-nbctl ${enable}`);
+  const rows = await listOnScreen(page.locator(".matrix tbody th a"));
+  expect(rows.slice(0, 2)).toEqual(["ts-t27", "ts-t29"]);
+  await openZone(page, "az2");
+  expect(await listSummary(page)).toEqual(expected);
+  expect(await page.locator("h1").textContent()).toContain("az2");
+});
+
+test("a matrix that is too large for a table shows 20 switches beside the summary", async () => {
+  const sandbox = await getTenants();
+  await unbindAllPorts(sandbox);
+  await changeForTest(sandbox, "ovn-ic-nbctl", {
+    commands: listNumbers(400).map((n) => `ts-add unused${n}`),
+    undo: listNumbers(400).map((n) => `ts-del unused${n}`),
+  });
+  const { page } = await openPage(sandbox);
+  expect(await listSummary(page)).toContain("Next step");
+  // The canvas describes the cell under the pointer.
+  const { x = 0, y = 0, width = 0 } = (await page.locator(".canvas-matrix").boundingBox()) ?? {};
+  const cells = new Set<string | null>();
+  for (let top = y; top < LAPTOP.height; top += 20) {
+    await page.mouse.move(x + width / 3, top);
+    cells.add(await page.locator(".status-line").textContent());
+  }
+  cells.delete("");
+  expect(cells.size).toBeGreaterThanOrEqual(20);
+});
