@@ -7,11 +7,15 @@ import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { shareTenants } from "#test/harness/icctl/tenants";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
+import { waitUntil } from "#test/harness/wait";
 import { openTopology, startBrowser } from "#test/harness/web/browser";
 
 const TENANTS = 30;
 const LAPTOP = { width: 1280, height: 720 };
 const SCREENS = [{ width: 1440, height: 900 }, LAPTOP];
+
+const ZONE_OUTAGE = /^az1 has failed; 60 paths are broken; az2 is affected\.\n/;
+const TENANT_FAULTS = /^2 of 30 transit switches have failed: ts-t27, ts-t29; 2 paths are broken/;
 
 const getTenants = shareTenants({ tenants: TENANTS });
 const listNumbers = (count: number) => Array.from({ length: count }, (_, i) => i + 1);
@@ -35,18 +39,22 @@ function unbindAllPorts(sandbox: Sandbox): Promise<void> {
   });
 }
 
-/** Opens the web UI, and returns it with the output of `status` for the same snapshot. */
-async function openPage(sandbox: Sandbox): Promise<{ page: Page; status: string }> {
+/** Waits for a verdict, and returns the web UI and the output of `status` for the same snapshot. */
+async function openPage(sandbox: Sandbox, verdict: RegExp): Promise<{ page: Page; status: string }> {
   const directory = createTempDirectory();
   const [snapshot, file] = [join(directory, "outage.snap"), join(directory, "outage.html")];
-  expect(await runOvnIc(sandbox, "wait", "--all")).toMatchObject({ status: 0 });
-  expect(await runOvnIc(sandbox, "snapshot", "save", snapshot)).toMatchObject({ status: 0 });
+  let status = "";
+  await waitUntil(async () => {
+    expect(await runOvnIc(sandbox, "snapshot", "save", "--overwrite", snapshot)).toMatchObject({ status: 0 });
+    status = (await runOvnIc(sandbox, "status", `--from=${snapshot}`)).stdout;
+    return verdict.test(status) && !status.includes("Advice:");
+  }, `status matches ${verdict}`);
   writeFileSync(file, (await runOvnIc(sandbox, "topology", "--format=html", `--from=${snapshot}`)).stdout);
   const browser = await startBrowser();
   onTestFinished(() => browser.close());
   const page = await browser.newPage({ viewport: LAPTOP });
   await openTopology(page, file);
-  return { page, status: (await runOvnIc(sandbox, "status", `--from=${snapshot}`)).stdout };
+  return { page, status };
 }
 
 /** Returns the texts of the elements that are completely visible without scrolling, from top to bottom. */
@@ -72,9 +80,8 @@ async function openZone(page: Page, zone: string): Promise<void> {
 test("a zone without an active gateway shows the verdict, one cause, the next step and 20 switches", async () => {
   const sandbox = await getTenants();
   await unbindAllPorts(sandbox);
-  const { page, status } = await openPage(sandbox);
+  const { page, status } = await openPage(sandbox, ZONE_OUTAGE);
   const verdict = status.slice(0, status.indexOf(".\n"));
-  expect(verdict).toMatch(/^az1 has failed/);
   const cause = expect.stringContaining(`${TENANTS} transit ports`);
   for (const screen of SCREENS) {
     await page.setViewportSize(screen);
@@ -114,7 +121,7 @@ test("a tenant's fault and a violated assertion are on the first screen, and the
     ],
     undo: ["remove Transit_Switch ts-t29 external_ids ovn-ic-assertions-net"],
   });
-  const { page } = await openPage(sandbox);
+  const { page } = await openPage(sandbox, TENANT_FAULTS);
   const expected = [
     expect.stringMatching(/^2 of 30 transit switches have failed/),
     "Cause",
@@ -139,7 +146,7 @@ test("a matrix that is too large for a table shows 20 switches beside the summar
     commands: listNumbers(400).map((n) => `ts-add unused${n}`),
     undo: listNumbers(400).map((n) => `ts-del unused${n}`),
   });
-  const { page } = await openPage(sandbox);
+  const { page } = await openPage(sandbox, ZONE_OUTAGE);
   expect(await listSummary(page)).toContain("Next step");
   // The canvas describes the cell under the pointer.
   const { x = 0, y = 0, width = 0 } = (await page.locator(".canvas-matrix").boundingBox()) ?? {};

@@ -4,7 +4,15 @@ import { EventHistory } from "#commands/icctl/monitor/event-history";
 
 function createTopology(text: string): Topology {
   const lists = { zones: [], transits: [], routes: [], ruleChains: [], destinations: [], problems: [] };
-  return { ...lists, unavailable: [], timestamp: null, verdict: { state: "unknown", text } };
+  return {
+    ...lists,
+    unavailable: [],
+    timestamp: null,
+    causes: [],
+    violatedAssertions: [],
+    nextSteps: [],
+    verdict: { state: "unknown", text },
+  };
 }
 
 test("a returning client receives the missed patches, unless the topology was freed meanwhile", () => {
