@@ -97,7 +97,7 @@ test("a rejected aggregate makes the suppressed route unreachable, and the fix a
     expect.stringMatching(/az1: .*min-plen=23\n {2}This admits all IPv4 prefixes of length 23 or more, on /),
   ]);
   expect(diagnose(fixture)).toEqual([
-    "error IC0636 router lr1 cannot reach 10.0.2.0/24 in aggregate 10.0.2.0/23 of zone az2: it rejects the aggregate (prefix-too-short: ic-route-learn-min-plen=24)",
+    "warning IC0636 router lr1 cannot reach 10.0.2.0/24 in aggregate 10.0.2.0/23 of zone az2: it rejects the aggregate (prefix-too-short: ic-route-learn-min-plen=24)",
   ]);
 });
 
@@ -105,15 +105,17 @@ test.each([
   [
     "10.0.1.9",
     "rejected",
-    [expect.stringMatching(/^error IC0636 .*static route 10.0.2.0\/23 takes precedence/)],
+    [expect.stringMatching(/^warning IC0636 .*static route 10.0.2.0\/23 takes precedence/)],
   ],
   ["169.254.100.2", "learned", []],
 ])(
   "a route via %s that is more specific than the aggregate gives the verdict %s",
-  (nexthop, verdict, errors) => {
+  (nexthop, verdict, findings) => {
     const fixture = addLocalRoute(build("10.0.0.0/16"), 1, "10.0.2.0/23", nexthop);
     expect(explain(fixture, "10.0.2.0/24").verdict).toBe(verdict);
-    expect(diagnose(fixture).filter((line) => line.startsWith("error"))).toEqual(errors);
+    expect(diagnose(fixture).filter((line) => line.includes("IC0636") || line.startsWith("error"))).toEqual(
+      findings,
+    );
   },
 );
 
@@ -121,7 +123,7 @@ test("reports a port whose route table had the connected route but lacks the agg
   const fixture = build().set("az1.nb", "Logical_Router_Port", "lr1-ls1", {
     options: { route_table: "red" },
   });
-  expect(diagnose(fixture)).toContainEqual(expect.stringMatching(/^error IC0636 .* route table red$/));
+  expect(diagnose(fixture)).toContainEqual(expect.stringMatching(/^warning IC0636 .* route table red$/));
 });
 
 test("follows a static route that is advertised instead of an aggregate with the same prefix", () => {
@@ -133,7 +135,7 @@ test("follows a static route that is advertised instead of an aggregate with the
   expect(explain(fixture, "10.0.2.0/24").verdict).toBe("learned");
   expect(diagnose(fixture)).toEqual([]);
   rejectInAz1(fixture, { "ic-route-learn-min-plen": "24" });
-  expect(diagnose(fixture)).toEqual([expect.stringMatching(/^error IC0636 /)]);
+  expect(diagnose(fixture)).toEqual([expect.stringMatching(/^warning IC0636 /)]);
 });
 
 test("reports that the aggregate attracts the traffic for a filtered route", () => {
