@@ -4,15 +4,15 @@
  */
 
 import type { FaultId } from "#core/model/faults";
+import { joinKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { PortOutage } from "#deployment/port-outages";
 import { findPortOutages } from "#deployment/port-outages";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { requiredPathMissing } from "./checks/routes/required-path-missing.ts";
 import { mergeBrokenPaths } from "./framework/broken-paths.ts";
 import { buildPeerContact } from "./framework/peer-contact.ts";
 import type { DoctorProblem } from "./framework/problem.ts";
-import { compareProblems } from "./run-checks.ts";
+import { compareProblems, getCheck } from "./run-checks.ts";
 
 const MAX_EXAMPLES = 3;
 
@@ -62,7 +62,7 @@ export function groupByCause(
   const findCause = createCauseFinder(deployment, problems);
   // A violated assertion is a statement of the operator, so it does not disappear behind the code of its cause.
   const groups = groupByKeys(problems.toSorted(compareProblems), (problem) => [
-    `${problem.code === requiredPathMissing.code} ${findCause(problem).key}`,
+    joinKey(getCheck(problem.code).assertionKind ?? "", findCause(problem).key),
   ]);
   return [...groups.values()]
     .flatMap(([first, ...others]) => (first ? mergeProblems([first, ...others], findCause) : []))

@@ -193,7 +193,7 @@ export function inspectDeployment(
           else
             collect(
               check,
-              check.findIn(zone, getZonePlan(zone), deployment),
+              check.findIn(zone, getZonePlan(zone), deployment, check),
               canMakeProgress(deployment, zone, check.awaits),
             );
         } else {
@@ -316,8 +316,7 @@ function listUnknownAssertions(
 
 const SCOPE_REASON = "only some routing domains are selected";
 
-const DUPLICATE_NAME_REASON =
-  "another deployment has the same zone name (IC0202), so the owner of its IC-SB rows cannot be determined";
+const DUPLICATE_NAME_REASON = `another deployment has the same zone name (${registry.duplicateZoneName.code}), so the owner of its IC-SB rows cannot be determined`;
 
 function describeNotLoaded(zone: ZoneState): [reason: string, failed: boolean] {
   if (zone.kind === "peer") return ["its databases are not configured", false];

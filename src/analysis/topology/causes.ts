@@ -7,7 +7,7 @@ import { HEALTH_STATES } from "../status/status.ts";
 import { listTenantFaults } from "../status/verdict.ts";
 import type { TopologyCause, ViolatedAssertion } from "./model.ts";
 
-const isViolation = ({ code }: DoctorProblem) => getCheck(code).reportsViolations === true;
+const isViolation = ({ code }: DoctorProblem) => getCheck(code).assertionKind !== undefined;
 
 /**
  * Lists the reasons for the states that are not healthy, worst first.
@@ -35,7 +35,7 @@ export function listCauses(status: DeploymentStatus, problems: readonly DoctorPr
   return HEALTH_STATES.flatMap((state) => [...faults, ...gaps].filter((cause) => cause.state === state));
 }
 
-/** @param findings the findings before `groupByCause`, which can combine a violation with its cause */
+/** @param findings the findings before `groupByCause`, which combines the violations that have one cause */
 export function listViolatedAssertions(findings: readonly DoctorProblem[]): ViolatedAssertion[] {
   return findings.filter(isViolation).map(({ rows, text }) => ({ transitSwitch: rows[0]?.name ?? "", text }));
 }

@@ -184,7 +184,7 @@ export interface Topology {
   readonly verdict: DeploymentVerdict;
   /** The reasons for the verdict, worst first, except for violated assertions. */
   readonly causes: readonly TopologyCause[];
-  /** Includes the violations that `problems` combines with their cause. */
+  /** Lists each violation, whereas `problems` combines those that have one cause. */
   readonly violatedAssertions: readonly ViolatedAssertion[];
   /** The effect on traffic, as a sentence. Set if an IC database is unreachable or not working. */
   readonly impact?: string;

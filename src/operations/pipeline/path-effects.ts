@@ -1,4 +1,6 @@
 /** Compares the reachability with and without a change. */
+
+import { brokenPath } from "#analysis/doctor/registry";
 import { getFaultCode } from "#analysis/faults/catalog";
 import { gateFixes } from "#analysis/fixes/fix-gate";
 import {
@@ -112,7 +114,7 @@ function describeBrokenPaths(after: DeploymentState, cause: CausePaths): Problem
   const text = `${count} would be broken: ${describeCause(cause)}`;
   const code =
     cause.cause === "shared-network" || cause.cause === "no-path" ? null : getFaultCode(cause.cause);
-  const problem = { zone: null, text, waiver: code ?? "IC0650" };
+  const problem = { zone: null, text, waiver: code ?? brokenPath.code };
   if (!cause.fix?.argv.some((word) => word.startsWith("options:"))) return problem;
   const { fix } = cause;
   const hints = gateFixes(after, { severity: "error", fix: [fix] }).map((step) => ({

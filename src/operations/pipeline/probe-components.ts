@@ -1,5 +1,12 @@
 /** Probes the components of a change. The simulation assumes that all of them are working. */
 
+import {
+  controllerNotResponding,
+  controllerNotRunning,
+  cronJobOverdue,
+  gatewayNotResponding,
+  northdBehind,
+} from "#analysis/doctor/registry";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { joinKey } from "#core/model/index";
 import type { Problem } from "#core/util/problem";
@@ -155,7 +162,11 @@ export function describeFault(fault: Probed): Problem {
 
 /** Returns the code with which doctor reports a component that is not working. */
 function getFindingCode({ kind, liveness, runsFromCron }: Probed): string {
-  if (runsFromCron) return "IC0221";
+  if (runsFromCron) return cronJobOverdue.code;
   const isStopped = liveness.state === "not-working" && liveness.cause === "stopped";
-  return { controller: isStopped ? "IC0215" : "IC0205", northd: "IC0209", gateway: "IC0108" }[kind];
+  return {
+    controller: isStopped ? controllerNotRunning.code : controllerNotResponding.code,
+    northd: northdBehind.code,
+    gateway: gatewayNotResponding.code,
+  }[kind];
 }

@@ -6,6 +6,7 @@ import {
 } from "#analysis/compatibility/compatibility-table";
 import type { Incompatibility } from "#analysis/compatibility/incompatibility";
 import { detectReleaseMix } from "#analysis/compatibility/release-mix";
+import { releaseIncompatible } from "#analysis/doctor/registry";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import type { Problem } from "#core/util/problem";
@@ -35,14 +36,14 @@ export function findReleaseConflicts(
   const toProblem = ({ zone, text, hint }: Incompatibility) => ({
     zone,
     text,
-    code: "IC0220",
+    code: releaseIncompatible.code,
     hints: [hint],
   });
   // A change that proceeds without a zone's controller, such as a repair, also proceeds with an incompatible one.
   const isError = (one: Incompatibility) =>
     isHarmful(one) && isOptional?.({ zone: one.zone, kind: "controller" }) !== true;
   return {
-    errors: added.filter(isError).map((one) => ({ ...toProblem(one), waiver: "IC0220" })),
+    errors: added.filter(isError).map((one) => ({ ...toProblem(one), waiver: releaseIncompatible.code })),
     warnings: added.filter((one) => one.harm !== "none" && !isError(one)).map(toProblem),
   };
 }

@@ -4,6 +4,12 @@
  */
 
 import { findInconsistentZones } from "#analysis/doctor/index";
+import {
+  gatewayDrainIncomplete,
+  natRuleIgnored,
+  nexthopUnreachable,
+  snatAddressUnroutable,
+} from "#analysis/doctor/registry";
 import { hasGatewayDrainRecord, isIcDatabaseReplaced } from "#core/model/index";
 import { IC_NB_UUID_KEY, TRANSIT_SWITCH_PORT_OPTION } from "#core/schema/keys/index";
 import type { ForwardingDiff, ForwardingEntry, ForwardingState } from "#core/sync/impact/forwarding-state";
@@ -98,14 +104,14 @@ export function findDependencyErrors(
         kind === "policy" ? ["policy", "policies"] : ["static route", "static routes"];
       const count = formatCountedNoun(items.length, singular, plural);
       const text = `${subject} has ${count} (${example}) whose next hop on ${transitSwitch} would become unreachable`;
-      return { zone, text, waiver: "IC0620", hints: [`delete or change the ${plural} first`] };
+      return { zone, text, waiver: nexthopUnreachable.code, hints: [`delete or change the ${plural} first`] };
     }
     const rules = `${formatCountedNoun(items.length, "NAT rule")} (${example})`;
     return effect === "added"
       ? {
           zone,
           text: `${subject} would apply ${rules} to traffic between zones on ${transitSwitch}`,
-          waiver: "IC0627",
+          waiver: snatAddressUnroutable.code,
           hints: [
             "give the router's external port a gateway chassis, and set it as the gateway_port of the NAT rules",
           ],
@@ -113,7 +119,7 @@ export function findDependencyErrors(
       : {
           zone,
           text: `${subject} would stop applying ${rules}`,
-          waiver: "IC0623",
+          waiver: natRuleIgnored.code,
           hints: ["set gateway_port on the NAT rules"],
         };
   });
@@ -138,7 +144,7 @@ export function findDrainedGatewayUses(
       .map(([port, chassis]) => ({
         zone,
         text: `port ${port} would become active on drained gateway ${chassis}`,
-        waiver: "IC0418",
+        waiver: gatewayDrainIncomplete.code,
         hints: [`choose another gateway, or run ${suggestCommand("gateway", "undrain", chassis)}`],
       })),
   );

@@ -2,6 +2,7 @@
 
 import type { DoctorProblem } from "#analysis/doctor/index";
 import { ZoneDryRuns } from "#analysis/doctor/index";
+import { portNotBound } from "#analysis/doctor/registry";
 import { findBoundChassis, findRedirectChassis } from "#core/model/chassis";
 import { groupByKeys, joinKey } from "#core/model/index";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
@@ -96,8 +97,8 @@ export function observeOutcome(live: DeploymentState, outcome: PredictedOutcome)
         return (view && findConnectedRouterPort(view, name)?._uuid) ?? [];
       }),
   );
-  const isHarmless = ({ name, rows }: DoctorProblem) =>
-    name === "port-not-bound" && rows.some((row) => harmlessPorts.has(row.uuid));
+  const isHarmless = ({ code, rows }: DoctorProblem) =>
+    code === portNotBound.code && rows.some((row) => harmlessPorts.has(row.uuid));
   const lost = new Map(
     [...before].filter(
       ([key, entry]) =>

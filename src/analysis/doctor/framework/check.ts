@@ -1,4 +1,5 @@
 import type { Degradation, Finding, FindingSubject } from "#analysis/fixes/finding";
+import type { Assertion } from "#core/model/assertions";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 import type { ZoneDryRun } from "./zone-dry-run.ts";
@@ -53,8 +54,8 @@ export interface CheckMetadata {
   readonly subject: FindingSubject;
   /** The severity of a finding that breaks no path; a finding can set a lower one. See `assessProblem`. */
   readonly severity: Severity;
-  /** Whether the findings are violated assertions. They state a tenant's intent, so they need no further evidence. */
-  readonly reportsViolations?: true;
+  /** The kind of assertion whose violations the check reports. An assertion states the intent, so it is proof enough. */
+  readonly assertionKind?: Assertion["expect"];
   /** Why the check's warnings degrade the state. Without a reason they are advice, and leave it healthy. */
   readonly degrades?: Degradation;
   /** One-line description of the problem. */
@@ -108,7 +109,12 @@ export interface ZoneCheck extends CheckMetadata {
   readonly skipReasonIn?: (zone: LoadedZone) => string | null;
   /** Returns the findings that the IC databases show for a zone whose own databases were not read. */
   readonly findInUnread?: (zone: ZoneState, deployment: DeploymentState) => Iterable<Finding>;
-  readonly findIn: (zone: LoadedZone, planned: ZoneDryRun, deployment: DeploymentState) => Iterable<Finding>;
+  readonly findIn: (
+    zone: LoadedZone,
+    planned: ZoneDryRun,
+    deployment: DeploymentState,
+    check: CheckMetadata,
+  ) => Iterable<Finding>;
 }
 
 /** The properties that `defineCheck` derives. */

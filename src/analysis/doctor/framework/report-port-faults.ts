@@ -13,7 +13,7 @@ import { listPortFaults } from "#deployment/port-faults";
 import { findGatewayCause } from "#deployment/port-outages";
 import { findZoneByUuid } from "#deployment/resolved-ports";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
-import type { CheckCode, ZoneCheck } from "./check.ts";
+import type { ZoneCheck } from "./check.ts";
 
 /**
  * Builds the `findIn` of a check for the faults of transit ports, which are reported even if no path uses the port.
@@ -22,10 +22,9 @@ import type { CheckCode, ZoneCheck } from "./check.ts";
  * @param refine returns the members of a finding that differ from those of its fault
  */
 export function reportPortFaults(
-  code: CheckCode,
   refine?: (fault: PortFault, zone: LoadedZone) => Partial<Finding>,
 ): ZoneCheck["findIn"] {
-  return (zone, _planned, deployment) =>
+  return (zone, _planned, deployment, { code }) =>
     listZoneFaults(zone.view, zone, deployment)
       .filter(({ cause }) => getFaultCode(cause) === code)
       .map((fault) => ({ ...toFinding(deployment, fault), ...refine?.(fault, zone) }));

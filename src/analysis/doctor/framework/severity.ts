@@ -50,7 +50,7 @@ export function findAwaitedCronJob(
 function decideSeverity(check: DoctorCheck, { problem, pending }: Detection, isOverdue: boolean): Severity {
   const { subject, severity, paths } = problem;
   if (pending.length > 0) return isOverdue ? "error" : severity;
-  if (subject === "interconnection" || check.reportsViolations)
+  if (subject === "interconnection" || check.assertionKind !== undefined)
     return paths === undefined ? severity : "error";
   if (paths !== undefined) return paths.isTotalLoss ? "error" : "warning";
   return severity === "error" ? "warning" : severity;

@@ -54,7 +54,6 @@ const MEMBER_STATES = ["leader", "follower", "up", "disconnected", "unreachable"
 const PORT_STATES = ["redundant", "no-failover", "down", "unknown", "peer"] as const;
 const FAULTY_VERDICTS = ["broken", "partly-broken", "unknown"] as const;
 const PATH_SEVERITIES = ["error", "warning"] as const;
-const ASSERTION_CODES = { reachable: "IC0651", unreachable: "IC0652" } as const;
 
 const CHECK_NAMES = new Map<string, string>(DOCTOR_CHECKS.map(({ code, name }) => [code, name]));
 
@@ -161,7 +160,8 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
     ),
   );
   series.gauge("ovn_ic_violated_assertions", ["transit_switch", "expect"], () =>
-    Object.entries(ASSERTION_CODES).flatMap(([expect, code]) => {
+    DOCTOR_CHECKS.flatMap(({ code, assertionKind: expect }) => {
+      if (expect === undefined) return [];
       const rows = read().health.problems.flatMap((problem) => (problem.code === code ? problem.rows : []));
       return countByLabels(rows.map(({ name }) => ({ transit_switch: name, expect })));
     }),

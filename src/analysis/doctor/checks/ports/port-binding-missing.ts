@@ -8,5 +8,5 @@ export const portBindingMissing = defineCheck({
   severity: "error",
   awaits: "northd",
   title: "a transit switch port has no SB port binding",
-  findIn: reportPortFaults("IC0402"),
+  findIn: reportPortFaults(),
 });

@@ -9,5 +9,5 @@ export const portBindingOutdated = defineCheck({
   awaits: "controller",
   title: "a controller has not propagated the new gateway or address of a transit port",
   validation: "skip",
-  findIn: reportPortFaults("IC0416"),
+  findIn: reportPortFaults(),
 });

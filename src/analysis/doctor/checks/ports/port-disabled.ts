@@ -7,5 +7,5 @@ export const portDisabled = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "a port or router that connects zones is disabled",
-  findIn: reportPortFaults("IC0412"),
+  findIn: reportPortFaults(),
 });

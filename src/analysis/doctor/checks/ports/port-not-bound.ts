@@ -15,13 +15,11 @@ export const portNotBound = defineCheck({
     listZoneTransitPorts(deployment, zone)
       .flatMap((port) => findUnreadPortFault(zone, port) ?? [])
       .map((fault) => toFinding(deployment, fault)),
-  findIn: reportPortFaults(
-    "IC0404", // Waiting helps only if a working gateway is about to claim the port.
-    ({ row }, { view, liveness }) => {
-      const port = view.nb.Logical_Router_Port.get(row.uuid);
-      const preferred = port && findPreferredGateway(resolvePortGateways(view, port));
-      const gateway = liveness.gateways.find(({ name }) => name === preferred?.chassis);
-      return gateway?.liveness.state === "working" ? {} : { pending: [] };
-    },
-  ),
+  // Waiting helps only if a working gateway is about to claim the port.
+  findIn: reportPortFaults(({ row }, { view, liveness }) => {
+    const port = view.nb.Logical_Router_Port.get(row.uuid);
+    const preferred = port && findPreferredGateway(resolvePortGateways(view, port));
+    const gateway = liveness.gateways.find(({ name }) => name === preferred?.chassis);
+    return gateway?.liveness.state === "working" ? {} : { pending: [] };
+  }),
 });

@@ -7,5 +7,5 @@ export const portOnNonIcGateway = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "a port's gateway chassis is not an interconnection gateway",
-  findIn: reportPortFaults("IC0405"),
+  findIn: reportPortFaults(),
 });

@@ -8,5 +8,5 @@ export const portWithoutGateway = defineCheck({
   severity: "error",
   title: "a router port on a transit switch has no gateway chassis",
   fixable: true,
-  findIn: reportPortFaults("IC0403"),
+  findIn: reportPortFaults(),
 });

@@ -7,5 +7,5 @@ export const portWithoutRouter = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "a switch port is not connected to a router",
-  findIn: reportPortFaults("IC0401"),
+  findIn: reportPortFaults(),
 });

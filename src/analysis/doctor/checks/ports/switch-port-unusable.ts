@@ -7,5 +7,5 @@ export const switchPortUnusable = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "other zones cannot reach a port of type switch",
-  findIn: reportPortFaults("IC0419"),
+  findIn: reportPortFaults(),
 });

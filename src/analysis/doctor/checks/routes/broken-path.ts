@@ -8,5 +8,5 @@ export const brokenPath = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "a fault stops traffic between the networks of two zones",
-  findIn: reportPortFaults("IC0650"),
+  findIn: reportPortFaults(),
 });

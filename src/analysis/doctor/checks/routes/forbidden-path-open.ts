@@ -6,7 +6,7 @@ export const forbiddenPathOpen = defineCheck({
   name: "forbidden-path-open",
   subject: "tenant",
   severity: "error",
-  reportsViolations: true,
+  assertionKind: "unreachable",
   title: "traffic that an assertion forbids is delivered",
   // Assertions need all paths. See `predictAssertionEffects`.
   validation: "skip",

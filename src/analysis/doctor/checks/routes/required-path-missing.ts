@@ -6,7 +6,7 @@ export const requiredPathMissing = defineCheck({
   name: "required-path-missing",
   subject: "tenant",
   severity: "error",
-  reportsViolations: true,
+  assertionKind: "reachable",
   title: "traffic that an assertion requires does not arrive",
   // Assertions need all paths. See `predictAssertionEffects`.
   validation: "skip",

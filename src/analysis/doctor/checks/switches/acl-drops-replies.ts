@@ -7,5 +7,5 @@ export const aclDropsReplies = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "a stateless ACL drops the replies to requests that another ACL allows",
-  findIn: reportPortFaults("IC0306"),
+  findIn: reportPortFaults(),
 });
