@@ -54,21 +54,31 @@ function buildAutomaticFix(zone: LoadedZone, port: LogicalRouterPort): Fix | nul
   return localPorts.length === 1 ? assignFirstGatewayFix(zone.name, router, port, chassis) : null;
 }
 
-/** Starts the preferred gateway of a port that no chassis has claimed, or adds another gateway. */
+/**
+ * Returns the next steps for a port that no chassis has claimed. Several gateways elect the active one through BFD,
+ * so none may claim the port although ovn-controller runs on all of them.
+ */
 export function claimPortFixes(zone: LoadedZone, port: LogicalRouterPort): Fix[] {
-  const { view, name } = zone;
-  const preferred = findPreferredGateway(resolvePortGateways(view, port));
+  const { view, name, liveness } = zone;
+  const gateways = resolvePortGateways(view, port);
+  const preferred = findPreferredGateway(gateways);
   const assigned = preferred && view.sbIndexes.chassisByName.get(preferred.chassis);
   if (assigned === undefined) return [addGatewayFix(zone, port)];
-  const start = {
-    zone: name,
-    argv: ["/usr/share/ovn/scripts/ovn-ctl", "start_controller"],
-    host: assigned.hostname || assigned.name,
-    condition: "ovn-controller is stopped",
-  };
-  return listUnassignedGateways(zone, port).length === 0
-    ? [start]
-    : [start, addCondition(addGatewayFix(zone, port), `${assigned.name} cannot be recovered`)];
+  const onGateway = { zone: name, host: assigned.hostname || assigned.name };
+  const showBfd = { ...onGateway, argv: ["ovs-appctl", "bfd/show"] };
+  const states = gateways.candidates
+    .filter(({ canClaim }) => canClaim)
+    .map(({ chassis }) => liveness.gateways.find((one) => one.name === chassis)?.liveness);
+  const usesBfd = states.length > 1;
+  if (usesBfd && states.every((one) => one?.state === "working" && one.evidence === "response"))
+    return [showBfd];
+  const start = { ...onGateway, argv: ["/usr/share/ovn/scripts/ovn-ctl", "start_controller"] };
+  const fixes = [addCondition(start, "ovn-controller is stopped")];
+  if (usesBfd && !states.some((one) => one?.state === "not-working"))
+    fixes.push(addCondition(showBfd, "ovn-controller is running"));
+  if (listUnassignedGateways(zone, port).length > 0)
+    fixes.push(addCondition(addGatewayFix(zone, port), `${assigned.name} cannot be recovered`));
+  return fixes;
 }
 
 /** Makes the chassis of a port an interconnection gateway, or moves the port to one. */

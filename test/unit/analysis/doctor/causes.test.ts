@@ -2,10 +2,11 @@ import { expect, test } from "vitest";
 import { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
 import { applyMutes, DOCTOR_CHECKS, groupByCause, runChecks } from "#analysis/doctor/index";
 import { computeStatus } from "#analysis/status/status";
+import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { setEncapType } from "#test/unit/deployment/gateway-mutations";
 import type { DeploymentFixture } from "./deployment-fixture.ts";
-import { STOPPED, UNRESPONSIVE } from "./deployment-fixture.ts";
+import { STOPPED, UNRESPONSIVE, WORKING } from "./deployment-fixture.ts";
 import { buildTenantFixture, getTenantNames, releasePort } from "./tenant-fixture.ts";
 
 const ALL = [1, 2, 3, 4, 5, 6];
@@ -187,4 +188,24 @@ test("a path that several findings of one cause break is counted once", () => {
   expect(groupByCause(deployment, branches)).toMatchObject([
     { occurrences: { count: 2 }, paths: { count: 2 } },
   ]);
+});
+
+const UNTESTED = { state: "unknown", text: "was not probed", hint: "probe it" } as const;
+
+test.each<[string, ComponentLiveness[], string[]]>([
+  ["two gateways that respond", [WORKING, WORKING], ["bfd/show"]],
+  ["two gateways that were not probed", [UNTESTED, UNTESTED], ["start_controller", "bfd/show"]],
+  ["one gateway that responds", [WORKING], ["start_controller", "lrp-set-gateway-chassis"]],
+])("suggests BFD for an unclaimed port only if it can be the cause: %s", (_, states, commands) => {
+  const assignGateways: Mutation = (fixture) => {
+    const { port } = getTenantNames(1, 1);
+    const gateways = states.map((liveness, i) => ({ name: i === 0 ? "gw1" : "gw3", liveness }));
+    fixture.setLiveness("az1", { gateways });
+    if (gateways.length > 1)
+      fixture
+        .add("az1.nb", "Gateway_Chassis", { name: "standby", chassis_name: "gw3", priority: 0 })
+        .set("az1.nb", "Logical_Router_Port", port, { gateway_chassis: [port, "standby"] });
+  };
+  const problem = listFaults(build([release([1]), assignGateways])).find(({ code }) => code === "IC0404");
+  expect(problem?.fix.map(({ argv }) => argv[1])).toEqual(commands);
 });
