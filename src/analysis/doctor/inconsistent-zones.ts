@@ -1,4 +1,5 @@
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { controllerMiswired, foreignIcDatabase, nbSbMismatch } from "./registry.ts";
 import { detectForeignIcDatabases } from "./shared/foreign-ic-databases.ts";
 import { detectDatabaseMismatches } from "./shared/mismatched-databases.ts";
 import { detectMiswiredControllers } from "./shared/miswired-controllers.ts";
@@ -11,14 +12,19 @@ export function findInconsistentZones(deployment: DeploymentState): ReadonlyMap<
   return new Map([
     ...detectMiswiredControllers(deployment).flatMap(({ zone, other }) =>
       [zone, other].map(
-        ({ name }) => [name, "a controller uses the databases of two different zones (IC0213)"] as const,
+        ({ name }) =>
+          [
+            name,
+            `a controller uses the databases of two different zones (${controllerMiswired.code})`,
+          ] as const,
       ),
     ),
     ...detectForeignIcDatabases(deployment).map(
-      ({ zone }) => [zone.name, "the IC databases do not match the zone (IC0211)"] as const,
+      ({ zone }) =>
+        [zone.name, `the IC databases do not match the zone (${foreignIcDatabase.code})`] as const,
     ),
     ...detectDatabaseMismatches(deployment).map(
-      ({ zone }) => [zone.name, "the NB and SB belong to different zones (IC0210)"] as const,
+      ({ zone }) => [zone.name, `the NB and SB belong to different zones (${nbSbMismatch.code})`] as const,
     ),
   ]);
 }

@@ -19,7 +19,7 @@ export interface NextStep {
 
 /** The maximum number of faults that get a step, and of commands in such a step. */
 const MAX_LISTED = 3;
-/** Only `doctor` shows longer commands. */
+/** Six rows of 80 columns. */
 const MAX_COMMAND_LENGTH = 480;
 
 export const UNREACHABLE_IC_HINT = "check that the database servers are running, then retry";
@@ -39,7 +39,7 @@ export function listIcHints({ ic: { databases } }: DeploymentStatus): string[] {
 /**
  * Lists the fixes for the worst faults.
  *
- * @param maxSteps a limit that omits only steps for a cause that already has one
+ * @param maxSteps a limit that omits only steps for a check that already has one
  */
 export function listRepairSteps(status: DeploymentStatus, maxSteps = MAX_LISTED): NextStep[] {
   const all: readonly (Health & { readonly zone: string })[] = [
@@ -49,8 +49,8 @@ export function listRepairSteps(status: DeploymentStatus, maxSteps = MAX_LISTED)
     ...new Map(listTenantFaults(status).map((one) => [one.text, { ...one, zone: one.name }])).values(),
   ];
   const fixable = HEALTH_STATES.flatMap((state) => all.filter((one) => one.state === state && hasStep(one)));
-  const limit = Math.min(MAX_LISTED, Math.max(maxSteps, new Set(fixable.map(getCauseKey)).size));
-  const kept = new Set(putDistinctFirst(fixable, getCauseKey).slice(0, limit));
+  const limit = Math.min(MAX_LISTED, Math.max(maxSteps, new Set(fixable.map(getCheckKey)).size));
+  const kept = new Set(putDistinctFirst(fixable, getCheckKey).slice(0, limit));
   return fixable
     .filter((one) => kept.has(one))
     .map(({ zone, code, fix = [], contact }) => ({
@@ -61,11 +61,15 @@ export function listRepairSteps(status: DeploymentStatus, maxSteps = MAX_LISTED)
 }
 
 /** Returns a key that is equal for the faults that one check reports with the same state. */
-export function getCauseKey({ state, code }: Health): string {
+export function getCheckKey({ state, code }: Health): string {
   return `${state} ${code}`;
 }
 
+/** Checks whether a command is short enough to be shown without `doctor -v`. */
+export function isShortCommand({ argv }: Fix): boolean {
+  return shellQuote(argv).length <= MAX_COMMAND_LENGTH;
+}
+
 function hasStep({ fix = [], contact }: Health): boolean {
-  const isShort = ({ argv }: Fix) => shellQuote(argv).length <= MAX_COMMAND_LENGTH;
-  return contact !== undefined || (fix.length > 0 && fix.length <= MAX_LISTED && fix.every(isShort));
+  return contact !== undefined || (fix.length > 0 && fix.length <= MAX_LISTED && fix.every(isShortCommand));
 }

@@ -176,7 +176,7 @@ export function deriveStatus(
     formatCountedNoun(icSb.Route.size, "route"),
   ];
   const icResults = [
-    ...listCauses(deployment, getFindings(null)),
+    ...assessCauses(deployment, getFindings(null)),
     ...unreachable.map((dump) => unknown(describeUnreachable(dump))),
   ];
   const icHealth = findWorst(icResults) ?? { state: "healthy", text: transits.join(", ") };
@@ -250,7 +250,7 @@ function deriveZoneStatus(
   const steps = STATUS_STAGES.map((stage): StageResult => {
     const isInStage = (code: string | undefined) => code !== undefined && getCheck(code).stage === stage;
     const results: Health[] = [
-      ...listCauses(
+      ...assessCauses(
         deployment,
         findings.filter(({ code }) => isInStage(code)),
       ),
@@ -271,7 +271,7 @@ function deriveZoneStatus(
   const summary = steps.filter(({ stage }) => stage !== "databases" && stage !== "controller");
   // The findings come first, because `doctor` lists a cause before its effects.
   const health = findWorst([
-    ...listCauses(deployment, findings),
+    ...assessCauses(deployment, findings),
     ...steps.flatMap(({ stage: _stage, ...step }) =>
       step.state === normal || step.code !== undefined ? [] : [step],
     ),
@@ -386,7 +386,7 @@ function markIfAffected(status: ZoneStatus, faults: readonly AttributedProblem[]
   return { ...status, isAffected: true, text: `paths are broken by a problem in ${names}` };
 }
 
-function listCauses(deployment: DeploymentState, problems: readonly DoctorProblem[]): Health[] {
+function assessCauses(deployment: DeploymentState, problems: readonly DoctorProblem[]): Health[] {
   return groupByCause(deployment, problems).map(toHealth);
 }
 

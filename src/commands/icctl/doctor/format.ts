@@ -2,13 +2,13 @@ import type { BrokenPaths } from "#analysis/doctor/framework/problem";
 import type { DoctorProblem, DoctorReport, MuteState, SkippedChecks } from "#analysis/doctor/index";
 import { getProblemState } from "#analysis/doctor/index";
 import { listFixEdits } from "#analysis/fixes/automatic-fixes";
+import { isShortCommand, UNREACHABLE_IC_HINT } from "#analysis/status/next-steps";
 import type { DeploymentStatus } from "#analysis/status/status";
 import { summarizeFaults } from "#analysis/status/verdict";
 import type { TerminalPalette, TextStyle } from "#commands/shared/colours";
 import {
   formatFitting,
   ITEM_LIMITS,
-  MAX_TEXT_LENGTH,
   SCREEN_ROWS,
   shortenLines,
   shortenText,
@@ -206,10 +206,10 @@ function formatProblems(
 
 /** Formats the first commands. A command is never cut, because a part of it could have another effect. */
 function formatCommands(commands: readonly Fix[], maxItems: number, palette: TerminalPalette): string[] {
-  const limit = { verbose: false, maxItems: Math.max(maxItems, MIN_COMMANDS), noun: "commands" };
+  const limit = { maxItems: Math.max(maxItems, MIN_COMMANDS), noun: "commands" };
   const [shown, rest] = splitAtLimit(commands, limit);
   const format = (fix: Fix) =>
-    Number.isFinite(maxItems) && shellQuote(fix.argv).length > MAX_TEXT_LENGTH
+    Number.isFinite(maxItems) && !isShortCommand(fix)
       ? palette.dim(`# a long ${fix.argv[0]} command is not shown (use -v)`)
       : formatFixLines(fix, palette);
   return [...shown.flatMap(format), ...rest.map((line) => palette.dim(`# ${line}`))];
@@ -308,7 +308,5 @@ function formatNextStep(diagnosis: DoctorReport, palette: TerminalPalette): stri
     );
   if (worst !== undefined && worst.severity !== "info")
     return palette.heading(`Next: ${suggestCommand("doctor", "--explain", worst.code)}`);
-  return hasUnreachableDatabase(diagnosis)
-    ? palette.heading("Next: check that the database servers are running, then retry")
-    : "";
+  return hasUnreachableDatabase(diagnosis) ? palette.heading(`Next: ${UNREACHABLE_IC_HINT}`) : "";
 }

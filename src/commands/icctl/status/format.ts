@@ -1,4 +1,4 @@
-import { getCauseKey, listIcHints, listRepairSteps, UNREACHABLE_IC_HINT } from "#analysis/status/next-steps";
+import { getCheckKey, listIcHints, listRepairSteps, UNREACHABLE_IC_HINT } from "#analysis/status/next-steps";
 import type {
   DeploymentStatus,
   Health,
@@ -146,8 +146,8 @@ function describeCronJobsAndDrains(zones: readonly ZoneStatus[], maxItems: numbe
     ),
   );
   return [
-    ...shortenLines(jobs, { verbose: false, maxItems, noun: "zones with a cron job" }),
-    ...shortenLines(drains, { verbose: false, maxItems, noun: "drained gateways" }),
+    ...shortenLines(jobs, { maxItems, noun: "zones with a cron job" }),
+    ...shortenLines(drains, { maxItems, noun: "drained gateways" }),
   ].map((line) => toPrintable(line));
 }
 
@@ -158,13 +158,12 @@ interface HealthRow extends Health {
 }
 
 const hasFault = ({ state }: Health) => state !== "healthy" && state !== "peer";
-const countCauses = (faults: readonly Health[]) => new Set(faults.map(getCauseKey)).size;
 
-/** Formats the rows with the worst states, in their given order. Each cause keeps a row, whatever the limit. */
+/** Formats the rows with the worst states, in their given order. Each check keeps a row, whatever the limit. */
 function formatHealthTable(
   title: string,
   rows: readonly HealthRow[],
-  { maxItems, noun }: Pick<LineLimit, "maxItems" | "noun">,
+  { maxItems, noun }: LineLimit,
   palette: TerminalPalette,
 ): string {
   const affectedFirst = [
@@ -172,10 +171,10 @@ function formatHealthTable(
     ...rows.filter(({ isAffected }) => !isAffected),
   ];
   const sorted = HEALTH_STATES.flatMap((wanted) => affectedFirst.filter(({ state }) => state === wanted));
-  const faults = putDistinctFirst(sorted.filter(hasFault), getCauseKey);
+  const faults = putDistinctFirst(sorted.filter(hasFault), getCheckKey);
   const worstFirst = [...faults, ...sorted.filter((row) => !hasFault(row))];
-  const limit = { verbose: false, maxItems: Math.max(maxItems, countCauses(faults)), noun };
-  const [kept, rest] = splitAtLimit(worstFirst, limit);
+  const checkCount = new Set(faults.map(getCheckKey)).size;
+  const [kept, rest] = splitAtLimit(worstFirst, { maxItems: Math.max(maxItems, checkCount), noun });
   const shown = new Set(kept);
   const cells = rows
     .filter((row) => shown.has(row))

@@ -4,8 +4,8 @@ import type { TerminalPalette } from "../colours.ts";
 
 /** The limits and the format of a list. */
 interface ShortListSpec<T> {
-  /** Shows all items. */
-  readonly verbose: boolean | undefined;
+  /** Shows all items. Default: false. */
+  readonly verbose?: boolean | undefined;
   /** The number of items up to which the list is complete, however many lines it needs. */
   readonly maxItems: number;
   /** The number of lines for the items of a longer list. The first item is shown in any case. */
@@ -101,8 +101,8 @@ export function formatFitting<Layout>(
   return undefined;
 }
 
-/** The length of the longest text or command that is shown without `-v`: six rows of 80 columns. */
-export const MAX_TEXT_LENGTH = 480;
+/** The length of the longest text that is shown without `-v`: six rows of 80 columns. */
+const MAX_TEXT_LENGTH = 480;
 
 /** Cuts a text that is longer than `MAX_TEXT_LENGTH` at a word boundary. */
 export function shortenText(text: string): string {

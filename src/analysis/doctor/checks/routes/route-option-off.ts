@@ -4,7 +4,7 @@ import {
   findMissingRoutes,
   findPortWithoutRoutes,
   isReachedByStaticRoutes,
-} from "#analysis/doctor/shared/static-routing";
+} from "#analysis/doctor/shared/route-exchange";
 import { listZoneRows } from "#analysis/doctor/shared/zone-liveness";
 import { setOptionFix, undrainFix } from "#analysis/fixes/fixes";
 import { hasStaticTransitRoute } from "#analysis/routing/static-routing";

@@ -27,7 +27,6 @@ const MAX_LISTED_DATABASES = 2;
 
 function listUnreadableZoneMessages(dumps: ZoneList): string[] {
   return shortenLines([...new Set(listUnreadableZoneDatabases(dumps))], {
-    verbose: false,
     maxItems: MAX_LISTED_DATABASES,
     noun: "databases",
     advice: `see ${suggestCommand("status", "-v")}`,
