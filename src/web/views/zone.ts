@@ -78,7 +78,7 @@ function renderZoneSummary(
   const violatedAssertions = index.topology.violatedAssertions.filter(({ transitSwitch }) =>
     transits.some((transit) => transit.name === transitSwitch),
   );
-  return renderSummary(index, { causes, violatedAssertions, nextSteps });
+  return renderSummary(index, { ...index.topology, causes, violatedAssertions, nextSteps });
 }
 
 /**
