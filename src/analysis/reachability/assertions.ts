@@ -21,6 +21,7 @@ import { isUnroutedPrivatePrefix, traceAssertedTraffic } from "./asserted-traffi
 import { describeCause } from "./descriptions.ts";
 import { decodeAddress, encodePrefix } from "./packets/encoding.ts";
 import type { PathCause } from "./paths.ts";
+import { isFaultCause } from "./paths.ts";
 
 /**
  * The states of an assertion, from worst to best.
@@ -174,9 +175,8 @@ function decideReachable({ result: { causes, works, usesPeer }, trace }: Asserte
   return works && !usesPeer && causes.length === 0 ? SATISFIED : UNDECIDED;
 }
 
-function listFaultIds({ cause, causedBy = [], ...fault }: PathCause): FaultId[] {
-  const isFault = cause !== "shared-network" && cause !== "no-path";
-  return isFault ? [getFaultId({ cause, ...fault }), ...causedBy] : [];
+function listFaultIds(cause: PathCause): FaultId[] {
+  return isFaultCause(cause) ? [getFaultId(cause), ...(cause.causedBy ?? [])] : [];
 }
 
 /**

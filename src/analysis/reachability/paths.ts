@@ -1,6 +1,6 @@
 /** The results of the reachability analysis. */
 
-import type { FaultKind } from "#core/model/faults";
+import type { Fault, FaultKind } from "#core/model/faults";
 import { joinKey } from "#core/model/index";
 import type { Fix } from "#core/util/problem";
 import type { TraceObstacle } from "../trace/steps.ts";
@@ -126,6 +126,11 @@ export function countPaths({ sources, destinations }: PathSet): number {
 /** Checks whether a verdict means that traffic is lost because of a fault. */
 export function isBroken(verdict: PathVerdict | null): boolean {
   return verdict === "broken" || verdict === "partly-broken";
+}
+
+/** Checks whether a cause is an obstacle of a trace, and not a reason why no packet was traced. */
+export function isFaultCause(cause: PathCause): cause is PathCause & Fault {
+  return cause.cause !== "shared-network" && cause.cause !== "no-path";
 }
 
 /** Returns a key that is equal for the causes that one row produces, even if their texts name different addresses. */

@@ -11,6 +11,7 @@ import {
   summarizeReachabilityChanges,
 } from "#analysis/reachability/index";
 import type { PathCause, PathSet, ReachabilityEffect } from "#analysis/reachability/paths";
+import { isFaultCause } from "#analysis/reachability/paths";
 import type { RouterPair } from "#analysis/reachability/router-pairs";
 import type { CausePaths } from "#analysis/reachability/summary";
 import { isKubeOvnGatewayPolicy } from "#analysis/routing/kube-ovn-policies";
@@ -112,8 +113,7 @@ function describeBrokenPaths(after: DeploymentState, cause: CausePaths): Problem
   const example = paths.slice(0, 1).map(describePathSet).join();
   const count = `${formatCountedNoun(pathCount, "path")} (${example}${paths.length > 1 ? ", ..." : ""})`;
   const text = `${count} would be broken: ${describeCause(cause)}`;
-  const code =
-    cause.cause === "shared-network" || cause.cause === "no-path" ? null : getFaultCode(cause.cause);
+  const code = isFaultCause(cause) ? getFaultCode(cause.cause) : null;
   const problem = { zone: null, text, waiver: code ?? brokenPath.code };
   if (!cause.fix?.argv.some((word) => word.startsWith("options:"))) return problem;
   const { fix } = cause;

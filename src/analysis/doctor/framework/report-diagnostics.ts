@@ -39,7 +39,7 @@ export function reportDiagnostics({
   fix,
   formatMessage,
   getSeverity,
-  getKey: keyOf,
+  getKey,
   getCause,
   reassign,
 }: DiagnosticReportSpec): ZoneCheck["findIn"] {
@@ -58,7 +58,7 @@ export function reportDiagnostics({
         fix: fix(diagnostic, zone, deployment),
         faults,
         ...(cause && { causedBy: [cause] }),
-        ...(keyOf === undefined ? {} : { key: keyOf(diagnostic) }),
+        ...(getKey && { key: getKey(diagnostic) }),
       };
     }
   };

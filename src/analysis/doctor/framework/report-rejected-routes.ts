@@ -35,8 +35,8 @@ export function reportRejectedRoutes({
   findImpact,
   fix,
 }: RejectionReportSpec): ZoneCheck["findIn"] {
-  return function* (zone, { rejections: dropped }, deployment) {
-    for (const one of dropped) {
+  return function* (zone, { rejections }, deployment) {
+    for (const one of rejections) {
       const { reason, decidedBy, example, count: all } = one;
       if (!reasons.includes(reason)) continue;
       const impact = findImpact?.(one, zone, deployment);

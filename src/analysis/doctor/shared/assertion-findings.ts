@@ -1,8 +1,8 @@
 import type { Finding } from "#analysis/fixes/finding";
+import { traceFix } from "#analysis/fixes/fixes";
 import type { AssertionResult } from "#analysis/reachability/assertions";
 import { describeAssertionResult, evaluateAssertions } from "#analysis/reachability/assertions";
 import type { Assertion } from "#core/model/assertions";
-import { suggestArgv } from "#core/util/suggested-commands";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /** Lists the violated assertions of one kind. */
@@ -14,13 +14,12 @@ export function findViolations(deployment: DeploymentState, expect: Assertion["e
 
 export function toAssertionFinding(result: AssertionResult): Finding {
   const { zone, key, transitSwitch, trace, causedBy } = result;
-  const fix = trace ? [{ zone: null, argv: suggestArgv("trace", ...trace) }] : [];
   return {
     zone,
     key,
     text: describeAssertionResult(result),
     rows: [transitSwitch],
     ...(causedBy && { causedBy }),
-    fix,
+    fix: trace ? [traceFix(trace)] : [],
   };
 }
