@@ -207,4 +207,7 @@ test("a learned route with override-connected is a note that names the advertisi
       fix: [],
     },
   ]);
+  expect(diagnose(fixture).filter(({ code }) => code === "IC0608")).toMatchObject([
+    { severity: "info", text: expect.stringMatching(/zone az2 sets override-connected$/) },
+  ]);
 });

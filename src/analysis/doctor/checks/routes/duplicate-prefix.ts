@@ -10,7 +10,7 @@ import type { Finding } from "#analysis/fixes/finding";
 import { findRoutersByStaticRoute, icRouteRef, isAggregateRoute, isDynamicIcRoute } from "#core/model/index";
 import { resolveRouteNexthop } from "#core/model/next-hops";
 import type { Route } from "#core/schema/ic-sb";
-import { ROUTE_SOURCE_KEY } from "#core/schema/keys/index";
+import { OVERRIDE_CONNECTED_OPTION, ROUTE_SOURCE_KEY } from "#core/schema/keys/index";
 import type { DomainRows } from "#deployment/domain-rows";
 import { listTransitDomainRows } from "#deployment/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -43,14 +43,26 @@ function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Gener
     const zones = [first, ...others].map(
       (route) => `${getZoneName(deployment, route)}${differ ? ` (${route.origin})` : ""}`,
     );
+    const overriding = findIntendedOverride([first, ...others]);
+    const effect =
+      overriding === undefined
+        ? "traffic may reach any of them"
+        : `zone ${getZoneName(deployment, overriding)} sets ${OVERRIDE_CONNECTED_OPTION.name}`;
     yield {
       zone: null,
-      text: `zones ${zones.join(" and ")} advertise the same prefix ${network} on ${describeSwitches([first, ...others])}: traffic may reach any of them`,
+      ...(overriding && { severity: "info" }),
+      text: `zones ${zones.join(" and ")} advertise the same prefix ${network} on ${describeSwitches([first, ...others])}: ${effect}`,
       rows: [first, ...others].map(icRouteRef),
       key: `${network} ${first.transit_switch}`,
       fix: [],
     };
   }
+}
+
+/** Returns the route that is meant to override the other route of a pair. Any further route is still a duplicate. */
+function findIntendedOverride(routes: readonly Route[]): Route | undefined {
+  const overriding = routes.filter((route) => OVERRIDE_CONNECTED_OPTION.get(route));
+  return routes.length === 2 && overriding.length === 1 ? overriding[0] : undefined;
 }
 
 /**
