@@ -190,6 +190,7 @@ test("a learned route with override-connected is a note that names the advertisi
       _uuid: "wall",
       transit_switch: "ts1",
       availability_zone: "az2",
+      origin: "static",
       ...route,
       options,
     })
@@ -210,4 +211,6 @@ test("a learned route with override-connected is a note that names the advertisi
   expect(diagnose(fixture).filter(({ code }) => code === "IC0608")).toMatchObject([
     { severity: "info", text: expect.stringMatching(/zone az2 sets override-connected$/) },
   ]);
+  fixture.set("ic.sb", "Route", "wall", { origin: "connected" });
+  expect(diagnose(fixture).find(({ code }) => code === "IC0608")?.severity).toBe("warning");
 });

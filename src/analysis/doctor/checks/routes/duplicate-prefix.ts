@@ -61,7 +61,10 @@ function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Gener
 
 /** Returns the route that is meant to override the other route of a pair. Any further route is still a duplicate. */
 function findIntendedOverride(routes: readonly Route[]): Route | undefined {
-  const overriding = routes.filter((route) => OVERRIDE_CONNECTED_OPTION.get(route));
+  // A controller also sets the option by itself, on its copies of connected routes for route tables.
+  const overriding = routes.filter(
+    (route) => route.origin === "static" && OVERRIDE_CONNECTED_OPTION.get(route),
+  );
   return routes.length === 2 && overriding.length === 1 ? overriding[0] : undefined;
 }
 
