@@ -27,19 +27,19 @@ const controllers = DEMO_ZONES.map((zone) =>
     stdio: "ignore",
   }),
 );
-const printTopology = (format: string) =>
-  execFileSync(program, ["topology", `--format=${format}`], { env, maxBuffer: 1 << 26 });
+const printTopology = (option: string) =>
+  execFileSync(program, ["topology", option], { env, maxBuffer: 1 << 26 });
 try {
-  for (let checks = 0; printTopology("json").includes("controller-not-running"); checks++) {
+  for (let checks = 0; printTopology("--json").includes("controller-not-running"); checks++) {
     if (checks === MAX_STARTUP_CHECKS) throw new Error("the controllers did not start");
     await delay(1000);
   }
-  const page = printTopology("html");
+  const page = printTopology("--format=html");
   const file = join(directory, "topology.html");
   writeFileSync(file, page);
   const browser = await startBrowser();
   try {
-    const viewport = { width: 1440, height: 980 };
+    const viewport = { width: 1440, height: 1200 };
     const view = await browser.newPage({ viewport, colorScheme: "light", deviceScaleFactor: 1.25 });
     await openTopology(view, file);
     const path = join(root, "docs/topology-overview.png");
