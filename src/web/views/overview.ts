@@ -21,7 +21,7 @@ import type { WebView } from "./view.ts";
 
 /**
  * The size limits of the two forms of the HTML table. Larger topologies are drawn on a canvas. Five detailed rows
- * fill a screen, and four compact columns fit beside the summary.
+ * fill a screen, and four compact columns fit next to the summary.
  */
 const DETAILED_MATRIX_LIMITS = { zones: 8, transits: 5 };
 const COMPACT_MATRIX_LIMITS = { zones: 4, transits: 400 };

@@ -139,7 +139,7 @@ test("a tenant's fault and a violated assertion are on the first screen, and the
   expect(await page.locator("h1").textContent()).toContain("az2");
 });
 
-test("a matrix that is too large for a table shows 20 switches beside the summary", async () => {
+test("a matrix that is too large for a table shows 20 switches next to the summary", async () => {
   const sandbox = await getTenants();
   await unbindAllPorts(sandbox);
   await changeForTest(sandbox, "ovn-ic-nbctl", {
