@@ -1,6 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
+import { getZoneName } from "#analysis/doctor/shared/advertised-networks";
 import { selectBestRoute } from "#analysis/explain/index";
-import { addCondition, denyRouteFixes } from "#analysis/fixes/fixes";
+import { inspectRouteFixes } from "#analysis/fixes/fixes";
 import type { ZoneView } from "#core/model/index";
 import {
   getLearnedRouteSource,
@@ -12,6 +13,7 @@ import {
 } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { isDefaultRoute, parsePrefix, parseRoutePrefix, prefixContains } from "#core/net/prefix";
+import { OVERRIDE_CONNECTED_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 
 /**
@@ -25,7 +27,7 @@ export const learnedOverConnected = defineCheck({
   severity: "warning",
   title: "a learned route overrides a connected network",
   validation: "local-harm",
-  *findIn(zone) {
+  *findIn(zone, _planned, deployment) {
     const { name, view } = zone;
     for (const router of view.nb.Logical_Router) {
       const connected = router.ports.flatMap((uuid) => {
@@ -40,14 +42,19 @@ export const learnedOverConnected = defineCheck({
         // If a learned route and a connected route have the same prefix, ovn-northd usually prefers the
         // connected route.
         if (prefix === null || !hit || !isLearnedRoute(route) || !isBestRoute(view, router, route)) continue;
-        const subject = staticRouteRef(route);
+        const rows = [staticRouteRef(route), routerPortRef(hit.port)];
+        const text = `router ${router.name} learned ${networkKey(route.ip_prefix)} via ${route.nexthop}, which overrides connected network ${hit.port.networks.join(" ")} on port ${hit.port.name}`;
+        const source = view.icSb.Route.get(getLearnedRouteSource(route));
+        if (source !== undefined && OVERRIDE_CONNECTED_OPTION.get(route)) {
+          const intent = `zone ${getZoneName(deployment, source)} advertises it with ${OVERRIDE_CONNECTED_OPTION.name}`;
+          yield { zone: name, severity: "info", text: `${text}: ${intent}`, rows, fix: [] };
+          continue;
+        }
         yield {
           zone: name,
-          text: `router ${router.name} learned ${networkKey(route.ip_prefix)} via ${route.nexthop}, which overrides connected network ${hit.port.networks.join(" ")} on port ${hit.port.name}`,
-          rows: [subject, routerPortRef(hit.port)],
-          fix: denyRouteFixes("learn", zone, router, getLearnedRouteSource(route), route.ip_prefix).map(
-            (fix) => addCondition(fix, "the router does not need to reach these addresses in the other zone"),
-          ),
+          text,
+          rows,
+          fix: inspectRouteFixes(name, staticRouteRef(route), route.ip_prefix),
         };
       }
     }
