@@ -39,7 +39,7 @@ test("attach succeeds on kube-ovn, and doctor reports pod traffic that bypasses 
     `${NBCTL} remove Logical_Router ovn-cluster external_ids vendor &&
       ${NBCTL} lr-policy-del ovn-cluster -- --policy=src-ip lr-route-add ovn-cluster 10.16.0.11 100.64.0.2`,
   ]);
-  expect(results).toEqual([[true], [false, "warning IC0616"], [false, "warning IC0616"]]);
+  expect(results).toEqual([[true], [false, "error IC0616"], [false, "warning IC0616"]]);
 });
 
 test("doctor reports Incus's protection against spoofing only if it drops a local network", async () => {

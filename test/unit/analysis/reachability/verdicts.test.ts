@@ -373,7 +373,7 @@ test.each([
   ]);
 });
 
-test("a stateless drop of an allowed request's reply is a warning that suggests connection tracking", () => {
+test("a stateless drop of an allowed request's reply is a warning, and only the path suggests connection tracking", () => {
   const { dumps } = createDeploymentWithVms()
     .set("az2.nb", "NB_Global", "az2", { options: { northd_internal_version: "26.03.1" } })
     .add(
@@ -384,9 +384,14 @@ test("a stateless drop of an allowed request's reply is a warning that suggests 
     )
     .set("az2.nb", "Logical_Switch", "ts1", { acls: ["in", "out"] });
   expect(summarize({ dumps })).toEqual({ [FORWARD]: "blocked acl stateless-acl", [BACK]: "blocked acl" });
-  const { problems } = runChecks(new DeploymentState(dumps), DOCTOR_CHECKS);
-  const argv = "ovn-nbctl set Logical_Switch_Port ts1-az2 options:enable_router_port_acl=true".split(" ");
-  expect(problems.filter(({ code }) => code === "IC0306")).toMatchObject([
-    { severity: "warning", fix: [{ argv }] },
+  const deployment = new DeploymentState(dumps);
+  const causes = analyzeReachability(deployment).groups.flatMap((group) => group.causes);
+  expect(causes.find(({ cause }) => cause === "stateless-acl")?.fix?.argv.join(" ")).toBe(
+    "ovn-nbctl set Logical_Switch_Port ts1-az2 options:enable_router_port_acl=true",
+  );
+  const problem = runChecks(deployment, DOCTOR_CHECKS).problems.find(({ code }) => code === "IC0306");
+  expect([problem?.severity, problem?.fix.map(({ argv }) => argv[1])]).toEqual([
+    "warning",
+    ["list", "trace"],
   ]);
 });

@@ -1,11 +1,8 @@
 import type { WriteStream } from "node:tty";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { computeStatus } from "#analysis/status/status";
 import { hideProgress, ProgressLine, showProgress } from "#commands/shared/progress";
 import { reportProgress } from "#core/util/progress";
 import { writeStdio } from "#daemon/stdio";
-import { DeploymentState } from "#deployment/state/deployment-state";
-import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
 
 /** Records the output sent to a terminal of a given width. */
 class FakeTerminal {
@@ -49,14 +46,14 @@ describe("progress", () => {
     expect(terminal.written.slice(2)).toEqual([ERASE_LINE]);
   });
 
-  it("is redrawn during an analysis in which no timer fires", () => {
+  it("is redrawn during work in which no timer fires", () => {
     vi.useFakeTimers({ toFake: ["performance"] });
     const terminal = new FakeTerminal(40);
     showProgress("Reading", terminal.stream);
     showProgress("Analyzing", terminal.stream);
     for (const _ of [1, 2]) {
       vi.advanceTimersByTime(1000);
-      computeStatus(new DeploymentState(new DeploymentFixture().dumps));
+      reportProgress();
     }
     expect(terminal.written).toEqual([`${ERASE_LINE}Analyzing (1 s)`, `${ERASE_LINE}Analyzing (2 s)`]);
   });
