@@ -18,6 +18,7 @@ import {
   nbctlFix,
   quoteCtlValue,
   removeOptionFix,
+  startChassisFix,
   uniqueNameOrUuid,
 } from "../fixes/fixes.ts";
 import { findFormerSwitch } from "../fixes/former-switches.ts";
@@ -64,16 +65,14 @@ export function claimPortFixes(zone: LoadedZone, port: LogicalRouterPort): Fix[]
   const preferred = findPreferredGateway(gateways);
   const assigned = preferred && view.sbIndexes.chassisByName.get(preferred.chassis);
   if (assigned === undefined) return [addGatewayFix(zone, port)];
-  const onGateway = { zone: name, host: assigned.hostname || assigned.name };
-  const showBfd = { ...onGateway, argv: ["ovs-appctl", "bfd/show"] };
+  const showBfd = { zone: name, host: assigned.hostname || assigned.name, argv: ["ovs-appctl", "bfd/show"] };
   const states = gateways.candidates
     .filter(({ canClaim }) => canClaim)
     .map(({ chassis }) => liveness.gateways.find((one) => one.name === chassis)?.liveness);
   const usesBfd = states.length > 1;
   if (usesBfd && states.every((one) => one?.state === "working" && one.evidence === "response"))
     return [showBfd];
-  const start = { ...onGateway, argv: ["/usr/share/ovn/scripts/ovn-ctl", "start_controller"] };
-  const fixes = [addCondition(start, "ovn-controller is stopped")];
+  const fixes = [startChassisFix(name, assigned)];
   if (usesBfd && !states.some((one) => one?.state === "not-working"))
     fixes.push(addCondition(showBfd, "ovn-controller is running"));
   if (listUnassignedGateways(zone, port).length > 0)

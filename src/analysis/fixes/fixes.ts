@@ -71,6 +71,12 @@ export function chassisSettingFix(
   return { zone, argv, host: hostname || name || "the gateway", ...options };
 }
 
+/** Builds a command that starts ovn-controller on a chassis. */
+export function startChassisFix(zone: string, { name, hostname }: Pick<Chassis, "name" | "hostname">): Fix {
+  const argv = ["/usr/share/ovn/scripts/ovn-ctl", "start_controller"];
+  return { zone, argv, host: hostname || name, condition: "ovn-controller is stopped" };
+}
+
 /** Returns the name and hostname of a chassis. The hostname is empty if the zone's SB has no such chassis. */
 export function getChassisHost({ view }: LoadedZone, name: string) {
   return view.sbIndexes.chassisByName.get(name) ?? { name, hostname: "" };

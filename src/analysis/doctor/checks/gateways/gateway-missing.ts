@@ -1,8 +1,14 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { chassisSettingFix } from "#analysis/fixes/fixes";
+import { addCondition, chassisSettingFix, startChassisFix } from "#analysis/fixes/fixes";
 import { listGatewayChassis } from "#core/model/chassis";
+import { listAssignedGateways } from "#core/model/gateways";
+import type { ZoneView } from "#core/model/index";
 import { isLocalChassis } from "#core/model/index";
+import { compareNatural } from "#core/util/natural-order";
+import type { Fix } from "#core/util/problem";
+import { formatNameList } from "#core/util/summarize-names";
 import { createNoGatewayId } from "#deployment/port-outages";
+import { listInterconnectionPorts } from "#deployment/resolved-ports";
 import { findView } from "#deployment/state/deployment-state";
 
 export const gatewayMissing = defineCheck({
@@ -22,23 +28,48 @@ export const gatewayMissing = defineCheck({
       if (view === undefined && !ic.zoneOwnsRows(row._uuid)) continue;
       // Skip a zone whose gateways exist but are not registered in IC-SB, because check IC0107 reports it.
       if (view !== undefined && listGatewayChassis(view).length > 0) continue;
-      const chassis =
-        view === undefined ? [] : [...view.sb.Chassis].filter((one) => isLocalChassis(view, one.name));
-      // The operator must choose among several chassis.
-      const [only = { name: "", hostname: "" }] = chassis.length === 1 ? chassis : [];
-      const known = chassis.length === 0 ? "no chassis found" : "no chassis sets ovn-is-interconn";
-      const fix = chassisSettingFix(name, only, "ovn-is-interconn=true");
+      const { lack, fix } = view === undefined ? explainUnreadZone(name) : explainZone(name, view);
       yield {
         zone: name,
-        text: `zone ${name} is unreachable: it has ${view === undefined ? "no registered gateway" : `no interconnection gateway (${known})`}`,
+        text: `zone ${name} is unreachable: it has ${lack}`,
         rows: [{ database: "icSb", table: "Availability_Zone", uuid: row._uuid, name }],
         faults: [createNoGatewayId(name)],
-        fix: [
-          view === undefined
-            ? { ...fix, condition: "the controller is running and no chassis sets ovn-is-interconn" }
-            : fix,
-        ],
+        fix: [fix],
       };
     }
   },
 });
+
+const SETTING = "ovn-is-interconn=true";
+const ANY_CHASSIS = { name: "", hostname: "" };
+
+function explainUnreadZone(zone: string): { lack: string; fix: Fix } {
+  const condition = "the controller is running and no chassis sets ovn-is-interconn";
+  return {
+    lack: "no registered gateway",
+    fix: addCondition(chassisSettingFix(zone, ANY_CHASSIS, SETTING), condition),
+  };
+}
+
+/** The gateway chassis of the transit ports show which chassis are meant to be gateways. Others are hypervisors. */
+function explainZone(zone: string, view: ZoneView): { lack: string; fix: Fix } {
+  const assigned = new Set(
+    [...view.nb.Logical_Router]
+      .flatMap((router) => listInterconnectionPorts(view, router))
+      .flatMap((port) => listAssignedGateways(view, port).map(({ chassis }) => chassis)),
+  );
+  const local = [...view.sb.Chassis].filter(({ name }) => isLocalChassis(view, name));
+  const candidates = local.filter(({ name }) => assigned.size === 0 || assigned.has(name));
+  const names = [...assigned].sort(compareNatural);
+  const [first] = names;
+  // ovn-controller deletes its chassis when it is stopped.
+  if (first !== undefined && candidates.length === 0)
+    return {
+      lack: `no interconnection gateway (missing from its SB: ${formatNameList(names)})`,
+      fix: startChassisFix(zone, { name: first, hostname: "" }),
+    };
+  // The operator must choose among several chassis.
+  const [only = ANY_CHASSIS] = candidates.length === 1 ? candidates : [];
+  const known = local.length === 0 ? "no chassis found" : "no chassis sets ovn-is-interconn";
+  return { lack: `no interconnection gateway (${known})`, fix: chassisSettingFix(zone, only, SETTING) };
+}
