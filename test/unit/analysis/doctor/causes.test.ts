@@ -4,7 +4,7 @@ import { applyMutes, DOCTOR_CHECKS, groupByCause, runChecks } from "#analysis/do
 import { computeStatus } from "#analysis/status/status";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { setEncapType } from "#test/unit/deployment/gateway-mutations";
+import { addChassis, setEncapType } from "#test/unit/deployment/gateway-mutations";
 import type { DeploymentFixture } from "./deployment-fixture.ts";
 import { STOPPED, UNRESPONSIVE, WORKING } from "./deployment-fixture.ts";
 import { buildTenantFixture, getTenantNames, releasePort } from "./tenant-fixture.ts";
@@ -155,6 +155,24 @@ test.each([[["az1", "az2"]], [["az1"]], [["az2"]]])(
     expect(listFaults(deployment)).toHaveLength(1);
   },
 );
+
+test("a zone without a name and its suspended controller are one finding", () => {
+  const controller = { ...UNRESPONSIVE, cause: "impaired" } as const;
+  const removeName: Mutation = (fixture) =>
+    fixture.set("az1.nb", "NB_Global", "az1", { name: "" }).setLiveness("az1", { controller });
+  const codes = listFaults(build([removeName])).map(({ code }) => code);
+  expect(codes).toContain("IC0201");
+  expect(codes).not.toContain("IC0205");
+});
+
+test("a zone whose assigned gateways have left its SB is not advised to make another chassis a gateway", () => {
+  const addHypervisor = addChassis("hv9", "hypervisor");
+  const faults = listFaults(build([addHypervisor, release(ALL), deleteChassis("gw1"), deleteChassis("gw3")]));
+  expect(faults.find(({ code }) => code === "IC0101")).toMatchObject({
+    text: "zone az1 is unreachable: it has no interconnection gateway (missing from its SB: gw1, gw3)",
+    fix: [{ host: "gw1", argv: ["/usr/share/ovn/scripts/ovn-ctl", "start_controller"] }],
+  });
+});
 
 test("a peer whose ports name an unregistered gateway has failed", () => {
   const { zones } = computeStatus(build([loseGw3], ["az2"]));

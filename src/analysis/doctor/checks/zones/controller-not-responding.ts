@@ -2,6 +2,7 @@ import { defineCheck } from "#analysis/doctor/framework/check";
 import { listZoneRows } from "#analysis/doctor/shared/zone-liveness";
 import { controllerStatusFix, restartControllerFix } from "#analysis/fixes/fixes";
 import { createLagId } from "#core/model/faults";
+import { findView } from "#deployment/state/deployment-state";
 
 export const controllerNotResponding = defineCheck({
   code: "IC0205",
@@ -18,12 +19,16 @@ export const controllerNotResponding = defineCheck({
       const { name } = zone;
       const { controller } = zone.liveness;
       if (controller.state !== "not-working" || controller.cause === "stopped") continue;
+      // The controller suspends itself until the zone has a name, so IC0201 reports the cause.
+      const isSuspended =
+        controller.cause === "impaired" && findView(zone)?.nb.NB_Global.first()?.name === "";
       yield {
         zone: name,
         text: `the controller of zone ${name} ${controller.text}`,
         rows: listZoneRows(zone),
-        // A restart does not repair a certificate or a connection.
         faults: [createLagId(name)],
+        ...(isSuspended && { causedBy: [createLagId(name)] }),
+        // A restart does not repair a certificate or a connection.
         fix: [controller.cause === "impaired" ? controllerStatusFix(name) : restartControllerFix(name)],
       };
     }
