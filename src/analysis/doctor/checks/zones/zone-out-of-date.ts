@@ -56,7 +56,8 @@ export const zoneOutOfDate = defineCheck({
 /** Describes a change and its reason, without the name of the reconciler. */
 function describeChange({ action, table, name, why = "" }: PlannedRowChange): string {
   const reason = why.replace(/^[a-z-]+: /, "");
-  // The reason for a copied row names the original, which has the same name.
-  const isNamed = ` ${reason.split(" ").map(normalizeRouteName).join(" ")} `.includes(` ${name} `);
+  // The reason for a copied row names the original, which has the same name or prefix but can have another next hop.
+  const [subject = ""] = name.split(" via ");
+  const isNamed = ` ${reason.split(" ").map(normalizeRouteName).join(" ")} `.includes(` ${subject} `);
   return `${action} ${table}${isNamed ? "" : ` ${name}`} (${reason})`;
 }

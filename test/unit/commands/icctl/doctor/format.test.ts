@@ -124,3 +124,10 @@ test("a pending learned route is stated once", () => {
     "1 pending change: insert Logical_Router_Static_Route (IC-SB Route 10.0.1.1/24 via 169.254.100.1 from az1 on ts1)\n",
   );
 });
+
+test("a pending advertisement states its prefix once", () => {
+  const fixture = new DeploymentFixture().set("az1.nb", "Logical_Router_Port", "lr1-ls1", {
+    networks: ["10.0.1.1/24", "10.0.7.1/24"],
+  });
+  expect(diagnose(fixture).match(/10\.0\.7\./g)).toHaveLength(1);
+});
