@@ -6,6 +6,7 @@ export type { DoctorCheck, StatusStage } from "./framework/check.ts";
 export { CHECK_GROUPS } from "./framework/check.ts";
 export { buildPeerContact } from "./framework/peer-contact.ts";
 export type { DoctorProblem, Occurrences, PeerContact } from "./framework/problem.ts";
+export { listFixesWithTrace } from "./framework/problem.ts";
 export { getProblemState } from "./framework/severity.ts";
 export { ZoneDryRuns } from "./framework/zone-dry-run.ts";
 export { findInconsistentZones } from "./inconsistent-zones.ts";

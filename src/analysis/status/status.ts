@@ -33,6 +33,7 @@ import {
   getCheck,
   getProblemState,
   groupByCause,
+  listFixesWithTrace,
   runChecks,
 } from "../doctor/index.ts";
 import { describeIcOutage } from "../doctor/shared/zone-liveness.ts";
@@ -397,7 +398,8 @@ function toHealth(problem: DoctorProblem): Health {
     ...(reason && { reason }),
     text,
     code,
-    fix,
+    // A warning gets no command that changes forwarding, so the operator continues with `trace`.
+    fix: problem.severity === "warning" ? listFixesWithTrace(problem) : fix,
     ...(occurrences && { occurrences }),
     ...(contact && { contact }),
   };

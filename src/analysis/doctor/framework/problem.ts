@@ -1,4 +1,5 @@
 import type { Degradation, Finding, FindingSubject } from "#analysis/fixes/finding";
+import { traceFix } from "#analysis/fixes/fixes";
 import type { FaultId } from "#core/model/faults";
 import { createLagId } from "#core/model/faults";
 import type { RowRef } from "#core/model/index";
@@ -84,4 +85,10 @@ export function toProblem(
   const isWaiting = awaits !== undefined && zone !== null && pending?.length !== 0;
   const lag = isWaiting && { causedBy: [createLagId(zone, awaits)] };
   return { id, code, name, group, subject, severity, ...lag, ...finding };
+}
+
+/** Returns the fixes of a problem, after the `trace` command for one of the paths that it breaks. */
+export function listFixesWithTrace({ fix, paths }: DoctorProblem): readonly Fix[] {
+  const hasTrace = fix.some(({ argv }) => argv[1] === "trace");
+  return paths === undefined || hasTrace ? fix : [traceFix(paths.trace), ...fix];
 }

@@ -1,8 +1,7 @@
 import type { BrokenPaths } from "#analysis/doctor/framework/problem";
 import type { DoctorProblem, DoctorReport, MuteState, SkippedChecks } from "#analysis/doctor/index";
-import { getProblemState } from "#analysis/doctor/index";
+import { getProblemState, listFixesWithTrace } from "#analysis/doctor/index";
 import { listFixEdits } from "#analysis/fixes/automatic-fixes";
-import { traceFix } from "#analysis/fixes/fixes";
 import { isShortCommand, UNREACHABLE_IC_HINT } from "#analysis/status/next-steps";
 import type { DeploymentStatus } from "#analysis/status/status";
 import { summarizeFaults } from "#analysis/status/verdict";
@@ -198,7 +197,7 @@ function formatProblems(
       ...(problem.paths === undefined ? [] : [palette.wrap(describeBrokenPaths(problem.paths), 2)]),
       ...[
         ...(problem.contact === undefined ? [] : formatContactLines(problem.contact, palette)),
-        ...formatCommands(listCommands(problem), maxItems, palette),
+        ...formatCommands(listFixesWithTrace(problem), maxItems, palette),
       ].map((line) => `  ${line}`),
     ]);
   if (problems.length > maxItems) lines.push(`and ${problems.length - maxItems} more (use -v)`);
@@ -224,11 +223,6 @@ function describeOccurrences({ occurrences }: DoctorProblem, maxItems: number): 
 
 function describeBrokenPaths({ count, example }: BrokenPaths): string {
   return toPrintable(`breaks ${count === 1 ? "the path" : `${count} paths, such as`} ${example}`);
-}
-
-function listCommands({ fix, paths }: DoctorProblem): readonly Fix[] {
-  const hasTrace = fix.some(({ argv }) => argv[1] === "trace");
-  return paths === undefined || hasTrace ? fix : [traceFix(paths.trace), ...fix];
 }
 
 /** Returns a problem's text prefixed with the zone name, unless the text already contains that name. */

@@ -1,7 +1,7 @@
 // One run of `status`, without its output.
 
 import type { DoctorReport } from "#analysis/doctor/index";
-import { DOCTOR_CHECKS, getProblemState } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, getProblemState, groupByCause } from "#analysis/doctor/index";
 import type { DeploymentStatus } from "#analysis/status/status";
 import { deriveStatus } from "#analysis/status/status";
 import { summarizeStatus } from "#analysis/status/verdict";
@@ -58,7 +58,10 @@ export async function collectStatus(options: StatusCommandOptions): Promise<Stat
   const isIncomplete =
     names.some(isIgnored) || report.skipped.some(({ zone, failed }) => failed && isShown(zone));
   if (!isIncomplete && summarizeStatus(shown).state === "unknown") severities.push("warning");
-  const advice = problems.filter((one) => one.severity === "warning" && getProblemState(one) === "healthy");
+  // `doctor` does not list a warning separately if another finding is its cause.
+  const advice = groupByCause(deployment, problems).filter(
+    (one) => one.severity === "warning" && getProblemState(one) === "healthy",
+  );
   const zonesAtFault = new Set(problems.flatMap(({ zone }) => zone ?? []));
   const palette = await selectPalette(process.stdout, process.env);
   return {

@@ -241,7 +241,7 @@ function suggestCommands(
     if (!usesDefaultRemotes || unreachable.length < 2) return [heading(`Next: ${UNREACHABLE_IC_HINT}`)];
     return [
       heading(
-        "Next: set OVN_IC_NB_DB and OVN_IC_SB_DB (or --ic-nb-db and --ic-sb-db), or start the IC databases on this host:",
+        "Next: if the IC databases run on another host, set OVN_IC_NB_DB and OVN_IC_SB_DB (or --ic-nb-db and --ic-sb-db). Otherwise, start them:",
       ),
       "  /usr/share/ovn/scripts/ovn-ctl start_ic_ovsdb  # with RBAC, add --db-ic-nb-schema and --db-ic-sb-schema",
     ];

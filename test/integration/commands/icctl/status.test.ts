@@ -43,7 +43,9 @@ test("status reports an unreadable database and gives no verdict on its zone", a
   expect(global.stdout).toContain("Next: check that the database servers are running");
   await sandbox.processes.get("ic-nb")?.stop();
   const { stdout } = await runOvnIc(sandbox, "status", "--fail-on=never");
-  expect(stdout).toContain("Next: set OVN_IC_NB_DB and OVN_IC_SB_DB (or ");
+  expect(stdout).toContain(
+    "Next: if the IC databases run on another host, set OVN_IC_NB_DB and OVN_IC_SB_DB (or ",
+  );
   const file = join(createTempDirectory(), "away.snap");
   await runOvnIc(sandbox, "snapshot", "save", file);
   expect((await runOvnIc(sandbox, "status", "--from", file)).stdout).not.toContain("Next:");
@@ -62,6 +64,17 @@ test("status --zone fails for a fault of another zone only if it breaks the zone
   expect(stdout).toMatch(/^2 paths are broken; zone az1 is affected\.\n/);
   expect(status).toBe(2);
   expect(stdout).toContain("Paths are broken by a problem in az2; see ovn-icctl doctor.\n");
+});
+
+test("status does not count the pending changes of a stopped controller as advice", async () => {
+  const { sandbox, az2, nbctl, settled } = await startTwoZones();
+  for (const n of [1, 2]) await setGateway(sandbox, `az${n}`, `gw${n}`);
+  await settled();
+  await az2.close();
+  await nbctl("az2", "--wait=sb", "add", "Logical_Router_Port", "lr1-ts1", "networks", '"fd00::2/64"');
+  expect((await runOvnIc(sandbox, "doctor", "-v")).stdout).toMatch(/^warning /m);
+  expect((await runOvnIc(sandbox, "doctor")).stdout).not.toMatch(/^warning /m);
+  expect((await runOvnIc(sandbox, "status")).stdout).not.toContain("Advice:");
 });
 
 test("a fresh deployment gets no note and no next step", async () => {

@@ -199,6 +199,13 @@ test("missing routes count against the zone whose option is off, unless a policy
   expect(getStates(fixture.dumps)).toEqual(["healthy", "healthy"]);
 });
 
+test("the next step for a policy that breaks some traffic shows a path and the policy", async () => {
+  const policy = { match: "ip4.dst == 10.0.2.0/25", action: "reroute", nexthops: ["10.0.1.99"] };
+  expect(await format(addPolicy(createDeploymentWithVms(), policy))).toMatch(
+    /^Next, for az1 .*\n {2}ovn-icctl trace .*\n {2}# in az1\n {2}ovn-nbctl list Logical_Router_Policy /m,
+  );
+});
+
 test("a warning that affects no traffic leaves the zone healthy", () => {
   const { dumps } = new DeploymentFixture().set("az1.nb", "Logical_Switch_Port", "ts1-az1", {
     addresses: [],
