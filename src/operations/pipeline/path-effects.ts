@@ -1,4 +1,6 @@
 /** Compares the reachability with and without a change. */
+
+import { brokenPath } from "#analysis/doctor/registry";
 import { getFaultCode } from "#analysis/faults/catalog";
 import { gateFixes } from "#analysis/fixes/fix-gate";
 import {
@@ -9,6 +11,7 @@ import {
   summarizeReachabilityChanges,
 } from "#analysis/reachability/index";
 import type { PathCause, PathSet, ReachabilityEffect } from "#analysis/reachability/paths";
+import { isFaultCause } from "#analysis/reachability/paths";
 import type { RouterPair } from "#analysis/reachability/router-pairs";
 import type { CausePaths } from "#analysis/reachability/summary";
 import { isKubeOvnGatewayPolicy } from "#analysis/routing/kube-ovn-policies";
@@ -110,9 +113,8 @@ function describeBrokenPaths(after: DeploymentState, cause: CausePaths): Problem
   const example = paths.slice(0, 1).map(describePathSet).join();
   const count = `${formatCountedNoun(pathCount, "path")} (${example}${paths.length > 1 ? ", ..." : ""})`;
   const text = `${count} would be broken: ${describeCause(cause)}`;
-  const code =
-    cause.cause === "shared-network" || cause.cause === "no-path" ? null : getFaultCode(cause.cause);
-  const problem = { zone: null, text, waiver: code ?? "IC0650" };
+  const code = isFaultCause(cause) ? getFaultCode(cause.cause) : null;
+  const problem = { zone: null, text, waiver: code ?? brokenPath.code };
   if (!cause.fix?.argv.some((word) => word.startsWith("options:"))) return problem;
   const { fix } = cause;
   const hints = gateFixes(after, { severity: "error", fix: [fix] }).map((step) => ({
