@@ -60,11 +60,13 @@ export function subtractProblems(
 }
 
 /** Checks whether a new problem is a reason to refuse a change. */
-export function isBlocking(problem: DoctorProblem): boolean {
+export function isBlocking(problem: DoctorProblem, losesPaths: boolean): boolean {
+  const { validation } = getCheck(problem.code);
   return (
     problem.severity === "error" ||
     isInvalidInput(problem) ||
-    getCheck(problem.code).validation === "local-harm"
+    validation === "local-harm" ||
+    (validation === "lost-paths" && losesPaths)
   );
 }
 
