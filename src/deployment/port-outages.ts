@@ -4,17 +4,17 @@ import { describeUnusableChassis, listGatewayChassis } from "#core/model/chassis
 import type { Fault, FaultId } from "#core/model/faults";
 import { createFaultId, getFaultId, isFaultOfKind } from "#core/model/faults";
 import { findActiveGateway, listAssignedGateways } from "#core/model/gateways";
-import { icPortRef, memoizeByIdentity, memoizePerPass, routerPortRef } from "#core/model/index";
+import { icPortRef, memoizeByIdentity, memoizePerPass } from "#core/model/index";
 import type { PortFault } from "#core/model/router-link-faults";
-import type { LogicalRouterPort } from "#core/schema/nb";
+import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import { listPortFaults } from "./port-faults.ts";
 import type { ResolvedTransitPort } from "./resolved-ports.ts";
 import { listInterconnectionPorts, listZoneTransitPorts, resolveRegisteredPort } from "./resolved-ports.ts";
-import type { RoutingDomain } from "./routing-domains.ts";
-import { listRowDomains } from "./row-domains.ts";
 import type { DeploymentState, LoadedZone, ZoneState } from "./state/deployment-state.ts";
 import { isLoaded } from "./state/deployment-state.ts";
+import { listNearestTransits } from "./tenant-transits.ts";
 
 /** A failure of a zone or of one of its gateways, which the transit ports show. */
 export interface PortOutage {
@@ -84,9 +84,13 @@ const getOutages = memoizeByIdentity((deployment: DeploymentState) =>
     const ofZone = isComplete ? findZoneOutage(deployment, zone) : [];
     if (!isLoaded(zone)) return new Map([...ofZone, ...findUnregisteredGateways(deployment, zone)]);
     const { view } = zone;
-    const ports = [...view.nb.Logical_Router]
-      .flatMap((router) => listInterconnectionPorts(view, router))
-      .map((row) => ({ row, gateways: listAssignedGateways(view, row).map(({ chassis }) => chassis) }));
+    const ports = [...view.nb.Logical_Router].flatMap((router) =>
+      listInterconnectionPorts(view, router).map((row) => ({
+        router,
+        row,
+        gateways: listAssignedGateways(view, row).map(({ chassis }) => chassis),
+      })),
+    );
     return new Map([
       ...(isComplete ? findIdleGateways(zone, ports) : []),
       ...ofZone,
@@ -139,6 +143,7 @@ function findZoneOutage(deployment: DeploymentState, zone: ZoneState): OutageEnt
 
 /** A router port that connects zones, and the names of its gateway chassis by decreasing priority. */
 interface GatewayPort {
+  readonly router: LogicalRouter;
   readonly row: LogicalRouterPort;
   readonly gateways: readonly string[];
 }
@@ -158,8 +163,8 @@ function findIdleGateways(zone: LoadedZone, ports: readonly GatewayPort[]): Outa
 }
 
 /**
- * Finds the assigned chassis that are missing or are not gateways. A chassis counts only if several routing domains
- * use it, because it is otherwise one tenant's mistake. A state with only some domains cannot rule out other users.
+ * Finds the assigned chassis that are missing or are not gateways. A chassis counts only if several tenants use it,
+ * because it is otherwise one tenant's mistake. Tenants that share a hub differ in their other transit switches.
  */
 function findUnusableGateways(
   deployment: DeploymentState,
@@ -167,26 +172,28 @@ function findUnusableGateways(
   ports: readonly GatewayPort[],
 ): OutageEntry[] {
   const { name, view } = zone;
-  const isShared = (own: readonly GatewayPort[]) => {
-    const domains = new Set<RoutingDomain>();
-    return own.some(({ row }) =>
-      listRowDomains(deployment, routerPortRef(row)).some((one) => domains.add(one).size > 1),
-    );
-  };
+  const getTenant = ({ router }: GatewayPort) =>
+    listNearestTransits(deployment, { kind: "router", zone: name, uuid: router._uuid }).join();
   return [...groupByKeys(ports, ({ gateways }) => gateways)].flatMap(([chassis, own]) => {
     const id = findUnusableGatewayFault(zone, chassis);
-    if (id === null || (deployment.scope === null && (own.length < 2 || !isShared(own)))) return [];
+    if (id === null || own.length < 2 || new Set(own.map(getTenant)).size < 2) return [];
     const text = `gateway chassis ${chassis} of zone ${name} ${describeUnusableChassis(view, chassis)}, but ${own.length} transit ports use it`;
-    return [[id, { id, text: own.length > 1 ? text : null }] as const];
+    return [[id, { id, text }] as const];
   });
 }
 
-/** Finds the gateways that the ports of an unread zone name, but that the zone has not registered. */
-function findUnregisteredGateways({ ic }: DeploymentState, { name, row }: ZoneState): OutageEntry[] {
+/**
+ * Finds the gateways that the ports of an unread zone name, but that the zone has not registered. A chassis that only
+ * one of several routers uses is that tenant's mistake.
+ */
+function findUnregisteredGateways({ ic, scope }: DeploymentState, { name, row }: ZoneState): OutageEntry[] {
   const { portByZone, gatewayByName } = ic.icSbIndexes;
-  const named = new Set(portByZone.find(row?._uuid).map(({ gateway }) => gateway));
-  return [...named]
-    .filter((gateway) => gateway !== "" && !gatewayByName.has(gateway))
-    .map((gateway) => createFaultId("gateway-not-interconn", name, gateway))
+  const ports = portByZone.find(row?._uuid);
+  const isShared = (own: typeof ports) =>
+    (scope === null && own.length === ports.length) ||
+    new Set(own.map((port) => PORT_ROUTER_KEY.get(port) ?? port.transit_switch)).size > 1;
+  return [...groupByKeys(ports, ({ gateway }) => [gateway])]
+    .filter(([gateway, own]) => gateway !== "" && !gatewayByName.has(gateway) && isShared(own))
+    .map(([gateway]) => createFaultId("gateway-not-interconn", name, gateway))
     .map((id) => [id, { id, text: null }]);
 }

@@ -4,6 +4,8 @@
  */
 
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
+import type { FaultId } from "#core/model/faults";
+import { isFaultOfKind } from "#core/model/faults";
 import { SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
@@ -182,7 +184,9 @@ export function deriveStatus(
   const icHealth = findWorst(icResults) ?? { state: "healthy", text: transits.join(", ") };
   // Like a finding, a domain with unknown paths counts against its zones only if it is not one of several tenants.
   const isTenantGap = skipped.some(({ transit }) => transit !== undefined) && hasTenants(deployment);
-  const gaps = groupByKeys(skipped, ({ transit }) => [isTenantGap ? transit : undefined]);
+  const gaps = groupByKeys([...skipped, ...listUndecidedOutages(unscoped, attributed)], ({ transit }) => [
+    isTenantGap ? transit : undefined,
+  ]);
   const zones = [...deployment.zones.values()].map((zone) =>
     markIfAffected(
       deriveZoneStatus(deployment, zone, getFindings(zone.name), gaps.get(undefined) ?? []),
@@ -221,6 +225,20 @@ export function deriveStatus(
     ...(assertions && { assertions }),
     unreachable,
   };
+}
+
+/** The ports of some routing domains do not show whether a gateway has failed for all tenants, or only for those. */
+function listUndecidedOutages(
+  { scope }: DeploymentState,
+  attributed: readonly AttributedProblem[],
+): DoctorReport["skipped"] {
+  if (scope === null) return [];
+  const reason = "a port has no working gateway, and the ports of the other routing domains were not read";
+  const isOfGateway = (id: FaultId) =>
+    isFaultOfKind(id, "gateway-not-bound") || isFaultOfKind(id, "gateway-not-interconn");
+  return attributed
+    .filter(({ isTenantFault, problem }) => isTenantFault && problem.causedBy?.some(isOfGateway))
+    .map(({ zone, problem }) => ({ zone, reason, failed: false, checks: [problem.code] }));
 }
 
 /**

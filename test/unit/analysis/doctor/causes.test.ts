@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
 import { applyMutes, DOCTOR_CHECKS, groupByCause, runChecks } from "#analysis/doctor/index";
 import { computeStatus } from "#analysis/status/status";
+import { selectDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { setEncapType } from "#test/unit/deployment/gateway-mutations";
 import type { DeploymentFixture } from "./deployment-fixture.ts";
@@ -154,6 +155,42 @@ test.each([[["az1", "az2"]], [["az1"]], [["az2"]]])(
     expect(listFaults(deployment)).toHaveLength(1);
   },
 );
+
+const misspellGateway = forTenants([2], (fixture, { port }) =>
+  fixture.set("az1.nb", "Gateway_Chassis", port, { chassis_name: "gw11" }),
+);
+
+test.each<[string, Mutation[], string]>([
+  ["a misspelled gateway", [release([2]), misspellGateway], "unknown"],
+  ["no claim of any port", [release(ALL)], "unknown"],
+  ["a disabled port", [disable([2])], "healthy"],
+])("if one tenant is selected, %s does not fail its zone", (_title, mutations, state) => {
+  const { zones, transits } = computeStatus(selectDomains(build(mutations), { switches: ["ts2"] }));
+  expect(zones[0]?.state).toBe(state);
+  expect(transits).toMatchObject([{ state: "failed", cause: "tenant" }]);
+});
+
+test("a deleted gateway fails its zone if its tenants share a hub router", () => {
+  const joinAtHub: Mutation = (fixture) =>
+    fixture
+      .set("az2.nb", "Logical_Router", "t6-lr2", { ports: ["t6-lr2-ls1"] })
+      .set("az2.nb", "Logical_Router", "t5-lr2", { ports: ["t5-lr2-ts5", "t5-lr2-ls1", "t6-lr2-ts6"] });
+  const { zones } = computeStatus(build([joinAtHub, release(ON_GW3), deleteChassis("gw3")]));
+  expect(zones[0]).toMatchObject({
+    state: "failed",
+    text: expect.stringContaining("2 transit ports use it"),
+  });
+});
+
+test("a peer has not failed if only one tenant's port names an unregistered gateway", () => {
+  const useHypervisor: Mutation = (fixture) =>
+    fixture
+      .set("ic.sb", "Port_Binding", "ts2-az1", { gateway: "hv1" })
+      .set("az2.sb", "Port_Binding", "ts2-az1", { chassis: null });
+  const { zones, transits } = computeStatus(build([useHypervisor], ["az2"]));
+  expect(zones.find(({ zone }) => zone === "az1")?.state).toBe("peer");
+  expect(transits[1]).toMatchObject({ state: "failed", cause: "tenant" });
+});
 
 test("a peer whose ports name an unregistered gateway has failed", () => {
   const { zones } = computeStatus(build([loseGw3], ["az2"]));
