@@ -39,6 +39,8 @@ export interface ControllerDemands {
   readonly awaitsBacklog?: boolean | undefined;
   /** The remote gateways to which it must have bound their ports in its zone's SB. Default: none. */
   readonly awaitedGateways?: readonly string[] | undefined;
+  /** Whether a peer that publishes that it runs from cron may miss an increment. Default: false. */
+  readonly allowsCronPeers?: boolean | undefined;
 }
 
 /** The inputs of `probeController`. */
@@ -188,14 +190,20 @@ class ControllerProbe {
     const acknowledgement = await this.#observeAcknowledgement();
     if (acknowledgement?.liveness.state === "working") return acknowledgement;
     const [request, history] = await Promise.all([this.#context.request, readPeerHistory(this.#context)]);
-    const canRespond = history?.hasResponded === true && !history.runsFromCron;
+    // The mark of a cron job remains if the job stops or OVN's controller replaces it, so it excuses no missed increment.
+    const isExcused =
+      history?.runsFromCron === true && (acknowledgement === null || this.#context.allowsCronPeers === true);
+    const canRespond = history?.hasResponded === true && !isExcused;
     if (request instanceof LeaderError) {
       const [text, { hint }] = [`was not checked: ${request.message}`, request];
       return { liveness: { state: "unknown", text, hint, ...(canRespond && { cause: "unresponsive" }) } };
     }
     if (!canRespond)
       return { liveness: describeUntestablePeer(history?.runsFromCron), isPending: acknowledgement !== null };
-    if (acknowledgement !== null) return acknowledgement;
+    if (acknowledgement !== null) {
+      const cron = history.runsFromCron ? "; it may have stopped, or may run from cron" : "";
+      return pendingFault("unresponsive", acknowledgement.liveness.text + cron);
+    }
     // The peer may have returned to OVN's controller, which cannot respond with these schemas.
     const text = "did not respond through IC-SB, but has responded to an earlier probe";
     const hint = `if that zone now runs OVN's ovn-ic, run ovn-ic-nbctl remove IC_NB_Global . external_ids ${history.key}`;

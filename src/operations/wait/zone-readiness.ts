@@ -152,7 +152,12 @@ export class ZoneReadiness implements ZoneResults {
   /** Only a probe with an increment can judge a peer. The probes without writes detect that a responder has changed. */
   async #probePeers(peers: readonly AwaitedZone[], increment = false): Promise<void> {
     if (peers.length === 0 || !this.#isActive) return;
-    const options = { ...this.#limits, increment, zones: peers.map(({ name }) => name) };
+    const options = {
+      ...this.#limits,
+      increment,
+      allowsCronPeers: true,
+      zones: peers.map(({ name }) => name),
+    };
     const deployment = await probeLiveness({ ...this.#endpoints, zones: [] }, options);
     const fault = judgeDatabases(deployment);
     const due: AwaitedZone[] = [];

@@ -68,7 +68,7 @@ test("a zone without configured databases is probed through IC-SB, and an increm
   expect(zones[0]?.gateways).toMatchObject([{ name: "gw1", liveness: { state: "unknown" } }]);
 }, 60_000);
 
-test("a silent peer fails only a probe with an increment, and only if it has acknowledged one and does not run from cron", async () => {
+test("a silent peer fails only a probe with an increment, and only if it has acknowledged one", async () => {
   const { sandbox, az1, az2 } = await startTwoZones({}, { schemas: writeNewestSchemas() });
   const probe = async (increment: boolean, limit: number, ...zones: string[]) =>
     (
@@ -89,11 +89,15 @@ test("a silent peer fails only a probe with an increment, and only if it has ack
   frozen.start();
   await frozen.lock(getIcSbChallengeLocks("az1").request).acquire();
   expect(await probe(false, timeout, "az1", "az2")).toMatchObject([silent, silent]);
-  // A zone that runs from cron publishes this key.
+  // A zone that runs from cron publishes this key, and OVN's controller does not remove it.
   await sandbox.run("ovn-ic-sbctl", ["set", "Gateway", "gw2", "external_ids:interconn-grace-seconds=300"]);
   expect(await probe(true, 2000, "az2")).toMatchObject([
-    { ...silent, text: expect.stringContaining("cron") },
+    { state: "not-working", text: expect.stringContaining("may run from cron") },
   ]);
+  const options = { timeout: 2000, increment: true, zones: ["az2"], allowsCronPeers: true };
+  expect(await probeLiveness({ ...getTargets(sandbox), zones: [] }, options)).toMatchObject({
+    zones: [{ controller: { ...silent, text: expect.stringContaining("cron") } }],
+  });
 }, 60_000);
 
 test("a controller that never finishes its route changes responds, and confirms a gateway", async () => {
