@@ -97,7 +97,7 @@ test("trace and doctor report the loss if a BGP route is also learned at the tra
   await change(...uplink);
   const atTransitPort = learnFromBgp(1).map((command) => command.replace("=lr1-ls", "=lr1-ts1"));
   await change("az1.sb lsp-bind vm gw1", ...learnFromBgp(1), ...atTransitPort);
-  expect(await diagnose()).toEqual([expect.stringMatching(/^error IC0640 .* at transit port lr1-ts1, /)]);
+  expect(await diagnose()).toEqual([expect.stringMatching(/^warning IC0640 .* at transit port lr1-ts1, /)]);
 
   const deployment = await readLabState(lab, TRACE_TABLES);
   const [[from], [to]] = [
