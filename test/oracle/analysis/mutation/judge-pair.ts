@@ -5,6 +5,7 @@ import { DOCTOR_CHECKS, inspectDeployment } from "#analysis/doctor/run-checks";
 import { deriveStatus } from "#analysis/status/status";
 import { memoizeByIdentity } from "#core/model/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { listStates } from "./judge.ts";
 import type { MutationPair, PairMember } from "./run-pairs.ts";
 import { formatPaths } from "./run-pairs.ts";
 import { UUID_PATTERN } from "./saved-rows.ts";
@@ -47,12 +48,9 @@ function* findMutingMisses(together: DeploymentState, own: PairMember, other: Pa
     if (!left.some(({ id, paths }) => id === cause.id && paths?.count === cause.paths?.count))
       yield `muting the other fault hides ${formatSubject(cause)}`;
   // A generated deployment can have errors of its own, which would keep the state failed.
-  const { ic, zones, transits } = deriveStatus(
-    together,
-    mute(report.problems.filter((one) => !causes.includes(one))),
-  );
+  const status = deriveStatus(together, mute(report.problems.filter((one) => !causes.includes(one))));
   const expected = causes.some(({ severity }) => severity === "error") ? "failed" : "degraded";
-  if (![ic, ...zones, ...transits].some(({ state }) => state === expected))
+  if (!listStates(status).includes(expected))
     yield `the state is not ${expected} once all other problems are muted`;
 }
 

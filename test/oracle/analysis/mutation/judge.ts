@@ -4,8 +4,8 @@ import { inspectDeployment } from "#analysis/doctor/run-checks";
 import type { PathNetwork } from "#analysis/reachability/index";
 import { analyzeReachability, compareReachability, isBroken } from "#analysis/reachability/index";
 import type { PathSet } from "#analysis/reachability/paths";
+import type { DeploymentStatus, HealthState } from "#analysis/status/status";
 import { deriveStatus } from "#analysis/status/status";
-import { summarizeStatus } from "#analysis/status/verdict";
 import { memoizeByIdentity } from "#core/model/index";
 import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -60,9 +60,16 @@ export function isReportedByStatus(
     );
   const broken = report.problems.flatMap(({ id }) => pathsByProblem.get(id) ?? []);
   if (broken.some((set) => isNew(set) || lost.some((flow) => hasFlow(set, flow))))
-    return summarizeStatus(deriveStatus(after, report)).state !== "healthy";
+    return listStates(deriveStatus(after, report)).some(
+      (state) => state === "failed" || state === "degraded",
+    );
   const oldErrors = listErrors(before.deployment);
   return listErrors(after).some((error) => !oldErrors.includes(error));
+}
+
+/** Lists the states of all parts. The testbed is not probed, so a zone's unknown state would hide a degraded stage. */
+export function listStates({ ic, zones, transits }: DeploymentStatus): HealthState[] {
+  return [ic, ...zones.flatMap(({ steps }) => steps), ...transits].map(({ state }) => state);
 }
 
 /** Lists the paths that are broken after a mutation, and were not broken before it. */

@@ -213,4 +213,5 @@ test("a learned route with override-connected is a note that names the advertisi
   ]);
   fixture.set("ic.sb", "Route", "wall", { origin: "connected" });
   expect(diagnose(fixture).find(({ code }) => code === "IC0608")?.severity).toBe("warning");
+  expect(diagnose(fixture).find(({ code }) => code === "IC0610")?.severity).toBe("warning");
 });
