@@ -9,6 +9,8 @@ export interface LayoutFault {
   /** The name of the doctor check that reports the root cause. */
   readonly check: string;
   readonly severity: "warning" | "error";
+  /** Whether the warning leaves the zone healthy, because it affects no path between zones. */
+  readonly isAdvice?: true;
   /** The zone for which the problem is reported. The default is az1. */
   readonly reportedZone?: string;
   /** A pattern for the first suggested command. */
@@ -98,14 +100,16 @@ export const LAYOUT_FAULTS: readonly LayoutFault[] = [
     title: "a learned route without an allow policy",
     platforms: ["kube-ovn"],
     check: "route-overridden",
-    severity: "error",
+    // The policies name only the existing pods, so the other addresses of the network still work.
+    severity: "warning",
     inject: (deployment, { id, router }) => deployment.run(id, [`lr-policy-del ${router} 29500`]),
   },
   {
     title: "an SNAT address outside the uplink's subnet",
     platforms: ["incus", "neutron"],
     check: "nat-rule-ignored",
-    severity: "error",
+    severity: "warning",
+    isAdvice: true,
     inject: (deployment, { id }) =>
       deployment.run(id, [`set NAT {${id} NAT type=snat} external_ip=203.0.113.10`]),
   },

@@ -211,6 +211,7 @@ export function defineLayoutTests(release: OvnRelease, runsAll: boolean): void {
           platforms = PLATFORMS,
           check,
           severity,
+          isAdvice,
           reportedZone: zone = "az1",
           fix,
           inject,
@@ -227,8 +228,9 @@ export function defineLayoutTests(release: OvnRelease, runsAll: boolean): void {
           if (fix !== undefined) expect.soft(first?.fix[0]?.argv.join(" ")).toMatch(fix);
           const status = await runIcctl(["status", "--json"]);
           const state = severity === "error" ? "failed" : "degraded";
+          const health = isAdvice ? { state: "healthy" } : { state, code: first?.code };
           expect(parseJsonOutput(status.stdout), status.stdout).toMatchObject({
-            zones: expect.arrayContaining([expect.objectContaining({ zone, state, code: first?.code })]),
+            zones: expect.arrayContaining([expect.objectContaining({ zone, ...health })]),
           });
           const exitStatus = severity === "error" ? 2 : 0;
           expect([doctor.status, status.status]).toEqual([exitStatus, exitStatus]);
