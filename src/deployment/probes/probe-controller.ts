@@ -206,7 +206,7 @@ class ControllerProbe {
     }
     // The peer may have returned to OVN's controller, which cannot respond with these schemas.
     const text = "did not respond through IC-SB, but has responded to an earlier probe";
-    const hint = `if that zone now runs OVN's ovn-ic, run ovn-ic-nbctl remove IC_NB_Global . external_ids ${history.key}`;
+    const hint = "if it now runs OVN's ovn-ic, see ovn-icctl-status(8)";
     return { liveness: { state: "unknown", cause: "unresponsive", text, hint }, isPending: true };
   }
 

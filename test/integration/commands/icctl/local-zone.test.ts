@@ -92,7 +92,10 @@ test("with schemas before 24.03, a silent peer is unknown only if it has respond
   expect(lost).toMatchObject({ status: 2, stdout: containing("# contact the operator of az2") });
   expect(lost.stdout).toMatch(/^.*az2 \(peer\) did not respond to the probe, and may have failed/);
 
-  const [key = ""] = /interconn-responder-\S+/.exec(lost.stdout) ?? [];
+  expect(lost.stdout).not.toContain("ovn-ic-nbctl remove");
+
+  const records = await sandbox.run("ovn-ic-nbctl", ["get", "IC_NB_Global", ".", "external_ids"]);
+  const [key = ""] = /interconn-responder-[\w-]+/.exec(records) ?? [];
   await sandbox.run("ovn-ic-nbctl", ["remove", "IC_NB_Global", ".", "external_ids", key]);
   expect(await wait(30)).toMatchObject({
     status: 0,
