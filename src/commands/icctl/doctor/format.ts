@@ -293,8 +293,16 @@ function describeEvidence(diagnosis: DoctorReport, { status, verbose, selection 
   return [...verified, ...summarizeUntested({ peers, zones, others })];
 }
 
+/** Selects the problem to repair first: among the most severe, one that breaks paths, or else that one's cause. */
+function selectMostUrgent(problems: readonly DoctorProblem[]): DoctorProblem | undefined {
+  const worst = problems.filter(({ severity }) => severity === problems[0]?.severity);
+  const harmful = worst.find(({ paths }) => paths !== undefined);
+  const cause = worst.find(({ faults }) => faults?.some((id) => harmful?.causedBy?.includes(id)));
+  return cause ?? harmful ?? worst[0];
+}
+
 function formatNextStep(diagnosis: DoctorReport, palette: TerminalPalette): string {
-  const [worst] = diagnosis.problems;
+  const worst = selectMostUrgent(diagnosis.problems);
   if (worst?.contact !== undefined && worst.severity !== "info")
     return palette.heading(
       `Next: send the message above to the operator of ${toPrintable(worst.contact.zone)}`,

@@ -14,7 +14,7 @@ import { networkKey, normalizeRouteName } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { MAX_LISTED_NAMES } from "#core/util/summarize-names";
 import type { NameAnnotator } from "#deployment/neutron-names";
-import { formatFailedComponents, suggestStatusCommands } from "../shared/format/failed-components.ts";
+import { formatFailedComponents, formatNextSteps } from "../shared/format/failed-components.ts";
 import {
   formatCause,
   formatRouterName,
@@ -80,11 +80,8 @@ export function formatRouteExplanation(
   if (near.length > 0) parts.push(formatTextTable(["RELATED PREFIX", "RELATION"], near, palette));
   if (listed.length < contributors.length)
     parts.push(`${formatCountedNoun(contributors.length - listed.length, "more contributor")} (use -v).\n`);
-  const next = [
-    ...new Set([...suggestRouteCommands(found, selection), ...suggestStatusCommands(found.failedComponents)]),
-  ];
-  if (next.length > 0) parts.push(`${next.map((line) => palette.heading(line)).join("\n")}\n`);
-  return parts.join("\n");
+  const next = formatNextSteps(suggestRouteCommands(found, selection), found.failedComponents, palette);
+  return [...parts, ...next].join("\n");
 }
 
 /** Number of paths shown without `--verbose`. */

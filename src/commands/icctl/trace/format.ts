@@ -10,7 +10,7 @@ import { formatTextTable } from "#commands/shared/format/table";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { NameAnnotator } from "#deployment/neutron-names";
-import { formatFailedComponents, suggestStatusCommands } from "../shared/format/failed-components.ts";
+import { formatFailedComponents, formatNextSteps } from "../shared/format/failed-components.ts";
 import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
 import {
   formatRouteVerdict,
@@ -33,12 +33,7 @@ export function formatTrace(
   palette: TerminalPalette,
 ): string {
   const { forward, return: back } = found;
-  const next = [
-    ...new Set([
-      ...[forward, back].flatMap((direction) => suggestCommands(direction, palette, names.annotate)),
-      ...suggestStatusCommands(found.failedComponents),
-    ]),
-  ];
+  const next = [forward, back].flatMap((direction) => suggestCommands(direction, palette, names.annotate));
   const rows = [
     ...formatDirectionRows("forward", forward, verbose),
     ...(found.verdict === "external" ? [] : [[], ...formatDirectionRows("return", back, verbose)]),
@@ -66,7 +61,7 @@ export function formatTrace(
     ...(found.foreignMatches === 0 ? [] : [`${palette.wrap(describeForeignMatches(found))}\n`]),
     formatTextTable(["ZONE", "HOP", "DETAILS"], rows, palette, styles),
     ...(dependsOnUnderlay ? [`${palette.wrap(UNDERLAY_NOTE)}\n`] : []),
-    ...(next.length === 0 ? [] : [`${next.map((line) => palette.heading(line)).join("\n")}\n`]),
+    ...formatNextSteps(next, found.failedComponents, palette),
   ].join("\n");
 }
 

@@ -13,7 +13,8 @@ test("the suggested fix unblocks the path, and a snapshot gives the same result"
   expect(stopped.stdout).toMatch(
     /^az1\/lr1 \(10\.0\.1\.1\) cannot reach az2\/lr1 \(10\.0\.2\.1\): in az1, port lr1-ts1 of router lr1 on ts1: /,
   );
-  const steps = [...stopped.stdout.matchAll(/^Next, in (\w+): ovn-nbctl (.*)$/gm)];
+  const steps = [...stopped.stdout.matchAll(/^(?:Next|Then), in (\w+): ovn-nbctl (.*)$/gm)];
+  expect(stopped.stdout.match(/^Next/gm)).toHaveLength(1);
   expect(steps.map(([, zone]) => zone)).toEqual(["az1", "az2"]);
   for (const [, zone = "", command = ""] of steps) await nbctl(zone, ...command.split(" "));
   await settled();

@@ -17,7 +17,20 @@ export function formatFailedComponents(failed: readonly ZoneComponent[], palette
   return lines.map((line) => `${palette.wrap(palette.warning(toPrintable(line)))}\n`).join("");
 }
 
-/** Returns a "Next:" line for each zone that has a failed component. */
-export function suggestStatusCommands(failed: readonly ZoneComponent[]): string[] {
-  return [...new Set(failed.map(({ zone }) => `Next: ${suggestCommand("status", "--zone", zone)}`))];
+/**
+ * Formats the last paragraph of a result: the given steps, and then one for each zone that has a failed component.
+ *
+ * @param lines a step starts with "Next". Only the first step keeps that word, and the others start with "Then".
+ * @returns no paragraph if there are no lines
+ */
+export function formatNextSteps(
+  lines: readonly string[],
+  failed: readonly ZoneComponent[],
+  palette: TerminalPalette,
+): string[] {
+  const checks = failed.map(({ zone }) => `Next: ${suggestCommand("status", "--zone", zone)}`);
+  const all = [...new Set([...lines, ...checks])];
+  const first = all.findIndex((line) => line.startsWith("Next"));
+  const ordered = all.map((line, i) => palette.heading(i > first ? line.replace(/^Next/, "Then") : line));
+  return ordered.length === 0 ? [] : [`${ordered.join("\n")}\n`];
 }

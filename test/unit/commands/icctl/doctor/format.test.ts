@@ -131,3 +131,16 @@ test("a pending advertisement states its prefix once", () => {
   });
   expect(diagnose(fixture).match(/10\.0\.7\./g)).toHaveLength(1);
 });
+
+test("with two errors, the next step is the one that breaks paths", () => {
+  const paths = {
+    count: 1,
+    isTotalLoss: true,
+    zones: [],
+    transits: [],
+    example: "a to b",
+    trace: ["a", "b"],
+  };
+  const output = format([PROBLEM, { ...PROBLEM, id: "2", code: "IC0620", paths }]);
+  expect(output).toMatch(/^Next: ovn-icctl doctor --explain IC0620$/m);
+});
