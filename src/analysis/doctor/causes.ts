@@ -4,6 +4,7 @@
  */
 
 import type { FaultId } from "#core/model/faults";
+import { isFaultOfKind } from "#core/model/faults";
 import { joinKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { PortOutage } from "#deployment/port-outages";
@@ -60,23 +61,59 @@ export function groupByCause(
   problems: readonly DoctorProblem[],
 ): DoctorProblem[] {
   const findCause = createCauseFinder(deployment, problems);
+  return listGroups(problems, findCause)
+    .map((members) => mergeProblems(members, findCause))
+    .sort(compareProblems);
+}
+
+/**
+ * Returns the selected findings, and the findings of other checks that `groupByCause` shows as part of them. The latter
+ * are omitted if only a part of the combined finding is selected, or if they are pending changes.
+ */
+export function selectWithEffects(
+  deployment: DeploymentState,
+  problems: readonly DoctorProblem[],
+  isSelected: (problem: DoctorProblem) => boolean,
+): DoctorProblem[] {
+  const findCause = createCauseFinder(deployment, problems);
+  return listGroups(problems, findCause).flatMap((members) => {
+    const { code } = selectHead(members, findCause);
+    const isWhole = members.every((one) => one.code !== code || isSelected(one));
+    return members.filter((one) => isSelected(one) || (isWhole && !isPendingChange(one)));
+  });
+}
+
+/** The ID of such a finding also matches later changes, so a mute of a stopped component must not include it. */
+function isPendingChange({ causedBy = [] }: DoctorProblem): boolean {
+  return causedBy.some((id) => isFaultOfKind(id, "behind"));
+}
+
+/** The findings with one cause, most severe first. */
+type CauseGroup = readonly [DoctorProblem, ...DoctorProblem[]];
+
+type CauseFinder = ReturnType<typeof createCauseFinder>;
+
+function listGroups(problems: readonly DoctorProblem[], findCause: CauseFinder): CauseGroup[] {
   // A violated assertion is a statement of the operator, so it does not disappear behind the code of its cause.
   const groups = groupByKeys(problems.toSorted(compareProblems), (problem) => [
     joinKey(getCheck(problem.code).assertionKind ?? "", findCause(problem).key),
   ]);
-  return [...groups.values()]
-    .flatMap(([first, ...others]) => (first ? mergeProblems([first, ...others], findCause) : []))
-    .sort(compareProblems);
+  return [...groups.values()].flatMap(([first, ...others]): CauseGroup[] =>
+    first ? [[first, ...others]] : [],
+  );
 }
 
-function mergeProblems(
-  members: readonly [DoctorProblem, ...DoctorProblem[]],
-  findCause: (problem: DoctorProblem) => ProblemCause,
-): DoctorProblem {
+/** Selects the finding whose code a group is shown with. */
+function selectHead(members: CauseGroup, findCause: CauseFinder): DoctorProblem {
+  const { root } = findCause(members[0]);
+  return members.includes(root) ? root : members[0];
+}
+
+function mergeProblems(members: CauseGroup, findCause: CauseFinder): DoctorProblem {
   const [worst] = members;
   if (members.length === 1) return worst;
   const { root, outage } = findCause(worst);
-  const head = members.includes(root) ? root : worst;
+  const head = selectHead(members, findCause);
   // A finding that explains all others describes the cause better than its effect on the ports does.
   const isExplained = members.every((one) => findCause(one).root === root);
   const text = isExplained || head !== root ? head.text : (outage?.text ?? head.text);

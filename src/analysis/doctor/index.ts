@@ -1,5 +1,5 @@
 export type { Degradation } from "../fixes/finding.ts";
-export { groupByCause } from "./causes.ts";
+export { groupByCause, selectWithEffects } from "./causes.ts";
 export { isAwaitingKubeOvn } from "./checks/routes/route-overridden.ts";
 export { confirmProblems } from "./confirm-problems.ts";
 export type { DoctorCheck, StatusStage } from "./framework/check.ts";

@@ -9,7 +9,7 @@ export interface Mute {
   readonly row: string | null;
   /** The expiry time in ISO 8601 format, or null if the mute rule never expires. */
   readonly until: string | null;
-  /** The IDs of the hidden problems. */
+  /** The IDs of the hidden problems. Those of other checks are effects, which are hidden only while their cause occurs. */
   readonly ids: readonly string[];
 }
 
@@ -29,11 +29,14 @@ export function applyMutes(
   mutes: readonly Mute[],
   now: Date,
 ): { readonly diagnosis: DoctorReport; readonly mutes: readonly MuteState[] } {
-  const current = omitExpiredMutes(mutes, now);
+  const codeById = new Map(diagnosis.problems.map(({ id, code }) => [id, code]));
+  const current = omitExpiredMutes(mutes, now).map((mute) => {
+    const hasCause = mute.ids.some((id) => codeById.get(id) === mute.code);
+    return { mute, ids: hasCause ? mute.ids.filter((id) => codeById.has(id)) : [] };
+  });
   const hidden = new Set(current.flatMap(({ ids }) => ids));
-  const found = new Set(diagnosis.problems.map(({ id }) => id));
   return {
     diagnosis: { ...diagnosis, problems: diagnosis.problems.filter(({ id }) => !hidden.has(id)) },
-    mutes: current.map((mute) => ({ mute, problems: mute.ids.filter((id) => found.has(id)).length })),
+    mutes: current.map(({ mute, ids }) => ({ mute, problems: ids.length })),
   };
 }

@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError } from "commander";
-import type { DoctorCheck, Mute } from "#analysis/doctor/index";
-import { runChecks } from "#analysis/doctor/index";
+import type { DoctorCheck, DoctorProblem, Mute } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, runChecks, selectWithEffects } from "#analysis/doctor/index";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
 import { loadConfig } from "#core/connection/config-file";
@@ -44,10 +44,11 @@ export function muteCommands(): readonly Command[] {
 async function muteProblem({ check, row }: MuteTarget, options: MuteOptions): Promise<number> {
   const file = getMuteFilePath(options.config, process.env);
   const others = readMutes(file).filter((one) => one.code !== check.code || one.row !== row);
-  const { problems } = runChecks(await readDeployment(options, process.env), [check]);
-  const ids = problems
-    .filter(({ rows }) => row === null || rows.some(({ uuid, name }) => uuid === row || name === row))
-    .map(({ id }) => id);
+  const deployment = await readDeployment(options, process.env);
+  const { problems } = runChecks(deployment, DOCTOR_CHECKS);
+  const isSelected = ({ code, rows }: DoctorProblem) =>
+    code === check.code && (row === null || rows.some(({ uuid, name }) => uuid === row || name === row));
+  const ids = selectWithEffects(deployment, problems, isSelected).map(({ id }) => id);
   if (ids.length === 0) {
     const finding = row === null ? check.code : `${check.code} for ${row}`;
     throw new CommandError(`nothing to mute: no current finding matches ${toPrintable(finding)}`);
