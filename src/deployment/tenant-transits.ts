@@ -2,8 +2,10 @@
 
 import { memoizeByIdentity } from "#core/model/index";
 import { isSharedTransit } from "#core/model/shared-transits";
+import { groupByKeys } from "#core/util/group-by";
+import { hasTransit } from "./domain-rows.ts";
 import type { RoutingDomain, RoutingDomainMember } from "./routing-domains.ts";
-import { divideRoutingDomains, findRoutingDomain } from "./routing-domains.ts";
+import { divideRoutingDomains, findRoutingDomain, listRoutingDomains } from "./routing-domains.ts";
 import type { DeploymentState } from "./state/deployment-state.ts";
 
 export function listTransits(domain: RoutingDomain | null): string[] {
@@ -32,4 +34,34 @@ export function listNearestTransits(deployment: DeploymentState, router: Routing
 export function preferPrivate(deployment: DeploymentState, transits: readonly string[]): readonly string[] {
   const own = transits.filter((name) => !isHub(deployment, name));
   return own.length > 0 ? own : transits;
+}
+
+/** Checks whether a deployment has several tenants, including those that were not read. */
+export function hasTenants(deployment: DeploymentState): boolean {
+  return getTenancy(deployment).hasTenants;
+}
+
+const getTenancy = memoizeByIdentity((deployment: DeploymentState) => {
+  const { Transit_Switch: switches, Transit_Router: routers } = deployment.ic.icNb;
+  const hasUnreadDomains = (deployment.scope?.transitCount ?? 0) > switches.size + routers.size;
+  const domains = listRoutingDomains(deployment).filter(isInUse);
+  return {
+    hasTenants:
+      hasUnreadDomains || domains.length > 1 || domains.some((one) => hasSeparateRouters(deployment, one)),
+  };
+});
+
+/** Checks whether a zone has routers that are attached to different transit datapaths, and not linked in the zone. */
+export function hasSeparateRouters(deployment: DeploymentState, { routers }: RoutingDomain): boolean {
+  const byZone = groupByKeys(routers, ({ zone, name }) => (name === null ? [] : [zone]));
+  return [...byZone.values()].some(
+    (own) =>
+      new Set(
+        own.map(({ zone, uuid }) => listNearestTransits(deployment, { kind: "router", zone, uuid }).join()),
+      ).size > 1,
+  );
+}
+
+function isInUse(domain: RoutingDomain): boolean {
+  return hasTransit(domain) && domain.routers.length + domain.switches.length > 0;
 }

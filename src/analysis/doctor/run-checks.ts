@@ -26,6 +26,7 @@ import type { PathCounts } from "../reachability/summary.ts";
 import { countByVerdict } from "../reachability/summary.ts";
 import type { CheckCode, DoctorCheck } from "./framework/check.ts";
 import { isDeploymentCheck } from "./framework/check.ts";
+import { completeExplainFix } from "./framework/explain-fix.ts";
 import { assessPaths } from "./framework/path-assessment.ts";
 import { referToPeer } from "./framework/peer-contact.ts";
 import type { OverdueChanges } from "./framework/pending-changes.ts";
@@ -143,7 +144,7 @@ export function inspectDeployment(
         continue;
       if (finding.verboseOnly === true && !verbose) continue;
       const pending = canClear ? (finding.pending ?? [problem.id]) : [];
-      const known = found.get(problem.id) ?? { problem, pending, faults: [] };
+      const known = found.get(problem.id) ?? { problem, pending, faults: [], example: finding.example };
       found.set(problem.id, { ...known, faults: [...new Set([...known.faults, ...(finding.faults ?? [])])] });
     }
   };
@@ -260,7 +261,8 @@ function completeProblem(
     text: problem.text + (job === undefined ? delay : cronDelay),
     fix: selectSupportedFixes(deployment, problem.fix).map(requireReviewOfPlaceholders),
   };
-  return { ...assessed, fix: gateFixes(deployment, assessed) };
+  const fix = gateFixes(deployment, assessed).map((one) => completeExplainFix(deployment, detection, one));
+  return { ...assessed, fix };
 }
 
 const CHECK_BY_CODE = new Map<string | null, DoctorCheck>(DOCTOR_CHECKS.map((check) => [check.code, check]));

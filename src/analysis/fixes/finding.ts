@@ -1,5 +1,5 @@
 import type { FaultId } from "#core/model/faults";
-import type { RowRef } from "#core/model/index";
+import type { Diagnostic, RowRef } from "#core/model/index";
 import type { Fix, Problem } from "#core/util/problem";
 
 /**
@@ -25,6 +25,8 @@ export interface Finding extends Omit<Problem, "code" | "hints"> {
   /** Rows involved, starting with the cause. */
   readonly rows: readonly RowRef[];
   readonly fix: readonly Fix[];
+  /** A route that the finding is about. A suggested `route explain` command gets its prefix and its transit switch. */
+  readonly example?: Diagnostic | undefined;
   /** The faults that the finding reports. It is listed with the paths that stop at one of them, or at its effect. */
   readonly faults?: readonly FaultId[];
   /**

@@ -41,6 +41,7 @@ const DATABASE_VERBS = new Set(["set", "add", "remove", "clear"]);
 const HARMLESS_VERBS = new Set([
   "get",
   "list",
+  "lr-route-list",
   "show",
   "ha-chassis-group-add-chassis",
   "ha-chassis-group-remove-chassis",

@@ -1,15 +1,20 @@
 /** Decides whether a finding is the fault of a zone or of a tenant, which has its own transit switches or routers. */
 
 import { isFaultOfKind } from "#core/model/faults";
-import { groupByKeys } from "#core/util/group-by";
 import { hasTransit } from "#deployment/domain-rows";
 import type { RoutingDomain } from "#deployment/routing-domains";
-import { findRoutingDomain, listRoutingDomains } from "#deployment/routing-domains";
+import { findRoutingDomain } from "#deployment/routing-domains";
 import { listRowDomains, listRowMembers } from "#deployment/row-domains";
 import { isDomainTable } from "#deployment/scope/scoped-database";
 import { listSelectedMembers } from "#deployment/scope/select-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { listNearestTransits, listTransits, preferPrivate } from "#deployment/tenant-transits";
+import {
+  hasSeparateRouters,
+  hasTenants,
+  listNearestTransits,
+  listTransits,
+  preferPrivate,
+} from "#deployment/tenant-transits";
 import { createCauseFinder } from "../doctor/causes.ts";
 import type { DoctorProblem } from "../doctor/index.ts";
 import type { DoctorReport } from "../doctor/run-checks.ts";
@@ -67,24 +72,6 @@ function isSharedFault(deployment: DeploymentState, problem: DoctorProblem): boo
   );
 }
 
-export function hasTenants(deployment: DeploymentState): boolean {
-  const { Transit_Switch: switches, Transit_Router: routers } = deployment.ic.icNb;
-  const hasUnreadDomains = (deployment.scope?.transitCount ?? 0) > switches.size + routers.size;
-  const domains = listRoutingDomains(deployment).filter(isInUse);
-  return hasUnreadDomains || domains.length > 1 || domains.some((one) => hasSeparateRouters(deployment, one));
-}
-
-/** Checks whether a zone has routers that are attached to different transit datapaths, and not linked in the zone. */
-function hasSeparateRouters(deployment: DeploymentState, { routers }: RoutingDomain): boolean {
-  const byZone = groupByKeys(routers, ({ zone, name }) => (name === null ? [] : [zone]));
-  return [...byZone.values()].some(
-    (own) =>
-      new Set(
-        own.map(({ zone, uuid }) => listNearestTransits(deployment, { kind: "router", zone, uuid }).join()),
-      ).size > 1,
-  );
-}
-
 /** A row of a router counts against the router's own switches, unless a path or another row identifies one of them. */
 function listProblemTransits(deployment: DeploymentState, { rows, paths }: DoctorProblem): string[] {
   const members = rows.flatMap((row) => listRowMembers(deployment, row));
@@ -128,10 +115,6 @@ export function omitOtherTenants(deployment: DeploymentState, report: DoctorRepo
     problems,
     skipped: report.skipped.filter(({ transit }) => transit === undefined || isSelected(transit)),
   };
-}
-
-function isInUse(domain: RoutingDomain): boolean {
-  return hasTransit(domain) && domain.routers.length + domain.switches.length > 0;
 }
 
 /** A router without a transit datapath counts only if no row belongs to a domain that has one. */

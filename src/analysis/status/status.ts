@@ -21,6 +21,7 @@ import type { UnreachableDatabase } from "#deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { getDatabaseLiveness, isLoaded } from "#deployment/state/deployment-state";
+import { hasTenants } from "#deployment/tenant-transits";
 import type {
   Degradation,
   DoctorProblem,
@@ -42,7 +43,7 @@ import { describeIcOutage } from "../doctor/shared/zone-liveness.ts";
 import type { AssertionCounts } from "../reachability/assertions.ts";
 import type { PathCounts } from "../reachability/summary.ts";
 import type { AttributedProblem } from "./attribution.ts";
-import { attributeProblems, hasTenants } from "./attribution.ts";
+import { attributeProblems } from "./attribution.ts";
 import type { ZoneMode } from "./stages.ts";
 import { describeStage, getZoneMode, STATUS_STAGES } from "./stages.ts";
 import type { ZoneVersions } from "./versions.ts";

@@ -68,6 +68,7 @@ export interface BrokenPaths {
 /** A problem, and the evidence that decides its severity and its paths. */
 export interface Detection {
   readonly problem: DoctorProblem;
+  readonly example?: Finding["example"];
   /** See `Finding.faults`. */
   readonly faults: readonly FaultId[];
   /** The keys of the changes that would clear the problem. Changes that wait for a failed component are omitted. */
@@ -79,7 +80,7 @@ export function toProblem(
   { code, name, group, subject, severity, awaits }: DoctorCheck,
   found: Finding,
 ): DoctorProblem {
-  const { key, verboseOnly: _verboseOnly, pending, faults: _faults, ...finding } = found;
+  const { key, verboseOnly: _verboseOnly, pending, faults: _faults, example: _example, ...finding } = found;
   const id = `${code} ${key ?? [finding.zone ?? "", ...finding.rows.map(({ uuid }) => uuid)].join(" ")}`;
   const { zone } = finding;
   const isWaiting = awaits !== undefined && zone !== null && pending?.length !== 0;

@@ -48,6 +48,7 @@ export function reportRejectedRoutes({
         text: `${example.text}${more}: ${because(one, zone)}${impact ? `, so ${impact}` : ""}`,
         ...(impact === null && { severity: "info" }),
         rows: [row],
+        example,
         key: [zone.name, row.uuid, decidedBy?.option ?? []].flat().join(" "),
         fix: fix(one, zone),
       };

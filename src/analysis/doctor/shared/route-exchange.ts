@@ -5,11 +5,11 @@ import { listTransitRoutes } from "#analysis/routing/transit-routes";
 import type { ReasonCode, ZoneView } from "#core/model/index";
 import { isDrained, listAttachedTransitSwitches } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
-import { LEARN_OPTION } from "#core/schema/keys/index";
+import { ADVERTISE_OPTION, LEARN_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import { compareNatural } from "#core/util/natural-order";
 import { listStaticTransitRoutes } from "#deployment/peer-networks";
-import type { DeploymentState, LoadedZone, PeerZone } from "#deployment/state/deployment-state";
+import type { DeploymentState, LoadedZone, PeerZone, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 
 /**
@@ -23,7 +23,10 @@ export function isReachedByStaticRoutes(zone: LoadedZone, { loadedZones }: Deplo
   const peers = [...loadedZones.values()]
     .flatMap(({ name, view }) => (name === zone.name ? [] : [view]))
     .filter((view) => listSwitches(view).some((name) => own.has(name)));
-  return (peers.length > 0 ? peers : [zone.view]).every(hasStaticTransitRoute);
+  // A neighbor that does not learn routes either has lost a static route, and would ignore an advertisement.
+  const isStatic = (view: ZoneView) =>
+    hasStaticTransitRoute(view) || (!LEARN_OPTION.get(view) && hasStaticTransitRoute(zone.view));
+  return (peers.length > 0 ? peers : [zone.view]).every(isStatic);
 }
 
 /** Finds a router that has no route to another zone, because `zone` does not advertise or does not learn routes. */
@@ -35,10 +38,31 @@ export function findMissingRoutes(reason: ReasonCode, zone: LoadedZone, deployme
     const [from, to] = isLearning ? [zone, peer] : [peer, zone];
     if (peer.name === zone.name || !isLoaded(from) || to.row === undefined) continue;
     const rows = (isLearning ? routeByZone : portByZone).find(to.row._uuid);
-    const router = findRouterWithoutFallback(from.view, new Set(rows.map((row) => row.transit_switch)));
+    const routedStatically = listStaticSwitches(from, to);
+    const switches = rows.map((row) => row.transit_switch).filter((name) => !routedStatically.has(name));
+    const [router] = listRoutersWithoutFallback(from.view, new Set(switches));
     if (router !== undefined) return { router: router.name, from: from.name, to: to.name };
   }
   return null;
+}
+
+/** Lists the routers of `zone` that have no route back to a zone that reaches them through static routes. */
+export function listMissingReturnRoutes(zone: LoadedZone, { loadedZones }: DeploymentState) {
+  return [...loadedZones.values()].flatMap((other) =>
+    listRoutersWithoutFallback(zone.view, listStaticSwitches(zone, other)).map((router) => ({
+      router,
+      to: other.name,
+    })),
+  );
+}
+
+/** Lists the transit switches on which `to` uses static routes, if neither zone exchanges the routes of `to`. */
+function listStaticSwitches(from: LoadedZone, to: ZoneState): Set<string> {
+  if (!isLoaded(to) || to.name === from.name) return new Set();
+  const { view } = to;
+  if (LEARN_OPTION.get(from.view) || ADVERTISE_OPTION.get(view) || isDrained(view)) return new Set();
+  const routers = [...view.nb.Logical_Router].filter((router) => usesStaticRouting(view, router));
+  return new Set(routers.flatMap(({ _uuid }) => listAttachedTransitSwitches(view, _uuid)));
 }
 
 /**
@@ -69,9 +93,10 @@ export function findPortWithoutRoutes(
     .sort((a, b) => compareNatural(a.transit_switch, b.transit_switch))[0];
 }
 
-/** Finds a router on one of the transit switches that has neither static routing nor a learned default route. */
-function findRouterWithoutFallback(view: ZoneView, switches: ReadonlySet<string>): LogicalRouter | undefined {
-  return [...view.nb.Logical_Router].find(
+/** Lists the routers on the transit switches that have neither static routing nor a learned default route. */
+function listRoutersWithoutFallback(view: ZoneView, switches: ReadonlySet<string>): LogicalRouter[] {
+  if (switches.size === 0) return [];
+  return [...view.nb.Logical_Router].filter(
     (router) =>
       listAttachedTransitSwitches(view, router._uuid).some((name) => switches.has(name)) &&
       !usesStaticRouting(view, router) &&

@@ -1,6 +1,12 @@
 import { expect, test } from "vitest";
 import { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
-import { applyMutes, DOCTOR_CHECKS, groupByCause, runChecks } from "#analysis/doctor/index";
+import {
+  applyMutes,
+  DOCTOR_CHECKS,
+  groupByCause,
+  runChecks,
+  selectWithEffects,
+} from "#analysis/doctor/index";
 import { computeStatus } from "#analysis/status/status";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { selectDomains } from "#deployment/scope/select-domains";
@@ -232,6 +238,68 @@ test("a mute of the cause leaves its effects visible", () => {
   const mutes = [{ code: "IC0108", row: null, until: null, ids }];
   const { problems } = applyMutes(runChecks(deployment, DOCTOR_CHECKS), mutes, new Date()).diagnosis;
   expect(groupByCause(deployment, problems)[0]).toMatchObject({ code: "IC0404", occurrences: { count: 2 } });
+});
+
+test("a mute of a combined finding hides its effects and no other finding, until the cause is gone", () => {
+  const faults = [release([1, ...ON_GW3])];
+  const deployment = build([...faults, stopGateways("gw3")]);
+  const { problems } = runChecks(deployment, DOCTOR_CHECKS);
+  const ids = selectWithEffects(deployment, problems, ({ code }) => code === "IC0108").map(({ id }) => id);
+  const listShown = (state: DeploymentState) =>
+    applyMutes(runChecks(state, DOCTOR_CHECKS), [{ code: "IC0108", row: null, until: null, ids }], new Date())
+      .diagnosis.problems.filter(({ severity }) => severity !== "info")
+      .map(({ code, paths }) => `${code} ${paths?.transits}`);
+  expect(listShown(deployment)).toEqual(["IC0404 ts1"]);
+  expect(listShown(build(faults))).toEqual(["IC0404 ts1", "IC0404 ts5", "IC0404 ts6"]);
+});
+
+test("selecting a stopped controller does not select the changes that wait for it", () => {
+  const deployment = build([changeMacs, stopController]);
+  const { problems } = runChecks(deployment, DOCTOR_CHECKS);
+  const selected = selectWithEffects(deployment, problems, ({ code }) => code === "IC0215");
+  expect(selected.map(({ code }) => code)).toEqual(["IC0215"]);
+});
+
+test("selecting one port of a combined finding selects no other port", () => {
+  const deployment = build([release(ALL)]);
+  const { problems } = runChecks(deployment, DOCTOR_CHECKS);
+  expect(selectWithEffects(deployment, problems, (one) => one === problems[0])).toEqual([problems[0]]);
+});
+
+test("the route explain command for a tenant's filter has the rejected prefix and the tenant's switch", () => {
+  const breakFilter = forTenants([3], (fixture, { port }) =>
+    fixture.set("az1.nb", "Logical_Router_Port", port, {
+      options: { "ic-route-filter-learn": "10.0.0.0/88" },
+    }),
+  );
+  const { problems } = runChecks(build([breakFilter]), DOCTOR_CHECKS);
+  const { fix = [] } = problems.find(({ code }) => code === "IC0501") ?? {};
+  expect(fix.at(-1)).toEqual({
+    zone: null,
+    argv: ["ovn-icctl", "route", "explain", "10.0.2.0/24", "--switch=ts3"],
+  });
+});
+
+test("a missing return route between zones with static routes is reported for its router", () => {
+  const fixture = buildTenantFixture(1);
+  const options = { "ic-route-adv": "false", "ic-route-learn": "false" };
+  for (const zone of ["az1", "az2"] as const) fixture.set(`${zone}.nb`, "NB_Global", zone, { options });
+  fixture
+    .drop("ic.sb", "Route")
+    .set("az1.nb", "Logical_Router_Static_Route", "10.0.2.1/24", {
+      external_ids: { "ic-learned-route": undefined },
+    })
+    .drop("az2.nb", "Logical_Router_Static_Route")
+    .set("az2.nb", "Logical_Router", "lr2", { static_routes: [] });
+  expect(runChecks(new DeploymentState(fixture.dumps), DOCTOR_CHECKS).problems).toMatchObject([
+    {
+      code: "IC0601",
+      zone: "az2",
+      degrades: "no-routes",
+      text: expect.stringContaining("router lr2 in az2 has no static route back to az1"),
+      fix: [{ argv: ["ovn-nbctl", "lr-route-list", expect.any(String)] }],
+    },
+  ]);
 });
 
 test("a path that several findings of one cause break is counted once", () => {

@@ -4,6 +4,7 @@ import {
   createFilterFinding,
   DENY_LIST_OPTIONS,
   describeFilter,
+  findRejectedRoute,
   listFilters,
   ZONE_DENY_LIST_OPTIONS,
 } from "#analysis/doctor/shared/prefix-filters";
@@ -15,7 +16,7 @@ export const filterEntryInvalid = defineCheck({
   severity: "warning",
   title: "a prefix list has an invalid entry",
   validation: "invalid-input",
-  *findIn({ name, view }) {
+  *findIn({ name, view }, dryRun) {
     for (const filter of listFilters(
       view,
       [...ALLOW_LIST_OPTIONS, ...DENY_LIST_OPTIONS],
@@ -31,6 +32,7 @@ export const filterEntryInvalid = defineCheck({
         : `${describeFilter(filter)}: ${entries} ${invalid.length === 1 ? "is not a valid prefix" : "are not valid prefixes"}`;
       yield {
         ...createFilterFinding(name, filter, text),
+        example: findRejectedRoute(dryRun, filter),
         ...(blocksAll && { degrades: "no-routes" }),
       };
     }

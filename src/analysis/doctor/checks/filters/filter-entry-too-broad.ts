@@ -1,9 +1,11 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
+import type { ZoneDryRun } from "#analysis/doctor/framework/zone-dry-run";
 import {
   ALLOW_LIST_OPTIONS,
   createFilterFinding,
   DENY_LIST_OPTIONS,
   describeFilter,
+  findRejectedRoute,
   listFilters,
   ZONE_DENY_LIST_OPTIONS,
 } from "#analysis/doctor/shared/prefix-filters";
@@ -19,9 +21,9 @@ export const filterEntryTooBroad = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "a prefix list entry matches more than intended",
-  *findIn(zone) {
-    yield* findShortPrefixEntries(zone);
-    yield* findDenyAllEntries(zone);
+  *findIn(zone, dryRun) {
+    yield* findShortPrefixEntries(zone, dryRun);
+    yield* findDenyAllEntries(zone, dryRun);
   },
 });
 
@@ -29,17 +31,17 @@ export const filterEntryTooBroad = defineCheck({
  * Finds deny list entries with prefix length 0. `0.0.0.0/0` matches every IPv4 route, not only the default
  * route.
  */
-function* findDenyAllEntries({ name, view }: LoadedZone): Generator<Finding> {
+function* findDenyAllEntries({ name, view }: LoadedZone, dryRun: ZoneDryRun): Generator<Finding> {
   for (const filter of listFilters(view, DENY_LIST_OPTIONS, ZONE_DENY_LIST_OPTIONS)) {
     const all = listEntries(filter).find((entry) => parsePrefix(entry)?.length === 0);
     if (all === undefined) continue;
     const text = `${describeFilter(filter)}: ${all} blocks all IPv${all.includes(":") ? 6 : 4} routes, not only the default route`;
-    yield createFilterFinding(name, filter, text);
+    yield { ...createFilterFinding(name, filter, text), example: findRejectedRoute(dryRun, filter) };
   }
 }
 
 /** Finds entries such as `10.0.1.0/2`, which is probably a typo for `10.0.1.0/24`. */
-function* findShortPrefixEntries({ name, view }: LoadedZone): Generator<Finding> {
+function* findShortPrefixEntries({ name, view }: LoadedZone, dryRun: ZoneDryRun): Generator<Finding> {
   for (const filter of listFilters(
     view,
     [...ALLOW_LIST_OPTIONS, ...DENY_LIST_OPTIONS],
@@ -48,7 +50,10 @@ function* findShortPrefixEntries({ name, view }: LoadedZone): Generator<Finding>
     const wide = listEntries(filter).filter(isLengthTooShort);
     if (wide.length === 0) continue;
     const stands = wide.map((entry) => `${entry} is equivalent to ${networkKey(entry)}`).join(", ");
-    yield createFilterFinding(name, filter, `${describeFilter(filter)}: ${stands}`);
+    yield {
+      ...createFilterFinding(name, filter, `${describeFilter(filter)}: ${stands}`),
+      example: findRejectedRoute(dryRun, filter),
+    };
   }
 }
 

@@ -8,6 +8,7 @@ import {
   listFilters,
   ZONE_DENY_LIST_OPTIONS,
 } from "#analysis/doctor/shared/prefix-filters";
+import { formatPrefix } from "#core/net/prefix";
 import { ADVERTISE_OPTION, BLACKLIST_OPTION, DENYLIST_OPTION, LEARN_OPTION } from "#core/schema/keys/index";
 
 /**
@@ -26,7 +27,8 @@ export const filterWithoutEffect = defineCheck({
     const hidden = isOptionSet(view, DENYLIST_OPTION) ? [BLACKLIST_OPTION.name] : [];
     for (const filter of listFilters(view, DENY_LIST_OPTIONS, ZONE_DENY_LIST_OPTIONS)) {
       const { subject, option, list } = filter;
-      if (list.prefixes.length === 0 || hidden.includes(option)) continue;
+      const [first] = list.prefixes;
+      if (first === undefined || hidden.includes(option)) continue;
       const hits = rejections.some(
         ({ reason, decidedBy }) =>
           reason === "deny-list" && decidedBy?.uuid === subject.uuid && decidedBy.option === option,
@@ -37,7 +39,7 @@ export const filterWithoutEffect = defineCheck({
       )
         continue;
       const text = `${describeFilter(filter)} currently matches no routes`;
-      yield createFilterFinding(name, filter, text);
+      yield createFilterFinding(name, filter, text, formatPrefix(first));
     }
   },
 });

@@ -4,11 +4,12 @@ import {
   findMissingRoutes,
   findPortWithoutRoutes,
   isReachedByStaticRoutes,
+  listMissingReturnRoutes,
 } from "#analysis/doctor/shared/route-exchange";
 import { listZoneRows } from "#analysis/doctor/shared/zone-liveness";
-import { setOptionFix, undrainFix } from "#analysis/fixes/fixes";
+import { nbctlFix, setOptionFix, undrainFix } from "#analysis/fixes/fixes";
 import { hasStaticTransitRoute } from "#analysis/routing/static-routing";
-import { isDrained, nbGlobalRef } from "#core/model/index";
+import { isDrained, nbGlobalRef, routerRef } from "#core/model/index";
 import type { ZoneOption } from "#core/schema/keys/index";
 import {
   ADVERTISE_DEFAULT_OPTION,
@@ -42,28 +43,40 @@ export const routeOptionOff = defineCheck({
       fix: [],
     };
   },
-  findIn: reportRejectedRoutes({
-    reasons: ["advertising-off", "learning-off", "default-route-not-allowed", "load-balancer-not-allowed"],
-    shouldReport: ({ decidedBy }, zone, deployment) => mayBeNeeded(decidedBy?.option, zone, deployment),
-    findImpact: ({ reason }, zone, deployment) => {
-      const missing = findMissingRoutes(reason, zone, deployment);
-      return missing && `router ${missing.router} in ${missing.from} has no route to ${missing.to}`;
-    },
-    because: ({ reason, decidedBy }, zone) => {
-      if (reason === "advertising-off" && isDrained(zone.view)) return "the zone is drained";
-      const option = decidedBy?.option ?? "";
-      return supportsOption(detectController(zone), option, "NB_Global") === false
-        ? `the zone's controller does not support ${option}`
-        : `${option} is not enabled`;
-    },
-    fix: ({ reason, decidedBy }, zone) => {
-      const fix =
-        reason === "advertising-off" && isDrained(zone.view)
-          ? undrainFix(zone.name)
-          : setOptionFix(zone, nbGlobalRef(zone.view), decidedBy?.option ?? "", "true");
-      return [{ ...fix, condition: "the routes are needed" }];
-    },
-  }),
+  *findIn(zone, dryRun, deployment, check) {
+    yield* findDisabledOptions(zone, dryRun, deployment, check);
+    for (const { router, to } of listMissingReturnRoutes(zone, deployment))
+      yield {
+        zone: zone.name,
+        text: `router ${router.name} in ${zone.name} has no static route back to ${to}, which uses static routes instead of route exchange`,
+        subject: "tenant",
+        rows: [routerRef(router)],
+        fix: [nbctlFix(zone.name, ["lr-route-list", router._uuid])],
+      };
+  },
+});
+
+const findDisabledOptions = reportRejectedRoutes({
+  reasons: ["advertising-off", "learning-off", "default-route-not-allowed", "load-balancer-not-allowed"],
+  shouldReport: ({ decidedBy }, zone, deployment) => mayBeNeeded(decidedBy?.option, zone, deployment),
+  findImpact: ({ reason }, zone, deployment) => {
+    const missing = findMissingRoutes(reason, zone, deployment);
+    return missing && `router ${missing.router} in ${missing.from} has no route to ${missing.to}`;
+  },
+  because: ({ reason, decidedBy }, zone) => {
+    if (reason === "advertising-off" && isDrained(zone.view)) return "the zone is drained";
+    const option = decidedBy?.option ?? "";
+    return supportsOption(detectController(zone), option, "NB_Global") === false
+      ? `the zone's controller does not support ${option}`
+      : `${option} is not enabled`;
+  },
+  fix: ({ reason, decidedBy }, zone) => {
+    const fix =
+      reason === "advertising-off" && isDrained(zone.view)
+        ? undrainFix(zone.name)
+        : setOptionFix(zone, nbGlobalRef(zone.view), decidedBy?.option ?? "", "true");
+    return [{ ...fix, condition: "the routes are needed" }];
+  },
 });
 
 /** Checks whether the rest of the configuration suggests that a disabled option should be enabled. */

@@ -156,7 +156,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
       setPeerOptions({ "ic-route-learn-default": "true" }),
     ),
     findings: ["IC0601 info"],
-    fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain PREFIX ?"],
+    fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain 0.0.0.0/0"],
     nearMiss: addStaticRoute("0.0.0.0/0", "10.0.1.9"),
   },
   {
