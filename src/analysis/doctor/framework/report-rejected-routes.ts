@@ -1,10 +1,10 @@
-import type { ReasonCode } from "#core/model/index";
+import type { PrefixFilter, ReasonCode } from "#core/model/index";
 import { toRowRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Fix } from "#core/util/problem";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import type { ZoneCheck } from "./check.ts";
-import type { RejectionGroup } from "./zone-dry-run.ts";
+import type { RejectionGroup, ZoneDryRun } from "./zone-dry-run.ts";
 
 interface RejectionReportSpec {
   /** The rejection reasons that are reported by this check. */
@@ -54,4 +54,10 @@ export function reportRejectedRoutes({
       };
     }
   };
+}
+
+/** Returns one of the routes that a filter rejects. */
+export function findRejectedRoute({ rejections }: ZoneDryRun, { subject, option }: PrefixFilter) {
+  return rejections.find(({ decidedBy }) => decidedBy?.uuid === subject.uuid && decidedBy.option === option)
+    ?.example;
 }

@@ -16,7 +16,6 @@ import type { DomainRows } from "#deployment/domain-rows";
 import { getAllDomainRows, getDomainRows } from "#deployment/domain-rows";
 import { listRowDomains } from "#deployment/row-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { ZoneDryRun } from "../framework/zone-dry-run.ts";
 
 export const ALLOW_LIST_OPTIONS = [FILTER_ADVERTISE_OPTION, FILTER_LEARN_OPTION];
 
@@ -73,12 +72,6 @@ export function createFilterFinding(
   const { subject, option } = filter;
   const fix = inspectRouteFixes(zone, subject, route);
   return { zone, text, rows: [toRowRef(subject)], key: `${subject.uuid} ${option}`, fix };
-}
-
-/** Returns one of the routes that a filter rejects. */
-export function findRejectedRoute({ rejections }: ZoneDryRun, { subject, option }: PrefixFilter) {
-  return rejections.find(({ decidedBy }) => decidedBy?.uuid === subject.uuid && decidedBy.option === option)
-    ?.example;
 }
 
 export function isOptionSet(view: ZoneView, option: ZoneOption): boolean {

@@ -1,10 +1,10 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
+import { findRejectedRoute } from "#analysis/doctor/framework/report-rejected-routes";
 import {
   ALLOW_LIST_OPTIONS,
   createFilterFinding,
   DENY_LIST_OPTIONS,
   describeFilter,
-  findRejectedRoute,
   listFilters,
   ZONE_DENY_LIST_OPTIONS,
 } from "#analysis/doctor/shared/prefix-filters";
