@@ -1,4 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
+import { findRejectedRoute } from "#analysis/doctor/framework/report-rejected-routes";
 import {
   ALLOW_LIST_OPTIONS,
   createFilterFinding,
@@ -15,7 +16,7 @@ export const filterEntryInvalid = defineCheck({
   severity: "warning",
   title: "a prefix list has an invalid entry",
   validation: "invalid-input",
-  *findIn({ name, view }) {
+  *findIn({ name, view }, dryRun) {
     for (const filter of listFilters(
       view,
       [...ALLOW_LIST_OPTIONS, ...DENY_LIST_OPTIONS],
@@ -31,6 +32,7 @@ export const filterEntryInvalid = defineCheck({
         : `${describeFilter(filter)}: ${entries} ${invalid.length === 1 ? "is not a valid prefix" : "are not valid prefixes"}`;
       yield {
         ...createFilterFinding(name, filter, text),
+        example: findRejectedRoute(dryRun, filter),
         ...(blocksAll && { degrades: "no-routes" }),
       };
     }
