@@ -61,6 +61,11 @@ test.each<[string, string[], Mutation]>([
   ],
   ["a missing next hop that no path uses", ["warning nexthop-unreachable"], addDeadRoute],
   [
+    "an unused missing next hop next to another fault",
+    ["error port-disabled", "warning nexthop-unreachable"],
+    (fixture) => addDeadRoute(fixture).set("az2.nb", "Logical_Router_Port", "lr2-ts1", { enabled: false }),
+  ],
+  [
     "a missing next hop while the paths are unknown",
     ["error gateway-not-responding", "error nexthop-unreachable"],
     (fixture) => stopGateway(addDeadRoute(fixture)),

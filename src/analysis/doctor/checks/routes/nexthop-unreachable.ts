@@ -1,7 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { findSwitchMissingNexthop } from "#analysis/doctor/shared/missing-nexthops";
 import { changeNexthopFix, showRowFix } from "#analysis/fixes/fixes";
-import { analyzeReachability } from "#analysis/reachability/index";
+import { analyzeReachability, isBroken } from "#analysis/reachability/index";
 import type { PathGroup } from "#analysis/reachability/paths";
 import { listPolicies, resolveRerouteNexthops } from "#analysis/routing/router-decision";
 import { createFaultId } from "#core/model/faults";
@@ -127,8 +127,10 @@ function allPathsWork(
   const paths = outgoing.filter(
     (group) => group.verdict !== "not-connected" && (prefix === null || hasEnd(group, prefixesOverlap)),
   );
-  // Without any working path, the router that had the next hop has probably been detached.
-  if (paths.length === 0) return domain.unreadZones.length === 0 && outgoing.some(isWorking);
+  // Without any connected path, the router that had the next hop has probably been detached. A path that another
+  // fault breaks shows that it is still there.
+  const isConnected = (group: PathGroup) => isWorking(group) || isBroken(group.verdict);
+  if (paths.length === 0) return domain.unreadZones.length === 0 && outgoing.some(isConnected);
   if (!paths.every(isWorking)) return false;
   // Part of the prefix can be in a zone that was not read, unless a known network covers all of it.
   if (side === "destinations" && paths.some((group) => hasEnd(group, prefixContains))) return true;
