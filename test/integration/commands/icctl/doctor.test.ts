@@ -178,7 +178,9 @@ test("the suggested fixes repair ports and stale rows, and leave filters, routes
   const see = async (misconfigurations: readonly Misconfiguration[]) => {
     const { stdout } = await doctor(sandbox, "-v");
     for (const [code] of misconfigurations) expect(stdout, code).toContain(` ${code} `);
-    const left = await applyFixes(sandbox);
+    await applyFixes(sandbox);
+    // The default layout only counts the advice that does not fit on a screen.
+    const { stdout: left } = await doctor(sandbox, "-v");
     for (const [code] of misconfigurations)
       expect(left.includes(` ${code} `), code).toBe(MANUAL_CODES.includes(code));
   };
