@@ -17,7 +17,7 @@ import { compareProblems, getCheck } from "./run-checks.ts";
 
 const MAX_EXAMPLES = 3;
 
-/** The cause of a finding. */
+/** @internal The cause of a finding. */
 export interface ProblemCause {
   /** Equal for the findings that have the same cause. */
   readonly key: string;
@@ -28,7 +28,7 @@ export interface ProblemCause {
 }
 
 /**
- * Returns a function that finds the cause of each of `problems`.
+ * @internal Returns a function that finds the cause of each of `problems`.
  *
  * @param deployment the state with the most routing domains that the caller has
  */

@@ -7,7 +7,7 @@ import { detectVersion } from "#test/harness/programs/ovn-releases";
 import { expectEventually } from "#test/harness/wait";
 import { addRouter, attachToSwitch, startTestSandbox } from "#test/harness/zones/zones";
 
-test("reports a filter that OVN's controller ignores, and the suggested filter removes the route", async () => {
+test("reports a filter that OVN's controller ignores, and the option on its help page removes the route", async () => {
   const zones = ["az1", "az2"];
   const sandbox = await startTestSandbox({ controllers: new Map(zones.map((zone) => [zone, "c"])) });
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
@@ -24,8 +24,10 @@ test("reports a filter that OVN's controller ignores, and the suggested filter r
   const { stdout } = await runOvnIc(sandbox, "doctor", "--check=IC0511,IC0701");
   expect(stdout).toMatch(/has no effect: zone az1 runs OVN's ovn-ic 23\.03/);
   expect(stdout).not.toContain("IC0701");
-  const commands = [...stdout.matchAll(/^ +ovn-nbctl (.*?) +# in az1$/gm)].map(([, args = ""]) => args);
-  for (const command of commands) await sandbox.run("ovn-nbctl", command.split(" "), "az1");
+  // The finding is a warning, so it suggests no command that filters a route.
+  expect(stdout.match(/ovn-nbctl \w+/g)).toEqual(["ovn-nbctl list"]);
+  expect((await runOvnIc(sandbox, "doctor", "--explain=IC0511")).stdout).toContain("ic-route-blacklist");
+  await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "options:ic-route-blacklist=10.0.2.0/24"], "az1");
   await expectEventually(explain, "10.0.2.0/24 from az2/lr1 is not learned by az1/lr1: deny-list");
 });
 
