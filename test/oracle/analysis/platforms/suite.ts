@@ -7,6 +7,8 @@ import { writeFileSync } from "node:fs";
 import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { clearHostBits, formatAddress, formatPrefix, parsePrefix } from "#core/net/prefix";
 import type { PlatformName } from "#sandbox/layouts/index";
+import type { PathCountReport } from "#test/harness/analysis/unknown-paths";
+import { checkUnknownPaths } from "#test/harness/analysis/unknown-paths";
 import { checkZoneViews } from "#test/harness/analysis/zone-view";
 import { readLabState } from "#test/harness/deployment/lab-state";
 import { parseJsonOutput } from "#test/harness/json-output";
@@ -73,8 +75,10 @@ async function checkPaths(platform: PlatformName, from: DeployedZone, to: Deploy
 async function checkReachability({ lab }: Deployment): Promise<void> {
   const { stdout } = await runIcctl(["reachability", "--json"]);
   const counts = { reachable: expect.toSatisfy((count: number) => count > 0) };
+  const report = parseJsonOutput(stdout) as PathCountReport;
+  checkUnknownPaths(report);
   expect
-    .soft(parseJsonOutput(stdout), stdout)
+    .soft(report, stdout)
     .toMatchObject({ verdict: "healthy", zonePairs: [{ counts }, { counts }] });
   checkZoneViews(await readLabState(lab, {}));
 }

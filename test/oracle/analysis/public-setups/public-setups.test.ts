@@ -1,6 +1,8 @@
 /** Checks `status` and `attach` for false alarms on deployments that other projects have published. */
 import { beforeAll, describe, expect, test, vi } from "vitest";
 import { getSandboxConfigPath } from "#sandbox/directory";
+import type { PathCountReport } from "#test/harness/analysis/unknown-paths";
+import { checkUnknownPaths } from "#test/harness/analysis/unknown-paths";
 import { checkZoneViews } from "#test/harness/analysis/zone-view";
 import { readLabState } from "#test/harness/deployment/lab-state";
 import { parseJsonOutput } from "#test/harness/json-output";
@@ -36,7 +38,7 @@ const SETUPS = [
 ];
 const ZONES = ["az1", "az2"];
 
-interface ReachabilityReport {
+interface ReachabilityReport extends PathCountReport {
   readonly causes: readonly { readonly verdict: string; readonly cause: string }[];
 }
 
@@ -63,6 +65,7 @@ describe.each(selectReleases("sid"))("OVN %s", (release) => {
       .soft(status)
       .toMatchObject({ ic: { state: "healthy" }, zones: states.map((state) => ({ state })) });
     const report = parseJsonOutput((await runIcctl(["reachability", "--json"])).stdout) as ReachabilityReport;
+    checkUnknownPaths(report, defects?.maxUnknownPaths);
     const alarms = report.causes.filter(({ verdict }) => verdict === "broken" || verdict === "unknown");
     expect
       .soft(new Set(alarms.map(({ verdict, cause }) => `${verdict}: ${cause}`)))

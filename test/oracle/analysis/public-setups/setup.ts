@@ -36,6 +36,8 @@ interface SetupDefects {
   /** The state of each zone in `status`. */
   readonly states: readonly string[];
   readonly causes: readonly `${"broken" | "unknown"}: ${FaultKind}`[];
+  /** The limit for the number of unknown paths. The default is 0. */
+  readonly maxUnknownPaths?: number;
   /** Makes the lost flows work. Needed for broken paths, which `attach` refuses to create. */
   readonly fix?: readonly string[];
 }

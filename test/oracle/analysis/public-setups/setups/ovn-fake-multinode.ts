@@ -66,5 +66,6 @@ export const OVN_FAKE_MULTINODE: PublicSetup = {
     ),
     states: ["degraded", "degraded"],
     causes: ["unknown: unsupported", "unknown: reply-mismatch"],
+    maxUnknownPaths: 8,
   },
 };
