@@ -43,6 +43,7 @@ const REPLACING = [
   "test/oracle/operations/change/*.test.ts",
   "test/oracle/analysis/platforms/*.test.ts",
   "test/oracle/analysis/public-setups/*.test.ts",
+  "test/oracle/analysis/settings/unknown-settings.test.ts",
 ];
 
 /** The test files that this run omits. A file `*.long.test.ts` runs only if the command line names it. */

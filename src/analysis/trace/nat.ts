@@ -71,9 +71,8 @@ export function translateOnIngress(
   if (rule === undefined) return [trace];
   const translation = { row: rule.row, packet: { ...trace.packet, destination: rule.logical } };
   const checked = checkTranslation(trace, router, "gateway-router-dnat");
-  return [
-    rule.isStateless ? translatePacket(checked, translation) : commitConnection(checked, table, translation),
-  ];
+  if (rule.isStateless) return [translatePacket(checked, translation)];
+  return [commitConnection(checkSettings(checked, rule.row, rule.nat, "stateful-dnat"), table, translation)];
 }
 
 /** Checks the settings that apply only to the connections that a router translates. */

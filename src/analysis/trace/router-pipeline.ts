@@ -31,6 +31,7 @@ import { nbctlFix, removeOptionFix } from "../fixes/fixes.ts";
 import { isAggregateDiscard } from "../routing/aggregate-discards.ts";
 import type { ForwardingChoice } from "../routing/route-lookup.ts";
 import { hasRouteTable, lookupRoutes } from "../routing/route-lookup.ts";
+import { checkAddedRoutes } from "./added-routes.ts";
 import { findMatchingVip } from "./load-balancers.ts";
 import { recordLookup } from "./lookups.ts";
 import { explainMissingRoute, isForOtherTables } from "./missed-routes.ts";
@@ -98,7 +99,7 @@ export function routePacket(
     return endTrace(
       addObstacle(trace, { cause: "hop-limit", text: `TTL exceeded after ${MAX_ROUTER_HOPS} routers`, row }),
     );
-  const now: TraceState = updateTrace(trace, { visited: [...trace.visited, visitKey] });
+  const now = updateTrace(checkAddedRoutes(trace, router), { visited: [...trace.visited, visitKey] });
   const table = ROUTE_TABLE_OPTION.get(port) ?? "";
   recordLookup(now, { kind: "routes", router, routeTable: table });
   const choices = lookupRoutes(view, router, packet, table);

@@ -53,7 +53,13 @@ import {
   updateTrace,
   usesUserspaceDatapath,
 } from "./trace-state.ts";
-import { checkDatapathSettings, checkProxySettings, checkSettings } from "./unsupported-settings.ts";
+import {
+  checkDatapathSettings,
+  checkDiscoverySettings,
+  checkProxySettings,
+  checkSettings,
+  checkVirtualPort,
+} from "./unsupported-settings.ts";
 import { checkBridgeMapping, checkPhysicalCrossing, findUplinkPort } from "./uplinks.ts";
 import { crossTransitSwitch } from "./zone-crossing.ts";
 
@@ -126,13 +132,14 @@ function forwardOnSwitch(
   const out = neighbor.port;
   if (out.type === "router" && out._uuid === port._uuid)
     return endTrace(reportOwnNexthop(entered, ls, nexthop));
-  if (out.type !== "remote") return leaveSwitchPort(entered, ls, out, nexthop, port);
+  const found = checkDiscoverySettings(checkVirtualPort(entered, out), ls, out, nexthop);
+  if (out.type !== "remote") return leaveSwitchPort(found, ls, out, nexthop, port);
   // If this zone's copy of the remote port does not list the next hop address, the address must be resolved
   // with ARP. ovn-trace(8) does not simulate ARP. Therefore, do not record this zone's part of the path for
   // comparison with ovn-trace.
   const isKnown = listPortAddresses(out).includes(formatAddress(nexthop));
   // The sending zone drops the packet if its copy of the port is disabled (ls_in_l2_lkup).
-  const known = checkSwitchPort(isKnown ? entered : updateTrace(entered, { openSegment: null }), ls, out);
+  const known = checkSwitchPort(isKnown ? found : updateTrace(found, { openSegment: null }), ls, out);
   const { trace: crossed, port: there } = crossTransitSwitch(deployment, known, ls, port, out);
   const other = there === null ? undefined : findPortSwitch(crossed.zone.view, there);
   // The egress pipeline runs in the zone that owns the port.
@@ -178,7 +185,8 @@ function deliverToNetwork(
     return endTrace(reportOwnNexthop(before, ls, nexthop));
   const host = neighbor?.state === "found" && neighbor.port.type === "" ? neighbor.port : undefined;
   const isForwarder = host !== undefined && !isSameAddress(nexthop, packet.destination);
-  const trace = isForwarder ? checkForwardingHost(before, ls, host) : before;
+  const claimed = neighbor?.state === "found" ? checkVirtualPort(before, neighbor.port) : before;
+  const trace = isForwarder ? checkForwardingHost(claimed, ls, host) : claimed;
   // ovn-trace(8) cannot deliver a packet to a host that has no port.
   const left = applyPortFilters(
     updateTrace(trace, { openSegment: null }),

@@ -1,14 +1,18 @@
 /** Makes a trace's verdict unknown when the path depends on a setting that the simulation does not cover. */
 
+import { findBoundChassis } from "#core/model/chassis";
 import type { Fault, FaultKind } from "#core/model/faults";
 import type { DecidingRow, RowRef, ZoneView } from "#core/model/index";
 import { memoizePerPass, nbGlobalRef, switchPortRef, switchRef } from "#core/model/index";
-import { isNewerThanTable } from "#core/model/releases";
+import { findConfiguredPort } from "#core/model/next-hops";
+import { hasBehavior, isNewerThanTable } from "#core/model/releases";
 import { GATEWAY_FAULT_KINDS } from "#core/model/router-link-faults";
 import { findPeerRouterPort, listSwitchPorts } from "#core/model/switch-ports";
+import type { Address } from "#core/net/prefix";
 import type { SettingScope } from "#core/schema/forwarding-settings";
 import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
-import type { LogicalSwitch } from "#core/schema/nb";
+import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
+import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { listInterconnectionPorts } from "#deployment/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { TraceState } from "./trace-state.ts";
@@ -67,6 +71,32 @@ export function checkProxySettings(trace: TraceState, ls: LogicalSwitch): TraceS
       (now, port) => checkSettings(now, switchPortRef(port), port, "unresolved-nexthop"),
       checkSettings(trace, switchRef(ls), ls, "unresolved-nexthop"),
     );
+}
+
+/**
+ * Checks the settings that can stop the ARP request or neighbor solicitation for a next hop behind `port`. Only the
+ * sending zone's copy of a transit switch has this effect (observed in 26.03.1 and 26.09.0).
+ */
+export function checkDiscoverySettings(
+  trace: TraceState,
+  ls: LogicalSwitch,
+  port: LogicalSwitchPort,
+  nexthop: Address,
+): TraceState {
+  const { view } = trace.zone;
+  if (findConfiguredPort(view, ls, nexthop) !== undefined) return trace;
+  const checked = checkSettings(trace, switchPortRef(port), port, "dynamic-nexthop");
+  const isAffected =
+    nexthop.family === 6 &&
+    TRANSIT_SWITCH_KEY.has(ls) &&
+    hasBehavior(view, "limited-broadcast-stops-discovery");
+  return isAffected ? checkSettings(checked, switchRef(ls), ls, "transit-discovery") : checked;
+}
+
+/** Reports a virtual port that no VM has claimed. A VM may still claim it by answering the router's ARP request. */
+export function checkVirtualPort(trace: TraceState, port: LogicalSwitchPort): TraceState {
+  if (port.type !== "virtual" || findBoundChassis(trace.zone.view, port.name) !== undefined) return trace;
+  return reportUnsupported(trace, switchPortRef(port), `virtual port ${port.name} is not claimed by any VM`);
 }
 
 const UNUSABLE_PORT_KINDS: readonly FaultKind[] = [

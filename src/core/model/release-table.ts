@@ -68,6 +68,8 @@ export const NORTHD_BEHAVIORS = {
     until: ["25.03.0"],
     source: "23.03.1, 25.03.0 and 26.03.1; assumed for the releases before 25.03",
   },
+  /** `other_config:broadcast-arps-to-all-routers=false` stops neighbor discovery between zones. */
+  "limited-broadcast-stops-discovery": { since: ["26.09.0"], source: "26.03.1 and 26.09.0" },
   /** A route with `options:override-connected` outranks a connected network. */
   "override-connected": { since: ["26.09.0"], source: "ovn-nb(5), Logical_Router_Static_Route" },
 } as const satisfies Record<string, ReleaseRange>;

@@ -1,6 +1,7 @@
 /**
  * Classifies columns and options by their effect on a unicast packet. All tables read by `trace` are covered.
- * This file is written by hand. A test fails if an OVN schema has a column that is missing here.
+ * This file is written by hand. A test fails if an OVN schema has a column that is missing here. Each irrelevant
+ * setting needs a value in `test/oracle/analysis/settings/samples.ts`, and evidence if it changes a logical flow.
  */
 
 /** Each value is a whitespace-separated list of names. A trailing `*` matches any suffix. */
@@ -9,7 +10,7 @@ export interface SettingClasses {
   readonly modelled?: string;
   /** These settings do not change where a packet is delivered or how its addresses are translated. */
   readonly irrelevant?: string;
-  /** These settings make the verdict unknown unless they are empty or false. See also `SETTING_SCOPES`. */
+  /** These settings make the verdict unknown unless they have their default. See also `SETTING_SCOPES`. */
   readonly unsupported?: string;
 }
 
@@ -65,8 +66,8 @@ export const COLUMN_CLASSES: Readonly<Record<string, SettingClasses>> = {
     modelled:
       "type external_ip logical_ip allowed_ext_ips exempted_ext_ips gateway_port options priority match",
     // `logical_port` has an effect only together with `external_mac`.
-    irrelevant: "external_port_range logical_port external_ids",
-    unsupported: "external_mac",
+    irrelevant: "logical_port external_ids",
+    unsupported: "external_mac external_port_range",
   },
   "nb.Gateway_Chassis": { modelled: "chassis_name priority", irrelevant: "name external_ids options" },
   "nb.HA_Chassis_Group": { modelled: "ha_chassis", irrelevant: "name external_ids" },
@@ -83,8 +84,8 @@ export const COLUMN_CLASSES: Readonly<Record<string, SettingClasses>> = {
   "sb.Datapath_Binding": { modelled: "tunnel_key external_ids type nb_uuid", irrelevant: "load_balancers" },
   "sb.Port_Binding": {
     modelled: `logical_port type gateway_chassis ha_chassis_group options datapath tunnel_key chassis mac
-      port_security`,
-    irrelevant: `parent_port tag virtual_parent additional_chassis encap additional_encap mirror_rules
+      port_security virtual_parent`,
+    irrelevant: `parent_port tag additional_chassis encap additional_encap mirror_rules
       mirror_port nat_addresses up external_ids requested_chassis requested_additional_chassis`,
   },
   "sb.Learned_Route": { modelled: "datapath logical_port ip_prefix nexthop", irrelevant: "external_ids" },
@@ -99,7 +100,7 @@ export const COLUMN_CLASSES: Readonly<Record<string, SettingClasses>> = {
 /**
  * The classes of the keys in `options` or `other_config`, by NB table. The known OVN releases ignore an unlisted
  * key, but a newer release may not. NB_Global is an exception, because platforms and ovn-northd store many of their
- * own keys there.
+ * own keys there. Each key that ovn-nb(5) describes is tested separately, even if a `*` covers it.
  */
 export const OPTION_CLASSES: Readonly<Record<string, SettingClasses>> = {
   NB_Global: {
@@ -110,22 +111,23 @@ export const OPTION_CLASSES: Readonly<Record<string, SettingClasses>> = {
   Logical_Switch: {
     modelled: "interconn-ts requested-tnl-key",
     irrelevant: `subnet exclude_ips ipv6_prefix dhcp_relay_port mac_only fdb_age_threshold ct-zone-limit mcast_*
-      ic-* vlan-passthru broadcast-arps-to-all-routers dynamic-routing-*`,
-    unsupported: "enable-stateless-acl-with-lb dynamic-routing-vni",
+      ic-* vlan-passthru dynamic-routing-*`,
+    unsupported: "enable-stateless-acl-with-lb dynamic-routing-vni broadcast-arps-to-all-routers",
   },
   Logical_Switch_Port: {
-    modelled: "router-port requested-chassis requested-tnl-key enable_router_port_acl network_name",
+    modelled: `router-port requested-chassis requested-tnl-key enable_router_port_acl network_name virtual-ip
+      virtual-parents`,
     irrelevant: `nat-addresses exclude-lb-vips-from-garp exclude-router-ips-from-garp ct-zone-limit
       ethtype localnet_learn_fdb l2gateway-chassis vtep-* activation-strategy iface-id-ver qos_* hostname
-      force_fdb_lookup disable_garp_rarp pkt_clone_type disable_arp_nd_rsp lsp_learn_mac receive_multicast
-      vif-plug-* virtual-ip virtual-parents mcast_* interconn-* dynamic-routing-advertise lsp_learn_fdb
+      force_fdb_lookup disable_garp_rarp pkt_clone_type disable_arp_nd_rsp lsp_learn_mac
+      vif-plug-* mcast_* interconn-* dynamic-routing-advertise lsp_learn_fdb
       nf-linked-port`,
-    unsupported: "arp_proxy is-nf requested-encap-ip",
+    unsupported: "arp_proxy is-nf requested-encap-ip receive_multicast",
   },
   Load_Balancer: {
-    irrelevant:
-      "reject event add_route address-family affinity_timeout ct_flush ic-* dynamic-routing-advertise",
-    unsupported: "skip_snat hairpin_snat_ip neighbor_responder template use_stateless_nat distributed",
+    irrelevant: "reject event address-family affinity_timeout ct_flush ic-* dynamic-routing-advertise",
+    unsupported:
+      "skip_snat hairpin_snat_ip neighbor_responder template use_stateless_nat distributed add_route",
   },
   ACL: { modelled: "apply-after-lb", irrelevant: "persist-established log-related" },
   Logical_Router: {
@@ -146,7 +148,11 @@ export const OPTION_CLASSES: Readonly<Record<string, SettingClasses>> = {
     unsupported: "ecmp_symmetric_reply",
   },
   Logical_Router_Policy: { modelled: "pkt_mark" },
-  NAT: { modelled: "stateless", irrelevant: "add_route dynamic-routing-advertise stateless_icmp_helper" },
+  NAT: {
+    modelled: "stateless",
+    irrelevant: "dynamic-routing-advertise stateless_icmp_helper",
+    unsupported: "add_route",
+  },
 };
 
 /** The unsupported settings that apply to only some of the packets that use their row. */
@@ -156,6 +162,14 @@ const SETTING_SCOPES = {
   "gateway-router-dnat": "dnat_force_snat_ip",
   /** The effect on a distributed router is simulated. */
   "gateway-router-vip": "lb_force_snat_ip",
+  /** A NAT rule translates the destination of a connection. */
+  "stateful-dnat": "external_port_range",
+  /** A router that shares a switch with the row's router looks up the NAT address or the VIP. */
+  "neighbor-router": "add_route",
+  /** The next hop is behind the port, but is not one of its addresses. A NAT address is an example. */
+  "dynamic-nexthop": "receive_multicast",
+  /** A router resolves an IPv6 address on a transit switch by neighbor discovery. */
+  "transit-discovery": "broadcast-arps-to-all-routers",
   /** A backend connects to its own VIP. */
   hairpin: "hairpin_snat_ip",
   "stateful-switch": "acl_ct_translation enable-stateless-acl-with-lb",
@@ -172,6 +186,9 @@ export type SettingScope = keyof typeof SETTING_SCOPES | "row";
 
 /** The unsupported settings that change neither the addresses nor the possible routes of a request. */
 const REQUEST_PRESERVING_SETTINGS = "use_common_zone ct-commit-all ecmp_symmetric_reply neighbor_responder";
+
+/** The unsupported options that are enabled by default. */
+const ENABLED_OPTIONS = "broadcast-arps-to-all-routers receive_multicast";
 
 /** A setting of a row that the simulation does not cover. */
 interface UnsupportedSetting {
@@ -198,13 +215,14 @@ export function classifySetting(
 /** Lists the settings of an NB row that the simulation does not support. */
 export function listUnsupportedSettings(table: string, row: object): UnsupportedSetting[] {
   const found = splitNames(COLUMN_CLASSES[`nb.${table}`]?.unsupported)
-    .filter((name) => [Reflect.get(row, name) ?? []].flat().length > 0)
+    .filter((name) => [Reflect.get(row, name) ?? []].flat().some((value) => value !== ""))
     .map((name) => ({ name, text: name, isKnown: true }));
   const column = table === "Logical_Switch" ? "other_config" : "options";
   const options: Iterable<readonly [string, string]> = Reflect.get(row, column) ?? [];
   for (const [name, value] of options) {
     const kind = classifySetting(OPTION_CLASSES[table], name);
-    if (kind === undefined || (kind === "unsupported" && value !== "" && value !== "false"))
+    const isDefault = value === "" || value === `${splitNames(ENABLED_OPTIONS).includes(name)}`;
+    if (kind === undefined || (kind === "unsupported" && !isDefault))
       found.push({ name, text: `${column}:${name}=${value}`, isKnown: kind !== undefined });
   }
   return found.map(({ name, ...setting }) => ({

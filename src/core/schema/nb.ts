@@ -284,6 +284,7 @@ export const nb = {
       columns: {
         external_ip: { type: "string" },
         external_mac: { type: { key: "string", min: 0, max: 1 } },
+        external_port_range: { type: "string" },
         logical_ip: { type: "string" },
         logical_port: { type: { key: "string", min: 0, max: 1 } },
         type: { type: { key: { type: "string", enum: ["set", ["dnat", "snat", "dnat_and_snat"]] } } },

@@ -164,6 +164,10 @@ export const STATELESS_NAT_OPTION = loadBalancerOptions.boolean("use_stateless_n
 /** Balances on each chassis instead of on the gateway. */
 export const DISTRIBUTED_OPTION = loadBalancerOptions.boolean("distributed");
 
+const translationOptions = defineColumn<NAT | LoadBalancer, "options">("options");
+/** Gives the neighboring routers a route to the NAT address or to the VIPs. */
+export const ADD_ROUTE_OPTION = translationOptions.boolean("add_route");
+
 const aclOptions = defineColumn<ACL, "options">("options");
 /** Evaluates a `from-lport` ACL after load balancing. */
 export const APPLY_AFTER_LB_OPTION = aclOptions.boolean("apply-after-lb");
