@@ -494,6 +494,7 @@ const NAT_MUTATIONS = [
   runCommands("nb.NAT.priority", () => ["set ROW priority=10 match=ip"]),
   setValue("nb.NAT.options:stateless", ["true", null], { where: hasType("dnat_and_snat") }),
   setValue("nb.NAT.options:add_route", ["true"]),
+  setValue("nb.NAT.external_port_range", ['"30000-40000"'], { where: hasType("dnat_and_snat") }),
   setValue("nb.NAT.external_port_range", ['"30000-40000"'], { where: hasType("snat") }),
   runCommands(
     "nb.NAT.external_mac",
@@ -539,6 +540,11 @@ export const UNMUTATED_SETTINGS: Readonly<Record<string, readonly string[]>> = {
     "nb.Logical_Switch.other_config:dynamic-routing-vni",
     "nb.Logical_Switch_Port.options:requested-encap-ip",
     "nb.Logical_Router_Port.options:requested-encap-ip",
+  ],
+  "the oracle's hosts do not claim a virtual port": ["nb.Logical_Switch_Port.options:virtual-*"],
+  "it affects only ARP or neighbor discovery, for which the mutations do not wait": [
+    "nb.Logical_Switch_Port.options:receive_multicast",
+    "nb.Logical_Switch.other_config:broadcast-arps-to-all-routers",
   ],
   "deleting a member changes it": [
     "nb.Logical_Switch.ports",
