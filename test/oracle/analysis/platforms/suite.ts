@@ -77,9 +77,7 @@ async function checkReachability({ lab }: Deployment): Promise<void> {
   const counts = { reachable: expect.toSatisfy((count: number) => count > 0) };
   const report = parseJsonOutput(stdout) as PathCountReport;
   checkUnknownPaths(report);
-  expect
-    .soft(report, stdout)
-    .toMatchObject({ verdict: "healthy", zonePairs: [{ counts }, { counts }] });
+  expect.soft(report, stdout).toMatchObject({ verdict: "healthy", zonePairs: [{ counts }, { counts }] });
   checkZoneViews(await readLabState(lab, {}));
 }
 
