@@ -128,9 +128,10 @@ function listUnattachedCandidates(
   });
 }
 
-/** Checks whether a router advertises a route. OVN before 23.09 records only the route's source row. */
+/** Checks whether a router advertises a route. OVN before 23.09 maintains only the route's source row. */
 function isAdvertisedBy(view: ZoneView, router: LogicalRouter, route: Route): boolean {
-  if (ROUTE_ROUTER_KEY.has(route)) return ROUTE_ROUTER_KEY.get(route) === router._uuid;
+  const named = view.nb.Logical_Router.get(ROUTE_ROUTER_KEY.get(route));
+  if (named !== undefined) return named._uuid === router._uuid;
   const source = ROUTE_SOURCE_KEY.get(route) ?? "";
   return (
     route.availability_zone === view.zone &&
@@ -152,7 +153,11 @@ function evaluateLearningAtRouter(
   const learned: RowRef | null = row === undefined ? null : staticRouteRef(row);
   const isIgnored = lacksRouterId(route) && hasControllerBehavior(zone, "skips-routes-without-router-id");
   const missing = isIgnored ? "router-id-missing" : "not-learned-yet";
-  return evaluateOffers(view, router, route).map(({ port, evaluations }) => {
+  // A release that does not read `lr-id` treats all routes of its zone as the router's own.
+  const isOwn =
+    learned === null && view.isOwnRow(route) && !hasControllerBehavior(zone, "router-id-in-routes");
+  const offered = isOwn ? omitRouterId(route) : route;
+  return evaluateOffers(view, router, offered).map(({ port, evaluations }) => {
     const effective = learned === null ? evaluations : omitIneffectiveRejections(zone, evaluations);
     const all = [evaluateRegistration(view), { rule: "transit-port", rejection: null }, ...effective];
     const last = evaluateControllerRule(all, !written || learned !== null, missing, view);
@@ -167,6 +172,13 @@ function evaluateLearningAtRouter(
     const state = !written ? "not-reached" : isUsable ? "learned" : "rejected";
     return { zone: zone.name, router: router.name, port: port.routerPort.name, state, checks, learned };
   });
+}
+
+function omitRouterId(route: Route): Route {
+  return {
+    ...route,
+    external_ids: new Map([...route.external_ids].filter(([key]) => key !== ROUTE_ROUTER_KEY.name)),
+  };
 }
 
 /** Returns a failed rule if a learned route is not in the flows because of its BFD session. */

@@ -17,6 +17,7 @@ import { parsePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import {
   BLACKLIST_OPTION,
+  LEARNED_ROUTE_KEY,
   ROUTE_ROUTER_KEY,
   ROUTE_SOURCE_KEY,
   ROUTER_PORT_OPTION,
@@ -76,6 +77,7 @@ const DIFFERENCES: readonly Difference[] = [
       action === "update" &&
       Object.keys(columns).every((column) => column === "external_ids:lr-id"),
   },
+  { behavior: "router-id-in-routes", matches: isLearnedFromOwnZone },
   { behavior: "updates-all-columns", matches: isUnmaintainedUpdate },
   {
     behavior: "registers-port-without-router-port",
@@ -148,6 +150,16 @@ function isMaintainedLearnedRoute({ table, action, uuid }: Change, zone: LoadedZ
         ({ rejection }) => rejection === null || !isRejectionEnforced(zone, rejection.reason),
       ),
     );
+}
+
+/**
+ * Matches a new copy of one of the zone's own routes. A release that does not read `lr-id` never learns such a route,
+ * and does not update an `lr-id` that another controller has left.
+ */
+function isLearnedFromOwnZone({ table, action, columns }: Change, { view }: LoadedZone): boolean {
+  if (table !== "Logical_Router_Static_Route" || action !== "insert") return false;
+  const source = view.icSb.Route.get(getExternalId(columns, LEARNED_ROUTE_KEY.name));
+  return source !== undefined && view.isOwnRow(source);
 }
 
 /** Matches the deletion of certain routes from IC-SB. */

@@ -172,3 +172,12 @@ test("explains that a drained zone is drained", () => {
   setZoneOptions({ "ic-route-adv": "false", "ovn-ic-drained": "true" })(fixture);
   expect(explain(fixture, "10.0.1.0/24")).toContain("is not advertised by az1/lr1: zone az1 is drained.");
 });
+
+test("OVN 23.03 is not expected to learn its own route whose lr-id names no router", () => {
+  const fixture = new DeploymentFixture()
+    .runOvnController("az1", "23.03.1")
+    .runOvnController("az2", "23.03.1")
+    .set("ic.sb", "Route", "az2", { external_ids: { "lr-id": "00000000-0000-4000-8000-000000000001" } });
+  expect(diagnose(fixture).filter(({ severity }) => severity !== "info")).toEqual([]);
+  expect(explain(fixture)).toBe(LEARNED);
+});
