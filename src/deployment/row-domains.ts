@@ -62,6 +62,10 @@ function listZoneMembers(zone: string, view: ZoneView, { table, uuid }: RowRef):
   const { nb, sb, nbIndexes, sbIndexes } = view;
   const toRouters = (rows: readonly { readonly _uuid: string }[]) =>
     rows.map(({ _uuid }): RoutingDomainMember => ({ kind: "router", zone, uuid: _uuid }));
+  const listPortRouters = (name: string | undefined) =>
+    toRouters(
+      nbIndexes.routerPortByName.find(name).flatMap(({ _uuid }) => nbIndexes.routerByPort.find(_uuid)),
+    );
   const listSwitchMembers = (switchUuid = ""): RoutingDomainMember[] => {
     const row = nb.Logical_Switch.get(switchUuid);
     const name = TRANSIT_SWITCH_KEY.get(row);
@@ -94,11 +98,10 @@ function listZoneMembers(zone: string, view: ZoneView, { table, uuid }: RowRef):
     case "Load_Balancer":
       return toRouters(nbIndexes.routerByLoadBalancer.find(uuid));
     case "BFD":
-      return toRouters(
-        nbIndexes.routerPortByName
-          .find(nb.BFD.get(uuid)?.logical_port)
-          .flatMap(({ _uuid }) => nbIndexes.routerByPort.find(_uuid)),
-      );
+      return listPortRouters(nb.BFD.get(uuid)?.logical_port);
+    case "MAC_Binding":
+    case "Static_MAC_Binding":
+      return listPortRouters(sb[table].get(uuid)?.logical_port);
     case "Logical_Switch":
       return listSwitchMembers(uuid);
     case "Logical_Switch_Port":

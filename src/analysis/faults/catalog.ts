@@ -14,6 +14,7 @@ import {
   nbctlFix,
   recomputeNorthdFix,
   restartNorthdFix,
+  sbctlFix,
   showChassisSettingsFix,
   showRowFix,
   syncOnceFix,
@@ -250,6 +251,13 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
     text: "No port on the switch has the address of the next hop.",
     fix: null,
   },
+  "wrong-mac-binding": {
+    verdict: "broken",
+    subject: "tenant",
+    code: "IC0650",
+    text: "A MAC binding of a transit port has another MAC than the port that owns the address.",
+    fix: deleteMacBindingFixes,
+  },
   "policy-diverts": {
     verdict: "broken",
     subject: "tenant",
@@ -297,7 +305,7 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
     verdict: "broken",
     subject: "tenant",
     code: "IC0650",
-    text: "A reply passes stateful ACLs that did not track the request, as with asymmetric routing.",
+    text: "A reply passes stateful ACLs that did not track the request, as with asymmetric routing or allow-stateless.",
     fix: null,
   },
 
@@ -350,6 +358,13 @@ function forRouterPort(build: (zone: LoadedZone, port: LogicalRouterPort) => Fix
     const port = zone.view.nb.Logical_Router_Port.get(uuid);
     return port === undefined ? [] : build(zone, port);
   };
+}
+
+function deleteMacBindingFixes({ name, view }: LoadedZone, { table, uuid }: RowRef): Fix[] {
+  const fixed = view.sb.Static_MAC_Binding.get(uuid);
+  return fixed === undefined
+    ? [sbctlFix(name, "--if-exists", "destroy", table, uuid)]
+    : [nbctlFix(name, ["static-mac-binding-del", fixed.logical_port, fixed.ip])];
 }
 
 function syncZoneFixes({ name }: LoadedZone): Fix[] {

@@ -52,6 +52,7 @@ const HARMLESS_VERBS = new Set([
   "lsp-set-addresses",
   "lsp-set-enabled",
   "lsp-set-type",
+  "static-mac-binding-del",
 ]);
 
 /** The subcommands of `ovn-icctl` that write no filter, route, policy, NAT rule or ACL in the form that a fix uses. */

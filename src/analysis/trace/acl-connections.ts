@@ -9,7 +9,7 @@ import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { addCondition, setOptionFix } from "../fixes/fixes.ts";
 import { reversePacket } from "../routing/packet.ts";
 import type { AclStage } from "./acls.ts";
-import { isStateless, listSwitchAcls, tracksConnections } from "./acls.ts";
+import { findStatelessRule, isStateless, listSwitchAcls, tracksConnections } from "./acls.ts";
 import { commitConnection, isTrackedReply } from "./connections.ts";
 import { recordLookup } from "./lookups.ts";
 import type { TraceObstacle } from "./steps.ts";
@@ -70,6 +70,40 @@ export function trackAtRouterPort(
   if (trace.canCreateConnection) return untracked;
   const text = `stateful ACLs on ${ls.name} drop the reply, because port ${port.name} did not track the request`;
   return addObstacle(untracked, { cause: "untracked-reply", text, row });
+}
+
+/**
+ * Checks a reply at a port that tracks only one direction of its connection. Without a tracked request, a SYN-ACK or
+ * an ICMP echo reply is invalid (observed in 26.03.1). Without a tracked reply, the rest of a TCP connection may be.
+ */
+export function checkStatelessDirection(
+  trace: TraceState,
+  ls: LogicalSwitch,
+  stage: AclStage,
+  port: LogicalSwitchPort,
+): TraceState {
+  const { packet, zone } = trace;
+  const { view } = zone;
+  if (!packet.isReply || stage === "after-lb" || !tracksConnections(view, ls)) return trace;
+  if ((port.type !== "" && !hasRouterPortAcls(view, port)) || CT_INVALID_MATCH_OPTION.get(view) === "false")
+    return trace;
+  const request = updateTrace(trace, { packet: reversePacket(packet) });
+  const ofRequest = findStatelessRule(request, ls, stage === "to-lport" ? "from-lport" : "to-lport", port);
+  const ofReply = findStatelessRule(trace, ls, stage, port);
+  const rule = ofRequest ?? ofReply;
+  if (rule === null || (ofRequest !== null && ofReply !== null)) return trace;
+  recordLookup(trace, { kind: "protocol" });
+  if (ofRequest === null ? packet.service?.protocol !== "tcp" : trace.canCreateConnection) return trace;
+  // `trackAtRouterPort` reports an untracked reply at a router port.
+  if (ofRequest !== null && port.type !== "") return trace;
+  const certain =
+    ofRequest !== null && listSwitchAcls(view, ls).some(({ action }) => action === "allow-related");
+  const text =
+    `connection tracking on ${ls.name} ${certain ? "drops" : "may drop"} the connection as invalid, ` +
+    `because only its ${ofRequest === null ? "reply" : "request"} matches an allow-stateless ACL: ${rule.match}`;
+  // ovn-trace(8) treats every reply as established.
+  const untracked = updateTrace(trace, { openSegment: null });
+  return addObstacle(untracked, { cause: "untracked-reply", text, row: rule.row, certain });
 }
 
 /**

@@ -75,13 +75,20 @@ export function isStateless(
   trace: LookupContext,
   ls: LogicalSwitch,
   direction: ACL["direction"],
-  { name }: LogicalSwitchPort,
+  port: LogicalSwitchPort,
 ): boolean {
+  return findStatelessRule(trace, ls, direction, port) !== null;
+}
+
+/** Finds the ACL for which `isStateless` holds. */
+export function findStatelessRule(
+  trace: LookupContext,
+  ls: LogicalSwitch,
+  direction: ACL["direction"],
+  { name }: LogicalSwitchPort,
+): MatchRule | null {
   const rules = listStatelessRules(trace.zone.view, ls, direction);
-  return (
-    lookupRules(trace, rules, direction === "to-lport" ? { outport: name } : { inport: name }).matched !==
-    null
-  );
+  return lookupRules(trace, rules, direction === "to-lport" ? { outport: name } : { inport: name }).matched;
 }
 
 const listStatelessRules = memoizePerPass((view: ZoneView, ls: LogicalSwitch, direction: ACL["direction"]) =>

@@ -5,10 +5,9 @@
  */
 
 import { findRedirectChassis, isGatewayRouter } from "#core/model/chassis";
-import type { RowRef, ZoneView } from "#core/model/index";
+import type { ZoneView } from "#core/model/index";
 import { hasGatewayChassis, listRouterPorts, memoizePerPass, routerRef } from "#core/model/index";
-import type { NorthdBehavior } from "#core/model/releases";
-import { detectNorthdRelease, hasBehavior } from "#core/model/releases";
+import { hasBehavior } from "#core/model/releases";
 import { isSameAddress } from "#core/net/prefix";
 import type { SettingScope } from "#core/schema/forwarding-settings";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
@@ -33,7 +32,12 @@ import type { NatRule } from "./nat-rules.ts";
 import { lookupNatRules, selectNatRule } from "./nat-rules.ts";
 import type { TraceState } from "./trace-state.ts";
 import { recirculate, updateTrace } from "./trace-state.ts";
-import { checkDatapathSettings, checkSettings, reportUnsupported } from "./unsupported-settings.ts";
+import {
+  checkDatapathSettings,
+  checkSettings,
+  checkTranslationRelease,
+  requireBehavior,
+} from "./unsupported-settings.ts";
 
 /**
  * Translates a packet that enters a router (lr_in_unsnat, lr_in_dnat). Returns one state per backend if a
@@ -66,7 +70,10 @@ export function translateOnIngress(
   );
   // ovn-trace(8) does not take the packet's chassis into account, so it would apply a load balancer that the
   // real packet bypasses.
-  const unbalanced = vip === null ? restored : updateTrace(restored, { openSegment: null });
+  const unbalanced =
+    vip === null
+      ? restored
+      : updateTrace(checkTranslationRelease(restored, routerRef(router)), { openSegment: null });
   const { trace, rule } = selectNatRule(unbalanced, candidates, "destination", { inport: port.name });
   if (rule === undefined) return [trace];
   const translation = { row: rule.row, packet: { ...trace.packet, destination: rule.logical } };
@@ -79,7 +86,7 @@ export function translateOnIngress(
 /** Checks the settings that apply only to the connections that a router translates. */
 function checkTranslation(trace: TraceState, router: LogicalRouter, gatewayScope?: SettingScope): TraceState {
   const row = routerRef(router);
-  const checked = checkDatapathSettings(trace, row, router, "translated");
+  const checked = checkDatapathSettings(checkTranslationRelease(trace, row), row, router, "translated");
   return gatewayScope !== undefined && isGatewayRouter(router)
     ? checkSettings(checked, row, router, gatewayScope)
     : checked;
@@ -200,20 +207,6 @@ function checkGatewayPortCount(trace: TraceState, router: LogicalRouter, { row }
   if (isGatewayRouter(router) || names.length < 2) return trace;
   const text = `load balancer ${row.name} may work on only one of the gateway ports ${names.sort().join(", ")}`;
   return requireBehavior(trace, "load-balancer-on-all-gateway-ports", row, text);
-}
-
-/**
- * Marks the trace result as unknown, unless the zone's OVN release is known to generate the newer logical
- * flows.
- */
-function requireBehavior(trace: TraceState, behavior: NorthdBehavior, row: RowRef, text: string): TraceState {
-  if (hasBehavior(trace.zone.view, behavior)) return trace;
-  const { release, certain } = detectNorthdRelease(trace.zone.view);
-  return reportUnsupported(
-    trace,
-    row,
-    `${text} with ${certain ? `ovn-northd ${release}` : "this ovn-northd"}`,
-  );
 }
 
 /**

@@ -17,30 +17,29 @@ import {
   receivesRouterMac,
 } from "#core/model/switch-ports";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
-import { hostKey, parsePortAddresses } from "#core/net/port-addresses";
-import type { Address, Prefix } from "#core/net/prefix";
-import {
-  clearHostBits,
-  formatAddress,
-  formatPrefix,
-  isLinkLocalNexthop,
-  isSameAddress,
-  prefixContains,
-} from "#core/net/prefix";
+import type { Address } from "#core/net/prefix";
+import { formatAddress, isLinkLocalNexthop, isSameAddress } from "#core/net/prefix";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Neighbor } from "#deployment/neighbors";
 import { resolveNeighbor } from "#deployment/neighbors";
 import { listMissingPortCauses } from "#deployment/port-copies";
 import { createDisabledFault } from "#deployment/port-faults";
+import { isAllowedByPortSecurity } from "#deployment/port-security";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findUnregisteredVmPort } from "#deployment/switch-links";
 import { changeNexthopFix, disableDynamicLearningFix } from "../fixes/fixes.ts";
-import { explainDroppedReply, isEstablishedReply, trackAtRouterPort } from "./acl-connections.ts";
+import {
+  checkStatelessDirection,
+  explainDroppedReply,
+  isEstablishedReply,
+  trackAtRouterPort,
+} from "./acl-connections.ts";
 import type { AclStage } from "./acls.ts";
 import { evaluateAcls, isStateless, tracksConnections } from "./acls.ts";
 import { applyConnection, commitConnection, getConnectionTable, isTrackedReply } from "./connections.ts";
 import type { VipMatch } from "./load-balancers.ts";
 import { checkTemplates, findMatchingVip, selectBackends } from "./load-balancers.ts";
+import { checkMacBinding } from "./mac-bindings.ts";
 import { ANY_HOST_PORT, hasReachedTarget, listHostChassis } from "./network-endpoints.ts";
 import type { TraceObstacle } from "./steps.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
@@ -53,8 +52,14 @@ import {
   updateTrace,
   usesUserspaceDatapath,
 } from "./trace-state.ts";
-import { checkDatapathSettings, checkProxySettings, checkSettings } from "./unsupported-settings.ts";
-import { checkBridgeMapping, checkPhysicalCrossing, findUplinkPort } from "./uplinks.ts";
+import {
+  checkDatapathSettings,
+  checkProxySettings,
+  checkSettings,
+  checkTranslationRelease,
+  reportUnsupported,
+} from "./unsupported-settings.ts";
+import { checkBridgeMapping, checkPhysicalCrossing, checkTransitUplink, findUplinkPort } from "./uplinks.ts";
 import { crossTransitSwitch } from "./zone-crossing.ts";
 
 /** Processes a packet that enters a switch through `port` and is addressed to `nexthop`. */
@@ -68,7 +73,11 @@ export function traverseSwitch(
   const balanced =
     vip === null
       ? [isTracked ? checkTemplates(entered, ls) : entered]
-      : selectBackends(entered, getConnectionTable(entered, port._uuid, "dnat"), vip);
+      : selectBackends(
+          checkTranslationRelease(entered, switchRef(ls)),
+          getConnectionTable(entered, port._uuid, "dnat"),
+          vip,
+        );
   return balanced.flatMap((one) => {
     const allowed = applyPortFilters(one, ls, "after-lb", port);
     const returned = translateHairpin(allowed, port, vip, entered.packet.destination);
@@ -116,7 +125,7 @@ function forwardOnSwitch(
     view,
     ls,
     nexthop,
-    !isSameAddress(nexthop, entered.packet.destination),
+    isSameAddress(nexthop, entered.packet.destination) ? undefined : gateway,
   );
   const uplink = neighbor.state === "unknown" ? findUplinkPort(view, ls) : undefined;
   if (uplink !== undefined)
@@ -126,13 +135,18 @@ function forwardOnSwitch(
   const out = neighbor.port;
   if (out.type === "router" && out._uuid === port._uuid)
     return endTrace(reportOwnNexthop(entered, ls, nexthop));
-  if (out.type !== "remote") return leaveSwitchPort(entered, ls, out, nexthop, port);
+  const resolved =
+    gateway === undefined
+      ? entered
+      : checkMacBinding(deployment, entered, { ls, gateway, nexthop }, neighbor);
+  if (out.type !== "remote") return leaveSwitchPort(resolved, ls, out, nexthop, port);
   // If this zone's copy of the remote port does not list the next hop address, the address must be resolved
   // with ARP. ovn-trace(8) does not simulate ARP. Therefore, do not record this zone's part of the path for
   // comparison with ovn-trace.
   const isKnown = listPortAddresses(out).includes(formatAddress(nexthop));
   // The sending zone drops the packet if its copy of the port is disabled (ls_in_l2_lkup).
-  const known = checkSwitchPort(isKnown ? entered : updateTrace(entered, { openSegment: null }), ls, out);
+  const sent = checkSwitchPort(isKnown ? resolved : updateTrace(resolved, { openSegment: null }), ls, out);
+  const known = checkTransitUplink(sent, ls);
   const { trace: crossed, port: there } = crossTransitSwitch(deployment, known, ls, port, out);
   const other = there === null ? undefined : findPortSwitch(crossed.zone.view, there);
   // The egress pipeline runs in the zone that owns the port.
@@ -169,10 +183,10 @@ function deliverToNetwork(
   const row = switchRef(ls);
   // On a switch that has no VM yet, a missing host is not an outage.
   const isAnyHost = (target !== null && isSameAddress(nexthop, target.address)) || !hasVmPort(view, ls);
-  const neighbor = isAnyHost ? undefined : resolveNeighbor(deployment, view, ls, nexthop);
+  const neighbor = isAnyHost ? undefined : resolveNeighbor(deployment, view, ls, nexthop, gateway);
   // A device on a physical network is assumed to exist, unless its address is outside the port's networks.
   const isPlausible = isOnPortNetwork(gateway, nexthop) || isLinkLocalNexthop(nexthop);
-  if (neighbor?.state === "absent" || (neighbor?.state === "unknown" && !isPlausible))
+  if (neighbor !== undefined && neighbor.state !== "found" && !(neighbor.state === "unknown" && isPlausible))
     return endTrace(reportUnknownNeighbor(deployment, before, ls, nexthop, neighbor));
   if (neighbor?.state === "found" && neighbor.port._uuid === from._uuid)
     return endTrace(reportOwnNexthop(before, ls, nexthop));
@@ -345,6 +359,10 @@ export function reportUnboundPort(trace: TraceState, port: LogicalSwitchPort): T
       row: switchPortRef(port),
       causedBy: [createLagId(zone, "northd")],
     });
+  if (port.type === "localport") {
+    const text = `port ${port.name} is a localport, which exists on every chassis and never sends through a tunnel`;
+    return reportUnsupported(trace, switchPortRef(port), text);
+  }
   const text = `port ${port.name} is not bound to a chassis`;
   return addObstacle(trace, { cause: "port-not-bound", text, row: switchPortRef(port) });
 }
@@ -387,8 +405,10 @@ export function applyPortFilters(
     const stateless = cause === "acl" && certain ? explainDroppedReply(trace, ls, port, text) : null;
     return addObstacle(secured, { cause, text, row: rule.row, certain, ...stateless });
   }
-  if (matched === null || packet.isArp === true) return secured;
-  const checked = checkSettings(secured, matched.row, zone.view.nb.ACL.get(matched.row.uuid));
+  if (packet.isArp === true) return secured;
+  const tracked = checkStatelessDirection(secured, ls, side, filtered);
+  if (matched === null) return tracked;
+  const checked = checkSettings(tracked, matched.row, zone.view.nb.ACL.get(matched.row.uuid));
   return addSteps(checked, { kind: "acl", zone: zone.name, row: matched.row, action: matched.action });
 }
 
@@ -406,7 +426,7 @@ function reportUnknownNeighbor(
   before: TraceState,
   ls: LogicalSwitch,
   nexthop: Address,
-  neighbor: Neighbor,
+  neighbor: Exclude<Neighbor, { state: "found" }>,
 ): TraceState {
   const trace = checkProxySettings(before, ls);
   const fact = `no port on switch ${ls.name} has address ${formatAddress(nexthop)}`;
@@ -422,6 +442,8 @@ function reportUnknownNeighbor(
         row: switchPortRef(hidden.port),
       });
     }
+  }
+  if (neighbor.state === "absent") {
     const causedBy = listMissingPortCauses(deployment, trace.zone, ls, nexthop);
     const subject = findNexthopSubject(trace, ls, nexthop);
     return addObstacle(trace, {
@@ -467,29 +489,4 @@ function findNexthopSubject(
       : step.kind === "nat" && step.zone === zone.name && step.to === address,
   );
   return { row: rule?.row ?? switchRef(ls) };
-}
-
-/** Whether a port's security settings allow an address. See ovn-nb(5), Logical_Switch_Port.port_security. */
-function isAllowedByPortSecurity(port: LogicalSwitchPort, address: Address): boolean {
-  // ovn-controller does not enforce the settings of a port that links two datapaths (observed in 23.03.1 and 26.03.1).
-  if (port.port_security.length === 0 || port.type === "router" || port.type === "switch") return true;
-  const [own, allowed] = [port.addresses, port.port_security].map((texts) =>
-    texts.flatMap((text) => parsePortAddresses(text) ?? []),
-  );
-  if (allowed === undefined || allowed.length === 0) return true;
-  const macs = (own ?? []).map(({ mac }) => hostKey(mac));
-  return allowed.some(({ mac, ipv4, ipv6 }) => {
-    const all = [...ipv4, ...ipv6];
-    const isOwn = macs.length === 0 || macs.includes(hostKey(mac));
-    return isOwn && (all.length === 0 || all.some((prefix) => entryCoversAddress(prefix, address)));
-  });
-}
-
-/**
- * Whether a port security entry allows an address. An entry without host bits allows its whole subnet, and an
- * entry with host bits allows only its own address.
- */
-function entryCoversAddress(prefix: Prefix, address: Address): boolean {
-  const isNetwork = formatPrefix(clearHostBits(prefix)) === formatPrefix(prefix);
-  return isNetwork ? prefixContains(prefix, address) : isSameAddress(prefix, address);
 }

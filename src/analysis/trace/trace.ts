@@ -421,5 +421,11 @@ export const TRACE_TABLES: Readonly<Record<DatabaseName, DatabaseSelection>> = {
     Load_Balancer_Health_Check: true,
     Port_Group: true,
   },
-  sb: { ...ROUTE_TABLES.sb, Port_Binding: true, Service_Monitor: true },
+  sb: {
+    ...ROUTE_TABLES.sb,
+    Port_Binding: true,
+    Service_Monitor: true,
+    MAC_Binding: true,
+    Static_MAC_Binding: true,
+  },
 };

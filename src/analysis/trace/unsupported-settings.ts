@@ -3,7 +3,8 @@
 import type { Fault, FaultKind } from "#core/model/faults";
 import type { DecidingRow, RowRef, ZoneView } from "#core/model/index";
 import { memoizePerPass, nbGlobalRef, switchPortRef, switchRef } from "#core/model/index";
-import { isNewerThanTable } from "#core/model/releases";
+import type { NorthdBehavior } from "#core/model/releases";
+import { detectNorthdRelease, hasBehavior, isNewerThanTable } from "#core/model/releases";
 import { GATEWAY_FAULT_KINDS } from "#core/model/router-link-faults";
 import { findPeerRouterPort, listSwitchPorts } from "#core/model/switch-ports";
 import type { SettingScope } from "#core/schema/forwarding-settings";
@@ -20,6 +21,31 @@ import { addObstacle } from "./trace-state.ts";
  */
 export function reportUnsupported(trace: TraceState, row: DecidingRow, text: string): TraceState {
   return { ...addObstacle(trace, { cause: "unsupported", text, row, certain: false }), isGuess: true };
+}
+
+/**
+ * Marks the trace result as unknown, unless the zone's OVN release is known to generate the newer logical
+ * flows.
+ */
+export function requireBehavior(
+  trace: TraceState,
+  behavior: NorthdBehavior,
+  row: RowRef,
+  text: string,
+): TraceState {
+  if (hasBehavior(trace.zone.view, behavior)) return trace;
+  const { release, certain } = detectNorthdRelease(trace.zone.view);
+  return reportUnsupported(
+    trace,
+    row,
+    `${text} with ${certain ? `ovn-northd ${release}` : "this ovn-northd"}`,
+  );
+}
+
+/** Checks that a zone's release applies the NAT rules and load balancers of a router or switch as simulated. */
+export function checkTranslationRelease(trace: TraceState, row: RowRef): TraceState {
+  const text = `trace does not simulate the address translation of ${row.table} ${row.name}`;
+  return requireBehavior(trace, "simulated-translation", row, text);
 }
 
 const listSettings = memoizePerPass((view: ZoneView, contents: object, table: string) =>

@@ -2,12 +2,14 @@
 
 import type { ZoneView } from "#core/model/index";
 import { memoizePerPass, switchPortRef } from "#core/model/index";
+import { hasBehavior } from "#core/model/releases";
 import { hasLocalnetPort, listSwitchPorts } from "#core/model/switch-ports";
-import { BRIDGE_MAPPINGS_KEY, NETWORK_NAME_OPTION } from "#core/schema/keys/index";
+import { ALWAYS_TUNNEL_OPTION, BRIDGE_MAPPINGS_KEY, NETWORK_NAME_OPTION } from "#core/schema/keys/index";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
 import type { TraceState } from "./trace-state.ts";
 import { addObstacle, updateTrace } from "./trace-state.ts";
+import { reportUnsupported } from "./unsupported-settings.ts";
 
 /**
  * Finds the localnet port that receives all packets for addresses that no port of the switch has. Returns
@@ -57,8 +59,27 @@ export function checkPhysicalCrossing(
   const [first] = ports;
   if (first === undefined) return trace;
   const isConnected = (chassis: Chassis) => ports.some((port) => hasBridgeMapping(chassis, port));
+  if (!isRequired && alwaysTunnels(zone.view)) return trace;
   if (!isConnected(sender)) return isRequired ? checkBridgeMapping(trace, first) : trace;
   return isConnected(receiver) ? trace : checkBridgeMapping(trace, first, receiver);
+}
+
+/**
+ * Checks a packet for another zone. A gateway that is connected to the physical network of a localnet port on the
+ * transit switch sends the packet there instead of into the tunnel (observed in 26.03.1).
+ */
+export function checkTransitUplink(trace: TraceState, ls: LogicalSwitch): TraceState {
+  const { chassis, zone } = trace;
+  const port = listLocalnetPorts(zone.view, ls).find(
+    (one) => chassis === null || hasBridgeMapping(chassis, one),
+  );
+  if (port === undefined || alwaysTunnels(zone.view)) return trace;
+  const text = `leaves OVN through localnet port ${port.name} on transit switch ${ls.name} instead of a tunnel, so delivery depends on the physical network`;
+  return reportUnsupported(updateTrace(trace, { openSegment: null }), switchPortRef(port), text);
+}
+
+function alwaysTunnels(view: ZoneView): boolean {
+  return ALWAYS_TUNNEL_OPTION.get(view) && hasBehavior(view, "always-tunnel");
 }
 
 const listLocalnetPorts = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>

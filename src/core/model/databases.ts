@@ -90,6 +90,8 @@ export const DATA_PLANE_COLUMNS: Readonly<Record<TableKey, readonly string[] | "
   "nb.NB_Global": ["ipsec"],
   "nb.Port_Group": ["acls", "ports"],
   "sb.Chassis": ["transport_zones"],
+  "sb.MAC_Binding": "all",
+  "sb.Static_MAC_Binding": "all",
 };
 
 /** The name of the SB lock that is held by a zone's active controller. */

@@ -13,6 +13,7 @@ export type FaultKind =
   | "discard-route"
   | "no-neighbour"
   | "neighbour-unknown"
+  | "wrong-mac-binding"
   | "no-switch-port"
   | "no-localnet-port"
   | "no-bridge-mapping"

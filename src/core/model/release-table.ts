@@ -24,6 +24,13 @@ export interface ReleaseRange {
 
 /** The behaviors of ovn-northd. */
 export const NORTHD_BEHAVIORS = {
+  /** NAT and load balancers work as `trace` simulates them. */
+  "simulated-translation": {
+    since: ["22.06.0"],
+    source: "22.03.8 differs with two gateway ports and for VIPs",
+  },
+  /** `NB_Global.options:always_tunnel` makes a switch with a localnet port use tunnels. */
+  "always-tunnel": { since: ["24.09.0"], source: "ovn-nb(5), always_tunnel; 26.03.1" },
   /** With `default_acl_drop`, a switch that has a load balancer but no ACL drops IP packets. */
   "default-acl-drop-without-acls": { until: ["23.06.0"], source: "findings/default-acl-drop-balancer.sh" },
   /**

@@ -88,6 +88,8 @@ export const COLUMN_CLASSES: Readonly<Record<string, SettingClasses>> = {
       mirror_port nat_addresses up external_ids requested_chassis requested_additional_chassis`,
   },
   "sb.Learned_Route": { modelled: "datapath logical_port ip_prefix nexthop", irrelevant: "external_ids" },
+  "sb.MAC_Binding": { modelled: "logical_port ip mac", irrelevant: "datapath timestamp" },
+  "sb.Static_MAC_Binding": { modelled: "logical_port ip mac override_dynamic_mac", irrelevant: "datapath" },
   "sb.Service_Monitor": {
     modelled: "logical_port ip port protocol status",
     irrelevant:
@@ -103,7 +105,7 @@ export const COLUMN_CLASSES: Readonly<Record<string, SettingClasses>> = {
  */
 export const OPTION_CLASSES: Readonly<Record<string, SettingClasses>> = {
   NB_Global: {
-    modelled: "default_acl_drop northd_internal_version",
+    modelled: "always_tunnel default_acl_drop northd_internal_version",
     irrelevant: "*",
     unsupported: "use_common_zone acl_ct_translation",
   },

@@ -72,6 +72,15 @@ export const sb = {
       isRoot: true,
       indexes: [["datapath", "tunnel_key"], ["logical_port"]],
     },
+    MAC_Binding: {
+      columns: {
+        logical_port: { type: "string" },
+        ip: { type: "string" },
+        mac: { type: "string" },
+      },
+      isRoot: true,
+      indexes: [["logical_port", "ip"]],
+    },
     Service_Monitor: {
       columns: {
         type: {
@@ -103,6 +112,16 @@ export const sb = {
       isRoot: true,
       indexes: [["logical_port", "ip", "port", "protocol"]],
     },
+    Static_MAC_Binding: {
+      columns: {
+        logical_port: { type: "string" },
+        ip: { type: "string" },
+        mac: { type: "string" },
+        override_dynamic_mac: { type: "boolean" },
+      },
+      isRoot: true,
+      indexes: [["logical_port", "ip"]],
+    },
     Learned_Route: {
       columns: {
         datapath: { type: { key: { type: "uuid", refTable: "Datapath_Binding", refType: "strong" } } },
@@ -122,5 +141,7 @@ export type Encap = Row<typeof sb, "Encap">;
 export type AddressSet = Row<typeof sb, "Address_Set">;
 export type DatapathBinding = Row<typeof sb, "Datapath_Binding">;
 export type PortBinding = Row<typeof sb, "Port_Binding">;
+export type MACBinding = Row<typeof sb, "MAC_Binding">;
 export type ServiceMonitor = Row<typeof sb, "Service_Monitor">;
+export type StaticMACBinding = Row<typeof sb, "Static_MAC_Binding">;
 export type LearnedRoute = Row<typeof sb, "Learned_Route">;

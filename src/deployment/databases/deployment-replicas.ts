@@ -5,10 +5,11 @@ import type {
   Replica,
   TableRequest,
   TableRequests,
+  WaitOptions,
   Where,
 } from "ovsdb-client-ts";
 import { OvsdbError } from "ovsdb-client-ts";
-import { isJsonObject, waitFor } from "ovsdb-client-ts/internal";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import { findSplitError } from "#core/connection/cluster-guard";
 import type { ConnectionPool, DeploymentClients } from "#core/connection/connection-pool";
 import type { DatabaseServers, ProbeLimits } from "#core/connection/database-servers";
@@ -17,6 +18,7 @@ import type { ProbeReport } from "#core/connection/server-status";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import type { DeploymentLiveness } from "../liveness/liveness.ts";
+import { isMacBindingTable } from "../mac-bindings.ts";
 import { probeServers } from "../probes/probe-servers.ts";
 import type { DumpResult } from "../state/database-dump.ts";
 import { isDatabaseDump } from "../state/database-dump.ts";
@@ -27,6 +29,7 @@ import type { DatabaseLookups, DeploymentLookups } from "../state/row-lookups.ts
 import { toMonitorCondition } from "../state/row-lookups.ts";
 import type { DatabaseSelection, TableSelection } from "../state/table-selection.ts";
 import { catchUp } from "./catch-up.ts";
+import { BINDING_REQUESTS, followTransitBindings, waitForConditions } from "./transit-bindings.ts";
 import { getUnavailableReason } from "./unavailable-reason.ts";
 
 /** Returns the endpoint of a database, or null if it is not configured. */
@@ -174,6 +177,7 @@ export class MonitoredDatabase implements DatabaseId {
   #initialError: OvsdbError | null = null;
   /** The tables that were at first replicated only in part. */
   readonly #partialTables: readonly string[];
+  #waitForBindings: ((limits: WaitOptions) => Promise<void>) | undefined;
   #wasLoaded = false;
   #probe: ProbeReport | null = null;
 
@@ -189,7 +193,7 @@ export class MonitoredDatabase implements DatabaseId {
     this.#listener = listener;
     this.#selection = selection;
     this.#lookups = lookups;
-    this.#partialTables = Object.keys(lookups);
+    this.#partialTables = Object.keys(lookups).filter((table) => !isMacBindingTable(table));
     if (client !== null) this.#replicate(client);
   }
 
@@ -203,7 +207,14 @@ export class MonitoredDatabase implements DatabaseId {
       { ...requests[table], where: condition, conditionColumns: ["_uuid"] },
     ]);
     this.#client = client;
-    this.#replica = client.replica({ ...requests, ...Object.fromEntries(partial) });
+    const hasBindings =
+      this.database === "sb" && (this.#selection === undefined || "MAC_Binding" in this.#selection);
+    this.#replica = client.replica({
+      ...requests,
+      ...Object.fromEntries(partial),
+      ...(hasBindings && BINDING_REQUESTS),
+    });
+    if (hasBindings) this.#waitForBindings = followTransitBindings(this.#replica);
     this.#replica.subscribe((changes) => {
       if (changes.initial) this.#listener.loaded(this);
       else for (const change of changes) this.#listener.rowChanged(this, change);
@@ -223,7 +234,10 @@ export class MonitoredDatabase implements DatabaseId {
     const [client, replica] = [this.#client, this.#replica];
     if (client === null || replica === null) return;
     try {
-      await pool.read(client.session, timeoutMs, (limits) => replica.synced(limits));
+      await pool.read(client.session, timeoutMs, async (limits) => {
+        await replica.synced(limits);
+        await this.#waitForBindings?.(limits);
+      });
       client.session.setRetry(true);
     } catch (error) {
       if (!(error instanceof OvsdbError)) throw error;
@@ -255,15 +269,10 @@ export class MonitoredDatabase implements DatabaseId {
     // An unreachable database is not waited for. It uses the new conditions when it connects.
     acknowledged?.catch(() => {});
     await this.#waitOrMarkUnreachable(({ session }) =>
-      pool.read(session, timeoutMs, (limits) =>
-        waitFor(limits, {
-          listen: (resolve, reject) => {
-            acknowledged?.then(resolve, reject);
-            return () => {};
-          },
-          timeoutMessage: () => "no reply to a change of the monitor conditions",
-        }),
-      ),
+      pool.read(session, timeoutMs, async (limits) => {
+        await waitForConditions(acknowledged, limits);
+        await this.#waitForBindings?.(limits);
+      }),
     );
   }
 

@@ -4,7 +4,9 @@ import type {
   JsonValue,
   OvsdbClient,
   OvsSchema,
+  ReplicaTable,
   TlsOptions,
+  WaitOptions,
 } from "ovsdb-client-ts";
 import { ConnectionError, OvsdbError, ProtocolError } from "ovsdb-client-ts";
 import { isJsonObject, parseConstantSchema } from "ovsdb-client-ts/internal";
@@ -18,12 +20,14 @@ import { DEFAULT_TIMEOUT_MS, getResponseTimeout, requireValidTimeout } from "#co
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { isZoneRoleInstalled, RBAC_POLICIES, ZONE_ROLE_QUERY } from "#core/model/rbac/index";
+import { isMacBindingTable } from "../mac-bindings.ts";
 import { probeServers } from "../probes/probe-servers.ts";
 import type { DumpResult } from "../state/database-dump.ts";
 import { isDatabaseDump } from "../state/database-dump.ts";
 import type { IncrementalLoader } from "../state/incremental-loader.ts";
 import type { DatabaseSelection } from "../state/table-selection.ts";
 import { toRowSelection } from "../state/table-selection.ts";
+import { BINDING_REQUESTS, followTransitBindings, LINK_REQUESTS } from "./transit-bindings.ts";
 
 /** Options of `dumpDatabase`. */
 export interface DumpOptions {
@@ -56,7 +60,8 @@ interface ServerDumpOptions extends PoolLimits, Pick<DumpOptions, "selection" | 
 const MAX_DUMP_ATTEMPTS = 3;
 
 /**
- * Reads a database in one transaction. Connection and server errors are returned as an `UnreachableDatabase`,
+ * Reads a database in one transaction. Of the MAC bindings in SB, only those of transit ports are read, separately.
+ * Connection and server errors are returned as an `UnreachableDatabase`,
  * not thrown. An IC database whose remotes belong to different clusters is not read, and counts as unreachable.
  *
  * @param remotes comma-separated remotes, as in ovsdb(7), "Connection Methods"
@@ -117,7 +122,9 @@ async function fetchFromAnyServer(
         await group.identify(limits);
         await group.waitForLog();
       }
-      return describeSplitDatabase(group) ?? (await fetchTables(database, own ?? shared, options));
+      return (
+        describeSplitDatabase(group) ?? (await fetchTables(database, (own ?? shared) as OvsdbClient, options))
+      );
     } catch (error) {
       if (!(error instanceof OvsdbError)) throw error;
       const { hasQuorum, liveness } = assessDatabase(group.servers);
@@ -134,7 +141,7 @@ async function fetchFromAnyServer(
 /** @throws OvsdbError */
 async function fetchTables(
   database: DatabaseName,
-  client: Pick<OvsdbClient, "ready" | "session" | "serverSchemaJson">,
+  client: OvsdbClient,
   options: ServerDumpOptions,
 ): Promise<DumpResult> {
   const { pool, timeout, selection } = options;
@@ -151,7 +158,9 @@ async function fetchTables(
       (options.complete === true || !SERVER_CONFIG_TABLES.has(name)) &&
       (selection === undefined || Object.hasOwn(selection, name)),
   );
-  const selects = names.flatMap((name) =>
+  const monitored = options.complete === true ? [] : names.filter(isMacBindingTable);
+  const selected = names.filter((name) => !monitored.includes(name));
+  const selects = selected.flatMap((name) =>
     buildSelects(name, source, served.get(name)?.columns, selection?.[name]),
   );
   const readsRole = selection === undefined && description.name in RBAC_POLICIES && served.has("RBAC_Role");
@@ -161,16 +170,38 @@ async function fetchTables(
     options.loader?.takeRows({ database, schema, tables: Object.fromEntries(arrived) });
     return false;
   });
-  const reply = await pool
+  const [bindings, reply] = await pool
     .read(session, timeout, (limits) =>
-      session.request("transact", [description.name, ...operations], limits),
+      Promise.all([
+        fetchTransitBindings(client, monitored, limits),
+        session.request("transact", [description.name, ...operations], limits),
+      ]),
     )
     .finally(removeReader);
   const role = readsRole ? { hasZoneRole: isZoneRoleInstalled(reply) } : {};
   const readTable = (name: string) =>
     selects.flatMap(({ table }, i) => (table === name ? extractRows(reply, i, table) : []));
-  const tables = Object.fromEntries(names.map((name) => [name, readTable(name)]));
+  const tables = Object.fromEntries(names.map((name) => [name, bindings.get(name) ?? readTable(name)]));
   return { database, remote: session.remote ?? "", timestamp, schema, server: null, ...role, tables };
+}
+
+/** Reads the rows of transit ports from tables of MAC bindings. */
+async function fetchTransitBindings(
+  client: OvsdbClient,
+  tables: readonly string[],
+  limits: WaitOptions,
+): Promise<ReadonlyMap<string, JsonValue[]>> {
+  if (tables.length === 0) return new Map();
+  const replica = client.replica({ ...LINK_REQUESTS, ...BINDING_REQUESTS });
+  try {
+    const waitForBindings = followTransitBindings(replica);
+    await replica.synced(limits);
+    await waitForBindings(limits);
+    const encodeRows = (table: ReplicaTable) => Array.from(table, (row) => table.encode(row));
+    return new Map(tables.map((name) => [name, encodeRows(replica.table(name))]));
+  } finally {
+    replica.close();
+  }
 }
 
 interface SelectOperation extends JsonObject {

@@ -33,6 +33,7 @@ import {
 } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { DatapathBinding } from "#core/schema/sb";
+import { listTransitRouterPorts, MAC_BINDING_TABLES } from "../mac-bindings.ts";
 import { listImpliedSwitchNames } from "../port-naming.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import type { DeploymentState } from "../state/deployment-state.ts";
@@ -389,8 +390,11 @@ export class RowCollector {
         sb.select("Datapath_Binding", datapath);
         for (const row of sb.list("Learned_Route", "datapath", datapath._uuid))
           sb.select("Learned_Route", row);
-        for (const row of sb.list("Port_Binding", "datapath", datapath._uuid))
-          if (!foreign.has(row.logical_port)) sb.select("Port_Binding", row);
+        const ports = sb.list("Port_Binding", "datapath", datapath._uuid);
+        for (const row of ports) if (!foreign.has(row.logical_port)) sb.select("Port_Binding", row);
+        for (const port of listTransitRouterPorts(ports))
+          for (const table of MAC_BINDING_TABLES)
+            for (const row of sb.list(table, "logical_port", port)) sb.select(table, row);
       }
     });
   }

@@ -29,7 +29,14 @@ export const DOMAIN_TABLES: { readonly [D in DatabaseName]: readonly TableOf<D>[
     "NAT",
     "QoS",
   ],
-  sb: ["Datapath_Binding", "Learned_Route", "Port_Binding", "Service_Monitor"],
+  sb: [
+    "Datapath_Binding",
+    "Learned_Route",
+    "MAC_Binding",
+    "Port_Binding",
+    "Service_Monitor",
+    "Static_MAC_Binding",
+  ],
 };
 
 /** Checks whether the rows of a table belong to routing domains. */

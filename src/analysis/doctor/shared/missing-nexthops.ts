@@ -22,7 +22,7 @@ export function findSwitchMissingNexthop(
     const transitSwitch = findTransitSwitchOfPort(view, switchPort);
     const ls = findPortSwitch(view, switchPort);
     if (transitSwitch === undefined || ls === undefined) continue;
-    return resolveNeighbor(deployment, view, ls, address, true).state === "absent" ? transitSwitch : null;
+    return resolveNeighbor(deployment, view, ls, address, port).state === "absent" ? transitSwitch : null;
   }
   return null;
 }

@@ -51,6 +51,8 @@ export const NORTHD_VERSION_OPTION = zoneOptions.string("northd_internal_version
 export const MAX_TUNNEL_KEY_OPTION = zoneOptions.string("max_tunid");
 /** Drops the packets that match no ACL. */
 export const DEFAULT_ACL_DROP_OPTION = zoneOptions.boolean("default_acl_drop");
+/** Makes a switch with a localnet port use tunnels between chassis. */
+export const ALWAYS_TUNNEL_OPTION = zoneOptions.boolean("always_tunnel");
 /** Stops ACLs from dropping packets that conntrack marks as invalid, if it is `false`. */
 export const CT_INVALID_MATCH_OPTION = zoneOptions.string("use_ct_inv_match");
 
@@ -121,6 +123,8 @@ export const ROUTER_CHASSIS_OPTION = routerOptions.string("chassis");
 export const FORCED_SNAT_OPTION = routerOptions.string("lb_force_snat_ip");
 /** Enables the exchange of routes with a routing protocol. */
 export const DYNAMIC_ROUTING_OPTION = routerOptions.boolean("dynamic-routing");
+/** Makes a router resolve the other routers of its zone with ARP and neighbor discovery. */
+export const DYNAMIC_NEIGHBORS_OPTION = routerOptions.boolean("dynamic_neigh_routers");
 
 const routerIds = defineColumn<LogicalRouter, "external_ids">("external_ids");
 /** The name that OpenStack shows for the router. Neutron writes it. */

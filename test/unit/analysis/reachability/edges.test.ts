@@ -3,13 +3,14 @@ import { expect, test } from "vitest";
 import { analyzeReachability, compareReachability } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
-import { createDeploymentWithVms } from "../trace/fixtures.ts";
+import { createDeploymentWithVms, secureVmPorts } from "../trace/fixtures.ts";
 import { addPolicy, addRoutedNetworks, LEARNED_ROUTE, setRoutes } from "./fixtures.ts";
 
 type Change = (fixture: DeploymentFixture) => DeploymentFixture;
 
 const ROUTED = "172.16.0.0/24";
 const OTHER_MAC = "02:00:00:00:00:99";
+const OTHER_ADDRESS = `${OTHER_MAC} 10.0.2.11`;
 
 /** Returns the verdict and the causes of the path from az1 to a network of az2. */
 function summarize({ dumps }: DeploymentFixture, destination: string): string {
@@ -26,7 +27,12 @@ const setPort =
 
 test.each<[string, string, Change]>([
   ["works", "reachable", (fixture) => fixture],
-  ["has another address", "broken no-neighbour", setPort("vm2", { addresses: [`${OTHER_MAC} 10.0.2.11`] })],
+  ["lists another address", "unknown neighbour-unknown", setPort("vm2", { addresses: [OTHER_ADDRESS] })],
+  [
+    "may use only another address",
+    "broken no-neighbour",
+    setPort("vm2", { addresses: [OTHER_ADDRESS], port_security: [OTHER_ADDRESS] }),
+  ],
   ["is disabled", "broken port-disabled", setPort("vm2", { enabled: false })],
   ["is not bound", "broken port-not-bound", (f) => f.set("az2.sb", "Port_Binding", "vm2", { chassis: [] })],
   [
@@ -75,7 +81,7 @@ test.each([
     )
     .add("az2.nb", "Logical_Switch", { name: "up", ports: ["up-ext", "provider"] })
     .set("az2.nb", "Logical_Router", "lr2", { load_balancer: ["lb"], ports: ["lr2-ls1", "lr2-ts1", "ext"] });
-  expect(summarize(fixture, "203.0.113.9/32")).toBe(expected);
+  expect(summarize(secureVmPorts(fixture), "203.0.113.9/32")).toBe(expected);
 });
 
 test.each<[string, string, Record<string, unknown>]>([
@@ -93,7 +99,7 @@ test.each([
   const fixture = createDeploymentWithVms()
     .add("az2.nb", "NAT", { _uuid: "nat", type: "dnat", external_ip: "10.0.2.200", logical_ip: address })
     .set("az2.nb", "Logical_Router", "lr2", { nat: ["nat"] });
-  expect(summarize(fixture, "10.0.2.200/32")).toBe(expected);
+  expect(summarize(secureVmPorts(fixture), "10.0.2.200/32")).toBe(expected);
 });
 
 test("changing the protocol of a VIP loses its path", () => {
@@ -125,7 +131,7 @@ test.each([
   "a VIP of %s %s that sends a remote host's traffic to a missing backend breaks the path",
   (table, owner, vips) => {
     const fixture = addLoadBalancer(createDeploymentWithVms(), table, owner, { vips });
-    expect(summarize(fixture, "10.0.2.0/24")).toBe("partly-broken no-neighbour");
+    expect(summarize(secureVmPorts(fixture), "10.0.2.0/24")).toBe("partly-broken no-neighbour");
   },
 );
 
@@ -346,7 +352,11 @@ test("a disabled port does not hide a wrong route behind it", () => {
   const fixture = addRoutedNetworks(createDeploymentWithVms(), [ROUTED])
     .set("az2.nb", "Logical_Router_Static_Route", ROUTED, { nexthop: "10.0.2.77" })
     .set("az2.nb", "Logical_Switch_Port", "ts1-az2", { enabled: false });
-  expect(summarize(fixture, ROUTED).split(" ").sort()).toEqual(["broken", "no-neighbour", "port-disabled"]);
+  expect(summarize(secureVmPorts(fixture), ROUTED).split(" ").sort()).toEqual([
+    "broken",
+    "no-neighbour",
+    "port-disabled",
+  ]);
 });
 
 test.each<[string, string, Change]>([
@@ -354,7 +364,7 @@ test.each<[string, string, Change]>([
     "a dynamic route to an unused address",
     "Learned_Route 10.0.2.0/24",
     (f) =>
-      setRoutes(f, "drop")
+      setRoutes(secureVmPorts(f), "drop")
         .add("az1.sb", "Port_Binding", { logical_port: "lr1-ls1", datapath: "lr1", tunnel_key: 9 })
         .add("az1.sb", "Learned_Route", {
           datapath: "lr1",
@@ -405,7 +415,7 @@ test.each(["10.0.1.2", "10.0.1.77"])(
   "a policy that reroutes a network to its missing host %s is a fault",
   (host) => {
     const policy = { match: "ip4.dst == 10.0.1.0/24", action: "reroute", nexthops: [host] };
-    const fixture = addPolicy(createDeploymentWithVms(), policy);
+    const fixture = addPolicy(secureVmPorts(createDeploymentWithVms()), policy);
     for (const network of ["10.0.1.0/24", "10.0.2.0/24"])
       expect(summarize(fixture, network)).toMatch(/broken no-neighbour$/);
   },

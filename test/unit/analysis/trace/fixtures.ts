@@ -64,3 +64,12 @@ export function summarizeVerdict({ verdict, paths }: TraceDirection): string {
   );
   return [verdict, ...causes.map((text) => text || "-")].join(" ");
 }
+
+/** Restricts `vm1` and `vm2` to their own addresses, so that no other address on their switches can answer. */
+export function secureVmPorts(fixture: DeploymentFixture): DeploymentFixture {
+  for (const n of [1, 2] as const)
+    fixture.set(`az${n}.nb`, "Logical_Switch_Port", `vm${n}`, {
+      port_security: [`aa:aa:aa:aa:0${n}:10 10.0.${n}.10`],
+    });
+  return fixture;
+}

@@ -4,7 +4,7 @@ import { formatTrace } from "#commands/icctl/trace/format";
 import { PLAIN_PALETTE } from "#commands/shared/colours";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
-import { createDeploymentWithVms, runTrace, summarizeVerdict } from "./fixtures.ts";
+import { createDeploymentWithVms, runTrace, secureVmPorts, summarizeVerdict } from "./fixtures.ts";
 
 type Case = readonly [
   name: string,
@@ -293,7 +293,7 @@ const CASES: readonly Case[] = [
   ],
   [
     "an unused destination address is unreachable",
-    () => {},
+    secureVmPorts,
     "unreachable no-neighbour",
     "unknown address-unknown?",
     "10.0.2.99",
@@ -329,7 +329,7 @@ test("suggests a new next hop for a static route with an unused one", () => {
     argv: ["ovn-nbctl", "set", "Logical_Router_Static_Route", expect.any(String), "nexthop=ADDRESS"],
     placeholders: ["ADDRESS"],
   });
-  const [other] = runTrace(createDeploymentWithVms().dumps, "vm1", "10.0.2.99").forward.paths;
+  const [other] = runTrace(secureVmPorts(createDeploymentWithVms()).dumps, "vm1", "10.0.2.99").forward.paths;
   expect(other?.obstacles[0]).toMatchObject({ cause: "no-neighbour" });
   expect(other?.obstacles[0]?.fix?.argv).toEqual(["ovn-nbctl", "show", expect.any(String)]);
 });
@@ -427,7 +427,7 @@ test("crosses a transit router to a switch in the other zone", () => {
 });
 
 test("traces one path per backend, only for the VIP's protocol and port", () => {
-  const fixture = createDeploymentWithVms()
+  const fixture = secureVmPorts(createDeploymentWithVms())
     .add("az1.nb", "Load_Balancer", {
       name: "lb",
       protocol: "tcp",

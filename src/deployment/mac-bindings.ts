@@ -1,0 +1,44 @@
+/** Looks up the MAC bindings with which a router resolves the addresses that ovn-northd does not resolve. */
+
+import type { RowRef, ZoneView } from "#core/model/index";
+import { hostKey } from "#core/net/port-addresses";
+import type { Address } from "#core/net/prefix";
+import { formatAddress } from "#core/net/prefix";
+import { PEER_OPTION } from "#core/schema/keys/index";
+import type { LogicalRouterPort } from "#core/schema/nb";
+import type { PortBinding } from "#core/schema/sb";
+
+/** The SB tables of which only the rows of transit ports are read. */
+export const MAC_BINDING_TABLES = ["MAC_Binding", "Static_MAC_Binding"] as const;
+
+/** Checks whether a table is one of `MAC_BINDING_TABLES`. */
+export function isMacBindingTable(table: string): boolean {
+  return MAC_BINDING_TABLES.some((name) => name === table);
+}
+
+/** Lists the names of the router ports on a switch, given its port bindings, if the switch leads to another zone. */
+export function listTransitRouterPorts(ports: readonly PortBinding[]): string[] {
+  return ports.some(({ type }) => type === "remote")
+    ? ports.flatMap((port) => PEER_OPTION.get(port) ?? [])
+    : [];
+}
+
+/**
+ * Finds the binding that a transit port uses for an address. A learned binding takes precedence over a static one
+ * without `override_dynamic_mac` (ovn-nb(5), Static_MAC_Binding).
+ */
+export function findMacBinding(
+  { sb }: ZoneView,
+  port: LogicalRouterPort,
+  address: Address,
+): { readonly row: RowRef; readonly mac: string } | undefined {
+  const key = formatAddress(address);
+  const hasAddress = ({ ip }: { readonly ip: string }) => hostKey(ip) === key;
+  const learned = sb.MAC_Binding.index("logical_port").find(port.name).find(hasAddress);
+  const fixed = sb.Static_MAC_Binding.index("logical_port").find(port.name).find(hasAddress);
+  const used = fixed?.override_dynamic_mac ? fixed : (learned ?? fixed);
+  if (used === undefined) return undefined;
+  const table = used === fixed ? "Static_MAC_Binding" : "MAC_Binding";
+  const row = { database: "sb", table, uuid: used._uuid, name: `${port.name} ${used.ip}` } as const;
+  return { row, mac: hostKey(used.mac) ?? used.mac };
+}
