@@ -531,6 +531,21 @@ export const MUTATIONS: readonly Mutation[] = [
   ...POLICY_MUTATIONS,
   ...NAT_MUTATIONS,
   ...CHASSIS_MUTATIONS,
+  setValue("nb.NB_Global.options:always_tunnel", ["true"]),
+  addChild(
+    "nb.Logical_Switch.ports",
+    "Logical_Switch_Port",
+    () => "name=transit-uplink type=localnet addresses=unknown options:network_name=uplink",
+    { where: isTransitSwitch },
+  ),
+  runCommands(
+    "nb.Logical_Switch.acls",
+    (row, { pick }) => [
+      `acl-add ${row.uuid} ${pick(["from-lport", "to-lport"])} 1001 ip allow-stateless`,
+      `acl-add ${row.uuid} from-lport 2 ip allow-related`,
+    ],
+    { where: (row) => !isTransitSwitch(row), ...DELIBERATE },
+  ),
 ];
 
 /** The forwarding-relevant settings that have no mutation of their own, by reason. */
@@ -540,11 +555,7 @@ export const UNMUTATED_SETTINGS: Readonly<Record<string, readonly string[]>> = {
     "nb.Logical_Switch_Port.options:requested-encap-ip",
     "nb.Logical_Router_Port.options:requested-encap-ip",
   ],
-  "deleting a member changes it": [
-    "nb.Logical_Switch.ports",
-    "nb.Logical_Router.ports",
-    "nb.HA_Chassis_Group.ha_chassis",
-  ],
+  "deleting a member changes it": ["nb.Logical_Router.ports", "nb.HA_Chassis_Group.ha_chassis"],
   "a chassis setting changes it, and ovn-controller reverts a direct change": [
     "sb.Chassis.encaps",
     "sb.Chassis.other_config",
@@ -564,6 +575,10 @@ export const UNMUTATED_SETTINGS: Readonly<Record<string, readonly string[]>> = {
     "nb.Load_Balancer.ip_port_mappings",
     "nb.Load_Balancer_Health_Check.vip",
     "sb.Service_Monitor.*",
+  ],
+  "a binding applies only to addresses that need ARP, for which the oracle does not wait": [
+    "sb.MAC_Binding.*",
+    "sb.Static_MAC_Binding.*",
   ],
   "it follows from `logical_port`": ["sb.Learned_Route.datapath"],
   "the oracle has no network function": [
