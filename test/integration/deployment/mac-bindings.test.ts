@@ -65,5 +65,5 @@ test("a watcher follows the MAC bindings of a port only while it is on a transit
     expect(listBindings(replicas.deployment())).toEqual(TRANSIT_BINDINGS);
     const link = "{az1.nb Logical_Switch_Port options:router-port=lr1-ts1}";
     await lab.run([`az1 set Logical_Switch_Port ${link} options:router-port=missing`]);
-    await expectEventually(() => listBindings(replicas.deployment()), []);
+    await expectEventually(async () => listBindings(replicas.deployment()), []);
   }));

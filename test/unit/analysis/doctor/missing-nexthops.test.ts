@@ -4,7 +4,7 @@ import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { addPolicy, LEARNED_ROUTE, setRoutes } from "../reachability/fixtures.ts";
-import { createDeploymentWithVms } from "../trace/fixtures.ts";
+import { createDeploymentWithVms, secureVmPorts } from "../trace/fixtures.ts";
 import type { FixtureMutation } from "./cases/mutations.ts";
 import type { DeploymentFixture } from "./deployment-fixture.ts";
 
@@ -187,7 +187,7 @@ test.each<[string, string, FixtureMutation]>([
   [
     "a static route on a VM network",
     "tenant",
-    addRoute({ ip_prefix: "10.0.2.128/25", nexthop: "10.0.1.99" }),
+    (fixture) => addRoute({ ip_prefix: "10.0.2.128/25", nexthop: "10.0.1.99" })(secureVmPorts(fixture)),
   ],
 ])("the missing next hop of %s breaks paths as a fault of the %s", (_, subject, mutate) => {
   const problems = diagnose(buildViews(mutate).both);

@@ -10,7 +10,7 @@ import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import { addAssertion } from "../doctor/cases/ports.ts";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
-import { createDeploymentWithVms } from "../trace/fixtures.ts";
+import { createDeploymentWithVms, secureVmPorts } from "../trace/fixtures.ts";
 import { addAcl, addPolicy, addRoutedNetworks, setRoutes } from "./fixtures.ts";
 
 type Change = (fixture: DeploymentFixture) => DeploymentFixture;
@@ -145,14 +145,24 @@ test.for<[string, string, Change, object]>([
   ["a floating IP without a route", "satisfied", addFloatingIp("172.17.0.1"), {}],
   ["the port of a backend", "violated", addVip, { protocol: "tcp", port: 22 }],
   ["another port of a backend", "satisfied", addVip, { protocol: "tcp", port: 23 }],
-  ["a backend that gets no request", "satisfied", addVip, { to_prefix: "10.0.2.11" }],
+  [
+    "a backend that gets no request",
+    "satisfied",
+    (one) => addVip(secureVmPorts(one)),
+    { to_prefix: "10.0.2.11" },
+  ],
   [
     "an address that another router has too",
     "satisfied",
     addTwin,
     { to: "az2/twin", to_prefix: "10.0.2.10" },
   ],
-  ["the address of another router's backend", "satisfied", (one) => addVip(addTwin(one)), { to: "az2/twin" }],
+  [
+    "the address of another router's backend",
+    "satisfied",
+    (one) => addVip(addTwin(secureVmPorts(one))),
+    { to: "az2/twin" },
+  ],
   ["one working ECMP route", "violated", addDeadEcmpRoute, {}],
   ["a path that only IPv6 has", "violated", routeOnlyIpv6, {}],
 ])("an unreachable assertion about %s is %s", ([, state, change, assertion]) => {
