@@ -9,6 +9,7 @@ import { createLagId, createMissingGatewayId, getFaultId } from "#core/model/fau
 import type { RowRef, ZoneView } from "#core/model/index";
 import { findTransitSwitchOfPort, icPortRef, memoizePerPass } from "#core/model/index";
 import type { FaultZone, PortFault } from "#core/model/router-link-faults";
+import { isPortInEveryZone } from "#core/model/transit-ports";
 import { hostKeys, isMacKey } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
@@ -128,8 +129,9 @@ function getPortRef({ icSbIndexes, nbIndexes }: ZoneView, name: string): RowRef 
   return { database: "nb", table: "Logical_Switch_Port", uuid, name };
 }
 
-/** Returns null unless the port leads to a router port that an interconnection gateway has claimed. */
+/** Returns null unless only this zone has the port, and an interconnection gateway has claimed its router port. */
 const readOwnLocation = memoizePerPass((view: ZoneView, name: string): PortLocation | null => {
+  if (isPortInEveryZone(view, name)) return null;
   const routerPort = findConnectedRouterPort(view, name);
   const chassis = routerPort && findRedirectChassis(view, routerPort.name);
   return routerPort && chassis && isIcGateway(chassis)

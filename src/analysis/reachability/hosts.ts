@@ -3,8 +3,10 @@
  * VM is an end.
  */
 import { findBoundChassis } from "#core/model/chassis";
+import type { ZoneView } from "#core/model/index";
 import { groupByKeys, joinKey } from "#core/model/index";
 import { findPeerRouterPort, listPortAddresses, listSwitchPorts } from "#core/model/switch-ports";
+import { isPortInEveryZone } from "#core/model/transit-ports";
 import type { Address } from "#core/net/prefix";
 import {
   compareAddresses,
@@ -14,6 +16,7 @@ import {
   parsePrefix,
   prefixContains,
 } from "#core/net/prefix";
+import type { LogicalSwitchPort } from "#core/schema/nb";
 import { getChassisClass } from "../trace/network-endpoints.ts";
 import type { ZoneSwitch } from "./broadcast-domains.ts";
 import { listBroadcastDomains } from "./broadcast-domains.ts";
@@ -50,7 +53,8 @@ function listHosts(domain: DomainState, switches: readonly ZoneSwitch[]): Locate
   const byAddress = groupByKeys(all, ({ key }) => [key]);
   return all.map(({ zone, prefix, key, chassisClass, ...vm }) => {
     const host = { ...vm, ...getLink(prefix) };
-    const others = (byAddress.get(key) ?? []).filter((other) => other.zone !== zone);
+    const copies = switches.filter(({ view }) => hasLocalCopy(view, vm.port));
+    const others = [...(byAddress.get(key) ?? []), ...copies].filter((other) => other.zone !== zone);
     const localZones = [...new Set(others.map((other) => other.zone))].sort();
     return {
       domain,
@@ -65,6 +69,11 @@ function listHosts(domain: DomainState, switches: readonly ZoneSwitch[]): Locate
       chassisClass,
     };
   });
+}
+
+/** Checks whether a zone has its own copy of a port, which it uses even if only another zone has bound the port. */
+function hasLocalCopy(view: ZoneView, { name }: LogicalSwitchPort): boolean {
+  return isPortInEveryZone(view, name) && view.nbIndexes.switchPortByName.has(name);
 }
 
 /** Lists the addresses of the VMs that are running on a switch. */

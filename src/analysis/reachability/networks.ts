@@ -14,6 +14,7 @@ import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { hostKey } from "#core/net/port-addresses";
 import type { Prefix } from "#core/net/prefix";
 import {
+  formatAddress,
   formatPrefix,
   formatSupernet,
   isLinkLocal,
@@ -61,6 +62,8 @@ export interface NetworkState {
   readonly kind: "connected" | "external" | "routed" | "service" | "host";
   /** The protocols and ports that a VIP accepts; empty if it accepts all. */
   readonly services: readonly TraceService[];
+  /** Set for a VIP that has no backends. It takes its address from other networks, but is not an end of paths. */
+  readonly isIdle?: boolean;
 }
 
 /** The VM that is an end of layer 2 paths. */
@@ -215,7 +218,10 @@ function listNetworks(
     return leadsBack ? [] : [{ domain, zone, owner: null, peer, prefix, key, kind, services: [] }];
   });
   const byPrefix = groupByKeys([...own, ...internal, ...ofPeers], ({ key }) => [key]);
+  // A host route to a VIP has no destination of its own.
+  const idle = groupByKeys(services, ({ isIdle, key }) => (isIdle ? [key] : []));
   return [...own, ...internal]
+    .filter(({ owner, key }) => !idle.get(key)?.some((service) => service.owner === owner))
     .filter((network) => isConnected(network) || isOffered(network))
     .concat(ofPeers, listUnreadNetworks(domain, advertised))
     .filter(({ prefix }) => !isLinkLocal(prefix) && !isLoopback(prefix) && !isMulticast(prefix))
@@ -236,7 +242,12 @@ export function isConnected({ kind }: NetworkState): boolean {
 
 function listOwnNetworks(domain: DomainState, owner: DomainRouter): NetworkState[] {
   const { zone, view, router } = owner;
-  return [...getEdgeNetworks(view, router)].map(([key, { kind, prefix, port }]) => ({
+  const addresses = getRouterAddresses(view, router);
+  // A port with a host prefix, such as a loopback address, has no room for hosts.
+  const networks = [...getEdgeNetworks(view, router)].filter(
+    ([, { prefix }]) => prefix.length < prefix.words.length * 32 || !addresses.has(formatAddress(prefix)),
+  );
+  return networks.map(([key, { kind, prefix, port }]) => ({
     domain,
     zone,
     owner,
@@ -250,12 +261,18 @@ function listOwnNetworks(domain: DomainState, owner: DomainRouter): NetworkState
 function listServices(domain: DomainState, owner: DomainRouter): NetworkState[] {
   const { zone, view, router } = owner;
   const vips = listLoadBalancers(view, router).flatMap(({ vips, protocol }) =>
-    [...vips.keys()].map((vip) => ({ text: vip, port: parseVipPort(vip), protocol: protocol ?? "tcp" })),
+    [...vips].map(([vip, backends]) => ({
+      text: vip,
+      port: parseVipPort(vip),
+      protocol: protocol ?? "tcp",
+      isIdle: backends.trim() === "",
+    })),
   );
   const translated = view.nb.NAT.follow(router.nat).map(({ type, external_ip: text }) => ({
     text,
     port: null,
     protocol: type === "snat" ? null : "tcp",
+    isIdle: false,
   }));
   const byAddress = groupByKeys([...vips, ...translated], ({ text }) => {
     const prefix = parseVip(text);
@@ -266,8 +283,9 @@ function listServices(domain: DomainState, owner: DomainRouter): NetworkState[] 
     for (const network of networks) byAddress.delete(networkKey(network.replace(/\/.*/, "")));
   return [...byAddress].flatMap(([key, entries]): NetworkState[] => {
     const prefix = parseNetwork(key);
-    const usable = entries.filter(({ protocol }) => protocol === "tcp" || protocol === "udp");
-    if (prefix === null || usable.length === 0) return [];
+    const traceable = entries.filter(({ protocol }) => protocol === "tcp" || protocol === "udp");
+    if (prefix === null || traceable.length === 0) return [];
+    const usable = traceable.filter(({ isIdle }) => !isIdle);
     const services = usable.flatMap(({ port, protocol }): TraceService[] =>
       port === null ? [] : [{ protocol: protocol === "udp" ? "udp" : "tcp", port }],
     );
@@ -280,6 +298,7 @@ function listServices(domain: DomainState, owner: DomainRouter): NetworkState[] 
         key,
         kind: "service",
         services: services.length < usable.length ? [] : services,
+        isIdle: usable.length === 0,
       },
     ];
   });

@@ -2,6 +2,8 @@
 
 import type { RowRef, ZoneView } from "#core/model/index";
 import { listLoadBalancerUuids, loadBalancerRef, memoizePerPass } from "#core/model/index";
+import { isOnPortNetwork } from "#core/model/next-hops";
+import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/model/switch-ports";
 import { formatAddress, isSameAddress, parseAddress } from "#core/net/prefix";
 import { parseVip, parseVipPort } from "#core/net/vips";
 import { DISTRIBUTED_OPTION, STATELESS_NAT_OPTION } from "#core/schema/keys/index";
@@ -126,7 +128,8 @@ export function selectBackends(
   table: string,
   { loadBalancer, row, vip, backends }: VipMatch,
 ): TraceState[] {
-  const trace = checkSettings(before, row, loadBalancer);
+  const checked = checkSettings(before, row, loadBalancer);
+  const trace = isVipOnLink(before) ? checkSettings(checked, row, loadBalancer, "on-link-vip") : checked;
   const { packet } = trace;
   const { view } = trace.zone;
   const isChecked = hasHealthCheck(view, loadBalancer, vip);
@@ -146,6 +149,21 @@ export function selectBackends(
     : `load balancer ${row.name} has no backends`;
   return [addObstacle(trace, { cause: "no-backend", text, row })];
 }
+
+/** Checks whether the previous hop may have resolved the VIP itself, instead of the address of a router. */
+function isVipOnLink({ steps, packet: { destination }, zone: { view } }: TraceState): boolean {
+  const sent = steps.findLast((step) => step.kind === "router");
+  if (sent !== undefined) return sent.nexthop === formatAddress(destination);
+  const [first] = steps;
+  const vm = view.nb.Logical_Switch_Port.get(first?.row.uuid);
+  const ls = vm === undefined ? view.nb.Logical_Switch.get(first?.row.uuid) : findPortSwitch(view, vm);
+  const gateways = ls === undefined ? [] : listGatewayPorts(view, ls);
+  return gateways.length === 0 || gateways.some((port) => isOnPortNetwork(port, destination));
+}
+
+const listGatewayPorts = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
+  listSwitchPorts(view, ls).flatMap((port) => findPeerRouterPort(view, port) ?? []),
+);
 
 /** Whether a VIP has a health check. OVN does not support health checks for SCTP (ovn-nb(5)). */
 function hasHealthCheck(

@@ -35,6 +35,11 @@ export function isIcNbManagedPort(view: ZoneView, name: string, port: IcPortBind
   return port?.type === "transit-router-port" || view.icNbIndexes.transitSwitchPortByName.has(name);
 }
 
+/** Checks whether a Transit_Switch_Port has no chassis. Each zone then has its own copy, and IC-SB has no gateway. */
+export function isPortInEveryZone(view: ZoneView, name: string): boolean {
+  return view.icNbIndexes.transitSwitchPortByName.get(name)?.chassis === "";
+}
+
 /** A router port that is attached to a transit switch. */
 export interface TransitPort {
   readonly binding: IcPortBinding;

@@ -158,6 +158,8 @@ const SETTING_SCOPES = {
   "gateway-router-vip": "lb_force_snat_ip",
   /** A backend connects to its own VIP. */
   hairpin: "hairpin_snat_ip",
+  /** The sender resolves the VIP with ARP or neighbor discovery. */
+  "on-link-vip": "neighbor_responder",
   "stateful-switch": "acl_ct_translation enable-stateless-acl-with-lb",
   /** No port of the switch has the address of the next hop. */
   "unresolved-nexthop": "arp_proxy forwarding_groups dynamic-routing-vni",

@@ -172,3 +172,26 @@ test.each([
     { code: "IC0419", zone: "az1", rows: [{ name: "down1" }], paths: { count: 2 } },
   ]);
 });
+
+test("a port without a chassis, of which each zone has a copy, is not connected to other zones", () => {
+  const fixture = createStretchedDeployment()
+    .add("ic.nb", "Transit_Switch_Port", { name: "shared" })
+    .set("ic.nb", "Transit_Switch", "ts1", { ports: ["shared"] });
+  for (const zone of ["az1", "az2"] as const)
+    fixture
+      .add(`${zone}.nb`, "Logical_Switch_Port", {
+        name: "shared",
+        addresses: ["aa:aa:aa:aa:00:09 172.16.0.9"],
+      })
+      .set(`${zone}.nb`, "Logical_Switch", "ts1", {
+        ports: ["ts1-az1", "ts1-az2", "down1", "down2", "shared"],
+      })
+      .add(`${zone}.sb`, "Port_Binding", {
+        logical_port: "shared",
+        datapath: "ts1",
+        tunnel_key: 9,
+        chassis: zone === "az1" ? "gw1" : [],
+      });
+  const paths = listLayer2Paths(fixture).filter((group) => describePathSet(group).includes("172.16.0.9"));
+  expect(paths.map(({ verdict }) => verdict)).toEqual(["not-connected", "not-connected"]);
+});
