@@ -49,8 +49,8 @@ export function assessObstacle(
   if (verdict === "broken" && (fault.cause === "discard-route" || fault.cause === "not-advertised"))
     assessed.cause = "no-route";
   if (typeof found === "string") return assessed;
-  const { reason, decidedBy, origin, zone } = found;
-  const rejection = `the route of ${origin} is ${describeRejection(found)}`;
+  const { reason, decidedBy, zone } = found;
+  const rejection = describeRouteRejection(found);
   const text = `${fault.text}; ${rejection}`;
   if (verdict !== "broken")
     return decidedBy?.option === undefined ? assessed : { ...assessed, text, row: decidedBy };
@@ -66,6 +66,16 @@ export function assessObstacle(
     fix: found.fix === undefined ? explain : { zone, argv: found.fix.command },
     causedBy: [createFaultId(reason, zone, decidedBy.uuid)],
   };
+}
+
+/** Returns the filter that rejects a route. The result is null if any path of the route works or has a fault. */
+export function findRouteFilter(paths: readonly RoutePath[]): RouteRejection | null {
+  const found = selectClassification(listRouteRejections(paths));
+  return typeof found !== "string" && getVerdict(found) === "blocked" ? found : null;
+}
+
+export function describeRouteRejection(rejection: RouteRejection): string {
+  return `the route of ${rejection.origin} is ${describeRejection(rejection)}`;
 }
 
 /** Assesses an obstacle of a reply. If SNAT has given the client an address without a route, the rule is the fault. */

@@ -5,11 +5,12 @@ import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
 import { reportProgress } from "#core/util/progress";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { PacketPath, TraceEndpoint, TraceService, TraceStep } from "../trace/index.ts";
+import type { PacketPath, TraceEndpoint, TraceService } from "../trace/index.ts";
 import { tracePacket } from "../trace/index.ts";
 import type { Lookup } from "../trace/lookups.ts";
 import { createNetworkEndpoint } from "../trace/network-endpoints.ts";
 import { assessObstacle, assessReplyObstacle } from "./causes.ts";
+import { findBlockingFilter, isDestinationTranslation } from "./filtered-paths.ts";
 import type { LocatedNetwork } from "./networks.ts";
 import { isConnected } from "./networks.ts";
 import type { PathCause, PathCrossing } from "./paths.ts";
@@ -111,10 +112,18 @@ export function runProbe(
   const traced = tracePacket(deployment, from, to, probe.service, lookups);
   if (traced === null) return createFailure();
   const getArguments = () => formatTraceArguments(source, destination, probe);
+  const listFilters = (path: PacketPath, network: LocatedNetwork) => {
+    const cause = findBlockingFilter(path, network);
+    // A trace that delivers its packet does not record that other addresses have other filters.
+    const lookup = lookups.find(({ packet }) => packet.isReply === (network === source));
+    if (cause !== null && lookup !== undefined)
+      lookups.push({ ...lookup, table: { kind: "advertisements" } });
+    return cause === null ? [] : [cause];
+  };
   const branches = traced.forward.paths.map((path) => {
     const isTranslated = path.steps.some(isDestinationTranslation);
     const assessed = path.obstacles.map((obstacle) => assessObstacle(obstacle, destination, isTranslated));
-    const found = findCauses(assessed, getArguments);
+    const found = findCauses([...listFilters(path, destination), ...assessed], getArguments);
     // A request that no rule translates continues to the service's network, where no host has the address.
     const isClosed = found[0] === null && destination.kind === "service" && !isTranslated;
     return isClosed ? [describeClosedPort(destination, probe)] : found;
@@ -124,7 +133,11 @@ export function runProbe(
     host && reachesOtherHost(path, destination, host) ? "stopped" : getDelivery(path, branches[i]?.[0]),
   );
   const replies = traced.return.paths
-    .map(({ obstacles }) => obstacles.map((obstacle) => assessReplyObstacle(obstacle, source, traced)))
+    .map((path) => [
+      // A reply to an SNAT address does not need a route to the client's network.
+      ...(traced.return.destination === traced.forward.source ? listFilters(path, source) : []),
+      ...path.obstacles.map((obstacle) => assessReplyObstacle(obstacle, source, traced)),
+    ])
     .flatMap((assessed) => findCauses(assessed, getArguments));
   const causes = selectCauses(requests, replies);
   const works = requests.includes(null) && replies.includes(null);
@@ -159,10 +172,6 @@ function getRoutesKey({ steps }: PacketPath): string {
         : [],
     )
     .join(" ");
-}
-
-function isDestinationTranslation(step: TraceStep): boolean {
-  return step.kind === "load-balancer" || (step.kind === "nat" && step.side === "destination");
 }
 
 /** Selects the causes that affect traffic. Each list has a null entry for each branch that works. */

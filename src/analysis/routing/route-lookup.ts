@@ -10,7 +10,7 @@ import {
   STATIC_ROUTES_BY_NETWORK,
   staticRouteRef,
 } from "#core/model/index";
-import { DISCARD_NEXTHOP, findOutputPort } from "#core/model/next-hops";
+import { DISCARD_NEXTHOP, findAdjacentRouterPort, findOutputPort } from "#core/model/next-hops";
 import { hasBehavior } from "#core/model/releases";
 import type { Address, Prefix } from "#core/net/prefix";
 import { formatSupernet, parseNexthop, parseRoutePrefix } from "#core/net/prefix";
@@ -214,4 +214,24 @@ function lookupSourceRoutes(
     nexthop,
     route: { kind: "static", row, network: networkKey(row.name), tie },
   }));
+}
+
+/** Checks whether a router is `owner`, or routes a network to `owner` through the routers of its own zone. */
+export function leadsToRouter(
+  view: ZoneView,
+  router: LogicalRouter,
+  owner: LogicalRouter,
+  network: Prefix,
+): boolean {
+  const reached = new Set([router]);
+  // The loop also visits the routers that it adds.
+  for (const one of reached) {
+    if (one._uuid === owner._uuid) return true;
+    for (const { port, nexthop } of lookupCoveringRoutes(view, one, network, "")) {
+      const adjacent = port === null ? undefined : findAdjacentRouterPort(view, port, nexthop);
+      const next = view.nbIndexes.routerByPort.get(adjacent?._uuid);
+      if (next !== undefined) reached.add(next);
+    }
+  }
+  return false;
 }

@@ -19,7 +19,7 @@ import type { TraceEndpoint } from "./endpoints.ts";
 import type { TraceObstacle, TraceStep } from "./steps.ts";
 import type { TraceState } from "./trace-state.ts";
 
-type RouterStep = Extract<TraceStep, { kind: "router" }>;
+export type RouterStep = Extract<TraceStep, { kind: "router" }>;
 
 /** The causes that leave open where a route was meant to lead. */
 const DEAD_END_CAUSES: readonly FaultKind[] = ["no-switch-port", "no-router", "no-neighbour"];
@@ -140,7 +140,8 @@ function findDivertingStep({ steps, obstacles, zone: { view } }: TraceState): Ro
   return attached ?? (obstacles.some(({ cause }) => DEAD_END_CAUSES.includes(cause)) ? undefined : last);
 }
 
-function hasTransitPort(view: ZoneView, router: LogicalRouter | undefined): boolean {
+/** Checks whether a router can learn routes. */
+export function hasTransitPort(view: ZoneView, router: LogicalRouter | undefined): boolean {
   return router !== undefined && listRouterPorts(view, router).some((port) => isOnTransitSwitch(view, port));
 }
 

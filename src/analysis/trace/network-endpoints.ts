@@ -111,7 +111,7 @@ function isEdge(view: ZoneView, port: LogicalRouterPort, nexthop: Address | null
 export function createNetworkEndpoint(zone: string, view: ZoneView, router: LogicalRouter, address: Address) {
   const network = findEdgeNetwork(view, router, address);
   const ls = network && findAttachedSwitch(view, network.port);
-  const target: NetworkTarget = { zone, address, network: network ?? null };
+  const target: NetworkTarget = { zone, address, router, network: network ?? null };
   return { at: { zone, row: ls ? switchRef(ls) : routerRef(router) }, addresses: [address], target };
 }
 

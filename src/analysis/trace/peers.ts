@@ -10,7 +10,7 @@ import { isOnTransitSwitch } from "#core/model/transit-ports";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, formatSupernet, parsePrefix } from "#core/net/prefix";
 import type { PortBinding, Route } from "#core/schema/ic-sb";
-import { PORT_ROUTER_KEY, TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
+import { PORT_ROUTER_KEY, ROUTE_TAG_KEY, TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { PeerNetwork } from "#deployment/peer-networks";
 import { findPortByAddress, listPeerNetworks, listStaticTransitRoutes } from "#deployment/peer-networks";
@@ -21,7 +21,7 @@ import { listRowDomains } from "#deployment/row-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findView, isLoaded } from "#deployment/state/deployment-state";
 import { explainRoute } from "../explain/explain.ts";
-import { lookupRoutes } from "../routing/route-lookup.ts";
+import { leadsToRouter, lookupRoutes } from "../routing/route-lookup.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
 import { recordLookup } from "./lookups.ts";
 import { leaveSwitchPort } from "./switch-pipeline.ts";
@@ -106,9 +106,10 @@ function findLongestMatch<T>(address: Address, find: (key: string) => readonly T
 
 function selectByAdvertisement(
   deployment: DeploymentState,
-  { packet, zone }: TraceState,
+  trace: TraceState,
   { transit_switch: transit }: PortBinding,
 ): string[] {
+  const { packet, zone } = trace;
   const findPort = (address: string, owner: string | undefined) =>
     findPortByAddress(deployment, transit, address, owner)?.logical_port;
   const onLink = findPort(formatAddress(packet.destination), zone.row?._uuid);
@@ -117,7 +118,23 @@ function selectByAdvertisement(
     packet.destination,
     (key) => groupOwnRoutes(deployment).get(joinKey(transit, key)) ?? [],
   );
-  return [...new Set(routes.flatMap((route) => findPort(route.nexthop, route.availability_zone) ?? []))];
+  const offers = routes.flatMap((route) => {
+    const port = findPort(route.nexthop, route.availability_zone);
+    return port === undefined ? [] : { port, tag: ROUTE_TAG_KEY.get(route) };
+  });
+  // The peer's tag rules are not visible. They are assumed to separate the tenants that advertise one prefix.
+  const intended = offers.length > 1 ? offers.find(({ port }) => isIntendedPort(trace, port)) : undefined;
+  const accepted = offers.filter(({ tag }) => intended === undefined || tag === intended.tag);
+  return [...new Set(accepted.map(({ port }) => port))];
+}
+
+/** Checks whether a transit port has sent the request of a reply, or leads to the network of the trace's target. */
+function isIntendedPort({ zone: { view }, target, packet, requestSteps }: TraceState, name: string): boolean {
+  const crossing = requestSteps.findLast((step) => step.kind === "transit");
+  if (crossing !== undefined) return crossing.from === name;
+  const router = view.nbIndexes.routerByPort.get(findConnectedRouterPort(view, name)?._uuid);
+  const host = { ...packet.destination, length: packet.destination.words.length * 32 };
+  return router !== undefined && target !== null && leadsToRouter(view, router, target.router, host);
 }
 
 /** A reply returns through the port of its request. A request goes to the router that has the best route for it. */

@@ -9,7 +9,7 @@ import type { PortFault } from "#core/model/router-link-faults";
 import { GATEWAY_FAULT_KINDS } from "#core/model/router-link-faults";
 import type { Address, Prefix } from "#core/net/prefix";
 import { DATAPATH_TYPE_KEY } from "#core/schema/keys/index";
-import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Chassis, PortBinding } from "#core/schema/sb";
 import type { ZoneState } from "#deployment/state/deployment-state";
 import { toTunnelFault } from "#deployment/tunnel-faults";
@@ -44,6 +44,7 @@ export interface EdgeNetwork {
 export interface NetworkTarget {
   readonly zone: string;
   readonly address: Address;
+  readonly router: LogicalRouter;
   /** null if the address is on no edge network of the router. */
   readonly network: EdgeNetwork | null;
   /** The chassis of the host, if it is known from the request. */

@@ -7,10 +7,17 @@ import {
   MAX_FINDINGS,
 } from "#analysis/doctor/shared/advertised-networks";
 import type { Finding } from "#analysis/fixes/finding";
-import { findRoutersByStaticRoute, icRouteRef, isAggregateRoute, isDynamicIcRoute } from "#core/model/index";
+import {
+  findRoutersByStaticRoute,
+  icRouteRef,
+  isAggregateRoute,
+  isDynamicIcRoute,
+  isLearnedRoute,
+  STATIC_ROUTES_BY_NETWORK,
+} from "#core/model/index";
 import { resolveRouteNexthop } from "#core/model/next-hops";
 import type { Route } from "#core/schema/ic-sb";
-import { OVERRIDE_CONNECTED_OPTION, ROUTE_SOURCE_KEY } from "#core/schema/keys/index";
+import { OVERRIDE_CONNECTED_OPTION, ROUTE_SOURCE_KEY, ROUTE_TAG_KEY } from "#core/schema/keys/index";
 import type { DomainRows } from "#deployment/domain-rows";
 import { listTransitDomainRows } from "#deployment/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -33,6 +40,7 @@ function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Gener
     if (routes.length < 2 || routes.every(isAggregateRoute)) continue;
     // Zones that have the same route from their own BGP sessions back each other up.
     if (routes.every(isDynamicIcRoute)) continue;
+    if (isSeparatedByTags(domain, network, routes)) continue;
     const [first, ...others] = routes
       .filter((route) => !leadsToAdvertiser(deployment, route, routes))
       .sort((a, b) => (getZoneName(deployment, a) < getZoneName(deployment, b) ? -1 : 1));
@@ -57,6 +65,17 @@ function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Gener
       fix: [],
     };
   }
+}
+
+/** Checks whether each route has its own tag, and no router has learned more than one of the routes. */
+function isSeparatedByTags(domain: DomainRows, network: string, routes: readonly Route[]): boolean {
+  if (new Set(routes.flatMap((route) => ROUTE_TAG_KEY.get(route) ?? [])).size < routes.length) return false;
+  return domain
+    .listRouters()
+    .every(
+      ({ view, router }) =>
+        STATIC_ROUTES_BY_NETWORK.find(view, router, network).filter(isLearnedRoute).length < 2,
+    );
 }
 
 /** Returns the route that is meant to override the other route of a pair. Any further route is still a duplicate. */
