@@ -11,7 +11,8 @@ export interface RouterLink {
   readonly networks: readonly string[];
   /** The gateway chassis, in descending order of priority. */
   readonly gateways?: readonly string[];
-  readonly routeTable?: string;
+  /** The options of the router port. */
+  readonly options?: Readonly<Record<string, string>>;
   /** Whether the switch port's `addresses` column is empty instead of `router`. */
   readonly omitsAddresses?: boolean;
 }
@@ -20,11 +21,17 @@ export interface PublicSetup extends Pick<PacketDeployment, "chassisSettings" | 
   readonly name: string;
   /** Builds the zones, without their transit ports. The transit switches exist, and route exchange is enabled. */
   readonly commands: readonly string[];
+  /** The commands for IC-NB, which run before `commands`. The default creates the switches of `transitLinks`. */
+  readonly icCommands?: readonly string[];
   readonly transitLinks: readonly RouterLink[];
+  /** Set if `attach` cannot make the connection. */
+  readonly skipsAttach?: boolean;
   /** The options that `attach` needs in addition to the addresses and the gateways. */
   readonly attachOptions?: readonly string[];
   /** The traffic that the authors intend to work. */
   readonly flows: readonly PacketFlow[];
+  /** The traffic that is not intended to work. */
+  readonly isolatedFlows?: readonly PacketFlow[];
   /** Absent if all zones are healthy, and no path is broken or unknown. */
   readonly defects?: SetupDefects;
 }
@@ -65,14 +72,14 @@ export function linkCommands(link: RouterLink): string[] {
     `set Logical_Switch_Port ${switchPort} type=router options:router-port=${routerPort}`,
     ...(link.omitsAddresses ? [] : [`lsp-set-addresses ${switchPort} router`]),
     ...(link.gateways ?? []).map((name, i) => `lrp-set-gateway-chassis ${routerPort} ${name} ${100 - i}`),
-  ]).concat(routeTableCommands(link));
+  ]).concat(portOptionCommands(link));
 }
 
-export function routeTableCommands(link: RouterLink): string[] {
-  if (link.routeTable === undefined) return [];
-  return [
-    `${link.zone} set Logical_Router_Port ${getPortNames(link).routerPort} options:route_table=${link.routeTable}`,
-  ];
+export function portOptionCommands(link: RouterLink): string[] {
+  return Object.entries(link.options ?? {}).map(
+    ([key, value]) =>
+      `${link.zone} set Logical_Router_Port ${getPortNames(link).routerPort} 'options:${key}="${value}"'`,
+  );
 }
 
 /** Connects a router to a switch that leads to the physical network. */

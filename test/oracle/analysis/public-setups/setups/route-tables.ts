@@ -9,7 +9,7 @@ import { combineZones, createVm, linkCommands, vmCommands } from "../setup.ts";
 
 function describeTable(n: number, k: number): SetupZone {
   const zone = `az${n}`;
-  const port = { zone, router: "vpc", routeTable: `table${k}` };
+  const port = { zone, router: "vpc", options: { route_table: `table${k}` } };
   const subnet = { ...port, switch: `subnet${k}`, networks: [`10.${n}.${k}.1/24`] };
   const vm = createVm(`vm${n}-${k}`, subnet, 2, `10.${n}.${k}.10`);
   const route = `${zone} --route-table=table${k} lr-route-add vpc 192.168.${k}.0/24 10.${n}.${k}.10`;

@@ -1,0 +1,104 @@
+/** Checks `status` and `attach` for false alarms on deployments that other projects have published. */
+import { beforeAll, expect, test, vi } from "vitest";
+import { getSandboxConfigPath } from "#sandbox/directory";
+import { checkZoneViews } from "#test/harness/analysis/zone-view";
+import { readLabState } from "#test/harness/deployment/lab-state";
+import { parseJsonOutput } from "#test/harness/json-output";
+import { PacketOracle } from "#test/harness/packets/packet-oracle";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { runIcctl } from "#test/oracle/operations/change/in-process";
+import type { PublicSetup } from "./setup.ts";
+import { getPortNames, linkCommands, portOptionCommands } from "./setup.ts";
+
+const ZONES = ["az1", "az2"];
+
+interface ReachabilityReport {
+  readonly causes: readonly { readonly verdict: string; readonly cause: string }[];
+}
+
+/** Registers a test for each setup. The test file must capture the output of `#daemon/stdio`. */
+export function testPublicSetups(release: OvnRelease, setups: readonly PublicSetup[]): void {
+  let oracle: PacketOracle;
+
+  beforeAll(async () => {
+    oracle = await PacketOracle.start(release, ZONES);
+    vi.stubEnv("OVN_IC_CONFIG", getSandboxConfigPath(oracle.lab.sandbox));
+    return () => oracle.stop();
+  }, INSTALL_TIMEOUT_MS);
+
+  async function checkPackets(
+    { flows, isolatedFlows = [], defects }: PublicSetup,
+    isFixed = false,
+  ): Promise<void> {
+    const defective = defects?.lostFlows ?? [];
+    const lost = [];
+    for (const flow of [...flows, ...isolatedFlows, ...defective])
+      if (!(await oracle.send(flow)).works) lost.push(flow);
+    expect.soft(lost).toEqual([...isolatedFlows, ...(isFixed ? [] : defective)]);
+  }
+
+  async function checkStatus({ defects }: PublicSetup): Promise<void> {
+    const status = parseJsonOutput((await runIcctl(["status", "--json"])).stdout);
+    const states = defects?.states ?? ZONES.map(() => "healthy");
+    expect
+      .soft(status)
+      .toMatchObject({ ic: { state: "healthy" }, zones: states.map((state) => ({ state })) });
+    const report = parseJsonOutput((await runIcctl(["reachability", "--json"])).stdout) as ReachabilityReport;
+    const alarms = report.causes.filter(({ verdict }) => verdict === "broken" || verdict === "unknown");
+    expect
+      .soft(new Set(alarms.map(({ verdict, cause }) => `${verdict}: ${cause}`)))
+      .toEqual(new Set(defects?.causes));
+    const counts = { reachable: expect.toSatisfy((count: number) => count > 0) };
+    expect.soft(report).toMatchObject({ zonePairs: [{ counts }, { counts }] });
+  }
+
+  /** Deletes the transit ports, and recreates them with `attach`. */
+  async function reattach({ transitLinks, attachOptions = [] }: PublicSetup): Promise<void> {
+    await oracle.lab.run(
+      transitLinks.flatMap((link) => {
+        const { routerPort, switchPort } = getPortNames(link);
+        return [`${link.zone} lrp-del ${routerPort}`, `${link.zone} lsp-del ${switchPort}`];
+      }),
+    );
+    await oracle.lab.settle();
+    for (const link of transitLinks) {
+      const { routerPort, switchPort } = getPortNames(link);
+      const { status, stderr } = await runIcctl([
+        ...["attach", `${link.zone}/${link.router}`, link.switch, "--yes", ...attachOptions],
+        ...[
+          `--address=${link.networks.join()}`,
+          `--router-port=${routerPort}`,
+          `--switch-port=${switchPort}`,
+        ],
+        ...(link.gateways ?? []).map((name, i) => `--gateway=${name}:${100 - i}`),
+      ]);
+      expect(status, stderr).toBe(0);
+      // A port with several gateways is claimed only after the oracle has carried their BFD packets.
+      if ((link.gateways?.length ?? 0) > 1) await oracle.waitForFlows([link.zone]);
+    }
+    // `attach` has no option for the options of a router port.
+    await oracle.change(transitLinks.flatMap(portOptionCommands));
+  }
+
+  test.each(setups)(
+    "$name: status agrees with real packets, and attach makes the same connection",
+    async (setup) => {
+      const { commands, transitLinks } = setup;
+      const switches = new Set(transitLinks.map((link) => `ic ts-add ${link.switch}`));
+      await oracle.deploy({
+        ...setup,
+        zones: ZONES,
+        steps: [setup.icCommands ?? [...switches], commands, transitLinks.flatMap(linkCommands)],
+      });
+      await checkPackets(setup);
+      await checkStatus(setup);
+      checkZoneViews(await readLabState(oracle.lab, {}));
+      if (setup.skipsAttach) return;
+      const fix = setup.defects?.fix ?? [];
+      await oracle.lab.run(fix);
+      await reattach(setup);
+      await checkPackets(setup, fix.length > 0);
+    },
+  );
+}
