@@ -531,6 +531,11 @@ export const MUTATIONS: readonly Mutation[] = [
   ...POLICY_MUTATIONS,
   ...NAT_MUTATIONS,
   ...CHASSIS_MUTATIONS,
+  runCommands(
+    "nb.Load_Balancer.vips",
+    (row) => [...row.map("vips").keys()].map((vip) => `set ROW 'vips:"${vip}"=""'`),
+    DELIBERATE,
+  ),
 ];
 
 /** The forwarding-relevant settings that have no mutation of their own, by reason. */
