@@ -243,7 +243,7 @@ export function isConnected({ kind }: NetworkState): boolean {
 function listOwnNetworks(domain: DomainState, owner: DomainRouter): NetworkState[] {
   const { zone, view, router } = owner;
   const addresses = getRouterAddresses(view, router);
-  // A port with a host prefix, such as a loopback address, has no room for hosts.
+  // A port with a host prefix, such as a loopback address, has no address for a host.
   const networks = [...getEdgeNetworks(view, router)].filter(
     ([, { prefix }]) => prefix.length < prefix.words.length * 32 || !addresses.has(formatAddress(prefix)),
   );
