@@ -25,6 +25,14 @@ export function checkZoneViews(whole: DeploymentState): void {
   }
 }
 
+/** Lists, for each zone alone, the distinct alarms that `whole` lacks. */
+export function listAddedAlarms(whole: DeploymentState): string[][] {
+  const known = new Set(listAlarms(whole).map(({ key }) => key));
+  return listZoneViews(whole).map((view) =>
+    [...new Set(listAlarms(view).map(({ key }) => key))].filter((key) => !known.has(key)),
+  );
+}
+
 function listSourceZones(deployment: DeploymentState, verdict: string): Set<string | undefined> {
   const groups = analyzeReachability(deployment).groups.filter((group) => group.verdict === verdict);
   return new Set(groups.map(({ sources }) => sources[0]?.zone));

@@ -21,8 +21,8 @@ export interface PublicSetup extends Pick<PacketDeployment, "chassisSettings" | 
   readonly name: string;
   /** Builds the zones, without their transit ports. The transit switches exist, and route exchange is enabled. */
   readonly commands: readonly string[];
-  /** The commands for IC-NB, which run before `commands`. The default creates the switches of `transitLinks`. */
-  readonly icCommands?: readonly string[];
+  /** The transactions for IC-NB, which run before `commands`. The default creates the switches of `transitLinks`. */
+  readonly icSteps?: readonly (readonly string[])[];
   readonly transitLinks: readonly RouterLink[];
   /** Set if `attach` cannot make the connection. */
   readonly skipsAttach?: boolean;
@@ -32,6 +32,8 @@ export interface PublicSetup extends Pick<PacketDeployment, "chassisSettings" | 
   readonly flows: readonly PacketFlow[];
   /** The traffic that is not intended to work. */
   readonly isolatedFlows?: readonly PacketFlow[];
+  /** The alarms that each zone's own view adds. Set only if a zone alone cannot show working paths to its peer. */
+  readonly zoneViewAlarms?: readonly (readonly string[])[];
   /** Absent if all zones are healthy, and no path is broken or unknown. */
   readonly defects?: SetupDefects;
 }

@@ -1,7 +1,7 @@
 /** Checks `status` and `attach` for false alarms on deployments that other projects have published. */
 import { beforeAll, expect, test, vi } from "vitest";
 import { getSandboxConfigPath } from "#sandbox/directory";
-import { checkZoneViews } from "#test/harness/analysis/zone-view";
+import { checkZoneViews, listAddedAlarms } from "#test/harness/analysis/zone-view";
 import { readLabState } from "#test/harness/deployment/lab-state";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
@@ -89,11 +89,13 @@ export function testPublicSetups(release: OvnRelease, setups: readonly PublicSet
       await oracle.deploy({
         ...setup,
         zones: ZONES,
-        steps: [setup.icCommands ?? [...switches], commands, transitLinks.flatMap(linkCommands)],
+        steps: [...(setup.icSteps ?? [[...switches]]), commands, transitLinks.flatMap(linkCommands)],
       });
       await checkPackets(setup);
       await checkStatus(setup);
-      checkZoneViews(await readLabState(oracle.lab, {}));
+      const state = await readLabState(oracle.lab, {});
+      if (setup.zoneViewAlarms === undefined) checkZoneViews(state);
+      else expect.soft(listAddedAlarms(state)).toEqual(setup.zoneViewAlarms);
       if (setup.skipsAttach) return;
       const fix = setup.defects?.fix ?? [];
       await oracle.lab.run(fix);

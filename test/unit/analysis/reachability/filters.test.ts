@@ -37,11 +37,9 @@ const FILTERS: [string, Change][] = [
   [
     "a prefix filter for advertising",
     (f) =>
-      f
-        .drop("ic.sb", "Route", "az2")
-        .set("az2.nb", "Logical_Router_Port", "lr2-ts1", {
-          options: { "ic-route-filter-adv": "10.9.0.0/16" },
-        }),
+      f.drop("ic.sb", "Route", "az2").set("az2.nb", "Logical_Router_Port", "lr2-ts1", {
+        options: { "ic-route-filter-adv": "10.9.0.0/16" },
+      }),
   ],
 ];
 

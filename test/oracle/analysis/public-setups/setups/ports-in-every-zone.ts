@@ -18,17 +18,20 @@ const management = createHost("management", "az1", 20);
 
 export const PORTS_IN_EVERY_ZONE: PublicSetup = {
   name: "transit switch ports without a chassis",
-  icCommands: inZone("ic", [
-    "tr-add router",
-    "ts-add pods",
-    "tsp-add pods pods-router type=router peer=router-pods",
-    `tsp-set-addr pods-router '${ROUTER_MAC} 10.40.0.1'`,
-    ...pods.map(({ name, chassis }) => `tsp-add pods ${name} chassis=${chassis}`),
-    "tsp-add pods management",
-    ...[...pods, management].map(
-      ({ name, mac, addresses }) => `tsp-set-addr ${name} '${mac} ${addresses[0]}'`,
-    ),
-  ]),
+  icSteps: [
+    ["tr-add router", "ts-add pods"],
+    [
+      "tsp-add pods pods-router type=router peer=router-pods",
+      ...pods.map(({ name, chassis }) => `tsp-add pods ${name} chassis=${chassis}`),
+      "tsp-add pods management",
+    ],
+    [
+      `tsp-set-addr pods-router '${ROUTER_MAC} 10.40.0.1'`,
+      ...[...pods, management].map(
+        ({ name, mac, addresses }) => `tsp-set-addr ${name} '${mac} ${addresses[0]}'`,
+      ),
+    ],
+  ].map((commands) => inZone("ic", commands)),
   commands: ["az1", "az2"].flatMap((zone) =>
     inZone(zone, [
       `lrp-add router router-pods ${ROUTER_MAC} 10.40.0.1/24`,
@@ -39,6 +42,8 @@ export const PORTS_IN_EVERY_ZONE: PublicSetup = {
   transitLinks: [],
   flows: [...listMeshFlows(pods), { from: "pod1", to: "10.40.0.20", protocol: "icmp" }],
   isolatedFlows: [{ from: "pod2", to: "10.40.0.20", protocol: "icmp" }],
+  // Layer 2 paths to a peer are not evaluated.
+  zoneViewAlarms: [[], []],
   // `attach` does not declare ports in IC-NB.
   skipsAttach: true,
 };

@@ -47,6 +47,8 @@ export const REMOTE_FIREWALL: PublicSetup = {
     ...listMeshFlows([web.vm, db.vm, firewall.vm]),
     { from: "web", to: INSPECTED_ADDRESS, protocol: "icmp" },
   ],
+  // az1 cannot see which transit switch the route tables of az2 select, and one of them leads back to the firewall.
+  zoneViewAlarms: [["az1 unknown loop"], []],
   // Without their route tables, the new ports would send the inspected traffic back to the firewall.
   skipsAttach: true,
 };
