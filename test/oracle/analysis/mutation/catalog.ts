@@ -547,6 +547,11 @@ export const MUTATIONS: readonly Mutation[] = [
     ],
     { where: (row) => !isTransitSwitch(row), ...DELIBERATE },
   ),
+  runCommands(
+    "nb.Load_Balancer.vips",
+    (row) => [...row.map("vips").keys()].map((vip) => `set ROW 'vips:"${vip}"=""'`),
+    DELIBERATE,
+  ),
 ];
 
 /** The forwarding-relevant settings that have no mutation of their own, by reason. */
