@@ -95,6 +95,7 @@ export { remoteChassisStale } from "./checks/stale/remote-chassis-stale.ts";
 export { rowStale } from "./checks/stale/row-stale.ts";
 export { aclDropsReplies } from "./checks/switches/acl-drops-replies.ts";
 export { ruleNeverMatches } from "./checks/switches/rule-never-matches.ts";
+export { ruleNotInstalled } from "./checks/switches/rule-not-installed.ts";
 export { switchClaimedTwice } from "./checks/switches/switch-claimed-twice.ts";
 export { switchNameConflict } from "./checks/switches/switch-name-conflict.ts";
 export { switchUnused } from "./checks/switches/switch-unused.ts";

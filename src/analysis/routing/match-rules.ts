@@ -3,8 +3,10 @@
  * priority match, it is undefined which one applies (ovn-nb(5), `priority` of ACL and Logical_Router_Policy).
  */
 import type { DecidingRow } from "#core/model/index";
-import type { MatchContext, ParsedMatch } from "./match-expression.ts";
-import { evaluateMatch, parseMatch } from "./match-expression.ts";
+import type { MatchContext } from "./match-expression.ts";
+import { evaluateMatch } from "./match-expression.ts";
+import type { ParsedMatch } from "./match-parser.ts";
+import { parseMatch } from "./match-parser.ts";
 import { listCandidateRules } from "./rule-index.ts";
 import { omitAddressOperands } from "./traffic-sources.ts";
 
@@ -24,7 +26,12 @@ export interface MatchRuleOutcome<R extends MatchRule> {
   /** The first matching rule; null if none matches. */
   readonly matched: R | null;
   /** The rule that blocks, or may block, the packet. */
-  readonly blocker: { readonly rule: R; readonly certain: boolean } | null;
+  readonly blocker: {
+    readonly rule: R;
+    readonly certain: boolean;
+    /** The rules that make the result uncertain. */
+    readonly undecided?: readonly R[];
+  } | null;
 }
 
 const DROP_ACTIONS: readonly string[] = ["drop", "reject"];
@@ -61,9 +68,10 @@ export function evaluateMatchRules<R extends MatchRule>(
   }
   // A reroute is uncertain if an allow rule may take precedence over it.
   if (matched?.action === "reroute" && uncertain.some(isAllowRule))
-    return { matched, blocker: { rule: matched, certain: false } };
+    return { matched, blocker: { rule: matched, certain: false, undecided: uncertain } };
   if (matched === null || !isDropRule(matched)) return { matched, blocker: findPossibleBlocker(uncertain) };
-  return { matched, blocker: { rule: matched, certain: uncertain.every(isDropRule) } };
+  const undecided = uncertain.filter((rule) => !isDropRule(rule));
+  return { matched, blocker: { rule: matched, certain: undecided.length === 0, undecided } };
 }
 
 function findPossibleBlocker<R extends MatchRule>(uncertain: readonly R[]): MatchRuleOutcome<R>["blocker"] {

@@ -43,24 +43,11 @@ export function reversePacket(packet: TracePacket): TracePacket {
 export function buildMatchContext(view: ZoneView, packet: TracePacket, ports: LogicalPorts): MatchContext {
   const get = (name: string) =>
     name === "inport" || name === "outport" ? ports[name] : getPacketFields(packet).get(name);
-  return {
-    fields: { get },
-    resolveSet: (name) => resolveNamedSet(view, name),
-    isMissingSet: (name) => resolveNamedSet(view, name) === undefined && !listNbSetNames(view).has(name),
-  };
+  return { fields: { get }, resolveSet: (name) => resolveNamedSet(view, name) };
 }
 
 const getPacketFields = memoizeByIdentity(
   (packet: TracePacket) => new Map(packet.isArp === true ? ARP_FIELDS : buildIpFields(packet)),
-);
-
-/** Lists the address sets that NB defines. ovn-northd may not have copied them to SB yet. */
-const listNbSetNames = memoizePerPass(
-  ({ nb }: ZoneView) =>
-    new Set([
-      ...[...nb.Address_Set].map(({ name }) => `$${name}`),
-      ...[...nb.Port_Group].flatMap(({ name }) => [`$${name}_ip4`, `$${name}_ip6`]),
-    ]),
 );
 
 const ARP_FIELDS: readonly (readonly [string, FieldValue])[] = [

@@ -15,6 +15,7 @@ import type { LogicalPorts, TracePacket } from "./packet.ts";
 import { buildMatchContext } from "./packet.ts";
 import type { ForwardingChoice } from "./route-lookup.ts";
 import { lookupRoutes } from "./route-lookup.ts";
+import { markUninstalled } from "./uninstalled-rules.ts";
 
 /** A router policy in the form that `evaluateMatchRules` accepts. */
 export type PolicyRule = LogicalRouterPolicy & MatchRule & { readonly row: RowRef };
@@ -134,15 +135,15 @@ const listMarkingPolicies = memoizePerPass((view: ZoneView, router: LogicalRoute
 );
 
 /** Lists a router's policies, except those in a chain. A chain applies only after a jump. */
-export const listPolicies = memoizePerPass(({ nb }: ZoneView, router: LogicalRouter) =>
+export const listPolicies = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
   sortRules(
-    nb.Logical_Router_Policy.follow(router.policies)
+    view.nb.Logical_Router_Policy.follow(router.policies)
       .filter(({ chain }) => (chain ?? "") === "")
-      .map(toPolicyRule),
+      .map((policy) => markUninstalled(view, toPolicyRule(policy))),
   ),
 );
 
-const toPolicyRule = memoizeByIdentity((policy: LogicalRouterPolicy): PolicyRule => {
+export const toPolicyRule = memoizeByIdentity((policy: LogicalRouterPolicy): PolicyRule => {
   const { _uuid: uuid, priority, match } = policy;
   const row: RowRef = { database: "nb", table: "Logical_Router_Policy", uuid, name: `${priority} ${match}` };
   const settings = [

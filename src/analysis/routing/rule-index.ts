@@ -2,8 +2,9 @@
 
 import type { Address, Prefix } from "#core/net/prefix";
 import { groupByKeys } from "#core/util/group-by";
-import type { MatchContext, MatchNode, ParsedMatch } from "./match-expression.ts";
+import type { MatchContext } from "./match-expression.ts";
 import { listComparedPrefixes } from "./match-expression.ts";
+import type { MatchNode, ParsedMatch } from "./match-parser.ts";
 import { indexPrefixGroups } from "./traffic-sources.ts";
 
 interface ParsedRule {

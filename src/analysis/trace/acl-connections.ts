@@ -4,12 +4,13 @@ import type { ZoneView } from "#core/model/index";
 import { hasGatewayChassis, listLoadBalancers, switchPortRef } from "#core/model/index";
 import { hasBehavior } from "#core/model/releases";
 import { findPeerRouterPort } from "#core/model/switch-ports";
+import { formatAddress } from "#core/net/prefix";
 import { CT_INVALID_MATCH_OPTION, ROUTER_PORT_ACL_OPTION } from "#core/schema/keys/index";
 import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { addCondition, setOptionFix } from "../fixes/fixes.ts";
 import { reversePacket } from "../routing/packet.ts";
 import type { AclStage } from "./acls.ts";
-import { isStateless, listSwitchAcls, tracksConnections } from "./acls.ts";
+import { evaluateAcls, isStateless, listSwitchAcls, tracksConnections } from "./acls.ts";
 import { commitConnection, isTrackedReply } from "./connections.ts";
 import { recordLookup } from "./lookups.ts";
 import type { TraceObstacle } from "./steps.ts";
@@ -70,6 +71,23 @@ export function trackAtRouterPort(
   if (trace.canCreateConnection) return untracked;
   const text = `stateful ACLs on ${ls.name} drop the reply, because port ${port.name} did not track the request`;
   return addObstacle(untracked, { cause: "untracked-reply", text, row });
+}
+
+/**
+ * Checks the ACLs before load balancing for a request that is already translated. These ACLs see the VIP only until the
+ * connection is established, and the backend afterwards (ls_in_pre_stateful; observed in 23.03.1 and 26.03.1). The
+ * drop is not certain, because the first packet is delivered.
+ */
+export function checkEstablishedRequests(
+  trace: TraceState,
+  ls: LogicalSwitch,
+  port: LogicalSwitchPort,
+): TraceState {
+  const rule = evaluateAcls(trace, ls, "from-lport", port).blocker?.rule;
+  // The default drop does not apply to an established connection.
+  if (rule?.row.table !== "ACL") return trace;
+  const text = `after the first reply, an ACL on ${ls.name} sees backend ${formatAddress(trace.packet.destination)} instead of the VIP, and may drop the connection: ${rule.match}`;
+  return addObstacle(trace, { cause: "acl", text, row: rule.row, certain: false });
 }
 
 /**

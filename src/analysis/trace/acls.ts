@@ -1,6 +1,6 @@
 /** Evaluates the ACLs of a logical switch. */
 
-import type { ZoneView } from "#core/model/index";
+import type { RowRef, ZoneView } from "#core/model/index";
 import { listLoadBalancers, memoizeByIdentity, memoizePerPass, zoneOptionRef } from "#core/model/index";
 import { hasBehavior } from "#core/model/releases";
 import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
@@ -8,6 +8,7 @@ import { APPLY_AFTER_LB_OPTION, DEFAULT_ACL_DROP_OPTION } from "#core/schema/key
 import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { MatchRule, MatchRuleOutcome } from "../routing/match-rules.ts";
 import { compileRule, sortRules } from "../routing/match-rules.ts";
+import { markUninstalled } from "../routing/uninstalled-rules.ts";
 import type { LookupContext } from "./lookups.ts";
 import { lookupRules } from "./lookups.ts";
 
@@ -52,7 +53,9 @@ export function evaluateAcls(
 
 const listStageRules = memoizePerPass((view: ZoneView, ls: LogicalSwitch, stage: AclStage) => {
   const all = listSwitchAcls(view, ls);
-  const own = all.filter((acl) => getAclStage(acl) === stage).map(toAclRule);
+  const own = all
+    .filter((acl) => getAclStage(acl) === stage)
+    .map((acl) => markUninstalled(view, toAclRule(acl), ls));
   return sortRules([...own, ...buildDefaultDropRules(view, ls, stage, all.length > 0)]);
 });
 
@@ -88,7 +91,7 @@ const listStatelessRules = memoizePerPass((view: ZoneView, ls: LogicalSwitch, di
   sortRules(
     listSwitchAcls(view, ls)
       .filter((acl) => acl.action === "allow-stateless" && acl.direction === direction)
-      .map(toAclRule),
+      .map((acl) => markUninstalled(view, toAclRule(acl), ls)),
   ),
 );
 
@@ -105,7 +108,7 @@ export const listSwitchAcls = memoizePerPass(({ nb }: ZoneView, ls: LogicalSwitc
   return nb.ACL.follow([...uuids]);
 });
 
-const toAclRule = memoizeByIdentity((acl: ACL): AclRule => {
+export const toAclRule = memoizeByIdentity((acl: ACL): AclRule & { readonly row: RowRef } => {
   const { _uuid: uuid, name, match, action, tier, priority } = acl;
   const row = { database: "nb", table: "ACL", uuid, name: name ?? match } as const;
   const place = (Number(tier) + 1) * PRIORITIES_PER_TIER - Number(priority);

@@ -16,6 +16,7 @@ import type { LogicalRouter, LogicalRouterPort, NAT } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import { compileRule } from "../routing/match-rules.ts";
 import type { LogicalPorts } from "../routing/packet.ts";
+import { markUninstalled } from "../routing/uninstalled-rules.ts";
 import type { LookupContext } from "./lookups.ts";
 import { lookupRules, recordLookup } from "./lookups.ts";
 import type { TraceState } from "./trace-state.ts";
@@ -124,6 +125,6 @@ export function selectNatRule(
   return { trace };
 }
 
-const toConditionRules = memoizePerPass((_view: ZoneView, { row }: NatRule, condition: string) => [
-  { ...compileRule(condition, "translate"), place: 0, row },
+const toConditionRules = memoizePerPass((view: ZoneView, { row }: NatRule, condition: string) => [
+  markUninstalled(view, { ...compileRule(condition, "translate"), place: 0, row }),
 ]);

@@ -9,6 +9,7 @@ import {
   listPolicies,
   setsPacketMark,
 } from "../routing/router-decision.ts";
+import { describeUninstalled } from "../routing/uninstalled-rules.ts";
 import { recordLookup } from "./lookups.ts";
 import type { TraceState } from "./trace-state.ts";
 import { addObstacle, addSteps, updateTrace } from "./trace-state.ts";
@@ -30,8 +31,8 @@ export function applyPolicies(
   });
   const { matched, blocker, choices } = evaluatePolicies(view, router, input, legs);
   if (blocker !== null) {
-    const { rule, certain } = blocker;
-    const text = `${certain ? "" : "may be "}${describePolicyVerb(rule)} by a policy on router ${router.name}: ${rule.match}`;
+    const { rule, certain, undecided } = blocker;
+    const text = `${certain ? "" : "may be "}${describePolicyVerb(rule)} by a policy on router ${router.name}: ${rule.match}${describeUninstalled(rule, undecided)}`;
     return { trace: addObstacle(trace, { cause: "policy", text, row: rule.row, certain }), legs };
   }
   let { mark } = trace;

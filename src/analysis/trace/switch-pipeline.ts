@@ -35,7 +35,13 @@ import { createDisabledFault } from "#deployment/port-faults";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findUnregisteredVmPort } from "#deployment/switch-links";
 import { changeNexthopFix, disableDynamicLearningFix } from "../fixes/fixes.ts";
-import { explainDroppedReply, isEstablishedReply, trackAtRouterPort } from "./acl-connections.ts";
+import { describeUninstalled } from "../routing/uninstalled-rules.ts";
+import {
+  checkEstablishedRequests,
+  explainDroppedReply,
+  isEstablishedReply,
+  trackAtRouterPort,
+} from "./acl-connections.ts";
 import type { AclStage } from "./acls.ts";
 import { evaluateAcls, isStateless, tracksConnections } from "./acls.ts";
 import { applyConnection, commitConnection, getConnectionTable, isTrackedReply } from "./connections.ts";
@@ -70,7 +76,9 @@ export function traverseSwitch(
       ? [isTracked ? checkTemplates(entered, ls) : entered]
       : selectBackends(entered, getConnectionTable(entered, port._uuid, "dnat"), vip);
   return balanced.flatMap((one) => {
-    const allowed = applyPortFilters(one, ls, "after-lb", port);
+    const checked =
+      vip === null ? one : checkEstablishedRequests(one, ls, one.isAnyHost ? ANY_HOST_PORT : port);
+    const allowed = applyPortFilters(checked, ls, "after-lb", port);
     const returned = translateHairpin(allowed, port, vip, entered.packet.destination);
     return returned === null
       ? forwardOnSwitch(deployment, allowed, ls, port, nexthop)
@@ -374,15 +382,16 @@ export function applyPortFilters(
   if (isEstablishedReply(secured, ls, side, port, from)) return secured;
   const { matched, blocker } = evaluateAcls(trace, ls, side, filtered, from);
   if (blocker !== null) {
-    const { rule, certain } = blocker;
+    const { rule, certain, undecided } = blocker;
     const subject =
       packet.isArp === true ? `ARP of ${port === ANY_HOST_PORT ? "hosts" : `port ${port.name}`} ` : "";
     const verb = certain ? "dropped" : "may be dropped";
-    const text =
+    const drop =
       rule.row.table === "ACL"
         ? `${subject}${verb} by an ACL on ${ls.name}: ${rule.match}`
         : `${subject}${verb} by default_acl_drop in zone ${zone.name}: ` +
           `no ${side === "after-lb" ? "apply-after-lb " : ""}ACL on ${ls.name} allows it`;
+    const text = drop + describeUninstalled(rule, undecided);
     const cause = packet.isArp === true ? "arp-dropped" : "acl";
     const stateless = cause === "acl" && certain ? explainDroppedReply(trace, ls, port, text) : null;
     return addObstacle(secured, { cause, text, row: rule.row, certain, ...stateless });

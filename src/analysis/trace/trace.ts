@@ -408,6 +408,7 @@ export const TRACE_TABLES: Readonly<Record<DatabaseName, DatabaseSelection>> = {
     Transit_Router: true,
     Transit_Router_Port: true,
   },
+  icSb: { ...ROUTE_TABLES.icSb, Address_Set: ["name"] },
   nb: {
     ...ROUTE_TABLES.nb,
     Logical_Switch_Port: true,

@@ -36,10 +36,12 @@ interface PathEffects {
   readonly paths: readonly PathImpact[];
   readonly connected: readonly RouterPair[];
   readonly errors: readonly Problem[];
+  /** Whether traffic that works is lost, or is no longer known to work. */
+  readonly losesPaths: boolean;
 }
 
 /** The effects of a change that is not evaluated. */
-export const NO_PATH_EFFECTS: PathEffects = { paths: [], connected: [], errors: [] };
+export const NO_PATH_EFFECTS: PathEffects = { paths: [], connected: [], errors: [], losesPaths: false };
 
 /**
  * Lists the paths that a change affects, and reports those that it breaks. A removed or blocked path is not broken.
@@ -81,6 +83,9 @@ export function predictPathEffects(
     .filter((pair, index, sorted) => pair.join() !== sorted[index - 1]?.join());
   return {
     connected,
+    losesPaths: changes.some(
+      ({ effect, before }) => effect === "lost" || (effect === "unknown" && before === "reachable"),
+    ),
     paths: summarizeReachabilityChanges(changes).map(({ effect, text, changes: own }) => ({
       effect,
       text,

@@ -116,9 +116,8 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
   const asserted = predictAssertionEffects(before, after);
   await yieldToIo();
   const newProblems = subtractProblems(problems, [...baseline.problems, ...current.problems]);
-  const losesPaths = effects.paths.some(({ effect }) => effect === "lost");
   const isError = (problem: DoctorProblem) =>
-    isBlocking(problem, losesPaths) && !recovering.includes(problem.zone ?? "");
+    isBlocking(problem, effects.losesPaths) && !recovering.includes(problem.zone ?? "");
   const blocking = newProblems.filter(isError);
   const isWarning = ({ severity }: DoctorProblem) => severity === "warning";
   const affected = listAffectedZones(deployment, steps, diff);

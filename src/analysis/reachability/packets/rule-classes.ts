@@ -1,12 +1,7 @@
 /** Divides requests into the classes that a list of ACLs or policies treats alike. */
 
-import type { MatchNode, MatchTerm } from "#analysis/routing/match-expression";
-import {
-  evaluateNode,
-  listComparedPrefixes,
-  listOperands,
-  namesMissingSet,
-} from "#analysis/routing/match-expression";
+import { evaluateNode, listComparedPrefixes, listOperands } from "#analysis/routing/match-expression";
+import type { MatchNode, MatchTerm } from "#analysis/routing/match-parser";
 import type { MatchRule } from "#analysis/routing/match-rules";
 import type { LogicalPorts, TracePacket } from "#analysis/routing/packet";
 import { buildMatchContext } from "#analysis/routing/packet";
@@ -137,14 +132,15 @@ function listPlaces(rules: readonly MatchRule[]): number[] {
 }
 
 function listOutcomes(space: PacketSpace, rules: readonly MatchRule[], lookup: RuleLookup): Outcome[] {
-  const context = buildMatchContext(lookup.view, lookup.packet, lookup.ports);
-  const installed = rules.filter(({ parsed }) => !namesMissingSet(parsed, context));
-  return [...groupByKeys(installed, ({ effect }) => [effect])].flatMap(([effect, own]) => {
-    const operands = own.map(({ parsed }) => parsed.root);
-    const { certain, possible } = matchNode(space, { kind: "or", operands }, lookup);
+  return [...groupByKeys(rules, ({ effect }) => [effect])].flatMap(([effect, own]) => {
+    const matchAny = (some: readonly MatchRule[]) =>
+      matchNode(space, { kind: "or", operands: some.map(({ parsed }) => parsed.root) }, lookup);
+    const installed = own.filter(({ parsed }) => parsed.error === null);
+    const all = matchAny(own);
+    const { certain } = installed.length === own.length ? all : matchAny(installed);
     return [
       { effect, isCertain: true, packets: certain },
-      { effect, isCertain: false, packets: space.subtract(possible, certain) },
+      { effect, isCertain: false, packets: space.subtract(all.possible, certain) },
     ].filter(({ packets }) => packets !== NO_PACKETS);
   });
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { FieldValue } from "#analysis/routing/match-expression";
-import { parseMatch } from "#analysis/routing/match-expression";
+import { parseMatch } from "#analysis/routing/match-parser";
 import { listCandidateRules } from "#analysis/routing/rule-index";
 import { parseAddress } from "#core/net/prefix";
 

@@ -174,14 +174,31 @@ const CASES: readonly Case[] = [
     "unknown no-tunnel?",
   ],
   [
-    "a drop ACL with a missing address set is not installed",
+    "a drop ACL with a missing address set makes the packets that it may match unknown",
     (fixture) =>
       addAcls(fixture, {
         direction: "to-lport",
         match: 'outport == "vm2" && ip4.src == $gone',
         action: "drop",
       }),
+    "unknown acl?",
     REACHABLE,
+  ],
+  [
+    "an allow ACL that names a port group without a port on the switch is not a certain allow",
+    (fixture) =>
+      addAcls(
+        fixture.add("az2.nb", "Port_Group", { name: "empty" }),
+        { direction: "to-lport", match: "inport == @empty || ip4", action: "allow" },
+        { direction: "to-lport", match: "ip", action: "drop" },
+      ),
+    "unknown acl?",
+    "unknown acl?",
+  ],
+  [
+    "a drop policy with an invalid match is not a certain drop",
+    (fixture) => addPolicy(fixture, { match: "ip4 && ip4.dst == 10.0.2.0/24 || ip6", action: "drop" }),
+    "unknown policy?",
     REACHABLE,
   ],
   [
@@ -553,4 +570,15 @@ test.each([
       .set(sb, "Encap", "gw2", { ip });
   const step = runTrace(fixture.dumps).forward.paths[0]?.steps.find(({ kind }) => kind === "tunnel");
   expect(step).toMatchObject({ from: { addresses }, to: { addresses: [ip] }, overhead });
+});
+
+test("a drop behind an allow ACL whose set is only in IC-SB names the set and the option", () => {
+  const fixture = addAcls(
+    createDeploymentWithVms().add("ic.sb", "Address_Set", { name: "web", availability_zone: "az1" }),
+    { direction: "to-lport", match: "ip4.src == $web", action: "allow-related" },
+    { direction: "to-lport", match: "ip", action: "drop" },
+  );
+  expect(runTrace(fixture.dumps).forward.paths[0]?.obstacles).toMatchObject([
+    { certain: false, text: expect.stringMatching(/address set web is only in IC-SB.*ic-as-learn=true/) },
+  ]);
 });

@@ -99,7 +99,36 @@ const SHOW_NAT_RULE = [
   "ic: ovn-icctl trace SOURCE DESTINATION ?",
 ];
 
+/** Adds an ACL that decides no traffic between the zones, a port group without ports, and two address sets. */
+const addIpv6Acl = (match: string) => (fixture: DeploymentFixture) =>
+  addAcl(
+    "to-lport",
+    `ip6 && ${match}`,
+  )(fixture)
+    .add("az1.nb", "Port_Group", { name: "web" })
+    .add("az1.nb", "Address_Set", { name: "not_in_sb" })
+    .add("az1.sb", "Address_Set", { name: "mixed", addresses: ["10.0.0.1", "fd00::1"] });
+
+const addIpv6Policy = (match: string) => (fixture: DeploymentFixture) =>
+  fixture
+    .add("az1.nb", "Logical_Router_Policy", { _uuid: "policy", match: `ip6 && ${match}`, action: "drop" })
+    .set("az1.nb", "Logical_Router", "lr1", { policies: ["policy"] });
+
 export const TRAFFIC_LOSS_CASES: readonly CheckCase[] = [
+  ...[
+    [addIpv6Acl("ip6.src == $db_ip6"), addIpv6Acl("ip6.src == {$web_ip6, $not_in_sb}")],
+    [addIpv6Acl("inport == @db"), addIpv6Acl("inport == @web")],
+    [addIpv6Acl("ip4.src == $mixed"), addIpv6Acl("ip6.src == $mixed")],
+    [addIpv6Policy("!tcp"), addIpv6Policy("1 <= tcp.dst <= 1023")],
+  ].map(
+    ([mutate = noChange, nearMiss = noChange]): CheckCase => ({
+      code: "IC0307",
+      mutate,
+      findings: ["IC0307 warning"],
+      fix: [],
+      nearMiss,
+    }),
+  ),
   {
     code: "IC0305",
     mutate: addAcl("to-lport", 'outport == "ts1-az2" && ip4'),

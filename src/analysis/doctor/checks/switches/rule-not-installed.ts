@@ -1,0 +1,50 @@
+import { defineCheck } from "#analysis/doctor/framework/check";
+import type { Finding } from "#analysis/fixes/finding";
+import type { MatchRule } from "#analysis/routing/match-rules";
+import { toPolicyRule } from "#analysis/routing/router-decision";
+import { explainUninstalledMatch } from "#analysis/routing/uninstalled-rules";
+import { listSwitchAcls, toAclRule } from "#analysis/trace/acls";
+import type { RowRef } from "#core/model/index";
+import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
+import { getDomainRows, hasTransit } from "#deployment/domain-rows";
+import { listRoutingDomains } from "#deployment/routing-domains";
+import type { LoadedZone } from "#deployment/state/deployment-state";
+
+export const ruleNotInstalled = defineCheck({
+  code: "IC0307",
+  name: "rule-not-installed",
+  subject: "tenant",
+  severity: "warning",
+  validation: "lost-paths",
+  title: "OVN does not install an ACL or a router policy",
+  requires: [],
+  *find(deployment) {
+    const domains = listRoutingDomains(deployment).filter(hasTransit);
+    const switches = new Set(domains.flatMap((domain) => domain.switches.map(({ uuid }) => uuid)));
+    const rows = getDomainRows(deployment, domains);
+    for (const zone of deployment.loadedZones.values()) {
+      const { view } = zone;
+      const acls = [...view.nb.Logical_Switch]
+        .filter((ls) => switches.has(ls._uuid) || TRANSIT_SWITCH_KEY.has(ls))
+        .flatMap((ls) => listSwitchAcls(view, ls));
+      for (const acl of new Set(acls))
+        yield* reportRule(zone, toAclRule(acl), `${acl.direction} ACL ${acl.priority}`);
+      for (const { router } of rows.listRouters(zone.name))
+        for (const policy of view.nb.Logical_Router_Policy.follow(router.policies))
+          yield* reportRule(zone, toPolicyRule(policy), `policy ${policy.priority} of router ${router.name}`);
+    }
+  },
+});
+
+/** The finding does not name a switch, so that the ACL of a port group is reported once. */
+function reportRule(
+  { name: zone, view }: LoadedZone,
+  { parsed, match, action, row }: MatchRule & { readonly row: RowRef },
+  label: string,
+): Finding[] {
+  const reason = explainUninstalledMatch(view, parsed);
+  if (reason === null) return [];
+  return [
+    { zone, text: `OVN ignores ${label} (${match}, ${action}), because ${reason}`, rows: [row], fix: [] },
+  ];
+}

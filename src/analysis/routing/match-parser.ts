@@ -1,0 +1,207 @@
+/** Parses OVN match expressions (ovn-sb(5), Logical_Flow.match), and detects those that OVN rejects. */
+
+import { findMatchField, measureConstant } from "./match-fields.ts";
+
+/** A comparison of a field with constants. `relation` is empty for a bare field such as `ip4`, and for a constant. */
+export interface MatchTerm {
+  readonly kind: "term";
+  readonly field: string;
+  readonly relation: string;
+  readonly constants: readonly string[];
+}
+
+export type MatchNode =
+  | MatchTerm
+  | { readonly kind: "not"; readonly operand: MatchNode }
+  | { readonly kind: "and" | "or"; readonly operands: readonly MatchNode[] };
+
+/** A parsed match expression. */
+export interface ParsedMatch {
+  readonly root: MatchNode;
+  /** The address sets (`$NAME`) and port groups (`@NAME`), with the fields that are compared with them. */
+  readonly sets: readonly { readonly name: string; readonly field: string }[];
+  /** The reason why OVN rejects the expression; null if none is known. */
+  readonly error: string | null;
+}
+
+const UNKNOWN_TERM: MatchTerm = { kind: "term", field: "", relation: "", constants: [] };
+
+/** Parses an expression. A valid term that cannot be evaluated, such as a function, is unknown for every packet. */
+export function parseMatch(match: string): ParsedMatch {
+  const text = match.replace(STRING_OR_COMMENT_PATTERN, (found) => (found.startsWith('"') ? found : " "));
+  const tokens: readonly string[] = text.match(TOKEN_PATTERN) ?? [];
+  // Each chassis replaces a template variable with its own text before it parses the expression.
+  if (tokens.includes("^")) return { root: UNKNOWN_TERM, sets: [], error: null };
+  try {
+    return new MatchParser(tokens).parse();
+  } catch (error) {
+    if (error instanceof MatchSyntaxError) return { root: UNKNOWN_TERM, sets: [], error: error.message };
+    throw error;
+  }
+}
+
+export function isSetName(token: string): boolean {
+  return /^[$@]./.test(token);
+}
+
+/**
+ * The pattern matches quoted strings as well as comments, because comment markers have no effect inside a
+ * string. A comment cannot span lines.
+ */
+const STRING_OR_COMMENT_PATTERN = /"(?:[^"\\]|\\.)*"|\/\/.*|\/\*.*?\*\//g;
+const TOKEN_PATTERN = /"(?:[^"\\]|\\.)*"|&&|\|\||[=!<>]=|\[[^\]]*\]|[$@][\w.]+|[\w.:]+(?:\/[\w.:]+)?|\S/g;
+const RELATION_PATTERN = /^(?:[=!<>]=|[<>])$/;
+const IDENTIFIER_PATTERN = /^[a-z_][\w.]*$/i;
+
+class MatchSyntaxError extends Error {}
+
+class MatchParser {
+  readonly #tokens: readonly string[];
+  readonly #sets: ParsedMatch["sets"][number][] = [];
+  #position = 0;
+  /** Whether the current term is inside an odd number of `!` operators. */
+  #isNegated = false;
+  /** The first error after which the structure of the expression is still clear. */
+  #error: string | null = null;
+
+  constructor(tokens: readonly string[]) {
+    this.#tokens = tokens;
+  }
+
+  parse(): ParsedMatch {
+    const root = this.#parseList();
+    if (this.#next !== "") this.#fail("&& or ||");
+    return { root, sets: this.#sets, error: this.#error };
+  }
+
+  /** The next token; empty at the end. */
+  get #next(): string {
+    return this.#tokens[this.#position] ?? "";
+  }
+
+  #parseList(): MatchNode {
+    let node = this.#parseNegation();
+    for (let lists = 0; this.#next === "&&" || this.#next === "||"; lists++) {
+      if (lists > 0) this.#error ??= "&& and || need parentheses when they are used together";
+      const operator = this.#next;
+      const operands = [node];
+      while (this.#accept(operator)) operands.push(this.#parseNegation());
+      node = { kind: operator === "&&" ? "and" : "or", operands };
+    }
+    return node;
+  }
+
+  #parseNegation(): MatchNode {
+    if (!this.#accept("!")) return this.#parseTerm();
+    const hasParentheses = this.#next === "(";
+    this.#isNegated = !this.#isNegated;
+    const operand = this.#parseTerm();
+    this.#isNegated = !this.#isNegated;
+    if (!hasParentheses && operand.kind === "term" && operand.relation !== "")
+      this.#error ??= "a comparison after ! needs parentheses";
+    return { kind: "not", operand };
+  }
+
+  #parseTerm(): MatchNode {
+    if (this.#accept("(")) {
+      const node = this.#parseList();
+      if (!this.#accept(")")) this.#fail(")");
+      return node;
+    }
+    if (!IDENTIFIER_PATTERN.test(this.#next)) return this.#parseLeadingConstant();
+    const field = this.#parseField();
+    if (this.#accept("(")) {
+      this.#parseConstant();
+      if (!this.#accept(")")) this.#fail(")");
+      return UNKNOWN_TERM;
+    }
+    const relation = RELATION_PATTERN.test(this.#next) ? this.#take() : "";
+    return this.#check({ kind: "term", field, relation, constants: relation ? this.#parseConstants() : [] });
+  }
+
+  /** Parses `0`, `1`, and rare forms that evaluate to unknown, such as `80 == tcp.dst` and `0 < tcp.dst < 9`. */
+  #parseLeadingConstant(): MatchNode {
+    const constants = this.#parseConstants();
+    if (!RELATION_PATTERN.test(this.#next)) {
+      const field = constants.join();
+      return field === "0" || field === "1" ? { ...UNKNOWN_TERM, field } : this.#fail("a comparison");
+    }
+    const relation = this.#take();
+    const term = this.#check({ kind: "term", field: this.#parseField(), relation, constants });
+    if (!RELATION_PATTERN.test(this.#next)) return UNKNOWN_TERM;
+    const upper = this.#check({ ...term, relation: this.#take(), constants: this.#parseConstants() });
+    if (!/^[<>]/.test(relation) || relation[0] !== upper.relation[0])
+      this.#error ??= "a range must have the form x < field < y or x > field > y";
+    return UNKNOWN_TERM;
+  }
+
+  /** Parses a name, with its bit range if it has one. */
+  #parseField(): string {
+    const name = IDENTIFIER_PATTERN.test(this.#next) ? this.#take() : this.#fail("a field name");
+    return this.#next.startsWith("[") ? name + this.#take() : name;
+  }
+
+  /** Parses one constant, or a set of constants in braces. */
+  #parseConstants(): string[] {
+    if (!this.#accept("{")) return [this.#parseConstant()];
+    const constants: string[] = [];
+    do {
+      constants.push(this.#parseConstant());
+      this.#accept(",");
+    } while (!this.#accept("}"));
+    return constants;
+  }
+
+  #parseConstant(): string {
+    const token = this.#next;
+    const isValid = /^".*"$/s.test(token) || isSetName(token) || measureConstant(token) !== null;
+    return isValid ? this.#take() : this.#fail("a number, an address or a quoted string");
+  }
+
+  #check(term: MatchTerm): MatchTerm {
+    for (const name of term.constants.filter(isSetName)) this.#sets.push({ name, field: term.field });
+    this.#error ??= findTermError(term, this.#isNegated);
+    return term;
+  }
+
+  #take(): string {
+    return this.#tokens[this.#position++] ?? "";
+  }
+
+  #accept(token: string): boolean {
+    if (this.#next !== token) return false;
+    this.#position++;
+    return true;
+  }
+
+  #fail(expected: string): never {
+    throw new MatchSyntaxError(
+      `expected ${expected} at ${this.#next === "" ? "the end" : `"${this.#next}"`}`,
+    );
+  }
+}
+
+function findTermError({ field, relation, constants }: MatchTerm, isNegated: boolean): string | null {
+  const [name = "", bitRange] = field.split("[");
+  const definition = findMatchField(name);
+  if (definition === undefined) return `${name} is not a field`;
+  const { bits, isNominal } = definition;
+  const misfit = constants.find((constant) => !fitsField(constant, bits));
+  if (misfit !== undefined) return `${field} cannot be compared with ${misfit}`;
+  if (relation === "" && bits !== 1 && bits !== Number.POSITIVE_INFINITY && bitRange === undefined)
+    return `${field} needs a comparison`;
+  const isOrdering = /^[<>]/.test(relation);
+  if (isOrdering && (constants.length > 1 || constants.some((constant) => constant.includes("/"))))
+    return `${relation} needs one constant without a mask`;
+  if (!isNominal) return null;
+  const isEquality = (relation !== "!=") !== isNegated;
+  const isPositive = bits === 1 && constants.includes("0") ? !isEquality : isEquality;
+  if (isPositive && !isOrdering) return null;
+  return bits === 1 ? `${field} cannot be negated` : `${field} can be tested only for equality`;
+}
+
+function fitsField(constant: string, bits: number | null): boolean {
+  if (bits === Number.POSITIVE_INFINITY) return true;
+  if (constant.startsWith('"') || constant.startsWith("@")) return bits === null;
+  return bits !== null && (measureConstant(constant) ?? 0) <= bits;
+}

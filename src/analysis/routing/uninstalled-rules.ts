@@ -1,0 +1,72 @@
+/** Detects the ACLs and policies that ovn-northd copies to SB, but that ovn-controller does not install. */
+
+import { describeGeneratedSet } from "#core/model/generated-address-sets";
+import type { ZoneView } from "#core/model/index";
+import { memoizeByIdentity, memoizePerPass } from "#core/model/index";
+import { LEARN_ADDRESS_SETS_OPTION } from "#core/schema/keys/index";
+import type { LogicalSwitch } from "#core/schema/nb";
+import { measureConstant } from "./match-fields.ts";
+import type { ParsedMatch } from "./match-parser.ts";
+import type { MatchRule } from "./match-rules.ts";
+
+/** Returns the reason why no chassis of a zone installs a rule with a match, or null. */
+export function explainUninstalledMatch(view: ZoneView, { error, sets }: ParsedMatch): string | null {
+  if (error !== null) return `the match is invalid: ${error}`;
+  return sets.map((set) => explainUnusableSet(view, set)).find((reason) => reason !== null) ?? null;
+}
+
+/**
+ * Sets `parsed.error` if a rule is not installed on its switch or router.
+ * @param ls omitted for a rule of a router
+ */
+export function markUninstalled<R extends MatchRule>(view: ZoneView, rule: R, ls?: LogicalSwitch): R {
+  const { parsed } = rule;
+  // SB has a port group only for the switches on which the group has ports. This is normal for an empty group.
+  const absent = parsed.sets.find(
+    ({ name }) => name.startsWith("@") && !(ls && hasGroupPort(view, ls, name)),
+  );
+  const error =
+    explainUninstalledMatch(view, parsed) ??
+    (absent && `port group ${absent.name.slice(1)} has no port on ${ls?.name ?? "a router"}`);
+  return error === undefined ? rule : { ...rule, parsed: { ...parsed, error } };
+}
+
+/** Returns a suffix for the description of an uncertain drop. It is empty if all of the rules are installed. */
+export function describeUninstalled(blocker: MatchRule, undecided: readonly MatchRule[] = []): string {
+  const rule = [blocker, ...undecided].find(({ parsed }) => parsed.error !== null);
+  if (rule === undefined) return "";
+  const subject = rule === blocker ? "this rule" : `the ${rule.action} rule (${rule.match})`;
+  return `; OVN does not install ${subject}, because ${rule.parsed.error}`;
+}
+
+const hasGroupPort = memoizePerPass(({ nbIndexes }: ZoneView, ls: LogicalSwitch, name: string) => {
+  const members = toSet(nbIndexes.portGroupByName.get(name.slice(1))?.ports ?? []);
+  return ls.ports.some((uuid) => members.has(uuid));
+});
+
+const toSet = memoizeByIdentity((uuids: readonly string[]) => new Set(uuids));
+
+const listWideElements = memoizeByIdentity((addresses: readonly string[]) =>
+  addresses.filter((address) => (measureConstant(address) ?? 0) > 32),
+);
+
+function explainUnusableSet(
+  view: ZoneView,
+  { name: token, field }: ParsedMatch["sets"][number],
+): string | null {
+  const { nbIndexes, sbIndexes } = view;
+  const name = token.slice(1);
+  if (token.startsWith("@"))
+    return nbIndexes.portGroupByName.has(name) ? null : `port group ${name} does not exist`;
+  const set = sbIndexes.addressSetByName.get(name);
+  if (set !== undefined) {
+    const [wide] = field.startsWith("ip4.") ? listWideElements(set.addresses) : [];
+    return wide === undefined ? null : `${field} cannot be compared with ${wide} of address set ${name}`;
+  }
+  // ovn-northd may not have copied the set to SB yet.
+  if (nbIndexes.addressSetByName.has(name) || describeGeneratedSet(view, name) !== null) return null;
+  if (!view.icSb.Address_Set.index("name").has(name)) return `address set ${name} does not exist`;
+  return LEARN_ADDRESS_SETS_OPTION.get(view)
+    ? `address set ${name} is only in IC-SB, although the zone has options:${LEARN_ADDRESS_SETS_OPTION.name}=true`
+    : `address set ${name} is only in IC-SB (to learn it, set options:${LEARN_ADDRESS_SETS_OPTION.name}=true in NB_Global)`;
+}
