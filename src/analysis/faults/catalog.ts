@@ -269,7 +269,7 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
     verdict: "broken",
     subject: "tenant",
     code: "IC0650",
-    text: "The packet is TCP or UDP for an address of a router, which answers only ICMP echo requests.",
+    text: "The packet is for an address of a router, which answers only untranslated ICMP echo requests.",
     fix: null,
   },
   "no-backend": {

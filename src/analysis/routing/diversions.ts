@@ -1,7 +1,8 @@
 /** Finds the policies and src-ip routes that prevent local hosts from reaching other zones. */
 
+import { isGatewayRouter } from "#core/model/chassis";
 import type { RowRef, ZoneView } from "#core/model/index";
-import { isLearnedRoute, listStaticRoutes } from "#core/model/index";
+import { isLearnedRoute, listRouterPorts, listStaticRoutes } from "#core/model/index";
 import { findAdjacentRouterPort, listPolicyNexthops } from "#core/model/next-hops";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import type { Address, Prefix } from "#core/net/prefix";
@@ -25,6 +26,7 @@ import type { PrefixGroup, TrafficSource } from "./traffic-sources.ts";
 import { indexPrefixGroups, listAddressComparisons, listTrafficSources } from "./traffic-sources.ts";
 import type { TransitRoute } from "./transit-routes.ts";
 import { buildProbePacket, listProbeAddresses } from "./transit-routes.ts";
+import { isTranslatedOnIngress } from "./translated-destinations.ts";
 
 /** A policy or src-ip route that overrides routes to other zones. */
 export interface Diversion {
@@ -126,9 +128,12 @@ function groupDestinations(
 ): Iterable<DestinationClass> {
   const findGroups = indexPrefixGroups(groups);
   const classes = new Map<string, DestinationClass>();
+  // Only a gateway router translates the packets of local hosts before routing, and it does so at every port.
+  const [anyPort] = isGatewayRouter(router) ? listRouterPorts(view, router) : [];
   for (const member of routes) {
     const { route, prefix } = member;
     for (const destination of prefix.length === 0 ? [] : listProbeAddresses(prefix)) {
+      if (anyPort && isTranslatedOnIngress(view, router, anyPort, destination)) continue;
       const key = `${describeRouteShape(route, prefix)} ${findGroups(destination).join()}`;
       const known = classes.get(key);
       if (known !== undefined) known.members.push(member);
@@ -192,7 +197,8 @@ function evaluateFlow(
 }
 
 /**
- * Returns the decision's `blocker`, with two exceptions. A policy that drops only some protocols is ignored,
+ * Returns the decision's `blocker`, with three exceptions. A policy that OVN does not install is ignored.
+ * A policy that drops only some protocols is ignored,
  * because it is an ordinary packet filter. A policy that reroutes over a transit switch is ignored, because
  * the traffic still goes to another zone.
  */
@@ -203,7 +209,7 @@ function findRelevantBlocker(
 ): RouterDecision["blocker"] {
   if (blocker === null) return null;
   const { rule } = blocker;
-  if (rule.action === "drop" && rule !== matched) return null;
+  if (rule.parsed.error !== null || (rule.action === "drop" && rule !== matched)) return null;
   const choices = rule.action === "reroute" ? resolveRerouteNexthops(view, router, rule) : null;
   return choices?.every(({ port }) => isOnTransitSwitch(view, port)) === true ? null : blocker;
 }

@@ -4,10 +4,11 @@
  * chassis.
  */
 import type { RowRef } from "#core/model/index";
-import { formatAddress, isSameAddress } from "#core/net/prefix";
+import { formatAddress, isSameAddress, parseAddress } from "#core/net/prefix";
 import type { TracePacket } from "../routing/packet.ts";
 import { reversePacket } from "../routing/packet.ts";
 import { recordLookup } from "./lookups.ts";
+import type { TraceStep } from "./steps.ts";
 import type { TraceState, TrackedConnection } from "./trace-state.ts";
 import { addSteps, recirculate, updateTrace } from "./trace-state.ts";
 
@@ -88,7 +89,21 @@ export function translatePacket(trace: TraceState, { row, packet }: Translation)
         ? ({ kind: "load-balancer", ...step } as const)
         : ({ kind: "nat", side, ...step } as const);
     });
-  return updateTrace(addSteps(trace, ...steps), { packet });
+  // The port that has the original destination is no evidence of a route to the new one.
+  const addressee = isSameAddress(trace.packet.destination, packet.destination) ? trace.addressee : null;
+  return updateTrace(addSteps(trace, ...steps), { packet, addressee });
+}
+
+/** Returns the packet with the addresses that it had at an earlier step of its path. */
+export function getPacketAtStep({ steps, packet }: TraceState, step: TraceStep): TracePacket {
+  const earlier = { ...packet };
+  const vipSide = packet.isReply ? "source" : "destination";
+  for (const later of steps.slice(steps.indexOf(step) + 1).reverse()) {
+    if (later.kind !== "nat" && later.kind !== "load-balancer") continue;
+    const side = later.kind === "nat" ? later.side : vipSide;
+    earlier[side] = parseAddress(later.from) ?? earlier[side];
+  }
+  return earlier;
 }
 
 function isSameFlow(a: TracePacket, b: TracePacket): boolean {

@@ -15,6 +15,7 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { RouteExplanation } from "../explain/index.ts";
 import { explainRoute } from "../explain/index.ts";
 import { isSeparateTable, lookupCoveringRoutes, lookupRoutes } from "../routing/route-lookup.ts";
+import { getPacketAtStep } from "./connections.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
 import type { TraceObstacle, TraceStep } from "./steps.ts";
 import type { TraceState } from "./trace-state.ts";
@@ -65,11 +66,12 @@ function findMissedRoute(
   trace: TraceState,
   to: TraceEndpoint,
 ): TraceObstacle | null {
-  const { steps, packet } = trace;
+  const { steps } = trace;
   const { name: zone, view } = trace.zone;
   const step = findDivertingStep(trace);
   const router = step && view.nb.Logical_Router.get(step.row.uuid);
   if (step === undefined || router === undefined) return null;
+  const packet = getPacketAtStep(trace, step);
   const isAddressed = to.addresses.some((address) => isSameAddress(address, packet.destination));
   const target = isAddressed ? to.at : null;
   if (target?.zone === zone) return null;
@@ -81,7 +83,6 @@ function findMissedRoute(
 
   const table = ROUTE_TABLE_OPTION.get(view.nbIndexes.routerPortByName.get(step.from)) ?? "";
   const [best] = lookupRoutes(view, router, packet, table);
-  // After SNAT, the packet no longer matches the src-ip route that it has taken.
   const route = best?.route ?? step.route;
   if (route === null) return null;
   const index = steps.indexOf(step);

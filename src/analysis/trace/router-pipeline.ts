@@ -58,13 +58,17 @@ export function traverseRouter(
   const entered = checkRouterPort(trace, router, port);
   const chassis = home ?? findRedirectChassis(view, port.name);
   const here = chassis === undefined ? entered : moveToChassis(entered, chassis, undefined);
-  if (!isHairpin && isRouterAddress(view, router, here.packet.source) && !hasVisited(here, router))
-    return endTrace(reportOwnSource(here, router));
+  const hasOwnSource = !isHairpin && isRouterAddress(view, router, here.packet.source);
+  const checked = hasOwnSource ? reportOwnSource(here, router) : here;
+  // A packet that returns to the router is followed further, because a loop can be the cause.
+  if (hasOwnSource && !hasVisited(here, router)) return endTrace(checked);
   // When a router is pinged at its own address, it replies without first applying NAT to the ICMP echo
   // request.
   const isPing = isEchoRequest(here) && isRouterAddress(view, router, here.packet.destination);
-  return (isPing ? [here] : translateOnIngress(here, router, port, isHairpin)).flatMap((one) =>
-    routePacket(deployment, one, router, port),
+  return (isPing ? [checked] : translateOnIngress(checked, router, port, isHairpin)).flatMap((one) =>
+    isRouterAddress(view, router, one.packet.destination) && isDestinationTranslated(checked, one)
+      ? endTrace(reportTranslationToRouter(one, router))
+      : routePacket(deployment, one, router, port),
   );
 }
 
@@ -126,7 +130,10 @@ export function routePacket(
   return chosen.flatMap((choice) => forwardToNexthop(deployment, afterPolicies, router, port, choice));
 }
 
-/** Records a loop. Its subject is the most specific static route in the loop, wherever the packet has entered it. */
+/**
+ * Records a loop. Its subject is the most specific static route in the loop, wherever the packet has entered it.
+ * It replaces the drop of a packet that has returned to a router with that router's source address.
+ */
 function reportLoop(trace: TraceState, router: LogicalRouter, visitKey: string): TraceState {
   const hops = trace.steps.filter((step) => step.kind === "router").slice(trace.visited.indexOf(visitKey));
   const getLength = ({ name }: RowRef) => parsePrefix(name)?.length ?? 0;
@@ -136,7 +143,9 @@ function reportLoop(trace: TraceState, router: LogicalRouter, visitKey: string):
       (a, b) =>
         getLength(b.row) - getLength(a.row) || compareNatural(a.zone + a.row.uuid, b.zone + b.row.uuid),
     );
-  return addObstacle(trace, { cause: "loop", text: `routing loop at router ${router.name}`, ...subject });
+  const obstacles = trace.obstacles.filter(({ cause }) => cause !== "duplicate-address");
+  const text = `routing loop at router ${router.name}`;
+  return addObstacle(updateTrace(trace, { obstacles }), { cause: "loop", text, ...subject });
 }
 
 const listBfdDownRoutes = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
@@ -342,6 +351,16 @@ function isForRouter(trace: TraceState, router: LogicalRouter, port: LogicalRout
   recordLookup(trace, { kind: "protocol" });
   if (port === null || isEchoRequest(trace) || hasNatAddress(trace, router, port)) return true;
   return !listRouterPorts(view, router).some((other) => hasNatAddress(trace, router, other));
+}
+
+function isDestinationTranslated(before: TraceState, { packet }: TraceState): boolean {
+  return !packet.isReply && !isSameAddress(before.packet.destination, packet.destination);
+}
+
+/** A router answers requests in lr_in_ip_input, which precedes DNAT and load balancing. */
+function reportTranslationToRouter(trace: TraceState, router: LogicalRouter): TraceState {
+  const text = `router ${router.name} translates the request to its own address ${formatAddress(trace.packet.destination)}, and does not answer it`;
+  return addObstacle(trace, { cause: "no-service", text, row: trace.steps.at(-1)?.row ?? routerRef(router) });
 }
 
 function reportOwnSource(trace: TraceState, router: LogicalRouter): TraceState {

@@ -77,7 +77,55 @@ const INBOUND_ONLY_ACLS = [
 ];
 const TRACK_AT_ROUTER_PORT = "az2 set Logical_Switch_Port ts1-lr2 options:enable_router_port_acl=true";
 
+/** A VIP on the client's switch with a backend in the other zone. */
+const SWITCH_VIP = ["az1 lb-add web 192.0.2.1 10.2.1.10", "az1 ls-lb-add ls1-1 web"];
+
 const CASES: readonly Case[] = [
+  {
+    title: "a router drops a packet that returns from another zone with the router's SNAT address",
+    deployment: twoZoneDeployment(
+      [
+        ...networkCommands(1, 2),
+        "az1 lr-nat-add lr1 snat 169.254.1.1 10.1.1.0/24",
+        "az2 lb-add web 169.254.1.77 10.1.2.10",
+        "az2 lr-lb-add lr2 web",
+      ],
+      [createHost(1, 2, 1)],
+    ),
+    from: "vm1-1",
+    to: "169.254.1.77",
+    verdicts: NONE,
+    oldVerdicts: NONE,
+  },
+  {
+    title: "a router does not answer a request that DNAT sends to its own address",
+    deployment: twoZoneDeployment(["az1 lr-nat-add lr1 dnat 169.254.1.50 10.1.1.1"]),
+    from: "vm2-1",
+    to: "169.254.1.50",
+    verdicts: NONE,
+    oldVerdicts: NONE,
+  },
+  {
+    title: "an ACL after load balancing that drops the VIP has no effect",
+    deployment: twoZoneDeployment([
+      ...SWITCH_VIP,
+      "az1 --apply-after-lb acl-add ls1-1 from-lport 100 'ip4.dst == 192.0.2.1' drop",
+    ]),
+    from: "vm1-1",
+    to: "192.0.2.1",
+    verdicts: ALL,
+  },
+  {
+    title: "a route and a policy for the address of a VIP do not apply to its requests",
+    deployment: twoZoneDeployment([
+      ...LOCAL_BACKEND,
+      "az1 lr-route-add lr1 10.1.8.0/24 169.254.1.2",
+      "az1 lr-policy-add lr1 100 'ip4.dst == 10.1.8.1' drop",
+    ]),
+    from: "vm2-1",
+    to: "10.1.8.1",
+    verdicts: ALL,
+  },
   {
     title: "a floating IP on the uplink replies to another zone from the fixed address",
     deployment: twoZoneDeployment([...UPLINK, "az1 lr-nat-add lr1 dnat_and_snat 10.1.9.50 10.1.1.10"]),
@@ -333,6 +381,39 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
         details,
       ).toEqual(expected.map((verdict) => [verdict, verdict === "unknown" ? verdict : "agreement"]));
     });
+
+  it.each([
+    ["drops the backend", ["100 'ip4.dst == 10.2.1.10' drop"]],
+    [
+      "allows only the VIP",
+      ["200 'ip4.dst == 192.0.2.1' allow-related", `100 'inport == "vm1-1" && ip' drop`],
+    ],
+  ])("an ACL before load balancing that %s passes the first packet and stops TCP", async (_, acls) => {
+    const deployment = twoZoneDeployment([
+      ...SWITCH_VIP,
+      ...acls.map((acl) => `az1 acl-add ls1-1 from-lport ${acl}`),
+    ]);
+    const flow: PacketFlow = { from: "vm1-1", to: "192.0.2.1", protocol: "tcp", port: 80 };
+    for (const { packets, trace } of await compareFlows(oracle, deployment, [flow]))
+      expect([packets.request?.host, packets.works, trace.verdict]).toEqual(["vm2-1", false, "unknown"]);
+  });
+
+  it.each([
+    "ip4.src == $missing || ip4",
+    "inport == @missing || ip4",
+    "inport == @empty || ip4",
+    "ip4 && udp || tcp",
+    "ip4.src == $mixed",
+  ])("a drop ACL with the match %s passes packets, and the verdict is unknown", async (match) => {
+    const deployment = twoZoneDeployment([
+      "az2 pg-add empty",
+      `az2 create Address_Set name=mixed 'addresses="10.1.1.10","fd00::1"'`,
+      `az2 acl-add ls2-1 to-lport 100 '${match}' drop`,
+    ]);
+    const flow: PacketFlow = { ...OUTBOUND, protocol: "udp", port: 80 };
+    for (const { packets, trace } of await compareFlows(oracle, deployment, [flow]))
+      expect([packets.works, trace.verdict]).toEqual([true, "unknown"]);
+  });
 
   it("an unmarked flow is lost and unknown only if the chassis that marks other packets also applies SNAT", async () => {
     const policy = "az1 lr-policy-add lr1 10 'ip4.dst == 10.2.1.11' allow pkt_mark=7";

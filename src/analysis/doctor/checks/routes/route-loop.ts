@@ -4,6 +4,7 @@ import type { ForwardingChoice } from "#analysis/routing/route-lookup";
 import { lookupRoutes } from "#analysis/routing/route-lookup";
 import { decideForwarding, PROTOCOL_AND_SOURCE_FIELDS } from "#analysis/routing/router-decision";
 import { buildProbePacket, listProbeAddresses, listTransitRoutes } from "#analysis/routing/transit-routes";
+import { isTranslatedOnIngress } from "#analysis/routing/translated-destinations";
 import { createFaultId } from "#core/model/faults";
 import type { ZoneView } from "#core/model/index";
 import { getLearnedRouteSource, isLearnedRoute, staticRouteRef } from "#core/model/index";
@@ -24,7 +25,7 @@ interface Hop {
 /**
  * Finds routing loops between two zones. In such a loop, a static route sends traffic to a router in another
  * zone, and that router sends the traffic back through a learned or static route to the same network. A
- * connected route, a more specific route or a policy can break the loop.
+ * connected route, a more specific route, a policy, DNAT or a VIP can break the loop.
  */
 export const routeLoop = defineCheck({
   code: "IC0619",
@@ -93,6 +94,7 @@ function listNexthops(
   const { zone, router, routerPort: inport } = findReceivingPort(deployment, from, choice) ?? {};
   if (!isLoaded(zone) || zone.view === from || inport === undefined || router === undefined) return [];
   const { name, view } = zone;
+  if (isTranslatedOnIngress(view, router, inport, to)) return [];
   const input = { inport, packet: buildProbePacket(to), unknownFields: PROTOCOL_AND_SOURCE_FIELDS };
   const { blocker, choices } = decideForwarding(view, router, input);
   return (blocker?.certain === true ? [] : choices).flatMap((next) => {

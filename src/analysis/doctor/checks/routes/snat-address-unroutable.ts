@@ -1,6 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { nbctlFix, quoteCtlValue } from "#analysis/fixes/fixes";
 import { lookupRoutes } from "#analysis/routing/route-lookup";
+import { isUnconditionalNat } from "#analysis/routing/translated-destinations";
 import { createFaultId } from "#core/model/faults";
 import type { TransitPort, ZoneView } from "#core/model/index";
 import {
@@ -35,7 +36,9 @@ export const snatAddressUnroutable = defineCheck({
   *findIn({ name: zone, view }, _planned, deployment) {
     if (isDrained(view)) return;
     for (const router of view.nb.Logical_Router) {
-      const rules = view.nb.NAT.follow(router.nat).filter(isUnconditionalSnat);
+      const rules = view.nb.NAT.follow(router.nat).filter(
+        (rule) => rule.type !== "dnat" && isUnconditionalNat(rule),
+      );
       if (rules.length === 0) continue;
       const ports = listRouterPorts(view, router);
       for (const transitSwitch of listAttachedTransitSwitches(view, router._uuid))
@@ -64,16 +67,6 @@ export const snatAddressUnroutable = defineCheck({
     }
   },
 });
-
-/** Returns whether a rule translates the source address regardless of the destination. */
-function isUnconditionalSnat(rule: NAT): boolean {
-  return (
-    rule.type !== "dnat" &&
-    rule.match === "" &&
-    rule.allowed_ext_ips === null &&
-    rule.exempted_ext_ips === null
-  );
-}
 
 /**
  * Returns the other zones' ports on a transit switch. Returns null if the routes are unknown for any of these

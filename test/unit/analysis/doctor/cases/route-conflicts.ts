@@ -79,6 +79,16 @@ const addPolicies =
       )
       .set("az1.nb", "Logical_Router", "lr1", { policies: rows.map(([priority]) => String(priority)) });
 
+const setPeerGateway = (fixture: DeploymentFixture) =>
+  fixture
+    .add("az2.nb", "Gateway_Chassis", { name: "lr2-ts1-gw2", chassis_name: "gw2" })
+    .set("az2.nb", "Logical_Router_Port", "lr2-ts1", { gateway_chassis: ["lr2-ts1-gw2"] });
+
+const addPeerDnat = (address: string) => (fixture: DeploymentFixture) =>
+  setPeerGateway(fixture)
+    .add("az2.nb", "NAT", { _uuid: "dnat", type: "dnat", external_ip: address, logical_ip: "10.0.2.10" })
+    .set("az2.nb", "Logical_Router", "lr2", { nat: ["dnat"] });
+
 const addPeerStaticRoute = (prefix: string, nexthop: string) => (fixture: DeploymentFixture) =>
   fixture
     .add("az2.nb", "Logical_Router_Static_Route", { _uuid: "peer", ip_prefix: prefix, nexthop })
@@ -349,6 +359,14 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     fix: [],
     nearMiss: addOtherTenantPort("10.0.1.9"),
     nearMissFindings: ["IC0704 warning"],
+  },
+  {
+    code: "IC0619",
+    mutate: combine(addReturnRoute("169.254.100.2", "10.9.0.1/32"), addPeerDnat("10.9.0.2")),
+    findings: ["IC0619 warning"],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1", "ic: ovn-icctl route explain 10.9.0.1/32"],
+    // Zone az2 translates the destination before it looks up a route.
+    nearMiss: combine(addReturnRoute("169.254.100.2", "10.9.0.1/32"), addPeerDnat("10.9.0.1")),
   },
   {
     code: "IC0619",
