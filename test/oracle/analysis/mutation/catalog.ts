@@ -176,13 +176,20 @@ const SWITCH_PORT_MUTATIONS = [
   deleteRow("nb.Logical_Switch_Port", { where: isNamed(/^(ts|spine)/), ...DELIBERATE }),
 ];
 
+/** Each match would be true for all IPv4 packets if OVN installed the rule. */
+const UNINSTALLED_MATCHES = [
+  '"ip4 || ip4.src == $missing"',
+  '"ip4 || inport == @missing"',
+  '"ip4 && udp || ip4"',
+];
+
 const ACL_MUTATIONS = [
   setValue("nb.ACL.priority", ["1", "2000"], DELIBERATE),
   setValue("nb.ACL.direction", ["from-lport", "to-lport"], {
     where: (row) => !row.get("match").includes("outport"),
     ...DELIBERATE,
   }),
-  setValue("nb.ACL.match", ["ip", "udp", '"tcp.dst == 22"'], DELIBERATE),
+  setValue("nb.ACL.match", ["ip", "udp", '"tcp.dst == 22"', ...UNINSTALLED_MATCHES], DELIBERATE),
   setValue("nb.ACL.action", ["drop", "allow", "allow-related", "allow-stateless"], DELIBERATE),
   setValue("nb.ACL.tier", ["1"], DELIBERATE),
   setValue("nb.ACL.name", ["renamed"]),
@@ -436,7 +443,7 @@ const POLICY_MUTATIONS = [
   setValue("nb.Logical_Router_Policy.match", ["ip4", '"ip4 && udp"'], {
     where: (row) => isReroute(row) && isIpv4("nexthops")(row),
   }),
-  setValue("nb.Logical_Router_Policy.match", ["ip", "udp"], {
+  setValue("nb.Logical_Router_Policy.match", ["ip", "udp", ...UNINSTALLED_MATCHES], {
     where: (row) => !isReroute(row),
     ...DELIBERATE,
   }),
