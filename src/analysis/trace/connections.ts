@@ -89,7 +89,7 @@ export function translatePacket(trace: TraceState, { row, packet }: Translation)
         ? ({ kind: "load-balancer", ...step } as const)
         : ({ kind: "nat", side, ...step } as const);
     });
-  // The port that has the original destination is no evidence of a route to the new one.
+  // The addressee owns only the original destination, so it cannot explain a missing route to the new one.
   const addressee = isSameAddress(trace.packet.destination, packet.destination) ? trace.addressee : null;
   return updateTrace(addSteps(trace, ...steps), { packet, addressee });
 }
