@@ -28,7 +28,9 @@ import { isAllowedByPortSecurity } from "#deployment/port-security";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findUnregisteredVmPort } from "#deployment/switch-links";
 import { changeNexthopFix, disableDynamicLearningFix } from "../fixes/fixes.ts";
+import { describeUninstalled } from "../routing/uninstalled-rules.ts";
 import {
+  checkEstablishedRequests,
   checkStatelessDirection,
   explainDroppedReply,
   isEstablishedReply,
@@ -81,7 +83,9 @@ export function traverseSwitch(
           vip,
         );
   return balanced.flatMap((one) => {
-    const allowed = applyPortFilters(one, ls, "after-lb", port);
+    const checked =
+      vip === null ? one : checkEstablishedRequests(one, ls, one.isAnyHost ? ANY_HOST_PORT : port);
+    const allowed = applyPortFilters(checked, ls, "after-lb", port);
     const returned = translateHairpin(allowed, port, vip, entered.packet.destination);
     return returned === null
       ? forwardOnSwitch(deployment, allowed, ls, port, nexthop)
@@ -394,15 +398,16 @@ export function applyPortFilters(
   if (isEstablishedReply(secured, ls, side, port, from)) return secured;
   const { matched, blocker } = evaluateAcls(trace, ls, side, filtered, from);
   if (blocker !== null) {
-    const { rule, certain } = blocker;
+    const { rule, certain, undecided } = blocker;
     const subject =
       packet.isArp === true ? `ARP of ${port === ANY_HOST_PORT ? "hosts" : `port ${port.name}`} ` : "";
     const verb = certain ? "dropped" : "may be dropped";
-    const text =
+    const drop =
       rule.row.table === "ACL"
         ? `${subject}${verb} by an ACL on ${ls.name}: ${rule.match}`
         : `${subject}${verb} by default_acl_drop in zone ${zone.name}: ` +
           `no ${side === "after-lb" ? "apply-after-lb " : ""}ACL on ${ls.name} allows it`;
+    const text = drop + describeUninstalled(rule, undecided);
     const cause = packet.isArp === true ? "arp-dropped" : "acl";
     const stateless = cause === "acl" && certain ? explainDroppedReply(trace, ls, port, text) : null;
     return addObstacle(secured, { cause, text, row: rule.row, certain, ...stateless });
