@@ -7,9 +7,11 @@ import type { Assertion } from "#core/model/assertions";
 import { ASSERTIONS_KEY_PREFIX, describeAssertion } from "#core/model/assertions";
 import { listRouterPorts, SCHEMAS } from "#core/model/index";
 import { parseAddress } from "#core/net/prefix";
+import { groupByKeys } from "#core/util/group-by";
 import { findRoutingDomain } from "#deployment/routing-domains";
 import { DeploymentState, getTable } from "#deployment/state/deployment-state";
 import type { PacketHost } from "#test/harness/packets/packet-oracle";
+import type { LimitName } from "./limits.ts";
 import type { FlowEnd, WorkingFlow } from "./mutation-testbed.ts";
 
 /** The states before and after a mutation, and the flows that it has kept and lost. */
@@ -22,30 +24,41 @@ interface Observation {
 }
 
 export interface AssertionJudgement {
-  /** The number of assertions that are satisfied or violated. */
-  readonly decided: number;
   /** The results that a real packet refutes. */
   readonly wrong: readonly string[];
+  readonly excuses: readonly LimitName[];
+  /** The number of generated assertions. */
+  readonly count: number;
 }
 
 interface AssertionCase {
   readonly transitSwitch: string;
   readonly assertion: Assertion;
   readonly refutedState: "satisfied" | "violated";
+  /** The excuse that applies if the assertion has the refuted state. */
+  readonly excuse?: LimitName;
 }
 
 export function judgeAssertions(observation: Observation): AssertionJudgement {
   const { after, working, lost } = observation;
   const cases = [...working, ...lost].flatMap((flow) => generateCases(observation, flow));
-  const unique = new Map(cases.map((one) => [describeAssertion(one.assertion), one]));
-  const results = evaluateAssertions(storeAssertions(after, [...unique.values()]));
-  return {
-    decided: results.filter(({ state }) => state === "satisfied" || state === "violated").length,
-    wrong: results
-      .filter(({ assertion, state }) => unique.get(describeAssertion(assertion))?.refutedState === state)
-      .filter((result) => !hasFailingBranch(after, result))
-      .map(({ key, state, reason }) => `${key} is wrongly ${state}${reason ? `: ${reason}` : ""}`),
-  };
+  const casesByText = groupByKeys(cases, ({ assertion }) => [describeAssertion(assertion)]);
+  const unique = [...casesByText.values()].flatMap((same) => same.slice(-1));
+  const results = evaluateAssertions(storeAssertions(after, unique));
+  const wrong: string[] = [];
+  const excuses: LimitName[] = [];
+  for (const result of results) {
+    const { assertion, key, state, reason } = result;
+    if (state !== "satisfied" && state !== "violated") excuses.push("assertion-undecided");
+    const refuting =
+      casesByText.get(describeAssertion(assertion))?.filter((one) => one.refutedState === state) ?? [];
+    if (refuting.length === 0) continue;
+    if (refuting.every(({ excuse }) => excuse))
+      excuses.push(...new Set(refuting.flatMap(({ excuse }) => excuse ?? [])));
+    else if (hasFailingBranch(after, result)) excuses.push("assertion-ecmp");
+    else wrong.push(`${key} is wrongly ${state}${reason ? `: ${reason}` : ""}`);
+  }
+  return { wrong, excuses, count: unique.length };
 }
 
 function generateCases(observation: Observation, one: WorkingFlow): AssertionCase[] {
@@ -70,7 +83,13 @@ function generateCases(observation: Observation, one: WorkingFlow): AssertionCas
     const isWithdrawn =
       hasRoute(observation.before, target.end, flow.to) && !hasRoute(observation.after, target.end, flow.to);
     return isWithdrawn
-      ? [create({ ...hosts, port, expect: "reachable" }, "satisfied")]
+      ? [
+          {
+            ...create({ ...routers, port, expect: "reachable" }, "satisfied"),
+            excuse: "assertion-withdrawn",
+          },
+          create({ ...hosts, port, expect: "reachable" }, "satisfied"),
+        ]
       : expectBoth("reachable");
   }
   return [

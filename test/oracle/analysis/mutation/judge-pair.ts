@@ -6,6 +6,7 @@ import { deriveStatus } from "#analysis/status/status";
 import { memoizeByIdentity } from "#core/model/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listStates } from "./judge.ts";
+import type { LimitName } from "./limits.ts";
 import type { MutationPair, PairMember } from "./run-pairs.ts";
 import { formatPaths } from "./run-pairs.ts";
 import { UUID_PATTERN } from "./saved-rows.ts";
@@ -21,6 +22,17 @@ export function judgePair({ members: [a, b], together }: MutationPair): string[]
       (miss) => `${miss}\n  mutation: ${own.description}\n  paired with: ${other.description}`,
     );
   return [...judge(a, b), ...judge(b, a)];
+}
+
+/** Lists the excuses that `judgePair` needs for a pair. */
+export function listPairExcuses({ members, together }: MutationPair): LimitName[] {
+  const isDiverted = members.some(({ alone, ownPaths }) =>
+    ownPaths.some((path) => {
+      const expected = listCauses(alone, [path]).map(formatSubject);
+      return listCauses(together, [path]).some((one) => !expected.includes(formatSubject(one)));
+    }),
+  );
+  return isDiverted ? ["pair-diverted"] : [];
 }
 
 function* findNamingMisses(together: DeploymentState, own: PairMember, other: PairMember): Generator<string> {

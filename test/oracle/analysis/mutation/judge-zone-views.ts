@@ -8,15 +8,23 @@ import { memoizeByIdentity } from "#core/model/index";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listZoneViews } from "#test/harness/analysis/zone-view";
-import { hasFlow, isReportedByStatus, listBrokenPaths } from "./judge.ts";
+import { hasFlow, isReportedByStatus } from "./judge.ts";
+import type { LimitName } from "./limits.ts";
 import type { MutationInstance } from "./mutation.ts";
 import type { WorkingFlow } from "./mutation-testbed.ts";
 
 export interface ZoneViewResult {
   /** The claims of a view that neither the lost flows nor the view of all zones support. */
   readonly falseClaims: readonly string[];
-  /** Whether the mutated zone's view has an error. null unless the mutation is a fault of a zone that loses flows. */
-  readonly isFound: boolean | null;
+  readonly excuses: readonly LimitName[];
+  /** The number of path groups in all views. */
+  readonly count: number;
+}
+
+/** A claim of a view that is not confirmed. It is false unless it has an excuse. */
+interface UnconfirmedClaim {
+  readonly text: string;
+  readonly excuse: LimitName | null;
 }
 
 const getViews = memoizeByIdentity(listZoneViews);
@@ -30,26 +38,32 @@ export function judgeZoneViews(
   const [mutated] = (commands[0] ?? Object.keys(chassisSettings).join()).split(/[.-]/);
   const blamed = new Set(listErrors(after).map(({ zone }) => zone));
   if (lost.length > 0) blamed.add(mutated ?? null);
-  const falseClaims = getViews(after).flatMap((view) =>
+  const claims = getViews(after).flatMap((view) =>
     [
-      ...listUnsupportedPaths(view, after, before, lost),
+      ...listUnconfirmedPaths(view, after, before, lost),
       ...listErrors(view)
         .filter(({ zone }) => !blamed.has(zone))
-        .map(({ zone, code, text }) => `error ${code} in ${zone}: ${text}`),
-    ].map((claim) => `view of ${getZone(view)}: ${claim}`),
+        .map(({ zone, code, text }) => ({ text: `error ${code} in ${zone}: ${text}`, excuse: null })),
+    ].map(({ text, excuse }) => ({ text: `view of ${getZone(view)}: ${text}`, excuse })),
   );
+  const excuses = claims.flatMap(({ excuse }) => excuse ?? []);
   const [old, own] = [before, after].map((one) => getViews(one).find((view) => getZone(view) === mutated));
-  if (!old || !own || kind !== "fault" || lost.length === 0) return { falseClaims, isFound: null };
-  const baseline = { deployment: old, brokenPaths: listBrokenPaths(old) };
-  return { falseClaims, isFound: isReportedByStatus(baseline, own, lost) };
+  if (old && own && kind === "fault" && lost.length > 0 && !isReportedByStatus(old, own, lost))
+    excuses.push("view-misses");
+  const count = getViews(after).flatMap((view) => analyzeReachability(view).groups).length;
+  return {
+    count,
+    falseClaims: claims.filter(({ excuse }) => excuse === null).map(({ text }) => text),
+    excuses,
+  };
 }
 
-function listUnsupportedPaths(
+function listUnconfirmedPaths(
   view: DeploymentState,
   whole: DeploymentState,
   wholeBefore: DeploymentState,
   lost: readonly WorkingFlow[],
-): string[] {
+): UnconfirmedClaim[] {
   const claims = analyzeReachability(view)
     .groups.filter(({ verdict }) => isBroken(verdict) || verdict === "reachable")
     .map((group) => {
@@ -63,20 +77,34 @@ function listUnsupportedPaths(
         same.every(({ causes }) =>
           causes.some(({ zone, verdict }) => verdict !== "unknown" && zone !== getZone(view)),
         );
-      const isLost = isMasked || verdicts.some(isBroken) || lost.some((flow) => hasFlow(group, flow));
-      return { ...group, verdicts: new Set(verdicts), isSupported: isLost && isBroken(group.verdict) };
+      const isLost = verdicts.some(isBroken) || lost.some((flow) => hasFlow(group, flow));
+      return {
+        ...group,
+        verdicts: new Set(verdicts),
+        isConfirmed: isLost && isBroken(group.verdict),
+        isMasked: isMasked && isBroken(group.verdict),
+      };
     });
   const confirmed = new Set(
-    claims.flatMap(({ isSupported, causes }) => (isSupported ? causes.map(getCauseKey) : [])),
+    claims.flatMap(({ isConfirmed, isMasked, causes }) =>
+      isConfirmed || isMasked ? causes.map(getCauseKey) : [],
+    ),
   );
-  return claims.flatMap(({ sources, destinations, verdict, verdicts, isSupported, causes: [cause] }) => {
+  const findExcuse = ({ isMasked, verdicts, causes: [cause] }: (typeof claims)[number]): LimitName | null => {
+    if (isMasked) return "view-masked";
+    if (cause === undefined) return null;
     // A real fault also breaks the paths that the peer blocks, and those of its networks without VMs.
-    const isReal = cause !== undefined && confirmed.has(getCauseKey(cause)) && !verdicts.has("reachable");
+    if (confirmed.has(getCauseKey(cause)) && !verdicts.has("reachable")) return "view-same-cause";
     // A mutation can hide an earlier fault on every path except those from a peer's networks without VMs.
-    const isHidden = cause !== undefined && verdicts.size === 0 && hasFault(wholeBefore, cause);
-    if (isSupported || isReal || isHidden) return [];
-    return `${sources[0]?.prefix} > ${destinations[0]?.prefix} is ${verdict} instead of [${[...verdicts].join()}] (${cause?.text})`;
-  });
+    return verdicts.size === 0 && hasFault(wholeBefore, cause) ? "view-earlier-fault" : null;
+  };
+  return claims
+    .filter(({ isConfirmed }) => !isConfirmed)
+    .map((claim) => {
+      const { sources, destinations, verdict, verdicts, causes } = claim;
+      const text = `${sources[0]?.prefix} > ${destinations[0]?.prefix} is ${verdict} instead of [${[...verdicts].join()}] (${causes[0]?.text})`;
+      return { text, excuse: findExcuse(claim) };
+    });
 }
 
 function hasFault(deployment: DeploymentState, cause: PathCause): boolean {

@@ -19,13 +19,10 @@ export interface BrokenPath {
   readonly description: string;
 }
 
-/** The state before a mutation. Its broken paths are computed once for each deployment. */
-export interface Baseline {
-  readonly deployment: DeploymentState;
-  readonly brokenPaths: readonly BrokenPath[];
-}
-
 const analyze = memoizeByIdentity(analyzeReachability);
+const compare = memoizeByIdentity((before: DeploymentState) =>
+  memoizeByIdentity((after: DeploymentState) => compareReachability(before, after)),
+);
 
 /** The lost flows for which `compareReachability` reports an unknown effect, and those that it omits. */
 export function findUnnamedFlows(
@@ -33,7 +30,7 @@ export function findUnnamedFlows(
   after: DeploymentState,
   lost: readonly WorkingFlow[],
 ) {
-  const changes = compareReachability(before, after);
+  const changes = lost.length === 0 ? [] : compare(before)(after);
   const isNamed = (flow: WorkingFlow, effect: string) =>
     changes.some((change) => change.effect === effect && hasFlow(change, flow));
   const others = lost.filter((flow) => !isNamed(flow, "lost"));
@@ -48,12 +45,12 @@ export function findUnnamedFlows(
  * only if it is new. A warning counts only with its broken paths, which must be new or contain a lost flow.
  */
 export function isReportedByStatus(
-  before: Baseline,
+  before: DeploymentState,
   after: DeploymentState,
   lost: readonly WorkingFlow[],
 ): boolean {
   const { report, pathsByProblem } = inspectDeployment(after, DOCTOR_CHECKS, {});
-  const old = new Set(before.brokenPaths.map(formatPath));
+  const old = new Set(listBrokenPaths(before).map(formatPath));
   const isNew = ({ sources, destinations }: PathSet) =>
     sources.some((source) =>
       destinations.some((destination) => !old.has(formatPath({ source, destination }))),
@@ -63,7 +60,7 @@ export function isReportedByStatus(
     return listStates(deriveStatus(after, report)).some(
       (state) => state === "failed" || state === "degraded",
     );
-  const oldErrors = listErrors(before.deployment);
+  const oldErrors = listErrors(before);
   return listErrors(after).some((error) => !oldErrors.includes(error));
 }
 
@@ -73,9 +70,25 @@ export function listStates({ ic, zones, transits }: DeploymentStatus): HealthSta
 }
 
 /** Lists the paths that are broken after a mutation, and were not broken before it. */
-export function listNewlyBrokenPaths(before: Baseline, after: DeploymentState): BrokenPath[] {
-  const old = new Set(before.brokenPaths.map(formatPath));
+export function listNewlyBrokenPaths(before: DeploymentState, after: DeploymentState): BrokenPath[] {
+  const old = new Set(listBrokenPaths(before).map(formatPath));
   return listBrokenPaths(after).filter((path) => !old.has(formatPath(path)));
+}
+
+/**
+ * Checks whether a working flow refutes a broken path. Networks can overlap, so the flow must be on no path with
+ * another verdict. A flow to a NAT address or a VIP shows nothing about the path to the host's own address.
+ */
+export function isRefutedByFlow(
+  deployment: DeploymentState,
+  { source, destination }: BrokenPath,
+  flow: WorkingFlow,
+): boolean {
+  return (
+    flow.server.addresses.every((address) => address === flow.flow.to) &&
+    hasFlow({ sources: [source], destinations: [destination] }, flow) &&
+    analyze(deployment).groups.every((group) => group.verdict === "broken" || !hasFlow(group, flow))
+  );
 }
 
 /** Checks whether a network contains one end of a flow. A default route is too vague to count. */
@@ -97,7 +110,7 @@ export function describeVerdicts(deployment: DeploymentState, flow: WorkingFlow)
 }
 
 /** Lists the paths that are broken or partly broken. */
-export function listBrokenPaths(deployment: DeploymentState): BrokenPath[] {
+function listBrokenPaths(deployment: DeploymentState): BrokenPath[] {
   return analyze(deployment)
     .groups.filter(({ verdict }) => isBroken(verdict))
     .flatMap(({ sources, destinations, verdict, causes }) =>

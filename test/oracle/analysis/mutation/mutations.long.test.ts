@@ -1,17 +1,34 @@
 /**
- * Mutation testing against real packets. OVSDB_TEST_MUTATIONS sets the number of mutations per release, and
- * OVSDB_TEST_FIRST_MUTATION sets the first seed. To repeat a printed seed, set the number to 1.
+ * Mutation testing against real packets.
+ *
+ * - OVSDB_TEST_MUTATIONS is the number of seeds per release.
+ * - OVSDB_TEST_FIRST_MUTATION is the first seed. To repeat a printed seed, set the number to 1.
+ * - OVSDB_TEST_MUTATED_SETTINGS has comma-separated settings of the catalog, or prefixes that end with `*`. Their
+ *   mutations take turns, and a seed is skipped if its mutation does not apply to the deployment.
  */
 import { expect, onTestFinished, test } from "vitest";
 import { SEED } from "#test/harness/random";
 import { HOUR_MS } from "#test/harness/wait";
+import { MUTATIONS } from "./catalog.ts";
+import { listMisses } from "./judge-mutation.ts";
+import { listViolations } from "./limits.ts";
 import { MutationTestbed } from "./mutation-testbed.ts";
 import type { MutationResult } from "./run-mutations.ts";
-import { formatResult, formatSummary, getUnknownShare, isMiss, runMutations } from "./run-mutations.ts";
+import { runMutations, selectMutations } from "./run-mutations.ts";
+import { evaluateRun, formatResult, formatSummary } from "./summary.ts";
 
 const COUNT = Number(process.env.OVSDB_TEST_MUTATIONS ?? 500);
 const FIRST_SEED = Number(process.env.OVSDB_TEST_FIRST_MUTATION ?? SEED * 10_000);
-const MAX_UNKNOWN_SHARE = 0.03;
+const SELECTED = process.env.OVSDB_TEST_MUTATED_SETTINGS?.split(",").flatMap(selectMutations);
+/** The limits are shares of the whole catalog. A selection or a single seed only has to be judged. */
+const IS_SAMPLE_OF_CATALOG = SELECTED === undefined && COUNT > 1;
+
+const isMiss = (result: MutationResult) => listMisses(result).length > 0;
+
+const CASES = Array.from({ length: COUNT }, (_, i) => FIRST_SEED + i).map((seed) => ({
+  seed,
+  candidates: SELECTED?.filter((_, i) => i === seed % SELECTED.length) ?? MUTATIONS,
+}));
 
 test.for(["23.03.1", "sid"] as const)(
   "each flow that a mutation loses on OVN %s is reported, and no other path becomes broken",
@@ -19,11 +36,12 @@ test.for(["23.03.1", "sid"] as const)(
   async (release) => {
     const testbed = await MutationTestbed.start(release);
     onTestFinished(() => testbed.stop());
-    const seeds = Array.from({ length: COUNT }, (_, i) => FIRST_SEED + i);
     const results: MutationResult[] = [];
-    for await (const result of runMutations(testbed, seeds)) {
+    for await (const result of runMutations(testbed, CASES)) {
       results.push(result);
-      if (result.detail !== "" || isMiss(result)) console.log(`OVN ${release}, ${formatResult(result)}`);
+      const isPlain = ["harmless", "reported"].includes(result.outcome) && result.excuses.length === 0;
+      if (!isPlain || isMiss(result) || !IS_SAMPLE_OF_CATALOG)
+        console.log(`OVN ${release}, ${formatResult(result)}`);
     }
     console.log(`OVN ${release}: ${formatSummary(results)}`);
     expect
@@ -32,6 +50,8 @@ test.for(["23.03.1", "sid"] as const)(
         "seeds with a miss",
       )
       .toEqual([]);
-    expect.soft(getUnknownShare(results), "unknown").toBeLessThanOrEqual(MAX_UNKNOWN_SHARE);
+    if (SELECTED === undefined) expect.soft(results.length, "seeds with a mutation").toBe(COUNT);
+    const limits = evaluateRun(results).filter(({ name }) => IS_SAMPLE_OF_CATALOG || name === "judged");
+    expect.soft(listViolations(limits), "limits").toEqual([]);
   },
 );

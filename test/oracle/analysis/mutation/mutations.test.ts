@@ -1,31 +1,57 @@
 /** A fixed sample of the cases in `mutations.long.test.ts` and `pairs.long.test.ts`. */
 import { expect, onTestFinished, test } from "vitest";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { listMisses } from "./judge-mutation.ts";
 import { judgePair } from "./judge-pair.ts";
 import { MutationTestbed } from "./mutation-testbed.ts";
 import type { MutationResult } from "./run-mutations.ts";
-import { formatResult, isMiss, runMutations } from "./run-mutations.ts";
+import { runMutations, selectSample } from "./run-mutations.ts";
 import { runPairs } from "./run-pairs.ts";
+import { formatResult } from "./summary.ts";
 
-/** The seeds of each release share one small deployment. */
+/** The seeds from here on share one small deployment. */
+const FIRST_SEED = 10_041;
+/** The outcome of each mutation, by setting. */
 const SAMPLES = [
-  { release: "23.03.1", seeds: [10_041, 10_043, 10_055] },
-  { release: "sid", seeds: [10_043, 10_045, 10_054] },
+  {
+    release: "23.03.1",
+    outcomes: {
+      "nb.Logical_Router.policies": "reported",
+      "nb.Logical_Router_Port.enabled": "reported",
+      "nb.Logical_Switch_Port.options:nat-addresses": "harmless",
+    },
+  },
+  {
+    release: "sid",
+    outcomes: {
+      "nb.Logical_Router.policies": "reported",
+      "nb.NB_Global.options:ic-route-learn": "reported",
+      "chassis.ovn-encap-csum": "harmless",
+    },
+  },
 ] as const;
+const PAIRED_SETTINGS = [
+  "nb.Logical_Router.static_routes",
+  "nb.Logical_Router_Port.enabled",
+  "nb.Logical_Switch_Port.options:router-port",
+];
+const PAIR_COUNT = 3;
 
 test.for(SAMPLES)(
   "each flow that a mutation loses on OVN $release is reported, and no other path becomes broken",
   { timeout: INSTALL_TIMEOUT_MS },
-  async ({ release, seeds }) => {
+  async ({ release, outcomes }) => {
     const testbed = await MutationTestbed.start(release);
     onTestFinished(() => testbed.stop());
+    const cases = Object.keys(outcomes).map((setting, i) => ({
+      seed: FIRST_SEED + i,
+      candidates: selectSample(setting),
+    }));
     const results: MutationResult[] = [];
-    for await (const result of runMutations(testbed, seeds)) results.push(result);
-    expect(results.filter(isMiss).map(formatResult)).toEqual([]);
-    expect(results.some(({ assertions }) => assertions.decided > 0)).toBe(true);
-    // A change to the catalog changes the mutations of the seeds. The sample must still lose flows.
-    expect(results.map(({ outcome }) => outcome)).toContain("reported");
-    expect(results.filter(({ isFound }) => isFound === false).map(formatResult)).toEqual([]);
+    for await (const result of runMutations(testbed, cases)) results.push(result);
+    expect(results.filter((result) => listMisses(result).length > 0).map(formatResult)).toEqual([]);
+    expect(Object.fromEntries(results.map(({ setting, outcome }) => [setting, outcome]))).toEqual(outcomes);
+    expect(results.filter(({ excuses }) => excuses.length > 0).map(formatResult)).toEqual([]);
   },
 );
 
@@ -34,5 +60,13 @@ test("both faults of a pair are named, and muting either leaves the other", {
 }, async () => {
   const testbed = await MutationTestbed.start("23.03.1");
   onTestFinished(() => testbed.stop());
-  for await (const pair of runPairs(testbed, 100, 3)) expect(judgePair(pair)).toEqual([]);
+  const run = {
+    firstSeed: 100,
+    count: PAIR_COUNT,
+    candidates: selectSample(...PAIRED_SETTINGS),
+    excuses: [],
+  };
+  const misses: string[][] = [];
+  for await (const pair of runPairs(testbed, run)) misses.push(judgePair(pair));
+  expect(misses, `excuses: ${run.excuses.join()}`).toEqual(Array.from({ length: PAIR_COUNT }, () => []));
 });

@@ -5,7 +5,10 @@
 import { expect, onTestFinished, test } from "vitest";
 import { SEED } from "#test/harness/random";
 import { HOUR_MS } from "#test/harness/wait";
-import { judgePair } from "./judge-pair.ts";
+import { MUTATIONS } from "./catalog.ts";
+import { judgePair, listPairExcuses } from "./judge-pair.ts";
+import type { LimitName } from "./limits.ts";
+import { evaluateLimits, listViolations } from "./limits.ts";
 import { MutationTestbed } from "./mutation-testbed.ts";
 import { runPairs } from "./run-pairs.ts";
 
@@ -20,6 +23,16 @@ test.for([
   async ({ release, firstSeed }) => {
     const testbed = await MutationTestbed.start(release);
     onTestFinished(() => testbed.stop());
-    for await (const pair of runPairs(testbed, firstSeed, COUNT)) expect.soft(judgePair(pair)).toEqual([]);
+    const excuses: LimitName[] = [];
+    let judged = 0;
+    for await (const pair of runPairs(testbed, { firstSeed, count: COUNT, candidates: MUTATIONS, excuses })) {
+      expect.soft(judgePair(pair)).toEqual([]);
+      excuses.push(...listPairExcuses(pair));
+      judged++;
+    }
+    const limits = evaluateLimits(excuses, { pairs: COUNT });
+    console.log([`OVN ${release}: ${judged} pairs`, ...limits.map(({ text }) => text)].join("\n"));
+    expect.soft(listViolations(limits), "limits").toEqual([]);
+    expect(judged, "judged pairs").toBe(Math.max(1, COUNT));
   },
 );

@@ -2,9 +2,10 @@
 import { analyzeReachability, compareReachability } from "#analysis/reachability/index";
 import type { PathSet } from "#analysis/reachability/paths";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { Baseline } from "./judge.ts";
-import { formatPath, hasFlow, listBrokenPaths, listNewlyBrokenPaths } from "./judge.ts";
-import type { MutationInstance } from "./mutation.ts";
+import { formatPath, hasFlow, listNewlyBrokenPaths } from "./judge.ts";
+import type { LimitName } from "./limits.ts";
+import { evaluateLimits, listViolations } from "./limits.ts";
+import type { Mutation, MutationInstance } from "./mutation.ts";
 import type { MutationTestbed, WorkingFlow } from "./mutation-testbed.ts";
 import { drawMutation } from "./run-mutations.ts";
 import { UUID_PATTERN } from "./saved-rows.ts";
@@ -36,39 +37,60 @@ const MAX_PAIRS_PER_DEPLOYMENT = 25;
 /** The number of flows that are sent to confirm a loss. The test of single mutations sends all flows. */
 const MAX_CONFIRMING_FLOWS = 3;
 
-/** Yields `count` pairs from the deployments of consecutive seeds. */
-export async function* runPairs(
-  testbed: MutationTestbed,
-  firstSeed: number,
-  count: number,
-): AsyncGenerator<MutationPair> {
+/** The input of `runPairs`, and the list to which it adds the excuses for skipped mutations and deployments. */
+export interface PairRun {
+  readonly firstSeed: number;
+  readonly count: number;
+  readonly candidates: readonly Mutation[];
+  readonly excuses: LimitName[];
+}
+
+/** Yields `count` pairs from the deployments of consecutive seeds. Ends early if the excuses exceed a limit. */
+export async function* runPairs(testbed: MutationTestbed, run: PairRun): AsyncGenerator<MutationPair> {
+  const { firstSeed, count, excuses } = run;
   for (let seed = firstSeed, done = 0; done < count; seed++) {
-    const limit = Math.min(count, done + MAX_PAIRS_PER_DEPLOYMENT);
-    for await (const pair of runDeploymentPairs(testbed, seed)) {
+    if (listViolations(evaluateLimits(excuses, { pairs: count })).length > 0) return;
+    const [start, limit] = [done, Math.min(count, done + MAX_PAIRS_PER_DEPLOYMENT)];
+    for await (const pair of runDeploymentPairs(testbed, seed, run)) {
       yield pair;
       if (++done === limit) break;
     }
+    if (done === start) excuses.push("pair-none");
   }
 }
 
 /** Pairs each breaking mutation with the earlier ones. Ends early if an undo does not restore the lost flows. */
-async function* runDeploymentPairs(testbed: MutationTestbed, seed: number): AsyncGenerator<MutationPair> {
+async function* runDeploymentPairs(
+  testbed: MutationTestbed,
+  seed: number,
+  { candidates, excuses }: PairRun,
+): AsyncGenerator<MutationPair> {
   await testbed.deploy(seed);
-  const deployment = await testbed.readBaseline();
-  const baseline = { deployment, brokenPaths: listBrokenPaths(deployment) };
+  const baseline = await testbed.readBaseline();
   const found: BreakingMutation[] = [];
+  const tried = new Set<string>();
   for (let i = 0; i < MAX_DRAWS_PER_DEPLOYMENT; i++) {
-    const { setting, instance } = drawMutation(testbed, seed * MAX_DRAWS_PER_DEPLOYMENT + i);
+    const drawn = drawMutation(testbed, seed * MAX_DRAWS_PER_DEPLOYMENT + i, candidates);
+    if (drawn === null) return;
+    const { setting, instance } = drawn;
     // Undoing a change to IC-NB replaces all rows, to which the earlier mutations refer.
     if (instance.kind !== "fault" || setting.startsWith("icNb.")) continue;
-    if (found.some(({ description }) => description === instance.description)) continue;
+    if (tried.has(instance.description)) continue;
+    tried.add(instance.description);
     const second = await applyAlone(testbed, baseline, instance);
     if (second === null) continue;
+    if (second.lostFlows.length === 0) {
+      excuses.push("pair-unconfirmed");
+      continue;
+    }
     for (const first of found) {
       const members = [toMember(first, second), toMember(second, first)] as const;
       if (members.some(({ ownPaths }) => ownPaths.length === 0) || !canCombine(testbed, first, second))
         continue;
-      if ((await testbed.findLost([...first.lostFlows, ...second.lostFlows])).length > 0) return;
+      if ((await testbed.findLost([...first.lostFlows, ...second.lostFlows])).length > 0) {
+        excuses.push("pair-abandoned");
+        return;
+      }
       await testbed.apply(first, second);
       const together = await testbed.readDeploymentState();
       await testbed.undo(first, second);
@@ -78,10 +100,10 @@ async function* runDeploymentPairs(testbed: MutationTestbed, seed: number): Asyn
   }
 }
 
-/** Applies and undoes a mutation. Returns null unless it breaks a path on which real packets are lost. */
+/** Applies and undoes a mutation. Returns null if it breaks no path. */
 async function applyAlone(
   testbed: MutationTestbed,
-  baseline: Baseline,
+  baseline: DeploymentState,
   mutation: MutationInstance,
 ): Promise<BreakingMutation | null> {
   await testbed.apply(mutation);
@@ -95,9 +117,9 @@ async function applyAlone(
   // The oracle does not wait for ARP, so it loses the first packet to a next hop that has no static entry.
   const lostFlows = await testbed.findLost(await testbed.findLost(flows.slice(0, MAX_CONFIRMING_FLOWS)));
   await testbed.undo(mutation);
-  if (lostFlows.length === 0) return null;
+  if (broken.length === 0) return null;
   const brokenPaths = broken.map(formatPath);
-  const changedPaths = compareReachability(baseline.deployment, alone).flatMap(formatPaths);
+  const changedPaths = compareReachability(baseline, alone).flatMap(formatPaths);
   const working = analyzeReachability(alone).groups.filter(({ verdict }) => verdict === "reachable");
   const intactPaths = new Set(working.flatMap(formatPaths));
   for (const path of [...brokenPaths, ...changedPaths]) intactPaths.delete(path);

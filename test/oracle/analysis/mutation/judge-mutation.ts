@@ -1,0 +1,114 @@
+/** Applies all judges to the recording of a mutation. */
+import {
+  describeVerdicts,
+  findUnnamedFlows,
+  isRefutedByFlow,
+  isReportedByStatus,
+  listNewlyBrokenPaths,
+} from "./judge.ts";
+import { judgeAssertions } from "./judge-assertions.ts";
+import { judgeZoneViews } from "./judge-zone-views.ts";
+import type { LimitName } from "./limits.ts";
+import type { WorkingFlow } from "./mutation-testbed.ts";
+import type { MutationRecording } from "./record-mutation.ts";
+
+/** The violations of a requirement, with their descriptions. */
+export const MISSES = {
+  "not-named": "the comparison omits the path of a lost flow",
+  "not-reported": "flows are lost, but the status has neither an error nor a broken path",
+  "false-alarm": "a path becomes broken, but its flows work",
+  "false-claim": "one zone's view has a claim that is not confirmed",
+  "wrong-assertion": "a packet refutes the result of an assertion",
+} as const;
+
+export type Miss = keyof typeof MISSES;
+
+/** `harmless` means that no flow is lost, and no path becomes broken. `LIMITS` and `MISSES` describe the others. */
+type Outcome = "harmless" | Miss | LimitName;
+
+export interface Judgement {
+  readonly outcome: Outcome;
+  /** The evidence for the outcome. */
+  readonly detail: string;
+  readonly lostFlows: number;
+  readonly viewPaths: number;
+  readonly assertions: number;
+  /** The claims of one zone's view that neither the lost flows nor the view of all zones support. */
+  readonly falseClaims: readonly string[];
+  /** The results of assertions that a real packet refutes. */
+  readonly wrongAssertions: readonly string[];
+  /** The excuses in addition to the outcome, once for each use. */
+  readonly excuses: readonly LimitName[];
+}
+
+type PathJudgement = Pick<Judgement, "outcome"> & Partial<Judgement>;
+
+export function judgeMutation(recording: MutationRecording): Judgement {
+  const { mutation, failed, restored } = recording;
+  const isVmPort = mutation.kind === "vm-port";
+  const paths = judgePaths(recording);
+  // An excused loss confirms no claim of a view.
+  const lost = isVmPort || paths.outcome === "rehashed" ? [] : recording.lost;
+  const views = judgeZoneViews(recording.before, recording.after, mutation, lost);
+  const assertions = judgeAssertions({ ...recording, lost: isVmPort ? [] : restored });
+  const excuses = [...(paths.excuses ?? []), ...views.excuses, ...assertions.excuses];
+  if (restored.length > 0 && restored.length < failed.length) excuses.push("moved-by-undo");
+  return {
+    detail: "",
+    ...paths,
+    lostFlows: lost.length,
+    viewPaths: views.count,
+    assertions: assertions.count,
+    falseClaims: views.falseClaims,
+    wrongAssertions: assertions.wrong,
+    excuses,
+  };
+}
+
+/** Lists the requirements that a judgement violates. */
+export function listMisses({ outcome, falseClaims, wrongAssertions }: Judgement): Miss[] {
+  const misses = [outcome].filter((name): name is Miss => name in MISSES);
+  if (falseClaims.length > 0) misses.push("false-claim");
+  if (wrongAssertions.length > 0) misses.push("wrong-assertion");
+  return misses;
+}
+
+function judgePaths(recording: MutationRecording): PathJudgement {
+  const { mutation, before, after, working, failed, restored, lost, tested } = recording;
+  if (failed.length > 0 && restored.length === 0) return { outcome: "discarded" };
+  const broken = listNewlyBrokenPaths(before, after);
+  const refuted = broken.find((path) => working.some((flow) => isRefutedByFlow(after, path, flow)));
+  if (refuted !== undefined) return { outcome: "false-alarm", detail: refuted.description };
+  if (lost.length > 0) return mutation.kind === "vm-port" ? { outcome: "vm-port" } : judgeLosses(recording);
+  if (broken.length === 0) return { outcome: "harmless" };
+  // A partly broken path still carries some of its flows.
+  const intact = tested.find(({ path, works }) =>
+    path.isPartial ? !works.includes(false) : works.includes(true),
+  );
+  if (intact !== undefined) return { outcome: "false-alarm", detail: intact.path.description };
+  const detail = (tested[0]?.path ?? broken[0])?.description ?? "";
+  return { outcome: tested.length > 0 ? "never-worked" : "no-host", detail };
+}
+
+function judgeLosses({ mutation, before, after, lost, unreliable }: MutationRecording): PathJudgement {
+  const { unknown, omitted } = findUnnamedFlows(before, after, lost);
+  const rehashed = omitted.filter((flow) => unreliable.includes(flow));
+  if (rehashed.length === lost.length) return { outcome: "rehashed" };
+  const report = (outcome: Outcome, [example]: readonly WorkingFlow[]): PathJudgement => ({
+    outcome,
+    detail: example
+      ? `${JSON.stringify(example.flow)}\n    before: ${describeVerdicts(before, example)}\n    after: ${describeVerdicts(after, example)}`
+      : "",
+    excuses: [
+      ...unknown.map(() => "unknown-flows" as const),
+      ...(rehashed.length > 0 ? (["rehashed"] as const) : []),
+    ],
+  });
+  const missed = omitted.filter((flow) => !rehashed.includes(flow));
+  if (missed.length > 0) return report("not-named", missed);
+  // The status cannot report a path whose verdict is unknown.
+  const certain = lost.filter((flow) => !unknown.includes(flow) && !rehashed.includes(flow));
+  if (mutation.kind === "fault" && certain.length > 0 && !isReportedByStatus(before, after, certain))
+    return report("not-reported", certain);
+  return report(unknown.length > 0 ? "unknown" : "reported", unknown);
+}

@@ -1,0 +1,89 @@
+/** Applies a mutation, and records the databases and the packets for the judges. */
+import type { PathNetwork } from "#analysis/reachability/index";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { PacketFlow, PacketHost } from "#test/harness/packets/packet-oracle";
+import type { BrokenPath } from "./judge.ts";
+import { containsEnd, findUnnamedFlows, listNewlyBrokenPaths } from "./judge.ts";
+import type { MutationInstance } from "./mutation.ts";
+import type { MutationTestbed, WorkingFlow } from "./mutation-testbed.ts";
+import { SERVICES } from "./mutation-testbed.ts";
+
+/** All inputs of the judges. */
+export interface MutationRecording {
+  readonly mutation: MutationInstance;
+  readonly hosts: readonly PacketHost[];
+  readonly before: DeploymentState;
+  readonly after: DeploymentState;
+  /** The regular flows that work with the mutation. */
+  readonly working: readonly WorkingFlow[];
+  /** The regular flows that fail with the mutation. */
+  readonly failed: readonly WorkingFlow[];
+  /** The failed flows that work again after the undo. */
+  readonly restored: readonly WorkingFlow[];
+  /** The restored flows, and the additional flows that work only without the mutation. */
+  readonly lost: readonly WorkingFlow[];
+  /** The lost flows that were found to have a failing ECMP route without the mutation. */
+  readonly unreliable: readonly WorkingFlow[];
+  /** The newly broken paths that got additional flows, with the result of each flow under the mutation. */
+  readonly tested: readonly { readonly path: BrokenPath; readonly works: readonly boolean[] }[];
+}
+
+/** The number of source ports that a broken path is tested with. They spread the flows over the ECMP routes. */
+const SOURCE_PORT_COUNT = 4;
+const FIRST_SOURCE_PORT = 15_000;
+/** The maximum number of broken paths on which a mutation gets additional flows. */
+const MAX_TESTED_PATHS = 6;
+
+/** Applies and undoes a mutation. The analysis selects only the flows that are sent in addition to the regular ones. */
+export async function recordMutation(
+  testbed: MutationTestbed,
+  mutation: MutationInstance,
+): Promise<MutationRecording> {
+  const before = await testbed.readBaseline();
+  await testbed.apply(mutation);
+  const after = await testbed.readDeploymentState();
+  // The oracle does not wait for ARP, so it loses the first packet to a next hop that has no static entry.
+  const failed = await testbed.findLost(await testbed.findLost(testbed.flows));
+  const working = testbed.flows.filter((flow) => !failed.includes(flow));
+  // The regular flows can miss a loss that affects only one direction, protocol or ECMP route.
+  const extra = (failed.length > 0 ? [] : listNewlyBrokenPaths(before, after))
+    .map((path) => ({ path, flows: createPathFlows(testbed, path) }))
+    .filter(({ flows }) => flows.length > 0)
+    .slice(0, MAX_TESTED_PATHS);
+  const extraFlows = extra.flatMap(({ flows }) => flows);
+  const unaffected = new Set((await testbed.send(extraFlows)).map(({ flow }) => flow));
+  await testbed.undo(mutation);
+  const restored = (await testbed.restoreFlows(failed)) ?? [];
+  const lost = [...restored, ...(await testbed.send(extraFlows.filter((flow) => !unaffected.has(flow))))];
+  // Any change can reorder the routes of an ECMP group, and so move a flow to a route that already lost packets.
+  const omitted = mutation.kind === "vm-port" ? [] : findUnnamedFlows(before, after, lost).omitted;
+  const unreliable = await testbed.findUnreliable(omitted);
+  const tested = extra.map(({ path, flows }) => ({ path, works: flows.map((flow) => unaffected.has(flow)) }));
+  const { hosts } = testbed.deployment;
+  return { mutation, hosts, before, after, working, failed, restored, lost, unreliable, tested };
+}
+
+/** Creates flows for each service between a host at each end of a path. Returns none if an end has no host. */
+function createPathFlows(
+  { deployment: { hosts, services } }: MutationTestbed,
+  { source, destination }: BrokenPath,
+): PacketFlow[] {
+  const findAddress = (network: PathNetwork, zone: string, addresses: readonly string[]) =>
+    addresses.find((address) => containsEnd(network, { zone, addresses: [address] }));
+  const client = hosts.find((host) => containsEnd(source, host));
+  const targets = [
+    ...hosts.map(({ zone, addresses }) => findAddress(destination, zone, addresses)),
+    ...services.map(({ to }) => findAddress(destination, destination.zone, [to])),
+  ].filter((address) => address !== undefined);
+  if (client === undefined) return [];
+  return targets.flatMap((to) =>
+    SERVICES.flatMap((service) =>
+      Array.from({ length: SOURCE_PORT_COUNT }, (_, i) => ({
+        from: client.name,
+        to,
+        ...service,
+        sourcePort: FIRST_SOURCE_PORT + i,
+      })),
+    ),
+  );
+}

@@ -1,0 +1,57 @@
+/** Formats the results of a run of mutations, and evaluates its limits. */
+import type { Judgement } from "./judge-mutation.ts";
+import { listMisses, MISSES } from "./judge-mutation.ts";
+import type { LimitName, LimitResult } from "./limits.ts";
+import { evaluateLimits, LIMITS } from "./limits.ts";
+import type { MutationResult } from "./run-mutations.ts";
+
+/** Evaluates the limits of a run that has one judgement for each seed. */
+export function evaluateRun(judgements: readonly Judgement[]): LimitResult[] {
+  const sum = (key: "lostFlows" | "viewPaths" | "assertions") =>
+    judgements.reduce((total, one) => total + one[key], 0);
+  return evaluateLimits(judgements.flatMap(listCounted), {
+    seeds: judgements.length,
+    "lost flows": sum("lostFlows"),
+    "view paths": sum("viewPaths"),
+    assertions: sum("assertions"),
+  });
+}
+
+function listCounted({ outcome, excuses }: Judgement): LimitName[] {
+  const isJudged = outcome !== "dropped" && outcome !== "discarded";
+  return [
+    ...[outcome].filter((name): name is LimitName => name in LIMITS),
+    ...(isJudged ? (["judged"] as const) : []),
+    ...excuses,
+  ];
+}
+
+/** Formats a result with its seed and its evidence. */
+export function formatResult(result: MutationResult): string {
+  const { seed, outcome, excuses, setting, description, detail, falseClaims, wrongAssertions } = result;
+  const uses = [...new Set(excuses)].map((name) => `${excuses.filter((one) => one === name).length} ${name}`);
+  return [
+    `seed ${seed}: ${[outcome, ...uses].join(", ")}: ${setting}`,
+    description,
+    detail,
+    ...falseClaims,
+    ...wrongAssertions,
+  ]
+    .filter((line) => line !== "")
+    .join("\n  ");
+}
+
+/** Formats the number of mutations with each outcome, and each limit. */
+export function formatSummary(results: readonly MutationResult[]): string {
+  const names: string[] = results.flatMap((one) =>
+    one.outcome === "harmless" ? [one.outcome, ...listMisses(one)] : listMisses(one),
+  );
+  const formatCount = (name: string, text: string) =>
+    `${String(names.filter((one) => one === name).length).padStart(6)} ${name.padEnd(19)} ${text}`;
+  return [
+    `${results.length} mutations of ${new Set(results.map(({ setting }) => setting)).size} settings`,
+    formatCount("harmless", "no flow is lost, and no path becomes broken"),
+    ...Object.entries(MISSES).map(([name, text]) => formatCount(name, `MISS: ${text}`)),
+    ...evaluateRun(results).map(({ text }) => text),
+  ].join("\n");
+}
