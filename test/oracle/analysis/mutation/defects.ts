@@ -1,0 +1,111 @@
+/** Defects that are planted in copies of the analysis, to show that the judges catch them. */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { build } from "esbuild";
+import type { Judgement, Miss } from "./judge-mutation.ts";
+import type { LimitName } from "./limits.ts";
+import type { MutationRecording } from "./record-mutation.ts";
+
+export interface Defect {
+  readonly title: string;
+  /** Relative to the repository's root. */
+  readonly file: string;
+  /** A text that occurs exactly once in the file. */
+  readonly original: string;
+  readonly replacement: string;
+  /** The miss or the limit that must catch the defect. */
+  readonly caughtBy: Miss | LimitName;
+}
+
+const ROOT = join(import.meta.dirname, "../../../..");
+
+export const DEFECTS: readonly Defect[] = [
+  {
+    title: "a false all-clear for lost replies",
+    file: "src/analysis/reachability/probes.ts",
+    original: "const replies = traced.return.paths",
+    replacement: "const replies = traced.return.paths.map((path) => ({ ...path, obstacles: [] }))",
+    caughtBy: "not-named",
+  },
+  {
+    title: "a false alarm for a harmless option",
+    file: "src/analysis/trace/switch-pipeline.ts",
+    original: "if (port.enabled !== false) {",
+    replacement: 'if (port.enabled !== false && !port.options.has("nat-addresses")) {',
+    caughtBy: "false-alarm",
+  },
+  {
+    title: "a fault that one zone's view attributes to a healthy peer",
+    file: "src/analysis/trace/zone-crossing.ts",
+    original: "updateTrace(trace, { deliveredTo: icPortRef(binding) })",
+    replacement: 'addObstacle(trace, { cause: "port-disabled", text: "port is disabled", zone: owner.name })',
+    caughtBy: "false-claim",
+  },
+  {
+    title: "an isolation assertion that delivered requests satisfy",
+    file: "src/analysis/reachability/assertions.ts",
+    original: '{ state: "violated", reason: "requests are delivered", trace }',
+    replacement: "SATISFIED",
+    caughtBy: "wrong-assertion",
+  },
+  {
+    title: "an unknown result for every path",
+    file: "src/analysis/reachability/probes.ts",
+    original: "if (traced === null) return createFailure();",
+    replacement:
+      'return createFailure({ verdict: "unknown", cause: "address-unknown", zone: null, text: "", trace: null });',
+    caughtBy: "unknown-flows",
+  },
+];
+
+/**
+ * Returns the text of a source file with a defect.
+ *
+ * @throws Error if the defect no longer applies
+ */
+export function plantDefect({ title, file, original, replacement }: Defect): string {
+  const parts = readFileSync(join(ROOT, file), "utf8").split(original);
+  if (parts.length !== 2)
+    throw new Error(
+      `cannot plant ${title}: ${file} has ${parts.length - 1} occurrences of "${original}"; update defects.ts`,
+    );
+  return parts.join(replacement);
+}
+
+/** Loads a separate copy of the judges and of the analysis. null plants no defect. */
+export async function loadJudges(
+  defect: Defect | null,
+): Promise<(recording: MutationRecording) => Judgement> {
+  // Node.js loads the files of this directory without vitest's module runner, and finds the packages from there.
+  const parent = join(ROOT, "dist/test-modules");
+  mkdirSync(parent, { recursive: true });
+  const directory = mkdtempSync(join(parent, "defect-"));
+  const outfile = join(directory, "judges.mjs");
+  try {
+    await build({
+      entryPoints: [join(import.meta.dirname, "replay.ts")],
+      outfile,
+      bundle: true,
+      format: "esm",
+      platform: "node",
+      conditions: ["source"],
+      external: ["vitest"],
+      logLevel: "error",
+      plugins: [
+        {
+          name: "plant-defect",
+          setup: (plugin) =>
+            plugin.onLoad({ filter: /\.ts$/ }, ({ path }) =>
+              defect && path === join(ROOT, defect.file)
+                ? { contents: plantDefect(defect), loader: "ts" }
+                : null,
+            ),
+        },
+      ],
+    });
+    const copy: typeof import("./replay.ts") = await import(outfile);
+    return copy.replayRecording;
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+}
