@@ -133,8 +133,8 @@ export const OPTION_CLASSES: Readonly<Record<string, SettingClasses>> = {
   },
   ACL: { modelled: "apply-after-lb", irrelevant: "persist-established log-related" },
   Logical_Router: {
-    modelled: "chassis interconn-tr requested-tnl-key dynamic-routing*",
-    irrelevant: `mcast_* dynamic_neigh_routers always_learn_from_arp_request snat-ct-zone
+    modelled: "chassis interconn-tr requested-tnl-key dynamic-routing* dynamic_neigh_routers",
+    irrelevant: `mcast_* always_learn_from_arp_request snat-ct-zone
       mac_binding_age_threshold ct-zone-limit ic-* disable_garp_rarp`,
     unsupported: "dnat_force_snat_ip lb_force_snat_ip ct-commit-all",
   },

@@ -540,6 +540,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...NAT_MUTATIONS,
   ...CHASSIS_MUTATIONS,
   setValue("nb.NB_Global.options:always_tunnel", ["true"]),
+  setValue("nb.Logical_Router.options:dynamic_neigh_routers", ["true"]),
   addChild(
     "nb.Logical_Switch.ports",
     "Logical_Switch_Port",

@@ -101,7 +101,6 @@ const GLOBAL_SAMPLES: Samples = {
     mac_prefix: { value: "02:00:09" },
     controller_event: { value: "true", ...PACKETS },
     ignore_chassis_features: { value: "false", ...PACKETS },
-    always_tunnel: { value: "true" },
     ignore_lsp_down: { value: "false", ...PACKETS },
     use_ct_inv_match: { value: "false", ...PACKETS },
     debug_drop_domain_id: {
@@ -246,7 +245,6 @@ const ROUTER_SAMPLES: Samples = {
     ...setAll("snat-ct-zone", "900", { where: { name: "edge" } }),
     ...setAll("mac_binding_age_threshold ct-zone-limit", "1000"),
     mcast_relay: { value: "true", ...PACKETS },
-    dynamic_neigh_routers: { value: "true", ...PACKETS },
     always_learn_from_arp_request: { value: "false", ...PACKETS },
   }),
 };
@@ -310,6 +308,8 @@ const SB_SAMPLES: Samples = {
   ...setAll("Chassis.hostname Chassis.vtep_logical_switches Encap.chassis_name", "other"),
   "Chassis.nb_cfg": { value: 1 },
   "Datapath_Binding.load_balancers": { value: { uuidOf: "Load_Balancer" } },
+  "MAC_Binding.timestamp": { value: 1 },
+  ...setAll("MAC_Binding.datapath Static_MAC_Binding.datapath", { uuidOf: "Datapath_Binding" }),
   ...withPrefix("Port_Binding.", {
     ...setAll("parent_port mirror_port nat_addresses", "vm1-2", VM_BINDING),
     ...setAll(
