@@ -5,6 +5,7 @@ import { isLearnedRoute, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { formatPrefix, parsePrefix } from "#core/net/prefix";
 import { describeRejection } from "#core/sync/reconcilers/index";
+import { listPeerNetworks } from "#deployment/peer-networks";
 import type { RoutePath } from "../explain/explain.ts";
 import type { FailedRule, RouteExplanation } from "../explain/index.ts";
 import { listFailedRules, ROUTE_REJECTIONS } from "../explain/index.ts";
@@ -16,6 +17,7 @@ import type { TraceObstacle } from "../trace/index.ts";
 import { explainMissingRoute } from "../trace/missed-routes.ts";
 import { getEdgeNetworks } from "../trace/network-endpoints.ts";
 import type { TraceResult } from "../trace/trace.ts";
+import type { DomainState } from "./domains.ts";
 import type { LocatedNetwork } from "./networks.ts";
 import { isOnlyAdvertised } from "./networks.ts";
 import type { PathCause } from "./paths.ts";
@@ -89,7 +91,15 @@ export function assessReplyObstacle(
     .flatMap(({ steps }) => steps)
     .findLast((step) => step.kind === "nat" && step.side === "source" && step.to === address);
   const assessed = assessObstacle(obstacle, client, snat !== undefined);
-  if (snat === undefined || obstacle.cause !== "no-route" || !obstacle.certain) return assessed;
+  if (obstacle.cause !== "no-route" || !obstacle.certain) return assessed;
+  if (snat === undefined)
+    return assessed.verdict === "broken" && routesToPeerNat(obstacle, client)
+      ? {
+          ...assessed,
+          verdict: "unknown",
+          text: `${assessed.text}; the reply is lost unless peer ${client.zone} translates the source of the request`,
+        }
+      : assessed;
   const isCausedBySnat =
     obstacle.explanation?.prefix === null ||
     (assessed.verdict === "not-connected" && routesToClient(obstacle, client));
@@ -101,13 +111,32 @@ export function assessReplyObstacle(
 
 /** Checks whether the router that lacks a route has one to any network of the client's router. */
 function routesToClient({ zone, row }: TraceObstacle, { domain, owner }: LocatedNetwork): boolean {
-  const holder = domain.routers.find((one) => one.zone === zone && one.router._uuid === row?.uuid);
+  const holder = findRouter(domain, zone, row?.uuid);
   if (holder === undefined || owner === null) return false;
   return [...getEdgeNetworks(owner.view, owner.router).values()].some(({ prefix }) =>
     lookupCoveringRoutes(holder.view, holder.router, prefix, "").some(({ port }) =>
       isOnTransitSwitch(holder.view, port),
     ),
   );
+}
+
+/**
+ * Checks whether the router that lacks a route has one to a network of the client's peer that is not connected there.
+ * The peer's NAT rules are not visible, and their external addresses can be in such a network.
+ */
+function routesToPeerNat({ zone, row }: TraceObstacle, { domain, peer }: LocatedNetwork): boolean {
+  const holder = findRouter(domain, zone, row?.uuid);
+  if (holder === undefined || peer === undefined) return false;
+  const { view, router } = holder;
+  return listPeerNetworks(domain.deployment, domain.domain)
+    .filter((other) => other.zone === peer.zone && other.key !== peer.key && other.origin !== "connected")
+    .flatMap(({ key }) => parsePrefix(key) ?? [])
+    .flatMap((prefix) => lookupCoveringRoutes(view, router, prefix, ""))
+    .some(({ port }) => isOnTransitSwitch(view, port));
+}
+
+function findRouter({ routers }: DomainState, zone: string | null, uuid: string | undefined) {
+  return routers.find((one) => one.zone === zone && one.router._uuid === uuid);
 }
 
 function getVerdict(found: Classification): CauseVerdict {
@@ -170,7 +199,7 @@ function classifyMissingRoute(
   { prefix, paths }: RouteExplanation,
   { domain }: LocatedNetwork,
 ): Classification {
-  const holder = domain.routers.find((one) => one.zone === zone && one.router._uuid === routerUuid);
+  const holder = findRouter(domain, zone, routerUuid);
   if (holder === undefined || prefix === null) return "not-connected";
   const configured = STATIC_ROUTES_BY_NETWORK.find(holder.view, holder.router, prefix);
   // The router has a row for the network, but ovn-northd ignores it.

@@ -273,6 +273,17 @@ test("a peer's route to the range of a local VIP is not a network of the peer", 
   expect(summarize(viewFrom("az1", fixture))).toEqual({ [FORWARD]: "peer", [BACK]: "peer" });
 });
 
+test.each([
+  ["no other route", "broken", []],
+  ["a route to a possible SNAT range", "unknown", [{ ip_prefix: "10.8.0.0/24", nexthop: "169.254.100.2" }]],
+])("with a missing route and %s to a peer, the path from the peer is %s", (_, verdict, routes) => {
+  const fixture = setRoutes(createDeploymentWithVms(), "drop", ...routes);
+  expect(summarize(viewFrom("az1", fixture))).toMatchObject({
+    [FORWARD]: "broken no-route",
+    [BACK]: `${verdict} no-route`,
+  });
+});
+
 test("a policy that returns a peer's packets to the peer may be a loop", () => {
   const fixture = createDeploymentWithVms();
   addPolicy(fixture, { match: "ip4.src == 10.0.2.0/24", action: "reroute", nexthops: ["169.254.100.2"] });
