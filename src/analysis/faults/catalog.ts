@@ -316,7 +316,10 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
     code: "IC0306",
     text: "An ACL drops the reply to a request that another ACL of the switch allows.",
   },
-  "arp-dropped": { verdict: "blocked", text: "An ACL prevents a VM from resolving the MAC of its router." },
+  "arp-dropped": {
+    verdict: "blocked",
+    text: "An ACL prevents a VM or a router from resolving its next hop.",
+  },
   policy: { verdict: "blocked", text: "A router policy drops the packet." },
   "discard-route": { verdict: "blocked", text: "A route or an aggregate discards the packet." },
 

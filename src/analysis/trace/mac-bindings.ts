@@ -1,16 +1,17 @@
-/** Compares the MAC binding that a router uses for a next hop on a transit switch with the owner of that address. */
+/** Checks the next hops that a router resolves with a MAC binding, or with ARP if it has none. */
 
-import { findConfiguredPort } from "#core/model/next-hops";
-import { listPortAddresses, listSwitchPorts } from "#core/model/switch-ports";
+import { findStaticNeighbor } from "#core/model/next-hops";
+import { listSwitchPorts } from "#core/model/switch-ports";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
 import { DYNAMIC_NEIGHBORS_OPTION } from "#core/schema/keys/index";
-import type { LogicalRouterPort, LogicalSwitch } from "#core/schema/nb";
+import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { findMacBinding } from "#deployment/mac-bindings";
 import type { Neighbor } from "#deployment/neighbors";
 import { hasMac } from "#deployment/neighbors";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findOriginalPort } from "#deployment/switch-links";
+import { evaluateAcls } from "./acls.ts";
 import type { TraceState } from "./trace-state.ts";
 import { addObstacle, updateTrace } from "./trace-state.ts";
 
@@ -54,10 +55,39 @@ export function checkMacBinding(
   });
 }
 
+/** Checks whether a router must send an ARP request for a next hop. ACLs never drop IPv6 neighbor discovery. */
+export function needsArp(trace: TraceState, hop: RouterHop): boolean {
+  return (
+    hop.nexthop.family === 4 &&
+    !isResolvedStatically(trace, hop) &&
+    findMacBinding(trace.zone.view, hop.gateway, hop.nexthop) === undefined
+  );
+}
+
+/**
+ * Checks the ACLs at one end of an ARP exchange. Each end sends and receives a packet, so all stages apply (observed in
+ * 23.03.1 and 26.03.1). The loss is not certain, because only the bindings of transit ports are read.
+ */
+export function checkArpAcls(
+  trace: TraceState,
+  ls: LogicalSwitch,
+  port: LogicalSwitchPort,
+  nexthop: Address,
+): TraceState {
+  const arp = updateTrace(trace, { packet: { ...trace.packet, isArp: true } });
+  const [rule] = (["from-lport", "after-lb", "to-lport"] as const).flatMap(
+    (stage) => evaluateAcls(arp, ls, stage, port).blocker?.rule ?? [],
+  );
+  if (rule === undefined) return trace;
+  const filter = rule.row.table === "ACL" ? `an ACL (${rule.match})` : "default_acl_drop";
+  const text = `ARP for ${formatAddress(nexthop)} may be dropped by ${filter} at port ${port.name} on ${ls.name}`;
+  return addObstacle(trace, { cause: "arp-dropped", text, row: rule.row, certain: false });
+}
+
 /** Checks whether ovn-northd has a flow for the next hop in lr_in_arp_resolve, so that no binding applies. */
 function isResolvedStatically({ zone: { view } }: TraceState, { ls, gateway, nexthop }: RouterHop): boolean {
-  const port = findConfiguredPort(view, ls, nexthop);
+  const port = findStaticNeighbor(view, ls, nexthop);
   if (port?.type === "router")
     return !DYNAMIC_NEIGHBORS_OPTION.get(view.nbIndexes.routerByPort.get(gateway._uuid));
-  return port !== undefined && listPortAddresses(port).includes(formatAddress(nexthop));
+  return port !== undefined;
 }

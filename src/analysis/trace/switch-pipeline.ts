@@ -41,7 +41,7 @@ import { evaluateAcls, isStateless, tracksConnections } from "./acls.ts";
 import { applyConnection, commitConnection, getConnectionTable, isTrackedReply } from "./connections.ts";
 import type { VipMatch } from "./load-balancers.ts";
 import { checkTemplates, findMatchingVip, selectBackends } from "./load-balancers.ts";
-import { checkMacBinding } from "./mac-bindings.ts";
+import { checkArpAcls, checkMacBinding, needsArp } from "./mac-bindings.ts";
 import { ANY_HOST_PORT, hasReachedTarget, listHostChassis } from "./network-endpoints.ts";
 import type { TraceObstacle } from "./steps.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
@@ -142,9 +142,13 @@ function forwardOnSwitch(
   if (out.type === "router" && out._uuid === port._uuid)
     return endTrace(reportOwnNexthop(entered, ls, nexthop));
   const found = checkDiscoverySettings(checkVirtualPort(entered, out), ls, out, nexthop);
-  const resolved =
-    gateway === undefined ? found : checkMacBinding(deployment, found, { ls, gateway, nexthop }, neighbor);
-  if (out.type !== "remote") return leaveSwitchPort(resolved, ls, out, nexthop, port);
+  const hop = gateway && { ls, gateway, nexthop };
+  const usesArp = hop !== undefined && needsArp(found, hop);
+  const checkArp = (trace: TraceState, on: LogicalSwitch, end: LogicalSwitchPort) =>
+    usesArp ? checkArpAcls(trace, on, end, nexthop) : trace;
+  const bound = hop === undefined ? found : checkMacBinding(deployment, found, hop, neighbor);
+  const resolved = checkArp(bound, ls, port);
+  if (out.type !== "remote") return leaveSwitchPort(checkArp(resolved, ls, out), ls, out, nexthop, port);
   // If this zone's copy of the remote port does not list the next hop address, the address must be resolved
   // with ARP. ovn-trace(8) does not simulate ARP. Therefore, do not record this zone's part of the path for
   // comparison with ovn-trace.
@@ -157,7 +161,13 @@ function forwardOnSwitch(
   // The egress pipeline runs in the zone that owns the port.
   return there === null || other === undefined
     ? endTrace(crossed)
-    : leaveSwitchPort(crossed, other, there, nexthop, findRemoteIngressPort(crossed, port));
+    : leaveSwitchPort(
+        checkArp(crossed, other, there),
+        other,
+        there,
+        nexthop,
+        findRemoteIngressPort(crossed, port),
+      );
 }
 
 /**

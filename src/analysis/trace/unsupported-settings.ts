@@ -4,7 +4,7 @@ import { findBoundChassis } from "#core/model/chassis";
 import type { Fault, FaultKind } from "#core/model/faults";
 import type { DecidingRow, RowRef, ZoneView } from "#core/model/index";
 import { memoizePerPass, nbGlobalRef, switchPortRef, switchRef } from "#core/model/index";
-import { findConfiguredPort } from "#core/model/next-hops";
+import { findStaticNeighbor } from "#core/model/next-hops";
 import type { NorthdBehavior } from "#core/model/releases";
 import { detectNorthdRelease, hasBehavior, isNewerThanTable } from "#core/model/releases";
 import { GATEWAY_FAULT_KINDS } from "#core/model/router-link-faults";
@@ -110,7 +110,7 @@ export function checkDiscoverySettings(
   nexthop: Address,
 ): TraceState {
   const { view } = trace.zone;
-  if (findConfiguredPort(view, ls, nexthop) !== undefined) return trace;
+  if (findStaticNeighbor(view, ls, nexthop) !== undefined) return trace;
   const checked = checkSettings(trace, switchPortRef(port), port, "dynamic-nexthop");
   const isAffected =
     nexthop.family === 6 &&

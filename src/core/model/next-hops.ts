@@ -30,6 +30,7 @@ import {
   findPortSwitch,
   findPortsByAddressKey,
   hasLocalnetPort,
+  listPortAddresses,
 } from "./switch-ports.ts";
 import { findTransitSwitchOfRouterPort } from "./transit-ports.ts";
 import type { ZoneView } from "./zone-view.ts";
@@ -287,6 +288,21 @@ export function findConfiguredPort(
   // A VM chooses its own link-local address.
   const derived = getAddressOwners(view, mac).get(ls._uuid);
   return derived?.type === "router" || derived?.type === "remote" ? derived : undefined;
+}
+
+/**
+ * Like `findConfiguredPort`, but only if ovn-northd has flows for the address. It has none for the link-local address
+ * of a remote port, which needs neighbor discovery (observed in 26.03.1 and 26.09.0).
+ */
+export function findStaticNeighbor(
+  view: ZoneView,
+  ls: LogicalSwitch,
+  address: Address,
+): LogicalSwitchPort | undefined {
+  const port = findConfiguredPort(view, ls, address);
+  return port?.type === "remote" && !listPortAddresses(port).includes(formatAddress(address))
+    ? undefined
+    : port;
 }
 
 /**

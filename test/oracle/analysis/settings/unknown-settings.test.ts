@@ -87,6 +87,16 @@ describe.each(selectReleases("sid"))("OVN %s", (release) => {
     await checkReachable("10.1.1.10");
   });
 
+  test("receive_multicast=false on a remote port loses the packets to its link-local address", async () => {
+    await deploy([
+      "az2 lr-route-add lr2 fd00:1:1::10 fe80::1ff:fe01:101 lr2-ts1",
+      "az2 set Logical_Switch_Port ts1-lr1 options:receive_multicast=false",
+    ]);
+    expect(await send("fd00:1:1::10")).toMatchObject({ works: false, verdict: "unknown" });
+    await oracle.change(["az2 remove Logical_Switch_Port ts1-lr1 options receive_multicast"]);
+    await checkReachable("fd00:1:1::10");
+  });
+
   test("a route through an unclaimed virtual port loses packets, and reachability has an unknown path", async () => {
     await deploy([
       "az1 lsp-add ls1-1 shared",

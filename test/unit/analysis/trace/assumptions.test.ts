@@ -80,6 +80,23 @@ test.each([
   expect(summarize(fixture)[0]).toBe(verdict);
 });
 
+test.each([
+  ["az1", "from-lport"],
+  ["az1", "to-lport"],
+  ["az2", "from-lport"],
+  ["az2", "to-lport"],
+] as const)(
+  "an ACL of %s that drops ARP %s on a transit switch affects only an unresolved address",
+  (zone, direction) => {
+    const fixture = createFloatingIp()
+      .add(`${zone}.nb`, "ACL", { _uuid: "acl", direction, priority: 1, match: "arp", action: "drop" })
+      .set(`${zone}.nb`, "Logical_Switch", "ts1", { acls: ["acl"] });
+    expect(summarize(fixture, FLOATING_IP)[0]).toBe("unknown arp-dropped?");
+    expect(summarize(fixture, "10.0.2.1")[0]).toBe(REACHABLE);
+    expect(summarize(fixture.add("az1.sb", "MAC_Binding", bind(OWNER_MAC)), FLOATING_IP)[0]).toBe(REACHABLE);
+  },
+);
+
 const VM_MAC = "aa:aa:aa:aa:02:10";
 
 test.each([
