@@ -9,6 +9,7 @@ import {
   applyRequestedKeys,
   bindChangedTransitPorts,
   bindRemainingPorts,
+  copyChangedAddressSets,
   copyDatabase,
   SimulatedZone,
   simulateInPlace,
@@ -81,7 +82,7 @@ export class SimulatedDeployment {
   /**
    * Runs the controllers until none of them has anything left to write. If a zone's databases are
    * inconsistent with each other, the zone's controller is skipped, because its real behavior cannot be
-   * predicted. Afterwards, SB has the bindings and tunnel keys that `trace` needs.
+   * predicted. Afterwards, SB has the bindings, tunnel keys and address sets that `trace` needs.
    *
    * @returns whether any controller wrote to a database, whether the controllers converged, and their writes
    */
@@ -117,6 +118,7 @@ export class SimulatedDeployment {
       for (const { zone, original } of controllers) {
         await bindRemainingPorts(zone, original);
         await applyRequestedKeys(zone, original);
+        await copyChangedAddressSets(zone, original);
       }
       return { changed: round > 0, converged: true, writes };
     }
