@@ -284,7 +284,7 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
     verdict: "broken",
     subject: "tenant",
     code: "IC0650",
-    text: "A load balancer has no backend that passes the health check.",
+    text: "A VIP has no backends, or none that passes its health check.",
     fix: null,
   },
   "not-translated": {

@@ -146,8 +146,13 @@ export function selectBackends(
   if (states.length > 0) return states;
   const text = isChecked
     ? `no backend of load balancer ${row.name} passes the health check for ${vip}`
-    : `load balancer ${row.name} has no backends`;
+    : `load balancer ${row.name} has no backends for ${vip}`;
   return [addObstacle(trace, { cause: "no-backend", text, row })];
+}
+
+/** Checks whether `selectBackends` has found no backend. The trace ends there, because the packet has no destination. */
+export function lacksBackend({ obstacles }: TraceState): boolean {
+  return obstacles.at(-1)?.cause === "no-backend";
 }
 
 /** Checks whether the previous hop may have resolved the VIP itself, instead of the address of a router. */

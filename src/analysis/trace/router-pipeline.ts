@@ -32,7 +32,7 @@ import { isAggregateDiscard } from "../routing/aggregate-discards.ts";
 import type { ForwardingChoice } from "../routing/route-lookup.ts";
 import { hasRouteTable, lookupRoutes } from "../routing/route-lookup.ts";
 import { checkAddedRoutes } from "./added-routes.ts";
-import { findMatchingVip } from "./load-balancers.ts";
+import { findMatchingVip, lacksBackend } from "./load-balancers.ts";
 import { recordLookup } from "./lookups.ts";
 import { explainMissingRoute, isForOtherTables } from "./missed-routes.ts";
 import { hasNatAddress, listLoadBalancerPorts, translateOnEgress, translateOnIngress } from "./nat.ts";
@@ -66,11 +66,12 @@ export function traverseRouter(
   // When a router is pinged at its own address, it replies without first applying NAT to the ICMP echo
   // request.
   const isPing = isEchoRequest(here) && isRouterAddress(view, router, here.packet.destination);
-  return (isPing ? [checked] : translateOnIngress(checked, router, port, isHairpin)).flatMap((one) =>
-    isRouterAddress(view, router, one.packet.destination) && isDestinationTranslated(checked, one)
+  return (isPing ? [checked] : translateOnIngress(checked, router, port, isHairpin)).flatMap((one) => {
+    if (lacksBackend(one)) return endTrace(one);
+    return isRouterAddress(view, router, one.packet.destination) && isDestinationTranslated(checked, one)
       ? endTrace(reportTranslationToRouter(one, router))
-      : routePacket(deployment, one, router, port),
-  );
+      : routePacket(deployment, one, router, port);
+  });
 }
 
 /**

@@ -40,7 +40,7 @@ import type { AclStage } from "./acls.ts";
 import { evaluateAcls, isStateless, tracksConnections } from "./acls.ts";
 import { applyConnection, commitConnection, getConnectionTable, isTrackedReply } from "./connections.ts";
 import type { VipMatch } from "./load-balancers.ts";
-import { checkTemplates, findMatchingVip, selectBackends } from "./load-balancers.ts";
+import { checkTemplates, findMatchingVip, lacksBackend, selectBackends } from "./load-balancers.ts";
 import { checkMacBinding } from "./mac-bindings.ts";
 import { ANY_HOST_PORT, hasReachedTarget, listHostChassis } from "./network-endpoints.ts";
 import type { TraceObstacle } from "./steps.ts";
@@ -83,6 +83,7 @@ export function traverseSwitch(
           vip,
         );
   return balanced.flatMap((one) => {
+    if (lacksBackend(one)) return endTrace(one);
     const checked =
       vip === null ? one : checkEstablishedRequests(one, ls, one.isAnyHost ? ANY_HOST_PORT : port);
     const allowed = applyPortFilters(checked, ls, "after-lb", port);

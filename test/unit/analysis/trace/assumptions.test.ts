@@ -163,3 +163,13 @@ test.each([
   expect(summarize(balanced, "192.0.2.1")[0]).toBe(verdict);
   expect(summarize(balanced)[0]).toBe(REACHABLE);
 });
+
+test.each([
+  ["Logical_Switch", "ls1"],
+  ["Logical_Router", "lr1"],
+] as const)("a VIP without backends on a %s is the only obstacle of a request", (table, name) => {
+  const fixture = createDeploymentWithVms()
+    .add("az1.nb", "Load_Balancer", { name: "lb", vips: { "192.0.2.1": "" } })
+    .set("az1.nb", table, name, { load_balancer: ["lb"] });
+  expect(summarize(fixture, "192.0.2.1")[0]).toBe("unreachable no-backend");
+});
