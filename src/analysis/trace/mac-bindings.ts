@@ -45,7 +45,7 @@ export function checkMacBinding(
     !listSwitchPorts(view, ls).some(
       (port) => port.addresses.includes("unknown") || hasMac({ view, port }, mac),
     );
-  const text = `a ${row.table} of port ${gateway.name} resolves ${formatAddress(nexthop)} to ${mac}, which is not the MAC of port ${owner.port.name}`;
+  const text = `a ${row.table} of port ${gateway.name} resolves ${formatAddress(nexthop)} to ${mac}, but the address is behind port ${owner.port.name}, which has another MAC`;
   return addObstacle(updateTrace(trace, { openSegment: null }), {
     cause: "wrong-mac-binding",
     text,

@@ -74,7 +74,7 @@ export function checkTransitUplink(trace: TraceState, ls: LogicalSwitch): TraceS
     (one) => chassis === null || hasBridgeMapping(chassis, one),
   );
   if (port === undefined || alwaysTunnels(zone.view)) return trace;
-  const text = `leaves OVN through localnet port ${port.name} on transit switch ${ls.name} instead of a tunnel, so delivery depends on the physical network`;
+  const text = `transit switch ${ls.name} has localnet port ${port.name}, so a gateway with a bridge mapping for it sends packets to the physical network instead of the tunnel`;
   return reportUnsupported(updateTrace(trace, { openSegment: null }), switchPortRef(port), text);
 }
 
