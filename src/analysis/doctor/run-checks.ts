@@ -20,6 +20,7 @@ import type { Finding } from "../fixes/finding.ts";
 import { gateFixes } from "../fixes/fix-gate.ts";
 import type { AssertionCounts, AssertionResult } from "../reachability/assertions.ts";
 import { countAssertions, describeAssertionResult, evaluateAssertions } from "../reachability/assertions.ts";
+import { describeCause } from "../reachability/descriptions.ts";
 import type { PathGroup, PathSet } from "../reachability/paths.ts";
 import { analyzeReachability } from "../reachability/reachability.ts";
 import type { PathCounts } from "../reachability/summary.ts";
@@ -283,7 +284,8 @@ function listUnknownDomains(
   const readable = groups.filter((group) => listZones(group).every((zone) => loadedZones.has(zone)));
   return [...groupByKeys(readable, ({ transits }) => transits)].flatMap(([transit, own]) => {
     if (own.some(({ verdict }) => verdict !== "unknown")) return [];
-    const reason = `no path over ${transit} can be evaluated: ${own[0]?.causes[0]?.text}`;
+    const cause = own[0]?.causes[0];
+    const reason = `no path over ${transit} can be evaluated${cause ? `: ${describeCause(cause)}` : ""}`;
     return [...new Set(own.flatMap(listZones))].map((zone) => ({
       zone,
       transit,
