@@ -75,7 +75,9 @@ test("every upper-case word in a command is a placeholder, and such a command ha
   for (const fix of fixes) {
     const { argv, placeholders = [] } = fix;
     const words = argv.flatMap((word) => word.match(/(?<![\w-])[A-Z][A-Z_]+(?![\w-])/g) ?? []);
-    expect(new Set(words.filter((word) => word !== "NAT")), formatFix(fix)).toEqual(new Set(placeholders));
+    expect(new Set(words.filter((word) => word !== "NAT" && word !== "ACL")), formatFix(fix)).toEqual(
+      new Set(placeholders),
+    );
     if (placeholders.length > 0) expect([argv.includes("--yes"), listFixEdits([fix])]).toEqual([false, []]);
   }
 });

@@ -1,5 +1,6 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import type { Finding } from "#analysis/fixes/finding";
+import { showRowFix } from "#analysis/fixes/fixes";
 import type { MatchRule } from "#analysis/routing/match-rules";
 import { toPolicyRule } from "#analysis/routing/router-decision";
 import { explainUninstalledMatch } from "#analysis/routing/uninstalled-rules";
@@ -44,7 +45,6 @@ function reportRule(
 ): Finding[] {
   const reason = explainUninstalledMatch(view, parsed);
   if (reason === null) return [];
-  return [
-    { zone, text: `OVN ignores ${label} (${match}, ${action}), because ${reason}`, rows: [row], fix: [] },
-  ];
+  const text = `OVN ignores ${label} (${match}, ${action}), because ${reason}`;
+  return [{ zone, text, rows: [row], fix: [showRowFix(zone, row)] }];
 }

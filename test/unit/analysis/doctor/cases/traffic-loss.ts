@@ -115,17 +115,19 @@ const addIpv6Policy = (match: string) => (fixture: DeploymentFixture) =>
     .set("az1.nb", "Logical_Router", "lr1", { policies: ["policy"] });
 
 export const TRAFFIC_LOSS_CASES: readonly CheckCase[] = [
-  ...[
-    [addIpv6Acl("ip6.src == $db_ip6"), addIpv6Acl("ip6.src == {$web_ip6, $not_in_sb}")],
-    [addIpv6Acl("inport == @db"), addIpv6Acl("inport == @web")],
-    [addIpv6Acl("ip4.src == $mixed"), addIpv6Acl("ip6.src == $mixed")],
-    [addIpv6Policy("!tcp"), addIpv6Policy("1 <= tcp.dst <= 1023")],
-  ].map(
-    ([mutate = noChange, nearMiss = noChange]): CheckCase => ({
+  ...(
+    [
+      ["ACL", "acl", addIpv6Acl("ip6.src == $db_ip6"), addIpv6Acl("ip6.src == {$web_ip6, $not_in_sb}")],
+      ["ACL", "acl", addIpv6Acl("inport == @db"), addIpv6Acl("inport == @web")],
+      ["ACL", "acl", addIpv6Acl("ip4.src == $mixed"), addIpv6Acl("ip6.src == $mixed")],
+      ["Logical_Router_Policy", "policy", addIpv6Policy("!tcp"), addIpv6Policy("1 <= tcp.dst <= 1023")],
+    ] as const
+  ).map(
+    ([table, row, mutate, nearMiss]): CheckCase => ({
       code: "IC0307",
       mutate,
       findings: ["IC0307 warning"],
-      fix: [],
+      fix: [`az1: ovn-nbctl list ${table} ${nbUuid(table, row)}`],
       nearMiss,
     }),
   ),
