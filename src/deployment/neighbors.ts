@@ -83,12 +83,13 @@ export function resolveNeighbor(
   return via === undefined ? { state: "absent" } : { state: "unlisted", via };
 }
 
+/** Finds the port with the MAC that a Static_MAC_Binding of `sender` gives for an address. */
 function findStaticBindingPort(
   view: ZoneView,
   ls: LogicalSwitch,
   address: Address,
   sender?: LogicalRouterPort,
-) {
+): LogicalSwitchPort | undefined {
   const binding = sender && findMacBinding(view, sender, address);
   if (binding?.row.table !== "Static_MAC_Binding") return undefined;
   return listSwitchPorts(view, ls).find((port) => hasMac({ view, port }, binding.mac));
@@ -104,7 +105,7 @@ function findAnsweringVm(
   ls: LogicalSwitch,
   address: Address,
   sender?: LogicalRouterPort,
-) {
+): LogicalSwitchPort | undefined {
   const isOnLink = sender === undefined || isOnPortNetwork(sender, address) || isLinkLocalNexthop(address);
   const isHostAddress = isOnLink && !TRANSIT_SWITCH_KEY.has(ls);
   const mayAnswer = ({ view: own, port }: ZoneSwitchPort) =>

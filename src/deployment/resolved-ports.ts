@@ -84,6 +84,11 @@ export function findConnectedRouterPort(
   return nbIndexes.routerPortByName.get(peer);
 }
 
+/** Returns the router that the named switch port is connected to, or undefined if there is none. */
+export function findConnectedRouter(view: ZoneView, name: string): LogicalRouter | undefined {
+  return view.nbIndexes.routerByPort.get(findConnectedRouterPort(view, name)?._uuid);
+}
+
 /**
  * Finds the zone that owns an Availability_Zone row. A renamed zone owns the row that still has its former name.
  */

@@ -3,12 +3,14 @@
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { ORIGIN_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
-import { findConnectedRouterPort } from "#deployment/resolved-ports";
+import { findConnectedRouter } from "#deployment/resolved-ports";
+import type { RoutePath } from "../explain/index.ts";
 import { leadsToRouter } from "../routing/route-lookup.ts";
 import type { PacketPath, TraceStep } from "../trace/index.ts";
 import type { RouterStep } from "../trace/missed-routes.ts";
 import { explainMissingRoute, hasTransitPort } from "../trace/missed-routes.ts";
 import { describeRouteRejection, findRouteFilter } from "./causes.ts";
+import type { DomainRouter } from "./domains.ts";
 import type { LocatedNetwork } from "./networks.ts";
 import { isConnected } from "./networks.ts";
 import type { PathCause } from "./paths.ts";
@@ -21,22 +23,14 @@ export function findBlockingFilter(
   path: PacketPath,
   target: LocatedNetwork,
 ): Omit<PathCause, "trace"> | null {
-  const step = mayReachNetwork(path, target) ? undefined : findStrayStep(path, target);
+  if (mayReachNetwork(path, target)) return null;
+  const step = findStrayStep(path, target);
   if (step?.route == null) return null;
   // A translated packet does not need a route to the network.
   if (path.steps.slice(0, path.steps.indexOf(step)).some(isDestinationTranslation)) return null;
   const { zone, row, route } = step;
-  const { domain, owner, key } = target;
-  // Other tenants can advertise the same prefix.
-  const offers = explainMissingRoute(domain.deployment, zone, row.name, key).paths.filter(
-    (offer) =>
-      offer.zone === target.zone &&
-      (owner === null ||
-        owner.view.nb.Logical_Router.index("name")
-          .find(offer.router ?? "")
-          .some((router) => servesNetwork(router, target))),
-  );
-  const filter = findRouteFilter(offers);
+  const { paths } = explainMissingRoute(target.domain.deployment, zone, row.name, target.key);
+  const filter = findRouteFilter(paths.filter((offer) => isRouteToNetwork(offer, target)));
   if (filter === null) return null;
   // A prefix filter or a drain can select another zone's copy of a default route or VIP. Tags separate tenants.
   const usesCopy =
@@ -54,30 +48,42 @@ function getLastZone({ steps }: PacketPath): string | undefined {
   return steps.map((step) => (step.kind === "transit" ? step.to : step.zone)).at(-1);
 }
 
+/** Distinguishes the route to a network from the routes of other tenants that have the same prefix. */
+function isRouteToNetwork({ zone, router: name }: RoutePath, target: LocatedNetwork): boolean {
+  if (zone !== target.zone) return false;
+  if (target.owner === null) return true;
+  const routers = target.owner.view.nb.Logical_Router.index("name").find(name ?? "");
+  return routers.some((router) => servesNetwork(router, target));
+}
+
 /** Checks whether a branch passes a router of the network, or may arrive without one. */
-function mayReachNetwork({ verdict, steps, obstacles }: PacketPath, target: LocatedNetwork): boolean {
-  const { owner, peer, kind } = target;
+function mayReachNetwork(path: PacketPath, target: LocatedNetwork): boolean {
+  const { verdict, steps, obstacles } = path;
   if (obstacles.some(({ cause }) => cause === "unsupported")) return true;
-  if (owner === null)
-    return (
-      peer === undefined ||
-      verdict === "unknown" ||
-      steps.some(
-        (step) => step.kind === "transit" && peer.ports.some((one) => one.logical_port === step.port),
-      )
-    );
+  if (target.owner === null) return mayReachUnreadZone(path, target);
   // Any router on a network's switch can deliver the packet.
   if (verdict === "reachable" && isConnected(target)) return true;
-  const last = steps.findLast((step) => step.kind === "router");
   // A device outside of OVN can forward the packet, unless it is the host of another connected network.
-  if (verdict === "unknown" && (kind !== "connected" || last?.route?.kind !== "connected")) return true;
-  const { nb, nbIndexes } = owner.view;
-  const findRouter = (step: TraceStep) =>
-    step.kind === "transit"
-      ? step.to === owner.zone &&
-        nbIndexes.routerByPort.get(findConnectedRouterPort(owner.view, step.port)?._uuid)
-      : step.kind === "router" && step.zone === owner.zone && nb.Logical_Router.get(step.row.uuid);
-  return steps.map(findRouter).some((router) => router && servesNetwork(router, target));
+  const lastRoute = steps.findLast((step) => step.kind === "router")?.route;
+  const endsAtOtherHost = target.kind === "connected" && lastRoute?.kind === "connected";
+  if (verdict === "unknown" && !endsAtOtherHost) return true;
+  return listPassedRouters(path, target.owner).some((router) => servesNetwork(router, target));
+}
+
+function mayReachUnreadZone({ verdict, steps }: PacketPath, { peer }: LocatedNetwork): boolean {
+  if (peer === undefined || verdict === "unknown") return true;
+  return steps.some(
+    (step) => step.kind === "transit" && peer.ports.some((port) => port.logical_port === step.port),
+  );
+}
+
+/** Lists the routers of a zone that a branch passes, or to whose transit port it is sent. */
+function listPassedRouters({ steps }: PacketPath, { zone, view }: DomainRouter): LogicalRouter[] {
+  return steps.flatMap((step) => {
+    if (step.kind === "transit" && step.to === zone) return findConnectedRouter(view, step.port) ?? [];
+    if (step.kind === "router" && step.zone === zone) return view.nb.Logical_Router.get(step.row.uuid) ?? [];
+    return [];
+  });
 }
 
 function servesNetwork(router: LogicalRouter, { owner, prefix }: LocatedNetwork): boolean {
@@ -95,16 +101,20 @@ function findStrayStep({ steps, obstacles }: PacketPath, target: LocatedNetwork)
   const crossing = hops.findLast(({ step, view }) =>
     isOnTransitSwitch(view, view.nbIndexes.routerPortByName.get(step.port)),
   );
-  if (crossing === undefined)
-    return steps.some(({ kind }) => kind === "transit")
-      ? undefined
-      : hops.findLast(({ step, view }) => hasTransitPort(view, view.nb.Logical_Router.get(step.row.uuid)))
-          ?.step;
+  if (crossing === undefined) {
+    if (steps.some(({ kind }) => kind === "transit")) return undefined;
+    const learner = hops.findLast(({ step, view }) =>
+      hasTransitPort(view, view.nb.Logical_Router.get(step.row.uuid)),
+    );
+    return learner?.step;
+  }
   const { step, view } = crossing;
+  // The advertiser of a connected network or a VIP has the address itself, even if the packet does not get there.
   const origin = ORIGIN_OPTION.get(view.nb.Logical_Router_Static_Route.get(step.route?.row.uuid));
   if (step.route?.kind === "learned" && (origin === "connected" || origin === "loadbalancer")) return step;
-  const last = hops.at(-1) === crossing ? undefined : hops.at(-1)?.step.route;
-  return last?.kind === "connected" || (target.kind === "routed" && last?.network === target.key)
-    ? step
-    : undefined;
+  const lastHop = hops.at(-1);
+  const lastRoute = lastHop === crossing ? undefined : lastHop?.step.route;
+  const endsAtOtherNetwork =
+    lastRoute?.kind === "connected" || (target.kind === "routed" && lastRoute?.network === target.key);
+  return endsAtOtherNetwork ? step : undefined;
 }

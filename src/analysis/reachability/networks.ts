@@ -17,6 +17,7 @@ import {
   formatAddress,
   formatPrefix,
   formatSupernet,
+  isHostPrefix,
   isLinkLocal,
   isLoopback,
   isMulticast,
@@ -149,7 +150,7 @@ export function isOnlyAdvertised({ owner, prefix, key }: NetworkState): boolean 
   const routes = STATIC_ROUTES_BY_NETWORK.find(view, router, key);
   if (!routes.some(({ nexthop }) => addresses.has(hostKey(nexthop) ?? ""))) return false;
   return (
-    prefix.length === prefix.words.length * 32 ||
+    isHostPrefix(prefix) ||
     [...getEdgeNetworks(view, router)].some(
       ([other, one]) => other !== key && prefixContains(prefix, one.prefix),
     )
@@ -218,7 +219,7 @@ function listNetworks(
     return leadsBack ? [] : [{ domain, zone, owner: null, peer, prefix, key, kind, services: [] }];
   });
   const byPrefix = groupByKeys([...own, ...internal, ...ofPeers], ({ key }) => [key]);
-  // A host route to a VIP has no destination of its own.
+  // A VIP without backends is not an endpoint, and neither is its router's host route to that VIP.
   const idle = groupByKeys(services, ({ isIdle, key }) => (isIdle ? [key] : []));
   return [...own, ...internal]
     .filter(({ owner, key }) => !idle.get(key)?.some((service) => service.owner === owner))
@@ -245,7 +246,7 @@ function listOwnNetworks(domain: DomainState, owner: DomainRouter): NetworkState
   const addresses = getRouterAddresses(view, router);
   // A port with a host prefix, such as a loopback address, has no address for a host.
   const networks = [...getEdgeNetworks(view, router)].filter(
-    ([, { prefix }]) => prefix.length < prefix.words.length * 32 || !addresses.has(formatAddress(prefix)),
+    ([, { prefix }]) => !(isHostPrefix(prefix) && addresses.has(formatAddress(prefix))),
   );
   return networks.map(([key, { kind, prefix, port }]) => ({
     domain,

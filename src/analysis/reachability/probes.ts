@@ -112,18 +112,11 @@ export function runProbe(
   const traced = tracePacket(deployment, from, to, probe.service, lookups);
   if (traced === null) return createFailure();
   const getArguments = () => formatTraceArguments(source, destination, probe);
-  const listFilters = (path: PacketPath, network: LocatedNetwork) => {
-    const cause = findBlockingFilter(path, network);
-    // A trace that delivers its packet does not record that other addresses have other filters.
-    const lookup = lookups.find(({ packet }) => packet.isReply === (network === source));
-    if (cause !== null && lookup !== undefined)
-      lookups.push({ ...lookup, table: { kind: "advertisements" } });
-    return cause === null ? [] : [cause];
-  };
   const branches = traced.forward.paths.map((path) => {
     const isTranslated = path.steps.some(isDestinationTranslation);
     const assessed = path.obstacles.map((obstacle) => assessObstacle(obstacle, destination, isTranslated));
-    const found = findCauses([...listFilters(path, destination), ...assessed], getArguments);
+    const filters = listBlockingFilters(path, destination, lookups, "request");
+    const found = findCauses([...filters, ...assessed], getArguments);
     // A request that no rule translates continues to the service's network, where no host has the address.
     const isClosed = found[0] === null && destination.kind === "service" && !isTranslated;
     return isClosed ? [describeClosedPort(destination, probe)] : found;
@@ -132,10 +125,11 @@ export function runProbe(
   const deliveries = traced.forward.paths.map((path, i) =>
     host && reachesOtherHost(path, destination, host) ? "stopped" : getDelivery(path, branches[i]?.[0]),
   );
+  // A reply to an SNAT address does not need a route to the client's network.
+  const repliesToClient = traced.return.destination === traced.forward.source;
   const replies = traced.return.paths
     .map((path) => [
-      // A reply to an SNAT address does not need a route to the client's network.
-      ...(traced.return.destination === traced.forward.source ? listFilters(path, source) : []),
+      ...(repliesToClient ? listBlockingFilters(path, source, lookups, "reply") : []),
       ...path.obstacles.map((obstacle) => assessReplyObstacle(obstacle, source, traced)),
     ])
     .flatMap((assessed) => findCauses(assessed, getArguments));
@@ -155,6 +149,21 @@ export function runProbe(
     ...(works && causes.length > 0 && { routes: paths.map(getRoutesKey).sort().join() }),
     ...(causes.some(({ verdict }) => verdict === "unknown") && { nexthops: getNexthopsKey(paths) }),
   };
+}
+
+/** Returns the filter that blocks a branch, if there is one, and records that the result depends on the filters. */
+function listBlockingFilters(
+  path: PacketPath,
+  target: LocatedNetwork,
+  lookups: Lookup[],
+  direction: "request" | "reply",
+): Omit<PathCause, "trace">[] {
+  const cause = findBlockingFilter(path, target);
+  if (cause === null) return [];
+  // A trace that delivers its packet does not record that other addresses have other filters.
+  const lookup = lookups.find(({ packet }) => packet.isReply === (direction === "reply"));
+  if (lookup !== undefined) lookups.push({ ...lookup, table: { kind: "advertisements" } });
+  return [cause];
 }
 
 function getNexthopsKey(paths: readonly PacketPath[]): string {

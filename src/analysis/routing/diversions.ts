@@ -198,9 +198,8 @@ function evaluateFlow(
 
 /**
  * Returns the decision's `blocker`, with three exceptions. A policy that OVN does not install is ignored.
- * A policy that drops only some protocols is ignored,
- * because it is an ordinary packet filter. A policy that reroutes over a transit switch is ignored, because
- * the traffic still goes to another zone.
+ * A policy that drops only some protocols is ignored, because it is an ordinary packet filter. A policy that
+ * reroutes over a transit switch is ignored, because the traffic still goes to another zone.
  */
 function findRelevantBlocker(
   view: ZoneView,

@@ -30,7 +30,7 @@ export function isUnconditionalNat(rule: NAT): boolean {
 }
 
 const listTranslatedAddresses = memoizePerPass(
-  (view: ZoneView, router: LogicalRouter, inport: LogicalRouterPort) => {
+  (view: ZoneView, router: LogicalRouter, inport: LogicalRouterPort): ReadonlySet<string> => {
     if (!isGatewayRouter(router) && !hasGatewayChassis(inport)) return new Set();
     const ports = listRouterPorts(view, router);
     const externals = view.nb.NAT.follow(router.nat)

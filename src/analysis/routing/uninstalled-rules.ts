@@ -46,7 +46,7 @@ const hasGroupPort = memoizePerPass(({ nbIndexes }: ZoneView, ls: LogicalSwitch,
 
 const toSet = memoizeByIdentity((uuids: readonly string[]) => new Set(uuids));
 
-const listWideElements = memoizeByIdentity((addresses: readonly string[]) =>
+const listNonIpv4Elements = memoizeByIdentity((addresses: readonly string[]) =>
   addresses.filter((address) => (measureConstant(address) ?? 0) > 32),
 );
 
@@ -60,8 +60,8 @@ function explainUnusableSet(
     return nbIndexes.portGroupByName.has(name) ? null : `port group ${name} does not exist`;
   const set = sbIndexes.addressSetByName.get(name);
   if (set !== undefined) {
-    const [wide] = field.startsWith("ip4.") ? listWideElements(set.addresses) : [];
-    return wide === undefined ? null : `${field} cannot be compared with ${wide} of address set ${name}`;
+    const [misfit] = field.startsWith("ip4.") ? listNonIpv4Elements(set.addresses) : [];
+    return misfit === undefined ? null : `${field} cannot be compared with ${misfit} of address set ${name}`;
   }
   // ovn-northd may not have copied the set to SB yet.
   if (nbIndexes.addressSetByName.has(name) || describeGeneratedSet(view, name) !== null) return null;

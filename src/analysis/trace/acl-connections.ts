@@ -8,6 +8,7 @@ import { formatAddress } from "#core/net/prefix";
 import { CT_INVALID_MATCH_OPTION, ROUTER_PORT_ACL_OPTION } from "#core/schema/keys/index";
 import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { addCondition, setOptionFix } from "../fixes/fixes.ts";
+import type { MatchRule } from "../routing/match-rules.ts";
 import { reversePacket } from "../routing/packet.ts";
 import type { AclStage } from "./acls.ts";
 import { evaluateAcls, findStatelessRule, isStateless, listSwitchAcls, tracksConnections } from "./acls.ts";
@@ -33,14 +34,13 @@ export function isEstablishedReply(
   const { packet, zone } = trace;
   const { view } = zone;
   if (!packet.isReply || !tracksConnections(view, ls)) return false;
-  if (port.type !== "" && !hasRouterPortAcls(view, port))
+  if (!canTrackConnections(view, port))
     return stage === "to-lport" && from !== undefined && isEstablishedReply(trace, ls, "from-lport", from);
   if (isStateless(trace, ls, getDirection(stage), port)) return false;
   // A reply always passes the VM port of its request, but it can take a different router port.
   if (port.type !== "" && trace.isHypothetical !== true)
     return isTrackedReply(trace, getAclTable(trace, port));
-  const request = updateTrace(trace, { packet: reversePacket(packet) });
-  return !isStateless(request, ls, stage === "to-lport" ? "from-lport" : "to-lport", port);
+  return findStatelessRequestRule(trace, ls, stage, port) === null;
 }
 
 /**
@@ -73,38 +73,57 @@ export function trackAtRouterPort(
   return addObstacle(untracked, { cause: "untracked-reply", text, row });
 }
 
-/**
- * Checks a reply at a port that tracks only one direction of its connection. Without a tracked request, a SYN-ACK or
- * an ICMP echo reply is invalid (observed in 26.03.1). Without a tracked reply, the rest of a TCP connection may be.
- */
+/** Checks a reply at a port where an allow-stateless ACL matches only one direction of the connection. */
 export function checkStatelessDirection(
   trace: TraceState,
   ls: LogicalSwitch,
   stage: AclStage,
   port: LogicalSwitchPort,
 ): TraceState {
-  const { packet, zone } = trace;
-  const { view } = zone;
-  if (!packet.isReply || stage === "after-lb" || !tracksConnections(view, ls)) return trace;
-  if ((port.type !== "" && !hasRouterPortAcls(view, port)) || CT_INVALID_MATCH_OPTION.get(view) === "false")
-    return trace;
-  const request = updateTrace(trace, { packet: reversePacket(packet) });
-  const ofRequest = findStatelessRule(request, ls, stage === "to-lport" ? "from-lport" : "to-lport", port);
-  const ofReply = findStatelessRule(trace, ls, stage, port);
-  const rule = ofRequest ?? ofReply;
-  if (rule === null || (ofRequest !== null && ofReply !== null)) return trace;
+  if (!trace.packet.isReply || stage === "after-lb") return trace;
+  if (!dropsInvalidPackets(trace.zone.view, ls, port)) return trace;
+  const requestRule = findStatelessRequestRule(trace, ls, stage, port);
+  const replyRule = findStatelessRule(trace, ls, stage, port);
+  if (requestRule === null) return replyRule === null ? trace : checkStatelessReply(trace, ls, replyRule);
+  // `trackAtRouterPort` reports an untracked request at a router port.
+  return replyRule === null && port.type === "" ? checkStatelessRequest(trace, ls, requestRule) : trace;
+}
+
+/** Without a tracked request, a SYN-ACK or an ICMP echo reply is invalid (observed in 26.03.1). */
+function checkStatelessRequest(trace: TraceState, ls: LogicalSwitch, rule: MatchRule): TraceState {
   recordLookup(trace, { kind: "protocol" });
-  if (ofRequest === null ? packet.service?.protocol !== "tcp" : trace.canCreateConnection) return trace;
-  // `trackAtRouterPort` reports an untracked reply at a router port.
-  if (ofRequest !== null && port.type !== "") return trace;
-  const certain =
-    ofRequest !== null && listSwitchAcls(view, ls).some(({ action }) => action === "allow-related");
-  const text =
-    `connection tracking on ${ls.name} ${certain ? "drops" : "may drop"} the connection as invalid, ` +
-    `because only its ${ofRequest === null ? "reply" : "request"} matches an allow-stateless ACL: ${rule.match}`;
+  if (trace.canCreateConnection) return trace;
+  // The drop was not observed on a switch that tracks connections only for its load balancers.
+  const certain = listSwitchAcls(trace.zone.view, ls).some(({ action }) => action === "allow-related");
+  const text = `connection tracking on ${ls.name} ${certain ? "drops" : "may drop"} the connection as invalid, because only its request matches an allow-stateless ACL: ${rule.match}`;
+  return reportUntrackedReply(trace, { text, row: rule.row, certain });
+}
+
+/** Without a tracked SYN-ACK, the rest of a TCP connection may be invalid. */
+function checkStatelessReply(trace: TraceState, ls: LogicalSwitch, rule: MatchRule): TraceState {
+  recordLookup(trace, { kind: "protocol" });
+  if (trace.packet.service?.protocol !== "tcp") return trace;
+  const text = `connection tracking on ${ls.name} may drop the connection as invalid, because only its reply matches an allow-stateless ACL: ${rule.match}`;
+  return reportUntrackedReply(trace, { text, row: rule.row, certain: false });
+}
+
+function reportUntrackedReply(
+  trace: TraceState,
+  drop: Pick<TraceObstacle, "text" | "row" | "certain">,
+): TraceState {
   // ovn-trace(8) treats every reply as established.
-  const untracked = updateTrace(trace, { openSegment: null });
-  return addObstacle(untracked, { cause: "untracked-reply", text, row: rule.row, certain });
+  return addObstacle(updateTrace(trace, { openSegment: null }), { cause: "untracked-reply", ...drop });
+}
+
+/** Finds the allow-stateless ACL that has matched the request of a reply at the same port. */
+function findStatelessRequestRule(
+  reply: TraceState,
+  ls: LogicalSwitch,
+  stage: AclStage,
+  port: LogicalSwitchPort,
+): MatchRule | null {
+  const request = updateTrace(reply, { packet: reversePacket(reply.packet) });
+  return findStatelessRule(request, ls, stage === "to-lport" ? "from-lport" : "to-lport", port);
 }
 
 /**
@@ -152,6 +171,18 @@ export function explainDroppedReply(
       fix: addCondition(track, `the replies to all allow-related ACLs may pass port ${port.name}`),
     }),
   };
+}
+
+function canTrackConnections(view: ZoneView, port: LogicalSwitchPort): boolean {
+  return port.type === "" || hasRouterPortAcls(view, port);
+}
+
+function dropsInvalidPackets(view: ZoneView, ls: LogicalSwitch, port: LogicalSwitchPort): boolean {
+  return (
+    tracksConnections(view, ls) &&
+    canTrackConnections(view, port) &&
+    CT_INVALID_MATCH_OPTION.get(view) !== "false"
+  );
 }
 
 function hasRouterPortAcls(view: ZoneView, port: LogicalSwitchPort): boolean {

@@ -16,22 +16,20 @@ import { checkSettings } from "./unsupported-settings.ts";
  * the others, and loses the packet if the neighbor does not answer ARP for the address (observed in 26.03.1).
  */
 export function checkAddedRoutes(trace: TraceState, router: LogicalRouter): TraceState {
-  return listRouteSources(trace.zone.view, router).reduce((now, { owner, ownerPort }) => {
-    const rules = lookupNatRules(now, owner, ownerPort, "external", "destination");
-    const checked = rules.reduce((one, { row, nat }) => checkSettings(one, row, nat, "neighbor-router"), now);
-    const vip = findMatchingVip(now, owner);
-    return vip === null ? checked : checkSettings(checked, vip.row, vip.loadBalancer, "neighbor-router");
-  }, trace);
+  let checked = trace;
+  for (const { owner, ownerPort } of listRouteSources(trace.zone.view, router)) {
+    for (const { row, nat } of lookupNatRules(trace, owner, ownerPort, "external", "destination"))
+      checked = checkSettings(checked, row, nat, "neighbor-router");
+    const vip = findMatchingVip(trace, owner);
+    if (vip !== null) checked = checkSettings(checked, vip.row, vip.loadBalancer, "neighbor-router");
+  }
+  return checked;
 }
 
 /** Lists the other routers on a router's switches that use the option, with their ports. */
 const listRouteSources = memoizePerPass((view: ZoneView, router: LogicalRouter) => {
   // Without this test, each tenant of a shared uplink would depend on the NAT rules of all others.
-  const indexes = [
-    view.nb.NAT.indexBy("add_route", toKeys),
-    view.nb.Load_Balancer.indexBy("add_route", toKeys),
-  ];
-  if (indexes.every((index) => index.count("true") === 0)) return [];
+  if (!usesAddRoute(view)) return [];
   return listRouterPorts(view, router).flatMap((port) => {
     const ls = findAttachedSwitch(view, port);
     const sources = ls === undefined ? [] : listSwitchRouteSources(view, ls);
@@ -49,6 +47,15 @@ const listSwitchRouteSources = memoizePerPass((view: ZoneView, ls: LogicalSwitch
   }),
 );
 
-function toKeys(row: NAT | LoadBalancer): string[] {
+/** Checks whether any NAT rule or load balancer of a zone has the option. */
+function usesAddRoute({ nb }: ZoneView): boolean {
+  const indexes = [
+    nb.NAT.indexBy("add_route", listIndexKeys),
+    nb.Load_Balancer.indexBy("add_route", listIndexKeys),
+  ];
+  return indexes.some((index) => index.count("true") > 0);
+}
+
+function listIndexKeys(row: NAT | LoadBalancer): string[] {
   return ADD_ROUTE_OPTION.get(row) ? ["true"] : [];
 }

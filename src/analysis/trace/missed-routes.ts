@@ -8,7 +8,7 @@ import type { RowRef, ZoneView } from "#core/model/index";
 import { listRouterPorts, memoizeByIdentity } from "#core/model/index";
 import { findPortSwitch, hasLocalnetPort } from "#core/model/switch-ports";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
-import { formatAddress, isSameAddress, parsePrefix } from "#core/net/prefix";
+import { formatAddress, isSameAddress, parsePrefix, toHostPrefix } from "#core/net/prefix";
 import { ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -95,8 +95,8 @@ function findMissedRoute(
   const policy = step.route === null ? steps[index - 1]?.row : undefined;
   const usesAggregate = route.kind === "learned" && route.network === explanation.aggregate?.prefix;
   // The best route can be a src-ip route, whose prefix length is unrelated to the destination.
-  const host = { ...packet.destination, length: packet.destination.words.length * 32 };
-  const covering = lookupCoveringRoutes(view, router, host, table)[0]?.route?.network;
+  const covering = lookupCoveringRoutes(view, router, toHostPrefix(packet.destination), table)[0]?.route
+    ?.network;
   if (!usesAggregate && getPrefixLength(covering ?? "") < getPrefixLength(prefix)) {
     const rule = policy === undefined ? `route ${route.network}` : "a reroute policy";
     const where = table === "" ? "" : ` in route table ${table}`;

@@ -8,7 +8,7 @@ import { joinKey, memoizeByIdentity, networkKey, routerRef, switchRef } from "#c
 import { findPortSwitch } from "#core/model/switch-ports";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import type { Address } from "#core/net/prefix";
-import { formatAddress, formatSupernet, parsePrefix } from "#core/net/prefix";
+import { formatAddress, formatSupernet, parsePrefix, toHostPrefix } from "#core/net/prefix";
 import type { PortBinding, Route } from "#core/schema/ic-sb";
 import { PORT_ROUTER_KEY, ROUTE_TAG_KEY, TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
@@ -16,7 +16,7 @@ import type { PeerNetwork } from "#deployment/peer-networks";
 import { findPortByAddress, listPeerNetworks, listStaticTransitRoutes } from "#deployment/peer-networks";
 import { listUnpublishedChanges } from "#deployment/port-copies";
 import { listPortFaults } from "#deployment/port-faults";
-import { findConnectedRouterPort, findPortOwner } from "#deployment/resolved-ports";
+import { findConnectedRouter, findPortOwner } from "#deployment/resolved-ports";
 import { listRowDomains } from "#deployment/row-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findView, isLoaded } from "#deployment/state/deployment-state";
@@ -132,9 +132,9 @@ function selectByAdvertisement(
 function isIntendedPort({ zone: { view }, target, packet, requestSteps }: TraceState, name: string): boolean {
   const crossing = requestSteps.findLast((step) => step.kind === "transit");
   if (crossing !== undefined) return crossing.from === name;
-  const router = view.nbIndexes.routerByPort.get(findConnectedRouterPort(view, name)?._uuid);
-  const host = { ...packet.destination, length: packet.destination.words.length * 32 };
-  return router !== undefined && target !== null && leadsToRouter(view, router, target.router, host);
+  const router = findConnectedRouter(view, name);
+  if (router === undefined || target === null) return false;
+  return leadsToRouter(view, router, target.router, toHostPrefix(packet.destination));
 }
 
 /** A reply returns through the port of its request. A request goes to the router that has the best route for it. */
@@ -149,7 +149,7 @@ function selectByStaticRoute(_: DeploymentState, trace: TraceState, sender: Port
   const candidates = view.icSbIndexes.portBySwitch
     .find(sender.transit_switch)
     .flatMap(({ logical_port: name }) => {
-      const router = view.nbIndexes.routerByPort.get(findConnectedRouterPort(view, name)?._uuid);
+      const router = findConnectedRouter(view, name);
       if (!router || !listStaticTransitRoutes(view, router).some(([, port]) => port._uuid === sender._uuid))
         return [];
       recordLookup(trace, { kind: "routes", router, routeTable: "" });

@@ -126,13 +126,8 @@ function forwardOnSwitch(
   const gateway = findPeerRouterPort(view, port);
   if (gateway !== undefined && hasReachedTarget(entered, gateway, nexthop))
     return deliverToNetwork(deployment, entered, { ls, port, nexthop }, gateway);
-  const neighbor = resolveNeighbor(
-    deployment,
-    view,
-    ls,
-    nexthop,
-    isSameAddress(nexthop, entered.packet.destination) ? undefined : gateway,
-  );
+  const isDestination = isSameAddress(nexthop, entered.packet.destination);
+  const neighbor = resolveNeighbor(deployment, view, ls, nexthop, isDestination ? undefined : gateway);
   const uplink = neighbor.state === "unknown" ? findUplinkPort(view, ls) : undefined;
   if (uplink !== undefined)
     return leaveSwitchPort(checkBridgeMapping(entered, uplink), ls, uplink, nexthop, port);
@@ -151,8 +146,8 @@ function forwardOnSwitch(
   const isKnown = listPortAddresses(out).includes(formatAddress(nexthop));
   // The sending zone drops the packet if its copy of the port is disabled (ls_in_l2_lkup).
   const sent = checkSwitchPort(isKnown ? resolved : updateTrace(resolved, { openSegment: null }), ls, out);
-  const known = checkTransitUplink(sent, ls);
-  const { trace: crossed, port: there } = crossTransitSwitch(deployment, known, ls, port, out);
+  const tunneled = checkTransitUplink(sent, ls);
+  const { trace: crossed, port: there } = crossTransitSwitch(deployment, tunneled, ls, port, out);
   const other = there === null ? undefined : findPortSwitch(crossed.zone.view, there);
   // The egress pipeline runs in the zone that owns the port.
   return there === null || other === undefined
@@ -191,13 +186,14 @@ function deliverToNetwork(
   const neighbor = isAnyHost ? undefined : resolveNeighbor(deployment, view, ls, nexthop, gateway);
   // A device on a physical network is assumed to exist, unless its address is outside the port's networks.
   const isPlausible = isOnPortNetwork(gateway, nexthop) || isLinkLocalNexthop(nexthop);
-  if (neighbor !== undefined && neighbor.state !== "found" && !(neighbor.state === "unknown" && isPlausible))
+  const isAssumed = neighbor === undefined || (neighbor.state === "unknown" && isPlausible);
+  if (!isAssumed && neighbor.state !== "found")
     return endTrace(reportUnknownNeighbor(deployment, before, ls, nexthop, neighbor));
-  if (neighbor?.state === "found" && neighbor.port._uuid === from._uuid)
-    return endTrace(reportOwnNexthop(before, ls, nexthop));
-  const host = neighbor?.state === "found" && neighbor.port.type === "" ? neighbor.port : undefined;
+  const receiver = neighbor?.state === "found" ? neighbor.port : undefined;
+  if (receiver?._uuid === from._uuid) return endTrace(reportOwnNexthop(before, ls, nexthop));
+  const host = receiver?.type === "" ? receiver : undefined;
   const isForwarder = host !== undefined && !isSameAddress(nexthop, packet.destination);
-  const claimed = neighbor?.state === "found" ? checkVirtualPort(before, neighbor.port) : before;
+  const claimed = receiver === undefined ? before : checkVirtualPort(before, receiver);
   const trace = isForwarder ? checkForwardingHost(claimed, ls, host) : claimed;
   // ovn-trace(8) cannot deliver a packet to a host that has no port.
   const left = applyPortFilters(

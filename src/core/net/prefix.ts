@@ -176,6 +176,16 @@ export function isDefaultRoute(prefix: Prefix): boolean {
   return prefix.length === 0;
 }
 
+/** Returns the /32 or /128 prefix of an address. */
+export function toHostPrefix({ family, words }: Address): Prefix {
+  return { family, words, length: words.length * 32 };
+}
+
+/** Checks whether a prefix is a /32 or a /128. */
+export function isHostPrefix({ words, length }: Prefix): boolean {
+  return length === words.length * 32;
+}
+
 /** Checks whether a prefix is in 169.254.0.0/16 or fe80::/10. Such routes are never exchanged. */
 export function isLinkLocal(prefix: Prefix): boolean {
   const first = prefix.words[0] ?? 0;

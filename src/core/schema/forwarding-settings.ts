@@ -192,7 +192,7 @@ export type SettingScope = keyof typeof SETTING_SCOPES | "row";
 const REQUEST_PRESERVING_SETTINGS = "use_common_zone ct-commit-all ecmp_symmetric_reply neighbor_responder";
 
 /** The unsupported options that are enabled by default. */
-const ENABLED_OPTIONS = "broadcast-arps-to-all-routers receive_multicast";
+const ENABLED_OPTIONS = ["broadcast-arps-to-all-routers", "receive_multicast"];
 
 /** A setting of a row that the simulation does not cover. */
 interface UnsupportedSetting {
@@ -225,7 +225,7 @@ export function listUnsupportedSettings(table: string, row: object): Unsupported
   const options: Iterable<readonly [string, string]> = Reflect.get(row, column) ?? [];
   for (const [name, value] of options) {
     const kind = classifySetting(OPTION_CLASSES[table], name);
-    const isDefault = value === "" || value === `${splitNames(ENABLED_OPTIONS).includes(name)}`;
+    const isDefault = value === "" || value === (ENABLED_OPTIONS.includes(name) ? "true" : "false");
     if (kind === undefined || (kind === "unsupported" && !isDefault))
       found.push({ name, text: `${column}:${name}=${value}`, isKnown: kind !== undefined });
   }

@@ -61,8 +61,8 @@ const MAX_DUMP_ATTEMPTS = 3;
 
 /**
  * Reads a database in one transaction. Of the MAC bindings in SB, only those of transit ports are read, separately.
- * Connection and server errors are returned as an `UnreachableDatabase`,
- * not thrown. An IC database whose remotes belong to different clusters is not read, and counts as unreachable.
+ * Connection and server errors are returned as an `UnreachableDatabase`, not thrown. An IC database whose remotes
+ * belong to different clusters is not read, and counts as unreachable.
  *
  * @param remotes comma-separated remotes, as in ovsdb(7), "Connection Methods"
  * @throws ProblemError if a remote or the timeout is invalid
@@ -158,8 +158,8 @@ async function fetchTables(
       (options.complete === true || !SERVER_CONFIG_TABLES.has(name)) &&
       (selection === undefined || Object.hasOwn(selection, name)),
   );
-  const monitored = options.complete === true ? [] : names.filter(isMacBindingTable);
-  const selected = names.filter((name) => !monitored.includes(name));
+  const bindingTables = options.complete === true ? [] : names.filter(isMacBindingTable);
+  const selected = names.filter((name) => !bindingTables.includes(name));
   const selects = selected.flatMap((name) =>
     buildSelects(name, source, served.get(name)?.columns, selection?.[name]),
   );
@@ -173,7 +173,7 @@ async function fetchTables(
   const [bindings, reply] = await pool
     .read(session, timeout, (limits) =>
       Promise.all([
-        fetchTransitBindings(client, monitored, limits),
+        fetchTransitBindings(client, bindingTables, limits),
         session.request("transact", [description.name, ...operations], limits),
       ]),
     )

@@ -25,25 +25,14 @@ export const LINK_REQUESTS: TableRequests<OvsSchema> = {
  * @returns a function that waits until the replica has the bindings of its current ports
  */
 export function followTransitBindings(replica: Replica): (limits: WaitOptions) => Promise<void> {
-  // The cast is safe because the replica was created from the SB schema.
-  const ports = (replica as unknown as Replica<Schemas["sb"]>).table("Port_Binding");
   let requested = "";
   let acknowledged = Promise.resolve();
   replica.subscribe((changes) => {
-    if (
-      !changes.initial &&
-      ![...changes].some((one) => one.table === "Port_Binding" && (one.new ?? one.old)?.type)
-    )
-      return;
-    const switches = new Set(
-      ports
-        .index(["type"])
-        .find("remote")
-        .map(({ datapath }) => datapath),
-    );
-    const names = [...switches]
-      .flatMap((uuid) => listTransitRouterPorts(ports.index(["datapath"]).find(uuid)))
-      .sort();
+    // A VM port has an empty type, and never adds or removes a transit port.
+    const changesLinks = () =>
+      [...changes].some((change) => change.table === "Port_Binding" && (change.new ?? change.old)?.type);
+    if (!changes.initial && !changesLinks()) return;
+    const names = listMonitoredPorts(replica);
     if (names.join() === requested) return;
     requested = names.join();
     const where = names.map((name) => ["logical_port", "==", name] as const);
@@ -53,6 +42,14 @@ export function followTransitBindings(replica: Replica): (limits: WaitOptions) =
     acknowledged.catch(() => {});
   });
   return (limits) => waitForConditions(acknowledged, limits);
+}
+
+function listMonitoredPorts(replica: Replica): string[] {
+  // The cast is safe because the replica was created from the SB schema.
+  const ports = (replica as unknown as Replica<Schemas["sb"]>).table("Port_Binding");
+  const remotePorts = ports.index(["type"]).find("remote");
+  const switches = new Set(remotePorts.map(({ datapath }) => datapath));
+  return [...switches].flatMap((uuid) => listTransitRouterPorts(ports.index(["datapath"]).find(uuid))).sort();
 }
 
 /** Applies limits to the result of `Replica.setConditions`. */

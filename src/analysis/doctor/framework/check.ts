@@ -68,9 +68,8 @@ export interface CheckMetadata {
    * - `invalid-input`: a new warning is refused too. An invalid value that is already in the database may be
    *   harmless, but a command must not write a new one.
    * - `local-harm`: a new warning is refused too, because it stops traffic that no path between zones includes.
-   * - `lost-paths`: a new warning is refused if a working path is lost or becomes unknown.
-   *   Such a loss can end at a filter or a discard
-   *   route, and would otherwise count as intended.
+   * - `lost-paths`: a new warning is refused if a working path is lost or becomes unknown. Such a loss can end at a
+   *   filter or a discard route, and would otherwise count as intended.
    */
   readonly validation?: "skip" | "invalid-input" | "local-harm" | "lost-paths";
   /** Whether `doctor --fix` may apply the check's fixes. */
