@@ -7,6 +7,7 @@ import {
   MAX_FINDINGS,
 } from "#analysis/doctor/shared/advertised-networks";
 import type { Finding } from "#analysis/fixes/finding";
+import { getEdgeNetworks } from "#analysis/trace/network-endpoints";
 import {
   findRoutersByStaticRoute,
   icRouteRef,
@@ -67,15 +68,14 @@ function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Gener
   }
 }
 
-/** Checks whether each route has its own tag, and no router has learned more than one of the routes. */
+/** Checks whether each route has its own tag, and no router has a route to more than one of the networks. */
 function isSeparatedByTags(domain: DomainRows, network: string, routes: readonly Route[]): boolean {
-  if (new Set(routes.flatMap((route) => ROUTE_TAG_KEY.get(route) ?? [])).size < routes.length) return false;
-  return domain
-    .listRouters()
-    .every(
-      ({ view, router }) =>
-        STATIC_ROUTES_BY_NETWORK.find(view, router, network).filter(isLearnedRoute).length < 2,
-    );
+  const tags = new Set(routes.flatMap((route) => ROUTE_TAG_KEY.get(route) ?? []));
+  if (tags.size < routes.length) return false;
+  return domain.listRouters().every(({ view, router }) => {
+    const learned = STATIC_ROUTES_BY_NETWORK.find(view, router, network).filter(isLearnedRoute);
+    return learned.length <= (getEdgeNetworks(view, router).has(network) ? 0 : 1);
+  });
 }
 
 /** Returns the route that is meant to override the other route of a pair. Any further route is still a duplicate. */

@@ -36,6 +36,12 @@ const addLearnedRoute = (prefix: string, origin: string) => (fixture: Deployment
     options: { origin },
   });
 
+/** Gives different tags to the route of az1 and to the route that `advertise` adds. */
+const tagRoutes = (fixture: DeploymentFixture) =>
+  setPortOptions({ "ic-route-tag": "red" })(fixture)
+    .set("ic.sb", "Route", "az1", { external_ids: { "ic-route-tag": "red" } })
+    .set("ic.sb", "Route", "more", { external_ids: { "ic-route-tag": "blue" } });
+
 /** Gives az1 a second network and a deny list, sets `ic-route-usable-only`, and withdraws az1's routes. */
 const denyAdvertising = (prefixes: string) => (fixture: DeploymentFixture) =>
   setPortOptions({ "ic-route-usable-only": "true", "ic-route-deny-adv": prefixes })(fixture)
@@ -276,6 +282,16 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     fix: [],
     nearMiss: advertise("10.0.1.0/25"),
     nearMissFindings: ["IC0206 warning", "IC0609 info", "IC0703 error"],
+  },
+  {
+    code: "IC0608",
+    // Tags do not separate two networks if the router of one has learned the route of the other.
+    mutate: (fixture) => tagRoutes(addLearnedRoute("10.0.1.0/24", "static")(fixture)),
+    findings: ["IC0608 warning", "IC0703 error"],
+    fix: [],
+    nearMiss: (fixture) =>
+      setPortOptions({ "ic-route-filter-tag": "blue" })(tagRoutes(advertise("10.0.1.0/24")(fixture))),
+    nearMissFindings: ["IC0703 error"],
   },
   {
     code: "IC0609",
