@@ -84,7 +84,7 @@ export function findConnectedRouterPort(
   return nbIndexes.routerPortByName.get(peer);
 }
 
-/** Returns the router that the named switch port is connected to, or undefined if there is none. */
+/** Finds the router that the named switch port is connected to. */
 export function findConnectedRouter(view: ZoneView, name: string): LogicalRouter | undefined {
   return view.nbIndexes.routerByPort.get(findConnectedRouterPort(view, name)?._uuid);
 }
