@@ -10,11 +10,11 @@ import { isLoaded } from "#deployment/state/deployment-state";
 import type { FindingSubject } from "../fixes/finding.ts";
 import {
   chassisSettingFix,
+  deleteMacBindingFixes,
   getChassisHost,
   nbctlFix,
   recomputeNorthdFix,
   restartNorthdFix,
-  sbctlFix,
   showChassisSettingsFix,
   showRowFix,
   syncOnceFix,
@@ -358,13 +358,6 @@ function forRouterPort(build: (zone: LoadedZone, port: LogicalRouterPort) => Fix
     const port = zone.view.nb.Logical_Router_Port.get(uuid);
     return port === undefined ? [] : build(zone, port);
   };
-}
-
-function deleteMacBindingFixes({ name, view }: LoadedZone, { table, uuid }: RowRef): Fix[] {
-  const fixed = view.sb.Static_MAC_Binding.get(uuid);
-  return fixed === undefined
-    ? [sbctlFix(name, "--if-exists", "destroy", table, uuid)]
-    : [nbctlFix(name, ["static-mac-binding-del", fixed.logical_port, fixed.ip])];
 }
 
 function syncZoneFixes({ name }: LoadedZone): Fix[] {

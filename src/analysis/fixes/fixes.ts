@@ -362,3 +362,10 @@ export function buildBackendZoneArgs(
   );
   return commands.length === 0 ? null : commands.slice(1);
 }
+
+export function deleteMacBindingFixes({ name, view }: LoadedZone, { table, uuid }: RowRef): Fix[] {
+  const fixed = view.sb.Static_MAC_Binding.get(uuid);
+  return fixed === undefined
+    ? [sbctlFix(name, "--if-exists", "destroy", table, uuid)]
+    : [nbctlFix(name, ["static-mac-binding-del", fixed.logical_port, fixed.ip])];
+}

@@ -53,7 +53,9 @@ const TOKEN_PATTERN = /"(?:[^"\\]|\\.)*"|&&|\|\||[=!<>]=|\[[^\]]*\]|[$@][\w.]+|[
 const RELATION_PATTERN = /^(?:[=!<>]=|[<>])$/;
 const IDENTIFIER_PATTERN = /^[a-z_][\w.]*$/i;
 
-class MatchSyntaxError extends Error {}
+class MatchSyntaxError extends Error {
+  override readonly name = "MatchSyntaxError";
+}
 
 class MatchParser {
   readonly #tokens: readonly string[];

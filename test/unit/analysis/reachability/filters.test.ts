@@ -4,7 +4,7 @@ import { analyzeReachability } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
-import { createDeploymentWithVms } from "../trace/fixtures.ts";
+import { createDeploymentWithVms, secureVmPorts } from "../trace/fixtures.ts";
 import { setRoutes } from "./fixtures.ts";
 
 type Change = (fixture: DeploymentFixture) => DeploymentFixture;
@@ -97,7 +97,7 @@ const disableNetwork: Change = (f) => f.set("az2.nb", "Logical_Switch_Port", "ls
 describe.each(FILTERS)("%s rejects the route", (_, filter) => {
   test.each<[string, Change]>([
     ["a default route to a VM", route("0.0.0.0/0", "10.0.1.10")],
-    ["a local route with the same prefix", route(NETWORK, "10.0.1.77")],
+    ["a local route to a missing next hop", (f) => route(NETWORK, "10.0.1.77")(secureVmPorts(f))],
     [
       "another tenant's learned route",
       (f) => route(NETWORK, "169.254.100.3", learned("connected"))(addOtherTenant(f)),
@@ -109,6 +109,11 @@ describe.each(FILTERS)("%s rejects the route", (_, filter) => {
 
   test.each<[string, string, Change]>([
     ["a static route", "reachable", route(NETWORK, "169.254.100.2")],
+    [
+      "a local route to a next hop that a VM may have",
+      "unknown neighbour-unknown",
+      route(NETWORK, "10.0.1.77"),
+    ],
     ["a static route to a missing next hop", "broken no-neighbour", route(NETWORK, "169.254.100.77")],
     [
       "a static route to a disabled network",
