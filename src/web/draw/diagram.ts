@@ -63,7 +63,9 @@ export class GraphDiagram implements Diagram {
     const about = `${label}. The tables on this page contain the same data. Use the arrow keys to pan, + and - to zoom.`;
     const group = h("div", { role: "group", tabindex: 0, "aria-label": about, class: "frame" }, this.#frame);
     // Cytoscape caches the position of its container, which moves when the page scrolls or the summary changes.
-    group.addEventListener("pointerenter", () => this.#canvas?.resize());
+    // It can also move under a pointer that has already entered it.
+    for (const type of ["pointerenter", "pointerdown"])
+      group.addEventListener(type, () => this.#canvas?.resize());
     group.addEventListener("keydown", (event) => this.#onKey(event));
     group.addEventListener("wheel", (event) => this.#onWheel(event), { passive: false });
     this.element = h(
