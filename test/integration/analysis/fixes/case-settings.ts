@@ -76,6 +76,8 @@ export const PREPARATIONS: Readonly<Record<string, FixtureMutation>> = {
       .add("az2.nb", "Load_Balancer", { name: "web", vips: { "10.0.2.100:80": "10.0.2.10:80" } })
       .set("az2.nb", "Logical_Router", "lr2", { load_balancer: ["web"] })
       .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-adv-lb": "true" } }),
+  "IC0601/6": (fixture) =>
+    fixture.set("az1.nb", "Load_Balancer", "web", { vips: { "10.0.1.100:80": "10.0.1.10:80" } }),
   "IC0808/1": useVxlanInZones,
   "IC0808/2": useVxlanInZones,
   // The zones still have the earlier key of ts2. If two new switches request one key, ovn-northd gives it to either.

@@ -19,6 +19,8 @@ import { buildTenantFixture, releasePort } from "../doctor/tenant-fixture.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 
 const TIMEOUT_MS = 10_000;
+/** The cases that exhaust the tunnel keys have about 3,000 transit switches. */
+const CASE_TIMEOUT_MS = 600_000;
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
 afterEach(() => void vi.useRealTimers());
@@ -110,6 +112,7 @@ test.each(CASES)(
     expect(broken).toBe(paths?.broken ?? 0);
     expect(follower.change(buildDeployment()).incremental.health).toEqual(healthy);
   },
+  CASE_TIMEOUT_MS,
 );
 
 const addRouter =
