@@ -1,7 +1,14 @@
 export type { Degradation } from "../fixes/finding.ts";
 export { groupByCause, selectWithEffects } from "./causes.ts";
-export { isAwaitingKubeOvn } from "./checks/routes/route-overridden.ts";
+export { getComponentCode } from "./component-codes.ts";
 export { confirmProblems } from "./confirm-problems.ts";
+export {
+  diagnoseChange,
+  findRowProblems,
+  isZoneRenamed,
+  subtractProblems,
+  toChangeProblem,
+} from "./diagnose-change.ts";
 export type { DoctorCheck, StatusStage } from "./framework/check.ts";
 export { CHECK_GROUPS } from "./framework/check.ts";
 export { buildPeerContact } from "./framework/peer-contact.ts";

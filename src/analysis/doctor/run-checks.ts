@@ -119,7 +119,7 @@ interface Inspection {
 
 export interface InspectOptions {
   readonly verbose?: boolean;
-  /** Runs only the given checks, for a caller that evaluates the paths separately. */
+  /** Runs only the given checks, and assigns no paths to their findings. */
   readonly withoutPaths?: boolean;
   readonly overdue?: OverdueChanges;
   /** The dry runs that the caller has already made on this state. */
@@ -297,7 +297,7 @@ function listUnknownDomains(
 }
 
 /** Returns the check that reports a violation of an assertion. */
-export function getAssertionCheck({ assertion }: AssertionResult): DoctorCheck {
+function getAssertionCheck({ assertion }: AssertionResult): DoctorCheck {
   return assertion.expect === "reachable" ? registry.requiredPathMissing : registry.forbiddenPathOpen;
 }
 

@@ -1,10 +1,9 @@
 /** Computes which networks can reach each other across zones, and how two states differ. */
 
-import { memoizeByIdentity } from "#core/model/index";
+import { getOrCreate } from "#core/util/maps";
 import { listRoutingDomains } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listPeerZones } from "#deployment/state/deployment-state";
-import { dependsOnMovedPort } from "./gateway-dependencies.ts";
 import type {
   PathCause,
   PathCrossing,
@@ -15,7 +14,7 @@ import type {
   ReachabilityEffect,
 } from "./paths.ts";
 import { getCauseKey, PATH_VERDICTS } from "./paths.ts";
-import type { DomainFilter, ProbedPaths } from "./probed-paths.ts";
+import type { DomainFilter, ProbedPair, ProbedPaths } from "./probed-paths.ts";
 import { getProbedPairs, probePairs } from "./probed-paths.ts";
 import type { ProbeResult } from "./probes.ts";
 import { getResultKey } from "./probes.ts";
@@ -30,26 +29,40 @@ import { listConnectedRouters } from "./router-pairs.ts";
  * const broken = analyzeReachability(deployment).groups.filter(({ verdict }) => verdict === "broken");
  */
 export function analyzeReachability(deployment: DeploymentState): Reachability {
-  return getReachability(deployment);
+  return getOrCreate(analyses, deployment, () => {
+    const state = deployment.withOptionalIc();
+    return buildReachability(state, getProbedPairs(state), 0);
+  });
 }
 
-/** The checks and the topology of one state share the result. */
-const getReachability = memoizeByIdentity((state: DeploymentState): Reachability => {
-  const deployment = state.withOptionalIc();
-  const groups = getProbedPairs(deployment)
+/** The checks, the topology and the plan of one state share the result. */
+const analyses = new WeakMap<DeploymentState, Reachability>();
+
+/** @param index the position of `deployment` among the states in which the pairs were probed */
+function buildReachability(
+  deployment: DeploymentState,
+  pairs: readonly ProbedPair[],
+  index: number,
+): Reachability {
+  const groups = pairs
+    .filter(({ from, to }) => from.states[index] !== undefined && to.states[index] !== undefined)
     .flatMap(({ paths }) => paths)
-    .map(({ transits, sources, destinations, results: [results] }) => ({
-      transits,
-      sources,
-      destinations,
-      verdict: getVerdict(results ?? []),
-      causes: listCauses(results ?? []),
-      crossings: [...collectCrossings(results ?? []).values()],
-    }));
+    .flatMap(({ transits, sources, destinations, results: { [index]: results } }) =>
+      results
+        ? {
+            transits,
+            sources,
+            destinations,
+            verdict: getVerdict(results),
+            causes: listCauses(results),
+            crossings: [...collectCrossings(results).values()],
+          }
+        : [],
+    );
   const unread = new Set(listRoutingDomains(deployment).flatMap(({ unreadZones }) => unreadZones));
   for (const peer of listPeerZones(deployment)) unread.delete(peer);
   return { groups, unreadZones: [...unread].sort() };
-});
+}
 
 /**
  * Lists the paths whose traffic differs between two states of a deployment. Both states are evaluated with the same
@@ -69,23 +82,29 @@ export interface NewlyBrokenPaths extends PathGroup {
   readonly wasUsed: boolean;
 }
 
+/** The result of `predictReachability`. */
+export interface PathPrediction {
+  readonly changes: readonly ReachabilityChange[];
+  readonly broken: readonly NewlyBrokenPaths[];
+  readonly connected: readonly RouterPair[];
+}
+
 /**
  * Like `compareReachability`, but also lists the paths that become broken or partly broken. These include the paths
  * that are new, and therefore lose no traffic. An unknown path is omitted if the change does not alter its trace.
  *
- * @param onlyMovesPorts whether the states differ only in the priorities and bindings of gateway ports
+ * Afterwards, `analyzeReachability` returns the paths of the selected domains for both states, without tracing again.
+ *
+ * @param isSelected selects the domains in which the states can differ; default: all
  */
 export function predictReachability(
   before: DeploymentState,
   after: DeploymentState,
-  onlyMovesPorts = false,
-): {
-  readonly changes: ReachabilityChange[];
-  readonly broken: NewlyBrokenPaths[];
-  readonly connected: RouterPair[];
-} {
-  const isSelected: DomainFilter = (domain) => !onlyMovesPorts || dependsOnMovedPort(domain, after);
+  isSelected?: DomainFilter,
+): PathPrediction {
   const pairs = probePairs([before.withOptionalIc(), after.withOptionalIc()], isSelected);
+  for (const [index, state] of [before, after].entries())
+    analyses.set(state, buildReachability(state.withOptionalIc(), pairs, index));
   const probed = pairs.flatMap(({ paths }) => paths).filter(mayDiffer);
   return {
     changes: probed.flatMap(comparePaths),

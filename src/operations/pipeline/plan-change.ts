@@ -1,12 +1,16 @@
-import type { DoctorProblem } from "#analysis/doctor/index";
-import { findInconsistentZones } from "#analysis/doctor/index";
+import { diagnoseChange, findInconsistentZones, isZoneRenamed } from "#analysis/doctor/index";
+import { selectChangedDomains } from "#analysis/reachability/changed-domains";
+import { dependsOnMovedPort } from "#analysis/reachability/gateway-dependencies";
+import { predictReachability } from "#analysis/reachability/index";
+import type { DomainFilter } from "#analysis/reachability/probed-paths";
+import { SCHEMAS } from "#core/model/index";
+import type { ForwardingDiff, ForwardingState } from "#core/sync/impact/forwarding-state";
 import { diffForwarding } from "#core/sync/impact/forwarding-state";
 import { summarizeImpact } from "#core/sync/impact/impact";
 import { yieldToIo } from "#core/util/event-loop";
 import type { Problem } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { DeploymentState, isLoaded, isPeer } from "#deployment/state/deployment-state";
-import { predictAssertionEffects } from "./assertion-effects.ts";
 import { findAttachmentProblems } from "./attachment-problems.ts";
 import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
 import { classifyComponents, listBusyComponents } from "./components.ts";
@@ -14,15 +18,11 @@ import { omitUnusedCopies, subtractWrites } from "./controller-writes.ts";
 import { summarizeForwarding } from "./deployment-forwarding.ts";
 import { describeEdit } from "./describe-edit.ts";
 import { findDomainJoins } from "./domain-joins.ts";
-import { findProblems, isBlocking, subtractProblems, toChangeProblem } from "./new-problems.ts";
-import { NO_PATH_EFFECTS, predictPathEffects } from "./path-effects.ts";
-import { findReleaseConflicts } from "./release-conflicts.ts";
+import { summarizePathEffects } from "./path-effects.ts";
 import { SimulatedDeployment } from "./simulated-deployment.ts";
 import {
   createUnreadableZoneError,
   findDeletedInUseErrors,
-  findDependencyErrors,
-  findDrainedGatewayUses,
   findMismatchErrors,
   findOtherIcNbErrors,
   listAffectedZones,
@@ -83,13 +83,13 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
     retiredZones.length === 0
       ? deployment
       : new DeploymentState(deployment.dumps, deployment.rows, new Set(retiredZones));
-  const current = await inspectState(deployment, remaining);
+  const current = await summarizeState(remaining);
   const attachments = findAttachmentProblems(deployment, edited);
-  const directDiff = diffForwarding(current.forwarding, summarizeForwarding(edited));
+  const directDiff = diffForwarding(current, summarizeForwarding(edited));
 
   const { converged, writes } = await simulation.converge();
   const after = simulation.getState();
-  const { forwarding, problems } = await inspectState(after);
+  const forwarding = await summarizeState(after);
   const baseline = await simulateBaseline(deployment, retiredZones, current);
 
   const { added, removed } = diffForwarding(baseline.forwarding, forwarding);
@@ -109,73 +109,76 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
     : [];
   // The baseline omits the databases of a retired zone, and therefore the paths that it loses.
   const before = retiredZones.some((name) => deployment.loadedZones.has(name)) ? deployment : baseline.state;
-  const effects = converged
-    ? predictPathEffects(before, after, diff, recovering, request.changesOnlyPriorities)
-    : NO_PATH_EFFECTS;
   await yieldToIo();
-  const asserted = predictAssertionEffects(before, after);
-  await yieldToIo();
-  const newProblems = subtractProblems(problems, [...baseline.problems, ...current.problems]);
-  const isError = (problem: DoctorProblem) =>
-    isBlocking(problem, effects.losesPaths) && !recovering.includes(problem.zone ?? "");
-  const blocking = newProblems.filter(isError);
-  const isWarning = ({ severity }: DoctorProblem) => severity === "warning";
+  // The analysis matches networks by the name of their zone, and a name does not affect traffic.
+  const paths =
+    converged && !isZoneRenamed(before, after)
+      ? predictReachability(before, after, selectAffectedDomains(before, after, diff, request))
+      : null;
+  const diagnosis = await diagnoseChange({
+    current: deployment,
+    baseline: baseline.state,
+    before,
+    earlier: baseline.differs ? [deployment, baseline.state].filter((state) => state !== before) : [],
+    after,
+    forwarding,
+    diff,
+    paths,
+    recovering,
+    isIcOnly,
+    listWrites: ({ name }, database) =>
+      work.writes.flatMap(({ zone, row }) =>
+        zone === name && row.database === SCHEMAS[database].name ? row : [],
+      ),
+    isControllerOptional: (zone) => request.isOptional?.({ zone, kind: "controller" }) === true,
+  });
   const affected = listAffectedZones(deployment, steps, diff);
   const unknown = affected.filter((zone) => !isLoaded(zone) && !retiredZones.includes(zone.name));
   const busy = listBusyComponents(steps, work, request.awaitedControllers);
-  // A drained gateway must not prevent the recovery of the IC databases either.
-  const drainedUses = findDrainedGatewayUses(deployment, after, diff);
-  const conflicts = findReleaseConflicts(
-    { current: deployment, baseline: baseline.state, after },
-    work.writes,
-    request,
-  );
   return {
     steps,
-    domainJoins: findDomainJoins(baseline.state, after, effects.connected),
+    domainJoins: findDomainJoins(baseline.state, after, paths?.connected ?? []),
     impact: summarizeImpact(diff, forwarding),
-    paths: effects.paths,
+    paths: paths === null ? [] : summarizePathEffects(paths),
     unknownZones: unknown.map(({ name }) => name),
     errors: [
       ...errors,
       ...editErrors,
       ...attachments.errors,
-      ...conflicts.errors,
       ...(converged ? [] : [createNotConvergingProblem()]),
-      ...findDependencyErrors(after, forwarding, diff),
-      ...(isIcOnly ? [] : drainedUses),
-      // Errors are usually caused by invalid values, but doctor lists invalid values last because it reports
-      // them only as warnings.
-      ...[...blocking.filter(isWarning), ...blocking.filter((problem) => !isWarning(problem))].map(
-        (problem) => ({ ...toChangeProblem(problem), waiver: problem.code }),
-      ),
-      ...effects.errors,
-      ...asserted.errors,
+      ...diagnosis.errors,
       ...unknown.filter((zone) => request.requiresPeers || !isPeer(zone)).map(createUnreadableZoneError),
     ],
-    warnings: [
-      ...warnings,
-      ...attachments.warnings,
-      ...conflicts.warnings,
-      ...asserted.warnings,
-      ...(isIcOnly ? drainedUses : []),
-      ...newProblems.filter((problem) => !isError(problem)).map(toChangeProblem),
-    ],
+    warnings: [...warnings, ...attachments.warnings, ...diagnosis.warnings],
     components: classifyComponents(deployment, busy, request, {
       affected: affected.map(({ name }) => name),
       diff,
     }),
     outcome: {
       steps,
-      before: current.forwarding,
+      before: current,
       after: forwarding,
       ...work,
       gatewayPorts: [...diff.removed.values()].flatMap(({ kind, name }) => (kind === "gateway" ? name : [])),
-      knownProblems: [...current.problems, ...problems],
+      knownProblems: diagnosis.known,
       configuredRows: new Set(),
       retiredZones,
     },
   };
+}
+
+/** Selects the routing domains whose paths a change can affect. */
+function selectAffectedDomains(
+  before: DeploymentState,
+  after: DeploymentState,
+  { added, removed }: ForwardingDiff,
+  { changesOnlyPriorities, retiredZones = [] }: ChangeRequest,
+): DomainFilter {
+  // The databases of a retired zone are omitted, although their rows are the same.
+  if (retiredZones.length > 0) return () => true;
+  const onlyMovesPorts =
+    changesOnlyPriorities && [...added.values(), ...removed.values()].every(({ kind }) => kind === "gateway");
+  return onlyMovesPorts ? (domain) => dependsOnMovedPort(domain, after) : selectChangedDomains(before, after);
 }
 
 /** Returns the zones that have no port in IC-SB, or whose rows do not match the IC databases. */
@@ -198,25 +201,21 @@ function listRecreatedZones(before: DeploymentState, after: DeploymentState): st
 /**
  * Predicts the state that the controllers would reach without the change.
  *
- * @param current the inspection of `deployment`, which is reused if the controllers have no work
+ * @param current the forwarding entries of `deployment`, which are reused if the controllers have no work
  */
 async function simulateBaseline(
   deployment: DeploymentState,
   retiredZones: readonly string[],
-  current: Awaited<ReturnType<typeof inspectState>>,
+  current: ForwardingState,
 ) {
   const simulation = new SimulatedDeployment(deployment, retiredZones);
   const { changed, writes } = await simulation.converge();
   const state = simulation.getState();
-  return { ...(changed || retiredZones.length > 0 ? await inspectState(state) : current), state, writes };
+  const differs = changed || retiredZones.length > 0;
+  return { state, writes, differs, forwarding: differs ? await summarizeState(state) : current };
 }
 
-/** Returns the problems of `deployment` and the forwarding entries of `forwarded`. */
-async function inspectState(deployment: DeploymentState, forwarded = deployment) {
+async function summarizeState(deployment: DeploymentState): Promise<ForwardingState> {
   await yieldToIo();
-  const forwarding = summarizeForwarding(forwarded);
-  await yieldToIo();
-  const problems = findProblems(deployment);
-  await yieldToIo();
-  return { forwarding, problems };
+  return summarizeForwarding(deployment);
 }

@@ -1,12 +1,6 @@
 /** Probes the components of a change. The simulation assumes that all of them are working. */
 
-import {
-  controllerNotResponding,
-  controllerNotRunning,
-  cronJobOverdue,
-  gatewayNotResponding,
-  northdBehind,
-} from "#analysis/doctor/registry";
+import { getComponentCode } from "#analysis/doctor/index";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { joinKey } from "#core/model/index";
 import type { Problem } from "#core/util/problem";
@@ -156,17 +150,6 @@ export function describeFault(fault: Probed): Problem {
   return {
     ...problem,
     text,
-    ...(isBlockingFault(fault) && !fault.isIcSbFault && { waiver: getFindingCode(fault) }),
+    ...(isBlockingFault(fault) && !fault.isIcSbFault && { waiver: getComponentCode(fault) }),
   };
-}
-
-/** Returns the code with which doctor reports a component that is not working. */
-function getFindingCode({ kind, liveness, runsFromCron }: Probed): string {
-  if (runsFromCron) return cronJobOverdue.code;
-  const isStopped = liveness.state === "not-working" && liveness.cause === "stopped";
-  return {
-    controller: isStopped ? controllerNotRunning.code : controllerNotResponding.code,
-    northd: northdBehind.code,
-    gateway: gatewayNotResponding.code,
-  }[kind];
 }

@@ -1,23 +1,12 @@
-/**
- * Finds reasons to refuse a change by comparing the states before and after the change. Doctor checks cannot
- * find these reasons, because a check examines only one state.
- */
+/** Finds the reasons to refuse a change that do not belong to a check of `doctor`. */
 
 import { findInconsistentZones } from "#analysis/doctor/index";
-import {
-  gatewayDrainIncomplete,
-  natRuleIgnored,
-  nexthopUnreachable,
-  snatAddressUnroutable,
-} from "#analysis/doctor/registry";
-import { hasGatewayDrainRecord, isIcDatabaseReplaced } from "#core/model/index";
+import { isIcDatabaseReplaced } from "#core/model/index";
 import { IC_NB_UUID_KEY, TRANSIT_SWITCH_PORT_OPTION } from "#core/schema/keys/index";
-import type { ForwardingDiff, ForwardingEntry, ForwardingState } from "#core/sync/impact/forwarding-state";
-import { summarizeImpact } from "#core/sync/impact/impact";
+import type { ForwardingDiff } from "#core/sync/impact/forwarding-state";
 import type { RowDescription } from "#core/sync/plan/index";
-import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Problem } from "#core/util/problem";
-import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
+import { suggestArgv } from "#core/util/suggested-commands";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer } from "#deployment/state/deployment-state";
@@ -66,88 +55,6 @@ function listZonePorts({ ic }: DeploymentState, zone: ZoneState, transit: string
       ...nb.Logical_Router_Port.index("peer").find(name),
     ]);
   return [...switchPorts, ...peers].map(({ name }) => name).sort();
-}
-
-/**
- * Reports existing configuration that would stop working correctly after the change. This includes static
- * routes and policies that lose their next hop, NAT rules that stop applying, and NAT rules that start to
- * apply between zones.
- * @param forwarding the forwarding state of `after`
- */
-export function findDependencyErrors(
-  after: DeploymentState,
-  forwarding: ForwardingState,
-  { added, removed }: ForwardingDiff,
-): Problem[] {
-  const effective = new Set([...forwarding.values()].map(({ uuid }) => uuid));
-  const isBroken = ({ kind, zone, uuid = "", transitSwitch }: ForwardingEntry): boolean => {
-    const nb = after.loadedZones.get(zone)?.view.nb;
-    if (kind === "static-route")
-      return nb?.Logical_Router_Static_Route.get(uuid) !== undefined && !effective.has(uuid);
-    if (kind === "policy") return nb?.Logical_Router_Policy.get(uuid) !== undefined;
-    return kind === "nat" && transitSwitch === undefined && nb?.NAT.get(uuid) !== undefined;
-  };
-  const broken = summarizeImpact(
-    {
-      removed: new Map([...removed].filter(([, entry]) => isBroken(entry))),
-      added: new Map(
-        [...added].filter(([, entry]) => entry.kind === "nat" && entry.transitSwitch !== undefined),
-      ),
-    },
-    forwarding,
-  );
-  return broken.map(({ kind, effect, zone, routers, transitSwitch, items }) => {
-    const subject = `router ${routers.join(", ")}`;
-    const example = `${items[0]}${items.length > 1 ? ", ..." : ""}`;
-    if (kind !== "nat") {
-      const [singular, plural] =
-        kind === "policy" ? ["policy", "policies"] : ["static route", "static routes"];
-      const count = formatCountedNoun(items.length, singular, plural);
-      const text = `${subject} has ${count} (${example}) whose next hop on ${transitSwitch} would become unreachable`;
-      return { zone, text, waiver: nexthopUnreachable.code, hints: [`delete or change the ${plural} first`] };
-    }
-    const rules = `${formatCountedNoun(items.length, "NAT rule")} (${example})`;
-    return effect === "added"
-      ? {
-          zone,
-          text: `${subject} would apply ${rules} to traffic between zones on ${transitSwitch}`,
-          waiver: snatAddressUnroutable.code,
-          hints: [
-            "give the router's external port a gateway chassis, and set it as the gateway_port of the NAT rules",
-          ],
-        }
-      : {
-          zone,
-          text: `${subject} would stop applying ${rules}`,
-          waiver: natRuleIgnored.code,
-          hints: ["set gateway_port on the NAT rules"],
-        };
-  });
-}
-
-/** Reports the transit ports that a change makes active on a drained gateway. */
-export function findDrainedGatewayUses(
-  before: DeploymentState,
-  after: DeploymentState,
-  { added }: ForwardingDiff,
-): Problem[] {
-  const bound = [...added.values()].flatMap(({ kind, name, location }) =>
-    kind === "gateway" && location !== undefined ? { name, chassis: location } : [],
-  );
-  const pinned = [...after.ic.icNb.Transit_Router_Port].filter(
-    ({ name, chassis }) => before.ic.icNbIndexes.transitRouterPortByName.get(name)?.chassis !== chassis,
-  );
-  const chassisByPort = new Map([...bound, ...pinned].map(({ name, chassis }) => [name, chassis]));
-  return [...after.loadedZones.values()].flatMap(({ name: zone, view }) =>
-    [...chassisByPort]
-      .filter(([, chassis]) => hasGatewayDrainRecord(view, chassis))
-      .map(([port, chassis]) => ({
-        zone,
-        text: `port ${port} would become active on drained gateway ${chassis}`,
-        waiver: gatewayDrainIncomplete.code,
-        hints: [`choose another gateway, or run ${suggestCommand("gateway", "undrain", chassis)}`],
-      })),
-  );
 }
 
 /**

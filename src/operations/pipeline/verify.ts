@@ -1,9 +1,9 @@
 /** Compares the live databases with the predicted result of a change. */
 
 import type { DoctorProblem } from "#analysis/doctor/index";
-import { ZoneDryRuns } from "#analysis/doctor/index";
-import { portNotBound } from "#analysis/doctor/registry";
+import { findRowProblems, subtractProblems, toChangeProblem, ZoneDryRuns } from "#analysis/doctor/index";
 import { findBoundChassis, findRedirectChassis } from "#core/model/chassis";
+import { isFaultOfKind } from "#core/model/faults";
 import { groupByKeys, joinKey } from "#core/model/index";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
 import type { ForwardingDiff, ForwardingEntry, ForwardingState } from "#core/sync/impact/forwarding-state";
@@ -16,8 +16,6 @@ import { DeploymentState } from "#deployment/state/deployment-state";
 import type { ControllerWrite } from "./controller-writes.ts";
 import { findPendingWrites } from "./controller-writes.ts";
 import { summarizeForwarding } from "./deployment-forwarding.ts";
-import type { KeyedProblem } from "./new-problems.ts";
-import { findProblems, subtractProblems, toChangeProblem } from "./new-problems.ts";
 import type { PredictedEffects } from "./own-effects.ts";
 import { ChangeFootprint } from "./own-effects.ts";
 
@@ -33,7 +31,7 @@ export interface PredictedOutcome extends PredictedEffects {
    * The problems that existed before the change or that the plan reported. Null if nothing is written, so that
    * no problem can result from the change.
    */
-  readonly knownProblems: readonly KeyedProblem[] | null;
+  readonly knownProblems: readonly DoctorProblem[] | null;
   /**
    * The UUIDs of the ports that an empty plan configures. An earlier run may have caused their errors, so each of
    * them is reported.
@@ -97,8 +95,8 @@ export function observeOutcome(live: DeploymentState, outcome: PredictedOutcome)
         return (view && findConnectedRouterPort(view, name)?._uuid) ?? [];
       }),
   );
-  const isHarmless = ({ code, rows }: DoctorProblem) =>
-    code === portNotBound.code && rows.some((row) => harmlessPorts.has(row.uuid));
+  const isHarmless = ({ faults = [], rows }: DoctorProblem) =>
+    faults.some((id) => isFaultOfKind(id, "gateway-not-bound")) && rows.some((row) => harmlessPorts.has(row.uuid));
   const lost = new Map(
     [...before].filter(
       ([key, entry]) =>
@@ -140,7 +138,7 @@ function findOwnErrors(
   dryRuns: ZoneDryRuns,
 ): DoctorProblem[] {
   if (knownProblems === null && configuredRows.size === 0) return [];
-  const errors = findProblems(deployment, dryRuns).filter(({ severity }) => severity === "error");
+  const errors = findRowProblems(deployment, dryRuns).filter(({ severity }) => severity === "error");
   return knownProblems === null
     ? errors.filter(({ rows }) => rows.some(({ uuid }) => configuredRows.has(uuid)))
     : subtractProblems(errors, knownProblems).filter((problem) => footprint.includesProblem(problem));

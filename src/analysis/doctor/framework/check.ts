@@ -2,6 +2,8 @@ import type { Degradation, Finding, FindingSubject } from "#analysis/fixes/findi
 import type { Assertion } from "#core/model/assertions";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
+import type { DoctorProblem } from "./problem.ts";
+import type { ChangeFinding, ChangeVerdict, SimulatedChange } from "./simulated-change.ts";
 import type { ZoneDryRun } from "./zone-dry-run.ts";
 
 /**
@@ -64,7 +66,8 @@ export interface CheckMetadata {
   readonly stage?: StatusStage;
   /**
    * How write commands use the check. By default, they refuse a change that adds an error.
-   * - `skip`: the check does not run, usually because it reports a daemon's progress, which is not simulated.
+   * - `skip`: a finding counts only if the change breaks paths through it, usually because the check reports a
+   *   daemon's progress, which is not simulated.
    * - `invalid-input`: a new warning is refused too. An invalid value that is already in the database may be
    *   harmless, but a command must not write a new one.
    * - `local-harm`: a new warning is refused too, because it stops traffic that no path between zones includes.
@@ -72,6 +75,21 @@ export interface CheckMetadata {
    *   filter or a discard route, and would otherwise count as intended.
    */
   readonly validation?: "skip" | "invalid-input" | "local-harm" | "lost-paths";
+  /**
+   * Returns the findings that only a comparison of two states reveals. If the check reports the same rows in the
+   * state after the change, those findings replace them, and refuse the change whatever their severity is.
+   */
+  readonly findInChange?: (change: SimulatedChange) => Iterable<ChangeFinding>;
+  /**
+   * Returns the verdict on a finding that a later step of the operator or of another program clears, and otherwise
+   * null. It does not apply if the change breaks a working path.
+   */
+  readonly excuse?: (
+    problem: DoctorProblem,
+    change: SimulatedChange,
+  ) => Exclude<ChangeVerdict, "refuse"> | null;
+  /** Whether the check evaluates paths itself. The verification of a change omits it, because it runs repeatedly. */
+  readonly needsPaths?: true;
   /** Whether `doctor --fix` may apply the check's fixes. */
   readonly fixable?: true;
   /**

@@ -4,7 +4,7 @@ import { applyMutes, DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { FAULT_CATALOG } from "#analysis/faults/catalog";
 import { computeStatus } from "#analysis/status/status";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { findProblems } from "#operations/pipeline/new-problems";
+import { findRowProblems } from "#analysis/doctor/diagnose-change";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import { addAcl, addPolicy, LEARNED_ROUTE, setRoutes } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
@@ -144,8 +144,8 @@ test("paths are not evaluated without IC-SB", () => {
   expect(skipped.flatMap(({ failed, checks }) => (failed ? checks : []))).toContain("IC0650");
 });
 
-test("the checks that validate a change do not report paths", () => {
-  expect(findProblems(buildDeployment(takeBfdDown))).toEqual([]);
+test("the checks that verify a change do not report paths", () => {
+  expect(findRowProblems(buildDeployment(takeBfdDown))).toEqual([]);
 });
 
 test("every code in the fault catalog belongs to a check", () => {

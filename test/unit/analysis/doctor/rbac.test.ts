@@ -6,7 +6,7 @@ import { computeStatus } from "#analysis/status/status";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { decodeDumpResult, encodeDumpResult } from "#deployment/state/dump-codec";
-import { findProblems } from "#operations/pipeline/new-problems";
+import { findRowProblems } from "#analysis/doctor/diagnose-change";
 import { addOwnedRoute } from "./cases/rbac.ts";
 import { DeploymentFixture } from "./deployment-fixture.ts";
 
@@ -32,7 +32,7 @@ test.each([
     code: "IC0913",
     text: `${name}: RBAC was enabled, but the RBAC tables are missing: zones are not isolated`,
   });
-  expect(findProblems(deployment)).toEqual([]);
+  expect(findRowProblems(deployment)).toEqual([]);
 });
 
 test("reports RBAC tables without the zone role in a stored dump", () => {

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { findProblems, subtractProblems } from "#operations/pipeline/new-problems";
+import { findRowProblems, subtractProblems } from "#analysis/doctor/diagnose-change";
 import type { FixtureMutation } from "./cases/mutations.ts";
 import { setPortOptions, setZoneOptions } from "./cases/mutations.ts";
 import { addBgpRoute, addKubeOvnPolicies } from "./cases/route-conflicts.ts";
@@ -186,8 +186,8 @@ test("a recreated transit switch is suggested for reattaching, not for deletion"
 });
 
 test("a change that turns a warning into an error causes a new problem, but the reverse change does not", () => {
-  const warned = findProblems(buildDeployment(setGateways("lr1-ts1", "gw1", "gw9")));
-  const failed = findProblems(buildDeployment(setGateways("lr1-ts1", "gw9")));
+  const warned = findRowProblems(buildDeployment(setGateways("lr1-ts1", "gw1", "gw9")));
+  const failed = findRowProblems(buildDeployment(setGateways("lr1-ts1", "gw9")));
   expect(subtractProblems(failed, warned).map(({ code }) => code)).toEqual(["IC0415"]);
   expect(subtractProblems(warned, failed)).toEqual([]);
 });
@@ -195,5 +195,5 @@ test("a change that turns a warning into an error causes a new problem, but the 
 test("a policy that kube-ovn has yet to add is reported, but does not block a change", () => {
   const mutate = addKubeOvnPolicies("10.0.7.0/24");
   expect(diagnose(mutate).map(({ code }) => code)).toContain("IC0616");
-  expect(findProblems(buildDeployment(mutate))).toEqual([]);
+  expect(findRowProblems(buildDeployment(mutate))).toEqual([]);
 });

@@ -1,6 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { nbGlobalRef } from "#core/model/index";
-import { suggestArgv } from "#core/util/suggested-commands";
+import type { ChangeFinding, SimulatedChange } from "#analysis/doctor/framework/simulated-change";
+import { hasGatewayDrainRecord, nbGlobalRef } from "#core/model/index";
+import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 import { listGatewayDrains } from "#deployment/gateway-drains";
 
 export const gatewayDrainIncomplete = defineCheck({
@@ -11,6 +12,7 @@ export const gatewayDrainIncomplete = defineCheck({
   degrades: "failure-foreseeable",
   title: "a drained gateway is still active, or has the highest priority again",
   stage: "gateways",
+  findInChange: findDrainedGatewayUses,
   *findIn({ name: zone, view }, _planned, deployment) {
     for (const { name, state, ports } of listGatewayDrains(deployment, view)) {
       // Check IC0416 reports an outdated binding in IC-SB or in another zone.
@@ -35,3 +37,27 @@ export const gatewayDrainIncomplete = defineCheck({
     }
   },
 });
+
+/** Reports the transit ports that a change makes active on a drained gateway. */
+function findDrainedGatewayUses({ current, after, diff, isIcOnly }: SimulatedChange): ChangeFinding[] {
+  const bound = [...diff.added.values()].flatMap(({ kind, name, location }) =>
+    kind === "gateway" && location !== undefined ? { name, chassis: location } : [],
+  );
+  const pinned = [...after.ic.icNb.Transit_Router_Port].filter(
+    ({ name, chassis }) => current.ic.icNbIndexes.transitRouterPortByName.get(name)?.chassis !== chassis,
+  );
+  const chassisByPort = new Map([...bound, ...pinned].map(({ name, chassis }) => [name, chassis]));
+  return [...after.loadedZones.values()].flatMap(({ name: zone, view }) =>
+    [...chassisByPort]
+      .filter(([, chassis]) => hasGatewayDrainRecord(view, chassis))
+      .map(([port, chassis]) => ({
+        zone,
+        text: `port ${port} would become active on drained gateway ${chassis}`,
+        // A drained gateway must not prevent the recovery of the IC databases.
+        severity: isIcOnly ? "warning" : "error",
+        key: [zone, chassis, port].join("/"),
+        rows: [],
+        hints: [`choose another gateway, or run ${suggestCommand("gateway", "undrain", chassis)}`],
+      })),
+  );
+}

@@ -9,8 +9,7 @@ export const assertionInvalid = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "an assertion cannot be read, or names a router that does not exist",
-  // See `predictAssertionEffects`.
-  validation: "skip",
+  needsPaths: true,
   requires: ["icNb", "icSb"],
   *find(deployment) {
     yield* evaluateAssertions(deployment)

@@ -1,5 +1,9 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { findViolations } from "#analysis/doctor/shared/assertion-findings";
+import {
+  excuseAwaitedPeer,
+  findNewlyUnknown,
+  findViolations,
+} from "#analysis/doctor/shared/assertion-findings";
 
 export const forbiddenPathOpen = defineCheck({
   code: "IC0652",
@@ -8,8 +12,9 @@ export const forbiddenPathOpen = defineCheck({
   severity: "error",
   assertionKind: "unreachable",
   title: "traffic that an assertion forbids is delivered",
-  // Assertions need all paths. See `predictAssertionEffects`.
-  validation: "skip",
+  needsPaths: true,
+  excuse: excuseAwaitedPeer,
+  findInChange: (change) => findNewlyUnknown(change, "unreachable"),
   requires: ["icNb", "icSb"],
   find: (deployment) => findViolations(deployment, "unreachable"),
 });

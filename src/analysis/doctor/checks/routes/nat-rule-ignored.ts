@@ -12,6 +12,20 @@ export const natRuleIgnored = defineCheck({
   severity: "warning",
   title: "ovn-northd ignores a NAT rule of a router with several gateway ports",
   validation: "local-harm",
+  *findInChange({ after, diff }) {
+    for (const { kind, zone, router, name, transitSwitch, uuid = "" } of diff.removed.values()) {
+      const rule = kind === "nat" ? after.loadedZones.get(zone)?.view.nb.NAT.get(uuid) : undefined;
+      if (rule === undefined || transitSwitch !== undefined) continue;
+      yield {
+        zone,
+        severity: "error",
+        key: [zone, router, name].join("/"),
+        text: `router ${router} would stop applying NAT rule ${name}`,
+        rows: [{ database: "nb", table: "NAT", uuid, name: rule.external_ip }],
+        hints: ["set gateway_port on the NAT rule"],
+      };
+    }
+  },
   *findIn({ name: zone, view }) {
     const hasColumn = view.has("nb", "NAT", "gateway_port");
     for (const router of view.nb.Logical_Router) {

@@ -1,4 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
+import type { ChangeFinding, SimulatedChange } from "#analysis/doctor/framework/simulated-change";
 import { findSwitchMissingNexthop } from "#analysis/doctor/shared/missing-nexthops";
 import { changeNexthopFix, showRowFix } from "#analysis/fixes/fixes";
 import { analyzeReachability, isBroken } from "#analysis/reachability/index";
@@ -18,6 +19,7 @@ import type { Prefix } from "#core/net/prefix";
 import { formatAddress, parseNetwork, prefixContains, prefixesOverlap } from "#core/net/prefix";
 import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import type { ForwardingEntry } from "#core/sync/impact/forwarding-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { findPolicyDestination } from "#deployment/peer-networks";
 import { findRoutingDomain } from "#deployment/routing-domains";
@@ -42,8 +44,10 @@ export const nexthopUnreachable = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "the next hop of a static route or a policy does not exist on the transit switch",
-  // Two zones with static routes to each other could otherwise never attach. See `findDependencyErrors`.
-  validation: "skip",
+  needsPaths: true,
+  // Two zones with static routes to each other could otherwise never attach.
+  excuse: ({ paths }) => (paths === undefined ? "warn" : null),
+  findInChange: findLostNexthops,
   *findIn({ name: zone, view }, _planned, deployment) {
     for (const router of view.nb.Logical_Router) {
       const lost = groupByKeys(listForwardingRules(view, router), ({ port, nexthop }) => {
@@ -70,6 +74,34 @@ export const nexthopUnreachable = defineCheck({
     }
   },
 });
+
+/** Finds the static routes and policies that remain after a change, but lose a next hop that they had. */
+function* findLostNexthops({ after, forwarding, diff }: SimulatedChange): Generator<ChangeFinding> {
+  const effective = new Set([...forwarding.values()].map(({ uuid }) => uuid));
+  const lost = [...diff.removed.values()].flatMap((entry) => {
+    const { kind, zone, name, uuid = "" } = entry;
+    if (kind !== "policy" && (kind !== "static-route" || effective.has(uuid))) return [];
+    const table = kind === "policy" ? "Logical_Router_Policy" : "Logical_Router_Static_Route";
+    const remains = after.loadedZones.get(zone)?.view.nb[table].get(uuid) !== undefined;
+    return remains ? { ...entry, row: { database: "nb", table, uuid, name } as const } : [];
+  });
+  const getKey = ({ zone, router, transitSwitch, kind, nexthopPort }: ForwardingEntry) =>
+    [zone, router, transitSwitch, nexthopPort, kind].join("/");
+  for (const [key, rules] of groupByKeys(lost, (entry) => [getKey(entry)])) {
+    if (rules[0] === undefined) continue;
+    const { kind, zone, router, name, transitSwitch } = rules[0];
+    const [singular, plural] = kind === "policy" ? ["policy", "policies"] : ["static route", "static routes"];
+    const count = `${formatCountedNoun(rules.length, singular, plural)} (${name}${rules.length > 1 ? ", ..." : ""})`;
+    yield {
+      zone,
+      severity: "error",
+      key,
+      text: `router ${router} has ${count} whose next hop on ${transitSwitch} would become unreachable`,
+      rows: rules.map(({ row }) => row),
+      hints: [`delete or change the ${plural} first`],
+    };
+  }
+}
 
 function listForwardingRules(view: ZoneView, router: LogicalRouter): ForwardingRule[] {
   const routes = listOwnStaticRoutes(view, router).map(

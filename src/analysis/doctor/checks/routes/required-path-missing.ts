@@ -1,5 +1,9 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import { findViolations } from "#analysis/doctor/shared/assertion-findings";
+import {
+  excuseAwaitedPeer,
+  findNewlyUnknown,
+  findViolations,
+} from "#analysis/doctor/shared/assertion-findings";
 
 export const requiredPathMissing = defineCheck({
   code: "IC0651",
@@ -8,8 +12,9 @@ export const requiredPathMissing = defineCheck({
   severity: "error",
   assertionKind: "reachable",
   title: "traffic that an assertion requires does not arrive",
-  // Assertions need all paths. See `predictAssertionEffects`.
-  validation: "skip",
+  needsPaths: true,
+  excuse: excuseAwaitedPeer,
+  findInChange: (change) => findNewlyUnknown(change, "reachable"),
   requires: ["icNb", "icSb"],
   find: (deployment) => findViolations(deployment, "reachable"),
 });

@@ -1,3 +1,4 @@
+import type { DoctorCheck } from "#analysis/doctor/framework/check";
 import { defineCheck } from "#analysis/doctor/framework/check";
 import type { DoctorProblem } from "#analysis/doctor/framework/problem";
 import type { Finding } from "#analysis/fixes/finding";
@@ -17,12 +18,13 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Fix } from "#core/util/problem";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
-export const routeOverridden = defineCheck({
+export const routeOverridden: DoctorCheck = defineCheck({
   code: "IC0616",
   name: "route-overridden",
   subject: "tenant",
   severity: "warning",
   title: "a router policy or src-ip route overrides a route to another zone",
+  excuse: (problem) => (isAwaitingKubeOvn(problem) ? "ignore" : null),
   *findIn(zone) {
     for (const router of zone.view.nb.Logical_Router) {
       const diversions = findDiversions(zone.view, router, listTransitRoutes(zone.view, router));
@@ -38,7 +40,7 @@ export const routeOverridden = defineCheck({
 const KUBE_OVN_KEY = "kube-ovn";
 
 /** Checks whether a problem ends when kube-ovn adds its allow policy, a few seconds after a route is learned. */
-export function isAwaitingKubeOvn({ id }: DoctorProblem): boolean {
+function isAwaitingKubeOvn({ id }: DoctorProblem): boolean {
   return id.startsWith(`${routeOverridden.code} ${KUBE_OVN_KEY} `);
 }
 

@@ -1,15 +1,20 @@
-import { findIncompatibilities } from "#analysis/compatibility/compatibility-table";
+import {
+  findIncompatibilities,
+  isHarmful,
+  subtractIncompatibilities,
+} from "#analysis/compatibility/compatibility-table";
 import { detectReleaseMix } from "#analysis/compatibility/release-mix";
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { isOvnLeftover } from "#analysis/doctor/framework/ovn-differences";
 import { isSignificantChange } from "#analysis/doctor/framework/pending-changes";
+import type { ChangeFinding, SimulatedChange } from "#analysis/doctor/framework/simulated-change";
 import type { PlannedRowChange } from "#analysis/doctor/framework/zone-dry-run";
 import { dryRunZone } from "#analysis/doctor/framework/zone-dry-run";
 import { listZoneRows } from "#analysis/doctor/shared/zone-liveness";
 import { createLagId } from "#core/model/faults";
 import type { DatabaseName } from "#core/model/index";
 import type { ZoneState } from "#deployment/state/deployment-state";
-import { isLoaded } from "#deployment/state/deployment-state";
+import { isLoaded, withMemoization } from "#deployment/state/deployment-state";
 
 /** OVN's controller does not report its release, so only rows can make a finding an error. */
 const SEVERITY_BY_HARM = {
@@ -27,8 +32,9 @@ export const releaseIncompatible = defineCheck({
   severity: "error",
   degrades: "failure-foreseeable",
   title: "a zone's OVN release is incompatible with another zone, a schema or a feature",
-  // Simulated rows do not show the releases. See `findReleaseConflicts`.
+  // Simulated rows do not show the releases.
   validation: "skip",
+  findInChange: findReleaseConflicts,
   requires: ["icNb", "icSb"],
   find(deployment) {
     const found = findIncompatibilities({ deployment, mix: detectReleaseMix(deployment), listWrites });
@@ -52,4 +58,30 @@ function listWrites(zone: ZoneState, database: DatabaseName): PlannedRowChange[]
   return dryRunZone(zone).changes.filter(
     (change) => change.database === database && isSignificantChange(change) && !isOvnLeftover(zone, change),
   );
+}
+
+/**
+ * Reports the incompatibilities that a change adds or uses. The releases are detected in the current state, because
+ * the simulation runs this project's controller in every zone.
+ */
+function findReleaseConflicts(change: SimulatedChange): ChangeFinding[] {
+  const { current, baseline, after, isControllerOptional } = change;
+  const mix = detectReleaseMix(current);
+  const added = subtractIncompatibilities(
+    withMemoization(after, () =>
+      findIncompatibilities({ deployment: after, mix, listWrites: change.listWrites }),
+    ),
+    withMemoization(baseline, () => findIncompatibilities({ deployment: baseline, mix })),
+  );
+  return added
+    .filter(({ harm }) => harm !== "none")
+    .map((one) => ({
+      zone: one.zone,
+      // A change that proceeds without a zone's controller, such as a repair, also proceeds with an incompatible one.
+      severity: isHarmful(one) && !isControllerOptional(one.zone) ? "error" : "warning",
+      key: `${one.zone} ${one.name}`,
+      text: one.text,
+      rows: [],
+      hints: [one.hint],
+    }));
 }

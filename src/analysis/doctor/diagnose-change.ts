@@ -1,0 +1,216 @@
+/** Judges a change by the difference between the diagnoses of the states before and after it. */
+
+import { getFaultId } from "#core/model/faults";
+import { joinKey } from "#core/model/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { yieldToIo } from "#core/util/event-loop";
+import { groupByKeys } from "#core/util/group-by";
+import type { Hint, Problem } from "#core/util/problem";
+import { SEVERITIES } from "#core/util/severity";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isFaultCause } from "../reachability/paths.ts";
+import type { NewlyBrokenPaths, PathPrediction } from "../reachability/reachability.ts";
+import { analyzeReachability } from "../reachability/reachability.ts";
+import { createTotalLossTest } from "../reachability/total-loss.ts";
+import { groupByCause } from "./causes.ts";
+import type { DoctorCheck } from "./framework/check.ts";
+import type { DoctorProblem } from "./framework/problem.ts";
+import { toProblem } from "./framework/problem.ts";
+import type { ChangeVerdict, SimulatedChange } from "./framework/simulated-change.ts";
+import type { ZoneDryRuns } from "./framework/zone-dry-run.ts";
+import { DOCTOR_CHECKS, getCheck, runChecks } from "./run-checks.ts";
+
+/** A simulated change, with the inputs that only the comparison needs. */
+export interface ChangeToDiagnose extends SimulatedChange {
+  /** The state with which the paths of `after` were compared. */
+  readonly before: DeploymentState;
+  /** The other states whose problems are not new. */
+  readonly earlier: readonly DeploymentState[];
+  /** null if the paths were not evaluated. */
+  readonly paths: PathPrediction | null;
+  /** The zones that the change only reconnects. Most checks could not see their problems before. */
+  readonly recovering: readonly string[];
+}
+
+interface ChangeDiagnosis {
+  /** The reasons to refuse the change, one for each cause. */
+  readonly errors: readonly Problem[];
+  readonly warnings: readonly Problem[];
+  /** The problems of all diagnosed states. */
+  readonly known: readonly DoctorProblem[];
+}
+
+function isSimulated({ group, validation }: DoctorCheck): boolean {
+  return group !== "servers" && validation !== "skip";
+}
+
+const ROW_CHECKS = DOCTOR_CHECKS.filter(
+  (check) => isSimulated(check) && check.severity !== "info" && !check.needsPaths,
+);
+
+/** Returns the problems that the rows of a state show without an evaluation of its paths. */
+export function findRowProblems(
+  deployment: DeploymentState,
+  dryRuns?: ZoneDryRuns,
+): readonly DoctorProblem[] {
+  return runChecks(deployment, ROW_CHECKS, { dryRuns, withoutPaths: true }).problems;
+}
+
+/** Returns the problems whose identity is not known, or is known only with a lower severity. */
+export function subtractProblems(
+  problems: readonly DoctorProblem[],
+  known: readonly DoctorProblem[],
+  identify = ({ id }: DoctorProblem) => id,
+): DoctorProblem[] {
+  const byIdentity = groupByKeys(known, (problem) => [identify(problem)]);
+  const getRank = ({ severity }: DoctorProblem) => SEVERITIES.indexOf(severity);
+  return problems.filter(
+    (problem) => !byIdentity.get(identify(problem))?.some((one) => getRank(one) >= getRank(problem)),
+  );
+}
+
+/** Checks whether a configured zone has another name in the second state. */
+export function isZoneRenamed(before: DeploymentState, after: DeploymentState): boolean {
+  return [...after.loadedZones.keys()].some(
+    (name) => before.getConfigIndex(name) !== after.getConfigIndex(name),
+  );
+}
+
+/** Runs the checks of `doctor` before and after a change. Yields to the event loop between the states. */
+export async function diagnoseChange(change: ChangeToDiagnose): Promise<ChangeDiagnosis> {
+  const { before, after, paths } = change;
+  const diagnose = async (state: DeploymentState) => {
+    await yieldToIo();
+    const { problems } = runChecks(state, DOCTOR_CHECKS, { withoutPaths: paths === null });
+    return problems.filter(({ severity }) => severity !== "info");
+  };
+  const problems = await diagnose(after);
+  let known = await diagnose(before);
+  for (const state of change.earlier) {
+    await yieldToIo();
+    known = [...known, ...findRowProblems(state)];
+  }
+  await yieldToIo();
+  // An identity includes the name of its zone.
+  const added = new Set(
+    subtractProblems(problems, known, isZoneRenamed(before, after) ? identifyByRows : undefined),
+  );
+  const compared = compareStates(change, problems);
+  const judge = createJudge(change, problems, added);
+  const byVerdict = groupByKeys(problems, (problem) => [
+    compared.confirmed.has(problem) ? "refuse" : judge(problem),
+  ]);
+  const describe = (verdict: ChangeVerdict, severity: DoctorProblem["severity"]) => [
+    ...groupByCause(after, byVerdict.get(verdict) ?? []).map((problem) => ({
+      ...problem,
+      text: describeWithPaths(problem),
+      hints: [...(compared.hints.get(problem.id) ?? []), ...listRepairHints(problem)],
+    })),
+    ...compared.others.filter((problem) => problem.severity === severity),
+  ];
+  // An invalid value is usually the cause of the other errors.
+  const refused = describe("refuse", "error").sort(
+    (a, b) => Number(isInvalidInput(b)) - Number(isInvalidInput(a)),
+  );
+  return {
+    errors: refused.map((problem) => ({ ...toChangeProblem(problem), waiver: problem.id })),
+    warnings: describe("warn", "warning").map(toChangeProblem),
+    known: [...known, ...problems],
+  };
+}
+
+function identifyByRows({ code, rows }: DoctorProblem): string {
+  return [code, ...rows.map(({ uuid }) => uuid).sort()].join();
+}
+
+/** Runs the rules that need both states, and matches their errors with the problems that report the same rows. */
+function compareStates(change: SimulatedChange, problems: readonly DoctorProblem[]) {
+  const byRow = groupByKeys(problems, ({ code, rows }) => rows.map(({ uuid }) => joinKey(code, uuid)));
+  const confirmed = new Set<DoctorProblem>();
+  const hints = new Map<string, readonly Hint[] | undefined>();
+  const others = new Map<string, DoctorProblem>();
+  for (const check of DOCTOR_CHECKS)
+    for (const finding of check.findInChange?.(change) ?? []) {
+      const rows = finding.severity === "error" ? finding.rows : [];
+      const reporters = rows.map(({ uuid }) => byRow.get(joinKey(check.code, uuid)) ?? []);
+      for (const problem of reporters.flat()) {
+        confirmed.add(problem);
+        hints.set(problem.id, finding.hints);
+      }
+      if (reporters.length > 0 && reporters.every((own) => own.length > 0)) continue;
+      const problem = toProblem(check, { ...finding, fix: [] });
+      others.set(joinKey(problem.id, problem.text), problem);
+    }
+  return { confirmed, hints, others: [...others.values()] };
+}
+
+/** Returns the function that decides on each of the `problems` of the state after a change. */
+function createJudge(
+  change: ChangeToDiagnose,
+  problems: readonly DoctorProblem[],
+  added: ReadonlySet<DoctorProblem>,
+): (problem: DoctorProblem) => ChangeVerdict {
+  const { after, diff, paths, recovering } = change;
+  const brokenBy = assignBrokenPaths(paths?.broken ?? [], problems);
+  const isTotalLoss = createTotalLossTest(brokenBy.size === 0 ? [] : analyzeReachability(after).groups);
+  const attached = new Set(
+    [...diff.added.values()].flatMap(({ kind, zone }) => (kind === "port" ? zone : [])),
+  );
+  const losesPaths = paths?.changes.some(
+    ({ effect, before }) => effect === "lost" || (effect === "unknown" && before === "reachable"),
+  );
+  return (problem) => {
+    const check = getCheck(problem.code);
+    const broken = brokenBy.get(problem) ?? [];
+    if (broken.length === 0 && !(added.has(problem) && isSimulated(check))) return "ignore";
+    const zone = problem.zone ?? "";
+    const isRecovering = recovering.includes(zone) && check.assertionKind === undefined;
+    if (!isRecovering && broken.some(({ wasUsed }) => wasUsed)) return "refuse";
+    const excused = check.excuse?.(problem, change);
+    if (excused) return excused;
+    if (isRecovering) return "warn";
+    // An existing fault in another zone does not prevent an attachment.
+    if (!added.has(problem)) return attached.has(zone) && broken.some(isTotalLoss) ? "refuse" : "warn";
+    const isHarmful =
+      problem.severity === "error" ||
+      isInvalidInput(problem) ||
+      check.validation === "local-harm" ||
+      (check.validation === "lost-paths" && losesPaths);
+    return isHarmful ? "refuse" : "warn";
+  };
+}
+
+/** Groups newly broken paths by the problem to which `assessPaths` has assigned their cause. */
+function assignBrokenPaths(broken: readonly NewlyBrokenPaths[], problems: readonly DoctorProblem[]) {
+  const reporters = groupByKeys(problems, ({ faults = [], paths }) => (paths === undefined ? [] : faults));
+  return groupByKeys(broken, ({ causes }) =>
+    causes
+      .filter(isFaultCause)
+      .flatMap(
+        (cause) =>
+          [getFaultId(cause), ...(cause.causedBy ?? [])].flatMap((id) => reporters.get(id) ?? [])[0] ?? [],
+      ),
+  );
+}
+
+function isInvalidInput({ code }: DoctorProblem): boolean {
+  return getCheck(code).validation === "invalid-input";
+}
+
+function describeWithPaths({ text, paths }: DoctorProblem): string {
+  if (paths === undefined) return text;
+  const example = `${paths.example}${paths.count > 1 ? ", ..." : ""}`;
+  return `${formatCountedNoun(paths.count, "path")} (${example}) would be broken: ${text}`;
+}
+
+/** Returns the fixes that set an option. The rows of other fixes may exist only in the simulation. */
+function listRepairHints({ paths, fix }: DoctorProblem): Hint[] {
+  return fix
+    .filter(({ argv }) => paths !== undefined && argv.some((word) => word.startsWith("options:")))
+    .map(({ zone, argv }) => ({ text: `if you proceed, then repair the paths in ${zone}`, argv }));
+}
+
+/** Omits the rows and the fix of a problem, because they can refer to rows that exist only in the simulation. */
+export function toChangeProblem({ zone, text, code, hints = [] }: DoctorProblem): Problem {
+  return { zone, text, code, ...(hints.length > 0 && { hints }) };
+}
