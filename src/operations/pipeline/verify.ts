@@ -96,7 +96,8 @@ export function observeOutcome(live: DeploymentState, outcome: PredictedOutcome)
       }),
   );
   const isHarmless = ({ faults = [], rows }: DoctorProblem) =>
-    faults.some((id) => isFaultOfKind(id, "gateway-not-bound")) && rows.some((row) => harmlessPorts.has(row.uuid));
+    faults.some((id) => isFaultOfKind(id, "gateway-not-bound")) &&
+    rows.some((row) => harmlessPorts.has(row.uuid));
   const lost = new Map(
     [...before].filter(
       ([key, entry]) =>

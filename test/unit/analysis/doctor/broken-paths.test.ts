@@ -1,10 +1,10 @@
 // Tests how the verdicts of the reachability analysis become findings, and how they change other findings.
 import { expect, test } from "vitest";
+import { findRowProblems } from "#analysis/doctor/diagnose-change";
 import { applyMutes, DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { FAULT_CATALOG } from "#analysis/faults/catalog";
 import { computeStatus } from "#analysis/status/status";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { findRowProblems } from "#analysis/doctor/diagnose-change";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import { addAcl, addPolicy, LEARNED_ROUTE, setRoutes } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";

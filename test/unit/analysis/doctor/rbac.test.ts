@@ -1,12 +1,12 @@
 // Tests doctor, status and the route commands on deployments with RBAC.
 import { expect, test } from "vitest";
+import { findRowProblems } from "#analysis/doctor/diagnose-change";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { listRoutes } from "#analysis/explain/index";
 import { computeStatus } from "#analysis/status/status";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { decodeDumpResult, encodeDumpResult } from "#deployment/state/dump-codec";
-import { findRowProblems } from "#analysis/doctor/diagnose-change";
 import { addOwnedRoute } from "./cases/rbac.ts";
 import { DeploymentFixture } from "./deployment-fixture.ts";
 

@@ -1,8 +1,11 @@
 // Tests that a finding's severity reflects the effect on traffic.
+
 import { expect, test } from "vitest";
+import { findRowProblems, subtractProblems } from "#analysis/doctor/diagnose-change";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { findRowProblems, subtractProblems } from "#analysis/doctor/diagnose-change";
+import { planChange } from "#operations/pipeline/index";
+import { listEditsBetween } from "#test/unit/operations/pipeline/state-edits";
 import type { FixtureMutation } from "./cases/mutations.ts";
 import { setPortOptions, setZoneOptions } from "./cases/mutations.ts";
 import { addBgpRoute, addKubeOvnPolicies } from "./cases/route-conflicts.ts";
@@ -192,8 +195,10 @@ test("a change that turns a warning into an error causes a new problem, but the 
   expect(subtractProblems(warned, failed)).toEqual([]);
 });
 
-test("a policy that kube-ovn has yet to add is reported, but does not block a change", () => {
+test("a policy that kube-ovn has yet to add is reported, but does not block a change", async () => {
   const mutate = addKubeOvnPolicies("10.0.7.0/24");
   expect(diagnose(mutate).map(({ code }) => code)).toContain("IC0616");
-  expect(findRowProblems(buildDeployment(mutate))).toEqual([]);
+  const before = buildDeployment(() => {});
+  const plan = await planChange(before, { edits: listEditsBetween(before, buildDeployment(mutate)) });
+  expect([plan.steps.length, plan.errors, plan.warnings]).toEqual([2, [], []]);
 });

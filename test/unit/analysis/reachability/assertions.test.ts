@@ -5,9 +5,10 @@ import { traceTraffic } from "#analysis/trace/trace-traffic";
 import { parseAssertions } from "#core/model/assertions";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { predictAssertionEffects } from "#operations/pipeline/assertion-effects";
+import { planChange } from "#operations/pipeline/index";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
+import { listEditsBetween } from "#test/unit/operations/pipeline/state-edits";
 import { addAssertion } from "../doctor/cases/ports.ts";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms, secureVmPorts } from "../trace/fixtures.ts";
@@ -205,13 +206,19 @@ test("an assertion about a zone that cannot be read is unknown", () => {
   expect(evaluateAssertions(new DeploymentState({ ...dumps, zones }))).toMatchObject([{ state: "unknown" }]);
 });
 
-test("a change is refused only for a new violation", () => {
-  const listWaivers = (before: Change, after: Change) =>
-    predictAssertionEffects(build(before, {}), build(after, {})).errors.map(({ waiver }) => waiver);
+test("a change is refused only for a new violation", async () => {
+  const listCodes = async (before: Change, after: Change) => {
+    const state = build(before, {});
+    const { errors } = await planChange(state, { edits: listEditsBetween(state, build(after, {})) });
+    return errors.map(({ code }) => code);
+  };
   expect([
-    listWaivers(keep, blockSsh),
-    listWaivers(dropRoute, blockSsh),
-    listWaivers(blockSsh, keep),
+    await listCodes(keep, blockSsh),
+    await listCodes(
+      (fixture) => blockSsh(fixture).set("az1.nb", "NB_Global", "az1", { external_ids: { label: "a" } }),
+      blockSsh,
+    ),
+    await listCodes(blockSsh, keep),
   ]).toEqual([["IC0651"], [], []]);
 });
 

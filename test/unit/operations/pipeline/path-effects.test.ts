@@ -60,7 +60,8 @@ const VXLAN_STANDBY = setEncapType("gw3", "vxlan");
 test.each<[string, boolean, DatabaseEdit<"nb">, Mutation[]]>([
   ["a drain onto an equivalent gateway", false, DRAIN_GATEWAY, []],
   ["a drain onto another encapsulation", true, DRAIN_GATEWAY, [VXLAN_STANDBY]],
-  ["a drain while the paths are already broken", false, DRAIN_GATEWAY, [VXLAN_STANDBY, unbindAz2]],
+  ["a drain while the paths are already broken", false, DRAIN_GATEWAY, [unbindAz2]],
+  ["a drain that adds a fault to broken paths", true, DRAIN_GATEWAY, [VXLAN_STANDBY, unbindAz2]],
   ["the drain of a zone", false, DRAIN_ZONE, []],
   ["an attachment", false, ATTACH, [detach]],
   ["an attachment with another encapsulation", true, ATTACH, [detach, setEncapType("gw1", "vxlan")]],

@@ -1,0 +1,55 @@
+/** Compares the refusal of a change with the report of doctor on the result of that change. */
+import { expect, test } from "vitest";
+import { diagnoseDeployment } from "#analysis/doctor/diagnose-deployment";
+import { getCheck } from "#analysis/doctor/index";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { planChange } from "#operations/pipeline/index";
+import { SimulatedDeployment } from "#operations/pipeline/simulated-deployment";
+import { CASES } from "#test/unit/analysis/doctor/cases/all";
+import type { FixtureMutation } from "#test/unit/analysis/doctor/cases/mutations";
+import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
+import { listEditsBetween } from "./state-edits.ts";
+
+function buildState(mutate?: FixtureMutation): DeploymentState {
+  const fixture = new DeploymentFixture();
+  mutate?.(fixture);
+  return new DeploymentState(fixture.dumps);
+}
+
+const HEALTHY = buildState();
+
+/** The cases that change rows. The others consist of a stopped process or of the state of a server. */
+const EDIT_CASES = CASES.map(({ code, mutate }) => ({
+  code,
+  edits: listEditsBetween(HEALTHY, buildState(mutate)),
+})).filter(({ edits }) => edits.length > 0);
+
+test.each(EDIT_CASES)(
+  "the edit of $code is refused with the errors of doctor (case %$)",
+  async ({ edits }) => {
+    const { errors, warnings } = await planChange(HEALTHY, { edits });
+    const simulation = new SimulatedDeployment(HEALTHY);
+    for (const edit of edits) await simulation.apply(edit);
+    await simulation.converge();
+    const { problems } = diagnoseDeployment(simulation.getState());
+
+    const refused = errors.filter(({ code }) => code !== undefined).map(({ waiver }) => waiver);
+    const missed = problems.filter(({ id, code, severity, paths }) => {
+      const { validation, group, excuse } = getCheck(code);
+      const isSimulated = (validation !== "skip" && group !== "servers") || paths !== undefined;
+      const isExcused = excuse !== undefined && warnings.some((warning) => warning.code === code);
+      return severity === "error" && isSimulated && !isExcused && !refused.includes(id);
+    });
+    expect(
+      missed.map(({ id }) => id),
+      JSON.stringify(errors),
+    ).toEqual([]);
+
+    // Only a rule that compares both states can refuse a change for a reason that doctor does not report.
+    const additional = errors.filter(
+      ({ code, waiver }) =>
+        code !== undefined && !getCheck(code).findInChange && !problems.some(({ id }) => id === waiver),
+    );
+    expect(additional, JSON.stringify(problems.map(({ id }) => id))).toEqual([]);
+  },
+);
