@@ -5,11 +5,11 @@ import type { DoctorReport } from "./run-checks.ts";
 /** A rule that hides the problems that one check reported when the rule was created. */
 export interface Mute {
   readonly code: string;
-  /** The row UUID or name that selected the problems; null if all problems of the check were selected. */
+  /** The identity, row UUID or row name that selected the problems; null if all problems of the check were selected. */
   readonly row: string | null;
   /** The expiry time in ISO 8601 format, or null if the mute rule never expires. */
   readonly until: string | null;
-  /** The IDs of the hidden problems. Those of other checks are effects, which are hidden only while their cause occurs. */
+  /** The identities of the hidden problems. Those of other checks are effects, which are hidden only while their cause occurs. */
   readonly ids: readonly string[];
 }
 
@@ -17,6 +17,11 @@ export interface MuteState {
   readonly mute: Mute;
   /** The number of hidden problems that still occur. */
   readonly problems: number;
+}
+
+/** Checks whether a mute predates the identities. Its IDs contain spaces, and match no problem. */
+export function isObsoleteMute({ ids }: Mute): boolean {
+  return ids.some((id) => id.includes(" "));
 }
 
 export function omitExpiredMutes(mutes: readonly Mute[], now: Date): Mute[] {

@@ -140,7 +140,7 @@ export function inspectDeployment(
   const found = new Map<string, Detection>();
   const collect = (check: DoctorCheck, findings: Iterable<Finding>, canClear = false) => {
     for (const finding of findings) {
-      const problem = toProblem(check, finding);
+      const problem = toProblem(rawDeployment, check, finding);
       if (deployment.zones.get(problem.zone)?.kind === "ignored" && check !== registry.zoneNotRegistered)
         continue;
       if (finding.verboseOnly === true && !verbose) continue;

@@ -13,6 +13,9 @@ export type FindingSubject = "interconnection" | "tenant";
 export type Degradation =
   "redundancy-lost" | "failure-foreseeable" | "no-routes" | "paths-broken" | "paths-waiting" | "sync-overdue";
 
+/** A name or value, a row, or rows in any order. A row stands for its natural key. */
+export type KeyPart = string | RowRef | readonly RowRef[];
+
 /**
  * A problem as a check reports it. The check supplies the code and the default severity, and its help page takes the
  * place of hints.
@@ -35,11 +38,13 @@ export interface Finding extends Omit<Problem, "code" | "hints"> {
    */
   readonly causedBy?: readonly FaultId[];
   /**
-   * The deduplication key. Findings with the same key are merged, so that a problem is reported only once
-   * even if it is visible from several zones. By default, the key consists of the zone and the UUIDs of the
-   * affected rows.
+   * The parts of the identity that follow the code and the zone. Findings with the same identity are merged, so the
+   * key must distinguish all faults of a check. It includes an invalid value, but no UUID and no count.
+   * Default: `[rows]`.
    */
-  readonly key?: string;
+  readonly key?: readonly KeyPart[];
+  /** Omits the zone from the identity, so that a fault that several zones observe is reported once. */
+  readonly isShared?: boolean;
   /**
    * The keys of the pending changes that cause the finding, if its check sets `awaits`. By default, the finding
    * counts as one change. An empty list means that waiting does not help.

@@ -74,6 +74,8 @@ export interface CheckMetadata {
   readonly validation?: "skip" | "invalid-input" | "local-harm" | "lost-paths";
   /** Whether `doctor --fix` may apply the check's fixes. */
   readonly fixable?: true;
+  /** Whether a waiver must name one finding, because the check reports unrelated faults. By default, the code suffices. */
+  readonly requiresIdentity?: true;
   /**
    * The code of a check that reports a possible symptom of this problem. If there are several such checks,
    * use the lowest code. The report uses this field to list a cause before its symptom.

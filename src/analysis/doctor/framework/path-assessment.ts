@@ -36,13 +36,17 @@ export function assessPaths(
   const { groups } = analyzeReachability(deployment);
   const reported = groupByKeys(found, ({ faults }) => faults);
   const added = new Map<FaultId, Detection>();
+  const detectionById = new Map(found.map((detection) => [detection.problem.id, detection]));
   const findDetection = (fault: Fault & Pick<PathCause, "fix">) => {
     const id = getFaultId(fault);
     const [known = added.get(id)] = [id, ...(fault.causedBy ?? [])].flatMap((one) => reported.get(one) ?? []);
     if (known !== undefined) return known;
     const check = getCheck(getFaultCode(fault.cause));
     const finding = { ...toFinding(deployment, fault), ...(fault.fix && { fix: [fault.fix] }) };
-    const detection = { problem: toProblem(check, finding), faults: [id], pending: [] };
+    const problem = toProblem(deployment, check, finding);
+    // Rows with equal columns are one fault.
+    const detection = detectionById.get(problem.id) ?? { problem, faults: [id], pending: [] };
+    detectionById.set(problem.id, detection);
     added.set(id, detection);
     return detection;
   };
@@ -56,7 +60,7 @@ export function assessPaths(
   const stopsByDetection = groupByKeys(stops, ({ detection }) => [detection]);
   const isTotalLoss = createTotalLossTest(stops.length === 0 ? [] : groups);
   const pathsByProblem = new Map<string, PathGroup[]>();
-  const detections = [...found, ...added.values()].map((detection) => {
+  const detections = [...detectionById.values()].map((detection) => {
     const own = stopsByDetection.get(detection) ?? [];
     if (own[0] === undefined) return detection;
     const sets = [...new Set(own.map(({ group }) => group))];

@@ -5,11 +5,18 @@ import { createLagId } from "#core/model/faults";
 import type { RowRef } from "#core/model/index";
 import type { Fix, Problem } from "#core/util/problem";
 import type { Severity } from "#core/util/severity";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { CheckCode, CheckGroup, DoctorCheck } from "./check.ts";
+import { identifyFinding } from "./identity.ts";
 
 /** A problem with the check that reported it, and with the rows involved. */
 export interface DoctorProblem extends Problem {
-  /** Identifier that is stable across runs and independent of the message text. */
+  /**
+   * The identity of the finding: its code and the natural keys of its rows. It is one shell word, and is the same in
+   * a simulation and after the rows are recreated. Compare it as a whole; its parts are not an interface.
+   *
+   * @example "IC0627:az1/lr1/snat/198.51.100.7/10.0.1.0/24"
+   */
   readonly id: string;
   readonly code: CheckCode;
   readonly name: string;
@@ -77,11 +84,20 @@ export interface Detection {
 
 /** Adds the identity and the default severity of a check to one of its findings. */
 export function toProblem(
+  deployment: DeploymentState,
   { code, name, group, subject, severity, awaits }: DoctorCheck,
   found: Finding,
 ): DoctorProblem {
-  const { key, verboseOnly: _verboseOnly, pending, faults: _faults, example: _example, ...finding } = found;
-  const id = `${code} ${key ?? [finding.zone ?? "", ...finding.rows.map(({ uuid }) => uuid)].join(" ")}`;
+  const {
+    key: _key,
+    isShared: _isShared,
+    verboseOnly: _verboseOnly,
+    pending,
+    faults: _faults,
+    example: _example,
+    ...finding
+  } = found;
+  const id = identifyFinding(deployment, code, found);
   const { zone } = finding;
   const isWaiting = awaits !== undefined && zone !== null && pending?.length !== 0;
   const lag = isWaiting && { causedBy: [createLagId(zone, awaits)] };

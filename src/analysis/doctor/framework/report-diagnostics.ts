@@ -1,5 +1,6 @@
 /** Converts reconciler diagnostics to findings. */
 
+import type { KeyPart } from "#analysis/fixes/finding";
 import type { FaultId } from "#core/model/faults";
 import { createFaultId, createLagId, createMissingGatewayId } from "#core/model/faults";
 import type { Diagnostic, ReasonCode } from "#core/model/index";
@@ -21,8 +22,8 @@ interface DiagnosticReportSpec {
   readonly formatMessage?: (fact: string, diagnostic: Diagnostic, zone: LoadedZone) => string;
   /** See `Finding.severity`. */
   readonly getSeverity?: (diagnostic: Diagnostic, zone: LoadedZone) => Severity;
-  /** See `Finding.key`. */
-  readonly getKey?: (diagnostic: Diagnostic) => string;
+  /** Returns a `Finding.key` that is the same in all zones that observe the fault. */
+  readonly getKey?: (diagnostic: Diagnostic, zone: LoadedZone) => readonly KeyPart[];
   /** See `Finding.causedBy`. By default, the diagnostics that one row or option decides have one cause. */
   readonly getCause?: (diagnostic: Diagnostic) => FaultId | null;
   /** Restates a diagnostic that another zone must repair. The other functions receive the result. */
@@ -58,7 +59,7 @@ export function reportDiagnostics({
         fix: fix(diagnostic, zone, deployment),
         faults,
         ...(cause && { causedBy: [cause] }),
-        ...(getKey && { key: getKey(diagnostic) }),
+        ...(getKey && { key: getKey(diagnostic, zone), isShared: true }),
       };
     }
   };

@@ -37,7 +37,8 @@ export function toFinding(deployment: DeploymentState, fault: Fault): Finding {
   const subject = getFaultSubject(deployment, fault);
   const cause = findGatewayCause(deployment, fault);
   const fix = suggestFaultFixes(deployment, fault);
-  return { zone, subject, text, rows, key: id, faults: [id], ...(cause && { causedBy: [cause] }), fix };
+  const key = [row ?? text, fault.cause];
+  return { zone, subject, text, rows, key, faults: [id], ...(cause && { causedBy: [cause] }), fix };
 }
 
 /** Omits the effects of other faults, because their own checks report those. */

@@ -49,7 +49,7 @@ export function reportRejectedRoutes({
         ...(impact === null && { severity: "info" }),
         rows: [row],
         example,
-        key: [zone.name, row.uuid, decidedBy?.option ?? []].flat().join(" "),
+        key: [row, decidedBy?.option ?? reason],
         fix: fix(one, zone),
       };
     }

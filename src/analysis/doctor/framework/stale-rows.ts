@@ -81,7 +81,7 @@ export function* findStaleRows(
     zone: isShared ? null : zone.name,
     text: `${isShared ? "IC-SB" : `zone ${zone.name}`} has ${formatCountedNoun(rows.length, what, several)} ${why}: ${names.join(", ")}${more}`,
     rows: rows.slice(0, MAX_LISTED_ROWS),
-    key: isShared ? table : `${zone.name} ${table}`,
+    key: [table],
     pending,
     faults: pending.length === 0 ? [] : [createLagId(zone.name)],
     fix:

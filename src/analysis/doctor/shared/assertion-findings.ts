@@ -4,6 +4,7 @@ import type { AssertionResult } from "#analysis/reachability/assertions";
 import { describeAssertionResult, evaluateAssertions } from "#analysis/reachability/assertions";
 import type { Assertion } from "#core/model/assertions";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { labelColumns } from "../framework/row-keys.ts";
 
 /** Lists the violated assertions of one kind. */
 export function findViolations(deployment: DeploymentState, expect: Assertion["expect"]): Finding[] {
@@ -13,10 +14,18 @@ export function findViolations(deployment: DeploymentState, expect: Assertion["e
 }
 
 export function toAssertionFinding(result: AssertionResult): Finding {
-  const { zone, key, transitSwitch, trace, causedBy } = result;
+  const { zone, assertion, transitSwitch, trace, causedBy } = result;
+  const { from, to, from_prefix, to_prefix, protocol, port, expect } = assertion;
   return {
     zone,
-    key,
+    key: [
+      transitSwitch,
+      ...from.split("/"),
+      expect,
+      ...to.split("/"),
+      ...labelColumns({ from_prefix, to_prefix, protocol, port }),
+    ],
+    isShared: true,
     text: describeAssertionResult(result),
     rows: [transitSwitch],
     ...(causedBy && { causedBy }),

@@ -60,7 +60,7 @@ export function createDatabaseFinding(
   fix: readonly Fix[] = [],
 ): Finding {
   const { name } = SCHEMAS[database];
-  return { zone, text: `${name} ${text}`, rows: [], key: `${zone ?? ""} ${name}`, fix };
+  return { zone, text: `${name} ${text}`, rows: [], key: [name], fix };
 }
 
 /** Creates a finding of the form `DATABASE: REMOTES TEXT`. */

@@ -71,7 +71,7 @@ export function createFilterFinding(
 ): Finding {
   const { subject, option } = filter;
   const fix = inspectRouteFixes(zone, subject, route);
-  return { zone, text, rows: [toRowRef(subject)], key: `${subject.uuid} ${option}`, fix };
+  return { zone, text, rows: [toRowRef(subject)], key: [subject, option], fix };
 }
 
 export function isOptionSet(view: ZoneView, option: ZoneOption): boolean {

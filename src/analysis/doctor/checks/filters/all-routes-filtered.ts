@@ -123,7 +123,7 @@ function reportFilter(
       zone,
       text: `${example}${more}: blocked by ${decidedBy.option}=${decidedBy.value}, so ${effect}`,
       rows: [row],
-      key: `${zone} ${row.uuid} ${decidedBy.option}`,
+      key: [row, decidedBy.option ?? reason],
       causedBy: [createFaultId(reason, zone, `${decidedBy.uuid} ${decidedBy.option}`)],
       fix: inspectRouteFixes(zone, decidedBy, example),
     },

@@ -32,6 +32,7 @@ export const filterEntryInvalid = defineCheck({
         : `${describeFilter(filter)}: ${entries} ${invalid.length === 1 ? "is not a valid prefix" : "are not valid prefixes"}`;
       yield {
         ...createFilterFinding(name, filter, text),
+        key: [filter.subject, filter.option, ...invalid, ...(blocksAll ? ["blocks-all"] : [])],
         example: findRejectedRoute(dryRun, filter),
         ...(blocksAll && { degrades: "no-routes" }),
       };

@@ -36,7 +36,11 @@ function* findDenyAllEntries({ name, view }: LoadedZone, dryRun: ZoneDryRun): Ge
     const all = listEntries(filter).find((entry) => parsePrefix(entry)?.length === 0);
     if (all === undefined) continue;
     const text = `${describeFilter(filter)}: ${all} blocks all IPv${all.includes(":") ? 6 : 4} routes, not only the default route`;
-    yield { ...createFilterFinding(name, filter, text), example: findRejectedRoute(dryRun, filter) };
+    yield {
+      ...createFilterFinding(name, filter, text),
+      key: [filter.subject, filter.option, all],
+      example: findRejectedRoute(dryRun, filter),
+    };
   }
 }
 
@@ -52,6 +56,7 @@ function* findShortPrefixEntries({ name, view }: LoadedZone, dryRun: ZoneDryRun)
     const stands = wide.map((entry) => `${entry} is equivalent to ${networkKey(entry)}`).join(", ");
     yield {
       ...createFilterFinding(name, filter, `${describeFilter(filter)}: ${stands}`),
+      key: [filter.subject, filter.option, ...wide],
       example: findRejectedRoute(dryRun, filter),
     };
   }

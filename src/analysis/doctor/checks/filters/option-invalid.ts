@@ -58,7 +58,7 @@ export const optionInvalid = defineCheck({
       for (const [option, value] of options) {
         const found = checkName(zone, subject, option, value) ?? checkBoolean(zone, subject, option, value);
         if (found !== null)
-          yield { zone: zone.name, rows: [subject], key: `${subject.uuid} ${option}`, ...found };
+          yield { zone: zone.name, rows: [subject], key: [subject, `${option}=${value}`], ...found };
       }
   },
 });
@@ -66,12 +66,11 @@ export const optionInvalid = defineCheck({
 type OptionFinding = Pick<Finding, "text" | "fix">;
 
 function describeRejectedValue(zone: LoadedZone, { subject, decidedBy, text, summary }: Diagnostic): Finding {
-  const option = decidedBy?.option;
   return {
     zone: zone.name,
     text: summary ?? text,
     rows: decidedBy === undefined ? [subject] : [subject, toRowRef(decidedBy)],
-    key: `${subject.uuid} ${option}`,
+    key: [subject, `${decidedBy?.option}=${decidedBy?.value}`],
     fix: inspectRouteFixes(zone.name, decidedBy ?? subject),
   };
 }

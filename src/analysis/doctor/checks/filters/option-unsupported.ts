@@ -17,7 +17,7 @@ export const optionUnsupported = defineCheck({
       const { name } = zone;
       if (!deployment.loadedZones.has(name)) continue;
       for (const ignored of listIgnoredOptions(zone)) {
-        const { table, uuid, option, value } = ignored;
+        const { table, option, value } = ignored;
         // An empty or false value does not enable the option.
         if (/^(false|)$/i.test(value)) continue;
         const since = getOptionRelease(option, table);
@@ -27,7 +27,7 @@ export const optionUnsupported = defineCheck({
             `${option}=${value} on ${table} ${ignored.name} has no effect: zone ${name} runs ` +
             `${describeController(detectController(zone))}, and the option requires ovn-ic-tools${since ? ` or OVN ${since}` : ""}`,
           rows: [toRowRef(ignored)],
-          key: `${uuid} ${option}`,
+          key: [ignored, `${option}=${value}`],
           fix: inspectRouteFixes(name, ignored),
         };
       }

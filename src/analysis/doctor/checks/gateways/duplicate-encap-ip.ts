@@ -11,7 +11,7 @@ export const duplicateEncapIp = defineCheck({
   findIn: reportDiagnostics({
     reasons: ["encap-ip-taken"],
     formatMessage: insertZoneName,
-    getKey: ({ subject, decidedBy = subject }) => [subject.name, decidedBy.name].sort().join(" "),
+    getKey: ({ subject, decidedBy = subject }) => [subject.name, decidedBy.name].sort(),
     fix: ({ subject, decidedBy = subject }, zone, deployment) => [
       changeEncapIpFix(deployment, zone, decidedBy),
     ],

@@ -10,7 +10,7 @@ export const duplicateGatewayName = defineCheck({
   title: "gateways in two zones have the same name",
   findIn: reportDiagnostics({
     reasons: ["gateway-name-taken"],
-    getKey: ({ subject }) => subject.name,
+    getKey: ({ subject }) => [subject.name],
     fix: ({ subject: { name } }, zone) => [
       chassisSettingFix(zone.name, getChassisHost(zone, name), "system-id=NAME", { placeholders: ["NAME"] }),
       sbctlFix(zone.name, "--if-exists", "chassis-del", name),

@@ -34,7 +34,7 @@ export const encapTypeMismatch = defineCheck({
         yield {
           zone: changed.name,
           // One change repairs the tunnels to all zones that have the wanted type.
-          key: `${changed.name} ${wanted}`,
+          key: [wanted ?? ""],
           text:
             `zones ${one.name} and ${other.name} have no encapsulation type in common: ` +
             `${one.name} uses ${one.types.join(", ")}; ${other.name} uses ${other.types.join(", ")}`,

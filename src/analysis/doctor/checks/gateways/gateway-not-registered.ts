@@ -31,6 +31,7 @@ export const gatewayNotRegistered = defineCheck({
           ? `${start}gateway ${first.name}${more} is not registered; the controller is stopped or uses another zone's databases`
           : `${start}the controller registered port ${port.logical_port} but not gateway ${first.name}${more}; it may be using another zone's SB`,
       rows: [{ database: "sb", table: "Chassis", uuid: first._uuid, name: first.name }, nbGlobalRef(view)],
+      key: [],
       faults: [createLagId(name), ...[first, ...others].map((one) => createMissingGatewayId(one.name))],
       fix:
         port === undefined

@@ -11,7 +11,7 @@ export const gatewayWithoutTunnel = defineCheck({
   findIn: reportDiagnostics({
     reasons: ["no-encap", "encap-type-unknown", "encap-ip-invalid"],
     formatMessage: insertZoneName,
-    getKey: ({ reason, subject }) => `${reason} ${subject.name}`,
+    getKey: ({ reason, subject }) => [subject.name, reason],
     fix: ({ subject }, zone, deployment) => [changeEncapIpFix(deployment, zone, subject)],
   }),
 });

@@ -26,6 +26,7 @@ export const ipsecMismatch = defineCheck({
         zone: name,
         text: `${text}: traffic between them is lost or unencrypted`,
         rows: [view, peer.view].map(nbGlobalRef),
+        key: [peer.name],
         fix: [{ ...nbctlFix(name, ["set", "NB_Global", ".", `ipsec=${!ipsec}`]), condition }],
       };
     const unread = peers.filter((peer) => !isLoaded(peer)).map(({ name }) => name);

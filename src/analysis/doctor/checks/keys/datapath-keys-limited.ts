@@ -23,7 +23,7 @@ export const datapathKeysLimited = defineCheck({
     if (rows.length === 0) return;
     const future = describeFutureKeyLimit(name, view);
     if (future !== null) {
-      yield { zone: name, text: `${future.text}; ${future.hint}`, rows, key: name, fix };
+      yield { zone: name, text: `${future.text}; ${future.hint}`, rows, key: [], fix };
       return;
     }
     const keys = getMaxDatapathKeys(view);
@@ -40,7 +40,7 @@ export const datapathKeysLimited = defineCheck({
         `ovn-northd in zone ${name} is limited to ${keys} datapath tunnel keys (${used} in use) because transit switches have ` +
         `other_config:${VXLAN_MODE_KEY.name} set (any value triggers the limit)`,
       rows,
-      key: name,
+      key: [],
       verboseOnly: used < keys * REPORTED_KEY_USAGE,
       fix: used < keys ? fix : [...fix, recomputeNorthdFix(name)],
     };

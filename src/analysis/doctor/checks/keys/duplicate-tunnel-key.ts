@@ -39,7 +39,7 @@ export const duplicateTunnelKey = defineCheck({
           zone: null,
           text: `${duplicates.map(({ name }) => name).join(" and ")} have the same tunnel key ${key} in IC-SB: traffic can be lost or reach the wrong network`,
           rows: duplicates,
-          key: String(key),
+          key: [String(key)],
           fix: [
             {
               ...releaseKeyFix("DATAPATH"),

@@ -32,6 +32,7 @@ export const keyOutOfRange = defineCheck({
         zone,
         text: `${table} ${name} requests tunnel key ${key}, but the maximum is ${max}: all ovn-northd transactions fail`,
         rows: [subject],
+        key: [subject, key],
         faults: [createLagId(zone, "northd")],
         fix: [removeKeyFix(zone, subject, TUNNEL_KEY_OPTION.name)],
       };

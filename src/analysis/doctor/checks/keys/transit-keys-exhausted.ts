@@ -11,7 +11,7 @@ export const transitKeysExhausted = defineCheck({
   needsAllDomains: true,
   findIn: reportDiagnostics({
     reasons: ["no-free-tunnel-key"],
-    getKey: ({ subject }) => subject.name,
+    getKey: ({ subject }) => [subject.name],
     // Each transit datapath has its own port keys, but all share the datapath keys.
     getCause: ({ reason, subject: { table } }) =>
       table === "Transit_Switch" || table === "Transit_Router"

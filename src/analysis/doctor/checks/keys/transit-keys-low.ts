@@ -17,7 +17,6 @@ export const transitKeysLow = defineCheck({
       zone: null,
       text: `${used} of ${size} tunnel keys for transit switches and routers are in use`,
       rows: [],
-      key: "",
       fix: [],
     };
   },

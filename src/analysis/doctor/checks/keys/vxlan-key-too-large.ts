@@ -39,7 +39,6 @@ export const vxlanKeyTooLarge = defineCheck({
         zone: null,
         text: `${name} has tunnel key ${key}, but gateways ${ends} have only VXLAN in common, which allows keys up to ${MAX_VXLAN_DATAPATH_KEY}: all traffic between them is lost`,
         rows: [{ database: "icSb", table: "Datapath_Binding", uuid, name }],
-        key: name,
         faults: [createFaultId("vxlan-key-range", null, String(key))],
         causedBy: [createFaultId("vxlan-key-range", null, pair.map((gateway) => gateway.name).join(" "))],
         fix: ic.vxlanMode ? [syncOnceFix(zoneOf(pair[0]))] : [...useGeneve, useVxlanMode],

@@ -10,7 +10,7 @@ export const duplicatePortName = defineCheck({
   title: "a port name is already in use",
   findIn: reportDiagnostics({
     reasons: ["port-name-taken"],
-    getKey: ({ subject }) => subject.name,
+    getKey: ({ subject }) => [subject.name],
     fix: ({ subject: { database, table, uuid, name } }, zone) =>
       database === "nb" && uuid !== ""
         ? [

@@ -58,6 +58,8 @@ export const duplicateTransitAddress = defineCheck({
           `on ${second.transit_switch} both have ${addresses.join(" and ")}` +
           (extra === undefined ? "" : ", because they are connected to the same router port"),
         rows: [first, second].map(icPortRef),
+        key: [[first, second].map(icPortRef), ...addresses.toSorted()],
+        isShared: true,
         fix: [
           extra === undefined
             ? changeAddressFix(deployment, second, nameOf(second), addresses)

@@ -36,7 +36,7 @@ export const gatewayChassisUnusable = defineCheck({
             text: `gateway chassis ${chassis} of port ${port.name} on router ${router.name} ${reason}`,
             rows: [routerPortRef(port)],
             ...(cause && { causedBy: [cause] }),
-            key: `${port.name} ${chassis}`,
+            key: [routerPortRef(port), chassis],
             fix: [addCondition(removeGatewayFix(zone, port, chassis), condition)],
           };
         }

@@ -29,7 +29,7 @@ export const gatewayDrainIncomplete = defineCheck({
         zone,
         text: `${problem} on port ${ports[0]}${more}; do not shut down ${name}`,
         rows: [nbGlobalRef(view)],
-        key: name,
+        key: [name],
         fix: [fix("drain", `${name} should stay drained`), fix("undrain", `${name} is back in service`)],
       };
     }

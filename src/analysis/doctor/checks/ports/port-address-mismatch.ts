@@ -38,6 +38,7 @@ export const portAddressMismatch = defineCheck({
         severity: hasLocalPeer === true ? "error" : "warning",
         text: `switch port ${port.name} has ${configured}, but router port ${routerPort.name} has ${routerPort.mac}`,
         rows: [switchPortRef(port), routerPortRef(routerPort)],
+        key: [switchPortRef(port), ...port.addresses],
         faults: [createFaultId("router-mac-missing", name, port._uuid)],
         fix: [
           port.addresses.length === 0

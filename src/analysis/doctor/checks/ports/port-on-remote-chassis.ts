@@ -28,6 +28,7 @@ export const portOnRemoteChassis = defineCheck({
           zone: name,
           text: `gateway router ${router.name} is scheduled on chassis ${pinned}, which belongs to another zone`,
           rows: [routerRef(router)],
+          key: [routerRef(router), pinned],
           fix: [nbctlFix(name, argv, { placeholders: ["CHASSIS"] })],
         };
       }
@@ -47,6 +48,7 @@ export const portOnRemoteChassis = defineCheck({
             `port ${port.name} of router ${router.name} is scheduled on a chassis of another zone (${remote.join(", ")})` +
             (isClaimed ? "" : ", and no local chassis has claimed it"),
           rows: [routerPortRef(port)],
+          key: [routerPortRef(port), ...remote.toSorted()],
           fix: replaceGatewaysFixes(zone, port, remote, hasLocal).map((fix) => addCondition(fix, condition)),
         };
       }

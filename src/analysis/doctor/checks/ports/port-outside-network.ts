@@ -26,7 +26,10 @@ export const portOutsideNetwork = defineCheck({
     reasons: ["nexthop-not-on-network"],
     // Report one finding per port instead of one per route, because a single port can affect thousands of
     // routes.
-    getKey: ({ decidedBy }) => decidedBy?.uuid ?? "",
+    getKey: ({ subject, decidedBy = subject }, { view }) => [
+      decidedBy,
+      ...(view.nb.Logical_Router_Port.get(decidedBy.uuid)?.networks ?? []),
+    ],
     fix: suggestAddress,
     reassign: reassignToAdvertiser,
   }),

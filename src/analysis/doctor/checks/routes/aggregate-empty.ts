@@ -6,6 +6,7 @@ import {
   groupByKeys,
   listAttachedTransitSwitches,
   listTransitPorts,
+  routerRef,
   toRowRef,
 } from "#core/model/index";
 import { ADVERTISE_OPTION, ROUTE_ROUTER_KEY } from "#core/schema/keys/index";
@@ -38,7 +39,7 @@ export const aggregateEmpty = defineCheck({
           zone,
           text: `aggregate ${text} is not advertised: it contains no route of ${router.name} that can be advertised`,
           rows: [toRowRef(aggregate.decidedBy)],
-          key: `${router._uuid} ${text}`,
+          key: [routerRef(router), text],
           fix: inspectRouteFixes(zone, aggregate.decidedBy, text),
         };
       }

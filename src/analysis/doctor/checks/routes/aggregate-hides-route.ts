@@ -10,7 +10,13 @@ import { lookupCoveringRoutes } from "#analysis/routing/route-lookup";
 import { listPolicies } from "#analysis/routing/router-decision";
 import { listAddressComparisons } from "#analysis/routing/traffic-sources";
 import { isGatewayRouter } from "#core/model/chassis";
-import { isAggregateRoute, listLoadBalancers, memoizeByIdentity, toRowRef } from "#core/model/index";
+import {
+  isAggregateRoute,
+  listLoadBalancers,
+  memoizeByIdentity,
+  routerRef,
+  toRowRef,
+} from "#core/model/index";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import type { Prefix } from "#core/net/prefix";
 import { formatAddress, formatPrefix, parsePrefix, prefixContains, prefixesOverlap } from "#core/net/prefix";
@@ -114,7 +120,7 @@ function reportHiddenRoute(
         `aggregate ${aggregate.text} of router ${port.router.name} drops traffic to ${what}, which router ` +
         `${zone}/${router.name} would otherwise reach by its ${path}`,
       rows: [toRowRef(aggregate.decidedBy), ...(zone === active.zone ? [row] : [])],
-      key: `${port.router._uuid} ${aggregate.text} ${network}`,
+      key: [routerRef(port.router), aggregate.text, network],
       fix: [],
     },
   ];

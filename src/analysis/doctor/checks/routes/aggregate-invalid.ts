@@ -25,6 +25,7 @@ export const aggregateInvalid = defineCheck({
         zone,
         text: `${AGGREGATE_OPTION.name} on ${subject.name} has the invalid entry ${JSON.stringify(first.entry)}${more}: ${first.problem}`,
         rows: [subject],
+        key: [subject, ...invalid.map(({ entry }) => entry)],
         fix: inspectRouteFixes(zone, subject, first.suggestion ?? undefined),
       };
     }

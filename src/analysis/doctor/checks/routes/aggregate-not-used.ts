@@ -127,7 +127,7 @@ function reportLostRedistribution(active: ActiveAggregate, peer: AggregatePeer):
       zone,
       text: `router ${router.name} does not redistribute ${networkKey(lost.route.ip_prefix)} in aggregate ${aggregate.text} of zone ${active.zone}: dynamic-routing-redistribute includes connected, but not static`,
       rows: [routerRef(router)],
-      key: `${router._uuid} ${port.router._uuid} ${aggregate.text} redistribute`,
+      key: [routerRef(router), routerRef(port.router), aggregate.text, "redistribute"],
       fix: [],
     },
   ];
@@ -180,7 +180,7 @@ function reportLostRoutes(
       zone,
       text: `router ${router.name} cannot reach ${first.network}${more} in aggregate ${aggregate.text} of zone ${active.zone}: ${cause}`,
       rows: [...(row === undefined ? [] : [toRowRef(row)]), routerRef(router)],
-      key: `${router._uuid} ${port.router._uuid} ${aggregate.text}`,
+      key: [routerRef(router), routerRef(port.router), aggregate.text],
       fix: inspectRouteFixes(zone, row ?? routerRef(router), first.network),
     },
   ];

@@ -51,7 +51,7 @@ function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generat
           ? `zones ${outer.zone} and ${inner.zone} advertise the same aggregate ${large} on ${switches}: ${isLost ? "each zone drops the traffic for the other zone's networks" : "traffic may reach either zone"}`
           : `aggregate ${small} of zone ${inner.zone} is within aggregate ${large} of zone ${outer.zone} on ${switches}: other zones cannot reach networks of zone ${outer.zone} in ${small}`,
         rows: [inner.route, outer.route].map(icRouteRef),
-        key: `${small} ${inner.zone} ${large} ${outer.zone} ${outer.route.transit_switch}`,
+        key: [outer.route.transit_switch, outer.zone, large, inner.zone, small],
         fix: inspectAggregateFixes(deployment, outer.route),
       };
     }
@@ -76,7 +76,7 @@ function reportForeignNetworks(
         zone: null,
         text: `aggregate ${route.ip_prefix} of zone ${zone} on ${route.transit_switch} contains networks of other zones, such as ${network} of zone ${getZoneName(deployment, other)}: routers that do not learn such a network send its traffic to zone ${zone}`,
         rows: [route, other].map(icRouteRef),
-        key: `${route.ip_prefix} ${zone} ${route.transit_switch}`,
+        key: [route.transit_switch, zone, route.ip_prefix],
         fix: inspectAggregateFixes(deployment, route),
       },
     ];

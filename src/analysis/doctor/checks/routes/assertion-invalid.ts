@@ -21,7 +21,7 @@ export const assertionInvalid = defineCheck({
         if (error !== null)
           yield {
             zone: null,
-            key: `${uuid} ${manifest}`,
+            key: [name, manifest, error],
             text: `${name}: the assertions of manifest ${manifest} are invalid: ${error}`,
             rows: [{ database: "icNb", table: "Transit_Switch", uuid, name }],
             fix: [],

@@ -4,6 +4,7 @@ import { reportPortFaults } from "#analysis/doctor/framework/report-port-faults"
 export const brokenPath = defineCheck({
   code: "IC0650",
   name: "broken-path",
+  requiresIdentity: true,
   // Each finding takes the subject of its fault.
   subject: "interconnection",
   severity: "error",

@@ -58,7 +58,7 @@ function* findConflicts(domain: DomainRows): Generator<Finding> {
         `zones ${one.zone} (${one.by}) and ${other.zone} (${other.by}) both use ${addresses[0]?.replace(/\/(32|128)$/, "")}${more}: ` +
         "on a shared network, traffic may reach either zone",
       rows: answers.map(({ row }) => row),
-      key: answers.map(({ zone, router }) => `${zone}/${router}`).join(" "),
+      key: [...answers.flatMap(({ zone, router }) => [zone, router]), ...addresses.toSorted()],
       fix: [],
     };
   }

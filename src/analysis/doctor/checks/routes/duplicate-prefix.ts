@@ -62,7 +62,11 @@ function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Gener
       ...(overriding && { severity: "info" }),
       text: `zones ${zones.join(" and ")} advertise the same prefix ${network} on ${describeSwitches([first, ...others])}: ${effect}`,
       rows: [first, ...others].map(icRouteRef),
-      key: `${network} ${first.transit_switch}`,
+      key: [
+        first.transit_switch,
+        network,
+        ...new Set([first, ...others].map((route) => getZoneName(deployment, route))),
+      ],
       fix: [],
     };
   }

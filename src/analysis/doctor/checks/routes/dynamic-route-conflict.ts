@@ -5,6 +5,7 @@ import {
   isStrict,
   listDynamicRoutes,
   networkKey,
+  routerRef,
   STATIC_ROUTES_BY_NETWORK,
   staticRouteRef,
 } from "#core/model/index";
@@ -30,6 +31,7 @@ export const dynamicRouteConflict = defineCheck({
           zone: name,
           text: `router ${router.name} has learned ${networkKey(learned.ip_prefix)} from another zone and ${prefix} from a routing protocol`,
           rows: [{ database: "sb", table: "Learned_Route", uuid: dynamic._uuid, name: prefix }],
+          key: [routerRef(router), prefix],
           fix: inspectRouteFixes(name, staticRouteRef(learned), prefix),
         };
       }

@@ -35,7 +35,7 @@ export const dynamicRouteRedistributed = defineCheck({
             `router ${router.name} redistributes ${summarizeNames("route", prefixes)}, which zone ${sourceZone} ` +
             "has from a routing protocol: such a route can circulate without a source, and its traffic then loops",
           rows: [routerRef(router)],
-          key: `${router._uuid} ${sourceZone}`,
+          key: [routerRef(router), sourceZone],
           fix: [],
         };
       }

@@ -39,6 +39,7 @@ export const loadBalancerOnOnePort = defineCheck({
           `router ${router.name} has load balancer ${first.name}${others.length > 0 ? ` (and ${others.length} more)` : ""} ` +
           `and several gateway ports (${names.join(", ")}), but ${northd} serves load balancers on only one port`,
         rows: [routerRef(router), loadBalancerRef(first)],
+        key: [routerRef(router), [first, ...others].map(loadBalancerRef)],
         faults: [first, ...others].flatMap(({ _uuid }) => [
           createFaultId("not-translated", zone, _uuid),
           createFaultId("reply-mismatch", zone, _uuid),

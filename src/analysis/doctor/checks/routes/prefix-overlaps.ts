@@ -52,7 +52,7 @@ function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generat
       zone: null,
       text: `zone ${getZoneName(deployment, small)} advertises ${network}, a subnet of ${outerNetwork} from zone ${getZoneName(deployment, large)}, on ${describeSwitches([small, large])}`,
       rows: [small, large].map(icRouteRef),
-      key: `${network} ${outerNetwork} ${small.transit_switch}`,
+      key: [small.transit_switch, network, outerNetwork],
       fix: [],
     };
   }

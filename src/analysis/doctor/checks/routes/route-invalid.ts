@@ -10,7 +10,7 @@ export const routeInvalid = defineCheck({
   title: "a route has an invalid prefix or an unusable next hop",
   findIn: reportDiagnostics({
     reasons: ["invalid-prefix", "invalid-nexthop", "link-local-nexthop"],
-    getKey: ({ subject }) => subject.uuid,
+    getKey: ({ subject }) => [subject],
     fix: ({ subject }, { name }) => inspectRouteFixes(name, subject, subject.name),
   }),
 });

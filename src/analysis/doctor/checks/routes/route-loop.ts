@@ -50,7 +50,8 @@ export const routeLoop = defineCheck({
           zone: name,
           text: `routing loop for ${route.ip_prefix}: zone ${name} routes it to zone ${back.zone} (via ${route.nexthop}) ${cause}`,
           rows: [staticRouteRef(route)],
-          key: (isLearned ? [route._uuid] : [route._uuid, back.route._uuid].sort()).join(" "),
+          key: [(isLearned ? [route] : [route, back.route]).map(staticRouteRef)],
+          isShared: true,
           faults: [createFaultId("loop", name, route._uuid)],
           fix: isLearned
             ? denyRouteFixes(zone, router, getLearnedRouteSource(back.route), route.ip_prefix)

@@ -51,6 +51,7 @@ export const routeOptionOff = defineCheck({
         text: `router ${router.name} in ${zone.name} has no static route back to ${to}, which uses static routes instead of route exchange`,
         subject: "tenant",
         rows: [routerRef(router)],
+        key: [routerRef(router), to],
         fix: [nbctlFix(zone.name, ["lr-route-list", router._uuid])],
       };
   },

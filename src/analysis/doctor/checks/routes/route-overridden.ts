@@ -39,7 +39,7 @@ const KUBE_OVN_KEY = "kube-ovn";
 
 /** Checks whether a problem ends when kube-ovn adds its allow policy, a few seconds after a route is learned. */
 export function isAwaitingKubeOvn({ id }: DoctorProblem): boolean {
-  return id.startsWith(`${routeOverridden.code} ${KUBE_OVN_KEY} `);
+  return id.startsWith(`${routeOverridden.code}:${KUBE_OVN_KEY}/`);
 }
 
 function describeSimilar(
@@ -66,7 +66,8 @@ function describeSimilar(
       `router ${router.name} has a route to ${example} in another zone, but ` +
       `${describeDiversion(first, "that network")}${more.length === 0 ? "" : ` (and ${more.join(", ")})`}`,
     rows,
-    key: [kind, zone.name, ...rows.map(({ uuid }) => uuid)].join(" "),
+    key: [kind, rows],
+    isShared: true,
     faults: [first, ...others].flatMap(({ row }) => [
       createFaultId("policy-diverts", zone.name, row.uuid),
       createFaultId("no-neighbour", zone.name, row.uuid),

@@ -7,6 +7,7 @@ import {
   isLearnedRoute,
   listLoadBalancers,
   loadBalancerRef,
+  routerRef,
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
 import { formatSupernet } from "#core/net/prefix";
@@ -34,7 +35,7 @@ export const vipShadowsLearnedRoute = defineCheck({
             zone,
             text: `VIP ${key} of load balancer ${loadBalancer.name} on router ${router.name} is in learned network ${learned}: traffic to it never reaches the other zone`,
             rows: [loadBalancerRef(loadBalancer)],
-            key: `${loadBalancer._uuid} ${router._uuid}`,
+            key: [routerRef(router), loadBalancerRef(loadBalancer), learned],
             fix: [],
           };
         }

@@ -30,7 +30,12 @@ export const certificateInvalid = defineCheck({
         text: `${subject} ${problem.text}`,
         rows: [],
         // A certificate that several servers use is reported once. A mute of the warning must not hide the expiry.
-        key: `${isController ? zone : certificate.subject} ${certificate.until} ${problem.severity ?? "error"}`,
+        key: [
+          isController ? (zone ?? "") : certificate.subject,
+          certificate.until,
+          problem.severity ?? "error",
+        ],
+        isShared: true,
         fix: role === "CA" ? [] : [renewCertificateFix()],
       };
     }

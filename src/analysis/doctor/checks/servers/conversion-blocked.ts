@@ -11,6 +11,7 @@ import { isDatabaseDump } from "#deployment/state/database-dump";
 import { getTable } from "#deployment/state/deployment-state";
 
 interface ConversionBlocker {
+  readonly key: readonly string[];
   readonly text: string;
   readonly fix: readonly Fix[];
 }
@@ -32,7 +33,7 @@ export const conversionBlocked = defineCheck({
         const old = served.get(table.name);
         if (old === undefined) continue;
         const found = getTable(rows, table.name);
-        for (const { text, fix } of [
+        for (const { key, text, fix } of [
           ...findRemovedEnumValues(found, old, table),
           ...findIndexViolations(database, found, old, table),
         ])
@@ -40,7 +41,7 @@ export const conversionBlocked = defineCheck({
             zone,
             text: `${description.name}: ${text}: conversion to a newer schema (ovsdb-client convert) will fail`,
             rows: [],
-            key: `${zone ?? ""} ${text}`,
+            key: [description.name, table.name, ...key],
             fix: fix.map((one) => ({ ...one, zone: one.zone ?? zone })),
           };
       }
@@ -62,6 +63,7 @@ function* findRemovedEnumValues(
       const rows = [...found].filter((row) => row[name] === value);
       if (rows.length === 0) continue;
       yield {
+        key: [`${name}=${value}`],
         text: `${formatCountedNoun(rows.length, "row")} of ${table.name} ${rows.length === 1 ? "has" : "have"} ${name} ${value}`,
         fix: table.name === "Encap" ? rows.map(useGeneveFix) : [],
       };
@@ -93,6 +95,7 @@ function* findIndexViolations(
     });
     if (again.length === 0) continue;
     yield {
+      key: index,
       text: `${table.name} has ${formatCountedNoun(again.length, "duplicate row")}`,
       fix:
         database === "icSb"

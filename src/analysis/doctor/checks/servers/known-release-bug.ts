@@ -53,7 +53,7 @@ export const knownReleaseBug = defineCheck({
   *findIn(zone) {
     const { release } = detectController(zone);
     if (release === null) return;
-    for (const [i, { fixed, text, rows }] of KNOWN_BUGS.entries()) {
+    for (const { fixed, text, rows } of KNOWN_BUGS) {
       const found = hasControllerBehavior(zone, fixed) ? [] : rows(zone);
       if (found.length === 0) continue;
       const names = found.map(({ name }) => name).join(", ");
@@ -61,7 +61,7 @@ export const knownReleaseBug = defineCheck({
         zone: zone.name,
         text: `ovn-northd is from OVN ${release}; if ovn-ic is from the same release, it ${text} (${names}); fixed in ${findNextChange(release, fixed)}`,
         rows: found,
-        key: `${zone.name} ${i}`,
+        key: [fixed],
         fix: [],
       };
     }

@@ -15,7 +15,7 @@ export const rbacNotEnforced = defineCheck({
     for (const database of IC_DATABASES) {
       const dump = dumps[database];
       const text = isDatabaseDump(dump) ? describeLostRbac(ic, database, dump.hasZoneRole) : null;
-      if (text !== null) yield { zone: null, text, rows: [], key: database, fix: [enableRbacFix()] };
+      if (text !== null) yield { zone: null, text, rows: [], key: [database], fix: [enableRbacFix()] };
     }
   },
 });

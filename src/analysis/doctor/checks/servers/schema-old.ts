@@ -34,7 +34,7 @@ export const schemaOld = defineCheck({
         zone: isIc ? null : name,
         text: features.map(({ text }) => text).join("; "),
         rows: [],
-        key: isIc ? database : `${name} ${database}`,
+        key: [database],
         verboseOnly: !requested.some((feature) => feature.database === database),
         fix: [convertSchemaFix(isIc ? null : name, database, dumpResult?.remote ?? null)],
       };

@@ -28,7 +28,8 @@ export const serverBehind = defineCheck({
             [remote],
             `is ${formatCountedNoun(lag, "change")} behind the other servers`,
           ),
-          key: remote,
+          key: [remote],
+          isShared: true,
         };
       }
     }

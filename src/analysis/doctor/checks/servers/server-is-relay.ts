@@ -19,7 +19,7 @@ export const serverIsRelay = defineCheck({
         if (state.model !== "relay") continue;
         const text =
           "is a relay and does not share locks with its upstream server, so controllers must not use it";
-        yield { ...createServerFinding(database, [remote], text), key: remote };
+        yield { ...createServerFinding(database, [remote], text), key: [remote], isShared: true };
       }
     }
   },

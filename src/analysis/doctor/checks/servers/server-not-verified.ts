@@ -17,7 +17,8 @@ export const serverNotVerified = defineCheck({
         zone,
         text: `${remotes.join(", ")}: the server certificate is not verified (--ca-cert=none), so the server can be impersonated`,
         rows: [],
-        key: remotes.join(),
+        key: remotes,
+        isShared: true,
         fix: [],
       };
     }

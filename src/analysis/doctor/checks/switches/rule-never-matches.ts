@@ -41,7 +41,10 @@ export const ruleNeverMatches = defineCheck({
         const reason = explainNoMatch(rule, ports);
         if (reason === null) continue;
         const text = `${rule.label} on ${ls.name} never matches: ${reason}`;
-        yield { zone, text, rows: [rule.row, switchRef(ls)], fix: [] };
+        const rows = [rule.row, switchRef(ls)];
+        // One port can have several settings that never match.
+        const key = rule.direction === "both" ? [rule.row, rule.label] : [rows];
+        yield { zone, text, rows, key, fix: [] };
       }
     }
   },

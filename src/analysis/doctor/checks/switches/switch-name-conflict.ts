@@ -19,6 +19,7 @@ export const switchNameConflict = defineCheck({
         zone,
         text: `two logical switches are named ${name}: the transit switch and an unrelated local switch`,
         rows: [row, ...(transit === undefined ? [] : [transit])].map(switchRef),
+        key: [switchRef(row)],
         fix: [
           {
             ...nbctlFix(zone, ["set", "Logical_Switch", uuid, `name=${quoteCtlValue(`${zone}-${name}`)}`]),

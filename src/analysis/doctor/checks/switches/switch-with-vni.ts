@@ -23,6 +23,7 @@ export const switchWithVni = defineCheck({
         zone,
         text: `transit switch ${row.name} has other_config:${option}=${vni}: EVPN adds a second path between the zones`,
         rows: [switchRef(row)],
+        key: [switchRef(row), vni],
         fix: [
           nbctlFix(zone, [
             "remove",

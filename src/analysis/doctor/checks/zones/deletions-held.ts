@@ -10,7 +10,7 @@ export const deletionsHeld = defineCheck({
   findIn: reportDiagnostics({
     reasons: ["ic-sb-recreated"],
     formatMessage: (fact, _diagnostic, zone) => `zone ${zone.name}: ${fact}`,
-    getKey: ({ subject }) => subject.uuid,
+    getKey: ({ subject }) => [subject],
     fix: () => [],
   }),
 });

@@ -19,6 +19,7 @@ export const foreignIcDatabase = defineCheck({
         zone: zone.name,
         text: `${which} (${remote ?? "?"}) was recreated or belongs to a different OVN-IC deployment: ${text}`,
         rows: [nbGlobalRef(zone.view)],
+        key: [which],
         fix,
       };
     }

@@ -24,7 +24,7 @@ export const northdBehind = defineCheck({
       zone,
       rows: missing.slice(0, 1),
       fix: [restartNorthdFix(zone)],
-      key: zone,
+      key: [],
       faults: [createLagId(zone, "northd")],
     };
     if (northd.state === "not-working") {

@@ -39,7 +39,7 @@ export const releaseIncompatible = defineCheck({
         severity: SEVERITY_BY_HARM[harm],
         text: `${text}; ${hint}`,
         rows: state === undefined ? [] : listZoneRows(state),
-        key: `${zone} ${name}`,
+        key: [name],
         faults: harm === "confirmed" ? [createLagId(zone)] : [],
         fix,
       };

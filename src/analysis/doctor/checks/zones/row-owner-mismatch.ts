@@ -12,9 +12,9 @@ export const rowOwnerMismatch = defineCheck({
   title: "an IC-SB row refers to a zone other than its RBAC owner",
   requires: ["icSb"],
   *find({ ic }) {
-    for (const [key, group] of groupByKeys(listMisownedRows(ic), ({ owner, zone }) => [
+    for (const group of groupByKeys(listMisownedRows(ic), ({ owner, zone }) => [
       joinKey(owner, zone),
-    ])) {
+    ]).values()) {
       const { owner = "", zone = "" } = group[0] ?? {};
       const all = group.map(({ table, row }) => ownedRowRef(table, row));
       const rows = all.slice(0, MAX_OWNER_FINDING_ROWS);
@@ -23,7 +23,7 @@ export const rowOwnerMismatch = defineCheck({
         zone: null,
         text: `${owner} has published ${summarizeRows(all)} ${problem}: such rows are ignored, except by OVN's controller`,
         rows,
-        key,
+        key: [owner, zone],
         fix: rows.map(({ table, uuid }) => icSbctlFix("--if-exists", "destroy", table, uuid)),
       };
     }

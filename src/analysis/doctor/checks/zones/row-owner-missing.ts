@@ -36,7 +36,7 @@ export const rowOwnerMissing = defineCheck({
       zone: name,
       text: `the restricted controller of zone ${name} cannot change or delete ${summarizeRows(rows)}: the RBAC owner is not set`,
       rows: rows.slice(0, MAX_OWNER_FINDING_ROWS),
-      key: name,
+      key: [],
       faults: [createLagId(name)],
       fix: [enableRbacFix()],
     };
