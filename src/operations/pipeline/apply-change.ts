@@ -20,7 +20,7 @@ import type { ChangeSession } from "./session.ts";
 import { simulateEdit } from "./simulate-edit.ts";
 import type { ExpectedChange } from "./wait-for-outcome.ts";
 import { waitForOutcome } from "./wait-for-outcome.ts";
-import { isWaived, listWaivedZones, requireKnownWaivers } from "./waivers.ts";
+import { isWaived, listUnusedWaivers, listWaivedZones, requireKnownWaivers } from "./waivers.ts";
 import { acquireWriterLock } from "./writer-lock.ts";
 
 /** Builds the request from the current rows. Called again whenever the databases have changed. */
@@ -171,6 +171,8 @@ async function preparePlan(
   const errors = refusals.filter((error) => !isWaived(error, allow));
   const warnings = [
     ...refusals.filter((error) => isWaived(error, allow)),
+    // A repeated command has no steps, and therefore none of the errors that it waives.
+    ...(steps.length === 0 ? [] : listUnusedWaivers(refusals, allow)),
     ...simulated.warnings,
     ...faults.filter((fault) => !isBlockingFault(fault)).map(describeFault),
   ];

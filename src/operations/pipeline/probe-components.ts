@@ -1,5 +1,6 @@
 /** Probes the components of a change. The simulation assumes that all of them are working. */
 
+import { formatIdentity } from "#analysis/doctor/index";
 import {
   controllerNotResponding,
   controllerNotRunning,
@@ -156,11 +157,16 @@ export function describeFault(fault: Probed): Problem {
   return {
     ...problem,
     text,
-    ...(isBlockingFault(fault) && !fault.isIcSbFault && { waiver: getFindingCode(fault) }),
+    ...(isBlockingFault(fault) && !fault.isIcSbFault && { waiver: getFindingId(fault) }),
   };
 }
 
-/** Returns the code with which doctor reports a component that is not working. */
+/** Returns the identity with which doctor reports a component that is not working. */
+function getFindingId(fault: Probed): string {
+  const { zone, chassis } = fault;
+  return formatIdentity(getFindingCode(fault), chassis ? [zone, chassis] : [zone]);
+}
+
 function getFindingCode({ kind, liveness, runsFromCron }: Probed): string {
   if (runsFromCron) return cronJobOverdue.code;
   const isStopped = liveness.state === "not-working" && liveness.cause === "stopped";

@@ -1,4 +1,5 @@
 /** Finds the changes that need a feature with which the release of a zone is incompatible. */
+
 import {
   findIncompatibilities,
   isHarmful,
@@ -6,6 +7,7 @@ import {
 } from "#analysis/compatibility/compatibility-table";
 import type { Incompatibility } from "#analysis/compatibility/incompatibility";
 import { detectReleaseMix } from "#analysis/compatibility/release-mix";
+import { formatIdentity } from "#analysis/doctor/index";
 import { releaseIncompatible } from "#analysis/doctor/registry";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
@@ -43,7 +45,12 @@ export function findReleaseConflicts(
   const isError = (one: Incompatibility) =>
     isHarmful(one) && isOptional?.({ zone: one.zone, kind: "controller" }) !== true;
   return {
-    errors: added.filter(isError).map((one) => ({ ...toProblem(one), waiver: releaseIncompatible.code })),
+    errors: added
+      .filter(isError)
+      .map((one) => ({
+        ...toProblem(one),
+        waiver: formatIdentity(releaseIncompatible.code, [one.zone, one.name]),
+      })),
     warnings: added.filter((one) => one.harm !== "none" && !isError(one)).map(toProblem),
   };
 }

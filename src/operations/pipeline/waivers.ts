@@ -1,12 +1,15 @@
 /** The reasons in `ChangeOptions.allow`. Each waives one cause of a refusal. */
 
-import { DOCTOR_CHECKS } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, findIdentityCode, getCheck } from "#analysis/doctor/index";
+import { findClosestMatch } from "#core/util/nearest";
 import type { OptionReference, Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 export const JOIN_DOMAINS_WAIVER = "join-domains";
 const ZONE_PREFIX = "unreachable-zone=";
+/** A longer list would fill the screen. Each error also shows its own waiver. */
+const MAX_SUGGESTED_WAIVERS = 6;
 
 /** Returns the reason that lets a change proceed without a zone. */
 export function getZoneWaiver(zone: string): string {
@@ -17,28 +20,62 @@ export function listWaivedZones(allow: readonly string[] = []): string[] {
   return allow.flatMap((reason) => (reason.startsWith(ZONE_PREFIX) ? reason.slice(ZONE_PREFIX.length) : []));
 }
 
+/** Checks whether `allow` has the waiver of an error, or the code of the check that the waiver belongs to. */
 export function isWaived({ waiver }: Problem, allow: readonly string[]): boolean {
-  return waiver !== undefined && allow.includes(waiver);
+  if (waiver === undefined) return false;
+  const code = findIdentityCode(waiver);
+  return allow.includes(waiver) || (code !== undefined && isWaivableByCode(code) && allow.includes(code));
 }
 
-/** @throws ProblemError if a reason or its zone is unknown */
+function isWaivableByCode(code: string): boolean {
+  return getCheck(code).requiresIdentity !== true;
+}
+
+/** @throws ProblemError if a reason, its code or its zone is unknown, or if a code needs an identity */
 export function requireKnownWaivers({ zones }: DeploymentState, allow: readonly string[]): void {
-  const names = [...zones.keys()];
-  const known = [JOIN_DOMAINS_WAIVER, ...names.map(getZoneWaiver), ...DOCTOR_CHECKS.map(({ code }) => code)];
-  const unknown = allow.find((reason) => !known.includes(reason));
-  if (unknown === undefined) return;
-  const hint = unknown.startsWith(ZONE_PREFIX)
-    ? `the zones are ${names.join(", ")}`
-    : `expected a finding's code, ${JOIN_DOMAINS_WAIVER} or ${getZoneWaiver("NAME")}`;
-  throw new ProblemError(`cannot allow "${unknown}": unknown reason`, {
-    code: "invalid-argument",
-    hints: [hint],
-  });
+  for (const reason of allow) {
+    const reject = (why: string, hint: string) =>
+      new ProblemError(`cannot allow "${reason}": ${why}`, { code: "invalid-argument", hints: [hint] });
+    if (reason === JOIN_DOMAINS_WAIVER) continue;
+    if (reason.startsWith(ZONE_PREFIX)) {
+      if (zones.has(reason.slice(ZONE_PREFIX.length))) continue;
+      throw reject("unknown reason", `the zones are ${[...zones.keys()].join(", ")}`);
+    }
+    const code = findIdentityCode(reason) ?? reason;
+    if (!DOCTOR_CHECKS.some((check) => check.code === code))
+      throw reject(
+        "unknown reason",
+        `expected a finding's identity or code, ${JOIN_DOMAINS_WAIVER} or ${getZoneWaiver("NAME")}`,
+      );
+    if (code === reason && !isWaivableByCode(code))
+      throw reject("the check reports many kinds of faults", "use the identity that the refusal prints");
+  }
+}
+
+/**
+ * Returns a warning for each identity in `allow` that waives none of `refusals`. This is not an error, so that a
+ * script keeps working after the fault has been fixed.
+ */
+export function listUnusedWaivers(refusals: readonly Problem[], allow: readonly string[]): Problem[] {
+  const waivers = refusals.flatMap(({ waiver }) => waiver ?? []);
+  const missing = waivers.filter((waiver) => !allow.includes(waiver));
+  return [...new Set(allow)]
+    .filter((reason) => findIdentityCode(reason) !== undefined && !waivers.includes(reason))
+    .map((reason) => {
+      const meant = findClosestMatch(reason, missing);
+      const hints = meant === undefined ? [] : [`a similar error has the identity ${meant}`];
+      return {
+        zone: null,
+        text: `waiver ${reason} is unused: no error of this plan has that identity`,
+        hints,
+      };
+    });
 }
 
 /** Returns the narrowest option that overrides all of the errors. */
 export function selectOverride(errors: readonly Problem[]): OptionReference {
   const waivers = errors.flatMap(({ waiver }) => waiver ?? []);
   if (waivers.length < errors.length) return { option: "force" };
-  return { option: "allow", values: [...new Set(waivers)] };
+  const values = [...new Set(waivers)];
+  return values.length > MAX_SUGGESTED_WAIVERS ? { option: "allow" } : { option: "allow", values };
 }

@@ -1,6 +1,11 @@
 import type { BrokenPaths } from "#analysis/doctor/framework/problem";
 import type { DoctorProblem, DoctorReport, MuteState, SkippedChecks } from "#analysis/doctor/index";
-import { getProblemState, listFixesWithTrace } from "#analysis/doctor/index";
+import {
+  findIdentityCode,
+  getProblemState,
+  isObsoleteMute,
+  listFixesWithTrace,
+} from "#analysis/doctor/index";
 import { listFixEdits } from "#analysis/fixes/automatic-fixes";
 import { isShortCommand, UNREACHABLE_IC_HINT } from "#analysis/status/next-steps";
 import type { DeploymentStatus } from "#analysis/status/status";
@@ -195,6 +200,7 @@ function formatProblems(
       palette.wrap(shorten(formatProblemText(problem)), 2),
       ...describeOccurrences(problem, maxItems).map((line) => palette.wrap(shorten(line), 2)),
       ...(problem.paths === undefined ? [] : [palette.wrap(describeBrokenPaths(problem.paths), 2)]),
+      ...(Number.isFinite(maxItems) ? [] : [palette.dim(`identity: ${problem.id}`)]),
       ...[
         ...(problem.contact === undefined ? [] : formatContactLines(problem.contact, palette)),
         ...formatCommands(listFixesWithTrace(problem), maxItems, palette),
@@ -257,12 +263,15 @@ function formatSkippedChecks({ zone, reason, checks }: SkippedChecks, total: num
   return toPrintable(`${codes}${zone === null ? "" : ` in ${zone}`}: ${reason}`);
 }
 
-function formatMute({ mute: { code, row, until }, problems }: MuteState): string {
-  const name = toPrintable(row === null ? code : `${code} for ${row}`);
-  if (problems === 0) {
-    const argv = suggestArgv("doctor", "unmute", row === null ? code : `${code}=${row}`);
-    return `${name} is muted but no longer occurs. Remove the mute: ${shellQuote(argv)}`;
-  }
+function formatMute({ mute, problems }: MuteState): string {
+  const { code, row, until } = mute;
+  const isIdentity = row !== null && findIdentityCode(row) === code;
+  const name = toPrintable(row === null ? code : isIdentity ? row : `${code} for ${row}`);
+  const target = row === null ? code : isIdentity ? row : `${code}=${row}`;
+  const suggest = (verb: string) => shellQuote(suggestArgv("doctor", verb, target));
+  if (isObsoleteMute(mute))
+    return `${name} is no longer muted, because the mute has an old format. Renew it with ${suggest("mute")}, or remove it with ${suggest("unmute")}`;
+  if (problems === 0) return `${name} is muted but no longer occurs. Remove the mute: ${suggest("unmute")}`;
   return `${name}: ${formatCountedNoun(problems, "problem")} muted${until === null ? "" : ` until ${until}`}.`;
 }
 

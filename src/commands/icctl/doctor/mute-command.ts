@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError } from "commander";
 import type { DoctorCheck, DoctorProblem, Mute } from "#analysis/doctor/index";
-import { DOCTOR_CHECKS, runChecks, selectWithEffects } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, findIdentityCode, runChecks, selectWithEffects } from "#analysis/doctor/index";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
 import { loadConfig } from "#core/connection/config-file";
@@ -23,7 +23,11 @@ interface MuteOptions extends DeploymentOptions {
 export function muteCommands(): readonly Command[] {
   const mute = new Command("mute")
     .description("Hide the current findings of a check")
-    .argument("<CHECK[=ROW]>", "Code or name of a check; ROW is a row's name or UUID", parseMuteTarget)
+    .argument(
+      "<CHECK[=ROW]>",
+      "Code or name of a check, or a finding's identity; ROW is a row's name or UUID",
+      parseMuteTarget,
+    )
     .option("--for <DURATION>", "Expire the mute after this time, e.g. 30m, 2h or 7d", parseDurationMs);
   const unmute = new Command("unmute")
     .description("Show muted findings again")
@@ -46,8 +50,9 @@ async function muteProblem({ check, row }: MuteTarget, options: MuteOptions): Pr
   const others = readMutes(file).filter((one) => one.code !== check.code || one.row !== row);
   const deployment = await readDeployment(options, process.env);
   const { problems } = runChecks(deployment, DOCTOR_CHECKS);
-  const isSelected = ({ code, rows }: DoctorProblem) =>
-    code === check.code && (row === null || rows.some(({ uuid, name }) => uuid === row || name === row));
+  const isSelected = ({ id, code, rows }: DoctorProblem) =>
+    code === check.code &&
+    (row === null || row === id || rows.some(({ uuid, name }) => uuid === row || name === row));
   const ids = selectWithEffects(deployment, problems, isSelected).map(({ id }) => id);
   if (ids.length === 0) {
     const finding = row === null ? check.code : `${check.code} for ${row}`;
@@ -73,6 +78,8 @@ function unmuteProblem({ check, row }: MuteTarget, { config }: Pick<DeploymentOp
 }
 
 function parseMuteTarget(text: string): MuteTarget {
+  const code = findIdentityCode(text);
+  if (code !== undefined) return { check: parseCheck(code), row: text };
   const [, check = "", row] = /^([^=]*)(?:=(.*))?$/s.exec(text) ?? [];
   return { check: parseCheck(check), row: row === undefined || row === "" ? null : row };
 }

@@ -111,7 +111,7 @@ function hideOwnershipRecords(row: RowDescription): RowDescription {
   return { ...row, columns: Object.fromEntries(visible), why };
 }
 
-/** Formats problems as `error: az1: text (IC0408)`, each followed by its hints. */
+/** Formats problems as `error: az1: text (WAIVER)`, or with the code if there is no waiver, each followed by its hints. */
 export function formatProblems(
   label: "error" | "warning",
   problems: readonly Problem[],
@@ -145,10 +145,11 @@ function formatProblemList(
 
 function formatProblem(
   prefix: string,
-  { zone, text, code, hints = [] }: Problem,
+  { zone, text, code, waiver, hints = [] }: Problem,
   palette: TerminalPalette,
 ): string[] {
-  const line = `${zone === null ? "" : `${zone}: `}${text}${code === undefined ? "" : ` (${code})`}`;
+  const label = waiver ?? code;
+  const line = `${zone === null ? "" : `${zone}: `}${text}${label === undefined ? "" : ` (${label})`}`;
   const printableHints = hints.map((hint) => toPrintable(formatCommandHint(hint)));
   return [
     palette.wrap(prefix + toPrintable(line, Number.POSITIVE_INFINITY), 4),
