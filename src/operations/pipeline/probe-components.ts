@@ -1,13 +1,6 @@
 /** Probes the components of a change. The simulation assumes that all of them are working. */
 
-import { formatIdentity } from "#analysis/doctor/index";
-import {
-  controllerNotResponding,
-  controllerNotRunning,
-  cronJobOverdue,
-  gatewayNotResponding,
-  northdBehind,
-} from "#analysis/doctor/registry";
+import { identifyComponentFault } from "#analysis/doctor/index";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { joinKey } from "#core/model/index";
 import type { Problem } from "#core/util/problem";
@@ -157,22 +150,6 @@ export function describeFault(fault: Probed): Problem {
   return {
     ...problem,
     text,
-    ...(isBlockingFault(fault) && !fault.isIcSbFault && { waiver: getFindingId(fault) }),
+    ...(isBlockingFault(fault) && !fault.isIcSbFault && { waiver: identifyComponentFault(fault) }),
   };
-}
-
-/** Returns the identity with which doctor reports a component that is not working. */
-function getFindingId(fault: Probed): string {
-  const { zone, chassis } = fault;
-  return formatIdentity(getFindingCode(fault), chassis ? [zone, chassis] : [zone]);
-}
-
-function getFindingCode({ kind, liveness, runsFromCron }: Probed): string {
-  if (runsFromCron) return cronJobOverdue.code;
-  const isStopped = liveness.state === "not-working" && liveness.cause === "stopped";
-  return {
-    controller: isStopped ? controllerNotRunning.code : controllerNotResponding.code,
-    northd: northdBehind.code,
-    gateway: gatewayNotResponding.code,
-  }[kind];
 }
