@@ -1,4 +1,5 @@
 import type { ComponentLiveness } from "#core/connection/component-liveness";
+import { formatIdentity } from "./framework/identity.ts";
 import {
   controllerNotResponding,
   controllerNotRunning,
@@ -8,13 +9,20 @@ import {
 } from "./registry.ts";
 
 interface ProbedComponent {
+  readonly zone: string;
+  readonly chassis?: string;
   readonly kind: "controller" | "northd" | "gateway";
   readonly liveness: ComponentLiveness;
   readonly runsFromCron: boolean;
 }
 
-/** Returns the code with which doctor reports a component that is not working. */
-export function getComponentCode({ kind, liveness, runsFromCron }: ProbedComponent): string {
+/** Returns the identity with which doctor reports a component that is not working. */
+export function identifyComponentFault(component: ProbedComponent): string {
+  const { zone, chassis } = component;
+  return formatIdentity(getComponentCode(component), chassis ? [zone, chassis] : [zone]);
+}
+
+function getComponentCode({ kind, liveness, runsFromCron }: ProbedComponent): string {
   if (runsFromCron) return cronJobOverdue.code;
   const isStopped = liveness.state === "not-working" && liveness.cause === "stopped";
   return {

@@ -138,7 +138,7 @@ function compareStates(change: SimulatedChange, problems: readonly DoctorProblem
         hints.set(problem.id, finding.hints);
       }
       if (reporters.length > 0 && reporters.every((own) => own.length > 0)) continue;
-      const problem = toProblem(check, { ...finding, fix: [] });
+      const problem = toProblem(change.after, check, { ...finding, fix: [] });
       others.set(joinKey(problem.id, problem.text), problem);
     }
   return { confirmed, hints, others: [...others.values()] };

@@ -1,6 +1,6 @@
 export type { Degradation } from "../fixes/finding.ts";
 export { groupByCause, selectWithEffects } from "./causes.ts";
-export { getComponentCode } from "./component-codes.ts";
+export { identifyComponentFault } from "./component-codes.ts";
 export { confirmProblems } from "./confirm-problems.ts";
 export {
   diagnoseChange,
@@ -11,6 +11,7 @@ export {
 } from "./diagnose-change.ts";
 export type { DoctorCheck, StatusStage } from "./framework/check.ts";
 export { CHECK_GROUPS } from "./framework/check.ts";
+export { findIdentityCode, formatIdentity } from "./framework/identity.ts";
 export { buildPeerContact } from "./framework/peer-contact.ts";
 export type { DoctorProblem, Occurrences, PeerContact } from "./framework/problem.ts";
 export { listFixesWithTrace } from "./framework/problem.ts";
@@ -18,7 +19,7 @@ export { getProblemState } from "./framework/severity.ts";
 export { ZoneDryRuns } from "./framework/zone-dry-run.ts";
 export { findInconsistentZones } from "./inconsistent-zones.ts";
 export type { Mute, MuteState } from "./mutes.ts";
-export { applyMutes, omitExpiredMutes } from "./mutes.ts";
+export { applyMutes, isObsoleteMute, omitExpiredMutes } from "./mutes.ts";
 export { ProblemTracker } from "./problem-tracker.ts";
 export type { DoctorReport, SkippedChecks } from "./run-checks.ts";
 export { DOCTOR_CHECKS, getCheck, runChecks } from "./run-checks.ts";

@@ -1,6 +1,6 @@
 /** Probes the components of a change. The simulation assumes that all of them are working. */
 
-import { getComponentCode } from "#analysis/doctor/index";
+import { identifyComponentFault } from "#analysis/doctor/index";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { joinKey } from "#core/model/index";
 import type { Problem } from "#core/util/problem";
@@ -150,6 +150,6 @@ export function describeFault(fault: Probed): Problem {
   return {
     ...problem,
     text,
-    ...(isBlockingFault(fault) && !fault.isIcSbFault && { waiver: getComponentCode(fault) }),
+    ...(isBlockingFault(fault) && !fault.isIcSbFault && { waiver: identifyComponentFault(fault) }),
   };
 }

@@ -31,7 +31,7 @@ export const gatewayDrainIncomplete = defineCheck({
         zone,
         text: `${problem} on port ${ports[0]}${more}; do not shut down ${name}`,
         rows: [nbGlobalRef(view)],
-        key: name,
+        key: [name],
         fix: [fix("drain", `${name} should stay drained`), fix("undrain", `${name} is back in service`)],
       };
     }
@@ -55,7 +55,7 @@ function findDrainedGatewayUses({ current, after, diff, isIcOnly }: SimulatedCha
         text: `port ${port} would become active on drained gateway ${chassis}`,
         // A drained gateway must not prevent the recovery of the IC databases.
         severity: isIcOnly ? "warning" : "error",
-        key: [zone, chassis, port].join("/"),
+        key: [chassis, port],
         rows: [],
         hints: [`choose another gateway, or run ${suggestCommand("gateway", "undrain", chassis)}`],
       })),

@@ -19,7 +19,6 @@ export const natRuleIgnored = defineCheck({
       yield {
         zone,
         severity: "error",
-        key: [zone, router, name].join("/"),
         text: `router ${router} would stop applying NAT rule ${name}`,
         rows: [{ database: "nb", table: "NAT", uuid, name: rule.external_ip }],
         hints: ["set gateway_port on the NAT rule"],

@@ -65,6 +65,7 @@ export const nexthopUnreachable = defineCheck({
           severity: rules.every((rule) => allPathsWork(deployment, zone, router, rule)) ? "warning" : "error",
           text: `router ${router.name} routes ${traffic}${more} via ${where}, but no port on the switch has that address`,
           rows,
+          key: [rows, `via=${first.nexthop}`],
           faults: rows.map(({ uuid }) => createFaultId("no-neighbour", zone, uuid)),
           fix: rows.map((row) =>
             row.table === "Logical_Router_Policy" ? showRowFix(zone, row) : changeNexthopFix(zone, row.uuid),
@@ -87,7 +88,7 @@ function* findLostNexthops({ after, forwarding, diff }: SimulatedChange): Genera
   });
   const getKey = ({ zone, router, transitSwitch, kind, nexthopPort }: ForwardingEntry) =>
     [zone, router, transitSwitch, nexthopPort, kind].join("/");
-  for (const [key, rules] of groupByKeys(lost, (entry) => [getKey(entry)])) {
+  for (const rules of groupByKeys(lost, (entry) => [getKey(entry)]).values()) {
     if (rules[0] === undefined) continue;
     const { kind, zone, router, name, transitSwitch } = rules[0];
     const [singular, plural] = kind === "policy" ? ["policy", "policies"] : ["static route", "static routes"];
@@ -95,7 +96,6 @@ function* findLostNexthops({ after, forwarding, diff }: SimulatedChange): Genera
     yield {
       zone,
       severity: "error",
-      key,
       text: `router ${router} has ${count} whose next hop on ${transitSwitch} would become unreachable`,
       rows: rules.map(({ row }) => row),
       hints: [`delete or change the ${plural} first`],

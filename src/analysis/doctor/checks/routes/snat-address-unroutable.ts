@@ -40,7 +40,6 @@ export const snatAddressUnroutable = defineCheck({
       yield {
         zone,
         severity: "error",
-        key: [zone, router, name].join("/"),
         text: `router ${router} would apply NAT rule ${name} to traffic between zones on ${transitSwitch}`,
         rows: [{ database: "nb", table: "NAT", uuid, name }],
         hints: [

@@ -45,7 +45,7 @@ export const releaseIncompatible = defineCheck({
         severity: SEVERITY_BY_HARM[harm],
         text: `${text}; ${hint}`,
         rows: state === undefined ? [] : listZoneRows(state),
-        key: `${zone} ${name}`,
+        key: [name],
         faults: harm === "confirmed" ? [createLagId(zone)] : [],
         fix,
       };
@@ -79,7 +79,7 @@ function findReleaseConflicts(change: SimulatedChange): ChangeFinding[] {
       zone: one.zone,
       // A change that proceeds without a zone's controller, such as a repair, also proceeds with an incompatible one.
       severity: isHarmful(one) && !isControllerOptional(one.zone) ? "error" : "warning",
-      key: `${one.zone} ${one.name}`,
+      key: [one.name],
       text: one.text,
       rows: [],
       hints: [one.hint],
