@@ -1,6 +1,8 @@
 /** Tests the paths that a plan breaks. ovn-trace judges the plans in test/oracle/operations/change. */
+
 import { expect, test } from "vitest";
-import { analyzeReachability } from "#analysis/reachability/index";
+import { selectChangedDomains } from "#analysis/reachability/changed-domains";
+import { analyzeReachability, predictReachability } from "#analysis/reachability/index";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { setGatewayDrained } from "#operations/gateway/gateway-drain";
@@ -11,6 +13,7 @@ import { addPolicy } from "#test/unit/analysis/reachability/fixtures";
 import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
 import type { Mutation } from "#test/unit/deployment/gateway-mutations";
 import { addChassis, assign, setEncapType } from "#test/unit/deployment/gateway-mutations";
+import { listEditsBetween } from "./state-edits.ts";
 
 const editAz1 = (fill: DatabaseEdit<"nb">["fill"]): DatabaseEdit<"nb"> => ({
   database: "nb",
@@ -70,6 +73,61 @@ test.each<[string, boolean, DatabaseEdit<"nb">, Mutation[]]>([
   const { errors } = await planChange(buildDeployment(...mutations), { edits: [edit] });
   const texts = errors.map(({ text }) => text).join("\n");
   expect(texts.includes("would be broken"), texts).toBe(isRefused);
+});
+
+const addSnat: Mutation = (fixture) =>
+  fixture
+    .add("az1.nb", "NAT", {
+      _uuid: "snat",
+      type: "snat",
+      external_ip: "198.51.100.7",
+      logical_ip: "10.0.1.0/24",
+    })
+    .set("az1.nb", "Logical_Router", "lr1", { nat: ["snat"] });
+
+const divertHalf: Mutation = (fixture) =>
+  addPolicy(fixture, { match: "ip4.dst == 10.0.2.128/25", action: "reroute", nexthops: ["10.0.1.99"] });
+
+async function planAttachment(...mutations: Mutation[]) {
+  const { errors, warnings } = await planChange(buildDeployment(detach, ...mutations), { edits: [ATTACH] });
+  return { waivers: errors.map(({ waiver }) => waiver), warnings: warnings.map(({ text }) => text) };
+}
+
+test("an attachment with a total loss is refused once for each cause", async () => {
+  const { waivers } = await planAttachment(addSnat);
+  expect(waivers).toEqual([expect.stringMatching(/^IC0627:/)]);
+  const both = await planAttachment(addSnat, divertHalf);
+  expect(both.waivers.toSorted()).toEqual([expect.stringMatching(/^IC0616:/), ...waivers]);
+});
+
+test.each([
+  ["a policy that diverts a part of the traffic", divertHalf],
+  ["an existing fault in another zone", unbindAz2],
+])("an attachment with %s only warns about its broken paths", async (_, mutate) => {
+  const { waivers, warnings } = await planAttachment(mutate);
+  expect(waivers).toEqual([]);
+  expect(warnings).toContainEqual(expect.stringContaining("would be broken"));
+});
+
+test.each<[string, boolean, Mutation]>([
+  ["a policy of one of its routers", true, divertHalf],
+  [
+    "an option of a zone",
+    true,
+    (fixture) => fixture.set("az1.nb", "NB_Global", "az1", { options: { a: "b" } }),
+  ],
+  [
+    "another router",
+    false,
+    (fixture) => fixture.add("az1.nb", "Logical_Router", { _uuid: "lr9", name: "lr9" }),
+  ],
+])("a domain is traced after a change to %s: %s", async (_, isTraced, mutate) => {
+  const before = buildDeployment();
+  const simulation = new SimulatedDeployment(before);
+  for (const edit of listEditsBetween(before, buildDeployment(mutate))) await simulation.apply(edit);
+  const after = simulation.getState();
+  predictReachability(before, after, selectChangedDomains(before, after));
+  expect(analyzeReachability(after).groups.length > 0).toBe(isTraced);
 });
 
 const addUnknownPolicy: Mutation = (fixture) => addPolicy(fixture, { match: "ip4", action: "jump" });

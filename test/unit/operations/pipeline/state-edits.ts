@@ -40,9 +40,9 @@ function buildEdit(
       if (now.get(_uuid) === undefined) writes.push((txn) => txn.delete(table, _uuid));
     for (const row of now) {
       const earlier = old.get(row._uuid);
-      const changed = Object.keys(columns).filter((column) => before.serverSchema?.tables.get(table)?.columns.has(column)).filter(
-        (column) => !isDeepStrictEqual(row[column], earlier?.[column]),
-      );
+      const changed = Object.keys(columns)
+        .filter((column) => before.serverSchema?.tables.get(table)?.columns.has(column))
+        .filter((column) => !isDeepStrictEqual(row[column], earlier?.[column]));
       const values = Object.fromEntries(changed.map((column) => [column, row[column]])) as never;
       if (earlier === undefined) writes.push((txn) => txn.insert(table, values, { uuid: row._uuid }));
       else if (changed.length > 0) writes.push((txn) => txn.update(table, row._uuid, values));
