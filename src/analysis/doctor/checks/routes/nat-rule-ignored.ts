@@ -1,7 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { showRowFix, traceFix } from "#analysis/fixes/fixes";
 import { isGatewayRouter } from "#core/model/chassis";
-import { hasGatewayChassis, listNatPorts, listRouterPorts, routerRef } from "#core/model/index";
+import { hasGatewayChassis, joinKey, listNatPorts, listRouterPorts, routerRef } from "#core/model/index";
 import { listInterconnectionPorts } from "#deployment/resolved-ports";
 
 /** A transit port is usually a router's second gateway port, which changes where NAT rules apply. */
@@ -13,9 +13,21 @@ export const natRuleIgnored = defineCheck({
   title: "ovn-northd ignores a NAT rule of a router with several gateway ports",
   validation: "local-harm",
   *findInChange({ after, diff }) {
-    for (const { kind, zone, router, name, transitSwitch, uuid = "" } of diff.removed.values()) {
+    // A rule keeps applying at a port that the change attaches to a transit switch.
+    const kept = new Set(
+      [...diff.added.values()].map(({ uuid = "", location = "" }) => joinKey(uuid, location)),
+    );
+    for (const {
+      kind,
+      zone,
+      router,
+      name,
+      transitSwitch,
+      uuid = "",
+      location = "",
+    } of diff.removed.values()) {
       const rule = kind === "nat" ? after.loadedZones.get(zone)?.view.nb.NAT.get(uuid) : undefined;
-      if (rule === undefined || transitSwitch !== undefined) continue;
+      if (rule === undefined || transitSwitch !== undefined || kept.has(joinKey(uuid, location))) continue;
       yield {
         zone,
         severity: "error",
