@@ -8,8 +8,8 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 
 export const JOIN_DOMAINS_WAIVER = "join-domains";
 const ZONE_PREFIX = "unreachable-zone=";
-/** A longer list would fill the screen. Each error also shows its own waiver. */
-const MAX_SUGGESTED_WAIVERS = 6;
+/** A longer list would fill the screen. Each error also shows its own identity. */
+const MAX_SUGGESTED_IDENTITIES = 6;
 
 /** Returns the reason that lets a change proceed without a zone. */
 export function getZoneWaiver(zone: string): string {
@@ -77,5 +77,6 @@ export function selectOverride(errors: readonly Problem[]): OptionReference {
   const waivers = errors.flatMap(({ waiver }) => waiver ?? []);
   if (waivers.length < errors.length) return { option: "force" };
   const values = [...new Set(waivers)];
-  return values.length > MAX_SUGGESTED_WAIVERS ? { option: "allow" } : { option: "allow", values };
+  const identities = values.filter((waiver) => findIdentityCode(waiver) !== undefined);
+  return identities.length > MAX_SUGGESTED_IDENTITIES ? { option: "allow" } : { option: "allow", values };
 }

@@ -43,7 +43,7 @@ test("attach --aggregate lists the paths that another route table would lose", a
 test("attach refuses an aggregate that a filter or a discard route of another zone would stop", async () => {
   const { run, change } = await startDeployment();
   const attach = "attach az1/lr1 ts1 --aggregate=10.0.0.0/15 --dry-run";
-  const refused = { status: 1, stderr: expect.stringMatching(/^error: az2: .*\(IC0636\)$/m) };
+  const refused = { status: 1, stderr: expect.stringMatching(/^error: az2: .*\(IC0636:\S+\)$/m) };
   await change("az2", "set Logical_Router_Port lr1-ts1 options:ic-route-filter-learn=10.1.0.0/16");
   expect(await run(attach)).toMatchObject(refused);
   await change("az2", "clear Logical_Router_Port lr1-ts1 options -- lr-route-add lr1 10.1.0.0/16 discard");

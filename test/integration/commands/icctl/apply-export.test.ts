@@ -230,7 +230,7 @@ test("apply refuses invalid addresses, gateways, options and names", { timeout: 
   const address = "networks: [169.254.2.1/24]";
   const cases: [manifest: string, error: string][] = [
     [port("networks: [169.254.100.2/24]"), "both have 169.254.100.2"],
-    [zones(newPort("az1", address), newPort("az2", address)), "(IC0408)"],
+    [zones(newPort("az1", address), newPort("az2", address)), "(IC0408:"],
     [port("networks: [169.254.100.1/33]"), "is not a valid address"],
     [zones(newPort("az1", "networks: [10.0.1.9/24]")), "overlaps the network of port lr1-ls1"],
     [port("networks: [169.254.100.255/24]"), "is a broadcast address"],

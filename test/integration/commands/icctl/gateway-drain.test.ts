@@ -108,7 +108,7 @@ test("draining two of three gateways moves the port in the other zone, and undra
     });
   };
   await sbctl("az1", "remove", "Chassis", "gwb", "other_config", "is-interconn");
-  await expectRefusal("(IC0405)");
+  await expectRefusal("(IC0405:");
   await nbctl("az1", "--wait=sb", "set", "Logical_Router", "lr1", "options:chassis=gw1");
   await expectRefusal("router lr1 is pinned to gw1 by options:chassis");
 });

@@ -108,12 +108,26 @@ test("a waived zone that responds is validated, and a waiver covers only its fin
   const detach = (reason: string) => run(`detach az1/lr1 ts1 --dry-run --allow ${reason}`);
   expect
     .soft(await detach("unreachable-zone=az2 --allow IC0408"))
-    .toMatchObject(refusal("use --allow IC0620 to"));
+    .toMatchObject(refusal("use --allow IC0620:az2/lr1/172.16.0.0/16/169.254.100.1"));
   expect
     .soft(await detach("IC0620"))
     .toMatchObject({ status: 2, stderr: expect.stringMatching(/^warning: az2/) });
   for (const reason of ["IC9999", "unreachable-zone=az9"])
     expect(await detach(reason)).toMatchObject(refusal("unknown reason"));
+});
+
+test("the identity that a refusal prints accepts a NAT rule in a later run, but not a policy", async () => {
+  const { run, nbctl } = await startDeployment();
+  expect(await run("detach az1/lr1 ts1 --yes")).toMatchObject({ status: 0 });
+  await nbctl("az1", "lr-nat-add", "lr1", "snat", "198.51.100.7", "10.0.1.0/24");
+  const attach = "attach az1/lr1 ts1 --gateway=gw1 --dry-run";
+  const identity = "IC0627:az1/lr1/snat/198.51.100.7/10.0.1.0/24";
+  expect.soft(await run(attach)).toMatchObject(refusal(`(${identity})`));
+  expect.soft(await run(`${attach} --allow ${identity}`)).toMatchObject({ status: 2 });
+  expect.soft(await run(`${attach} --allow ${identity}0`)).toMatchObject(refusal(`${identity}0 is unused`));
+
+  await nbctl("az1", "lr-policy-add", "lr1", "100", "ip4.dst==10.0.2.128/25", "reroute", "10.0.1.99");
+  expect(await run(`${attach} --allow ${identity}`)).toMatchObject(refusal("--allow IC0616:"));
 });
 
 test("the runbook withdraws the routes of a lost site, which advertises them again when it returns", async () => {

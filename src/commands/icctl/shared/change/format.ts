@@ -1,5 +1,6 @@
 // Text and JSON output for commands that modify databases.
 
+import { findIdentityCode } from "#analysis/doctor/index";
 import type { TerminalPalette, TextStyle } from "#commands/shared/colours";
 import type { DatabaseDiff } from "#commands/shared/format/plan";
 import {
@@ -111,7 +112,7 @@ function hideOwnershipRecords(row: RowDescription): RowDescription {
   return { ...row, columns: Object.fromEntries(visible), why };
 }
 
-/** Formats problems as `error: az1: text (WAIVER)`, or with the code if there is no waiver, each followed by its hints. */
+/** Formats problems as `error: az1: text (IC0215:az1)`, each followed by its hints. */
 export function formatProblems(
   label: "error" | "warning",
   problems: readonly Problem[],
@@ -148,7 +149,7 @@ function formatProblem(
   { zone, text, code, waiver, hints = [] }: Problem,
   palette: TerminalPalette,
 ): string[] {
-  const label = waiver ?? code;
+  const label = findIdentityCode(waiver ?? "") === undefined ? code : waiver;
   const line = `${zone === null ? "" : `${zone}: `}${text}${label === undefined ? "" : ` (${label})`}`;
   const printableHints = hints.map((hint) => toPrintable(formatCommandHint(hint)));
   return [

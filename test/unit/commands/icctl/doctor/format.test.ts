@@ -75,6 +75,21 @@ test("a failed zone opens the first line, before the number of findings", () => 
   expect(diagnose(fixture)).toMatch(/^az2 has failed; 2 paths are broken; az1 is affected\. 1 error\b/);
 });
 
+test("only -v shows the identity of a finding", () => {
+  const fixture = new DeploymentFixture().stopController("az1");
+  expect(diagnose(fixture, true)).toContain("\n  identity: IC0215:az1\n");
+  expect(diagnose(fixture)).not.toContain("identity");
+});
+
+test("a mute whose IDs contain UUIDs is reported with the command that renews it", () => {
+  const ids = ["IC0303  00000000-0000-4000-8000-000000000001"];
+  const mutes = [{ mute: { code: "IC0303", row: "ts9", until: null, ids }, problems: 0 }];
+  const report = { problems: [], checks: [], skipped: [], peers: [], paths: null };
+  expect(formatDiagnosis(report, { status: HEALTHY, mutes }, PLAIN_PALETTE)).toMatch(
+    /IC0303 for ts9 is no longer muted.* doctor mute IC0303=ts9/,
+  );
+});
+
 test("notes get no next step", () => {
   expect(format([{ ...PROBLEM, severity: "info" }])).toBe(
     `No problems found (1 note).\n\nnote IC0403 example\n  az1: port ts1-az1 has no gateway\n\n${NOTE}`,

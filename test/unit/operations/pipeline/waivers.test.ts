@@ -1,0 +1,97 @@
+import { expect, test } from "vitest";
+import type { Problem } from "#core/util/problem";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { planChange } from "#operations/pipeline/index";
+import {
+  isWaived,
+  listUnusedWaivers,
+  requireKnownWaivers,
+  selectOverride,
+} from "#operations/pipeline/waivers";
+import { setGateways } from "#test/unit/analysis/doctor/cases/traffic-loss";
+import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
+import { listEditsBetween } from "./state-edits.ts";
+
+/** The rows and options that a fault adds to az1/lr1. */
+interface Fault {
+  readonly name: string;
+  readonly nat?: object;
+  readonly policy?: object;
+  readonly options?: Readonly<Record<string, string>>;
+}
+
+const snat = (logical_ip: string) => ({ type: "snat", external_ip: "198.51.100.7", logical_ip });
+const reroute = (match: string) => ({ priority: 100, match, action: "reroute", nexthops: ["10.0.1.99"] });
+
+const FAULTS: readonly Fault[] = [
+  { name: "SNAT of the lower half", nat: snat("10.0.1.0/25") },
+  { name: "SNAT of the upper half", nat: snat("10.0.1.128/25") },
+  { name: "a policy for the lower half", policy: reroute("ip4.dst == 10.0.2.0/25") },
+  { name: "a policy for the upper half", policy: reroute("ip4.dst == 10.0.2.128/25") },
+  { name: "a misspelled option", options: { "ic-route-denny-adv": "10.9.0.0/16" } },
+  { name: "an option of another table", options: { "ic-route-tag": "red" } },
+  { name: "an invalid filter", options: { "ic-route-deny-adv": "10.9.0.0/33" } },
+];
+
+function buildState(...faults: readonly Fault[]): DeploymentState {
+  const fixture = setGateways("lr1-ts1", "gw1")(createDeploymentWithVms());
+  for (const { name, nat, policy, options = {} } of faults) {
+    if (nat) fixture.add("az1.nb", "NAT", { _uuid: name, ...nat });
+    if (policy) fixture.add("az1.nb", "Logical_Router_Policy", { _uuid: name, ...policy });
+    fixture.set("az1.nb", "Logical_Router", "lr1", { options });
+  }
+  const listRows = (kind: "nat" | "policy") => faults.filter((one) => one[kind]).map(({ name }) => name);
+  fixture.set("az1.nb", "Logical_Router", "lr1", { nat: listRows("nat"), policies: listRows("policy") });
+  return new DeploymentState(fixture.dumps);
+}
+
+const HEALTHY = buildState();
+
+async function listErrors(...faults: readonly Fault[]): Promise<readonly Problem[]> {
+  return (await planChange(HEALTHY, { edits: listEditsBetween(HEALTHY, buildState(...faults)) })).errors;
+}
+
+test.each(FAULTS)("the waivers of $name accept no other fault", async (fault) => {
+  const allow = (await listErrors(fault)).flatMap(({ waiver }) => waiver ?? []);
+  expect(allow).not.toEqual([]);
+  for (const other of FAULTS.filter((one) => one !== fault)) {
+    const remaining = (await listErrors(fault, other)).filter((error) => !isWaived(error, allow));
+    expect(remaining, other.name).not.toEqual([]);
+  }
+});
+
+const createError = (waiver: string): Problem => ({ zone: "az1", text: "failed", waiver });
+
+test.each([
+  ["IC0627:az1/lr1/a", "IC0627:az1/lr1/a", true],
+  ["IC0627", "IC0627:az1/lr1/a", true],
+  ["IC0627:az1/lr1", "IC0627:az1/lr1/a", false],
+  ["IC0650:az1/lr1/loop", "IC0650:az1/lr1/loop", true],
+  ["IC0650", "IC0650:az1/lr1/loop", false],
+])("the reason %s waives %s: %s", (reason, waiver, expected) => {
+  expect(isWaived(createError(waiver), [reason])).toBe(expected);
+});
+
+test.each([
+  ["IC0650", "the check reports many kinds of faults"],
+  ["IC9999:az1/lr1", "unknown reason"],
+  ["az1/lr1", "unknown reason"],
+])("the reason %s is rejected", (reason, message) => {
+  expect(() => requireKnownWaivers(HEALTHY, [reason])).toThrow(message);
+});
+
+test("a mistyped identity gets a warning with the similar identity, and an unused code gets none", () => {
+  const allow = ["IC0627:az1/lr2/a", "IC0408"];
+  expect(listUnusedWaivers([createError("IC0627:az1/lr1/a")], allow)).toEqual([
+    {
+      zone: null,
+      text: "waiver IC0627:az1/lr2/a is unused: no error of this plan has that identity",
+      hints: ["a similar error has the identity IC0627:az1/lr1/a"],
+    },
+  ]);
+});
+
+test("the hint for many errors lists neither their identities nor their code", () => {
+  const errors = Array.from({ length: 20 }, (_, i) => createError(`IC0403:az1/lr${i}`));
+  expect(selectOverride(errors)).toEqual({ option: "allow" });
+});
