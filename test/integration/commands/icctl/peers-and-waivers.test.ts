@@ -127,7 +127,7 @@ test("the identity that a refusal prints accepts a NAT rule in a later run, but 
   expect.soft(await run(`${attach} --allow ${identity}0`)).toMatchObject(refusal(`${identity}0 is unused`));
 
   await nbctl("az1", "lr-policy-add", "lr1", "100", "ip4.dst==10.0.2.128/25", "reroute", "10.0.1.99");
-  expect(await run(`${attach} --allow ${identity}`)).toMatchObject(refusal("--allow IC0616:"));
+  expect(await run(`${attach} --allow ${identity}`)).toMatchObject(refusal(":az1/lr1/policy=100/"));
 });
 
 test("the runbook withdraws the routes of a lost site, which advertises them again when it returns", async () => {

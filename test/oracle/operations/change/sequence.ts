@@ -138,7 +138,7 @@ export class Sequence {
       this.#failOn(["the impact names a NAT rule, but the command changes no router"]);
     // If the chassis is not an IC gateway, other zones can never bind a port to it. In that case, `pending`
     // is correct.
-    const staysPending = stderr.includes("(IC0405)");
+    const staysPending = stderr.includes("(IC0405");
     // An empty plan reports the existing errors of the ports that it configures.
     const hasNewErrors = verification?.result === "failed" && output.status !== "unchanged";
     if ((verification?.result === "pending" && !staysPending) || hasNewErrors)

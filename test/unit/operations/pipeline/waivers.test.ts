@@ -8,7 +8,6 @@ import {
   requireKnownWaivers,
   selectOverride,
 } from "#operations/pipeline/waivers";
-import { setGateways } from "#test/unit/analysis/doctor/cases/traffic-loss";
 import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
 import { listEditsBetween } from "./state-edits.ts";
 
@@ -34,7 +33,7 @@ const FAULTS: readonly Fault[] = [
 ];
 
 function buildState(...faults: readonly Fault[]): DeploymentState {
-  const fixture = setGateways("lr1-ts1", "gw1")(createDeploymentWithVms());
+  const fixture = createDeploymentWithVms();
   for (const { name, nat, policy, options = {} } of faults) {
     if (nat) fixture.add("az1.nb", "NAT", { _uuid: name, ...nat });
     if (policy) fixture.add("az1.nb", "Logical_Router_Policy", { _uuid: name, ...policy });
