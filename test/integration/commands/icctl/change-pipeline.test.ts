@@ -127,14 +127,12 @@ test("a change is refused if it affects an unreadable zone, and --force reports 
 test.each([
   ["static route", "lr-route-add lr1 172.16.0.0/16 169.254.100.1"],
   ["policy", "lr-policy-add lr1 100 ip4.dst==172.16.0.0/16 reroute 169.254.100.1"],
-])("detaching the next hop of another zone's %s is refused", async (kind, command) => {
+])("detaching the next hop of another zone's %s is refused", async (_, command) => {
   const { run, nbctl, settled } = await startDeployment();
   await nbctl("az2", ...command.split(" "));
   await settled();
   const { stderr, status } = await run("detach az1/lr1 ts1 --yes");
-  expect(stderr).toMatch(
-    new RegExp(`^error: az2: router lr1 has 1 ${kind} .* would become unreachable`, "m"),
-  );
+  expect(stderr).toMatch(/^error: az2: router lr1 routes 172.16.0.0.16 via 169.254.100.1 on ts1, .*IC0620/m);
   expect(status).toBe(1);
 });
 
