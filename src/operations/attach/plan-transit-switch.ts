@@ -10,6 +10,7 @@ import {
 } from "#core/schema/keys/index";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { applyGatewayDrains } from "../gateway/gateway-drain.ts";
+import { describeDeniedReservations, isReservationDenied } from "../ipam/denied-reservations.ts";
 import { requireAddressPool } from "../ipam/reservations.ts";
 import type { ChangeRequest } from "../pipeline/index.ts";
 import { chooseAddresses } from "./addresses.ts";
@@ -32,6 +33,7 @@ export async function planSwitchAttach(
   options: AttachRouterSpec,
 ): Promise<ChangeRequest> {
   const { zone, nb, session } = context;
+  const isDenied = await isReservationDenied(session);
   const { pool } = requireAddressPool(context, ts);
   const { router, ports: allPorts } = readAttachment(context, ts);
   const ports = selectPorts(context, ts, allPorts, options);
@@ -79,7 +81,11 @@ export async function planSwitchAttach(
   const kept = allPorts.flatMap((other) => (other === ports ? [] : other.router.networks));
   // Reserve the addresses first, so that a concurrent command cannot allocate them.
   const reservation = buildReservationEdit(context, ts, { wanted: networks, kept, port: ports?.switch.name });
-  return { edits: [reservation, attachEdit], errors, warnings };
+  if (!isDenied) return { edits: [reservation, attachEdit], errors, warnings };
+  const planned = context.icNb.replica.transaction();
+  reservation.fill(planned);
+  const denied = describeDeniedReservations(session, planned, () => addresses.length > 0);
+  return { edits: [attachEdit], errors, warnings: [...warnings, ...denied] };
 }
 
 /**
