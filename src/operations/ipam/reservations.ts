@@ -42,11 +42,20 @@ export function requireAddressPool(
       hints: [hint],
     });
   }
-  return { ts, pool: new AddressPool(ts, icSb.table("Port_Binding").index(["transit_switch"]).find(name)) };
+  const registered = icSb.table("Port_Binding").index(["transit_switch"]).find(name);
+  // A port that IC-NB declares is not in IC-SB until a controller has run.
+  const declared = ts.ports
+    .flatMap((uuid) => icNb.table("Transit_Switch_Port").get(uuid) ?? [])
+    .filter((port) => !registered.some(({ logical_port }) => logical_port === port.name))
+    .map((port) => ({ logical_port: port.name, address: port.addresses.join(" ") }));
+  return { ts, pool: new AddressPool(ts, [...registered, ...declared]) };
 }
 
 /** The tables that the functions of this module need. Reservations do not affect forwarding in any zone. */
-export const IPAM_TABLES: IcTableSelection = { icNb: { Transit_Switch: true }, icSb: { Port_Binding: true } };
+export const IPAM_TABLES: IcTableSelection = {
+  icNb: { Transit_Switch: true, Transit_Switch_Port: true },
+  icSb: { Port_Binding: true },
+};
 
 /** A request for addresses on a transit switch. */
 export interface ReservationSpec {
