@@ -129,7 +129,7 @@ export { drainGateway, undrainGateway } from "./gateway/drain.ts";
 export type { AddressAllocation } from "./ipam/address-pool.ts";
 export type { ReservationResult, ReservationSpec } from "./ipam/reservations.ts";
 export { listAllocations, releaseAddresses, reserveAddresses } from "./ipam/reservations.ts";
-export type { ApplyManifestOptions } from "./manifest/apply-manifest.ts";
+export type { ApplyManifestOptions, ApplyManifestResult } from "./manifest/apply-manifest.ts";
 export { applyManifest } from "./manifest/apply-manifest.ts";
 export { exportManifest } from "./manifest/export.ts";
 export type {

@@ -28,7 +28,7 @@ export type Assertion = {
   readonly expect: "reachable" | "unreachable";
 };
 
-/** The start of a key. The name of the manifest follows, and the value is a JSON array. */
+/** The start of a key. The owner follows, and the value is a JSON array. */
 export const ASSERTIONS_KEY_PREFIX = "ovn-ic-assertions-";
 /** The limit on the length of one value. */
 const MAX_VALUE_LENGTH = 65_536;
@@ -36,6 +36,7 @@ const KEYS = ["from", "to", "from_prefix", "to_prefix", "protocol", "port", "exp
 
 /** The assertions of one manifest on one transit switch. */
 export interface StoredAssertions {
+  /** The owner: the name of the manifest, or `default@ZONE` for a manifest without a name. */
   readonly manifest: string;
   /** The valid entries. */
   readonly assertions: readonly Assertion[];

@@ -3,14 +3,17 @@ import type { Transaction } from "ovsdb-client-ts";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { ConflictError } from "#core/model/database-edit";
 import type { Schemas, ZoneView } from "#core/model/index";
-import { formatReservationKey, groupByKeys, listTransitSwitchPorts } from "#core/model/index";
+import { formatReservationKey, groupByKeys, joinKey, listTransitSwitchPorts } from "#core/model/index";
+import { hostKey } from "#core/net/port-addresses";
+import type { Problem } from "#core/util/problem";
 import { findConnectedRouterPort } from "#deployment/resolved-ports";
 import { chooseAddresses } from "../attach/addresses.ts";
 import { getReservationOwner } from "../attach/attachment-context.ts";
 import { getDefaultPortNames } from "../attach/port-names.ts";
 import { AddressPool } from "../ipam/address-pool.ts";
+import { describeDeniedReservations } from "../ipam/denied-reservations.ts";
 import type { ChangeSession } from "../pipeline/index.ts";
-import { listObsoleteIcObjects, planIcApply } from "./apply-ic.ts";
+import { listObsoleteIcObjects } from "./apply-ic.ts";
 import type { DesiredAttachment, ZoneRequest } from "./apply-zone.ts";
 import { listDesiredAttachments, listObsoleteAttachments, locateAttachment } from "./apply-zone.ts";
 import { findExistingPort, findRouter, listAttachedPorts } from "./existing-ports.ts";
@@ -27,24 +30,27 @@ interface RouterAddresses {
 }
 
 /**
- * Gives each new port without `networks` the addresses that `attach` would choose. An existing port keeps its
- * addresses.
+ * Gives each new port without `networks` the addresses that `attach` would choose, and reserves all addresses that
+ * are new on a port. An existing port keeps its addresses.
  *
+ * @param edit the edit of `planIcApply`
  * @param retained the manifests whose transit switches are not pruned
- * @returns the completed requests, the edit of `planIcApply` with the changes of the reservations, and the planned rows
- * @throws PreconditionError if a subnet has no free address
+ * @param isDenied the result of `isReservationDenied`
+ * @returns the completed requests, `edit` with the changes of the reservations, and the planned rows
+ * @throws PreconditionError if a subnet has no free address, or if an allocated address cannot be reserved
  */
 export function allocateAddresses(
   session: ChangeSession,
+  edit: DatabaseEdit<"icNb">,
   manifests: readonly Manifest[],
   requests: readonly ZoneRequest[],
-  retained: readonly Manifest[],
+  { retained, isDenied }: { readonly retained: readonly Manifest[]; readonly isDenied: boolean },
 ): {
   readonly zones: ZoneRequest[];
   readonly icEdit: DatabaseEdit<"icNb">;
   readonly planned: IcNbTransaction;
+  readonly warnings: Problem[];
 } {
-  const edit = planIcApply(manifests);
   // This transaction is never committed. It shows the switches with the subnets that the manifests give them.
   const planned = session.icNb.replica.transaction();
   edit.fill(planned);
@@ -58,14 +64,24 @@ export function allocateAddresses(
   const released = requests
     .flatMap((request) => listReleasedAddresses(session, request))
     .filter(({ transitSwitch }) => !deleted.has(transitSwitch));
+  for (const entry of released) updateReservations(planned, entry, "release");
+  const written = zones.flatMap((request) => listNewAddresses(session, request));
+  const reserved = omitTakenAddresses(planned, written);
+  if (isDenied) {
+    for (const entry of reserved) updateReservations(planned, entry, "reserve");
+    const isExplicit = (name: string, address: string) =>
+      !allocator.allocations.some((one) => one.transitSwitch === name && one.addresses.includes(address));
+    const warnings = describeDeniedReservations(session, planned, isExplicit);
+    return { zones, icEdit: edit, planned, warnings };
+  }
   const fill = (txn: IcNbTransaction): void => {
     edit.fill(txn);
     // A reservation is released before its port is deleted. After an interruption, only the port shows that the
     // address belonged to the manifest, and the port itself keeps the address from being allocated.
     for (const entry of released) updateReservations(txn, entry, "release");
-    for (const entry of allocator.allocations) updateReservations(txn, entry, "reserve");
+    for (const entry of reserved) updateReservations(txn, entry, "reserve");
   };
-  return { zones, icEdit: { ...edit, fill }, planned };
+  return { zones, icEdit: { ...edit, fill }, planned, warnings: [] };
 }
 
 /** Chooses addresses that differ from those of all existing, declared and previously allocated ports. */
@@ -151,6 +167,38 @@ function listLocalAddresses(view: ZoneView, transitSwitch: string): string[] {
   return listTransitSwitchPorts(view, transitSwitch).flatMap(
     ({ name }) => findConnectedRouterPort(view, name)?.networks ?? [],
   );
+}
+
+/** Lists the addresses that a zone's ports do not have yet. */
+function listNewAddresses(session: ChangeSession, { zone, attachments }: ZoneRequest): RouterAddresses[] {
+  const view = session.deployment().loadedZones.get(zone)?.view;
+  return attachments.map((attachment) => {
+    const { router, transitSwitch, spec } = attachment;
+    const current = view && findExistingPort(view, attachment)?.routerPort.networks;
+    const addresses = (spec.networks ?? []).filter((address) => !current?.includes(address));
+    return { transitSwitch, owner: getReservationOwner({ zone, router }), addresses };
+  });
+}
+
+/** Omits the addresses that are invalid or have another owner. Validation reports them. */
+function omitTakenAddresses(
+  planned: IcNbTransaction,
+  entries: readonly RouterAddresses[],
+): RouterAddresses[] {
+  const holders = new Map<string, string>();
+  for (const ts of planned.rows("Transit_Switch"))
+    for (const { address, owner } of new AddressPool(ts, []).allocations)
+      holders.set(joinKey(ts.name, hostKey(address) ?? ""), owner);
+  return entries.map(({ transitSwitch, owner, addresses }) => {
+    const free = addresses.filter((address) => {
+      const host = hostKey(address);
+      if (host === null) return false;
+      const key = joinKey(transitSwitch, host);
+      if (!holders.has(key)) holders.set(key, owner);
+      return holders.get(key) === owner;
+    });
+    return { transitSwitch, owner, addresses: free };
+  });
 }
 
 /** Lists the addresses of the ports that are pruned, and the addresses that a manifest replaces. */

@@ -1,5 +1,7 @@
 /** Stores each manifest's assertions under its own key of a transit switch. */
 import type { Transaction } from "ovsdb-client-ts";
+import { listAssertedZones } from "#analysis/reachability/assertions";
+import type { Assertion } from "#core/model/assertions";
 import {
   ASSERTIONS_KEY_PREFIX,
   describeAssertion,
@@ -8,10 +10,14 @@ import {
   parseAssertions,
 } from "#core/model/assertions";
 import type { Schemas } from "#core/model/index";
+import type { TransitSwitch } from "#core/schema/ic-nb";
 import { groupByKeys } from "#core/util/group-by";
 import { ManifestError } from "./location.ts";
 import type { Manifest, TransitRouterManifest, TransitSwitchManifest } from "./manifest.ts";
-import { getManifestName } from "./manifest.ts";
+import { DEFAULT_MANIFEST_NAME, getManifestName } from "./manifest.ts";
+import { formatAssertionOwner, parseAssertionOwner } from "./ownership.ts";
+import type { ZoneSelection } from "./zone-part.ts";
+import { canRemoveAssertion } from "./zone-part.ts";
 
 /** Checks whether an entry only refers to a transit switch, which its manifest therefore does not adopt. */
 export function hasOnlyAssertions(spec: TransitSwitchManifest | TransitRouterManifest | null): boolean {
@@ -19,43 +25,76 @@ export function hasOnlyAssertions(spec: TransitSwitchManifest | TransitRouterMan
 }
 
 /** @throws ManifestError if an assertion is invalid, or if a list is too long */
-export function applyAssertions(txn: Transaction<Schemas["icNb"]>, manifests: readonly Manifest[]): void {
-  const owners = new Set(manifests.map(getManifestName));
+export function applyAssertions(
+  txn: Transaction<Schemas["icNb"]>,
+  manifests: readonly Manifest[],
+  selection: ZoneSelection,
+): void {
+  const names = new Set(manifests.map(getManifestName));
   const bySwitch = groupByKeys(manifests, ({ transit_switches = {} }) => Object.keys(transit_switches));
-  for (const { _uuid, name, external_ids } of [...txn.rows("Transit_Switch")]) {
-    const stored = listStoredAssertions(external_ids);
-    const obsolete = new Set(stored.map(({ manifest }) => manifest).filter((owner) => owners.has(owner)));
-    const foreign = new Set(
-      stored.flatMap(({ manifest, assertions }) =>
-        owners.has(manifest) ? [] : assertions.map(describeAssertion),
-      ),
+  for (const ts of [...txn.rows("Transit_Switch")]) {
+    const declared = new Map(
+      (bySwitch.get(ts.name) ?? []).map((one) => [getManifestName(one), readAssertions(one, ts.name)]),
     );
-    for (const manifest of bySwitch.get(name) ?? []) {
-      const owner = getManifestName(manifest);
-      const location = [owner, "transit_switches", name, "assertions"] as const;
-      const declared = manifest.transit_switches?.[name]?.assertions ?? [];
-      for (const [i, error] of declared.map(findAssertionError).entries())
-        if (error !== null)
-          throw new ManifestError([...location, String(i)], `invalid assertion on ${name}: ${error}`, {
-            code: "invalid-argument",
-          });
-      // The export of a whole deployment has no name, and lists the assertions of all manifests.
-      const own = declared.filter(
-        (one) => manifest.name !== undefined || !foreign.has(describeAssertion(one)),
-      );
-      if (own.length === 0) continue;
-      const value = JSON.stringify(own);
-      const { error } = parseAssertions(value);
-      if (error !== null)
-        throw new ManifestError(location, `cannot store the assertions on ${name}: ${error}`, {
-          code: "invalid-argument",
-          hints: ["divide them among several manifests"],
-        });
-      obsolete.delete(owner);
-      const key = ASSERTIONS_KEY_PREFIX + owner;
-      if (external_ids.get(key) !== value) txn.setKey("Transit_Switch", _uuid, "external_ids", key, value);
+    const stored = listStoredAssertions(ts.external_ids);
+    const lists = new Map<string, Assertion[]>();
+    for (const { manifest: owner, assertions } of stored) {
+      const { name } = parseAssertionOwner(owner);
+      const listed = new Set(declared.get(name)?.map(describeAssertion));
+      const isKept = (one: Assertion) =>
+        !names.has(name) || listed.has(describeAssertion(one)) || !canRemoveAssertion(selection, owner, one);
+      lists.set(owner, assertions.filter(isKept));
     }
-    for (const owner of obsolete)
-      txn.removeKey("Transit_Switch", _uuid, "external_ids", ASSERTIONS_KEY_PREFIX + owner);
+    for (const [name, assertions] of declared) {
+      // The export of a whole deployment has no name, and lists the assertions of all manifests.
+      const existing = name === DEFAULT_MANIFEST_NAME ? [...lists.values()].flat() : lists.get(name);
+      const known = new Set(existing?.map(describeAssertion));
+      for (const assertion of assertions.filter((one) => !known.has(describeAssertion(one)))) {
+        const end = listAssertedZones(assertion).find((zone) => selection.zones.includes(zone));
+        const owner = formatAssertionOwner(name, end ?? selection.zones[0]);
+        lists.set(owner, [...(lists.get(owner) ?? []), assertion]);
+      }
+    }
+    for (const [owner, assertions] of lists) {
+      const { name, zone } = parseAssertionOwner(owner);
+      if (names.has(name) && (zone === undefined || selection.includesAny([zone])))
+        writeAssertions(txn, ts, owner, assertions);
+    }
   }
+}
+
+/** @throws ManifestError if an assertion is invalid */
+function readAssertions(manifest: Manifest, transitSwitch: string): readonly Assertion[] {
+  const assertions = manifest.transit_switches?.[transitSwitch]?.assertions ?? [];
+  for (const [i, error] of assertions.map(findAssertionError).entries())
+    if (error !== null)
+      throw new ManifestError(
+        [getManifestName(manifest), "transit_switches", transitSwitch, "assertions", String(i)],
+        `invalid assertion on ${transitSwitch}: ${error}`,
+        { code: "invalid-argument" },
+      );
+  return assertions;
+}
+
+/** @throws ManifestError if the list is too long */
+function writeAssertions(
+  txn: Transaction<Schemas["icNb"]>,
+  { _uuid, name, external_ids }: TransitSwitch,
+  owner: string,
+  assertions: readonly Assertion[],
+): void {
+  const key = ASSERTIONS_KEY_PREFIX + owner;
+  const value = JSON.stringify(assertions);
+  const { error } = parseAssertions(value);
+  if (error !== null)
+    throw new ManifestError(
+      [parseAssertionOwner(owner).name, "transit_switches", name, "assertions"],
+      `cannot store the assertions on ${name}: ${error}`,
+      { code: "invalid-argument", hints: ["divide them among several manifests"] },
+    );
+  if (assertions.length > 0 && external_ids.get(key) === value) return;
+  // Another zone must not add an assertion to the list between the read and the commit.
+  txn.verify("Transit_Switch", _uuid, ["external_ids"]);
+  if (assertions.length === 0) txn.removeKey("Transit_Switch", _uuid, "external_ids", key);
+  else txn.setKey("Transit_Switch", _uuid, "external_ids", key, value);
 }

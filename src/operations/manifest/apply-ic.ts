@@ -18,6 +18,7 @@ import {
   KeyDeclarations,
   toAnyTransaction,
 } from "./ownership.ts";
+import type { ZoneSelection } from "./zone-part.ts";
 
 /** Transit switches and transit routers are handled by the same code. */
 export const TRANSIT_KINDS = [
@@ -47,12 +48,12 @@ function createIcNbEdit(
 }
 
 /** Plans everything in IC-NB except the deletion of rows. */
-export function planIcApply(manifests: readonly Manifest[]): DatabaseEdit<"icNb"> {
+export function planIcApply(manifests: readonly Manifest[], selection: ZoneSelection): DatabaseEdit<"icNb"> {
   const owners = new Set(manifests.map(getManifestName));
   return createIcNbEdit((txn, typed) => {
     const declared = new KeyDeclarations();
     for (const kind of TRANSIT_KINDS) createTransits(txn, manifests, kind);
-    applyAssertions(typed, manifests);
+    applyAssertions(typed, manifests, selection);
     for (const manifest of manifests) {
       for (const { _uuid } of txn.rows("IC_NB_Global"))
         declared.add(_uuid, [getManifestName(manifest)], { options: manifest.options });

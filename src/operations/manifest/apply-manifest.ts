@@ -9,6 +9,7 @@ import { ProblemError } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer } from "#deployment/state/deployment-state";
+import { isReservationDenied } from "../ipam/denied-reservations.ts";
 import type {
   ChangeOptions,
   ChangeRequest,
@@ -20,7 +21,7 @@ import type {
 import { applyChange, listZoneScopes } from "../pipeline/index.ts";
 import { findSharedGroupErrors, findUnownedObjects, planAdoption } from "./adoption.ts";
 import { allocateAddresses } from "./allocate-addresses.ts";
-import { planIcPrune } from "./apply-ic.ts";
+import { planIcApply, planIcPrune } from "./apply-ic.ts";
 import type { ZoneRequest } from "./apply-zone.ts";
 import { listDesiredAttachments, planChassisGroupPrune, planZoneApply } from "./apply-zone.ts";
 import { listClaims, requireDistinctNames } from "./claims.ts";
@@ -38,7 +39,7 @@ import {
   findObsoleteObjects,
   findUnmanagedOptions,
 } from "./validate.ts";
-import { omitOtherZones, retainSharedRows } from "./zone-part.ts";
+import { omitOtherZones, retainAssertedSwitches, retainSharedRows, selectZones } from "./zone-part.ts";
 
 /** The options of `applyManifest`. */
 export interface ApplyManifestOptions extends ChangeOptions {
@@ -48,10 +49,16 @@ export interface ApplyManifestOptions extends ChangeOptions {
   readonly prune?: boolean | undefined;
   /** Makes the manifest the owner of the existing objects that it lists and that have no owner. Default: false. */
   readonly adopt?: boolean | undefined;
-  /** Warns about the other manifests that own objects or keys in the databases. Default: false. */
+  /** Warns about the other manifests that own objects or keys, except for `ignore_owners`. Default: false. */
   readonly reportOtherOwners?: boolean | undefined;
   /** Returns the source of a manifest's entry for error messages, such as `red.yaml:4:3`. Default: none is named. */
   readonly locate?: ((manifest: string, ...path: string[]) => string) | undefined;
+}
+
+/** The outcome of `applyManifest`. */
+export interface ApplyManifestResult extends ChangeResult {
+  /** The names of the other manifests that `reportOtherOwners` has found, sorted. Empty without that option. */
+  readonly otherOwners: readonly string[];
 }
 
 /**
@@ -68,11 +75,18 @@ export async function applyManifest(
   session: ChangeSession,
   manifest: Manifest | readonly Manifest[],
   options: ApplyManifestOptions = {},
-): Promise<ChangeResult> {
+): Promise<ApplyManifestResult> {
   const manifests = [manifest].flat();
   try {
     requireDistinctNames(manifests);
-    return await applyChange(session, () => buildRequest(session, manifests, options), options);
+    let otherOwners: string[] = [];
+    const build = async () => {
+      const isDenied = await isReservationDenied(session);
+      if (options.reportOtherOwners) otherOwners = listOtherOwners(session.deployment(), manifests);
+      return buildRequest(session, manifests, options, { isDenied, otherOwners });
+    };
+    const result = await applyChange(session, build, options);
+    return { ...result, otherOwners };
   } catch (error) {
     if (!(error instanceof ManifestError) || options.locate === undefined) throw error;
     throw new ProblemError(`${options.locate(...error.location)}: ${error.message}`, {
@@ -87,12 +101,15 @@ function buildRequest(
   session: ChangeSession,
   shared: readonly Manifest[],
   options: ApplyManifestOptions,
+  { isDenied, otherOwners }: { readonly isDenied: boolean; readonly otherOwners: readonly string[] },
 ): ChangeRequest {
   const { prune = false, adopt = false } = options;
   const deployment = session.deployment();
   const { zones: selected } = options;
   const manifests = selected ? shared.map((manifest) => omitOtherZones(manifest, selected)) : shared;
-  const retained = selected ? retainSharedRows(deployment, shared, selected) : shared;
+  const selection = selectZones(deployment, selected);
+  const asserted = retainAssertedSwitches(deployment, shared, selection);
+  const retained = selected ? retainSharedRows(deployment, asserted, selected) : asserted;
   requireReadableZones(session, manifests, selected);
   const errors = manifests.map((manifest) => findIcErrors(manifest, deployment));
   const warnings: (Problem | Problem[])[] = [];
@@ -125,14 +142,18 @@ function buildRequest(
   // Write the filters first, so that they are in effect before routes are learned through the new ports.
   const requests = [...filterChanges, ...portAdditions];
   const claims = listClaims(deployment, manifests, requests);
-  const { zones, icEdit, planned } = allocateAddresses(session, shared, requests, retained);
+  const allocation = allocateAddresses(session, planIcApply(shared, selection), shared, requests, {
+    retained,
+    isDenied,
+  });
+  const { zones, icEdit, planned } = allocation;
   requireSharedTransits(deployment, planned, manifests, requests);
   const deletions = prune ? [...zones.map(planChassisGroupPrune), planIcPrune(retained)] : [];
   const obsolete = prune ? [] : findObsoleteObjects(session, retained, zones);
   const adoption = adopt ? planAdoption(deployment, claims, zones) : null;
   warnings.push(adoption?.warnings ?? findUnownedObjects(claims));
   if (prune) warnings.push(findUnusedNames(deployment, manifests));
-  if (options.reportOtherOwners) warnings.push(findOtherOwners(deployment, manifests, selected));
+  warnings.push(allocation.warnings, describeOtherOwners(otherOwners, selected));
   return {
     edits: [icEdit, ...zones.map(planZoneApply), ...(adoption?.edits ?? []), ...deletions],
     errors: [
@@ -151,19 +172,28 @@ function addSourceHint({ location, ...problem }: LocatedProblem, { locate }: App
 }
 
 /** The objects of these owners are never pruned, because their manifests can be in another repository. */
-function findOtherOwners(
-  deployment: DeploymentState,
-  manifests: readonly Manifest[],
-  zones: readonly string[] | undefined,
-): Problem[] {
-  const owners = listAllOwners(deployment);
-  for (const manifest of manifests) owners.delete(getManifestName(manifest));
+function listOtherOwners(deployment: DeploymentState, manifests: readonly Manifest[]): string[] {
+  const names = new Set(manifests.map(getManifestName));
+  const patterns = manifests.flatMap(({ ignore_owners = [] }) => ignore_owners);
+  const isIgnored = (owner: string) =>
+    patterns.some((pattern) =>
+      pattern.endsWith("*") ? owner.startsWith(pattern.slice(0, -1)) : owner === pattern,
+    );
+  return [...listAllOwners(deployment)]
+    .filter((owner) => !names.has(owner) && !isIgnored(owner))
+    .sort(compareNatural);
+}
+
+function describeOtherOwners(owners: readonly string[], zones: readonly string[] | undefined): Problem[] {
   const command = suggestCommand("apply", "--prune", ...(zones ? ["--zone", zones.join()] : []));
-  return [...owners].sort(compareNatural).map((name) => ({
+  return owners.map((name) => ({
     zone: null,
     text: `manifest "${name}" owns objects or settings, but has no file here`,
     // Standard input stays free for the confirmation.
-    hints: [`to remove them: ${command} <(${shellQuote(["echo", JSON.stringify({ version: 1, name })])})`],
+    hints: [
+      `to remove them: ${command} <(${shellQuote(["echo", JSON.stringify({ version: 1, name })])})`,
+      "if the file is in another repository, add the name to ignore_owners in a manifest here",
+    ],
   }));
 }
 

@@ -77,6 +77,8 @@ export interface Manifest {
   readonly version: 1;
   /** Identifies the manifest as the owner of rows and keys. */
   readonly name?: string;
+  /** The manifests of other repositories, which are not reported as missing. A final `*` matches any text. Default: none. */
+  readonly ignore_owners?: readonly string[];
   readonly options?: KeyValues;
   readonly transit_switches?: ManifestSection<TransitSwitchManifest>;
   readonly transit_routers?: ManifestSection<TransitRouterManifest>;

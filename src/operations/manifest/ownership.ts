@@ -17,6 +17,7 @@ import {
 import type { ManifestLocation } from "./location.ts";
 import { ManifestError } from "./location.ts";
 import type { KeyValue, KeyValues } from "./manifest.ts";
+import { DEFAULT_MANIFEST_NAME } from "./manifest.ts";
 
 /**
  * The prefix of an ownership record: `ovn-ic-apply:COLUMN:KEY=MANIFEST`, followed by `=VALUE` if the key had a
@@ -91,9 +92,23 @@ export function getCreator(table: string, row: Readonly<Record<string, unknown>>
 /** Returns the names of the manifests that own a row or any of its keys. */
 export function listOwners(table: string, row: Readonly<Record<string, unknown>>): string[] {
   return [...toMap(row[getRecordColumn(table)])].flatMap(([key, record]) => {
-    if (key.startsWith(ASSERTIONS_KEY_PREFIX)) return key.slice(ASSERTIONS_KEY_PREFIX.length);
+    if (key.startsWith(ASSERTIONS_KEY_PREFIX))
+      return parseAssertionOwner(key.slice(ASSERTIONS_KEY_PREFIX.length)).name;
     return isOwnershipKey(key) ? parseRecord(record).owner : [];
   });
+}
+
+/** Returns the owner of assertions. Each zone can have its own manifest without a name, so that owner includes the zone. */
+export function formatAssertionOwner(name: string, zone: string | undefined): string {
+  return name === DEFAULT_MANIFEST_NAME && zone !== undefined ? `${name}@${zone}` : name;
+}
+
+/** Reverses `formatAssertionOwner`. */
+export function parseAssertionOwner(owner: string): { readonly name: string; readonly zone?: string } {
+  const prefix = formatAssertionOwner(DEFAULT_MANIFEST_NAME, "");
+  return owner.startsWith(prefix)
+    ? { name: DEFAULT_MANIFEST_NAME, zone: owner.slice(prefix.length) }
+    : { name: owner };
 }
 
 /** Returns the name of the platform that has marked a row as its own, or undefined if none has. */

@@ -1,9 +1,66 @@
 /** Limits manifests that several zones share to the part of some zones. */
 
+import { listAssertedZones } from "#analysis/reachability/assertions";
+import type { Assertion } from "#core/model/assertions";
+import { listStoredAssertions } from "#core/model/assertions";
 import { listReservations } from "#core/model/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { Manifest } from "./manifest.ts";
 import { getManifestName } from "./manifest.ts";
+import { parseAssertionOwner } from "./ownership.ts";
+
+/** The zones on whose behalf manifests are applied. */
+export interface ZoneSelection {
+  readonly zones: readonly string[];
+  /** Whether no zone is configured. */
+  readonly isCentral: boolean;
+  /** Checks whether the caller is responsible for any of the given zones. */
+  includesAny(zones: readonly string[]): boolean;
+}
+
+/**
+ * @param requested default: the readable zones. That default is also responsible for a list of which no zone exists,
+ * so that the assertions of deleted zones can be removed.
+ */
+export function selectZones(deployment: DeploymentState, requested?: readonly string[]): ZoneSelection {
+  const zones = requested ?? [...deployment.loadedZones.keys()];
+  const isAbandoned = (names: readonly string[]) =>
+    requested === undefined && !names.some((name) => deployment.zones.has(name));
+  return {
+    zones,
+    isCentral: deployment.dumps.zones.length === 0,
+    includesAny: (names) => names.some((name) => zones.includes(name)) || isAbandoned(names),
+  };
+}
+
+/** Checks whether the caller may remove an assertion that is stored under `owner`. */
+export function canRemoveAssertion(selection: ZoneSelection, owner: string, assertion: Assertion): boolean {
+  const { zone } = parseAssertionOwner(owner);
+  if (zone !== undefined && !selection.includesAny([zone])) return false;
+  // A caller that has only the IC databases does not act for a zone, and must be able to remove its own assertions.
+  return selection.isCentral || selection.includesAny(listAssertedZones(assertion));
+}
+
+/** Adds a manifest that lists the transit switches with assertions of other zones. The result must not be applied. */
+export function retainAssertedSwitches(
+  { ic }: DeploymentState,
+  manifests: readonly Manifest[],
+  selection: ZoneSelection,
+): Manifest[] {
+  const asserted = [...ic.icNb.Transit_Switch].filter(({ external_ids }) =>
+    listStoredAssertions(external_ids).some(({ manifest, assertions }) =>
+      assertions.some((assertion) => !canRemoveAssertion(selection, manifest, assertion)),
+    ),
+  );
+  return addRetained(manifests, {
+    transit_switches: Object.fromEntries(asserted.map(({ name }) => [name, null])),
+  });
+}
+
+function addRetained(manifests: readonly Manifest[], sections: Omit<Manifest, "version">): Manifest[] {
+  const [first] = manifests;
+  return first === undefined ? [] : [...manifests, { version: 1, name: getManifestName(first), ...sections }];
+}
 
 export function omitOtherZones(manifest: Manifest, zones: readonly string[]): Manifest {
   if (manifest.zones === undefined) return manifest;
@@ -43,9 +100,5 @@ export function retainSharedRows(
     },
   );
   const transits = Object.fromEntries(used);
-  const retained = { version: 1, transit_switches: transits, transit_routers: transits } as const;
-  return [
-    ...manifests,
-    ...manifests.slice(0, 1).map((first) => ({ ...retained, name: getManifestName(first) })),
-  ];
+  return addRetained(manifests, { transit_switches: transits, transit_routers: transits });
 }

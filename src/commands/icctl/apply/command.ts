@@ -1,10 +1,11 @@
 import { Command } from "commander";
 import { zoneOption } from "#commands/shared/names";
-import { runSubcommand } from "#commands/shared/output";
+import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
 import { applyManifest } from "#operations/manifest/index";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addWriteOptions } from "../shared/change/options.ts";
-import { runInSession } from "../shared/change/run-change.ts";
+import { runOperation } from "../shared/change/run-change.ts";
+import { withChangeSession } from "../shared/change/with-session.ts";
 
 interface ApplyOptions extends WriteOptions {
   readonly zone?: readonly string[];
@@ -27,7 +28,11 @@ async function runApply(paths: readonly string[], options: ApplyOptions): Promis
   const { readManifests } = await import("./read-manifest.ts");
   const { manifests, ...sourceOptions } = await readManifests(paths);
   const { zone: zones, prune, adopt } = options;
-  return runInSession("apply", options, (session, run) =>
-    applyManifest(session, manifests, { ...run, ...sourceOptions, zones, prune, adopt }),
-  );
+  return withChangeSession(options, async (session) => {
+    const { result, exitStatus } = await runOperation("apply", options, (run) =>
+      applyManifest(session, manifests, { ...run, ...sourceOptions, zones, prune, adopt }),
+    );
+    // The objects of a deleted file are drift, although the plan does not delete them.
+    return options.dryRun && prune && result.otherOwners.length > 0 ? EXIT_STATUS.findings : exitStatus;
+  });
 }

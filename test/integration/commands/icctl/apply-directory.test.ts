@@ -46,7 +46,8 @@ test("a manifest replaces only its own assertions, does not adopt their switch, 
     status: 0,
     stderr:
       'warning: manifest "a" owns objects or settings, but has no file here\n' +
-      `    hint: to remove them: ovn-icctl apply --prune --zone az1 <(echo '{"version":1,"name":"a"}')\n`,
+      `    hint: to remove them: ovn-icctl apply --prune --zone az1 <(echo '{"version":1,"name":"a"}')\n` +
+      "    hint: if the file is in another repository, add the name to ignore_owners in a manifest here\n",
   });
   await checkExport([reach(1), web]);
   expect(await apply({ a: "" })).toMatchObject(SUCCESS);
@@ -82,6 +83,17 @@ test("only the owner can share a transit switch, and existing ports stay when it
   expect(await apply({ guest }, "--dry-run")).toMatchObject(SUCCESS);
   expect(await apply({ guest: shared + attach("vpc-t3", "hub") })).toMatchObject(refused);
   expect(await apply({ guest: shared })).toMatchObject(refusal("cannot share hub"));
+});
+
+test("an owner without a file fails only a dry run with --prune, unless a manifest ignores it", async () => {
+  expect(await apply({ "lab-1": declare("lab", {}) })).toMatchObject(SUCCESS);
+  const ignore = (...names: string[]) => ({ main: `ignore_owners: [c, guest, owner, ${names.join()}]` });
+  const missing = { stdout: "No changes.\n", stderr: expect.stringContaining('manifest "lab-1" owns') };
+  expect(await apply(ignore("lab"), "--prune")).toMatchObject({ status: 0, ...missing });
+  expect(await apply(ignore("lab"), "--dry-run")).toMatchObject({ status: 0, ...missing });
+  expect(await apply(ignore("lab"), "--prune", "--dry-run")).toMatchObject({ status: 2, ...missing });
+  for (const name of ["lab-1", "lab-*"])
+    expect(await apply(ignore(name), "--prune", "--dry-run")).toMatchObject({ status: 0, stderr: "" });
 });
 
 test.each([

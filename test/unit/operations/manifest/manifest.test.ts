@@ -21,6 +21,8 @@ import type { FixtureRows } from "#test/harness/memory/memory-zone";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 import { buildDeploymentDumps } from "#test/unit/deployment/state/dump-fixtures";
 
+const ALL_ZONES = { zones: [], isCentral: true, includesAny: () => true };
+
 /** Includes names that YAML or JavaScript treat specially. */
 const name = fc.oneof(
   fc.constantFrom(
@@ -234,7 +236,7 @@ test("applying an exported manifest recreates the configuration", async () => {
         buildDeployment(given, false).databases,
       ];
       const file: Manifest = parse(toYaml(exportManifest(toDeploymentState({ databases: whole }))));
-      const global = await simulateEdit(planIcApply([file]), empty.icNb);
+      const global = await simulateEdit(planIcApply([file], ALL_ZONES), empty.icNb);
       expect(normalizeRows("icNb", (table) => global.rows.table(table))).toEqual(
         normalizeRows("icNb", (table) => whole.icNb.store(table)),
       );
@@ -251,7 +253,7 @@ test("applying an exported manifest recreates the configuration", async () => {
         normalizeRows("nb", (table) => whole.nb.store(table)),
       );
       // Applying the manifest again changes nothing.
-      expect((await simulateEdit(planIcApply([file]), whole.icNb)).changes).toEqual([]);
+      expect((await simulateEdit(planIcApply([file], ALL_ZONES), whole.icNb)).changes).toEqual([]);
       expect((await simulateEdit(edit, whole.nb)).changes).toEqual([]);
     }),
   );

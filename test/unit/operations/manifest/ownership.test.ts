@@ -7,6 +7,8 @@ import { applyEdit } from "#operations/pipeline/simulate-edit";
 import { setZoneDrained } from "#operations/zone/zone-edits";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 
+const ALL_ZONES = { zones: [], isCentral: true, includesAny: () => true };
+
 function createZone(options: Record<string, string> = {}) {
   const databases = new MemoryZone({
     icNb: { IC_NB_Global: [{}], Transit_Switch: [{ name: "ts1" }] },
@@ -113,7 +115,8 @@ test("a port with an HA chassis group pins the router's NAT rules to the uplink"
 test("IC-NB keys and rows are removed only by the manifest that wrote them", async () => {
   const { icNb } = createZone();
   const apply = async (manifest: Omit<Manifest, "version">) => {
-    for (const plan of [planIcApply, planIcPrune]) await applyEdit(plan([{ version: 1, ...manifest }]), icNb);
+    for (const plan of [planIcApply, planIcPrune])
+      await applyEdit(plan([{ version: 1, ...manifest }], ALL_ZONES), icNb);
     return [
       ...[...icNb.table("IC_NB_Global")].flatMap(({ options }) => [...options.keys()]),
       ...[...icNb.table("Transit_Switch")].flatMap(({ name, other_config }) => [
