@@ -66,7 +66,11 @@ test("draining, restoring and decommissioning a zone leaves no trace in other zo
     stdout: "Nothing depends on az2.\n",
     stderr: "",
   });
-  expect(await az("undrain", "az2", "--yes")).toMatchObject({ status: 0, stderr: "" });
+  // The ports have no gateway chassis, so the restored paths are broken from the start.
+  expect(await az("undrain", "az2", "--yes")).toMatchObject({
+    status: 0,
+    stderr: expect.stringMatching(/^(warning: az[12]: 1 path .* would be broken: .*\(IC0403\)\n){2}$/),
+  });
   expect(await listLearnedRoutes(sandbox, "az1")).toHaveLength(1);
   await nbctl("az2", "remove", "NB_Global", ".", "options", "ic-route-adv");
   expect((await az("undrain", "az2", "--yes")).stderr).toContain("the zone will not advertise routes");
@@ -144,9 +148,11 @@ test("a zone is in use while another zone has a static route or policy with a ne
   });
   await az2.close();
   const { status, stderr } = await az("decommission", "az2", "--yes");
-  expect(stderr.match(/^error: .*?\(/gm)).toEqual([
-    "error: az1: router lr1 has 1 static route (",
-    "error: az1: router lr1 has 1 policy (",
+  // The route and the policy have the same next hop, and therefore one finding.
+  expect(stderr.match(/^error: .*/gm)).toEqual([
+    expect.stringMatching(
+      /az1: router lr1 routes 10.0.2.0.24 \(and 1 more network\) via 169.254.100.2 .*IC0620/,
+    ),
   ]);
   expect(status).toBe(1);
 });
