@@ -16,7 +16,7 @@ import { groupByCause } from "./causes.ts";
 import type { DoctorCheck } from "./framework/check.ts";
 import type { DoctorProblem } from "./framework/problem.ts";
 import { toProblem } from "./framework/problem.ts";
-import type { ChangeVerdict, SimulatedChange } from "./framework/simulated-change.ts";
+import type { ChangeVerdict, SimulatedChange } from "#analysis/fixes/simulated-change";
 import type { ZoneDryRuns } from "./framework/zone-dry-run.ts";
 import { DOCTOR_CHECKS, getCheck, runChecks } from "./run-checks.ts";
 

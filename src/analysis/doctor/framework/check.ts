@@ -2,8 +2,7 @@ import type { Degradation, Finding, FindingSubject } from "#analysis/fixes/findi
 import type { Assertion } from "#core/model/assertions";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
-import type { DoctorProblem } from "./problem.ts";
-import type { ChangeFinding, ChangeVerdict, SimulatedChange } from "./simulated-change.ts";
+import type { ChangeFinding, ExcusableProblem, ChangeVerdict, SimulatedChange } from "#analysis/fixes/simulated-change";
 import type { ZoneDryRun } from "./zone-dry-run.ts";
 
 /**
@@ -85,7 +84,7 @@ export interface CheckMetadata {
    * null. It does not apply if the change breaks a working path.
    */
   readonly excuse?: (
-    problem: DoctorProblem,
+    problem: ExcusableProblem,
     change: SimulatedChange,
   ) => Exclude<ChangeVerdict, "refuse"> | null;
   /** Whether the check evaluates paths itself. The verification of a change omits it, because it runs repeatedly. */

@@ -1,5 +1,4 @@
-import type { DoctorProblem } from "#analysis/doctor/framework/problem";
-import type { ChangeFinding, SimulatedChange } from "#analysis/doctor/framework/simulated-change";
+import type { ChangeFinding, ExcusableProblem, SimulatedChange } from "#analysis/fixes/simulated-change";
 import type { Finding } from "#analysis/fixes/finding";
 import { traceFix } from "#analysis/fixes/fixes";
 import type { AssertionResult } from "#analysis/reachability/assertions";
@@ -56,7 +55,7 @@ export function findNewlyUnknown(
 
 /** Excuses a new assertion about a peer: the first zone that applies a shared manifest cannot reach the others yet. */
 export function excuseAwaitedPeer(
-  { text }: DoctorProblem,
+  { text }: ExcusableProblem,
   { baseline, after }: SimulatedChange,
 ): "warn" | null {
   const result = evaluateAssertions(after).find((one) => describeAssertionResult(one) === text);

@@ -97,7 +97,7 @@ test("an attachment with a total loss is refused once for each cause", async () 
   const { waivers } = await planAttachment(addSnat);
   expect(waivers).toEqual([expect.stringMatching(/^IC0627:/)]);
   const both = await planAttachment(addSnat, divertHalf);
-  expect(both.waivers.toSorted()).toEqual([expect.stringMatching(/^IC0616:/), ...waivers]);
+  expect(both.waivers.toSorted()).toEqual([...waivers, expect.stringContaining(":az1/lr1/policy=")]);
 });
 
 test.each([

@@ -1,5 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import type { ChangeFinding, SimulatedChange } from "#analysis/doctor/framework/simulated-change";
+import type { ChangeFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
 import { hasGatewayDrainRecord, nbGlobalRef } from "#core/model/index";
 import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 import { listGatewayDrains } from "#deployment/gateway-drains";

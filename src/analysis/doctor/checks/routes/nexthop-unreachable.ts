@@ -1,5 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import type { ChangeFinding, SimulatedChange } from "#analysis/doctor/framework/simulated-change";
+import type { ChangeFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
 import { findSwitchMissingNexthop } from "#analysis/doctor/shared/missing-nexthops";
 import { changeNexthopFix, showRowFix } from "#analysis/fixes/fixes";
 import { analyzeReachability, isBroken } from "#analysis/reachability/index";

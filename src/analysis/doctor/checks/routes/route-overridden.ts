@@ -1,6 +1,6 @@
 import type { DoctorCheck } from "#analysis/doctor/framework/check";
 import { defineCheck } from "#analysis/doctor/framework/check";
-import type { DoctorProblem } from "#analysis/doctor/framework/problem";
+import type { ExcusableProblem } from "#analysis/fixes/simulated-change";
 import type { Finding } from "#analysis/fixes/finding";
 import { nbctlFix, uniqueNameOrUuid } from "#analysis/fixes/fixes";
 import type { Diversion } from "#analysis/routing/diversions";
@@ -40,7 +40,7 @@ export const routeOverridden: DoctorCheck = defineCheck({
 const KUBE_OVN_KEY = "kube-ovn";
 
 /** Checks whether a problem ends when kube-ovn adds its allow policy, a few seconds after a route is learned. */
-function isAwaitingKubeOvn({ id }: DoctorProblem): boolean {
+function isAwaitingKubeOvn({ id }: ExcusableProblem): boolean {
   return id.startsWith(`${routeOverridden.code}:${KUBE_OVN_KEY}/`);
 }
 

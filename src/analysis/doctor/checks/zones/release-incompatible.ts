@@ -7,7 +7,7 @@ import { detectReleaseMix } from "#analysis/compatibility/release-mix";
 import { defineCheck } from "#analysis/doctor/framework/check";
 import { isOvnLeftover } from "#analysis/doctor/framework/ovn-differences";
 import { isSignificantChange } from "#analysis/doctor/framework/pending-changes";
-import type { ChangeFinding, SimulatedChange } from "#analysis/doctor/framework/simulated-change";
+import type { ChangeFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
 import type { PlannedRowChange } from "#analysis/doctor/framework/zone-dry-run";
 import { dryRunZone } from "#analysis/doctor/framework/zone-dry-run";
 import { listZoneRows } from "#analysis/doctor/shared/zone-liveness";

@@ -1,6 +1,6 @@
 /** The input and the results of the rules that need the states before and after a change. */
 
-import type { Finding } from "#analysis/fixes/finding";
+import type { Finding } from "./finding.ts";
 import type { DatabaseName } from "#core/model/index";
 import type { ForwardingDiff, ForwardingState } from "#core/sync/impact/forwarding-state";
 import type { RowDescription } from "#core/sync/plan/index";
@@ -34,3 +34,11 @@ export interface ChangeFinding extends Omit<Finding, "fix">, Pick<Problem, "hint
 
 /** The effect of a finding on a change. */
 export type ChangeVerdict = "refuse" | "warn" | "ignore";
+
+/** The properties of a diagnosed problem by which a check recognizes an exception. */
+export interface ExcusableProblem {
+  readonly id: string;
+  readonly text: string;
+  /** Absent if the problem breaks no path. */
+  readonly paths?: { readonly count: number };
+}
