@@ -1,5 +1,6 @@
 /** Judges a change by the difference between the diagnoses of the states before and after it. */
 
+import type { ChangeVerdict, SimulatedChange } from "#analysis/fixes/simulated-change";
 import { getFaultId } from "#core/model/faults";
 import { joinKey } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
@@ -16,7 +17,6 @@ import { groupByCause } from "./causes.ts";
 import type { DoctorCheck } from "./framework/check.ts";
 import type { DoctorProblem } from "./framework/problem.ts";
 import { toProblem } from "./framework/problem.ts";
-import type { ChangeVerdict, SimulatedChange } from "#analysis/fixes/simulated-change";
 import type { ZoneDryRuns } from "./framework/zone-dry-run.ts";
 import { DOCTOR_CHECKS, getCheck, runChecks } from "./run-checks.ts";
 

@@ -1,11 +1,11 @@
 /** The input and the results of the rules that need the states before and after a change. */
 
-import type { Finding } from "./finding.ts";
 import type { DatabaseName } from "#core/model/index";
 import type { ForwardingDiff, ForwardingState } from "#core/sync/impact/forwarding-state";
 import type { RowDescription } from "#core/sync/plan/index";
 import type { Problem } from "#core/util/problem";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
+import type { Finding } from "./finding.ts";
 
 /** A change whose edits and controllers have been simulated. */
 export interface SimulatedChange {

@@ -1,6 +1,6 @@
-import type { ChangeFinding, ExcusableProblem, SimulatedChange } from "#analysis/fixes/simulated-change";
 import type { Finding } from "#analysis/fixes/finding";
 import { traceFix } from "#analysis/fixes/fixes";
+import type { ChangeFinding, ExcusableProblem, SimulatedChange } from "#analysis/fixes/simulated-change";
 import type { AssertionResult } from "#analysis/reachability/assertions";
 import {
   describeAssertionResult,

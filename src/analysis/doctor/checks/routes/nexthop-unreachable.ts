@@ -1,7 +1,7 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import type { ChangeFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
 import { findSwitchMissingNexthop } from "#analysis/doctor/shared/missing-nexthops";
 import { changeNexthopFix, showRowFix } from "#analysis/fixes/fixes";
+import type { ChangeFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
 import { analyzeReachability, isBroken } from "#analysis/reachability/index";
 import type { PathGroup } from "#analysis/reachability/paths";
 import { listPolicies, resolveRerouteNexthops } from "#analysis/routing/router-decision";

@@ -1,8 +1,8 @@
 import type { DoctorCheck } from "#analysis/doctor/framework/check";
 import { defineCheck } from "#analysis/doctor/framework/check";
-import type { ExcusableProblem } from "#analysis/fixes/simulated-change";
 import type { Finding } from "#analysis/fixes/finding";
 import { nbctlFix, uniqueNameOrUuid } from "#analysis/fixes/fixes";
+import type { ExcusableProblem } from "#analysis/fixes/simulated-change";
 import type { Diversion } from "#analysis/routing/diversions";
 import { describeDiversion, findDiversions } from "#analysis/routing/diversions";
 import { isKubeOvnGatewayPolicy } from "#analysis/routing/kube-ovn-policies";
