@@ -1,8 +1,13 @@
 import type { Degradation, Finding, FindingSubject } from "#analysis/fixes/finding";
+import type {
+  ChangeFinding,
+  ChangeVerdict,
+  ExcusableProblem,
+  SimulatedChange,
+} from "#analysis/fixes/simulated-change";
 import type { Assertion } from "#core/model/assertions";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
-import type { ChangeFinding, ExcusableProblem, ChangeVerdict, SimulatedChange } from "#analysis/fixes/simulated-change";
 import type { ZoneDryRun } from "./zone-dry-run.ts";
 
 /**

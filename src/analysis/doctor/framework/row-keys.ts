@@ -2,6 +2,7 @@
 
 import type { RowRef, ZoneView } from "#core/model/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { labelColumns } from "../shared/label-columns.ts";
 
 /**
  * Returns the natural key of a row: its zone, the router or switch that contains it, and its own columns. A router,
@@ -142,11 +143,4 @@ function getUniqueName(
 /** Selects one of the rows that share a rule. The result does not depend on their order. */
 function selectOwner(names: readonly string[]): string {
   return names.toSorted()[0] ?? "";
-}
-
-/** Returns `column=value` for each optional column that is set. */
-export function labelColumns(
-  columns: Readonly<Record<string, string | number | bigint | null | undefined>>,
-): string[] {
-  return Object.entries(columns).flatMap(([column, value]) => (value ? `${column}=${value}` : []));
 }

@@ -1,6 +1,6 @@
-import type { ChangeFinding, ExcusableProblem, SimulatedChange } from "#analysis/fixes/simulated-change";
 import type { Finding } from "#analysis/fixes/finding";
 import { traceFix } from "#analysis/fixes/fixes";
+import type { ChangeFinding, ExcusableProblem, SimulatedChange } from "#analysis/fixes/simulated-change";
 import type { AssertionResult } from "#analysis/reachability/assertions";
 import {
   describeAssertionResult,
@@ -10,7 +10,7 @@ import {
 import type { Assertion } from "#core/model/assertions";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
-import { labelColumns } from "../framework/row-keys.ts";
+import { labelColumns } from "./label-columns.ts";
 
 /** Lists the violated assertions of one kind. */
 export function findViolations(deployment: DeploymentState, expect: Assertion["expect"]): Finding[] {
