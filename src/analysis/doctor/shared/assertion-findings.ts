@@ -10,7 +10,7 @@ import {
 import type { Assertion } from "#core/model/assertions";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
-import { labelColumns } from "../framework/row-keys.ts";
+import { labelColumns } from "./label-columns.ts";
 
 /** Lists the violated assertions of one kind. */
 export function findViolations(deployment: DeploymentState, expect: Assertion["expect"]): Finding[] {
