@@ -9,8 +9,7 @@ export const assertionInvalid = defineCheck({
   subject: "tenant",
   severity: "warning",
   title: "an assertion cannot be read, or names a router that does not exist",
-  // See `predictAssertionEffects`.
-  validation: "skip",
+  needsPaths: true,
   requires: ["icNb", "icSb"],
   *find(deployment) {
     yield* evaluateAssertions(deployment)
@@ -21,7 +20,7 @@ export const assertionInvalid = defineCheck({
         if (error !== null)
           yield {
             zone: null,
-            key: `${uuid} ${manifest}`,
+            key: [name, manifest, error],
             text: `${name}: the assertions of manifest ${manifest} are invalid: ${error}`,
             rows: [{ database: "icNb", table: "Transit_Switch", uuid, name }],
             fix: [],
