@@ -11,7 +11,13 @@ export type FindingSubject = "interconnection" | "tenant";
 
 /** The reason why a warning makes a zone or a tenant `degraded`. */
 export type Degradation =
-  "redundancy-lost" | "failure-foreseeable" | "no-routes" | "paths-broken" | "paths-waiting" | "sync-overdue";
+  | "redundancy-lost"
+  | "failure-foreseeable"
+  | "no-routes"
+  | "backends-unreachable"
+  | "paths-broken"
+  | "paths-waiting"
+  | "sync-overdue";
 
 /**
  * A problem as a check reports it. The check supplies the code and the default severity, and its help page takes the

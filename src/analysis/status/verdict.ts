@@ -45,6 +45,7 @@ const REASONS: Readonly<Record<Degradation, string | null>> = {
   "redundancy-lost": "redundancy lost",
   "failure-foreseeable": "failure foreseeable",
   "no-routes": "routes missing",
+  "backends-unreachable": "load balancer backends unreachable",
   // Another clause counts the broken paths.
   "paths-broken": null,
   "paths-waiting": "paths wait for a change",

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { SCHEMAS } from "#core/model/index";
 import type { Sandbox } from "#sandbox/index";
+import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
@@ -312,4 +313,21 @@ test("zone commands report unreachable databases without guessing their contents
     stderr: "ovn-icctl export: cannot read IC-NB\nhint: run `ovn-icctl status` for details\n",
     status: 1,
   });
+});
+
+test("a drain that cuts a load balancer off from a backend is refused, and degrades its zone if it is waived", async () => {
+  const { sandbox, nbctl, settled } = await startTwoZones();
+  for (const n of [1, 2]) await setGateway(sandbox, `az${n}`, `gw${n}`);
+  await nbctl(
+    "az1",
+    ...joinCtlCommands("lb-add shop 10.9.9.9:53 10.0.1.5:53,10.0.2.5:53 udp", "ls-lb-add ls1 shop"),
+  );
+  await settled();
+  const drain = (...args: string[]) => runOvnIc(sandbox, "az", "drain", "--yes", ...args);
+  expect(await drain("az2")).toMatchObject(
+    refusedWith("shop loses the requests to backend 10.0.2.5 in zone az2"),
+  );
+  expect(await drain("az1")).toMatchObject(refusedWith("shop loses the replies from backend 10.0.2.5"));
+  expect(await drain("az2", "--allow=IC0642")).toMatchObject({ status: 0 });
+  expect((await runOvnIc(sandbox, "status")).stdout).toContain("load balancer backends unreachable");
 });

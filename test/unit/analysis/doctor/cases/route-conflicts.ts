@@ -2,6 +2,7 @@
 
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { DeploymentFixture } from "../deployment-fixture.ts";
+import { addShop, drainFixtureZone } from "./load-balancers.ts";
 import type { CheckCase, FixtureMutation } from "./mutations.ts";
 import { addOtherTenantPort, nbUuid, setZoneOptions } from "./mutations.ts";
 
@@ -468,5 +469,13 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     findings: ["IC0622 warning"],
     fix: [],
     nearMiss: addVip("10.0.3.50:80"),
+  },
+  {
+    code: "IC0642",
+    mutate: (fixture) => drainFixtureZone(addShop(fixture), 2),
+    findings: ["IC0601 info", "IC0642 warning"],
+    fix: ["ic: ovn-icctl trace az1/10.0.1.2%lr1 10.9.9.9 --tcp=80"],
+    nearMiss: (fixture) => drainFixtureZone(addShop(fixture, "10.0.1.10:80"), 2),
+    nearMissFindings: ["IC0601 info"],
   },
 ];

@@ -1,0 +1,37 @@
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { traceFix } from "#analysis/fixes/fixes";
+import { findBackendLosses } from "#analysis/reachability/backends";
+import { getFaultId } from "#core/model/faults";
+import { groupByKeys } from "#core/util/group-by";
+
+/** Reports one finding for each load balancer, zone of its backends, and direction. */
+export const backendUnreachable = defineCheck({
+  code: "IC0642",
+  name: "backend-unreachable",
+  subject: "tenant",
+  severity: "warning",
+  degrades: "backends-unreachable",
+  title: "a load balancer uses a backend in a zone that is drained or unreachable",
+  // A change that only reveals the loss, such as a zone's first attach, must remain possible.
+  validation: "lost-paths",
+  *findIn({ name: zone }, _planned, deployment) {
+    const losses = groupByKeys(
+      findBackendLosses(deployment).filter((loss) => loss.zone === zone),
+      ({ loadBalancer, backendZone, direction }) => [`${loadBalancer.uuid} ${backendZone} ${direction}`],
+    );
+    for (const [key, [first]] of losses) {
+      if (first === undefined) continue;
+      const { loadBalancer, vip, backend, backendZone, direction, obstacle, trace } = first;
+      const packets = direction === "requests" ? "requests to" : "replies from";
+      const location = backendZone === null ? "" : ` in zone ${backendZone}`;
+      yield {
+        zone,
+        text: `VIP ${vip} of load balancer ${loadBalancer.name} loses the ${packets} backend ${backend}${location}: ${obstacle.text}`,
+        rows: [loadBalancer],
+        key,
+        causedBy: [getFaultId(obstacle), ...(obstacle.causedBy ?? [])],
+        fix: [traceFix(trace)],
+      };
+    }
+  },
+});

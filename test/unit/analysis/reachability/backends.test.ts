@@ -1,0 +1,58 @@
+/** Tests which VIPs lose packets because of a backend in another zone. */
+import { expect, test } from "vitest";
+import { findBackendLosses } from "#analysis/reachability/backends";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { addShop, drainFixtureZone } from "../doctor/cases/load-balancers.ts";
+import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import { createDeploymentWithVms } from "../trace/fixtures.ts";
+import { addAcl } from "./fixtures.ts";
+
+function listLosses({ dumps }: DeploymentFixture): string[] {
+  const losses = findBackendLosses(new DeploymentState(dumps));
+  return [...new Set(losses.map((one) => `${one.direction} ${one.backend} ${one.backendZone}`))];
+}
+
+const addRoute = (fixture: DeploymentFixture, ip_prefix: string, nexthop: string) =>
+  fixture
+    .add("az1.nb", "Logical_Router_Static_Route", { _uuid: "own", ip_prefix, nexthop })
+    .set("az1.nb", "Logical_Router", "lr1", { static_routes: ["own"] });
+
+const REQUESTS = ["requests 10.0.2.10 az2"];
+
+const CASES: [string, string[], (fixture: DeploymentFixture) => DeploymentFixture][] = [
+  ["both zones work", [], (fixture) => fixture],
+  ["the backend's zone is drained", REQUESTS, (fixture) => drainFixtureZone(fixture, 2)],
+  ["its own zone is drained", ["replies 10.0.2.10 az2"], (fixture) => drainFixtureZone(fixture, 1)],
+  [
+    "a default route takes the packets for a drained zone",
+    REQUESTS,
+    (fixture) => addRoute(drainFixtureZone(fixture, 2), "0.0.0.0/0", "10.0.1.10"),
+  ],
+  [
+    "a discard route takes the packets for a drained zone",
+    REQUESTS,
+    (fixture) => addRoute(drainFixtureZone(fixture, 2), "10.0.0.0/8", "discard"),
+  ],
+  [
+    "a static route leads to the drained zone",
+    [],
+    (fixture) => addRoute(drainFixtureZone(fixture, 2), "10.0.2.0/24", "169.254.100.2"),
+  ],
+  [
+    "the transit port of the backend's zone is disabled",
+    REQUESTS,
+    (fixture) => fixture.set("az2.nb", "Logical_Router_Port", "lr2-ts1", { enabled: false }),
+  ],
+  ["an ACL drops the requests", [], (fixture) => addAcl(fixture, "tcp")],
+];
+
+for (const owner of ["ls1", "lr1"] as const)
+  test.each(CASES)(`if %s, a VIP on ${owner} loses %j`, (_, expected, mutate) => {
+    expect(listLosses(mutate(addShop(createDeploymentWithVms(), undefined, owner)))).toEqual(expected);
+  });
+
+test("a backend on no known network is lost only if the router has no route to it", () => {
+  const fixture = drainFixtureZone(addShop(createDeploymentWithVms(), "10.0.7.10:80"), 2);
+  expect(listLosses(fixture)).toEqual(["requests 10.0.7.10 null"]);
+  expect(listLosses(addRoute(fixture, "0.0.0.0/0", "10.0.1.10"))).toEqual([]);
+});
