@@ -1,5 +1,6 @@
 /** Validates the ports and addresses that a change adds to transit switches. */
 
+import { findActiveGateway, resolvePortGateways } from "#core/model/gateways";
 import type { ZoneView } from "#core/model/index";
 import {
   formatReservationKey,
@@ -17,6 +18,7 @@ import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import type { Problem } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
+import { summarizeNames } from "#core/util/summarize-names";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /**
@@ -60,8 +62,35 @@ export function findAttachmentProblems(
   });
   return {
     errors: [...errors, ...icErrors],
-    warnings: ports.filter(({ isNew, router }) => isNew && isNeutronRouter(router)).map(createNeutronWarning),
+    warnings: [
+      ...ports.filter(({ isNew, router }) => isNew && isNeutronRouter(router)).map(createNeutronWarning),
+      ...findFirstStandbyWarnings(before, edited),
+    ],
   };
+}
+
+/**
+ * Warns about the active transit ports that get their first standby gateway. ovn-controller holds a port with several
+ * gateways only while one of its BFD sessions is up, and starts BFD only for such ports (observed in 23.03.1 and 26.03.1).
+ */
+function findFirstStandbyWarnings(before: DeploymentState, edited: DeploymentState): Problem[] {
+  const hasStandby = (view: ZoneView, port: LogicalRouterPort) =>
+    resolvePortGateways(view, port).candidates.filter(({ canClaim }) => canClaim).length > 1;
+  return [...before.loadedZones.values()].flatMap(({ name: zone, view }) => {
+    const newView = edited.loadedZones.get(zone)?.view;
+    if (newView === undefined) return [];
+    const ports = [...view.nb.Logical_Router_Port].filter((port) => {
+      const newPort = newView.nb.Logical_Router_Port.get(port._uuid);
+      if (newPort === undefined || findTransitSwitchOfRouterPort(view, port) === undefined) return false;
+      return (
+        hasStandby(newView, newPort) && !hasStandby(view, port) && findActiveGateway(view, port) !== undefined
+      );
+    });
+    return summarizeNames("port", ports.map(({ name }) => name).sort()).map((names) => ({
+      zone,
+      text: `the first standby gateway can interrupt the traffic of ${names} until a BFD session of the active gateway is up, usually within 2 seconds`,
+    }));
+  });
 }
 
 function* listChangedPorts(before: DeploymentState, edited: DeploymentState): Generator<ChangedPort> {
