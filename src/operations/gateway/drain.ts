@@ -1,9 +1,10 @@
 // Drains and undrains a gateway. Each change is a single transaction in the NB of the gateway's zone.
 
 import { OvsdbError } from "ovsdb-client-ts";
-import { listGatewayChassis } from "#core/model/chassis";
+import { isIcGateway, listGatewayChassis } from "#core/model/chassis";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { listDrainedGateways } from "#core/model/index";
+import { IS_REMOTE_KEY } from "#core/schema/keys/index";
 import { findClosestMatch } from "#core/util/nearest";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
@@ -95,7 +96,7 @@ export async function drainGateway(
   const { status, verification } = result;
   if (drain === undefined || verification === null || verification.result === "reverted") return result;
   const { confirmed, lagging } = await confirmDrain(session, drain, verification, options);
-  if (status !== "applied") return { ...result, verification: confirmed };
+  if (status !== "applied") return { ...result, verification: suggestUndrain(drain, confirmed) };
   if (confirmed.result === "pending")
     return { ...result, verification: await rollBackDrain(session, drain, confirmed, lagging, options) };
   const underlay = summarizeNames("gateway", listNewGateways(session, drain)).map(
@@ -110,6 +111,14 @@ interface PlannedDrain {
   /** The transit switch ports that the drain moves, or that an earlier run has moved. */
   readonly ports: readonly string[];
   readonly peers: readonly string[];
+}
+
+/** A run that has written nothing does not roll back, so an incomplete drain names the command that reverses it. */
+function suggestUndrain({ zone, chassis }: PlannedDrain, verification: Verification): Verification {
+  if (verification.result !== "pending") return verification;
+  const text = `an earlier drain of ${chassis} is incomplete, and this run does not restore the priorities`;
+  const hints = [{ text: "to restore them", argv: suggestArgv("gateway", "undrain", chassis) }];
+  return { ...verification, problems: [...verification.problems, { zone, text, hints }] };
 }
 
 /** Returns the gateways to which the ports have moved, as last seen in IC-SB. */
@@ -228,12 +237,13 @@ export async function undrainGateway(
   name: string,
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
-  const drained = findDrainedGateway(session, name);
+  const gateway = findLocalGateway(session, name);
   const undo = () => {
-    const outage = drained && describeOutage(session, drained.zone);
-    return outage
-      ? applyUndo(session, buildEdit(drained.zone, drained.chassis, false), outage, options)
-      : null;
+    const outage = gateway && describeOutage(session, gateway.zone);
+    if (!outage) return null;
+    const { zone, chassis, isDrained } = gateway;
+    const warnings = isDrained ? [] : [{ zone, text: `gateway ${chassis} is not drained` }];
+    return applyUndo(session, buildEdit(zone, chassis, false), outage, options, warnings);
   };
   const retry = async (error: unknown) => {
     if (
@@ -248,17 +258,22 @@ export async function undrainGateway(
   return undo() ?? applyUndrain(session, name, options).catch(retry);
 }
 
-/** Finds a drained gateway without the IC databases. Only a hostname needs the zone's SB. */
-function findDrainedGateway(session: ChangeSession, name: string) {
-  const matches = [...session.deployment().zones.values()].flatMap((state) => {
+/** Finds a gateway without the IC databases, and prefers a drained one. The chassis name of that one needs only NB. */
+function findLocalGateway(session: ChangeSession, name: string) {
+  const all = [...session.deployment().zones.values()].flatMap((state) => {
     if (isPeer(state)) return [];
     const { name: zone, rows } = state;
-    const onHost = [...rows.sb.table("Chassis")].filter(({ hostname }) => hostname === name);
-    return [...rows.nb.table("NB_Global")]
-      .flatMap(({ options }) => listDrainedGateways(options))
-      .filter((chassis) => chassis === name || onHost.some((row) => row.name === chassis))
-      .map((chassis) => ({ zone, chassis }));
+    const chassisRows = [...rows.sb.table("Chassis")];
+    const onHost = chassisRows.filter(({ hostname }) => hostname === name);
+    const registered = chassisRows.filter((row) => isIcGateway(row) && !IS_REMOTE_KEY.get(row));
+    return [...rows.nb.table("NB_Global")].flatMap(({ options }) => {
+      const drained = listDrainedGateways(options);
+      return [...new Set([...drained, ...registered.map((row) => row.name)])]
+        .filter((chassis) => chassis === name || onHost.some((row) => row.name === chassis))
+        .map((chassis) => ({ zone, chassis, isDrained: drained.includes(chassis) }));
+    });
   });
+  const matches = all.some(({ isDrained }) => isDrained) ? all.filter(({ isDrained }) => isDrained) : all;
   return matches.length === 1 ? matches[0] : undefined;
 }
 
@@ -374,6 +389,8 @@ function resolveGateway(
     });
   }
   if (match === undefined) {
+    // The list is incomplete without the IC databases, so report that they cannot be read.
+    void [session.icSb, session.icNb];
     const closest = findClosestMatch(
       name,
       gateways.flatMap(({ chassis, hostname }) => [chassis, hostname]),

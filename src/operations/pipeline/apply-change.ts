@@ -2,6 +2,7 @@
 
 import { createHash } from "node:crypto";
 import type { DatabaseEdit } from "#core/model/database-edit";
+import type { Problem } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { isDomainTable } from "#deployment/scope/scoped-database";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -80,6 +81,7 @@ export async function applyChange(
  * edit must therefore verify the values that it reads.
  *
  * @param outage why the other databases are not used
+ * @param ownWarnings the warnings of the command
  * @throws ChangeError if the transaction fails
  */
 export function applyUndo(
@@ -87,9 +89,11 @@ export function applyUndo(
   edit: DatabaseEdit,
   outage: string,
   options: ChangeOptions,
+  ownWarnings: readonly Problem[] = [],
 ): Promise<ChangeResult> {
   const { database, zone } = edit;
   const warnings = [
+    ...ownWarnings,
     { zone, text: `the change is not validated, and does not take the writer lock: ${outage}` },
   ];
   const hints = [{ text: "when the databases are reachable", argv: suggestArgv("status", "--probe") }];

@@ -177,6 +177,7 @@ test("a drain of a dead gateway is not rolled back, and fails, also when it is r
     expect(parseJsonOutput(stdout)).toMatchObject({ verification: { result: "pending" } });
     expect(stdout).toContain(reason);
     expect(status).not.toBe(0);
+    return stdout;
   };
   await stopClaiming();
   await sbctl("az1", "create", "Chassis_Private", "name=gw1");
@@ -184,7 +185,9 @@ test("a drain of a dead gateway is not rolled back, and fails, also when it is r
   expect((await run("doctor")).stdout.replace(/\s+/g, " ")).toContain("do not shut down gw1");
   await az2.close();
   await sbctl("az1", ...joinCtlCommands("lsp-unbind cr-lr1-ts1", "lsp-bind cr-lr1-ts1 gwb"));
-  await expectPending("port ts1-az1 is on gateway gwb, but zone az2 has gw1");
+  expect(await expectPending("port ts1-az1 is on gateway gwb, but zone az2 has gw1")).toMatch(
+    /earlier drain of gw1 is incomplete.*undrain/s,
+  );
   await sandbox.processes.get("az2/sb")?.stop();
   await expectPending("the port bindings in az2 are unknown");
   expect(await run("gateway drain gw1 --yes --allow unreachable-zone=az2")).toMatchObject({
@@ -328,6 +331,31 @@ test.for([
     expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 20, gwb: 10 });
   },
 );
+
+test("without the IC databases, undrain reports that a gateway is not drained, and calls no name unknown", async () => {
+  const { sandbox, run } = await startDeployment(...assignGateways({ gw1: 20, gwb: 10 }));
+  for (const name of ["ic-sb", "ic-nb"]) await sandbox.processes.get(name)?.stop();
+  expect(await run("gateway undrain host-gwb --yes")).toMatchObject({
+    stderr: expect.stringContaining("warning: az1: gateway gwb is not drained"),
+    status: 0,
+  });
+  expect(await run("gateway undrain gw9 --yes")).toMatchObject({
+    stderr: expect.stringContaining("cannot read OVN_IC_Southbound"),
+    status: 1,
+  });
+});
+
+test("the plan warns about an interruption for a port's first standby gateway, but not for its second", async () => {
+  const { run } = await startDeployment(...assignGateways({ gw1: 20 }));
+  const attach = "attach az1/lr1 ts1 --yes --gateway gw1:20 --gateway gwb:10";
+  expect(await run(attach)).toMatchObject({
+    stderr: expect.stringContaining(
+      "az1: the first standby gateway can interrupt the traffic of port lr1-ts1",
+    ),
+    status: 0,
+  });
+  expect(await run(`${attach} --gateway gwc:5`)).toMatchObject({ stderr: "", status: 0 });
+});
 
 test("a killed drain is completed by a second run, and a priority that a platform resets is kept", async () => {
   const { sandbox, run, nbctl, stopClaiming, readPriorities, readRemoteGateway } = await startDeployment(
