@@ -119,7 +119,7 @@ interface Inspection {
 
 export interface InspectOptions {
   readonly verbose?: boolean;
-  /** Runs only the given checks, for a caller that evaluates the paths separately. */
+  /** Runs only the given checks, and assigns no paths to their findings. */
   readonly withoutPaths?: boolean;
   readonly overdue?: OverdueChanges;
   /** The dry runs that the caller has already made on this state. */
@@ -140,7 +140,7 @@ export function inspectDeployment(
   const found = new Map<string, Detection>();
   const collect = (check: DoctorCheck, findings: Iterable<Finding>, canClear = false) => {
     for (const finding of findings) {
-      const problem = toProblem(check, finding);
+      const problem = toProblem(rawDeployment, check, finding);
       if (deployment.zones.get(problem.zone)?.kind === "ignored" && check !== registry.zoneNotRegistered)
         continue;
       if (finding.verboseOnly === true && !verbose) continue;
@@ -297,7 +297,7 @@ function listUnknownDomains(
 }
 
 /** Returns the check that reports a violation of an assertion. */
-export function getAssertionCheck({ assertion }: AssertionResult): DoctorCheck {
+function getAssertionCheck({ assertion }: AssertionResult): DoctorCheck {
   return assertion.expect === "reachable" ? registry.requiredPathMissing : registry.forbiddenPathOpen;
 }
 

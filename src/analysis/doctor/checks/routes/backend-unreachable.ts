@@ -14,12 +14,13 @@ export const backendUnreachable = defineCheck({
   title: "a load balancer uses a backend in a zone that is drained or unreachable",
   // A change that only reveals the loss, such as a zone's first attach, must remain possible.
   validation: "lost-paths",
+  needsPaths: true,
   *findIn({ name: zone }, _planned, deployment) {
     const losses = groupByKeys(
       findBackendLosses(deployment).filter((loss) => loss.zone === zone),
       ({ loadBalancer, backendZone, direction }) => [`${loadBalancer.uuid} ${backendZone} ${direction}`],
     );
-    for (const [key, [first]] of losses) {
+    for (const [first] of losses.values()) {
       if (first === undefined) continue;
       const { loadBalancer, vip, backend, backendZone, direction, obstacle, trace } = first;
       const packets = direction === "requests" ? "requests to" : "replies from";
@@ -28,7 +29,7 @@ export const backendUnreachable = defineCheck({
         zone,
         text: `VIP ${vip} of load balancer ${loadBalancer.name} loses the ${packets} backend ${backend}${location}: ${obstacle.text}`,
         rows: [loadBalancer],
-        key,
+        key: [loadBalancer, direction, backendZone ?? "unknown"],
         causedBy: [getFaultId(obstacle), ...(obstacle.causedBy ?? [])],
         fix: [traceFix(trace)],
       };

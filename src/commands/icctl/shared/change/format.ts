@@ -1,5 +1,6 @@
 // Text and JSON output for commands that modify databases.
 
+import { findIdentityCode } from "#analysis/doctor/index";
 import type { TerminalPalette, TextStyle } from "#commands/shared/colours";
 import type { DatabaseDiff } from "#commands/shared/format/plan";
 import {
@@ -111,7 +112,7 @@ function hideOwnershipRecords(row: RowDescription): RowDescription {
   return { ...row, columns: Object.fromEntries(visible), why };
 }
 
-/** Formats problems as `error: az1: text (IC0408)`, each followed by its hints. */
+/** Formats problems as `error: az1: text (IC0215:az1)`, each followed by its hints. */
 export function formatProblems(
   label: "error" | "warning",
   problems: readonly Problem[],
@@ -145,10 +146,11 @@ function formatProblemList(
 
 function formatProblem(
   prefix: string,
-  { zone, text, code, hints = [] }: Problem,
+  { zone, text, code, waiver, hints = [] }: Problem,
   palette: TerminalPalette,
 ): string[] {
-  const line = `${zone === null ? "" : `${zone}: `}${text}${code === undefined ? "" : ` (${code})`}`;
+  const label = findIdentityCode(waiver ?? "") === undefined ? code : waiver;
+  const line = `${zone === null ? "" : `${zone}: `}${text}${label === undefined ? "" : ` (${label})`}`;
   const printableHints = hints.map((hint) => toPrintable(formatCommandHint(hint)));
   return [
     palette.wrap(prefix + toPrintable(line, Number.POSITIVE_INFINITY), 4),
