@@ -328,6 +328,6 @@ test("a drain that cuts a load balancer off from a backend is refused, and degra
     refusedWith("shop loses the requests to backend 10.0.2.5 in zone az2"),
   );
   expect(await drain("az1")).toMatchObject(refusedWith("shop loses the replies from backend 10.0.2.5"));
-  expect(await drain("az2", "--allow=IC0642:az1/shop/requests/az2")).toMatchObject({ status: 0 });
+  expect(await drain("az2", "--allow=IC0642:az1/lb=shop/requests/az2")).toMatchObject({ status: 0 });
   expect((await runOvnIc(sandbox, "status")).stdout).toContain("load balancer backends unreachable");
 });
