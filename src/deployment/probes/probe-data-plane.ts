@@ -39,7 +39,12 @@ export async function probeDataPlane(
   increment: boolean,
   options: DataPlaneOptions,
 ): Promise<Pick<ZoneLiveness, "northd" | "gateways">> {
-  const { observe } = await requestSbCfg(nb, increment, options);
+  const earlier =
+    increment && options.gateways?.length !== 0
+      ? await readFromLeader(options, () => sb.run((client) => client.select("Chassis_Private", sb.limits)))
+      : [];
+  const acknowledged = earlier instanceof LeaderError ? [] : earlier.map(({ nb_cfg }) => nb_cfg);
+  const { observe } = await requestSbCfg(nb, increment, options, acknowledged);
   const northd = settle([nb, sb], options, async () => {
     const acknowledgement = await observe();
     const { liveness } = acknowledgement;
@@ -54,7 +59,7 @@ export async function probeDataPlane(
   // A new sequence number reaches the gateways only through ovn-northd. This includes an earlier number that
   // ovn-northd acknowledges during the probe, so the gateways are always probed afterwards.
   const isForwarded = (await northd).state === "working" && increment;
-  const gateways = await probeGateways(sb, isForwarded, options);
+  const gateways = earlier instanceof LeaderError ? [] : await probeGateways(sb, isForwarded, options);
   return {
     northd: await northd,
     gateways: gateways.map(({ name, liveness }) => ({

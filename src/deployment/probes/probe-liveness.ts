@@ -1,6 +1,7 @@
 import type { ConnectionLimits, ConnectionPool } from "#core/connection/connection-pool";
 import { withPool } from "#core/connection/connection-pool";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
+import type { ProbeLimits } from "#core/connection/database-servers";
 import type { DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoints";
 import { LeaderError } from "#core/connection/leader-error";
 import { requireValidRemotes } from "#core/connection/remotes";
@@ -15,6 +16,7 @@ import type { ControllerDemands } from "./probe-controller.ts";
 import { probeController } from "./probe-controller.ts";
 import { probeDataPlane } from "./probe-data-plane.ts";
 import { probeDatabase, testDatabaseWrite } from "./probe-database.ts";
+import type { SequenceRequest } from "./sequence-numbers.ts";
 import { requestSequenceNumber } from "./sequence-numbers.ts";
 import { readFromLeader } from "./settle.ts";
 
@@ -92,14 +94,7 @@ async function probeDeployment(
   };
   const [icNb, icNbResult] = openIc("icNb");
   const [icSb, icSbResult] = openIc("icSb");
-  const request = readFromLeader(limits, () =>
-    icNb.run((client) =>
-      requestSequenceNumber(client, ["IC_NB_Global", "nb_ic_cfg"], {
-        increment: increment && controllers?.length !== 0,
-        ...limits,
-      }),
-    ),
-  );
+  const request = requestIcCfg(icNb, icSb, increment && controllers?.length !== 0, limits);
 
   const identify = async ({ name: label, ...own }: ZoneEndpoints, configIndex: number | null) => {
     const [nb, sb] = [new LeaderClient("nb", own.nb, limits), new LeaderClient("sb", own.sb, limits)];
@@ -153,6 +148,27 @@ async function probeDeployment(
   const databases = { icNb: await icNbResult, icSb: await icSbResult };
   const attributed = zones.flat(2).map((zone) => attributeToDatabase(zone, databases));
   return { incremented: increment, ...databases, zones: attributed };
+}
+
+/** Requests `IC_NB_Global.nb_ic_cfg`. Returns null if the schemas have none. */
+async function requestIcCfg(
+  icNb: LeaderClient<"icNb">,
+  icSb: LeaderClient<"icSb">,
+  increment: boolean,
+  limits: ProbeLimits,
+): Promise<SequenceRequest | LeaderError | null> {
+  const readAcknowledgements = () =>
+    icSb.run((client) =>
+      Promise.all([client.select("IC_SB_Global", limits), client.select("Availability_Zone", limits)]),
+    );
+  const rows = increment ? await readFromLeader(limits, readAcknowledgements) : [];
+  if (rows instanceof LeaderError) return rows;
+  const acknowledged = rows.flat().map(({ nb_ic_cfg }) => nb_ic_cfg);
+  return readFromLeader(limits, () =>
+    icNb.run((client) =>
+      requestSequenceNumber(client, ["IC_NB_Global", "nb_ic_cfg"], acknowledged, { increment, ...limits }),
+    ),
+  );
 }
 
 /** Returns why it is pointless or unsafe to look for the leader of a database, or null. */

@@ -11,6 +11,9 @@ import { LeaderClient } from "./leader-client.ts";
 import type { LivenessObservation } from "./settle.ts";
 import { observeLeaderError, readFromLeader, settle } from "./settle.ts";
 
+/** Larger acknowledgements are invalid. Skipping past one could make the sequence number overflow. */
+const MAX_SKIPPED_NUMBER = 2 ** 52;
+
 /** A sequence number that a component must acknowledge. */
 export interface SequenceRequest {
   readonly value: number;
@@ -21,18 +24,24 @@ export interface SequenceRequest {
 /**
  * Reads a column of a table with one row, and increments it first if `increment` is true.
  *
+ * @param acknowledged the acknowledgements that exist before the request. The increment skips past them, because they
+ * can be ahead of a restored database and would then pass for responses.
  * @returns null if the server lacks the column or the row
  * @throws OvsdbError if the transaction fails
  */
 export async function requestSequenceNumber<S extends OvsSchema>(
   client: OvsdbClient<S>,
   [table, column]: readonly [table: string, column: string],
+  acknowledged: readonly (number | bigint)[],
   { increment, ...limits }: ProbeLimits & { readonly increment: boolean },
 ): Promise<SequenceRequest | null> {
   if (client.serverSchema.tables.get(table)?.columns.has(column) !== true) return null;
+  const valid = acknowledged.map(Number).filter((value) => value <= MAX_SKIPPED_NUMBER);
+  const highest = valid.reduce((a, b) => Math.max(a, b), 0);
+  const skip = { op: "update", table, where: [[column, "<", highest]], row: { [column]: highest } };
   const mutate = { op: "mutate", table, where: [], mutations: [[column, "+=", 1]] };
   const select = { op: "select", table, where: [], columns: [column] };
-  const operations = increment ? [mutate, select] : [select];
+  const operations = increment ? [skip, mutate, select] : [select];
   const reply = await client.session.request("transact", [client.database, ...operations], limits);
   const results = Array.isArray(reply) ? reply.filter(isJsonObject) : [];
   const failure = results.find(({ error }) => error !== undefined);
@@ -60,15 +69,22 @@ export function observeAcknowledgement(
     : { liveness: { state: "working", evidence: "passive", text: `has no pending ${column}` } };
 }
 
-/** Requests `NB_Global.nb_cfg`, and returns a function that observes whether ovn-northd has acknowledged it. */
+/**
+ * Requests `NB_Global.nb_cfg`, and returns a function that observes whether ovn-northd has acknowledged it.
+ *
+ * @param acknowledged the numbers that the gateways have acknowledged so far
+ */
 export async function requestSbCfg(
   nb: LeaderClient<"nb">,
   increment: boolean,
   options: ProbeLimits,
+  acknowledged: readonly (number | bigint)[] = [],
 ): Promise<{ request: SequenceRequest | null; observe: () => Promise<LivenessObservation> }> {
   const { limits } = nb;
   const request = await readFromLeader(options, () =>
-    nb.run((client) => requestSequenceNumber(client, ["NB_Global", "nb_cfg"], { increment, ...limits })),
+    nb.run((client) =>
+      requestSequenceNumber(client, ["NB_Global", "nb_cfg"], acknowledged, { increment, ...limits }),
+    ),
   );
   if (request === null || request instanceof LeaderError) {
     const { liveness } = observeLeaderError(request ?? new LeaderError("NB has no NB_Global row", false));

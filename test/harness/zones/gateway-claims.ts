@@ -1,5 +1,6 @@
 import { OvsdbClient } from "ovsdb-client-ts";
 import { onTestFinished } from "vitest";
+import { PROBE_SCHEMAS } from "#core/connection/probe-schemas";
 import { sb } from "#core/schema/sb";
 import type { Sandbox } from "#sandbox/index";
 import { startGatewayElection } from "./gateway-election.ts";
@@ -25,6 +26,23 @@ export async function claimGatewayPorts(sandbox: Sandbox, zone: string, chassisN
   // A claim fails if the server stops or the port is deleted. The next update triggers another attempt.
   replica.subscribe(() => void claim().catch(() => {}));
   await claim();
+}
+
+/** Copies `nb_cfg` to the Chassis_Private row of a chassis, as ovn-controller would, until the test ends. */
+export async function acknowledgeNbCfg(sandbox: Sandbox, zone: string, chassisName: string): Promise<void> {
+  const remotes = sandbox.azs.get(zone)?.sb ?? "";
+  const client = await OvsdbClient.connect({ remotes, schema: PROBE_SCHEMAS.sb });
+  onTestFinished(() => client.close());
+  const replica = await client.replica({ SB_Global: {}, Chassis_Private: {} }).synced();
+  const acknowledge = async () => {
+    const transaction = replica.transaction();
+    for (const { nb_cfg } of replica.table("SB_Global"))
+      for (const { _uuid, name } of replica.table("Chassis_Private"))
+        if (name === chassisName) transaction.update("Chassis_Private", _uuid, { nb_cfg });
+    await transaction.commit();
+  };
+  replica.subscribe(() => void acknowledge().catch(() => {}));
+  await acknowledge();
 }
 
 /** Runs `startGatewayElection` in a zone until the test ends or the returned function is called. */
