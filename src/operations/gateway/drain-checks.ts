@@ -2,7 +2,7 @@
 
 import { uniqueNameOrUuid } from "#analysis/fixes/fixes";
 import { addGatewayFix, requestChassisFix, translatesAddresses } from "#analysis/fixes/gateway-fixes";
-import { findBoundChassis, findRedirectChassis, getPinnedChassis } from "#core/model/chassis";
+import { getPinnedChassis } from "#core/model/chassis";
 import type { GatewayCandidate, PortGateways } from "#core/model/gateways";
 import {
   compareGateways,
@@ -23,12 +23,7 @@ import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import { findGatewayUse } from "#deployment/gateway-drains";
 import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/port-copies";
-import {
-  findConnectedRouterPort,
-  listAttachedZones,
-  listDeclaredPorts,
-  listZoneTransitPorts,
-} from "#deployment/resolved-ports";
+import { listAttachedZones, listDeclaredPorts, listZoneTransitPorts } from "#deployment/resolved-ports";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 import { findView, isLoaded, isPeer } from "#deployment/state/deployment-state";
 import { getConfiguredPriority, isPriorityOverwritten } from "./gateway-drain.ts";
@@ -158,24 +153,6 @@ export function listMovingPorts({ view }: LoadedZone, chassis: string, isDrain: 
 /** Returns the transit switch ports that an earlier drain has moved off a gateway. */
 export function listMovedPorts(zone: LoadedZone, chassis: string): string[] {
   return hasGatewayDrainRecord(zone.view, chassis) ? listMovingPorts(zone, chassis, false) : [];
-}
-
-/** Returns the gateway that each readable zone on a port's transit switch uses for the port, if it has one. */
-export function listPortBindings(
-  deployment: DeploymentState,
-  ports: readonly string[],
-): { readonly zone: string; readonly chassis: string | undefined }[] {
-  return ports.flatMap((port) => {
-    const binding = deployment.ic.icSbIndexes.portByName.get(port);
-    if (binding === undefined) return [];
-    return listAttachedZones(deployment, binding.transit_switch)
-      .filter(isLoaded)
-      .flatMap(({ name: zone, view }) => {
-        const routerPort = findConnectedRouterPort(view, port);
-        const bound = routerPort ? findRedirectChassis(view, routerPort.name) : findBoundChassis(view, port);
-        return { zone, chassis: bound?.name };
-      });
-  });
 }
 
 /**

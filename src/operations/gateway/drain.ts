@@ -1,14 +1,11 @@
 // Drains and undrains a gateway. Each change is a single transaction in the NB of the gateway's zone.
 
-import { OvsdbError } from "ovsdb-client-ts";
 import { listGatewayChassis } from "#core/model/chassis";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { listDrainedGateways } from "#core/model/index";
 import { findClosestMatch } from "#core/util/nearest";
-import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
-import { summarizeNames } from "#core/util/summarize-names";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 import { findView, isLoaded, isPeer } from "#deployment/state/deployment-state";
 import type {
@@ -17,15 +14,14 @@ import type {
   ChangeResult,
   ChangeScope,
   ChangeSession,
-  Verification,
 } from "../pipeline/index.ts";
 import {
   applyChange,
   applyUndo,
   ChangeError,
   getZoneWaiver,
+  listPortBindings,
   listWaivedZones,
-  probeComponents,
 } from "../pipeline/index.ts";
 import {
   describePendingDrain,
@@ -37,9 +33,7 @@ import {
   listGatewayTransits,
   listMovedPorts,
   listMovingPorts,
-  listPortBindings,
 } from "./drain-checks.ts";
-import { confirmMove, findPeerProblems, findPeerRisks, listPeers } from "./drain-peers.ts";
 import { setGatewayDrained } from "./gateway-drain.ts";
 
 /**
@@ -59,165 +53,39 @@ export async function drainGateway(
   name: string,
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
-  let drain: PlannedDrain | undefined;
-  const buildRequest = async (): Promise<ChangeRequest> => {
+  const buildRequest = (): ChangeRequest => {
     const { zone, chassis } = resolveGateway(session, name, true);
-    const moving = listMovingPorts(zone, chassis, true);
-    const ports = [...moving, ...listMovedPorts(zone, chassis)];
-    const planned = { zone: zone.name, chassis, ports, peers: listPeers(session.deployment(), ports) };
-    drain = planned;
-    const hasFailed = () => hasGatewayFailed(session, planned, options);
-    const peers = await findPeerProblems(
-      session,
-      listPeers(session.deployment(), moving),
-      hasFailed,
-      options,
-    );
     return {
       edits: [buildEdit(zone.name, chassis, true)],
       changesOnlyPriorities: true,
-      errors: [...findDrainErrors(session.deployment(), zone, chassis), ...peers.errors],
+      errors: findDrainErrors(session.deployment(), zone, chassis),
       warnings: [
-        ...peers.warnings,
         ...findResetWarnings(zone, chassis, "draining the gateway again"),
         ...findMoveWarnings(zone, chassis, true),
       ],
-      replacedGateway: toComponent(session, zone.name, chassis),
+      reversal: {
+        argv: suggestArgv("gateway", "undrain", chassis),
+        edit: buildEdit(zone.name, chassis, false),
+        state: `${chassis} is not drained`,
+      },
+      awaitedPorts: listMovedPorts(zone, chassis),
       scopes: listScopes(zone, chassis),
       findPendingReason: (deployment) =>
         describePendingDrain(deployment, zone.name, chassis, listWaivedZones(options.allow)),
       findRevert: (deployment) => findDrainRevert(deployment, zone.name, chassis),
-      // Giving up means a rollback, so the operator gets the whole timeout to run sync.
+      // The gateway must stay in service until the next runs, so the operator gets the whole timeout to run sync.
       waitsForCron: true,
     };
   };
-  const result = await applyChange(session, buildRequest, options);
-  const { status, verification } = result;
-  if (drain === undefined || verification === null || verification.result === "reverted") return result;
-  const { confirmed, lagging } = await confirmDrain(session, drain, verification, options);
-  if (status !== "applied") return { ...result, verification: confirmed };
-  if (confirmed.result === "pending")
-    return { ...result, verification: await rollBackDrain(session, drain, confirmed, lagging, options) };
-  const underlay = summarizeNames("gateway", listNewGateways(session, drain)).map(
-    (names) => `Not tested: the underlay of ${names}. To test it now, run there: ovn-icctl gateway ping`,
-  );
-  return { ...result, verification: { ...confirmed, notes: [...(confirmed.notes ?? []), ...underlay] } };
-}
-
-interface PlannedDrain {
-  readonly zone: string;
-  readonly chassis: string;
-  /** The transit switch ports that the drain moves, or that an earlier run has moved. */
-  readonly ports: readonly string[];
-  readonly peers: readonly string[];
-}
-
-/** Returns the gateways to which the ports have moved, as last seen in IC-SB. */
-function listNewGateways(session: ChangeSession, { chassis, ports }: PlannedDrain): string[] {
-  const { portByName } = session.deployment().ic.icSbIndexes;
-  const gateways = new Set(ports.flatMap((port) => portByName.get(port)?.gateway || []));
-  return [...gateways].filter((gateway) => gateway !== chassis);
-}
-
-function isPublished(session: ChangeSession, { chassis, ports }: PlannedDrain): boolean {
-  const { portByName } = session.deployment().ic.icSbIndexes;
-  return ports.every((port) => (portByName.get(port)?.gateway || chassis) !== chassis);
-}
-
-async function hasGatewayFailed(
-  session: ChangeSession,
-  { zone, chassis }: PlannedDrain,
-  { timeout = session.timeout, dryRun, signal }: ChangeOptions,
-): Promise<boolean> {
-  const gateway = toComponent(session, zone, chassis);
-  const [probed] = await probeComponents(session, [gateway], { timeout, increment: !dryRun, signal });
-  return probed === undefined || probed.liveness.state === "not-working";
-}
-
-/** A drain of a working gateway is pending while the `lagging` peers may still use that gateway. */
-async function confirmDrain(
-  session: ChangeSession,
-  drain: PlannedDrain,
-  verification: Verification,
-  options: ChangeOptions,
-): Promise<{ confirmed: Verification; lagging: readonly string[] }> {
-  if (drain.peers.length === 0 || (verification.result === "pending" && !isPublished(session, drain)))
-    return { confirmed: verification, lagging: drain.peers };
-  const gateways = listNewGateways(session, drain);
-  const { confirmed, lagging } = await confirmMove(session, drain.peers, gateways, verification, options);
-  const isPending =
-    confirmed.result === "unverified" &&
-    lagging.length > 0 &&
-    (options.signal?.aborted || !(await hasGatewayFailed(session, drain, options)));
-  return { confirmed: isPending ? { ...confirmed, result: "pending" } : confirmed, lagging };
-}
-
-/**
- * Restores the priorities if a zone still sends traffic to the drained gateway, which drops that traffic once a
- * port has moved. Returns `verification` unchanged if there is no such zone, or if the gateway has failed.
- */
-async function rollBackDrain(
-  session: ChangeSession,
-  drain: PlannedDrain,
-  verification: Verification,
-  laggingPeers: readonly string[],
-  { timeout = session.timeout, signal, reporter }: ChangeOptions,
-): Promise<Verification> {
-  const { zone, chassis, ports } = drain;
-  const listUsers = () => {
-    const bindings = listPortBindings(session.deployment(), ports).filter(
-      (bound) => bound.chassis === chassis,
-    );
-    return summarizeNames("zone", [...new Set([...bindings.map((bound) => bound.zone), ...laggingPeers])]);
-  };
-  if (signal?.aborted || listUsers().length === 0) return verification;
-  if (await hasGatewayFailed(session, drain, { timeout, signal })) return verification;
-  const [users] = listUsers();
-  if (users === undefined) return verification;
-
-  const onVerifying = (awaited: string | null) => reporter?.onVerifying?.(awaited);
-  // The rows of a database disappear when it fails to catch up.
-  const wasPublished = isPublished(session, drain);
-  try {
-    await session.catchUp(timeout).catch(ignoreProblem);
-    if (wasPublished && !session.deployment().isAvailable("icSb")) {
-      const text = `IC-SB became unreachable after it showed the move; ${chassis} stays drained, because other zones may have followed`;
-      return { ...verification, result: "unverified", problems: [{ zone, text }, ...verification.problems] };
-    }
-    const restored = await undrainGateway(session, chassis, {
-      timeout,
-      force: true,
-      // Traffic is being lost, so the rollback does not wait for a silent peer again.
-      allow: listPeers(session.deployment(), ports).map(getZoneWaiver),
-      signal,
-      reporter: { onVerifying, onLock: (event) => reporter?.onLock?.(event) },
-    });
-    const hasOutage = describeOutage(session, zone) !== null;
-    const use = hasOutage || laggingPeers.length > 0 ? "may still have used" : "still used";
-    const text = `restored the previous priorities, because ${users} ${use} ${chassis}; ${chassis} is not drained`;
-    const remaining =
-      restored.verification?.result === "unverified" && !hasOutage ? [] : restored.verification?.problems;
-    const afterwards = (remaining ?? []).map((problem) => ({
-      ...problem,
-      text: `after the rollback, ${problem.text}`,
-    }));
-    const problems = [{ zone, text }, ...verification.problems, ...afterwards];
-    return { result: "rolled-back", impact: [], problems };
-  } catch (error) {
-    if (signal?.aborted && error === signal.reason) return verification;
-    if (!(error instanceof ProblemError || error instanceof OvsdbError)) throw error;
-    const text = `cannot restore the previous priorities: ${error.message}`;
-    const hints = [{ argv: suggestArgv("gateway", "undrain", chassis) }];
-    return { ...verification, problems: [...verification.problems, { zone, text, hints }] };
-  }
+  return applyChange(session, buildRequest, options);
 }
 
 /**
  * Restores the priorities of a drained gateway, and waits until its ports are back in every zone, like
  * `ovn-icctl gateway undrain`. `name` is the chassis name or the hostname.
  *
- * If an IC database or the zone's SB cannot be read, only the zone's NB is used, and the result is `unverified`.
- * It is also `unverified` if the controller of a peer does not confirm the move.
+ * If an IC database or the zone's SB cannot be read, only the zone's NB is used, and the result is not `verified`.
+ * It is `pending` unless the controller of each peer confirms the move, or `allow` has `unreachable-zone=NAME`.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
  * @throws ProblemError if the name is unknown or ambiguous, or the gateway's zone cannot be read
@@ -231,9 +99,15 @@ export async function undrainGateway(
   const drained = findDrainedGateway(session, name);
   const undo = () => {
     const outage = drained && describeOutage(session, drained.zone);
-    return outage
-      ? applyUndo(session, buildEdit(drained.zone, drained.chassis, false), outage, options)
-      : null;
+    if (!outage) return null;
+    const { zone, chassis } = drained;
+    return applyUndo(
+      session,
+      buildEdit(zone, chassis, false),
+      outage,
+      suggestArgv("gateway", "drain", chassis),
+      options,
+    );
   };
   const retry = async (error: unknown) => {
     if (
@@ -282,35 +156,23 @@ async function applyUndrain(
   name: string,
   options: ChangeOptions,
 ): Promise<ChangeResult> {
-  const { zone, chassis } = resolveGateway(session, name, false);
-  const peers = listPeers(session.deployment(), listMovedPorts(zone, chassis));
-  // Neither a silent peer nor a lost zone may prevent an undo.
-  const { waived, silent } = await findPeerRisks(session, peers, options);
-  const lost = [...session.deployment().zones.values()].filter((zone) => !isLoaded(zone));
+  // A lost zone must not prevent an undo.
+  const lost = [...session.deployment().zones.values()].filter((zone) => !isLoaded(zone) && !isPeer(zone));
   const allow = [...(options.allow ?? []), ...lost.map((one) => getZoneWaiver(one.name))];
-  const buildRequest = () => buildUndrainRequest(session, name, allow, [...waived, ...silent]);
-  const result = await applyChange(session, buildRequest, { ...options, allow });
-  const { verification } = result;
-  if (peers.length === 0 || (verification?.result !== "verified" && verification?.result !== "unverified"))
-    return result;
-  const { confirmed } = await confirmMove(session, peers, [chassis], verification, options);
-  return { ...result, verification: confirmed };
+  return applyChange(session, () => buildUndrainRequest(session, name, allow), { ...options, allow });
 }
 
-function buildUndrainRequest(
-  session: ChangeSession,
-  name: string,
-  allow: readonly string[],
-  peerRisks: readonly Problem[],
-): ChangeRequest {
+function buildUndrainRequest(session: ChangeSession, name: string, allow: readonly string[]): ChangeRequest {
   const { zone, chassis } = resolveGateway(session, name, false);
   const bindings = listPortBindings(session.deployment(), listMovingPorts(zone, chassis, false));
   const following = new Set(bindings.flatMap((bound) => (bound.chassis === chassis ? [] : bound.zone)));
   return {
     edits: [buildEdit(zone.name, chassis, false)],
     changesOnlyPriorities: true,
+    isUndo: true,
+    reversal: { argv: suggestArgv("gateway", "drain", chassis) },
+    awaitedPorts: listMovingPorts(zone, chassis, true),
     warnings: [
-      ...peerRisks,
       ...findResetWarnings(zone, chassis, "keeping the values that the other client set"),
       ...findMoveWarnings(zone, chassis, false),
     ],
@@ -320,10 +182,6 @@ function buildUndrainRequest(
     findPendingReason: (deployment) =>
       describePendingUndrain(deployment, zone.name, chassis, listWaivedZones(allow)),
   };
-}
-
-function toComponent(session: ChangeSession, zone: string, chassis: string) {
-  return { zone, kind: "gateway", chassis, configIndex: session.deployment().getConfigIndex(zone) } as const;
 }
 
 function listScopes({ name: zone, view }: LoadedZone, chassis: string): ChangeScope[] {

@@ -3,16 +3,17 @@
 import { createHash } from "node:crypto";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { suggestArgv } from "#core/util/suggested-commands";
+import { listConnectedZones } from "#deployment/resolved-ports";
 import { isDomainTable } from "#deployment/scope/scoped-database";
-import type { DeploymentState } from "#deployment/state/deployment-state";
-import { getTable } from "#deployment/state/deployment-state";
+import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
+import { getTable, isPeer } from "#deployment/state/deployment-state";
 import type { ChangePlan, ChangeRequest } from "./change.ts";
 import { commitStep, rollBackStep } from "./commit-steps.ts";
 import { describeEdit, getRowSignature } from "./describe-edit.ts";
 import { executeChange } from "./execute-change.ts";
 import { listDetachments, planLeftoverRouteRemoval } from "./leftover-routes.ts";
+import { MoveGuard } from "./move-guard.ts";
 import { planChange } from "./plan-change.ts";
-import type { Probed } from "./probe-components.ts";
 import { ComponentProbe, describeFault, isBlockingFault } from "./probe-components.ts";
 import { predictRemainingWork } from "./remaining-work.ts";
 import type { ChangeOptions, ChangeResult, EditPlan } from "./run-types.ts";
@@ -41,6 +42,7 @@ export async function applyChange(
   const { timeout = session.timeout, dryRun = false, allow = [], signal, reporter } = options;
   requireKnownWaivers(session.deployment(), allow);
   const probe = new ComponentProbe(session, { timeout, increment: !dryRun, signal });
+  const moves = new MoveGuard(session, { ...options, timeout });
   // The predictions describe all zones, so they are kept out of the plans that the caller receives.
   const predictions = new WeakMap<EditPlan, ExpectedChange>();
   return executeChange<EditPlan>(
@@ -56,11 +58,14 @@ export async function applyChange(
           await session.domains?.addAll();
           request = await buildRequest();
         }
-        const { plan, expected } = await preparePlan(session, request, probe, allow);
+        const { plan, expected } = await preparePlan(session, request, probe, moves, allow);
         predictions.set(plan, expected);
         return plan;
       },
-      commit: (step, confirmLock) => commitStep(session, step, timeout, confirmLock),
+      async commit(step, confirmLock) {
+        await commitStep(session, step, timeout, confirmLock);
+        moves.recordCommit(step);
+      },
       rollBack: (step) => rollBackStep(session, step, timeout),
       async verify(plan, signal) {
         const prediction = predictions.get(plan);
@@ -68,7 +73,8 @@ export async function applyChange(
         const expected = prediction.isWritten
           ? prediction
           : await prepareRecheck(session, prediction.request, { timeout, signal });
-        return waitForOutcome(session, expected, { timeout, signal, reporter });
+        const verification = await waitForOutcome(session, expected, { timeout, signal, reporter });
+        return moves.confirm(expected, verification, signal);
       },
     },
     options,
@@ -80,19 +86,30 @@ export async function applyChange(
  * edit must therefore verify the values that it reads.
  *
  * @param outage why the other databases are not used
+ * @param reverseArgv the command that reverses the undo
  * @throws ChangeError if the transaction fails
  */
 export function applyUndo(
   session: ChangeSession,
   edit: DatabaseEdit,
   outage: string,
+  reverseArgv: readonly string[],
   options: ChangeOptions,
 ): Promise<ChangeResult> {
   const { database, zone } = edit;
   const warnings = [
     { zone, text: `the change is not validated, and does not take the writer lock: ${outage}` },
   ];
-  const hints = [{ text: "when the databases are reachable", argv: suggestArgv("status", "--probe") }];
+  const hints = [
+    { text: "when the databases are reachable", argv: suggestArgv("status", "--probe") },
+    { text: "to reverse the change", argv: reverseArgv },
+  ];
+  const deployment = session.deployment();
+  const waived = listWaivedZones(options.allow);
+  const isAwaited = (other: ZoneState) => isPeer(other) && !waived.includes(other.name);
+  // The undo can move a port, and no zone can follow without IC-SB.
+  const isPending =
+    !deployment.isAvailable("icSb") || listConnectedZones(deployment, zone ?? "").some(isAwaited);
   const problems = [{ zone, text: `the outcome is unverified: ${outage}`, hints }];
   return executeChange<EditPlan>(
     {
@@ -110,7 +127,7 @@ export function applyUndo(
       },
       commit: (step, confirmLock) =>
         commitStep(session, step, options.timeout ?? session.timeout, confirmLock),
-      verify: async () => ({ result: "unverified", impact: [], problems }),
+      verify: async () => ({ result: isPending ? "pending" : "unverified", impact: [], problems }),
     },
     options,
   );
@@ -139,6 +156,7 @@ async function preparePlan(
   session: ChangeSession,
   request: ChangeRequest,
   probe: ComponentProbe,
+  moves: MoveGuard,
   allow: readonly string[],
 ): Promise<{ plan: EditPlan; expected: ExpectedChange }> {
   // Fail if a zone cannot be read. Otherwise the edit would be simulated on an empty database.
@@ -166,12 +184,22 @@ async function preparePlan(
   });
   const lost = listWaivedZones(allow).filter((zone) => deployment.isUnloaded(zone));
   const components = simulated.components.filter(({ zone }) => !lost.includes(zone));
-  const faults = await findRequestFaults(probe, { ...simulated, components }, request);
-  const refusals = [...simulated.errors, ...faults.filter(isBlockingFault).map(describeFault)];
+  const { faults, ...risks } = await moves.check(
+    deployment,
+    simulated,
+    request,
+    await probe.findFaults(components),
+  );
+  const refusals = [
+    ...simulated.errors,
+    ...risks.errors,
+    ...faults.filter(isBlockingFault).map(describeFault),
+  ];
   const errors = refusals.filter((error) => !isWaived(error, allow));
   const warnings = [
     ...refusals.filter((error) => isWaived(error, allow)),
     ...simulated.warnings,
+    ...risks.warnings,
     ...faults.filter((fault) => !isBlockingFault(fault)).map(describeFault),
   ];
   const { domainJoins, impact, paths, unknownZones } = simulated;
@@ -186,23 +214,6 @@ async function preparePlan(
       isWritten: outcome !== null,
     },
   };
-}
-
-/** Probes the components of a plan. The replaced gateway is probed only if the plan would otherwise be refused. */
-async function findRequestFaults(
-  probe: ComponentProbe,
-  { components }: ChangePlan,
-  { replacedGateway }: ChangeRequest,
-): Promise<Probed[]> {
-  const faults = await probe.findFaults(components);
-  const isWaivable = (fault: Probed) => fault.kind !== "gateway" && isBlockingFault(fault);
-  if (replacedGateway === undefined || !faults.some(isWaivable)) return faults;
-  // A gateway receives the probe through its zone's ovn-northd.
-  if (faults.some(({ kind, zone }) => kind === "northd" && zone === replacedGateway.zone)) return faults;
-  const failed = await probe.findFaults([{ ...replacedGateway, isRequired: true, changesFlows: false }]);
-  return faults.map((fault) =>
-    failed.length > 0 && isWaivable(fault) ? { ...fault, isRequired: false } : fault,
-  );
 }
 
 /** Predicts the outcome of an empty plan. */

@@ -55,6 +55,23 @@ export interface Detachment {
   readonly addresses?: readonly string[];
 }
 
+/** A bound transit port that a change moves to another gateway. */
+export interface PortMove {
+  readonly zone: string;
+  /** The name of the port in IC-SB. */
+  readonly port: string;
+  /** The previous gateway. */
+  readonly from: string;
+  /** Whether IC-SB had the previous gateway. Otherwise the port received no traffic before the move. */
+  readonly isPublished: boolean;
+  /** The peers that must follow the move. */
+  readonly peers: readonly string[];
+  /** The UUIDs of the rows that selected the previous gateway. */
+  readonly rows: readonly string[];
+  /** The command that moves the port back; null if the port has no router. */
+  readonly reverseArgv: readonly string[] | null;
+}
+
 /** The change that a command requests. */
 export interface ChangeRequest {
   /** The transactions, in the order in which they are committed. */
@@ -78,11 +95,18 @@ export interface ChangeRequest {
    * without them. Default: none.
    */
   readonly isOptional?: (component: Component) => boolean;
-  /**
-   * The gateway that the change takes out of service. If it is not working, a zone that does not follow the change
-   * loses no additional traffic, so no controller or ovn-northd is required.
-   */
-  readonly replacedGateway?: LocatedComponent;
+  /** Whether the change reverses a move. Peers and cron then cannot refuse it, and it is not rolled back. Default: false. */
+  readonly isUndo?: boolean;
+  /** Reverses the moves of ports. Default: the previous gateway settings of each port are restored. */
+  readonly reversal?: {
+    readonly argv: readonly string[];
+    /** The edit that a rollback commits. */
+    readonly edit?: DatabaseEdit;
+    /** The state after a rollback, such as `gw1 is not drained`. */
+    readonly state?: string;
+  };
+  /** The transit ports that an earlier run may have moved. The peers must confirm their gateways too. Default: none. */
+  readonly awaitedPorts?: readonly string[];
   /** The zones whose controllers must work after the change, even if they have no rows to write. */
   readonly awaitedControllers?: readonly string[];
   /** Whether verification waits until the timeout for a zone that runs from cron. Default: false. */

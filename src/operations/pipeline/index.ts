@@ -8,7 +8,7 @@ export type { ChangeDriver } from "./execute-change.ts";
 export { executeChange } from "./execute-change.ts";
 export type { PathImpact } from "./path-effects.ts";
 export { planChange } from "./plan-change.ts";
-export { probeComponents } from "./probe-components.ts";
+export { listPortBindings } from "./port-moves.ts";
 export { listTransitScopes, listZoneScopes } from "./remaining-work.ts";
 export type {
   ChangeOptions,

@@ -61,7 +61,7 @@ export interface Verification {
    * - `pending`: a predicted change is still missing
    * - `failed`: an error has appeared that was not predicted, or an empty plan configures a port that has an error
    * - `reverted`: another client has overwritten the change
-   * - `rolled-back`: a gateway drain did not take effect in time, and the previous priorities were restored
+   * - `rolled-back`: a zone did not follow the move of a port in time, and the port's gateway settings were restored
    * - `incomplete`: the change is in effect, but the plan lists manual steps
    */
   readonly result:
@@ -129,6 +129,7 @@ export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
    * - a finding's code, such as `IC0408`
    * - `join-domains`: the plan may join routing domains that each span zones, which `force` does not allow
    * - `unreachable-zone=NAME`: the plan may affect this zone although it cannot be read
+   * - `cron-zone=NAME`: the plan may move a working port although this zone runs from cron
    */
   readonly allow?: readonly string[] | undefined;
   /** Returns the plan without writing. Default: false. */

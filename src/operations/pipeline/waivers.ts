@@ -13,6 +13,11 @@ export function getZoneWaiver(zone: string): string {
   return ZONE_PREFIX + zone;
 }
 
+/** Returns the reason that lets a working port move although a zone runs from cron. */
+export function getCronWaiver(zone: string): string {
+  return `cron-zone=${zone}`;
+}
+
 export function listWaivedZones(allow: readonly string[] = []): string[] {
   return allow.flatMap((reason) => (reason.startsWith(ZONE_PREFIX) ? reason.slice(ZONE_PREFIX.length) : []));
 }
@@ -24,12 +29,17 @@ export function isWaived({ waiver }: Problem, allow: readonly string[]): boolean
 /** @throws ProblemError if a reason or its zone is unknown */
 export function requireKnownWaivers({ zones }: DeploymentState, allow: readonly string[]): void {
   const names = [...zones.keys()];
-  const known = [JOIN_DOMAINS_WAIVER, ...names.map(getZoneWaiver), ...DOCTOR_CHECKS.map(({ code }) => code)];
+  const known = [
+    JOIN_DOMAINS_WAIVER,
+    ...names.map(getZoneWaiver),
+    ...names.map(getCronWaiver),
+    ...DOCTOR_CHECKS.map(({ code }) => code),
+  ];
   const unknown = allow.find((reason) => !known.includes(reason));
   if (unknown === undefined) return;
   const hint = unknown.startsWith(ZONE_PREFIX)
     ? `the zones are ${names.join(", ")}`
-    : `expected a finding's code, ${JOIN_DOMAINS_WAIVER} or ${getZoneWaiver("NAME")}`;
+    : `expected a finding's code, ${JOIN_DOMAINS_WAIVER}, ${getCronWaiver("NAME")} or ${getZoneWaiver("NAME")}`;
   throw new ProblemError(`cannot allow "${unknown}": unknown reason`, {
     code: "invalid-argument",
     hints: [hint],

@@ -2,6 +2,7 @@
 // machine's load, so `npm run bench -- drain` measures it instead of this test.
 import { expect, it, onTestFinished } from "vitest";
 import { programCommand } from "#test/harness/programs/built-programs";
+import { runProgram } from "#test/harness/programs/ic-daemon";
 import { runOrThrow } from "#test/harness/programs/process";
 import { waitUntil } from "#test/harness/wait";
 import type { Chassis } from "../chassis.ts";
@@ -55,6 +56,37 @@ it(
     );
     await gw1a.kill();
     await expectPingOnlyThrough(gw1b, [gw1b]);
+  },
+  4 * DATAPLANE_TIMEOUT_MS,
+);
+
+it(
+  "with a stopped peer, no command that moves a port succeeds, and packets arrive after a rollback or a reversal",
+  async () => {
+    await requireNetworking();
+    const { sandbox, vm1, vm2 } = await startRedundantGateways(cleanUp);
+    const { nb, sb } = sandbox.azs.get("az1") ?? {};
+    const env = { ...process.env, ...sandbox.env, OVN_IC_CONFIG: "/dev/null", OVN_NB_DB: nb, OVN_SB_DB: sb };
+    const run = (line: string) =>
+      runProgram([...programCommand("ovn-icctl"), ...line.split(" "), "--yes"], env);
+    const waitForPing = () =>
+      waitUntil(() => isReachable(vm2.namespace, vm1.address), "vm2 reaches vm1", DATAPLANE_TIMEOUT_MS);
+    expect(await run("gateway drain gw1a")).toMatchObject({ status: 0 });
+    await sandbox.processes.get("az2/ovn-ic")?.stop();
+
+    expect(await run("gateway undrain gw1a --timeout=15")).toMatchObject({ status: 4 });
+    expect(await run("gateway drain gw1a --allow unreachable-zone=az2")).toMatchObject({ status: 0 });
+    await waitForPing();
+
+    await run("gateway undrain gw1a --allow unreachable-zone=az2");
+    const attach = "attach az1/lr1 ts1 --timeout=15 --gateway gw1b:20 --gateway";
+    expect(await run(`${attach} gw1a:10 --allow unreachable-zone=az2`)).toMatchObject({ status: 0 });
+    expect(await run(`${attach} gw1a:30`)).toMatchObject({ status: 1 });
+    expect(await run(`${attach} gw1a:30 --force`)).toMatchObject({
+      stderr: expect.stringContaining("Rolled back"),
+      status: 4,
+    });
+    await waitForPing();
   },
   4 * DATAPLANE_TIMEOUT_MS,
 );

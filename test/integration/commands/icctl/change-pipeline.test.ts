@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, ROOT, runOvnIc } from "#test/harness/programs/ic-daemon";
-import { claimGatewayPorts, followGatewayPriorities } from "#test/harness/zones/gateway-claims";
+import { claimGatewayPorts, followGatewayPriorities, followGatewayPriorities } from "#test/harness/zones/gateway-claims";
 import {
   attachToSwitch,
   listLearnedRoutes,
@@ -280,23 +280,19 @@ test.each([
   ["az1", "az1: gateway gw3 of port ts1-az1 has not been published in IC-SB"],
   ["az2", "az2: port ts1-az1 is still bound to its old gateway gw1"],
 ] as const)(
-  "a forced gateway move while the controller of %s is stopped gives exit status 4",
+  "a forced gateway move while the controller of %s is stopped is rolled back with exit status 4",
   async (zone, text) => {
     const deployment = await startDeployment();
-    const { run, nbctl, sbctl, settled } = deployment;
+    const { sandbox, run, sbctl, settled } = deployment;
     await sbctl("az1", "chassis-add", "gw3", "geneve", "192.0.2.33");
     await sbctl("az1", "set", "Chassis", "gw3", "other_config:is-interconn=true");
     await settled();
     await deployment[zone].close();
-    const old = (await nbctl("az1", "get", "Logical_Router_Port", "lr1-ts1", "gateway_chassis")).trim();
-    const result = run("attach az1/lr1 ts1 --gateway=gw3 --yes --force");
-    await Promise.race([
-      result,
-      nbctl("az1", "wait-until", "Logical_Router_Port", "lr1-ts1", `gateway_chassis!=${old}`),
-    ]);
-    await sbctl("az1", "lsp-unbind", "cr-lr1-ts1", "--", "lsp-bind", "cr-lr1-ts1", "gw3");
-    const { stderr, status } = await result;
-    expect(stderr).toContain(`Applied, but not in effect yet:\n  ${zone}: the controller is not running\n`);
+    await followGatewayPriorities(sandbox, "az1");
+    const { stderr, status } = await run("attach az1/lr1 ts1 --gateway=gw3 --yes --force");
+    expect(stderr).toContain("restored the gateway settings of port ts1-az1");
+    expect(stderr).toContain(`\n  ${zone}: the controller is not running\n`);
+    expect(stderr).not.toContain("after the rollback");
     expect(stderr).toContain(text);
     expect(status).toBe(4);
   },

@@ -10,7 +10,7 @@ import { programCommand } from "#test/harness/programs/built-programs";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
-import { followGatewayPriorities } from "#test/harness/zones/gateway-claims";
+import { acknowledgeNbCfg, followGatewayPriorities } from "#test/harness/zones/gateway-claims";
 import { selectRows, startTwoSyncedZones, startTwoZones, syncOnce } from "#test/harness/zones/zones";
 
 /** Starts two connected zones, and runs the `ovn-nbctl` commands that assign the gateways of az1. */
@@ -191,12 +191,12 @@ test("a drain of a dead gateway is not rolled back, and fails, also when it is r
     stderr: expect.stringContaining("az2: the zone's databases were not read"),
     status: 0,
   });
-  await sbctl("az1", "set", "Chassis_Private", "gw1", "nb_cfg=1000000");
+  await acknowledgeNbCfg(sandbox, "az1", "gw1");
   expect(await run("gateway undrain gw1 --dry-run")).toMatchObject({ status: 2 });
 });
 
 test("a port does not move away from the gateway that a zone without a controller uses", async () => {
-  const { run, sbctl, az1, az2, readPriorities } = await startDeployment(
+  const { sandbox, run, sbctl, az1, az2, readPriorities } = await startDeployment(
     ...assignGateways({ gw1: 20, gwb: 10 }),
   );
   const list = async () => (await run("gateway list --zone az1")).stdout.replace(/\s+/g, " ");
@@ -211,7 +211,7 @@ test("a port does not move away from the gateway that a zone without a controlle
   const forced = await run("gateway drain gw1 --yes --force");
   expect(forced.stderr).toContain(
     "Rolled back, because the change did not take effect in time:\n" +
-      "  az1: restored the previous priorities, because zone az2 still used gw1; gw1 is not drained\n",
+      "  restored the gateway settings of port ts1-az1, because zone az2 still used gateway gw1; gw1 is not drained\n",
   );
   expect(forced.stderr).not.toContain("after the rollback");
   expect(forced.status).toBe(4);
@@ -223,7 +223,7 @@ test("a port does not move away from the gateway that a zone without a controlle
     stderr: expect.stringContaining("warning: az2: the controller is not running"),
     status: 4,
   });
-  await sbctl("az1", "set", "Chassis_Private", "gw1", "nb_cfg=1000000");
+  await acknowledgeNbCfg(sandbox, "az1", "gw1");
   await expect.poll(list, { timeout: WAIT_TIMEOUT_MS }).toContain("DOWN (zone az2 has gw1 instead of gwb)");
   expect(await list()).toContain("Gateway gw1 is drained, but another zone still sends traffic to it.");
   expect(await run("gateway undrain gw1 --yes")).toMatchObject({ status: 0 });
@@ -232,17 +232,96 @@ test("a port does not move away from the gateway that a zone without a controlle
   await expectRefusal("gateway drain gw1 --dry-run", "error: az1: the controller is not running");
 });
 
-test("a move of a port fails while a zone that runs from cron uses the old gateway", async () => {
-  const { run, az2 } = await startDeployment(...assignGateways({ gw1: 20, gwb: 10 }));
+test("with a zone that runs from cron, only an undrain moves a port without a waiver, and no move is rolled back", async () => {
+  const { run, az2, readPriorities } = await startDeployment(...assignGateways({ gw1: 20, gwb: 10 }));
   await az2.close();
-  expect(await run("sync --cron=300 --zone az2")).toMatchObject({ status: 0 });
-  expect(await run("attach az1/lr1 ts1 --gateway gwb --yes")).toMatchObject({
+  const sync = async () => expect(await run("sync --cron=300 --zone az2")).toMatchObject({ status: 0 });
+  await sync();
+  for (const line of ["gateway drain gw1", "attach az1/lr1 ts1 --gateway gwb"])
+    expect(await run(`${line} --yes`)).toMatchObject({
+      stderr: expect.stringMatching(/error: az2: the zone runs from cron.*--allow cron-zone=az2/s),
+      status: 1,
+    });
+  expect(await run("gateway drain gw1 --yes --allow cron-zone=az2 --timeout 3")).toMatchObject({ status: 4 });
+  expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 0, gwb: 10 });
+  await sync();
+  expect(await run("gateway undrain gw1 --yes")).toMatchObject({
+    stderr: expect.stringContaining("ovn-icctl gateway drain gw1 --allow cron-zone=az2"),
+    status: 4,
+  });
+  await sync();
+  expect(await run("attach az1/lr1 ts1 --gateway gwb --yes --allow cron-zone=az2")).toMatchObject({
     stderr: expect.stringContaining("still bound to its old gateway gw1"),
     status: 4,
   });
 });
 
-test("a drain needs the confirmation of a peer, unless the peer is waived or the gateway is dead", async () => {
+test("with a stopped peer, attach and apply are refused, and a forced move gets its previous gateways back", async () => {
+  const {
+    runInAz1: run,
+    sbctl,
+    az2,
+    readPriorities,
+  } = await startDeployment(...assignGateways({ gw1: 20, gwb: 10 }));
+  const file = join(createTempDirectory(), "manifest.yaml");
+  writeFileSync(file, (await run("export")).stdout.replace("gwb: 10", "gwb: 30"));
+  await az2.close();
+  const attach = "attach az1/lr1 ts1 --gateway gwc:30 --gateway gwb:5";
+  for (const line of [attach, `apply ${file}`]) {
+    expect(await run(`${line} --yes --timeout 3`)).toMatchObject({
+      stderr: expect.stringContaining("--allow unreachable-zone=az2"),
+      status: 1,
+    });
+    expect(await run(`${line} --yes --force --timeout 3`)).toMatchObject({
+      stderr: expect.stringMatching(/Rolled back.*az2: the move is not confirmed/s),
+      status: 4,
+    });
+    expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 20, gwb: 10 });
+  }
+
+  // A move off a failed gateway is neither refused nor rolled back.
+  await sbctl("az1", "create", "Chassis_Private", "name=gw1");
+  expect(await run(`${attach} --yes --timeout 3`)).toMatchObject({
+    stderr: expect.stringContaining(
+      "attach az1/lr1 ts1 --gateway gw1:20 --gateway gwb:10 --allow unreachable-zone=az2",
+    ),
+    status: 4,
+  });
+  expect(await readPriorities("Gateway_Chassis")).toEqual({ gwc: 30, gwb: 5 });
+}, 180_000);
+
+test("an acknowledgement that is ahead of a restored IC-NB does not count as the response of a stopped peer", async () => {
+  const { sandbox, az2 } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+  await az2.close();
+  for (const row of ["Availability_Zone az2", "IC_SB_Global ."])
+    await sandbox.run("ovn-ic-sbctl", ["set", ...row.split(" "), "nb_ic_cfg=1000"]);
+  const { nb, sb } = sandbox.azs.get("az1") ?? {};
+  const env = { ...process.env, ...sandbox.env, OVN_IC_CONFIG: "/dev/null", OVN_NB_DB: nb, OVN_SB_DB: sb };
+  const { stdout } = await runProgram(
+    [...programCommand("ovn-icctl"), "status", "--probe", "--json", "--timeout=3"],
+    env,
+  );
+  expect(stdout).toContain("is not responding (nb_ic_cfg 1000, expected 1001)");
+});
+
+test("a rollback restores the HA chassis group of a port", async () => {
+  const { run, az2, readPriorities, nbctl } = await startDeployment(
+    "--id=@a create HA_Chassis chassis_name=gw1 priority=30",
+    "--id=@b create HA_Chassis chassis_name=gwb priority=20",
+    "--id=@g create HA_Chassis_Group name=edge ha_chassis=@a,@b",
+    "set Logical_Router_Port lr1-ts1 ha_chassis_group=@g",
+  );
+  await az2.close();
+  expect(await run("attach az1/lr1 ts1 --gateway gwc --yes --force")).toMatchObject({
+    stderr: expect.stringContaining("restored the gateway settings of port ts1-az1"),
+    status: 4,
+  });
+  expect(await readPriorities("HA_Chassis")).toEqual({ gw1: 30, gwb: 20 });
+  expect(await readPriorities("Gateway_Chassis")).toEqual({});
+  expect(await nbctl("az1", "get", "Logical_Router_Port", "lr1-ts1", "ha_chassis_group")).not.toContain("[]");
+});
+
+test("a drain or undrain succeeds only if each peer confirms it or is waived", async () => {
   const {
     runInAz1: run,
     nbctl,
@@ -284,12 +363,15 @@ test("a drain needs the confirmation of a peer, unless the peer is waived or the
     status: 0,
   };
   expect(await run("gateway drain gw1 --yes --allow unreachable-zone=az2")).toMatchObject(warned);
-  expect(await run("gateway undrain gw1 --yes")).toMatchObject({
-    stderr: expect.stringMatching(/warning: az2: traffic .* may be lost.*az2: the move is not confirmed/s),
-    status: 0,
-  });
+  const undrained = await run("gateway undrain gw1 --yes --timeout 3");
+  expect(undrained.stderr).toMatch(/warning: az2: traffic .* may be lost.*az2: the move is not confirmed/s);
+  expect(undrained.stderr).toContain("ovn-icctl gateway drain gw1 --allow unreachable-zone=az2");
+  expect(undrained.status).toBe(4);
+  expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 20, gwb: 10 });
+  expect(await run("gateway undrain gw1 --yes --timeout 3")).toMatchObject({ status: 4 });
   await sbctl("az1", "create", "Chassis_Private", "name=gw1");
-  expect(await run("gateway drain gw1 --yes --timeout 3")).toMatchObject(warned);
+  expect(await run("gateway drain gw1 --yes --timeout 3")).toMatchObject({ ...warned, status: 4 });
+  expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 0, gwb: 10 });
 }, 180_000);
 
 test.for([
@@ -299,7 +381,12 @@ test.for([
     status: 4,
     text: "after the rollback, the outcome is unverified",
   },
-  { when: "after", outcome: "stays until an undrain", status: 0, text: "gw1 stays drained" },
+  {
+    when: "after",
+    outcome: "stays until an undrain",
+    status: 4,
+    text: "not rolled back: IC-SB became unreachable",
+  },
 ])(
   "a drain that loses IC-SB $when it shows the move $outcome",
   { timeout: 60_000 },
@@ -323,7 +410,7 @@ test.for([
     if (when === "after")
       expect(await run("gateway undrain gw1 --yes")).toMatchObject({
         stderr: expect.stringContaining("warning: az1: the change is not validated"),
-        status: 0,
+        status: 4,
       });
     expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 20, gwb: 10 });
   },
@@ -369,7 +456,7 @@ test("a killed drain is completed by a second run, and a priority that a platfor
 });
 
 test("a port moves only to a gateway that responds, and undrain fails until the port is back", async () => {
-  const { run, sbctl, stopClaiming, readPriorities, readRemoteGateway } = await startDeployment(
+  const { sandbox, run, sbctl, stopClaiming, readPriorities, readRemoteGateway } = await startDeployment(
     ...assignGateways({ gw1: 30, gwb: 10, gwc: 10 }),
     "lrp-add lr1 uplink aa:aa:aa:aa:bb:01 192.0.2.1/24",
     "lrp-set-gateway-chassis uplink gw1 30",
@@ -379,13 +466,14 @@ test("a port moves only to a gateway that responds, and undrain fails until the 
   );
   const expectUnresponsive = async (verb: string, gateway: string) => {
     const before = await readPriorities("Gateway_Chassis");
-    await sbctl("az1", "create", "Chassis_Private", `name=${gateway}`);
+    // This acknowledgement precedes the request, as after a restore of NB.
+    await sbctl("az1", "create", "Chassis_Private", `name=${gateway}`, "nb_cfg=1000");
     expect(await run(`gateway ${verb} gw1 --yes --timeout 3`)).toMatchObject({
       stderr: expect.stringContaining(`error: az1: ovn-controller on gateway ${gateway} is not responding`),
       status: 1,
     });
     expect(await readPriorities("Gateway_Chassis")).toEqual(before);
-    await sbctl("az1", "set", "Chassis_Private", gateway, "nb_cfg=1000000");
+    await acknowledgeNbCfg(sandbox, "az1", gateway);
   };
   await expectUnresponsive("drain", "gwc");
   // A drain does not need the gateway that it drains.

@@ -1,0 +1,357 @@
+/**
+ * Guards the moves of bound ports. The previous gateway drops the traffic of a zone that does not follow a move. The
+ * SB of a peer cannot be read, so its controller must respond before the move and confirm it afterwards.
+ */
+
+import { OvsdbError } from "ovsdb-client-ts";
+import { joinKey } from "#core/model/index";
+import type { Hint, Problem } from "#core/util/problem";
+import { ProblemError } from "#core/util/problem";
+import { suggestCommand } from "#core/util/suggested-commands";
+import { summarizeNames } from "#core/util/summarize-names";
+import { probeLiveness } from "#deployment/probes/probe-liveness";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { ChangePlan, ChangeRequest, PlanStep, PortMove } from "./change.ts";
+import { commitEdit } from "./commit-edit.ts";
+import { buildReturnEdits, listPeers, listPortBindings, listPortMoves } from "./port-moves.ts";
+import type { Probed } from "./probe-components.ts";
+import { isBlockingFault, probeComponents } from "./probe-components.ts";
+import type { ChangeOptions, Verification } from "./run-types.ts";
+import type { ChangeSession } from "./session.ts";
+import type { ExpectedChange } from "./wait-for-outcome.ts";
+import { waitForOutcome } from "./wait-for-outcome.ts";
+import { getCronWaiver, getZoneWaiver, listWaivedZones } from "./waivers.ts";
+
+const DRY_RUN_HINT: Hint = {
+  parts: ["without ", { option: "dryRun" }, ", the move is refused unless the peer acknowledges nb_ic_cfg"],
+};
+
+/** Tests, confirms and rolls back the moves of one change, which can consist of several plans. */
+export class MoveGuard {
+  readonly #session: ChangeSession;
+  readonly #options: ChangeOptions & { readonly timeout: number };
+  /** Why each peer has failed its test. The next plan does not wait for these peers again. */
+  readonly #silentPeers = new Map<string, string>();
+  readonly #cronZones = new Set<string>();
+  #planned: readonly PortMove[] = [];
+  /** The moves of the plans that have written a step, by port. */
+  readonly #moves = new Map<string, PortMove>();
+  readonly #steps: PlanStep[] = [];
+
+  constructor(session: ChangeSession, options: ChangeOptions & { readonly timeout: number }) {
+    this.#session = session;
+    this.#options = options;
+  }
+
+  /**
+   * Reports the zones that may not follow the moves of a plan. They are errors only if they would lose working traffic.
+   *
+   * @returns also `faults`, in which the components that cannot prevent the moves are no longer required
+   */
+  async check(
+    deployment: DeploymentState,
+    { outcome }: ChangePlan,
+    { isUndo = false, requiresPeers }: ChangeRequest,
+    faults: readonly Probed[],
+  ): Promise<{ errors: Problem[]; warnings: Problem[]; faults: readonly Probed[] }> {
+    const moves = outcome === null ? [] : listPortMoves(deployment, outcome.diff);
+    this.#planned = moves;
+    if (outcome === null || moves.length === 0) return { errors: [], warnings: [], faults };
+    // If peers are required, the plan already has an error for each of them.
+    const peerRisks = await this.#testPeers(requiresPeers ? [] : listMovePeers(moves));
+    const bindings = listPortBindings(
+      deployment,
+      moves.map(({ port }) => port),
+    );
+    const cronRisks = faults
+      .filter(({ zone, runsFromCron }) => runsFromCron && bindings.some((bound) => bound.zone === zone))
+      .map(describeCronRisk);
+    const risks = [...peerRisks, ...cronRisks];
+    for (const { zone } of cronRisks) this.#cronZones.add(zone);
+
+    // Testing the previous gateways can take a whole timeout, so it is done only if it can avoid a refusal.
+    const isAvoidable = (fault: Probed) => fault.kind !== "gateway" && isBlockingFault(fault);
+    const waived = listWaivedZones(this.#options.allow);
+    const mayBeRefused = faults.some(isAvoidable) || risks.some(({ zone }) => !waived.includes(zone));
+    const working = isUndo ? [] : mayBeRefused ? await this.#selectWorkingMoves(moves, faults) : moves;
+    const endangered = new Set([...listMovePeers(working), ...(working.length > 0 ? this.#cronZones : [])]);
+    // A dry run does not increment nb_ic_cfg, which is the only test of OVN's controller.
+    const isUntested = (risk: ZoneProblem) =>
+      this.#options.dryRun === true &&
+      deployment.ic.schemas.has("icNb", "IC_NB_Global", "nb_ic_cfg") &&
+      this.#silentPeers.has(risk.zone);
+    const errors = risks.filter((risk) => endangered.has(risk.zone) && !isUntested(risk));
+    const warnings = risks
+      .filter((risk) => !errors.includes(risk))
+      .map((risk) => (endangered.has(risk.zone) ? { ...risk, hints: [DRY_RUN_HINT] } : risk));
+
+    const entries = [...outcome.diff.added.values(), ...outcome.diff.removed.values()];
+    const hasNothingToLose = !isUndo && entries.every(({ kind }) => kind === "gateway");
+    const isExcused = (fault: Probed) =>
+      working.length === 0 && isAvoidable(fault) && (fault.runsFromCron || hasNothingToLose);
+    const excused = faults.map((fault) => (isExcused(fault) ? { ...fault, isRequired: false } : fault));
+    return { errors, warnings, faults: excused };
+  }
+
+  /** Records that a step of the plan that was checked last has been written. */
+  recordCommit(step: PlanStep): void {
+    this.#steps.push(step);
+    for (const move of this.#planned) if (!this.#moves.has(move.port)) this.#moves.set(move.port, move);
+  }
+
+  /**
+   * Adds the confirmations of the peers to a verification. If a zone has not followed, the result is `pending`, or
+   * `rolled-back` if the previous gateways can carry the traffic again.
+   */
+  async confirm(
+    expected: ExpectedChange,
+    verification: Verification,
+    signal: AbortSignal,
+  ): Promise<Verification> {
+    if (verification.result === "reverted") return verification;
+    const { request } = expected;
+    const moves = [...this.#moves.values()];
+    const { confirmed, lagging } = await this.#confirmInPeers(request, verification, signal);
+    if (moves.length === 0) return confirmed;
+    if (confirmed.result !== "pending" && lagging.length === 0) {
+      const gateways = request.isUndo ? [] : this.#listNewGateways(request);
+      const underlay = summarizeNames("gateway", gateways).map(
+        (names) =>
+          `Not tested: the underlay of ${names}. To test it now, run there: ${suggestCommand("gateway", "ping")}`,
+      );
+      return underlay.length === 0
+        ? confirmed
+        : { ...confirmed, notes: [...(confirmed.notes ?? []), ...underlay] };
+    }
+
+    const listUsers = () => [
+      ...new Set([...listPreviousUsers(this.#session.deployment(), moves), ...lagging]),
+    ];
+    // A zone that runs from cron is expected to follow later.
+    const mayRollBack = !request.isUndo && this.#cronZones.size === 0 && !signal.aborted;
+    const canRollBack =
+      mayRollBack &&
+      listUsers().length > 0 &&
+      (await this.#selectWorkingMoves(moves, expected.faults, signal)).length === moves.length;
+    const users = listUsers();
+    if (users.length === 0) return confirmed;
+    const result = canRollBack
+      ? await this.#rollBack(expected, confirmed, users, lagging, signal)
+      : confirmed;
+    if (result.result === "rolled-back") return result;
+    return { ...result, problems: [...result.problems, ...this.#describeReversal(request, lagging)] };
+  }
+
+  /** Returns the peers that are waived or do not respond. */
+  async #testPeers(peers: readonly string[]): Promise<ZoneProblem[]> {
+    const untested = peers.filter((peer) => !this.#silentPeers.has(peer));
+    for (const [zone, failure] of await this.#probePeers(untested, this.#options.signal))
+      this.#silentPeers.set(zone, failure);
+    const waived = listWaivedZones(this.#options.allow);
+    return peers.flatMap((zone) => {
+      const reason = waived.includes(zone) ? "is not tested" : this.#silentPeers.get(zone);
+      if (reason === undefined) return [];
+      const text = `traffic from this peer may be lost: its controller ${reason}`;
+      return { zone, text, waiver: getZoneWaiver(zone) };
+    });
+  }
+
+  /** Returns the failure of each peer that is not waived, as a text that follows the words "the controller". */
+  async #probePeers(
+    peers: readonly string[],
+    signal: AbortSignal | undefined,
+    awaitedGateways?: readonly string[],
+  ): Promise<Map<string, string>> {
+    const { endpoints, pool } = this.#session;
+    const { allow, dryRun, timeout } = this.#options;
+    const zones = peers.filter((peer) => !listWaivedZones(allow).includes(peer));
+    if (zones.length === 0) return new Map();
+    const options = { pool, timeout, signal, zones, awaitedGateways, increment: !dryRun };
+    const probed = await probeLiveness(endpoints, options);
+    return new Map(
+      zones.flatMap((zone) => {
+        const controller = probed.zones.find((one) => one.zone === zone)?.controller;
+        if (controller?.state === "working") return [];
+        return [[zone, controller?.text ?? "was not checked: IC-SB cannot be read"] as const];
+      }),
+    );
+  }
+
+  /** Omits the moves off a gateway that has failed, or that the other zones do not use. */
+  async #selectWorkingMoves(
+    moves: readonly PortMove[],
+    faults: readonly Probed[],
+    signal = this.#options.signal,
+  ): Promise<PortMove[]> {
+    const { timeout, dryRun } = this.#options;
+    const deployment = this.#session.deployment();
+    const getKey = ({ zone, from }: PortMove) => joinKey(zone, from);
+    // A gateway receives the probe through its zone's ovn-northd.
+    const isTestable = ({ zone }: PortMove) =>
+      deployment.getConfigIndex(zone) >= 0 &&
+      !faults.some((one) => one.kind === "northd" && one.zone === zone);
+    const gateways = [...new Map(moves.filter(isTestable).map((move) => [getKey(move), move])).values()].map(
+      ({ zone, from: chassis }) =>
+        ({ zone, kind: "gateway", chassis, configIndex: deployment.getConfigIndex(zone) }) as const,
+    );
+    const probed = await probeComponents(this.#session, gateways, { timeout, increment: !dryRun, signal });
+    const failed = new Set(
+      probed.flatMap(({ zone, chassis, liveness }) =>
+        liveness.state === "not-working" ? joinKey(zone, chassis) : [],
+      ),
+    );
+    const isRemoved = ({ zone, from }: PortMove) =>
+      this.#session.deployment().loadedZones.get(zone)?.view.sbIndexes.chassisByName.has(from) === false;
+    return moves.filter((move) => move.isPublished && !isRemoved(move) && !failed.has(getKey(move)));
+  }
+
+  /** Returns the gateways to which the ports have moved, as last seen in IC-SB. */
+  #listNewGateways({ awaitedPorts = [] }: ChangeRequest): string[] {
+    const ports = [...this.#moves.keys(), ...awaitedPorts];
+    return [...new Set(ports.flatMap((port) => this.#findNewGateway(port) ?? []))];
+  }
+
+  #findNewGateway(port: string): string | null {
+    const gateway = this.#session.deployment().ic.icSbIndexes.portByName.get(port)?.gateway;
+    return gateway && gateway !== this.#moves.get(port)?.from ? gateway : null;
+  }
+
+  #isPublished(): boolean {
+    return [...this.#moves.keys()].every((port) => this.#findNewGateway(port) !== null);
+  }
+
+  /** Waived peers are not `lagging`. */
+  async #confirmInPeers(
+    request: ChangeRequest,
+    verification: Verification,
+    signal: AbortSignal,
+  ): Promise<{ confirmed: Verification; lagging: readonly string[] }> {
+    const awaited = listPeers(this.#session.deployment(), request.awaitedPorts ?? []);
+    const peers = [...new Set([...listMovePeers([...this.#moves.values()]), ...awaited])];
+    if (peers.length === 0) return { confirmed: verification, lagging: [] };
+    const waived = listWaivedZones(this.#options.allow);
+    this.#options.reporter?.onVerifying?.("the controllers of the peers have not confirmed the move");
+    // If IC-SB does not show an earlier run's move, a peer could only confirm the previous gateway.
+    const isVisible = this.#moves.size > 0 ? this.#isPublished() : verification.result !== "pending";
+    const failures = isVisible
+      ? await this.#probePeers(peers, signal, this.#listNewGateways(request))
+      : new Map(peers.map((zone) => [zone, "was not checked: the move is not complete"]));
+    const problems = [...verification.problems];
+    const notes: string[] = [];
+    for (const zone of peers) {
+      const failure = waived.includes(zone) ? "was not tested" : failures.get(zone);
+      if (failure === undefined) notes.push(`${zone}: the move was confirmed by the peer's controller.`);
+      else problems.push({ zone, text: `the move is not confirmed: the peer's controller ${failure}` });
+    }
+    const lagging = [...failures.keys()].filter((zone) => !waived.includes(zone));
+    let { result } = verification;
+    if (result === "verified" && problems.length > 0) result = "unverified";
+    if ((result === "unverified" || result === "scheduled") && lagging.length > 0) result = "pending";
+    return { confirmed: { ...verification, result, problems, notes }, lagging };
+  }
+
+  /** Restores the gateway settings without the writer lock, because traffic is being lost. */
+  async #rollBack(
+    expected: ExpectedChange,
+    verification: Verification,
+    users: readonly string[],
+    lagging: readonly string[],
+    signal: AbortSignal,
+  ): Promise<Verification> {
+    const session = this.#session;
+    const { timeout, reporter } = this.#options;
+    const moves = [...this.#moves.values()];
+    const { reversal } = expected.request;
+    const keep = (text: string) => ({
+      ...verification,
+      problems: [...verification.problems, { zone: null, text }],
+    });
+    // The rows of a database disappear when it fails to catch up.
+    const wasPublished = this.#isPublished();
+    const outage = await session.catchUp(timeout).then(() => null, getErrorMessage);
+    if (wasPublished && !session.deployment().isAvailable("icSb"))
+      return keep(
+        "not rolled back: IC-SB became unreachable after it showed the move, so other zones may have followed",
+      );
+    const edits = reversal?.edit ? [reversal.edit] : buildReturnEdits(this.#steps, moves);
+    if (edits.length === 0)
+      return keep("not rolled back: the rows that selected the previous gateways were deleted");
+    try {
+      for (const edit of edits) await commitEdit(edit, session.openTarget(edit).replica, timeout);
+    } catch (error) {
+      return keep(`cannot restore the previous gateways: ${getErrorMessage(error)}`);
+    }
+
+    const findPendingReason = (deployment: DeploymentState) => describePendingReturn(deployment, moves);
+    const request = { edits: [], findPendingReason };
+    const returning = { ...expected, outcome: null, request, isWritten: false };
+    const restored =
+      outage === null ? await waitForOutcome(session, returning, { timeout, signal, reporter }) : null;
+    const known = new Set(verification.problems.map(({ text }) => text));
+    const remaining = restored?.problems ?? [{ zone: null, text: `the outcome is unverified: ${outage}` }];
+    const afterwards = remaining
+      .filter(({ text }) => restored?.result !== "unverified" && !known.has(text))
+      .map((problem) => ({ ...problem, text: `after the rollback, ${problem.text}` }));
+    const [zones] = summarizeNames("zone", users);
+    const [ports] = summarizeNames("port", [...this.#moves.keys()]);
+    const [gateways] = summarizeNames("gateway", [...new Set(moves.map(({ from }) => from))]);
+    const use = outage !== null || lagging.length > 0 ? "may still have used" : "still used";
+    const state = reversal?.state ?? "any other part of the change remains applied";
+    const text = `restored the gateway settings of ${ports}, because ${zones} ${use} ${gateways}; ${state}`;
+    const problems = [{ zone: null, text }, ...verification.problems, ...afterwards];
+    return { result: "rolled-back", impact: [], problems };
+  }
+
+  /** Names the commands that move the ports back, with the waivers that they need. */
+  #describeReversal({ reversal }: ChangeRequest, lagging: readonly string[]): Problem[] {
+    const waivers = [...lagging.map(getZoneWaiver), ...[...this.#cronZones].map(getCronWaiver)];
+    const describe = (ports: readonly string[], argv: readonly string[] | null): Problem => ({
+      zone: null,
+      text: `traffic to ${summarizeNames("port", ports).join()} may be lost until every zone has followed the move`,
+      hints: [
+        argv === null
+          ? "to reverse the move, restore the previous chassis of the port"
+          : { text: "to reverse the move", argv: [...argv, ...waivers.flatMap((one) => ["--allow", one])] },
+      ],
+    });
+    return reversal === undefined
+      ? [...this.#moves.values()].map(({ port, reverseArgv }) => describe([port], reverseArgv))
+      : [describe([...this.#moves.keys()], reversal.argv)];
+  }
+}
+
+type ZoneProblem = Problem & { readonly zone: string };
+
+function describeCronRisk({ zone }: Probed): ZoneProblem {
+  const text = "the zone runs from cron, so moving a port interrupts its traffic until the next runs of sync";
+  return { zone, text, waiver: getCronWaiver(zone) };
+}
+
+function listMovePeers(moves: readonly PortMove[]): string[] {
+  return [...new Set(moves.flatMap(({ peers }) => peers))];
+}
+
+/** Returns the readable zones that still bind a moved port to its previous gateway. */
+function listPreviousUsers(deployment: DeploymentState, moves: readonly PortMove[]): string[] {
+  return moves.flatMap(({ port, from }) =>
+    listPortBindings(deployment, [port]).flatMap(({ zone, chassis }) => (chassis === from ? zone : [])),
+  );
+}
+
+/** Returns the reason why a port is not back on its previous gateway, or null if all ports are. */
+function describePendingReturn(deployment: DeploymentState, moves: readonly PortMove[]): string | null {
+  for (const { port, from } of moves) {
+    const published = { zone: "IC-SB", chassis: deployment.ic.icSbIndexes.portByName.get(port)?.gateway };
+    const other = [...listPortBindings(deployment, [port]), published].find(
+      ({ chassis }) => chassis !== from,
+    );
+    if (other !== undefined) return `${other.zone} does not bind port ${port} to ${from} yet`;
+  }
+  return null;
+}
+
+/** Returns the message of an expected failure, and throws any other error again. */
+function getErrorMessage(error: unknown): string {
+  if (error instanceof ProblemError || error instanceof OvsdbError) return error.message;
+  throw error;
+}
