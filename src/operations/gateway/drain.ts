@@ -177,6 +177,8 @@ async function applyUndrain(
   name: string,
   options: ChangeOptions,
 ): Promise<ChangeResult> {
+  // Reject the name before waiting for the writer lock, which an outage makes unavailable.
+  resolveGateway(session, name, false);
   // A lost zone must not prevent an undo.
   const lost = [...session.deployment().zones.values()].filter((zone) => !isLoaded(zone) && !isPeer(zone));
   const allow = [...(options.allow ?? []), ...lost.map((one) => getZoneWaiver(one.name))];
