@@ -11,7 +11,13 @@ export type FindingSubject = "interconnection" | "tenant";
 
 /** The reason why a warning makes a zone or a tenant `degraded`. */
 export type Degradation =
-  "redundancy-lost" | "failure-foreseeable" | "no-routes" | "paths-broken" | "paths-waiting" | "sync-overdue";
+  | "redundancy-lost"
+  | "failure-foreseeable"
+  | "no-routes"
+  | "backends-unreachable"
+  | "paths-broken"
+  | "paths-waiting"
+  | "sync-overdue";
 
 /** A name or value, a row, or rows in any order. A row stands for its natural key. */
 export type KeyPart = string | RowRef | readonly RowRef[];

@@ -16,6 +16,11 @@ export function getZoneWaiver(zone: string): string {
   return ZONE_PREFIX + zone;
 }
 
+/** Returns the reason that lets a working port move although a zone runs from cron. */
+export function getCronWaiver(zone: string): string {
+  return `cron-zone=${zone}`;
+}
+
 export function listWaivedZones(allow: readonly string[] = []): string[] {
   return allow.flatMap((reason) => (reason.startsWith(ZONE_PREFIX) ? reason.slice(ZONE_PREFIX.length) : []));
 }
@@ -37,15 +42,16 @@ export function requireKnownWaivers({ zones }: DeploymentState, allow: readonly 
     const reject = (why: string, hint: string) =>
       new ProblemError(`cannot allow "${reason}": ${why}`, { code: "invalid-argument", hints: [hint] });
     if (reason === JOIN_DOMAINS_WAIVER) continue;
-    if (reason.startsWith(ZONE_PREFIX)) {
-      if (zones.has(reason.slice(ZONE_PREFIX.length))) continue;
+    const prefix = [ZONE_PREFIX, getCronWaiver("")].find((one) => reason.startsWith(one));
+    if (prefix !== undefined) {
+      if (zones.has(reason.slice(prefix.length))) continue;
       throw reject("unknown reason", `the zones are ${[...zones.keys()].join(", ")}`);
     }
     const code = findIdentityCode(reason) ?? reason;
     if (!DOCTOR_CHECKS.some((check) => check.code === code))
       throw reject(
         "unknown reason",
-        `expected a finding's identity or code, ${JOIN_DOMAINS_WAIVER} or ${getZoneWaiver("NAME")}`,
+        `expected a finding's identity or code, ${JOIN_DOMAINS_WAIVER}, ${getCronWaiver("NAME")} or ${getZoneWaiver("NAME")}`,
       );
     if (code === reason && !isWaivableByCode(code))
       throw reject("the check reports many kinds of faults", "use the identity that the refusal prints");
