@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, ROOT, runOvnIc } from "#test/harness/programs/ic-daemon";
-import { claimGatewayPorts, followGatewayPriorities, followGatewayPriorities } from "#test/harness/zones/gateway-claims";
+import { claimGatewayPorts, followGatewayPriorities } from "#test/harness/zones/gateway-claims";
 import {
   attachToSwitch,
   listLearnedRoutes,
