@@ -8,6 +8,7 @@ import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { programCommand } from "#test/harness/programs/built-programs";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
+import { runOrThrow } from "#test/harness/programs/process";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { acknowledgeNbCfg, followGatewayPriorities } from "#test/harness/zones/gateway-claims";
@@ -294,7 +295,10 @@ test("an acknowledgement that is ahead of a restored IC-NB does not count as the
   const { sandbox, az2 } = await startTwoZones({}, { schemas: writeNewestSchemas() });
   await az2.close();
   for (const row of ["Availability_Zone az2", "IC_SB_Global ."])
-    await sandbox.run("ovn-ic-sbctl", ["set", ...row.split(" "), "nb_ic_cfg=1000"]);
+    await runOrThrow([...programCommand("ovn-ic-sbctl"), "set", ...row.split(" "), "nb_ic_cfg=1000"], {
+      ...process.env,
+      ...sandbox.env,
+    });
   const { nb, sb } = sandbox.azs.get("az1") ?? {};
   const env = { ...process.env, ...sandbox.env, OVN_IC_CONFIG: "/dev/null", OVN_NB_DB: nb, OVN_SB_DB: sb };
   const { stdout } = await runProgram(
