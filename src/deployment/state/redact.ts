@@ -1,12 +1,13 @@
-/** Removes secrets from database dumps, for support bundles. ovn-icctl-gather(8) documents the rules. */
+/** Removes secrets from a support bundle. ovn-icctl-gather(8) documents the rules. */
 import type { JsonValue, OvsSchema } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts/internal";
-import type { ProbeReport } from "#core/connection/server-status";
+import { splitCommandError } from "#core/connection/command-errors";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { extendSchema } from "#core/model/rbac/index";
 import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
 import type { DeploymentDumps } from "./deployment-state.ts";
+import type { SnapshotReports } from "./snapshot.ts";
 
 /** The text that replaces a secret. */
 const REDACTED = "<redacted>";
@@ -25,47 +26,72 @@ function isSecretKey(key: string): boolean {
   return SECRET_SUBSTRINGS.test(key.toLowerCase()) || SECRET_WORDS.test(words.toLowerCase());
 }
 
+/** The starts of connection errors that contain neither an argument nor output of the command. */
+const SAFE_ERROR_START =
+  /^(?:the command (?:exited with status|was killed by) \w+|cannot run|the peer does not speak OVSDB|server is not responding|no response|no reply)/;
+
+interface Bundle {
+  readonly dumps: DeploymentDumps;
+  readonly reports: SnapshotReports;
+}
+
 /**
- * Returns a redacted copy of the dumps. The listeners and TLS settings are removed. A map value is replaced if its
- * key suggests a secret, and an undeclared column is replaced if its name or the name of its table does.
+ * Returns a redacted copy of a bundle. The listeners and TLS settings are removed. A map value is replaced if its key
+ * suggests a secret, and an undeclared column is replaced if its name or the name of its table does. The details of
+ * a command's error are replaced in every string.
  */
-export function redactDumps(dumps: DeploymentDumps): DeploymentDumps {
-  const { icNb, icSb, zones } = dumps;
-  return {
+export function redactBundle({ dumps, reports }: Bundle): Bundle {
+  const filtered = {
     ...dumps,
-    icNb: redactDump(icNb),
-    icSb: redactDump(icSb),
-    zones: zones.map((zone) => ({ ...zone, nb: redactDump(zone.nb), sb: redactDump(zone.sb) })),
+    icNb: removeSecretColumns(dumps.icNb),
+    icSb: removeSecretColumns(dumps.icSb),
+    zones: dumps.zones.map((zone) => ({
+      ...zone,
+      nb: removeSecretColumns(zone.nb),
+      sb: removeSecretColumns(zone.sb),
+    })),
+  };
+  return {
+    // The cast is safe because only free-form strings change.
+    dumps: redactValue(filtered) as DeploymentDumps,
+    reports: new Map([...reports].map(([name, text]) => [name, redactText(text)])),
   };
 }
 
-/** Checks whether `redactDumps` has replaced a value in the dump. */
+/** Checks whether `redactBundle` has replaced a value in the dump. */
 export function hasRedactedValues(dump: DumpResult): boolean {
-  const rows = isDatabaseDump(dump) ? Object.values(dump.tables).flat() : [];
-  return rows
-    .flatMap((row) => (isJsonObject(row) ? Object.values(row) : []))
-    .some(
-      (datum) =>
-        datum === REDACTED || getMapPairs(datum)?.some((pair) => Array.isArray(pair) && pair[1] === REDACTED),
-    );
+  const isRedacted = (value: unknown): boolean =>
+    typeof value === "string"
+      ? value.endsWith(REDACTED)
+      : isContainer(value) && Object.values(value).some(isRedacted);
+  return isDatabaseDump(dump) && isRedacted(dump.tables);
 }
 
-/** Removes a failed command's standard error from a connection error, because it may quote the arguments. */
-function redactCommandOutput(reason: string): string {
-  return reason.replace(/(the command (?:exited with status|was killed by) \w+): .*/s, `$1: ${REDACTED}`);
+/** Visits every value, because errors are copied to many places, even to rows. */
+function redactValue(value: unknown): unknown {
+  if (typeof value === "string") return redactText(value);
+  if (!isContainer(value)) return value;
+  if (!Array.isArray(value))
+    return Object.fromEntries(Object.entries(value).map(([key, member]) => [key, redactValue(member)]));
+  const pairs = getMapPairs(value);
+  return (pairs === null ? value : ["map", pairs.map(redactPair)]).map(redactValue);
 }
 
-function redactProbe(probe: ProbeReport): ProbeReport {
-  const servers = probe.servers.map((server) => ({
-    ...server,
-    reason: server.reason && redactCommandOutput(server.reason),
-  }));
-  return { ...probe, servers };
+function isContainer(value: unknown): value is object {
+  return typeof value === "object" && value !== null;
 }
 
-function redactDump(original: DumpResult): DumpResult {
-  const dump = original.probe === undefined ? original : { ...original, probe: redactProbe(original.probe) };
-  if (!isDatabaseDump(dump)) return { ...dump, reason: redactCommandOutput(dump.reason) };
+/** Keeps only the kind of a command's error. Both output streams of the command can quote its arguments. */
+function redactText(text: string): string {
+  const { prefix, error } = splitCommandError(text);
+  if (prefix === "") return text;
+  const kind = SAFE_ERROR_START.exec(error)?.[0];
+  if (kind === error) return text;
+  return kind === undefined ? `${prefix}${REDACTED}` : `${prefix}${kind}: ${REDACTED}`;
+}
+
+function removeSecretColumns(dump: DumpResult): DumpResult {
+  if (!isDatabaseDump(dump)) return dump;
   const declared: OvsSchema["tables"] = extendSchema(SCHEMAS[dump.database]).tables;
   const tables = Object.entries(dump.tables).flatMap(([table, rows]) => {
     if (SERVER_CONFIG_TABLES.has(table)) return [];
@@ -80,12 +106,9 @@ function redactDump(original: DumpResult): DumpResult {
 
 function redactRow(row: JsonValue, isSecretColumn: (column: string) => boolean): JsonValue {
   if (!isJsonObject(row)) return row;
-  const columns = Object.entries(row).map(([column, datum]) => {
-    if (isSecretColumn(column)) return [column, REDACTED];
-    const pairs = getMapPairs(datum);
-    return [column, pairs === null ? datum : ["map", pairs.map(redactPair)]];
-  });
-  return Object.fromEntries(columns);
+  return Object.fromEntries(
+    Object.entries(row).map(([column, datum]) => [column, isSecretColumn(column) ? REDACTED : datum]),
+  );
 }
 
 function redactPair(pair: JsonValue): JsonValue {

@@ -11,7 +11,7 @@ import { runSubcommand } from "#commands/shared/output";
 import { getRunDirectory } from "#core/util/default-remotes";
 import { callUnixctl } from "#daemon/unixctl-client";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
-import { redactDumps } from "#deployment/state/redact";
+import { redactBundle } from "#deployment/state/redact";
 import { addDeploymentOptions, buildDeploymentState } from "../shared/databases/read-deployment.ts";
 import type { SaveSnapshotOptions, SnapshotContents } from "../shared/databases/save-snapshot.ts";
 import { saveSnapshot } from "../shared/databases/save-snapshot.ts";
@@ -28,14 +28,14 @@ export function gatherCommand(): Command {
 }
 
 async function buildBundle(unredacted: DeploymentDumps): Promise<SnapshotContents> {
-  // The checks run on the redacted rows, because findings can quote values.
-  const dumps = redactDumps(unredacted);
-  const reports = new Map([
-    ["doctor", formatJsonOutput("doctor", runChecks(buildDeploymentState(dumps), DOCTOR_CHECKS))],
+  const collected = new Map([
     ["versions", formatJsonOutput("versions", collectVersions())],
     ["controller", await queryControllers()],
   ]);
-  return { dumps, reports };
+  const { dumps, reports } = redactBundle({ dumps: unredacted, reports: collected });
+  // The checks run on the redacted rows, because findings can quote values.
+  const doctor = formatJsonOutput("doctor", runChecks(buildDeploymentState(dumps), DOCTOR_CHECKS));
+  return { dumps, reports: new Map([["doctor", doctor], ...reports]) };
 }
 
 function collectVersions(): object {

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { hasRedactedValues, redactDumps } from "#deployment/state/redact";
+import { hasRedactedValues, redactBundle } from "#deployment/state/redact";
 import { buildDeploymentDumps } from "./dump-fixtures.ts";
 
 function redactOption(key: string) {
   const dumps = buildDeploymentDumps();
   const icSb = { ...dumps.icSb, tables: { Encap: [{ options: ["map", [[key, "hunter2"]]] }] } };
-  return redactDumps({ ...dumps, icSb }).icSb;
+  return redactBundle({ dumps: { ...dumps, icSb }, reports: new Map() }).dumps.icSb;
 }
 
 test.each([
@@ -29,3 +29,19 @@ test.each(["requested-tnl-key", "tunnel_key", "ic-route-adv", "bypass", "monkey"
     expect(hasRedactedValues(redactOption(key))).toBe(false);
   },
 );
+
+test("redacts the error of a command that a controller has recorded in a row", () => {
+  const error = "cannot connect to IC-SB: command:ic.sb: the command exited with status 1";
+  const dumps = buildDeploymentDumps();
+  const icSb = {
+    ...dumps.icSb,
+    tables: { Encap: [{ options: ["map", [["problem", `${error}: hunter2`]]] }] },
+  };
+  const bundle = redactBundle({
+    dumps: { ...dumps, icSb },
+    reports: new Map([["log", `${error}: hunter2`]]),
+  });
+  expect(JSON.stringify(bundle.dumps)).toContain(`"${error}: <redacted>"`);
+  expect(bundle.reports.get("log")).toBe(`${error}: <redacted>`);
+  expect(hasRedactedValues(bundle.dumps.icSb)).toBe(true);
+});
