@@ -179,7 +179,8 @@ export class ConnectionPool {
   }
 
   /** Runs a read whose reply may be large. `timeout` is in milliseconds. */
-  read<R>(session: Session, timeout: number, read: (limits: WaitOptions) => Promise<R>): Promise<R> {
+  async read<R>(session: Session, timeout: number, read: (limits: WaitOptions) => Promise<R>): Promise<R> {
+    await session.whenCommandsStarted();
     return this.#options.measuresSilence ? readUntilSilent(session, timeout, read) : read({ timeout });
   }
 

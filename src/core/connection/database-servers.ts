@@ -58,11 +58,13 @@ export class DatabaseServers {
     needsAll = false,
     ...limits
   }: IdentifyOptions): Promise<ProbedServer[]> {
-    const isOverdue = ({ remote, pendingSince }: ServerConnection, now: number) => {
+    const isOverdue = ({ remote, pendingSince, isQueued }: ServerConnection, now: number) => {
       const responding = this.connections.filter(({ client }) => client !== null);
       const isNeeded = remote === required || 2 * responding.length <= this.connections.length;
       const gracePeriod = this.allowForDistance(needsAll ? limits.timeout / 2 : GRACE_PERIOD_MS);
-      return pendingSince !== null && now >= pendingSince + (isNeeded ? limits.timeout : gracePeriod);
+      return (
+        pendingSince !== null && !isQueued && now >= pendingSince + (isNeeded ? limits.timeout : gracePeriod)
+      );
     };
     const awaited = new Set(this.connections);
     for (const connection of awaited) void connection.refresh().then(() => awaited.delete(connection));
@@ -73,6 +75,11 @@ export class DatabaseServers {
     for (const connection of awaited) connection.markSilent();
     await this.#waitForElection(needsLeader, limits);
     return this.servers;
+  }
+
+  /** Waits until no command of these connections is queued for a start slot. */
+  waitForCommands(limits: ProbeLimits): Promise<void> {
+    return this.#waitUntil(() => !this.#isQueued, limits);
   }
 
   /** Waits briefly until the members have reached the highest log index among them, and returns it. */
@@ -97,8 +104,8 @@ export class DatabaseServers {
       this.connections.find(({ client }) => client?.connected && isSuitable(client.session.status))?.client ??
       null;
     // A client is briefly unusable after a schema conversion.
-    const isSettled = ({ pendingSince, client }: ServerConnection, now: number) =>
-      pendingSince === null ? client?.connected !== false : now >= pendingSince + limits.timeout;
+    const isSettled = ({ pendingSince, isQueued, client }: ServerConnection, now: number) =>
+      pendingSince === null ? client?.connected !== false : !isQueued && now >= pendingSince + limits.timeout;
     this.refresh();
     await this.#waitUntil(
       (now) => find() !== null || this.connections.every((one) => isSettled(one, now)),
@@ -130,6 +137,10 @@ export class DatabaseServers {
     return this.servers.flatMap(({ state }) => (state?.model === "clustered" ? state : []));
   }
 
+  get #isQueued(): boolean {
+    return this.connections.some(({ isQueued }) => isQueued);
+  }
+
   get #hasMajority(): boolean {
     return 2 * this.servers.filter(({ state }) => state !== null).length > this.connections.length;
   }
@@ -154,11 +165,13 @@ export class DatabaseServers {
     }, limits);
   }
 
+  /** The timeout starts when no command is queued. */
   async #waitUntil(isDone: (now: number) => boolean, { timeout, signal }: ProbeLimits): Promise<void> {
-    const start = performance.now();
+    let start = performance.now();
     for (let now = start; !isDone(now) && now < start + timeout && signal?.aborted !== true; ) {
       // Read the clock first: after a pause of this process, pending replies are read before giving up.
       now = performance.now();
+      if (this.#isQueued) start = now;
       const pending = this.connections.filter(({ pendingSince }) => pendingSince !== null);
       let timer: NodeJS.Timeout | undefined;
       const interval = new Promise((resolve) => {

@@ -188,6 +188,7 @@ export class InterconnectClient {
       // By default, the pool does not probe a single remote, so all calls would time out on a half-open connection.
       const hasSeveral = listRemotes(endpoint.remotes).length > 1;
       const client = pool.open(database, endpoint, hasSeveral ? {} : { probeInterval: this.#timeout });
+      await client.session.whenCommandsStarted();
       await client.ready({ timeout: this.#timeout });
       return await work(client);
     } catch (error) {

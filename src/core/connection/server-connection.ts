@@ -38,6 +38,8 @@ export class ServerConnection {
   readonly remote: string;
   /** Since when a response is awaited, on the clock of `performance.now`; null if none is. */
   pendingSince: number | null = null;
+  /** Whether the command of the connection waits for a start slot. The server has then received no request. */
+  isQueued = false;
   /** An estimate of the round-trip time, in milliseconds; 0 before the first connection. */
   roundTripMs = 0;
   readonly #database: DatabaseName;
@@ -160,8 +162,13 @@ export class ServerConnection {
     client.replica(
       Object.fromEntries(Object.keys(schema.tables).map((name) => [name, { columns: [], where: false }])),
     );
-    const start = performance.now();
     client.start();
+    if (this.remote.startsWith("command:")) {
+      this.isQueued = true;
+      await client.session.whenCommandsStarted();
+      [this.isQueued, this.pendingSince] = [false, performance.now()];
+    }
+    const start = performance.now();
     await client.ready({ timeout: this.#options.timeout });
     this.roundTripMs = (performance.now() - start) / HANDSHAKE_ROUND_TRIPS;
     return this.#client;

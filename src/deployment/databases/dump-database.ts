@@ -146,6 +146,7 @@ async function fetchTables(
 ): Promise<DumpResult> {
   const { pool, timeout, selection } = options;
   const description: OvsSchema = SCHEMAS[database];
+  await client.session.whenCommandsStarted();
   await client.ready({ timeout });
   const { session, serverSchemaJson: schema } = client;
   const timestamp = new Date().toISOString();

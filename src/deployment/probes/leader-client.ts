@@ -37,6 +37,11 @@ export class LeaderClient<D extends DatabaseName> {
     this.#servers?.refresh();
   }
 
+  /** See `DatabaseServers.waitForCommands`. */
+  async waitForCommands(): Promise<void> {
+    await this.#servers?.waitForCommands(this.limits);
+  }
+
   /** Runs `work` on the leader's connection. @throws LeaderError instead of an `OvsdbError` */
   async run<R>(work: (client: ControlClient<D>) => Promise<R>): Promise<R> {
     this.#current ??= this.#findLeader();

@@ -114,6 +114,8 @@ async function probeDeployment(
   const probeZone = async (identity: ReturnType<typeof identify>): Promise<ZoneLiveness[]> => {
     const { zone, configIndex, nb, sb, cronJob } = await identity;
     if (!isSelected(zone)) return [];
+    // A queued connection must not use up the time that a component has to respond.
+    await Promise.all([sb, icNb, icSb].map((leader) => leader.waitForCommands()));
     const [controller, dataPlane] = await Promise.all([
       controllers?.includes(zone ?? "") === false
         ? describeSkippedController()

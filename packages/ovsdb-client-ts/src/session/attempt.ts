@@ -17,8 +17,10 @@ export class Attempt {
   isQuiet: boolean;
   /** Whether the session gives up on the remote when the attempt or its connection ends. */
   isLast: boolean;
+  /** While a command waits for a start slot: resolves when the wait has ended. That time is not limited. */
+  queued: Promise<void> | null = null;
   readonly #abort = new AbortController();
-  readonly #startedAt = monotonicNow();
+  #startedAt = monotonicNow();
   #connection: Connection | null = null;
   #connectedAt = 0;
   #lastActivity = 0;
@@ -39,12 +41,14 @@ export class Attempt {
   }
 
   get isSlow(): boolean {
-    return monotonicNow() - this.#startedAt >= SLOW_ATTEMPT_MS;
+    return this.queued === null && monotonicNow() - this.#startedAt >= SLOW_ATTEMPT_MS;
   }
 
   connected(connection: Connection): void {
     this.#connection = connection;
     this.#connectedAt = monotonicNow();
+    if (this.queued !== null) this.#startedAt = this.#connectedAt;
+    this.queued = null;
     this.activity();
   }
 
@@ -54,6 +58,7 @@ export class Attempt {
 
   /** Returns the time at which the attempt fails; see `SessionOptions.connectTimeout`. */
   deadline(connectTimeout: number | undefined, probeInterval: number): number {
+    if (this.queued !== null) return Infinity;
     if (this.#connection === null) return this.#startedAt + (connectTimeout ?? DEFAULT_CONNECT_TIMEOUT_MS);
     // The pending handshake serves as the inactivity probe.
     const silentAt = probeInterval > 0 ? this.#lastActivity + 2 * probeInterval : Infinity;

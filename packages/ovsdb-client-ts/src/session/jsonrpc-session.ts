@@ -98,6 +98,11 @@ export class JsonrpcSession {
     return this.#remote;
   }
 
+  /** See `Session.whenCommandsStarted`. */
+  async whenCommandsStarted(): Promise<void> {
+    await Promise.all([...this.#pending].map(({ queued }) => queued));
+  }
+
   start(): void {
     this.#reconnect.enable(monotonicNow());
     this.#step();
@@ -305,13 +310,14 @@ export class JsonrpcSession {
     this.#logAttempt(attempt, "reconnect", "connecting...");
     const notice = (text: string) => this.#log("info", "stream_ssl", text);
     const { tls, commands } = this.#options;
-    connect(remote, { tls, commands, signal: attempt.signal, notice }).then(
+    const opened = connect(remote, { tls, commands, signal: attempt.signal, notice }).then(
       (stream) => {
         if (attempt.signal.aborted) stream.destroy();
         else this.#onConnected(attempt, stream, name);
       },
       (error) => this.#onFailure(attempt, error, "connection attempt failed"),
     );
+    if (remote.method === "command") attempt.queued = opened;
     this.#handlers.waiting("connecting");
   }
 
@@ -462,8 +468,16 @@ function combineFailures(failures: readonly ConnectionError[]): ConnectionError 
   const last = failures.at(-1) ?? new ConnectionError("not connected");
   if (failures.length < 2) return last;
   const remotes = failures.map((error) => error.remote);
-  return new ConnectionError(failures.map((error) => error.message).join("; "), {
-    remote: remotes.filter((remote) => remote !== null).join(","),
+  const remote = remotes.filter((one) => one !== null).join(",");
+  // The standard error of a command can be long, and is often the same for all members of a cluster.
+  const isRepeated = failures.every(
+    (error) => error.remote?.startsWith("command:") && error.reason === last.reason,
+  );
+  const message = isRepeated
+    ? `${remote}: ${last.reason}`
+    : failures.map((error) => error.message).join("; ");
+  return new ConnectionError(message, {
+    remote,
     reason: last.reason,
     cause: last,
   });

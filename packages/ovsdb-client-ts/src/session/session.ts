@@ -211,6 +211,16 @@ export class Session {
   }
 
   /**
+   * Waits until no current connection attempt is queued for a start slot; see `SessionOptions.commands`. Call it
+   * before a wait whose timeout should measure only the server. Never rejects.
+   *
+   * @example await client.session.whenCommandsStarted(); await client.ready({ timeout: 5000 });
+   */
+  whenCommandsStarted(): Promise<void> {
+    return this.#jsonrpc.whenCommandsStarted();
+  }
+
+  /**
    * Waits until the session is up.
    *
    * @throws TimeoutError; ConnectionError when the session closes; `signal.reason`.

@@ -69,6 +69,9 @@ export interface SessionOptions {
   /**
    * The commands of `command:NAME` remotes. Each connection runs its command without a shell or a terminal, and
    * uses the command's standard input and output. The command ends with the connection or with this process.
+   *
+   * At most 8 commands of a process start at a time. A command occupies its slot until it sends data or ends, for
+   * at most 5 seconds. The wait for a slot does not count toward `connectTimeout`.
    */
   commands?: RemoteCommands;
   /**

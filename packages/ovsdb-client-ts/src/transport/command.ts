@@ -7,6 +7,7 @@ import { once } from "node:events";
 import type { Writable } from "node:stream";
 import type { ByteStream } from "./byte-stream.ts";
 import { describeSocketError } from "./socket-errors.ts";
+import { acquireStartSlot } from "./start-slots.ts";
 
 /**
  * The program and arguments for each `command:NAME` remote, by name. They are separate from the remote, so that
@@ -32,22 +33,41 @@ if read -r line; then read -r line; sleep 2; fi
 kill -0 "$1" && kill -TERM "-$1" && sleep 2 && kill -KILL "-$1"`;
 
 /**
- * Starts the command of a `command:NAME` remote. If the command exits, the stream emits an error with the exit
- * status and the end of standard error.
+ * Starts the command of a `command:NAME` remote as soon as a start slot is free. If the command exits, the stream
+ * emits an error with the exit status and the end of standard error.
  *
- * @throws Error if the command is not defined or cannot be started.
+ * @throws Error if the command is not defined or cannot be started; `signal.reason`.
  */
-export async function connectCommand(name: string, commands: RemoteCommands = {}): Promise<ByteStream> {
+export async function connectCommand(
+  name: string,
+  commands: RemoteCommands = {},
+  signal?: AbortSignal,
+): Promise<ByteStream> {
   const [program, ...args] = (Object.hasOwn(commands, name) ? commands[name] : undefined) ?? [];
   if (program === undefined) throw new Error("no command is configured for this remote");
   // The error that Node.js throws would quote the argument.
   if (args.some((argument) => argument.includes("\0")))
     throw new Error("an argument contains a NUL character");
+  const releaseSlot = await acquireStartSlot(signal);
+  try {
+    signal?.throwIfAborted();
+    return await startCommand(program, args, releaseSlot);
+  } catch (error) {
+    releaseSlot();
+    throw error;
+  }
+}
+
+/** @param onStartupEnd is called when the command first sends data, and when its output closes */
+async function startCommand(program: string, args: string[], onStartupEnd: () => void): Promise<ByteStream> {
   // A detached command does not receive Ctrl-C, so the application can still use the connection to clean up.
   const child = spawn(program, args, { detached: true });
-  if (child.pid !== undefined) return createCommandStream(child, startWatchdog(child.pid));
-  const [error] = await once(child, "error");
-  throw new Error(`cannot run ${program}: ${describeSocketError(error)}`);
+  if (child.pid === undefined) {
+    const [error] = await once(child, "error");
+    throw new Error(`cannot run ${program}: ${describeSocketError(error)}`);
+  }
+  child.stdout.once("close", onStartupEnd);
+  return createCommandStream(child, startWatchdog(child.pid), onStartupEnd);
 }
 
 /**
@@ -67,6 +87,7 @@ function startWatchdog(pid: number): Writable | undefined {
 function createCommandStream(
   child: ChildProcessWithoutNullStreams,
   watchdog: Writable | undefined,
+  onFirstData: () => void,
 ): ByteStream {
   const { stdin, stdout, stderr } = child;
   const failure = waitForExit(child);
@@ -78,7 +99,11 @@ function createCommandStream(
       return stdin.writableLength;
     },
     on(...[event, listener]: StreamSubscription) {
-      if (event === "data") stdout.once("data", () => watchdog?.write("\n")).on("data", listener);
+      if (event === "data")
+        stdout
+          .once("data", () => watchdog?.write("\n"))
+          .once("data", onFirstData)
+          .on("data", listener);
       if (event === "error") void failure.then(listener);
       return stream;
     },

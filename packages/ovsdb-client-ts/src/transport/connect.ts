@@ -64,7 +64,7 @@ export async function connect(remote: ActiveRemote, options: ConnectOptions = {}
 
 async function openStream(remote: ActiveRemote, options: ConnectOptions): Promise<ByteStream> {
   if (remote.method === "command")
-    return (await import("./command.ts")).connectCommand(remote.name, options.commands);
+    return (await import("./command.ts")).connectCommand(remote.name, options.commands, options.signal);
   if (remote.method === "unix") return connectUnix(remote.path, formatRemote(remote), options.signal);
   if (remote.method === "tcp") {
     const { host, port } = remote;

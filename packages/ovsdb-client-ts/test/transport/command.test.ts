@@ -32,3 +32,11 @@ test.each([
 test.each(["command:true", "command:constructor"])("the remote %s alone runs nothing", async (remote) => {
   await expect(connect(["true"], remote)).rejects.toThrow("no command is configured");
 });
+
+test("reports the same error of several commands once", async () => {
+  const command = ["sh", "-c", "echo rejected >&2"];
+  const commands = { a: command, b: command };
+  await expect(
+    OvsdbClient.connect({ remotes: "command:a,command:b", commands, schema: zoo, retry: false }),
+  ).rejects.toThrow(/^command:.,command:.: the command exited with status 0: rejected$/);
+});
