@@ -1,4 +1,6 @@
+import { splitCommandError } from "#core/connection/command-errors";
 import { parseAddress } from "#core/net/prefix";
+import { groupByKeys } from "#core/util/group-by";
 import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
@@ -94,8 +96,12 @@ function requireTraceEndpoint(
     const zone = /^([^/]+)\/\D/.exec(text)?.[1];
     if (zone !== undefined && deployment.isAvailable("icSb"))
       requireKnownNames("zone", [zone], deployment.zones.keys());
-    const unavailable = listUnavailableDatabases(deployment).map(
-      ({ zone, reason }) => `${zone ?? "IC databases"} (${reason})`,
+    const byError = groupByKeys(listUnavailableDatabases(deployment), ({ reason }) => [
+      splitCommandError(reason).error,
+    ]);
+    const unavailable = [...byError].map(
+      ([error, databases]) =>
+        `${[...new Set(databases.map(({ zone }) => zone ?? "IC databases"))].join(", ")} (${error})`,
     );
     throw new ProblemError(
       toPrintable(

@@ -6,6 +6,7 @@ import { isShortCommand, UNREACHABLE_IC_HINT } from "#analysis/status/next-steps
 import type { DeploymentStatus } from "#analysis/status/status";
 import { summarizeFaults } from "#analysis/status/verdict";
 import type { TerminalPalette, TextStyle } from "#commands/shared/colours";
+import { createRepeatedErrorFilter } from "#commands/shared/format/repeated-errors";
 import {
   formatFitting,
   ITEM_LIMITS,
@@ -245,8 +246,11 @@ function formatCheckSummary(
   const { checks, skipped } = diagnosis;
   const shown = skipped.filter((group) => verbose || isGap(group, diagnosis));
   if (shown.length === 0) return verbose ? `Ran ${formatCountedNoun(checks.length, "check")}.` : "";
+  const omitRepeated = createRepeatedErrorFilter();
   const lines = shortenLines(
-    shown.map((group) => formatSkippedChecks(group, checks.length)),
+    shown.map((group) =>
+      formatSkippedChecks({ ...group, reason: omitRepeated(group.reason) }, checks.length),
+    ),
     { verbose, maxItems, noun: "reasons" },
   );
   return ["Skipped checks:", ...lines.map((line) => `  ${palette.wrap(line, 2)}`)].join("\n");

@@ -3,18 +3,15 @@ import type { GatewayList } from "#analysis/status/gateways";
 import { findGatewaySeverity, listGateways } from "#analysis/status/gateways";
 import { TRACE_TABLES } from "#analysis/trace/index";
 import { selectPalette } from "#commands/shared/colours";
-import { writeEscaped } from "#commands/shared/index";
 import { zoneOption } from "#commands/shared/names";
 import type { FailOnSeverity } from "#commands/shared/output";
 import { decideExitStatus, failOnOption, print, printJson, runSubcommand } from "#commands/shared/output";
 import { requireKnownNames } from "#core/util/known-names";
-import { toPrintable } from "#core/util/printable";
-import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
 import { listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addDeploymentOptions, readDeployment } from "../shared/databases/read-deployment.ts";
 import { addScopeOptions } from "../shared/databases/scope-options.ts";
-import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
+import { reportUnreadableDatabases } from "../shared/databases/unreadable-zones.ts";
 import { formatGatewayList } from "./list-format.ts";
 
 interface GatewayListOptions extends DeploymentOptions {
@@ -53,17 +50,8 @@ async function runGatewayList(options: GatewayListOptions): Promise<number> {
   if (options.json === true) printJson("gateway list", { ...list, unavailable });
   else print(formatGatewayList(list, unavailable, await selectPalette(process.stdout, process.env), options));
 
-  const unreachable = [deployment.dumps.icNb, deployment.dumps.icSb].flatMap((dump) =>
-    isDatabaseDump(dump) ? [] : dump,
-  );
-  for (const dump of unreachable)
-    writeEscaped(2, `ovn-icctl gateway list: ${toPrintable(describeUnreachable(dump))}\n`);
   const severity = findGatewaySeverity(list);
-  const status = decideExitStatus(
-    severity === null ? [] : [severity],
-    unreachable.length > 0,
-    options.failOn,
-  );
+  const status = decideExitStatus(severity === null ? [] : [severity], false, options.failOn);
   const zones = deployment.dumps.zones.filter(({ name }) => name === null || isSelected(name));
-  return reportUnreadableZones("gateway list", { zones }, status);
+  return reportUnreadableDatabases("gateway list", { ...deployment.dumps, zones }, status);
 }

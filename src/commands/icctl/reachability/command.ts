@@ -8,7 +8,7 @@ import { isPeer, listPeerZones, listUnavailableDatabases } from "#deployment/sta
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addDeploymentOptions, readDeployment } from "../shared/databases/read-deployment.ts";
 import { addScopeOptions } from "../shared/databases/scope-options.ts";
-import { reportUnreadableIcDatabases, reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
+import { reportUnreadableDatabases } from "../shared/databases/unreadable-zones.ts";
 import type { ReachabilityReport } from "./format.ts";
 import { formatReachability } from "./format.ts";
 
@@ -30,7 +30,6 @@ async function runReachability(options: ReachabilityOptions): Promise<number> {
   const deployment = await readDeployment(options, process.env);
   const { groups, unreadZones } = analyzeReachability(deployment);
   const summary = summarizeReachability({ groups });
-  reportUnreadableIcDatabases("reachability", deployment.dumps);
   // A zone that is registered but attached to nothing has no paths, so its databases are not needed.
   const unavailable = listUnavailableDatabases(deployment).filter(
     ({ zone }) => zone === null || unreadZones.includes(zone) || !isPeer(deployment.zones.get(zone)),
@@ -48,7 +47,7 @@ async function runReachability(options: ReachabilityOptions): Promise<number> {
   if (options.json === true) printJson("reachability", report);
   else print(formatReachability(report, options, await selectPalette(process.stdout, process.env)));
   const status = { broken: EXIT_STATUS.findings, unknown: EXIT_STATUS.unknown, healthy: EXIT_STATUS.ok };
-  return reportUnreadableZones("reachability", deployment.dumps, status[verdict]);
+  return reportUnreadableDatabases("reachability", deployment.dumps, status[verdict]);
 }
 
 function listWorkingPaths(groups: readonly PathGroup[]): ReachabilityReport["working"] {

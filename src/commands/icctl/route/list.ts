@@ -13,7 +13,9 @@ import {
   printJson,
   runSubcommand,
 } from "#commands/shared/output";
+import { splitCommandError } from "#core/connection/command-errors";
 import type { Prefix } from "#core/net/prefix";
+import { groupByKeys } from "#core/util/group-by";
 import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import { findRoutingDomain } from "#deployment/routing-domains";
@@ -98,10 +100,10 @@ async function runRouteList(options: RouteListOptions): Promise<number> {
       print(`\n${palette.heading(`Next: ${next}`)}\n`);
     }
   }
-  for (const reason of new Set(unavailable.map((database) => database.reason))) {
-    const zoneNames = unavailable
-      .filter((database) => database.reason === reason)
-      .map((database) => database.zone ?? "global databases");
+  for (const [reason, databases] of groupByKeys(unavailable, (one) => [
+    splitCommandError(one.reason).error,
+  ])) {
+    const zoneNames = [...new Set(databases.map(({ zone }) => zone ?? "IC databases"))];
     writeEscaped(2, `ovn-icctl route list: ${formatTruncatedNames(zoneNames)}: ${toPrintable(reason)}\n`);
   }
   if (!deployment.isAvailable("icSb") || !deployment.isAvailable("icNb")) return EXIT_STATUS.unknown;

@@ -1,16 +1,14 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { Command } from "commander";
-import { CommandError, writeEscaped } from "#commands/shared/index";
+import { CommandError } from "#commands/shared/index";
 import { formatJsonOutput } from "#commands/shared/json-output";
 import { zoneOption } from "#commands/shared/names";
 import { EXIT_STATUS, failOnOption, print, printJson, runSubcommand } from "#commands/shared/output";
 import { hideProgress } from "#commands/shared/progress";
 import { TerminationSignals } from "#commands/shared/termination-signals";
-import { toPrintable } from "#core/util/printable";
-import { describeUnreachable } from "#deployment/state/database-dump";
 import { addDeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addScopeOptions } from "../shared/databases/scope-options.ts";
-import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
+import { reportUnreadableDatabases } from "../shared/databases/unreadable-zones.ts";
 import type { StatusCommandOptions } from "./collect.ts";
 import { collectStatus } from "./collect.ts";
 
@@ -36,10 +34,8 @@ async function runStatus(options: StatusCommandOptions): Promise<number> {
   const { shown, text, dumps, exitStatus } = await collectStatus(options);
   if (options.json === true) printJson("status", shown);
   else print(text);
-  for (const database of shown.unreachable)
-    writeEscaped(2, `ovn-icctl status: ${toPrintable(describeUnreachable(database))}\n`);
   const zones = dumps.zones.filter(({ name }) => name === null || (options.zone?.includes(name) ?? true));
-  return reportUnreadableZones("status", { zones }, exitStatus);
+  return reportUnreadableDatabases("status", { ...dumps, zones }, exitStatus);
 }
 
 /**

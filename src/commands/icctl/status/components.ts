@@ -2,6 +2,7 @@
 
 import type { ZoneStatus } from "#analysis/status/status";
 import type { TerminalPalette } from "#commands/shared/colours";
+import { createRepeatedErrorFilter } from "#commands/shared/format/repeated-errors";
 import { formatTextTable } from "#commands/shared/format/table";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { isPassive, nameController } from "../shared/format/coverage.ts";
@@ -12,6 +13,7 @@ const NOT_TESTED = "not tested";
 
 /** Formats a table with a row for each zone's controller, ovn-northd and gateways. */
 export function formatComponentTable(zones: readonly ZoneStatus[], palette: TerminalPalette): string {
+  const omitRepeated = createRepeatedErrorFilter();
   const rows = zones.flatMap(({ zone, liveness: { activeController, controller, northd, gateways } }) =>
     [
       { name: nameController(activeController), liveness: controller },
@@ -21,7 +23,7 @@ export function formatComponentTable(zones: readonly ZoneStatus[], palette: Term
       i === 0 ? zone : "",
       name,
       isPassive(liveness) ? NOT_TESTED : STATE_TEXTS[liveness.state],
-      describe(liveness),
+      omitRepeated(describe(liveness)),
     ]),
   );
   const styles = new Map([

@@ -9,6 +9,7 @@ import type {
 import { HEALTH_STATES } from "#analysis/status/status";
 import { listTenantFaults, summarizeFaults, summarizeStatus } from "#analysis/status/verdict";
 import type { TerminalPalette, TextStyle } from "#commands/shared/colours";
+import { createRepeatedErrorFilter } from "#commands/shared/format/repeated-errors";
 import type { LineLimit } from "#commands/shared/format/shorten";
 import {
   formatFitting,
@@ -176,8 +177,10 @@ function formatHealthTable(
   const checkCount = new Set(faults.map(getCheckKey)).size;
   const [kept, rest] = splitAtLimit(worstFirst, { maxItems: Math.max(maxItems, checkCount), noun });
   const shown = new Set(kept);
+  const omitRepeated = createRepeatedErrorFilter();
   const cells = rows
     .filter((row) => shown.has(row))
+    .map((row) => ({ ...row, text: omitRepeated(row.text) }))
     .map(({ name, state, isAffected, text, occurrences }) => [
       name,
       isAffected ? "affected" : formatState(state),
@@ -207,8 +210,14 @@ function formatTenantTable(
 }
 
 function formatDetailTable(zones: readonly ZoneStatus[], palette: TerminalPalette): string {
+  const omitRepeated = createRepeatedErrorFilter();
   const rows = zones.flatMap(({ zone, steps }) =>
-    steps.map(({ stage, state, text }, i) => [i === 0 ? zone : "", stage, formatState(state), text]),
+    steps.map(({ stage, state, text }, i) => [
+      i === 0 ? zone : "",
+      stage,
+      formatState(state),
+      omitRepeated(text),
+    ]),
   );
   return formatTextTable(["ZONE", "STAGE", "STATE", "DETAILS"], rows, palette, getStateStyles(palette));
 }

@@ -3,17 +3,16 @@ import { compareDeployments } from "#analysis/events/index";
 import type { Topology } from "#analysis/topology/index";
 import { buildTopology, filterTopology, overlayTopologies } from "#analysis/topology/index";
 import { selectPalette } from "#commands/shared/colours";
-import { CommandError, writeEscaped } from "#commands/shared/index";
+import { CommandError } from "#commands/shared/index";
 import { zoneOption } from "#commands/shared/names";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
 import { requireKnownNames } from "#core/util/known-names";
-import { toPrintable } from "#core/util/printable";
 import { selectDomainsInBoth } from "#deployment/scope/select-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import { addDeploymentOptions, readDeployment } from "../shared/databases/read-deployment.ts";
 import { addScopeOptions, toDomainSelector } from "../shared/databases/scope-options.ts";
-import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
+import { reportUnreadableDatabases } from "../shared/databases/unreadable-zones.ts";
 import { diagnoseWithMutes } from "../shared/mute-file.ts";
 
 const FORMATS = ["tree", "dot", "mermaid", "svg", "html"] as const;
@@ -70,14 +69,7 @@ async function topology(options: TopologyOptions): Promise<number> {
   );
   const wanted = zone === undefined ? all : filterTopology(all, zone);
   await PRINTERS[format](wanted, options);
-  const unreachable = wanted.unavailable.filter((database) => database.zone === null);
-  for (const { reason } of unreachable)
-    writeEscaped(2, `ovn-icctl topology: cannot read the IC databases: ${toPrintable(reason)}\n`);
-  return reportUnreadableZones(
-    "topology",
-    deployment.dumps,
-    unreachable.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown,
-  );
+  return reportUnreadableDatabases("topology", deployment.dumps, EXIT_STATUS.ok);
 }
 
 function buildCheckedTopology(deployment: DeploymentState, { config }: DeploymentOptions): Topology {

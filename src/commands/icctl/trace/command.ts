@@ -23,7 +23,7 @@ import {
   readDeployment,
   readNamedDomains,
 } from "../shared/databases/read-deployment.ts";
-import { reportUnreadableIcDatabases, reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
+import { reportUnreadableDatabases } from "../shared/databases/unreadable-zones.ts";
 import { formatOvnTraceComparison, formatTrace } from "./format.ts";
 import type { OvnTraceComparison } from "./ovn-trace.ts";
 import { compareWithOvnTrace } from "./ovn-trace.ts";
@@ -73,7 +73,6 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
     print(formatTrace(found, { source, target, annotate }, options.verbose === true, palette));
     if (compared !== null) print(`\n${formatOvnTraceComparison(found, compared, annotate)}`);
   }
-  const isPartial = reportUnreadableIcDatabases("trace", deployment.dumps);
   const isUnknown = found.verdict === "unknown" || compared?.some(({ agrees }) => !agrees);
   const hasFindings =
     (found.verdict !== "reachable" &&
@@ -81,8 +80,8 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
       found.verdict !== "peer" &&
       meetsFailThreshold("error", options.failOn)) ||
     (found.failedComponents.length > 0 && meetsFailThreshold("warning", options.failOn));
-  const status = hasFindings ? EXIT_STATUS.findings : isPartial ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
-  return reportUnreadableZones("trace", deployment.dumps, isUnknown ? EXIT_STATUS.unknown : status);
+  const status = hasFindings ? EXIT_STATUS.findings : EXIT_STATUS.ok;
+  return reportUnreadableDatabases("trace", deployment.dumps, isUnknown ? EXIT_STATUS.unknown : status);
 }
 
 /** Reads the routing domains of the endpoints if they can be found by name, and otherwise the whole deployment. */

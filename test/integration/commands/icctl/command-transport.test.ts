@@ -1,7 +1,10 @@
 // Databases that the config file reaches through a command.
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import type { AddressInfo } from "node:net";
+import { createServer } from "node:net";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { stringify } from "smol-toml";
@@ -19,8 +22,8 @@ function writeConfig(config: object) {
   return { env, run: (line: string) => runProgram([...OVN_ICCTL_COMMAND, ...line.split(" ")], env) };
 }
 
-async function startSshAccess() {
-  const ssh = await startSshd();
+async function startSshAccess(mode?: "daemon") {
+  const ssh = await startSshd(mode);
   return (remote = "") => ({ command: [...ssh, "socat", "-", remote.replace("unix:", "UNIX-CONNECT:")] });
 }
 
@@ -54,6 +57,101 @@ test("reports the standard error of a failed command, and omits it from a suppor
   const bundle = gunzipSync(readFileSync(file)).toString();
   expect(bundle).toContain("command:ic.nb.2");
   expect(bundle).not.toMatch(/s3cret|socat/);
+});
+
+const MARKER = "EXAMPLE-MARKER";
+
+/** A command for each kind of failure. All of them have the marker as an argument. */
+const FAILING_COMMANDS = Object.entries({
+  "exits with an error": ["sh", "-c", 'printf "first\\n\\"%s\\"; last\\n" "$0" >&2; exit 1'],
+  "exits with status 0": ["sh", "-c", 'echo "$0" >&2'],
+  "is killed": ["sh", "-c", 'echo "$0" >&2; kill $$'],
+  "prints text": ["sh", "-c", 'echo "$0"; cat >/dev/null'],
+  "prints invalid JSON": ["sh", "-c", 'echo "{$0}"; cat >/dev/null'],
+  "prints an invalid request": ["sh", "-c", 'echo "{\\"method\\":\\"$0\\"}"; cat >/dev/null'],
+  "cannot be run": [`/nonexistent/ssh ${MARKER}`],
+  hangs: ["sh", "-c", 'echo "$0" >&2; cat >/dev/null'],
+});
+
+test.each(FAILING_COMMANDS)(
+  "a support bundle omits the arguments of a command that %s",
+  async (kind, argv) => {
+    const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+    const failing = { command: [...argv, MARKER] };
+    const { icNb, icSb } = sandbox;
+    const { nb = "", sb = "" } = sandbox.azs.get("az1") ?? {};
+    const working = { command: ["socat", "-", icNb.replace("unix:", "UNIX-CONNECT:")] };
+    const configs = [
+      { ic: { nb: failing, sb: icSb }, zones: { az1: { nb, sb } } },
+      { ic: { nb: icNb, sb: failing }, zones: { az1: { nb, sb } } },
+      { ic: { nb: icNb, sb: icSb }, zones: { az1: { nb: failing, sb } } },
+      { ic: { nb: icNb, sb: icSb }, zones: { az1: { nb, sb: failing } } },
+      {
+        ic: { nb: [failing, working], sb: [failing, failing] },
+        zones: { "az 1": { nb, sb: [failing, failing] } },
+      },
+    ];
+    const bundles = configs.map(async (config) => {
+      const file = join(createTempDirectory(), "bundle");
+      await writeConfig(config).run(`gather ${file} --timeout ${kind === "hangs" ? 10 : 60}`);
+      return gunzipSync(readFileSync(file)).toString();
+    });
+    for (const bundle of await Promise.all(bundles)) {
+      expect(bundle).toMatch(/command:(ic|zones)\.[^:]+: /);
+      expect(bundle).not.toContain(MARKER);
+    }
+  },
+);
+
+test("reads 12 zones through one sshd with the default MaxStartups", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const viaSsh = await startSshAccess("daemon");
+  const { nb, sb } = sandbox.azs.get("az1") ?? {};
+  const zones = Array.from({ length: 12 }, (_, i) => [`az${i + 1}`, { nb: viaSsh(nb), sb: viaSsh(sb) }]);
+  const ic = { nb: viaSsh(sandbox.icNb), sb: viaSsh(sandbox.icSb) };
+  const file = join(createTempDirectory(), "bundle");
+  const result = await writeConfig({ ic, zones: Object.fromEntries(zones) }).run(`gather ${file}`);
+  expect(result).toMatchObject({ status: 0, stderr: "" });
+  // A dropped control connection would appear only in the probe results.
+  expect(gunzipSync(readFileSync(file)).toString()).not.toContain("the command exited");
+});
+
+test("zones that are queued behind a hanging host for longer than the timeout are read and probed", async () => {
+  const [{ sandbox, settled }, viaSsh] = await Promise.all([startTwoZones(), startSshAccess("daemon")]);
+  const host = createServer((socket) => socket.on("error", () => {}).resume());
+  await once(host.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void host.close());
+  const hanging = {
+    command: ["ssh", "-F/dev/null", `-p${(host.address() as AddressInfo).port}`, "127.0.0.1"],
+  };
+  // The healthy zones wait 10 s for their control connections, and 20 s for their data connections.
+  const zones = [
+    ...Array.from({ length: 8 }, (_, i) => [`hanging${i}`, { nb: hanging, sb: hanging }]),
+    ...[...sandbox.azs].map(([name, { nb, sb }]) => [name, { nb: viaSsh(nb), sb: viaSsh(sb) }]),
+  ];
+  const { run } = writeConfig({
+    ic: { nb: sandbox.icNb, sb: sandbox.icSb },
+    zones: Object.fromEntries(zones),
+  });
+  await settled();
+  const { stdout, stderr } = await run("status -v --timeout 15");
+  expect(stdout.match(/^az[12] +databases +healthy/gm)).toHaveLength(2);
+  expect(stdout.match(/^az[12] +controller +working/gm)).toHaveLength(2);
+  expect(stdout + stderr).not.toContain("command:zones.az");
+}, 120_000);
+
+test("a host key that is rejected for all databases is printed once on each stream", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const [ssh = "", ...args] = await startSshd();
+  const rejected = { command: [ssh, "-oUserKnownHostsFile=/dev/null", "-oBatchMode=yes", ...args] };
+  const zones = { az1: { nb: rejected, sb: [rejected, rejected] }, az2: { nb: rejected, sb: rejected } };
+  const { run } = writeConfig({ ic: { nb: rejected, sb: sandbox.icSb }, zones });
+  const count = (text: string) => text.split("Host key verification failed").length - 1;
+  for (const line of ["status", "doctor", "route list", `gather ${join(createTempDirectory(), "bundle")}`]) {
+    const { stdout, stderr } = await run(line);
+    expect(count(stderr), line).toBe(1);
+    expect(count(stdout), line).toBeLessThanOrEqual(1);
+  }
 });
 
 test("neither shell completion nor a remote in an option runs a command", async () => {

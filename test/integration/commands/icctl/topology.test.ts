@@ -137,5 +137,5 @@ it("exits 1 with an error if the IC databases are unreachable", async () => {
   );
   expect(ended.status).toBe(1);
   expect(ended.stdout).toMatch(/^Topology incomplete: cannot read the IC databases\.$/m);
-  expect(ended.stderr).toMatch(/^ovn-icctl topology: cannot read the IC databases: .*nonexistent\.sock/m);
+  expect(ended.stderr).toMatch(/^ovn-icctl topology: cannot read IC-[NS]B.*nonexistent\.sock/m);
 });

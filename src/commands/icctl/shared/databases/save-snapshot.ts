@@ -11,6 +11,7 @@ import { writeSnapshot } from "#deployment/state/snapshot";
 import { checkOverwrite, writeFileAtomically } from "../files.ts";
 import type { DeploymentOptions } from "./read-deployment.ts";
 import { readDatabases } from "./read-deployment.ts";
+import { describeReadFailures } from "./unreadable-zones.ts";
 
 export interface SaveSnapshotOptions extends DeploymentOptions {
   readonly overwrite?: boolean;
@@ -38,17 +39,14 @@ export async function saveSnapshot(
 ): Promise<number> {
   checkOverwrite(file, options.overwrite === true);
   const dumps = await readDatabases({ ...options, complete: true }, process.env);
-  const unreachable = flattenDumps(dumps).filter(([, dump]) => !isDatabaseDump(dump));
-  for (const [zone, dump] of unreachable) {
-    if (!isDatabaseDump(dump))
-      writeEscaped(
-        2,
-        `ovn-icctl ${command}: cannot read ${formatDatabaseName(zone, dump)}: ${toPrintable(dump.reason)}\n`,
-      );
-  }
+  const unreachable = flattenDumps(dumps).flatMap(([zone, dump]) =>
+    isDatabaseDump(dump) ? [] : { ...dump, name: formatDatabaseName(zone, dump) },
+  );
+  for (const message of describeReadFailures(unreachable))
+    writeEscaped(2, `ovn-icctl ${command}: ${toPrintable(message)}\n`);
   const successfulDumps = [...iterateDumps(dumps)];
   if (successfulDumps.length === 0) throw new CommandError("cannot read any database; no file was written");
-  if (unreachable.some(([, { remote }]) => remote !== null) && hasContents(file))
+  if (unreachable.some(({ remote }) => remote !== null) && hasContents(file))
     throw new CommandError(`${file} was not replaced: the new snapshot is incomplete`, {
       hints: ["save it under another name"],
     });
@@ -77,5 +75,5 @@ export function flattenDumps({
 
 function formatDatabaseName(zone: string | null, { database }: DumpResult): string {
   const name = { icNb: "IC-NB", icSb: "IC-SB", nb: "the NB", sb: "the SB" }[database];
-  return zone === null ? name : `${name} of zone ${toPrintable(zone)}`;
+  return zone === null ? name : `${name} of zone ${zone}`;
 }
