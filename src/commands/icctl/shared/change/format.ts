@@ -8,6 +8,7 @@ import {
   formatImpact,
   formatPlanSummary,
 } from "#commands/shared/format/plan";
+import { createRepeatedErrorFilter } from "#commands/shared/format/repeated-errors";
 import { shortenList } from "#commands/shared/format/shorten";
 import { formatCommandHint, formatHintLines, toProblemJson } from "#commands/shared/hints";
 import { SCHEMAS } from "#core/model/index";
@@ -132,10 +133,11 @@ function formatProblemList(
   // Problems without a code are alike if they differ only in the words that can be names or numbers.
   const getKind = ({ code, text }: Problem) => code ?? text.replace(/\S*[\d_-]\S*/g, "");
   const isLong = verbose !== true && problems.length > PROBLEM_LIMITS.maxItems;
+  const omitRepeated = createRepeatedErrorFilter();
   return shortenList(isLong ? putDistinctFirst(problems, getKind) : problems, {
     verbose,
     ...PROBLEM_LIMITS,
-    format: (problem) => formatProblem(prefix, problem, palette),
+    format: (problem) => formatProblem(prefix, { ...problem, text: omitRepeated(problem.text) }, palette),
     describeOmitted: ({ length }) => `... and ${formatCountedNoun(length, `more ${noun}`)} (use -v)`,
   })
     .flat()
