@@ -1,5 +1,5 @@
-import { splitCommandError } from "#core/connection/command-errors";
 import { parseAddress } from "#core/net/prefix";
+import { splitCommandError } from "#core/util/command-errors";
 import { groupByKeys } from "#core/util/group-by";
 import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";

@@ -1,9 +1,9 @@
 /** Removes secrets from a support bundle. ovn-icctl-gather(8) documents the rules. */
 import type { JsonValue, OvsSchema } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts/internal";
-import { splitCommandError } from "#core/connection/command-errors";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { extendSchema } from "#core/model/rbac/index";
+import { splitCommandError } from "#core/util/command-errors";
 import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
 import type { DeploymentDumps } from "./deployment-state.ts";

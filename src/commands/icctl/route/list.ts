@@ -13,8 +13,8 @@ import {
   printJson,
   runSubcommand,
 } from "#commands/shared/output";
-import { splitCommandError } from "#core/connection/command-errors";
 import type { Prefix } from "#core/net/prefix";
+import { splitCommandError } from "#core/util/command-errors";
 import { groupByKeys } from "#core/util/group-by";
 import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";

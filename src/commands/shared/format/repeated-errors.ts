@@ -1,5 +1,5 @@
 /** Avoids repeating the error of a command in the config file. A rejected host key affects many databases at once. */
-import { splitCommandError } from "#core/connection/command-errors";
+import { splitCommandError } from "#core/util/command-errors";
 
 /** Returns a function that replaces a command's error in a text if an earlier text had the same error. */
 export function createRepeatedErrorFilter(): (text: string) => string {

@@ -154,6 +154,23 @@ test("a host key that is rejected for all databases is printed once on each stre
   }
 });
 
+test("a refusal for 30 zones with the same error prints the error once", async () => {
+  const { sandbox, settled } = await startTwoZones();
+  const failing = { command: ["sh", "-c", "echo login rejected >&2; exit 255"] };
+  const zones = [
+    ...[...sandbox.azs].map(([name, { nb, sb }]) => [name, { nb, sb }]),
+    ...Array.from({ length: 30 }, (_, i) => [`remote${i}`, { nb: failing, sb: failing }]),
+  ];
+  const { run } = writeConfig({
+    ic: { nb: sandbox.icNb, sb: sandbox.icSb },
+    zones: Object.fromEntries(zones),
+  });
+  await settled();
+  const { stdout, stderr } = await run("az drain az1 --dry-run");
+  expect((stdout + stderr).match(/login rejected/g)).toHaveLength(1);
+  expect(stdout + stderr).toContain("same error as above");
+});
+
 test("neither shell completion nor a remote in an option runs a command", async () => {
   const marker = join(createTempDirectory(), "marker");
   const touch = { command: ["touch", marker] };

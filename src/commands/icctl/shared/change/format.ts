@@ -134,10 +134,12 @@ function formatProblemList(
   const getKind = ({ code, text }: Problem) => code ?? text.replace(/\S*[\d_-]\S*/g, "");
   const isLong = verbose !== true && problems.length > PROBLEM_LIMITS.maxItems;
   const omitRepeated = createRepeatedErrorFilter();
-  return shortenList(isLong ? putDistinctFirst(problems, getKind) : problems, {
+  const ordered = isLong ? putDistinctFirst(problems, getKind) : problems;
+  const shortened = ordered.map((problem) => ({ ...problem, text: omitRepeated(problem.text) }));
+  return shortenList(shortened, {
     verbose,
     ...PROBLEM_LIMITS,
-    format: (problem) => formatProblem(prefix, { ...problem, text: omitRepeated(problem.text) }, palette),
+    format: (problem) => formatProblem(prefix, problem, palette),
     describeOmitted: ({ length }) => `... and ${formatCountedNoun(length, `more ${noun}`)} (use -v)`,
   })
     .flat()

@@ -1,7 +1,7 @@
 import { SCREEN_ROWS, shortenLines } from "#commands/shared/format/shorten";
 import { writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS } from "#commands/shared/output";
-import { splitCommandError } from "#core/connection/command-errors";
+import { splitCommandError } from "#core/util/command-errors";
 import { groupByKeys } from "#core/util/group-by";
 import { toPrintable } from "#core/util/printable";
 import { suggestCommand } from "#core/util/suggested-commands";
