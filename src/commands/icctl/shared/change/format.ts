@@ -9,6 +9,7 @@ import {
   formatImpact,
   formatPlanSummary,
 } from "#commands/shared/format/plan";
+import { createRepeatedErrorFilter } from "#commands/shared/format/repeated-errors";
 import { shortenList } from "#commands/shared/format/shorten";
 import { formatCommandHint, formatHintLines, toProblemJson } from "#commands/shared/hints";
 import { SCHEMAS } from "#core/model/index";
@@ -133,7 +134,10 @@ function formatProblemList(
   // Problems without a code are alike if they differ only in the words that can be names or numbers.
   const getKind = ({ code, text }: Problem) => code ?? text.replace(/\S*[\d_-]\S*/g, "");
   const isLong = verbose !== true && problems.length > PROBLEM_LIMITS.maxItems;
-  return shortenList(isLong ? putDistinctFirst(problems, getKind) : problems, {
+  const omitRepeated = createRepeatedErrorFilter();
+  const ordered = isLong ? putDistinctFirst(problems, getKind) : problems;
+  const shortened = ordered.map((problem) => ({ ...problem, text: omitRepeated(problem.text) }));
+  return shortenList(shortened, {
     verbose,
     ...PROBLEM_LIMITS,
     format: (problem) => formatProblem(prefix, problem, palette),
