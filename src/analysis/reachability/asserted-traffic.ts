@@ -64,8 +64,9 @@ export function traceAssertedTraffic(
     (byEnd.get(getEndKey(domain, end)) ?? []).flatMap(
       (group) => narrowGroup(group, prefix, assertion, other.zone) ?? [],
     );
+  const startsAtUplinks = assertion.expect === "unreachable" || assertion.from_prefix !== undefined;
   const sources = select(from, assertion.from_prefix, to).filter(
-    ({ states }) => states[0]?.kind !== "service",
+    ({ states: [state] }) => state?.kind !== "service" && (state?.kind !== "external" || startsAtUplinks),
   );
   const destinations = select(to, assertion.to_prefix, from);
   const isExpected = (result: ProbeResult) =>
@@ -132,7 +133,8 @@ function traceTranslations(
 
 /**
  * Without a prefix, an end omits default routes, and the uplinks that the other zone has too. A `reachable` assertion
- * also omits the other uplinks, and any other network that both zones use, such as a join network.
+ * also omits the uplinks that are not offered to other zones, and any other network that both zones use, such as a
+ * join network.
  */
 function narrowGroup(
   group: EndGroup,
@@ -150,10 +152,10 @@ function narrowGroup(
   }
   const [state] = group.states;
   const [isUplink, isShared] = [state?.kind === "external", state?.localZones.includes(otherZone)];
-  if (expect === "reachable" ? isUplink || isShared : isUplink && isShared) return null;
-  const ends = group.ends.filter(
-    ({ states: [one] }) => one && one.prefix.length > 0 && !isOnlyAdvertised(one),
-  );
+  if (isShared && (isUplink || expect === "reachable")) return null;
+  const ends = group.ends
+    .filter(({ states: [one] }) => one && one.prefix.length > 0 && !isOnlyAdvertised(one))
+    .filter(({ states: [one] }) => expect === "unreachable" || !one?.isLocalUplink);
   if (ends[0] === undefined) return null;
   return ends.length === group.ends.length ? group : new EndGroup(ends[0], ends);
 }

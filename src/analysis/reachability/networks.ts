@@ -80,6 +80,8 @@ export interface Host {
 /** A network with the zones that use the same prefix locally, so that they cannot route to this network. */
 export interface LocatedNetwork extends NetworkState {
   readonly localZones: readonly string[];
+  /** Set for an `external` network that its zone does not advertise, and to which no other zone has a route. */
+  readonly isLocalUplink?: boolean;
 }
 
 /** An end of paths, in all states of the deployment. */
@@ -232,7 +234,8 @@ function listNetworks(
         .get(network.key)
         ?.filter((other) => other.zone !== network.zone && (isConnected(other) || !isConnected(network)));
       const localZones = local === undefined ? [] : [...new Set(local.map(({ zone }) => zone))].sort();
-      return Object.assign(network, { localZones });
+      const isLocalUplink = network.kind === "external" && !isOffered(network);
+      return Object.assign(network, { localZones, isLocalUplink });
     });
 }
 

@@ -199,6 +199,18 @@ test.for<[object, string]>([
   },
 );
 
+test.for<[string, string, Change]>([
+  ["is advertised", "violated", keep],
+  ["is not advertised", "satisfied", (fixture) => fixture.drop("ic.sb", "Route", "az2")],
+])("with a blocked uplink that %s, a reachable assertion is %s", ([, state, change]) => {
+  const addUplink: Change = (fixture) =>
+    addRoutedNetworks(fixture, ["10.5.0.0/24"])
+      .add("az2.nb", "Logical_Switch_Port", { name: "localnet", type: "localnet" })
+      .set("az2.nb", "Logical_Switch", "ls2", { ports: ["ls2-lr2", "vm2", "localnet"] });
+  const deployment = build((fixture) => change(blockHalf(addUplink(fixture))), {});
+  expect(evaluateAssertions(deployment)).toMatchObject([{ state }]);
+});
+
 test("an assertion about a zone that cannot be read is unknown", () => {
   const { dumps } = addAssertion(createDeploymentWithVms(), {});
   const zones = dumps.zones.map((zone, i) => (i === 0 ? zone : { ...zone, nb: buildUnreachable("nb") }));
