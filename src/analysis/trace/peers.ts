@@ -8,7 +8,15 @@ import { joinKey, memoizeByIdentity, networkKey, routerRef, switchRef } from "#c
 import { findPortSwitch } from "#core/model/switch-ports";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import type { Address } from "#core/net/prefix";
-import { formatAddress, formatSupernet, parsePrefix, toHostPrefix } from "#core/net/prefix";
+import {
+  formatAddress,
+  formatSupernet,
+  isLinkLocalNexthop,
+  parseAddress,
+  parsePrefix,
+  prefixContains,
+  toHostPrefix,
+} from "#core/net/prefix";
 import type { PortBinding, Route } from "#core/schema/ic-sb";
 import { PORT_ROUTER_KEY, ROUTE_TAG_KEY, TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
@@ -66,7 +74,7 @@ export function startFromPeer(
   if (onRouters.length > 0) return onRouters;
   recordLookup(trace, { kind: "advertisements" });
   const siblings = origin.ports.flatMap((port) => listSiblingPorts(deployment, port));
-  for (const select of [selectByAdvertisement, selectByStaticRoute])
+  for (const select of [selectByUsableAdvertisement, selectByAdvertisement, selectByStaticRoute])
     for (const senders of [origin.ports, siblings]) {
       const stages = senders.flatMap((sender) =>
         select(deployment, trace, sender).flatMap((port) =>
@@ -104,10 +112,25 @@ function findLongestMatch<T>(address: Address, find: (key: string) => readonly T
   return [];
 }
 
+/** A peer cannot use a route whose next hop is outside the networks of its port, so it takes another transit switch. */
+function selectByUsableAdvertisement(
+  deployment: DeploymentState,
+  trace: TraceState,
+  sender: PortBinding,
+): string[] {
+  const networks = sender.address.split(" ").flatMap((text) => parsePrefix(text) ?? []);
+  return selectByAdvertisement(deployment, trace, sender, (route) => {
+    const nexthop = parseAddress(route.nexthop);
+    if (nexthop === null) return false;
+    return isLinkLocalNexthop(nexthop) || networks.some((network) => prefixContains(network, nexthop));
+  });
+}
+
 function selectByAdvertisement(
   deployment: DeploymentState,
   trace: TraceState,
   { transit_switch: transit }: PortBinding,
+  isUsable: (route: Route) => boolean = () => true,
 ): string[] {
   const { packet, zone } = trace;
   const findPort = (address: string, owner: string | undefined) =>
@@ -118,7 +141,7 @@ function selectByAdvertisement(
     packet.destination,
     (key) => groupOwnRoutes(deployment).get(joinKey(transit, key)) ?? [],
   );
-  const offers = routes.flatMap((route) => {
+  const offers = routes.filter(isUsable).flatMap((route) => {
     const port = findPort(route.nexthop, route.availability_zone);
     return port === undefined ? [] : { port, tag: ROUTE_TAG_KEY.get(route) };
   });

@@ -5,6 +5,7 @@ import type { DatabaseEdit } from "#core/model/database-edit";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { SimulatedDeployment } from "#operations/pipeline/index";
 import { setZoneDrained } from "#operations/zone/zone-edits";
+import { listZoneViews } from "#test/harness/analysis/zone-view";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 
@@ -73,4 +74,15 @@ test("the removal of one of two transit switches loses only redundancy", async (
 test("the paths of a drained zone are blocked", async () => {
   const drain: DatabaseEdit<"nb"> = { database: "nb", zone: "az1", fill: (txn) => setZoneDrained(txn) };
   expect(new Set(listVerdicts(await settle(createDeploymentWithVms(), drain)))).toEqual(new Set(["blocked"]));
+});
+
+test("a peer whose port has left the subnet of one transit switch sends its requests over the other", async () => {
+  const fixture = createDeploymentWithTwoSwitches().set("az2.nb", "Logical_Router_Port", "lr2-ts2", {
+    networks: ["169.254.77.2/24"],
+  });
+  const [view] = listZoneViews(await settle(fixture));
+  const requests = (view ? analyzeReachability(view).groups : [])
+    .filter(({ sources }) => sources[0]?.zone === "az2")
+    .flatMap(({ crossings }) => crossings.filter(({ from }) => from.zone === "az2"));
+  expect(requests.map(({ transit }) => transit)).toEqual(["ts1"]);
 });
