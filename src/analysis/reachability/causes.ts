@@ -1,11 +1,11 @@
 /** Decides whether an obstacle stops traffic by intent or because of a fault. */
 
 import { createFaultId, createLagId } from "#core/model/faults";
-import { isLearnedRoute, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
+import { isLearnedRoute, listOwnStaticRoutes, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
-import { formatPrefix, parsePrefix } from "#core/net/prefix";
+import { formatPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
 import { describeRejection } from "#core/sync/reconcilers/index";
-import { listPeerNetworks } from "#deployment/peer-networks";
+import { findPortByAddress, listPeerNetworks } from "#deployment/peer-networks";
 import type { RoutePath } from "../explain/explain.ts";
 import type { FailedRule, RouteExplanation } from "../explain/index.ts";
 import { listFailedRules, ROUTE_REJECTIONS } from "../explain/index.ts";
@@ -17,7 +17,7 @@ import type { TraceObstacle } from "../trace/index.ts";
 import { explainMissingRoute } from "../trace/missed-routes.ts";
 import { getEdgeNetworks } from "../trace/network-endpoints.ts";
 import type { TraceResult } from "../trace/trace.ts";
-import type { DomainState } from "./domains.ts";
+import type { DomainRouter, DomainState } from "./domains.ts";
 import type { LocatedNetwork } from "./networks.ts";
 import { isOnlyAdvertised } from "./networks.ts";
 import type { PathCause } from "./paths.ts";
@@ -204,9 +204,30 @@ function classifyMissingRoute(
   const configured = STATIC_ROUTES_BY_NETWORK.find(holder.view, holder.router, prefix);
   // The router has a row for the network, but ovn-northd ignores it.
   const ignored = configured.filter(({ policy, route_table: table }) => policy !== "src-ip" && table === "");
-  if (!ignored.every(isLearnedRoute)) return "broken";
+  if (!ignored.every(isLearnedRoute) || hasIgnoredCoveringRoute(domain, holder, prefix)) return "broken";
   const found = selectClassification(listRouteRejections(paths));
   return ignored.length > 0 && getVerdict(found) !== "broken" ? "broken" : found;
+}
+
+/** Checks whether a static route to a transit port would be the best route for a network, if it were installed. */
+function hasIgnoredCoveringRoute(
+  { deployment, domain }: DomainState,
+  { view, router }: DomainRouter,
+  text: string,
+): boolean {
+  const network = parsePrefix(text);
+  if (network === null) return false;
+  const [best] = lookupCoveringRoutes(view, router, network, "");
+  const bestLength = parsePrefix(best?.route?.network ?? "")?.length ?? 0;
+  return listOwnStaticRoutes(view, router)
+    .filter(({ policy, route_table: table }) => policy !== "src-ip" && table === "")
+    .filter(({ ip_prefix }) => {
+      const prefix = parsePrefix(ip_prefix);
+      return prefix !== null && prefix.length > bestLength && prefixContains(prefix, network);
+    })
+    .some(({ nexthop }) =>
+      domain.transitSwitches.some((transit) => findPortByAddress(deployment, transit, nexthop, undefined)),
+    );
 }
 
 function listRouteRejections(paths: readonly RoutePath[]): Classification[] {
