@@ -80,8 +80,9 @@ function generateCases(observation: Observation, one: WorkingFlow): AssertionCas
   if (observation.lost.includes(one)) {
     if (!isDirect) return [];
     // An end without a prefix covers only the networks that its router still has.
-    const isWithdrawn =
-      hasRoute(observation.before, target.end, flow.to) && !hasRoute(observation.after, target.end, flow.to);
+    const isRemoved = (end: string, address = "") =>
+      hasNetwork(observation.before, end, address) && !hasNetwork(observation.after, end, address);
+    const isWithdrawn = isRemoved(target.end, flow.to) || isRemoved(source.end, hosts.from_prefix);
     return isWithdrawn
       ? [
           {
@@ -98,14 +99,14 @@ function generateCases(observation: Observation, one: WorkingFlow): AssertionCas
   ];
 }
 
-/** Checks whether a router has a route to an address behind a next hop, other than a default route. */
-function hasRoute({ loadedZones }: DeploymentState, end: string, text: string): boolean {
+/** Checks whether a router has a connected or routed network with an address, other than a default route. */
+function hasNetwork({ loadedZones }: DeploymentState, end: string, text: string): boolean {
   const [zone = "", name] = end.split("/");
   const [view, address] = [loadedZones.get(zone)?.view, parseAddress(text)];
   const router = view && [...view.nb.Logical_Router].find((one) => one.name === name);
   if (!view || !router || address === null) return false;
   const { network } = createNetworkEndpoint(zone, view, router, address).target;
-  return network?.kind === "routed" && network.prefix.length > 0;
+  return network !== null && network.prefix.length > 0;
 }
 
 /** Finds the default gateway of a VM, and a transit switch of its domain. */

@@ -2,10 +2,10 @@
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import type { PathNetwork } from "#analysis/reachability/index";
 import { analyzeReachability, isBroken } from "#analysis/reachability/index";
-import type { PathCause } from "#analysis/reachability/paths";
+import type { PathCause, PathGroup } from "#analysis/reachability/paths";
 import { getCauseKey } from "#analysis/reachability/paths";
 import { memoizeByIdentity } from "#core/model/index";
-import { parsePrefix, prefixContains } from "#core/net/prefix";
+import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listZoneViews } from "#test/harness/analysis/zone-view";
 import { hasFlow, isReportedByStatus } from "./judge.ts";
@@ -77,10 +77,11 @@ function listUnconfirmedPaths(
         same.every(({ causes }) =>
           causes.some(({ zone, verdict }) => verdict !== "unknown" && zone !== getZone(view)),
         );
-      const isLost = verdicts.some(isBroken) || lost.some((flow) => hasFlow(group, flow));
+      const isLost = verdicts.some(isBroken) || lost.some((flow) => hasFlowOfPeer(group, flow));
       return {
         ...group,
         verdicts: new Set(verdicts),
+        isRefuted: same.some((one) => one.verdict === "reachable" && contradicts(one, group)),
         isConfirmed: isLost && isBroken(group.verdict),
         isMasked: isMasked && isBroken(group.verdict),
       };
@@ -90,11 +91,16 @@ function listUnconfirmedPaths(
       isConfirmed || isMasked ? causes.map(getCauseKey) : [],
     ),
   );
-  const findExcuse = ({ isMasked, verdicts, causes: [cause] }: (typeof claims)[number]): LimitName | null => {
+  const findExcuse = ({
+    isMasked,
+    isRefuted,
+    verdicts,
+    causes: [cause],
+  }: (typeof claims)[number]): LimitName | null => {
     if (isMasked) return "view-masked";
     if (cause === undefined) return null;
     // A real fault also breaks the paths that the peer blocks, and those of its networks without VMs.
-    if (confirmed.has(getCauseKey(cause)) && !verdicts.has("reachable")) return "view-same-cause";
+    if (confirmed.has(getCauseKey(cause)) && !isRefuted) return "view-same-cause";
     // A mutation can hide an earlier fault on every path except those from a peer's networks without VMs.
     return verdicts.size === 0 && hasFault(wholeBefore, cause) ? "view-earlier-fault" : null;
   };
@@ -105,6 +111,23 @@ function listUnconfirmedPaths(
       const text = `${sources[0]?.prefix} > ${destinations[0]?.prefix} is ${verdict} instead of [${[...verdicts].join()}] (${causes[0]?.text})`;
       return { text, excuse: findExcuse(claim) };
     });
+}
+
+/** Behind SNAT, a zone receives the requests of a peer from the translated address, and not from the client's own. */
+function hasFlowOfPeer(group: PathGroup, flow: WorkingFlow): boolean {
+  const client = { ...flow.client, addresses: [...flow.client.addresses, flow.arrivedFrom] };
+  return hasFlow(group, { ...flow, client });
+}
+
+/** A partly broken aggregate can contain reachable networks. They contradict it only if they have its failing packet. */
+function contradicts(reachable: PathGroup, { verdict, causes: [cause] }: PathGroup): boolean {
+  if (verdict !== "partly-broken" || !cause?.trace) return true;
+  const { trace } = cause;
+  return [reachable.sources, reachable.destinations].every((networks, i) => {
+    const address = parseAddress(trace[i]?.split(/[/%]/)[1] ?? "");
+    const prefixes = networks.flatMap(({ prefix }) => parsePrefix(prefix) ?? []);
+    return address === null || prefixes.some((prefix) => prefixContains(prefix, address));
+  });
 }
 
 function hasFault(deployment: DeploymentState, cause: PathCause): boolean {

@@ -26,6 +26,8 @@ export interface WorkingFlow {
   readonly flow: PacketFlow;
   readonly client: FlowEnd;
   readonly server: FlowEnd;
+  /** The source address with which the request arrived, after any SNAT. */
+  readonly arrivedFrom: string;
 }
 
 /** The services that the generated ACLs, policies and load balancers distinguish. */
@@ -121,7 +123,7 @@ export class MutationTestbed {
       const { sent, request } = outcome;
       const client = { zone: findZone(flow.from), addresses: [sent.source] };
       const server = { zone: findZone(request.host), addresses: [request.destination, flow.to] };
-      if (client.zone !== server.zone) working.push({ flow, client, server });
+      if (client.zone !== server.zone) working.push({ flow, client, server, arrivedFrom: request.source });
     }
     return working;
   }
