@@ -448,3 +448,22 @@ test("a network that is not advertised is broken if the static route to it has t
     .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["10.0.1.1/24", "own"] });
   expect(summarize(fixture, ROUTED)).toBe("broken no-neighbour");
 });
+
+test.each<[string, string, Record<string, unknown>[]]>([
+  ["no route", "not-connected no-route", []],
+  ["a less specific route", "reachable", [{ ip_prefix: "10.0.2.0/23", nexthop: "169.254.100.2" }]],
+  [
+    "a less specific route that ovn-northd ignores",
+    "broken no-route",
+    [{ ip_prefix: "10.0.2.0/23", nexthop: "169.254.100.2", output_port: "missing" }],
+  ],
+])("without route exchange, a router with %s has the verdict '%s'", (_, expected, routes) => {
+  const fixture = setRoutes(createDeploymentWithVms(), "drop", ...routes)
+    .drop("ic.sb", "Route")
+    .set("az2.nb", "Logical_Router_Static_Route", "10.0.1.1/24", { external_ids: {}, options: {} });
+  for (const zone of ["az1", "az2"] as const)
+    fixture.set(`${zone}.nb`, "NB_Global", zone, {
+      options: { "ic-route-adv": "false", "ic-route-learn": "false" },
+    });
+  expect(summarize(fixture, "10.0.2.0/24")).toBe(expected);
+});
