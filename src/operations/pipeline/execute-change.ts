@@ -264,10 +264,15 @@ function requireAcceptablePlan(
 ): void {
   const [join] = plan.domainJoins ?? [];
   const errors = force ? [] : plan.errors;
-  const override: Hint = {
-    parts: ["correct the errors, or use ", selectOverride(errors), " to apply the changes anyway"],
+  const override = selectOverride(errors);
+  const reason =
+    override.option === "force"
+      ? "no waiver is sufficient, because a precondition of the command is not met; "
+      : "";
+  const hint: Hint = {
+    parts: [`${reason}correct the errors, or use `, override, " to apply the changes anyway"],
   };
-  const hints = errors.length === 0 ? [] : [override];
+  const hints = errors.length === 0 ? [] : [hint];
   if (join !== undefined && !allow.includes(JOIN_DOMAINS_WAIVER)) {
     const waiver = { option: "allow", values: [JOIN_DOMAINS_WAIVER] } as const;
     throw new RefusalError(`refused because the change ${join.text}`, {

@@ -82,6 +82,7 @@ test("draining two of three gateways moves the port in the other zone, and undra
 
   const refused = await run("gateway drain gwc --yes");
   expect(refused.stderr).toContain("port lr1-ts1 has no usable standby gateway");
+  expect(refused.stderr).toMatch(/hint: no waiver is sufficient, because a precondition .* use --force/);
   expect(refused.status).toBe(1);
   expect((await run("gateway drain az1")).stderr).toMatch(/"az1" is a zone.*\n.*ovn-icctl az drain az1/);
   const attached = await run("attach az1/lr1 ts1 --gateway gw1 --yes");
