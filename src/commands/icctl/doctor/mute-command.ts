@@ -54,10 +54,8 @@ async function muteProblem({ check, row }: MuteTarget, options: MuteOptions): Pr
     code === check.code &&
     (row === null || row === id || rows.some(({ uuid, name }) => uuid === row || name === row));
   const ids = selectWithEffects(deployment, problems, isSelected).map(({ id }) => id);
-  if (ids.length === 0) {
-    const finding = row === null ? check.code : `${check.code} for ${row}`;
-    throw new CommandError(`nothing to mute: no current finding matches ${toPrintable(finding)}`);
-  }
+  if (ids.length === 0)
+    throw new CommandError(`nothing to mute: no current finding matches ${formatMuteTarget({ check, row })}`);
   const until = options.for === undefined ? null : new Date(Date.now() + options.for).toISOString();
   const mute: Mute = { code: check.code, row, until, ids };
   writeMuteFile(file, [...others, mute]);
@@ -72,9 +70,15 @@ function unmuteProblem({ check, row }: MuteTarget, { config }: Pick<DeploymentOp
   const file = getMuteFilePath(config, process.env);
   const mutes = readMutes(file);
   const left = mutes.filter((one) => one.code !== check.code || one.row !== row);
-  if (left.length === mutes.length) throw new CommandError(`no matching mute for ${check.code} in ${file}`);
+  if (left.length === mutes.length)
+    throw new CommandError(`no matching mute for ${formatMuteTarget({ check, row })} in ${file}`);
   writeMuteFile(file, left);
   return EXIT_STATUS.ok;
+}
+
+function formatMuteTarget({ check, row }: MuteTarget): string {
+  if (row === null) return check.code;
+  return toPrintable(findIdentityCode(row) === undefined ? `${check.code}=${row}` : row);
 }
 
 function parseMuteTarget(text: string): MuteTarget {
