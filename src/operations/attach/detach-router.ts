@@ -1,6 +1,7 @@
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
 import type { Hint } from "#core/util/problem";
+import { describeDeniedReservations, isReservationDenied } from "../ipam/denied-reservations.ts";
 import type { ChangeOptions, ChangeRequest, ChangeSession } from "../pipeline/index.ts";
 import { applyChange } from "../pipeline/index.ts";
 import { removeAttachment } from "./attach.ts";
@@ -44,27 +45,31 @@ export async function detachRouter(
   const detachments = [{ zone: context.zone, transit: link.transit, router: context.router }];
   const result = await applyChange(
     session,
-    () => ({ ...planDetach(context, link), scopes, detachments }),
+    async () => ({ ...planDetach(context, link, await isReservationDenied(session)), scopes, detachments }),
     options,
   );
   return { ...result, zone: context.zone, router: context.router };
 }
 
-function planDetach(context: AttachmentContext, link: RouterLink): ChangeRequest {
+function planDetach(context: AttachmentContext, link: RouterLink, isDenied: boolean): ChangeRequest {
   const { session, zone, router } = context;
   const { transit } = link;
   // `openZone` throws if the zone has become unreadable, because outdated rows do not prove a deletion.
   if (!hasRouterOrSwitch(session.openZone("nb", zone), router)) return planLeftoverRemoval(context, link);
   if (isTransitRouter(context, transit)) return { edits: planTransitRouterDetach(context, transit, link) };
   if (isMissingSwitch(context, transit)) return planMissingSwitchDetach(context, link);
-  return { edits: planSwitchDetach(context, transit, link) };
+  const [removal, release] = planSwitchDetach(context, transit, link);
+  if (!isDenied) return { edits: [removal, release] };
+  const planned = session.icNb.replica.transaction();
+  release.fill(planned);
+  return { edits: [removal], warnings: describeDeniedReservations(session, planned, () => false) };
 }
 
 function planSwitchDetach(
   context: AttachmentContext,
   ts: string,
   { routerPort }: RouterLink,
-): DatabaseEdit[] {
+): [removal: DatabaseEdit<"nb">, release: DatabaseEdit<"icNb">] {
   const { zone, router } = context;
   const ports = readAttachment(context, ts).ports.map((pair) => pair.router);
   requirePort(

@@ -126,4 +126,8 @@ test("with RBAC, a zone's certificate attaches a router only with a free, explic
   expect(await az2.apply({ name: "lr4" }, "--prune")).toMatchObject(
     outcome(0, "169.254.100.3/24 on ts1 stays reserved"),
   );
+  expect(await az2.run("attach", "az2/lr4", "ts1")).toMatchObject({ status: 0 });
+  expect(await az2.run("detach", "az2/lr4", "ts1")).toMatchObject(
+    outcome(0, "169.254.100.3/24 on ts1 stays reserved"),
+  );
 });
