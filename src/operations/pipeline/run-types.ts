@@ -126,7 +126,7 @@ export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
   /**
    * The causes of a refusal to waive; see `Problem.waiver`. An unknown reason causes a `ProblemError`. Default: none.
    *
-   * - a finding's code
+   * - a finding's identity, or the code of its check unless that check reports unrelated faults
    * - `join-domains`: the plan may join routing domains that each span zones, which `force` does not allow
    * - `unreachable-zone=NAME`: the plan may affect this zone although it cannot be read
    * - `cron-zone=NAME`: the plan may move a working port although this zone runs from cron
