@@ -1,10 +1,11 @@
 /** Traces one request and its replies, and selects the causes of the result. */
 
-import { joinKey, switchPortRef } from "#core/model/index";
+import { joinKey, memoizeByIdentity, switchPortRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
 import { reportProgress } from "#core/util/progress";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { MatchRule } from "../routing/match-rules.ts";
 import type { PacketPath, TraceEndpoint, TraceService } from "../trace/index.ts";
 import { tracePacket } from "../trace/index.ts";
 import type { Lookup } from "../trace/lookups.ts";
@@ -138,6 +139,7 @@ export function runProbe(
   // The replies to a shared network return only if the request is translated.
   const shared = causes.length === 0 ? null : findSharedNetwork(destination, source);
   if (shared !== null) return createFailure(shared);
+  for (const lookup of listFaultyPolicyLookups(causes, lookups)) lookups.push(lookup);
   const paths = [...traced.forward.paths, ...traced.return.paths];
   const working = works ? paths.filter(({ obstacles }) => obstacles.length === 0) : [];
   return {
@@ -165,6 +167,27 @@ function listBlockingFilters(
   if (lookup !== undefined) lookups.push({ ...lookup, table: { kind: "advertisements" } });
   return [cause];
 }
+
+/**
+ * Returns the lookups that restrict a result to the policies that it reports as faults. Policies with the same effect
+ * otherwise share one trace, which would report only the first of them.
+ */
+function listFaultyPolicyLookups(causes: readonly PathCause[], lookups: readonly Lookup[]): Lookup[] {
+  const faulty = causes.flatMap(({ verdict, row }) =>
+    verdict === "broken" && row?.table === "Logical_Router_Policy" ? row.uuid : [],
+  );
+  if (faulty.length === 0) return [];
+  return lookups.flatMap(({ table, ...lookup }) =>
+    table.kind === "rules" && table.rules.some(({ row }) => faulty.includes(row.uuid))
+      ? { ...lookup, table: { ...table, rules: separateRules(table.rules) } }
+      : [],
+  );
+}
+
+/** Gives each rule an effect of its own. */
+const separateRules = memoizeByIdentity((rules: readonly MatchRule[]) =>
+  rules.map((rule) => ({ ...rule, effect: rule.row.uuid })),
+);
 
 function getNexthopsKey(paths: readonly PacketPath[]): string {
   const nexthops = paths

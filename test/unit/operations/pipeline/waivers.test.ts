@@ -57,13 +57,9 @@ async function expectRefusalOfOther(waived: Fault, other: Fault): Promise<void> 
 }
 
 for (const waived of FAULTS)
-  for (const other of FAULTS.filter((one) => one !== waived)) {
-    // Known defect: the reachability analysis reports only the first policy that diverts a part of a network.
-    const isHidden = waived.name === "a policy for the lower half" && other.policy !== undefined;
-    test(`the waivers of ${waived.name} do not accept ${other.name}`, { fails: isHidden }, () =>
-      expectRefusalOfOther(waived, other),
-    );
-  }
+  for (const other of FAULTS.filter((one) => one !== waived))
+    test(`the waivers of ${waived.name} do not accept ${other.name}`, () =>
+      expectRefusalOfOther(waived, other));
 
 const createError = (waiver: string): Problem => ({ zone: "az1", text: "failed", waiver });
 
