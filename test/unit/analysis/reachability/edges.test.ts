@@ -421,12 +421,12 @@ test.each(["10.0.1.2", "10.0.1.77"])(
   },
 );
 
-test("overlapping policies with one priority and one missing next hop are a fault", () => {
+test("overlapping policies with one priority and one missing next hop are each a fault", () => {
   const policy = { priority: 1, action: "reroute", nexthops: ["169.254.100.99"] };
   const fixture = addPolicy(createDeploymentWithVms(), { ...policy, match: "ip4.dst == 10.0.2.0/24" })
     .add("az1.nb", "Logical_Router_Policy", { ...policy, _uuid: "narrow", match: "ip4.dst == 10.0.2.0/28" })
     .set("az1.nb", "Logical_Router", "lr1", { policies: ["policy", "narrow"] });
-  expect(summarize(fixture, "10.0.2.0/24")).toBe("broken no-neighbour");
+  expect(summarize(fixture, "10.0.2.0/24")).toBe("broken no-neighbour no-neighbour");
 });
 
 test.each([
