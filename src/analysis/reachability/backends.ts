@@ -11,6 +11,7 @@ import { formatAddress, formatSupernet } from "#core/net/prefix";
 import { parseVip, parseVipPort } from "#core/net/vips";
 import type { LoadBalancer } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
+import { getOrCreate } from "#core/util/maps";
 import { reportProgress } from "#core/util/progress";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { withMemoization } from "#deployment/state/deployment-state";
@@ -53,12 +54,21 @@ interface Vip {
   readonly text: string;
   readonly address: Prefix;
   readonly service: TraceService | null;
+  /** The networks of the remote backends, sorted. */
+  readonly networks: readonly string[];
+}
+
+/** The result of the requests from one client to one VIP. */
+interface VipTrace {
+  readonly losses: readonly BackendLoss[];
+  /** Equal for the clients of one router that have the same losses. null if the trace is inconclusive. */
+  readonly outcome: string | null;
 }
 
 /** Returns the networks with the longest prefix that contains an address. */
 type NetworkLookup<T> = (address: Address) => readonly T[];
 
-/** Traces one request from each network to each VIP that has a backend outside of its own zone. */
+/** Traces the requests to each VIP that has a backend outside of its own zone. */
 export const findBackendLosses = memoizeByIdentity((state: DeploymentState): BackendLoss[] => {
   const deployment = state.withOptionalIc();
   return withMemoization(deployment, () => groupDomains([deployment]).flat().flatMap(findDomainLosses));
@@ -74,19 +84,52 @@ function findDomainLosses(domain: DomainState): BackendLoss[] {
     );
     const findOwn = createNetworkLookup(own);
     const all = new Set([...ofRouters, ...own.flatMap(({ loadBalancers }) => loadBalancers)]);
+    const outcomesByKind = new Map<string, Map<Client, string>>();
     return [...all].flatMap((loadBalancer) =>
-      selectVips(domain, loadBalancer, (backend) => findOwn(backend).length === 0).flatMap((vip) =>
-        selectClients(domain, zone, vip)
-          .filter(
-            ({ owner, network }) =>
-              ofRouters.has(loadBalancer) ||
-              listSwitchLoadBalancers(owner, network.key).includes(loadBalancer),
-          )
-          .flatMap((client) => traceVip(client, zone, loadBalancer, vip)),
-      ),
+      selectVips(domain, loadBalancer, (backend) => findOwn(backend).length === 0).flatMap((vip) => {
+        const isOnRouter = ofRouters.has(loadBalancer);
+        const clients = selectClients(domain, zone, vip).filter(
+          (client) => isOnRouter || getClientLoadBalancers(client).has(loadBalancer),
+        );
+        const kind = JSON.stringify([
+          isOnRouter,
+          vip.networks,
+          vip.service?.protocol,
+          [...loadBalancer.options],
+        ]);
+        const outcomes = getOrCreate(outcomesByKind, kind, () => new Map<Client, string>());
+        return traceClients(clients, outcomes, (client) => traceVip(client, zone, loadBalancer, vip));
+      }),
     );
   });
 }
+
+/**
+ * Traces one VIP. A client is skipped if another client has just repeated the outcome that both had with a similar VIP,
+ * so N networks and M VIPs usually need N + M traces.
+ *
+ * @param outcomes the last outcome of each client with a similar VIP; updated by this function
+ */
+function traceClients(
+  clients: readonly Client[],
+  outcomes: Map<Client, string>,
+  trace: (client: Client) => VipTrace,
+): BackendLoss[] {
+  const seen = new Set<string | undefined>();
+  return clients.flatMap((client) => {
+    if (seen.has(outcomes.get(client))) return [];
+    const { losses, outcome } = trace(client);
+    if (outcome !== null) {
+      outcomes.set(client, outcome);
+      seen.add(outcome);
+    }
+    return losses;
+  });
+}
+
+const getClientLoadBalancers = memoizeByIdentity(
+  ({ owner, network }: Client) => new Set(listSwitchLoadBalancers(owner, network.key)),
+);
 
 function listSwitchLoadBalancers({ view, router }: DomainRouter, network: string): LoadBalancer[] {
   const port = getEdgeNetworks(view, router).get(network)?.port;
@@ -126,15 +169,20 @@ function selectVips(
   const byNetworks = new Map<string, Vip>();
   for (const [text, backends] of vips) {
     const [address, port] = [parseVip(text), parseVipPort(text)];
-    const networks = splitBackends(backends)
+    const remote = splitBackends(backends)
       .flatMap((backend) => parseVip(backend) ?? [])
-      .filter(isRemote)
-      .map((backend) => getDomainHosts(domain).findNetworks(backend)[0]?.key ?? formatAddress(backend));
+      .filter(isRemote);
+    const networks = [...new Set(remote.map((backend) => getBackendNetwork(domain, backend)))].sort();
     if (address === null || networks.length === 0) continue;
     const service = port === null ? null : ({ protocol: protocol === "udp" ? "udp" : "tcp", port } as const);
-    byNetworks.set([...new Set(networks)].sort().join(), { text, address, service });
+    byNetworks.set(networks.join(), { text, address, service, networks });
   }
   return [...byNetworks.values()];
+}
+
+/** Returns the prefix of a backend's network, or its address if the network is unknown. */
+function getBackendNetwork(domain: DomainState, backend: Address): string {
+  return getDomainHosts(domain).findNetworks(backend)[0]?.key ?? formatAddress(backend);
 }
 
 /** Selects the clients in a VIP's zone, or those of the other zones if it has none. */
@@ -144,12 +192,12 @@ function selectClients(domain: DomainState, zone: string, vip: Vip): Client[] {
   return local.length > 0 ? local : all;
 }
 
-function traceVip(client: Client, zone: string, { _uuid }: LoadBalancer, vip: Vip): BackendLoss[] {
+function traceVip(client: Client, zone: string, { _uuid }: LoadBalancer, vip: Vip): VipTrace {
   reportProgress();
   const { network, owner, address } = client;
   const locate = (host: Address) => createNetworkEndpoint(owner.zone, owner.view, owner.router, host);
   const traced = tracePacket(network.domain.deployment, locate(address), locate(vip.address), vip.service);
-  if (traced === null) return [];
+  if (traced === null) return { losses: [], outcome: null };
   const trace = [
     `${owner.zone}/${formatAddress(address)}%${owner.record}`,
     formatAddress(vip.address),
@@ -158,13 +206,15 @@ function traceVip(client: Client, zone: string, { _uuid }: LoadBalancer, vip: Vi
   // Other zones are not expected to have a route to a physical network, or to a prefix that they use themselves.
   const expectsReplies =
     owner.zone === zone && network.kind === "connected" && network.localZones.length === 0;
-  return traced.forward.paths.flatMap((request): BackendLoss[] => {
+  const tried = new Set<string>();
+  const losses = traced.forward.paths.flatMap((request): BackendLoss[] => {
     const position = request.steps.findIndex(
       ({ kind, row }) => kind === "load-balancer" && row.uuid === _uuid,
     );
     const step = request.steps[position];
     const backend = step?.kind === "load-balancer" ? parseVip(step.to) : null;
     if (step === undefined || backend === null) return [];
+    tried.add(getBackendNetwork(network.domain, backend));
     const zones = getDomainHosts(network.domain)
       .findNetworks(backend)
       .map((one) => one.zone);
@@ -187,6 +237,10 @@ function traceVip(client: Client, zone: string, { _uuid }: LoadBalancer, vip: Vi
       .flatMap((reply) => findLoss(reply, true) ?? [])
       .map((obstacle) => ({ ...common, direction: "replies", obstacle }));
   });
+  const works = traced.verdict === "reachable" || traced.verdict === "peer";
+  const isConclusive = (works || losses.length > 0) && vip.networks.every((one) => tried.has(one));
+  const lost = new Set(losses.map(({ direction, backendZone }) => `${direction} ${backendZone}`));
+  return { losses, outcome: isConclusive ? [owner.router._uuid, ...[...lost].sort()].join() : null };
 }
 
 /**

@@ -56,3 +56,37 @@ test("a backend on no known network is lost only if the router has no route to i
   expect(listLosses(fixture)).toEqual(["requests 10.0.7.10 null"]);
   expect(listLosses(addRoute(fixture, "0.0.0.0/0", "10.0.1.10"))).toEqual([]);
 });
+
+test.each([
+  ["works", "10.0.2.10:80"],
+  ["has only a backend that an ACL blocks", "10.0.2.10:81"],
+])("if the first VIP %s, later VIPs lose the replies to the network without a return route", (_, first) => {
+  const names = ["first", "second", "third"];
+  const loadBalancers = names.map((name, i) => ({
+    name,
+    vips: { [`10.9.9.${i + 1}:80`]: i === 0 ? first : "10.0.2.10:80" },
+  }));
+  const fixture = addAcl(createDeploymentWithVms(), "tcp.dst == 81")
+    .add("az1.nb", "Load_Balancer", ...loadBalancers)
+    .add("az1.nb", "Logical_Router_Port", {
+      name: "lr1-ls3",
+      mac: "aa:aa:aa:aa:03:01",
+      networks: ["10.0.3.1/24"],
+    })
+    .add("az1.nb", "Logical_Switch_Port", {
+      name: "ls3-lr1",
+      type: "router",
+      addresses: ["router"],
+      options: { "router-port": "lr1-ls3" },
+    })
+    .add("az1.nb", "Logical_Switch", { name: "ls3", ports: ["ls3-lr1"] })
+    .set("az1.nb", "Logical_Router", "lr1", { ports: ["lr1-ls1", "lr1-ts1", "lr1-ls3"] })
+    .set("az1.nb", "Logical_Switch", "ls1", { load_balancer: names })
+    .set("az1.nb", "Logical_Switch", "ls3", { load_balancer: names });
+
+  const losses = findBackendLosses(new DeploymentState(fixture.dumps))
+    .filter(({ loadBalancer }) => loadBalancer.name !== "first")
+    .map(({ loadBalancer, direction, trace }) => `${loadBalancer.name} ${direction} ${trace[0]}`);
+
+  expect(losses.sort()).toEqual(["second replies az1/10.0.3.2%lr1", "third replies az1/10.0.3.2%lr1"]);
+});
