@@ -68,6 +68,15 @@ export async function commitStep(
   }
 }
 
+/** Commits an edit that restores earlier values. It is not simulated, and does not need the writer lock. */
+export async function commitReversal(
+  session: ChangeSession,
+  edit: DatabaseEdit,
+  timeoutMs: number,
+): Promise<void> {
+  await commitEdit(edit, session.openTarget(edit).replica, timeoutMs);
+}
+
 /** Reverts a committed step. Returns false if the step does not support rollback, or if the rollback fails. */
 export async function rollBackStep(
   session: ChangeSession,
@@ -78,7 +87,7 @@ export async function rollBackStep(
   if (rollback === undefined) return false;
   const edit: DatabaseEdit = { database, zone, fill: rollback };
   try {
-    await commitEdit(edit, session.openTarget(edit).replica, timeoutMs);
+    await commitReversal(session, edit, timeoutMs);
     return true;
   } catch (error) {
     if (!(error instanceof OvsdbError || error instanceof ProblemError)) throw error;

@@ -12,7 +12,7 @@ import { summarizeNames } from "#core/util/summarize-names";
 import { probeLiveness } from "#deployment/probes/probe-liveness";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ChangePlan, ChangeRequest, PlanStep, PortMove } from "./change.ts";
-import { commitEdit } from "./commit-edit.ts";
+import { commitReversal } from "./commit-steps.ts";
 import { buildReturnEdits, listPeers, listPortBindings, listPortMoves } from "./port-moves.ts";
 import type { Probed } from "./probe-components.ts";
 import { isBlockingFault, probeComponents } from "./probe-components.ts";
@@ -277,7 +277,7 @@ export class MoveGuard {
     if (edits.length === 0)
       return keep("not rolled back: the rows that selected the previous gateways were deleted");
     try {
-      for (const edit of edits) await commitEdit(edit, session.openTarget(edit).replica, timeout);
+      for (const edit of edits) await commitReversal(session, edit, timeout);
     } catch (error) {
       return keep(`cannot restore the previous gateways: ${getErrorMessage(error)}`);
     }

@@ -297,7 +297,13 @@ test("apply restores an exported port with six gateways without replanning", asy
   expect(await apply(manifest, "--adopt", "--yes")).toMatchObject(APPLIED_UNCLAIMED);
   const exported = (await runOvnIc(sandbox, "export")).stdout.replace("version: 1\n", "");
   expect(await runOvnIc(sandbox, "detach", "az1/lr1", "ts1", "--yes")).toMatchObject({ status: 0 });
-  expect(await apply(exported, "--adopt", "--yes")).toMatchObject(APPLIED_UNCLAIMED);
+  // The port of az2 has no gateway, so the restored paths are broken from the start.
+  expect(await apply(exported, "--adopt", "--yes")).toMatchObject({
+    status: 0,
+    stderr: expect.stringMatching(
+      /^warning: az2: .* \(IC0403\)\nApplied, but not fully verified:\n {2}az1: gateway gw\d has not claimed port /,
+    ),
+  });
   expect(await selectRows(sandbox, "az1.nb", "Gateway_Chassis", "chassis_name")).toHaveLength(6);
 });
 

@@ -218,7 +218,7 @@ test("an empty plan reports the errors of its own port, but not those of another
   await nbctl("az2", "lrp-set-enabled", "lr1-ts1", "disabled");
   await settled();
   expect(await run("attach az2/lr1 ts1 --yes --timeout=1")).toMatchObject({
-    stderr: expect.stringContaining("(IC0412:"),
+    stderr: expect.stringContaining("(IC0412)"),
     status: 6,
   });
   expect(await run("attach az1/lr1 ts1 --yes")).toEqual(NO_CHANGES);
