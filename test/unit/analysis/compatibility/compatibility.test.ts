@@ -24,9 +24,9 @@ const plan = ({ dumps }: DeploymentFixture, target: string) =>
   planUpgrade(new DeploymentState(dumps), target);
 
 test.each([
-  ["24.03.6", ["error IC0220 az1 router-id"]],
+  ["24.03.6", ["error IC0220:az1/router-id"]],
   ["24.03.7", []],
-  ["24.09.3", ["error IC0220 az1 router-id"]],
+  ["24.09.3", ["error IC0220:az1/router-id"]],
   ["26.03.0", []],
 ])("a zone on %s that lacks the routes of a zone on 23.03 has the findings %j", (version, expected) => {
   expect(diagnose(loseLearnedRoutes(runOvn(version, "23.03.1")).dumps)).toEqual(expected);
@@ -49,7 +49,7 @@ test("a zone on 23.03 warns about a newer zone that was not read, unless its por
   const readAz1 = () => ({ ...fixture.dumps, zones: fixture.dumps.zones.slice(0, 1) });
   expect(diagnose(readAz1())).toEqual([]);
   fixture.set("ic.sb", "Port_Binding", "ts1-az2", { nb_ic_uuid: null });
-  expect(diagnose(readAz1())).toEqual(["warning IC0220 az2 router-id"]);
+  expect(diagnose(readAz1())).toEqual(["warning IC0220:az2/router-id"]);
 });
 
 test.each([
@@ -65,8 +65,8 @@ test.each([
 
 test.each([
   [10, [], "safe"],
-  [900, ["warning IC0801 az1"], "safe"],
-  [1100, ["warning IC0801 az1"], "unsafe"],
+  [900, ["warning IC0801:az1"], "safe"],
+  [1100, ["warning IC0801:az1"], "unsafe"],
 ])(
   "ic-vxlan_mode in a zone on 23.03 with %i switches gives %j, and 25.03 is %s",
   (count, findings, verdict) => {
