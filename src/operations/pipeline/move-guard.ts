@@ -30,6 +30,7 @@ const DRY_RUN_HINT: Hint = {
 export class MoveGuard {
   readonly #session: ChangeSession;
   readonly #options: ChangeOptions & { readonly timeout: number };
+  readonly #waivedZones: readonly string[];
   /** Why each peer has failed its test. The next plan does not wait for these peers again. */
   readonly #silentPeers = new Map<string, string>();
   readonly #cronZones = new Set<string>();
@@ -41,6 +42,7 @@ export class MoveGuard {
   constructor(session: ChangeSession, options: ChangeOptions & { readonly timeout: number }) {
     this.#session = session;
     this.#options = options;
+    this.#waivedZones = listWaivedZones(options.allow);
   }
 
   /**
@@ -71,8 +73,8 @@ export class MoveGuard {
 
     // Testing the previous gateways can take a whole timeout, so it is done only if it can avoid a refusal.
     const isAvoidable = (fault: Probed) => fault.kind !== "gateway" && isBlockingFault(fault);
-    const waived = listWaivedZones(this.#options.allow);
-    const mayBeRefused = faults.some(isAvoidable) || risks.some(({ zone }) => !waived.includes(zone));
+    const mayBeRefused =
+      faults.some(isAvoidable) || risks.some(({ zone }) => !this.#waivedZones.includes(zone));
     const working = isUndo ? [] : mayBeRefused ? await this.#selectWorkingMoves(moves, faults) : moves;
     const endangered = new Set([...listMovePeers(working), ...(working.length > 0 ? this.#cronZones : [])]);
     // A dry run does not increment nb_ic_cfg, which is the only test of OVN's controller.
@@ -147,9 +149,8 @@ export class MoveGuard {
     const untested = peers.filter((peer) => !this.#silentPeers.has(peer));
     for (const [zone, failure] of await this.#probePeers(untested, this.#options.signal))
       this.#silentPeers.set(zone, failure);
-    const waived = listWaivedZones(this.#options.allow);
     return peers.flatMap((zone) => {
-      const reason = waived.includes(zone) ? "is not tested" : this.#silentPeers.get(zone);
+      const reason = this.#waivedZones.includes(zone) ? "is not tested" : this.#silentPeers.get(zone);
       if (reason === undefined) return [];
       const text = `traffic from this peer may be lost: its controller ${reason}`;
       return { zone, text, waiver: getZoneWaiver(zone) };
@@ -163,8 +164,8 @@ export class MoveGuard {
     awaitedGateways?: readonly string[],
   ): Promise<Map<string, string>> {
     const { endpoints, pool } = this.#session;
-    const { allow, dryRun, timeout } = this.#options;
-    const zones = peers.filter((peer) => !listWaivedZones(allow).includes(peer));
+    const { dryRun, timeout } = this.#options;
+    const zones = peers.filter((peer) => !this.#waivedZones.includes(peer));
     if (zones.length === 0) return new Map();
     const options = { pool, timeout, signal, zones, awaitedGateways, increment: !dryRun };
     const probed = await probeLiveness(endpoints, options);
@@ -229,7 +230,6 @@ export class MoveGuard {
     const awaited = listPeers(this.#session.deployment(), request.awaitedPorts ?? []);
     const peers = [...new Set([...listMovePeers([...this.#moves.values()]), ...awaited])];
     if (peers.length === 0) return { confirmed: verification, lagging: [] };
-    const waived = listWaivedZones(this.#options.allow);
     this.#options.reporter?.onVerifying?.("the controllers of the peers have not confirmed the move");
     // If IC-SB does not show an earlier run's move, a peer could only confirm the previous gateway.
     const isVisible = this.#moves.size > 0 ? this.#isPublished() : verification.result !== "pending";
@@ -239,11 +239,11 @@ export class MoveGuard {
     const problems = [...verification.problems];
     const notes: string[] = [];
     for (const zone of peers) {
-      const failure = waived.includes(zone) ? "was not tested" : failures.get(zone);
+      const failure = this.#waivedZones.includes(zone) ? "was not tested" : failures.get(zone);
       if (failure === undefined) notes.push(`${zone}: the move was confirmed by the peer's controller.`);
       else problems.push({ zone, text: `the move is not confirmed: the peer's controller ${failure}` });
     }
-    const lagging = [...failures.keys()].filter((zone) => !waived.includes(zone));
+    const lagging = [...failures.keys()].filter((zone) => !this.#waivedZones.includes(zone));
     let { result } = verification;
     if (result === "verified" && problems.length > 0) result = "unverified";
     if ((result === "unverified" || result === "scheduled") && lagging.length > 0) result = "pending";
