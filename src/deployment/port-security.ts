@@ -2,30 +2,29 @@
 
 import { hostKey, parsePortAddresses } from "#core/net/port-addresses";
 import type { Address, Prefix } from "#core/net/prefix";
-import { clearHostBits, formatPrefix, isSameAddress, prefixContains } from "#core/net/prefix";
+import { clearHostBits, formatPrefix, prefixContains, toHostPrefix } from "#core/net/prefix";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 
 /** Whether a port's security settings allow an address. See ovn-nb(5), Logical_Switch_Port.port_security. */
 export function isAllowedByPortSecurity(port: LogicalSwitchPort, address: Address): boolean {
-  // ovn-controller does not enforce the settings of a port that links two datapaths (observed in 23.03.1 and 26.03.1).
-  if (port.port_security.length === 0 || port.type === "router" || port.type === "switch") return true;
-  const [own, allowed] = [port.addresses, port.port_security].map((texts) =>
-    texts.flatMap((text) => parsePortAddresses(text) ?? []),
-  );
-  if (allowed === undefined || allowed.length === 0) return true;
-  const macs = (own ?? []).map(({ mac }) => hostKey(mac));
-  return allowed.some(({ mac, ipv4, ipv6 }) => {
-    const all = [...ipv4, ...ipv6];
-    const isOwn = macs.length === 0 || macs.includes(hostKey(mac));
-    return isOwn && (all.length === 0 || all.some((prefix) => entryCoversAddress(prefix, address)));
-  });
+  return findAllowedPrefixes(port)?.some((prefix) => prefixContains(prefix, address)) ?? true;
 }
 
-/**
- * Whether a port security entry allows an address. An entry without host bits allows its whole subnet, and an
- * entry with host bits allows only its own address.
- */
-function entryCoversAddress(prefix: Prefix, address: Address): boolean {
-  const isNetwork = formatPrefix(clearHostBits(prefix)) === formatPrefix(prefix);
-  return isNetwork ? prefixContains(prefix, address) : isSameAddress(prefix, address);
+/** Returns the prefixes to which port security restricts a port, or null if it allows all addresses. */
+export function findAllowedPrefixes(port: LogicalSwitchPort): Prefix[] | null {
+  // ovn-controller does not enforce the settings of a port that links two datapaths (observed in 23.03.1 and 26.03.1).
+  if (port.port_security.length === 0 || port.type === "router" || port.type === "switch") return null;
+  const parse = (texts: readonly string[]) => texts.flatMap((text) => parsePortAddresses(text) ?? []);
+  const allowed = parse(port.port_security);
+  if (allowed.length === 0) return null;
+  const macs = parse(port.addresses).map(({ mac }) => hostKey(mac));
+  const entries = allowed
+    .filter(({ mac }) => macs.length === 0 || macs.includes(hostKey(mac)))
+    .map(({ ipv4, ipv6 }) => [...ipv4, ...ipv6]);
+  return entries.some((all) => all.length === 0) ? null : entries.flat().map(toCoveredPrefix);
+}
+
+/** An entry without host bits allows its whole subnet, and an entry with host bits allows only its own address. */
+function toCoveredPrefix(prefix: Prefix): Prefix {
+  return formatPrefix(clearHostBits(prefix)) === formatPrefix(prefix) ? prefix : toHostPrefix(prefix);
 }

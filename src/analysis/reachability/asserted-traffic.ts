@@ -10,6 +10,8 @@ import type { RoutingDomain } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { Lookup } from "../trace/lookups.ts";
 import { EndGroup } from "./end-groups.ts";
+import type { IsolationResult } from "./isolation.ts";
+import { probeIsolation } from "./isolation.ts";
 import { isOnlyAdvertised } from "./networks.ts";
 import { decodeService, divideServices, encodeAddress, encodePrefix } from "./packets/encoding.ts";
 import type { PacketField, PacketSet, PacketSpace } from "./packets/packet-space.ts";
@@ -29,7 +31,7 @@ export interface AssertedEnd {
 
 /** A class of requests. */
 export interface AssertedRequests {
-  readonly result: ProbeResult;
+  readonly result: IsolationResult;
   /** The arguments of the `ovn-icctl trace` command for one of them; null for a result that was expected. */
   readonly trace: readonly string[] | null;
 }
@@ -69,10 +71,9 @@ export function traceAssertedTraffic(
     ({ states: [state] }) => state?.kind !== "service" && (state?.kind !== "external" || startsAtUplinks),
   );
   const destinations = select(to, assertion.to_prefix, from);
+  // The analysis traces typical requests, which prove no isolation.
   const isExpected = (result: ProbeResult) =>
-    assertion.expect === "reachable"
-      ? result.works && result.causes.length === 0
-      : result.delivery === "stopped";
+    assertion.expect === "reachable" && result.works && result.causes.length === 0;
   const direct = sources.flatMap((source) =>
     destinations
       .filter(({ family }) => family === source.family)
@@ -175,7 +176,11 @@ function classifyRequests(
     );
     if (source === undefined || destination === undefined) throw new RangeError("a request has no network");
     const lookups: Lookup[] = [];
-    const result = runProbe(deployment, source, destination, probe, lookups, host);
+    const run = (one: Probe, own: Lookup[]) => runProbe(deployment, source, destination, one, own, host);
+    const result =
+      assertion.expect === "reachable"
+        ? run(probe, lookups)
+        : probeIsolation(probe, assertion.protocol, lookups, run);
     return {
       result: { result, trace: formatTraceArguments(source, destination, probe) },
       lookups: [{ domain: source.domain, lookups }],

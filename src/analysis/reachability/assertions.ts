@@ -200,7 +200,13 @@ function confirmRoutes(
   return SATISFIED;
 }
 
-function decideUnreachable({ result: { delivery, causes }, trace }: AssertedRequests): AssertionOutcome {
+function decideUnreachable({
+  result: { delivery, causes, example },
+  trace,
+}: AssertedRequests): AssertionOutcome {
+  // `trace` simulates only typical requests.
+  if (example !== undefined)
+    return { state: "violated", reason: `requests ${example} are delivered`, trace: null };
   if (delivery === "delivered") return { state: "violated", reason: "requests are delivered", trace };
   if (delivery === "stopped") return SATISFIED;
   if (delivery === "peer") return UNDECIDED;

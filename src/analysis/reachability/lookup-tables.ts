@@ -11,17 +11,21 @@ import {
   memoizeByIdentity,
   memoizePerPass,
 } from "#core/model/index";
+import { listPortAddresses } from "#core/model/switch-ports";
 import { formatAddress, parseRoutePrefix } from "#core/net/prefix";
 import { parsePrefixList } from "#core/net/prefix-list";
 import { parseVipPort } from "#core/net/vips";
 import { ROUTE_TAG_KEY } from "#core/schema/keys/index";
-import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
+import type { LogicalRouter, LogicalRouterStaticRoute, LogicalSwitch } from "#core/schema/nb";
+import { findAllowedPrefixes } from "#deployment/port-security";
 import type { TracePacket } from "../routing/packet.ts";
 import { getMinSourceLength } from "../routing/route-lookup.ts";
+import { classifyHostPorts } from "../trace/host-ports.ts";
 import { affectsBackendTraffic, indexLoadBalancers } from "../trace/load-balancers.ts";
 import type { Lookup } from "../trace/lookups.ts";
 import type { NatRule } from "../trace/nat-rules.ts";
 import { listNatRules } from "../trace/nat-rules.ts";
+import { getEdgeNetworks } from "../trace/network-endpoints.ts";
 import type { DomainState } from "./domains.ts";
 import { decodeService, divideServices, getConnectionEnds } from "./packets/encoding.ts";
 import type { PacketField } from "./packets/packet-space.ts";
@@ -73,6 +77,15 @@ export function listPartitions(
     }
     case "load-balancers":
       return listLoadBalancerPartitions(indexLoadBalancers(view, table.owner), packet);
+    case "hosts": {
+      const field = table.side === "source" ? source : destination;
+      const router = view.nbIndexes.routerByPort.get(table.gateway._uuid);
+      const tables = [
+        getHostClasses(view, table.ls),
+        ...(router ? [getNetworkPortClasses(view, router)] : []),
+      ];
+      return tables.map((classes) => [field, classes(family)]);
+    }
     case "protocol":
       return [["service", PROTOCOLS]];
     case "rules":
@@ -156,6 +169,22 @@ const getNatClasses = memoizeByIdentity((rules: readonly NatRule[]) =>
     rules.flatMap(({ nat, logical }) => [
       [logical, nat._uuid],
       [nat.external_ip, `${nat._uuid} external`],
+    ]),
+  ),
+);
+
+/** `describePort` omits the ACLs for specific ports, so the result for one switch does not hold for the others. */
+const getNetworkPortClasses = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
+  buildAddressTable(
+    [...getEdgeNetworks(view, router).values()].map(({ prefix, port }) => [prefix, port._uuid]),
+  ),
+);
+
+const getHostClasses = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
+  buildAddressTable(
+    classifyHostPorts(view, ls).flatMap(({ port, key }) => [
+      ...listPortAddresses(port).map((address) => [address, `${port.type} ${key}`] as const),
+      ...(findAllowedPrefixes(port) ?? []).map((prefix) => [prefix, `allowed ${key}`] as const),
     ]),
   ),
 );

@@ -54,9 +54,9 @@ function getDelivery(
 }
 
 /** Checks whether a branch ends at another backend, or at the same address on the network of another router. */
-function reachesOtherHost({ steps }: PacketPath, network: LocatedNetwork, host: Address): boolean {
+function reachesOtherHost({ steps, obstacles }: PacketPath, network: LocatedNetwork, host: Address): boolean {
   const end = steps.findLast(({ kind }) => kind === "delivery")?.row;
-  if (end === undefined) return false;
+  if (end === undefined || obstacles.some(({ cause }) => cause === "unsupported")) return false;
   const own = locate(network, host).at?.row;
   const isTranslated = steps.some((step) => "to" in step && step.to === formatAddress(host));
   return !isTranslated || (end.table === own?.table && end.uuid !== own.uuid);
@@ -110,7 +110,7 @@ export function runProbe(
   const skipped = findSharedNetwork(source, destination) ?? findClosedPort(destination, probe);
   if (skipped !== null) return createFailure(skipped);
   const [from, to] = [locate(source, probe.source), locate(destination, probe.destination)];
-  const traced = tracePacket(deployment, from, to, probe.service, lookups);
+  const traced = tracePacket(deployment, from, to, probe.service, lookups, probe.header);
   if (traced === null) return createFailure();
   const getArguments = () => formatTraceArguments(source, destination, probe);
   const branches = traced.forward.paths.map((path) => {

@@ -50,7 +50,7 @@ export interface TrafficClass<R> {
 }
 
 /** A request between two ends. */
-export interface Probe extends Pick<TracePacket, "source" | "destination" | "service"> {
+export interface Probe extends Pick<TracePacket, "source" | "destination" | "service" | "header"> {
   readonly from: PathEnd;
   readonly to: PathEnd;
 }
@@ -219,7 +219,7 @@ export class TrafficClassifier {
     values: PacketValues,
   ): PacketSet {
     const { space } = this;
-    const key = `${packet.isReply} ${listPortRules(rules).length > 0 ? JSON.stringify(ports) : ""}`;
+    const key = JSON.stringify([packet.isReply, packet.header, listPortRules(rules).length > 0 && ports]);
     const classes = getOrCreate(
       getOrCreate(this.#ruleClasses, rules, () => new Map<string, RuleClasses>()),
       key,

@@ -57,7 +57,8 @@ export function evaluateNode(node: MatchNode, context: MatchContext): Tristate {
     case "term":
       return evaluateTerm(node, context);
     case "not":
-      return not(evaluateNode(node.operand, context));
+      // `!(tcp.dst == 22)` matches only TCP.
+      return lacksPrerequisite(node.operand, context) ? false : not(evaluateTerm(node.operand, context));
     case "or":
       return anyTrue(node.operands, (operand) => evaluateNode(operand, context));
     case "and":
@@ -65,12 +66,17 @@ export function evaluateNode(node: MatchNode, context: MatchContext): Tristate {
   }
 }
 
+/** Checks whether the field of a term belongs to a protocol that the packet does not use. */
+function lacksPrerequisite({ field }: MatchTerm, { fields }: MatchContext): boolean {
+  const dot = field.indexOf(".");
+  return dot > 0 && fields.get(field.slice(0, dot)) === false;
+}
+
 function evaluateTerm(term: MatchTerm, context: MatchContext): Tristate {
   const { field, relation } = term;
   if (relation === "" && (field === "1" || field === "0")) return field === "1";
   const value = context.fields.get(field);
-  // The field can belong to a protocol that the packet does not use.
-  if (context.fields.get(field.split(".", 1)[0] ?? "") === false) return false;
+  if (value === false || lacksPrerequisite(term, context)) return false;
   if (relation === "") return typeof value === "boolean" ? value : null;
   if (value === undefined) return null;
   // A comparison such as `field != {a, b}` is true only if the field differs from every element of the set.

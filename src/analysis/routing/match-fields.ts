@@ -41,6 +41,14 @@ export function findMatchField(name: string): MatchField | undefined {
   return FIELDS.get(name) ?? (UNCHECKED_FIELD_PATTERN.test(name) ? unchecked : undefined);
 }
 
+/** The fields that OVN 23.03 lacks. */
+const RECENT_FIELDS = ["nd_ns_mcast"];
+
+/** Checks whether all supported releases have a field, and whether the parser validates its comparisons. */
+export function isPortableField(name: string): boolean {
+  return FIELDS.has(name) && !RECENT_FIELDS.includes(name);
+}
+
 /** Returns the number of bits that a constant needs, or null if it is not a number, an IP address or a MAC. */
 export function measureConstant(text: string): number | null {
   const [value = "", mask] = text.split("/");

@@ -10,9 +10,10 @@ export interface MatchTerm {
   readonly constants: readonly string[];
 }
 
+/** As in OVN, a negation applies to single terms, so that it does not affect their prerequisites. */
 export type MatchNode =
   | MatchTerm
-  | { readonly kind: "not"; readonly operand: MatchNode }
+  | { readonly kind: "not"; readonly operand: MatchTerm }
   | { readonly kind: "and" | "or"; readonly operands: readonly MatchNode[] };
 
 /** A parsed match expression. */
@@ -24,7 +25,7 @@ export interface ParsedMatch {
   readonly error: string | null;
 }
 
-const UNKNOWN_TERM: MatchTerm = { kind: "term", field: "", relation: "", constants: [] };
+export const UNKNOWN_TERM: MatchTerm = { kind: "term", field: "", relation: "", constants: [] };
 
 /** Parses an expression. A valid term that cannot be evaluated, such as a function, is unknown for every packet. */
 export function parseMatch(match: string): ParsedMatch {
@@ -38,6 +39,17 @@ export function parseMatch(match: string): ParsedMatch {
     if (error instanceof MatchSyntaxError) return { root: UNKNOWN_TERM, sets: [], error: error.message };
     throw error;
   }
+}
+
+export function listTerms(node: MatchNode): MatchTerm[] {
+  if (node.kind === "term") return [node];
+  return node.kind === "not" ? [node.operand] : node.operands.flatMap(listTerms);
+}
+
+function negate(node: MatchNode): MatchNode {
+  if (node.kind === "term") return { kind: "not", operand: node };
+  if (node.kind === "not") return node.operand;
+  return { kind: node.kind === "and" ? "or" : "and", operands: node.operands.map(negate) };
 }
 
 export function isSetName(token: string): boolean {
@@ -101,7 +113,7 @@ class MatchParser {
     this.#isNegated = !this.#isNegated;
     if (!hasParentheses && operand.kind === "term" && operand.relation !== "")
       this.#error ??= "a comparison after ! needs parentheses";
-    return { kind: "not", operand };
+    return negate(operand);
   }
 
   #parseTerm(): MatchNode {

@@ -25,6 +25,8 @@ export interface MatchRule {
 export interface MatchRuleOutcome<R extends MatchRule> {
   /** The first matching rule; null if none matches. */
   readonly matched: R | null;
+  /** The rules that may take precedence over `matched`, but cannot be fully evaluated. */
+  readonly uncertain: readonly R[];
   /** The rule that blocks, or may block, the packet. */
   readonly blocker: {
     readonly rule: R;
@@ -55,7 +57,6 @@ export function evaluateMatchRules<R extends MatchRule>(
   rules: readonly R[],
   context: MatchContext,
 ): MatchRuleOutcome<R> {
-  // The rules that may match the packet but cannot be fully evaluated.
   const uncertain: R[] = [];
   let matched: R | null = null;
   for (const rule of listCandidateRules(rules, context)) {
@@ -68,10 +69,11 @@ export function evaluateMatchRules<R extends MatchRule>(
   }
   // A reroute is uncertain if an allow rule may take precedence over it.
   if (matched?.action === "reroute" && uncertain.some(isAllowRule))
-    return { matched, blocker: { rule: matched, certain: false, undecided: uncertain } };
-  if (matched === null || !isDropRule(matched)) return { matched, blocker: findPossibleBlocker(uncertain) };
+    return { matched, uncertain, blocker: { rule: matched, certain: false, undecided: uncertain } };
+  if (matched === null || !isDropRule(matched))
+    return { matched, uncertain, blocker: findPossibleBlocker(uncertain) };
   const undecided = uncertain.filter((rule) => !isDropRule(rule));
-  return { matched, blocker: { rule: matched, certain: undecided.length === 0, undecided } };
+  return { matched, uncertain, blocker: { rule: matched, certain: undecided.length === 0, undecided } };
 }
 
 function findPossibleBlocker<R extends MatchRule>(uncertain: readonly R[]): MatchRuleOutcome<R>["blocker"] {

@@ -18,6 +18,18 @@ export interface TracePacket {
   /** Whether this is an ARP packet for the destination address instead of an IP packet. */
   readonly isArp?: boolean;
   readonly isReply: boolean;
+  /** Set if the packet stands for all requests with its addresses and service, instead of a typical one. */
+  readonly header?: HeaderValues | undefined;
+}
+
+/**
+ * Narrows a set of requests. Every field that is omitted can have any value, and a null service stands for all
+ * protocols except TCP and UDP. An obstacle is certain only if the configuration stops every request of the set.
+ */
+export interface HeaderValues {
+  readonly ipProtocol?: number;
+  readonly isEcho?: boolean;
+  readonly sourcePort?: number;
 }
 
 /** Ingress and egress port names. An omitted port is unknown. */
@@ -29,7 +41,7 @@ export interface LogicalPorts {
 /** ICMP types of echo request and echo reply, by address family. */
 export const ICMP_ECHO_TYPES = { 4: [8, 0], 6: [128, 129] } as const;
 
-const IP_PROTOCOL_NUMBERS = { tcp: 6, udp: 17 } as const;
+export const IP_PROTOCOLS = { icmp4: 1, tcp: 6, udp: 17, gre: 47, icmp6: 58, sctp: 132 } as const;
 
 /** The range of ephemeral ports that an operating system can assign to a client (RFC 6056). */
 const CLIENT_PORTS = { min: 1024, max: 65_535 };
@@ -40,6 +52,17 @@ export function reversePacket(packet: TracePacket): TracePacket {
   return { ...packet, source: destination, destination: source, isReply: !isReply };
 }
 
+/** Returns the IP protocol of a packet, or undefined if it stands for several protocols. */
+export function getIpProtocol({ source, service, header }: TracePacket): number | undefined {
+  if (service !== null) return IP_PROTOCOLS[service.protocol];
+  return header === undefined ? IP_PROTOCOLS[`icmp${source.family}`] : header.ipProtocol;
+}
+
+/** Checks whether a packet is known to be an ICMP echo request or reply. */
+export function isEcho({ service, header }: TracePacket): boolean {
+  return service === null && (header === undefined || header.isEcho === true);
+}
+
 export function buildMatchContext(view: ZoneView, packet: TracePacket, ports: LogicalPorts): MatchContext {
   const get = (name: string) =>
     name === "inport" || name === "outport" ? ports[name] : getPacketFields(packet).get(name);
@@ -47,7 +70,8 @@ export function buildMatchContext(view: ZoneView, packet: TracePacket, ports: Lo
 }
 
 const getPacketFields = memoizeByIdentity(
-  (packet: TracePacket) => new Map(packet.isArp === true ? ARP_FIELDS : buildIpFields(packet)),
+  (packet: TracePacket) =>
+    new Map<string, FieldValue | undefined>(packet.isArp === true ? ARP_FIELDS : buildIpFields(packet)),
 );
 
 const ARP_FIELDS: readonly (readonly [string, FieldValue])[] = [
@@ -57,39 +81,41 @@ const ARP_FIELDS: readonly (readonly [string, FieldValue])[] = [
   ),
 ];
 
-function buildIpFields(packet: TracePacket): readonly (readonly [string, FieldValue])[] {
-  const { source, destination, service, isReply } = packet;
+/** Traced packets are unicast. These predicates need a multicast address or a packet that no router has forwarded. */
+const LINK_LOCAL_PREDICATES = "nd nd_na nd_ns nd_ra nd_rs mldv1 mldv2 ip4.mcast ip6.mcast eth.mcast eth.bcast"
+  .split(" ")
+  .map((name) => [name, false] as const);
+
+function buildIpFields(packet: TracePacket): readonly (readonly [string, FieldValue | undefined])[] {
+  const { source, destination, service, isReply, header } = packet;
   const { family } = source;
-  const protocol = service?.protocol;
-  const echo = ICMP_ECHO_TYPES[family][isReply ? 1 : 0];
-  return [
+  const protocol = getIpProtocol(packet);
+  const hasProtocol = (number: number) => (protocol === undefined ? undefined : protocol === number);
+  const isIcmp = hasProtocol(IP_PROTOCOLS[`icmp${family}`]);
+  const fields: (readonly [string, FieldValue | undefined])[] = [
     ["ip", true],
     ["ip4", family === 4],
     ["ip6", family === 6],
     ["arp", false],
-    ["nd", false],
     [`ip${family}.src`, source],
     [`ip${family}.dst`, destination],
-    ["ip.proto", protocol === undefined ? (family === 4 ? 1 : 58) : IP_PROTOCOL_NUMBERS[protocol]],
-    ["icmp", protocol === undefined],
-    ["icmp4", protocol === undefined && family === 4],
-    ["icmp6", protocol === undefined && family === 6],
-    [`icmp${family}.type`, echo],
-    [`icmp${family}.code`, 0],
-    ["tcp", protocol === "tcp"],
-    ["udp", protocol === "udp"],
-    ["sctp", false],
-    // Traced packets are unicast.
-    ["ip4.mcast", false],
-    ["eth.mcast", false],
-    ["eth.bcast", false],
-    ...(service === null
-      ? []
-      : ([
-          [`${service.protocol}.${isReply ? "src" : "dst"}`, service.port],
-          [`${service.protocol}.${isReply ? "dst" : "src"}`, CLIENT_PORTS],
-        ] as const)),
+    ["ip.proto", protocol],
+    ["icmp", isIcmp],
+    ["icmp4", family === 4 && isIcmp],
+    ["icmp6", family === 6 && isIcmp],
+    ["tcp", service?.protocol === "tcp"],
+    ["udp", service?.protocol === "udp"],
+    ["sctp", hasProtocol(IP_PROTOCOLS.sctp)],
+    ...LINK_LOCAL_PREDICATES,
   ];
+  if (isEcho(packet))
+    fields.push([`icmp${family}.type`, ICMP_ECHO_TYPES[family][isReply ? 1 : 0]], [`icmp${family}.code`, 0]);
+  if (service !== null)
+    fields.push(
+      [`${service.protocol}.${isReply ? "src" : "dst"}`, service.port],
+      [`${service.protocol}.${isReply ? "dst" : "src"}`, header ? header.sourcePort : CLIENT_PORTS],
+    );
+  return fields;
 }
 
 /** Resolves an address set (`$NAME`) or port group (`@NAME`). Returns undefined if it does not exist. */

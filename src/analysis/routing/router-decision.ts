@@ -42,7 +42,7 @@ const VARYING_FIELDS = {
 };
 
 /** The effect of a router's policies on a packet. */
-interface PolicyDecision extends MatchRuleOutcome<PolicyRule> {
+interface PolicyDecision extends Omit<MatchRuleOutcome<PolicyRule>, "uncertain"> {
   /** The router forwards the packet to these next hops unless `blocker` applies. */
   readonly choices: readonly ForwardingChoice[];
 }
@@ -79,8 +79,18 @@ export function evaluatePolicies(
   const { matched, blocker } = evaluateMatchRules(listPolicies(view, router), context);
   if (blocker === null && matched?.action === "jump")
     return { matched, blocker: { rule: matched, certain: false }, choices: routes };
-  const rerouted = matched?.action === "reroute" ? resolveRerouteNexthops(view, router, matched) : [];
-  return { matched, blocker, choices: rerouted.length > 0 ? rerouted : routes };
+  return { matched, blocker, choices: listPolicyChoices(view, router, matched, routes) };
+}
+
+/** Returns the next hops of a packet to which a policy applies. */
+export function listPolicyChoices(
+  view: ZoneView,
+  router: LogicalRouter,
+  policy: LogicalRouterPolicy | null,
+  routes: readonly ForwardingChoice[],
+): readonly ForwardingChoice[] {
+  const rerouted = policy?.action === "reroute" ? resolveRerouteNexthops(view, router, policy) : [];
+  return rerouted.length > 0 ? rerouted : routes;
 }
 
 /** Returns the ports that a policy can test. */

@@ -5,9 +5,11 @@ import type { ZoneView } from "#core/model/index";
 import { memoizeByIdentity, memoizePerPass } from "#core/model/index";
 import { LEARN_ADDRESS_SETS_OPTION } from "#core/schema/keys/index";
 import type { LogicalSwitch } from "#core/schema/nb";
-import { measureConstant } from "./match-fields.ts";
-import type { ParsedMatch } from "./match-parser.ts";
+import { isPortableField, measureConstant } from "./match-fields.ts";
+import type { MatchTerm, ParsedMatch } from "./match-parser.ts";
+import { listTerms, UNKNOWN_TERM } from "./match-parser.ts";
 import type { MatchRule } from "./match-rules.ts";
+import { resolveNamedSet } from "./packet.ts";
 
 /** Returns the reason why no chassis of a zone installs a rule with a match, or null. */
 export function explainUninstalledMatch(view: ZoneView, { error, sets }: ParsedMatch): string | null {
@@ -29,6 +31,38 @@ export function markUninstalled<R extends MatchRule>(view: ZoneView, rule: R, ls
     explainUninstalledMatch(view, parsed) ??
     (absent && `port group ${absent.name.slice(1)} has no port on ${ls?.name ?? "a router"}`);
   return error === undefined ? rule : { ...rule, parsed: { ...parsed, error } };
+}
+
+/** Returns a copy of a rule that is unknown for the packets that it matches, because OVN may not install it. */
+export function makeUncertain<R extends MatchRule>(rule: R): R {
+  const { parsed } = rule;
+  return { ...rule, parsed: { ...parsed, root: { kind: "and", operands: [parsed.root, UNKNOWN_TERM] } } };
+}
+
+/**
+ * Makes the rules uncertain whose match is not known to be valid. One invalid alternative, such as a field of a later
+ * release or an address set that SB lacks, disables the whole rule. The result is the same list in each call.
+ */
+export function requireValidMatches<R extends MatchRule>(view: ZoneView, rules: readonly R[]): readonly R[] {
+  // The cast is safe because each rule is kept or copied.
+  return listVerifiedRules(view, rules) as readonly R[];
+}
+
+const listVerifiedRules = memoizePerPass(
+  (view: ZoneView, rules: readonly MatchRule[]): readonly MatchRule[] =>
+    rules.map((rule) => {
+      const { root, sets } = rule.parsed;
+      const isValid =
+        listTerms(root).every(isValidTerm) &&
+        sets.every(({ name }) => resolveNamedSet(view, name) !== undefined);
+      return isValid ? rule : makeUncertain(rule);
+    }),
+);
+
+function isValidTerm({ field, relation }: MatchTerm): boolean {
+  return (
+    isPortableField(field) || (relation === "" && /^(?:0|1|ct\.(?:new|est|rel|rpl|inv|trk))$/.test(field))
+  );
 }
 
 /** Returns a suffix for the description of an uncertain drop. It is empty if all of the rules are installed. */

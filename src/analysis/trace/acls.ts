@@ -42,10 +42,16 @@ export function evaluateAcls(
     stage === "to-lport"
       ? { outport: port.name, ...(from && { inport: from.name }) }
       : { inport: port.name, outport: "" };
+  // The rules that may allow some packets of a set before a later tier drops the others.
+  let undecided: readonly AclRule[] = [];
   for (let rules = listStageRules(view, ls, stage); ; ) {
     const result = lookupRules(trace, rules, ports);
-    const { matched, blocker } = result;
+    const { matched, uncertain, blocker } = result;
+    if (blocker?.certain && undecided.length > 0)
+      return { ...result, blocker: { ...blocker, certain: false, undecided } };
     if (matched?.action !== "pass" || blocker !== null) return result;
+    if (trace.packet.header !== undefined)
+      undecided = undecided.concat(uncertain.filter(({ action }) => action !== "pass"));
     // The `pass` action continues the evaluation with the next tier.
     rules = listLaterTiers(view, rules, String(matched.tier));
   }

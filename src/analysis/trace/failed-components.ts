@@ -5,6 +5,7 @@ import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import { describeZoneComponent, listFailedComponents } from "#deployment/liveness/zone-components";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { TraceObstacle, TraceStep } from "./steps.ts";
+import type { TraceState } from "./trace-state.ts";
 
 /**
  * Lists the failed controllers and ovn-northd of the zones on a path, and the failed gateways that it crosses.
@@ -48,6 +49,19 @@ export function listComponentObstacles(
       { cause: `${kind}-not-working`, certain: false, zone, after, text: describeZoneComponent(component) },
     ];
   });
+}
+
+/** Returns an obstacle if ovn-northd has failed in the zone where a path ends, so that a drop in NB may not be installed. */
+export function findOutdatedFlows(
+  deployment: DeploymentState,
+  { zone, steps }: TraceState,
+): TraceObstacle | undefined {
+  const northd = getFailedComponents(deployment).find(
+    (one) => one.kind === "northd" && one.zone === zone.name,
+  );
+  if (northd === undefined) return undefined;
+  const text = describeZoneComponent(northd);
+  return { cause: "northd-not-working", certain: false, zone: zone.name, after: steps.length, text };
 }
 
 /** Returns the index of the first step in a component's zone, or on its chassis if it is a gateway; -1 if none. */

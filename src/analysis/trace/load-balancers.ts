@@ -10,12 +10,13 @@ import { DISTRIBUTED_OPTION, STATELESS_NAT_OPTION } from "#core/schema/keys/inde
 import type { LoadBalancer, LogicalRouter, LogicalSwitch } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import type { TraceService } from "../routing/packet.ts";
+import { getIpProtocol, IP_PROTOCOLS } from "../routing/packet.ts";
 import { commitConnection } from "./connections.ts";
 import type { LookupContext } from "./lookups.ts";
 import { recordLookup } from "./lookups.ts";
 import type { TraceState } from "./trace-state.ts";
 import { addObstacle } from "./trace-state.ts";
-import { checkSettings } from "./unsupported-settings.ts";
+import { checkSettings, reportUnsupported } from "./unsupported-settings.ts";
 
 /** A load balancer with a VIP that matches a packet. */
 export interface VipMatch {
@@ -119,6 +120,36 @@ export function checkTemplates(trace: TraceState, owner: Owner): TraceState {
   return template === undefined ? trace : checkSettings(trace, loadBalancerRef(template), template);
 }
 
+/** Reports a VIP that can translate some packets of a set, although `findMatchingVip` does not select it. */
+export function checkOtherVips(before: TraceState, owner: Owner): TraceState {
+  const { packet, zone } = before;
+  if (packet.header === undefined) return before;
+  const trace = checkTemplates(before, owner);
+  const selected = findMatchingVip(trace, owner);
+  const mayBeSctp = (getIpProtocol(packet) ?? IP_PROTOCOLS.sctp) === IP_PROTOCOLS.sctp;
+  const all = indexLoadBalancers(zone.view, owner).vips.get(formatAddress(packet.destination)) ?? [];
+  const sctp = all.find(
+    ({ loadBalancer, text }) => loadBalancer.protocol === "sctp" && parseVipPort(text) !== null,
+  );
+  if (mayBeSctp && sctp !== undefined) {
+    const row = loadBalancerRef(sctp.loadBalancer);
+    return reportUnsupported(trace, row, `trace does not simulate SCTP load balancer ${row.name}`);
+  }
+  if (selected === null) return trace;
+  const duplicate = lookupEndpoints(trace, owner, "vips", packet.service).find(
+    ({ loadBalancer, text }) =>
+      parseVipPort(text) === parseVipPort(selected.vip) &&
+      loadBalancer.vips.get(text) !== selected.loadBalancer.vips.get(selected.vip),
+  );
+  if (duplicate === undefined) return trace;
+  const row = loadBalancerRef(duplicate.loadBalancer);
+  return reportUnsupported(
+    trace,
+    row,
+    `load balancers ${row.name} and ${selected.row.name} both have VIP ${selected.vip}`,
+  );
+}
+
 /**
  * Returns one trace state for each backend of a VIP, except those that fail its health check.
  * @param table the connection tracking table that stores the selected backend
@@ -133,15 +164,17 @@ export function selectBackends(
   const { packet } = trace;
   const { view } = trace.zone;
   const isChecked = hasHealthCheck(view, loadBalancer, vip);
-  const usable = isChecked
-    ? backends.filter((backend) => isBackendOnline(view, loadBalancer, backend))
-    : backends;
-  const states = usable.flatMap((backend) => {
+  const states = backends.flatMap((backend) => {
+    const isOffline = isChecked && !isBackendOnline(view, loadBalancer, backend);
+    if (isOffline && packet.header === undefined) return [];
     const destination = parseVip(backend);
     if (destination?.family !== packet.destination.family) return [];
     const port = parseVipPort(backend);
     const service = port === null ? packet.service : packet.service && { ...packet.service, port };
-    return [commitConnection(trace, table, { row, packet: { ...packet, destination, service } })];
+    const sent = commitConnection(trace, table, { row, packet: { ...packet, destination, service } });
+    if (!isOffline) return [sent];
+    const text = `backend ${backend} of load balancer ${row.name} receives requests when it passes the health check`;
+    return [addObstacle(sent, { cause: "not-translated", text, row, certain: false })];
   });
   if (states.length > 0) return states;
   const text = isChecked

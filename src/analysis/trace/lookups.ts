@@ -10,6 +10,7 @@ import type { MatchRule, MatchRuleOutcome } from "../routing/match-rules.ts";
 import { evaluateMatchRules } from "../routing/match-rules.ts";
 import type { LogicalPorts, TracePacket } from "../routing/packet.ts";
 import { buildMatchContext } from "../routing/packet.ts";
+import { requireValidMatches } from "../routing/uninstalled-rules.ts";
 
 export type LookupTable =
   | { readonly kind: "routes"; readonly router: LogicalRouter; readonly routeTable: string }
@@ -19,6 +20,13 @@ export type LookupTable =
   | { readonly kind: "nexthop" }
   | { readonly kind: "nat"; readonly router: LogicalRouter; readonly port: LogicalRouterPort }
   | { readonly kind: "load-balancers"; readonly owner: LogicalRouter | LogicalSwitch }
+  /** The ports of a switch that can send or receive the packet. */
+  | {
+      readonly kind: "hosts";
+      readonly ls: LogicalSwitch;
+      readonly gateway: LogicalRouterPort;
+      readonly side: "source" | "destination";
+    }
   /** ACLs, policies or the conditions of a NAT rule. The list must be the same object in each lookup. */
   | { readonly kind: "rules"; readonly rules: readonly MatchRule[]; readonly ports: LogicalPorts }
   /** Connection tracking and routers treat ICMP, TCP and UDP differently. */
@@ -46,10 +54,11 @@ export function recordLookup({ lookups, zone, packet }: LookupContext, table: Lo
 /** Evaluates a list of rules for the packet of a trace, and records the lookup. */
 export function lookupRules<R extends MatchRule>(
   trace: LookupContext,
-  rules: readonly R[],
+  all: readonly R[],
   ports: LogicalPorts,
 ): MatchRuleOutcome<R> {
-  if (rules.length === 0) return { matched: null, blocker: null };
+  if (all.length === 0) return { matched: null, uncertain: [], blocker: null };
+  const rules = trace.packet.header === undefined ? all : requireValidMatches(trace.zone.view, all);
   recordLookup(trace, { kind: "rules", rules, ports });
   return evaluateMatchRules(rules, buildMatchContext(trace.zone.view, trace.packet, ports));
 }

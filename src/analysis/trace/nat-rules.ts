@@ -109,12 +109,23 @@ export function selectNatRule(
     };
     return [own, { rule, ...exemption, isExemption: true }];
   });
-  for (const { rule, conditions, isExemption } of flows.sort((a, b) => b.rank - a.rank)) {
-    const results = conditions.map((condition) => {
+  const evaluate = ({ rule, conditions }: (typeof flows)[number]) =>
+    conditions.map((condition) => {
       const { matched, blocker } = lookupRules(trace, toConditionRules(view, rule, condition), ports);
       return matched !== null || (blocker === null ? false : null);
     });
+  const getResult = ({ external, logical }: NatRule) => formatAddress(side === "source" ? external : logical);
+  for (const flow of flows.sort((a, b) => b.rank - a.rank)) {
+    const { rule, rank, conditions, isExemption } = flow;
+    const results = evaluate(flow);
     if (results.includes(false)) continue;
+    const tied = (trace.packet.header === undefined ? [] : flows).find(
+      (one) => one.rank === rank && getResult(one.rule) !== getResult(rule) && !evaluate(one).includes(false),
+    );
+    if (tied !== undefined) {
+      const text = `NAT rules ${rule.row.name} and ${tied.rule.row.name} have the same priority`;
+      return { trace: reportUnsupported(trace, tied.rule.row, text), rule };
+    }
     const undecided = conditions.find((_, i) => results[i] !== true);
     const checked =
       undecided === undefined

@@ -23,6 +23,7 @@ import {
 import type { VipMatch } from "./load-balancers.ts";
 import {
   checkBackendTraffic,
+  checkOtherVips,
   checkTemplates,
   findMatchingVip,
   isFromBackend,
@@ -53,12 +54,10 @@ export function translateOnIngress(
   const { view } = before.zone;
   const isSnatAddress = lookupNatRules(before, router, port, "external", "destination").some(hasStatefulSnat);
   const snatKind = sharesConnectionTable(view, router) && !isHairpin ? "dnat" : "snat";
-  const restored = checkTemplates(
-    isSnatAddress
-      ? applyConnection(checkTranslation(before, router), getConnectionTable(before, router._uuid, snatKind))
-      : before,
-    router,
-  );
+  const received = isSnatAddress
+    ? applyConnection(checkTranslation(before, router), getConnectionTable(before, router._uuid, snatKind))
+    : before;
+  const restored = checkOtherVips(checkTemplates(received, router), router);
   const table = getConnectionTable(restored, router._uuid, "dnat");
   const vip = findMatchingVip(restored, router);
   if (vip !== null && hostsLoadBalancers(restored, router)) {

@@ -29,6 +29,7 @@ import { listDisabledFaults } from "#deployment/port-faults";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { nbctlFix, removeOptionFix } from "../fixes/fixes.ts";
 import { isAggregateDiscard } from "../routing/aggregate-discards.ts";
+import { isEcho } from "../routing/packet.ts";
 import type { ForwardingChoice } from "../routing/route-lookup.ts";
 import { hasRouteTable, lookupRoutes } from "../routing/route-lookup.ts";
 import { checkAddedRoutes } from "./added-routes.ts";
@@ -112,8 +113,7 @@ export function routePacket(
     const skipped = reportSkippedLoadBalancer(now, router);
     if (skipped !== null) return endTrace(skipped);
     const bfdDown = findBfdDownRoute(view, router, packet.destination);
-    if (bfdDown !== undefined)
-      return endTrace(addObstacle(now, createBfdDownObstacle(name, router, bfdDown)));
+    if (bfdDown !== undefined) return endTrace(reportBfdDown(now, router, bfdDown));
     const explanation = explainMissingRoute(deployment, name, router.name, destination, now.addressee);
     const isInMainTable = table !== "" && lookupRoutes(view, router, packet, "").length > 0;
     if (isInMainTable || isForOtherTables(deployment, explanation, { view, router, table }))
@@ -128,8 +128,9 @@ export function routePacket(
     const text = `router ${router.name} has no route to ${destination}`;
     return endTrace(addObstacle(now, { cause: "no-route", text, row, explanation }));
   }
-  const { trace: afterPolicies, legs: chosen } = applyPolicies(now, router, port, choices);
-  return chosen.flatMap((choice) => forwardToNexthop(deployment, afterPolicies, router, port, choice));
+  return applyPolicies(now, router, port, choices).flatMap(({ trace: branch, legs }) =>
+    legs.flatMap((choice) => forwardToNexthop(deployment, branch, router, port, choice)),
+  );
 }
 
 /**
@@ -167,20 +168,22 @@ function findBfdDownRoute(
   });
 }
 
-function createBfdDownObstacle(
-  zone: string,
+function reportBfdDown(
+  trace: TraceState,
   router: LogicalRouter,
   { _uuid: uuid, ip_prefix: name, nexthop }: LogicalRouterStaticRoute,
-): Parameters<typeof addObstacle>[1] {
-  return {
+): TraceState {
+  return addObstacle(trace, {
     cause: "no-route",
+    // The session can come up without a change of the configuration.
+    certain: trace.packet.header === undefined,
     text: `router ${router.name} ignores its route to ${name}: the BFD session with ${nexthop} is down`,
     row: { database: "nb", table: "Logical_Router_Static_Route", uuid, name },
     fix: {
-      ...nbctlFix(zone, ["clear", "Logical_Router_Static_Route", uuid, "bfd"]),
+      ...nbctlFix(trace.zone.name, ["clear", "Logical_Router_Static_Route", uuid, "bfd"]),
       condition: "the next hop does not run BFD",
     },
-  };
+  });
 }
 
 function forwardToNexthop(
@@ -197,7 +200,7 @@ function forwardToNexthop(
     const aggregate = isAggregateDiscard(view, choice) ? parsePrefix(taken?.network ?? "") : null;
     const bfdDown =
       aggregate && findBfdDownRoute(view, router, trace.packet.destination, aggregate.length + 1);
-    if (bfdDown) return endTrace(addObstacle(trace, createBfdDownObstacle(zone, router, bfdDown)));
+    if (bfdDown) return endTrace(reportBfdDown(trace, router, bfdDown));
     const text = aggregate
       ? `dropped by the discard route of aggregate ${taken?.network}: router ${router.name} has no more specific route to ${formatAddress(trace.packet.destination)}`
       : `dropped by discard route ${taken?.network} on router ${router.name}`;
@@ -235,7 +238,19 @@ function forwardToNexthop(
   if (isHairpin) return [{ to: "router", trace: translated, port, isHairpin }];
   const isReturnedWithNat = from?._uuid === port._uuid && translated.steps.length > there.steps.length;
   const checked = isReturnedWithNat ? reportNatOnIngressPort(translated, router, port) : translated;
-  return leaveRouterPort(deployment, checked, router, port, nexthop);
+  return [checked, ...bypassSnat(there, translated)].flatMap((one) =>
+    leaveRouterPort(deployment, one, router, port, nexthop),
+  );
+}
+
+/** Returns a branch for the packets of a set that cannot create a connection, and so keep their source address. */
+function bypassSnat(before: TraceState, { packet, connections }: TraceState): TraceState[] {
+  if (packet.header === undefined || isSameAddress(packet.source, before.packet.source)) return [];
+  const row = connections.slice(before.connections.length).findLast((one) => one.row !== null)?.row;
+  if (!row) return [];
+  const text = `NAT rule ${row.name} does not translate packets that belong to no connection, such as a TCP SYN-ACK`;
+  const untracked = updateTrace(before, { canCreateConnection: false });
+  return [addObstacle(untracked, { cause: "not-translated", text, row, certain: false })];
 }
 
 /**
@@ -336,7 +351,7 @@ export const getRouterAddresses = memoizePerPass(
 );
 
 function isEchoRequest({ packet }: TraceState): boolean {
-  return packet.service === null && !packet.isReply;
+  return isEcho(packet) && !packet.isReply;
 }
 
 function hasVisited({ visited }: TraceState, router: LogicalRouter): boolean {

@@ -39,8 +39,15 @@ import {
 import type { AclStage } from "./acls.ts";
 import { evaluateAcls, isStateless, tracksConnections } from "./acls.ts";
 import { applyConnection, commitConnection, getConnectionTable, isTrackedReply } from "./connections.ts";
+import { selectHostPorts } from "./host-ports.ts";
 import type { VipMatch } from "./load-balancers.ts";
-import { checkTemplates, findMatchingVip, lacksBackend, selectBackends } from "./load-balancers.ts";
+import {
+  checkOtherVips,
+  checkTemplates,
+  findMatchingVip,
+  lacksBackend,
+  selectBackends,
+} from "./load-balancers.ts";
 import { checkArpAcls, checkMacBinding, needsArp } from "./mac-bindings.ts";
 import { ANY_HOST_PORT, hasReachedTarget, listHostChassis } from "./network-endpoints.ts";
 import type { TraceObstacle } from "./steps.ts";
@@ -71,7 +78,8 @@ export function traverseSwitch(
   deployment: DeploymentState,
   { trace, ls, port, nexthop }: Extract<NextStage, { to: "switch" }>,
 ): NextStage[] {
-  const entered = applyPortFilters(checkSwitchPort(trace, ls, port), ls, "from-lport", port);
+  const filtered = applyPortFilters(checkSwitchPort(trace, ls, port), ls, "from-lport", port);
+  const entered = port.type === "" ? checkOtherVips(filtered, ls) : filtered;
   const isTracked = port.type === "" && !isStateless(trace, ls, "from-lport", port);
   const vip = isTracked ? findMatchingVip(entered, ls) : null;
   const balanced =
@@ -207,24 +215,24 @@ function deliverToNetwork(
   const claimed = receiver === undefined ? before : checkVirtualPort(before, receiver);
   const trace = isForwarder ? checkForwardingHost(claimed, ls, host) : claimed;
   // ovn-trace(8) cannot deliver a packet to a host that has no port.
-  const left = applyPortFilters(
+  const filtered = selectHostPorts(
     updateTrace(trace, { openSegment: null }),
-    ls,
-    "to-lport",
-    ANY_HOST_PORT,
-    from,
-  );
+    { kind: "hosts", ls, gateway, side: "destination" },
+    nexthop,
+  ).map((one) => applyPortFilters(one.trace, ls, "to-lport", one.port, from));
   const known =
     (host && findBoundChassis(view, host.name)) ?? (target?.zone === zone ? target.chassis : undefined);
-  return (known === undefined ? listHostChassis(view, ls) : [known]).flatMap((chassis) => {
-    const moved =
-      chassis === null
-        ? updateTrace(left, { chassis })
-        : moveToChassis(checkPhysicalCrossing(left, ls, chassis), chassis, undefined);
-    const there = applyConnection(moved, getConnectionTable(moved, ANY_HOST_PORT._uuid, "dnat"));
-    const arrived = addSteps(there, { kind: "delivery", zone, row, chassis: chassis?.name ?? null });
-    return endTrace(updateTrace(arrived, { deliveredTo: row, requestPort: gateway }));
-  });
+  return (known === undefined ? listHostChassis(view, ls) : [known]).flatMap((chassis) =>
+    filtered.flatMap((left) => {
+      const moved =
+        chassis === null
+          ? updateTrace(left, { chassis })
+          : moveToChassis(checkPhysicalCrossing(left, ls, chassis), chassis, undefined);
+      const there = applyConnection(moved, getConnectionTable(moved, ANY_HOST_PORT._uuid, "dnat"));
+      const arrived = addSteps(there, { kind: "delivery", zone, row, chassis: chassis?.name ?? null });
+      return endTrace(updateTrace(arrived, { deliveredTo: row, requestPort: gateway }));
+    }),
+  );
 }
 
 const hasVmPort = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
@@ -406,6 +414,11 @@ export function applyPortFilters(
   const { matched, blocker } = evaluateAcls(trace, ls, side, filtered, from);
   if (blocker !== null) {
     const { rule, certain, undecided } = blocker;
+    const [exception] = packet.header === undefined || packet.isArp === true ? [] : (undecided ?? []);
+    if (exception !== undefined) {
+      const text = `may be allowed by an ACL on ${ls.name}: ${exception.match}${describeUninstalled(exception)}`;
+      return addObstacle(secured, { cause: "acl", text, row: exception.row, certain: false });
+    }
     const subject =
       packet.isArp === true ? `ARP of ${port === ANY_HOST_PORT ? "hosts" : `port ${port.name}`} ` : "";
     const verb = certain ? "dropped" : "may be dropped";

@@ -4,6 +4,7 @@
  */
 
 import { listGatewayChassis } from "#core/model/chassis";
+import type { FaultKind } from "#core/model/faults";
 import type { RowRef } from "#core/model/index";
 import type { PortFault } from "#core/model/router-link-faults";
 import { GATEWAY_FAULT_KINDS } from "#core/model/router-link-faults";
@@ -169,6 +170,29 @@ export function listTranslationSteps({ steps }: TraceState): TraceStep[] {
 }
 
 /**
+ * The obstacles that can stop a set of packets. They follow from the configuration in NB. The others depend on the
+ * state of chassis, tunnels and controllers, or are faults whose repair opens the path.
+ */
+const ISOLATING_CAUSES: readonly FaultKind[] = [
+  "acl",
+  "policy",
+  "port-security",
+  "discard-route",
+  "no-route",
+  "no-neighbour",
+  "no-router",
+  "no-switch-port",
+  "no-service",
+  "no-backend",
+  "not-translated",
+  "duplicate-address",
+  "loop",
+  "port-disabled",
+  "router-port-disabled",
+  "router-disabled",
+];
+
+/**
  * Records a problem that may prevent delivery of the packet. By default, the problem is attributed to the
  * current zone. Recording a problem does not end the trace.
  */
@@ -178,7 +202,10 @@ export function addObstacle(
     Partial<Pick<TraceObstacle, "certain" | "zone">>,
 ): TraceState {
   const { openSegment, obstacles, steps } = trace;
-  const certain = obstacle.certain !== false && !trace.isGuess;
+  const isDecisive =
+    trace.packet.header === undefined ||
+    (ISOLATING_CAUSES.includes(obstacle.cause) && !obstacle.causedBy?.length);
+  const certain = obstacle.certain !== false && !trace.isGuess && isDecisive;
   const met = { zone: trace.zone.name, ...obstacle, after: steps.length, certain };
   const isKnown = obstacles.some(({ cause, row }) => cause === met.cause && row?.uuid === met.row?.uuid);
   return {

@@ -10,10 +10,14 @@ import { isLoaded, isPeer, listUnavailableDatabases } from "#deployment/state/de
 import type { DatabaseSelection } from "#deployment/state/table-selection";
 import { ROUTE_TABLES } from "../explain/index.ts";
 import { suggestFaultFixes } from "../faults/catalog.ts";
-import type { TracePacket, TraceService } from "../routing/packet.ts";
+import type { HeaderValues, TracePacket, TraceService } from "../routing/packet.ts";
 import { reversePacket } from "../routing/packet.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
-import { listComponentObstacles, listFailedComponentsOnPath } from "./failed-components.ts";
+import {
+  findOutdatedFlows,
+  listComponentObstacles,
+  listFailedComponentsOnPath,
+} from "./failed-components.ts";
 import type { Lookup } from "./lookups.ts";
 import { recordLookup } from "./lookups.ts";
 import { addMissedRoute } from "./missed-routes.ts";
@@ -83,6 +87,7 @@ export interface TraceResult {
 /**
  * Traces a request and its reply. Returns null if the endpoints have no address family in common.
  * @param lookups receives the lookups on which the result depends
+ * @param header traces a set of requests instead of a typical one, and no reply
  */
 export function tracePacket(
   deployment: DeploymentState,
@@ -90,11 +95,12 @@ export function tracePacket(
   to: TraceEndpoint,
   service: TraceService | null,
   lookups: Lookup[] = [],
+  header?: HeaderValues,
 ): TraceResult | null {
   const pair = pickAddressPair(from.addresses, to.addresses);
   if (pair === null) return null;
   const [source, destination] = pair;
-  const packet: TracePacket = { source, destination, service, isReply: false };
+  const packet: TracePacket = { source, destination, service, isReply: false, header };
   const isAnyHost = from.isAnyHost === true || to.isAnyHost === true;
   const there = traceFrom(deployment, findOrigin(from, to), {
     packet,
@@ -104,10 +110,10 @@ export function tracePacket(
     target: to.target ?? null,
     addressee: getAddressee(to),
   });
-  const deliveries = listDistinctDeliveries(there);
+  const deliveries = header === undefined ? listDistinctDeliveries(there) : [];
   const replies = deliveries.map((trace) => reversePacket(trace.packet));
   const back =
-    deliveries.length === 0
+    deliveries.length === 0 && header === undefined
       ? traceFrom(deployment, findOrigin(to, from), {
           packet: reversePacket(packet),
           lookups,
@@ -306,12 +312,15 @@ function buildPacketPaths(
   const finish = (trace: TraceState, obstacles: readonly TraceObstacle[]) => {
     const mustCross = !trace.packet.isReply && (to.at ?? to.peer ?? from?.at)?.zone !== from?.at?.zone;
     const found = obstacles.map((met) => {
-      const isUnavoidable = trace.isGuess && mustCross && isolatesRouter(deployment, met);
+      const isUnavoidable =
+        trace.isGuess && mustCross && !trace.packet.header && isolatesRouter(deployment, met);
       const obstacle = isUnavoidable ? { ...met, certain: true } : met;
       const fix = obstacle.fix ?? suggestFaultFixes(deployment, obstacle)[0];
       return fix === undefined ? obstacle : { ...obstacle, fix };
     });
     if (trace.deliveredTo === null) recordLookup(trace, { kind: "advertisements" });
+    const outdated = trace.packet.header && findOutdatedFlows(deployment, trace);
+    if (outdated) return toPacketPath(trace, [outdated]);
     const failed = listComponentObstacles(deployment, trace.steps);
     const path = toPacketPath(
       trace,

@@ -14,6 +14,7 @@ import { findIncompleteLinkFault } from "#deployment/port-faults";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findOriginalPort, findUnregisteredVmPort, walkLinkedSwitches } from "#deployment/switch-links";
 import { reversePacket } from "../routing/packet.ts";
+import { selectHostPorts } from "./host-ports.ts";
 import { ANY_HOST_PORT, listHostChassis } from "./network-endpoints.ts";
 import type { PeerOrigin } from "./peers.ts";
 import { startFromPeer } from "./peers.ts";
@@ -52,7 +53,8 @@ export function walkPaths(
     "ports" in origin ? startFromPeer(deployment, trace, origin) : startWalk(deployment, trace, origin)
   ).reverse();
   for (let one = open.pop(); one !== undefined; one = open.pop()) {
-    if (one.to === "end") ended.push(leaveZone(one.trace, getDeliveryPort(one.trace)));
+    if (one.to === "end" || isIsolated(one.trace))
+      ended.push(leaveZone(one.trace, getDeliveryPort(one.trace)));
     else if (ended.length === MAX_PATHS) {
       const text = `more than ${MAX_PATHS} paths: the rest were not traced`;
       return [...ended, addObstacle(one.trace, { cause: "too-many-paths", text, certain: false })];
@@ -62,6 +64,11 @@ export function walkPaths(
     }
   }
   return ended;
+}
+
+/** Checks whether a set of packets is stopped. Unlike for a typical packet, later obstacles are of no interest. */
+function isIsolated({ packet, obstacles }: TraceState): boolean {
+  return packet.header !== undefined && obstacles.some(({ certain }) => certain);
 }
 
 /**
@@ -95,19 +102,25 @@ function startFromNetwork(trace: TraceState, ls: LogicalSwitch, gateway: Logical
   const { view, name: zone } = trace.zone;
   const [first] = gateway.networks.flatMap((text) => parseNexthop(text) ?? []);
   const nexthop = findPortAddressFor(gateway, trace.packet.source) ?? first;
-  return (trace.chassis === null ? listHostChassis(view, ls) : [trace.chassis]).map((chassis) => {
-    const step = {
-      kind: "port",
-      zone,
-      row: switchRef(ls),
-      switch: ls.name,
-      chassis: chassis?.name ?? null,
-    } as const;
-    const begun = checkArp(addSteps(updateTrace(trace, { chassis }), step), ls, ANY_HOST_PORT);
-    return nexthop === undefined
-      ? { to: "router", trace: begun, port: gateway }
-      : { to: "switch", trace: begun, ls, port: ANY_HOST_PORT, nexthop };
-  });
+  return (trace.chassis === null ? listHostChassis(view, ls) : [trace.chassis]).flatMap(
+    (chassis): NextStage[] => {
+      const step = {
+        kind: "port",
+        zone,
+        row: switchRef(ls),
+        switch: ls.name,
+        chassis: chassis?.name ?? null,
+      } as const;
+      const begun = checkArp(addSteps(updateTrace(trace, { chassis }), step), ls, ANY_HOST_PORT);
+      if (nexthop === undefined) return [{ to: "router", trace: begun, port: gateway }];
+      const senders = selectHostPorts(
+        begun,
+        { kind: "hosts", ls, gateway, side: "source" },
+        trace.packet.source,
+      );
+      return senders.map((sender) => ({ to: "switch", ...sender, ls, nexthop }));
+    },
+  );
 }
 
 function startFromVm(deployment: DeploymentState, trace: TraceState, port: LogicalSwitchPort): NextStage[] {

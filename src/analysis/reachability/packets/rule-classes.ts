@@ -21,7 +21,7 @@ interface MatchedPackets {
   readonly possible: PacketSet;
 }
 
-/** A lookup in a list of rules. Only the direction and the address family of `packet` matter. */
+/** A lookup in a list of rules. Only the direction, the address family and `header` of `packet` matter. */
 interface RuleLookup {
   readonly view: ZoneView;
   readonly packet: TracePacket;
@@ -146,8 +146,8 @@ function listOutcomes(space: PacketSpace, rules: readonly MatchRule[], lookup: R
 }
 
 function matchNode(space: PacketSpace, node: MatchNode, lookup: RuleLookup): MatchedPackets {
-  if (node.kind === "term") return matchTerm(space, node, lookup);
-  if (node.kind === "not") return negate(space, matchNode(space, node.operand, lookup));
+  if (node.kind === "term") return matchTerm(space, node, node, lookup);
+  if (node.kind === "not") return matchTerm(space, node, node.operand, lookup);
   const operation = node.kind === "and" ? "intersect" : "unite";
   let certain = node.kind === "and" ? ALL_PACKETS : NO_PACKETS;
   let possible = certain;
@@ -165,7 +165,13 @@ function negate(space: PacketSpace, { certain, possible }: MatchedPackets): Matc
   return { certain: space.subtract(ALL_PACKETS, possible), possible: space.subtract(ALL_PACKETS, certain) };
 }
 
-function matchTerm(space: PacketSpace, term: MatchTerm, { view, packet, ports }: RuleLookup): MatchedPackets {
+/** @param node the term or its negation */
+function matchTerm(
+  space: PacketSpace,
+  node: MatchNode,
+  term: MatchTerm,
+  { view, packet, ports }: RuleLookup,
+): MatchedPackets {
   const { field, relation } = term;
   const { family } = packet.source;
   const context = buildMatchContext(view, packet, ports);
@@ -175,10 +181,10 @@ function matchTerm(space: PacketSpace, term: MatchTerm, { view, packet, ports }:
     const intervals = prefixes.flatMap((prefix) => (prefix?.family === family ? encodePrefix(prefix) : []));
     const certain = space.fromIntervals(isSource === packet.isReply ? "server" : "client", intervals);
     const equal = { certain, possible: prefixes.includes(null) ? ALL_PACKETS : certain };
-    return relation === "==" ? equal : negate(space, equal);
+    return (relation === "==") === (node === term) ? equal : negate(space, equal);
   }
   if (!PROTOCOL_FIELDS.test(field)) {
-    const truth = evaluateNode(term, context);
+    const truth = evaluateNode(node, context);
     return {
       certain: truth === true ? ALL_PACKETS : NO_PACKETS,
       possible: truth === false ? NO_PACKETS : ALL_PACKETS,
@@ -186,7 +192,7 @@ function matchTerm(space: PacketSpace, term: MatchTerm, { view, packet, ports }:
   }
   // The result can change only at the constants, so one packet stands for each interval between them.
   const byTruth = groupByKeys(divideServices(listOperands(term, context).flat().map(Number)), ({ first }) => [
-    evaluateNode(term, buildMatchContext(view, { ...packet, service: decodeService(first) }, ports)),
+    evaluateNode(node, buildMatchContext(view, { ...packet, service: decodeService(first) }, ports)),
   ]);
   const certain = space.fromIntervals("service", byTruth.get(true) ?? []);
   return { certain, possible: space.unite(certain, space.fromIntervals("service", byTruth.get(null) ?? [])) };

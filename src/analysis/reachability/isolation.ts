@@ -1,0 +1,76 @@
+/** Decides whether any request of a class can be delivered, whatever its other header fields are. */
+
+import type { Assertion } from "#core/model/assertions";
+import type { MatchTerm } from "../routing/match-parser.ts";
+import { listTerms } from "../routing/match-parser.ts";
+import type { HeaderValues } from "../routing/packet.ts";
+import { IP_PROTOCOLS } from "../routing/packet.ts";
+import type { Lookup } from "../trace/lookups.ts";
+import type { ProbeResult } from "./probes.ts";
+import type { Probe } from "./traffic-classes.ts";
+
+/** The result of `probeIsolation`. */
+export interface IsolationResult extends ProbeResult {
+  /** Describes the delivered requests if they are not typical ones: `from UDP port 53`. */
+  readonly example?: string;
+}
+
+/** The first dynamic port (RFC 6335). */
+const TYPICAL_SOURCE_PORT = 49_152;
+/** Limits the traces for one class, because a rule can list thousands of ports. */
+const MAX_EXAMPLES = 16;
+
+/**
+ * Traces all requests with the addresses and the service of a probe at once. `delivery` is `stopped` only if the
+ * configuration stops all of them. If a rule may let some pass, single requests are traced to find one that arrives.
+ *
+ * @param protocol the protocol of the assertion. Without one, a probe without a service covers all but TCP and UDP.
+ * @param lookups receives the lookups on which a `stopped` result depends
+ * @param run calls `runProbe`
+ */
+export function probeIsolation(
+  probe: Probe,
+  protocol: Assertion["protocol"],
+  lookups: Lookup[],
+  run: (probe: Probe, lookups: Lookup[]) => ProbeResult,
+): IsolationResult {
+  const icmp = IP_PROTOCOLS[`icmp${probe.source.family}`];
+  const all = run({ ...probe, header: protocol === "icmp" ? { ipProtocol: icmp } : {} }, lookups);
+  if (all.delivery !== "unknown") return all;
+  const { service } = probe;
+  const typical = service === null ? { ipProtocol: icmp, isEcho: true } : { sourcePort: TYPICAL_SOURCE_PORT };
+  const first = run({ ...probe, header: typical }, []);
+  if (first.delivery === "delivered") return first;
+  const examples = protocol === "icmp" ? [] : listExamples(probe, listUndecidedTerms(all, lookups));
+  for (const [example, header] of examples.slice(0, MAX_EXAMPLES)) {
+    const result = run({ ...probe, header }, []);
+    if (result.delivery === "delivered") return { ...result, example };
+  }
+  return all;
+}
+
+/** Lists the terms of the rules that make a result unknown. */
+function listUndecidedTerms({ causes }: ProbeResult, lookups: readonly Lookup[]): MatchTerm[] {
+  const uuids = new Set(causes.map(({ row }) => row?.uuid));
+  return lookups
+    .flatMap(({ table }) => (table.kind === "rules" ? table.rules : []))
+    .filter(({ row }) => uuids.has(row.uuid))
+    .flatMap(({ parsed }) => listTerms(parsed.root));
+}
+
+/** Lists the source ports or the protocols at which the result of some terms can change, with their descriptions. */
+function listExamples({ service }: Probe, terms: readonly MatchTerm[]): [string, HeaderValues][] {
+  if (terms.length === 0) return [];
+  const listConstants = (name: string) =>
+    terms.flatMap(({ field, constants }) => (field === name ? constants.map(Number) : []));
+  if (service === null) {
+    const protocols = new Set([...listConstants("ip.proto"), IP_PROTOCOLS.sctp, IP_PROTOCOLS.gre]);
+    return [...protocols]
+      .filter((one) => Number.isInteger(one) && one !== IP_PROTOCOLS.tcp && one !== IP_PROTOCOLS.udp)
+      .map((ipProtocol) => [`of IP protocol ${ipProtocol}`, { ipProtocol }]);
+  }
+  const ports = new Set(listConstants(`${service.protocol}.src`).flatMap((one) => [one, one - 1, one + 1]));
+  return [...ports]
+    .filter((port) => port >= 1 && port <= 0xffff)
+    .map((sourcePort) => [`from ${service.protocol.toUpperCase()} port ${sourcePort}`, { sourcePort }]);
+}

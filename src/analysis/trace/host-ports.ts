@@ -1,0 +1,76 @@
+/** Selects the ports that stand for the hosts of a network. The ACLs of a port group apply to only some of them. */
+
+import type { ZoneView } from "#core/model/index";
+import { memoizePerPass, switchPortRef } from "#core/model/index";
+import { listPortAddresses, listSwitchPorts } from "#core/model/switch-ports";
+import type { Address } from "#core/net/prefix";
+import { formatAddress } from "#core/net/prefix";
+import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import { groupByKeys } from "#core/util/group-by";
+import { isAllowedByPortSecurity } from "#deployment/port-security";
+import { evaluateNode } from "../routing/match-expression.ts";
+import { listTerms } from "../routing/match-parser.ts";
+import { resolveNamedSet } from "../routing/packet.ts";
+import { listSwitchAcls, toAclRule } from "./acls.ts";
+import type { LookupTable } from "./lookups.ts";
+import { recordLookup } from "./lookups.ts";
+import { ANY_HOST_PORT } from "./network-endpoints.ts";
+import type { TraceState } from "./trace-state.ts";
+import { addObstacle } from "./trace-state.ts";
+
+/**
+ * Lists the ports of a switch that can have hosts, with a key that is equal for those that the ACLs treat alike. The
+ * key is empty for a port that no ACL names. The list is empty if that is true of all ports.
+ */
+export const classifyHostPorts = memoizePerPass((view: ZoneView, ls: LogicalSwitch) => {
+  const terms = listSwitchAcls(view, ls)
+    .flatMap((acl) => listTerms(toAclRule(acl).parsed.root))
+    .filter(({ field }) => field === "inport" || field === "outport");
+  const distinct = [...new Map(terms.map((term) => [term.constants.join(), { ...term, relation: "==" }]))];
+  const hosts = listSwitchPorts(view, ls)
+    .filter(({ type }) => type !== "router")
+    .map((port) => {
+      const context = {
+        fields: { get: () => port.name },
+        resolveSet: (name: string) => resolveNamedSet(view, name),
+      };
+      return { port, key: distinct.flatMap(([, term], i) => (evaluateNode(term, context) ? i : [])).join() };
+    });
+  return hosts.some(({ key }) => key !== "") ? hosts : [];
+});
+
+/**
+ * Returns a branch for each class of ports that can send from an address, or receive for it. A typical packet has one
+ * branch, with a port that no ACL names.
+ */
+export function selectHostPorts(
+  trace: TraceState,
+  table: Extract<LookupTable, { kind: "hosts" }>,
+  address: Address,
+): { readonly trace: TraceState; readonly port: LogicalSwitchPort }[] {
+  const { view } = trace.zone;
+  const { ls, side } = table;
+  const anyHost = { trace, port: ANY_HOST_PORT };
+  if (trace.packet.header === undefined || listSwitchAcls(view, ls).length === 0) return [anyHost];
+  recordLookup(trace, table);
+  const text = formatAddress(address);
+  const hosts = classifyHostPorts(view, ls);
+  const owners = hosts.filter(({ port }) => port.type === "" && listPortAddresses(port).includes(text));
+  // A router resolves a listed address without ARP, but only port security limits the addresses of a sender.
+  const others =
+    side === "destination" && owners.length > 0
+      ? []
+      : hosts.filter(({ port }) => isAllowedByPortSecurity(port, address));
+  const branches = [...groupByKeys([...owners, ...others], ({ key }) => [key]).values()]
+    .flatMap((same) => same.slice(0, 1))
+    .map((host) => ({
+      trace: owners.includes(host) ? trace : reportUnlistedAddress(trace, host.port, text),
+      port: { ...ANY_HOST_PORT, name: host.port.name },
+    }));
+  return owners.length > 0 ? branches : [anyHost, ...branches];
+}
+
+function reportUnlistedAddress(trace: TraceState, port: LogicalSwitchPort, address: string): TraceState {
+  const text = `the ACLs allow the traffic of port ${port.name}, and no port security prevents it from using ${address}`;
+  return addObstacle(trace, { cause: "port-security", text, row: switchPortRef(port), certain: false });
+}
