@@ -57,8 +57,9 @@ export function evaluateNode(node: MatchNode, context: MatchContext): Tristate {
     case "term":
       return evaluateTerm(node, context);
     case "not":
-      // `!(tcp.dst == 22)` matches only TCP.
-      return lacksPrerequisite(node.operand, context) ? false : not(evaluateTerm(node.operand, context));
+      // `!(tcp.dst == 22)` matches only TCP. `ip6.mcast` also tests `eth.dst`, which has no prerequisite.
+      if (lacksPrerequisite(node.operand, context)) return node.operand.field === "ip6.mcast";
+      return not(evaluateTerm(node.operand, context));
     case "or":
       return anyTrue(node.operands, (operand) => evaluateNode(operand, context));
     case "and":

@@ -11,6 +11,7 @@ import { evaluateMatchRules } from "../routing/match-rules.ts";
 import type { LogicalPorts, TracePacket } from "../routing/packet.ts";
 import { buildMatchContext } from "../routing/packet.ts";
 import { requireValidMatches } from "../routing/uninstalled-rules.ts";
+import type { TraceObstacle } from "./steps.ts";
 
 export type LookupTable =
   | { readonly kind: "routes"; readonly router: LogicalRouter; readonly routeTable: string }
@@ -45,10 +46,18 @@ export interface Lookup {
 export interface LookupContext extends Omit<Lookup, "table"> {
   /** The lookups of all branches of the request and its reply. */
   readonly lookups: Lookup[];
+  readonly obstacles: readonly TraceObstacle[];
 }
 
-export function recordLookup({ lookups, zone, packet }: LookupContext, table: LookupTable): void {
-  lookups.push({ table, zone, packet });
+/** Checks whether a set of packets is stopped. Unlike for a typical packet, the rest of the path is of no interest. */
+export function isIsolated({ packet, obstacles }: LookupContext): boolean {
+  return packet.header !== undefined && obstacles.some(({ certain }) => certain);
+}
+
+export function recordLookup(trace: LookupContext, table: LookupTable): void {
+  const { lookups, zone, packet } = trace;
+  // A crossing after a drop would attribute the drop to the other zone.
+  if (!isIsolated(trace)) lookups.push({ table, zone, packet });
 }
 
 /** Evaluates a list of rules for the packet of a trace, and records the lookup. */

@@ -67,7 +67,6 @@ export interface TraceState extends LookupContext {
   /** The current chassis; null if unknown. */
   readonly chassis: Chassis | null;
   readonly steps: readonly TraceStep[];
-  readonly obstacles: readonly TraceObstacle[];
   /**
    * The connections that this packet created. For a reply, the list also includes the connections that the
    * request created.

@@ -15,6 +15,7 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findOriginalPort, findUnregisteredVmPort, walkLinkedSwitches } from "#deployment/switch-links";
 import { reversePacket } from "../routing/packet.ts";
 import { selectHostPorts } from "./host-ports.ts";
+import { isIsolated } from "./lookups.ts";
 import { ANY_HOST_PORT, listHostChassis } from "./network-endpoints.ts";
 import type { PeerOrigin } from "./peers.ts";
 import { startFromPeer } from "./peers.ts";
@@ -64,11 +65,6 @@ export function walkPaths(
     }
   }
   return ended;
-}
-
-/** Checks whether a set of packets is stopped. Unlike for a typical packet, later obstacles are of no interest. */
-function isIsolated({ packet, obstacles }: TraceState): boolean {
-  return packet.header !== undefined && obstacles.some(({ certain }) => certain);
 }
 
 /**

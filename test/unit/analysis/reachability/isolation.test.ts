@@ -1,0 +1,267 @@
+/** Tests that an `unreachable` assertion is satisfied only if the configuration stops every packet that it covers. */
+import { expect, test } from "vitest";
+import { evaluateAssertions } from "#analysis/reachability/assertions";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { addAssertion } from "../doctor/cases/ports.ts";
+import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import { createDeploymentWithVms, secureVmPorts } from "../trace/fixtures.ts";
+import { setRoutes } from "./fixtures.ts";
+
+type Change = (fixture: DeploymentFixture) => unknown;
+/** A rule. Each has a higher priority than those after it. */
+type Rule = readonly [action: string, match: string, columns?: object];
+
+const DROP: Rule = ["drop", "ip4.src == 10.0.1.0/24"];
+
+function addRules(
+  fixture: DeploymentFixture,
+  n: 1 | 2,
+  table: "ACL" | "Logical_Router_Policy",
+  id: string,
+  rules: readonly Rule[],
+) {
+  const direction = table === "ACL" && { direction: n === 1 ? "from-lport" : "to-lport" };
+  const rows = rules.map(([action, match, columns], i) => ({
+    _uuid: `${id}${i}`,
+    priority: 100 - i,
+    ...direction,
+    action,
+    match,
+    ...columns,
+  }));
+  fixture.add(`az${n}.nb`, table, ...rows);
+  return rows.map(({ _uuid }) => _uuid);
+}
+
+const policies =
+  (n: 1 | 2, ...rules: Rule[]): Change =>
+  (fixture) =>
+    fixture.set(`az${n}.nb`, "Logical_Router", `lr${n}`, {
+      policies: addRules(fixture, n, "Logical_Router_Policy", "policy", rules),
+    });
+
+const acls =
+  (n: 1 | 2, ...rules: Rule[]): Change =>
+  (fixture) =>
+    fixture.set(`az${n}.nb`, "Logical_Switch", `ls${n}`, { acls: addRules(fixture, n, "ACL", "acl", rules) });
+
+/** Adds the port group `web` with the VM of a zone, and an ACL above those of the switch. */
+const allowInGroup =
+  (n: 1 | 2, match: string): Change =>
+  (fixture) =>
+    fixture.add(`az${n}.nb`, "Port_Group", {
+      name: "web",
+      ports: [`vm${n}`],
+      acls: addRules(fixture, n, "ACL", "group", [["allow-related", match, { priority: 200 }]]),
+    });
+
+/** Leaves lr1 only a route to 172.16.0.0/24, where lr2 has its public addresses. */
+const routePublic: Change = (fixture) =>
+  setRoutes(fixture, "drop", { ip_prefix: "172.16.0.0/24", nexthop: "169.254.100.2" });
+
+const loadBalancers =
+  (...rows: object[]): Change =>
+  (fixture) =>
+    fixture
+      .add("az2.nb", "Load_Balancer", ...rows.map((row, i) => ({ name: `lb${i}`, ...row })))
+      .set("az2.nb", "Logical_Router", "lr2", { load_balancer: rows.map((_, i) => `lb${i}`) });
+
+const nat =
+  (n: 1 | 2, ...rows: object[]): Change =>
+  (fixture) =>
+    fixture
+      .add(`az${n}.nb`, "NAT", ...rows.map((row, i) => ({ _uuid: `nat${i}`, ...row })))
+      .set(`az${n}.nb`, "Logical_Router", `lr${n}`, { nat: rows.map((_, i) => `nat${i}`) });
+
+const FLOATING_IP = { type: "dnat_and_snat", external_ip: "172.16.0.1", logical_ip: "10.0.2.10" };
+const TEMPLATE = { vips: { "^VIP:80": "^BACKENDS" }, options: { template: "true" } };
+const SCTP = { vips: { "172.16.0.1:9": "10.0.2.10:9" }, protocol: "sctp" };
+
+/** Sends the traffic for az2 to vm1, which is a dead end. */
+const misroute: Change = (fixture) =>
+  setRoutes(fixture, "drop", { ip_prefix: "0.0.0.0/0", nexthop: "10.0.1.10" });
+const dropRoute: Change = (fixture) => setRoutes(fixture, "drop");
+const unbindGateway: Change = (fixture) =>
+  fixture.set("az1.sb", "Port_Binding", "ts1-az2", { chassis: null });
+const TO_AZ2 = { nexthops: ["169.254.100.2"] };
+
+/** Returns the state of the assertion from lr1 to lr2, and its reason. */
+function decide(changes: readonly Change[], assertion: object = {}, zones = 2): string {
+  const fixture = createDeploymentWithVms();
+  for (const change of changes) change(fixture);
+  const { dumps } = addAssertion(fixture, { ...assertion, expect: "unreachable" });
+  const [result] = evaluateAssertions(new DeploymentState({ ...dumps, zones: dumps.zones.slice(0, zones) }));
+  return `${result?.state}: ${result?.reason}`;
+}
+
+test.for<[string, RegExp, Change[], object?]>([
+  ["a drop policy", /^satisfied/, [policies(2, DROP)]],
+  [
+    "a drop policy for an address set",
+    /^satisfied/,
+    [
+      policies(2, ["drop", "ip4.src == $red"]),
+      (fixture) => fixture.add("az2.sb", "Address_Set", { name: "red", addresses: ["10.0.1.0/24"] }),
+    ],
+  ],
+  [
+    "a default deny with unrelated exceptions",
+    /^satisfied/,
+    [
+      allowInGroup(2, "outport == @web && ip4.src == 10.7.0.0/24 && udp.src == 53"),
+      acls(2, ["allow", 'arp || nd || nd_ra || ip4.mcast || outport == "ls2-lr2"'], ["drop", "1"]),
+    ],
+  ],
+  [
+    "a misspelled field",
+    /^unknown.*ip4.scr is not/,
+    [policies(2, ["drop", `${DROP[1]} || ip4.scr == 10.7.0.1`])],
+  ],
+  ["mixed operators", /^unknown.*parentheses/, [policies(2, ["drop", `${DROP[1]} || ip4 && tcp || ip4`])]],
+  ["a field that is not verified", /^unknown.*ct.next/, [policies(2, ["drop", `${DROP[1]} || ct.next`])]],
+  [
+    "a missing address set",
+    /^unknown.*does not exist/,
+    [policies(2, ["drop", "ip4.src == {10.0.1.0/24, $red}"])],
+  ],
+  [
+    "an address set that SB lacks",
+    /^unknown/,
+    [
+      policies(2, ["drop", "ip4.src == {10.0.1.0/24, $red}"]),
+      (fixture) => fixture.add("az2.nb", "Address_Set", { name: "red" }),
+    ],
+  ],
+  ["a negated port", /^violated/, [policies(2, ["drop", "!(tcp.dst == 22)"])], { protocol: "udp" }],
+  ["an allowed source port", /^violated.*from UDP port 53 /, [policies(2, ["allow", "udp.src == 53"], DROP)]],
+  [
+    "a source port of another protocol",
+    /^satisfied/,
+    [policies(2, ["allow", "udp.src == 53"], DROP)],
+    { protocol: "tcp" },
+  ],
+  [
+    "a drop of high source ports",
+    /^violated.*TCP port 1023 /,
+    [acls(2, ["drop", "tcp.src >= 1024"])],
+    { protocol: "tcp" },
+  ],
+  ["a drop of three protocols", /^violated.*protocol 132 /, [policies(2, ["drop", "tcp || udp || icmp"])]],
+  ["allowed ESP", /^violated.*protocol 50 /, [acls(2, ["allow", "ip.proto == 50"], DROP)]],
+  ["allowed ESP, for ICMP", /^satisfied/, [acls(2, ["allow", "ip.proto == 50"], DROP)], { protocol: "icmp" }],
+  [
+    "an allowed ICMP type",
+    /^unknown.*icmp4.type == 3/,
+    [acls(2, ["allow", "icmp4.type == 3"], DROP)],
+    { protocol: "icmp" },
+  ],
+  ["an allowed DSCP", /^unknown.*ip.dscp == 46/, [policies(2, ["allow", "ip.dscp == 46"], DROP)]],
+  ["an exception of the same priority", /^unknown/, [policies(2, DROP, ["allow", "ip4", { priority: 100 }])]],
+  [
+    "an exception before a second drop",
+    /^satisfied/,
+    [policies(2, ["allow", "ip.dscp == 46"], DROP), acls(2, DROP)],
+  ],
+  [
+    "an exception in an earlier tier",
+    /^unknown.*ip.dscp == 46/,
+    [acls(2, ["allow", "ip.dscp == 46"], ["pass", "ip4"], ["drop", "ip4", { tier: 1 }])],
+  ],
+  ["a jump", /^unknown.*jump/, [misroute, policies(1, ["jump", "udp.src == 53"])]],
+  [
+    "a reroute for a source port",
+    /^violated.*port 53 /,
+    [misroute, policies(1, ["reroute", "udp.src == 53", TO_AZ2])],
+  ],
+  [
+    "a reroute for a mark",
+    /^unknown.*pkt.mark/,
+    [misroute, policies(1, ["reroute", "pkt.mark == 1", TO_AZ2])],
+  ],
+  ["a reroute without a route", /^satisfied/, [dropRoute, policies(1, ["reroute", "ip4", TO_AZ2])]],
+  [
+    "a reroute to a dead end",
+    /^satisfied/,
+    [misroute, policies(1, ["reroute", "pkt.mark == 1", { nexthops: ["10.0.1.10"] }])],
+  ],
+  [
+    "a reroute behind one that OVN ignores",
+    /^unknown/,
+    [misroute, policies(1, ["reroute", "ip4", { nexthops: ["192.0.2.1"] }], ["reroute", "ip4", TO_AZ2])],
+  ],
+  [
+    "a port group of the destination",
+    /^violated/,
+    [acls(2, DROP), allowInGroup(2, "outport == @web && udp.dst == 4000")],
+  ],
+  ["a port group of the source", /^violated/, [acls(1, DROP), allowInGroup(1, "inport == @web")]],
+  [
+    "an address that a port of a group can take",
+    /^unknown.*port vm2/,
+    [acls(2, DROP), allowInGroup(2, "outport == @web")],
+    { to_prefix: "10.0.2.11" },
+  ],
+  [
+    "an address that no port of a group can take",
+    /^satisfied/,
+    [acls(2, DROP), allowInGroup(2, "outport == @web"), secureVmPorts],
+    { to_prefix: "10.0.2.11" },
+  ],
+  ["a drop of ARP", /^unknown.*ARP/, [acls(1, ["drop", "arp"])]],
+  ["an unbound gateway", /^unknown/, [unbindGateway]],
+  ["an unbound gateway before a drop", /^satisfied/, [unbindGateway, policies(2, DROP)]],
+  ["a template load balancer", /^unknown.*template/, [routePublic, loadBalancers(TEMPLATE)]],
+  ["a template load balancer without a route", /^satisfied/, [dropRoute, loadBalancers(TEMPLATE)]],
+  [
+    "a template for the backends",
+    /^unknown.*template/,
+    [routePublic, loadBalancers({ ...TEMPLATE, vips: { "172.16.0.1:80": "^BACKENDS" } })],
+  ],
+  ["an SCTP load balancer", /^unknown.*SCTP/, [routePublic, loadBalancers(SCTP)]],
+  ["an SCTP load balancer, for TCP", /^satisfied/, [routePublic, loadBalancers(SCTP)], { protocol: "tcp" }],
+  [
+    "a VIP without a port",
+    /^violated.*protocol 47 /,
+    [
+      routePublic,
+      loadBalancers({ vips: { "172.16.0.1": "10.0.2.10" } }),
+      acls(2, ["allow", "ip.proto == 47"], DROP),
+    ],
+  ],
+  [
+    "a VIP of two load balancers",
+    /^unknown.*both have VIP/,
+    [
+      routePublic,
+      loadBalancers(...["10.9.0.1:80", "10.0.2.10:80"].map((to) => ({ vips: { "172.16.0.1:80": to } }))),
+    ],
+  ],
+  [
+    "two NAT rules for one address",
+    /^unknown.*same priority/,
+    [routePublic, nat(2, { ...FLOATING_IP, logical_ip: "10.9.0.1" }, FLOATING_IP)],
+  ],
+  [
+    "NAT for a source port",
+    /^violated.*port 53 /,
+    [routePublic, nat(2, { ...FLOATING_IP, match: "udp.src == 53" })],
+  ],
+  [
+    "a drop of the SNAT address",
+    /^unknown.*SYN-ACK/,
+    [
+      nat(1, { type: "snat", external_ip: "169.254.100.1", logical_ip: "10.0.1.0/24" }),
+      policies(2, ["drop", "ip4.src == 169.254.100.1"]),
+    ],
+  ],
+])("isolation with %s is %s", ([, expected, changes, assertion]) => {
+  expect(decide(changes, assertion)).toMatch(expected);
+});
+
+test.for<[string, RegExp, Rule[]]>([
+  ["no exception", /^satisfied/, [DROP]],
+  ["an allowed source port", /^(?:unknown|undecided)/, [["allow", "udp.src == 53"], DROP]],
+  ["a drop of three protocols", /^(?:unknown|undecided)/, [["drop", "tcp || udp || icmp"]]],
+])("a drop in front of a peer with %s is %s", ([, expected, rules]) => {
+  expect(decide([policies(1, ...rules)], {}, 1)).toMatch(expected);
+});
