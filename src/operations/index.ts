@@ -36,7 +36,8 @@ export type { RouteOverride } from "#analysis/explain/route-overrides";
 export type { RuleResult } from "#analysis/explain/rule-results";
 export type { StaticPath } from "#analysis/explain/static-paths";
 export type { Degradation, FindingSubject } from "#analysis/fixes/finding";
-export type { AssertionCounts, AssertionState } from "#analysis/reachability/assertions";
+export type { AssertionState } from "#analysis/reachability/assertion-outcome";
+export type { AssertionCounts } from "#analysis/reachability/assertions";
 export type { ReachabilityChangeSummary } from "#analysis/reachability/descriptions";
 export { summarizeReachabilityChanges } from "#analysis/reachability/descriptions";
 export type {

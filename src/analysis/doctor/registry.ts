@@ -51,6 +51,7 @@ export { aggregateInvalid } from "./checks/routes/aggregate-invalid.ts";
 export { aggregateNotUsed } from "./checks/routes/aggregate-not-used.ts";
 export { aggregateOverlaps } from "./checks/routes/aggregate-overlaps.ts";
 export { assertionInvalid } from "./checks/routes/assertion-invalid.ts";
+export { assertionUnknown } from "./checks/routes/assertion-unknown.ts";
 export { backendUnreachable } from "./checks/routes/backend-unreachable.ts";
 export { brokenPath } from "./checks/routes/broken-path.ts";
 export { duplicateExternalAddress } from "./checks/routes/duplicate-external-address.ts";

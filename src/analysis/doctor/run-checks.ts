@@ -19,7 +19,7 @@ import { requireReviewOfPlaceholders } from "../fixes/automatic-fixes.ts";
 import type { Finding } from "../fixes/finding.ts";
 import { gateFixes } from "../fixes/fix-gate.ts";
 import type { AssertionCounts, AssertionResult } from "../reachability/assertions.ts";
-import { countAssertions, describeAssertionResult, evaluateAssertions } from "../reachability/assertions.ts";
+import { countAssertions, evaluateAssertions } from "../reachability/assertions.ts";
 import { describeCause } from "../reachability/descriptions.ts";
 import type { PathGroup, PathSet } from "../reachability/paths.ts";
 import { analyzeReachability } from "../reachability/reachability.ts";
@@ -301,21 +301,18 @@ function getAssertionCheck({ assertion }: AssertionResult): DoctorCheck {
   return assertion.expect === "reachable" ? registry.requiredPathMissing : registry.forbiddenPathOpen;
 }
 
+/** A switch with an unknown assertion is not known to be healthy. */
 function listUnknownAssertions(
   results: readonly AssertionResult[],
   selected: ReadonlySet<CheckCode>,
 ): SkippedChecks[] {
-  return results.flatMap((result) => {
+  const gaps = results.flatMap((result) => {
     const [{ state, zone, transitSwitch }, { code }] = [result, getAssertionCheck(result)];
     if (state !== "unknown" || !selected.has(code)) return [];
-    return {
-      zone,
-      transit: transitSwitch.name,
-      reason: describeAssertionResult(result),
-      failed: false,
-      checks: [code],
-    };
+    const reason = `an assertion on ${transitSwitch.name} is unknown (${registry.assertionUnknown.code})`;
+    return { zone, transit: transitSwitch.name, reason, failed: false, checks: [code] };
   });
+  return [...new Map(gaps.map((gap) => [JSON.stringify(gap), gap])).values()];
 }
 
 const SCOPE_REASON = "only some routing domains are selected";

@@ -23,7 +23,7 @@ interface PrefixNode {
 }
 
 /** The ranges that a default route covers, but that no router forwards to (RFC 6890). */
-const UNROUTABLE_PREFIXES = [
+export const UNROUTABLE_PREFIXES = [
   "0.0.0.0/8",
   "127.0.0.0/8",
   "169.254.0.0/16",

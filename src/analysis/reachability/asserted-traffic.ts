@@ -1,197 +1,291 @@
-/** Selects and traces the traffic that an assertion covers. */
+/** Traces all packets of an assertion, with one trace for each class that the lookups on their paths distinguish. */
 
 import type { Assertion } from "#core/model/assertions";
-import { joinKey, memoizeByIdentity } from "#core/model/index";
+import { getFaultId } from "#core/model/faults";
+import { joinKey } from "#core/model/index";
+import { findAttachedSwitch } from "#core/model/next-hops";
 import type { Address } from "#core/net/prefix";
-import { formatPrefix, isPrivate, parsePrefix, prefixContains } from "#core/net/prefix";
-import type { LogicalRouter } from "#core/schema/nb";
+import { formatAddress, formatPrefix, isSameAddress, prefixContains } from "#core/net/prefix";
+import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
-import type { RoutingDomain } from "#deployment/routing-domains";
-import type { DeploymentState } from "#deployment/state/deployment-state";
+import { reportProgress } from "#core/util/progress";
+import { reversePacket } from "../routing/packet.ts";
+import type { PacketPath } from "../trace/index.ts";
 import type { Lookup } from "../trace/lookups.ts";
+import { createNetworkEndpoint } from "../trace/network-endpoints.ts";
+import { traceRequest } from "../trace/trace.ts";
+import type { TraceState } from "../trace/trace-state.ts";
+import type { Exposure, ForbiddenTarget } from "./arrivals.ts";
+import { createExposureTest, hasUplink, judgeArrival } from "./arrivals.ts";
+import type { AssertionOutcome } from "./assertion-outcome.ts";
+import { createUnknownOutcome, SATISFIED, selectWorstOutcome, UNDECIDED } from "./assertion-outcome.ts";
+import { describeCause } from "./descriptions.ts";
 import { EndGroup } from "./end-groups.ts";
-import { isOnlyAdvertised } from "./networks.ts";
+import { isDestinationTranslation } from "./filtered-paths.ts";
+import type { LocatedNetwork, PathEnd } from "./networks.ts";
+import { describeAttachment, isConnected } from "./networks.ts";
 import { decodeService, divideServices, encodeAddress, encodePrefix } from "./packets/encoding.ts";
-import type { PacketField, PacketSet, PacketSpace } from "./packets/packet-space.ts";
-import { ALL_PACKETS } from "./packets/packet-space.ts";
-import { getProbedPairs } from "./probed-paths.ts";
+import type { PacketSet, PacketSpace } from "./packets/packet-space.ts";
+import { NO_PACKETS } from "./packets/packet-space.ts";
+import { Partition } from "./packets/partition.ts";
+import type { PathCause } from "./paths.ts";
+import { isFaultCause } from "./paths.ts";
 import type { ProbeResult } from "./probes.ts";
-import { formatTraceArguments, getResultKey, runProbe } from "./probes.ts";
-import type { Probe, TracedRequest } from "./traffic-classes.ts";
+import { formatTraceArguments, locateAddress, runProbe } from "./probes.ts";
+import type { AddressBlock, RouterLocation } from "./router-addresses.ts";
+import { createUnassignedBlock } from "./router-addresses.ts";
+import type { Probe } from "./traffic-classes.ts";
 import { TrafficClassifier } from "./traffic-classes.ts";
+import type { Translation } from "./translations.ts";
 import { listTranslations } from "./translations.ts";
 
-/** An end of an assertion. `router` is null in a peer, whose routers are not visible. */
-export interface AssertedEnd {
-  readonly zone: string;
-  readonly router: LogicalRouter | null;
+/** An end of an assertion, with all addresses that it stands for. */
+export interface AssertedEnd extends RouterLocation {
+  readonly blocks: readonly AddressBlock[];
 }
 
-/** A class of requests. */
-export interface AssertedRequests {
-  readonly result: ProbeResult;
-  /** The arguments of the `ovn-icctl trace` command for one of them; null for a result that was expected. */
-  readonly trace: readonly string[] | null;
-}
+/** Decides one request, and records the lookups on which the outcome depends. */
+type RequestJudge = (
+  source: LocatedNetwork,
+  destination: LocatedNetwork,
+  probe: Probe,
+  lookups: Lookup[],
+) => AssertionOutcome;
 
-/** The groups of routed networks by domain, zone and router, and the results that the analysis has for their pairs. */
-const getGroupIndex = memoizeByIdentity((deployment: DeploymentState) => {
-  const pairs = getProbedPairs(deployment);
-  const groups = [...new Set(pairs.flatMap(({ from, to }) => [from, to]))];
-  return {
-    byEnd: groupByKeys(groups, ({ zone, states: [state] }) =>
-      state === undefined || state.kind === "host"
-        ? []
-        : [getEndKey(state.domain.domain, { zone, router: state.owner?.router ?? null })],
-    ),
-    bySource: groupByKeys(pairs, ({ from }) => [from]),
-  };
-});
-
-function getEndKey({ transitSwitches }: RoutingDomain, { zone, router }: AssertedEnd): string {
-  return joinKey(transitSwitches[0] ?? "", zone, router?._uuid ?? "");
-}
-
-/** Returns the classes of an assertion's traffic. The list is empty if an end has no such network. */
-export function traceAssertedTraffic(
-  deployment: DeploymentState,
-  domain: RoutingDomain,
+/** Returns an outcome for each class of the requests that must arrive, with their replies. */
+export function traceRequiredTraffic(
   assertion: Assertion,
-  [from, to]: readonly [AssertedEnd, AssertedEnd],
-): AssertedRequests[] {
-  const { byEnd, bySource } = getGroupIndex(deployment);
-  const select = (end: AssertedEnd, prefix: string | undefined, other: AssertedEnd) =>
-    (byEnd.get(getEndKey(domain, end)) ?? []).flatMap(
-      (group) => narrowGroup(group, prefix, assertion, other.zone) ?? [],
-    );
-  const startsAtUplinks = assertion.expect === "unreachable" || assertion.from_prefix !== undefined;
-  const sources = select(from, assertion.from_prefix, to).filter(
-    ({ states: [state] }) => state?.kind !== "service" && (state?.kind !== "external" || startsAtUplinks),
-  );
-  const destinations = select(to, assertion.to_prefix, from);
-  const isExpected = (result: ProbeResult) =>
-    assertion.expect === "reachable"
-      ? result.works && result.causes.length === 0
-      : result.delivery === "stopped";
-  const direct = sources.flatMap((source) =>
-    destinations
-      .filter(({ family }) => family === source.family)
-      .flatMap((destination) => {
-        // The usual result holds for all traffic of the pair, so that no further trace is needed.
-        const pair = bySource.get(source)?.find((one) => one.to === destination);
-        const known = pair?.classes.flatMap(({ result }) => result[0] ?? []) ?? [];
-        if (known.length > 0 && known.every(isExpected) && destination.states[0]?.kind !== "service")
-          return known.map((result): AssertedRequests => ({ result, trace: null }));
-        return classifyRequests(deployment, assertion, source, destination);
-      }),
-  );
-  if (assertion.expect === "reachable" || to.router === null) return direct;
-  return direct.concat(destinations.flatMap((one) => traceTranslations(deployment, assertion, sources, one)));
-}
-
-/** Checks whether a prefix is private, and selects no network of an end other than a default route. */
-export function isUnroutedPrivatePrefix(
-  deployment: DeploymentState,
-  domain: RoutingDomain,
-  end: AssertedEnd,
-  text: string | undefined,
-): boolean {
-  const prefix = parsePrefix(text ?? "");
-  if (prefix === null || !isPrivate(prefix)) return false;
-  return (getGroupIndex(deployment).byEnd.get(getEndKey(domain, end)) ?? [])
-    .flatMap(({ ends }) => ends)
-    .flatMap(({ states: [state] }) => state?.prefix ?? [])
-    .filter((network) => prefixContains(network, prefix) || prefixContains(prefix, network))
-    .every(({ length }) => length === 0);
-}
-
-/** NAT or a load balancer of any router can deliver requests to a network to which the source has no route. */
-function traceTranslations(
-  deployment: DeploymentState,
-  assertion: Assertion,
-  sources: readonly EndGroup[],
-  to: EndGroup,
-): AssertedRequests[] {
-  const [[end], [state], prefix] = [to.ends, to.states, parsePrefix(assertion.to_prefix ?? "")];
-  if (end === undefined || state === undefined) return [];
-  const isSelected = (host: Address) =>
-    host.family === to.family &&
-    to.findEnd(encodeAddress(host)) !== null &&
-    (prefix === null || prefixContains(prefix, host));
-  return listTranslations(state.domain, isSelected, assertion).flatMap(
-    ({ address, host, protocol, port }) => {
-      const key = formatPrefix(address);
-      const service = { ...state, kind: "service", prefix: address, key, services: [] } as const;
-      const alias = { ...end, states: [service], addresses: [encodePrefix(address)] };
-      const requests = { ...assertion, to_prefix: key, protocol, port };
-      return sources
-        .filter(({ family }) => family === to.family)
-        .flatMap((from) => classifyRequests(deployment, requests, from, new EndGroup(alias, [alias]), host));
+  from: AssertedEnd,
+  to: AssertedEnd,
+): AssertionOutcome[] {
+  const routers = new Set([to, ...to.blocks.map(({ network }) => network)].map(getRouterUuid));
+  // A VIP counts with the ports that it accepts, unless the assertion names both the VIP and a port.
+  const isNamed = assertion.port !== undefined && assertion.to_prefix !== undefined && to.blocks.length === 1;
+  return classifyRequests(
+    groupBlocks(from.blocks),
+    groupBlocks(isNamed ? to.blocks.map(acceptAllServices) : to.blocks),
+    (space) => selectServices(space, assertion),
+    (source, destination, probe, lookups) => {
+      const checkEnd = (path: PacketPath) => findOtherRouter(path, destination, routers);
+      const result = runProbe(from.domain.deployment, source, destination, probe, lookups, checkEnd);
+      return judgeRequiredRequest(result);
     },
   );
 }
 
-/**
- * Without a prefix, an end omits default routes, and the uplinks that the other zone has too. A `reachable` assertion
- * also omits the uplinks that are not offered to other zones, and any other network that both zones use, such as a
- * join network.
- */
-function narrowGroup(
-  group: EndGroup,
-  text: string | undefined,
-  { expect }: Assertion,
-  otherZone: string,
-): EndGroup | null {
-  const prefix = parsePrefix(text ?? "");
-  if (prefix !== null) {
-    const { first, last } = encodePrefix(prefix);
-    return prefix.family === group.family &&
-      group.addresses.some((one) => one.first <= last && one.last >= first)
-      ? group
-      : null;
-  }
-  const [state] = group.states;
-  const [isUplink, isShared] = [state?.kind === "external", state?.localZones.includes(otherZone)];
-  if (isShared && (isUplink || expect === "reachable")) return null;
-  const ends = group.ends
-    .filter(({ states: [one] }) => one && one.prefix.length > 0 && !isOnlyAdvertised(one))
-    .filter(({ states: [one] }) => expect === "unreachable" || !one?.isLocalUplink);
-  if (ends[0] === undefined) return null;
-  return ends.length === group.ends.length ? group : new EndGroup(ends[0], ends);
+function getRouterUuid({ owner }: RouterLocation): string | undefined {
+  return owner?.router._uuid;
 }
 
-function classifyRequests(
-  deployment: DeploymentState,
+/** Returns a cause if a branch ends at a network or a next hop of a router that does not belong to the destination. */
+function findOtherRouter(
+  { steps, obstacles }: PacketPath,
+  destination: LocatedNetwork,
+  routers: ReadonlySet<string | undefined>,
+): Omit<PathCause, "trace"> | null {
+  const hops = steps.filter((step) => step.kind === "router");
+  const last = hops.at(-1);
+  // Any router on the switch of a connected network can deliver the packet, and the trace checks the switch.
+  if (last === undefined || destination.owner === null || isConnected(destination)) return null;
+  // A backend can be behind any router.
+  const ends = steps.some(isDestinationTranslation) ? hops : [last, ...steps.slice(-1)];
+  const isForPeer = steps.slice(steps.indexOf(last)).some(({ kind }) => kind === "transit");
+  if (!isForPeer && ends.some(({ row }) => routers.has(row.uuid))) return null;
+  // The next hop of a less specific route or of a policy, such as a firewall, can still forward the packet.
+  const isTakenOver = Number(last.route?.network.split("/")[1]) >= destination.prefix.length;
+  if (obstacles.some(({ cause }) => cause !== "leaves-ovn" || !isTakenOver)) return null;
+  const text = `router ${last.row.name} sends the packet to ${last.nexthop}, which is not behind ${destination.zone}/${destination.owner.record}`;
+  return {
+    verdict: "not-connected",
+    cause: "no-path",
+    zone: last.zone,
+    row: last.route?.row ?? last.row,
+    text,
+  };
+}
+
+function judgeRequiredRequest({ causes, works, usesPeer }: ProbeResult): AssertionOutcome {
+  const certain = causes.find(({ verdict, cause }) => verdict !== "unknown" && cause !== "not-advertised");
+  if (certain !== undefined) {
+    const causedBy = isFaultCause(certain) ? [getFaultId(certain), ...(certain.causedBy ?? [])] : [];
+    return { state: "violated", reason: describeCause(certain), causedBy };
+  }
+  const unknown = causes.find(({ verdict }) => verdict === "unknown");
+  if (unknown !== undefined) return createUnknownOutcome(unknown);
+  return works && !usesPeer && causes.length === 0 ? SATISFIED : UNDECIDED;
+}
+
+/**
+ * Returns an outcome for each class of the requests that must not arrive. They include the requests to each address
+ * that NAT or a load balancer in the domain of either end translates to the destination.
+ */
+export function traceForbiddenTraffic(
   assertion: Assertion,
-  from: EndGroup,
-  to: EndGroup,
-  host?: Address,
-): AssertedRequests[] {
-  const classifier = new TrafficClassifier(from.family);
-  const trace = (probe: Probe): TracedRequest<AssertedRequests> => {
-    // The analysis skips a network that several zones use, but its traffic can leak.
-    const [source, destination] = [probe.from, probe.to].map(
-      ({ states: [state] }) => state && { ...state, localZones: [] },
+  from: AssertedEnd,
+  to: AssertedEnd,
+): AssertionOutcome[] {
+  const { deployment } = from.domain;
+  const findBlock = indexBlocks(to.blocks);
+  const getExposure = createExposureTest(to);
+  const switches = new Set(to.blocks.flatMap(listSwitchUuids));
+  const translations = listTranslations(
+    [from.domain, to.domain],
+    (host) => findBlock(host) !== null,
+    assertion,
+  );
+  const exposed = translations.filter((one) => isExposedTranslation(one, switches));
+  const isExposedAlias = (address: Address) => exposed.some((one) => prefixContains(one.address, address));
+  const locateTarget = ({ packet }: TraceState, probe: Probe, isDirect: boolean): ForbiddenTarget => {
+    const block = findBlock(packet.destination);
+    const port = packet.service?.port;
+    const isAssertedPort = [probe.service?.port, assertion.port ?? port].includes(port);
+    const isTranslated = !isSameAddress(packet.destination, probe.destination);
+    const isAlias = isExposedAlias(packet.destination) && (isTranslated || !isDirect);
+    const exposure: Exposure = isAlias ? "open" : block === null ? "none" : getExposure(block);
+    const isCovered = isDirect || (block !== null && isAssertedPort && isTranslated);
+    return { owner: to.owner, switches, isCovered, exposure };
+  };
+  const createJudge =
+    (isDirect: boolean): RequestJudge =>
+    (source, destination, probe, lookups) => {
+      const [client, server] = [
+        locateAddress(source, probe.source),
+        locateAddress(destination, probe.destination),
+      ];
+      const outcomes = traceRequest(deployment, client, server, { ...probe, isReply: false }, lookups).map(
+        (branch) => {
+          recordAddressLookups(branch, isDirect);
+          return judgeArrival(deployment, branch, locateTarget(branch, probe, isDirect));
+        },
+      );
+      return selectWorstOutcome(outcomes) ?? UNDECIDED;
+    };
+  const sources = groupBlocks(from.blocks);
+  const direct = classifyRequests(
+    sources,
+    groupBlocks(to.blocks.map(acceptAllServices), getExposure),
+    (space) => selectServices(space, assertion),
+    createJudge(true),
+  );
+  const byExposure = groupByKeys(translations, ({ address }) => [isExposedAlias(address)]);
+  const translated = [...byExposure.values()].flatMap((own) =>
+    classifyRequests(
+      sources,
+      groupBlocks(own.map(({ address }) => createUnassignedBlock(to, address, [encodePrefix(address)]))),
+      (space, family) => selectTranslatedRequests(space, family, own),
+      createJudge(false),
+    ),
+  );
+  return [...direct, ...translated];
+}
+
+function listSwitchUuids({ network, port }: AddressBlock): string[] {
+  const ls = network.owner && port && isConnected(network) && findAttachedSwitch(network.owner.view, port);
+  return ls ? [ls._uuid] : [];
+}
+
+/** Checks whether a physical network can use a rule. Another tenant can have a rule for its own host with the same address. */
+function isExposedTranslation({ owner, address, host }: Translation, switches: ReadonlySet<string>): boolean {
+  if (owner === null || !hasUplink(owner, address)) return false;
+  if (host === null || switches.size === 0) return true;
+  const { at, target } = createNetworkEndpoint(owner.zone, owner.view, owner.router, host);
+  return (
+    target.network?.kind !== "connected" || owner.router.policies.length > 0 || switches.has(at.row.uuid)
+  );
+}
+
+/**
+ * Restricts a result to one address where no table has recorded that it depends on it. A router compares each packet
+ * with its own addresses, and a switch resolves each NAT address and VIP to another router.
+ */
+function recordAddressLookups(branch: TraceState, isDirect: boolean): void {
+  const { lookups, zone, packet, steps, obstacles, deliveredTo } = branch;
+  const hasObstacle = (kind: string) => obstacles.some(({ cause }) => cause === kind);
+  const isForRouter = deliveredTo?.table === "Logical_Router" || hasObstacle("no-service");
+  const isResolved = steps.some(
+    (step) => "nexthop" in step && step.nexthop === formatAddress(packet.destination),
+  );
+  const isToHost = hasObstacle("no-neighbour") || deliveredTo?.table === "Logical_Switch_Port";
+  if (isForRouter || (!isDirect && isResolved && isToHost))
+    lookups.push({ table: { kind: "nexthop" }, zone, packet });
+  if (hasObstacle("duplicate-address"))
+    lookups.push({ table: { kind: "nexthop" }, zone, packet: reversePacket(packet) });
+}
+
+function indexBlocks(blocks: readonly AddressBlock[]): (address: Address) => AddressBlock | null {
+  const index = (family: 4 | 6) =>
+    new Partition<AddressBlock | null>(
+      blocks
+        .filter(({ network }) => network.prefix.family === family)
+        .flatMap((block) => block.addresses.map(({ first, last }) => ({ first, last, label: block }))),
+      null,
     );
+  const partitions = { 4: index(4), 6: index(6) };
+  return (address) => partitions[address.family].find(encodeAddress(address)).label;
+}
+
+function acceptAllServices(block: AddressBlock): AddressBlock {
+  return { ...block, network: { ...block.network, services: [] } };
+}
+
+/** Groups the blocks whose requests can share a trace. */
+function groupBlocks(blocks: readonly AddressBlock[], describe = (_: AddressBlock) => ""): EndGroup[] {
+  const groups = groupByKeys(blocks, (block) => {
+    const { owner, peer, kind, prefix } = block.network;
+    const router = owner?.router._uuid ?? PORT_ROUTER_KEY.get(peer?.ports[0]) ?? "";
+    return [joinKey(router, block.role, kind, `${prefix.family} ${prefix.length === 0}`, describe(block))];
+  });
+  return [...groups.values()].flatMap((own) => {
+    const ends = own.map(
+      ({ network, addresses }): PathEnd => ({
+        network: {
+          zone: network.zone,
+          router: network.owner?.router.name ?? null,
+          prefix: formatPrefix(network.prefix),
+        },
+        states: [{ ...network, localZones: [] }],
+        addresses,
+        traits: describeAttachment(network),
+      }),
+    );
+    return ends[0] === undefined ? [] : new EndGroup(ends[0], ends);
+  });
+}
+
+/** The classes of each pair of groups contain all of its selected requests. */
+function classifyRequests(
+  sources: readonly EndGroup[],
+  destinations: readonly EndGroup[],
+  select: (space: PacketSpace, family: 4 | 6) => PacketSet,
+  judge: RequestJudge,
+): AssertionOutcome[] {
+  const trace = (probe: Probe) => {
+    reportProgress();
+    const [[source], [destination]] = [probe.from.states, probe.to.states];
     if (source === undefined || destination === undefined) throw new RangeError("a request has no network");
     const lookups: Lookup[] = [];
-    const result = runProbe(deployment, source, destination, probe, lookups, host);
+    const outcome = judge(source, destination, probe, lookups);
     return {
-      result: { result, trace: formatTraceArguments(source, destination, probe) },
+      result: outcome.reason ? { ...outcome, trace: formatTraceArguments(source, destination, probe) } : outcome,
       lookups: [{ domain: source.domain, lookups }],
-      getKey: () => getResultKey(result),
+      getKey: () => outcome.state,
     };
   };
-  return classifier
-    .classify(from, to, trace, selectPackets(classifier.space, assertion))
-    .map(({ result }) => result);
+  return [...groupByKeys(sources, ({ family }) => [family])].flatMap(([family, own]) => {
+    const classifier = new TrafficClassifier(family);
+    const selected = select(classifier.space, family);
+    return own.flatMap((from) =>
+      destinations
+        .filter((to) => to.family === family)
+        .flatMap((to) => classifier.classify(from, to, trace, selected).map(({ result }) => result)),
+    );
+  });
 }
 
-function selectPackets(space: PacketSpace, { from_prefix, to_prefix, protocol, port }: Assertion): PacketSet {
-  const selectAddresses = (field: PacketField, text = "") => {
-    const prefix = parsePrefix(text);
-    return prefix === null ? ALL_PACKETS : space.fromIntervals(field, [encodePrefix(prefix)]);
-  };
+function selectServices(
+  space: PacketSpace,
+  { protocol, port }: Pick<Assertion, "protocol" | "port">,
+): PacketSet {
   const services = divideServices(port === undefined ? [] : [port]).filter(({ first }) => {
     const service = decodeService(first);
     return (
@@ -199,9 +293,14 @@ function selectPackets(space: PacketSpace, { from_prefix, to_prefix, protocol, p
       (protocol === (service?.protocol ?? "icmp") && (port === undefined || port === service?.port))
     );
   });
-  const addresses = space.intersect(
-    selectAddresses("client", from_prefix),
-    selectAddresses("server", to_prefix),
-  );
-  return space.intersect(addresses, space.fromIntervals("service", services));
+  return space.fromIntervals("service", services);
+}
+
+function selectTranslatedRequests(space: PacketSpace, family: 4 | 6, translations: readonly Translation[]) {
+  return translations
+    .filter(({ address }) => address.family === family)
+    .map((one) =>
+      space.intersect(space.fromIntervals("server", [encodePrefix(one.address)]), selectServices(space, one)),
+    )
+    .reduce((sum, set) => space.unite(sum, set), NO_PACKETS);
 }

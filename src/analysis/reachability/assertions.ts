@@ -2,49 +2,25 @@
 
 import type { Assertion } from "#core/model/assertions";
 import { describeAssertion, listStoredAssertions, splitEnd } from "#core/model/assertions";
-import type { FaultId } from "#core/model/faults";
-import { getFaultId } from "#core/model/faults";
 import type { RowRef, ZoneView } from "#core/model/index";
-import { findRoutersByName, getNeutronRouterName, memoizeByIdentity } from "#core/model/index";
-import { formatAddress, parsePrefix } from "#core/net/prefix";
+import { findRoutersByName, getNeutronRouterName, memoizeByIdentity, routerRef } from "#core/model/index";
+import { formatAddress, isPrivate, parsePrefix } from "#core/net/prefix";
 import { groupByKeys } from "#core/util/group-by";
 import type { RoutingDomain } from "#deployment/routing-domains";
 import { findRoutingDomain } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer, withMemoization } from "#deployment/state/deployment-state";
-import type { TraceService } from "../routing/packet.ts";
-import { findTraceEndpoints } from "../trace/endpoints.ts";
-import { getEdgeNetworks } from "../trace/network-endpoints.ts";
-import { tracePacket } from "../trace/trace.ts";
-import type { AssertedEnd, AssertedRequests } from "./asserted-traffic.ts";
-import { isUnroutedPrivatePrefix, traceAssertedTraffic } from "./asserted-traffic.ts";
-import { describeCause } from "./descriptions.ts";
-import { decodeAddress, encodePrefix } from "./packets/encoding.ts";
-import type { PathCause } from "./paths.ts";
-import { isFaultCause } from "./paths.ts";
-
-/**
- * The states of an assertion, from worst to best.
- *
- * - `unknown`: a database was not read, a setting is not simulated, or an end has no network.
- * - `undecided`: the result depends on a peer.
- * - `invalid`: a zone or router does not exist.
- */
-export const ASSERTION_STATES = ["violated", "invalid", "unknown", "undecided", "satisfied"] as const;
-/** The result of an assertion. `ASSERTION_STATES` describes the values. */
-export type AssertionState = (typeof ASSERTION_STATES)[number];
+import { isDefaultRouteBlock, selectAddresses } from "./asserted-networks.ts";
+import type { AssertedEnd } from "./asserted-traffic.ts";
+import { traceForbiddenTraffic, traceRequiredTraffic } from "./asserted-traffic.ts";
+import type { AssertionOutcome, AssertionState } from "./assertion-outcome.ts";
+import { SATISFIED, selectWorstOutcome, UNDECIDED } from "./assertion-outcome.ts";
+import { findDomainRouter, getDomainState } from "./domains.ts";
+import { decodeAddress } from "./packets/encoding.ts";
+import type { RouterLocation } from "./router-addresses.ts";
 
 /** The number of assertions in each state. */
 export type AssertionCounts = Readonly<Record<AssertionState, number>>;
-
-interface AssertionOutcome {
-  readonly state: AssertionState;
-  readonly reason?: string;
-  /** For a violation, the arguments of the `ovn-icctl trace` command that shows it. */
-  readonly trace?: readonly string[] | null;
-  /** For a required path, the fault that stops it. See `Finding.causedBy`. */
-  readonly causedBy?: readonly FaultId[];
-}
 
 export interface AssertionResult extends AssertionOutcome {
   readonly assertion: Assertion;
@@ -87,12 +63,10 @@ export function describeAssertionResult({ key, state, reason }: AssertionResult)
   return `${key}, but ${state === "unknown" ? "this cannot be decided: " : ""}${reason}`;
 }
 
-const SATISFIED: AssertionOutcome = { state: "satisfied" };
-const UNDECIDED: AssertionOutcome = { state: "undecided" };
-
-interface LocatedEnd extends AssertedEnd {
-  /** Whether the end is in the routing domain of the transit switch. */
-  readonly isAttached: boolean;
+/** An end of an assertion. `location` is null if it is a peer without a port in the domain of the transit switch. */
+interface LocatedEnd {
+  readonly zone: string;
+  readonly location: RouterLocation | null;
 }
 
 function evaluateAssertion(
@@ -109,28 +83,28 @@ function evaluateAssertion(
   if ("state" in to) return to;
   const peers = [from, to].filter(({ zone }) => isPeer(deployment.zones.get(zone)));
   if (peers.length === 2) return UNDECIDED;
-  const mustReach = assertion.expect === "reachable";
-  if (domain === null || !from.isAttached || !to.isAttached) {
-    const reason = `${from.isAttached ? assertion.to : assertion.from} is not connected to ${name}`;
-    if (!mustReach && !from.isAttached && !to.isAttached)
-      return peers.length > 0 ? UNDECIDED : { state: "unknown", reason };
-    if (!mustReach) return decideSeparateDomains(deployment, domain);
-    return { state: "violated", reason, trace: buildExample(deployment, assertion, from, to) };
+  const detached = [from, to].filter(({ location }) => location?.domain.domain !== domain);
+  if (detached.length > 0) {
+    const reason = `${detached[0] === from ? assertion.from : assertion.to} is not connected to ${name}`;
+    if (assertion.expect === "reachable")
+      return { state: "violated", reason, trace: peers.length > 0 ? null : [assertion.from, assertion.to] };
+    if (detached.length === 2) return peers.length > 0 ? UNDECIDED : { state: "unknown", reason };
   }
-  const requests = traceAssertedTraffic(deployment, domain, assertion, [from, to]);
-  if (requests.length === 0) return decideWithoutNetwork(deployment, assertion, from, to);
-  const outcomes = requests.map(mustReach ? decideReachable : decideUnreachable);
+  const ends = from.location && to.location && selectEnds(assertion, from.location, to.location);
+  if (detached.length > 0) {
+    // Separate domains can still share a physical network or a VM.
+    const outcomes = ends === null ? [] : traceAssertion(assertion, ends);
+    return selectWorstOutcome([...outcomes, decideSeparateDomains(deployment, domain)]) ?? UNDECIDED;
+  }
+  if (ends === null) return UNDECIDED;
+  const outcomes = traceAssertion(assertion, ends);
   const worst =
-    ASSERTION_STATES.flatMap((state) => outcomes.find((one) => one.state === state) ?? [])[0] ?? UNDECIDED;
-  if (mustReach && worst.state === "satisfied")
-    return confirmRoutes(deployment, domain, assertion, { from, to });
+    selectWorstOutcome([...outcomes, ...listGaps(assertion, ends)]) ?? reportNoTraffic(assertion, ends);
   if (peers.length === 0 || worst.state === "satisfied") return worst;
   // Without a prefix, the networks of a peer can also be those of its other routers.
   const isExact = (peers[0] === from ? assertion.from_prefix : assertion.to_prefix) !== undefined;
-  const isCertain = isExact
-    ? worst.state === "violated"
-    : outcomes.every(({ state }) => state === "violated");
-  return isCertain ? worst : UNDECIDED;
+  const isCertain = isExact || outcomes.every(({ state }) => state === "violated");
+  return isCertain && worst.state === "violated" ? worst : UNDECIDED;
 }
 
 function locateEnd(
@@ -141,7 +115,13 @@ function locateEnd(
   const { zone, router: name } = splitEnd(end);
   const state = deployment.zones.get(zone);
   if (state === undefined) return { state: "invalid", reason: `zone ${zone} does not exist` };
-  if (isPeer(state)) return { zone, router: null, isAttached: domain?.unreadZones.includes(zone) === true };
+  if (isPeer(state)) {
+    const isAttached = domain?.unreadZones.includes(zone) === true;
+    return {
+      zone,
+      location: isAttached ? { domain: getDomainState(deployment, domain), zone, owner: null } : null,
+    };
+  }
   if (!isLoaded(state)) return { state: "unknown", reason: `zone ${zone} was not read` };
   const routers = findRoutersByName(groupRoutersByName(state.view).get(name) ?? [], name);
   const count = deployment.scope?.assertedRouters?.[end] ?? routers.length;
@@ -150,9 +130,12 @@ function locateEnd(
       state: "invalid",
       reason: `zone ${zone} has ${count === 0 ? "no router" : "several routers"} named ${name}`,
     };
-  const [router = null] = routers;
+  const [router] = routers;
   const own = router && findRoutingDomain(deployment, { kind: "router", zone, uuid: router._uuid });
-  return { zone, router, isAttached: own !== null && own === domain };
+  if (!router || !own) return { zone, location: null };
+  const located = getDomainState(deployment, own);
+  const owner = findDomainRouter(located, { zone, view: state.view, router });
+  return { zone, location: { domain: located, zone, owner } };
 }
 
 const groupRoutersByName = memoizeByIdentity(({ nb }: ZoneView) =>
@@ -166,100 +149,77 @@ function decideSeparateDomains({ zones }: DeploymentState, domain: RoutingDomain
   return domain?.complete ? SATISFIED : UNDECIDED;
 }
 
-function decideReachable({ result: { causes, works, usesPeer }, trace }: AssertedRequests): AssertionOutcome {
-  const certain = causes.find(({ verdict, cause }) => verdict !== "unknown" && cause !== "not-advertised");
-  if (certain !== undefined)
-    return { state: "violated", reason: describeCause(certain), trace, causedBy: listFaultIds(certain) };
-  const unknown = causes.find(({ verdict }) => verdict === "unknown");
-  if (unknown !== undefined) return { state: "unknown", reason: describeCause(unknown) };
-  return works && !usesPeer && causes.length === 0 ? SATISFIED : UNDECIDED;
-}
+type AssertedEnds = Readonly<Record<"from" | "to", AssertedEnd>>;
 
-function listFaultIds(cause: PathCause): FaultId[] {
-  return isFaultCause(cause) ? [getFaultId(cause), ...(cause.causedBy ?? [])] : [];
-}
-
-/**
- * A path ends at a next hop. A default route also takes the traffic to a private network whose route was withdrawn,
- * so a working path to its next hop does not show that this network is reachable.
- */
-function confirmRoutes(
-  deployment: DeploymentState,
-  domain: RoutingDomain,
-  assertion: Assertion,
-  ends: Readonly<Record<"from" | "to", AssertedEnd>>,
-): AssertionOutcome {
-  for (const side of ["to", "from"] as const) {
-    const prefix = assertion[`${side}_prefix`];
-    if (isUnroutedPrivatePrefix(deployment, domain, ends[side], prefix))
-      return {
-        state: "unknown",
-        reason: `${assertion[side]} advertises only a default route for the private prefix ${prefix}`,
-      };
-  }
-  return SATISFIED;
-}
-
-function decideUnreachable({ result: { delivery, causes }, trace }: AssertedRequests): AssertionOutcome {
-  if (delivery === "delivered") return { state: "violated", reason: "requests are delivered", trace };
-  if (delivery === "stopped") return SATISFIED;
-  if (delivery === "peer") return UNDECIDED;
-  const cause = causes.find(({ verdict }) => verdict === "unknown");
+function selectEnds(assertion: Assertion, from: RouterLocation, to: RouterLocation): AssertedEnds {
   return {
-    state: "unknown",
-    reason: cause ? describeCause(cause) : "a setting on the path is not simulated",
+    from: { ...from, blocks: selectAddresses(assertion, "from", from, to) },
+    to: { ...to, blocks: selectAddresses(assertion, "to", to, from) },
   };
 }
 
-/** A route or a VIP that is not advertised is not an end of paths. One trace can still show a violation. */
-function decideWithoutNetwork(
-  deployment: DeploymentState,
-  assertion: Assertion,
-  from: LocatedEnd,
-  to: LocatedEnd,
-): AssertionOutcome {
-  const trace = buildExample(deployment, assertion, from, to);
-  const [source, target] = (trace ?? []).slice(0, 2).map((text) => findTraceEndpoints(deployment, text)[0]);
-  const traced =
-    source && target && assertion.to_prefix !== undefined
-      ? tracePacket(deployment, source, target, getService(assertion))
-      : null;
-  const obstacle = traced?.forward.paths.flatMap(({ obstacles }) => obstacles).find(({ certain }) => certain);
-  if (obstacle !== undefined && assertion.expect === "reachable")
-    return { state: "violated", reason: describeCause(obstacle), trace };
-  if (from.router === null || to.router === null) return UNDECIDED;
-  return { state: "unknown", reason: "an end has no connected or advertised network for this traffic" };
+function traceAssertion(assertion: Assertion, { from, to }: AssertedEnds): AssertionOutcome[] {
+  if (assertion.expect === "reachable") {
+    // `listGaps` reports the unused part of a prefix, whose loss is not an outage.
+    const omitUnused = (end: AssertedEnd, prefix: string | undefined) =>
+      prefix !== undefined && hasNetwork(end) ? selectBlocks(end, "assigned") : end;
+    return traceRequiredTraffic(
+      assertion,
+      omitUnused(from, assertion.from_prefix),
+      omitUnused(to, assertion.to_prefix),
+    );
+  }
+  // A source without a network has no ingress port, so a filter on a switch or a port can still stop it.
+  const unplaced = traceForbiddenTraffic(assertion, selectBlocks(from, "unassigned"), to).map((outcome) =>
+    outcome.state === "violated"
+      ? { ...reportUnassigned(assertion, "from", from), trace: outcome.trace }
+      : outcome,
+  );
+  return [...traceForbiddenTraffic(assertion, selectBlocks(from, "assigned"), to), ...unplaced];
 }
 
-function getService({ protocol, port = 9 }: Assertion): TraceService | null {
-  return protocol === "tcp" || protocol === "udp" ? { protocol, port } : null;
-}
-
-/** Returns the `trace` arguments for one request, or null if an end in a peer has no known address. */
-function buildExample(
-  { loadedZones }: DeploymentState,
-  assertion: Assertion,
-  from: LocatedEnd,
-  to: LocatedEnd,
-): string[] | null {
-  const family = parsePrefix(assertion.from_prefix ?? assertion.to_prefix ?? "")?.family;
-  const format = ({ zone, router }: LocatedEnd, end: string, text = "") => {
-    const view = loadedZones.get(zone)?.view;
-    const networks = view && router ? [...getEdgeNetworks(view, router).values()] : [];
-    const prefix =
-      parsePrefix(text) ??
-      networks.find((one) => one.kind === "connected" && one.prefix.family === family)?.prefix;
-    if (prefix === undefined) return view ? end : null;
-    const { first, last } = encodePrefix(prefix);
-    // A router usually has the first or the last address.
-    const address = formatAddress(decodeAddress(prefix.family, (first + last) / 2n));
-    return `${zone}/${address}${view ? `%${splitEnd(end).router}` : ""}`;
+function selectBlocks(end: AssertedEnd, kind: "assigned" | "unassigned"): AssertedEnd {
+  return {
+    ...end,
+    blocks: end.blocks.filter(({ role }) => (role === "unassigned") === (kind === "unassigned")),
   };
-  const [source, target] = [
-    format(from, assertion.from, assertion.from_prefix),
-    format(to, assertion.to, assertion.to_prefix),
-  ];
-  const service = getService(assertion);
-  if (source === null || target === null) return null;
-  return [source, target, ...(service === null ? [] : [`--${service.protocol}=${service.port}`])];
+}
+
+function hasNetwork({ blocks }: AssertedEnd): boolean {
+  return blocks.some(({ role }) => role !== "unassigned");
+}
+
+/** Lists the reasons why the traces do not prove an assertion, whatever their results are. */
+function listGaps(assertion: Assertion, ends: AssertedEnds): AssertionOutcome[] {
+  return (["to", "from"] as const).flatMap((side) => {
+    const [end, text] = [ends[side], assertion[`${side}_prefix`]];
+    const prefix = parsePrefix(text ?? "");
+    if (prefix === null) return [];
+    // An isolation assertion whose prefix selects no network is probably mistyped, and protects nothing.
+    if (assertion.expect === "unreachable")
+      return hasNetwork(end) ? [] : reportUnassigned(assertion, side, end);
+    if (end.blocks.some(({ role }) => role === "unassigned")) return reportUnassigned(assertion, side, end);
+    // A default route also takes the traffic to a private network whose route was withdrawn.
+    return isPrivate(prefix) && end.blocks.every(isDefaultRouteBlock)
+      ? reportUnknownEnd(end, `${assertion[side]} has only a default route for the private prefix ${text}`)
+      : [];
+  });
+}
+
+function reportUnassigned(assertion: Assertion, side: "from" | "to", end: AssertedEnd): AssertionOutcome {
+  const [block] = selectBlocks(end, "unassigned").blocks;
+  const address = decodeAddress(block?.network.prefix.family ?? 4, block?.addresses[0]?.first ?? 0n);
+  return reportUnknownEnd(end, `no network of ${assertion[side]} contains ${formatAddress(address)}`);
+}
+
+function reportNoTraffic(assertion: Assertion, ends: AssertedEnds): AssertionOutcome {
+  const side = ends.from.blocks.length === 0 ? "from" : "to";
+  return reportUnknownEnd(
+    ends[side],
+    `${assertion[side]} has no connected or advertised network for this traffic`,
+  );
+}
+
+function reportUnknownEnd({ zone, owner }: AssertedEnd, reason: string): AssertionOutcome {
+  return { state: "unknown", reason, ...(owner && { subject: { zone, row: routerRef(owner.router) } }) };
 }

@@ -1,6 +1,7 @@
 /** Selects the routing domains that span zones, and matches them across several states of a deployment. */
 
-import { joinKey } from "#core/model/index";
+import { joinKey, memoizeByIdentity } from "#core/model/index";
+import { getOrCreate } from "#core/util/maps";
 import type { ZoneRouter } from "#deployment/domain-rows";
 import { getDomainRows, hasTransit } from "#deployment/domain-rows";
 import type { RoutingDomain } from "#deployment/routing-domains";
@@ -42,20 +43,42 @@ export function groupDomains(deployments: readonly DeploymentState[]): DomainSta
   return [...new Set(groups.values())];
 }
 
+/** Returns a domain of a single state. The result is the same object in each call. */
+export function getDomainState(deployment: DeploymentState, domain: RoutingDomain): DomainState {
+  return getOrCreate(getStateCache(deployment), domain, () =>
+    createDomainState(deployment, domain, 0, [deployment]),
+  );
+}
+
+const getStateCache = memoizeByIdentity((_: DeploymentState) => new Map<RoutingDomain, DomainState>());
+
+/** Adds the names to a router. It can be in another domain, if a physical network connects the two. */
+export function findDomainRouter(state: DomainState, one: ZoneRouter): DomainRouter {
+  return getOrCreate(getRouterCache(state), one.router, () => identifyRouter([state.deployment], one));
+}
+
+const getRouterCache = memoizeByIdentity(
+  ({ routers }: DomainState) => new Map(routers.map((one) => [one.router, one])),
+);
+
 function listDomainStates(
   deployment: DeploymentState,
   index: number,
   deployments: readonly DeploymentState[],
 ): DomainState[] {
-  const identify = (one: ZoneRouter) => identifyRouter(deployments, one);
   return listRoutingDomains(deployment)
     .filter(hasTransit)
-    .map((domain) => ({
-      index,
-      deployment,
-      domain,
-      routers: getDomainRows(deployment, [domain]).listRouters().map(identify),
-    }));
+    .map((domain) => createDomainState(deployment, domain, index, deployments));
+}
+
+function createDomainState(
+  deployment: DeploymentState,
+  domain: RoutingDomain,
+  index: number,
+  deployments: readonly DeploymentState[],
+): DomainState {
+  const routers = getDomainRows(deployment, [domain]).listRouters();
+  return { index, deployment, domain, routers: routers.map((one) => identifyRouter(deployments, one)) };
 }
 
 function identifyRouter(

@@ -6,6 +6,7 @@ import {
   listLoadBalancers,
   listOwnStaticRoutes,
   listRouterPorts,
+  memoizeByIdentity,
   networkKey,
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
@@ -80,8 +81,6 @@ export interface Host {
 /** A network with the zones that use the same prefix locally, so that they cannot route to this network. */
 export interface LocatedNetwork extends NetworkState {
   readonly localZones: readonly string[];
-  /** Set for an `external` network that its zone does not advertise, and to which no other zone has a route. */
-  readonly isLocalUplink?: boolean;
 }
 
 /** An end of paths, in all states of the deployment. */
@@ -131,7 +130,7 @@ export function isSource({ kind, peer, prefix }: NetworkState): boolean {
   return kind === "connected" || kind === "host" || (peer !== undefined && prefix.length > 0);
 }
 
-function describeAttachment(network: NetworkState): string {
+export function describeAttachment(network: NetworkState): string {
   const { owner, kind, key, peer } = network;
   if (peer !== undefined) return peer.ports.map((port) => port.logical_port).join();
   // The ports of two services differ.
@@ -197,8 +196,7 @@ function listNetworks(
     if (!external.some((one) => one.zone !== zone && prefixContains(one.prefix, prefix))) return true;
     return owner !== null && getEdgeNetworks(owner.view, owner.router).get(key)?.kind === "routed";
   });
-  const advertised = groupAdvertisedPrefixes(domain);
-  const isOffered = createOfferTest(domain, advertised);
+  const isOffered = getOfferTest(domain);
   const ownKeys = new Set([...own, ...internal].map(({ key }) => key));
   const translated = domain.routers
     .flatMap(({ view, router }) => view.nb.NAT.follow(router.nat))
@@ -226,7 +224,7 @@ function listNetworks(
   return [...own, ...internal]
     .filter(({ owner, key }) => !idle.get(key)?.some((service) => service.owner === owner))
     .filter((network) => isConnected(network) || isOffered(network))
-    .concat(ofPeers, listUnreadNetworks(domain, advertised))
+    .concat(ofPeers, listUnreadNetworks(domain))
     .filter(({ prefix }) => !isLinkLocal(prefix) && !isLoopback(prefix) && !isMulticast(prefix))
     .map((network) => {
       // A route to another zone's connected network is a diversion, not a network of its own.
@@ -234,8 +232,7 @@ function listNetworks(
         .get(network.key)
         ?.filter((other) => other.zone !== network.zone && (isConnected(other) || !isConnected(network)));
       const localZones = local === undefined ? [] : [...new Set(local.map(({ zone }) => zone))].sort();
-      const isLocalUplink = network.kind === "external" && !isOffered(network);
-      return Object.assign(network, { localZones, isLocalUplink });
+      return Object.assign(network, { localZones });
     });
 }
 
@@ -244,7 +241,7 @@ export function isConnected({ kind }: NetworkState): boolean {
   return kind === "connected" || kind === "external";
 }
 
-function listOwnNetworks(domain: DomainState, owner: DomainRouter): NetworkState[] {
+export function listOwnNetworks(domain: DomainState, owner: DomainRouter): NetworkState[] {
   const { zone, view, router } = owner;
   const addresses = getRouterAddresses(view, router);
   // A port with a host prefix, such as a loopback address, has no address for a host.
@@ -262,7 +259,7 @@ function listOwnNetworks(domain: DomainState, owner: DomainRouter): NetworkState
   }));
 }
 
-function listServices(domain: DomainState, owner: DomainRouter): NetworkState[] {
+export function listServices(domain: DomainState, owner: DomainRouter): NetworkState[] {
   const { zone, view, router } = owner;
   const vips = listLoadBalancers(view, router).flatMap(({ vips, protocol }) =>
     [...vips].map(([vip, backends]) => ({
@@ -311,20 +308,25 @@ function listServices(domain: DomainState, owner: DomainRouter): NetworkState[] 
 /** The canonical prefixes that each zone advertises in a domain. */
 type AdvertisedPrefixes = ReadonlyMap<string, ReadonlySet<string>>;
 
-function groupAdvertisedPrefixes({ deployment, domain }: DomainState): AdvertisedPrefixes {
-  const routes = domain.transitSwitches.flatMap((name) => deployment.ic.icSbIndexes.routeBySwitch.find(name));
-  return new Map(
-    [...groupByKeys(routes, (route) => [route.availability_zone])].flatMap(([uuid, own]) => {
-      const zone = findZoneByUuid(deployment, uuid);
-      return zone === undefined
-        ? []
-        : [[zone.name, new Set(own.map((route) => networkKey(route.ip_prefix)))]];
-    }),
-  );
-}
+const groupAdvertisedPrefixes = memoizeByIdentity(
+  ({ deployment, domain }: DomainState): AdvertisedPrefixes => {
+    const routes = domain.transitSwitches.flatMap((name) =>
+      deployment.ic.icSbIndexes.routeBySwitch.find(name),
+    );
+    return new Map(
+      [...groupByKeys(routes, (route) => [route.availability_zone])].flatMap(([uuid, own]) => {
+        const zone = findZoneByUuid(deployment, uuid);
+        return zone === undefined
+          ? []
+          : [[zone.name, new Set(own.map((route) => networkKey(route.ip_prefix)))]];
+      }),
+    );
+  },
+);
 
 /** Lists the advertised routes of the configured zones that were not read. */
-function listUnreadNetworks(domain: DomainState, advertised: AdvertisedPrefixes): NetworkState[] {
+function listUnreadNetworks(domain: DomainState): NetworkState[] {
+  const advertised = groupAdvertisedPrefixes(domain);
   const networks: NetworkState[] = [];
   for (const zone of domain.deployment.zones.values())
     for (const key of !isLoaded(zone) && !isPeer(zone) ? (advertised.get(zone.name) ?? []) : []) {
@@ -339,10 +341,8 @@ function listUnreadNetworks(domain: DomainState, advertised: AdvertisedPrefixes)
  * Returns a function that checks whether a network is within a route that its zone advertises, or within a static
  * route from another zone. A default route counts only for a default route.
  */
-function createOfferTest(
-  domain: DomainState,
-  advertised: AdvertisedPrefixes,
-): (network: NetworkState) => boolean {
+export const getOfferTest = memoizeByIdentity((domain: DomainState) => {
+  const advertised = groupAdvertisedPrefixes(domain);
   const routed = groupByKeys(
     domain.routers.flatMap(({ zone, view, router }) =>
       listOwnStaticRoutes(view, router)
@@ -353,7 +353,7 @@ function createOfferTest(
     ),
     ({ route }) => (route.policy === "src-ip" ? [] : [networkKey(route.ip_prefix)]),
   );
-  return ({ zone, prefix }) => {
+  return ({ zone, prefix }: Pick<NetworkState, "zone" | "prefix">): boolean => {
     for (let { length } = prefix; length >= Math.min(prefix.length, 1); length--) {
       const key = formatSupernet(prefix, length);
       if (advertised.get(zone)?.has(key) || routed.get(key)?.some((route) => route.zone !== zone))
@@ -361,4 +361,4 @@ function createOfferTest(
     }
     return false;
   };
-}
+});

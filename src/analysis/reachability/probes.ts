@@ -1,6 +1,6 @@
 /** Traces one request and its replies, and selects the causes of the result. */
 
-import { joinKey, memoizeByIdentity, switchPortRef } from "#core/model/index";
+import { joinKey, memoizeByIdentity, routerRef, switchPortRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
 import { reportProgress } from "#core/util/progress";
@@ -10,6 +10,7 @@ import type { PacketPath, TraceEndpoint, TraceService } from "../trace/index.ts"
 import { tracePacket } from "../trace/index.ts";
 import type { Lookup } from "../trace/lookups.ts";
 import { createNetworkEndpoint } from "../trace/network-endpoints.ts";
+import { getRouterAddresses } from "../trace/router-pipeline.ts";
 import { assessObstacle, assessReplyObstacle } from "./causes.ts";
 import { findBlockingFilter, isDestinationTranslation } from "./filtered-paths.ts";
 import type { LocatedNetwork } from "./networks.ts";
@@ -53,15 +54,6 @@ function getDelivery(
   return verdict === "peer" ? "peer" : "delivered";
 }
 
-/** Checks whether a branch ends at another backend, or at the same address on the network of another router. */
-function reachesOtherHost({ steps }: PacketPath, network: LocatedNetwork, host: Address): boolean {
-  const end = steps.findLast(({ kind }) => kind === "delivery")?.row;
-  if (end === undefined) return false;
-  const own = locate(network, host).at?.row;
-  const isTranslated = steps.some((step) => "to" in step && step.to === formatAddress(host));
-  return !isTranslated || (end.table === own?.table && end.uuid !== own.uuid);
-}
-
 function getServiceKey(service: TraceService | null): string {
   return service === null ? "ICMP" : `${service.protocol.toUpperCase()} port ${service.port}`;
 }
@@ -96,7 +88,7 @@ function findSharedNetwork({ zone }: LocatedNetwork, network: LocatedNetwork): P
 
 /**
  * @param lookups receives the lookups on which the result depends
- * @param host restricts `delivery` to the branches that translate the request to this host
+ * @param checkEnd returns a further cause that stops a branch of the request
  */
 export function runProbe(
   deployment: DeploymentState,
@@ -104,12 +96,12 @@ export function runProbe(
   destination: LocatedNetwork,
   probe: Probe,
   lookups: Lookup[] = [],
-  host?: Address,
+  checkEnd?: (path: PacketPath) => Omit<PathCause, "trace"> | null,
 ): ProbeResult {
   reportProgress();
   const skipped = findSharedNetwork(source, destination) ?? findClosedPort(destination, probe);
   if (skipped !== null) return createFailure(skipped);
-  const [from, to] = [locate(source, probe.source), locate(destination, probe.destination)];
+  const [from, to] = [locateAddress(source, probe.source), locateAddress(destination, probe.destination)];
   const traced = tracePacket(deployment, from, to, probe.service, lookups);
   if (traced === null) return createFailure();
   const getArguments = () => formatTraceArguments(source, destination, probe);
@@ -117,15 +109,14 @@ export function runProbe(
     const isTranslated = path.steps.some(isDestinationTranslation);
     const assessed = path.obstacles.map((obstacle) => assessObstacle(obstacle, destination, isTranslated));
     const filters = listBlockingFilters(path, destination, lookups, "request");
-    const found = findCauses([...filters, ...assessed], getArguments);
+    const stray = checkEnd?.(path);
+    const found = findCauses([...filters, ...assessed, ...(stray ? [stray] : [])], getArguments);
     // A request that no rule translates continues to the service's network, where no host has the address.
     const isClosed = found[0] === null && destination.kind === "service" && !isTranslated;
     return isClosed ? [describeClosedPort(destination, probe)] : found;
   });
   const requests = branches.flat();
-  const deliveries = traced.forward.paths.map((path, i) =>
-    host && reachesOtherHost(path, destination, host) ? "stopped" : getDelivery(path, branches[i]?.[0]),
-  );
+  const deliveries = traced.forward.paths.map((path, i) => getDelivery(path, branches[i]?.[0]));
   // A reply to an SNAT address does not need a route to the client's network.
   const repliesToClient = traced.return.destination === traced.forward.source;
   const replies = traced.return.paths
@@ -246,11 +237,14 @@ function findCauses(
   return [found, ...(isOnCourse ? routes : [])].map((one) => ({ ...one, trace: getArguments() }));
 }
 
-function locate({ zone, owner, host, peer }: LocatedNetwork, address: Address): TraceEndpoint {
+export function locateAddress({ zone, owner, host, peer }: LocatedNetwork, address: Address): TraceEndpoint {
   if (host !== undefined)
     return { at: { zone, row: switchPortRef(host.port) }, addresses: [address], isAnyHost: true };
   if (owner === null) return { at: null, addresses: [address], peer };
-  return createNetworkEndpoint(owner.zone, owner.view, owner.router, address);
+  const { view, router } = owner;
+  return getRouterAddresses(view, router).has(formatAddress(address))
+    ? { at: { zone, row: routerRef(router) }, addresses: [address] }
+    : createNetworkEndpoint(zone, view, router, address);
 }
 
 export function formatTraceArguments(

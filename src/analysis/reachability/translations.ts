@@ -1,67 +1,96 @@
 /** Finds the NAT addresses and VIPs through which a request can reach a host without naming its address. */
 
 import type { Assertion } from "#core/model/assertions";
-import { listLoadBalancers, memoizeByIdentity } from "#core/model/index";
+import { joinKey, listLoadBalancers, memoizeByIdentity } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
-import { isSameAddress } from "#core/net/prefix";
+import { formatPrefix, parseNetwork } from "#core/net/prefix";
 import { parseVip, parseVipPort } from "#core/net/vips";
+import type { LoadBalancer } from "#core/schema/nb";
+import { groupByKeys } from "#core/util/group-by";
 import { splitBackends } from "../trace/load-balancers.ts";
-import type { DomainState } from "./domains.ts";
+import type { DomainRouter, DomainState } from "./domains.ts";
 
 type Service = Pick<Assertion, "protocol" | "port">;
 
-/** Requests to `address` that a rule, or a chain of rules, can send to `host`. */
+/** Requests to `address` that a rule can send to `host`. */
 export interface Translation extends Service {
+  /** For a template, all addresses. */
   readonly address: Prefix;
-  readonly host: Prefix;
+  /** null for a template, which can stand for any host. */
+  readonly host: Prefix | null;
+  /** The router that has the rule; null for a load balancer of a switch. */
+  readonly owner: DomainRouter | null;
 }
 
-/** Lists the translations to a service of the selected hosts, whether or not their addresses are advertised. */
+interface TranslationRule extends Translation {
+  readonly hostPort?: number;
+}
+
+/** Lists the rules, and the chains of rules, that lead to a service of the selected hosts. They need not be advertised. */
 export function listTranslations(
-  domain: DomainState,
+  domains: readonly DomainState[],
   isSelected: (host: Prefix) => boolean,
   service: Service,
 ): Translation[] {
-  const rules = listRules(domain);
-  const prepend = (isNext: typeof isSelected, { protocol, port }: Service) =>
-    rules
-      .filter((rule) => isNext(rule.host) && agree(rule.protocol, protocol) && agree(rule.hostPort, port))
-      .map((rule) => ({ ...rule, protocol: rule.protocol ?? protocol, port: rule.port ?? port }));
-  return prepend(isSelected, service).flatMap((last) => [
-    last,
-    // A floating IP can lead to a VIP.
-    ...prepend((host) => isSameAddress(host, last.address), last).map((one) => ({ ...one, host: last.host })),
-  ]);
+  const indexes = [...new Set(domains)].map(indexRules);
+  const found = new Map<string, Translation>();
+  const prepend = (rules: readonly TranslationRule[], { protocol, port }: Service) => {
+    for (const rule of rules.filter((one) => agree(one.protocol, protocol) && agree(one.hostPort, port))) {
+      const own = { ...rule, protocol: rule.protocol ?? protocol, port: rule.port ?? port };
+      const owner = rule.owner?.router._uuid ?? "";
+      found.set(joinKey(formatPrefix(own.address), owner, `${own.protocol} ${own.port}`), own);
+    }
+  };
+  for (const { rules } of indexes)
+    prepend(
+      rules.filter(({ host }) => host === null || isSelected(host)),
+      service,
+    );
+  // The loop also visits the translations that it adds, such as a floating IP that leads to a VIP.
+  for (const next of found.values())
+    for (const { byHost } of indexes) prepend(byHost.get(formatPrefix(next.address)) ?? [], next);
+  return [...found.values()];
 }
 
 function agree<T>(a: T | undefined, b: T | undefined): boolean {
   return a === undefined || b === undefined || a === b;
 }
 
-const listRules = memoizeByIdentity(({ deployment, domain, routers }: DomainState) => {
-  const loadBalancers = [...domain.routers, ...domain.switches].flatMap(({ zone, uuid }) => {
+const indexRules = memoizeByIdentity(({ deployment, domain, routers }: DomainState) => {
+  const ofSwitches = domain.switches.flatMap(({ zone, uuid }) => {
     const view = deployment.loadedZones.get(zone)?.view;
-    const owner = view?.nb.Logical_Router.get(uuid) ?? view?.nb.Logical_Switch.get(uuid);
-    return view && owner ? listLoadBalancers(view, owner) : [];
+    const ls = view?.nb.Logical_Switch.get(uuid);
+    return view && ls ? listLoadBalancers(view, ls) : [];
   });
-  const backends = [...new Set(loadBalancers)].flatMap(({ vips, protocol }) =>
-    [...vips].flatMap(([vip, text]) => splitBackends(text).flatMap((one) => parseRule(vip, one, protocol))),
-  );
-  return routers
-    .flatMap(({ view, router }) => view.nb.NAT.follow(router.nat))
-    .flatMap((nat) => (nat.type === "snat" ? [] : parseRule(nat.external_ip, nat.logical_ip, null)))
-    .concat(backends);
+  const ofRouters = routers.flatMap((owner) => [
+    ...listLoadBalancers(owner.view, owner.router).flatMap((one) => listBackendRules(one, owner)),
+    ...owner.view.nb.NAT.follow(owner.router.nat).flatMap((nat) =>
+      nat.type === "snat" ? [] : parseRule(nat.external_ip, nat.logical_ip, null, owner),
+    ),
+  ]);
+  const rules = [...new Set(ofSwitches)].flatMap((one) => listBackendRules(one, null)).concat(ofRouters);
+  return { rules, byHost: groupByKeys(rules, ({ host }) => (host === null ? [] : [formatPrefix(host)])) };
 });
+
+function listBackendRules({ vips, protocol }: LoadBalancer, owner: DomainRouter | null): TranslationRule[] {
+  return [...vips].flatMap(([vip, text]) =>
+    splitBackends(text).flatMap((backend) => parseRule(vip, backend, protocol, owner)),
+  );
+}
 
 function parseRule(
   from: string,
   to: string,
   protocol: string | null,
-): (Translation & { hostPort?: number })[] {
+  owner: DomainRouter | null,
+): TranslationRule[] {
   const [address, host, port] = [parseVip(from), parseVip(to), parseVipPort(from)];
+  if (`${from}${to}`.includes("^")) {
+    const addresses = address ? [address] : ["0.0.0.0/0", "::/0"].flatMap((text) => parseNetwork(text) ?? []);
+    return addresses.map((one) => ({ address: one, host, owner }));
+  }
   if (address === null || host?.family !== address.family) return [];
-  if (port === null) return [{ address, host }];
-  return [
-    { address, host, port, hostPort: parseVipPort(to) ?? port, protocol: protocol === "udp" ? "udp" : "tcp" },
-  ];
+  if (port === null) return [{ address, host, owner }];
+  const hostPort = parseVipPort(to) ?? port;
+  return [{ address, host, owner, port, hostPort, protocol: protocol === "udp" ? "udp" : "tcp" }];
 }

@@ -96,14 +96,7 @@ export function tracePacket(
   const [source, destination] = pair;
   const packet: TracePacket = { source, destination, service, isReply: false };
   const isAnyHost = from.isAnyHost === true || to.isAnyHost === true;
-  const there = traceFrom(deployment, findOrigin(from, to), {
-    packet,
-    lookups,
-    isAnyHost,
-    canCreateConnection: true,
-    target: to.target ?? null,
-    addressee: getAddressee(to),
-  });
+  const there = traceRequest(deployment, from, to, packet, lookups);
   const deliveries = listDistinctDeliveries(there);
   const replies = deliveries.map((trace) => reversePacket(trace.packet));
   const back =
@@ -142,6 +135,24 @@ export function tracePacket(
     ),
     unavailable: listUnavailableDatabases(deployment),
   };
+}
+
+/** Traces only a request, and returns the final state of each branch. The list is empty if the source has no location. */
+export function traceRequest(
+  deployment: DeploymentState,
+  from: TraceEndpoint,
+  to: TraceEndpoint,
+  packet: TracePacket,
+  lookups: Lookup[],
+): TraceState[] {
+  return traceFrom(deployment, findOrigin(from, to), {
+    packet,
+    lookups,
+    isAnyHost: from.isAnyHost === true || to.isAnyHost === true,
+    canCreateConnection: true,
+    target: to.target ?? null,
+    addressee: getAddressee(to),
+  });
 }
 
 /** The start of a trace. `zone` is a readable zone: for a packet from a peer, that of its destination. */

@@ -7,7 +7,7 @@ import { parsePrefix } from "../net/prefix.ts";
 import { memoizeByIdentity } from "./memoize.ts";
 
 /**
- * A statement about the traffic from the networks of one router to those of a router in another zone.
+ * A statement about the traffic from the networks of one router to those of another router.
  *
  * @example const web: Assertion = { from: "az1/red", to: "az2/web", protocol: "tcp", port: 443, expect: "reachable" };
  */
@@ -81,8 +81,7 @@ export function findAssertionError(value: JsonValue): string | null {
     return `expected only the keys ${KEYS.join(", ")}`;
   const { from, to, from_prefix, to_prefix, protocol, port, expect } = value;
   if (!isEnd(from) || !isEnd(to)) return "from and to must have the form ZONE/ROUTER";
-  if (splitEnd(from).zone === splitEnd(to).zone)
-    return "both ends are in one zone, but assertions cover only paths between zones";
+  if (from === to) return "from and to must be different routers";
   const families = [from_prefix, to_prefix]
     .filter((prefix) => prefix !== undefined)
     .map((prefix) => (typeof prefix === "string" ? parsePrefix(prefix)?.family : undefined));

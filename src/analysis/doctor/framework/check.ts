@@ -74,7 +74,7 @@ export interface CheckMetadata {
    *   daemon's progress, which is not simulated.
    * - `invalid-input`: a new warning is refused too. An invalid value that is already in the database may be
    *   harmless, but a command must not write a new one.
-   * - `local-harm`: a new warning is refused too, because it stops traffic that no path between zones includes.
+   * - `local-harm`: a new warning is refused too, because it affects traffic that no path between zones includes.
    * - `lost-paths`: a new warning is refused if a working path is lost or becomes unknown. Such a loss can end at a
    *   filter or a discard route, and would otherwise count as intended.
    */

@@ -1,6 +1,6 @@
 import type { Finding } from "#analysis/fixes/finding";
 import { traceFix } from "#analysis/fixes/fixes";
-import type { ChangeFinding, ExcusableProblem, SimulatedChange } from "#analysis/fixes/simulated-change";
+import type { ExcusableProblem, SimulatedChange } from "#analysis/fixes/simulated-change";
 import type { AssertionResult } from "#analysis/reachability/assertions";
 import {
   describeAssertionResult,
@@ -20,10 +20,10 @@ export function findViolations(deployment: DeploymentState, expect: Assertion["e
 }
 
 export function toAssertionFinding(result: AssertionResult): Finding {
-  const { zone, assertion, transitSwitch, trace, causedBy } = result;
+  const { zone, assertion, transitSwitch, subject, trace, causedBy } = result;
   const { from, to, from_prefix, to_prefix, protocol, port, expect } = assertion;
   return {
-    zone,
+    zone: subject?.zone ?? zone,
     key: [
       transitSwitch,
       ...from.split("/"),
@@ -33,24 +33,26 @@ export function toAssertionFinding(result: AssertionResult): Finding {
     ],
     isShared: true,
     text: describeAssertionResult(result),
-    rows: [transitSwitch],
+    rows: [transitSwitch, ...(subject ? [subject.row] : [])],
     ...(causedBy && { causedBy }),
     fix: trace ? [traceFix(trace)] : [],
   };
 }
 
-/** Warns about the assertions of one kind that can no longer be decided after a change. */
-export function findNewlyUnknown(
+/** Excuses an unknown assertion, unless it is a claim of isolation that was proved before the change. */
+export function excuseUnprovedAssertion(
+  { text }: ExcusableProblem,
   { baseline, after }: SimulatedChange,
-  expect: Assertion["expect"],
-): ChangeFinding[] {
-  const listUnknown = (deployment: DeploymentState) =>
-    evaluateAssertions(deployment).filter(
-      ({ state, assertion }) => state === "unknown" && assertion.expect === expect,
-    );
-  return listUnknown(after)
-    .filter(({ key }) => !listUnknown(baseline).some((earlier) => earlier.key === key))
-    .map((result) => ({ ...toAssertionFinding(result), severity: "warning" }));
+): "warn" | null {
+  const result = findResult(after, text);
+  const wasSatisfied = evaluateAssertions(baseline).some(
+    ({ key, state }) => key === result?.key && state === "satisfied",
+  );
+  return wasSatisfied && result?.assertion.expect === "unreachable" ? null : "warn";
+}
+
+function findResult(deployment: DeploymentState, text: string): AssertionResult | undefined {
+  return evaluateAssertions(deployment).find((one) => describeAssertionResult(one) === text);
 }
 
 /** Excuses a new assertion about a peer: the first zone that applies a shared manifest cannot reach the others yet. */
@@ -58,7 +60,7 @@ export function excuseAwaitedPeer(
   { text }: ExcusableProblem,
   { baseline, after }: SimulatedChange,
 ): "warn" | null {
-  const result = evaluateAssertions(after).find((one) => describeAssertionResult(one) === text);
+  const result = findResult(after, text);
   if (result === undefined || evaluateAssertions(baseline).some(({ key }) => key === result.key)) return null;
   return listAssertedZones(result.assertion).some((zone) => isPeer(after.zones.get(zone))) ? "warn" : null;
 }

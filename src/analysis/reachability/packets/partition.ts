@@ -55,6 +55,17 @@ export class Partition<L = unknown> {
     return this.#intervals[low] as LabeledInterval<L>;
   }
 
+  /** Divides an interval into parts that each have one label, in ascending order. */
+  divide({ first, last }: Interval): LabeledInterval<L>[] {
+    const parts: LabeledInterval<L>[] = [];
+    for (let next = first; next <= last; ) {
+      const found = this.find(next);
+      parts.push({ first: next, last: found.last > last ? last : found.last, label: found.label });
+      next = found.last + 1n;
+    }
+    return parts;
+  }
+
   /** Returns the values that have a label, in ascending order. The list is the same object in each call. */
   getClass(label: L): readonly Interval[] {
     this.#classes ??= groupByKeys(this.#intervals, (interval) => [interval.label]);

@@ -43,8 +43,8 @@ export const DEFECTS: readonly Defect[] = [
   },
   {
     title: "an isolation assertion that delivered requests satisfy",
-    file: "src/analysis/reachability/assertions.ts",
-    original: '{ state: "violated", reason: "requests are delivered", trace }',
+    file: "src/analysis/reachability/arrivals.ts",
+    original: '{ state: "violated", reason: "requests are delivered" }',
     replacement: "SATISFIED",
     caughtBy: "wrong-assertion",
   },

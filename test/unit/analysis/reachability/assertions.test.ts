@@ -240,7 +240,7 @@ test.for([
   ["not valid JSON", "[", 0],
   ["not a list", "{}", 0],
   ["longer than", JSON.stringify(Array(2000).fill(VALID)), 0],
-  ["in one zone", JSON.stringify([VALID, { ...VALID, to: "az1/b" }]), 1],
+  ["different routers", JSON.stringify([VALID, { ...VALID, to: "az1/a" }]), 1],
   ["needs protocol", JSON.stringify([{ ...VALID, port: 80 }]), 0],
   ["one address family", JSON.stringify([{ ...VALID, from_prefix: "10.0.0.0/8", to_prefix: "fd00::/8" }]), 0],
 ] as const)('a stored value with the error "%s" keeps only its valid entries', ([error, text, count]) => {

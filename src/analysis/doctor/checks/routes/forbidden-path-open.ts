@@ -1,9 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import {
-  excuseAwaitedPeer,
-  findNewlyUnknown,
-  findViolations,
-} from "#analysis/doctor/shared/assertion-findings";
+import { excuseAwaitedPeer, findViolations } from "#analysis/doctor/shared/assertion-findings";
 
 export const forbiddenPathOpen = defineCheck({
   code: "IC0652",
@@ -14,7 +10,6 @@ export const forbiddenPathOpen = defineCheck({
   title: "traffic that an assertion forbids is delivered",
   needsPaths: true,
   excuse: excuseAwaitedPeer,
-  findInChange: (change) => findNewlyUnknown(change, "unreachable"),
   requires: ["icNb", "icSb"],
   find: (deployment) => findViolations(deployment, "unreachable"),
 });

@@ -1,9 +1,5 @@
 import { defineCheck } from "#analysis/doctor/framework/check";
-import {
-  excuseAwaitedPeer,
-  findNewlyUnknown,
-  findViolations,
-} from "#analysis/doctor/shared/assertion-findings";
+import { excuseAwaitedPeer, findViolations } from "#analysis/doctor/shared/assertion-findings";
 
 export const requiredPathMissing = defineCheck({
   code: "IC0651",
@@ -14,7 +10,6 @@ export const requiredPathMissing = defineCheck({
   title: "traffic that an assertion requires does not arrive",
   needsPaths: true,
   excuse: excuseAwaitedPeer,
-  findInChange: (change) => findNewlyUnknown(change, "reachable"),
   requires: ["icNb", "icSb"],
   find: (deployment) => findViolations(deployment, "reachable"),
 });

@@ -1,0 +1,19 @@
+import { defineCheck } from "#analysis/doctor/framework/check";
+import { excuseUnprovedAssertion, toAssertionFinding } from "#analysis/doctor/shared/assertion-findings";
+import { evaluateAssertions } from "#analysis/reachability/assertions";
+
+export const assertionUnknown = defineCheck({
+  code: "IC0654",
+  name: "assertion-unknown",
+  subject: "tenant",
+  severity: "warning",
+  title: "an assertion can be neither proved nor refuted",
+  needsPaths: true,
+  validation: "local-harm",
+  excuse: excuseUnprovedAssertion,
+  requires: ["icNb", "icSb"],
+  find: (deployment) =>
+    evaluateAssertions(deployment)
+      .filter(({ state }) => state === "unknown")
+      .map(toAssertionFinding),
+});

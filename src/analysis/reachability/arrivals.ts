@@ -1,0 +1,137 @@
+/** Decides for one branch of a request whether it arrives at or behind the router that it must not reach. */
+
+import type { FaultKind } from "#core/model/faults";
+import { findAttachedSwitch, isExternalPort } from "#core/model/next-hops";
+import type { Address } from "#core/net/prefix";
+import { formatAddress, parseNetwork, prefixContains } from "#core/net/prefix";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isPeer } from "#deployment/state/deployment-state";
+import { getEdgeNetworks } from "../trace/network-endpoints.ts";
+import type { TraceObstacle } from "../trace/steps.ts";
+import type { TraceState } from "../trace/trace-state.ts";
+import type { AssertionOutcome } from "./assertion-outcome.ts";
+import { createUnknownOutcome, SATISFIED, UNDECIDED } from "./assertion-outcome.ts";
+import type { DomainRouter } from "./domains.ts";
+import type { AddressBlock, RouterLocation } from "./router-addresses.ts";
+import { listInnerRoutes } from "./router-addresses.ts";
+
+/**
+ * How a physical network can deliver a packet to an address.
+ *
+ * - `open`: the address is on a physical network, or no SNAT rule hides it from an uplink.
+ * - `hidden`: the router has an uplink, but a physical network needs an unusual route to use it.
+ * - `none`: the router has no uplink.
+ */
+export type Exposure = "open" | "hidden" | "none";
+
+/** The destination of an `unreachable` assertion, as it applies to the final destination of one packet. */
+export interface ForbiddenTarget {
+  /** null in a peer. */
+  readonly owner: DomainRouter | null;
+  /** The UUIDs of the switches of its connected networks. Any router on such a switch can deliver a packet. */
+  readonly switches: ReadonlySet<string>;
+  /** false if the destination is only an address that a rule could translate, or has become that of another host. */
+  readonly isCovered: boolean;
+  readonly exposure: Exposure;
+}
+
+/** The faults that send a packet to another port than the trace assumes. */
+const MISDIRECTIONS: readonly FaultKind[] = ["wrong-mac-binding", "tunnel-key-mismatch"];
+/** The uncertain obstacles that can change the path of a packet. The others can only drop it. */
+const DETOURS: readonly FaultKind[] = [...MISDIRECTIONS, "unsupported", "policy", "duplicate-mac"];
+/** The obstacles with which a packet passes from OVN to a next hop. */
+const EXITS: readonly FaultKind[] = ["leaves-ovn", "neighbour-unknown"];
+
+/** @param branch the final state of the branch */
+export function judgeArrival(
+  deployment: DeploymentState,
+  branch: TraceState,
+  target: ForbiddenTarget,
+): AssertionOutcome {
+  const { obstacles, deliveredTo } = branch;
+  if (obstacles[0]?.cause === "not-advertised") return UNDECIDED;
+  const decisive = obstacles.find(({ certain }) => certain);
+  if (decisive !== undefined)
+    return MISDIRECTIONS.includes(decisive.cause) ? createUnknownOutcome(decisive) : SATISFIED;
+  const exit = obstacles.find(({ cause }) => EXITS.includes(cause));
+  const doubts = obstacles.filter(({ cause }) => cause !== "leaves-ovn");
+  if (target.isCovered && hasArrived(branch, target)) {
+    if (doubts[0] !== undefined) return createUnknownOutcome(doubts[0]);
+    // A peer may filter the packet before it sends it.
+    if (isPeer(deployment.zones.get(branch.steps[0]?.zone))) return UNDECIDED;
+    return { state: "violated", reason: "requests are delivered" };
+  }
+  const isUnfinished = deliveredTo === null && exit === undefined;
+  const detour = isUnfinished ? doubts[0] : doubts.find(({ cause }) => DETOURS.includes(cause));
+  if (detour !== undefined) return createUnknownOutcome(detour);
+  if (deliveredTo?.database === "icSb") return UNDECIDED;
+  const reentry = findReentry(deployment, branch, exit, target.exposure);
+  return reentry === undefined ? SATISFIED : createUnknownOutcome(reentry);
+}
+
+function hasArrived(branch: TraceState, { owner, switches }: ForbiddenTarget): boolean {
+  if (branch.steps.some(({ row }) => row.uuid === owner?.router._uuid)) return true;
+  const hop = findLastHop(branch);
+  const ls = hop?.isOnLink ? findAttachedSwitch(branch.zone.view, hop.port) : undefined;
+  return ls !== undefined && switches.has(ls._uuid);
+}
+
+function findLastHop({ steps, zone, packet }: TraceState) {
+  const step = steps.findLast((one) => one.kind === "router");
+  const port = step?.zone === zone.name ? zone.view.nbIndexes.routerPortByName.get(step.port) : undefined;
+  return step && port && { step, port, isOnLink: step.nexthop === formatAddress(packet.destination) };
+}
+
+/** Returns the obstacle at which a packet leaves OVN, if a device outside can pass it on to the target. */
+function findReentry(
+  { loadedZones }: DeploymentState,
+  branch: TraceState,
+  exit: TraceObstacle | undefined,
+  exposure: Exposure,
+): TraceObstacle | undefined {
+  const hop = findLastHop(branch);
+  if (exit === undefined || hop === undefined) return exit;
+  const { view } = branch.zone;
+  const { step, port, isOnLink } = hop;
+  const isToVm = view.nb.Logical_Switch_Port.get(exit.row?.uuid)?.type === "";
+  // A VM that is a next hop can have further ports on any network.
+  if (isToVm || !isExternalPort(view, port)) return isOnLink ? undefined : exit;
+  const isToOtherZone = [...loadedZones.values()].some(
+    (zone) => zone.view !== view && zone.view.nbIndexes.routerPortByAddress.has(step.nexthop),
+  );
+  const isDeliberate = step.route?.network.endsWith("/0") !== true;
+  return isToOtherZone || exposure === "open" || (exposure === "hidden" && isDeliberate) ? exit : undefined;
+}
+
+/** Returns a function that finds the exposure of the addresses of an end. */
+export function createExposureTest(end: RouterLocation): (block: AddressBlock) => Exposure {
+  const uplinked = end.owner === null ? [] : listUplinkRouters(end, end.owner);
+  return ({ network: { owner, prefix }, port }) => {
+    // The uplinks of a peer are not visible.
+    if (owner === null || (port !== undefined && isExternalPort(owner.view, port))) return "open";
+    const entrances = [owner, ...uplinked].filter((one) => hasUplink(one, prefix));
+    if (entrances.length === 0) return "none";
+    const hidesNetwork = ({ view, router }: DomainRouter) =>
+      view.nb.NAT.follow(router.nat)
+        .flatMap(({ type, logical_ip }) => (type === "snat" && parseNetwork(logical_ip)) || [])
+        .some((logical) => logical.length <= prefix.length && prefixContains(logical, prefix));
+    return entrances.every(hidesNetwork) ? "hidden" : "open";
+  };
+}
+
+/** Lists a router and the routers to which its default routes lead. */
+function listUplinkRouters({ domain }: RouterLocation, owner: DomainRouter): DomainRouter[] {
+  const reached = new Set([owner]);
+  // The loop also visits the routers that it adds.
+  for (const one of reached)
+    for (const { prefix, routers } of listInnerRoutes(domain, one))
+      for (const next of prefix.length === 0 ? routers : []) reached.add(next);
+  return [...reached];
+}
+
+/** Checks whether a router is on a physical network of the family of an address. */
+export function hasUplink({ view, router }: DomainRouter, { family }: Address): boolean {
+  return [...getEdgeNetworks(view, router).values()].some(
+    ({ prefix, port }) => prefix.family === family && isExternalPort(view, port),
+  );
+}

@@ -1,0 +1,143 @@
+/** Selects the addresses that each end of an assertion stands for. */
+
+import type { Assertion } from "#core/model/assertions";
+import { joinKey, listRouterPorts, memoizeByIdentity } from "#core/model/index";
+import { isExternalPort } from "#core/model/next-hops";
+import type { Prefix } from "#core/net/prefix";
+import {
+  isHostPrefix,
+  isLinkLocal,
+  isLoopback,
+  isMulticast,
+  parseNetwork,
+  prefixContains,
+} from "#core/net/prefix";
+import { groupByKeys } from "#core/util/group-by";
+import { hasTransitPort } from "../trace/missed-routes.ts";
+import { getEdgeNetworks } from "../trace/network-endpoints.ts";
+import { UNROUTABLE_PREFIXES } from "./address-space.ts";
+import type { DomainRouter, DomainState } from "./domains.ts";
+import { getOfferTest, isConnected, listOwnNetworks } from "./networks.ts";
+import { encodePrefix } from "./packets/encoding.ts";
+import { Partition } from "./packets/partition.ts";
+import type { AddressBlock, RouterLocation } from "./router-addresses.ts";
+import { createUnassignedBlock, divideAddresses } from "./router-addresses.ts";
+
+const ALL_ADDRESSES = ["0.0.0.0/0", "::/0"].flatMap((text) => parseNetwork(text) ?? []);
+
+/** Returns the addresses of one end: all of its prefix, or else the router's connected and advertised networks. */
+export function selectAddresses(
+  assertion: Assertion,
+  side: "from" | "to",
+  end: RouterLocation,
+  other: RouterLocation,
+): AddressBlock[] {
+  const prefix = parseNetwork(assertion[`${side}_prefix`] ?? "");
+  // No packet has a VIP as its source, but a VM can have the same address.
+  const isUsable = ({ network }: AddressBlock) => side === "to" || network.kind !== "service";
+  if (prefix === null) return selectRouterNetworks(assertion, end, other).filter(isUsable);
+  // A router answers only pings, so a required path includes its address only if the prefix is that address.
+  const includesRouter = isHostPrefix(prefix) || (side === "to" && assertion.expect === "unreachable");
+  const blocks = listBlocks(end, other, [prefix])
+    .filter((block) => isUsable(block) && (block.role !== "router" || includesRouter))
+    .map((block) => (isDefaultRouteBlock(block) ? omitForeignAddresses(block, end, other) : block))
+    .filter(({ addresses }) => addresses.length > 0);
+  return blocks.length > 0 ? blocks : [createUnassignedBlock(end, prefix, [encodePrefix(prefix)])];
+}
+
+export function isDefaultRouteBlock({ role, network }: AddressBlock): boolean {
+  return role === "hosts" && network.prefix.length === 0;
+}
+
+/** A next hop that has a transit port itself is in front of the router, unless the router advertises the route. */
+function listBlocks(end: RouterLocation, other: RouterLocation, prefixes: readonly Prefix[]): AddressBlock[] {
+  const isBehind = ({ zone, view, router }: DomainRouter, prefix: Prefix) =>
+    router !== other.owner?.router &&
+    (!hasTransitPort(view, router) || (prefix.length > 0 && getOfferTest(end.domain)({ zone, prefix })));
+  return prefixes.flatMap((prefix) => divideAddresses(end, prefix, isBehind));
+}
+
+/** A default route does not lead to the networks of the other end, or to addresses that no router forwards to. */
+function omitForeignAddresses(block: AddressBlock, end: RouterLocation, other: RouterLocation): AddressBlock {
+  const { family } = block.network.prefix;
+  const ports = other.owner === null ? [] : listRouterPorts(other.owner.view, other.owner.router);
+  const foreign = [
+    ...[...UNROUTABLE_PREFIXES, ...ports.flatMap(({ networks }) => networks)].flatMap(
+      (text) => parseNetwork(text) ?? [],
+    ),
+    ...listBlocks(other, end, ALL_ADDRESSES)
+      .filter(({ role, network }) => role === "hosts" && isConnected(network))
+      .map(({ network }) => network.prefix),
+  ].filter((prefix) => prefix.family === family);
+  const isForeign = new Partition(
+    foreign.map((prefix) => ({ ...encodePrefix(prefix), label: true })),
+    false,
+  );
+  const parts = block.addresses.flatMap((range) => isForeign.divide(range));
+  return { ...block, addresses: parts.filter(({ label }) => !label) };
+}
+
+function selectRouterNetworks({ expect }: Assertion, end: RouterLocation, other: RouterLocation) {
+  const all = listBlocks(end, other, ALL_ADDRESSES).filter(
+    ({ role, network: { prefix } }) =>
+      role !== "router" &&
+      prefix.length > 0 &&
+      ![isLinkLocal, isLoopback, isMulticast].some((isSpecial) => isSpecial(prefix)),
+  );
+  const ofOther = groupByKeys(listBlocks(other, end, ALL_ADDRESSES), ({ role, network }) =>
+    role === "hosts" ? [network.key] : [],
+  );
+  const isOffered = ({ network }: AddressBlock) => getOfferTest(end.domain)(network);
+  const isCovered = (block: AddressBlock): boolean => {
+    const { role, network, port } = block;
+    const { owner, kind, key, prefix } = network;
+    if (owner === null) return kind === "connected" || !ofOther.has(key);
+    if (kind === "external" && (ofOther.has(key) || isUplinkOfZone(block, other))) return false;
+    // The unused part of a route has no hosts, but a route without any network is lost.
+    if (role === "unassigned")
+      return isOffered(block) && !all.some((one) => one.role === "hosts" && isWithin(one, prefix));
+    if (kind === "service") return !network.isIdle && isOffered(block) && !isOnOmittedUplink(block);
+    if (isOffered(block)) return true;
+    // Without a route in another zone, a prefix that both ends use is local, as a join network is.
+    if (owner === end.owner && isConnected(network))
+      return expect === "unreachable" || !(ofOther.has(key) || isUplink(block));
+    const isOutside = port !== undefined && isExternalPort(owner.view, port);
+    return expect === "unreachable" && !isOutside && !ofOther.has(key);
+  };
+  const omittedUplinks = all.filter((block) => block.network.kind === "external" && !isCovered(block));
+  // A floating IP or a VIP is reached through its uplink, unless it has a route of its own.
+  function isOnOmittedUplink(service: AddressBlock): boolean {
+    const isOnUplink = omittedUplinks.some(({ network }) => isWithin(service, network.prefix));
+    return isOnUplink && service.port === undefined;
+  }
+  return all.filter(isCovered);
+}
+
+function isWithin({ network }: AddressBlock, prefix: Prefix): boolean {
+  return network.prefix.length >= prefix.length && prefixContains(prefix, network.prefix);
+}
+
+/** Distinguishes an uplink, which has a next hop or a NAT address of its router, from a physical network of VMs. */
+function isUplink({ network: { owner, kind, prefix }, port }: AddressBlock): boolean {
+  if (owner === null || kind !== "external") return false;
+  const { view, router } = owner;
+  return (
+    [...getEdgeNetworks(view, router).values()].some((one) => one.kind === "routed" && one.port === port) ||
+    view.nb.NAT.follow(router.nat)
+      .flatMap(({ external_ip }) => parseNetwork(external_ip) ?? [])
+      .some((address) => prefixContains(prefix, address))
+  );
+}
+
+/** Checks whether any other router in the zone and the domain of the other end is on the same physical network. */
+function isUplinkOfZone({ network }: AddressBlock, { domain, zone }: RouterLocation): boolean {
+  const sharing = groupExternalNetworks(domain).get(joinKey(zone, network.key)) ?? [];
+  return sharing.some(({ owner }) => owner?.router !== network.owner?.router);
+}
+
+const groupExternalNetworks = memoizeByIdentity((domain: DomainState) =>
+  groupByKeys(
+    domain.routers.flatMap((owner) => listOwnNetworks(domain, owner)),
+    ({ kind, zone, key }) => (kind === "external" ? [joinKey(zone, key)] : []),
+  ),
+);
