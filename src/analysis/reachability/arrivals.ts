@@ -6,6 +6,7 @@ import type { Address } from "#core/net/prefix";
 import { formatAddress, parseNetwork, prefixContains } from "#core/net/prefix";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
+import { findOutdatedFlows } from "../trace/failed-components.ts";
 import { getEdgeNetworks } from "../trace/network-endpoints.ts";
 import type { TraceObstacle } from "../trace/steps.ts";
 import type { TraceState } from "../trace/trace-state.ts";
@@ -35,10 +36,14 @@ export interface ForbiddenTarget {
   readonly exposure: Exposure;
 }
 
-/** The faults that send a packet to another port than the trace assumes. */
-const MISDIRECTIONS: readonly FaultKind[] = ["wrong-mac-binding", "tunnel-key-mismatch"];
 /** The uncertain obstacles that can change the path of a packet. The others can only drop it. */
-const DETOURS: readonly FaultKind[] = [...MISDIRECTIONS, "unsupported", "policy", "duplicate-mac"];
+const DETOURS: readonly FaultKind[] = [
+  "wrong-mac-binding",
+  "tunnel-key-mismatch",
+  "unsupported",
+  "policy",
+  "duplicate-mac",
+];
 /** The obstacles with which a packet passes from OVN to a next hop. */
 const EXITS: readonly FaultKind[] = ["leaves-ovn", "neighbour-unknown"];
 
@@ -50,9 +55,9 @@ export function judgeArrival(
 ): AssertionOutcome {
   const { obstacles, deliveredTo } = branch;
   if (obstacles[0]?.cause === "not-advertised") return UNDECIDED;
-  const decisive = obstacles.find(({ certain }) => certain);
-  if (decisive !== undefined)
-    return MISDIRECTIONS.includes(decisive.cause) ? createUnknownOutcome(decisive) : SATISFIED;
+  const outdated = findOutdatedFlows(deployment, branch);
+  if (outdated !== undefined) return createUnknownOutcome(outdated);
+  if (obstacles.some(({ certain }) => certain)) return SATISFIED;
   const exit = obstacles.find(({ cause }) => EXITS.includes(cause));
   const doubts = obstacles.filter(({ cause }) => cause !== "leaves-ovn");
   if (target.isCovered && hasArrived(branch, target)) {

@@ -9,6 +9,7 @@ import { formatAddress, formatPrefix, isSameAddress, prefixContains } from "#cor
 import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import { reportProgress } from "#core/util/progress";
+import type { TracePacket } from "../routing/packet.ts";
 import { reversePacket } from "../routing/packet.ts";
 import type { PacketPath } from "../trace/index.ts";
 import type { Lookup } from "../trace/lookups.ts";
@@ -22,6 +23,7 @@ import { createUnknownOutcome, SATISFIED, selectWorstOutcome, UNDECIDED } from "
 import { describeCause } from "./descriptions.ts";
 import { EndGroup } from "./end-groups.ts";
 import { isDestinationTranslation } from "./filtered-paths.ts";
+import { probeIsolation } from "./isolation.ts";
 import type { LocatedNetwork, PathEnd } from "./networks.ts";
 import { describeAttachment, isConnected } from "./networks.ts";
 import { decodeService, divideServices, encodeAddress, encodePrefix } from "./packets/encoding.ts";
@@ -148,17 +150,19 @@ export function traceForbiddenTraffic(
   const createJudge =
     (isDirect: boolean): RequestJudge =>
     (source, destination, probe, lookups) => {
-      const [client, server] = [
-        locateAddress(source, probe.source),
-        locateAddress(destination, probe.destination),
-      ];
-      const outcomes = traceRequest(deployment, client, server, { ...probe, isReply: false }, lookups).map(
-        (branch) => {
-          recordAddressLookups(branch, isDirect);
-          return judgeArrival(deployment, branch, locateTarget(branch, probe, isDirect));
-        },
-      );
-      return selectWorstOutcome(outcomes) ?? UNDECIDED;
+      const client = locateAddress(source, probe.source);
+      const server = locateAddress(destination, probe.destination);
+      return probeIsolation(probe, assertion.protocol, lookups, (one, own) => {
+        const branches = traceRequest(deployment, client, server, toPacket(one), own);
+        for (const branch of branches) recordAddressLookups(branch, isDirect);
+        const outcomes = branches.map((branch) =>
+          judgeArrival(deployment, branch, locateTarget(branch, probe, isDirect)),
+        );
+        return {
+          outcome: selectWorstOutcome(outcomes) ?? UNDECIDED,
+          obstacles: branches.flatMap(({ obstacles }) => obstacles),
+        };
+      });
     };
   const sources = groupBlocks(from.blocks);
   const direct = classifyRequests(
@@ -177,6 +181,10 @@ export function traceForbiddenTraffic(
     ),
   );
   return [...direct, ...translated];
+}
+
+function toPacket({ source, destination, service, header }: Probe): TracePacket {
+  return { source, destination, service, header, isReply: false };
 }
 
 function listSwitchUuids({ network, port }: AddressBlock): string[] {
@@ -266,7 +274,9 @@ function classifyRequests(
     const lookups: Lookup[] = [];
     const outcome = judge(source, destination, probe, lookups);
     return {
-      result: outcome.reason ? { ...outcome, trace: formatTraceArguments(source, destination, probe) } : outcome,
+      result: outcome.reason
+        ? { trace: formatTraceArguments(source, destination, probe), ...outcome }
+        : outcome,
       lookups: [{ domain: source.domain, lookups }],
       getKey: () => outcome.state,
     };
