@@ -6,13 +6,14 @@ import { listTerms } from "../routing/match-parser.ts";
 import type { HeaderValues } from "../routing/packet.ts";
 import { IP_PROTOCOLS } from "../routing/packet.ts";
 import type { Lookup } from "../trace/lookups.ts";
-import type { ProbeResult } from "./probes.ts";
+import type { TraceObstacle } from "../trace/steps.ts";
+import type { AssertionOutcome } from "./assertion-outcome.ts";
 import type { Probe } from "./traffic-classes.ts";
 
-/** The result of `probeIsolation`. */
-export interface IsolationResult extends ProbeResult {
-  /** Describes the delivered requests if they are not typical ones: `from UDP port 53`. */
-  readonly example?: string;
+/** The outcome of a set of requests, and the obstacles of all of their branches. */
+export interface IsolationResult {
+  readonly outcome: AssertionOutcome;
+  readonly obstacles: readonly TraceObstacle[];
 }
 
 /** The first dynamic port (RFC 6335). */
@@ -21,37 +22,38 @@ const TYPICAL_SOURCE_PORT = 49_152;
 const MAX_EXAMPLES = 16;
 
 /**
- * Traces all requests with the addresses and the service of a probe at once. `delivery` is `stopped` only if the
- * configuration stops all of them. If a rule may let some pass, single requests are traced to find one that arrives.
+ * Traces all requests with the addresses and the service of a probe at once. The outcome is `satisfied` only if
+ * none of them arrives. If a rule may let some pass, single requests are traced to find one that arrives.
  *
  * @param protocol the protocol of the assertion. Without one, a probe without a service covers all but TCP and UDP.
- * @param lookups receives the lookups on which a `stopped` result depends
- * @param run calls `runProbe`
+ * @param lookups receives the lookups on which a `satisfied` outcome depends
+ * @param run traces and judges the requests that a probe stands for
  */
 export function probeIsolation(
   probe: Probe,
   protocol: Assertion["protocol"],
   lookups: Lookup[],
-  run: (probe: Probe, lookups: Lookup[]) => ProbeResult,
-): IsolationResult {
+  run: (probe: Probe, lookups: Lookup[]) => IsolationResult,
+): AssertionOutcome {
   const icmp = IP_PROTOCOLS[`icmp${probe.source.family}`];
   const all = run({ ...probe, header: protocol === "icmp" ? { ipProtocol: icmp } : {} }, lookups);
-  if (all.delivery !== "unknown") return all;
+  if (all.outcome.state !== "unknown") return all.outcome;
   const { service } = probe;
   const typical = service === null ? { ipProtocol: icmp, isEcho: true } : { sourcePort: TYPICAL_SOURCE_PORT };
-  const first = run({ ...probe, header: typical }, []);
-  if (first.delivery === "delivered") return first;
+  const first = run({ ...probe, header: typical }, []).outcome;
+  if (first.state === "violated") return first;
   const examples = protocol === "icmp" ? [] : listExamples(probe, listUndecidedTerms(all, lookups));
   for (const [example, header] of examples.slice(0, MAX_EXAMPLES)) {
-    const result = run({ ...probe, header }, []);
-    if (result.delivery === "delivered") return { ...result, example };
+    // `trace` simulates only typical requests.
+    if (run({ ...probe, header }, []).outcome.state === "violated")
+      return { state: "violated", reason: `requests ${example} are delivered`, trace: null };
   }
-  return all;
+  return all.outcome;
 }
 
 /** Lists the terms of the rules that make a result unknown. */
-function listUndecidedTerms({ causes }: ProbeResult, lookups: readonly Lookup[]): MatchTerm[] {
-  const uuids = new Set(causes.map(({ row }) => row?.uuid));
+function listUndecidedTerms({ obstacles }: IsolationResult, lookups: readonly Lookup[]): MatchTerm[] {
+  const uuids = new Set(obstacles.map(({ row }) => row?.uuid));
   return lookups
     .flatMap(({ table }) => (table.kind === "rules" ? table.rules : []))
     .filter(({ row }) => uuids.has(row.uuid))
