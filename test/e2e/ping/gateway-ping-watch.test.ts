@@ -107,10 +107,8 @@ describe.each(RELEASES)("gateway ping --watch on OVN %s", (release) => {
       const repair = underlay.cut(from, to);
       onTestFinished(repair);
       await waitForTunnel("down");
-      expect(watcher.log).toContain("tunnel to az2-gw1 in zone az2 is down: no reply");
-      expect(watcher.log).toContain(
-        "UDP port 6081 is open in both directions between 10.255.0.1 and 10.255.0.3",
-      );
+      await watcher.waitForLog("tunnel to az2-gw1 in zone az2 is down: no reply");
+      await watcher.waitForLog("UDP port 6081 is open in both directions between 10.255.0.1 and 10.255.0.3");
       expect(await watcher.countProbes("received")).toBeLessThan(await watcher.countProbes("sent"));
       repair();
       await waitForTunnel("up");
@@ -149,14 +147,14 @@ describe.each(RELEASES)("gateway ping --watch on OVN %s", (release) => {
       [1, 2].map((k) => `az1 acl-del ts${k}`),
     );
     await waitForTunnel("unknown");
-    expect(watcher.log).toContain("would not leave through tunnel port");
+    await watcher.waitForLog("would not leave through tunnel port");
     expect(watcher.log).not.toContain("is down");
   });
 
   scenario("follows local and remote ports to other gateways", "23.03.1", async () => {
     const standby = await startWatcher(oracle.getChassis("az1-gw2"));
     await standby.waitForStates("standby");
-    expect(standby.log).toContain("az1-gw2 is on standby and not probing");
+    await standby.waitForLog("az1-gw2 is on standby and not probing");
     await changeUntilTestEnds(moveCommands(2, 1, 1, 2), moveCommands(2, 1, 2, 1));
     await watcher.waitForStates("probing", { "az2-gw1": "up", "az2-gw2": "up" });
     await changeUntilTestEnds(
@@ -165,7 +163,7 @@ describe.each(RELEASES)("gateway ping --watch on OVN %s", (release) => {
     );
     await standby.waitForStates("probing", { "az2-gw1": "up", "az2-gw2": "up" });
     await watcher.waitForStates("standby");
-    expect(watcher.log).toContain("tunnel to az2-gw1 in zone az2 is no longer probed");
+    await watcher.waitForLog("tunnel to az2-gw1 in zone az2 is no longer probed");
   });
 
   scenario("reports unknown while a failover has not reached IC-SB", null, async () => {
@@ -176,10 +174,7 @@ describe.each(RELEASES)("gateway ping --watch on OVN %s", (release) => {
       await oracle.change(moveCommands(1, 1, 2, 1));
     });
     await oracle.lab.run(moveCommands(1, 1, 1, 2));
-    await waitUntil(
-      () => standby.log.includes("bound to az1-gw2 in SB, but to az1-gw1 in IC-SB"),
-      "the cause is logged",
-    );
+    await standby.waitForLog("bound to az1-gw2 in SB, but to az1-gw1 in IC-SB");
     await waitForTunnel("unknown", standby);
     await expectNoAlarm();
   });
@@ -192,7 +187,7 @@ describe.each(RELEASES)("gateway ping --watch on OVN %s", (release) => {
     expect((await fetch(`http://${watcher.address}/readyz`)).status).toBe(503);
     await gateway.startSwitch();
     await gateway.setNeighbors([oracle.getChassis("az2-gw1")]);
-    await waitUntil(() => watcher.log.includes("would not leave through"), "the missing flows are logged");
+    await watcher.waitForLog("would not leave through");
     await gateway.startController();
     await oracle.change([]);
     await expectNoAlarm(1);
@@ -212,7 +207,7 @@ describe.each(RELEASES)("gateway ping --watch on OVN %s", (release) => {
     process.kill(pid, "SIGSTOP");
     onTestFinished(() => void process.kill(pid, "SIGCONT"));
     await watcher.waitForStates("unknown", { "az2-gw1": "unknown" });
-    expect(watcher.log).toContain("cannot probe: cannot read the zone's SB");
+    await watcher.waitForLog("cannot probe: cannot read the zone's SB");
     process.kill(pid, "SIGCONT");
     await waitForTunnel("up");
   });
@@ -221,7 +216,7 @@ describe.each(RELEASES)("gateway ping --watch on OVN %s", (release) => {
     for (const remote of ["unix:/nonexistent", "invalid"]) {
       await gateway.setExternalId("ovn-remote", remote);
       await watcher.waitForStates("unknown", { "az2-gw1": "unknown" });
-      expect(watcher.log).toContain("cannot probe: cannot read the zone's SB");
+      await watcher.waitForLog("cannot probe: cannot read the zone's SB");
       await gateway.setExternalId("ovn-remote", gateway.zone.sb);
       await waitForTunnel("up");
     }
@@ -235,7 +230,7 @@ describe.each(RELEASES)("gateway ping --watch on OVN %s", (release) => {
     await proxy.stop();
     onTestFinished(underlay.cut("az1", "az2"));
     await waitForTunnel("down", second);
-    expect(second.log).toMatch(/IC-SB is unreadable.*in zone az2 is down/s);
+    await second.waitForLog(/IC-SB is unreadable.*in zone az2 is down/s);
   });
 
   scenario("restores a removed flow", null, async () => {

@@ -193,7 +193,7 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
       };
       expect(await runPingJson()).toMatchObject({ status: 2, paths: [failed, failed] });
       await watcher.waitForStates("probing", { gw2: "down" });
-      expect(watcher.log).toContain("is down: no reply (source address 192.168.100.1;");
+      await watcher.waitForLog("is down: no reply (source address 192.168.100.1;");
     });
 
   scenario("reports a missing route to the remote gateway", null, async () => {
@@ -205,7 +205,7 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
       await waitForTenantTraffic();
     });
     await watcher.waitForStates("probing", { gw2: "down" });
-    expect(watcher.log).toContain("is down: no reply (no route to 192.168.100.2;");
+    await watcher.waitForLog("is down: no reply (no route to 192.168.100.2;");
     const failed = { hints: ["add a route to 192.168.100.2 on gw1"] };
     expect(await runPingJson()).toMatchObject({ status: 2, paths: [failed, failed] });
   });

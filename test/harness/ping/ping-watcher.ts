@@ -49,6 +49,14 @@ export class PingWatcher extends ChildDaemon {
     return [...samples].reduce((sum, [, value]) => sum + Number(value), 0);
   }
 
+  /** Waits until the output has a text. A scrape can show a state before the watcher's next round logs it. */
+  async waitForLog(text: string | RegExp): Promise<void> {
+    const isLogged = () => (typeof text === "string" ? this.log.includes(text) : text.test(this.log));
+    await waitUntil(isLogged, `the watcher logs ${text}`).catch((cause: unknown) => {
+      throw new Error(`missing message: ${text}; the watcher logged:\n${this.log}`, { cause });
+    });
+  }
+
   /** Waits until the metrics show this state of the watcher, and exactly these tunnel states by remote gateway. */
   async waitForStates(state: string, tunnels: Readonly<Record<string, string>> = {}): Promise<void> {
     const read = async () => {
