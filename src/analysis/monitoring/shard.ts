@@ -125,19 +125,16 @@ export class Shard {
     this.#searchReads = new ReadSet();
     const tracked = new DeploymentState(unscoped.dumps, this.#searchReads.track(unscoped.rows));
     const collector = new RowCollector(tracked, seeds);
-    const rows = [
-      ...new Set([
-        ...collector.listDatabases().flatMap(({ source }) => source.listSelected()),
-        ...[...collector.assertedRouters.values()].flat(),
-      ]),
-    ];
+    const rows = [...new Set(collector.listDatabases().flatMap(({ source }) => source.listSelected()))];
     // A row is immutable, so a changed row is another object.
     if (isValid && rows.length === this.#rows.size && rows.every((row) => this.#rows.has(row))) return null;
     this.#rows = new Set(rows);
     this.#usedChassis = listUsedChassis(unscoped, rows);
     this.#analysisReads = this.#searchReads;
     const deployment = buildScopedState(unscoped, seeds, collector, { keepsOrder: false });
-    this.members = listSeeds(deployment);
+    const { switches, routers } = listSeeds(deployment);
+    // Another shard must evaluate the assertions of these switches.
+    this.members = { switches: switches.filter((name) => !collector.assertedTransits.has(name)), routers };
     return deployment;
   }
 }

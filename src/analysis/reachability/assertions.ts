@@ -36,6 +36,7 @@ export const evaluateAssertions = memoizeByIdentity((deployment: DeploymentState
   withMemoization(deployment, () =>
     [...deployment.ic.icNb.Transit_Switch].flatMap(({ _uuid: uuid, name, external_ids }) =>
       listStoredAssertions(external_ids)
+        .filter(() => !deployment.scope?.assertedTransits?.includes(name))
         .flatMap(({ assertions }) => assertions)
         .map((assertion) => ({
           ...evaluateAssertion(deployment, name, assertion),
@@ -124,15 +125,14 @@ function locateEnd(
   }
   if (!isLoaded(state)) return { state: "unknown", reason: `zone ${zone} was not read` };
   const routers = findRoutersByName(groupRoutersByName(state.view).get(name) ?? [], name);
-  const count = deployment.scope?.assertedRouters?.[end] ?? routers.length;
-  if (count !== 1)
+  const [router, ...others] = routers;
+  if (router === undefined || others.length > 0)
     return {
       state: "invalid",
-      reason: `zone ${zone} has ${count === 0 ? "no router" : "several routers"} named ${name}`,
+      reason: `zone ${zone} has ${router ? "several routers" : "no router"} named ${name}`,
     };
-  const [router] = routers;
-  const own = router && findRoutingDomain(deployment, { kind: "router", zone, uuid: router._uuid });
-  if (!router || !own) return { zone, location: null };
+  const own = findRoutingDomain(deployment, { kind: "router", zone, uuid: router._uuid });
+  if (own === null) return { zone, location: null };
   const located = getDomainState(deployment, own);
   const owner = findDomainRouter(located, { zone, view: state.view, router });
   return { zone, location: { domain: located, zone, owner } };

@@ -11,9 +11,9 @@
 
 import type { AnyRow } from "ovsdb-client-ts";
 import { parseConstantSchema } from "ovsdb-client-ts/internal";
-import { listStoredAssertions, splitEnd } from "#core/model/assertions";
+import { listStoredAssertions } from "#core/model/assertions";
 import type { DatabaseName, TableOf } from "#core/model/index";
-import { findRoutersByName, isLearnedRoute, joinKey, listReservations, SCHEMAS } from "#core/model/index";
+import { isLearnedRoute, joinKey, listReservations, SCHEMAS } from "#core/model/index";
 import { isOnPortNetwork } from "#core/model/next-hops";
 import { listPortAddresses } from "#core/model/switch-ports";
 import { hostKeys } from "#core/net/port-addresses";
@@ -55,8 +55,13 @@ export class RowCollector {
   readonly icSb: ScopedDatabase<"icSb">;
   /** In the order of `DeploymentDumps.zones`. */
   readonly zones: readonly ScopedZone[];
-  /** The routers that the assertions of the selected switches name. Selecting them would chain all tenants together. */
-  readonly assertedRouters = new Map<string, readonly LogicalRouter[]>();
+  /**
+   * The transit switches and routers that are selected only because an assertion names a router in their domain. Their
+   * own assertions are not followed, which would chain all tenants together.
+   */
+  readonly assertedTransits = new Set<string>();
+  /** The `ZONE/ROUTER` ends of the assertions that have yet to be followed; null after that. */
+  #assertedEnds: string[] | null = [];
   /** The steps of the search. A queue instead of recursion allows domains of any depth. */
   readonly #steps = new Map<string, () => void>();
   /** The steps that read SB. They come last, so that its large tables are scanned as rarely as possible. */
@@ -77,8 +82,12 @@ export class RowCollector {
     for (const name of selector.switches ?? []) this.#addTransit(name);
     for (const text of [...(selector.routers ?? []), ...(selector.names ?? [])]) this.#addNamedRouters(text);
     for (const text of selector.names ?? []) this.#addNamedPorts(text);
+    let finished = 0;
     // Iteration over a Map also visits the entries that are added meanwhile.
-    for (const step of this.#steps.values()) step();
+    for (const step of this.#steps.values()) {
+      step();
+      if (++finished === this.#steps.size) this.#addAssertedRouters();
+    }
     if (!this.#isComplete) return;
     for (const step of this.#bindingSteps) step();
     if (this.#isComplete) for (const zone of this.zones) addForeignDatapaths(zone);
@@ -123,6 +132,12 @@ export class RowCollector {
     for (const [zone, router] of this.findRouters(text)) this.#addRouter(zone, router);
   }
 
+  /** A router in another domain can still be reached through a physical network or a VM. */
+  #addAssertedRouters(): void {
+    for (const end of new Set(this.#assertedEnds)) this.#addNamedRouters(end);
+    this.#assertedEnds = null;
+  }
+
   #addNamedPorts(text: string): void {
     for (const [zone, name] of this.#splitZone(text)) {
       this.#addPortName(name, [zone]);
@@ -139,22 +154,14 @@ export class RowCollector {
   #addTransit(name: string): void {
     this.#enqueue("transit", name, () => {
       const { icNb, icSb } = this;
+      if (this.#assertedEnds === null) this.assertedTransits.add(name);
       const datapaths = [...icSb.list("Datapath_Binding", "transit_switch", name)];
       for (const row of icNb.list("Transit_Switch", "name", name)) {
         this.#selectWithReferences(icNb, "Transit_Switch", row);
         for (const port of row.ports.flatMap((uuid) => icNb.list("Transit_Switch_Port", "_uuid", uuid)))
           for (const one of [port.name, port.peer]) this.#addPortName(one);
-        for (const { from, to } of listStoredAssertions(row.external_ids).flatMap(
-          ({ assertions }) => assertions,
-        ))
-          for (const end of [from, to])
-            this.assertedRouters.set(
-              end,
-              findRoutersByName(
-                this.findRouters(end).map(([, router]) => router),
-                splitEnd(end).router,
-              ),
-            );
+        for (const { assertions } of listStoredAssertions(row.external_ids))
+          for (const { from, to } of assertions) this.#assertedEnds?.push(from, to);
         // A reservation is the remaining evidence of a router that has lost its port on the switch.
         for (const { owner } of listReservations(row.external_ids))
           if (owner.includes("/")) this.#addNamedRouters(owner);

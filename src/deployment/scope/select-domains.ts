@@ -142,11 +142,8 @@ export function buildScopedState(
 ): DeploymentState {
   const { Transit_Switch: switches, Transit_Router: routers } = deployment.ic.icNb;
   const transitCount = deployment.scope?.transitCount ?? switches.size + routers.size;
-  const assertedRouters =
-    deployment.scope?.assertedRouters ??
-    Object.fromEntries([...rows.assertedRouters].map(([end, found]) => [end, found.length]));
   return new DeploymentState(
-    { ...deployment.dumps, scope: { selector, transitCount, assertedRouters } },
+    { ...deployment.dumps, scope: { selector, transitCount, assertedTransits: [...rows.assertedTransits] } },
     {
       icNb: rows.icNb.toRowSource(keepsOrder),
       icSb: rows.icSb.toRowSource(keepsOrder),

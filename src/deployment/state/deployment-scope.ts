@@ -15,6 +15,6 @@ export interface DeploymentScope {
   readonly selector: DomainSelector;
   /** The number of transit switches and transit routers in the whole deployment. */
   readonly transitCount: number;
-  /** @internal For each `ZONE/ROUTER` in an assertion, the number of matching routers in the whole deployment. */
-  readonly assertedRouters?: Readonly<Record<string, number>>;
+  /** @internal The transit switches that were read only for the assertions of others. Their own are not evaluated. */
+  readonly assertedTransits?: readonly string[];
 }
