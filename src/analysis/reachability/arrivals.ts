@@ -1,11 +1,13 @@
 /** Decides for one branch of a request whether it arrives at or behind the router that it must not reach. */
 
 import type { FaultKind } from "#core/model/faults";
+import { memoizeByIdentity } from "#core/model/index";
 import { findAttachedSwitch, isExternalPort } from "#core/model/next-hops";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, parseNetwork, prefixContains } from "#core/net/prefix";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
+import { reversePacket } from "../routing/packet.ts";
 import { findOutdatedFlows } from "../trace/failed-components.ts";
 import { getEdgeNetworks } from "../trace/network-endpoints.ts";
 import type { TraceObstacle } from "../trace/steps.ts";
@@ -36,14 +38,8 @@ export interface ForbiddenTarget {
   readonly exposure: Exposure;
 }
 
-/** The uncertain obstacles that can change the path of a packet. The others can only drop it. */
-const DETOURS: readonly FaultKind[] = [
-  "wrong-mac-binding",
-  "tunnel-key-mismatch",
-  "unsupported",
-  "policy",
-  "duplicate-mac",
-];
+/** The faults that can send a packet to another port than the trace assumes. */
+const MISDIRECTIONS: readonly FaultKind[] = ["wrong-mac-binding", "tunnel-key-mismatch", "duplicate-mac"];
 /** The obstacles with which a packet passes from OVN to a next hop. */
 const EXITS: readonly FaultKind[] = ["leaves-ovn", "neighbour-unknown"];
 
@@ -55,8 +51,9 @@ export function judgeArrival(
 ): AssertionOutcome {
   const { obstacles, deliveredTo } = branch;
   if (obstacles[0]?.cause === "not-advertised") return UNDECIDED;
-  const outdated = findOutdatedFlows(deployment, branch);
-  if (outdated !== undefined) return createUnknownOutcome(outdated);
+  const unreliable =
+    findOutdatedFlows(deployment, branch) ?? obstacles.find(({ cause }) => MISDIRECTIONS.includes(cause));
+  if (unreliable !== undefined) return createUnknownOutcome(unreliable);
   if (obstacles.some(({ certain }) => certain)) return SATISFIED;
   const exit = obstacles.find(({ cause }) => EXITS.includes(cause));
   const doubts = obstacles.filter(({ cause }) => cause !== "leaves-ovn");
@@ -66,12 +63,35 @@ export function judgeArrival(
     if (isPeer(deployment.zones.get(branch.steps[0]?.zone))) return UNDECIDED;
     return { state: "violated", reason: "requests are delivered" };
   }
+  // Any other doubt can only drop a packet that ends somewhere else.
   const isUnfinished = deliveredTo === null && exit === undefined;
-  const detour = isUnfinished ? doubts[0] : doubts.find(({ cause }) => DETOURS.includes(cause));
-  if (detour !== undefined) return createUnknownOutcome(detour);
+  const detour = branch.isGuess
+    ? doubts.find(({ cause }) => cause === "unsupported")
+    : isUnfinished && doubts.at(-1);
+  if (detour) return createUnknownOutcome(detour);
   if (deliveredTo?.database === "icSb") return UNDECIDED;
   const reentry = findReentry(deployment, branch, exit, target.exposure);
   return reentry === undefined ? SATISFIED : createUnknownOutcome(reentry);
+}
+
+/**
+ * Restricts the outcome of a branch to its own address where no table has recorded that it depends on it. A router
+ * compares each packet with its own addresses, and a switch resolves each address to another port.
+ *
+ * @param isAlias whether the request is for a NAT address or a VIP, each of which can belong to another router
+ */
+export function recordAddressLookups(branch: TraceState, isAlias: boolean): void {
+  const { lookups, zone, packet, obstacles, deliveredTo } = branch;
+  const hasObstacle = (kind: FaultKind) => obstacles.some(({ cause }) => cause === kind);
+  const hop = findLastHop(branch);
+  const isForRouter = deliveredTo?.table === "Logical_Router" || hasObstacle("no-service");
+  const isForOneHost =
+    hop?.isOnLink === true &&
+    (isAlias || isExternalPort(zone.view, hop.port)) &&
+    (deliveredTo?.table === "Logical_Switch_Port" || hasObstacle("no-neighbour"));
+  if (isForRouter || isForOneHost) lookups.push({ table: { kind: "nexthop" }, zone, packet });
+  if (hasObstacle("duplicate-address"))
+    lookups.push({ table: { kind: "nexthop" }, zone, packet: reversePacket(packet) });
 }
 
 function hasArrived(branch: TraceState, { owner, switches }: ForbiddenTarget): boolean {
@@ -135,8 +155,15 @@ function listUplinkRouters({ domain }: RouterLocation, owner: DomainRouter): Dom
 }
 
 /** Checks whether a router is on a physical network of the family of an address. */
-export function hasUplink({ view, router }: DomainRouter, { family }: Address): boolean {
-  return [...getEdgeNetworks(view, router).values()].some(
-    ({ prefix, port }) => prefix.family === family && isExternalPort(view, port),
-  );
+export function hasUplink(owner: DomainRouter, { family }: Address): boolean {
+  return getUplinkFamilies(owner).has(family);
 }
+
+const getUplinkFamilies = memoizeByIdentity(
+  ({ view, router }: DomainRouter) =>
+    new Set(
+      [...getEdgeNetworks(view, router).values()]
+        .filter(({ port }) => isExternalPort(view, port))
+        .map(({ prefix }) => prefix.family),
+    ),
+);

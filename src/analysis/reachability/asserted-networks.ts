@@ -49,10 +49,19 @@ export function isDefaultRouteBlock({ role, network }: AddressBlock): boolean {
   return role === "hosts" && network.prefix.length === 0;
 }
 
-/** A next hop that has a transit port itself is in front of the router, unless the router advertises the route. */
-function listBlocks(end: RouterLocation, other: RouterLocation, prefixes: readonly Prefix[]): AddressBlock[] {
+/**
+ * A next hop that has a transit port itself is in front of the router, unless the router advertises the route.
+ * @param minLength the shortest prefix of a route that is followed to another router
+ */
+function listBlocks(
+  end: RouterLocation,
+  other: RouterLocation,
+  prefixes: readonly Prefix[],
+  minLength = 0,
+): AddressBlock[] {
   const isBehind = ({ zone, view, router }: DomainRouter, prefix: Prefix) =>
     router !== other.owner?.router &&
+    prefix.length >= minLength &&
     (!hasTransitPort(view, router) || (prefix.length > 0 && getOfferTest(end.domain)({ zone, prefix })));
   return prefixes.flatMap((prefix) => divideAddresses(end, prefix, isBehind));
 }
@@ -78,7 +87,7 @@ function omitForeignAddresses(block: AddressBlock, end: RouterLocation, other: R
 }
 
 function selectRouterNetworks({ expect }: Assertion, end: RouterLocation, other: RouterLocation) {
-  const all = listBlocks(end, other, ALL_ADDRESSES).filter(
+  const all = listBlocks(end, other, ALL_ADDRESSES, 1).filter(
     ({ role, network: { prefix } }) =>
       role !== "router" &&
       prefix.length > 0 &&
@@ -92,7 +101,7 @@ function selectRouterNetworks({ expect }: Assertion, end: RouterLocation, other:
     const { role, network, port } = block;
     const { owner, kind, key, prefix } = network;
     if (owner === null) return kind === "connected" || !ofOther.has(key);
-    if (kind === "external" && (ofOther.has(key) || isUplinkOfZone(block, other))) return false;
+    if (kind === "external" && isSharedUplink(block, other, ofOther.get(key) ?? [])) return false;
     // The unused part of a route has no hosts, but a route without any network is lost.
     if (role === "unassigned")
       return isOffered(block) && !all.some((one) => one.role === "hosts" && isWithin(one, prefix));
@@ -129,10 +138,19 @@ function isUplink({ network: { owner, kind, prefix }, port }: AddressBlock): boo
   );
 }
 
-/** Checks whether any other router in the zone and the domain of the other end is on the same physical network. */
-function isUplinkOfZone({ network }: AddressBlock, { domain, zone }: RouterLocation): boolean {
-  const sharing = groupExternalNetworks(domain).get(joinKey(zone, network.key)) ?? [];
-  return sharing.some(({ owner }) => owner?.router !== network.owner?.router);
+/**
+ * Checks whether the other end is on a physical network too, or whether it is an uplink in the other end's zone.
+ * @param namesakes the networks of the other end that have the same prefix
+ */
+function isSharedUplink(
+  block: AddressBlock,
+  { domain, zone }: RouterLocation,
+  namesakes: readonly AddressBlock[],
+): boolean {
+  if (namesakes.some(({ network }) => network.kind === "external" || network.peer?.origin === "connected"))
+    return true;
+  const sharing = groupExternalNetworks(domain).get(joinKey(zone, block.network.key)) ?? [];
+  return isUplink(block) && sharing.some(({ owner }) => owner?.router !== block.network.owner?.router);
 }
 
 const groupExternalNetworks = memoizeByIdentity((domain: DomainState) =>

@@ -5,19 +5,18 @@ import { getFaultId } from "#core/model/faults";
 import { joinKey } from "#core/model/index";
 import { findAttachedSwitch } from "#core/model/next-hops";
 import type { Address } from "#core/net/prefix";
-import { formatAddress, formatPrefix, isSameAddress, prefixContains } from "#core/net/prefix";
+import { formatPrefix, isSameAddress, prefixContains } from "#core/net/prefix";
 import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import { reportProgress } from "#core/util/progress";
 import type { TracePacket } from "../routing/packet.ts";
-import { reversePacket } from "../routing/packet.ts";
 import type { PacketPath } from "../trace/index.ts";
 import type { Lookup } from "../trace/lookups.ts";
 import { createNetworkEndpoint } from "../trace/network-endpoints.ts";
 import { traceRequest } from "../trace/trace.ts";
 import type { TraceState } from "../trace/trace-state.ts";
 import type { Exposure, ForbiddenTarget } from "./arrivals.ts";
-import { createExposureTest, hasUplink, judgeArrival } from "./arrivals.ts";
+import { createExposureTest, hasUplink, judgeArrival, recordAddressLookups } from "./arrivals.ts";
 import type { AssertionOutcome } from "./assertion-outcome.ts";
 import { createUnknownOutcome, SATISFIED, selectWorstOutcome, UNDECIDED } from "./assertion-outcome.ts";
 import { describeCause } from "./descriptions.ts";
@@ -87,10 +86,12 @@ function findOtherRouter(
 ): Omit<PathCause, "trace"> | null {
   const hops = steps.filter((step) => step.kind === "router");
   const last = hops.at(-1);
+  const isTranslated = steps.some(isDestinationTranslation);
+  if (last === undefined || destination.owner === null) return null;
   // Any router on the switch of a connected network can deliver the packet, and the trace checks the switch.
-  if (last === undefined || destination.owner === null || isConnected(destination)) return null;
+  if (isConnected(destination) && !isTranslated) return null;
   // A backend can be behind any router.
-  const ends = steps.some(isDestinationTranslation) ? hops : [last, ...steps.slice(-1)];
+  const ends = isTranslated ? hops : [last, ...steps.slice(-1)];
   const isForPeer = steps.slice(steps.indexOf(last)).some(({ kind }) => kind === "transit");
   if (!isForPeer && ends.some(({ row }) => routers.has(row.uuid))) return null;
   // The next hop of a less specific route or of a policy, such as a firewall, can still forward the packet.
@@ -126,6 +127,7 @@ export function traceForbiddenTraffic(
   from: AssertedEnd,
   to: AssertedEnd,
 ): AssertionOutcome[] {
+  if (from.blocks.length === 0) return [];
   const { deployment } = from.domain;
   const findBlock = indexBlocks(to.blocks);
   const getExposure = createExposureTest(to);
@@ -152,16 +154,18 @@ export function traceForbiddenTraffic(
     (source, destination, probe, lookups) => {
       const client = locateAddress(source, probe.source);
       const server = locateAddress(destination, probe.destination);
+      const isTemplate = !isDirect && destination.prefix.length === 0;
       return probeIsolation(probe, assertion.protocol, lookups, (one, own) => {
         const branches = traceRequest(deployment, client, server, toPacket(one), own);
-        for (const branch of branches) recordAddressLookups(branch, isDirect);
-        const outcomes = branches.map((branch) =>
-          judgeArrival(deployment, branch, locateTarget(branch, probe, isDirect)),
-        );
-        return {
-          outcome: selectWorstOutcome(outcomes) ?? UNDECIDED,
-          obstacles: branches.flatMap(({ obstacles }) => obstacles),
-        };
+        for (const branch of branches) recordAddressLookups(branch, !isDirect && !isTemplate);
+        const outcomes = branches.map((branch) => {
+          const target = locateTarget(branch, probe, isDirect);
+          // A template can stand for any address, but only matters on a path that leads to its load balancer.
+          const isUnrelated = isTemplate && !branch.isGuess && target.exposure !== "open";
+          return isUnrelated ? SATISFIED : judgeArrival(deployment, branch, target);
+        });
+        const obstacles = branches.flatMap((branch) => branch.obstacles);
+        return { outcome: selectWorstOutcome(outcomes) ?? UNDECIDED, obstacles };
       });
     };
   const sources = groupBlocks(from.blocks);
@@ -200,24 +204,6 @@ function isExposedTranslation({ owner, address, host }: Translation, switches: R
   return (
     target.network?.kind !== "connected" || owner.router.policies.length > 0 || switches.has(at.row.uuid)
   );
-}
-
-/**
- * Restricts a result to one address where no table has recorded that it depends on it. A router compares each packet
- * with its own addresses, and a switch resolves each NAT address and VIP to another router.
- */
-function recordAddressLookups(branch: TraceState, isDirect: boolean): void {
-  const { lookups, zone, packet, steps, obstacles, deliveredTo } = branch;
-  const hasObstacle = (kind: string) => obstacles.some(({ cause }) => cause === kind);
-  const isForRouter = deliveredTo?.table === "Logical_Router" || hasObstacle("no-service");
-  const isResolved = steps.some(
-    (step) => "nexthop" in step && step.nexthop === formatAddress(packet.destination),
-  );
-  const isToHost = hasObstacle("no-neighbour") || deliveredTo?.table === "Logical_Switch_Port";
-  if (isForRouter || (!isDirect && isResolved && isToHost))
-    lookups.push({ table: { kind: "nexthop" }, zone, packet });
-  if (hasObstacle("duplicate-address"))
-    lookups.push({ table: { kind: "nexthop" }, zone, packet: reversePacket(packet) });
 }
 
 function indexBlocks(blocks: readonly AddressBlock[]): (address: Address) => AddressBlock | null {

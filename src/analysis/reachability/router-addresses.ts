@@ -8,7 +8,7 @@ import { isOnTransitSwitch } from "#core/model/transit-ports";
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, formatPrefix, parseNetwork, parseNexthop, parseRoutePrefix } from "#core/net/prefix";
 import { TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
-import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import type { LogicalRouterPort } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import { listPeerNetworks } from "#deployment/peer-networks";
@@ -43,6 +43,7 @@ export interface AddressBlock {
 /** The routes of a router to one prefix whose next hops are routers of its zone, apart from transit switches. */
 export interface InnerRoute {
   readonly prefix: Prefix;
+  /** Empty if the next hop is on no network of the router. */
   readonly routers: readonly DomainRouter[];
 }
 
@@ -79,7 +80,7 @@ export function divideAddresses(
         .filter((next) => isBehind(next, route) && !path.some(({ owner }) => owner === next))
         .map((owner) => ({ ...at, owner }));
       return behind.length === 0
-        ? [createUnassignedBlock(location, outer, addresses)]
+        ? [createUnassignedBlock(location, entry.routers.length === 0 ? route : outer, addresses)]
         : behind.flatMap((next) => visit(next, route, addresses, [...path, next]));
     });
   };
@@ -173,15 +174,12 @@ export function listInnerRoutes(domain: DomainState, { zone, view, router }: Dom
   for (const route of listOwnStaticRoutes(view, router)) {
     const [prefix, nexthop] = [parseRoutePrefix(route.ip_prefix), parseNexthop(route.nexthop)];
     const port = findIntendedPort(view, ports, route);
-    if (route.policy === "src-ip" || !prefix || !nexthop || !port || isOnTransitSwitch(view, port)) continue;
-    const row: LogicalRouter | undefined = view.nbIndexes.routerByPort.get(
-      findAdjacentRouterPort(view, port, nexthop)?._uuid,
-    );
-    if (row === undefined || TRANSIT_ROUTER_OPTION.has(row)) continue;
+    if (route.policy === "src-ip" || !prefix || !nexthop || isOnTransitSwitch(view, port)) continue;
+    const next = view.nbIndexes.routerByPort.get(port && findAdjacentRouterPort(view, port, nexthop)?._uuid);
+    if (port !== undefined && (next === undefined || TRANSIT_ROUTER_OPTION.has(next))) continue;
     const network = clearHostBits(prefix);
-    getOrCreate(routes, formatPrefix(network), () => ({ prefix: network, routers: [] })).routers.push(
-      findDomainRouter(domain, { zone, view, router: row }),
-    );
+    const { routers } = getOrCreate(routes, formatPrefix(network), () => ({ prefix: network, routers: [] }));
+    if (next !== undefined) routers.push(findDomainRouter(domain, { zone, view, router: next }));
   }
   return [...routes.values()];
 }
