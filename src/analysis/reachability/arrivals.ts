@@ -36,14 +36,8 @@ export interface ForbiddenTarget {
   readonly exposure: Exposure;
 }
 
-/** The uncertain obstacles that can change the path of a packet. The others can only drop it. */
-const DETOURS: readonly FaultKind[] = [
-  "wrong-mac-binding",
-  "tunnel-key-mismatch",
-  "unsupported",
-  "policy",
-  "duplicate-mac",
-];
+/** The faults that can send a packet to another port than the trace assumes, and so past a later drop. */
+const MISDIRECTIONS: readonly FaultKind[] = ["wrong-mac-binding", "tunnel-key-mismatch", "duplicate-mac"];
 /** The obstacles with which a packet passes from OVN to a next hop. */
 const EXITS: readonly FaultKind[] = ["leaves-ovn", "neighbour-unknown"];
 
@@ -57,7 +51,8 @@ export function judgeArrival(
   if (obstacles[0]?.cause === "not-advertised") return UNDECIDED;
   const outdated = findOutdatedFlows(deployment, branch);
   if (outdated !== undefined) return createUnknownOutcome(outdated);
-  if (obstacles.some(({ certain }) => certain)) return SATISFIED;
+  const decisive = obstacles.find(({ certain, cause }) => certain || MISDIRECTIONS.includes(cause));
+  if (decisive !== undefined) return decisive.certain ? SATISFIED : createUnknownOutcome(decisive);
   const exit = obstacles.find(({ cause }) => EXITS.includes(cause));
   const doubts = obstacles.filter(({ cause }) => cause !== "leaves-ovn");
   if (target.isCovered && hasArrived(branch, target)) {
@@ -67,7 +62,8 @@ export function judgeArrival(
     return { state: "violated", reason: "requests are delivered" };
   }
   const isUnfinished = deliveredTo === null && exit === undefined;
-  const detour = isUnfinished ? doubts[0] : doubts.find(({ cause }) => DETOURS.includes(cause));
+  // Each policy that may apply has a branch of its own, so the other obstacles can only drop the packet.
+  const detour = isUnfinished ? doubts[0] : doubts.find(({ cause }) => cause === "unsupported");
   if (detour !== undefined) return createUnknownOutcome(detour);
   if (deliveredTo?.database === "icSb") return UNDECIDED;
   const reentry = findReentry(deployment, branch, exit, target.exposure);

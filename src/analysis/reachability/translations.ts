@@ -91,6 +91,8 @@ function parseRule(
   }
   if (address === null || host?.family !== address.family) return [];
   if (port === null) return [{ address, host, owner }];
+  // SCTP is in one class of services with ICMP.
+  if (protocol === "sctp") return [{ address, host, owner, protocol: "icmp" }];
   const hostPort = parseVipPort(to) ?? port;
   return [{ address, host, owner, port, hostPort, protocol: protocol === "udp" ? "udp" : "tcp" }];
 }

@@ -34,8 +34,6 @@ export function addMissedRoute(
   trace: TraceState,
   to: TraceEndpoint,
 ): TraceObstacle[] {
-  // A setting that is not simulated can bring some packets of a set back on course.
-  if (trace.packet.header !== undefined && trace.isGuess) return [...trace.obstacles];
   const missed =
     trace.deliveredTo === null ? findMissedRoute(deployment, trace, to) : findReturnToPeer(trace, to);
   if (missed === null) return [...trace.obstacles];

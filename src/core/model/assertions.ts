@@ -20,7 +20,7 @@ export type Assertion = {
   readonly from_prefix?: string;
   /** Narrows the destination to a prefix or an address. */
   readonly to_prefix?: string;
-  /** Default: all three. */
+  /** Default: all three for `reachable`, and every IP protocol for `unreachable`. */
   readonly protocol?: "tcp" | "udp" | "icmp";
   /** The destination port of TCP or UDP. Default: all. */
   readonly port?: number;

@@ -77,9 +77,9 @@ const FLOATING_IP = { type: "dnat_and_snat", external_ip: "172.16.0.1", logical_
 const TEMPLATE = { vips: { "^VIP:80": "^BACKENDS" }, options: { template: "true" } };
 const SCTP = { vips: { "172.16.0.1:9": "10.0.2.10:9" }, protocol: "sctp" };
 
-/** Sends the traffic for az2 to vm1, which is a dead end. */
+/** Sends the traffic for az2 to a next hop that no port has. */
 const misroute: Change = (fixture) =>
-  setRoutes(fixture, "drop", { ip_prefix: "0.0.0.0/0", nexthop: "10.0.1.10" });
+  setRoutes(secureVmPorts(fixture), "drop", { ip_prefix: "0.0.0.0/0", nexthop: "10.0.1.99" });
 const dropRoute: Change = (fixture) => setRoutes(fixture, "drop");
 const unbindGateway: Change = (fixture) =>
   fixture.set("az1.sb", "Port_Binding", "ts1-az2", { chassis: null });
@@ -182,7 +182,7 @@ test.for<[string, RegExp, Change[], object?]>([
   [
     "a reroute to a dead end",
     /^satisfied/,
-    [misroute, policies(1, ["reroute", "pkt.mark == 1", { nexthops: ["10.0.1.10"] }])],
+    [misroute, policies(1, ["reroute", "pkt.mark == 1", { nexthops: ["10.0.1.98"] }])],
   ],
   [
     "a reroute behind one that OVN ignores",
