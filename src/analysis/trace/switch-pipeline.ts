@@ -19,9 +19,11 @@ import {
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, isLinkLocalNexthop, isSameAddress } from "#core/net/prefix";
+import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Neighbor } from "#deployment/neighbors";
 import { resolveNeighbor } from "#deployment/neighbors";
+import { findPortByAddress } from "#deployment/peer-networks";
 import { listMissingPortCauses } from "#deployment/port-copies";
 import { createDisabledFault } from "#deployment/port-faults";
 import { isAllowedByPortSecurity } from "#deployment/port-security";
@@ -473,8 +475,15 @@ function reportUnknownNeighbor(
   if (neighbor.state === "absent") {
     const causedBy = listMissingPortCauses(deployment, trace.zone, ls, nexthop);
     const subject = findNexthopSubject(trace, ls, nexthop);
+    // A port that another zone already has is only waiting for a controller.
+    const isPending =
+      trace.packet.header !== undefined &&
+      (causedBy.some((id) => id !== createLagId(trace.zone.name)) ||
+        findPortByAddress(deployment, TRANSIT_SWITCH_KEY.get(ls) ?? "", formatAddress(nexthop), undefined) !==
+          undefined);
     return addObstacle(trace, {
       cause: "no-neighbour",
+      certain: !isPending,
       text: fact,
       ...subject,
       ...(causedBy.length > 0 && { causedBy }),

@@ -201,9 +201,7 @@ export function addObstacle(
     Partial<Pick<TraceObstacle, "certain" | "zone">>,
 ): TraceState {
   const { openSegment, obstacles, steps } = trace;
-  const isDecisive =
-    trace.packet.header === undefined ||
-    (ISOLATING_CAUSES.includes(obstacle.cause) && !obstacle.causedBy?.length);
+  const isDecisive = trace.packet.header === undefined || ISOLATING_CAUSES.includes(obstacle.cause);
   const certain = obstacle.certain !== false && !trace.isGuess && isDecisive;
   const met = { zone: trace.zone.name, ...obstacle, after: steps.length, certain };
   const isKnown = obstacles.some(({ cause, row }) => cause === met.cause && row?.uuid === met.row?.uuid);

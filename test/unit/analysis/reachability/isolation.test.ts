@@ -83,6 +83,9 @@ const misroute: Change = (fixture) =>
 const dropRoute: Change = (fixture) => setRoutes(fixture, "drop");
 const unbindGateway: Change = (fixture) =>
   fixture.set("az1.sb", "Port_Binding", "ts1-az2", { chassis: null });
+/** Gives lr1 a network that is too large to trace address by address. */
+const addIpv6: Change = (fixture) =>
+  fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.1.1/24", "fd01::1/64"] });
 const TO_AZ2 = { nexthops: ["169.254.100.2"] };
 
 /** Returns the state of the assertion from lr1 to lr2, and its reason. */
@@ -211,7 +214,27 @@ test.for<[string, RegExp, Change[], object?]>([
   ["an unbound gateway", /^unknown/, [unbindGateway]],
   ["an unbound gateway before a drop", /^satisfied/, [unbindGateway, policies(2, DROP)]],
   ["a template load balancer", /^unknown.*template/, [routePublic, loadBalancers(TEMPLATE)]],
-  ["a template load balancer without a route", /^satisfied/, [dropRoute, loadBalancers(TEMPLATE)]],
+  ["a template for a VIP on the transit subnet", /^unknown.*template/, [dropRoute, loadBalancers(TEMPLATE)]],
+  [
+    "a template behind a drop",
+    /^satisfied/,
+    [addIpv6, secureVmPorts, policies(1, ["drop", "ip4.dst != 169.254.100.128/25"]), loadBalancers(TEMPLATE)],
+  ],
+  [
+    "a route to an unused transit address",
+    /^satisfied/,
+    [(fixture) => setRoutes(fixture, "drop", { ip_prefix: "10.0.2.0/24", nexthop: "169.254.100.9" })],
+  ],
+  [
+    "a remote port that is not copied yet",
+    /^unknown/,
+    [
+      (fixture) =>
+        fixture
+          .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az1"] })
+          .drop("az1.nb", "Logical_Switch_Port", "ts1-az2"),
+    ],
+  ],
   [
     "a template for the backends",
     /^unknown.*template/,
