@@ -38,7 +38,7 @@ export interface ForbiddenTarget {
   readonly exposure: Exposure;
 }
 
-/** The faults that can send a packet to another port than the trace assumes. */
+/** The faults that can send a packet to another port than the trace assumes, and so past a later drop. */
 const MISDIRECTIONS: readonly FaultKind[] = ["wrong-mac-binding", "tunnel-key-mismatch", "duplicate-mac"];
 /** The obstacles with which a packet passes from OVN to a next hop. */
 const EXITS: readonly FaultKind[] = ["leaves-ovn", "neighbour-unknown"];
@@ -51,10 +51,10 @@ export function judgeArrival(
 ): AssertionOutcome {
   const { obstacles, deliveredTo } = branch;
   if (obstacles[0]?.cause === "not-advertised") return UNDECIDED;
-  const unreliable =
-    findOutdatedFlows(deployment, branch) ?? obstacles.find(({ cause }) => MISDIRECTIONS.includes(cause));
-  if (unreliable !== undefined) return createUnknownOutcome(unreliable);
-  if (obstacles.some(({ certain }) => certain)) return SATISFIED;
+  const outdated = findOutdatedFlows(deployment, branch);
+  if (outdated !== undefined) return createUnknownOutcome(outdated);
+  const decisive = obstacles.find(({ certain, cause }) => certain || MISDIRECTIONS.includes(cause));
+  if (decisive !== undefined) return decisive.certain ? SATISFIED : createUnknownOutcome(decisive);
   const exit = obstacles.find(({ cause }) => EXITS.includes(cause));
   const doubts = obstacles.filter(({ cause }) => cause !== "leaves-ovn");
   if (target.isCovered && hasArrived(branch, target)) {
@@ -63,12 +63,10 @@ export function judgeArrival(
     if (isPeer(deployment.zones.get(branch.steps[0]?.zone))) return UNDECIDED;
     return { state: "violated", reason: "requests are delivered" };
   }
-  // Any other doubt can only drop a packet that ends somewhere else.
   const isUnfinished = deliveredTo === null && exit === undefined;
-  const detour = branch.isGuess
-    ? doubts.find(({ cause }) => cause === "unsupported")
-    : isUnfinished && doubts.at(-1);
-  if (detour) return createUnknownOutcome(detour);
+  // Each policy that may apply has a branch of its own, so the other obstacles can only drop the packet.
+  const detour = isUnfinished ? doubts[0] : doubts.find(({ cause }) => cause === "unsupported");
+  if (detour !== undefined) return createUnknownOutcome(detour);
   if (deliveredTo?.database === "icSb") return UNDECIDED;
   const reentry = findReentry(deployment, branch, exit, target.exposure);
   return reentry === undefined ? SATISFIED : createUnknownOutcome(reentry);

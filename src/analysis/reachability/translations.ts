@@ -91,7 +91,7 @@ function parseRule(
   }
   if (address === null || host?.family !== address.family) return [];
   if (port === null) return [{ address, host, owner }];
-  // SCTP is traced together with ICMP, as a protocol without ports.
+  // SCTP is in one class of services with ICMP.
   if (protocol === "sctp") return [{ address, host, owner, protocol: "icmp" }];
   const hostPort = parseVipPort(to) ?? port;
   return [{ address, host, owner, port, hostPort, protocol: protocol === "udp" ? "udp" : "tcp" }];
