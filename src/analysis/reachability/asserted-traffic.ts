@@ -59,7 +59,8 @@ export function traceRequiredTraffic(
   from: AssertedEnd,
   to: AssertedEnd,
 ): AssertionOutcome[] {
-  const routers = new Set([to, ...to.blocks.map(({ network }) => network)].map(getRouterUuid));
+  const locations = [to, ...to.blocks.map(({ network }) => network)];
+  const routers = new Set(locations.flatMap(({ owner }) => owner?.router._uuid ?? []));
   // A VIP counts with the ports that it accepts, unless the assertion names both the VIP and a port.
   const isNamed = assertion.port !== undefined && assertion.to_prefix !== undefined && to.blocks.length === 1;
   return classifyRequests(
@@ -74,15 +75,11 @@ export function traceRequiredTraffic(
   );
 }
 
-function getRouterUuid({ owner }: RouterLocation): string | undefined {
-  return owner?.router._uuid;
-}
-
 /** Returns a cause if a branch ends at a network or a next hop of a router that does not belong to the destination. */
 function findOtherRouter(
   { steps, obstacles }: PacketPath,
   destination: LocatedNetwork,
-  routers: ReadonlySet<string | undefined>,
+  routers: ReadonlySet<string>,
 ): Omit<PathCause, "trace"> | null {
   const hops = steps.filter((step) => step.kind === "router");
   const last = hops.at(-1);
@@ -90,10 +87,9 @@ function findOtherRouter(
   if (last === undefined || destination.owner === null) return null;
   // Any router on the switch of a connected network can deliver the packet, and the trace checks the switch.
   if (isConnected(destination) && !isTranslated) return null;
+  const end = steps.findLast(({ kind, row }) => kind === "transit" || row.table === "Logical_Router");
   // A backend can be behind any router.
-  const ends = isTranslated ? hops : [last, ...steps.slice(-1)];
-  const isForPeer = steps.slice(steps.indexOf(last)).some(({ kind }) => kind === "transit");
-  if (!isForPeer && ends.some(({ row }) => routers.has(row.uuid))) return null;
+  if ((isTranslated ? hops : [end]).some((step) => step && routers.has(step.row.uuid))) return null;
   // The next hop of a less specific route or of a policy, such as a firewall, can still forward the packet.
   const isTakenOver = Number(last.route?.network.split("/")[1]) >= destination.prefix.length;
   if (obstacles.some(({ cause }) => cause !== "leaves-ovn" || !isTakenOver)) return null;

@@ -1,0 +1,363 @@
+/** Tests which addresses an assertion covers, and where their packets count as arrived. */
+import { expect, test } from "vitest";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/run-checks";
+import { evaluateAssertions } from "#analysis/reachability/assertions";
+import { selectDomains } from "#deployment/scope/select-domains";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { planChange } from "#operations/pipeline/index";
+import { listEditsBetween } from "#test/unit/operations/pipeline/state-edits";
+import { addAssertion } from "../doctor/cases/ports.ts";
+import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import { createDeploymentWithVms } from "../trace/fixtures.ts";
+
+/** Adds routers, networks and routes to the two-zone fixture. Routers and switches are written as `ZONE/NAME`. */
+class Layout {
+  readonly fixture: DeploymentFixture = createDeploymentWithVms();
+  readonly #members = new Map<string, string[]>([
+    ...[1, 2].flatMap((n): [string, string[]][] => [
+      [`az${n}/lr${n} ports`, [`lr${n}-ts1`, `lr${n}-ls1`]],
+      [`az${n}/lr${n} static_routes`, [`10.0.${3 - n}.1/24`]],
+      [`az${n}/ts1 ports`, ["ts1-az1", "ts1-az2"]],
+      [`az${n}/ls${n} ports`, [`ls${n}-lr${n}`, `vm${n}`]],
+    ]),
+  ]);
+  #count = 0;
+
+  /** Connects a router to a switch, and creates both if necessary. */
+  connect(router: string, ls: string, network: string): this {
+    const name = `${getName(router)}-${ls}`;
+    const mac = `0a:00:00:00:00:${10 + this.#count++}`;
+    this.#append(router, "ports", "Logical_Router_Port", { name, mac, networks: [network] });
+    const link = { type: "router", addresses: ["router"], options: { "router-port": name } };
+    return this.#addSwitchPort(router, ls, { name: `${ls}-${getName(router)}`, ...link });
+  }
+
+  /** Connects a router to a switch that has a localnet port. */
+  uplink(router: string, ls: string, network: string): this {
+    const isNew = !this.fixture.has(getDatabase(router), "Logical_Switch", ls);
+    if (isNew)
+      this.#addSwitchPort(router, ls, { name: `${ls}-ln`, type: "localnet", addresses: ["unknown"] });
+    return this.connect(router, ls, network);
+  }
+
+  route(router: string, ip_prefix: string, nexthop: string): this {
+    return this.#append(router, "static_routes", "Logical_Router_Static_Route", { ip_prefix, nexthop });
+  }
+
+  /** Removes all routes of lr1, including the one to the network of lr2. */
+  isolate(): this {
+    this.#members.set("az1/lr1 static_routes", []);
+    this.fixture
+      .drop("az1.nb", "Logical_Router_Static_Route")
+      .set("az1.nb", "Logical_Router", "lr1", { static_routes: [] });
+    return this;
+  }
+
+  advertise(ip_prefix: string): this {
+    const route = { transit_switch: "ts1", availability_zone: "az2", nexthop: "169.254.100.2" };
+    this.fixture.add("ic.sb", "Route", { _uuid: ip_prefix, ip_prefix, origin: "static", ...route });
+    return this;
+  }
+
+  nat(router: string, type: string, external_ip: string, logical_ip: string): this {
+    this.fixture.set(getDatabase(router), "Logical_Router", getName(router), {
+      options: { chassis: `gw${router[2]}` },
+    });
+    return this.#append(router, "nat", "NAT", { type, external_ip, logical_ip });
+  }
+
+  policy(router: string, action: string, match: string): this {
+    return this.#append(router, "policies", "Logical_Router_Policy", { priority: 1, action, match });
+  }
+
+  #addSwitchPort(router: string, ls: string, port: Readonly<Record<string, unknown>>): this {
+    return this.#append(`${router.slice(0, 3)}/${ls}`, "ports", "Logical_Switch_Port", port);
+  }
+
+  #append(parent: string, column: string, table: string, row: Readonly<Record<string, unknown>>): this {
+    const [database, name] = [getDatabase(parent), getName(parent)];
+    const parentTable = table === "Logical_Switch_Port" ? "Logical_Switch" : "Logical_Router";
+    const id = String(row.name ?? `row${this.#count++}`);
+    const members = [...(this.#members.get(`${parent} ${column}`) ?? []), id];
+    this.#members.set(`${parent} ${column}`, members);
+    if (!this.fixture.has(database, parentTable, name)) this.fixture.add(database, parentTable, { name });
+    this.fixture
+      .add(database, table, { _uuid: id, ...row })
+      .set(database, parentTable, name, { [column]: members });
+    return this;
+  }
+}
+
+const getDatabase = (text: string) => (text.startsWith("az1") ? "az1.nb" : "az2.nb");
+const getName = (text: string) => text.slice(4);
+
+type Change = (layout: Layout) => Layout;
+
+const [LR1, LR2] = ["az1/lr1", "az2/lr2"];
+const TO_AZ2 = "169.254.100.2";
+
+function build(change: Change, assertion: object): DeploymentState {
+  return new DeploymentState(addAssertion(change(new Layout()).fixture, assertion).dumps);
+}
+
+/** Returns the state and the reason, which must be the same if only the rows of the switch are read. */
+function decide(change: Change, assertion: object): string {
+  const deployment = build(change, assertion);
+  const [whole = "", scoped] = [deployment, selectDomains(deployment, { switches: ["ts1"] })]
+    .flatMap((one) => evaluateAssertions(one))
+    .map(({ state, reason }) => `${state}: ${reason}`);
+  expect(scoped).toBe(whole);
+  return whole;
+}
+
+/** Adds 10.0.5.0/24 on a router behind lr2, which advertises it. */
+const addInnerRouter: Change = (layout) =>
+  layout
+    .connect(LR2, "join", "100.64.0.1/24")
+    .connect("az2/inner", "join", "100.64.0.2/24")
+    .connect("az2/inner", "behind", "10.0.5.1/24")
+    .route("az2/inner", "0.0.0.0/0", "100.64.0.1")
+    .route(LR2, "10.0.5.0/24", "100.64.0.2")
+    .advertise("10.0.5.0/24");
+
+/** Adds 10.0.7.0/24 behind vm2. */
+const addRoutedNetwork: Change = (layout) =>
+  layout.route(LR2, "10.0.7.0/24", "10.0.2.10").advertise("10.0.7.0/24").route(LR1, "10.0.7.0/24", TO_AZ2);
+
+/** Adds the router blue, with 10.0.3.0/24, to the transit switch in az1. */
+const addNeighbor: Change = (layout) =>
+  layout.connect("az1/blue", "ts1", "169.254.100.3/24").connect("az1/blue", "ls3", "10.0.3.1/24");
+
+/** Leaves lr1 only a default route to a physical router. */
+const useUplink: Change = (layout) =>
+  layout.isolate().uplink(LR1, "public", "192.0.2.11/24").route(LR1, "0.0.0.0/0", "192.0.2.1");
+
+const addTargetUplink: Change = (layout) =>
+  layout.uplink(LR2, "public", "192.0.2.12/24").route(LR2, "0.0.0.0/0", "192.0.2.1");
+
+const hideTarget: Change = (layout) => addTargetUplink(layout).nat(LR2, "snat", "192.0.2.12", "10.0.2.0/24");
+
+/** Adds the router green, which shares only a physical network with lr1. */
+const addSeparateTenant: Change = (layout) =>
+  useUplink(layout)
+    .uplink("az1/green", "public", "192.0.2.13/24")
+    .connect("az1/green", "ls4", "10.0.4.1/24")
+    .nat("az1/green", "snat", "192.0.2.13", "10.0.4.0/24");
+
+test.for<[string, RegExp, Change, object?]>([
+  ["no route to a router behind it", /^satisfied/, (one) => addInnerRouter(one).isolate()],
+  [
+    "a route to a router behind it",
+    /^violated/,
+    (one) => addInnerRouter(one).isolate().route(LR1, "10.0.5.0/24", TO_AZ2),
+  ],
+  [
+    "a wide prefix and no route",
+    /^satisfied/,
+    (one) => addInnerRouter(one).isolate(),
+    { to_prefix: "10.0.4.0/22" },
+  ],
+  [
+    "a wide prefix and a route to a router behind it",
+    /^violated/,
+    (one) => addInnerRouter(one).isolate().route(LR1, "10.0.5.0/24", TO_AZ2),
+    { to_prefix: "10.0.4.0/22" },
+  ],
+  [
+    "a source behind its router",
+    /^violated/,
+    (one) => addInnerRouter(one).policy(LR1, "drop", "ip4.src == 10.0.2.0/24"),
+    { from: LR2, to: LR1 },
+  ],
+  [
+    "a network behind a VM that is not advertised",
+    /^violated/,
+    (one) =>
+      one
+        .isolate()
+        .route(LR2, "10.0.7.0/24", "10.0.2.10")
+        .route(LR1, "0.0.0.0/0", TO_AZ2)
+        .policy(LR2, "drop", "ip4.dst == 10.0.2.0/24"),
+  ],
+  [
+    "a prefix that contains the router's address",
+    /^violated/,
+    (one) => one.policy(LR2, "drop", "ip4"),
+    { to_prefix: "10.0.2.0/24" },
+  ],
+  [
+    "a source whose first address belongs to a router on the path",
+    /^violated/,
+    (one) => one.connect(LR2, "loopback", "10.0.1.2/32"),
+  ],
+  [
+    "source addresses without a network",
+    /^unknown.*no network of az1\/lr1 contains 10.0.0.0/,
+    (one) => one.policy(LR2, "drop", "ip4.src == 10.0.1.0/24"),
+    { from_prefix: "10.0.0.0/23" },
+  ],
+  [
+    "a VM as the next hop of the source",
+    /^unknown.*port vm1/,
+    (one) => one.isolate().route(LR1, "0.0.0.0/0", "10.0.1.10"),
+  ],
+  ["an uplink of only the source", /^satisfied/, useUplink],
+  ["uplinks without SNAT", /^unknown.*port public-ln/, (one) => addTargetUplink(useUplink(one))],
+  ["uplinks with SNAT", /^satisfied/, (one) => hideTarget(useUplink(one))],
+  [
+    "uplinks with SNAT, and a route to the other router's address there",
+    /^unknown.*port public-ln/,
+    (one) => hideTarget(useUplink(one)).route(LR1, "10.0.2.0/24", "192.0.2.12"),
+  ],
+  [
+    "a floating IP on a shared uplink",
+    /^unknown.*port public-ln/,
+    (one) => hideTarget(useUplink(one)).nat(LR2, "dnat_and_snat", "192.0.2.50", "10.0.2.10"),
+  ],
+  [
+    "DNAT on a third router",
+    /^violated/,
+    (one) =>
+      addInnerRouter(one)
+        .isolate()
+        .nat("az2/inner", "dnat", "10.0.5.9", "10.0.2.10")
+        .route(LR1, "10.0.5.0/24", TO_AZ2),
+    { to_prefix: "10.0.2.10" },
+  ],
+  ["no route to a router of the same zone", /^satisfied/, addNeighbor, { to: "az1/blue" }],
+  [
+    "a route to a router of the same zone",
+    /^violated/,
+    (one) => addNeighbor(one).route(LR1, "10.0.3.0/24", "169.254.100.3"),
+    { to: "az1/blue" },
+  ],
+  [
+    "links that are not transit switches",
+    /^violated/,
+    (one) =>
+      addNeighbor(one)
+        .connect(LR1, "a", "100.64.0.1/24")
+        .connect("az1/hub", "a", "100.64.0.2/24")
+        .connect("az1/hub", "b", "100.64.1.1/24")
+        .connect("az1/blue", "b", "100.64.1.2/24")
+        .route("az1/hub", "10.0.3.0/24", "100.64.1.2")
+        .route(LR1, "0.0.0.0/0", "100.64.0.2"),
+    { to: "az1/blue" },
+  ],
+  ["a tenant on the same physical network", /^satisfied/, addSeparateTenant, { to: "az1/green" }],
+  [
+    "a route to a tenant on the same physical network",
+    /^violated/,
+    (one) => addSeparateTenant(one).route(LR1, "10.0.4.0/24", "192.0.2.13"),
+    { to: "az1/green" },
+  ],
+])("an unreachable assertion with %s is %s", ([, expected, change, assertion]) => {
+  expect(decide(change, { ...assertion, expect: "unreachable" })).toMatch(expected);
+});
+
+test.for<[string, RegExp, Change, object?]>([
+  [
+    "a route to a router behind it",
+    /^satisfied/,
+    (one) => addInnerRouter(one).route(LR1, "10.0.5.0/24", TO_AZ2),
+  ],
+  ["no route to a router behind it", /^violated.*no route/, addInnerRouter],
+  ["no route to a physical network of VMs", /^violated/, (one) => one.uplink(LR2, "vlan", "10.0.6.1/24")],
+  [
+    "no route back to a physical network of VMs",
+    /^violated/,
+    (one) => one.uplink(LR1, "vlan", "10.0.6.1/24"),
+  ],
+  ["a shared uplink", /^satisfied/, (one) => addTargetUplink(one).uplink(LR1, "public", "192.0.2.11/24")],
+  [
+    "a join network in both zones",
+    /^satisfied/,
+    (one) => one.connect(LR1, "nodes", "100.64.0.1/16").connect(LR2, "nodes", "100.64.0.1/16"),
+  ],
+  [
+    "an advertised network that the source uses too",
+    /^violated/,
+    (one) =>
+      one.connect(LR1, "own", "10.0.8.1/24").connect(LR2, "own", "10.0.8.1/24").advertise("10.0.8.0/24"),
+  ],
+  ["a network behind a VM", /^satisfied/, addRoutedNetwork, { to_prefix: "10.0.7.0/24" }],
+  [
+    "a part of that network at another router",
+    /^violated.*router lr1 sends the packet to 10.0.1.10, which is not behind az2\/lr2/,
+    (one) => addRoutedNetwork(one).route(LR1, "10.0.7.0/25", "10.0.1.10"),
+    { to_prefix: "10.0.7.0/24" },
+  ],
+  [
+    "the same network at another router",
+    /^violated.*not behind az2\/lr2/,
+    (one) => addRoutedNetwork(one).route(LR1, "10.0.7.0/24", "10.0.1.10"),
+  ],
+  [
+    "an advertised route without a usable next hop",
+    /^violated/,
+    (one) => one.route(LR2, "10.0.7.0/24", "192.0.2.1").advertise("10.0.7.0/24"),
+  ],
+  [
+    "a prefix that is wider than the networks",
+    /^unknown.*contains 10.0.3.0/,
+    (one) => one,
+    { to_prefix: "10.0.2.0/23" },
+  ],
+  ["the router's own address", /^satisfied/, (one) => one, { to_prefix: "10.0.2.1", protocol: "icmp" }],
+  [
+    "routes to and from a router of the same zone",
+    /^satisfied/,
+    (one) =>
+      addNeighbor(one)
+        .route(LR1, "10.0.3.0/24", "169.254.100.3")
+        .route("az1/blue", "10.0.1.0/24", "169.254.100.1"),
+    { to: "az1/blue" },
+  ],
+  ["no route to a router of the same zone", /^violated/, addNeighbor, { to: "az1/blue" }],
+])("a reachable assertion with %s is %s", ([, expected, change, assertion]) => {
+  expect(decide(change, { ...assertion, expect: "reachable" })).toMatch(expected);
+});
+
+const routeToVm: Change = (layout) => layout.route(LR1, "10.0.2.0/25", "10.0.1.10");
+const block: Change = (layout) => layout.policy(LR2, "drop", "ip4");
+
+test("an unknown assertion is a warning that names the row", () => {
+  const { problems } = runChecks(
+    build((one) => routeToVm(block(one)), { expect: "unreachable" }),
+    DOCTOR_CHECKS,
+  );
+  expect(problems.filter(({ code }) => code === "IC0654")).toMatchObject([
+    { severity: "warning", zone: "az1", rows: [{ name: "ts1" }, { name: "vm1" }] },
+  ]);
+});
+
+test.for<[string, "errors" | "warnings", object, object]>([
+  ["satisfied isolation", "errors", { expect: "unreachable" }, { expect: "unreachable" }],
+  ["a new assertion", "warnings", { expect: "unreachable", protocol: "udp" }, { expect: "unreachable" }],
+])("a change that makes %s unknown is listed in the %s", async ([, list, old, now]) => {
+  const before = build(block, old);
+  const edits = listEditsBetween(
+    before,
+    build((one) => routeToVm(block(one)), now),
+  );
+  const plan = await planChange(before, { edits });
+  const listsWithCode = (["errors", "warnings"] as const).filter((one) =>
+    plan[one].some(({ code }) => code === "IC0654"),
+  );
+  expect(listsWithCode).toEqual([list]);
+});
+
+test("a scope contains the tenant that an assertion names, but not the tenants that its assertions name", () => {
+  const layout = new Layout()
+    .connect("az1/second", "ts2", "169.254.101.1/24")
+    .connect("az1/third", "ls9", "10.0.9.1/24");
+  const stored = JSON.stringify([{ from: "az1/second", to: "az1/third", expect: "unreachable" }]);
+  layout.fixture
+    .set("az1.nb", "Logical_Switch", "ts2", { other_config: { "interconn-ts": "ts2" } })
+    .add("ic.nb", "Transit_Switch", { name: "ts2", external_ids: { "ovn-ic-assertions-test": stored } });
+  const { dumps } = addAssertion(layout.fixture, { to: "az1/second", expect: "unreachable" });
+  const scoped = selectDomains(new DeploymentState(dumps), { switches: ["ts1"] });
+  const routers = scoped.loadedZones.get("az1")?.view.nb.Logical_Router ?? [];
+  expect(Array.from(routers, ({ name }) => name)).toEqual(["lr1", "second"]);
+  expect(evaluateAssertions(scoped)).toMatchObject([{ state: "satisfied", transitSwitch: { name: "ts1" } }]);
+});
