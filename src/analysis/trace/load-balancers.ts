@@ -9,6 +9,9 @@ import { parseVip, parseVipPort } from "#core/net/vips";
 import { DISTRIBUTED_OPTION, STATELESS_NAT_OPTION } from "#core/schema/keys/index";
 import type { LoadBalancer, LogicalRouter, LogicalSwitch } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
+import { findPortOwner } from "#deployment/resolved-ports";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { findOriginalPort } from "#deployment/switch-links";
 import type { TraceService } from "../routing/packet.ts";
 import { getIpProtocol, IP_PROTOCOLS } from "../routing/packet.ts";
 import { commitConnection } from "./connections.ts";
@@ -118,6 +121,26 @@ export function checkBackendTraffic(trace: TraceState, router: LogicalRouter): T
 export function checkTemplates(trace: TraceState, owner: Owner): TraceState {
   const { template } = indexLoadBalancers(trace.zone.view, owner);
   return template === undefined ? trace : checkSettings(trace, loadBalancerRef(template), template);
+}
+
+/** Reports a router on a switch that may answer for an unresolved address, because one of its VIPs is a template. */
+export function checkNeighborTemplates(
+  deployment: DeploymentState,
+  trace: TraceState,
+  ls: LogicalSwitch,
+): TraceState {
+  if (trace.packet.header === undefined) return trace;
+  for (const port of listSwitchPorts(trace.zone.view, ls)) {
+    const own = findOriginalPort(deployment, trace.zone.view, port);
+    const router = own?.view.nbIndexes.routerByPort.get(findPeerRouterPort(own.view, own.port)?._uuid);
+    const template = own && router && indexLoadBalancers(own.view, router).template;
+    if (template === undefined) continue;
+    const zone = findPortOwner(deployment, port.name)?.name ?? trace.zone.name;
+    const row = loadBalancerRef(template);
+    const text = `template load balancer ${row.name} can have a VIP on switch ${ls.name}`;
+    return reportUnsupported(trace, row, text, zone);
+  }
+  return trace;
 }
 
 /** Reports a VIP that can translate some packets of a set, although `findMatchingVip` does not select it. */

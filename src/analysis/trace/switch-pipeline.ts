@@ -44,6 +44,7 @@ import { applyConnection, commitConnection, getConnectionTable, isTrackedReply }
 import { selectHostPorts } from "./host-ports.ts";
 import type { VipMatch } from "./load-balancers.ts";
 import {
+  checkNeighborTemplates,
   checkOtherVips,
   checkTemplates,
   findMatchingVip,
@@ -457,7 +458,7 @@ function reportUnknownNeighbor(
   nexthop: Address,
   neighbor: Exclude<Neighbor, { state: "found" }>,
 ): TraceState {
-  const trace = checkProxySettings(before, ls);
+  const trace = checkNeighborTemplates(deployment, checkProxySettings(before, ls), ls);
   const fact = `no port on switch ${ls.name} has address ${formatAddress(nexthop)}`;
   const row = switchRef(ls);
   if (neighbor.state !== "unknown") {

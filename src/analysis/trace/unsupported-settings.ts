@@ -23,8 +23,13 @@ import { addObstacle } from "./trace-state.ts";
  * Records that the rest of the path is uncertain. Any problem found later on the path is also treated as
  * uncertain.
  */
-export function reportUnsupported(trace: TraceState, row: DecidingRow, text: string): TraceState {
-  return { ...addObstacle(trace, { cause: "unsupported", text, row, certain: false }), isGuess: true };
+export function reportUnsupported(
+  trace: TraceState,
+  row: DecidingRow,
+  text: string,
+  zone = trace.zone.name,
+): TraceState {
+  return { ...addObstacle(trace, { cause: "unsupported", zone, text, row, certain: false }), isGuess: true };
 }
 
 /**

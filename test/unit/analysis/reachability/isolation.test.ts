@@ -86,6 +86,29 @@ const unbindGateway: Change = (fixture) =>
 /** Gives lr1 a network that is too large to trace address by address. */
 const addIpv6: Change = (fixture) =>
   fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.1.1/24", "fd01::1/64"] });
+/** Gives lr2 a lower network, whose switch has the ACLs of ls2 but no port of a group. */
+const addSimilarNetwork: Change = (fixture) =>
+  setRoutes(fixture, "drop", { ip_prefix: "10.0.0.0/16", nexthop: "169.254.100.2" })
+    .add("az2.nb", "Logical_Router_Port", {
+      name: "lr2-ls0",
+      mac: "aa:aa:aa:aa:03:01",
+      networks: ["10.0.0.1/24"],
+    })
+    .add(
+      "az2.nb",
+      "Logical_Switch_Port",
+      { name: "ls0-lr2", type: "router", addresses: ["router"], options: { "router-port": "lr2-ls0" } },
+      { name: "vm0" },
+    )
+    .add("az2.sb", "Port_Binding", { logical_port: "vm0", datapath: "ls2", tunnel_key: 2, chassis: "gw2" })
+    .add("az2.nb", "Logical_Switch", { name: "ls0", ports: ["ls0-lr2", "vm0"], acls: ["acl0", "acl1"] })
+    .set("az2.nb", "Logical_Router", "lr2", { ports: ["lr2-ts1", "lr2-ls1", "lr2-ls0"] });
+/** Drops the lower half of the source network on the transit switch, in the stage that also crosses to az2. */
+const dropHalfOnTransit: Change = (fixture) =>
+  fixture.set("az1.nb", "Logical_Switch", "ts1", {
+    acls: addRules(fixture, 1, "ACL", "transit", [["drop", "ip4.src == 10.0.1.0/25"]]),
+  });
+const AFTER_LB = { options: { "apply-after-lb": "true" } };
 const TO_AZ2 = { nexthops: ["169.254.100.2"] };
 
 /** Returns the state of the assertion from lr1 to lr2, and its reason. */
@@ -210,6 +233,30 @@ test.for<[string, RegExp, Change[], object?]>([
     [acls(2, DROP), allowInGroup(2, "outport == @web"), secureVmPorts],
     { to_prefix: "10.0.2.11" },
   ],
+  [
+    "a port group on one of two similar switches",
+    /^violated/,
+    [
+      acls(2, ["allow-related", "ip4.src == 10.7.0.1"], DROP),
+      allowInGroup(2, "outport == @web"),
+      addSimilarNetwork,
+    ],
+  ],
+  [
+    "a drop of some sources and of some destinations",
+    /^violated/,
+    [dropHalfOnTransit, policies(2, ["drop", "ip4.dst == 10.0.2.0/25"])],
+  ],
+  [
+    "an exception before a drop after load balancing",
+    /^satisfied/,
+    [acls(1, ["allow", "udp.src == 53"], ["drop", "ip4", AFTER_LB])],
+  ],
+  [
+    "an exception after load balancing",
+    /^violated.*port 53 /,
+    [acls(1, ["allow", "udp.src == 53", AFTER_LB], ["drop", "ip4", AFTER_LB])],
+  ],
   ["a drop of ARP", /^unknown.*ARP/, [acls(1, ["drop", "arp"])]],
   ["an unbound gateway", /^unknown/, [unbindGateway]],
   ["an unbound gateway before a drop", /^satisfied/, [unbindGateway, policies(2, DROP)]],
@@ -218,7 +265,7 @@ test.for<[string, RegExp, Change[], object?]>([
   [
     "a template behind a drop",
     /^satisfied/,
-    [addIpv6, secureVmPorts, policies(1, ["drop", "ip4.dst != 169.254.100.128/25"]), loadBalancers(TEMPLATE)],
+    [addIpv6, secureVmPorts, policies(1, ["drop", "ip4.dst != 10.0.1.0/24"]), loadBalancers(TEMPLATE)],
   ],
   [
     "a route to an unused transit address",
