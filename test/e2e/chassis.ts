@@ -49,15 +49,26 @@ export class Chassis {
    * caller can always clean up.
    */
   static async start(options: ChassisOptions, made: (chassis: Chassis) => void): Promise<Chassis> {
+    const chassis = await Chassis.create(options, made);
+    chassis.startController();
+    return chassis;
+  }
+
+  /** Like `start`, but starts only Open vSwitch. */
+  static async create(options: ChassisOptions, made: (chassis: Chassis) => void): Promise<Chassis> {
     const chassis = new Chassis(options, await Namespace.make());
     made(chassis);
     mkdirSync(chassis.#directory);
     await chassis.#startDatabase();
     await chassis.#startSwitch();
     await chassis.#connect();
-    const controller = locateProgram(options.installation, "usr/bin", "ovn-controller");
-    chassis.#daemon("ovn-controller", [...controller, `unix:${chassis.#socket}`, "--pidfile"]);
     return chassis;
+  }
+
+  /** Starts ovn-controller. The zone must be running. */
+  startController(): void {
+    const controller = locateProgram(this.#options.installation, "usr/bin", "ovn-controller");
+    this.#daemon("ovn-controller", [...controller, `unix:${this.#socket}`, "--pidfile"]);
   }
 
   /**

@@ -41,7 +41,7 @@ function createHostShell(namespace: Namespace, directory: string): HostShell {
 /** Starts a zone that has a router, a chassis and a VM, but no interconnection settings. */
 async function startZone(n: number, underlay: Namespace) {
   const [directory, name] = [createTempDirectory(), `gw${n}`];
-  const chassis = await Chassis.start(
+  const chassis = await Chassis.create(
     {
       name,
       directory,
@@ -67,7 +67,9 @@ async function startZone(n: number, underlay: Namespace) {
   await run(`${OVN_CTL} start_northd
     ovn-nbctl lr-add lr${n} -- lrp-add lr${n} lr-ls 0a:00:00:00:0${n}:01 10.0.${n}.1/24
     ovn-nbctl ls-add ls -- lsp-add ls ls-lr -- lsp-add ls vm -- lsp-set-addresses vm "${mac} 10.0.${n}.10"
-    ovn-nbctl set Logical_Switch_Port ls-lr type=router addresses=router options:router-port=lr-ls`);
+    ovn-nbctl set Logical_Switch_Port ls-lr type=router addresses=router options:router-port=lr-ls
+    ovn-nbctl --wait=sb sync`);
+  chassis.startController();
   await waitUntil(async () => (await run("ovn-sbctl show")).includes("Port_Binding vm"), "the VM is bound");
   return { run, vm };
 }
