@@ -10,6 +10,7 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import type { JsonValue } from "ovsdb-client-ts";
 import { Connection } from "#client/src/jsonrpc/connection";
+import { groupByKeys } from "#core/util/group-by";
 import type { SandboxZone } from "#sandbox/index";
 import type { OvnInstallation } from "#sandbox/installation";
 import { joinCtlCommands } from "../command-line.ts";
@@ -27,6 +28,8 @@ export const UPLINK_PORT = "uplink";
 
 /** The maximum number of requests that an OVS daemon reads from one control connection per main loop iteration. */
 const REQUESTS_PER_ITERATION = 10;
+/** The number of frames that are queued on a port at once. A dummy port drops frames beyond 100. */
+const MAX_QUEUED_FRAMES = 64;
 const PCAP_FILE_HEADER_BYTES = 24;
 const PCAP_RECORD_HEADER_BYTES = 16;
 
@@ -234,30 +237,40 @@ export class DummyChassis {
     this.#readCaptures();
   }
 
-  /** Injects a frame into a port. The frames that the chassis transmits remain unread. */
-  async inject(port: string, frame: Buffer): Promise<void> {
-    await this.#appctl("netdev-dummy/receive", port, frame.toString("hex"));
+  /** Injects frames into a port. The frames that the chassis transmits remain unread. */
+  async inject(port: string, ...frames: Buffer[]): Promise<void> {
+    await this.#appctl("netdev-dummy/receive", port, ...frames.map((frame) => frame.toString("hex")));
   }
 
   /**
-   * Injects a frame into a port, and returns the frames that the chassis transmits. ovs-vswitchd forwards the
-   * frame in the next iteration of its main loop, so the result is complete even on a slow machine.
+   * Injects frames into their ports, and returns the frames that the chassis transmits. ovs-vswitchd forwards one
+   * frame of each port in each iteration of its main loop, so the result is complete even on a slow machine.
    */
-  async receive(port: string, frame: Buffer): Promise<TransmittedFrame[]> {
-    await this.#runMainLoop(() => [this.inject(port, frame)]);
+  async receive(frames: readonly TransmittedFrame[]): Promise<TransmittedFrame[]> {
+    const queues = [...groupByKeys(frames, ({ port }) => [port])];
+    const longest = Math.max(...queues.map(([, queue]) => queue.length));
+    for (let start = 0; start < longest; start += MAX_QUEUED_FRAMES) {
+      const injectNext = () =>
+        queues
+          .filter(([, queue]) => queue.length > start)
+          .map(([port, queue]) =>
+            this.inject(port, ...queue.slice(start, start + MAX_QUEUED_FRAMES).map(({ frame }) => frame)),
+          );
+      await this.#runMainLoop(Math.min(longest - start, MAX_QUEUED_FRAMES), injectNext);
+    }
     return this.#readCaptures();
   }
 
   /**
-   * Waits for the next iteration of the daemon's main loop. To do so, the method sends more requests than the
-   * daemon can answer in the current iteration.
+   * Waits for the next iterations of the daemon's main loop. To do so, the method sends more requests than the
+   * daemon can answer before them.
    *
-   * @param sendFirst sends the requests that must precede that iteration
+   * @param sendFirst sends the requests that must precede these iterations
    */
-  async #runMainLoop(sendFirst: () => Promise<unknown>[] = () => []): Promise<void> {
+  async #runMainLoop(iterations = 1, sendFirst: () => Promise<unknown>[] = () => []): Promise<void> {
     const requests = this.#getConnection("ovs-vswitchd").sendBatch(() => [
       ...sendFirst(),
-      ...Array.from({ length: REQUESTS_PER_ITERATION }, () => this.#appctl("version")),
+      ...Array.from({ length: iterations * REQUESTS_PER_ITERATION }, () => this.#appctl("version")),
     ]);
     await Promise.all(requests);
   }

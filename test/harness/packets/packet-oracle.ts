@@ -11,6 +11,7 @@
  */
 import { isIPv4 } from "node:net";
 import { isDeepStrictEqual } from "node:util";
+import { groupByKeys } from "#core/util/group-by";
 import type { SandboxOptions } from "#sandbox/index";
 import { findInstallation } from "#sandbox/installation";
 import { DatabaseClients } from "../databases/database-clients.ts";
@@ -81,6 +82,18 @@ export interface FlowOutcome {
   readonly request: (PacketHeader & { readonly host: string }) | null;
   /** The first reply as the client saw it; null if no reply arrived. */
   readonly reply: PacketHeader | null;
+}
+
+export interface SinglePacket {
+  readonly sender: PacketHost;
+  readonly header: PacketHeader;
+  readonly segment: Segment;
+}
+
+/** A packet as a host received it. */
+export interface PacketArrival {
+  readonly host: PacketHost;
+  readonly header: PacketHeader;
 }
 
 interface Delivery {
@@ -216,13 +229,15 @@ export class PacketOracle {
         // If no server received the request, only a router can reply. In that case, the reply has already
         // been delivered.
         if (server !== undefined)
-          deliveries = await this.#transmit(server.host, reverseHeader(server.header), segment);
+          deliveries = await this.#transmit([
+            { sender: server.host, header: reverseHeader(server.header), segment },
+          ]);
         const header = findReceiver(deliveries, segment, client)?.header ?? null;
         reply ??= header;
         if (server === undefined && header === null) return finish(protocol === "tcp" ? "SYN" : "request");
         if (!isDeepStrictEqual(header, reverseHeader(sent))) return finish(name);
       } else {
-        deliveries = await this.#transmit(client, sent, segment);
+        deliveries = await this.#transmit([{ sender: client, header: sent, segment }]);
         const receiver = findReceiver(deliveries, segment, server?.host);
         server ??= receiver;
         if (!isDeepStrictEqual(receiver, server)) return finish(name);
@@ -232,15 +247,32 @@ export class PacketOracle {
   }
 
   /**
-   * Sends a packet from a host and forwards the resulting frames between chassis. Returns the frames that are
+   * Sends single packets at once, and returns the arrivals of each. A host receives every frame for its MAC, as a
+   * next hop does. The payloads must be unique, and have the same length.
+   */
+  async sendBatch(packets: readonly SinglePacket[]): Promise<PacketArrival[][]> {
+    const length = packets[0]?.segment.payload.length ?? 0;
+    const deliveries = groupByKeys(await this.#transmit(packets), ({ host, frame }) =>
+      host.mac === getDestinationMac(frame) ? [frame.subarray(-length).toString()] : [],
+    );
+    return packets.map(({ segment }) =>
+      (deliveries.get(segment.payload) ?? []).flatMap(({ host, frame }) => {
+        const header = decodeFrame(frame, segment);
+        return header === null ? [] : [{ host, header }];
+      }),
+    );
+  }
+
+  /** Discards the tracked connections, so that no later packet counts as a reply to an earlier one. */
+  async resetConnections(): Promise<void> {
+    await Promise.all(this.#chassis.map((one) => one.resetDatapath()));
+  }
+
+  /**
+   * Sends packets from their hosts and forwards the resulting frames between chassis. Returns the frames that are
    * delivered to hosts.
    */
-  async #transmit(sender: PacketHost, header: PacketHeader, segment: Segment): Promise<Delivery[]> {
-    const neighbor = this.#hosts.find(
-      ({ gatewayMac, addresses }) =>
-        gatewayMac === sender.gatewayMac && addresses.includes(header.destination),
-    );
-    const first = encodeFrame(sender.mac, neighbor?.mac ?? sender.gatewayMac, header, segment);
+  async #transmit(packets: readonly SinglePacket[]): Promise<Delivery[]> {
     const deliveries: Delivery[] = [];
     const queue: { chassis: DummyChassis; port: string; frame: Buffer }[] = [];
     const enqueue = (port: string, frame: Buffer, receives: (chassis: DummyChassis) => boolean) =>
@@ -251,22 +283,35 @@ export class PacketOracle {
       enqueue(UPLINK_PORT, frame, (chassis) => chassis.zone.name === zone && chassis !== origin);
       deliver(frame, (host) => host.zone === zone && host.chassis === null);
     };
-    if (sender.chassis === null) floodUplink(first, sender.zone);
-    else enqueue(sender.name, first, ({ name }) => name === sender.chassis);
-    // The loop also visits the entries that it appends to the queue.
-    for (const { chassis, port: inport, frame: input } of queue) {
-      if (queue.length > MAX_FRAMES)
-        throw new EndlessForwardingError(`a packet from ${sender.name} is forwarded endlessly`);
-      for (const { port, frame } of await chassis.receive(inport, input)) {
-        if (port === UNDERLAY_PORT) enqueue(port, frame, ({ mac }) => mac === getDestinationMac(frame));
-        else if (port === UPLINK_PORT) floodUplink(frame, chassis.zone.name, chassis);
-        else deliver(frame, (host) => host.name === port && host.chassis === chassis.name);
+    for (const { sender, header, segment } of packets) {
+      const neighbor = this.#hosts.find(
+        ({ gatewayMac, addresses }) =>
+          gatewayMac === sender.gatewayMac && addresses.includes(header.destination),
+      );
+      const first = encodeFrame(sender.mac, neighbor?.mac ?? sender.gatewayMac, header, segment);
+      if (sender.chassis === null) floodUplink(first, sender.zone);
+      else enqueue(sender.name, first, ({ name }) => name === sender.chassis);
+    }
+    let frameCount = 0;
+    while (queue.length > 0) {
+      frameCount += queue.length;
+      if (frameCount > MAX_FRAMES * packets.length)
+        throw new EndlessForwardingError(`a packet from ${packets[0]?.sender.name} is forwarded endlessly`);
+      for (const [chassis, frames] of groupByKeys(queue.splice(0), (one) => [one.chassis])) {
+        for (const { port, frame } of await chassis.receive(frames)) {
+          if (port === UNDERLAY_PORT) enqueue(port, frame, ({ mac }) => mac === getDestinationMac(frame));
+          else if (port === UPLINK_PORT) floodUplink(frame, chassis.zone.name, chassis);
+          else deliver(frame, (host) => host.name === port && host.chassis === chassis.name);
+        }
       }
     }
     // When a switch sends a packet back to the sender, the switch learns an OpenFlow flow for the reply. For
     // a short time, cached datapath flows may still be used instead of the new flow.
-    if (deliveries.some(({ host }) => host === sender))
-      await this.#chassis.find(({ name }) => name === sender.chassis)?.purgeDatapathFlows();
+    const senders = new Set(packets.map(({ sender }) => sender));
+    const hairpins = new Set(deliveries.flatMap(({ host }) => (senders.has(host) ? [host.chassis] : [])));
+    await Promise.all(
+      this.#chassis.filter(({ name }) => hairpins.has(name)).map((one) => one.purgeDatapathFlows()),
+    );
     return deliveries;
   }
 
@@ -298,7 +343,7 @@ export class PacketOracle {
       before = flows;
       return isStable;
     }, "the OpenFlow flows stop changing");
-    await Promise.all(this.#chassis.map((one) => one.resetDatapath()));
+    await this.resetConnections();
   }
 
   /** Forwards the last tunnel frame of each chassis to each peer. Returns whether all BFD sessions are up. */
