@@ -1,5 +1,6 @@
 /** The description of a published deployment, and the commands that such descriptions share. */
 import { createHash } from "node:crypto";
+import type { Assertion } from "#core/model/assertions";
 import type { FaultKind } from "#core/model/faults";
 import type { PacketDeployment, PacketFlow, PacketHost } from "#test/harness/packets/packet-oracle";
 
@@ -32,6 +33,10 @@ export interface PublicSetup extends Pick<PacketDeployment, "chassisSettings" | 
   readonly flows: readonly PacketFlow[];
   /** The traffic that is not intended to work. */
   readonly isolatedFlows?: readonly PacketFlow[];
+  /** The assertions about the tenants that the packets confirm. */
+  readonly satisfiedAssertions: readonly Assertion[];
+  /** The assertions that the packets or the published filters refute. */
+  readonly violatedAssertions?: readonly Assertion[];
   /** The alarms that each zone's own view adds. Set only if a zone alone cannot show working paths to its peer. */
   readonly zoneViewAlarms?: readonly (readonly string[])[];
   /** Absent if all zones are healthy, and no path is broken or unknown. */
@@ -138,6 +143,12 @@ export function listMeshFlows(hosts: readonly PacketHost[]): PacketFlow[] {
         { from, to, protocol: "tcp", port: 80 },
       ]),
   );
+}
+
+/** Returns an assertion, and the same assertion for the opposite direction. */
+export function assertBothDirections(assertion: Assertion): Assertion[] {
+  const { from, to, from_prefix, to_prefix } = assertion;
+  return [assertion, { ...assertion, from: to, to: from, from_prefix: to_prefix, to_prefix: from_prefix }];
 }
 
 /** One zone's part of a setup. */

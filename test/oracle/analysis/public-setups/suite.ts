@@ -1,5 +1,7 @@
 /** Checks `status` and `attach` for false alarms on deployments that other projects have published. */
 import { beforeAll, expect, test, vi } from "vitest";
+import { evaluateAssertions } from "#analysis/reachability/assertions";
+import { describeAssertion } from "#core/model/assertions";
 import { getSandboxConfigPath } from "#sandbox/directory";
 import type { PathCountReport } from "#test/harness/analysis/unknown-paths";
 import { checkUnknownPaths } from "#test/harness/analysis/unknown-paths";
@@ -10,6 +12,7 @@ import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { runIcctl } from "#test/oracle/operations/change/in-process";
+import { storeAssertionsCommand } from "../assertions/tenant-group.ts";
 import type { PublicSetup } from "./setup.ts";
 import { getPortNames, linkCommands, portOptionCommands } from "./setup.ts";
 
@@ -56,6 +59,26 @@ export function testPublicSetups(release: OvnRelease, setups: readonly PublicSet
     expect.soft(report).toMatchObject({ zonePairs: [{ counts }, { counts }] });
   }
 
+  async function checkAssertions(setup: PublicSetup): Promise<void> {
+    const { satisfiedAssertions, violatedAssertions = [], transitLinks } = setup;
+    const assertions = [...satisfiedAssertions, ...violatedAssertions];
+    const name = transitLinks[0]?.switch;
+    if (name === undefined) return;
+    await oracle.lab.run([storeAssertionsCommand(name, assertions)]);
+    const results = evaluateAssertions(await readLabState(oracle.lab, {}));
+    const reasons = results.flatMap(({ key, reason }) => (reason === undefined ? [] : [`${key}: ${reason}`]));
+    expect
+      .soft(
+        results.map(({ assertion, state }) => `${state}: ${describeAssertion(assertion)}`),
+        reasons.join("\n"),
+      )
+      .toEqual([
+        ...satisfiedAssertions.map((one) => `satisfied: ${describeAssertion(one)}`),
+        ...violatedAssertions.map((one) => `violated: ${describeAssertion(one)}`),
+      ]);
+    await oracle.lab.run([storeAssertionsCommand(name, [])]);
+  }
+
   /** Deletes the transit ports, and recreates them with `attach`. */
   async function reattach({ transitLinks, attachOptions = [] }: PublicSetup): Promise<void> {
     await oracle.lab.run(
@@ -85,7 +108,7 @@ export function testPublicSetups(release: OvnRelease, setups: readonly PublicSet
   }
 
   test.each(setups)(
-    "$name: status agrees with real packets, and attach makes the same connection",
+    "$name: status and assertions agree with real packets, and attach makes the same connection",
     async (setup) => {
       const { commands, transitLinks } = setup;
       const switches = new Set(transitLinks.map((link) => `ic ts-add ${link.switch}`));
@@ -99,6 +122,7 @@ export function testPublicSetups(release: OvnRelease, setups: readonly PublicSet
       const state = await readLabState(oracle.lab, {});
       if (setup.zoneViewAlarms === undefined) checkZoneViews(state);
       else expect.soft(listAddedAlarms(state)).toEqual(setup.zoneViewAlarms);
+      await checkAssertions(setup);
       if (setup.skipsAttach) return;
       const fix = setup.defects?.fix ?? [];
       await oracle.lab.run(fix);

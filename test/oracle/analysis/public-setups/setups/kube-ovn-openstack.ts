@@ -5,7 +5,15 @@
  * Source: https://github.com/kubeovn/docs/blob/master/docs/advance/with-openstack.en.md
  */
 import type { PublicSetup, SetupZone } from "../setup.ts";
-import { combineZones, createVm, inZone, linkCommands, portSecurityCommand, vmCommands } from "../setup.ts";
+import {
+  assertBothDirections,
+  combineZones,
+  createVm,
+  inZone,
+  linkCommands,
+  portSecurityCommand,
+  vmCommands,
+} from "../setup.ts";
 import { describeCluster } from "./kube-ovn.ts";
 
 const [zone, router] = ["az2", "neutron-22222222-2222-4222-8222-222222222222"];
@@ -36,4 +44,19 @@ const openStack: SetupZone = {
 export const KUBE_OVN_OPENSTACK: PublicSetup = {
   name: "kube-ovn's guide to OpenStack",
   ...combineZones([describeCluster(1, ["ts"], ["192.168.1.0/24"]), openStack]),
+  satisfiedAssertions: [
+    ...assertBothDirections({
+      from: "az1/ovn-cluster",
+      to: "az2/router0",
+      from_prefix: "10.16.0.0/16",
+      to_prefix: "192.168.1.0/24",
+      expect: "reachable",
+    }),
+    { from: "az2/router0", to: "az1/ovn-cluster", to_prefix: "10.191.0.0/16", expect: "unreachable" },
+  ],
+  violatedAssertions: assertBothDirections({
+    from: "az1/ovn-cluster",
+    to: "az2/router0",
+    expect: "unreachable",
+  }),
 };

@@ -7,7 +7,7 @@
 
 import { bfdToleranceCommand } from "#test/harness/packets/topology";
 import type { PublicSetup, SetupZone } from "../setup.ts";
-import { combineZones, createVm, inZone, linkCommands, vmCommands } from "../setup.ts";
+import { assertBothDirections, combineZones, createVm, inZone, linkCommands, vmCommands } from "../setup.ts";
 
 /** Describes a cluster of two nodes. kube-ovn adds an allow policy for each prefix in `learned`. */
 export function describeCluster(
@@ -59,4 +59,18 @@ export function describeCluster(
 export const KUBE_OVN: PublicSetup = {
   name: "kube-ovn's guide",
   ...combineZones([1, 2].map((n) => describeCluster(n, ["ts", "ts1"], [`10.${18 - n}.0.0/16`]))),
+  satisfiedAssertions: [
+    ...assertBothDirections({
+      from: "az1/ovn-cluster",
+      to: "az2/ovn-cluster",
+      from_prefix: "10.16.0.0/16",
+      to_prefix: "10.17.0.0/16",
+      expect: "reachable",
+    }),
+    { from: "az1/ovn-cluster", to: "az2/ovn-cluster", to_prefix: "10.192.0.0/16", expect: "unreachable" },
+  ],
+  violatedAssertions: [
+    ...assertBothDirections({ from: "az1/ovn-cluster", to: "az2/ovn-cluster", expect: "reachable" }),
+    ...assertBothDirections({ from: "az1/ovn-cluster", to: "az2/ovn-cluster", expect: "unreachable" }),
+  ],
 };

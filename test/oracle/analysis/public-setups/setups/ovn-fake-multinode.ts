@@ -6,6 +6,7 @@
  */
 import type { PublicSetup, SetupZone } from "../setup.ts";
 import {
+  assertBothDirections,
   combineZones,
   createVm,
   inZone,
@@ -68,4 +69,24 @@ export const OVN_FAKE_MULTINODE: PublicSetup = {
     causes: ["unknown: unsupported", "unknown: reply-mismatch"],
     maxUnknownPaths: 8,
   },
+  satisfiedAssertions: [
+    ...assertBothDirections({
+      from: "az1/lr1",
+      to: "az2/lr2",
+      from_prefix: "11.0.0.0/24",
+      to_prefix: "22.0.0.0/24",
+      expect: "reachable",
+    }),
+    ...assertBothDirections({
+      from: "az1/lr1",
+      to: "az2/lr2",
+      from_prefix: "1001::/64",
+      to_prefix: "1002::/64",
+      expect: "unreachable",
+    }),
+  ],
+  violatedAssertions: [
+    ...assertBothDirections({ from: "az1/lr1", to: "az2/lr2", expect: "reachable" }),
+    ...assertBothDirections({ from: "az1/lr1", to: "az2/lr2", expect: "unreachable" }),
+  ],
 };

@@ -7,6 +7,7 @@
  */
 import type { PublicSetup, SetupZone } from "../setup.ts";
 import {
+  assertBothDirections,
   combineZones,
   createVm,
   inZone,
@@ -73,4 +74,15 @@ export const OVN_HEATER: PublicSetup = {
   name: "ovn-heater",
   ...combineZones([1, 2].map(describeZone)),
   chassisSettings: SINGLE_GATEWAYS,
+  satisfiedAssertions: [
+    ...assertBothDirections({ from: "az1/cluster", to: "az2/cluster", expect: "reachable" }),
+    ...assertBothDirections({
+      from: "az1/cluster",
+      to: "az2/cluster",
+      from_prefix: "16.11.0.0/16",
+      to_prefix: "16.22.0.0/16",
+      expect: "reachable",
+    }),
+  ],
+  violatedAssertions: assertBothDirections({ from: "az1/cluster", to: "az2/cluster", expect: "unreachable" }),
 };

@@ -4,7 +4,14 @@
  * Source: https://github.com/ovn-org/ovn/blob/main/Documentation/tutorials/ovn-interconnection.rst
  */
 import type { PublicSetup, SetupZone } from "../setup.ts";
-import { combineZones, createVm, linkCommands, SINGLE_GATEWAYS, vmCommands } from "../setup.ts";
+import {
+  assertBothDirections,
+  combineZones,
+  createVm,
+  linkCommands,
+  SINGLE_GATEWAYS,
+  vmCommands,
+} from "../setup.ts";
 
 function describeZone(n: number): SetupZone {
   const [zone, router] = [`az${n}`, `lr${n}`];
@@ -29,4 +36,6 @@ export const OVN_TUTORIAL: PublicSetup = {
   ...combineZones([1, 2].map(describeZone)),
   chassisSettings: SINGLE_GATEWAYS,
   attachOptions: ["--no-routes"],
+  satisfiedAssertions: assertBothDirections({ from: "az1/lr1", to: "az2/lr2", expect: "reachable" }),
+  violatedAssertions: assertBothDirections({ from: "az1/lr1", to: "az2/lr2", expect: "unreachable" }),
 };

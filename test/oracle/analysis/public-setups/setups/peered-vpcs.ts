@@ -6,7 +6,15 @@
  * Source: https://github.com/FabioColona/kube-ovn-multitenancy-thesis/tree/dadab4faf7831ecbab86352abc2029c94b01cd73/04-kube-ovn-ic
  */
 import type { PublicSetup, SetupZone } from "../setup.ts";
-import { combineZones, createVm, inZone, linkCommands, listMeshFlows, vmCommands } from "../setup.ts";
+import {
+  assertBothDirections,
+  combineZones,
+  createVm,
+  inZone,
+  linkCommands,
+  listMeshFlows,
+  vmCommands,
+} from "../setup.ts";
 import { describeCluster } from "./kube-ovn.ts";
 
 /** `net` is the first three octets of the VPC's subnet, and `k` numbers its peering. */
@@ -48,4 +56,10 @@ export const PEERED_VPCS: PublicSetup = {
   name: "peered kube-ovn VPCs",
   ...zones,
   flows: listMeshFlows(zones.hosts.filter(({ name }) => name !== "vpc-u-pod")),
+  satisfiedAssertions: [
+    ...assertBothDirections({ from: "az1/vpc-t", to: "az2/vpc-b", expect: "reachable" }),
+    ...assertBothDirections({ from: "az1/vpc-u", to: "az2/vpc-b", expect: "unreachable" }),
+    ...assertBothDirections({ from: "az1/vpc-u", to: "az1/vpc-t", expect: "unreachable" }),
+  ],
+  violatedAssertions: assertBothDirections({ from: "az1/vpc-t", to: "az2/vpc-b", expect: "unreachable" }),
 };

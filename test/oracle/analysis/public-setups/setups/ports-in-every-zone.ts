@@ -46,4 +46,6 @@ export const PORTS_IN_EVERY_ZONE: PublicSetup = {
   zoneViewAlarms: [[], []],
   // `attach` does not declare ports in IC-NB.
   skipsAttach: true,
+  // All hosts are on one switch, so no traffic passes between routers.
+  satisfiedAssertions: [],
 };

@@ -5,7 +5,7 @@
  * Source: https://github.com/ovn-org/ovn/commit/ca4f75e38
  */
 import type { PublicSetup } from "../setup.ts";
-import { createVm, linkCommands, listMeshFlows, vmCommands } from "../setup.ts";
+import { assertBothDirections, createVm, linkCommands, listMeshFlows, vmCommands } from "../setup.ts";
 
 const TABLES = ["unchecked", "checked"] as const;
 
@@ -51,4 +51,12 @@ export const REMOTE_FIREWALL: PublicSetup = {
   zoneViewAlarms: [["az1 unknown loop"], []],
   // Without their route tables, the new ports would send the inspected traffic back to the firewall.
   skipsAttach: true,
+  satisfiedAssertions: assertBothDirections({
+    from: "az1/vpc",
+    to: "az2/vpc",
+    from_prefix: "10.30.1.0/24",
+    to_prefix: "10.30.3.0/24",
+    expect: "reachable",
+  }),
+  violatedAssertions: assertBothDirections({ from: "az1/vpc", to: "az2/vpc", expect: "unreachable" }),
 };

@@ -5,7 +5,7 @@
  * Source: https://github.com/ovn-org/ovn/commit/cf444eddf61fe318bb7d0173af735c4f8c872284
  */
 import type { PublicSetup, SetupZone } from "../setup.ts";
-import { combineZones, createVm, linkCommands, vmCommands } from "../setup.ts";
+import { assertBothDirections, combineZones, createVm, linkCommands, vmCommands } from "../setup.ts";
 
 function describeTable(n: number, k: number): SetupZone {
   const zone = `az${n}`;
@@ -30,4 +30,28 @@ export const ROUTE_TABLES: PublicSetup = {
   // One table also has a default route, which receives the traffic for the other table's network.
   commands: [...zones.commands, "az2 --route-table=table2 lr-route-add vpc 0.0.0.0/0 10.2.2.10"],
   flows: zones.flows.filter(({ from, to }) => to.startsWith("10.") || to === `192.168.${from.at(-1)}.10`),
+  satisfiedAssertions: [
+    ...assertBothDirections({
+      from: "az1/vpc",
+      to: "az2/vpc",
+      from_prefix: "10.1.1.0/24",
+      to_prefix: "10.2.2.0/24",
+      expect: "reachable",
+    }),
+    {
+      from: "az1/vpc",
+      to: "az2/vpc",
+      from_prefix: "10.1.2.0/24",
+      to_prefix: "192.168.2.0/24",
+      expect: "reachable",
+    },
+    {
+      from: "az1/vpc",
+      to: "az2/vpc",
+      from_prefix: "10.1.1.0/24",
+      to_prefix: "192.168.2.0/24",
+      expect: "unreachable",
+    },
+  ],
+  violatedAssertions: assertBothDirections({ from: "az1/vpc", to: "az2/vpc", expect: "unreachable" }),
 };

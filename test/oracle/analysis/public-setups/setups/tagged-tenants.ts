@@ -3,7 +3,7 @@
  * only the routes with its own tag. Here, both tenants also use the same prefixes.
  */
 import type { PublicSetup, SetupZone } from "../setup.ts";
-import { combineZones, createVm, linkCommands, vmCommands } from "../setup.ts";
+import { assertBothDirections, combineZones, createVm, linkCommands, vmCommands } from "../setup.ts";
 
 function describeVpc(n: number, k: number, tenant: string): SetupZone {
   const vpc = { zone: `az${n}`, router: tenant };
@@ -33,4 +33,14 @@ export const TAGGED_TENANTS: PublicSetup = {
   ],
   // Without their tag rules, the new ports would connect the tenants.
   skipsAttach: true,
+  satisfiedAssertions: [
+    ...assertBothDirections({ from: "az1/red", to: "az2/red", expect: "reachable" }),
+    ...assertBothDirections({ from: "az1/blue", to: "az2/blue", expect: "reachable" }),
+    ...assertBothDirections({ from: "az1/red", to: "az2/blue", expect: "unreachable" }),
+    ...assertBothDirections({ from: "az1/red", to: "az1/blue", expect: "unreachable" }),
+  ],
+  violatedAssertions: [
+    ...assertBothDirections({ from: "az1/red", to: "az2/blue", expect: "reachable" }),
+    ...assertBothDirections({ from: "az1/red", to: "az2/red", expect: "unreachable" }),
+  ],
 };

@@ -7,6 +7,7 @@
  */
 import type { PublicSetup, SetupZone } from "../setup.ts";
 import {
+  assertBothDirections,
   combineZones,
   createVm,
   inZone,
@@ -92,4 +93,38 @@ export const TWO_PLANES: PublicSetup = {
     causes: ["broken: reply-mismatch"],
     fix: [1, 2].map((n) => `az${n} remove Logical_Router client options lb_force_snat_ip`),
   },
+  satisfiedAssertions: [
+    ...assertBothDirections({
+      from: "az1/mgmt",
+      to: "az2/mgmt",
+      from_prefix: "10.20.1.0/24",
+      to_prefix: "10.20.2.0/24",
+      expect: "reachable",
+    }),
+    ...assertBothDirections({
+      from: "az1/client",
+      to: "az2/client",
+      from_prefix: "10.10.1.10",
+      to_prefix: "10.10.2.10",
+      expect: "reachable",
+    }),
+    ...assertBothDirections({
+      from: "az1/client",
+      to: "az2/mgmt",
+      from_prefix: "10.10.1.0/24",
+      to_prefix: "10.20.2.0/24",
+      expect: "unreachable",
+    }),
+    ...assertBothDirections({
+      from: "az1/client",
+      to: "az1/mgmt",
+      from_prefix: "10.10.1.0/24",
+      to_prefix: "10.20.1.0/24",
+      expect: "unreachable",
+    }),
+  ],
+  violatedAssertions: [
+    ...assertBothDirections({ from: "az1/client", to: "az2/client", expect: "reachable" }),
+    ...assertBothDirections({ from: "az1/mgmt", to: "az2/mgmt", expect: "unreachable" }),
+  ],
 };
