@@ -10,6 +10,8 @@ import type { MatchRule, MatchRuleOutcome } from "../routing/match-rules.ts";
 import { evaluateMatchRules } from "../routing/match-rules.ts";
 import type { LogicalPorts, TracePacket } from "../routing/packet.ts";
 import { buildMatchContext } from "../routing/packet.ts";
+import { requireValidMatches } from "../routing/uninstalled-rules.ts";
+import type { TraceObstacle } from "./steps.ts";
 
 export type LookupTable =
   | { readonly kind: "routes"; readonly router: LogicalRouter; readonly routeTable: string }
@@ -19,6 +21,13 @@ export type LookupTable =
   | { readonly kind: "nexthop" }
   | { readonly kind: "nat"; readonly router: LogicalRouter; readonly port: LogicalRouterPort }
   | { readonly kind: "load-balancers"; readonly owner: LogicalRouter | LogicalSwitch }
+  /** The ports of a switch that can send or receive the packet. */
+  | {
+      readonly kind: "hosts";
+      readonly ls: LogicalSwitch;
+      readonly gateway: LogicalRouterPort;
+      readonly side: "source" | "destination";
+    }
   /** ACLs, policies or the conditions of a NAT rule. The list must be the same object in each lookup. */
   | { readonly kind: "rules"; readonly rules: readonly MatchRule[]; readonly ports: LogicalPorts }
   /** Connection tracking and routers treat ICMP, TCP and UDP differently. */
@@ -37,19 +46,28 @@ export interface Lookup {
 export interface LookupContext extends Omit<Lookup, "table"> {
   /** The lookups of all branches of the request and its reply. */
   readonly lookups: Lookup[];
+  readonly obstacles: readonly TraceObstacle[];
 }
 
-export function recordLookup({ lookups, zone, packet }: LookupContext, table: LookupTable): void {
-  lookups.push({ table, zone, packet });
+/** Checks whether a set of packets is stopped. Unlike for a typical packet, the rest of the path is of no interest. */
+export function isIsolated({ packet, obstacles }: LookupContext): boolean {
+  return packet.header !== undefined && obstacles.some(({ certain }) => certain);
+}
+
+export function recordLookup(trace: LookupContext, table: LookupTable): void {
+  const { lookups, zone, packet } = trace;
+  // A crossing after a drop would attribute the drop to the other zone.
+  if (!isIsolated(trace)) lookups.push({ table, zone, packet });
 }
 
 /** Evaluates a list of rules for the packet of a trace, and records the lookup. */
 export function lookupRules<R extends MatchRule>(
   trace: LookupContext,
-  rules: readonly R[],
+  all: readonly R[],
   ports: LogicalPorts,
 ): MatchRuleOutcome<R> {
-  if (rules.length === 0) return { matched: null, blocker: null };
+  if (all.length === 0) return { matched: null, uncertain: [], blocker: null };
+  const rules = trace.packet.header === undefined ? all : requireValidMatches(trace.zone.view, all);
   recordLookup(trace, { kind: "rules", rules, ports });
   return evaluateMatchRules(rules, buildMatchContext(trace.zone.view, trace.packet, ports));
 }

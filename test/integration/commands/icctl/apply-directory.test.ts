@@ -98,8 +98,8 @@ test("an owner without a file fails only a dry run with --prune, unless a manife
 
 test.each([
   [
-    "4:25: invalid assertion on ts-t4: both ends are in one zone",
-    declare("ts-t4", { assertions: [{ ...reach(4), to: "az1/x" }] }),
+    "4:25: invalid assertion on ts-t4: from and to must be different routers",
+    declare("ts-t4", { assertions: [{ ...reach(4), to: reach(4).from }] }),
   ],
   ['4:3: unknown transit switch "ts-t9"', declare("ts-t9", { assertions: [reach(4)] })],
   [
