@@ -1,0 +1,120 @@
+/**
+ * Defines the tenants that share one transit switch and are separated by route tags.
+ *
+ * Tags define tenants only on a switch where at least one readable port has an `allow:` tag rule. Elsewhere, tags
+ * commonly name sites or prevent loops. On such a switch, each port belongs to at most one tenant:
+ *
+ * - A port with a tag belongs to that tag. If it also allows other tags, as a peering or a service does, it learns
+ *   the routes of those tenants, but neither belongs to them nor merges them.
+ * - A port without a tag that allows exactly one tag belongs to that tag. Any other port without a tag belongs to no
+ *   tenant, and is a part of the switch that all tenants share.
+ * - A port of a zone that was not read has the tag of its IC-SB routes. Its tag rules are unknown.
+ *
+ * Tags separate routes, not packets, so all tenants of a switch remain in one routing domain.
+ */
+import { memoizeByIdentity } from "#core/model/index";
+import { findPeerRouterPort } from "#core/model/switch-ports";
+import { hostKeys } from "#core/net/port-addresses";
+import { PORT_ROUTER_KEY, ROUTE_TAG_KEY, ROUTE_TAG_OPTION } from "#core/schema/keys/index";
+import type { LogicalRouterPort } from "#core/schema/nb";
+import { checkTag, getTagRules } from "#core/sync/reconcilers/index";
+import { groupByKeys } from "#core/util/group-by";
+import { getOrCreate } from "#core/util/maps";
+import { findZoneByUuid } from "./resolved-ports.ts";
+import type { DeploymentState } from "./state/deployment-state.ts";
+import { isLoaded } from "./state/deployment-state.ts";
+
+/** A router's port on a transit switch whose tenants are defined by tags. */
+export interface TenantPort {
+  readonly transit: string;
+  /** The name of the port on the transit switch. */
+  readonly name: string;
+  readonly zone: string;
+  /** The UUID of the Logical_Router; undefined if IC-SB does not record it for a zone that was not read. */
+  readonly router: string | undefined;
+  /** Undefined if the zone was not read. */
+  readonly routerPort: LogicalRouterPort | undefined;
+  /** The tag of the port's tenant. It is null if the port belongs to no tenant, or if its tag is unknown. */
+  readonly tenant: string | null;
+}
+
+/** The tenants of one transit switch. */
+export interface TagTenants {
+  /** All router ports, by the name of the port on the transit switch. */
+  readonly ports: ReadonlyMap<string, TenantPort>;
+  readonly portsByTenant: ReadonlyMap<string, readonly TenantPort[]>;
+  /** The keys are the UUIDs of the routers. */
+  readonly portsByRouter: ReadonlyMap<string, readonly TenantPort[]>;
+}
+
+const getCache = memoizeByIdentity((_: DeploymentState) => new Map<string, TagTenants | null>());
+
+/** Returns the tenants of a transit switch, or null if tags define no tenants on it. The result is cached. */
+export function findTagTenants(deployment: DeploymentState, transit: string): TagTenants | null {
+  return getOrCreate(getCache(deployment), transit, () => {
+    const readable = listReadablePorts(deployment, transit);
+    if (!readable.some(({ routerPort }) => listAllowedTags(routerPort) !== null)) return null;
+    const ports = [...listUnreadPorts(deployment, transit), ...readable];
+    return {
+      ports: new Map(ports.map((port) => [port.name, port])),
+      portsByTenant: groupByKeys(ports, ({ tenant }) => (tenant === null ? [] : [tenant])),
+      portsByRouter: groupByKeys(ports, ({ router }) => (router === undefined ? [] : [router])),
+    };
+  });
+}
+
+/** Lists the tags of a port's `allow:` rule. Returns null if it has no such rule, or was not read. */
+export function listAllowedTags(port: LogicalRouterPort | undefined): string[] | null {
+  const rules = port && getTagRules(port);
+  return rules?.action === "allow" ? [...rules.tags] : null;
+}
+
+/**
+ * Checks whether the tag options of a port accept the routes with a tag.
+ *
+ * @param tag undefined for untagged routes
+ */
+export function learnsTag(port: LogicalRouterPort, tag: string | undefined): boolean {
+  return checkTag({ warn: () => {} }, port, tag) === null;
+}
+
+function listReadablePorts({ loadedZones }: DeploymentState, transit: string): TenantPort[] {
+  return [...loadedZones.values()].flatMap(({ name: zone, view }) =>
+    view.nbIndexes.switchByTransitSwitch
+      .find(transit)
+      .flatMap(({ ports }) => ports)
+      .flatMap((uuid) => {
+        const port = view.nb.Logical_Switch_Port.get(uuid);
+        const routerPort = port && findPeerRouterPort(view, port);
+        if (port === undefined || routerPort === undefined) return [];
+        const router = view.nbIndexes.routerByPort.get(routerPort._uuid)?._uuid;
+        return { transit, name: port.name, zone, router, routerPort, tenant: findOwnTenant(routerPort) };
+      }),
+  );
+}
+
+function findOwnTenant(port: LogicalRouterPort): string | null {
+  const [only = null, ...others] = listAllowedTags(port) ?? [];
+  return ROUTE_TAG_OPTION.get(port) || (others.length === 0 ? only : null);
+}
+
+function listUnreadPorts(deployment: DeploymentState, transit: string): TenantPort[] {
+  const { portBySwitch, routeBySwitch } = deployment.ic.icSbIndexes;
+  const routesByNexthop = groupByKeys(routeBySwitch.find(transit), ({ nexthop }) => hostKeys([nexthop]));
+  return portBySwitch.find(transit).flatMap((binding) => {
+    const zone = findZoneByUuid(deployment, binding.availability_zone);
+    if (zone === undefined || isLoaded(zone)) return [];
+    const routes = hostKeys([binding.address])
+      .flatMap((key) => routesByNexthop.get(key) ?? [])
+      .filter((route) => route.availability_zone === binding.availability_zone);
+    const [tag, ...others] = new Set(routes.map((route) => ROUTE_TAG_KEY.get(route)));
+    return {
+      transit,
+      name: binding.logical_port,
+      zone: zone.name,
+      router: PORT_ROUTER_KEY.get(binding),
+      routerPort: undefined,
+      tenant: (others.length === 0 && tag) || null,
+    };
+  });
+}
