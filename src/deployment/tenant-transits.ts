@@ -3,7 +3,9 @@
 import { memoizeByIdentity } from "#core/model/index";
 import { isSharedTransit } from "#core/model/shared-transits";
 import { groupByKeys } from "#core/util/group-by";
+import type { ZoneRouter } from "./domain-rows.ts";
 import { hasTransit } from "./domain-rows.ts";
+import { listInterconnectionPorts } from "./resolved-ports.ts";
 import type { RoutingDomain, RoutingDomainMember } from "./routing-domains.ts";
 import { divideRoutingDomains, findRoutingDomain, listRoutingDomains } from "./routing-domains.ts";
 import type { DeploymentState } from "./state/deployment-state.ts";
@@ -28,6 +30,24 @@ const getLocalParts = memoizeByIdentity((deployment: DeploymentState) =>
  */
 export function listNearestTransits(deployment: DeploymentState, router: RoutingDomainMember): string[] {
   return listTransits(getLocalParts(deployment)(router) ?? findRoutingDomain(deployment, router));
+}
+
+/** Lists the router itself if it has a transit port, or else the routers of its zone through which it is attached. */
+export function listAttachedRouters(
+  deployment: DeploymentState,
+  member: Extract<RoutingDomainMember, { kind: "router" }>,
+): ZoneRouter[] {
+  const { zone } = member;
+  const view = deployment.loadedZones.get(zone)?.view;
+  const select = (routers: readonly { readonly uuid: string }[]) =>
+    routers.flatMap(({ uuid }) => {
+      const router = view?.nb.Logical_Router.get(uuid);
+      return view && router && listInterconnectionPorts(view, router).length > 0
+        ? { zone, view, router }
+        : [];
+    });
+  const own = select([member]);
+  return own.length > 0 ? own : select(getLocalParts(deployment)(member)?.routers ?? []);
 }
 
 /** Omits the hubs, unless the list has nothing else. */

@@ -146,7 +146,7 @@ export type {
 export type { DomainJoin, JoinedDomain } from "./pipeline/domain-joins.ts";
 export type { SessionOptions } from "./pipeline/open-session.ts";
 export { openSession } from "./pipeline/open-session.ts";
-export type { PathImpact } from "./pipeline/path-effects.ts";
+export type { PathImpact, RouterConnection } from "./pipeline/path-effects.ts";
 export type {
   ChangeOptions,
   ChangeReporter,

@@ -76,6 +76,11 @@ export function findRouteFilter(paths: readonly RoutePath[]): RouteRejection | n
   return typeof found !== "string" && getVerdict(found) === "blocked" ? found : null;
 }
 
+/** Checks whether a fault withholds a route on a path that no filter rejects. */
+export function hasRouteFault(paths: readonly RoutePath[]): boolean {
+  return listRouteRejections(paths).some((one) => typeof one !== "string" && getVerdict(one) === "broken");
+}
+
 export function describeRouteRejection(rejection: RouteRejection): string {
   return `the route of ${rejection.origin} is ${describeRejection(rejection)}`;
 }

@@ -49,7 +49,7 @@ function getLastZone({ steps }: PacketPath): string | undefined {
 }
 
 /** Distinguishes the route to a network from the routes of other tenants that have the same prefix. */
-function isRouteToNetwork({ zone, router: name }: RoutePath, target: LocatedNetwork): boolean {
+export function isRouteToNetwork({ zone, router: name }: RoutePath, target: LocatedNetwork): boolean {
   if (zone !== target.zone) return false;
   if (target.owner === null) return true;
   const routers = target.owner.view.nb.Logical_Router.index("name").find(name ?? "");
@@ -78,7 +78,7 @@ function mayReachUnreadZone({ verdict, steps }: PacketPath, { peer }: LocatedNet
 }
 
 /** Lists the routers of a zone that a branch passes, or to whose transit port it is sent. */
-function listPassedRouters({ steps }: PacketPath, { zone, view }: DomainRouter): LogicalRouter[] {
+export function listPassedRouters({ steps }: PacketPath, { zone, view }: DomainRouter): LogicalRouter[] {
   return steps.flatMap((step) => {
     if (step.kind === "transit" && step.to === zone) return findConnectedRouter(view, step.port) ?? [];
     if (step.kind === "router" && step.zone === zone) return view.nb.Logical_Router.get(step.row.uuid) ?? [];

@@ -50,6 +50,9 @@ const MAX_RETAINED_SETS = 1_000_000;
 /** Selects the domains to evaluate. A domain that is selected in one state is evaluated in all. */
 export type DomainFilter = (domain: DomainState) => boolean;
 
+/** Selects the pairs within one zone to evaluate. */
+export type PairFilter = (from: EndGroup, to: EndGroup) => boolean;
+
 /** Evaluates one state. The verdicts and the simulation of failovers share the result. */
 export const getProbedPairs = memoizeByIdentity((deployment: DeploymentState) => probePairs([deployment]));
 
@@ -69,23 +72,27 @@ export function comparePairWith(
 export function probePairs(
   deployments: readonly DeploymentState[],
   isSelected: DomainFilter = () => true,
+  isLocalPairSelected: PairFilter = () => false,
 ): ProbedPair[] {
   const probeAll = () =>
     groupDomains(deployments)
       .filter((domains) => domains.some(isSelected))
-      .flatMap((domains) => probeDomains(domains, [...deployments.entries()]));
+      .flatMap((domains) => probeDomains(domains, [...deployments.entries()], isLocalPairSelected));
   return deployments.reduce((inner, deployment) => () => withMemoization(deployment, inner), probeAll)();
 }
 
-function probeDomains(domains: readonly DomainState[], states: readonly IndexedState[]): ProbedPair[] {
+function probeDomains(
+  domains: readonly DomainState[],
+  states: readonly IndexedState[],
+  isLocalPairSelected: PairFilter,
+): ProbedPair[] {
   return [...groupByKeys(listEndGroups(domains), ({ family }) => [family])].flatMap(([family, groups]) => {
     let classifier = new TrafficClassifier(family);
     const sources = groups.filter((from) => from.states.some((state) => state && isSource(state)));
     return sources.flatMap((from) =>
       groups
-        .filter(
-          (to) => to.zone !== from.zone && states.some(([i]) => findPathEnds(from.states[i], to.states[i])),
-        )
+        .filter((to) => to.zone !== from.zone || isLocalPairSelected(from, to))
+        .filter((to) => states.some(([i]) => findPathEnds(from.states[i], to.states[i])))
         .map((to) => {
           if (classifier.space.size > MAX_RETAINED_SETS) classifier = new TrafficClassifier(family);
           return probePair(classifier, { transits: listPathTransits(from, to), from, to }, states);

@@ -10,6 +10,8 @@ import type { PacketPath, TraceEndpoint, TraceService } from "../trace/index.ts"
 import { tracePacket } from "../trace/index.ts";
 import type { Lookup } from "../trace/lookups.ts";
 import { createNetworkEndpoint } from "../trace/network-endpoints.ts";
+import type { Arrival } from "./arrivals.ts";
+import { ARRIVALS, findArrival } from "./arrivals.ts";
 import { assessObstacle, assessReplyObstacle } from "./causes.ts";
 import { findBlockingFilter, isDestinationTranslation } from "./filtered-paths.ts";
 import type { LocatedNetwork } from "./networks.ts";
@@ -24,6 +26,8 @@ export interface ProbeResult {
   readonly works: boolean;
   /** Whether any branch delivers the request, regardless of the reply. Absent if that was not evaluated. */
   readonly delivery?: Delivery;
+  /** The furthest progress of any branch of the request. Absent if the configuration stops all of them. */
+  readonly arrival?: Arrival;
   /** Whether a working branch is partly in a peer. */
   readonly usesPeer?: boolean;
   /** The causes of the branches that fail or may fail. */
@@ -126,6 +130,11 @@ export function runProbe(
   const deliveries = traced.forward.paths.map((path, i) =>
     host && reachesOtherHost(path, destination, host) ? "stopped" : getDelivery(path, branches[i]?.[0]),
   );
+  const arrivals = traced.forward.paths.map((path, i) => findArrival(path, branches[i]?.[0], destination));
+  const request = {
+    delivery: DELIVERIES.find((one) => deliveries.includes(one)),
+    arrival: ARRIVALS.find((one) => arrivals.includes(one)),
+  };
   // A reply to an SNAT address does not need a route to the client's network.
   const repliesToClient = traced.return.destination === traced.forward.source;
   const replies = traced.return.paths
@@ -138,13 +147,13 @@ export function runProbe(
   const works = requests.includes(null) && replies.includes(null);
   // The replies to a shared network return only if the request is translated.
   const shared = causes.length === 0 ? null : findSharedNetwork(destination, source);
-  if (shared !== null) return createFailure(shared);
+  if (shared !== null) return { ...createFailure(shared), ...request };
   for (const lookup of listFaultyPolicyLookups(causes, lookups)) lookups.push(lookup);
   const paths = [...traced.forward.paths, ...traced.return.paths];
   const working = works ? paths.filter(({ obstacles }) => obstacles.length === 0) : [];
   return {
     works,
-    delivery: DELIVERIES.find((one) => deliveries.includes(one)),
+    ...request,
     usesPeer: working.some(({ verdict }) => verdict === "peer"),
     causes,
     crossings: new Map(working.flatMap(listCrossings).map((one) => [getCrossingKey(one), one])),
@@ -288,10 +297,12 @@ function getCrossingKey({ transit, from, to }: PathCrossing): string {
 }
 
 /** Returns a key that is equal for equivalent results. */
-export function getResultKey({ works, delivery, causes, crossings, routes, nexthops }: ProbeResult): string {
+export function getResultKey(result: ProbeResult): string {
+  const { works, delivery, arrival, causes, crossings, routes, nexthops } = result;
   return JSON.stringify([
     works,
     delivery,
+    arrival,
     [...new Set(causes.map(getCauseKey))].sort(),
     [...crossings.keys()].sort(),
     routes,

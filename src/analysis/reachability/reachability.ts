@@ -4,6 +4,7 @@ import { getOrCreate } from "#core/util/maps";
 import { listRoutingDomains } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listPeerZones } from "#deployment/state/deployment-state";
+import { selectChangedLocalPairs } from "./local-pairs.ts";
 import type {
   PathCause,
   PathCrossing,
@@ -19,7 +20,7 @@ import { getProbedPairs, probePairs } from "./probed-paths.ts";
 import type { ProbeResult } from "./probes.ts";
 import { getResultKey } from "./probes.ts";
 import type { RouterPair } from "./router-pairs.ts";
-import { listConnectedRouters } from "./router-pairs.ts";
+import { listRoutedPairs } from "./router-pairs.ts";
 
 /**
  * Evaluates every path between two zones of a routing domain with the pipeline of `ovn-icctl trace`. No packets are
@@ -86,7 +87,8 @@ export interface NewlyBrokenPaths extends PathGroup {
 export interface PathPrediction {
   readonly changes: readonly ReachabilityChange[];
   readonly broken: readonly NewlyBrokenPaths[];
-  readonly connected: readonly RouterPair[];
+  /** Unlike the paths, these include the pairs within one zone that the change can affect. */
+  readonly routed: readonly RouterPair[];
 }
 
 /**
@@ -102,14 +104,19 @@ export function predictReachability(
   after: DeploymentState,
   isSelected?: DomainFilter,
 ): PathPrediction {
-  const pairs = probePairs([before.withOptionalIc(), after.withOptionalIc()], isSelected);
+  const all = probePairs(
+    [before.withOptionalIc(), after.withOptionalIc()],
+    isSelected,
+    selectChangedLocalPairs(before),
+  );
+  const pairs = all.filter(({ from, to }) => from.zone !== to.zone);
   for (const [index, state] of [before, after].entries())
     analyses.set(state, buildReachability(state.withOptionalIc(), pairs, index));
   const probed = pairs.flatMap(({ paths }) => paths).filter(mayDiffer);
   return {
     changes: probed.flatMap(comparePaths),
     broken: probed.flatMap(findNewlyBrokenPaths),
-    connected: listConnectedRouters(pairs),
+    routed: listRoutedPairs(all),
   };
 }
 

@@ -1,35 +1,109 @@
-/** Finds the pairs of routers that reach each other before or after a change. */
+/** Finds the pairs of routers between which requests pass after a change, and what stopped them before. */
 
 import { joinKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
-import { compareNatural } from "#core/util/natural-order";
+import { listAttachedRouters } from "#deployment/tenant-transits";
+import { lookupCoveringRoutes } from "../routing/route-lookup.ts";
+import { explainMissingRoute } from "../trace/missed-routes.ts";
+import { findRouteFilter, hasRouteFault } from "./causes.ts";
 import type { PathRouter } from "./end-groups.ts";
-import type { PathCrossing } from "./paths.ts";
+import { isRouteToNetwork } from "./filtered-paths.ts";
+import type { LocatedNetwork } from "./networks.ts";
+import type { PathNetwork } from "./paths.ts";
 import type { ProbedPair } from "./probed-paths.ts";
+import type { ProbeResult } from "./probes.ts";
+import type { Probe } from "./traffic-classes.ts";
 
+/** The requests from one router to another that are routed after a change. They need no reply. */
 export interface RouterPair {
-  readonly routers: readonly [PathRouter, PathRouter];
-  /** `connected` if any traffic worked before the change, or else `broken` if a fault stopped any. */
-  readonly before: "connected" | "broken" | "separate";
-  /** The crossings of the traffic that works after the change. */
-  readonly crossings: readonly PathCrossing[];
+  readonly from: PathRouter;
+  readonly to: PathRouter;
+  /** The networks of both routers. */
+  readonly networks: readonly PathNetwork[];
+  /** False if a fault drops the requests, or may drop them. Its repair would deliver them. */
+  readonly isDelivered: boolean;
+  /** Whether any request was delivered before the change. */
+  readonly wasDelivered: boolean;
+  /** Returns the reason why no request was delivered before. It explains routes, and is therefore evaluated on demand. */
+  readonly findBarrier: () => "fault" | "filter" | "other";
 }
 
-/** Lists the pairs between which any traffic works in the second of two states, in either direction. */
-export function listConnectedRouters(probed: readonly ProbedPair[]): RouterPair[] {
-  const routed = probed.flatMap(({ from, to, paths }) => {
-    const [a, b] = [from, to].sort((x, y) => compareNatural(x.zone, y.zone)).map(({ router }) => router);
-    return a && b ? { routers: [a, b] as const, paths } : [];
-  });
-  const byPair = groupByKeys(routed, ({ routers: [a, b] }) => [joinKey(a.zone, a.uuid, b.zone, b.uuid)]);
+/** A class of requests, with its result before and after the change. */
+interface ComparedRequests {
+  readonly old: ProbeResult | null | undefined;
+  readonly now: ProbeResult | null | undefined;
+  readonly probes: readonly Probe[];
+}
+
+/** Lists the pairs whose requests are routed in the second of two states. Each direction is a pair of its own. */
+export function listRoutedPairs(probed: readonly ProbedPair[]): RouterPair[] {
+  const byPair = groupByKeys(probed, ({ from: { router: a }, to: { router: b } }) =>
+    a && b ? [joinKey(a.zone, a.uuid, b.zone, b.uuid)] : [],
+  );
   return [...byPair.values()].flatMap((own): RouterPair[] => {
-    const listResults = (state: number) =>
-      own.flatMap(({ paths }) => paths).flatMap(({ results }) => results[state] ?? []);
-    const [old, working] = [listResults(0), listResults(1).filter(({ works }) => works)];
-    if (own[0] === undefined || working.length === 0) return [];
-    const hadFault = old.some(({ causes }) => causes.some(({ verdict }) => verdict === "broken"));
-    const before = old.some(({ works }) => works) ? "connected" : hadFault ? "broken" : "separate";
-    const crossings = working.flatMap((result) => [...result.crossings.values()]);
-    return [{ routers: own[0].routers, before, crossings }];
+    const [from, to] = [own[0]?.from.router, own[0]?.to.router];
+    // The filters of a peer are not visible. Only a reply shows that the configured zones expect its requests.
+    const startsAtPeer = own.some((pair) => pair.from.states.some((state) => state?.peer));
+    const isRouted = (result: ComparedRequests["now"]) =>
+      result?.arrival === "routed" && (result.works || !startsAtPeer);
+    const isDelivered = (result: ComparedRequests["now"]) =>
+      isRouted(result) && (result?.delivery === "delivered" || result?.delivery === "peer");
+    const all = own
+      .flatMap(({ classes }) => classes)
+      .map(({ result: [old, now], probes }) => ({ old, now, probes }));
+    const routed = all.filter(({ now }) => isRouted(now));
+    if (!from || !to || routed.length === 0) return [];
+    const hadFault = ({ old, probes }: ComparedRequests) =>
+      // A change that repairs a fault can also remove a filter that the fault has hidden.
+      (old?.arrival === "interrupted" && probes.some((one) => !isFiltered(one, 0) || isFiltered(one, 1))) ||
+      isRouted(old) ||
+      (startsAtPeer && old?.causes.some(({ verdict }) => verdict === "broken")) ||
+      probes.some(usesRepairedRoute);
+    return [
+      {
+        from,
+        to,
+        get networks() {
+          return own.flatMap((pair) => [...pair.from.networks, ...pair.to.networks]);
+        },
+        isDelivered: routed.some(({ now }) => isDelivered(now)),
+        wasDelivered: all.some(({ old }) => isDelivered(old)),
+        findBarrier: () => (routed.some(hadFault) ? "fault" : all.some(wasFiltered) ? "filter" : "other"),
+      },
+    ];
   });
+}
+
+/** A trace does not name the filter if a default route takes the request to an uplink, so the routes are explained too. */
+function wasFiltered({ old, probes }: ComparedRequests): boolean {
+  if (old?.causes.some(({ verdict, cause }) => verdict === "blocked" && cause === "no-route")) return true;
+  return probes.some((probe) => isFiltered(probe, 0));
+}
+
+/** Checks whether a filter rejects the route to the destination in one of the states. */
+function isFiltered({ from, to }: Probe, state: number): boolean {
+  const target = to.states[state];
+  if (target === undefined) return false;
+  return listLearners(from.states[state]).some(({ zone, router }) => {
+    const { paths } = explainMissingRoute(target.domain.deployment, zone, router.name, target.key);
+    return findRouteFilter(paths.filter((path) => isRouteToNetwork(path, target))) !== null;
+  });
+}
+
+/** Checks whether a request follows a less specific route, such as a hub's default route, that a fault had withdrawn. */
+function usesRepairedRoute({ from, to }: Probe): boolean {
+  const [before, target] = [from.states[0]?.domain.deployment, to.states[1]];
+  if (before === undefined || target === undefined) return false;
+  return listLearners(from.states[1]).some(({ zone, view, router }) => {
+    const route = lookupCoveringRoutes(view, router, target.prefix, "")[0]?.route;
+    if (route?.kind !== "learned" || route.network === target.key) return false;
+    const { prefix, paths } = explainMissingRoute(before, zone, router.name, route.network);
+    return prefix === route.network && hasRouteFault(paths);
+  });
+}
+
+function listLearners(network: LocatedNetwork | undefined) {
+  if (!network?.owner) return [];
+  const { domain, zone, owner } = network;
+  return listAttachedRouters(domain.deployment, { kind: "router", zone, uuid: owner.router._uuid });
 }

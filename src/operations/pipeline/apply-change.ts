@@ -204,10 +204,21 @@ async function preparePlan(
     ...risks.warnings,
     ...faults.filter((fault) => !isBlockingFault(fault)).map(describeFault),
   ];
-  const { domainJoins, impact, paths, unknownZones } = simulated;
+  const { domainJoins, connections, impact, paths, unknownZones } = simulated;
   const { manualSteps = [] } = request;
   return {
-    plan: { steps, domainJoins, impact, paths, unknownZones, errors, warnings, manualSteps, digest },
+    plan: {
+      steps,
+      domainJoins,
+      connections,
+      impact,
+      paths,
+      unknownZones,
+      errors,
+      warnings,
+      manualSteps,
+      digest,
+    },
     expected: {
       ...simulated,
       components,
@@ -235,13 +246,14 @@ async function prepareRecheck(
  * identifies the deployment by the UUID of the IC_NB_Global row, because the endpoint can vary in a cluster.
  */
 function computePlanDigest(
-  { steps, domainJoins, impact, paths, errors }: ChangePlan,
+  { steps, domainJoins, connections, impact, paths, errors }: ChangePlan,
   { ic }: DeploymentState,
 ): string {
   const content = JSON.stringify([
     ic.icNb.IC_NB_Global.first()?._uuid,
     steps.map(({ edit, rows }) => [edit.database, edit.zone, rows.map(getRowSignature)]),
     domainJoins,
+    connections,
     impact,
     paths.map(({ effect, sets }) => [effect, sets]),
     errors.map(({ zone, code, text }) => [zone, code ?? text]),

@@ -6,7 +6,7 @@ import type { RowDescription } from "#core/sync/plan/index";
 import type { Problem } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DomainJoin } from "./domain-joins.ts";
-import type { PathImpact } from "./path-effects.ts";
+import type { PathImpact, RouterConnection } from "./path-effects.ts";
 import type { SimulatedEdit } from "./simulate-edit.ts";
 import type { PredictedOutcome } from "./verify.ts";
 
@@ -143,8 +143,10 @@ export interface PlanStep {
 export interface ChangePlan {
   /** Edits that change nothing are omitted. */
   readonly steps: readonly PlanStep[];
-  /** The routing domains that the change connects to each other. */
+  /** The connections between tenants, each of which needs a waiver. */
   readonly domainJoins: readonly DomainJoin[];
+  /** All newly connected routers, including those that need no waiver. */
+  readonly connections: readonly RouterConnection[];
   /** The routes, gateways and NAT rules that change. */
   readonly impact: readonly Impact[];
   /** The difference in reachability, with losses first. */

@@ -1,15 +1,25 @@
-/** Detects changes that connect tenants to each other. */
+/**
+ * Detects changes that connect tenants to each other. A join is a newly routed request between routers of different
+ * tenants. A new link between private switches and a port that learns every tag are joins even without such a
+ * request, because the tenants may have no networks yet, or may be in zones that were not read.
+ */
 
+import { formatIdentity } from "#analysis/doctor/index";
 import type { RouterPair } from "#analysis/reachability/router-pairs";
-import { isDrained } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
+import type { Hint, Problem } from "#core/util/problem";
 import { hasTransit } from "#deployment/domain-rows";
-import { findZoneByUuid } from "#deployment/resolved-ports";
+import { findConnectedRouterPort, findZoneByUuid } from "#deployment/resolved-ports";
 import type { RoutingDomain, RoutingDomainMember } from "#deployment/routing-domains";
 import { divideRoutingDomains, findRoutingDomain, listRoutingDomains } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { isHub, listNearestTransits } from "#deployment/tenant-transits";
+import type { TagTenants, TenantPort } from "#deployment/tag-tenants";
+import { findTagTenants, learnsTag, listAllowedTags } from "#deployment/tag-tenants";
+import { isHub, listAttachedRouters, listNearestTransits } from "#deployment/tenant-transits";
+import type { RouterId } from "./router-tenancy.ts";
+import { divideAtHubs, isIntendedPair, listRouterOwners, listRouterTags } from "./router-tenancy.ts";
+import { JOIN_DOMAINS_WAIVER } from "./waivers.ts";
 
 /** A routing domain, or one tenant behind a hub, as it is before a change joins it with another. */
 export interface JoinedDomain {
@@ -19,47 +29,86 @@ export interface JoinedDomain {
   readonly zones: readonly string[];
 }
 
-/** Routing domains that each span zones, and whose members a change connects to each other. */
+/** A connection between tenants that a change creates. The change is refused without a waiver. */
 export interface DomainJoin {
-  /** At least two domains. */
+  /**
+   * - `private-switches`: routers of different private transit switches reach each other, or are linked
+   * - `filter`: a route filter kept apart two routers that have different owners or route tags
+   * - `tags`: a port learns every tag of a switch whose tenants are defined by tags
+   */
+  readonly kind: "private-switches" | "filter" | "tags";
+  /** At least two domains for `private-switches`, and otherwise none. */
   readonly domains: readonly JoinedDomain[];
   /** For example, `joins the routing domains of ts-a (az1, az2) and ts-b (az1, az2)`. */
   readonly text: string;
+  /** The entry of `ChangeOptions.allow` that accepts only this join, such as `join-domains:ts-a/ts-b`. */
+  readonly waiver: string;
+}
+
+/** A join that the configuration shows. Its waiver also accepts the requests that result from it. */
+interface ConfiguredJoin {
+  readonly join: DomainJoin;
+  readonly causes: (pair: RouterPair) => boolean;
 }
 
 /**
- * Lists the tenants that a change links to each other, or else those between which it opens a path.
+ * Lists the joins of a change, with those that the configuration shows first.
  *
- * @param connected the routers that reach each other after the change
+ * @param routed the pairs of routers whose requests are routed after the change
+ * @param recovering the zones that the change only reconnects to the IC databases
  */
 export function findDomainJoins(
   before: DeploymentState,
   after: DeploymentState,
-  connected: readonly RouterPair[],
+  routed: readonly RouterPair[],
+  recovering: readonly string[],
 ): DomainJoin[] {
-  const linked = findLinkedTenants(before, after, connected);
-  const joined = linked.length > 0 ? linked : findOpenedTenants(before, after, connected);
-  const joins = joined.map((tenants) => {
-    const domains = tenants.toSorted((a, b) => compareNatural(formatDomain(a), formatDomain(b)));
-    return { domains, text: `joins the routing domains of ${domains.map(formatDomain).join(" and ")}` };
-  });
-  return [...new Map(joins.map((join) => [join.text, join])).values()];
+  const opened = routed.filter(
+    ({ from, to, wasDelivered }) =>
+      !wasDelivered && ![from, to].some(({ zone }) => recovering.includes(zone)),
+  );
+  const isIntended = (pair: RouterPair) => isIntendedPair(after, [pair.from, pair.to], () => pair.networks);
+  const links = findLinkedTenants(before, after, routed)
+    .map((domains) => describeLink(before, domains))
+    .filter(({ causes }) => !opened.some(causes) || !opened.filter(causes).every(isIntended));
+  const configured = [...links, ...findOpenTagPorts(before, after, recovering)];
+  const traced = opened
+    .filter((pair) => !configured.some(({ causes }) => causes(pair)))
+    .flatMap((pair) => {
+      const join = findSeparateSwitches(before, after, pair) ?? findSeparateTenants(before, after, pair);
+      if (join === null || isIntended(pair)) return [];
+      const barrier = pair.findBarrier();
+      return barrier === "filter" || (barrier === "other" && join.kind === "private-switches") ? join : [];
+    });
+  const joins = [configured.map(({ join }) => join), traced].flatMap((own) =>
+    own.toSorted((a, b) => compareNatural(a.text, b.text)),
+  );
+  return [...new Map(joins.map((join) => [join.waiver, join])).values()];
+}
+
+const ALTERNATIVES: Readonly<Record<DomainJoin["kind"], Hint>> = {
+  "private-switches":
+    "to keep tenants apart, attach each to a shared transit switch, with ic-route-filter-learn set to the prefixes of the services",
+  filter:
+    "to keep the routers apart, keep the filter; if they need each other, add an assertion that expects reachable",
+  tags: "to keep the tenants apart, let the port learn only the tags that it needs",
+};
+
+/** Converts a join to a reason for a refusal. */
+export function describeJoin({ kind, text, waiver }: DomainJoin): Problem {
+  return { zone: null, text: `the change ${text}`, waiver, hints: [ALTERNATIVES[kind]] };
 }
 
 /**
  * Finds the tenants that span zones and get a link other than a hub, even if they have no networks. A router that moves
  * from one tenant to another counts as a link, although its old link is removed.
  */
-function findLinkedTenants(
-  before: DeploymentState,
-  after: DeploymentState,
-  connected: readonly RouterPair[],
-) {
+function findLinkedTenants(before: DeploymentState, after: DeploymentState, routed: readonly RouterPair[]) {
   const isShared = (name: string) => isHub(after, name);
-  const [findOld, findNew] = [divideRoutingDomains(before, isShared), divideRoutingDomains(after, isShared)];
-  const reached = connected
-    .filter((pair) => pair.before === "connected")
-    .map(({ routers }) => routers.map(findOld));
+  const [findOld, findNew] = [divideRoutingDomains(before, isShared), divideAtHubs(after)];
+  const reached = routed
+    .filter(({ wasDelivered }) => wasDelivered)
+    .map(({ from, to }) => [from, to].map(findOld));
   const areSeparate = (a: RoutingDomain, b: RoutingDomain) =>
     a !== b && !reached.some((pair) => pair.includes(a) && pair.includes(b));
   const spansZones = ({ zones }: JoinedDomain) => zones.length > 1;
@@ -78,36 +127,126 @@ function findLinkedTenants(
   });
 }
 
-/** Finds the routers of different private switches that start to reach each other, except by a repair or an undrain. */
-function findOpenedTenants(
+function describeLink(before: DeploymentState, domains: readonly JoinedDomain[]): ConfiguredJoin {
+  const findIndex = (router: RouterId) => {
+    const own = listNearestTransits(before, router);
+    return domains.findIndex((domain) => listNames(domain).some((name) => own.includes(name)));
+  };
+  return {
+    join: describeDomains(domains),
+    causes: ({ from, to }) => {
+      const [a, b] = [findIndex(from), findIndex(to)];
+      return a !== b && a >= 0 && b >= 0;
+    },
+  };
+}
+
+/** Finds the ports that start to learn the routes of all other tenants on a switch whose tenants are defined by tags. */
+function findOpenTagPorts(
   before: DeploymentState,
   after: DeploymentState,
-  connected: readonly RouterPair[],
-) {
-  const findTenant = divideRoutingDomains(after, (name) => isHub(after, name));
-  const listPrivate = (state: DeploymentState, router: RoutingDomainMember) =>
-    listNearestTransits(state, router).filter((name) => !isHub(after, name));
-  const isUndrained = (zone: string) => {
-    const [old, now] = [before, after].map(({ loadedZones }) => loadedZones.get(zone)?.view);
-    return old !== undefined && now !== undefined && isDrained(old) && !isDrained(now);
-  };
-  return connected.flatMap(({ routers: [a, b], crossings, ...pair }) => {
-    if (pair.before !== "separate" || crossings.some(({ from }) => isUndrained(from.zone))) return [];
-    // A router without a private switch becomes a part of the tenant that the change attaches it to.
-    const state = findTenant(a) === findTenant(b) ? before : after;
-    const [ofA, ofB] = [listPrivate(state, a), listPrivate(state, b)];
-    const isCommon = (name: string) => ofA.includes(name) && ofB.includes(name);
-    const domain = findRoutingDomain(after, a);
-    const used = crossings.map(({ transit }) => transit);
-    if (domain === null || [ofA, ofB, used].some((names) => names.every(isCommon))) return [];
-    const describe = (own: readonly string[]) =>
-      describeTenant(
-        state,
-        { ...domain, routers: [], switches: [] },
-        (name) => own.includes(name) && !isCommon(name),
-      );
-    return [[describe(ofA), describe(ofB)]];
+  recovering: readonly string[],
+): ConfiguredJoin[] {
+  return [...after.ic.icNb.Transit_Switch].flatMap(({ name: transit }) => {
+    // The change can remove the last rule that makes the tags define tenants.
+    const tenants = findTagTenants(after, transit) ?? findTagTenants(before, transit);
+    if (tenants === null) return [];
+    return [...tenants.ports.values()].flatMap((port): ConfiguredJoin[] => {
+      const { zone, name, router } = port;
+      const tags = recovering.includes(zone) ? [] : listOpenedTags(before, after, tenants, port);
+      if (tags.length === 0) return [];
+      const named = tags.length > 1 ? `${tags.length} other tenants` : `tenant ${tags[0]}`;
+      const text = `lets port ${name} in ${zone} learn the routes of ${named} on ${transit}`;
+      const waiver = formatIdentity(JOIN_DOMAINS_WAIVER, [zone, `port=${name}`]);
+      const causes = ({ from, to }: RouterPair) =>
+        listAttachedRouters(after, from).some((one) => one.zone === zone && one.router._uuid === router) &&
+        listNearestTransits(after, to).includes(transit);
+      return [{ join: { kind: "tags", domains: [], text, waiver }, causes }];
+    });
   });
+}
+
+/** Lists the other tenants' tags that a port starts to learn, unless its rule selects only some of the tenants. */
+function listOpenedTags(
+  before: DeploymentState,
+  after: DeploymentState,
+  { portsByTenant }: TagTenants,
+  port: TenantPort,
+): string[] {
+  const [old, now] = [before, after].map(({ loadedZones }) => {
+    const view = loadedZones.get(port.zone)?.view;
+    return view && findConnectedRouterPort(view, port.name);
+  });
+  if (now === undefined || now === old) return [];
+  const others = [...portsByTenant.keys()].filter((tag) => tag !== port.tenant);
+  const learned = others.filter((tag) => learnsTag(now, tag));
+  // With only one earlier tenant, such as a service, a rule that names it cannot be more selective.
+  const hasChoice = (findTagTenants(before, port.transit)?.portsByTenant.size ?? 0) > 1;
+  if (listAllowedTags(now) !== null && (learned.length < others.length || !hasChoice)) return [];
+  const toRouter = ({ zone, router = "" }: TenantPort) => ({ kind: "router", zone, uuid: router }) as const;
+  const isIntended = (other: TenantPort) => isIntendedPair(after, [toRouter(port), toRouter(other)]);
+  return learned
+    .filter((tag) => old === undefined || !learnsTag(old, tag))
+    .filter((tag) => !portsByTenant.get(tag)?.some(isIntended));
+}
+
+/** Returns a join if both routers have private switches, and none in common. */
+function findSeparateSwitches(
+  before: DeploymentState,
+  after: DeploymentState,
+  { from, to }: RouterPair,
+): DomainJoin | null {
+  // A router without a private switch becomes a part of the tenant that the change attaches it to.
+  const state = divideAtHubs(after)(from) === divideAtHubs(after)(to) ? before : after;
+  const listPrivate = (router: RouterId) =>
+    listNearestTransits(state, router).filter((name) => !isHub(after, name));
+  const sides = [listPrivate(from), listPrivate(to)] as const;
+  const domain = findRoutingDomain(after, from);
+  if (domain === null || !areDisjoint(...sides)) return null;
+  const transits = { ...domain, routers: [], switches: [] };
+  return describeDomains(sides.map((own) => describeTenant(state, transits, (name) => own.includes(name))));
+}
+
+/** Returns a join if the routers have different tags or owners. A change can replace either, so both states count. */
+function findSeparateTenants(
+  before: DeploymentState,
+  after: DeploymentState,
+  { from, to }: RouterPair,
+): DomainJoin | null {
+  const [a, b] = compareNatural(from.label, to.label) < 0 ? [from, to] : [to, from];
+  for (const [noun, list] of [
+    ["route tags", listRouterTags],
+    ["owners", listRouterOwners],
+  ] as const)
+    for (const state of [before, after]) {
+      const [ofA, ofB] = [list(state, a).sort(), list(state, b).sort()];
+      if (!areDisjoint(ofA, ofB)) continue;
+      const text = `joins ${a.label} and ${b.label}, which a filter kept apart (${noun} ${ofA[0]} and ${ofB[0]})`;
+      // A router of a peer has no name, so its tag identifies it.
+      const identify = (label: string, [tag = ""]: readonly string[]) =>
+        label.includes("/") ? label.split("/") : [label, `tag=${tag}`];
+      const key = [...identify(a.label, ofA), ...identify(b.label, ofB)];
+      return { kind: "filter", domains: [], text, waiver: formatIdentity(JOIN_DOMAINS_WAIVER, key) };
+    }
+  return null;
+}
+
+/** Checks whether two lists have no common item. An empty list does not distinguish a router from another. */
+function areDisjoint(a: readonly string[], b: readonly string[]): boolean {
+  return a.length > 0 && b.length > 0 && !a.some((item) => b.includes(item));
+}
+
+function describeDomains(tenants: readonly JoinedDomain[]): DomainJoin {
+  const domains = tenants.toSorted((a, b) => compareNatural(formatDomain(a), formatDomain(b)));
+  return {
+    kind: "private-switches",
+    domains,
+    text: `joins the routing domains of ${domains.map(formatDomain).join(" and ")}`,
+    waiver: formatIdentity(
+      JOIN_DOMAINS_WAIVER,
+      domains.map((domain) => listNames(domain).join("+")),
+    ),
+  };
 }
 
 function listMembers({ routers, transitSwitches, transitRouters }: RoutingDomain): RoutingDomainMember[] {
@@ -137,6 +276,10 @@ function describeTenant(
   return { transitSwitches, transitRouters, zones: [...zones].sort(compareNatural) };
 }
 
-function formatDomain({ transitSwitches, transitRouters, zones }: JoinedDomain): string {
-  return `${[...transitSwitches, ...transitRouters].join(", ")} (${zones.join(", ")})`;
+function listNames({ transitSwitches, transitRouters }: JoinedDomain): string[] {
+  return [...transitSwitches, ...transitRouters];
+}
+
+function formatDomain(domain: JoinedDomain): string {
+  return `${listNames(domain).join(", ")} (${domain.zones.join(", ")})`;
 }

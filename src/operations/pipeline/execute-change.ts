@@ -9,9 +9,10 @@ import { ConflictError } from "#core/model/database-edit";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Hint } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
+import { describeJoin } from "./domain-joins.ts";
 import type { ChangeOptions, ChangeResult, LockEvent, PreparedPlan, Verification } from "./run-types.ts";
 import { ChangeError } from "./run-types.ts";
-import { JOIN_DOMAINS_WAIVER, selectOverride } from "./waivers.ts";
+import { isWaived, selectOverride } from "./waivers.ts";
 import type { WriterLock, WriterLockOptions } from "./writer-lock.ts";
 import { LockLostError, LockUnavailableError } from "./writer-lock.ts";
 
@@ -257,12 +258,12 @@ class ChangeRun<Plan extends PreparedPlan> {
   }
 }
 
-/** @throws RefusalError if the plan has errors or joins routing domains, unless the options allow that */
+/** @throws RefusalError if the plan has errors or joins tenants, unless the options allow that */
 function requireAcceptablePlan(
   plan: PreparedPlan,
   { force = false, allow = [] }: Pick<ChangeOptions, "force" | "allow">,
 ): void {
-  const [join] = plan.domainJoins ?? [];
+  const joins = (plan.domainJoins ?? []).map(describeJoin).filter((join) => !isWaived(join, allow));
   const errors = force ? [] : plan.errors;
   const override = selectOverride(errors);
   const reason =
@@ -273,12 +274,20 @@ function requireAcceptablePlan(
     parts: [`${reason}correct the errors, or use `, override, " to apply the changes anyway"],
   };
   const hints = errors.length === 0 ? [] : [hint];
-  if (join !== undefined && !allow.includes(JOIN_DOMAINS_WAIVER)) {
-    const waiver = { option: "allow", values: [JOIN_DOMAINS_WAIVER] } as const;
-    throw new RefusalError(`refused because the change ${join.text}`, {
+  const [join, ...others] = joins;
+  if (join !== undefined) {
+    const more = others.length === 0 ? "" : ` (and ${formatCountedNoun(others.length, "more join")})`;
+    throw new RefusalError(`refused because ${join.text}${more}`, {
       code: "refused",
       hints: [
-        { parts: ["check the names, or use ", waiver, " if these networks should reach each other"] },
+        {
+          parts: [
+            "check the names, or use ",
+            selectOverride(joins),
+            " if these networks should reach each other",
+          ],
+        },
+        ...(join.hints ?? []),
         ...hints,
       ],
     });

@@ -17,8 +17,9 @@ import { classifyComponents, listBusyComponents } from "./components.ts";
 import { omitUnusedCopies, subtractWrites } from "./controller-writes.ts";
 import { summarizeForwarding } from "./deployment-forwarding.ts";
 import { describeEdit } from "./describe-edit.ts";
+import type { DomainJoin } from "./domain-joins.ts";
 import { findDomainJoins } from "./domain-joins.ts";
-import { summarizePathEffects } from "./path-effects.ts";
+import { listConnections, summarizePathEffects } from "./path-effects.ts";
 import { SimulatedDeployment } from "./simulated-deployment.ts";
 import {
   createUnreadableZoneError,
@@ -27,6 +28,7 @@ import {
   findOtherIcNbErrors,
   listAffectedZones,
 } from "./validate.ts";
+import { listDrainedZones, simulateUndrain } from "./zone-drain.ts";
 
 function createNotConvergingProblem(): Problem {
   return {
@@ -61,6 +63,7 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
     return {
       steps,
       domainJoins: [],
+      connections: [],
       impact: [],
       paths: [],
       unknownZones: [],
@@ -110,11 +113,10 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
   // The baseline omits the databases of a retired zone, and therefore the paths that it loses.
   const before = retiredZones.some((name) => deployment.loadedZones.has(name)) ? deployment : baseline.state;
   await yieldToIo();
+  const isAffected = selectAffectedDomains(before, after, diff, request);
   // The analysis matches networks by the name of their zone, and a name does not affect traffic.
   const paths =
-    converged && !isZoneRenamed(before, after)
-      ? predictReachability(before, after, selectAffectedDomains(before, after, diff, request))
-      : null;
+    converged && !isZoneRenamed(before, after) ? predictReachability(before, after, isAffected) : null;
   const diagnosis = await diagnoseChange({
     current: deployment,
     baseline: baseline.state,
@@ -132,12 +134,25 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
       ),
     isControllerOptional: (zone) => request.isOptional?.({ zone, kind: "controller" }) === true,
   });
+  let domainJoins = findDomainJoins(baseline.state, after, paths?.routed ?? [], recovering);
+  // An undrain needs no waiver for the paths that it restores, so a drain must neither hide a join nor look like a filter.
+  const drained = listDrainedZones(before);
+  const mayHideJoin =
+    !request.changesOnlyPriorities && listDrainedZones(after).some((zone) => drained.includes(zone));
+  if (
+    paths !== null &&
+    retiredZones.length === 0 &&
+    drained.length > 0 &&
+    (mayHideJoin || domainJoins.length > 0)
+  )
+    domainJoins = await findJoinsWithoutDrains([before, after], isAffected, recovering);
   const affected = listAffectedZones(deployment, steps, diff);
   const unknown = affected.filter((zone) => !isLoaded(zone) && !retiredZones.includes(zone.name));
   const busy = listBusyComponents(steps, work, request.awaitedControllers);
   return {
     steps,
-    domainJoins: findDomainJoins(baseline.state, after, paths?.connected ?? []),
+    domainJoins,
+    connections: paths === null ? [] : listConnections(paths),
     impact: summarizeImpact(diff, forwarding),
     paths: paths === null ? [] : summarizePathEffects(paths),
     unknownZones: unknown.map(({ name }) => name),
@@ -165,6 +180,20 @@ export async function planChange(deployment: DeploymentState, request: ChangeReq
       retiredZones,
     },
   };
+}
+
+/** Lists the joins between two states as they would be after the undrain of all zones. */
+async function findJoinsWithoutDrains(
+  states: readonly [DeploymentState, DeploymentState],
+  isAffected: DomainFilter,
+  recovering: readonly string[],
+): Promise<DomainJoin[]> {
+  const [before, after] = [await simulateUndrain(states[0]), await simulateUndrain(states[1])];
+  // The filter compares rows, and each simulation has inserted rows of its own.
+  const { routed } = predictReachability(before, after, (domain) =>
+    isAffected({ ...domain, deployment: states[domain.index] ?? domain.deployment }),
+  );
+  return findDomainJoins(before, after, routed, recovering);
 }
 
 /** Selects the routing domains whose paths a change can affect. */

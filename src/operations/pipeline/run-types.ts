@@ -7,7 +7,7 @@ import type { RowDescription } from "#core/sync/plan/index";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import type { DomainJoin } from "./domain-joins.ts";
-import type { PathImpact } from "./path-effects.ts";
+import type { PathImpact, RouterConnection } from "./path-effects.ts";
 import type { SimulatedEdit } from "./simulate-edit.ts";
 
 /** A validated list of steps. Steps that have already been applied are omitted. */
@@ -16,7 +16,7 @@ export interface PreparedPlan<Step = unknown> {
   readonly steps: readonly Step[];
   /** Reasons to refuse the change unless it is forced. An error that `allow` waives is a warning instead. */
   readonly errors: readonly Problem[];
-  /** Reasons to refuse the change unless `allow` has `join-domains`. */
+  /** Reasons to refuse the change unless `allow` has their waivers or `join-domains`. */
   readonly domainJoins?: readonly DomainJoin[];
   /** Identifies everything that a reviewer approves. Equivalent plans have the same digest. */
   readonly digest: string;
@@ -39,8 +39,10 @@ export interface EditStep {
 
 /** A plan that changes rows, with the effects that a simulation of all zones predicts. */
 export interface EditPlan extends PreparedPlan<EditStep> {
-  /** The routing domains that the change connects to each other. */
+  /** The connections between tenants, each of which needs a waiver. */
   readonly domainJoins: readonly DomainJoin[];
+  /** All newly connected routers, including those that need no waiver. */
+  readonly connections: readonly RouterConnection[];
   /** The routes, gateways and NAT rules that change. */
   readonly impact: readonly Impact[];
   /** The difference in reachability, with losses first. */
@@ -127,7 +129,7 @@ export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
    * The causes of a refusal to waive; see `Problem.waiver`. An unknown reason causes a `ProblemError`. Default: none.
    *
    * - a finding's identity, or the code of its check unless that check reports unrelated faults
-   * - `join-domains`: the plan may join routing domains that each span zones, which `force` does not allow
+   * - a `DomainJoin.waiver`, or `join-domains` for all joins: the plan may connect tenants, which `force` does not allow
    * - `unreachable-zone=NAME`: the plan may affect this zone although it cannot be read
    * - `cron-zone=NAME`: the plan may move a working port although this zone runs from cron
    */

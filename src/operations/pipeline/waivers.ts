@@ -28,8 +28,13 @@ export function listWaivedZones(allow: readonly string[] = []): string[] {
 /** Checks whether `allow` has the waiver of an error, or the code of the check that the waiver belongs to. */
 export function isWaived({ waiver }: Problem, allow: readonly string[]): boolean {
   if (waiver === undefined) return false;
+  if (isJoinWaiver(waiver) && allow.includes(JOIN_DOMAINS_WAIVER)) return true;
   const code = findIdentityCode(waiver);
   return allow.includes(waiver) || (code !== undefined && isWaivableByCode(code) && allow.includes(code));
+}
+
+function isJoinWaiver(reason: string): boolean {
+  return reason.startsWith(`${JOIN_DOMAINS_WAIVER}:`);
 }
 
 function isWaivableByCode(code: string): boolean {
@@ -41,7 +46,7 @@ export function requireKnownWaivers({ zones }: DeploymentState, allow: readonly 
   for (const reason of allow) {
     const reject = (why: string, hint: string) =>
       new ProblemError(`cannot allow "${reason}": ${why}`, { code: "invalid-argument", hints: [hint] });
-    if (reason === JOIN_DOMAINS_WAIVER) continue;
+    if (reason === JOIN_DOMAINS_WAIVER || isJoinWaiver(reason)) continue;
     const prefix = [ZONE_PREFIX, getCronWaiver("")].find((one) => reason.startsWith(one));
     if (prefix !== undefined) {
       if (zones.has(reason.slice(prefix.length))) continue;
@@ -83,6 +88,8 @@ export function selectOverride(errors: readonly Problem[]): OptionReference {
   const waivers = errors.flatMap(({ waiver }) => waiver ?? []);
   if (waivers.length < errors.length) return { option: "force" };
   const values = [...new Set(waivers)];
+  if (values.length > MAX_SUGGESTED_IDENTITIES && values.every(isJoinWaiver))
+    return { option: "allow", values: [JOIN_DOMAINS_WAIVER] };
   const identities = values.filter((waiver) => findIdentityCode(waiver) !== undefined);
   return identities.length > MAX_SUGGESTED_IDENTITIES ? { option: "allow" } : { option: "allow", values };
 }

@@ -9,8 +9,9 @@ import type { Hint, Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import { selectDomains } from "#deployment/scope/select-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
+import { describeJoin } from "../pipeline/domain-joins.ts";
 import type { ChangeOptions, ChangeRequest, ChangeResult, ChangeSession } from "../pipeline/index.ts";
-import { applyChange, isWaived, JOIN_DOMAINS_WAIVER, planChange } from "../pipeline/index.ts";
+import { applyChange, isWaived, planChange } from "../pipeline/index.ts";
 
 /** Selects the findings to fix. */
 export interface RepairSpec {
@@ -95,11 +96,7 @@ async function findRefusals(
       for (const edit of edits) session.openTarget(edit);
       const requiresPeers = edits.some(({ zone }) => zone === null);
       const { errors, domainJoins } = await planChange(session.snapshot(), { edits, requiresPeers });
-      const joins = domainJoins.map(({ text }) => ({
-        zone: null,
-        text: `the fix ${text}`,
-        waiver: JOIN_DOMAINS_WAIVER,
-      }));
+      const joins = domainJoins.map(describeJoin);
       return [...joins, ...(force ? [] : errors)].filter((error) => !isWaived(error, allow));
     } catch (error) {
       if (!(error instanceof ProblemError)) throw error;

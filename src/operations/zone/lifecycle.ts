@@ -17,6 +17,7 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 import type { ChangeOptions, ChangeRequest, ChangeResult, ChangeSession } from "../pipeline/index.ts";
 import { applyChange, getZoneWaiver, listTransitScopes, listZoneScopes } from "../pipeline/index.ts";
+import { setZoneDrained } from "../pipeline/zone-drain.ts";
 import { createControllerCheck, isZoneDown } from "./controller-check.ts";
 import {
   describeDependents,
@@ -31,7 +32,6 @@ import {
   deleteZoneRows,
   moveZoneReservations,
   renameZoneRow,
-  setZoneDrained,
   setZoneName,
 } from "./zone-edits.ts";
 import { findZonePaths } from "./zone-paths.ts";

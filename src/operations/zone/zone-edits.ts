@@ -1,40 +1,14 @@
-/** Transactions that drain, delete, rename and adopt a zone. */
+/** Transactions that delete, rename and adopt a zone. */
 import type { Transaction, Uuid } from "ovsdb-client-ts";
 import { PreconditionError } from "#core/model/database-edit";
 import type { Schemas } from "#core/model/index";
-import {
-  formatReservationKey,
-  isDrained,
-  isOwnedByZone,
-  listReservations,
-  ZONE_OWNED_TABLES,
-} from "#core/model/index";
+import { formatReservationKey, isOwnedByZone, listReservations, ZONE_OWNED_TABLES } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
 import type { AvailabilityZone } from "#core/schema/ic-sb";
-import { ADVERTISE_OPTION, DRAINED_OPTION } from "#core/schema/keys/index";
 import { suggestCommand } from "#core/util/suggested-commands";
 
 type NbTransaction = Transaction<Schemas["nb"]>;
 type IcSbTransaction = Transaction<Schemas["icSb"]>;
-
-/**
- * Disables advertising, so that the controller withdraws all routes. `undo` restores the previous setting,
- * unless another client has enabled advertising in the meantime.
- */
-export function setZoneDrained(txn: NbTransaction, undo = false): void {
-  for (const global of txn.rows("NB_Global")) {
-    const [now, before] = [ADVERTISE_OPTION.getText(global), DRAINED_OPTION.get(global)];
-    if (undo && before !== undefined) {
-      txn.removeKey("NB_Global", global._uuid, "options", DRAINED_OPTION.name);
-      if (!isDrained(global)) continue;
-      if (before === "") txn.removeKey("NB_Global", global._uuid, "options", ADVERTISE_OPTION.name);
-      else txn.setKey("NB_Global", global._uuid, "options", ADVERTISE_OPTION.name, before);
-    } else if (!undo && !isDrained(global)) {
-      txn.setKey("NB_Global", global._uuid, "options", DRAINED_OPTION.name, now ?? "");
-      txn.setKey("NB_Global", global._uuid, "options", ADVERTISE_OPTION.name, "false");
-    }
-  }
-}
 
 /** Deletes a zone and the rows that it owns from IC-SB. Does nothing if the zone is not registered. */
 export function deleteZoneRows(txn: IcSbTransaction, name: string): void {

@@ -8,7 +8,7 @@ import { DeploymentState } from "#deployment/state/deployment-state";
 import { setGatewayDrained } from "#operations/gateway/gateway-drain";
 import { planChange } from "#operations/pipeline/index";
 import { SimulatedDeployment } from "#operations/pipeline/simulated-deployment";
-import { setZoneDrained } from "#operations/zone/zone-edits";
+import { setZoneDrained } from "#operations/pipeline/zone-drain";
 import { addPolicy } from "#test/unit/analysis/reachability/fixtures";
 import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
 import type { Mutation } from "#test/unit/deployment/gateway-mutations";

@@ -46,12 +46,13 @@ function describeStep(step: EditStep): StepReport {
 
 /** Returns the body of the JSON output, which is also the format of a saved plan. */
 export function describeResult({ status, plan, steps, verification }: ChangeResult): object {
-  const { digest, domainJoins, impact, paths, unknownZones, errors, warnings } = plan;
+  const { digest, domainJoins, connections, impact, paths, unknownZones, errors, warnings } = plan;
   return {
     status,
     digest,
     steps: steps.map(({ step, written }) => ({ ...describeStep(step), written })),
     domainJoins,
+    connections,
     impact,
     paths,
     unknownZones,

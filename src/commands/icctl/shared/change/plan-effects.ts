@@ -3,7 +3,7 @@
 import { countAllPaths } from "#analysis/reachability/index";
 import type { TerminalPalette } from "#commands/shared/colours";
 import { formatImpact, MAX_IMPACT_ITEMS } from "#commands/shared/format/plan";
-import { shortenList } from "#commands/shared/format/shorten";
+import { shortenLines, shortenList } from "#commands/shared/format/shorten";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { toPrintable } from "#core/util/printable";
@@ -12,7 +12,7 @@ import { formatPathLines } from "../format/paths.ts";
 
 /** Formats the effects of a plan as indented lines. */
 export function formatPlanEffects(
-  { domainJoins, impact, paths, unknownZones, errors }: EditPlan,
+  { domainJoins, connections, impact, paths, unknownZones, errors }: EditPlan,
   palette: TerminalPalette,
   verbose = false,
 ): string[] {
@@ -21,10 +21,17 @@ export function formatPlanEffects(
     unknownZones.length + errors.length === 0 &&
     impact.some(({ kind, effect }) => kind === "learned-route" && effect === "removed") &&
     paths.every(({ effect }) => effect !== "lost" && effect !== "unknown");
+  const joins = domainJoins.map(({ text }) => palette.failed(toPrintable(text)));
+  const pairs = connections.map(({ from, to, isMutual }) =>
+    toPrintable(`connects ${from} ${isMutual ? "and" : "to"} ${to}`),
+  );
+  const formatLines = (lines: readonly string[], noun: string) =>
+    shortenLines(lines, { verbose, maxItems: MAX_IMPACT_ITEMS, noun }).map((line) => `  ${line}`);
   return [
-    ...domainJoins.map(({ text }) => `  ${palette.failed(toPrintable(text))}`),
+    ...formatLines(joins, "joins"),
     ...formatImpact(impact, palette, verbose),
     ...formatPathImpacts(paths, palette, verbose),
+    ...formatLines(pairs, "pairs"),
     ...(isHarmlessLoss ? ["  no reachable path is lost"] : []),
     ...(unknownZones.length > 0
       ? [`  ${palette.warning(`not simulated in ${toPrintable(unknownZones.join(", "))}`)}`]
@@ -35,7 +42,7 @@ export function formatPlanEffects(
 /** Like the limits in `formatImpact`, for the effects on paths. A drain has a separate cause in every zone. */
 const PATH_IMPACT_LIMITS = { maxItems: 10, maxLines: 6 };
 
-/** Formats the most severe effects on paths. A loss is followed by its first few paths, and a gain by its routers. */
+/** Formats the most severe effects on paths. A loss is followed by its first few paths. */
 function formatPathImpacts(
   paths: readonly PathImpact[],
   palette: TerminalPalette,
@@ -44,18 +51,11 @@ function formatPathImpacts(
   return shortenList(paths, {
     verbose,
     ...PATH_IMPACT_LIMITS,
-    format: ({ effect, text, sets, connectedRouters = [] }) => {
+    format: ({ effect, text, sets }) => {
       const style =
         effect === "lost" ? palette.delete : effect === "gained" ? palette.insert : palette.update;
       const examples = effect === "lost" ? formatPathLines(sets, null, { verbose }) : [];
-      const pairs = shortenList(connectedRouters, {
-        verbose,
-        maxItems: MAX_IMPACT_ITEMS,
-        maxLines: MAX_IMPACT_ITEMS,
-        format: (pair) => [`  connects ${toPrintable(pair.join(" and "))}`],
-        describeOmitted: ({ length }) => `  ... and ${formatCountedNoun(length, "more pair")} (use -v)`,
-      });
-      return [palette.wrap(style(toPrintable(text)), 4), ...examples, ...pairs.flat()];
+      return [palette.wrap(style(toPrintable(text)), 4), ...examples];
     },
     describeOmitted: (omitted) => {
       const countPaths = (some: readonly PathImpact[]) => countAllPaths(some.flatMap(({ sets }) => sets));

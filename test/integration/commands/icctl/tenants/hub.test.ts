@@ -65,7 +65,7 @@ describe("tenants behind a hub", { timeout: 120_000 }, () => {
         ...link(zone, name, `${name}-net`, `10.${zone}.${NUMBERS[name]}.1/24`),
       );
     const { stdout, stderr } = await run("attach az1/red ts-hub --dry-run");
-    expect(stdout).toContain("paths gained\n    connects az1/red and az2/blue\n");
+    expect(stdout).toContain("\n  connects az1/red and az2/blue\n");
     expect(stderr).toContain(JOIN);
     for (const name of ["red", "blue"])
       await nbctl(2, `set Logical_Router_Port ${name}-ts-hub options:ic-route-filter-learn=10.1.3.0/24`);

@@ -1,0 +1,85 @@
+/** Selects the pairs within one zone whose requests a change can deliver. A hub has too many pairs to trace them all. */
+
+import { listRouterPorts, listStaticRoutes, memoizeByIdentity } from "#core/model/index";
+import { findOutputPort, isExternalPort } from "#core/model/next-hops";
+import { parseRoutePrefix } from "#core/net/prefix";
+import type { LogicalRouterStaticRoute } from "#core/schema/nb";
+import { getOrCreate } from "#core/util/maps";
+import type { ZoneRouter } from "#deployment/domain-rows";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { DomainState } from "./domains.ts";
+import type { EndGroup } from "./end-groups.ts";
+import { encodePrefix } from "./packets/encoding.ts";
+import type { PairFilter } from "./probed-paths.ts";
+
+/**
+ * Returns a filter for the pairs of a state after a change, which has index 1. The source must have a route towards the
+ * destination, and the change must affect one of their routers, a route to the destination, a policy or a NAT rule.
+ */
+export function selectChangedLocalPairs(before: DeploymentState): PairFilter {
+  const getChanges = memoizeByIdentity(({ routers }: DomainState) => {
+    const changes = routers.map((router) => compareRouter(before, router));
+    return {
+      hasChangedRules: changes.some(({ hasChangedRules }) => hasChangedRules),
+      reconnected: new Set(routers.filter((_, i) => changes[i]?.hasChangedPorts)),
+      isRerouted: createOverlapTest(changes.flatMap(({ routes }) => routes)),
+    };
+  });
+  return (from, to) => {
+    const [source, target] = [from.states[1], to.states[1]];
+    if (!source?.owner || !target?.owner || source.owner === target.owner) return false;
+    const { hasChangedRules, reconnected, isRerouted } = getChanges(source.domain);
+    const isAffected =
+      hasChangedRules ||
+      [from, to].some(({ states }) => states[0] === undefined) ||
+      [source.owner, target.owner].some((router) => reconnected.has(router)) ||
+      isRerouted(to);
+    return isAffected && getForwardingTest(source.owner)(to);
+  };
+}
+
+/** Compares the rows of a router with an earlier state. The states share their unchanged rows. */
+function compareRouter({ loadedZones }: DeploymentState, now: ZoneRouter) {
+  const view = loadedZones.get(now.zone)?.view;
+  const router = view?.nb.Logical_Router.get(now.router._uuid);
+  const listChanged = <Row>(list: (one: ZoneRouter) => readonly Row[]) => {
+    const old = new Set(view && router ? list({ zone: now.zone, view, router }) : []);
+    const rows = new Set(list(now));
+    return [...[...old].filter((row) => !rows.has(row)), ...[...rows].filter((row) => !old.has(row))];
+  };
+  const rules = listChanged(({ view: { nb }, router: { policies, nat } }) => [
+    ...nb.Logical_Router_Policy.follow(policies),
+    ...nb.NAT.follow(nat),
+  ]);
+  return {
+    hasChangedRules: rules.length > 0,
+    hasChangedPorts: listChanged((one) => listRouterPorts(one.view, one.router)).length > 0,
+    routes: listChanged((one) => listStaticRoutes(one.view, one.router)),
+  };
+}
+
+/** Returns a function that checks whether a router may send requests for a group to another router. */
+const getForwardingTest = memoizeByIdentity(({ view, router }: ZoneRouter) => {
+  const policies = view.nb.Logical_Router_Policy.follow(router.policies);
+  if (policies.some(({ action }) => action === "reroute")) return () => true;
+  return createOverlapTest(
+    listStaticRoutes(view, router).filter((route) => {
+      const port = findOutputPort(view, router, route);
+      return port !== undefined && !isExternalPort(view, port);
+    }),
+  );
+});
+
+/** Returns a function that checks whether any of the routes may match an address of a group. */
+function createOverlapTest(routes: readonly LogicalRouterStaticRoute[]): (to: EndGroup) => boolean {
+  if (routes.some(({ policy }) => policy === "src-ip")) return () => true;
+  const ranges = [...new Set(routes.map(({ ip_prefix }) => ip_prefix))]
+    .flatMap((text) => parseRoutePrefix(text) ?? [])
+    .map((prefix) => ({ family: prefix.family, ...encodePrefix(prefix) }));
+  const results = new Map<EndGroup, boolean>();
+  const overlaps = ({ family, bounds }: EndGroup) =>
+    ranges.some(
+      (range) => range.family === family && range.first <= bounds.last && range.last >= bounds.first,
+    );
+  return (to) => getOrCreate(results, to, () => overlaps(to));
+}

@@ -1,0 +1,98 @@
+/** Determines the owners and route tags of routers, and the pairs of routers that are meant to reach each other. */
+
+import type { PathRouter } from "#analysis/reachability/end-groups";
+import type { PathNetwork } from "#analysis/reachability/paths";
+import { listStoredAssertions, splitEnd } from "#core/model/assertions";
+import { findRoutersByName, joinKey, listRouterPorts, memoizeByIdentity } from "#core/model/index";
+import { isOnTransitSwitch } from "#core/model/transit-ports";
+import { parsePrefix, prefixContains } from "#core/net/prefix";
+import { CREATOR_KEY } from "#core/schema/keys/index";
+import { groupByKeys } from "#core/util/group-by";
+import { divideRoutingDomains } from "#deployment/routing-domains";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { findTagTenants } from "#deployment/tag-tenants";
+import { isHub, listAttachedRouters, listNearestTransits, listTransits } from "#deployment/tenant-transits";
+
+export type RouterId = Omit<PathRouter, "label">;
+
+/** Lists the manifests that have attached a router. The list is empty for a router of a zone that was not read. */
+export function listRouterOwners(deployment: DeploymentState, id: RouterId): string[] {
+  return listAttachedRouters(deployment, id).flatMap(({ view, router }) =>
+    listRouterPorts(view, router)
+      .filter((port) => isOnTransitSwitch(view, port))
+      .flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.find(name))
+      .flatMap((port) => CREATOR_KEY.get(port) ?? []),
+  );
+}
+
+/** Lists the tags of a router on the switches whose tenants are defined by tags. */
+export function listRouterTags(deployment: DeploymentState, id: RouterId): string[] {
+  const uuids = [id.uuid, ...listAttachedRouters(deployment, id).map(({ router }) => router._uuid)];
+  return listNearestTransits(deployment, id)
+    .flatMap((name) =>
+      uuids.flatMap((uuid) => findTagTenants(deployment, name)?.portsByRouter.get(uuid) ?? []),
+    )
+    .flatMap(({ zone, tenant }) => (zone === id.zone ? (tenant ?? []) : []));
+}
+
+/** Returns a function that finds the part of a routing domain that a member reaches without crossing a hub. */
+export const divideAtHubs = memoizeByIdentity((deployment: DeploymentState) =>
+  divideRoutingDomains(deployment, (name) => isHub(deployment, name)),
+);
+
+/**
+ * Checks whether one of two routers belongs to the manifest of the other's hub, or a `reachable` assertion names both.
+ *
+ * @param getNetworks lists the networks of the routers. An assertion can select a router of a peer only by a prefix.
+ */
+export function isIntendedPair(
+  deployment: DeploymentState,
+  [a, b]: readonly [RouterId, RouterId],
+  getNetworks: () => readonly PathNetwork[] = () => [],
+): boolean {
+  const isEnd = (end: RouterId, { zone, uuid, prefix }: AssertedRouter) =>
+    zone === end.zone &&
+    (deployment.loadedZones.has(zone)
+      ? uuid === end.uuid
+      : getNetworks().some((network) => network.zone === zone && isWithin(prefix, network.prefix)));
+  const isIntended = (from: RouterId, to: RouterId) =>
+    servesHub(deployment, from, to) ||
+    [from, to]
+      .flatMap(({ zone, uuid }) => getRequiredPaths(deployment).get(joinKey(zone, uuid)) ?? [])
+      .some((path) => isEnd(from, path.from) && isEnd(to, path.to));
+  return isIntended(a, b) || isIntended(b, a);
+}
+
+function servesHub(deployment: DeploymentState, service: RouterId, tenant: RouterId): boolean {
+  const owners = listRouterOwners(deployment, service);
+  return listTransits(divideAtHubs(deployment)(tenant)).some((name) => {
+    const owner = CREATOR_KEY.get(deployment.ic.icNbIndexes.transitSwitchByName.get(name));
+    return isHub(deployment, name) && owner !== undefined && owners.includes(owner);
+  });
+}
+
+/** An end of an assertion. `uuid` is undefined unless the name selects one router of a zone that was read. */
+interface AssertedRouter {
+  readonly zone: string;
+  readonly uuid: string | undefined;
+  readonly prefix: string | undefined;
+}
+
+/** The ends of all `reachable` assertions, by the zone and UUID of each end. */
+const getRequiredPaths = memoizeByIdentity(({ ic, loadedZones }: DeploymentState) => {
+  const locate = (end: string, prefix: string | undefined): AssertedRouter => {
+    const { zone, router: name } = splitEnd(end);
+    const [router, other] = findRoutersByName(loadedZones.get(zone)?.view.nb.Logical_Router ?? [], name);
+    return { zone, uuid: other === undefined ? router?._uuid : undefined, prefix };
+  };
+  const paths = [...ic.icNb.Transit_Switch]
+    .flatMap(({ external_ids }) => listStoredAssertions(external_ids))
+    .flatMap(({ assertions }) => assertions.filter(({ expect }) => expect === "reachable"))
+    .map((one) => ({ from: locate(one.from, one.from_prefix), to: locate(one.to, one.to_prefix) }));
+  return groupByKeys(paths, ({ from, to }) => [from, to].map(({ zone, uuid = "" }) => joinKey(zone, uuid)));
+});
+
+function isWithin(inner: string | undefined, outer: string): boolean {
+  const [prefix, network] = [parsePrefix(inner ?? ""), parsePrefix(outer)];
+  return prefix !== null && network !== null && network.length > 0 && prefixContains(network, prefix);
+}

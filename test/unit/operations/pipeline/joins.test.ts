@@ -1,0 +1,378 @@
+/** Tests which changes to the routers of one transit switch need a waiver, and which pairs their plans list. */
+
+import { expect, test } from "vitest";
+import { predictReachability } from "#analysis/reachability/index";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { planChange } from "#operations/pipeline/index";
+import { SimulatedDeployment } from "#operations/pipeline/simulated-deployment";
+import { isWaived, selectOverride } from "#operations/pipeline/waivers";
+import { setZoneDrained } from "#operations/pipeline/zone-drain";
+import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
+
+type Options = Readonly<Record<string, string>>;
+type Edit = DatabaseEdit<"nb">;
+
+/** The zone of each router, and the number N of its network 10.N.0.0/24. */
+const ROUTERS = {
+  red: ["az1", 11],
+  blue: ["az1", 22],
+  green: ["az2", 33],
+  gray: ["az1", 44],
+  service: ["az2", 99],
+} as const;
+type Name = keyof typeof ROUTERS;
+
+const FILTER = "ic-route-filter-learn";
+const RULES = "ic-route-learn-tag-rules";
+const ONLY_SERVICE = { [FILTER]: "10.99.0.0/24" };
+const tagged = (tag: string, allowed = tag) => ({ "ic-route-tag": tag, [RULES]: `allow:${allowed}` });
+
+const edit = (name: Name, fill: Edit["fill"]): Edit => ({ database: "nb", zone: ROUTERS[name][0], fill });
+
+/** Adds a port to a router, and connects it to a switch. The switch is created if it does not exist. */
+function connect(name: Name, ls: string, network: string, options: Options = {}, owner?: string): Edit {
+  const [zone, n] = ROUTERS[name];
+  return edit(name, (txn) => {
+    const gateway = { name: `${name}-${ls}`, chassis_name: zone.replace("az", "gw") };
+    const routerPort = txn.insert("Logical_Router_Port", {
+      name: `${name}-${ls}`,
+      mac: `0a:00:00:00:${n}:01`,
+      networks: [network],
+      options,
+      gateway_chassis: ls.startsWith("ts") ? [txn.insert("Gateway_Chassis", gateway)] : [],
+    });
+    const switchPort = txn.insert("Logical_Switch_Port", {
+      name: `${ls}-${name}`,
+      type: "router",
+      addresses: ["router"],
+      options: { "router-port": `${name}-${ls}` },
+      external_ids: owner === undefined ? {} : { "ovn-ic-apply": owner },
+    });
+    const [router] = txn.find("Logical_Router", "name", name);
+    if (router === undefined) txn.insert("Logical_Router", { name, ports: [routerPort] });
+    else txn.update("Logical_Router", router._uuid, { ports: [...router.ports, routerPort] });
+    const [row] = txn.find("Logical_Switch", "name", ls);
+    const ports = [...(row?.ports ?? []), switchPort];
+    if (ls === "uplink" && row === undefined)
+      ports.push(
+        txn.insert("Logical_Switch_Port", { name: "provider", type: "localnet", addresses: ["unknown"] }),
+      );
+    if (row === undefined) txn.insert("Logical_Switch", { name: ls, ports });
+    else txn.update("Logical_Switch", row._uuid, { ports });
+  });
+}
+
+function attach(name: Name, options: Options = {}, owner?: string): Edit[] {
+  const [, n] = ROUTERS[name];
+  return [
+    connect(name, `${name}-net`, `10.${n}.0.1/24`),
+    connect(name, "ts-hub", `169.254.0.${n}/24`, options, owner),
+  ];
+}
+
+const updatePort = (name: Name, columns: { options: Options } | { enabled: boolean }) =>
+  edit(name, (txn) => {
+    for (const { _uuid } of txn.find("Logical_Router_Port", "name", `${name}-ts-hub`))
+      txn.update("Logical_Router_Port", _uuid, columns);
+  });
+const setOptions = (name: Name, options: Options = {}) => updatePort(name, { options });
+const setEnabled = (name: Name, enabled: boolean) => updatePort(name, { enabled });
+
+const addRoute = (name: Name, ip_prefix: string, nexthop: string) =>
+  edit(name, (txn) => {
+    const route = txn.insert("Logical_Router_Static_Route", { ip_prefix, nexthop });
+    for (const { _uuid, static_routes } of txn.find("Logical_Router", "name", name))
+      txn.update("Logical_Router", _uuid, { static_routes: [...static_routes, route] });
+  });
+
+const addSnat = (name: Name) =>
+  edit(name, (txn) => {
+    const [, n] = ROUTERS[name];
+    const rule = txn.insert("NAT", {
+      type: "snat",
+      external_ip: `169.254.0.${n}`,
+      logical_ip: `10.${n}.0.0/24`,
+    });
+    for (const { _uuid } of txn.find("Logical_Router", "name", name))
+      txn.update("Logical_Router", _uuid, { nat: [rule] });
+  });
+
+const addUplink = (name: Name) => [
+  connect(name, "uplink", `192.0.2.${ROUTERS[name][1]}/24`),
+  addRoute(name, "0.0.0.0/0", "192.0.2.1"),
+];
+
+const unbindGateway = (name: Name): DatabaseEdit<"sb"> => ({
+  database: "sb",
+  zone: ROUTERS[name][0],
+  fill: (txn) => {
+    for (const { _uuid } of txn.find("Port_Binding", "logical_port", `cr-${name}-ts-hub`))
+      txn.update("Port_Binding", _uuid, { chassis: null });
+  },
+});
+
+const drain = (name: Name, undo = false) => edit(name, (txn) => setZoneDrained(txn, undo));
+
+const requirePath = (from: string, to: string): DatabaseEdit<"icNb"> => ({
+  database: "icNb",
+  zone: null,
+  fill: (txn) => {
+    const value = JSON.stringify([{ from, to, expect: "reachable" }]);
+    for (const { _uuid } of txn.find("Transit_Switch", "name", "ts-hub"))
+      txn.setKey("Transit_Switch", _uuid, "external_ids", "ovn-ic-assertions-hub", value);
+  },
+});
+
+type Step = DatabaseEdit | readonly DatabaseEdit[];
+
+async function applySteps(start: DeploymentState, steps: readonly Step[]): Promise<DeploymentState> {
+  let state = start;
+  for (const step of steps) {
+    const simulation = new SimulatedDeployment(state);
+    for (const one of [step].flat()) await simulation.apply(one);
+    await simulation.converge();
+    state = simulation.getState();
+  }
+  return state;
+}
+
+function buildHub(steps: readonly Step[]): Promise<DeploymentState> {
+  const external_ids = { "ovn-ic-shared": "true", "ovn-ic-apply": "hub" };
+  const { dumps } = new DeploymentFixture().add("ic.nb", "Transit_Switch", { name: "ts-hub", external_ids });
+  return applySteps(new DeploymentState(dumps), [[], ...steps]);
+}
+
+async function planOn(state: DeploymentState, change: readonly Step[]) {
+  const { domainJoins, connections } = await planChange(state, { edits: change.flat() });
+  return {
+    joins: domainJoins.map(({ waiver }) => waiver.replace("join-domains:", "")),
+    pairs: connections.map(({ from, to, isMutual }) => `${from} ${isMutual ? "<>" : ">"} ${to}`),
+  };
+}
+
+const SERVICE = attach("service", {}, "hub");
+const RED = attach("red", ONLY_SERVICE, "red");
+const BLUE = attach("blue", ONLY_SERVICE, "blue");
+const GREEN = attach("green", ONLY_SERVICE, "green");
+const HAIRPIN = addRoute("red", "10.0.0.0/8", "169.254.0.99");
+/** The service advertises a summary, which red learns instead of the other tenants' routes. */
+const SUMMARY = [
+  attach("red", { "ic-route-deny-learn": "10.22.0.0/24" }, "red"),
+  addRoute("service", "10.0.0.0/8", "10.99.0.9"),
+];
+const RED_BLUE = "az1/blue/az1/red";
+const RED_GREEN = "az1/red/az2/green";
+const TAGS = [attach("red", tagged("a")), attach("blue", tagged("b")), attach("green", tagged("c"))];
+
+test.each<[string, Step[], Step[], { joins: string[]; pairs?: string[] }]>([
+  [
+    "removing the filters of two owners in one zone",
+    [SERVICE, RED, BLUE],
+    [setOptions("red"), setOptions("blue")],
+    { joins: [RED_BLUE], pairs: ["az1/blue <> az1/red"] },
+  ],
+  [
+    "removing one filter, so that no reply returns",
+    [SERVICE, RED, BLUE, GREEN],
+    [setOptions("red")],
+    { joins: [RED_BLUE, RED_GREEN], pairs: ["az1/red > az1/blue", "az1/red > az2/green"] },
+  ],
+  [
+    "removing a filter of routers that share an uplink",
+    [RED, BLUE, addUplink("red"), addUplink("blue")],
+    [setOptions("red")],
+    { joins: [RED_BLUE], pairs: ["az1/red > az1/blue"] },
+  ],
+  [
+    "removing the filter of a router with SNAT",
+    [RED, BLUE, addSnat("red")],
+    [setOptions("red")],
+    { joins: [RED_BLUE] },
+  ],
+  [
+    "removing a filter for advertised routes",
+    [
+      attach("red", {}, "red"),
+      attach("blue", { ...ONLY_SERVICE, "ic-route-deny-adv": "10.22.0.0/24" }, "blue"),
+    ],
+    [setOptions("blue", ONLY_SERVICE)],
+    { joins: [RED_BLUE] },
+  ],
+  [
+    "removing a filter within one owner",
+    [RED, attach("blue", ONLY_SERVICE, "red")],
+    [setOptions("red")],
+    { joins: [], pairs: ["az1/red > az1/blue"] },
+  ],
+  [
+    "removing a filter between routers without owners",
+    [attach("red", ONLY_SERVICE), attach("green")],
+    [setOptions("red")],
+    { joins: [], pairs: ["az1/red > az2/green"] },
+  ],
+  [
+    "attaching a third owner without filters",
+    [attach("red", {}, "red"), attach("green", {}, "green")],
+    [attach("blue", {}, "blue")],
+    { joins: [], pairs: ["az1/blue <> az1/red", "az1/blue <> az2/green"] },
+  ],
+  [
+    "admitting the router of the hub's manifest",
+    [SERVICE, attach("red", { [FILTER]: "10.98.0.0/24" }, "red")],
+    [setOptions("red", ONLY_SERVICE)],
+    { joins: [], pairs: ["az1/red > az2/service"] },
+  ],
+  [
+    "removing filters with an assertion for one of the pairs",
+    [RED, BLUE, GREEN],
+    [
+      setOptions("red"),
+      setOptions("green", { [FILTER]: "10.11.0.0/24" }),
+      requirePath("az1/red", "az2/green"),
+    ],
+    { joins: [RED_BLUE], pairs: ["az1/red > az1/blue", "az1/red <> az2/green"] },
+  ],
+  [
+    "a static route through the service",
+    [SERVICE, RED, BLUE],
+    [HAIRPIN],
+    { joins: [RED_BLUE], pairs: ["az1/red > az1/blue"] },
+  ],
+  [
+    "a summary of the service",
+    [SERVICE, BLUE, ...SUMMARY.slice(0, 1)],
+    SUMMARY.slice(1),
+    { joins: [RED_BLUE] },
+  ],
+  [
+    "removing the service's filter behind a static route",
+    [attach("service", { [FILTER]: "10.11.0.0/24" }, "hub"), RED, BLUE, HAIRPIN],
+    [setOptions("service")],
+    { joins: [RED_BLUE] },
+  ],
+  [
+    "repairing a port whose reply a filter blocks",
+    [attach("red", {}, "red"), BLUE, GREEN, setEnabled("red", false)],
+    [setEnabled("red", true)],
+    { joins: [], pairs: ["az1/red > az1/blue", "az1/red > az2/green"] },
+  ],
+  [
+    "repairing the port that advertises a summary",
+    [SERVICE, BLUE, ...SUMMARY, setEnabled("service", false)],
+    [setEnabled("service", true)],
+    { joins: [] },
+  ],
+  [
+    "repairing a port and removing a filter at once",
+    [RED, BLUE, GREEN, setEnabled("red", false)],
+    [setEnabled("red", true), setOptions("red")],
+    { joins: [RED_BLUE, RED_GREEN] },
+  ],
+  [
+    "removing a filter while a gateway is down",
+    [RED, GREEN, unbindGateway("green")],
+    [setOptions("red")],
+    { joins: [RED_GREEN], pairs: [] },
+  ],
+  [
+    "removing a filter during a drain",
+    [RED, GREEN, drain("green")],
+    [setOptions("red")],
+    { joins: [RED_GREEN], pairs: [] },
+  ],
+  ["a drain", [SERVICE, RED, BLUE, GREEN], [drain("red")], { joins: [], pairs: [] }],
+  [
+    "an undrain",
+    [attach("red", {}, "red"), GREEN, drain("green")],
+    [drain("green", true)],
+    { joins: [], pairs: ["az1/red > az2/green"] },
+  ],
+  [
+    "an undrain of a summary",
+    [SERVICE, BLUE, ...SUMMARY, drain("service")],
+    [drain("service", true)],
+    { joins: [] },
+  ],
+  [
+    "an undrain that also removes a filter",
+    [RED, GREEN, drain("green")],
+    [drain("green", true), setOptions("red")],
+    { joins: [RED_GREEN] },
+  ],
+  ["allowing another tenant's tag", TAGS, [setOptions("red", tagged("a", "a,b"))], { joins: [RED_BLUE] }],
+  ["taking another tenant's tag", TAGS, [setOptions("red", tagged("b"))], { joins: [RED_BLUE] }],
+  [
+    "removing a tag rule",
+    TAGS,
+    [setOptions("red", { "ic-route-tag": "a" })],
+    { joins: ["az1/port=ts-hub-red"] },
+  ],
+  [
+    "attaching a port without a tag rule",
+    TAGS,
+    [attach("gray", { "ic-route-tag": "d" })],
+    { joins: ["az1/port=ts-hub-gray"] },
+  ],
+  [
+    "attaching a port that allows every tag",
+    TAGS,
+    [attach("gray", tagged("d", "a,b,c"))],
+    { joins: ["az1/port=ts-hub-gray"] },
+  ],
+  [
+    "attaching a port that allows its own tag",
+    TAGS,
+    [attach("gray", tagged("c"))],
+    { joins: [], pairs: ["az1/gray <> az2/green"] },
+  ],
+  ["attaching the hub's router without a tag rule", TAGS, [SERVICE], { joins: [] }],
+  [
+    "removing a filter between tags that define no tenants",
+    [attach("red", { ...ONLY_SERVICE, "ic-route-tag": "a" }), attach("green", { "ic-route-tag": "b" })],
+    [setOptions("red", { "ic-route-tag": "a" })],
+    { joins: [] },
+  ],
+])("%s needs the listed waivers", async (_, setup, change, expected) => {
+  expect(await planOn(await buildHub(setup), change)).toMatchObject(expected);
+});
+
+test.each<[string, Step[], Step, string[]]>([
+  ["attaching a port without a tag rule", [], attach("gray"), ["az1/port=ts-hub-gray"]],
+  [
+    "allowing the peer's tag",
+    [attach("service", tagged("d"))],
+    setOptions("red", tagged("a", "a,c")),
+    ["az1/red/az2/tag=c"],
+  ],
+  ["attaching a router of the peer's tenant", [], attach("gray", tagged("c")), []],
+])("with the other tenants in a peer, %s needs the listed waivers", async (_, setup, change, joins) => {
+  const { dumps, rows } = await buildHub([
+    attach("red", tagged("a")),
+    attach("green", tagged("c")),
+    ...setup,
+  ]);
+  const alone = new DeploymentState(
+    { ...dumps, zones: dumps.zones.slice(0, 1), liveness: undefined },
+    { ...rows, zones: rows.zones.slice(0, 1) },
+  );
+  expect(await planOn(alone, [change])).toMatchObject({ joins });
+});
+
+test("attaching a tenant traces no pair of the other tenants of its zone", async () => {
+  const before = await buildHub([SERVICE, RED, BLUE, HAIRPIN]);
+  const after = await applySteps(before, [attach("gray", ONLY_SERVICE, "gray")]);
+  const local = predictReachability(before, after).routed.filter(({ from, to }) => from.zone === to.zone);
+  expect(local.map(({ from, to }) => [from.label, to.label])).toEqual([["az1/red", "az1/gray"]]);
+});
+
+test("the waiver of one join accepts no other, and many joins are accepted together", () => {
+  const joins = Array.from({ length: 7 }, (_, i) => ({
+    zone: null,
+    text: "",
+    waiver: `join-domains:a/b${i}`,
+  }));
+  expect(joins.filter((join) => isWaived(join, ["join-domains:a/b1"]))).toEqual([joins[1]]);
+  expect(joins.filter((join) => isWaived(join, ["join-domains"]))).toEqual(joins);
+  expect(selectOverride(joins)).toEqual({ option: "allow", values: ["join-domains"] });
+});
