@@ -15,6 +15,8 @@ const FLAGS: Readonly<Record<Exclude<OptionReference["option"], "configuredZones
   icNbListen: "--ic-nb-listen",
   icSb: "--ic-sb-db",
   icSbListen: "--ic-sb-listen",
+  learn: "--learn",
+  learnTags: "--learn-tags",
   prune: "--prune",
   routerPort: "--router-port",
   routers: "--router",

@@ -19,6 +19,8 @@ export interface OptionReference {
     | "icNbListen"
     | "icSb"
     | "icSbListen"
+    | "learn"
+    | "learnTags"
     | "prune"
     | "routerPort"
     | "routers"

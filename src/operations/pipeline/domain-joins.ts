@@ -87,11 +87,21 @@ export function findDomainJoins(
 }
 
 const ALTERNATIVES: Readonly<Record<DomainJoin["kind"], Hint>> = {
-  "private-switches":
-    "to keep tenants apart, attach each to a shared transit switch, with ic-route-filter-learn set to the prefixes of the services",
-  filter:
-    "to keep the routers apart, keep the filter; if they need each other, add an assertion that expects reachable",
-  tags: "to keep the tenants apart, let the port learn only the tags that it needs",
+  "private-switches": {
+    parts: [
+      "to keep tenants apart, attach each to a shared switch, and select the services with ",
+      { option: "learn" },
+      " or ic-route-filter-learn",
+    ],
+  },
+  filter: "keep the filter, or declare the path in an assertion that expects reachable",
+  tags: {
+    parts: [
+      "to keep tenants apart, select the port's own tag with ",
+      { option: "learnTags" },
+      " or ic-route-learn-tag-rules",
+    ],
+  },
 };
 
 /** Converts a join to a reason for a refusal. */

@@ -48,7 +48,7 @@ export function addPlanOptions(command: Command): Command {
   return command
     .option(
       "--allow <REASON>",
-      "Accept one reason for a refusal: a finding's identity or code, join-domains, cron-zone=NAME or unreachable-zone=NAME; repeatable",
+      "Accept one reason for a refusal: a finding's identity or code, join-domains[:NAMES], cron-zone=NAME or unreachable-zone=NAME; repeatable",
       collectNames,
     )
     .option("--force", "Apply the changes even if validation fails")
