@@ -17,7 +17,13 @@ test("apply needs a waiver to remove the filter between two tenants of one zone"
   const write = (name: string, manifest: object) =>
     writeFileSync(join(directory, `${name}.json`), JSON.stringify({ version: 1, name, ...manifest }));
   const writeTenant = (name: string, options: object) =>
-    write(name, { zones: { az1: { routers: { [name]: { transit_switches: { hub: { options } } } } } } });
+    write(name, {
+      zones: {
+        az1: {
+          routers: { [name]: { transit_switches: { hub: { options, gateway_chassis: { "az1-gw1": 1 } } } } },
+        },
+      },
+    });
   const apply = (...flags: string[]) => runOvnIc(sandbox, "apply", directory, "--prune", ...flags);
 
   write("hub", { transit_switches: { hub: { shared: true, other_config: { subnet: "169.254.200.0/24" } } } });
@@ -30,7 +36,8 @@ test("apply needs a waiver to remove the filter between two tenants of one zone"
     await sandbox.run("ovn-nbctl", ["--wait=sb", ...commands.join(" -- ").split(" ")], "az1");
     writeTenant(name, { "ic-route-filter-learn": "10.99.0.0/24" });
   }
-  expect((await apply("--yes", "--timeout=1")).stdout).toContain("Applied");
+  const first = await apply("--yes", "--timeout=1");
+  expect(first.stdout + first.stderr).toContain("Applied");
 
   // The gateways have not claimed the ports, which must not hide the join.
   writeTenant("red", {});

@@ -69,7 +69,9 @@ describe("tenants behind a hub", { timeout: 120_000 }, () => {
     expect(stderr).toContain(JOIN);
     for (const name of ["red", "blue"])
       await nbctl(2, `set Logical_Router_Port ${name}-ts-hub options:ic-route-filter-learn=10.1.3.0/24`);
-    expect(await run("attach az1/red ts-hub --dry-run")).toMatchObject({ status: 2 });
+    // The requests of az1/red would still reach blue, although no reply returns.
+    expect((await run("attach az1/red ts-hub --dry-run")).stderr).toContain(JOIN);
+    expect(await run("attach az1/red ts-hub --learn 10.1.3.0/24 --dry-run")).toMatchObject({ status: 2 });
   });
 
   test("reachability -v lists the paths to the service, and none between tenants", async () => {
@@ -104,8 +106,8 @@ describe("tenants behind a hub", { timeout: 120_000 }, () => {
 
   test("a hub that is not marked as shared does not hide a join", async () => {
     await icNbctl("clear Transit_Switch ts-hub external_ids");
-    expect((await run("attach az1/red ts-blue --dry-run")).stderr).toContain(
-      "refused because the change joins the routing domains of ts-blue, ts-hub",
-    );
+    const { stdout, stderr } = await run("attach az1/red ts-blue --dry-run");
+    expect(stdout).toContain("joins the routing domains of ts-blue, ts-hub");
+    expect(stderr).toContain(JOIN);
   });
 });
