@@ -1,6 +1,6 @@
 /** Traces one request and its replies, and selects the causes of the result. */
 
-import { joinKey, memoizeByIdentity, switchPortRef } from "#core/model/index";
+import { joinKey, memoizeByIdentity, routerRef, switchPortRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
 import { reportProgress } from "#core/util/progress";
@@ -10,9 +10,10 @@ import type { PacketPath, TraceEndpoint, TraceService } from "../trace/index.ts"
 import { tracePacket } from "../trace/index.ts";
 import type { Lookup } from "../trace/lookups.ts";
 import { createNetworkEndpoint } from "../trace/network-endpoints.ts";
-import type { Arrival } from "./arrivals.ts";
-import { ARRIVALS, findArrival } from "./arrivals.ts";
+import { getRouterAddresses } from "../trace/router-pipeline.ts";
 import { assessObstacle, assessReplyObstacle } from "./causes.ts";
+import type { Delivery } from "./deliveries.ts";
+import { DELIVERIES, findDelivery } from "./deliveries.ts";
 import { findBlockingFilter, isDestinationTranslation } from "./filtered-paths.ts";
 import type { LocatedNetwork } from "./networks.ts";
 import { isConnected } from "./networks.ts";
@@ -24,10 +25,8 @@ import type { Probe } from "./traffic-classes.ts";
 export interface ProbeResult {
   /** Whether any branch delivers the request and its reply. */
   readonly works: boolean;
-  /** Whether any branch delivers the request, regardless of the reply. Absent if that was not evaluated. */
+  /** The furthest progress of any branch of the request, regardless of the reply. Absent if all are stopped by intent. */
   readonly delivery?: Delivery;
-  /** The furthest progress of any branch of the request. Absent if the configuration stops all of them. */
-  readonly arrival?: Arrival;
   /** Whether a working branch is partly in a peer. */
   readonly usesPeer?: boolean;
   /** The causes of the branches that fail or may fail. */
@@ -38,32 +37,6 @@ export interface ProbeResult {
   readonly routes?: string;
   /** If a branch is unknown, a key for the next hops of all branches. Other next hops can lose the traffic. */
   readonly nexthops?: string;
-}
-
-/** `peer` means that the result depends only on a peer. */
-const DELIVERIES = ["delivered", "unknown", "peer", "stopped"] as const;
-type Delivery = (typeof DELIVERIES)[number];
-
-/** @param cause the decisive cause of the branch; null if it works */
-function getDelivery(
-  { verdict, steps, obstacles }: PacketPath,
-  cause: PathCause | null | undefined,
-): Delivery {
-  if (obstacles[0]?.cause === "not-advertised") return "peer";
-  if (cause && cause.verdict !== "unknown") return "stopped";
-  const staysInZone = !steps.some(({ kind }) => kind === "transit");
-  if (staysInZone && obstacles.every((one) => one.cause === "leaves-ovn")) return "stopped";
-  if (cause) return "unknown";
-  return verdict === "peer" ? "peer" : "delivered";
-}
-
-/** Checks whether a branch ends at another backend, or at the same address on the network of another router. */
-function reachesOtherHost({ steps }: PacketPath, network: LocatedNetwork, host: Address): boolean {
-  const end = steps.findLast(({ kind }) => kind === "delivery")?.row;
-  if (end === undefined) return false;
-  const own = locate(network, host).at?.row;
-  const isTranslated = steps.some((step) => "to" in step && step.to === formatAddress(host));
-  return !isTranslated || (end.table === own?.table && end.uuid !== own.uuid);
 }
 
 function getServiceKey(service: TraceService | null): string {
@@ -100,7 +73,7 @@ function findSharedNetwork({ zone }: LocatedNetwork, network: LocatedNetwork): P
 
 /**
  * @param lookups receives the lookups on which the result depends
- * @param host restricts `delivery` to the branches that translate the request to this host
+ * @param checkEnd returns a further cause that stops a branch of the request
  */
 export function runProbe(
   deployment: DeploymentState,
@@ -108,12 +81,12 @@ export function runProbe(
   destination: LocatedNetwork,
   probe: Probe,
   lookups: Lookup[] = [],
-  host?: Address,
+  checkEnd?: (path: PacketPath) => Omit<PathCause, "trace"> | null,
 ): ProbeResult {
   reportProgress();
   const skipped = findSharedNetwork(source, destination) ?? findClosedPort(destination, probe);
   if (skipped !== null) return createFailure(skipped);
-  const [from, to] = [locate(source, probe.source), locate(destination, probe.destination)];
+  const [from, to] = [locateAddress(source, probe.source), locateAddress(destination, probe.destination)];
   const traced = tracePacket(deployment, from, to, probe.service, lookups);
   if (traced === null) return createFailure();
   const getArguments = () => formatTraceArguments(source, destination, probe);
@@ -121,20 +94,15 @@ export function runProbe(
     const isTranslated = path.steps.some(isDestinationTranslation);
     const assessed = path.obstacles.map((obstacle) => assessObstacle(obstacle, destination, isTranslated));
     const filters = listBlockingFilters(path, destination, lookups, "request");
-    const found = findCauses([...filters, ...assessed], getArguments);
+    const stray = checkEnd?.(path);
+    const found = findCauses([...filters, ...assessed, ...(stray ? [stray] : [])], getArguments);
     // A request that no rule translates continues to the service's network, where no host has the address.
     const isClosed = found[0] === null && destination.kind === "service" && !isTranslated;
     return isClosed ? [describeClosedPort(destination, probe)] : found;
   });
   const requests = branches.flat();
-  const deliveries = traced.forward.paths.map((path, i) =>
-    host && reachesOtherHost(path, destination, host) ? "stopped" : getDelivery(path, branches[i]?.[0]),
-  );
-  const arrivals = traced.forward.paths.map((path, i) => findArrival(path, branches[i]?.[0], destination));
-  const request = {
-    delivery: DELIVERIES.find((one) => deliveries.includes(one)),
-    arrival: ARRIVALS.find((one) => arrivals.includes(one)),
-  };
+  const deliveries = traced.forward.paths.map((path, i) => findDelivery(path, branches[i]?.[0], destination));
+  const delivery = DELIVERIES.find((one) => deliveries.includes(one));
   // A reply to an SNAT address does not need a route to the client's network.
   const repliesToClient = traced.return.destination === traced.forward.source;
   const replies = traced.return.paths
@@ -147,13 +115,13 @@ export function runProbe(
   const works = requests.includes(null) && replies.includes(null);
   // The replies to a shared network return only if the request is translated.
   const shared = causes.length === 0 ? null : findSharedNetwork(destination, source);
-  if (shared !== null) return { ...createFailure(shared), ...request };
+  if (shared !== null) return { ...createFailure(shared), delivery };
   for (const lookup of listFaultyPolicyLookups(causes, lookups)) lookups.push(lookup);
   const paths = [...traced.forward.paths, ...traced.return.paths];
   const working = works ? paths.filter(({ obstacles }) => obstacles.length === 0) : [];
   return {
     works,
-    ...request,
+    delivery,
     usesPeer: working.some(({ verdict }) => verdict === "peer"),
     causes,
     crossings: new Map(working.flatMap(listCrossings).map((one) => [getCrossingKey(one), one])),
@@ -255,11 +223,14 @@ function findCauses(
   return [found, ...(isOnCourse ? routes : [])].map((one) => ({ ...one, trace: getArguments() }));
 }
 
-function locate({ zone, owner, host, peer }: LocatedNetwork, address: Address): TraceEndpoint {
+export function locateAddress({ zone, owner, host, peer }: LocatedNetwork, address: Address): TraceEndpoint {
   if (host !== undefined)
     return { at: { zone, row: switchPortRef(host.port) }, addresses: [address], isAnyHost: true };
   if (owner === null) return { at: null, addresses: [address], peer };
-  return createNetworkEndpoint(owner.zone, owner.view, owner.router, address);
+  const { view, router } = owner;
+  return getRouterAddresses(view, router).has(formatAddress(address))
+    ? { at: { zone, row: routerRef(router) }, addresses: [address] }
+    : createNetworkEndpoint(zone, view, router, address);
 }
 
 export function formatTraceArguments(
@@ -297,12 +268,10 @@ function getCrossingKey({ transit, from, to }: PathCrossing): string {
 }
 
 /** Returns a key that is equal for equivalent results. */
-export function getResultKey(result: ProbeResult): string {
-  const { works, delivery, arrival, causes, crossings, routes, nexthops } = result;
+export function getResultKey({ works, delivery, causes, crossings, routes, nexthops }: ProbeResult): string {
   return JSON.stringify([
     works,
     delivery,
-    arrival,
     [...new Set(causes.map(getCauseKey))].sort(),
     [...crossings.keys()].sort(),
     routes,

@@ -44,10 +44,11 @@ export function listRoutedPairs(probed: readonly ProbedPair[]): RouterPair[] {
     const [from, to] = [own[0]?.from.router, own[0]?.to.router];
     // The filters of a peer are not visible. Only a reply shows that the configured zones expect its requests.
     const startsAtPeer = own.some((pair) => pair.from.states.some((state) => state?.peer));
+    const getDelivery = (result: ComparedRequests["now"]) =>
+      startsAtPeer && !result?.works ? undefined : result?.delivery;
+    const isDelivered = (result: ComparedRequests["now"]) => getDelivery(result) === "delivered";
     const isRouted = (result: ComparedRequests["now"]) =>
-      result?.arrival === "routed" && (result.works || !startsAtPeer);
-    const isDelivered = (result: ComparedRequests["now"]) =>
-      isRouted(result) && (result?.delivery === "delivered" || result?.delivery === "peer");
+      isDelivered(result) || getDelivery(result) === "obstructed";
     const all = own
       .flatMap(({ classes }) => classes)
       .map(({ result: [old, now], probes }) => ({ old, now, probes }));
@@ -55,7 +56,7 @@ export function listRoutedPairs(probed: readonly ProbedPair[]): RouterPair[] {
     if (!from || !to || routed.length === 0) return [];
     const hadFault = ({ old, probes }: ComparedRequests) =>
       // A change that repairs a fault can also remove a filter that the fault has hidden.
-      (old?.arrival === "interrupted" && probes.some((one) => !isFiltered(one, 0) || isFiltered(one, 1))) ||
+      (old?.delivery === "interrupted" && probes.some((one) => !isFiltered(one, 0) || isFiltered(one, 1))) ||
       isRouted(old) ||
       (startsAtPeer && old?.causes.some(({ verdict }) => verdict === "broken")) ||
       probes.some(usesRepairedRoute);
