@@ -2,7 +2,7 @@
  * Selects the routers and IC-SB routes of routing domains. Tenants use the same addresses, so every comparison of
  * prefixes or addresses across routers takes its rows from a `DomainRows`, and never from a whole table.
  */
-import type { ZoneView } from "#core/model/index";
+import type { RowRef, ZoneView } from "#core/model/index";
 import { findIcRoutesOnSwitch, memoizeByIdentity } from "#core/model/index";
 import type { Route } from "#core/schema/ic-sb";
 import type { LogicalRouter } from "#core/schema/nb";
@@ -10,6 +10,13 @@ import { getOrCreate } from "#core/util/maps";
 import type { RoutingDomain } from "./routing-domains.ts";
 import { findRoutingDomain, listRoutingDomains } from "./routing-domains.ts";
 import type { DeploymentState } from "./state/deployment-state.ts";
+import { findRouteTenant } from "./tag-tenants.ts";
+import {
+  findTenantDomain,
+  includesTenant,
+  listRowTenantDomains,
+  listTenantDomains,
+} from "./tenant-domains.ts";
 
 /** A router of a zone that was read, or that zone's copy of a transit router. */
 export interface ZoneRouter {
@@ -44,11 +51,16 @@ export function getSwitchDomainRows(deployment: DeploymentState, name: string): 
   return getDomainRows(deployment, domain === null ? [] : [domain]);
 }
 
-/** Lists the domains of the routers with a name. The list is empty if the zone was not read. */
+/** Returns the rows of the tenant domains that contain a row. */
+export function getRowDomainRows(deployment: DeploymentState, row: RowRef): DomainRows {
+  return getDomainRows(deployment, listRowTenantDomains(deployment, row));
+}
+
+/** Lists the tenant domains of the routers with a name. The list is empty if the zone was not read. */
 export function listRouterDomains(deployment: DeploymentState, zone: string, name: string): RoutingDomain[] {
   const routers = deployment.loadedZones.get(zone)?.view.nb.Logical_Router.index("name").find(name) ?? [];
   return routers.flatMap(
-    ({ _uuid: uuid }) => findRoutingDomain(deployment, { kind: "router", zone, uuid }) ?? [],
+    ({ _uuid: uuid }) => findTenantDomain(deployment, { kind: "router", zone, uuid }) ?? [],
   );
 }
 
@@ -57,10 +69,11 @@ export function hasTransit({ transitSwitches, transitRouters }: RoutingDomain): 
   return transitSwitches.length + transitRouters.length > 0;
 }
 
-/** Lists the rows of each domain that has a transit switch or a transit router. */
+/** Lists the rows of each tenant domain that has a transit switch or a transit router. */
 export function listTransitDomainRows(deployment: DeploymentState): DomainRows[] {
   return listRoutingDomains(deployment)
     .filter(hasTransit)
+    .flatMap((domain) => listTenantDomains(deployment, domain))
     .map((domain) => getDomainRows(deployment, [domain]));
 }
 
@@ -80,18 +93,31 @@ export const getAllDomainRows = memoizeByIdentity(
 
 function collectRows(deployment: DeploymentState, domains: readonly RoutingDomain[]): DomainRows {
   const { ic } = deployment;
-  const routers = domains.flatMap((domain) => listDomainRouters(deployment, domain));
-  const switches = domains.flatMap(({ transitSwitches }) => transitSwitches);
+  // Tenant domains can overlap.
+  const listed = domains.flatMap((domain) => listDomainRouters(deployment, domain));
+  const routers = [...new Map(listed.map((one) => [one.router, one])).values()];
+  const listRoutes = (find: (transit: string) => readonly Route[]) => [
+    ...new Set(
+      domains.flatMap((domain) =>
+        domain.transitSwitches.flatMap(find).filter((route) => includesRoute(deployment, domain, route)),
+      ),
+    ),
+  ];
   const routesByNetwork = new Map<string, readonly Route[]>();
   return {
     listRouters: (zone) => (zone === undefined ? routers : routers.filter((one) => one.zone === zone)),
     listRoutes: (network) =>
       network === undefined
-        ? switches.flatMap((name) => ic.icSbIndexes.routeBySwitch.find(name))
+        ? listRoutes((name) => ic.icSbIndexes.routeBySwitch.find(name))
         : getOrCreate(routesByNetwork, network, () =>
-            switches.flatMap((name) => findIcRoutesOnSwitch(ic, name, network)),
+            listRoutes((name) => findIcRoutesOnSwitch(ic, name, network)),
           ),
   };
+}
+
+function includesRoute(deployment: DeploymentState, domain: RoutingDomain, route: Route): boolean {
+  const tenant = domain.tenants && findRouteTenant(deployment, route);
+  return !tenant || includesTenant(domain, tenant);
 }
 
 function listDomainRouters(

@@ -20,6 +20,8 @@ import { findZoneByUuid } from "./resolved-ports.ts";
 import type { RoutingDomain } from "./routing-domains.ts";
 import type { DeploymentState } from "./state/deployment-state.ts";
 import { isPeer } from "./state/deployment-state.ts";
+import type { TenantPort } from "./tag-tenants.ts";
+import { findTagTenants } from "./tag-tenants.ts";
 
 /** A network behind some transit ports of a peer. */
 export interface PeerNetwork {
@@ -29,12 +31,14 @@ export interface PeerNetwork {
   /** The origin of the peer's route in IC-SB; null for an aggregate, or if the network is not advertised. */
   readonly origin: Route["origin"] | null;
   readonly ports: readonly PortBinding[];
+  /** Set if tags define tenants on the switch. Each tenant has its own network with this prefix. */
+  readonly tenant: TenantPort | undefined;
 }
 
 /** Lists the networks that peers advertise in a routing domain, and those to which a readable zone routes through them. */
 export function listPeerNetworks(deployment: DeploymentState, domain: RoutingDomain): PeerNetwork[] {
   if (domain.unreadZones.length === 0) return [];
-  const { portByName, routeBySwitch } = deployment.ic.icSbIndexes;
+  const { portByName } = deployment.ic.icSbIndexes;
   const found = new Map<string, PeerNetwork>();
   const add = (prefix: string, port: PortBinding | undefined, route?: Route) => {
     const owner = (route ?? port)?.availability_zone;
@@ -42,18 +46,20 @@ export function listPeerNetworks(deployment: DeploymentState, domain: RoutingDom
     const zone = owner === undefined ? undefined : findZoneByUuid(deployment, owner);
     if (zone === undefined || !isPeer(zone) || isOfReadableRouter(deployment, port)) return;
     const key = networkKey(prefix);
-    const known = found.get(joinKey(zone.name, key)) ?? { zone: zone.name, key, origin, ports: [] };
+    const tenant = port && findTagTenants(deployment, port.transit_switch)?.ports.get(port.logical_port);
+    const id = joinKey(zone.name, key, tenant?.tenant ?? "");
+    const known = found.get(id) ?? { zone: zone.name, key, origin, ports: [], tenant };
     const isNew = port !== undefined && !known.ports.includes(port);
-    found.set(joinKey(zone.name, key), isNew ? { ...known, ports: [...known.ports, port] } : known);
+    found.set(id, isNew ? { ...known, ports: [...known.ports, port] } : known);
   };
-  for (const transit of domain.transitSwitches)
-    for (const route of routeBySwitch.find(transit))
-      add(
-        route.ip_prefix,
-        findPortByAddress(deployment, transit, route.nexthop, route.availability_zone),
-        route,
-      );
-  for (const { view, router } of getDomainRows(deployment, [domain]).listRouters()) {
+  const rows = getDomainRows(deployment, [domain]);
+  for (const route of rows.listRoutes())
+    add(
+      route.ip_prefix,
+      findPortByAddress(deployment, route.transit_switch, route.nexthop, route.availability_zone),
+      route,
+    );
+  for (const { view, router } of rows.listRouters()) {
     for (const [prefix, port] of listStaticTransitRoutes(view, router)) add(prefix, port);
     for (const port of listRouterPorts(view, router))
       if (TRANSIT_ROUTER_OPTION.has(port))

@@ -4,7 +4,7 @@ import { describeUnusableChassis, listGatewayChassis } from "#core/model/chassis
 import type { Fault, FaultId } from "#core/model/faults";
 import { createFaultId, getFaultId, isFaultOfKind } from "#core/model/faults";
 import { findActiveGateway, listAssignedGateways } from "#core/model/gateways";
-import { icPortRef, memoizeByIdentity, memoizePerPass } from "#core/model/index";
+import { icPortRef, memoizeByIdentity, memoizePerPass, routerRef } from "#core/model/index";
 import type { PortFault } from "#core/model/router-link-faults";
 import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
@@ -14,6 +14,8 @@ import type { ResolvedTransitPort } from "./resolved-ports.ts";
 import { listInterconnectionPorts, listZoneTransitPorts, resolveRegisteredPort } from "./resolved-ports.ts";
 import type { DeploymentState, LoadedZone, ZoneState } from "./state/deployment-state.ts";
 import { isLoaded } from "./state/deployment-state.ts";
+import { formatTenant } from "./tag-tenants.ts";
+import { listRowTenantPorts } from "./tenant-domains.ts";
 import { listNearestTransits } from "./tenant-transits.ts";
 
 /** A failure of a zone or of one of its gateways, which the transit ports show. */
@@ -164,7 +166,8 @@ function findIdleGateways(zone: LoadedZone, ports: readonly GatewayPort[]): Outa
 
 /**
  * Finds the assigned chassis that are missing or are not gateways. A chassis counts only if several tenants use it,
- * because it is otherwise one tenant's mistake. Tenants that share a hub differ in their other transit switches.
+ * because it is otherwise one tenant's mistake. Tenants that share a hub differ in their other transit switches,
+ * or in their tags.
  */
 function findUnusableGateways(
   deployment: DeploymentState,
@@ -173,7 +176,10 @@ function findUnusableGateways(
 ): OutageEntry[] {
   const { name, view } = zone;
   const getTenant = ({ router }: GatewayPort) =>
-    listNearestTransits(deployment, { kind: "router", zone: name, uuid: router._uuid }).join();
+    [
+      ...listNearestTransits(deployment, { kind: "router", zone: name, uuid: router._uuid }),
+      ...listRowTenantPorts(deployment, routerRef(router)).map(formatTenant),
+    ].join();
   return [...groupByKeys(ports, ({ gateways }) => gateways)].flatMap(([chassis, own]) => {
     const id = findUnusableGatewayFault(zone, chassis);
     if (id === null || own.length < 2 || new Set(own.map(getTenant)).size < 2) return [];

@@ -45,6 +45,8 @@ export interface RoutingDomain {
    * any case, but it is unknown whether two incomplete domains are separate.
    */
   readonly complete: boolean;
+  /** @internal Set for a tenant domain: the included tenants of each switch on which tags define tenants. */
+  readonly tenants?: ReadonlyMap<string, ReadonlySet<string | null>>;
 }
 
 /** The links of a deployment, and the domain of each node that has been visited. */

@@ -7,14 +7,16 @@
  * - A port with a tag belongs to that tag. If it also allows other tags, as a peering or a service does, it learns
  *   the routes of those tenants, but neither belongs to them nor merges them.
  * - A port without a tag that allows exactly one tag belongs to that tag. Any other port without a tag belongs to no
- *   tenant, and is a part of the switch that all tenants share.
+ *   tenant. These ports are reported together, as `SWITCH/(untagged)`.
  * - A port of a zone that was not read has the tag of its IC-SB routes. Its tag rules are unknown.
  *
  * Tags separate routes, not packets, so all tenants of a switch remain in one routing domain.
  */
 import { memoizeByIdentity } from "#core/model/index";
+import { findAdvertisingPort } from "#core/model/next-hops";
 import { findPeerRouterPort } from "#core/model/switch-ports";
 import { hostKeys } from "#core/net/port-addresses";
+import type { Route } from "#core/schema/ic-sb";
 import { PORT_ROUTER_KEY, ROUTE_TAG_KEY, ROUTE_TAG_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import { checkTag, getTagRules } from "#core/sync/reconcilers/index";
@@ -24,9 +26,15 @@ import { findZoneByUuid } from "./resolved-ports.ts";
 import type { DeploymentState } from "./state/deployment-state.ts";
 import { isLoaded } from "./state/deployment-state.ts";
 
-/** A router's port on a transit switch whose tenants are defined by tags. */
-export interface TenantPort {
+/** One tenant of a transit switch, or the ports of the switch that belong to no tenant. */
+export interface TagTenant {
   readonly transit: string;
+  /** The tag. It is null for a port that belongs to no tenant, or whose tag is unknown. */
+  readonly tenant: string | null;
+}
+
+/** A router's port on a transit switch whose tenants are defined by tags. */
+export interface TenantPort extends TagTenant {
   /** The name of the port on the transit switch. */
   readonly name: string;
   readonly zone: string;
@@ -34,15 +42,14 @@ export interface TenantPort {
   readonly router: string | undefined;
   /** Undefined if the zone was not read. */
   readonly routerPort: LogicalRouterPort | undefined;
-  /** The tag of the port's tenant. It is null if the port belongs to no tenant, or if its tag is unknown. */
-  readonly tenant: string | null;
 }
 
 /** The tenants of one transit switch. */
 export interface TagTenants {
   /** All router ports, by the name of the port on the transit switch. */
   readonly ports: ReadonlyMap<string, TenantPort>;
-  readonly portsByTenant: ReadonlyMap<string, readonly TenantPort[]>;
+  readonly portsByTenant: ReadonlyMap<string | null, readonly TenantPort[]>;
+  readonly portsByAllowedTag: ReadonlyMap<string | null, readonly TenantPort[]>;
   /** The keys are the UUIDs of the routers. */
   readonly portsByRouter: ReadonlyMap<string, readonly TenantPort[]>;
 }
@@ -57,10 +64,66 @@ export function findTagTenants(deployment: DeploymentState, transit: string): Ta
     const ports = [...listUnreadPorts(deployment, transit), ...readable];
     return {
       ports: new Map(ports.map((port) => [port.name, port])),
-      portsByTenant: groupByKeys(ports, ({ tenant }) => (tenant === null ? [] : [tenant])),
+      portsByTenant: groupByKeys(ports, ({ tenant }) => [tenant]),
+      portsByAllowedTag: groupByKeys(ports, ({ routerPort }) => listAllowedTags(routerPort) ?? []),
       portsByRouter: groupByKeys(ports, ({ router }) => (router === undefined ? [] : [router])),
     };
   });
+}
+
+/** Returns the name of a tenant, such as `ts1/red`. */
+export function formatTenant({ transit, tenant }: TagTenant): string {
+  return `${transit}/${tenant ?? "(untagged)"}`;
+}
+
+/** Lists the tenants of a transit switch. The list is empty if tags define no tenants on it. */
+export function listTagTenants(deployment: DeploymentState, transit: string): TagTenant[] {
+  const tags = findTagTenants(deployment, transit)?.portsByTenant.keys() ?? [];
+  return Array.from(tags, (tenant) => ({ transit, tenant }));
+}
+
+export function listTenantPorts(
+  deployment: DeploymentState,
+  { transit, tenant }: TagTenant,
+): readonly TenantPort[] {
+  return findTagTenants(deployment, transit)?.portsByTenant.get(tenant) ?? [];
+}
+
+/**
+ * Lists the tenants with which a port is meant to exchange routes: its own, those whose routes it learns, and those
+ * with a port that names its tag in an `allow:` rule. A port that learns every tag is not listed for the other ports.
+ */
+export function listRelatedTenants(deployment: DeploymentState, port: TenantPort): TagTenant[] {
+  const { transit, tenant: own, routerPort } = port;
+  const tenants = findTagTenants(deployment, transit);
+  const learned =
+    listAllowedTags(routerPort) ??
+    [...(tenants?.portsByTenant.keys() ?? [])].filter(
+      (tag) => routerPort !== undefined && learnsTag(routerPort, tag ?? undefined),
+    );
+  const learning = tenants?.portsByAllowedTag.get(own)?.map(({ tenant }) => tenant) ?? [];
+  return Array.from(new Set([own, ...learned, ...learning]), (tenant) => ({ transit, tenant }));
+}
+
+/** Returns the tenant of an IC-SB route, or null if tags define no tenants on its switch. */
+export function findRouteTenant(deployment: DeploymentState, route: Route): TagTenant | null {
+  const transit = route.transit_switch;
+  const ports = findTagTenants(deployment, transit)?.ports;
+  if (ports === undefined) return null;
+  const tenant =
+    ROUTE_TAG_KEY.get(route) ||
+    ports.get(findAdvertisingPort(deployment.ic, route)?.logical_port ?? "")?.tenant;
+  return { transit, tenant: tenant ?? null };
+}
+
+/** Checks whether a route belongs to a tenant with which a router is not meant to exchange routes on that switch. */
+export function isForeignRoute(deployment: DeploymentState, router: string, route: Route): boolean {
+  const owner = findRouteTenant(deployment, route);
+  const ports = owner && findTagTenants(deployment, owner.transit)?.portsByRouter.get(router);
+  if (!ports) return false;
+  return !ports.some((port) =>
+    listRelatedTenants(deployment, port).some(({ tenant }) => tenant === owner.tenant),
+  );
 }
 
 /** Lists the tags of a port's `allow:` rule. Returns null if it has no such rule, or was not read. */

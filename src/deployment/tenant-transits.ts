@@ -7,6 +7,7 @@ import { hasTransit } from "./domain-rows.ts";
 import type { RoutingDomain, RoutingDomainMember } from "./routing-domains.ts";
 import { divideRoutingDomains, findRoutingDomain, listRoutingDomains } from "./routing-domains.ts";
 import type { DeploymentState } from "./state/deployment-state.ts";
+import { listTagTenants } from "./tag-tenants.ts";
 
 export function listTransits(domain: RoutingDomain | null): string[] {
   return domain === null ? [] : [...domain.transitSwitches, ...domain.transitRouters];
@@ -45,9 +46,12 @@ const getTenancy = memoizeByIdentity((deployment: DeploymentState) => {
   const { Transit_Switch: switches, Transit_Router: routers } = deployment.ic.icNb;
   const hasUnreadDomains = (deployment.scope?.transitCount ?? 0) > switches.size + routers.size;
   const domains = listRoutingDomains(deployment).filter(isInUse);
+  const hasSeveralTags = (name: string) => listTagTenants(deployment, name).length > 1;
   return {
     hasTenants:
-      hasUnreadDomains || domains.length > 1 || domains.some((one) => hasSeparateRouters(deployment, one)),
+      hasUnreadDomains ||
+      domains.length > 1 ||
+      domains.some((one) => hasSeparateRouters(deployment, one) || one.transitSwitches.some(hasSeveralTags)),
   };
 });
 

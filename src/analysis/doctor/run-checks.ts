@@ -14,6 +14,8 @@ import {
   listPeerZones,
   withMemoization,
 } from "#deployment/state/deployment-state";
+import { formatTenant } from "#deployment/tag-tenants";
+import { listRouterTenants } from "#deployment/tenant-domains";
 import { omitIgnoredOptions } from "../explain/index.ts";
 import { requireReviewOfPlaceholders } from "../fixes/automatic-fixes.ts";
 import type { Finding } from "../fixes/finding.ts";
@@ -54,6 +56,8 @@ export interface SkippedChecks {
   readonly zone: string | null;
   /** The transit switch of an unknown assertion, or a transit switch or router whose paths are all unknown. */
   readonly transit?: string;
+  /** The tenant of `transit`, if route tags define tenants on it; null for the ports without a tag. */
+  readonly tag?: string | null;
   readonly reason: string;
   /**
    * True if the checks were skipped because a configured database was unreachable or inconsistent. False if
@@ -273,22 +277,29 @@ export function getCheck(code: string | null): DoctorCheck {
   return CHECK_BY_CODE.get(code) ?? registry.brokenPath;
 }
 
-/** Returns an entry for each zone of each transit datapath whose paths between readable zones are all unknown. */
-function listUnknownDomains(
-  { zones, loadedZones }: DeploymentState,
-  groups: readonly PathGroup[],
-): SkippedChecks[] {
+/** Returns an entry for each zone of each transit datapath or tenant by tag whose paths between readable zones are all unknown. */
+function listUnknownDomains(deployment: DeploymentState, groups: readonly PathGroup[]): SkippedChecks[] {
+  const { zones, loadedZones } = deployment;
   const checks = [registry.brokenPath.code];
   const listZones = ({ sources, destinations }: PathGroup) =>
     [sources[0]?.zone ?? "", destinations[0]?.zone ?? ""].filter((zone) => !isPeer(zones.get(zone)));
   const readable = groups.filter((group) => listZones(group).every((zone) => loadedZones.has(zone)));
-  return [...groupByKeys(readable, ({ transits }) => transits)].flatMap(([transit, own]) => {
+  const owners = new Map<string, Pick<SkippedChecks, "transit" | "tag">>();
+  const listOwners = ({ transits, sources, destinations }: PathGroup) =>
+    transits.flatMap((transit) => {
+      const tenants = [sources[0], destinations[0]].flatMap((end) =>
+        end?.router ? listRouterTenants(deployment, transit, end.zone, end.router) : [],
+      );
+      for (const one of tenants) owners.set(formatTenant(one), { transit, tag: one.tenant });
+      return tenants.length === 0 ? [transit] : [...new Set(tenants.map(formatTenant))];
+    });
+  return [...groupByKeys(readable, listOwners)].flatMap(([name, own]) => {
     if (own.some(({ verdict }) => verdict !== "unknown")) return [];
     const cause = own[0]?.causes[0];
-    const reason = `no path over ${transit} can be evaluated${cause ? `: ${describeCause(cause)}` : ""}`;
+    const reason = `no path over ${name} can be evaluated${cause ? `: ${describeCause(cause)}` : ""}`;
     return [...new Set(own.flatMap(listZones))].map((zone) => ({
       zone,
-      transit,
+      ...(owners.get(name) ?? { transit: name }),
       reason,
       failed: false,
       checks,

@@ -15,6 +15,8 @@ import { OWNER_COLUMN } from "#core/model/rbac/index";
 import type { AnyRowSource, DeploymentState, ZoneDumps, ZoneState } from "#deployment/state/deployment-state";
 import { getTable, isPeer } from "#deployment/state/deployment-state";
 import type { TableSelection } from "#deployment/state/table-selection";
+import type { TagTenant } from "#deployment/tag-tenants";
+import { findRouteTenant, findTagTenants } from "#deployment/tag-tenants";
 import { ROUTE_TABLES } from "../explain/index.ts";
 
 /** An object that is reported when it is added, removed or changed. */
@@ -26,6 +28,8 @@ export interface Resource {
   /** The part of the resource that can change without affecting the resource's name. */
   readonly value: string;
   readonly transitSwitch?: string;
+  /** The tenant of a port or an advertised route, if route tags define tenants on its switch. */
+  readonly tag?: string;
   readonly prefix?: string;
   readonly router?: string;
 }
@@ -119,6 +123,10 @@ function defineOwnedKind<T extends ZoneOwnedTable>(
   });
 }
 
+function describeTenant(owner: TagTenant | null | undefined): Pick<Resource, "tag"> {
+  return owner?.tenant ? { tag: owner.tenant } : {};
+}
+
 function getOwnerName({ ic }: DeploymentState, row: ZoneOwnerColumn): string {
   if ("source_availability_zone" in row) return row.source_availability_zone;
   return ic.icSb.Availability_Zone.follow(row.availability_zone)?.name ?? "?";
@@ -142,16 +150,27 @@ const CUSTOM_OWNED_KINDS: readonly ResourceKind[] = [
       findParents: (encap, { ic }) => ic.icSbIndexes.gatewayByEncap.find(encap).map(({ _uuid }) => _uuid),
     },
   },
-  defineOwnedKind("port", "Port_Binding", ({ logical_port, transit_switch: transitSwitch, gateway }) => ({
-    name: `${logical_port} on ${transitSwitch}`,
-    value: gateway === "" ? "no gateway" : gateway,
-    transitSwitch,
-  })),
-  defineOwnedKind("advertised route", "Route", (route) => {
+  defineOwnedKind(
+    "port",
+    "Port_Binding",
+    ({ logical_port, transit_switch: transitSwitch, gateway }, deployment) => ({
+      name: `${logical_port} on ${transitSwitch}`,
+      value: gateway === "" ? "no gateway" : gateway,
+      transitSwitch,
+      ...describeTenant(findTagTenants(deployment, transitSwitch)?.ports.get(logical_port)),
+    }),
+  ),
+  defineOwnedKind("advertised route", "Route", (route, deployment) => {
     const { ip_prefix: prefix, nexthop, transit_switch: transitSwitch, route_table } = route;
     const table = route_table === "" ? "" : ` (table ${route_table})`;
     const value = isAggregateRoute(route) ? "aggregate" : "";
-    return { name: `${prefix} via ${nexthop} on ${transitSwitch}${table}`, value, prefix, transitSwitch };
+    return {
+      name: `${prefix} via ${nexthop} on ${transitSwitch}${table}`,
+      value,
+      prefix,
+      transitSwitch,
+      ...describeTenant(findRouteTenant(deployment, route)),
+    };
   }),
   defineOwnedKind("service monitor", "Service_Monitor", (monitor) => {
     const { protocol, ip, port, logical_port, target_availability_zone: target, status } = monitor;

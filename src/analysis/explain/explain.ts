@@ -30,7 +30,7 @@ import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import { listFailedComponents } from "#deployment/liveness/zone-components";
 import type { RoutingDomain } from "#deployment/routing-domains";
 import { findRoutingDomain } from "#deployment/routing-domains";
-import { listRowDomains } from "#deployment/row-domains";
+import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState, UnavailableDatabase, ZoneState } from "#deployment/state/deployment-state";
 import {
   isLoaded,
@@ -38,6 +38,7 @@ import {
   listUnavailableDatabases,
   withMemoization,
 } from "#deployment/state/deployment-state";
+import { listRowTenantDomains } from "#deployment/tenant-domains";
 import type { BestRouteSelection } from "../routing/best-route.ts";
 import { selectBestRoute } from "../routing/best-route.ts";
 import type { AdvertisedCandidate, AdvertiseResult } from "./advertise-results.ts";
@@ -153,10 +154,33 @@ export function explainRoute(
   query: RouteQuery,
   allPrefixes?: ReadonlySet<string>,
 ): RouteExplanation {
-  const { text, from } = query;
   const deployment = omitIgnoredOptions(rawDeployment);
+  const named = listQueryDomains(deployment, query);
+  const selected = named.length > 0 ? named : (getTenantSelection(deployment)?.domains ?? []);
+  const own = explainInDomains(deployment, query, selected, allPrefixes);
+  const tagged = named.flatMap(({ tenants }) => [...(tenants?.keys() ?? [])]);
+  if (own.paths.length > 0 || own.aggregate !== null || tagged.length === 0) return own;
+  // Only another tenant can have the route, and the result then shows the tag rule that rejects it.
+  const whole = tagged.flatMap(
+    (name) => findRoutingDomain(deployment, { kind: "transit-switch", name }) ?? [],
+  );
+  return explainInDomains(
+    deployment,
+    query,
+    [...named.filter(({ tenants }) => !tenants), ...whole],
+    allPrefixes,
+  );
+}
+
+/** @param selected empty for all domains */
+function explainInDomains(
+  deployment: DeploymentState,
+  query: RouteQuery,
+  selected: readonly RoutingDomain[],
+  allPrefixes: ReadonlySet<string> | undefined,
+): RouteExplanation {
+  const { text, from } = query;
   return withMemoization(deployment, () => {
-    const selected = listQueryDomains(deployment, query);
     const domain = selected.length === 0 ? getAllDomainRows(deployment) : getDomainRows(deployment, selected);
     // `allPrefixes` includes those of other domains.
     const written = selected.length === 0 ? allPrefixes : undefined;
@@ -248,7 +272,7 @@ const getOfferCache = memoizeByIdentity(
 );
 
 /**
- * Lists the routing domains of the objects that a query names. The list is empty if it names none, or if the router
+ * Lists the tenant domains of the objects that a query names. The list is empty if it names none, or if the router
  * of `to` is in a zone that was not read and no other object is named.
  */
 function listQueryDomains(
@@ -260,7 +284,7 @@ function listQueryDomains(
   return [
     ...[from, to].flatMap((selector) => listSelectorDomains(deployment, selector)),
     ...(transit === null ? [] : [transit]),
-    ...(owner == null ? [] : listRowDomains(deployment, owner)),
+    ...(owner == null ? [] : listRowTenantDomains(deployment, owner)),
   ];
 }
 

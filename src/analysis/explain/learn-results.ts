@@ -21,6 +21,7 @@ import { getSwitchDomainRows, hasTransit } from "#deployment/domain-rows";
 import { findRoutingDomain } from "#deployment/routing-domains";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
+import { isForeignRoute } from "#deployment/tag-tenants";
 import { evaluateRegistration } from "./advertise-results.ts";
 import { omitIneffectiveRejections, UNUSABLE_ROUTE_REASONS } from "./controller-rules.ts";
 import type { RejectedRoute } from "./route-fixes.ts";
@@ -96,10 +97,11 @@ export function evaluateLearning(
     return [{ zone: name, router: null, port: null, state: "unknown", checks: [], learned: null }];
   }
   const { view } = zone;
-  // Omit the advertising router unless it was selected by name.
+  // Omit the advertising router and the routers of other tenants, unless they were selected by name.
   const isSelected = (router: LogicalRouter) =>
     matchesSelector(to, name, router.name) &&
-    ((to?.router ?? null) !== null || !isAdvertisedBy(view, router, route));
+    ((to?.router ?? null) !== null ||
+      !(isAdvertisedBy(view, router, route) || isForeignRoute(deployment, router._uuid, route)));
   const found = view.nb.Logical_Router.follow(listAttachedRouters(view, route.transit_switch))
     .filter(isSelected)
     .flatMap((router) => evaluateLearningAtRouter(zone, router, route, written));

@@ -1,6 +1,8 @@
 import type { Route } from "#core/schema/ic-sb";
+import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
+import { findRouteTenant } from "#deployment/tag-tenants";
 import type { AdvertiseResult } from "./advertise-results.ts";
 import { evaluateAdvertising } from "./advertise-results.ts";
 import type { LearnResult } from "./learn-results.ts";
@@ -20,20 +22,30 @@ export interface RoutePropagation {
 }
 
 /**
- * Yields the propagation of every route. The caller should iterate inside `withMemoization`, because many
+ * Yields the propagation of every route of the selected tenants. The caller should iterate inside `withMemoization`, because many
  * routes share the same intermediate results.
  */
 export function* listRoutePropagations(deployment: DeploymentState): Generator<RoutePropagation> {
   const zones = [...deployment.zones.values()];
   const read = zones.filter(isLoaded);
+  const selection = getTenantSelection(deployment);
   for (const owner of zones) {
     for (const { advertisement, route } of evaluateAdvertising(deployment, owner, null)) {
       const { transitSwitch, advertised } = advertisement;
       // Skip routers that are not attached to any transit switch.
       if (transitSwitch === null) continue;
+      const tenant = selection && route && findRouteTenant(deployment, route);
+      if (
+        tenant
+          ? selection?.excludesTenant(tenant)
+          : selection?.excludesRouter(owner.name, advertisement.router)
+      )
+        continue;
       const isOffered = advertised !== null && route !== null;
       const learnResults = isOffered
-        ? read.flatMap((zone) => evaluateLearning(deployment, zone, route, true, null))
+        ? read
+            .flatMap((zone) => evaluateLearning(deployment, zone, route, true, null))
+            .filter(({ zone, router }) => !selection?.excludesRouter(zone, router))
         : [];
       yield { advertisement, transitSwitch, route, learnResults };
     }

@@ -14,7 +14,7 @@ import { countAllPaths, countByVerdict } from "../reachability/summary.ts";
 import type { ListedTransitPort } from "../status/gateways.ts";
 import { listGateways } from "../status/gateways.ts";
 import type { TenantStatus, ZoneStatus } from "../status/status.ts";
-import { deriveStatus, HEALTH_STATES, isDoubtful, listUsedZones } from "../status/status.ts";
+import { deriveStatus, HEALTH_STATES, isDoubtful, listTagZones, listUsedZones } from "../status/status.ts";
 
 interface TenantSummary extends TenantStatus {
   /** The zones on which the state depends. */
@@ -26,7 +26,7 @@ export interface HealthSummary {
   readonly zones: readonly Pick<ZoneStatus, "zone" | "state" | "code">[];
   /** Whether the IC databases have an error or were not read. */
   readonly isIcDoubtful: boolean;
-  /** All transit switches and transit routers, and the detached routers that have a fault. */
+  /** All transit datapaths and tenants by tag, and the detached routers that have a fault. */
   readonly tenants: readonly TenantSummary[];
   /** The paths by the first of their `transits`, so that each path counts once. */
   readonly paths: readonly {
@@ -72,7 +72,8 @@ export function summarizeHealth(
     return { counts: countByVerdict(shown), broken: { error, warning: countAllPaths(broken) - error } };
   };
   const isKnown = ({ code }: Pick<ZoneStatus, "code">) => reportsPaths || code !== undefined;
-  const listZones = ({ kind, name }: TenantStatus) => {
+  const listZones = ({ kind, name, transit = name, tag = null }: TenantStatus) => {
+    if (kind === "route-tag") return listTagZones(deployment, { transit, tenant: tag });
     const domain = kind === "router" ? null : findRoutingDomain(deployment, { kind, name });
     return domain === null ? [] : listUsedZones(domain);
   };
@@ -111,10 +112,11 @@ export function toUnknownHealth({ tenants, paths, ports }: HealthSummary): Healt
   };
 }
 
-function toUnknownTenant({ kind, name, zones }: TenantSummary): TenantSummary {
+function toUnknownTenant({ kind, name, transit, tag = null, zones }: TenantSummary): TenantSummary {
   return {
     kind,
     name,
+    ...(transit !== undefined && { transit, tag }),
     zones,
     state: "unknown",
     text: "a zone or database has failed or was not checked",

@@ -27,19 +27,26 @@ export interface DomainState {
 
 /** Groups the domains that share a router or a transit switch in different states. A change can join or split domains. */
 export function groupDomains(deployments: readonly DeploymentState[]): DomainState[][] {
-  const groups = new Map<string, DomainState[]>();
   const getKeys = ({ domain, routers }: DomainState) => [
     ...domain.routers.map(({ zone, uuid }) => joinKey(zone, uuid)),
     ...routers.map(({ zone, key }) => joinKey(zone, key)),
     ...domain.transitRouters,
     ...domain.transitSwitches,
   ];
-  for (const state of deployments.flatMap(listDomainStates)) {
-    const related = new Set(getKeys(state).map((key) => groups.get(key) ?? []));
-    const group = [...[...related].flat(), state];
-    for (const key of group.flatMap(getKeys)) groups.set(key, group);
+  return groupLinked(deployments.flatMap(listDomainStates), getKeys);
+}
+
+/** Groups the items that share a key, directly or through other items. */
+export function groupLinked<T>(items: readonly T[], getKeys: (item: T) => readonly string[]): T[][] {
+  const groups = new Map<string, { items: T[]; keys: Set<string> }>();
+  for (const item of items) {
+    const own = getKeys(item);
+    const related = [...new Set(own.flatMap((key) => groups.get(key) ?? []))];
+    const keys = new Set([...related.flatMap((one) => [...one.keys]), ...own]);
+    const group = { items: [...related.flatMap((one) => one.items), item], keys };
+    for (const key of keys) groups.set(key, group);
   }
-  return [...new Set(groups.values())];
+  return Array.from(new Set(groups.values()), (group) => group.items);
 }
 
 function listDomainStates(

@@ -77,6 +77,12 @@ function findRouter(network: LocatedNetwork | undefined): PathRouter | null {
     : { kind: "router", zone, uuid, label: owner ? `${zone}/${owner.record}` : zone };
 }
 
+/** Checks whether two groups are in tenants between which a router can send packets. */
+export function areTenantsLinked(a: EndGroup, b: EndGroup): boolean {
+  const [first, second] = [a.ends[0]?.tenantGroup, b.ends[0]?.tenantGroup];
+  return first === undefined || second === undefined || first === second;
+}
+
 export function listEndGroups(domains: readonly DomainState[]): EndGroup[] {
   const hosts = listHostEnds(domains);
   const gateways = new Set(
@@ -97,8 +103,8 @@ export function listEndGroups(domains: readonly DomainState[]): EndGroup[] {
       owner === null && prefix.length === 0,
       gateways.has(key) && key,
     ].join();
-  const groups = groupByKeys([...listNetworkEnds(domains), ...hosts], ({ states }) => [
-    states.map((state) => state && describe(state)).join(";"),
+  const groups = groupByKeys([...listNetworkEnds(domains), ...hosts], ({ states, tenantGroup }) => [
+    [tenantGroup, ...states.map((state) => state && describe(state))].join(";"),
   ]);
   return [...groups.values()].flatMap((ends) => (ends[0] === undefined ? [] : new EndGroup(ends[0], ends)));
 }

@@ -1,9 +1,12 @@
 /** Finds the branches that end somewhere else because a filter rejects the route to their network. */
 
+import type { RowRef } from "#core/model/index";
+import { routerRef } from "#core/model/index";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { ORIGIN_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import { findConnectedRouter } from "#deployment/resolved-ports";
+import { hasTagTenants } from "#deployment/tenant-domains";
 import type { RoutePath } from "../explain/index.ts";
 import { leadsToRouter } from "../routing/route-lookup.ts";
 import type { PacketPath, TraceStep } from "../trace/index.ts";
@@ -29,7 +32,13 @@ export function findBlockingFilter(
   // A translated packet does not need a route to the network.
   if (path.steps.slice(0, path.steps.indexOf(step)).some(isDestinationTranslation)) return null;
   const { zone, row, route } = step;
-  const { paths } = explainMissingRoute(target.domain.deployment, zone, row.name, target.key);
+  const { paths } = explainMissingRoute(
+    target.domain.deployment,
+    zone,
+    row.name,
+    target.key,
+    findTenantRow(target),
+  );
   const filter = findRouteFilter(paths.filter((offer) => isRouteToNetwork(offer, target)));
   if (filter === null) return null;
   // A prefix filter or a drain can select another zone's copy of a default route or VIP. Tags separate tenants.
@@ -38,6 +47,14 @@ export function findBlockingFilter(
   if (usesCopy && filter.reason !== "tag") return null;
   const text = `router ${row.name} sends the packet elsewhere with route ${route.network}; ${describeRouteRejection(filter)}`;
   return { verdict: "blocked", cause: "no-route", zone, row: filter.decidedBy ?? row, text };
+}
+
+/** Returns a row of a network's tenant, so that the explanation includes that tenant if tags define tenants. */
+function findTenantRow({ domain: { deployment, domain }, owner, peer }: LocatedNetwork): RowRef | null {
+  if (!hasTagTenants(deployment, domain)) return null;
+  const port = peer?.ports[0];
+  if (port === undefined) return owner && routerRef(owner.router);
+  return { database: "icSb", table: "Port_Binding", uuid: port._uuid, name: port.logical_port };
 }
 
 export function isDestinationTranslation(step: TraceStep): boolean {

@@ -28,15 +28,25 @@ import {
 import { parseVip, parseVipPort } from "#core/net/vips";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { getOrCreate } from "#core/util/maps";
+import { getDomainRows } from "#deployment/domain-rows";
 import type { PeerNetwork } from "#deployment/peer-networks";
 import { listPeerNetworks } from "#deployment/peer-networks";
 import { findZoneByUuid } from "#deployment/resolved-ports";
 import { isLoaded, isPeer } from "#deployment/state/deployment-state";
+import type { TenantPort } from "#deployment/tag-tenants";
+import {
+  findPortDomain,
+  hasTagTenants,
+  includesTenant,
+  listMemberTenantPorts,
+} from "#deployment/tenant-domains";
 import type { TraceService } from "../routing/packet.ts";
 import { findIntendedPort, getEdgeNetworks } from "../trace/network-endpoints.ts";
 import { getRouterAddresses } from "../trace/router-pipeline.ts";
 import { AddressSpace } from "./address-space.ts";
 import type { DomainRouter, DomainState } from "./domains.ts";
+import type { TenantState } from "./linked-tenants.ts";
+import { groupLinkedTenants } from "./linked-tenants.ts";
 import type { Interval } from "./packets/packet-space.ts";
 import type { PathNetwork } from "./paths.ts";
 import { describePort } from "./port-traits.ts";
@@ -93,25 +103,37 @@ export interface PathEnd {
   readonly addresses: readonly Interval[];
   /** Equal for the ends that are attached alike, so that only the lookups of their addresses can distinguish them. */
   readonly traits: string;
+  /** The position of the network's group of linked tenants. Paths exist only within a group. Absent for a VM. */
+  readonly tenantGroup?: number;
 }
 
 /** Lists the networks of a group of domains that have a host address. The list is empty if none can be a source. */
 export function listNetworkEnds(domains: readonly DomainState[]): PathEnd[] {
+  return groupLinkedTenants(domains).flatMap(listTenantEnds);
+}
+
+/** Each group has its own address space, so that equal or nested prefixes of other tenants hide no addresses. */
+function listTenantEnds(domains: readonly TenantState[], tenantGroup: number): PathEnd[] {
   const own = domains.map((domain) => domain.routers.flatMap((owner) => listOwnNetworks(domain, owner)));
   const isShared = domains.some(({ domain, routers }) => routers.length > 0 && domain.unreadZones.length > 0);
   if (!isShared && !own.flat().some(isSource)) return [];
   const space = new AddressSpace();
   const networks = new Map<string, (LocatedNetwork | undefined)[]>();
   const readZones = new Set(domains.flatMap(({ routers }) => routers.map(({ zone }) => zone)));
-  for (const [i, domain] of domains.entries())
-    for (const network of listNetworks(domain, own[i] ?? [], space)) {
+  for (const [i, domain] of domains.entries()) {
+    const listed = listNetworks(domain, own[i] ?? [], space);
+    const ofPeers = groupByKeys(listed, ({ zone, key, peer }) => (peer ? [joinKey(zone, key)] : []));
+    for (const network of listed) {
       // The state in which the zone was read has the same network, with its router.
       if (network.owner === null && readZones.has(network.zone)) continue;
-      getOrCreate(networks, joinKey(network.zone, network.owner?.key ?? "", network.key), () => [])[
-        domain.index
-      ] = network;
-      space.setRole(network.key, "network");
+      const { zone, key, owner, peer } = network;
+      // The tag is used only if necessary, because it may define a tenant in only one of the states.
+      const tag = ofPeers.get(joinKey(zone, key))?.length === 1 ? null : peer?.tenant?.tenant;
+      const states = getOrCreate(networks, joinKey(zone, owner?.key ?? tag ?? "", key), () => []);
+      states[domain.index] = Object.assign(network, { domain: domain.whole });
+      space.setRole(key, "network");
     }
+  }
   return [...networks.values()].flatMap((states) => {
     const latest = states.findLast((state) => state !== undefined);
     const addresses = latest === undefined ? [] : space.listHostAddresses(latest.key);
@@ -122,6 +144,7 @@ export function listNetworkEnds(domains: readonly DomainState[]): PathEnd[] {
       states,
       addresses,
       traits: states.map((state) => state && describeAttachment(state)).join(),
+      tenantGroup,
     };
   });
 }
@@ -232,11 +255,26 @@ function listNetworks(
       // A route to another zone's connected network is a diversion, not a network of its own.
       const local = byPrefix
         .get(network.key)
-        ?.filter((other) => other.zone !== network.zone && (isConnected(other) || !isConnected(network)));
+        ?.filter((other) => other.zone !== network.zone && (isConnected(other) || !isConnected(network)))
+        .filter((other) => isOfRelatedTenant(network, other));
       const localZones = local === undefined ? [] : [...new Set(local.map(({ zone }) => zone))].sort();
       const isLocalUplink = network.kind === "external" && !isOffered(network);
       return Object.assign(network, { localZones, isLocalUplink });
     });
+}
+
+/** Checks whether a network's router exchanges routes with the tenant of another network, or has no tenant by tag. */
+function isOfRelatedTenant(network: NetworkState, other: NetworkState): boolean {
+  const { deployment, domain } = network.domain;
+  if (!hasTagTenants(deployment, domain)) return true;
+  const [own, others] = [listTenantPorts(network), listTenantPorts(other)];
+  if (own.length === 0 || others.length === 0) return true;
+  return own.some((port) => others.some((one) => includesTenant(findPortDomain(deployment, port), one)));
+}
+
+function listTenantPorts({ domain: { deployment }, zone, owner, peer }: NetworkState): TenantPort[] {
+  if (owner === null) return peer?.tenant ? [peer.tenant] : [];
+  return listMemberTenantPorts(deployment, { kind: "router", zone, uuid: owner.router._uuid });
 }
 
 /** Checks whether a network is on a port of its router. */
@@ -312,7 +350,7 @@ function listServices(domain: DomainState, owner: DomainRouter): NetworkState[] 
 type AdvertisedPrefixes = ReadonlyMap<string, ReadonlySet<string>>;
 
 function groupAdvertisedPrefixes({ deployment, domain }: DomainState): AdvertisedPrefixes {
-  const routes = domain.transitSwitches.flatMap((name) => deployment.ic.icSbIndexes.routeBySwitch.find(name));
+  const routes = getDomainRows(deployment, [domain]).listRoutes();
   return new Map(
     [...groupByKeys(routes, (route) => [route.availability_zone])].flatMap(([uuid, own]) => {
       const zone = findZoneByUuid(deployment, uuid);

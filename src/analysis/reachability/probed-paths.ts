@@ -11,7 +11,7 @@ import type { Lookup } from "../trace/lookups.ts";
 import type { DomainState } from "./domains.ts";
 import { groupDomains } from "./domains.ts";
 import type { EndGroup } from "./end-groups.ts";
-import { listEndGroups } from "./end-groups.ts";
+import { areTenantsLinked, listEndGroups } from "./end-groups.ts";
 import { isBehindGateway } from "./hosts.ts";
 import type { LocatedNetwork, PathEnd } from "./networks.ts";
 import { isSource } from "./networks.ts";
@@ -83,6 +83,7 @@ function probeDomains(domains: readonly DomainState[], states: readonly IndexedS
     const sources = groups.filter((from) => from.states.some((state) => state && isSource(state)));
     return sources.flatMap((from) =>
       groups
+        .filter((to) => areTenantsLinked(from, to))
         .filter(
           (to) => to.zone !== from.zone && states.some(([i]) => findPathEnds(from.states[i], to.states[i])),
         )

@@ -1,5 +1,6 @@
 /** Decides whether a finding is the fault of a zone or of a tenant, which has its own transit switches or routers. */
 
+import { splitEnd } from "#core/model/assertions";
 import { isFaultOfKind } from "#core/model/faults";
 import { hasTransit } from "#deployment/domain-rows";
 import type { RoutingDomain } from "#deployment/routing-domains";
@@ -7,7 +8,11 @@ import { findRoutingDomain } from "#deployment/routing-domains";
 import { listRowDomains, listRowMembers } from "#deployment/row-domains";
 import { isDomainTable } from "#deployment/scope/scoped-database";
 import { listSelectedMembers } from "#deployment/scope/select-domains";
+import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { TagTenant } from "#deployment/tag-tenants";
+import { findTagTenants } from "#deployment/tag-tenants";
+import { findRowPortName, listRowTenantPorts } from "#deployment/tenant-domains";
 import {
   hasSeparateRouters,
   hasTenants,
@@ -19,6 +24,9 @@ import { createCauseFinder } from "../doctor/causes.ts";
 import type { DoctorProblem } from "../doctor/index.ts";
 import type { DoctorReport } from "../doctor/run-checks.ts";
 import { countAssertions, evaluateAssertions } from "../reachability/assertions.ts";
+import type { PathGroup } from "../reachability/paths.ts";
+import { analyzeReachability } from "../reachability/reachability.ts";
+import { countByVerdict } from "../reachability/summary.ts";
 
 /** A finding, with the routing domains that its rows belong to. */
 export interface AttributedProblem {
@@ -26,6 +34,8 @@ export interface AttributedProblem {
   readonly domains: readonly RoutingDomain[];
   /** The transit switches and routers that the finding counts against. */
   readonly transits: readonly string[];
+  /** The tenants by tag that the finding counts against. It does not count against the other tenants of their switch. */
+  readonly tenants: readonly TagTenant[];
   /** False if the finding counts against `zone`. */
   readonly isTenantFault: boolean;
   /** The zone that can repair the finding; null for the IC databases. */
@@ -50,10 +60,12 @@ export function attributeProblems(
     const { root, outage } = findCause(problem);
     const isOwnShared = isSharedFault(deployment, problem);
     const isCauseShared = outage !== undefined || (root !== problem && isSharedFault(deployment, root));
+    const transits = listProblemTransits(deployment, problem);
     return {
       problem,
       domains: listProblemDomains(deployment, problem),
-      transits: listProblemTransits(deployment, problem),
+      transits,
+      tenants: transits.flatMap((transit) => listProblemTenants(deployment, problem, transit)),
       isTenantFault: hasSeveralTenants && !isOwnShared && !isCauseShared,
       zone: isCauseShared && !isOwnShared ? root.zone : problem.zone,
     };
@@ -86,8 +98,24 @@ function listProblemTransits(deployment: DeploymentState, { rows, paths }: Docto
   return [...new Set([...named, ...implied])];
 }
 
+/** Returns an empty list if no row belongs to a tenant of the switch, so that the finding concerns all tenants. */
+function listProblemTenants(
+  deployment: DeploymentState,
+  { rows }: DoctorProblem,
+  transit: string,
+): TagTenant[] {
+  if (findTagTenants(deployment, transit) === null) return [];
+  const ports = rows
+    .flatMap((row) => listRowTenantPorts(deployment, row))
+    .filter((one) => one.transit === transit);
+  const tags = new Set(ports.map(({ tenant }) => tenant));
+  // A port that has lost its router port has lost its tag too.
+  if (tags.size === 0 && rows.some((row) => findRowPortName(deployment, row) !== undefined)) tags.add(null);
+  return Array.from(tags, (tenant) => ({ transit, tenant }));
+}
+
 /** Returns a test for the transit datapaths that `--switch` and `--router` select among the tenants of a domain. */
-export function createSelectionTest(deployment: DeploymentState): (transit: string) => boolean {
+function createSelectionTest(deployment: DeploymentState): (transit: string) => boolean {
   const selector = deployment.scope?.selector;
   if (selector === undefined) return () => true;
   const selected = listSelectedMembers(deployment, selector).flatMap((member) => {
@@ -98,23 +126,61 @@ export function createSelectionTest(deployment: DeploymentState): (transit: stri
   return (transit) => selected.includes(transit);
 }
 
-/** Omits the findings of the tenants that were read only because they share a hub with the selected ones. */
+/** Omits the findings of the tenants that were read only because they share a switch with the selected ones. */
 export function omitOtherTenants(deployment: DeploymentState, report: DoctorReport): DoctorReport {
   if (deployment.scope === null) return report;
   const isSelected = createSelectionTest(deployment);
+  const selection = getTenantSelection(deployment);
+  const isOfSelectedTag = (transit: string, tenants: readonly TagTenant[]) => {
+    const own = tenants.filter((one) => one.transit === transit);
+    return own.length === 0 || own.some((one) => !selection?.excludesTenant(one));
+  };
   const problems = attributeProblems(deployment, report.problems)
     .filter(
-      ({ isTenantFault, transits }) => !isTenantFault || transits.length === 0 || transits.some(isSelected),
+      ({ isTenantFault, transits, tenants }) =>
+        !isTenantFault ||
+        transits.length === 0 ||
+        transits.some((name) => isSelected(name) && isOfSelectedTag(name, tenants)),
     )
     .map(({ problem }) => problem);
+  const isOfOtherTenant = (end: string) =>
+    selection?.excludesRouter(splitEnd(end).zone, splitEnd(end).router);
   const own =
-    report.assertions && evaluateAssertions(deployment).filter((one) => isSelected(one.transitSwitch.name));
+    report.assertions &&
+    evaluateAssertions(deployment).filter(
+      ({ transitSwitch, assertion: { from, to } }) =>
+        isSelected(transitSwitch.name) && ![from, to].every(isOfOtherTenant),
+    );
   return {
     ...report,
+    ...(selection && report.paths && { paths: countByVerdict(listSelectedPaths(deployment)) }),
     ...(own && { assertions: countAssertions(own) }),
     problems,
-    skipped: report.skipped.filter(({ transit }) => transit === undefined || isSelected(transit)),
+    skipped: report.skipped.filter(
+      ({ transit, tag }) =>
+        transit === undefined ||
+        (isSelected(transit) && (tag === undefined || !selection?.excludesTenant({ transit, tenant: tag }))),
+    ),
   };
+}
+
+/** Omits the transit datapaths and the tenants by tag that `--switch` and `--router` do not select. */
+export function selectTransitStatuses<
+  T extends { readonly name: string; readonly transit?: string; readonly tag?: string | null },
+>(deployment: DeploymentState, statuses: readonly T[]): T[] {
+  const isSelected = createSelectionTest(deployment);
+  const selection = getTenantSelection(deployment);
+  return statuses.filter(({ name, transit, tag = null }) =>
+    transit === undefined
+      ? isSelected(name)
+      : isSelected(transit) && !selection?.excludesTenant({ transit, tenant: tag }),
+  );
+}
+
+/** Lists the paths of a state, except those of the tenants by tag that its scope excludes. */
+export function listSelectedPaths(deployment: DeploymentState): readonly PathGroup[] {
+  const selection = getTenantSelection(deployment);
+  return analyzeReachability(deployment).groups.filter((paths) => !selection?.excludesPaths(paths));
 }
 
 /** A router without a transit datapath counts only if no row belongs to a domain that has one. */

@@ -21,6 +21,8 @@ import type { UnreachableDatabase } from "#deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { getDatabaseLiveness, isLoaded } from "#deployment/state/deployment-state";
+import type { TagTenant } from "#deployment/tag-tenants";
+import { formatTenant, listTagTenants, listTenantPorts } from "#deployment/tag-tenants";
 import { hasTenants } from "#deployment/tenant-transits";
 import type {
   Degradation,
@@ -96,11 +98,15 @@ export interface ZoneStatus extends Health {
   readonly liveness: Omit<ZoneLiveness, "zone" | "configIndex">;
 }
 
-/** The health of a transit switch, a transit router or a detached router. */
+/** The health of a transit switch, a transit router, a tenant that a route tag defines, or a detached router. */
 export interface TenantStatus extends Health {
-  readonly kind: "transit-switch" | "transit-router" | "router";
-  /** The name of a detached router has the form ZONE/ROUTER. */
+  readonly kind: "transit-switch" | "transit-router" | "route-tag" | "router";
+  /** The name has the form SWITCH/TAG for the kind `route-tag`, and ZONE/ROUTER for a detached router. */
   readonly name: string;
+  /** For the kind `route-tag`, the transit switch. The state of that switch omits the faults of single tenants. */
+  readonly transit?: string;
+  /** For the kind `route-tag`, the tag; null for the ports that have no tag, or whose tag is unknown. */
+  readonly tag?: string | null;
   /**
    * `tenant` means that the fault is in a tenant's own rows, and does not count against a zone. `zone` means that
    * the state follows from that of a zone or of the IC databases, as it always does in a deployment with one
@@ -126,7 +132,7 @@ export interface IcStatus extends Health {
 export interface DeploymentStatus {
   readonly zones: readonly ZoneStatus[];
   readonly ic: IcStatus;
-  /** All transit switches and transit routers. */
+  /** All transit switches and transit routers. A switch is followed by the tenants that route tags define on it. */
   readonly transits: readonly TenantStatus[];
   /** The routers that have a fault of their own, and no connection to a transit switch or transit router. */
   readonly detachedRouters: readonly TenantStatus[];
@@ -186,9 +192,13 @@ export function deriveStatus(
   const icHealth = findWorst(icResults) ?? { state: "healthy", text: transits.join(", ") };
   // Like a finding, a domain with unknown paths counts against its zones only if it is not one of several tenants.
   const isTenantGap = skipped.some(({ transit }) => transit !== undefined) && hasTenants(deployment);
-  const gaps = groupByKeys([...skipped, ...listUndecidedOutages(unscoped, attributed)], ({ transit }) => [
-    isTenantGap ? transit : undefined,
-  ]);
+  const gaps = groupByKeys(
+    [...skipped, ...listUndecidedOutages(unscoped, attributed)],
+    ({ transit, tag }) => {
+      if (!isTenantGap || transit === undefined) return [undefined];
+      return [tag === undefined ? transit : formatTenant({ transit, tenant: tag })];
+    },
+  );
   const zones = [...deployment.zones.values()].map((zone) =>
     markIfAffected(
       deriveZoneStatus(deployment, zone, getFindings(zone.name), gaps.get(undefined) ?? []),
@@ -196,12 +206,27 @@ export function deriveStatus(
     ),
   );
   const byDomain = groupByKeys(attributed, ({ domains }) => domains);
-  const byTransit = groupByKeys(attributed, (one) => one.transits);
+  const byTransit = groupByKeys(attributed, (one) =>
+    one.transits.filter((name) => !one.tenants.some(({ transit }) => transit === name)),
+  );
+  const byTag = groupByKeys(attributed, (one) => one.tenants.map(formatTenant));
+  const faultyTags = attributed.flatMap((one) => one.tenants);
   const tenants = listRoutingDomains(deployment).flatMap((domain) => {
     const shared = { zones, ic: icHealth, used: listUsedZones(domain) };
-    return listTenants(domain).map(({ kind, name }) => {
-      const findings = kind === "router" ? byDomain.get(domain) : byTransit.get(name);
-      return { kind, name, ...deriveTenantHealth(findings ?? [], gaps.get(name) ?? [], shared) };
+    return listTenants(domain).flatMap(({ kind, name }): TenantStatus[] => {
+      const findings = (kind === "router" ? byDomain.get(domain) : byTransit.get(name)) ?? [];
+      const ownGaps = gaps.get(name) ?? [];
+      const tags = kind === "transit-switch" ? listShownTags(deployment, name, faultyTags) : [];
+      const ofTags = tags.map((one): TenantStatus => {
+        const own = [...findings, ...(byTag.get(formatTenant(one)) ?? [])];
+        const used = listTagZones(deployment, one);
+        const health = deriveTenantHealth(own, [...ownGaps, ...(gaps.get(formatTenant(one)) ?? [])], {
+          ...shared,
+          used,
+        });
+        return { kind: "route-tag", name: formatTenant(one), transit: name, tag: one.tenant, ...health };
+      });
+      return [{ kind, name, ...deriveTenantHealth(findings, ownGaps, shared) }, ...ofTags];
     });
   });
   const impact = describeIcOutage(deployment);
@@ -329,6 +354,20 @@ export function isDoubtful({ state }: Pick<Health, "state">): boolean {
 /** @internal Lists the zones on which the state of a domain depends. */
 export function listUsedZones({ routers, switches, unreadZones }: RoutingDomain): string[] {
   return [...new Set([...[...routers, ...switches].map(({ zone }) => zone), ...unreadZones])];
+}
+
+/** @internal Lists the zones on which the state of a tenant by tag depends. A port with an unknown tag may be its own. */
+export function listTagZones(deployment: DeploymentState, tenant: TagTenant): string[] {
+  const unknown = listTenantPorts(deployment, { ...tenant, tenant: null }).filter((port) => !port.routerPort);
+  return [...new Set([...listTenantPorts(deployment, tenant), ...unknown].map(({ zone }) => zone))];
+}
+
+/** Lists the tenants of a switch that have a port or a fault, sorted by name. */
+function listShownTags(deployment: DeploymentState, name: string, faulty: readonly TagTenant[]): TagTenant[] {
+  const all = [...listTagTenants(deployment, name), ...faulty.filter(({ transit }) => transit === name)];
+  return [...new Map(all.map((one) => [one.tenant, one])).values()].sort((a, b) =>
+    compareNatural(formatTenant(a), formatTenant(b)),
+  );
 }
 
 interface SharedStatus {

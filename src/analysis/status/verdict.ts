@@ -55,6 +55,7 @@ const REASONS: Readonly<Record<Degradation, string | null>> = {
 const TENANT_NOUNS = {
   "transit-switch": ["transit switch", "transit switches"],
   "transit-router": ["transit router", "transit routers"],
+  "route-tag": ["tagged tenant", "tagged tenants"],
   router: ["detached router", "detached routers"],
 } as const;
 
@@ -71,7 +72,7 @@ const FAULT_TOPICS = ["failed", "lost", "unknown", "degraded", "paths", "affecte
 /** The order of the clauses. */
 const TOPICS = [...FAULT_TOPICS, "healthy", "silent", "peer", "drained", "unattached"] as const;
 
-/** Lists the transit switches, transit routers and detached routers that have a fault of their own, worst first. */
+/** Lists the transit datapaths, tenants by tag and detached routers that have a fault of their own, worst first. */
 export function listTenantFaults({ transits, detachedRouters }: DeploymentStatus): TenantStatus[] {
   const own = [...transits, ...detachedRouters].filter(({ cause }) => cause === "tenant");
   return HEALTH_STATES.flatMap((state) => own.filter((one) => one.state === state));
@@ -195,8 +196,13 @@ function describeTenantFaults(status: DeploymentStatus): Clause[] {
 
 /** Returns clauses such as "ts1 is healthy". */
 function describeSelectedTenants({ transits, detachedRouters }: DeploymentStatus): Clause[] {
+  // The tenants of a switch include its faults.
+  const divided = new Set(transits.map(({ transit }) => transit));
+  const shown = [...transits, ...detachedRouters].filter(
+    ({ kind, name }) => kind !== "transit-switch" || !divided.has(name),
+  );
   return HEALTH_STATES.flatMap((state) => {
-    const own = [...transits, ...detachedRouters].filter((one) => one.state === state);
+    const own = shown.filter((one) => one.state === state);
     if (own.length === 0) return [];
     const phrases =
       state === "peer" ? (["is used only by peers", "are used only by peers"] as const) : PHRASES[state];

@@ -1,6 +1,7 @@
 import { hasGatewayDrainRecord } from "#core/model/index";
 import { compareNatural } from "#core/util/natural-order";
 import { listZoneComponents } from "#deployment/liveness/zone-components";
+import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import {
   findView,
@@ -13,7 +14,7 @@ import { usesIpsec } from "#deployment/tunnels";
 import type { DoctorProblem, DoctorReport } from "../doctor/index.ts";
 import { groupByCause } from "../doctor/index.ts";
 import type { PathGroup } from "../reachability/index.ts";
-import { analyzeReachability } from "../reachability/index.ts";
+import { listSelectedPaths, omitOtherTenants, selectTransitStatuses } from "../status/attribution.ts";
 import { listNextSteps } from "../status/next-steps.ts";
 import type { DeploymentStatus, ZoneStatus } from "../status/status.ts";
 import { deriveStatus, HEALTH_STATES } from "../status/status.ts";
@@ -35,8 +36,11 @@ import { buildTransits } from "./transits.ts";
 
 /** Builds the topology of a deployment. `report` must come from `runChecks` on the same deployment state. */
 export function buildTopology(deployment: DeploymentState, report: DoctorReport): Topology {
-  const status = deriveStatus(deployment, report);
-  return assembleTopology(deployment, status, report.problems, analyzeReachability(deployment).groups);
+  const isNarrowed = getTenantSelection(deployment) !== null;
+  const shown = isNarrowed ? omitOtherTenants(deployment, report) : report;
+  const status = deriveStatus(deployment, shown);
+  const transits = isNarrowed ? selectTransitStatuses(deployment, status.transits) : status.transits;
+  return assembleTopology(deployment, { ...status, transits }, shown.problems, listSelectedPaths(deployment));
 }
 
 /** @internal Builds a topology from the results of an analysis. It decides no state, severity or path verdict. */
@@ -93,7 +97,7 @@ function summarizeZone(
     zones: [zone],
     // The counts are those of all zones.
     paths: null,
-    transits: status.transits.filter(({ name }) => names.has(name)),
+    transits: status.transits.filter(({ name, transit }) => names.has(transit ?? name)),
     detachedRouters: status.detachedRouters.filter(({ name }) => name.startsWith(`${zone.zone}/`)),
   };
   const atFault = causes.flatMap(({ zones, affectedZones }) =>

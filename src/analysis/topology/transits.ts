@@ -4,6 +4,7 @@ import { hasGatewayDrainRecord } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
 import type { ResolvedTransitPort } from "#deployment/resolved-ports";
 import { resolveRegisteredPort } from "#deployment/resolved-ports";
+import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findView } from "#deployment/state/deployment-state";
 import type { PortGateway, TopologyPort, TransitDatapath } from "./model.ts";
@@ -18,6 +19,7 @@ export function buildTransits(deployment: DeploymentState, problemIndex: Problem
   const ports = new Map<string, TopologyPort[]>();
   for (const binding of icSb.Port_Binding) {
     const resolved = resolveRegisteredPort(deployment, binding);
+    if (getTenantSelection(deployment)?.excludesPort(resolved.zone?.name ?? null, resolved.name)) continue;
     const key = transitKey(resolved.kind === "Transit_Router_Port" ? "router" : "switch", resolved.transit);
     const port = buildPort(resolved, binding, problemIndex);
     const known = ports.get(key);

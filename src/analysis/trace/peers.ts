@@ -25,9 +25,12 @@ import { findPortByAddress, listPeerNetworks, listStaticTransitRoutes } from "#d
 import { listUnpublishedChanges } from "#deployment/port-copies";
 import { listPortFaults } from "#deployment/port-faults";
 import { findConnectedRouter, findPortOwner } from "#deployment/resolved-ports";
+import type { RoutingDomain } from "#deployment/routing-domains";
 import { listRowDomains } from "#deployment/row-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findView, isLoaded } from "#deployment/state/deployment-state";
+import { findTagTenants, isForeignRoute } from "#deployment/tag-tenants";
+import { listRowTenantDomains } from "#deployment/tenant-domains";
 import { explainRoute } from "../explain/explain.ts";
 import { leadsToRouter, lookupRoutes } from "../routing/route-lookup.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
@@ -41,7 +44,7 @@ import { getPortMac } from "./zone-segments.ts";
 /** The transit ports from which a peer can send a packet. */
 export type PeerOrigin = Pick<PeerNetwork, "zone" | "ports">;
 
-/** Locates an address in a peer, by the longest prefix in the routing domain of the trace's other end. */
+/** Locates an address in a peer, by the longest prefix of the tenant at the trace's other end, or else of any tenant of its domain. */
 export function locateInPeer(
   deployment: DeploymentState,
   endpoint: TraceEndpoint,
@@ -49,11 +52,15 @@ export function locateInPeer(
 ): TraceEndpoint {
   const [address] = endpoint.addresses;
   if (endpoint.at !== null || other.at === null || address === undefined) return endpoint;
-  const networks = groupByKeys(
-    listRowDomains(deployment, other.at.row).flatMap((domain) => listPeerNetworks(deployment, domain)),
-    ({ key, zone }) => ((endpoint.unreadZone ?? (key.endsWith("/0") ? null : zone)) === zone ? [key] : []),
-  );
-  const [peer] = findLongestMatch(address, (key) => networks.get(key) ?? []);
+  const locate = (domains: readonly RoutingDomain[]) => {
+    const networks = groupByKeys(
+      domains.flatMap((domain) => listPeerNetworks(deployment, domain)),
+      ({ key, zone }) => ((endpoint.unreadZone ?? (key.endsWith("/0") ? null : zone)) === zone ? [key] : []),
+    );
+    return findLongestMatch(address, (key) => networks.get(key) ?? [])[0];
+  };
+  const { row } = other.at;
+  const peer = locate(listRowTenantDomains(deployment, row)) ?? locate(listRowDomains(deployment, row));
   return peer === undefined ? endpoint : { at: null, addresses: [address], peer };
 }
 
@@ -129,7 +136,7 @@ function selectByUsableAdvertisement(
 function selectByAdvertisement(
   deployment: DeploymentState,
   trace: TraceState,
-  { transit_switch: transit }: PortBinding,
+  { transit_switch: transit, logical_port: sender }: PortBinding,
   isUsable: (route: Route) => boolean = () => true,
 ): string[] {
   const { packet, zone } = trace;
@@ -137,16 +144,26 @@ function selectByAdvertisement(
     findPortByAddress(deployment, transit, address, owner)?.logical_port;
   const onLink = findPort(formatAddress(packet.destination), zone.row?._uuid);
   if (onLink !== undefined) return [onLink];
+  // The peer's tag rules are not visible. Where tags define tenants, they are assumed to mirror the readable ones.
+  const tenants = findTagTenants(deployment, transit);
+  const from = tenants?.ports.get(sender);
+  const isLearned = (route: Route) =>
+    from?.router === undefined ||
+    from.tenant === null ||
+    !isForeignRoute(deployment, from.router, route) ||
+    isIntendedPort(trace, findPort(route.nexthop, route.availability_zone) ?? "");
   const routes = findLongestMatch(
     packet.destination,
-    (key) => groupOwnRoutes(deployment).get(joinKey(transit, key)) ?? [],
+    (key) => groupOwnRoutes(deployment).get(joinKey(transit, key))?.filter(isLearned) ?? [],
   );
   const offers = routes.filter(isUsable).flatMap((route) => {
     const port = findPort(route.nexthop, route.availability_zone);
     return port === undefined ? [] : { port, tag: ROUTE_TAG_KEY.get(route) };
   });
-  // The peer's tag rules are not visible. They are assumed to separate the tenants that advertise one prefix.
-  const intended = offers.length > 1 ? offers.find(({ port }) => isIntendedPort(trace, port)) : undefined;
+  const intended =
+    tenants !== null && offers.length > 1
+      ? offers.find(({ port }) => isIntendedPort(trace, port))
+      : undefined;
   const accepted = offers.filter(({ tag }) => intended === undefined || tag === intended.tag);
   return [...new Set(accepted.map(({ port }) => port))];
 }

@@ -7,6 +7,7 @@ import { ProblemError } from "#core/util/problem";
 import { listRowDomains } from "#deployment/row-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
+import { includesTenant, listRowTenantDomains, listRowTenantPorts } from "#deployment/tenant-domains";
 import type { TraceService } from "../routing/packet.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
 import { findTraceEndpoints } from "./endpoints.ts";
@@ -69,7 +70,7 @@ function resolveTarget(
 }
 
 /**
- * Selects the endpoints that share a routing domain with `other`, or else those that are in no domain, such as a VM
+ * Selects the endpoints that share a tenant domain with `other`, or else those that are in no domain, such as a VM
  * whose switch has lost its router. Returns all endpoints if `other` is in no domain.
  */
 function selectInDomainOf(
@@ -80,8 +81,17 @@ function selectInDomainOf(
   const listDomains = (one: TraceEndpoint | undefined) =>
     one?.at ? listRowDomains(deployment, one.at.row) : [];
   const domains = new Set(listDomains(other));
-  if (domains.size === 0) return endpoints;
-  const own = endpoints.filter((one) => listDomains(one).some((domain) => domains.has(domain)));
+  if (!other?.at || domains.size === 0) return endpoints;
+  const tenantDomains = listRowTenantDomains(deployment, other.at.row);
+  const isOfRelatedTenant = ({ at }: TraceEndpoint) => {
+    const ports = at === null ? [] : listRowTenantPorts(deployment, at.row);
+    return (
+      ports.length === 0 || ports.some((port) => tenantDomains.some((domain) => includesTenant(domain, port)))
+    );
+  };
+  const own = endpoints.filter(
+    (one) => listDomains(one).some((domain) => domains.has(domain)) && isOfRelatedTenant(one),
+  );
   return own.length > 0 ? own : endpoints.filter((one) => listDomains(one).length === 0);
 }
 

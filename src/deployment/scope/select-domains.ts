@@ -8,6 +8,7 @@ import type { RoutingDomain, RoutingDomainMember } from "../routing-domains.ts";
 import { findRoutingDomain } from "../routing-domains.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import { DeploymentState, isPeer, listUnavailableDatabases } from "../state/deployment-state.ts";
+import { listMemberTenantPorts, uniteTenants } from "../tenant-domains.ts";
 import { RowCollector } from "./row-collector.ts";
 import type { RequestedRowsSource } from "./scoped-database.ts";
 
@@ -45,7 +46,8 @@ export function selectDomains(deployment: DeploymentState, selector: DomainSelec
 
 /**
  * Lists the routing domains that contain the selected switches and routers. Unlike `selectDomains`, it omits the
- * domains that are related to them only through a fault, such as a duplicate tunnel key.
+ * domains that are related to them only through a fault, such as a duplicate tunnel key. Of a switch with tenants by
+ * tag, it includes only the tenants of the selected routers.
  *
  * @throws ProblemError if a switch or router is unknown
  */
@@ -54,7 +56,11 @@ export function listSelectedDomains(deployment: DeploymentState, selector: Domai
   const error = listUnknownNameErrors(deployment, selector, rows).find((one) => one !== null);
   if (error !== undefined) throw error;
   const members = listSelectedMembers(deployment, selector);
-  return [...new Set(members.flatMap((member) => findRoutingDomain(deployment, member) ?? []))];
+  const domains = members.flatMap((member) => {
+    const ports = listMemberTenantPorts(deployment, member);
+    return ports.length > 0 ? uniteTenants(deployment, ports) : (findRoutingDomain(deployment, member) ?? []);
+  });
+  return [...new Set(domains)];
 }
 
 /** Lists the routers that a selector names, and a transit switch and a transit router for each of its other names. */

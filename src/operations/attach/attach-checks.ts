@@ -1,8 +1,15 @@
 // Finds the settings of an attachment that would not have the intended effect.
 
-import { AGGREGATE_OPTION } from "#core/schema/keys/index";
+import { AGGREGATE_OPTION, TAG_RULES_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Problem } from "#core/util/problem";
+import {
+  describeController,
+  detectController,
+  getOptionRelease,
+  supportsOption,
+} from "#deployment/controller-release";
+import type { LoadedZone } from "#deployment/state/deployment-state";
 import type { AttachmentContext } from "./attachment-context.ts";
 import type { AttachRouterSpec } from "./router-spec.ts";
 
@@ -38,4 +45,31 @@ export function findChassisGroupErrors(
   ];
   const text = `setting gateways would remove HA chassis group ${group.name} from port ${port.name}`;
   return [{ zone, text, hints: [{ text: "change the group instead", argv: command }] }];
+}
+
+/**
+ * Reports new tag rules unless the zone's controller is known to support them. A controller that ignores the rules
+ * gives the port the routes of every tenant.
+ *
+ * @param rules the value to set; null or undefined if none is set
+ */
+export function findTagRuleErrors(
+  zone: LoadedZone | undefined,
+  port: LogicalRouterPort | undefined,
+  rules: string | null | undefined,
+): Problem[] {
+  if (zone === undefined || !rules || rules === TAG_RULES_OPTION.get(port)) return [];
+  const [controller, option] = [detectController(zone), TAG_RULES_OPTION.name];
+  const isSupported = supportsOption(controller, option, "Logical_Router_Port");
+  if (isSupported === true) return [];
+  const release = getOptionRelease(option, "Logical_Router_Port");
+  return [
+    {
+      zone: zone.name,
+      text: `${option}=${rules} ${isSupported === null ? "may" : "would"} be ignored, and the port would then learn the routes of every tag: the zone runs ${describeController(controller)}`,
+      hints: [
+        `run ovn-ic-tools or OVN ${release} or later as the zone's controller, or use a separate transit switch`,
+      ],
+    },
+  ];
 }

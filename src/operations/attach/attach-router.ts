@@ -44,7 +44,13 @@ export function isMacAddress(text: string): boolean {
   return /^([0-9a-f]{2}:){5}[0-9a-f]{2}$/i.test(text);
 }
 
-function requireValidSettings({ addresses = [], mac, gateways = [], switchPort }: AttachRouterSpec): void {
+function requireValidSettings({
+  addresses = [],
+  mac,
+  gateways = [],
+  switchPort,
+  learnTags = [],
+}: AttachRouterSpec): void {
   if (switchPort !== undefined) requireName("switch port", switchPort);
   for (const { chassis, priority } of gateways) {
     requireName("gateway", chassis);
@@ -59,6 +65,14 @@ function requireValidSettings({ addresses = [], mac, gateways = [], switchPort }
     throw new PreconditionError(
       `invalid address "${invalid}": expected an IP address with a prefix length, e.g. 169.254.100.1/24`,
       { code: "invalid-argument" },
+    );
+  const invalidTag = learnTags.find((tag) => tag === "" || tag.includes(","));
+  if (invalidTag !== undefined)
+    throw new PreconditionError(
+      `invalid tag "${invalidTag}": a learned tag must not be empty or contain a comma`,
+      {
+        code: "invalid-argument",
+      },
     );
   if (mac !== undefined && !isMacAddress(mac))
     throw new PreconditionError(`invalid MAC address "${mac}": expected e.g. 0a:00:00:00:00:01`, {

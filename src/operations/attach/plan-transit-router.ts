@@ -35,9 +35,9 @@ export function planTransitRouterAttach(
   tr: string,
   options: AttachRouterSpec,
 ): ChangeRequest {
-  const { advertise, learn, aggregate, tag, awaitsRoutes, gateways = [] } = options;
+  const { advertise, learn, aggregate, tag, learnTags, awaitsRoutes, gateways = [] } = options;
   if (
-    [advertise, learn, aggregate, tag].some((candidate) => candidate !== undefined) ||
+    [advertise, learn, aggregate, tag, learnTags].some((candidate) => candidate !== undefined) ||
     awaitsRoutes === true
   )
     throw new PreconditionError(

@@ -7,6 +7,7 @@ import {
   FILTER_ADVERTISE_OPTION,
   FILTER_LEARN_OPTION,
   ROUTE_TAG_OPTION,
+  TAG_RULES_OPTION,
 } from "#core/schema/keys/index";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { applyGatewayDrains } from "../gateway/gateway-drain.ts";
@@ -16,7 +17,7 @@ import type { ChangeRequest } from "../pipeline/index.ts";
 import { chooseAddresses } from "./addresses.ts";
 import type { AttachmentPorts, AttachmentSpec } from "./attach.ts";
 import { ensureAttachment, ensureLocalSwitch } from "./attach.ts";
-import { findChassisGroupErrors, findRouterAggregateWarnings } from "./attach-checks.ts";
+import { findChassisGroupErrors, findRouterAggregateWarnings, findTagRuleErrors } from "./attach-checks.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
 import { buildReservationEdit, getReservationOwner, readAttachment } from "./attachment-context.ts";
 import { getDefaultPortNames } from "./port-names.ts";
@@ -75,7 +76,14 @@ export async function planSwitchAttach(
       applyGatewayDrains(txn);
     },
   };
-  const errors = findChassisGroupErrors(context, existing, options);
+  const errors = [
+    ...findChassisGroupErrors(context, existing, options),
+    ...findTagRuleErrors(
+      session.deployment().loadedZones.get(zone),
+      existing,
+      desired.options.get(TAG_RULES_OPTION.name),
+    ),
+  ];
   const warnings = findRouterAggregateWarnings(zone, router, options);
   if (isUnchanged) return { edits: [attachEdit], errors, warnings };
   const kept = allPorts.flatMap((other) => (other === ports ? [] : other.router.networks));
@@ -126,14 +134,15 @@ function buildRouteOptions({
   learn,
   aggregate,
   tag,
+  learnTags,
 }: AttachRouterSpec): Map<string, string | null> {
-  const join = (prefixes: readonly string[] | undefined) =>
-    prefixes?.length === 0 ? null : prefixes?.join(",");
+  const join = (items: readonly string[] | undefined) => (items?.length === 0 ? null : items?.join(","));
   const requested = [
     [FILTER_ADVERTISE_OPTION.name, join(advertise)],
     [FILTER_LEARN_OPTION.name, join(learn)],
     [AGGREGATE_OPTION.name, join(aggregate)],
     [ROUTE_TAG_OPTION.name, tag],
+    [TAG_RULES_OPTION.name, join(learnTags) && `allow:${join(learnTags)}`],
   ] as const;
   return new Map(requested.flatMap(([option, value]) => (value === undefined ? [] : [[option, value]])));
 }

@@ -32,6 +32,11 @@ export interface AttachRouterSpec extends RouterLink {
   readonly aggregate?: readonly string[] | undefined;
   /** The tag of the advertised routes (`ic-route-tag`). Null removes the tag. */
   readonly tag?: string | null | undefined;
+  /**
+   * Learns only the routes with one of these tags (`ic-route-learn-tag-rules=allow:TAG,...`). An empty list removes the
+   * rule. The zone must run ovn-ic-tools, or OVN 26.09 or later.
+   */
+  readonly learnTags?: readonly string[] | undefined;
   /** Whether a new attachment enables `ic-route-adv` and `ic-route-learn`, unless the zone sets them. Default: true. */
   readonly routes?: boolean | undefined;
   /**

@@ -133,7 +133,7 @@ function buildRequest(
     const attachments = listDesiredAttachments(specs);
     const request = { zone, specs, attachments, prune, defaultGateways: suggestGateways(view) };
     requireKnownReferences(manifests, request, view);
-    errors.push(findAttachmentErrors(request, view));
+    errors.push(findAttachmentErrors(request, state));
     warnings.push(findDrainWarnings(request, view));
     if (options.dryRun) warnings.push(findUnmanagedOptions(request, view));
     const addsPort = attachments.some((attachment) => findExistingPort(view, attachment) === undefined);

@@ -46,8 +46,11 @@ export function selectTenantRows(
   { ic, loadedZones }: DeploymentState,
   domains: readonly RoutingDomain[],
 ): Set<Uuid> {
-  const transits = domains.flatMap(({ transitSwitches, transitRouters }) => [
-    ...transitSwitches.flatMap((name) => ic.icNbIndexes.transitSwitchByName.get(name) ?? []),
+  const transits = domains.flatMap(({ transitSwitches, transitRouters, tenants }) => [
+    // A switch with tenants by tag belongs to none of them.
+    ...transitSwitches
+      .filter((name) => !tenants?.has(name))
+      .flatMap((name) => ic.icNbIndexes.transitSwitchByName.get(name) ?? []),
     ...transitRouters.flatMap((name) => ic.icNbIndexes.transitRouterByName.get(name) ?? []),
   ]);
   const routers = domains.flatMap((domain) => domain.routers);
@@ -88,7 +91,7 @@ function listZoneRows(view: ZoneView, routerUuids: readonly string[]): Uuid[] {
 }
 
 /**
- * Returns the name of the manifest that already owns `rows`, or else a name derived from the first transit switch.
+ * Returns the name of the manifest that already owns `rows`, or else a name derived from the first transit switch or tag.
  * The name of a manifest that also owns other rows or keys is never used, because applying the export under that name
  * would remove them. If several manifests divide the rows, the export cannot replace any of them and gets an unused name.
  */
@@ -110,7 +113,10 @@ export function chooseManifestName(
   const [owner, ...others] = [...inside].filter((name) => !outside.has(name) || portOwners.has(name));
   if (owner !== undefined && others.length === 0 && !outside.has(owner)) return owner;
   const [first = ""] = [
-    domains.flatMap(({ transitSwitches }) => transitSwitches),
+    domains.flatMap(({ transitSwitches, tenants }) => transitSwitches.filter((name) => !tenants?.has(name))),
+    domains.flatMap(({ tenants }) =>
+      [...(tenants?.values() ?? [])].flatMap((tags) => [...tags].flatMap((tag) => tag ?? [])),
+    ),
     domains.flatMap(({ transitRouters }) => transitRouters),
     domains.flatMap(({ routers }) => routers.flatMap(({ name }) => name ?? [])),
   ].flatMap((names) => names.sort(compareNatural));

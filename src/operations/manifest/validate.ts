@@ -9,13 +9,15 @@ import {
   GATEWAY_MTU_OPTION,
   PROBE_INTERVAL_OPTION,
   ROUTE_TABLE_OPTION,
+  TAG_RULES_OPTION,
   VXLAN_MODE_OPTION,
 } from "#core/schema/keys/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { findClosestMatch } from "#core/util/nearest";
 import type { Problem } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
-import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+import { findTagRuleErrors } from "../attach/attach-checks.ts";
 import type { ChangeSession } from "../pipeline/index.ts";
 import { listObsoleteIcObjects } from "./apply-ic.ts";
 import type { ZoneRequest } from "./apply-zone.ts";
@@ -80,11 +82,15 @@ function findUnnamedTransits(manifest: Manifest, { ic }: DeploymentState): Locat
     }));
 }
 
-/** Reports misspelled port options and invalid addresses. */
-export function findAttachmentErrors({ zone, attachments }: ZoneRequest, view: ZoneView): LocatedProblem[] {
+/** Reports misspelled port options, invalid addresses, and tag rules that the zone's controller may ignore. */
+export function findAttachmentErrors(
+  { zone, attachments }: ZoneRequest,
+  state: LoadedZone,
+): LocatedProblem[] {
   return attachments.flatMap((attachment) => {
     const { router, transitSwitch, spec: port } = attachment;
-    const current = findExistingPort(view, attachment)?.routerPort;
+    const current = findExistingPort(state.view, attachment)?.routerPort;
+    const rules = port.options?.[TAG_RULES_OPTION.name]?.toString();
     const subject = `the port of ${router} on ${transitSwitch}`;
     const location = locateAttachment(zone, attachment);
     const invalid = (port.networks ?? []).filter(
@@ -98,6 +104,11 @@ export function findAttachmentErrors({ zone, attachments }: ZoneRequest, view: Z
         current?.options,
         PORT_OPTIONS,
       ),
+      ...findTagRuleErrors(state, current, rules).map((problem) => ({
+        ...problem,
+        location: [...location, "options", TAG_RULES_OPTION.name] as const,
+        errorCode: "failed-precondition" as const,
+      })),
       ...invalid.map((network) => ({
         zone,
         location,

@@ -4,6 +4,7 @@ import { clearHostBits, isDefaultRoute, parseRoutePrefix } from "#core/net/prefi
 import type { Route } from "#core/schema/ic-sb";
 import type { DomainRows } from "#deployment/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { findRouteTenant, formatTenant } from "#deployment/tag-tenants";
 
 /** The maximum number of prefixes that are reported by one check in one routing domain. */
 export const MAX_FINDINGS = 20;
@@ -45,7 +46,12 @@ export function getZoneName({ ic }: DeploymentState, { availability_zone: zone }
   return ic.icSb.Availability_Zone.get(zone)?.name ?? "?";
 }
 
-/** Names the transit switches of some routes. They distinguish the findings of tenants with the same prefixes. */
-export function describeSwitches(routes: readonly Route[]): string {
-  return [...new Set(routes.map((route) => route.transit_switch))].sort().join(" and ");
+/** Names the switch of a route, with the tag if that defines a tenant. It separates findings about equal prefixes. */
+export function nameRouteTenant(deployment: DeploymentState, route: Route): string {
+  const tenant = findRouteTenant(deployment, route);
+  return tenant === null ? route.transit_switch : formatTenant(tenant);
+}
+
+export function describeSwitches(deployment: DeploymentState, routes: readonly Route[]): string {
+  return [...new Set(routes.map((route) => nameRouteTenant(deployment, route)))].sort().join(" and ");
 }

@@ -13,8 +13,7 @@ import {
 } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { DomainRows } from "#deployment/domain-rows";
-import { getAllDomainRows, getDomainRows } from "#deployment/domain-rows";
-import { listRowDomains } from "#deployment/row-domains";
+import { getAllDomainRows, getRowDomainRows } from "#deployment/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 export const ALLOW_LIST_OPTIONS = [FILTER_ADVERTISE_OPTION, FILTER_LEARN_OPTION];
@@ -54,9 +53,7 @@ export function* listFilters(
 
 /** Returns the rows that a filter can affect: all rows for NB_Global, and otherwise those of its routing domain. */
 export function getFilteredRows(deployment: DeploymentState, subject: RowRef): DomainRows {
-  return subject.table === "NB_Global"
-    ? getAllDomainRows(deployment)
-    : getDomainRows(deployment, listRowDomains(deployment, subject));
+  return subject.table === "NB_Global" ? getAllDomainRows(deployment) : getRowDomainRows(deployment, subject);
 }
 
 export function describeFilter({ subject, option, value }: PrefixFilter): string {

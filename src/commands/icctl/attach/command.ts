@@ -12,6 +12,7 @@ import {
   parseGateway,
   parseMac,
   parseRouteFilter,
+  parseTagList,
   toAttachSettings,
 } from "./options.ts";
 import { reportRoutePropagation } from "./route-propagation.ts";
@@ -47,6 +48,11 @@ export function attachCommand(): Command {
       parseAggregateList,
     )
     .option("--tag <TAG>", "Tag for advertised routes (ic-route-tag); `none` removes it")
+    .option(
+      "--learn-tags <TAGS>",
+      "Learn only the routes with these tags; `all` removes the rule",
+      parseTagList,
+    )
     .option("--router-port <NAME>", "Router port name (default: lrp-ROUTER-TS; ic-ROUTER-TS for Neutron)")
     .option("--switch-port <NAME>", "Switch port name (default: lsp-TS-ZONE-ROUTER)")
     .option("--no-routes", "Do not enable ic-route-adv and ic-route-learn in the zone")

@@ -25,6 +25,8 @@ export interface AttachOptions extends WriteOptions {
   /** The port's aggregates. An empty string removes them. */
   readonly aggregate?: string;
   readonly tag?: string;
+  /** The comma-separated tags to learn. An empty string removes the rule. */
+  readonly learnTags?: string;
   readonly routerPort?: string;
   readonly switchPort?: string;
   readonly routes: boolean;
@@ -35,8 +37,20 @@ export interface AttachOptions extends WriteOptions {
 export function toAttachSettings(
   options: AttachOptions,
 ): Omit<AttachRouterSpec, "zone" | "router" | "transit"> {
-  const { address, mac, gateway, advertise, learn, aggregate, tag, routerPort, switchPort, routes, wait } =
-    options;
+  const {
+    address,
+    mac,
+    gateway,
+    advertise,
+    learn,
+    aggregate,
+    tag,
+    learnTags,
+    routerPort,
+    switchPort,
+    routes,
+    wait,
+  } = options;
   const split = (text: string | undefined) => (text === "" ? [] : text?.split(","));
   return {
     routerPort,
@@ -48,6 +62,7 @@ export function toAttachSettings(
     learn: split(learn),
     aggregate: split(aggregate),
     tag: tag === "none" ? null : tag,
+    learnTags: split(learnTags),
     routes,
     awaitsRoutes: wait,
   };
@@ -79,6 +94,14 @@ export function parseRouteFilter(text: string): string {
   const { invalid, exists } = parsePrefixList(text);
   if (invalid.length > 0 || !exists)
     throw new InvalidArgumentError("Expected comma-separated CIDRs, e.g. 10.0.0.0/8,fd00::/8.");
+  return text;
+}
+
+/** Validates the value of --learn-tags. Returns an empty string for the keyword `all`. */
+export function parseTagList(text: string): string {
+  if (text === "all") return "";
+  if (/^(allow|block):/.test(text) || text.split(",").some((tag) => tag === "" || tag !== tag.trim()))
+    throw new InvalidArgumentError("Expected comma-separated tags, e.g. red,services, or all.");
   return text;
 }
 

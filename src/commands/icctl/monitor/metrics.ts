@@ -167,7 +167,7 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
     }),
   );
   series.gauge("ovn_ic_transits", ["state"], () => {
-    const transits = read().health.tenants.filter(({ kind }) => kind !== "router");
+    const transits = read().health.tenants.filter(({ kind }) => kind !== "router" && kind !== "route-tag");
     return ifEvaluated(countByState({}, HEALTH_STATES, transits));
   });
   series.gauge("ovn_ic_tenant_fault", ["kind", "name", "state", "cause", "code", "check"], () =>

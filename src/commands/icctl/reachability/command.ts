@@ -2,6 +2,7 @@ import { Command } from "commander";
 import { analyzeReachability, summarizeReachability } from "#analysis/reachability/index";
 import type { PathGroup } from "#analysis/reachability/paths";
 import { sortPathSets } from "#analysis/reachability/summary";
+import { listSelectedPaths } from "#analysis/status/attribution";
 import { selectPalette } from "#commands/shared/colours";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
 import { isPeer, listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
@@ -28,7 +29,8 @@ export function reachabilityCommand(): Command {
 
 async function runReachability(options: ReachabilityOptions): Promise<number> {
   const deployment = await readDeployment(options, process.env);
-  const { groups, unreadZones } = analyzeReachability(deployment);
+  const { unreadZones } = analyzeReachability(deployment);
+  const groups = listSelectedPaths(deployment);
   const summary = summarizeReachability({ groups });
   // A zone that is registered but attached to nothing has no paths, so its databases are not needed.
   const unavailable = listUnavailableDatabases(deployment).filter(

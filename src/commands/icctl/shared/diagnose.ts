@@ -2,7 +2,7 @@
 
 import type { DoctorCheck, DoctorReport, Mute, MuteState } from "#analysis/doctor/index";
 import { applyMutes, confirmProblems, runChecks } from "#analysis/doctor/index";
-import { createSelectionTest, omitOtherTenants } from "#analysis/status/attribution";
+import { omitOtherTenants, selectTransitStatuses } from "#analysis/status/attribution";
 import type { DeploymentStatus } from "#analysis/status/status";
 import { toTimeoutMs } from "#commands/shared/seconds";
 import { getResponseTimeout } from "#core/connection/timeouts";
@@ -61,12 +61,11 @@ export function selectShownStatus(
   status: DeploymentStatus,
   names: readonly string[] = [],
 ): DeploymentStatus {
-  const isSelected = createSelectionTest(deployment);
   const isShown = (zone: string) =>
     names.length === 0 ? deployment.zones.get(zone)?.kind !== "ignored" : names.includes(zone);
   return {
     ...status,
     zones: status.zones.filter(({ zone }) => isShown(zone)),
-    transits: status.transits.filter(({ name }) => isSelected(name)),
+    transits: selectTransitStatuses(deployment, status.transits),
   };
 }

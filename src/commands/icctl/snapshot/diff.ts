@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import type { ResourceDiff } from "#analysis/events/compare";
 import type { DeploymentComparison } from "#analysis/events/index";
 import { compareDeployments, compareOtherColumns } from "#analysis/events/index";
 import type { ReachabilityChange } from "#analysis/reachability/index";
@@ -9,6 +10,8 @@ import { shortenLines } from "#commands/shared/format/shorten";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
 import { toPrintable } from "#core/util/printable";
 import { selectDomainsInBoth } from "#deployment/scope/select-domains";
+import type { TenantSelection } from "#deployment/scope/selected-tenants";
+import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentOptions } from "../shared/databases/read-deployment.ts";
 import {
   addDeploymentOptions,
@@ -57,13 +60,16 @@ async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOp
   );
   const deployments = [selected.before, selected.now] as const;
   const { differences, unknown } = compareDeployments(...deployments);
+  const selections = deployments.flatMap((deployment) => getTenantSelection(deployment) ?? []);
   // Listeners and undeclared columns belong to no routing domain.
   const other = selector === null ? compareOtherColumns(before, now) : { changed: [], unknown: [] };
   const comparison: SnapshotComparison = {
-    differences,
+    differences: differences.flatMap((difference) => omitOtherTenants(difference, selections)),
     columns: other.changed,
     unknown: [...unknown, ...other.unknown],
-    paths: compareReachability(...deployments),
+    paths: compareReachability(...deployments).filter(
+      (paths) => !isExcluded(selections, (one) => one.excludesPaths(paths)),
+    ),
   };
   if (options.json === true) printJson("snapshot diff", comparison);
   else {
@@ -77,6 +83,26 @@ async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOp
     { zones: [...before.zones, ...now.zones] },
     getExitStatus(comparison),
   );
+}
+
+/** A tenant that is selected in one state is selected in both. */
+function isExcluded(
+  selections: readonly TenantSelection[],
+  excludes: (selection: TenantSelection) => boolean,
+): boolean {
+  return selections.length > 0 && selections.every(excludes);
+}
+
+function omitOtherTenants(difference: ResourceDiff, selections: readonly TenantSelection[]): ResourceDiff[] {
+  const resources = difference.resources.filter(
+    ({ router, transitSwitch: transit = "", tag }) =>
+      !isExcluded(selections, (one) =>
+        tag === undefined
+          ? one.excludesRouter(difference.zone, router)
+          : one.excludesTenant({ transit, tenant: tag }),
+      ),
+  );
+  return resources.length === 0 ? [] : [{ ...difference, resources }];
 }
 
 function hasDifferences({ differences, columns, paths }: SnapshotComparison): boolean {

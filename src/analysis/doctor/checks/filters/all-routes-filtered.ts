@@ -28,8 +28,9 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import { getDomainRows } from "#deployment/domain-rows";
-import { listRowDomains } from "#deployment/row-domains";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+import { isForeignRoute } from "#deployment/tag-tenants";
+import { listRowTenantDomains } from "#deployment/tenant-domains";
 
 export const allRoutesFiltered = defineCheck({
   code: "IC0508",
@@ -40,7 +41,7 @@ export const allRoutesFiltered = defineCheck({
   title: "a filter blocks all routes to a router or from a zone",
   *findIn(zone, { unadvertised }, deployment) {
     if (isDrained(zone.view)) return;
-    for (const router of zone.view.nb.Logical_Router) yield* findFilteredOffers(zone, router);
+    for (const router of zone.view.nb.Logical_Router) yield* findFilteredOffers(deployment, zone, router);
     yield* findFilteredAdvertisements(zone, unadvertised, deployment);
   },
 });
@@ -55,12 +56,12 @@ const UNUSABLE_REASONS: ReadonlySet<ReasonCode> = new Set([
   "output-port-disabled",
 ]);
 
-function findFilteredOffers(zone: LoadedZone, router: LogicalRouter): Finding[] {
+function findFilteredOffers(deployment: DeploymentState, zone: LoadedZone, router: LogicalRouter): Finding[] {
   const { view } = zone;
   if (!isLearningEnabled(view) || listStaticRoutes(view, router).some(isLearnedRoute)) return [];
   const offers = listAttachedTransitSwitches(view, router._uuid)
     .flatMap((name) => view.icSbIndexes.routeBySwitch.find(name))
-    .filter((route) => !view.isOwnRow(route));
+    .filter((route) => !view.isOwnRow(route) && !isForeignRoute(deployment, router._uuid, route));
   if (offers.length === 0 || usesStaticRouting(view, router)) return [];
   const rejections: Diagnostic[] = [];
   for (const route of offers)
@@ -84,7 +85,7 @@ function findFilteredAdvertisements(
     const port = view.nb.Logical_Router_Port.get(subject.uuid);
     return port === undefined || !isExternalPort(view, port);
   });
-  return [...groupByKeys(internal, ({ subject }) => listRowDomains(deployment, subject))].flatMap(
+  return [...groupByKeys(internal, ({ subject }) => listRowTenantDomains(deployment, subject))].flatMap(
     ([domain, own]) =>
       [...getDomainRows(deployment, [domain]).listRoutes()].some((route) => view.isOwnRow(route))
         ? []

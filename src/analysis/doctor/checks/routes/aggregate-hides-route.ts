@@ -23,7 +23,7 @@ import { formatAddress, formatPrefix, parsePrefix, prefixContains, prefixesOverl
 import { selectWithin, sortByNetwork } from "#core/net/prefix-ranges";
 import { parseVip } from "#core/net/vips";
 import type { DomainRows } from "#deployment/domain-rows";
-import { getSwitchDomainRows } from "#deployment/domain-rows";
+import { getRowDomainRows } from "#deployment/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { withMemoization } from "#deployment/state/deployment-state";
 
@@ -90,7 +90,7 @@ function reportHiddenRoute(
   routed: readonly Prefix[],
 ): Finding[] {
   const { aggregate, route, port } = active;
-  const domain = getSwitchDomainRows(deployment, port.transitSwitch);
+  const domain = getRowDomainRows(deployment, routerRef(router));
   const parent = { ...aggregate, length: aggregate.length - 1 };
   const hidden = lookupCoveringRoutes(view, router, parent, route.route_table).find(
     (choice) =>

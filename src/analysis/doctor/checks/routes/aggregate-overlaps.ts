@@ -5,6 +5,7 @@ import {
   getAdvertisedNetworks,
   getZoneName,
   MAX_FINDINGS,
+  nameRouteTenant,
 } from "#analysis/doctor/shared/advertised-networks";
 import { listActiveAggregates } from "#analysis/doctor/shared/aggregates";
 import type { Finding } from "#analysis/fixes/finding";
@@ -43,7 +44,7 @@ function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generat
       if (++found > MAX_FINDINGS) return;
       const [large, small] = [outer.route.ip_prefix, inner.route.ip_prefix];
       const isIdentical = outer.prefix.length === inner.prefix.length;
-      const switches = describeSwitches([inner.route, outer.route]);
+      const switches = describeSwitches(deployment, [inner.route, outer.route]);
       const isLost = isIdentical && !mayBeIntended(deployment, outer.route, inner.route);
       yield {
         zone: null,
@@ -51,7 +52,7 @@ function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generat
           ? `zones ${outer.zone} and ${inner.zone} advertise the same aggregate ${large} on ${switches}: ${isLost ? "each zone drops the traffic for the other zone's networks" : "traffic may reach either zone"}`
           : `aggregate ${small} of zone ${inner.zone} is within aggregate ${large} of zone ${outer.zone} on ${switches}: other zones cannot reach networks of zone ${outer.zone} in ${small}`,
         rows: [inner.route, outer.route].map(icRouteRef),
-        key: [outer.route.transit_switch, outer.zone, large, inner.zone, small],
+        key: [nameRouteTenant(deployment, outer.route), outer.zone, large, inner.zone, small],
         fix: inspectAggregateFixes(deployment, outer.route),
       };
     }
@@ -76,7 +77,7 @@ function reportForeignNetworks(
         zone: null,
         text: `aggregate ${route.ip_prefix} of zone ${zone} on ${route.transit_switch} contains networks of other zones, such as ${network} of zone ${getZoneName(deployment, other)}: routers that do not learn such a network send its traffic to zone ${zone}`,
         rows: [route, other].map(icRouteRef),
-        key: [route.transit_switch, zone, route.ip_prefix],
+        key: [nameRouteTenant(deployment, route), zone, route.ip_prefix],
         fix: inspectAggregateFixes(deployment, route),
       },
     ];

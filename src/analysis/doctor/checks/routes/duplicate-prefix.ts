@@ -5,20 +5,13 @@ import {
   getZoneName,
   hasRouteFromZone,
   MAX_FINDINGS,
+  nameRouteTenant,
 } from "#analysis/doctor/shared/advertised-networks";
 import type { Finding } from "#analysis/fixes/finding";
-import { getEdgeNetworks } from "#analysis/trace/network-endpoints";
-import {
-  findRoutersByStaticRoute,
-  icRouteRef,
-  isAggregateRoute,
-  isDynamicIcRoute,
-  isLearnedRoute,
-  STATIC_ROUTES_BY_NETWORK,
-} from "#core/model/index";
+import { findRoutersByStaticRoute, icRouteRef, isAggregateRoute, isDynamicIcRoute } from "#core/model/index";
 import { resolveRouteNexthop } from "#core/model/next-hops";
 import type { Route } from "#core/schema/ic-sb";
-import { OVERRIDE_CONNECTED_OPTION, ROUTE_SOURCE_KEY, ROUTE_TAG_KEY } from "#core/schema/keys/index";
+import { OVERRIDE_CONNECTED_OPTION, ROUTE_SOURCE_KEY } from "#core/schema/keys/index";
 import type { DomainRows } from "#deployment/domain-rows";
 import { listTransitDomainRows } from "#deployment/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -41,7 +34,6 @@ function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Gener
     if (routes.length < 2 || routes.every(isAggregateRoute)) continue;
     // Zones that have the same route from their own BGP sessions back each other up.
     if (routes.every(isDynamicIcRoute)) continue;
-    if (isSeparatedByTags(domain, network, routes)) continue;
     const [first, ...others] = routes
       .filter((route) => !leadsToAdvertiser(deployment, route, routes))
       .sort((a, b) => (getZoneName(deployment, a) < getZoneName(deployment, b) ? -1 : 1));
@@ -60,26 +52,16 @@ function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Gener
     yield {
       zone: null,
       ...(overriding && { severity: "info" }),
-      text: `zones ${zones.join(" and ")} advertise the same prefix ${network} on ${describeSwitches([first, ...others])}: ${effect}`,
+      text: `zones ${zones.join(" and ")} advertise the same prefix ${network} on ${describeSwitches(deployment, [first, ...others])}: ${effect}`,
       rows: [first, ...others].map(icRouteRef),
       key: [
-        first.transit_switch,
+        nameRouteTenant(deployment, first),
         network,
         ...new Set([first, ...others].map((route) => getZoneName(deployment, route))),
       ],
       fix: [],
     };
   }
-}
-
-/** Checks whether each route has its own tag, and no router has a route to more than one of the networks. */
-function isSeparatedByTags(domain: DomainRows, network: string, routes: readonly Route[]): boolean {
-  const tags = new Set(routes.flatMap((route) => ROUTE_TAG_KEY.get(route) ?? []));
-  if (tags.size < routes.length) return false;
-  return domain.listRouters().every(({ view, router }) => {
-    const learned = STATIC_ROUTES_BY_NETWORK.find(view, router, network).filter(isLearnedRoute);
-    return learned.length <= (getEdgeNetworks(view, router).has(network) ? 0 : 1);
-  });
 }
 
 /** Returns the route that is meant to override the other route of a pair. Any further route is still a duplicate. */

@@ -6,6 +6,7 @@ import {
   getZoneName,
   hasRouteFromZone,
   MAX_FINDINGS,
+  nameRouteTenant,
 } from "#analysis/doctor/shared/advertised-networks";
 import type { Finding } from "#analysis/fixes/finding";
 import { icRouteRef, isAggregateRoute } from "#core/model/index";
@@ -50,9 +51,9 @@ function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generat
     const [network, outerNetwork] = [formatPrefix(one.prefix), formatPrefix(outer.prefix)];
     yield {
       zone: null,
-      text: `zone ${getZoneName(deployment, small)} advertises ${network}, a subnet of ${outerNetwork} from zone ${getZoneName(deployment, large)}, on ${describeSwitches([small, large])}`,
+      text: `zone ${getZoneName(deployment, small)} advertises ${network}, a subnet of ${outerNetwork} from zone ${getZoneName(deployment, large)}, on ${describeSwitches(deployment, [small, large])}`,
       rows: [small, large].map(icRouteRef),
-      key: [small.transit_switch, network, outerNetwork],
+      key: [nameRouteTenant(deployment, small), network, outerNetwork],
       fix: [],
     };
   }

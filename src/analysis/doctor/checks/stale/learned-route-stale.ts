@@ -13,8 +13,7 @@ import { parseNexthop } from "#core/net/prefix";
 import { LEARN_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { DomainRows } from "#deployment/domain-rows";
-import { getDomainRows } from "#deployment/domain-rows";
-import { listRowDomains } from "#deployment/row-domains";
+import { getRowDomainRows } from "#deployment/domain-rows";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { isLoaded, withMemoization } from "#deployment/state/deployment-state";
 
@@ -94,7 +93,7 @@ function excludePendingRoutes(
   );
   const isPending = (row: RowRef) => {
     const prefix = view.nb.Logical_Router_Static_Route.get(row.uuid)?.ip_prefix ?? "";
-    return listPending(getDomainRows(deployment, listRowDomains(deployment, row))).has(networkKey(prefix));
+    return listPending(getRowDomainRows(deployment, row)).has(networkKey(prefix));
   };
   return withMemoization(deployment, () => rows.filter((row) => !isPending(row)));
 }

@@ -2,6 +2,7 @@ import { findRoutersByName, joinKey } from "#core/model/index";
 import type { RoutingDomainMember } from "#deployment/routing-domains";
 import { findRoutingDomain } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { findTenantDomain } from "#deployment/tenant-domains";
 
 /**
  * The transit switches, transit routers and logical routers in the routing domains of some named objects. A member
@@ -12,6 +13,7 @@ export class DomainMembers {
   readonly #routers: readonly string[];
   readonly #transitNames: Set<string>;
   readonly #routerKeys = new Set<string>();
+  readonly #tenantKeys = new Set<string>();
 
   /** @param routers in the form `[ZONE/]ROUTER`. The named objects need not exist yet. */
   constructor(switches: readonly string[] = [], routers: readonly string[] = []) {
@@ -28,9 +30,12 @@ export class DomainMembers {
   /** Adds the members that the domains have in `deployment`. */
   update(deployment: DeploymentState): void {
     for (const start of this.#listNamedObjects(deployment)) {
-      const domain = findRoutingDomain(deployment, start);
+      const domain = findTenantDomain(deployment, start);
       if (domain === null) continue;
-      for (const name of [...domain.transitSwitches, ...domain.transitRouters]) this.#transitNames.add(name);
+      for (const name of [...domain.transitSwitches, ...domain.transitRouters])
+        if (!domain.tenants?.has(name)) this.#transitNames.add(name);
+      for (const [name, tags] of domain.tenants ?? [])
+        for (const tag of tags) this.#tenantKeys.add(joinKey(name, tag ?? ""));
       for (const { zone, name } of domain.routers) this.#routerKeys.add(joinKey(zone, name ?? ""));
     }
   }
@@ -42,8 +47,14 @@ export class DomainMembers {
     );
   }
 
-  hasTransit(name: string): boolean {
-    return this.#transitNames.has(name);
+  /** @param tag the tenant, if route tags define tenants on the switch */
+  hasTransit(name: string, tag = ""): boolean {
+    return this.#transitNames.has(name) || this.#tenantKeys.has(joinKey(name, tag));
+  }
+
+  /** Checks whether a transit switch has a member among its tenants by tag. */
+  hasTenantOn(name: string): boolean {
+    return [...this.#tenantKeys].some((key) => key.startsWith(joinKey(name, "")));
   }
 
   hasRouter(zone: string, name: string): boolean {

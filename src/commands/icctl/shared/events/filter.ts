@@ -123,14 +123,19 @@ export class EventFilter {
     return resources.length === 0 ? null : { ...event, resources };
   }
 
-  #matches({ kind, zone }: ChangeEvent, { name, router, transitSwitch, prefix }: ExplainedChange): boolean {
+  #matches(
+    { kind, zone }: ChangeEvent,
+    { name, router, transitSwitch, tag, prefix }: ExplainedChange,
+  ): boolean {
     const network = prefix === undefined ? null : parsePrefix(prefix);
     const transit = kind === "transit router" ? name : transitSwitch;
     const isIn = (members: DomainMembers) =>
-      (transit !== undefined && members.hasTransit(transit)) ||
+      (transit !== undefined && members.hasTransit(transit, tag)) ||
       (router !== undefined && members.hasRouter(zone ?? "", router));
+    // The switch itself, and a port with an unknown tag, can concern each of its tenants.
+    const isShared = transit !== undefined && tag === undefined && this.#included.hasTenantOn(transit);
     return (
-      (this.#included.isEmpty || isIn(this.#included)) &&
+      (this.#included.isEmpty || isShared || isIn(this.#included)) &&
       !isIn(this.#excluded) &&
       matchesFilter(this.#options.prefix, (value) => network !== null && prefixContains(value, network))
     );

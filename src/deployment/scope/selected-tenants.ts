@@ -1,0 +1,71 @@
+/**
+ * Decides which tenants of a switch with route tags a selector excludes. A state contains all of them, because they
+ * share the switch's addresses and keys, so the results are filtered instead of the rows.
+ */
+import { joinKey } from "#core/model/index";
+import { getOrCreate } from "#core/util/maps";
+import type { DomainDatapath, RoutingDomain } from "../routing-domains.ts";
+import { findRoutingDomain } from "../routing-domains.ts";
+import type { DomainSelector } from "../state/deployment-scope.ts";
+import type { DeploymentState } from "../state/deployment-state.ts";
+import type { TagTenant } from "../tag-tenants.ts";
+import { findTagTenants } from "../tag-tenants.ts";
+import { findTenantDomain, includesTenant } from "../tenant-domains.ts";
+import { listSelectedMembers } from "./select-domains.ts";
+
+/** The tenants of the selected routers, and the tenants with which these routers exchange routes. */
+export interface TenantSelection {
+  readonly domains: readonly RoutingDomain[];
+  excludesTenant(tenant: TagTenant): boolean;
+  /** @param name the name of a logical router; null if it is unknown */
+  excludesRouter(zone: string | null, name: string | null | undefined): boolean;
+  /** @param name the name of a port on a transit switch, or of its router port */
+  excludesPort(zone: string | null, name: string | null | undefined): boolean;
+  /** Checks whether a router at either end of some paths is excluded. */
+  excludesPaths(paths: Readonly<Record<"sources" | "destinations", readonly NamedRouter[]>>): boolean;
+}
+
+interface NamedRouter {
+  readonly zone: string;
+  readonly router: string | null;
+}
+
+/** Returns the selection of a state's own scope, or null if that includes every tenant of its switches. */
+export function getTenantSelection(deployment: DeploymentState): TenantSelection | null {
+  const { scope } = deployment;
+  return scope && getOrCreate(selections, deployment, () => selectTenants(deployment, scope.selector));
+}
+
+const selections = new WeakMap<DeploymentState, TenantSelection | null>();
+
+function selectTenants(deployment: DeploymentState, selector: DomainSelector): TenantSelection | null {
+  const members = listSelectedMembers(deployment, selector);
+  const domains = [...new Set(members.flatMap((member) => findTenantDomain(deployment, member) ?? []))];
+  if (domains.every(({ tenants }) => tenants === undefined)) return null;
+  const whole = [...new Set(members.flatMap((member) => findRoutingDomain(deployment, member) ?? []))];
+  const excludesTenant = (one: TagTenant) =>
+    !domains.some((domain) => domain.transitSwitches.includes(one.transit) && includesTenant(domain, one));
+  const getKey = ({ zone, name, uuid }: DomainDatapath) => joinKey(zone, name ?? uuid);
+  const routers = new Set(whole.flatMap((domain) => domain.routers.map(getKey)));
+  for (const router of domains.flatMap((domain) => domain.routers)) routers.delete(getKey(router));
+  const ports = new Set(
+    whole
+      .flatMap(({ transitSwitches }) => transitSwitches)
+      .flatMap((name) => [...(findTagTenants(deployment, name)?.ports.values() ?? [])])
+      .filter(excludesTenant)
+      .flatMap(({ zone, name, routerPort }) => [
+        joinKey(zone, name),
+        joinKey(zone, routerPort?.name ?? name),
+      ]),
+  );
+  const excludesRouter: TenantSelection["excludesRouter"] = (zone, name) =>
+    routers.has(joinKey(zone ?? "", name ?? ""));
+  return {
+    domains,
+    excludesTenant,
+    excludesRouter,
+    excludesPaths: ({ sources, destinations }) =>
+      [sources[0], destinations[0]].some((end) => end !== undefined && excludesRouter(end.zone, end.router)),
+    excludesPort: (zone, name) => ports.has(joinKey(zone ?? "", name ?? "")),
+  };
+}
