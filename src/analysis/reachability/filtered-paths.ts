@@ -50,7 +50,11 @@ export function findBlockingFilter(
 }
 
 /** Returns a row of a network's tenant, so that the explanation includes that tenant if tags define tenants. */
-function findTenantRow({ domain: { deployment, domain }, owner, peer }: LocatedNetwork): RowRef | null {
+export function findTenantRow({
+  domain: { deployment, domain },
+  owner,
+  peer,
+}: LocatedNetwork): RowRef | null {
   if (!hasTagTenants(deployment, domain)) return null;
   const port = peer?.ports[0];
   if (port === undefined) return owner && routerRef(owner.router);

@@ -133,12 +133,18 @@ function probePair(
 /** Traces a request in each state. The result is null in a state that lacks its path. */
 export function traceInStates(probe: Probe, states: readonly IndexedState[]): TracedRequest<StateResults> {
   const lookups: { domain: DomainState; lookups: Lookup[] }[] = [];
+  const isChange = states.some(([i]) => i > 0);
   const result = states.map(([i, deployment]) => {
     const ends = findPathEnds(probe.from.states[i], probe.to.states[i]);
     if (ends === null) return findUnreadDatabase(deployment, probe);
     const own = { domain: ends[0].domain, lookups: [] };
     lookups.push(own);
-    return runProbe(deployment, ...ends, probe, own.lookups);
+    const [source, destination] = ends;
+    const probed = runProbe(deployment, source, destination, probe, own.lookups);
+    // A network that several zones use has no paths, but a change can still deliver another tenant's requests to it.
+    if (!isChange || destination.kind !== "connected" || destination.localZones.length === 0) return probed;
+    const { delivery } = runProbe(deployment, source, { ...destination, localZones: [] }, probe, own.lookups);
+    return { ...probed, delivery };
   });
   return { result, lookups, getKey: () => result.map((one) => one && getResultKey(one)).join() };
 }

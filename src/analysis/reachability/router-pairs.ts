@@ -7,7 +7,7 @@ import { lookupCoveringRoutes } from "../routing/route-lookup.ts";
 import { explainMissingRoute } from "../trace/missed-routes.ts";
 import { findRouteFilter, hasRouteFault } from "./causes.ts";
 import type { PathRouter } from "./end-groups.ts";
-import { isRouteToNetwork } from "./filtered-paths.ts";
+import { findTenantRow, isRouteToNetwork } from "./filtered-paths.ts";
 import type { LocatedNetwork } from "./networks.ts";
 import type { PathNetwork } from "./paths.ts";
 import type { ProbedPair } from "./probed-paths.ts";
@@ -86,7 +86,13 @@ function isFiltered({ from, to }: Probe, state: number): boolean {
   const target = to.states[state];
   if (target === undefined) return false;
   return listLearners(from.states[state]).some(({ zone, router }) => {
-    const { paths } = explainMissingRoute(target.domain.deployment, zone, router.name, target.key);
+    const { paths } = explainMissingRoute(
+      target.domain.deployment,
+      zone,
+      router.name,
+      target.key,
+      findTenantRow(target),
+    );
     return findRouteFilter(paths.filter((path) => isRouteToNetwork(path, target))) !== null;
   });
 }

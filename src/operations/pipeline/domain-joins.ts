@@ -15,7 +15,7 @@ import type { RoutingDomain, RoutingDomainMember } from "#deployment/routing-dom
 import { divideRoutingDomains, findRoutingDomain, listRoutingDomains } from "#deployment/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { TagTenants, TenantPort } from "#deployment/tag-tenants";
-import { findTagTenants, learnsTag, listAllowedTags } from "#deployment/tag-tenants";
+import { findTagTenants, learnsTag, listAllowedTags, listTagTenants } from "#deployment/tag-tenants";
 import { isHub, listAttachedRouters, listNearestTransits } from "#deployment/tenant-transits";
 import type { RouterId } from "./router-tenancy.ts";
 import { divideAtHubs, isIntendedPair, listRouterOwners, listRouterTags } from "./router-tenancy.ts";
@@ -188,10 +188,10 @@ function listOpenedTags(
     return view && findConnectedRouterPort(view, port.name);
   });
   if (now === undefined || now === old) return [];
-  const others = [...portsByTenant.keys()].filter((tag) => tag !== port.tenant);
+  const others = [...portsByTenant.keys()].flatMap((tag) => (tag === null || tag === port.tenant ? [] : tag));
   const learned = others.filter((tag) => learnsTag(now, tag));
   // With only one earlier tenant, such as a service, a rule that names it cannot be more selective.
-  const hasChoice = (findTagTenants(before, port.transit)?.portsByTenant.size ?? 0) > 1;
+  const hasChoice = listTagTenants(before, port.transit).filter(({ tenant }) => tenant !== null).length > 1;
   if (listAllowedTags(now) !== null && (learned.length < others.length || !hasChoice)) return [];
   const toRouter = ({ zone, router = "" }: TenantPort) => ({ kind: "router", zone, uuid: router }) as const;
   const isIntended = (other: TenantPort) => isIntendedPair(after, [toRouter(port), toRouter(other)]);

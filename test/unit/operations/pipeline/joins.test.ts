@@ -301,6 +301,27 @@ test.each<[string, Step[], Step[], { joins: string[]; pairs?: string[] }]>([
     { joins: [RED_GREEN] },
   ],
   ["allowing another tenant's tag", TAGS, [setOptions("red", tagged("a", "a,b"))], { joins: [RED_BLUE] }],
+  [
+    "allowing the tag of a tenant with the same prefix",
+    [
+      ...TAGS,
+      connect("gray", "gray-net", "10.33.0.1/24"),
+      connect("gray", "ts-hub", "169.254.0.44/24", tagged("a")),
+    ],
+    [setOptions("red", tagged("a", "a,c"))],
+    { joins: [RED_GREEN] },
+  ],
+  [
+    "correcting a tag rule next to a tenant with the same prefix",
+    [
+      attach("red", tagged("a", "x")),
+      attach("green", tagged("c")),
+      connect("service", "service-net", "10.33.0.1/24"),
+      connect("service", "ts-hub", "169.254.0.99/24", tagged("a")),
+    ],
+    [setOptions("red", tagged("a"))],
+    { joins: [], pairs: ["az1/red > az2/service"] },
+  ],
   ["taking another tenant's tag", TAGS, [setOptions("red", tagged("b"))], { joins: [RED_BLUE] }],
   [
     "removing a tag rule",
