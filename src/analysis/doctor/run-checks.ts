@@ -285,11 +285,13 @@ function listUnknownDomains(deployment: DeploymentState, groups: readonly PathGr
     [sources[0]?.zone ?? "", destinations[0]?.zone ?? ""].filter((zone) => !isPeer(zones.get(zone)));
   const readable = groups.filter((group) => listZones(group).every((zone) => loadedZones.has(zone)));
   const owners = new Map<string, Pick<SkippedChecks, "transit" | "tag">>();
-  const listOwners = ({ transits, sources, destinations }: PathGroup) =>
+  const listOwners = ({ transits, sources, destinations, verdict }: PathGroup) =>
     transits.flatMap((transit) => {
       const tenants = [sources[0], destinations[0]].flatMap((end) =>
         end?.router ? listRouterTenants(deployment, transit, end.zone, end.router) : [],
       );
+      // A blocked path to another tenant is no evidence about a tenant's own paths.
+      if (verdict === "blocked" && new Set(tenants.map(formatTenant)).size > 1) return [];
       for (const one of tenants) owners.set(formatTenant(one), { transit, tag: one.tenant });
       return tenants.length === 0 ? [transit] : [...new Set(tenants.map(formatTenant))];
     });

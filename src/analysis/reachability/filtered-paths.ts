@@ -6,6 +6,7 @@ import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { ORIGIN_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import { findConnectedRouter } from "#deployment/resolved-ports";
+import { findRouteTenant } from "#deployment/tag-tenants";
 import { hasTagTenants } from "#deployment/tenant-domains";
 import type { RoutePath } from "../explain/index.ts";
 import { leadsToRouter } from "../routing/route-lookup.ts";
@@ -66,9 +67,14 @@ function getLastZone({ steps }: PacketPath): string | undefined {
 }
 
 /** Distinguishes the route to a network from the routes of other tenants that have the same prefix. */
-function isRouteToNetwork({ zone, router: name }: RoutePath, target: LocatedNetwork): boolean {
+function isRouteToNetwork({ zone, router: name, advertised }: RoutePath, target: LocatedNetwork): boolean {
   if (zone !== target.zone) return false;
-  if (target.owner === null) return true;
+  if (target.owner === null) {
+    const { deployment } = target.domain;
+    const route = deployment.ic.icSb.Route.get(advertised?.uuid);
+    const owner = route && findRouteTenant(deployment, route);
+    return !owner || !target.peer?.tenant || owner.tenant === target.peer.tenant.tenant;
+  }
   const routers = target.owner.view.nb.Logical_Router.index("name").find(name ?? "");
   return routers.some((router) => servesNetwork(router, target));
 }

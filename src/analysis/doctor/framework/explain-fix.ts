@@ -2,6 +2,7 @@ import { explainRouteFix } from "#analysis/fixes/fixes";
 import type { Fix } from "#core/util/problem";
 import { listRowMembers } from "#deployment/row-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { listRowTenantPorts } from "#deployment/tenant-domains";
 import { hasTenants, listNearestTransits, preferPrivate } from "#deployment/tenant-transits";
 import type { Detection } from "./problem.ts";
 
@@ -14,7 +15,25 @@ export function completeExplainFix(deployment: DeploymentState, detection: Detec
   const { example } = detection;
   const named = fix.placeholders !== undefined && example !== undefined ? explainRouteFix(example.text) : fix;
   const transit = hasTenants(deployment) ? findTransit(deployment, detection) : undefined;
-  return transit === undefined ? named : { ...named, argv: [...named.argv, `--switch=${transit}`] };
+  if (transit === undefined) return named;
+  const router = findTaggedRouter(deployment, detection, transit);
+  return {
+    ...named,
+    argv: [...named.argv, router === undefined ? `--switch=${transit}` : `--router=${router}`],
+  };
+}
+
+/** Returns a router of the finding as `ZONE/ROUTER`, if tags define tenants on the switch. */
+function findTaggedRouter(
+  deployment: DeploymentState,
+  { problem }: Detection,
+  transit: string,
+): string | undefined {
+  const port = problem.rows
+    .flatMap((row) => listRowTenantPorts(deployment, row))
+    .find((one) => one.transit === transit);
+  const router = port && deployment.loadedZones.get(port.zone)?.view.nb.Logical_Router.get(port.router);
+  return port && router && `${port.zone}/${router.name || router._uuid}`;
 }
 
 function findTransit(deployment: DeploymentState, { problem, example }: Detection): string | undefined {

@@ -8,13 +8,22 @@ import {
   nameRouteTenant,
 } from "#analysis/doctor/shared/advertised-networks";
 import type { Finding } from "#analysis/fixes/finding";
-import { findRoutersByStaticRoute, icRouteRef, isAggregateRoute, isDynamicIcRoute } from "#core/model/index";
+import { getEdgeNetworks } from "#analysis/trace/network-endpoints";
+import {
+  findRoutersByStaticRoute,
+  icRouteRef,
+  isAggregateRoute,
+  isDynamicIcRoute,
+  isLearnedRoute,
+  STATIC_ROUTES_BY_NETWORK,
+} from "#core/model/index";
 import { resolveRouteNexthop } from "#core/model/next-hops";
 import type { Route } from "#core/schema/ic-sb";
 import { OVERRIDE_CONNECTED_OPTION, ROUTE_SOURCE_KEY } from "#core/schema/keys/index";
 import type { DomainRows } from "#deployment/domain-rows";
 import { listTransitDomainRows } from "#deployment/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { findRouteTenant } from "#deployment/tag-tenants";
 
 export const duplicatePrefix = defineCheck({
   code: "IC0608",
@@ -34,6 +43,7 @@ function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Gener
     if (routes.length < 2 || routes.every(isAggregateRoute)) continue;
     // Zones that have the same route from their own BGP sessions back each other up.
     if (routes.every(isDynamicIcRoute)) continue;
+    if (isSeparatedByTags(deployment, domain, network, routes)) continue;
     const [first, ...others] = routes
       .filter((route) => !leadsToAdvertiser(deployment, route, routes))
       .sort((a, b) => (getZoneName(deployment, a) < getZoneName(deployment, b) ? -1 : 1));
@@ -62,6 +72,24 @@ function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Gener
       fix: [],
     };
   }
+}
+
+/**
+ * Checks whether each route belongs to another tenant, and no router has a route to more than one of the networks. A
+ * service that learns the tags of several tenants can filter their equal prefixes.
+ */
+function isSeparatedByTags(
+  deployment: DeploymentState,
+  domain: DomainRows,
+  network: string,
+  routes: readonly Route[],
+): boolean {
+  const tags = new Set(routes.flatMap((route) => findRouteTenant(deployment, route)?.tenant ?? []));
+  if (tags.size < routes.length) return false;
+  return domain.listRouters().every(({ view, router }) => {
+    const learned = STATIC_ROUTES_BY_NETWORK.find(view, router, network).filter(isLearnedRoute);
+    return learned.length <= (getEdgeNetworks(view, router).has(network) ? 0 : 1);
+  });
 }
 
 /** Returns the route that is meant to override the other route of a pair. Any further route is still a duplicate. */
