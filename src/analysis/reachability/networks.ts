@@ -6,6 +6,7 @@ import {
   listLoadBalancers,
   listOwnStaticRoutes,
   listRouterPorts,
+  memoizeByIdentity,
   networkKey,
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
@@ -90,8 +91,6 @@ export interface Host {
 /** A network with the zones that use the same prefix locally, so that they cannot route to this network. */
 export interface LocatedNetwork extends NetworkState {
   readonly localZones: readonly string[];
-  /** Set for an `external` network that its zone does not advertise, and to which no other zone has a route. */
-  readonly isLocalUplink?: boolean;
 }
 
 /** An end of paths, in all states of the deployment. */
@@ -154,7 +153,7 @@ export function isSource({ kind, peer, prefix }: NetworkState): boolean {
   return kind === "connected" || kind === "host" || (peer !== undefined && prefix.length > 0);
 }
 
-function describeAttachment(network: NetworkState): string {
+export function describeAttachment(network: NetworkState): string {
   const { owner, kind, key, peer } = network;
   if (peer !== undefined) return peer.ports.map((port) => port.logical_port).join();
   // The ports of two services differ.
@@ -220,8 +219,7 @@ function listNetworks(
     if (!external.some((one) => one.zone !== zone && prefixContains(one.prefix, prefix))) return true;
     return owner !== null && getEdgeNetworks(owner.view, owner.router).get(key)?.kind === "routed";
   });
-  const advertised = groupAdvertisedPrefixes(domain);
-  const isOffered = createOfferTest(domain, advertised);
+  const isOffered = getOfferTest(domain);
   const ownKeys = new Set([...own, ...internal].map(({ key }) => key));
   const translated = domain.routers
     .flatMap(({ view, router }) => view.nb.NAT.follow(router.nat))
@@ -249,7 +247,7 @@ function listNetworks(
   return [...own, ...internal]
     .filter(({ owner, key }) => !idle.get(key)?.some((service) => service.owner === owner))
     .filter((network) => isConnected(network) || isOffered(network))
-    .concat(ofPeers, listUnreadNetworks(domain, advertised))
+    .concat(ofPeers, listUnreadNetworks(domain))
     .filter(({ prefix }) => !isLinkLocal(prefix) && !isLoopback(prefix) && !isMulticast(prefix))
     .map((network) => {
       // A route to another zone's connected network is a diversion, not a network of its own.
@@ -258,8 +256,7 @@ function listNetworks(
         ?.filter((other) => other.zone !== network.zone && (isConnected(other) || !isConnected(network)))
         .filter((other) => isOfRelatedTenant(network, other));
       const localZones = local === undefined ? [] : [...new Set(local.map(({ zone }) => zone))].sort();
-      const isLocalUplink = network.kind === "external" && !isOffered(network);
-      return Object.assign(network, { localZones, isLocalUplink });
+      return Object.assign(network, { localZones });
     });
 }
 
@@ -282,7 +279,7 @@ export function isConnected({ kind }: NetworkState): boolean {
   return kind === "connected" || kind === "external";
 }
 
-function listOwnNetworks(domain: DomainState, owner: DomainRouter): NetworkState[] {
+export function listOwnNetworks(domain: DomainState, owner: DomainRouter): NetworkState[] {
   const { zone, view, router } = owner;
   const addresses = getRouterAddresses(view, router);
   // A port with a host prefix, such as a loopback address, has no address for a host.
@@ -300,7 +297,7 @@ function listOwnNetworks(domain: DomainState, owner: DomainRouter): NetworkState
   }));
 }
 
-function listServices(domain: DomainState, owner: DomainRouter): NetworkState[] {
+export function listServices(domain: DomainState, owner: DomainRouter): NetworkState[] {
   const { zone, view, router } = owner;
   const vips = listLoadBalancers(view, router).flatMap(({ vips, protocol }) =>
     [...vips].map(([vip, backends]) => ({
@@ -349,20 +346,23 @@ function listServices(domain: DomainState, owner: DomainRouter): NetworkState[] 
 /** The canonical prefixes that each zone advertises in a domain. */
 type AdvertisedPrefixes = ReadonlyMap<string, ReadonlySet<string>>;
 
-function groupAdvertisedPrefixes({ deployment, domain }: DomainState): AdvertisedPrefixes {
-  const routes = getDomainRows(deployment, [domain]).listRoutes();
-  return new Map(
-    [...groupByKeys(routes, (route) => [route.availability_zone])].flatMap(([uuid, own]) => {
-      const zone = findZoneByUuid(deployment, uuid);
-      return zone === undefined
-        ? []
-        : [[zone.name, new Set(own.map((route) => networkKey(route.ip_prefix)))]];
-    }),
-  );
-}
+const groupAdvertisedPrefixes = memoizeByIdentity(
+  ({ deployment, domain }: DomainState): AdvertisedPrefixes => {
+    const routes = getDomainRows(deployment, [domain]).listRoutes();
+    return new Map(
+      [...groupByKeys(routes, (route) => [route.availability_zone])].flatMap(([uuid, own]) => {
+        const zone = findZoneByUuid(deployment, uuid);
+        return zone === undefined
+          ? []
+          : [[zone.name, new Set(own.map((route) => networkKey(route.ip_prefix)))]];
+      }),
+    );
+  },
+);
 
 /** Lists the advertised routes of the configured zones that were not read. */
-function listUnreadNetworks(domain: DomainState, advertised: AdvertisedPrefixes): NetworkState[] {
+function listUnreadNetworks(domain: DomainState): NetworkState[] {
+  const advertised = groupAdvertisedPrefixes(domain);
   const networks: NetworkState[] = [];
   for (const zone of domain.deployment.zones.values())
     for (const key of !isLoaded(zone) && !isPeer(zone) ? (advertised.get(zone.name) ?? []) : []) {
@@ -377,10 +377,8 @@ function listUnreadNetworks(domain: DomainState, advertised: AdvertisedPrefixes)
  * Returns a function that checks whether a network is within a route that its zone advertises, or within a static
  * route from another zone. A default route counts only for a default route.
  */
-function createOfferTest(
-  domain: DomainState,
-  advertised: AdvertisedPrefixes,
-): (network: NetworkState) => boolean {
+export const getOfferTest = memoizeByIdentity((domain: DomainState) => {
+  const advertised = groupAdvertisedPrefixes(domain);
   const routed = groupByKeys(
     domain.routers.flatMap(({ zone, view, router }) =>
       listOwnStaticRoutes(view, router)
@@ -391,7 +389,7 @@ function createOfferTest(
     ),
     ({ route }) => (route.policy === "src-ip" ? [] : [networkKey(route.ip_prefix)]),
   );
-  return ({ zone, prefix }) => {
+  return ({ zone, prefix }: Pick<NetworkState, "zone" | "prefix">): boolean => {
     for (let { length } = prefix; length >= Math.min(prefix.length, 1); length--) {
       const key = formatSupernet(prefix, length);
       if (advertised.get(zone)?.has(key) || routed.get(key)?.some((route) => route.zone !== zone))
@@ -399,4 +397,4 @@ function createOfferTest(
     }
     return false;
   };
-}
+});
