@@ -1,11 +1,13 @@
 /** Decides for one branch of a request whether it arrives at or behind the router that it must not reach. */
 
 import type { FaultKind } from "#core/model/faults";
+import { memoizeByIdentity } from "#core/model/index";
 import { findAttachedSwitch, isExternalPort } from "#core/model/next-hops";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, parseNetwork, prefixContains } from "#core/net/prefix";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
+import { reversePacket } from "../routing/packet.ts";
 import { findOutdatedFlows } from "../trace/failed-components.ts";
 import { getEdgeNetworks } from "../trace/network-endpoints.ts";
 import type { TraceObstacle } from "../trace/steps.ts";
@@ -70,6 +72,26 @@ export function judgeArrival(
   return reentry === undefined ? SATISFIED : createUnknownOutcome(reentry);
 }
 
+/**
+ * Restricts the outcome of a branch to its own address where no table has recorded that it depends on it. A router
+ * compares each packet with its own addresses, and a switch resolves each address to another port.
+ *
+ * @param isAlias whether the request is for a NAT address or a VIP, each of which can belong to another router
+ */
+export function recordAddressLookups(branch: TraceState, isAlias: boolean): void {
+  const { lookups, zone, packet, obstacles, deliveredTo } = branch;
+  const hasObstacle = (kind: FaultKind) => obstacles.some(({ cause }) => cause === kind);
+  const hop = findLastHop(branch);
+  const isForRouter = deliveredTo?.table === "Logical_Router" || hasObstacle("no-service");
+  const isForOneHost =
+    hop?.isOnLink === true &&
+    (isAlias || isExternalPort(zone.view, hop.port)) &&
+    (deliveredTo?.table === "Logical_Switch_Port" || hasObstacle("no-neighbour"));
+  if (isForRouter || isForOneHost) lookups.push({ table: { kind: "nexthop" }, zone, packet });
+  if (hasObstacle("duplicate-address"))
+    lookups.push({ table: { kind: "nexthop" }, zone, packet: reversePacket(packet) });
+}
+
 function hasArrived(branch: TraceState, { owner, switches }: ForbiddenTarget): boolean {
   if (branch.steps.some(({ row }) => row.uuid === owner?.router._uuid)) return true;
   const hop = findLastHop(branch);
@@ -131,8 +153,15 @@ function listUplinkRouters({ domain }: RouterLocation, owner: DomainRouter): Dom
 }
 
 /** Checks whether a router is on a physical network of the family of an address. */
-export function hasUplink({ view, router }: DomainRouter, { family }: Address): boolean {
-  return [...getEdgeNetworks(view, router).values()].some(
-    ({ prefix, port }) => prefix.family === family && isExternalPort(view, port),
-  );
+export function hasUplink(owner: DomainRouter, { family }: Address): boolean {
+  return getUplinkFamilies(owner).has(family);
 }
+
+const getUplinkFamilies = memoizeByIdentity(
+  ({ view, router }: DomainRouter) =>
+    new Set(
+      [...getEdgeNetworks(view, router).values()]
+        .filter(({ port }) => isExternalPort(view, port))
+        .map(({ prefix }) => prefix.family),
+    ),
+);
