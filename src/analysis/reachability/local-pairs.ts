@@ -2,11 +2,14 @@
 
 import { listRouterPorts, listStaticRoutes, memoizeByIdentity } from "#core/model/index";
 import { findOutputPort, isExternalPort } from "#core/model/next-hops";
+import { hostKeys } from "#core/net/port-addresses";
 import { parseRoutePrefix } from "#core/net/prefix";
 import type { LogicalRouterStaticRoute } from "#core/schema/nb";
+import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import type { ZoneRouter } from "#deployment/domain-rows";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { getRouterAddresses } from "../trace/router-pipeline.ts";
 import type { DomainState } from "./domains.ts";
 import type { EndGroup } from "./end-groups.ts";
 import { encodePrefix } from "./packets/encoding.ts";
@@ -14,26 +17,35 @@ import type { PairFilter } from "./probed-paths.ts";
 
 /**
  * Returns a filter for the pairs of a state after a change, which has index 1. The source must have a route towards the
- * destination, and the change must affect one of their routers, a route to the destination, a policy or a NAT rule.
+ * destination, and the change must affect one of their routers, a route on their path, a policy or a NAT rule.
  */
 export function selectChangedLocalPairs(before: DeploymentState): PairFilter {
   const getChanges = memoizeByIdentity(({ routers }: DomainState) => {
-    const changes = routers.map((router) => compareRouter(before, router));
+    const changes = routers.map((router) => ({ router, ...compareRouter(before, router) }));
+    const mayReceive = createReceiverTest(routers);
     return {
       hasChangedRules: changes.some(({ hasChangedRules }) => hasChangedRules),
-      reconnected: new Set(routers.filter((_, i) => changes[i]?.hasChangedPorts)),
-      isRerouted: createOverlapTest(changes.flatMap(({ routes }) => routes)),
+      reconnected: new Set(changes.flatMap(({ router, hasChangedPorts }) => (hasChangedPorts ? router : []))),
+      rerouted: changes
+        .filter(({ routes }) => routes.length > 0)
+        .map(({ router, routes }) => ({
+          router,
+          affects: createOverlapTest(routes),
+          receives: mayReceive(router),
+        })),
     };
   });
   return (from, to) => {
     const [source, target] = [from.states[1], to.states[1]];
     if (!source?.owner || !target?.owner || source.owner === target.owner) return false;
-    const { hasChangedRules, reconnected, isRerouted } = getChanges(source.domain);
+    const { hasChangedRules, reconnected, rerouted } = getChanges(source.domain);
     const isAffected =
       hasChangedRules ||
       [from, to].some(({ states }) => states[0] === undefined) ||
       [source.owner, target.owner].some((router) => reconnected.has(router)) ||
-      isRerouted(to);
+      rerouted.some(
+        ({ router, affects, receives }) => affects(to) && (router === source.owner || receives(to)),
+      );
     return isAffected && getForwardingTest(source.owner)(to);
   };
 }
@@ -58,10 +70,25 @@ function compareRouter({ loadedZones }: DeploymentState, now: ZoneRouter) {
   };
 }
 
+/** Returns a function that selects the groups for which a router may be the next hop of another. */
+function createReceiverTest(routers: readonly ZoneRouter[]): (one: ZoneRouter) => (to: EndGroup) => boolean {
+  if (routers.some(hasReroutePolicy)) return () => () => true;
+  const routes = routers.flatMap(({ view, router }) => listStaticRoutes(view, router));
+  const byNexthop = groupByKeys(routes, ({ nexthop }) => hostKeys([nexthop]));
+  return ({ view, router }) =>
+    createOverlapTest(
+      [...getRouterAddresses(view, router).keys()].flatMap((address) => byNexthop.get(address) ?? []),
+    );
+}
+
+function hasReroutePolicy({ view, router }: ZoneRouter): boolean {
+  return view.nb.Logical_Router_Policy.follow(router.policies).some(({ action }) => action === "reroute");
+}
+
 /** Returns a function that checks whether a router may send requests for a group to another router. */
-const getForwardingTest = memoizeByIdentity(({ view, router }: ZoneRouter) => {
-  const policies = view.nb.Logical_Router_Policy.follow(router.policies);
-  if (policies.some(({ action }) => action === "reroute")) return () => true;
+const getForwardingTest = memoizeByIdentity((source: ZoneRouter) => {
+  if (hasReroutePolicy(source)) return () => true;
+  const { view, router } = source;
   return createOverlapTest(
     listStaticRoutes(view, router).filter((route) => {
       const port = findOutputPort(view, router, route);

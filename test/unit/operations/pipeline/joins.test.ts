@@ -380,11 +380,14 @@ test.each<[string, Step[], Step, string[]]>([
   expect(await planOn(alone, [change])).toMatchObject({ joins });
 });
 
-test("attaching a tenant traces no pair of the other tenants of its zone", async () => {
-  const before = await buildHub([SERVICE, RED, BLUE, HAIRPIN]);
-  const after = await applySteps(before, [attach("gray", ONLY_SERVICE, "gray")]);
-  const local = predictReachability(before, after).routed.filter(({ from, to }) => from.zone === to.zone);
-  expect(local.map(({ from, to }) => [from.label, to.label])).toEqual([["az1/red", "az1/gray"]]);
+test.each<[string, Step, string[][]]>([
+  ["attaching a tenant", attach("gray", ONLY_SERVICE, "gray"), [["az1/red", "az1/gray"]]],
+  ["removing a filter", setOptions("green"), []],
+])("%s traces no pair of two other tenants of one zone", async (_, change, expected) => {
+  const before = await buildHub([SERVICE, RED, BLUE, GREEN, HAIRPIN]);
+  const { routed } = predictReachability(before, await applySteps(before, [change]));
+  const local = routed.filter(({ from, to }) => from.zone === "az1" && to.zone === "az1");
+  expect(local.map(({ from, to }) => [from.label, to.label])).toEqual(expected);
 });
 
 test("the waiver of one join accepts no other, and many joins are accepted together", () => {
