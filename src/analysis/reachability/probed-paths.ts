@@ -11,7 +11,7 @@ import type { Lookup } from "../trace/lookups.ts";
 import type { DomainState } from "./domains.ts";
 import { groupDomains } from "./domains.ts";
 import type { EndGroup } from "./end-groups.ts";
-import { listEndGroups } from "./end-groups.ts";
+import { areTenantsLinked, listEndGroups } from "./end-groups.ts";
 import { isBehindGateway } from "./hosts.ts";
 import type { LocatedNetwork, PathEnd } from "./networks.ts";
 import { isSource } from "./networks.ts";
@@ -50,6 +50,9 @@ const MAX_RETAINED_SETS = 1_000_000;
 /** Selects the domains to evaluate. A domain that is selected in one state is evaluated in all. */
 export type DomainFilter = (domain: DomainState) => boolean;
 
+/** Selects the pairs within one zone to evaluate. */
+export type PairFilter = (from: EndGroup, to: EndGroup) => boolean;
+
 /** Evaluates one state. The verdicts and the simulation of failovers share the result. */
 export const getProbedPairs = memoizeByIdentity((deployment: DeploymentState) => probePairs([deployment]));
 
@@ -69,23 +72,28 @@ export function comparePairWith(
 export function probePairs(
   deployments: readonly DeploymentState[],
   isSelected: DomainFilter = () => true,
+  isLocalPairSelected: PairFilter = () => false,
 ): ProbedPair[] {
   const probeAll = () =>
     groupDomains(deployments)
       .filter((domains) => domains.some(isSelected))
-      .flatMap((domains) => probeDomains(domains, [...deployments.entries()]));
+      .flatMap((domains) => probeDomains(domains, [...deployments.entries()], isLocalPairSelected));
   return deployments.reduce((inner, deployment) => () => withMemoization(deployment, inner), probeAll)();
 }
 
-function probeDomains(domains: readonly DomainState[], states: readonly IndexedState[]): ProbedPair[] {
+function probeDomains(
+  domains: readonly DomainState[],
+  states: readonly IndexedState[],
+  isLocalPairSelected: PairFilter,
+): ProbedPair[] {
   return [...groupByKeys(listEndGroups(domains), ({ family }) => [family])].flatMap(([family, groups]) => {
     let classifier = new TrafficClassifier(family);
     const sources = groups.filter((from) => from.states.some((state) => state && isSource(state)));
     return sources.flatMap((from) =>
       groups
-        .filter(
-          (to) => to.zone !== from.zone && states.some(([i]) => findPathEnds(from.states[i], to.states[i])),
-        )
+        .filter((to) => areTenantsLinked(from, to))
+        .filter((to) => to.zone !== from.zone || isLocalPairSelected(from, to))
+        .filter((to) => states.some(([i]) => findPathEnds(from.states[i], to.states[i])))
         .map((to) => {
           if (classifier.space.size > MAX_RETAINED_SETS) classifier = new TrafficClassifier(family);
           return probePair(classifier, { transits: listPathTransits(from, to), from, to }, states);
@@ -125,12 +133,18 @@ function probePair(
 /** Traces a request in each state. The result is null in a state that lacks its path. */
 export function traceInStates(probe: Probe, states: readonly IndexedState[]): TracedRequest<StateResults> {
   const lookups: { domain: DomainState; lookups: Lookup[] }[] = [];
+  const isChange = states.some(([i]) => i > 0);
   const result = states.map(([i, deployment]) => {
     const ends = findPathEnds(probe.from.states[i], probe.to.states[i]);
     if (ends === null) return findUnreadDatabase(deployment, probe);
     const own = { domain: ends[0].domain, lookups: [] };
     lookups.push(own);
-    return runProbe(deployment, ...ends, probe, own.lookups);
+    const [source, destination] = ends;
+    const probed = runProbe(deployment, source, destination, probe, own.lookups);
+    // A network that several zones use has no paths, but a change can still deliver another tenant's requests to it.
+    if (!isChange || destination.kind !== "connected" || destination.localZones.length === 0) return probed;
+    const { delivery } = runProbe(deployment, source, { ...destination, localZones: [] }, probe, own.lookups);
+    return { ...probed, delivery };
   });
   return { result, lookups, getKey: () => result.map((one) => one && getResultKey(one)).join() };
 }

@@ -12,6 +12,8 @@ import type { Lookup } from "../trace/lookups.ts";
 import { createNetworkEndpoint } from "../trace/network-endpoints.ts";
 import { getRouterAddresses } from "../trace/router-pipeline.ts";
 import { assessObstacle, assessReplyObstacle } from "./causes.ts";
+import type { Delivery } from "./deliveries.ts";
+import { DELIVERIES, findDelivery } from "./deliveries.ts";
 import { findBlockingFilter, isDestinationTranslation } from "./filtered-paths.ts";
 import type { LocatedNetwork } from "./networks.ts";
 import { isConnected } from "./networks.ts";
@@ -23,7 +25,7 @@ import type { Probe } from "./traffic-classes.ts";
 export interface ProbeResult {
   /** Whether any branch delivers the request and its reply. */
   readonly works: boolean;
-  /** Whether any branch delivers the request, regardless of the reply. Absent if that was not evaluated. */
+  /** The furthest progress of any branch of the request, regardless of the reply. Absent if all are stopped by intent. */
   readonly delivery?: Delivery;
   /** Whether a working branch is partly in a peer. */
   readonly usesPeer?: boolean;
@@ -35,23 +37,6 @@ export interface ProbeResult {
   readonly routes?: string;
   /** If a branch is unknown, a key for the next hops of all branches. Other next hops can lose the traffic. */
   readonly nexthops?: string;
-}
-
-/** `peer` means that the result depends only on a peer. */
-const DELIVERIES = ["delivered", "unknown", "peer", "stopped"] as const;
-type Delivery = (typeof DELIVERIES)[number];
-
-/** @param cause the decisive cause of the branch; null if it works */
-function getDelivery(
-  { verdict, steps, obstacles }: PacketPath,
-  cause: PathCause | null | undefined,
-): Delivery {
-  if (obstacles[0]?.cause === "not-advertised") return "peer";
-  if (cause && cause.verdict !== "unknown") return "stopped";
-  const staysInZone = !steps.some(({ kind }) => kind === "transit");
-  if (staysInZone && obstacles.every((one) => one.cause === "leaves-ovn")) return "stopped";
-  if (cause) return "unknown";
-  return verdict === "peer" ? "peer" : "delivered";
 }
 
 function getServiceKey(service: TraceService | null): string {
@@ -116,7 +101,8 @@ export function runProbe(
     return isClosed ? [describeClosedPort(destination, probe)] : found;
   });
   const requests = branches.flat();
-  const deliveries = traced.forward.paths.map((path, i) => getDelivery(path, branches[i]?.[0]));
+  const deliveries = traced.forward.paths.map((path, i) => findDelivery(path, branches[i]?.[0], destination));
+  const delivery = DELIVERIES.find((one) => deliveries.includes(one));
   // A reply to an SNAT address does not need a route to the client's network.
   const repliesToClient = traced.return.destination === traced.forward.source;
   const replies = traced.return.paths
@@ -129,13 +115,13 @@ export function runProbe(
   const works = requests.includes(null) && replies.includes(null);
   // The replies to a shared network return only if the request is translated.
   const shared = causes.length === 0 ? null : findSharedNetwork(destination, source);
-  if (shared !== null) return createFailure(shared);
+  if (shared !== null) return { ...createFailure(shared), delivery };
   for (const lookup of listFaultyPolicyLookups(causes, lookups)) lookups.push(lookup);
   const paths = [...traced.forward.paths, ...traced.return.paths];
   const working = works ? paths.filter(({ obstacles }) => obstacles.length === 0) : [];
   return {
     works,
-    delivery: DELIVERIES.find((one) => deliveries.includes(one)),
+    delivery,
     usesPeer: working.some(({ verdict }) => verdict === "peer"),
     causes,
     crossings: new Map(working.flatMap(listCrossings).map((one) => [getCrossingKey(one), one])),
