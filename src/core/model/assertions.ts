@@ -16,9 +16,9 @@ export type Assertion = {
   readonly from: string;
   /** The destination, as `ZONE/ROUTER`. */
   readonly to: string;
-  /** Narrows the source to a prefix or an address. */
+  /** The source addresses. Default: the router's connected and advertised networks. */
   readonly from_prefix?: string;
-  /** Narrows the destination to a prefix or an address. */
+  /** The destination addresses. Default: the router's connected and advertised networks. */
   readonly to_prefix?: string;
   /** Default: all three for `reachable`, and every IP protocol for `unreachable`. */
   readonly protocol?: "tcp" | "udp" | "icmp";

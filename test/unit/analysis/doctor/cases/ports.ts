@@ -291,6 +291,13 @@ export const PORT_CASES: readonly CheckCase[] = [
     nearMiss: (fixture) => addAssertion(addHosts(fixture), {}),
   },
   {
+    code: "IC0654",
+    mutate: (fixture) => addAssertion(addHosts(fixture), { to_prefix: "10.0.2.0/23" }),
+    findings: ["IC0654 warning"],
+    fix: [],
+    nearMiss: (fixture) => addAssertion(addHosts(fixture), { to_prefix: "10.0.2.0/24" }),
+  },
+  {
     code: "IC0653",
     mutate: (fixture) => addAssertion(fixture, { to: "az2/lr9" }),
     findings: ["IC0653 warning"],
