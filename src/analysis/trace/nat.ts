@@ -61,7 +61,7 @@ export function translateOnIngress(
   const table = getConnectionTable(restored, router._uuid, "dnat");
   const vip = findMatchingVip(restored, router);
   if (vip !== null && hostsLoadBalancers(restored, router)) {
-    const checked = checkTranslation(restored, router, "gateway-router-vip");
+    const checked = checkTranslation(restored, router);
     return selectBackends(checkGatewayPortCount(checked, router, vip), table, vip);
   }
   const candidates = lookupNatRules(restored, router, port, "external", "destination").filter(
@@ -76,18 +76,19 @@ export function translateOnIngress(
   const { trace, rule } = selectNatRule(unbalanced, candidates, "destination", { inport: port.name });
   if (rule === undefined) return [trace];
   const translation = { row: rule.row, packet: { ...trace.packet, destination: rule.logical } };
-  const checked = checkTranslation(trace, router, "gateway-router-dnat");
+  const checked = checkForcedSnat(checkTranslation(trace, router), router, "gateway-router-dnat");
   if (rule.isStateless) return [translatePacket(checked, translation)];
   return [commitConnection(checkSettings(checked, rule.row, rule.nat, "stateful-dnat"), table, translation)];
 }
 
 /** Checks the settings that apply only to the connections that a router translates. */
-function checkTranslation(trace: TraceState, router: LogicalRouter, gatewayScope?: SettingScope): TraceState {
+function checkTranslation(trace: TraceState, router: LogicalRouter): TraceState {
   const row = routerRef(router);
-  const checked = checkDatapathSettings(checkTranslationRelease(trace, row), row, router, "translated");
-  return gatewayScope !== undefined && isGatewayRouter(router)
-    ? checkSettings(checked, row, router, gatewayScope)
-    : checked;
+  return checkDatapathSettings(checkTranslationRelease(trace, row), row, router, "translated");
+}
+
+function checkForcedSnat(trace: TraceState, router: LogicalRouter, scope: SettingScope): TraceState {
+  return isGatewayRouter(router) ? checkSettings(trace, routerRef(router), router, scope) : trace;
 }
 
 /**
@@ -103,7 +104,11 @@ export function translateOnEgress(
   const { view } = before.zone;
   const dnatTable = getConnectionTable(before, router._uuid, "dnat");
   const snatTable = getConnectionTable(before, router._uuid, "snat");
-  const restored = reverseDnat(checkBackendTraffic(before, router), router, from, port);
+  const isBalanced =
+    !before.packet.isReply && findConnection(before, dnatTable)?.row?.table === "Load_Balancer";
+  // A forced SNAT follows routing and policies, so it cannot change a drop in this router.
+  const checked = isBalanced ? checkForcedSnat(before, router, "gateway-router-vip") : before;
+  const restored = reverseDnat(checkBackendTraffic(checked, router), router, from, port);
   const candidates = lookupNatRules(restored, router, port, "logical", "source").filter(
     ({ nat }) => nat.type !== "dnat",
   );
@@ -116,8 +121,6 @@ export function translateOnEgress(
   if (sharesConnectionTable(view, router)) {
     // If a packet also undergoes DNAT in this router, it uses the separate SNAT table
     // (lr_out_chk_dnat_local).
-    const isBalanced =
-      !trace.packet.isReply && findConnection(trace, dnatTable)?.row?.table === "Load_Balancer";
     const isSeparate = isBalanced || hasNatAddress(trace, router, port);
     return commitConnection(trace, isSeparate ? snatTable : dnatTable, translation);
   }
