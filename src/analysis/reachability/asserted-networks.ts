@@ -59,10 +59,13 @@ function listBlocks(
   prefixes: readonly Prefix[],
   minLength = 0,
 ): AddressBlock[] {
+  // A router without a transit port advertises nothing, even if its next hop advertises the same prefix.
+  const canAdvertise = end.owner !== null && hasTransitPort(end.owner.view, end.owner.router);
   const isBehind = ({ zone, view, router }: DomainRouter, prefix: Prefix) =>
     router !== other.owner?.router &&
     prefix.length >= minLength &&
-    (!hasTransitPort(view, router) || (prefix.length > 0 && getOfferTest(end.domain)({ zone, prefix })));
+    (!hasTransitPort(view, router) ||
+      (canAdvertise && prefix.length > 0 && getOfferTest(end.domain)({ zone, prefix })));
   return prefixes.flatMap((prefix) => divideAddresses(end, prefix, isBehind));
 }
 

@@ -37,6 +37,8 @@ export interface PublicSetup extends Pick<PacketDeployment, "chassisSettings" | 
   readonly satisfiedAssertions: readonly Assertion[];
   /** The assertions that the packets or the published filters refute. */
   readonly violatedAssertions?: readonly Assertion[];
+  /** The assertions that depend on a device outside OVN. */
+  readonly unknownAssertions?: readonly Assertion[];
   /** The alarms that each zone's own view adds. Set only if a zone alone cannot show working paths to its peer. */
   readonly zoneViewAlarms?: readonly (readonly string[])[];
   /** Absent if all zones are healthy, and no path is broken or unknown. */

@@ -60,8 +60,8 @@ export function testPublicSetups(release: OvnRelease, setups: readonly PublicSet
   }
 
   async function checkAssertions(setup: PublicSetup): Promise<void> {
-    const { satisfiedAssertions, violatedAssertions = [], transitLinks } = setup;
-    const assertions = [...satisfiedAssertions, ...violatedAssertions];
+    const { satisfiedAssertions, violatedAssertions = [], unknownAssertions = [], transitLinks } = setup;
+    const assertions = [...satisfiedAssertions, ...violatedAssertions, ...unknownAssertions];
     const name = transitLinks[0]?.switch;
     if (name === undefined) return;
     await oracle.lab.run([storeAssertionsCommand(name, assertions)]);
@@ -75,6 +75,7 @@ export function testPublicSetups(release: OvnRelease, setups: readonly PublicSet
       .toEqual([
         ...satisfiedAssertions.map((one) => `satisfied: ${describeAssertion(one)}`),
         ...violatedAssertions.map((one) => `violated: ${describeAssertion(one)}`),
+        ...unknownAssertions.map((one) => `unknown: ${describeAssertion(one)}`),
       ]);
     await oracle.lab.run([storeAssertionsCommand(name, [])]);
   }

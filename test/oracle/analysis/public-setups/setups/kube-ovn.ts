@@ -67,10 +67,13 @@ export const KUBE_OVN: PublicSetup = {
       to_prefix: "10.17.0.0/16",
       expect: "reachable",
     }),
-    { from: "az1/ovn-cluster", to: "az2/ovn-cluster", to_prefix: "10.192.0.0/16", expect: "unreachable" },
   ],
   violatedAssertions: [
     ...assertBothDirections({ from: "az1/ovn-cluster", to: "az2/ovn-cluster", expect: "reachable" }),
     ...assertBothDirections({ from: "az1/ovn-cluster", to: "az2/ovn-cluster", expect: "unreachable" }),
+  ],
+  // A policy sends the traffic for the excluded subnet to the pod's node, which can forward it.
+  unknownAssertions: [
+    { from: "az1/ovn-cluster", to: "az2/ovn-cluster", to_prefix: "10.192.0.0/16", expect: "unreachable" },
   ],
 };

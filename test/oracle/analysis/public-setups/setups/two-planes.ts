@@ -94,6 +94,10 @@ export const TWO_PLANES: PublicSetup = {
     fix: [1, 2].map((n) => `az${n} remove Logical_Router client options lb_force_snat_ip`),
   },
   satisfiedAssertions: [
+    ...["az1/mgmt", "az2/mgmt"].flatMap((to) =>
+      assertBothDirections({ from: "az1/client", to, expect: "unreachable" }),
+    ),
+    ...assertBothDirections({ from: "az1/mgmt", to: "az2/mgmt", expect: "reachable" }),
     ...assertBothDirections({
       from: "az1/mgmt",
       to: "az2/mgmt",
