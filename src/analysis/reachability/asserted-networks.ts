@@ -23,7 +23,7 @@ import { Partition } from "./packets/partition.ts";
 import type { AddressBlock, RouterLocation } from "./router-addresses.ts";
 import { createUnassignedBlock, divideAddresses } from "./router-addresses.ts";
 
-const ALL_ADDRESSES = ["0.0.0.0/0", "::/0"].flatMap((text) => parseNetwork(text) ?? []);
+export const ALL_ADDRESSES = ["0.0.0.0/0", "::/0"].flatMap((text) => parseNetwork(text) ?? []);
 
 /** Returns the addresses of one end: all of its prefix, or else the router's connected and advertised networks. */
 export function selectAddresses(

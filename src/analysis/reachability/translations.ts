@@ -3,12 +3,12 @@
 import type { Assertion } from "#core/model/assertions";
 import { joinKey, listLoadBalancers, memoizeByIdentity } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
-import { formatPrefix, parseNetwork } from "#core/net/prefix";
+import { formatPrefix } from "#core/net/prefix";
 import { parseVip, parseVipPort } from "#core/net/vips";
 import type { LoadBalancer } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import { splitBackends } from "../trace/load-balancers.ts";
-import { getRouterAddresses } from "../trace/router-pipeline.ts";
+import { ALL_ADDRESSES } from "./asserted-networks.ts";
 import type { DomainRouter, DomainState } from "./domains.ts";
 
 type Service = Pick<Assertion, "protocol" | "port">;
@@ -87,17 +87,11 @@ function parseRule(
 ): TranslationRule[] {
   const [address, host, port] = [parseVip(from), parseVip(to), parseVipPort(from)];
   if (`${from}${to}`.includes("^"))
-    return (address ? [address] : listTemplateAddresses(owner)).map((one) => ({ address: one, host, owner }));
+    return (address ? [address] : ALL_ADDRESSES).map((one) => ({ address: one, host, owner }));
   if (address === null || host?.family !== address.family) return [];
   if (port === null) return [{ address, host, owner }];
   // SCTP is in one class of services with ICMP.
   if (protocol === "sctp") return [{ address, host, owner, protocol: "icmp" }];
   const hostPort = parseVipPort(to) ?? port;
   return [{ address, host, owner, port, hostPort, protocol: protocol === "udp" ? "udp" : "tcp" }];
-}
-
-/** A VIP can have any address. On a network of its router, it has the same path as the address of that router. */
-function listTemplateAddresses(owner: DomainRouter | null): Prefix[] {
-  const own = owner === null ? [] : getRouterAddresses(owner.view, owner.router);
-  return ["0.0.0.0/0", "::/0", ...own].flatMap((text) => parseNetwork(text) ?? []);
 }
