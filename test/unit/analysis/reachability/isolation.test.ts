@@ -12,6 +12,10 @@ type Change = (fixture: DeploymentFixture) => unknown;
 type Rule = readonly [action: string, match: string, columns?: object];
 
 const DROP: Rule = ["drop", "ip4.src == 10.0.1.0/24"];
+const DEFAULT_DENY: readonly Rule[] = [
+  ["allow-related", "ip4.src == 10.7.0.1"],
+  ["drop", "ip4"],
+];
 
 function addRules(
   fixture: DeploymentFixture,
@@ -101,7 +105,11 @@ const addSimilarNetwork: Change = (fixture) =>
       { name: "vm0" },
     )
     .add("az2.sb", "Port_Binding", { logical_port: "vm0", datapath: "ls2", tunnel_key: 2, chassis: "gw2" })
-    .add("az2.nb", "Logical_Switch", { name: "ls0", ports: ["ls0-lr2", "vm0"], acls: ["acl0", "acl1"] })
+    .add("az2.nb", "Logical_Switch", {
+      name: "ls0",
+      ports: ["ls0-lr2", "vm0"],
+      acls: addRules(fixture, 2, "ACL", "copy", DEFAULT_DENY),
+    })
     .set("az2.nb", "Logical_Router", "lr2", { ports: ["lr2-ts1", "lr2-ls1", "lr2-ls0"] });
 /** Drops the lower half of the source network on the transit switch, in the stage that also crosses to az2. */
 const dropHalfOnTransit: Change = (fixture) =>
@@ -236,11 +244,7 @@ test.for<[string, RegExp, Change[], object?]>([
   [
     "a port group on one of two similar switches",
     /^violated/,
-    [
-      acls(2, ["allow-related", "ip4.src == 10.7.0.1"], DROP),
-      allowInGroup(2, "outport == @web"),
-      addSimilarNetwork,
-    ],
+    [acls(2, ...DEFAULT_DENY), allowInGroup(2, "outport == @web"), addSimilarNetwork],
   ],
   [
     "a drop of some sources and of some destinations",
