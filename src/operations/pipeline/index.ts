@@ -24,5 +24,5 @@ export { ChangeError } from "./run-types.ts";
 export type { IcTableSelection, OpenDatabase } from "./session.ts";
 export { ChangeSession } from "./session.ts";
 export { SimulatedDeployment } from "./simulated-deployment.ts";
-export { getZoneWaiver, isWaived, JOIN_DOMAINS_WAIVER, listWaivedZones } from "./waivers.ts";
+export { getZoneWaiver, isWaived, listWaivedZones } from "./waivers.ts";
 export { acquireWriterLock } from "./writer-lock.ts";
