@@ -279,8 +279,8 @@ export function leaveSwitchPort(
   if (routerPort !== undefined) {
     const found =
       from === undefined || from.type === "remote" ? left : checkRouterMac(left, port, routerPort);
-    const checked =
-      from?.type === "" || from?.type === "switch" ? checkGatewayAccess(found, ls, port, routerPort) : found;
+    const isFromOverlay = from !== undefined && ["", "switch", "router"].includes(from.type);
+    const checked = isFromOverlay ? checkGatewayAccess(found, ls, port, routerPort) : found;
     return [{ to: "router", trace: checked, port: routerPort }];
   }
   const row = switchPortRef(port);
@@ -328,9 +328,9 @@ export function leaveSwitchPort(
 }
 
 /**
- * Checks that a VM can reach a distributed gateway port. Such a port accepts packets only on its gateway
- * chassis. A packet from another chassis needs either a localnet port or a chassis redirect port on the
- * switch.
+ * Checks that a VM or a router of the same zone can reach a distributed gateway port. Such a port accepts packets
+ * only on its gateway chassis. A packet from another chassis needs either a localnet port or a chassis redirect port
+ * on the switch.
  */
 function checkGatewayAccess(
   trace: TraceState,

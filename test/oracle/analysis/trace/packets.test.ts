@@ -6,7 +6,12 @@
  */
 import { beforeAll, describe, expect, it } from "vitest";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
-import { twoZoneDeployment } from "#test/harness/packets/topology";
+import {
+  createHost,
+  networkCommands,
+  transitCommands,
+  twoZoneDeployment,
+} from "#test/harness/packets/topology";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { SEED } from "#test/harness/random";
 import { selectReleases } from "#test/harness/select-releases";
@@ -97,6 +102,19 @@ describe.each(selectReleases("sid"))("trace and real packets on OVN %s", (releas
       { from: "vm1-1", to: "10.2.1.10", protocol: "tcp", port: 80 },
       "unreachable",
     );
+  });
+
+  it("agree that a router with two gateway ports receives nothing from another gateway of its zone", async () => {
+    const neighbor = ["az3 lr-add lr3", ...networkCommands(3, 1), ...transitCommands(3, 1)];
+    const commands = [
+      ...neighbor.map((command) => command.replace("az3", "az1")),
+      "az1 lrp-set-gateway-chassis lr3-ts1 az1-gw2",
+      "az1 lrp-add lr1 lr1-uplink 02:00:00:01:09:01 10.1.9.1/24",
+      "az1 lrp-set-gateway-chassis lr1-uplink az1-gw1",
+    ];
+    const host = { ...createHost(3, 1, 2), zone: "az1", chassis: "az1-gw2" };
+    const flow = { from: host.name, to: "10.1.1.10", protocol: "icmp" } as const;
+    await expectAgreement(oracle, twoZoneDeployment(commands, [host]), flow, "unreachable");
   });
 });
 
