@@ -1,6 +1,6 @@
 /** Generates the rules that separate the tenants of a group, and the rules that undermine the separation. */
 import type { IpFamily } from "#test/harness/packets/topology";
-import { hostAddress, networkPrefix } from "#test/harness/packets/topology";
+import { hostAddress, networkPrefix, transitAddress } from "#test/harness/packets/topology";
 import type { Vm } from "../public-setups/setup.ts";
 import { getPortNames } from "../public-setups/setup.ts";
 import type { Dice, Tenant, TenantLayout } from "./tenants.ts";
@@ -81,16 +81,22 @@ class RuleGenerator {
       [0.05, this.#addSourceRoute],
       [0.05, this.#addRouteTable],
       [0.08, this.#addReroutePolicy],
+      [0.08, this.#addPeering],
       [0.12, this.#addSnat],
       [0.2, this.#addDnat],
       [0.25, this.#addLoadBalancer],
     ];
     // Few `reachable` assertions are satisfied in a group with many rules.
-    const density = this.#dice.pick([0.4, 1]);
+    const density = this.#dice.pick([0.3, 0.5, 1]);
+    // In these groups, routes exist, so that isolation depends on the drop rules.
+    const hasFirewalls = isHub && density === 0.5;
     for (const tenant of tenants) {
       if (this.#dice.chance(kind === "tags" ? 0.9 : 0.05)) this.#addTags(tenant);
-      for (const [probability, add] of rules) {
-        if (!this.#dice.chance(probability * density)) continue;
+      const selected = rules.flatMap(([probability, add]) =>
+        this.#dice.chance(probability * density) ? [add] : [],
+      );
+      if (hasFirewalls) selected.push(this.#dice.pick([this.#addDropPolicy, this.#addDropAcl]));
+      for (const add of selected) {
         const other = this.#dice.pick(tenants.filter((one) => one !== tenant));
         add.call(this, { tenant, other, family: this.#dice.pick(families) });
       }
@@ -252,6 +258,24 @@ class RuleGenerator {
     );
   }
 
+  /** Links two routers of one zone directly, so that their traffic bypasses the transit switch. */
+  #addPeering({ tenant, other, family }: RuleScope): void {
+    if (tenant.zone !== other.zone) return;
+    this.#affectedPairs.push([tenant, other], [other, tenant]);
+    const [k, name] = [this.#nextNumber, this.#createName("peer")];
+    const connect = (own: Tenant, peer: Tenant) => {
+      const network = `${transitAddress(family, own.n, k)}/${family === 4 ? 24 : 64}`;
+      this.#run(
+        own,
+        `lrp-add ${own.router} ${name}_${own.n} 02:00:00:00:00:0${own.n} ${network} peer=${name}_${peer.n}`,
+      );
+      if (this.#dice.chance(0.7))
+        this.#addRoute(own, this.#pickPrefix(family, peer), transitAddress(family, peer.n, k));
+    };
+    connect(tenant, other);
+    connect(other, tenant);
+  }
+
   #addSnat(scope: RuleScope): void {
     const { tenant, other, family } = scope;
     this.#affectedPairs.push([tenant, other]);
@@ -295,6 +319,8 @@ class RuleGenerator {
       }
     } else this.#run(tenant, `lb-add ${name} ${format(address, port)} ${backends} ${protocol ?? ""}`);
     const place = this.#dice.pick(["router", "router", "switch", "both"]);
+    if (this.#dice.chance(0.15))
+      this.#run(tenant, `set Logical_Router ${tenant.router} options:lb_force_snat_ip=router_ip`);
     if (place !== "switch") this.#run(tenant, `lr-lb-add ${tenant.router} ${name}`);
     if (place !== "router") this.#run(tenant, `ls-lb-add ${this.#dice.pick(tenant.vms).switch} ${name}`);
   }

@@ -105,7 +105,8 @@ function generateTenant(
   { n, block, switches, vlan }: TenantPlan,
 ): Tenant {
   const [zone, router] = [dice.pick(ZONES), `${name}t${n}`];
-  const isGatewayRouter = dice.chance(0.25);
+  // Other zones cannot reach a gateway router, so such routers are rare.
+  const isGatewayRouter = dice.chance(0.08);
   const listAddresses = (k: number, host: number) => families.map((one) => hostAddress(one, block, k, host));
   const listPrefixes = (k: number) => families.map((one) => networkPrefix(one, block, k));
   const createLink = (owner: string, k: number, host = 1): RouterLink => ({
