@@ -73,7 +73,8 @@ function findSharedNetwork({ zone }: LocatedNetwork, network: LocatedNetwork): P
 
 /**
  * @param lookups receives the lookups on which the result depends
- * @param checkEnd returns a further cause that stops a branch of the request
+ * @param checkEnd returns a further cause that stops a branch of the request. It is set for the traffic of an
+ * assertion, which must also pass the ACLs of each host.
  */
 export function runProbe(
   deployment: DeploymentState,
@@ -87,7 +88,13 @@ export function runProbe(
   const skipped = findSharedNetwork(source, destination) ?? findClosedPort(destination, probe);
   if (skipped !== null) return createFailure(skipped);
   const [from, to] = [locateAddress(source, probe.source), locateAddress(destination, probe.destination)];
-  const traced = tracePacket(deployment, from, to, probe.service, lookups);
+  const traced = tracePacket(
+    deployment,
+    { ...from, usesHostAcls: checkEnd !== undefined },
+    to,
+    probe.service,
+    lookups,
+  );
   if (traced === null) return createFailure();
   const getArguments = () => formatTraceArguments(source, destination, probe);
   const branches = traced.forward.paths.map((path) => {

@@ -35,6 +35,8 @@ export interface TraceEndpoint {
   readonly unreadZone?: string | undefined;
   /** Set if a VM port stands for any VM on its switch and chassis, so that its own filters do not apply. */
   readonly isAnyHost?: boolean;
+  /** @internal Set if the ACLs for the ports of a network's hosts apply, at both ends of the trace. */
+  readonly usesHostAcls?: boolean;
   /** Set if only ports in other routing domains have the address: the number of these ports. */
   readonly foreignMatches?: number;
 }

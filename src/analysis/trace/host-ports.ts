@@ -5,12 +5,13 @@ import { memoizePerPass, switchPortRef } from "#core/model/index";
 import { listPortAddresses, listSwitchPorts } from "#core/model/switch-ports";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
-import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import { isAllowedByPortSecurity } from "#deployment/port-security";
 import { evaluateNode } from "../routing/match-expression.ts";
 import { listTerms } from "../routing/match-parser.ts";
-import { resolveNamedSet } from "../routing/packet.ts";
+import { resolveNamedSet, reversePacket } from "../routing/packet.ts";
+import { lookupRoutes } from "../routing/route-lookup.ts";
 import { listSwitchAcls, toAclRule } from "./acls.ts";
 import type { LookupTable } from "./lookups.ts";
 import { recordLookup } from "./lookups.ts";
@@ -40,8 +41,8 @@ export const classifyHostPorts = memoizePerPass((view: ZoneView, ls: LogicalSwit
 });
 
 /**
- * Returns a branch for each class of ports that can send from an address, or receive for it. A typical packet has one
- * branch, with a port that no ACL names.
+ * Returns a branch for each class of ports that can send from an address, or receive for it. A typical packet uses a
+ * port that no ACL names, unless the trace has `usesHostAcls`.
  */
 export function selectHostPorts(
   trace: TraceState,
@@ -51,14 +52,18 @@ export function selectHostPorts(
   const { view } = trace.zone;
   const { ls, side } = table;
   const anyHost = { trace, port: ANY_HOST_PORT };
-  if (trace.packet.header === undefined || listSwitchAcls(view, ls).length === 0) return [anyHost];
+  const isTypical = trace.packet.header === undefined;
+  if ((isTypical && !trace.usesHostAcls) || listSwitchAcls(view, ls).length === 0) return [anyHost];
   recordLookup(trace, table);
   const text = formatAddress(address);
   const hosts = classifyHostPorts(view, ls);
-  const owners = hosts.filter(({ port }) => port.type === "" && listPortAddresses(port).includes(text));
+  const listed = isTypical && side === "source" ? [text, ...listReturnHops(trace, table.gateway)] : [text];
+  const owners = hosts.filter(
+    ({ port }) => port.type === "" && listPortAddresses(port).some((one) => listed.includes(one)),
+  );
   // A router resolves a listed address without ARP, but only port security limits the addresses of a sender.
   const others =
-    side === "destination" && owners.length > 0
+    isTypical || (side === "destination" && owners.length > 0)
       ? []
       : hosts.filter(({ port }) => isAllowedByPortSecurity(port, address));
   const branches = [...groupByKeys([...owners, ...others], ({ key }) => [key]).values()]
@@ -68,6 +73,14 @@ export function selectHostPorts(
       port: { ...ANY_HOST_PORT, name: host.port.name },
     }));
   return owners.length > 0 ? branches : [anyHost, ...branches];
+}
+
+/** Lists the next hops through which a router port reaches the source of a packet. */
+function listReturnHops({ zone: { view }, packet }: TraceState, gateway: LogicalRouterPort): string[] {
+  const router = view.nbIndexes.routerByPort.get(gateway._uuid);
+  return (router === undefined ? [] : lookupRoutes(view, router, reversePacket(packet), ""))
+    .filter(({ port }) => port?._uuid === gateway._uuid)
+    .map(({ nexthop }) => formatAddress(nexthop));
 }
 
 function reportUnlistedAddress(trace: TraceState, port: LogicalSwitchPort, address: string): TraceState {

@@ -85,6 +85,8 @@ export interface TraceState extends LookupContext {
   readonly requestSteps: readonly TraceStep[];
   /** Whether port security and the ACLs for specific ports are ignored at VM ports. */
   readonly isAnyHost: boolean;
+  /** Whether a typical packet at a network is subject to the ACLs for the port that has its address. */
+  readonly usesHostAcls: boolean;
   /** The mark on the current chassis. A tunnel does not carry it. */
   readonly mark: PacketMark | null;
   /** The completed per-zone segments of the path. */
@@ -143,6 +145,7 @@ export function updateTrace(trace: TraceState, changes: Partial<TraceState>): Tr
     isHypothetical: trace.isHypothetical,
     requestSteps: trace.requestSteps,
     isAnyHost: trace.isAnyHost,
+    usesHostAcls: trace.usesHostAcls,
     mark: trace.mark,
     segments: trace.segments,
     openSegment: trace.openSegment,

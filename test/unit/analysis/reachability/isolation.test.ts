@@ -123,7 +123,7 @@ const TO_AZ2 = { nexthops: ["169.254.100.2"] };
 function decide(changes: readonly Change[], assertion: object = {}, zones = 2): string {
   const fixture = createDeploymentWithVms();
   for (const change of changes) change(fixture);
-  const { dumps } = addAssertion(fixture, { ...assertion, expect: "unreachable" });
+  const { dumps } = addAssertion(fixture, { expect: "unreachable", ...assertion });
   const [result] = evaluateAssertions(new DeploymentState({ ...dumps, zones: dumps.zones.slice(0, zones) }));
   return `${result?.state}: ${result?.reason}`;
 }
@@ -338,4 +338,19 @@ test.for<[string, RegExp, Rule[]]>([
   ["a drop of three protocols", /^(?:unknown|undecided)/, [["drop", "tcp || udp || icmp"]]],
 ])("a drop in front of a peer with %s is %s", ([, expected, rules]) => {
   expect(decide([policies(1, ...rules)], {}, 1)).toMatch(expected);
+});
+
+test.for<[string, 1 | 2, string, RegExp, object?]>([
+  ["the destination", 2, "outport == @web && tcp", /^violated.*@web/],
+  ["the source", 1, "inport == @web && tcp", /^violated.*@web/],
+  ["the destination, for another protocol", 2, "outport == @web && tcp", /^satisfied/, { protocol: "udp" }],
+  ["another host", 2, "outport == @web", /^satisfied/, { to_prefix: "10.0.2.11" }],
+])("decides a required path with a drop in a port group of %s", ([, n, match, expected, assertion]) => {
+  const dropInGroup: Change = (fixture) =>
+    fixture.add(`az${n}.nb`, "Port_Group", {
+      name: "web",
+      ports: [`vm${n}`],
+      acls: addRules(fixture, n, "ACL", "group", [["drop", match]]),
+    });
+  expect(decide([dropInGroup], { ...assertion, expect: "reachable" })).toMatch(expected);
 });
