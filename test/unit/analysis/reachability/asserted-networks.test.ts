@@ -75,7 +75,8 @@ class Layout {
   }
 
   #append(parent: string, column: string, table: string, row: Readonly<Record<string, unknown>>): this {
-    const [database, name] = [getDatabase(parent), getName(parent)];
+    const database = getDatabase(parent);
+    const name = getName(parent);
     const parentTable = table === "Logical_Switch_Port" ? "Logical_Switch" : "Logical_Router";
     const id = String(row.name ?? `row${this.#count++}`);
     const members = [...(this.#members.get(`${parent} ${column}`) ?? []), id];
@@ -88,7 +89,7 @@ class Layout {
   }
 }
 
-const getDatabase = (text: string) => (text.startsWith("az1") ? "az1.nb" : "az2.nb");
+const getDatabase = (text: string): "az1.nb" | "az2.nb" => (text.startsWith("az1") ? "az1.nb" : "az2.nb");
 const getName = (text: string) => text.slice(4);
 
 type Change = (layout: Layout) => Layout;
