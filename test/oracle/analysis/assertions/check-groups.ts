@@ -1,5 +1,6 @@
 /** Deploys groups of tenants, and compares the results of their assertions with real packets. */
-import type { AssertionResult, AssertionState } from "#analysis/reachability/assertions";
+import type { AssertionState } from "#analysis/reachability/assertion-outcome";
+import type { AssertionResult } from "#analysis/reachability/assertions";
 import { evaluateAssertions } from "#analysis/reachability/assertions";
 import { describeAssertion } from "#core/model/assertions";
 import { selectDomains } from "#deployment/scope/select-domains";
