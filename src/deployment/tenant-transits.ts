@@ -3,10 +3,13 @@
 import { memoizeByIdentity } from "#core/model/index";
 import { isSharedTransit } from "#core/model/shared-transits";
 import { groupByKeys } from "#core/util/group-by";
+import type { ZoneRouter } from "./domain-rows.ts";
 import { hasTransit } from "./domain-rows.ts";
+import { listInterconnectionPorts } from "./resolved-ports.ts";
 import type { RoutingDomain, RoutingDomainMember } from "./routing-domains.ts";
 import { divideRoutingDomains, findRoutingDomain, listRoutingDomains } from "./routing-domains.ts";
 import type { DeploymentState } from "./state/deployment-state.ts";
+import { listTagTenants } from "./tag-tenants.ts";
 
 export function listTransits(domain: RoutingDomain | null): string[] {
   return domain === null ? [] : [...domain.transitSwitches, ...domain.transitRouters];
@@ -30,6 +33,24 @@ export function listNearestTransits(deployment: DeploymentState, router: Routing
   return listTransits(getLocalParts(deployment)(router) ?? findRoutingDomain(deployment, router));
 }
 
+/** Lists the router itself if it has a transit port, or else the routers of its zone through which it is attached. */
+export function listAttachedRouters(
+  deployment: DeploymentState,
+  member: Extract<RoutingDomainMember, { kind: "router" }>,
+): ZoneRouter[] {
+  const { zone } = member;
+  const view = deployment.loadedZones.get(zone)?.view;
+  const select = (routers: readonly { readonly uuid: string }[]) =>
+    routers.flatMap(({ uuid }) => {
+      const router = view?.nb.Logical_Router.get(uuid);
+      return view && router && listInterconnectionPorts(view, router).length > 0
+        ? { zone, view, router }
+        : [];
+    });
+  const own = select([member]);
+  return own.length > 0 ? own : select(getLocalParts(deployment)(member)?.routers ?? []);
+}
+
 /** Omits the hubs, unless the list has nothing else. */
 export function preferPrivate(deployment: DeploymentState, transits: readonly string[]): readonly string[] {
   const own = transits.filter((name) => !isHub(deployment, name));
@@ -45,9 +66,12 @@ const getTenancy = memoizeByIdentity((deployment: DeploymentState) => {
   const { Transit_Switch: switches, Transit_Router: routers } = deployment.ic.icNb;
   const hasUnreadDomains = (deployment.scope?.transitCount ?? 0) > switches.size + routers.size;
   const domains = listRoutingDomains(deployment).filter(isInUse);
+  const hasSeveralTags = (name: string) => listTagTenants(deployment, name).length > 1;
   return {
     hasTenants:
-      hasUnreadDomains || domains.length > 1 || domains.some((one) => hasSeparateRouters(deployment, one)),
+      hasUnreadDomains ||
+      domains.length > 1 ||
+      domains.some((one) => hasSeparateRouters(deployment, one) || one.transitSwitches.some(hasSeveralTags)),
   };
 });
 

@@ -36,7 +36,8 @@ export type { RouteOverride } from "#analysis/explain/route-overrides";
 export type { RuleResult } from "#analysis/explain/rule-results";
 export type { StaticPath } from "#analysis/explain/static-paths";
 export type { Degradation, FindingSubject } from "#analysis/fixes/finding";
-export type { AssertionCounts, AssertionState } from "#analysis/reachability/assertions";
+export type { AssertionState } from "#analysis/reachability/assertion-outcome";
+export type { AssertionCounts } from "#analysis/reachability/assertions";
 export type { ReachabilityChangeSummary } from "#analysis/reachability/descriptions";
 export { summarizeReachabilityChanges } from "#analysis/reachability/descriptions";
 export type {
@@ -146,7 +147,7 @@ export type {
 export type { DomainJoin, JoinedDomain } from "./pipeline/domain-joins.ts";
 export type { SessionOptions } from "./pipeline/open-session.ts";
 export { openSession } from "./pipeline/open-session.ts";
-export type { PathImpact } from "./pipeline/path-effects.ts";
+export type { PathImpact, RouterConnection } from "./pipeline/path-effects.ts";
 export type {
   ChangeOptions,
   ChangeReporter,

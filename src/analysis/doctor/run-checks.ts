@@ -14,12 +14,14 @@ import {
   listPeerZones,
   withMemoization,
 } from "#deployment/state/deployment-state";
+import { formatTenant } from "#deployment/tag-tenants";
+import { listRouterTenants } from "#deployment/tenant-domains";
 import { omitIgnoredOptions } from "../explain/index.ts";
 import { requireReviewOfPlaceholders } from "../fixes/automatic-fixes.ts";
 import type { Finding } from "../fixes/finding.ts";
 import { gateFixes } from "../fixes/fix-gate.ts";
 import type { AssertionCounts, AssertionResult } from "../reachability/assertions.ts";
-import { countAssertions, describeAssertionResult, evaluateAssertions } from "../reachability/assertions.ts";
+import { countAssertions, evaluateAssertions } from "../reachability/assertions.ts";
 import { describeCause } from "../reachability/descriptions.ts";
 import type { PathGroup, PathSet } from "../reachability/paths.ts";
 import { analyzeReachability } from "../reachability/reachability.ts";
@@ -54,6 +56,8 @@ export interface SkippedChecks {
   readonly zone: string | null;
   /** The transit switch of an unknown assertion, or a transit switch or router whose paths are all unknown. */
   readonly transit?: string;
+  /** The tenant of `transit`, if route tags define tenants on it; null for the ports without a tag. */
+  readonly tag?: string | null;
   readonly reason: string;
   /**
    * True if the checks were skipped because a configured database was unreachable or inconsistent. False if
@@ -273,22 +277,31 @@ export function getCheck(code: string | null): DoctorCheck {
   return CHECK_BY_CODE.get(code) ?? registry.brokenPath;
 }
 
-/** Returns an entry for each zone of each transit datapath whose paths between readable zones are all unknown. */
-function listUnknownDomains(
-  { zones, loadedZones }: DeploymentState,
-  groups: readonly PathGroup[],
-): SkippedChecks[] {
+/** Returns an entry for each zone of each transit datapath or tenant by tag whose paths between readable zones are all unknown. */
+function listUnknownDomains(deployment: DeploymentState, groups: readonly PathGroup[]): SkippedChecks[] {
+  const { zones, loadedZones } = deployment;
   const checks = [registry.brokenPath.code];
   const listZones = ({ sources, destinations }: PathGroup) =>
     [sources[0]?.zone ?? "", destinations[0]?.zone ?? ""].filter((zone) => !isPeer(zones.get(zone)));
   const readable = groups.filter((group) => listZones(group).every((zone) => loadedZones.has(zone)));
-  return [...groupByKeys(readable, ({ transits }) => transits)].flatMap(([transit, own]) => {
+  const owners = new Map<string, Pick<SkippedChecks, "transit" | "tag">>();
+  const listOwners = ({ transits, sources, destinations, verdict }: PathGroup) =>
+    transits.flatMap((transit) => {
+      const tenants = [sources[0], destinations[0]].flatMap((end) =>
+        end?.router ? listRouterTenants(deployment, transit, end.zone, end.router) : [],
+      );
+      // A blocked path to another tenant is no evidence about a tenant's own paths.
+      if (verdict === "blocked" && new Set(tenants.map(formatTenant)).size > 1) return [];
+      for (const one of tenants) owners.set(formatTenant(one), { transit, tag: one.tenant });
+      return tenants.length === 0 ? [transit] : [...new Set(tenants.map(formatTenant))];
+    });
+  return [...groupByKeys(readable, listOwners)].flatMap(([name, own]) => {
     if (own.some(({ verdict }) => verdict !== "unknown")) return [];
     const cause = own[0]?.causes[0];
-    const reason = `no path over ${transit} can be evaluated${cause ? `: ${describeCause(cause)}` : ""}`;
+    const reason = `no path over ${name} can be evaluated${cause ? `: ${describeCause(cause)}` : ""}`;
     return [...new Set(own.flatMap(listZones))].map((zone) => ({
       zone,
-      transit,
+      ...(owners.get(name) ?? { transit: name }),
       reason,
       failed: false,
       checks,
@@ -301,21 +314,18 @@ function getAssertionCheck({ assertion }: AssertionResult): DoctorCheck {
   return assertion.expect === "reachable" ? registry.requiredPathMissing : registry.forbiddenPathOpen;
 }
 
+/** A switch with an unknown assertion is not known to be healthy. */
 function listUnknownAssertions(
   results: readonly AssertionResult[],
   selected: ReadonlySet<CheckCode>,
 ): SkippedChecks[] {
-  return results.flatMap((result) => {
+  const gaps = results.flatMap((result) => {
     const [{ state, zone, transitSwitch }, { code }] = [result, getAssertionCheck(result)];
     if (state !== "unknown" || !selected.has(code)) return [];
-    return {
-      zone,
-      transit: transitSwitch.name,
-      reason: describeAssertionResult(result),
-      failed: false,
-      checks: [code],
-    };
+    const reason = `an assertion on ${transitSwitch.name} is unknown (${registry.assertionUnknown.code})`;
+    return { zone, transit: transitSwitch.name, reason, failed: false, checks: [code] };
   });
+  return [...new Map(gaps.map((gap) => [JSON.stringify(gap), gap])).values()];
 }
 
 const SCOPE_REASON = "only some routing domains are selected";

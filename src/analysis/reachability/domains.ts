@@ -1,6 +1,7 @@
 /** Selects the routing domains that span zones, and matches them across several states of a deployment. */
 
-import { joinKey } from "#core/model/index";
+import { joinKey, memoizeByIdentity } from "#core/model/index";
+import { getOrCreate } from "#core/util/maps";
 import type { ZoneRouter } from "#deployment/domain-rows";
 import { getDomainRows, hasTransit } from "#deployment/domain-rows";
 import type { RoutingDomain } from "#deployment/routing-domains";
@@ -27,35 +28,64 @@ export interface DomainState {
 
 /** Groups the domains that share a router or a transit switch in different states. A change can join or split domains. */
 export function groupDomains(deployments: readonly DeploymentState[]): DomainState[][] {
-  const groups = new Map<string, DomainState[]>();
   const getKeys = ({ domain, routers }: DomainState) => [
     ...domain.routers.map(({ zone, uuid }) => joinKey(zone, uuid)),
     ...routers.map(({ zone, key }) => joinKey(zone, key)),
     ...domain.transitRouters,
     ...domain.transitSwitches,
   ];
-  for (const state of deployments.flatMap(listDomainStates)) {
-    const related = new Set(getKeys(state).map((key) => groups.get(key) ?? []));
-    const group = [...[...related].flat(), state];
-    for (const key of group.flatMap(getKeys)) groups.set(key, group);
-  }
-  return [...new Set(groups.values())];
+  return groupLinked(deployments.flatMap(listDomainStates), getKeys);
 }
+
+/** Groups the items that share a key, directly or through other items. */
+export function groupLinked<T>(items: readonly T[], getKeys: (item: T) => readonly string[]): T[][] {
+  const groups = new Map<string, { items: T[]; keys: Set<string> }>();
+  for (const item of items) {
+    const own = getKeys(item);
+    const related = [...new Set(own.flatMap((key) => groups.get(key) ?? []))];
+    const keys = new Set([...related.flatMap((one) => [...one.keys]), ...own]);
+    const group = { items: [...related.flatMap((one) => one.items), item], keys };
+    for (const key of keys) groups.set(key, group);
+  }
+  return Array.from(new Set(groups.values()), (group) => group.items);
+}
+
+/** Returns a domain of a single state. The result is the same object in each call. */
+export function getDomainState(deployment: DeploymentState, domain: RoutingDomain): DomainState {
+  return getOrCreate(getStateCache(deployment), domain, () =>
+    createDomainState(deployment, domain, 0, [deployment]),
+  );
+}
+
+const getStateCache = memoizeByIdentity((_: DeploymentState) => new Map<RoutingDomain, DomainState>());
+
+/** Adds the names to a router. It can be in another domain, if a physical network connects the two. */
+export function findDomainRouter(state: DomainState, one: ZoneRouter): DomainRouter {
+  return getOrCreate(getRouterCache(state), one.router, () => identifyRouter([state.deployment], one));
+}
+
+const getRouterCache = memoizeByIdentity(
+  ({ routers }: DomainState) => new Map(routers.map((one) => [one.router, one])),
+);
 
 function listDomainStates(
   deployment: DeploymentState,
   index: number,
   deployments: readonly DeploymentState[],
 ): DomainState[] {
-  const identify = (one: ZoneRouter) => identifyRouter(deployments, one);
   return listRoutingDomains(deployment)
     .filter(hasTransit)
-    .map((domain) => ({
-      index,
-      deployment,
-      domain,
-      routers: getDomainRows(deployment, [domain]).listRouters().map(identify),
-    }));
+    .map((domain) => createDomainState(deployment, domain, index, deployments));
+}
+
+function createDomainState(
+  deployment: DeploymentState,
+  domain: RoutingDomain,
+  index: number,
+  deployments: readonly DeploymentState[],
+): DomainState {
+  const routers = getDomainRows(deployment, [domain]).listRouters();
+  return { index, deployment, domain, routers: routers.map((one) => identifyRouter(deployments, one)) };
 }
 
 function identifyRouter(

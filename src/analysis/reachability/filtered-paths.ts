@@ -1,9 +1,13 @@
 /** Finds the branches that end somewhere else because a filter rejects the route to their network. */
 
+import type { RowRef } from "#core/model/index";
+import { routerRef } from "#core/model/index";
 import { isOnTransitSwitch } from "#core/model/transit-ports";
 import { ORIGIN_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import { findConnectedRouter } from "#deployment/resolved-ports";
+import { findRouteTenant } from "#deployment/tag-tenants";
+import { hasTagTenants } from "#deployment/tenant-domains";
 import type { RoutePath } from "../explain/index.ts";
 import { leadsToRouter } from "../routing/route-lookup.ts";
 import type { PacketPath, TraceStep } from "../trace/index.ts";
@@ -29,7 +33,13 @@ export function findBlockingFilter(
   // A translated packet does not need a route to the network.
   if (path.steps.slice(0, path.steps.indexOf(step)).some(isDestinationTranslation)) return null;
   const { zone, row, route } = step;
-  const { paths } = explainMissingRoute(target.domain.deployment, zone, row.name, target.key);
+  const { paths } = explainMissingRoute(
+    target.domain.deployment,
+    zone,
+    row.name,
+    target.key,
+    findTenantRow(target),
+  );
   const filter = findRouteFilter(paths.filter((offer) => isRouteToNetwork(offer, target)));
   if (filter === null) return null;
   // A prefix filter or a drain can select another zone's copy of a default route or VIP. Tags separate tenants.
@@ -38,6 +48,18 @@ export function findBlockingFilter(
   if (usesCopy && filter.reason !== "tag") return null;
   const text = `router ${row.name} sends the packet elsewhere with route ${route.network}; ${describeRouteRejection(filter)}`;
   return { verdict: "blocked", cause: "no-route", zone, row: filter.decidedBy ?? row, text };
+}
+
+/** Returns a row of a network's tenant, so that the explanation includes that tenant if tags define tenants. */
+export function findTenantRow({
+  domain: { deployment, domain },
+  owner,
+  peer,
+}: LocatedNetwork): RowRef | null {
+  if (!hasTagTenants(deployment, domain)) return null;
+  const port = peer?.ports[0];
+  if (port === undefined) return owner && routerRef(owner.router);
+  return { database: "icSb", table: "Port_Binding", uuid: port._uuid, name: port.logical_port };
 }
 
 export function isDestinationTranslation(step: TraceStep): boolean {
@@ -49,9 +71,17 @@ function getLastZone({ steps }: PacketPath): string | undefined {
 }
 
 /** Distinguishes the route to a network from the routes of other tenants that have the same prefix. */
-function isRouteToNetwork({ zone, router: name }: RoutePath, target: LocatedNetwork): boolean {
+export function isRouteToNetwork(
+  { zone, router: name, advertised }: RoutePath,
+  target: LocatedNetwork,
+): boolean {
   if (zone !== target.zone) return false;
-  if (target.owner === null) return true;
+  if (target.owner === null) {
+    const { deployment } = target.domain;
+    const route = deployment.ic.icSb.Route.get(advertised?.uuid);
+    const owner = route && findRouteTenant(deployment, route);
+    return !owner || !target.peer?.tenant || owner.tenant === target.peer.tenant.tenant;
+  }
   const routers = target.owner.view.nb.Logical_Router.index("name").find(name ?? "");
   return routers.some((router) => servesNetwork(router, target));
 }
@@ -78,7 +108,7 @@ function mayReachUnreadZone({ verdict, steps }: PacketPath, { peer }: LocatedNet
 }
 
 /** Lists the routers of a zone that a branch passes, or to whose transit port it is sent. */
-function listPassedRouters({ steps }: PacketPath, { zone, view }: DomainRouter): LogicalRouter[] {
+export function listPassedRouters({ steps }: PacketPath, { zone, view }: DomainRouter): LogicalRouter[] {
   return steps.flatMap((step) => {
     if (step.kind === "transit" && step.to === zone) return findConnectedRouter(view, step.port) ?? [];
     if (step.kind === "router" && step.zone === zone) return view.nb.Logical_Router.get(step.row.uuid) ?? [];

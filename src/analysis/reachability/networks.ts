@@ -6,6 +6,7 @@ import {
   listLoadBalancers,
   listOwnStaticRoutes,
   listRouterPorts,
+  memoizeByIdentity,
   networkKey,
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
@@ -28,15 +29,25 @@ import {
 import { parseVip, parseVipPort } from "#core/net/vips";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { getOrCreate } from "#core/util/maps";
+import { getDomainRows } from "#deployment/domain-rows";
 import type { PeerNetwork } from "#deployment/peer-networks";
 import { listPeerNetworks } from "#deployment/peer-networks";
 import { findZoneByUuid } from "#deployment/resolved-ports";
 import { isLoaded, isPeer } from "#deployment/state/deployment-state";
+import type { TenantPort } from "#deployment/tag-tenants";
+import {
+  findPortDomain,
+  hasTagTenants,
+  includesTenant,
+  listMemberTenantPorts,
+} from "#deployment/tenant-domains";
 import type { TraceService } from "../routing/packet.ts";
 import { findIntendedPort, getEdgeNetworks } from "../trace/network-endpoints.ts";
 import { getRouterAddresses } from "../trace/router-pipeline.ts";
 import { AddressSpace } from "./address-space.ts";
 import type { DomainRouter, DomainState } from "./domains.ts";
+import type { TenantState } from "./linked-tenants.ts";
+import { groupLinkedTenants } from "./linked-tenants.ts";
 import type { Interval } from "./packets/packet-space.ts";
 import type { PathNetwork } from "./paths.ts";
 import { describePort } from "./port-traits.ts";
@@ -80,8 +91,6 @@ export interface Host {
 /** A network with the zones that use the same prefix locally, so that they cannot route to this network. */
 export interface LocatedNetwork extends NetworkState {
   readonly localZones: readonly string[];
-  /** Set for an `external` network that its zone does not advertise, and to which no other zone has a route. */
-  readonly isLocalUplink?: boolean;
 }
 
 /** An end of paths, in all states of the deployment. */
@@ -93,25 +102,37 @@ export interface PathEnd {
   readonly addresses: readonly Interval[];
   /** Equal for the ends that are attached alike, so that only the lookups of their addresses can distinguish them. */
   readonly traits: string;
+  /** The position of the network's group of linked tenants. Paths exist only within a group. Absent for a VM. */
+  readonly tenantGroup?: number;
 }
 
 /** Lists the networks of a group of domains that have a host address. The list is empty if none can be a source. */
 export function listNetworkEnds(domains: readonly DomainState[]): PathEnd[] {
+  return groupLinkedTenants(domains).flatMap(listTenantEnds);
+}
+
+/** Each group has its own address space, so that equal or nested prefixes of other tenants hide no addresses. */
+function listTenantEnds(domains: readonly TenantState[], tenantGroup: number): PathEnd[] {
   const own = domains.map((domain) => domain.routers.flatMap((owner) => listOwnNetworks(domain, owner)));
   const isShared = domains.some(({ domain, routers }) => routers.length > 0 && domain.unreadZones.length > 0);
   if (!isShared && !own.flat().some(isSource)) return [];
   const space = new AddressSpace();
   const networks = new Map<string, (LocatedNetwork | undefined)[]>();
   const readZones = new Set(domains.flatMap(({ routers }) => routers.map(({ zone }) => zone)));
-  for (const [i, domain] of domains.entries())
-    for (const network of listNetworks(domain, own[i] ?? [], space)) {
+  for (const [i, domain] of domains.entries()) {
+    const listed = listNetworks(domain, own[i] ?? [], space);
+    const ofPeers = groupByKeys(listed, ({ zone, key, peer }) => (peer ? [joinKey(zone, key)] : []));
+    for (const network of listed) {
       // The state in which the zone was read has the same network, with its router.
       if (network.owner === null && readZones.has(network.zone)) continue;
-      getOrCreate(networks, joinKey(network.zone, network.owner?.key ?? "", network.key), () => [])[
-        domain.index
-      ] = network;
-      space.setRole(network.key, "network");
+      const { zone, key, owner, peer } = network;
+      // The tag is used only if necessary, because it may define a tenant in only one of the states.
+      const tag = ofPeers.get(joinKey(zone, key))?.length === 1 ? null : peer?.tenant?.tenant;
+      const states = getOrCreate(networks, joinKey(zone, owner?.key ?? tag ?? "", key), () => []);
+      states[domain.index] = Object.assign(network, { domain: domain.whole });
+      space.setRole(key, "network");
     }
+  }
   return [...networks.values()].flatMap((states) => {
     const latest = states.findLast((state) => state !== undefined);
     const addresses = latest === undefined ? [] : space.listHostAddresses(latest.key);
@@ -122,6 +143,7 @@ export function listNetworkEnds(domains: readonly DomainState[]): PathEnd[] {
       states,
       addresses,
       traits: states.map((state) => state && describeAttachment(state)).join(),
+      tenantGroup,
     };
   });
 }
@@ -131,7 +153,7 @@ export function isSource({ kind, peer, prefix }: NetworkState): boolean {
   return kind === "connected" || kind === "host" || (peer !== undefined && prefix.length > 0);
 }
 
-function describeAttachment(network: NetworkState): string {
+export function describeAttachment(network: NetworkState): string {
   const { owner, kind, key, peer } = network;
   if (peer !== undefined) return peer.ports.map((port) => port.logical_port).join();
   // The ports of two services differ.
@@ -197,8 +219,7 @@ function listNetworks(
     if (!external.some((one) => one.zone !== zone && prefixContains(one.prefix, prefix))) return true;
     return owner !== null && getEdgeNetworks(owner.view, owner.router).get(key)?.kind === "routed";
   });
-  const advertised = groupAdvertisedPrefixes(domain);
-  const isOffered = createOfferTest(domain, advertised);
+  const isOffered = getOfferTest(domain);
   const ownKeys = new Set([...own, ...internal].map(({ key }) => key));
   const translated = domain.routers
     .flatMap(({ view, router }) => view.nb.NAT.follow(router.nat))
@@ -226,17 +247,31 @@ function listNetworks(
   return [...own, ...internal]
     .filter(({ owner, key }) => !idle.get(key)?.some((service) => service.owner === owner))
     .filter((network) => isConnected(network) || isOffered(network))
-    .concat(ofPeers, listUnreadNetworks(domain, advertised))
+    .concat(ofPeers, listUnreadNetworks(domain))
     .filter(({ prefix }) => !isLinkLocal(prefix) && !isLoopback(prefix) && !isMulticast(prefix))
     .map((network) => {
       // A route to another zone's connected network is a diversion, not a network of its own.
       const local = byPrefix
         .get(network.key)
-        ?.filter((other) => other.zone !== network.zone && (isConnected(other) || !isConnected(network)));
+        ?.filter((other) => other.zone !== network.zone && (isConnected(other) || !isConnected(network)))
+        .filter((other) => isOfRelatedTenant(network, other));
       const localZones = local === undefined ? [] : [...new Set(local.map(({ zone }) => zone))].sort();
-      const isLocalUplink = network.kind === "external" && !isOffered(network);
-      return Object.assign(network, { localZones, isLocalUplink });
+      return Object.assign(network, { localZones });
     });
+}
+
+/** Checks whether a network's router exchanges routes with the tenant of another network, or has no tenant by tag. */
+function isOfRelatedTenant(network: NetworkState, other: NetworkState): boolean {
+  const { deployment, domain } = network.domain;
+  if (!hasTagTenants(deployment, domain)) return true;
+  const [own, others] = [listTenantPorts(network), listTenantPorts(other)];
+  if (own.length === 0 || others.length === 0) return true;
+  return own.some((port) => others.some((one) => includesTenant(findPortDomain(deployment, port), one)));
+}
+
+function listTenantPorts({ domain: { deployment }, zone, owner, peer }: NetworkState): TenantPort[] {
+  if (owner === null) return peer?.tenant ? [peer.tenant] : [];
+  return listMemberTenantPorts(deployment, { kind: "router", zone, uuid: owner.router._uuid });
 }
 
 /** Checks whether a network is on a port of its router. */
@@ -244,7 +279,7 @@ export function isConnected({ kind }: NetworkState): boolean {
   return kind === "connected" || kind === "external";
 }
 
-function listOwnNetworks(domain: DomainState, owner: DomainRouter): NetworkState[] {
+export function listOwnNetworks(domain: DomainState, owner: DomainRouter): NetworkState[] {
   const { zone, view, router } = owner;
   const addresses = getRouterAddresses(view, router);
   // A port with a host prefix, such as a loopback address, has no address for a host.
@@ -262,7 +297,7 @@ function listOwnNetworks(domain: DomainState, owner: DomainRouter): NetworkState
   }));
 }
 
-function listServices(domain: DomainState, owner: DomainRouter): NetworkState[] {
+export function listServices(domain: DomainState, owner: DomainRouter): NetworkState[] {
   const { zone, view, router } = owner;
   const vips = listLoadBalancers(view, router).flatMap(({ vips, protocol }) =>
     [...vips].map(([vip, backends]) => ({
@@ -311,20 +346,23 @@ function listServices(domain: DomainState, owner: DomainRouter): NetworkState[] 
 /** The canonical prefixes that each zone advertises in a domain. */
 type AdvertisedPrefixes = ReadonlyMap<string, ReadonlySet<string>>;
 
-function groupAdvertisedPrefixes({ deployment, domain }: DomainState): AdvertisedPrefixes {
-  const routes = domain.transitSwitches.flatMap((name) => deployment.ic.icSbIndexes.routeBySwitch.find(name));
-  return new Map(
-    [...groupByKeys(routes, (route) => [route.availability_zone])].flatMap(([uuid, own]) => {
-      const zone = findZoneByUuid(deployment, uuid);
-      return zone === undefined
-        ? []
-        : [[zone.name, new Set(own.map((route) => networkKey(route.ip_prefix)))]];
-    }),
-  );
-}
+const groupAdvertisedPrefixes = memoizeByIdentity(
+  ({ deployment, domain }: DomainState): AdvertisedPrefixes => {
+    const routes = getDomainRows(deployment, [domain]).listRoutes();
+    return new Map(
+      [...groupByKeys(routes, (route) => [route.availability_zone])].flatMap(([uuid, own]) => {
+        const zone = findZoneByUuid(deployment, uuid);
+        return zone === undefined
+          ? []
+          : [[zone.name, new Set(own.map((route) => networkKey(route.ip_prefix)))]];
+      }),
+    );
+  },
+);
 
 /** Lists the advertised routes of the configured zones that were not read. */
-function listUnreadNetworks(domain: DomainState, advertised: AdvertisedPrefixes): NetworkState[] {
+function listUnreadNetworks(domain: DomainState): NetworkState[] {
+  const advertised = groupAdvertisedPrefixes(domain);
   const networks: NetworkState[] = [];
   for (const zone of domain.deployment.zones.values())
     for (const key of !isLoaded(zone) && !isPeer(zone) ? (advertised.get(zone.name) ?? []) : []) {
@@ -339,10 +377,8 @@ function listUnreadNetworks(domain: DomainState, advertised: AdvertisedPrefixes)
  * Returns a function that checks whether a network is within a route that its zone advertises, or within a static
  * route from another zone. A default route counts only for a default route.
  */
-function createOfferTest(
-  domain: DomainState,
-  advertised: AdvertisedPrefixes,
-): (network: NetworkState) => boolean {
+export const getOfferTest = memoizeByIdentity((domain: DomainState) => {
+  const advertised = groupAdvertisedPrefixes(domain);
   const routed = groupByKeys(
     domain.routers.flatMap(({ zone, view, router }) =>
       listOwnStaticRoutes(view, router)
@@ -353,7 +389,7 @@ function createOfferTest(
     ),
     ({ route }) => (route.policy === "src-ip" ? [] : [networkKey(route.ip_prefix)]),
   );
-  return ({ zone, prefix }) => {
+  return ({ zone, prefix }: Pick<NetworkState, "zone" | "prefix">): boolean => {
     for (let { length } = prefix; length >= Math.min(prefix.length, 1); length--) {
       const key = formatSupernet(prefix, length);
       if (advertised.get(zone)?.has(key) || routed.get(key)?.some((route) => route.zone !== zone))
@@ -361,4 +397,4 @@ function createOfferTest(
     }
     return false;
   };
-}
+});

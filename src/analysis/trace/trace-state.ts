@@ -4,6 +4,7 @@
  */
 
 import { listGatewayChassis } from "#core/model/chassis";
+import type { FaultKind } from "#core/model/faults";
 import type { RowRef } from "#core/model/index";
 import type { PortFault } from "#core/model/router-link-faults";
 import { GATEWAY_FAULT_KINDS } from "#core/model/router-link-faults";
@@ -66,7 +67,6 @@ export interface TraceState extends LookupContext {
   /** The current chassis; null if unknown. */
   readonly chassis: Chassis | null;
   readonly steps: readonly TraceStep[];
-  readonly obstacles: readonly TraceObstacle[];
   /**
    * The connections that this packet created. For a reply, the list also includes the connections that the
    * request created.
@@ -85,6 +85,8 @@ export interface TraceState extends LookupContext {
   readonly requestSteps: readonly TraceStep[];
   /** Whether port security and the ACLs for specific ports are ignored at VM ports. */
   readonly isAnyHost: boolean;
+  /** Whether a typical packet at a network is subject to the ACLs for the port that has its address. */
+  readonly usesHostAcls: boolean;
   /** The mark on the current chassis. A tunnel does not carry it. */
   readonly mark: PacketMark | null;
   /** The completed per-zone segments of the path. */
@@ -143,6 +145,7 @@ export function updateTrace(trace: TraceState, changes: Partial<TraceState>): Tr
     isHypothetical: trace.isHypothetical,
     requestSteps: trace.requestSteps,
     isAnyHost: trace.isAnyHost,
+    usesHostAcls: trace.usesHostAcls,
     mark: trace.mark,
     segments: trace.segments,
     openSegment: trace.openSegment,
@@ -169,6 +172,29 @@ export function listTranslationSteps({ steps }: TraceState): TraceStep[] {
 }
 
 /**
+ * The obstacles that can stop a set of packets. They follow from the configuration in NB. The others depend on the
+ * state of chassis, tunnels and controllers, or are faults whose repair opens the path.
+ */
+const ISOLATING_CAUSES: readonly FaultKind[] = [
+  "acl",
+  "policy",
+  "port-security",
+  "discard-route",
+  "no-route",
+  "no-neighbour",
+  "no-router",
+  "no-switch-port",
+  "no-service",
+  "no-backend",
+  "not-translated",
+  "duplicate-address",
+  "loop",
+  "port-disabled",
+  "router-port-disabled",
+  "router-disabled",
+];
+
+/**
  * Records a problem that may prevent delivery of the packet. By default, the problem is attributed to the
  * current zone. Recording a problem does not end the trace.
  */
@@ -178,7 +204,8 @@ export function addObstacle(
     Partial<Pick<TraceObstacle, "certain" | "zone">>,
 ): TraceState {
   const { openSegment, obstacles, steps } = trace;
-  const certain = obstacle.certain !== false && !trace.isGuess;
+  const isDecisive = trace.packet.header === undefined || ISOLATING_CAUSES.includes(obstacle.cause);
+  const certain = obstacle.certain !== false && !trace.isGuess && isDecisive;
   const met = { zone: trace.zone.name, ...obstacle, after: steps.length, certain };
   const isKnown = obstacles.some(({ cause, row }) => cause === met.cause && row?.uuid === met.row?.uuid);
   return {
