@@ -277,7 +277,7 @@ export function getCheck(code: string | null): DoctorCheck {
   return CHECK_BY_CODE.get(code) ?? registry.brokenPath;
 }
 
-/** Returns an entry for each zone of each transit datapath or tenant by tag whose paths between readable zones are all unknown. */
+/** Returns an entry for each zone of each transit datapath or tag whose paths between readable zones are all unknown. */
 function listUnknownDomains(deployment: DeploymentState, groups: readonly PathGroup[]): SkippedChecks[] {
   const { zones, loadedZones } = deployment;
   const checks = [registry.brokenPath.code];

@@ -8,18 +8,22 @@ import {
   listAssertedZones,
 } from "#analysis/reachability/assertions";
 import type { Assertion } from "#core/model/assertions";
+import { splitEnd } from "#core/model/assertions";
+import type { RowRef } from "#core/model/index";
+import { findRoutersByName, routerRef } from "#core/model/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
+import { findTagTenants } from "#deployment/tag-tenants";
 import { labelColumns } from "./label-columns.ts";
 
 /** Lists the violated assertions of one kind. */
 export function findViolations(deployment: DeploymentState, expect: Assertion["expect"]): Finding[] {
   return evaluateAssertions(deployment)
     .filter(({ state, assertion }) => state === "violated" && assertion.expect === expect)
-    .map(toAssertionFinding);
+    .map((result) => toAssertionFinding(deployment, result));
 }
 
-export function toAssertionFinding(result: AssertionResult): Finding {
+export function toAssertionFinding(deployment: DeploymentState, result: AssertionResult): Finding {
   const { zone, assertion, transitSwitch, subject, trace, causedBy } = result;
   const { from, to, from_prefix, to_prefix, protocol, port, expect } = assertion;
   return {
@@ -33,10 +37,26 @@ export function toAssertionFinding(result: AssertionResult): Finding {
     ],
     isShared: true,
     text: describeAssertionResult(result),
-    rows: [transitSwitch, ...(subject ? [subject.row] : [])],
+    rows: [transitSwitch, ...(subject ? [subject.row] : []), ...listTaggedEnds(deployment, result)],
     ...(causedBy && { causedBy }),
     fix: trace ? [traceFix(trace)] : [],
   };
+}
+
+/**
+ * Lists the routers that an assertion counts against on a switch with tenants by tag, so that it does not count against
+ * the other tenants. A required path counts only against its source, because many tenants can require one service.
+ */
+function listTaggedEnds(
+  deployment: DeploymentState,
+  { assertion, transitSwitch }: AssertionResult,
+): RowRef[] {
+  if (findTagTenants(deployment, transitSwitch.name) === null) return [];
+  const ends = assertion.expect === "reachable" ? [assertion.from] : [assertion.from, assertion.to];
+  return ends.map(splitEnd).flatMap(({ zone, router }) => {
+    const view = deployment.loadedZones.get(zone)?.view;
+    return view === undefined ? [] : findRoutersByName(view.nb.Logical_Router, router).map(routerRef);
+  });
 }
 
 /** Excuses an unknown assertion, unless it is a claim of isolation that was proved before the change. */

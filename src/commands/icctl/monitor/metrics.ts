@@ -36,7 +36,7 @@ export const MONITOR_METRICS = {
     "Number of violated assertions, by transit_switch and expect: reachable or unreachable. Absent while zero.",
   ovn_ic_transits: "Number of transit switches and transit routers, by state.",
   ovn_ic_tenant_fault:
-    "1 for each failed or degraded transit switch, transit router or detached router (kind, name, state, cause), with its first finding (code, check).",
+    "1 for each failed or degraded transit switch, transit router, tenant by route tag or detached router (kind, name, state, cause), with its first finding (code, check).",
   ovn_ic_transit_ports:
     "Number of transit ports, by az and state: redundant, no-failover, down, unknown or peer.",
   ovn_ic_doctor_findings: "Number of findings, by az, code, check and severity. Absent while zero.",
@@ -162,7 +162,9 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
   series.gauge("ovn_ic_violated_assertions", ["transit_switch", "expect"], () =>
     DOCTOR_CHECKS.flatMap(({ code, assertionKind: expect }) => {
       if (expect === undefined) return [];
-      const rows = read().health.problems.flatMap((problem) => (problem.code === code ? problem.rows : []));
+      const rows = read().health.problems.flatMap((problem) =>
+        problem.code === code ? problem.rows.slice(0, 1) : [],
+      );
       return countByLabels(rows.map(({ name }) => ({ transit_switch: name, expect })));
     }),
   );

@@ -14,7 +14,7 @@ export const assertionInvalid = defineCheck({
   *find(deployment) {
     yield* evaluateAssertions(deployment)
       .filter(({ state }) => state === "invalid")
-      .map(toAssertionFinding);
+      .map((result) => toAssertionFinding(deployment, result));
     for (const { _uuid: uuid, name, external_ids } of deployment.ic.icNb.Transit_Switch)
       for (const { manifest, error } of listStoredAssertions(external_ids))
         if (error !== null)

@@ -15,5 +15,5 @@ export const assertionUnknown = defineCheck({
   find: (deployment) =>
     evaluateAssertions(deployment)
       .filter(({ state }) => state === "unknown")
-      .map(toAssertionFinding),
+      .map((result) => toAssertionFinding(deployment, result)),
 });
