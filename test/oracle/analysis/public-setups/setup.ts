@@ -17,7 +17,7 @@ export interface RouterLink {
   readonly omitsAddresses?: boolean;
 }
 
-export interface PublicSetup extends Pick<PacketDeployment, "chassisSettings" | "hosts"> {
+export interface PublicSetup extends Pick<PacketDeployment, "chassisSettings" | "controller" | "hosts"> {
   readonly name: string;
   /** Builds the zones, without their transit ports. The transit switches exist, and route exchange is enabled. */
   readonly commands: readonly string[];

@@ -10,13 +10,21 @@ import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { runIcctl } from "#test/oracle/operations/change/in-process";
-import type { PublicSetup } from "./setup.ts";
+import type { PublicSetup, RouterLink } from "./setup.ts";
 import { getPortNames, linkCommands, portOptionCommands } from "./setup.ts";
 
 const ZONES = ["az1", "az2"];
 
 interface ReachabilityReport extends PathCountReport {
   readonly causes: readonly { readonly verdict: string; readonly cause: string }[];
+}
+
+/** Returns the options of `attach` that set a port's tag and its `allow:` rule. */
+function listTagOptions({ options = {} }: RouterLink): string[] {
+  const learned = /^allow:(.*)/.exec(options["ic-route-learn-tag-rules"] ?? "")?.[1];
+  return learned === undefined
+    ? []
+    : [`--tag=${options["ic-route-tag"] ?? "none"}`, `--learn-tags=${learned}`];
 }
 
 /** Registers a test for each setup. The test file must capture the output of `#daemon/stdio`. */
@@ -74,13 +82,14 @@ export function testPublicSetups(release: OvnRelease, setups: readonly PublicSet
           `--router-port=${routerPort}`,
           `--switch-port=${switchPort}`,
         ],
+        ...listTagOptions(link),
         ...(link.gateways ?? []).map((name, i) => `--gateway=${name}:${100 - i}`),
       ]);
       expect(status, stderr).toBe(0);
       // A port with several gateways is claimed only after the oracle has carried their BFD packets.
       if ((link.gateways?.length ?? 0) > 1) await oracle.waitForFlows([link.zone]);
     }
-    // `attach` has no option for the options of a router port.
+    // `attach` has no option for the other options of a router port.
     await oracle.change(transitLinks.flatMap(portOptionCommands));
   }
 

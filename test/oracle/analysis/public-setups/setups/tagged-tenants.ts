@@ -31,6 +31,4 @@ export const TAGGED_TENANTS: PublicSetup = {
     { from: "red1", to: "10.20.2.20", protocol: "icmp" },
     { from: "blue2", to: "10.20.1.10", protocol: "icmp" },
   ],
-  // Without their tag rules, the new ports would connect the tenants.
-  skipsAttach: true,
 };

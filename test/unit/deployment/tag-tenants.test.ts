@@ -1,0 +1,30 @@
+import { expect, test } from "vitest";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { findTagTenants } from "#deployment/tag-tenants";
+import { findTagRuleErrors } from "#operations/attach/attach-checks";
+import { setPortOptions } from "../analysis/doctor/cases/mutations.ts";
+import { DeploymentFixture } from "../analysis/doctor/deployment-fixture.ts";
+
+const [TAG, RULES] = ["ic-route-tag", "ic-route-learn-tag-rules"];
+
+test.each<[Record<string, string>, string | null | undefined]>([
+  [{ [TAG]: "red" }, undefined],
+  [{ [TAG]: "red", [RULES]: "block:blue" }, undefined],
+  [{ [TAG]: "red", [RULES]: "allow:" }, undefined],
+  [{ [TAG]: "red", [RULES]: "allow:red" }, "red"],
+  [{ [TAG]: "service", [RULES]: "allow:red,blue" }, "service"],
+  [{ [RULES]: "allow:red" }, "red"],
+  [{ [RULES]: "allow:red,blue" }, null],
+])("the only port with the options %j has the tenant %s", (options, tenant) => {
+  const deployment = new DeploymentState(setPortOptions(options)(new DeploymentFixture()).dumps);
+  expect(findTagTenants(deployment, "ts1")?.ports.get("ts1-az1")?.tenant).toBe(tenant);
+});
+
+test("a tag rule is refused for a zone whose controller is not known to support it", () => {
+  const { dumps } = new DeploymentFixture()
+    .set("az1.nb", "NB_Global", "az1", { name: "new" })
+    .set("ic.sb", "Availability_Zone", "az1", { name: "old" });
+  expect(
+    findTagRuleErrors(new DeploymentState(dumps).loadedZones.get("new"), undefined, "allow:red"),
+  ).toMatchObject([{ zone: "new", text: expect.stringMatching(/may be ignored/) }]);
+});
